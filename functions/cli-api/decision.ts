@@ -4,7 +4,8 @@ import { alreadyWithdrawn, submitDecision } from '../../shared/approvals/submit-
 import { withdrawFrom } from '../../shared/approvals/withdraw-decision.ts';
 import { LockkeeperError } from '../../shared/errors/error.ts';
 import type { Decision, Person } from '../../shared/model/approval/decision.ts';
-import type { Run } from '../../shared/model/run/run.ts';
+import type { Run, RunWithRequest } from '../../shared/model/run/run.ts';
+import { hasRequest } from '../../shared/model/run/run.ts';
 import { loginForPrincipal } from '../../shared/policy/policy.ts';
 import { unmappedPrincipalError } from '../../shared/policy/unmapped-principal.ts';
 import { openRequestOf } from '../../shared/store/approvals/find-request.ts';
@@ -29,7 +30,8 @@ export async function handleDecision(
   const { q, digest } = request;
   const run = await readRun(ports.table, request.run);
   if (run && request.action === 'wake') return queueStep(ports, run).then(() => ({}));
-  if (request.action === 'wake' || run?.question?.q !== q || run.question.digest !== digest) throw notPending(request);
+  if (request.action === 'wake' || !run || !hasRequest(run)) throw notPending(request);
+  if (run.approval.request.q !== q || run.approval.request.digest !== digest) throw notPending(request);
   const person = await identify(ports, run, principal, request.action);
   if (request.action === 'withdraw') return withdrawDecision(ports, run, request, person).then(() => ({}));
   if (!(await openRequestOf(ports, run))) throw notPending(request);
@@ -54,7 +56,7 @@ async function identify(
   const name = loginForPrincipal(policy, principal);
   if (name === undefined) throw unmappedPrincipalError(principal);
   const person = { name, through: 'aws', principal } as const;
-  const environments = run.protects ?? [run.environment];
+  const environments = run.settings.protects ?? [run.environment];
   const refusal =
     action === 'withdraw'
       ? sessionNameRefusal(policy, environments, person)
@@ -66,7 +68,7 @@ async function identify(
 
 async function withdrawDecision(
   ports: CliApiPorts,
-  run: Run,
+  run: RunWithRequest,
   { q, digest, decidedAt }: Extract<DecideRequest, { action: 'withdraw' }>,
   by: Person,
 ): Promise<void> {

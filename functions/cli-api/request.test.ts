@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { LockkeeperError } from '../../shared/errors/error.ts';
-import { approvalRequestOf, type Run } from '../../shared/model/run/run.ts';
+import { type Run } from '../../shared/model/run/run.ts';
 import { readDecisions } from '../../shared/store/approvals/decision.ts';
 import { readLog } from '../../shared/store/runs/run-log.ts';
 import { commandKey } from '../../shared/table/keys.ts';
@@ -13,6 +13,7 @@ import {
 } from '../../test/support/harness/approvals.ts';
 import { postAs, stackAs } from '../../test/support/harness/cli-api.ts';
 import { createHarness, type Harness, repository } from '../../test/support/harness/harness.ts';
+import { approvalRequestOf } from '../../test/support/harness/stored-run.ts';
 import type { Post } from '../cli/backends/remote/api.ts';
 import { sendWithdrawal } from '../cli/backends/remote/decisions.ts';
 import { githubDeadlineMs } from './policy.ts';
@@ -59,7 +60,7 @@ describe('the caller', () => {
   it('counts once however often they approve, and a second person completes the approval', async () => {
     await api(ada).decide(approval());
     await api(ada).decide(approval('B'.repeat(26)));
-    expect(await settled()).toMatchObject({ phase: 'awaiting', approvals: { by: ['ada'] } });
+    expect(await settled()).toMatchObject({ phase: 'awaiting', approval: { partial: { by: ['ada'] } } });
     await api(bob).decide(approval());
     expect((await settled()).outcome).toBe('complete');
     expect(await logged('decided')).toEqual(['approve by ada', 'approve by bob']);
@@ -232,7 +233,7 @@ describe.each<[string, () => void]>([
 
   it('an approval is counted and logged once', async () => {
     await unreliable().api.decide(approval());
-    expect([(await settled()).approvals?.by, await logged('decided')]).toEqual([['ada'], ['approve by ada']]);
+    expect([(await settled()).approval.partial?.by, await logged('decided')]).toEqual([['ada'], ['approve by ada']]);
   });
 
   it('a withdrawal takes effect and is logged once', async () => {

@@ -7,9 +7,10 @@ import {
   throughAws,
 } from '../../test/support/harness/approvals.ts';
 import { createHarness, type Harness, repository } from '../../test/support/harness/harness.ts';
+import { approvalRequestOf } from '../../test/support/harness/stored-run.ts';
 import type { Person } from '../model/approval/decision.ts';
 import { type ApprovalChannel, approvalChannels } from '../model/config/policy.ts';
-import { approvalRequestOf, type Run } from '../model/run/run.ts';
+import { type Run } from '../model/run/run.ts';
 import { policyFrom, readPolicy } from '../policy/read.ts';
 import { approvalSection } from '../render/github/approval-sections.ts';
 import { checkActions } from '../render/github/check-actions.ts';
@@ -96,8 +97,7 @@ describe('approval_channels', () => {
     await press(harness, run, 'approve');
     putPolicy(harness, policyText({ required: 2, approval_channels: ['aws'] }));
     expect(await answer(harness, run, 'approve', throughAws('bob'))).toMatchObject({
-      question: run.question,
-      approvals: { by: ['bob'] },
+      approval: { request: approvalRequestOf(run), partial: { by: ['bob'] } },
     });
     expect((await answer(harness, run, 'approve', ada.aws)).outcome).toBe('complete');
   });

@@ -19,14 +19,16 @@ const staleCodes: ReadonlySet<string> = new Set(['ADOPT_REQUIRED', 'OWNED_BY_OTH
 /** Checks that a fresh plan contains only requested changes. Each line checks again just before its first write (P7). @throws LockkeeperError PLAN_CORRUPT. */
 export async function compareWithRequested(
   ports: Pick<Ports, 'objects'>,
-  ticked: RequestedChanges,
+  dashboardRequest: RequestedChanges,
   { lines }: Pick<PlanDocument, 'lines'>,
 ): Promise<RequestComparison> {
   const fresh = normalizeWrites(lines);
   if (fresh.length === 0) return { left: { code: 'DRIFT_GONE', message: goneText } };
-  const approved = new Map((await findEffects(ports.objects, ticked.digest)).map(({ id, effects }) => [id, effects]));
+  const approved = new Map(
+    (await findEffects(ports.objects, dashboardRequest.digest)).map(({ id, effects }) => [id, effects]),
+  );
   const others = fresh.filter(({ id, effects }) => !isSubset(effects, approved.get(id) ?? []));
-  if (others.length > 0) return { stale: stale(ticked, others) };
+  if (others.length > 0) return { stale: stale(dashboardRequest, others) };
   const left = [...approved].flatMap(([id, effects]) =>
     skippedResources(id, effects, fresh.find((line) => line.id === id)?.effects ?? []),
   );
@@ -51,11 +53,9 @@ function skippedProblem(left: readonly string[], all: number): Problem {
 }
 
 /** Returns TICK_STALE if lines were blocked only because the live state changed. Undefined for other failures. */
-export function staleRequestProblem(
-  { options: { ticked } }: Pick<Run, 'options'>,
-  lines: readonly RunLine[],
-): Problem | undefined {
-  if (ticked === undefined) return undefined;
+export function staleRequestProblem({ request }: Pick<Run, 'request'>, lines: readonly RunLine[]): Problem | undefined {
+  const { dashboardRequest } = request.options;
+  if (dashboardRequest === undefined) return undefined;
   const stopped = lines.flatMap(({ spec, result }) =>
     result?.status === 'blocked' || result?.status === 'error' ? [{ id: spec.id, result }] : [],
   );
@@ -64,7 +64,7 @@ export function staleRequestProblem(
     ({ result: { problem } }) =>
       problem?.code !== 'DEPENDENCY_BLOCKED' && !refused.some((one) => one.result.problem === problem),
   );
-  return refused.length > 0 && others.length === 0 ? stale(ticked, refused) : undefined;
+  return refused.length > 0 && others.length === 0 ? stale(dashboardRequest, refused) : undefined;
 }
 
 function stale({ digest, box }: RequestedChanges, lines: readonly { readonly id: string }[]): Problem {

@@ -2,6 +2,7 @@ import type { Person } from '../model/approval/decision.ts';
 import { throughDashboard } from '../model/approval/decision.ts';
 import type { Unreleased } from '../model/approval/unreleased.ts';
 import type { Policy } from '../model/config/policy.ts';
+import type { Run } from '../model/run/run.ts';
 import { approversOf, loginForPrincipal, loginForSlackMember, quorumOf, teamsOf } from '../policy/policy.ts';
 import type { CodeHost, Permission, Repository } from '../ports/code-host.ts';
 import { channelRefusal } from './channel-rules.ts';
@@ -17,11 +18,20 @@ export interface DecidedRun {
   readonly repository: Repository;
   readonly environment: string;
   readonly commit: string;
-  readonly triggeredBy?: string;
+  readonly triggeredBy?: string | undefined;
   /** The protected environments that the run changes. Defaults to `environment`. */
-  readonly protects?: readonly string[];
-  readonly unreleased?: Pick<Unreleased, 'changeAuthors'>;
+  readonly protects: readonly string[] | undefined;
+  readonly unreleased?: Pick<Unreleased, 'changeAuthors'> | undefined;
 }
+
+export const decidedRun = ({ repository, environment, commit, request, settings, approval }: Run): DecidedRun => ({
+  repository,
+  commit,
+  triggeredBy: request.triggeredBy,
+  environment,
+  protects: settings.protects,
+  unreleased: approval.unreleased,
+});
 
 /** Fetches the current GitHub data needed to evaluate these users' decisions. Local users need no lookup. */
 export async function loadEligibleApprovers(

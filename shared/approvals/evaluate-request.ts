@@ -3,13 +3,14 @@ import { RetryLater } from '../errors/retry-later.ts';
 import type { Decision } from '../model/approval/decision.ts';
 import type { Policy } from '../model/config/policy.ts';
 import type { ReportedDecision } from '../model/run/report.ts';
-import { approvalRequestOf, type Run } from '../model/run/run.ts';
+import type { RunWithRequest } from '../model/run/run.ts';
+import { type Run } from '../model/run/run.ts';
 import { policyOf } from '../policy/policy.ts';
 import type { BasePorts, Ports } from '../runtime/ports.ts';
 import { consumeDecisions, markDecisionIgnored, readDecisions } from '../store/approvals/decision.ts';
 import { loadPolicy } from '../store/repositories/load-policy.ts';
 import { logEvent } from '../store/runs/run-log.ts';
-import { loadEligibleApprovers } from './eligible-approvers.ts';
+import { decidedRun, loadEligibleApprovers } from './eligible-approvers.ts';
 import { type DecisionOutcome, evaluateDecisions } from './evaluate-decisions.ts';
 
 /** Converts decisions for reports and receipts. Local users are not authenticated, so they are marked unverified. */
@@ -29,11 +30,11 @@ export const reportedDecisions = (decisions: readonly Decision[]): ReportedDecis
  */
 export async function evaluateApprovalRequest(
   ports: BasePorts & Pick<Ports, 'codeHost' | 'mode' | 'redactor'>,
-  run: Run,
+  run: RunWithRequest,
   policy?: Policy,
 ): Promise<DecisionOutcome> {
-  const question = { ...approvalRequestOf(run), run: run.id };
-  const recordedDecisions = await readDecisions(ports.table, question);
+  const request = { ...run.approval.request, run: run.id };
+  const recordedDecisions = await readDecisions(ports.table, request);
   const decisions = ports.codeHost.unverified ? breakGlassDecisions(recordedDecisions) : recordedDecisions;
   const people = decisions.map(({ person }) => person);
   // Local decisions do not depend on policy.
@@ -41,12 +42,13 @@ export async function evaluateApprovalRequest(
     policy ?? (people.some(({ through }) => through !== 'machine') ? await loadPolicyIfValid(ports, run) : policyOf());
   if (known === undefined) return { counted: [], ignored: [] };
   // mutation-point: decision.none-yet
-  if (decisions.length === 0) return { counted: [], ignored: [], approvals: { by: [], required: run.required ?? 1 } };
-  const evaluation = evaluateDecisions(decisions, await loadEligibleApprovers(ports, known, run, people));
+  if (decisions.length === 0)
+    return { counted: [], ignored: [], approvals: { by: [], required: run.settings.required ?? 1 } };
+  const evaluation = evaluateDecisions(decisions, await loadEligibleApprovers(ports, known, decidedRun(run), people));
   // During a GitHub outage eligibility is unknown, so no decision is marked as ignored.
   for (const { decision, code, why } of ports.codeHost.unverified ? [] : evaluation.ignored) {
     const masked = ports.redactor.mask(why);
-    if (!(await markDecisionIgnored(ports, question, decision, masked))) continue;
+    if (!(await markDecisionIgnored(ports, request, decision, masked))) continue;
     ports.log.warn('decision ignored', {
       run: run.id,
       person: ports.redactor.mask(decision.person.name),
@@ -92,13 +94,14 @@ async function findIgnoreReason(
   run: Run,
   decision: Decision,
 ): Promise<DecisionOutcome['ignored'][number] | undefined> {
-  return evaluateDecisions([decision], await loadEligibleApprovers(ports, policy, run, [decision.person])).ignored[0];
+  return evaluateDecisions([decision], await loadEligibleApprovers(ports, policy, decidedRun(run), [decision.person]))
+    .ignored[0];
 }
 
 /** Marks an ineligible decision as ignored, so a valid one can replace it. Returns whether it is ignored. */
 export async function markIfIgnored(
   ports: BasePorts & Pick<Ports, 'codeHost' | 'mode' | 'redactor'>,
-  run: Run,
+  run: RunWithRequest,
   decision: Decision,
 ): Promise<boolean> {
   const policy = await loadPolicyIfValid(ports, run);
@@ -106,7 +109,7 @@ export async function markIfIgnored(
   if (found)
     await markDecisionIgnored(
       ports,
-      { ...approvalRequestOf(run), run: run.id },
+      { ...run.approval.request, run: run.id },
       decision,
       ports.redactor.mask(found.why),
     );
@@ -134,10 +137,10 @@ async function loadPolicyIfValid(
  */
 export async function lockCountedDecisions(
   ports: Pick<Ports, 'table' | 'ids'>,
-  run: Run,
+  run: RunWithRequest,
   counted: readonly Decision[],
 ): Promise<readonly Decision[]> {
-  if (await consumeDecisions(ports, { ...approvalRequestOf(run), run: run.id }, counted, run.step?.attempt ?? 0))
+  if (await consumeDecisions(ports, { ...run.approval.request, run: run.id }, counted, run.progress.step?.attempt ?? 0))
     return counted;
   throw new RetryLater(`a decision on run ${run.id} was withdrawn during the approval check`, 0);
 }

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
 import { createHarness, repository } from '../../test/support/harness/harness.ts';
-import type { Run } from '../model/run/run.ts';
+import { decodeRun } from '../model/run/run-codec.ts';
 import type { CommitQuery } from '../ports/code-host.ts';
 import { createRedactor } from '../redact/redactor.ts';
 import { findUnreleased } from './find-unreleased.ts';
 
-const run = {
+const run = decodeRun({
   id: 'new',
   repository,
   plan: { name: 'main', path: 'release.plan.yaml' },
@@ -13,7 +13,7 @@ const run = {
   scope: 'x',
   commit: 'tip',
   branch: 'x',
-} as Run;
+});
 
 /** Newest first, each as `[sha, author, the path that it changes]`. */
 function find(history: string[][], inputs = {}) {

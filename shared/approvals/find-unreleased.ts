@@ -71,14 +71,18 @@ async function earlierApplies({ table }: UnreleasedPorts, run: Run): Promise<Run
   const listed = await recentRuns(table, run.repository.id);
   return listed.filter(
     (one) =>
-      one.id !== run.id && (one.intent === 'follow' || one.intent === 'apply') && runScope(one) === runScope(run),
+      one.id !== run.id &&
+      (one.request.intent === 'follow' || one.request.intent === 'apply') &&
+      runScope(one) === runScope(run),
   );
 }
 
 /** A scope's history also has commits that were applied only in part, for example before a later round was rejected. */
 async function lastRelease({ table }: UnreleasedPorts, run: Run, earlier: readonly Run[]): Promise<string | undefined> {
   const isReleased = (commit: string): boolean => {
-    const applies = earlier.filter((one) => one.commit === commit && one.options.ticked === undefined);
+    const applies = earlier.filter(
+      (one) => one.commit === commit && one.request.options.dashboardRequest === undefined,
+    );
     return applies.length === 0
       ? !earlier.some((one) => one.commit === commit)
       : applies.some(({ outcome }) => outcome === 'complete');
@@ -138,7 +142,7 @@ async function rejectionsOf(
   sha: string,
 ): Promise<NonNullable<UnreleasedCommit['rejections']>> {
   const rejected = earlier.filter(
-    ({ commit, outcome, report }) => commit === sha && outcome === 'rejected' && report !== undefined,
+    ({ commit, outcome, progress }) => commit === sha && outcome === 'rejected' && progress.report !== undefined,
   );
   const decisions = (await Promise.all(rejected.map((one) => readCurrentReport(ports, one)))).flatMap(
     (report) => report.decisions ?? [],

@@ -33,16 +33,16 @@ export async function removalGate(
   run: Run,
   ledger: readonly LedgerLine[],
 ): Promise<RemovalGate> {
-  if (run.options.retires) return { is: 'free' };
+  if (run.request.options.retires) return { is: 'free' };
   const held = ledger.filter((line) => line.entries.length > 0);
-  if (held.length === 0 && run.protects === undefined) return { is: 'free' };
+  if (held.length === 0 && run.settings.protects === undefined) return { is: 'free' };
   const known = await loadPolicyIfValid(ports, run);
   if (known === undefined) return gateWithoutPolicy(run, held);
   const { policy } = known;
   const written = held
     .flatMap((line) => environmentsOf(run, line))
     .filter((environment) => isProtected(policy, environment));
-  const protects = [...new Set([...(run.protects ?? []), ...written])].sort();
+  const protects = [...new Set([...(run.settings.protects ?? []), ...written])].sort();
   return protects.length === 0 ? { is: 'free' } : { is: 'asked', ...known, protects };
 }
 
@@ -50,7 +50,7 @@ function gateWithoutPolicy(run: Run, held: readonly LedgerLine[]): RemovalGate {
   const guarded = held
     .filter((line) => line.protected === true || environmentsOf(run, line).includes(alwaysProtected))
     .map(({ line }) => line);
-  if (guarded.length === 0 && run.protects === undefined) return { is: 'free' };
+  if (guarded.length === 0 && run.settings.protects === undefined) return { is: 'free' };
   const what = guarded.length === 0 ? 'it' : `${guarded.length === 1 ? 'line' : 'lines'} ${listed(guarded)}`;
   const message = `Removing ${what} requires approval in a protected environment, which is not possible while lockkeeper.yaml is invalid.`;
   return {

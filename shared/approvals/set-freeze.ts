@@ -35,7 +35,7 @@ export async function setFreeze(
   if (change === 'thaw') await unfreeze(ports, repository.id, environment, origin);
   await markDirtyIfExists(ports, repository.id);
   for (const { run } of await listPendingApprovals(ports, repository.id)) {
-    if (run.environment === environment || run.protects?.includes(environment)) await queueStep(ports, run);
+    if (run.environment === environment || run.settings.protects?.includes(environment)) await queueStep(ports, run);
   }
   return created;
 }

@@ -14,14 +14,15 @@ import type { StateMachineTask } from '../lifecycle/control/receive-task.ts';
 import { isFromOldExecution, receiveTask } from '../lifecycle/control/receive-task.ts';
 import { completeAllTasks, completeObsoleteTasks } from '../lifecycle/control/task-tokens.ts';
 import { isIdle } from '../model/phase/phase.ts';
-import { parseRun, type Run } from '../model/run/run.ts';
+import { type Run } from '../model/run/run.ts';
+import { parseRun } from '../model/run/run-codec.ts';
 import { ResponseLost } from '../ports/table.ts';
 import { outboxStep } from '../reporting/publish/outbox-step.ts';
 import type { Ports } from '../runtime/ports.ts';
 import { LedgerConflict } from '../store/ledger/ledger-line.ts';
 import { claimStep, freeStep, readRun } from '../store/runs/run-store.ts';
 import { isClickId, isCommandId, runKey } from '../table/keys.ts';
-import { phaseSteps } from '../workflows/run-lifecycle.ts';
+import { stepOfPhase } from '../workflows/run-lifecycle.ts';
 import { failStep } from './fail-step.ts';
 import { portsForRun } from './retired-repository.ts';
 import { handleToolEnded } from './tool-ended.ts';
@@ -90,16 +91,19 @@ async function advance(ports: Ports, run: Run, task?: StateMachineTask): Promise
   if (isIdle(run)) {
     if (task) await ports.machine.succeed(task.token, { next: 'done' });
     await completeAllTasks(ports, run);
-    return phaseSteps[run.phase](ports, run);
+    return stepOfPhase(ports, run);
   }
   const claimed = await claimStep(ports, run, await completeObsoleteTasks(ports, run));
   try {
     const now = task ? await receiveTask(ports, claimed, task) : claimed;
-    await phaseSteps[now.phase](ports, now, task && !isFromOldExecution(claimed, task) ? task : undefined);
+    await stepOfPhase(ports, now, task && !isFromOldExecution(claimed, task) ? task : undefined);
   } catch (error) {
     // The step may have saved the run since its claim. Failing the run needs the claim at once.
     const latest = isPermanent(problemOf(error)) ? await readRun(ports.table, run.id) : undefined;
-    await freeStep(ports, latest && latest.step?.attempt === claimed.step?.attempt ? latest : claimed);
+    await freeStep(
+      ports,
+      latest && latest.progress.step?.attempt === claimed.progress.step?.attempt ? latest : claimed,
+    );
     throw error;
   }
 }

@@ -145,7 +145,11 @@ describe('a dead-lettered control step (P1)', () => {
     harness.queues.take();
     await handleDeadStep(harness.world(), dies(id));
     await harness.quiet();
-    expect(await harness.run(id)).toMatchObject({ phase: 'done', outcome: 'failed', stopping: { cause: 'died' } });
+    expect(await harness.run(id)).toMatchObject({
+      phase: 'done',
+      outcome: 'failed',
+      progress: { stopping: { cause: 'died' } },
+    });
     expect(harness.provider.writes).toEqual([]);
     expect(consistencyViolations(harness)).toEqual([]);
   });

@@ -8,13 +8,14 @@ import { closeClick } from '../intake/slack/close-click.ts';
 import type { Phase } from '../model/phase/phase.ts';
 import { isIdle, isRollingBack, phaseTraits } from '../model/phase/phase.ts';
 import type { Run } from '../model/run/run.ts';
+import { changedRun } from '../model/run/run-change.ts';
 import { equal } from '../ports/condition.ts';
 import type { BasePorts, Ports } from '../runtime/ports.ts';
 import { longestCrashLoop } from '../runtime/wait-limits.ts';
 import { deleteRunSecrets } from '../store/runs/delete-secrets.ts';
 import { completeLine, queueStep, readOpenWork } from '../store/runs/phase.ts';
 import { logEvent } from '../store/runs/run-log.ts';
-import { claimLine, claimStep, readRun, readRunLine, saveLine, saveRun } from '../store/runs/run-store.ts';
+import { claimLine, claimStep, freedStep, readRun, readRunLine, saveLine, saveRun } from '../store/runs/run-store.ts';
 import { markUnpublished } from '../store/runs/unpublished.ts';
 import { isClickId, isCommandId, runKey } from '../table/keys.ts';
 import { write } from '../table/write.ts';
@@ -92,7 +93,8 @@ export async function handleDeadStep(ports: BasePorts, message: ControlMessage):
   if (item?.['kind'] === 'intake') return handleDeadEvent(ports, message.run);
   const run = await readRun(ports.table, message.run);
   if (!run || isIdle(run)) return;
-  if (run.stopping?.cause === 'died' && run.stopping.attempt === run.step?.attempt) return retryStep(ports, run); // Duplicate delivery.
+  if (run.progress.stopping?.cause === 'died' && run.progress.stopping.attempt === run.progress.step?.attempt)
+    return retryStep(ports, run); // Duplicate delivery.
   await stopRun(ports, run, retriesExhausted(`The ${run.phase} step`));
 }
 
@@ -102,15 +104,15 @@ export async function stopRun(ports: BasePorts, run: Run, problem: Problem): Pro
   ports.log.error('control step was dead-lettered', { run: run.id, phase: run.phase, code: problem.code });
   await logEvent(ports, run, 'died', { problem });
   const next = await phaseAfterCrash(ports, run);
-  const attempt = claimed.step?.attempt ?? 0;
-  const freed = { step: { attempt, until: 0 }, problem };
+  const attempt = claimed.progress.step?.attempt ?? 0;
+  const progress = { step: freedStep(claimed), problem };
   if (next === 'done') {
     await deleteRunSecrets(ports, run);
     // This function cannot reach GitHub or Slack, so the controller reports the failure.
     await markUnpublished(ports, run);
-    await saveRun(ports, claimed, { ...freed, phase: 'done', outcome: 'failed', status: 'failed' }, [
+    await saveRun(ports, claimed, { phase: 'done', outcome: 'failed', status: 'failed', progress }, [
       'since',
-      'cursor',
+      'progress.cursor',
     ]);
     ports.log.info('run ended', {
       run: run.id,
@@ -123,23 +125,27 @@ export async function stopRun(ports: BasePorts, run: Run, problem: Problem): Pro
   }
   // No write was in progress in these phases, so the run ends as failed even if it has lost the lease.
   const ending = next === 'settling' && phaseTraits[run.phase].precedesLines ? { ending: 'failed' as const } : {};
-  const since = run.stopping?.since ?? ports.clock.now();
+  const since = run.progress.stopping?.since ?? ports.clock.now();
   const stopping = { cause: 'died', round: run.round, phase: run.phase, attempt, problem, since } as const;
-  await saveRun(ports, claimed, { ...freed, ...ending, phase: next, stopping });
-  await (next === run.phase ? retryStep(ports, { ...run, stopping }) : queueStep(ports, run));
+  const change = {
+    ...(next === 'settling' && { phase: 'settling' as const }),
+    progress: { ...progress, ...ending, stopping },
+  };
+  await saveRun(ports, claimed, change);
+  await (next === run.phase ? retryStep(ports, changedRun(run, change)) : queueStep(ports, run));
 }
 
 /** Queues a crashed step again, until its deadline. After that, only a finishing line or the schedule wakes the run. */
 async function retryStep(ports: Pick<Ports, 'queues' | 'clock' | 'log'>, run: Run): Promise<void> {
-  if (ports.clock.now() - (run.stopping?.since ?? Date.parse(run.startedAt)) <= longestCrashLoop)
+  if (ports.clock.now() - (run.progress.stopping?.since ?? Date.parse(run.request.startedAt)) <= longestCrashLoop)
     return queueStep(ports, run);
   ports.log.error('a control step keeps crashing and is left to the schedule', { run: run.id, phase: run.phase });
 }
 
 async function phaseAfterCrash(ports: Pick<Ports, 'table'>, run: Run): Promise<Phase> {
-  const again = run.stopping?.cause === 'died' && run.stopping.phase === run.phase;
+  const again = run.progress.stopping?.cause === 'died' && run.progress.stopping.phase === run.phase;
   if (run.phase === 'settling') return 'done';
-  if (run.phase === 'preparing') return again ? (run.gated ? 'settling' : 'done') : 'preparing';
+  if (run.phase === 'preparing') return again ? (run.settings.gated ? 'settling' : 'done') : 'preparing';
   const drained = (await readOpenWork(ports, run)).length === 0;
   // mutation-point: dead-letter.next-phase
   return drained && (isRollingBack(run) || again) ? 'settling' : run.phase;

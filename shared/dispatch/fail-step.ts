@@ -23,7 +23,7 @@ export async function failStep(ports: BasePorts, id: string, problem: Problem): 
   if (isClickId(id) || (await ports.table.get(runKey(id)))?.['kind'] === 'intake') return false;
   const run = await readRun(ports.table, id);
   if (!run || isIdle(run)) return false;
-  const repeated = run.stopping?.cause === 'died' && run.stopping.phase === run.phase;
+  const repeated = run.progress.stopping?.cause === 'died' && run.progress.stopping.phase === run.phase;
   if (!repeated || !(await failOpenLines(ports, run, problem))) await stopRun(ports, run, problem);
   return true;
 }

@@ -33,7 +33,7 @@ export async function stopIfFailed(
   line: string,
   result: LineResult,
 ): Promise<void> {
-  if (run.stopping || !stopsTheRun(run, result)) return;
+  if (run.progress.stopping || !stopsTheRun(run, result)) return;
   const stopping = { cause: 'failed', round: run.round, ...(result.problem ? { problem: result.problem } : {}) };
   await write(ports, runKey(run.id), { set: { stopping } }, all(present, lacks('stopping')));
   ports.log.warn('line failed, stopping the run', { run: run.id, line, code: result.problem?.code });

@@ -36,9 +36,9 @@ export async function withParentHint(
   if (!removing) return entries.every(isIntent) ? result : { ...result, problem: { ...problem, hint: declaredHint } };
   // `forget` takes the whole line or its orphans, so it is no help for other resources beside ones that are meant to stay.
   const isUnwanted = (entry: Entry): boolean =>
-    run.kind === 'destroy' || entry.orphan === true || entry.run === (run.options.undo ?? run.id);
+    run.kind === 'destroy' || entry.orphan === true || entry.run === (run.request.options.undo ?? run.id);
   const isWholeLine = entries.every(isUnwanted);
-  if (!isWholeLine && (run.kind !== 'prune' || run.options.undo !== undefined)) return result;
+  if (!isWholeLine && (run.kind !== 'prune' || run.request.options.undo !== undefined)) return result;
   const forget = `lockkeeper forget ${shellQuote(id)}${isWholeLine ? '' : ' --orphans'}${scopeFlagsOf(run)}`;
   const hint = `If the credential is wrong or lacks access, fix it and try again. If the resource was deleted with its project or account, run \`${forget}\`.`;
   return { ...result, problem: { ...problem, hint } };

@@ -11,8 +11,9 @@ import type { Ports } from '../runtime/ports.ts';
  * @throws LockkeeperError USAGE, which fails the run, if the repository is back.
  */
 export async function portsForRun(ports: Ports, run: Run): Promise<Ports> {
-  if (!run.options.retires) return ports;
-  const found = run.phase === 'preparing' && !run.stopping ? await findOnCodeHost(ports, run.repository) : undefined;
+  if (!run.request.options.retires) return ports;
+  const found =
+    run.phase === 'preparing' && !run.progress.stopping ? await findOnCodeHost(ports, run.repository) : undefined;
   if (found) throw permanentError(stillReachable(found));
   return { ...ports, codeHost: emptyCodeHost };
 }

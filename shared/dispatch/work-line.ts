@@ -31,7 +31,7 @@ import { readForLine } from './read-for-line.ts';
 import { withSimulatorHint } from './simulator-hint.ts';
 
 /** The longest requeue delay in seconds: a third of the lease duration, capped at the SQS maximum. */
-const longestDelay = ({ timing }: Pick<Ports, 'timing'>, { leaseTtlMs = timing.leaseTtl }: Run): number =>
+const longestDelay = ({ timing }: Pick<Ports, 'timing'>, { settings: { leaseTtlMs = timing.leaseTtl } }: Run): number =>
   Math.min(900, Math.floor(leaseTtlMs / 3000));
 
 /**

@@ -86,7 +86,7 @@ test('a run stops waiting for a lease after 48 hours', async () => {
   await harness.quiet();
   expect(await harness.run(id)).toMatchObject({
     outcome: 'failed',
-    problem: { code: 'LOCK_HELD', message: expect.stringContaining('48 hours') },
+    progress: { problem: { code: 'LOCK_HELD', message: expect.stringContaining('48 hours') } },
   });
   expect(harness.provider.writes).toEqual([]);
 });
@@ -98,7 +98,10 @@ test('a run that cannot request approval because GitHub is down fails when the r
     if (harness.memory.peek(`RUN#${id}`, 'META')?.['question']) outage();
   };
   await harness.quiet();
-  expect(await harness.run(id)).toMatchObject({ outcome: 'failed', problem: timedOut('GitHub was still unreachable') });
+  expect(await harness.run(id)).toMatchObject({
+    outcome: 'failed',
+    progress: { problem: timedOut('GitHub was still unreachable') },
+  });
 });
 
 test('an approved run stops waiting for GitHub after 24 hours', async () => {
@@ -109,7 +112,7 @@ test('an approved run stops waiting for GitHub after 24 hours', async () => {
   await writeDecision(harness, run, 'approve', { name: 'ada', through: 'github' });
   // Without the stored policy there is no break-glass approval.
   const { get } = harness.bucket.objects;
-  harness.bucket.objects.get = async (key) => (key === run.seen?.object ? undefined : get(key));
+  harness.bucket.objects.get = async (key) => (key === run.approval.snapshot?.object ? undefined : get(key));
   let guarding = false;
   harness.code.onAsk = () => {
     guarding ||= harness.memory.peek(`RUN#${run.id}`, 'META')?.['phase'] === 'guarding';
@@ -119,7 +122,7 @@ test('an approved run stops waiting for GitHub after 24 hours', async () => {
   await harness.quiet();
   expect(await harness.run(run.id)).toMatchObject({
     outcome: 'failed',
-    problem: timedOut('GitHub was still unreachable'),
+    progress: { problem: timedOut('GitHub was still unreachable') },
   });
   expect(harness.provider.writes).toEqual([]);
 });

@@ -16,7 +16,7 @@ import { addDeadlineToStoredWait } from '../store/runs/deploy-wait.ts';
 
 /** Resumes a waiting run if it is due. Otherwise repeats the follow-up of its pause, which a crash may have interrupted. */
 export async function resumeIfDue(ports: Ports, run: Run): Promise<void> {
-  if (isCancelled(run)) return void (await endWaiting(ports, run, 'cancelled', run.stopping?.problem));
+  if (isCancelled(run)) return void (await endWaiting(ports, run, 'cancelled', run.progress.stopping?.problem));
   if (!(await republish(ports, run))) await repairCard(ports, run);
   if (isResumeDue(ports, run) || (await isWaitOver(ports, run))) return void (await resumeRun(ports, run));
   await afterWait(ports, run);
@@ -25,8 +25,8 @@ export async function resumeIfDue(ports: Ports, run: Run): Promise<void> {
 
 /** Completes cleanup that a crash may have interrupted after the run ended, or retries a failed destroy that is due. */
 export async function cleanUpEndedRun(ports: Ports, run: Run): Promise<void> {
-  if (run.question && run.honoured?.q !== run.question.q)
-    await closeApprovalRequest(ports, { ...run.question, run: run.id });
+  if (run.approval.request && run.approval.consumed?.q !== run.approval.request.q)
+    await closeApprovalRequest(ports, { ...run.approval.request, run: run.id });
   if (!(await republish(ports, run))) await repairCard(ports, run);
   if (isResumeDue(ports, run)) return void (await resumeRun(ports, run));
   await releaseAndWake(ports, run);
@@ -37,4 +37,4 @@ export async function cleanUpEndedRun(ports: Ports, run: Run): Promise<void> {
 
 /** A provider's rate limit has ended, or a failed destroy is due for retry. */
 const isResumeDue = (ports: Pick<Ports, 'clock'>, run: Run): boolean =>
-  run.resumeAt !== undefined && run.resumeAt <= ports.clock.now();
+  run.timers.resumeAt !== undefined && run.timers.resumeAt <= ports.clock.now();

@@ -21,8 +21,8 @@ import { hasDerivedUses, withDerivedUses } from '../lifecycle/transfer/derive-us
 import { followMovesForRemoval } from '../lifecycle/transfer/follow-moves.ts';
 import { isPlanning, type Phase } from '../model/phase/phase.ts';
 import type { Run } from '../model/run/run.ts';
-import { hasCrashed, isCancelled, isRechecking } from '../model/run/run.ts';
-import { appliesPlan, initialKind, kindOf, type RunKind } from '../model/run/run-kind.ts';
+import { hasCrashed, isCancelled, isRechecking, kindOf } from '../model/run/run.ts';
+import { appliesPlan, initialKind, type RunKind } from '../model/run/run-kind.ts';
 import type { Item } from '../ports/table.ts';
 import { republish } from '../reporting/publish/republish.ts';
 import { repairApprovedCard } from '../reporting/publish/slack-card.ts';
@@ -49,7 +49,7 @@ import { needsRollback, rollBack } from './release/rollback.ts';
 import { finalizeScan } from './scan/finalize-scan.ts';
 import { prepareScan } from './scan/prepare-scan.ts';
 
-type Step = (ports: Ports, run: Run, task?: StateMachineTask) => Promise<void>;
+type Step<R extends Run = Run> = (ports: Ports, run: R, task?: StateMachineTask) => Promise<void>;
 
 /** The controller's part of a run kind. Its line jobs are in engine/jobs/line-jobs.ts, so that the worker's bundle has no controller code. */
 interface Workflow {
@@ -71,13 +71,13 @@ const workflows: Readonly<Record<RunKind, Workflow>> = {
 };
 
 /** The control step of each phase. Every step can be repeated after a crash. */
-export const phaseSteps: Readonly<Record<Phase, Step>> = {
+const phaseSteps: { readonly [P in Phase]: Step<Run & { readonly phase: P }> } = {
   preparing: unlessStopped((ports, run) =>
-    (isRechecking(run) ? resumeRecheck : workflows[initialKind(run.intent)].prepare)(ports, run),
+    isRechecking(run) ? resumeRecheck(ports, run) : workflows[initialKind(run.request.intent)].prepare(ports, run),
   ),
   planning: afterAllLines(async (ports, run) => {
     if (isCancelled(run)) return endCancelled(ports, run);
-    return run.gated
+    return run.settings.gated
       ? finishPlanning(ports, run, await readLinesOfRound(ports.table, run))
       : startFinalizing(ports, run);
   }),
@@ -87,7 +87,7 @@ export const phaseSteps: Readonly<Record<Phase, Step>> = {
   },
   guarding: unlessStopped(checkApprovalOrBreakGlass),
   applying: afterAllLines(async (ports, run) => {
-    if (run.gated && !isCancelled(run) && (await isStaleWithoutFailure(ports, run))) return replan(ports, run);
+    if (run.settings.gated && !isCancelled(run) && (await isStaleWithoutFailure(ports, run))) return replan(ports, run);
     if ((await needsRollback(ports, run)) && (await rollBack(ports, run))) return;
     await startFinalizing(ports, run);
   }),
@@ -96,6 +96,9 @@ export const phaseSteps: Readonly<Record<Phase, Step>> = {
   waiting: resumeIfDue,
   done: cleanUpEndedRun,
 };
+
+/** Runs the control step of the run's phase. */
+export const stepOfPhase: Step = (ports, run, task) => (phaseSteps[run.phase] as Step)(ports, run, task);
 
 function inReadableScope(prepare: Step): Step {
   return async (ports, run) => {
@@ -112,7 +115,7 @@ function afterMoves(prepare: Step): Step {
 }
 
 /** Wraps a step that precedes the round's line jobs, so that a cancelled or crashed run ends instead. */
-function unlessStopped(step: Step): Step {
+function unlessStopped<R extends Run>(step: Step<R>): Step<R> {
   return (ports, run) => {
     if (isCancelled(run)) return endCancelled(ports, run);
     if (hasCrashed(run)) return endCrashedPrepare(ports, run);
@@ -146,16 +149,16 @@ async function startFinalizing(ports: Ports, run: Run): Promise<void> {
     saveRunOrRetry(ports, run, { phase: 'settling', since: isoNow(ports.clock) }),
     isPlanning(run) ? ports.table : readForFinalize(ports, run),
   ]);
-  await phaseSteps.settling({ ...ports, table }, settling);
+  await stepOfPhase({ ...ports, table }, settling);
 }
 
 const endCancelled = (ports: Ports, run: Run): Promise<void> =>
-  closeEarly(ports, run, 'cancelled', 'The run was cancelled.', run.stopping?.problem);
+  closeEarly(ports, run, 'cancelled', 'The run was cancelled.', run.progress.stopping?.problem);
 
 /** Rolls back earlier rounds, or ends the run if they created nothing (P1). Approved changes from earlier rounds are kept, as after any failed replan. */
 async function endCrashedPrepare(ports: Ports, run: Run): Promise<void> {
-  if (appliesPlan(run.kind) && !run.gated && (await rollBack(ports, run))) return;
-  await closeEarly(ports, run, 'failed', 'The run crashed while preparing.', run.problem);
+  if (appliesPlan(run.kind) && !run.settings.gated && (await rollBack(ports, run))) return;
+  await closeEarly(ports, run, 'failed', 'The run crashed while preparing.', run.progress.problem);
 }
 
 /** A stale plan is replanned unless a line or an awaited event also failed (P7). */

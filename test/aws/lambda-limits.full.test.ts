@@ -31,7 +31,7 @@ test('a chain of 40 dependent lines completes', async () => {
     'chain',
     resourcePlan('chain', 40, (at) => ({ depends_on: at > 0 ? [`l${at - 1}`] : [] })),
   );
-  expect([run.outcome, run.problem]).toEqual(['complete', undefined]);
+  expect([run.outcome, run.progress.problem]).toEqual(['complete', undefined]);
   expect(sim.state().rest.objects.filter(({ path }) => path.includes('/chain'))).toHaveLength(40);
 });
 
@@ -47,6 +47,6 @@ test('a resource that is ready at the 100th poll completes', async () => {
     'slow',
     resourcePlan('slow', 1, () => ({ ready: { match: { status: 'ready' } } })),
   );
-  expect([run.outcome, run.problem]).toEqual(['complete', undefined]);
+  expect([run.outcome, run.progress.problem]).toEqual(['complete', undefined]);
   expect(polls).toBeGreaterThanOrEqual(100);
 });

@@ -54,7 +54,7 @@ test.each<[string, keyof Jobs, Denied, string?]>([
     expect(await drain(harness, jobs)).toBeLessThan(30);
     expect(await harness.run(id)).toMatchObject({
       outcome: 'failed',
-      problem: { code: 'STORE_UNREACHABLE', message: expect.stringContaining(reason) },
+      progress: { problem: { code: 'STORE_UNREACHABLE', message: expect.stringContaining(reason) } },
     });
     expect(harness.logged.find(({ message }) => message === 'run ended')?.fields).toMatchObject({ status: 'failed' });
     expect(JSON.stringify([harness.logged, harness.memory.items()])).not.toContain(canary);

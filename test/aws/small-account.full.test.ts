@@ -15,7 +15,7 @@ test('a 1,000-line run completes with an account concurrency of 10 and the defau
   await harness.emulator.idle({ withinMs: 590_000 });
 
   const run = await harness.runOf(pull.sha);
-  expect([run.outcome, run.problem]).toEqual(['complete', undefined]);
+  expect([run.outcome, run.progress.problem]).toEqual(['complete', undefined]);
   expect(sim.state().rest.objects).toHaveLength(1000);
   expect(harness.logs.lines.some((line) => line.includes('TooManyRequestsException'))).toBe(true);
 });

@@ -70,7 +70,7 @@ async function takenOver(harness: EmulatorHarness, pull: Pull): Promise<void> {
     environment: 'preview',
     scope: `pr-${pull.number}`,
   });
-  const waiting = await harness.runOf(next.sha, (run) => run.waitsUntil !== undefined);
+  const waiting = await harness.runOf(next.sha, (run) => run.timers.leaseRetryAt !== undefined);
   const ranOut = async () => {
     if ((await harness.emulator.nextDue(1)) === undefined) return undefined;
     await harness.table.write(leaseKey(scope), { set: { expiresAt: 1 } }, equal('holder', first.id));

@@ -97,7 +97,7 @@ async function night(harness: EmulatorHarness): Promise<void> {
   const { pull } = await openAndRun(harness, 'left', planOf(db('left').replace(' }', ', role: neondb_owner }')));
   harness.sim.control.edit('github.close', { number: pull.number });
   harness.emulator.fire(nightlyScheduleOf(harness));
-  await harness.runOf(pull.sha, (run) => run.options.cleanUp === true && run.phase === 'done');
+  await harness.runOf(pull.sha, (run) => run.request.options.cleanUp === true && run.phase === 'done');
 }
 
 async function rollback(harness: EmulatorHarness): Promise<void> {
@@ -139,7 +139,7 @@ async function queueAtTheDoor(harness: EmulatorHarness): Promise<void> {
   const next = pushTo(harness, pull, planOf(db('busy')), { 'notes.md': 'next' });
   await deliverPush(harness, next, pull.sha);
   await until('the next run waits for the lease', async () =>
-    (await harness.runs({ commit: next.sha })).find((run) => run.waitsUntil !== undefined),
+    (await harness.runs({ commit: next.sha })).find((run) => run.timers.leaseRetryAt !== undefined),
   );
   harness.sim.control.clear();
   harness.sim.control.release();
@@ -248,7 +248,7 @@ async function stepTwice(harness: EmulatorHarness): Promise<void> {
 async function deadStep(harness: EmulatorHarness): Promise<void> {
   const { pull, run } = await putOff(harness, 'dead-step');
   await send(harness, 'ControlDeadLetterQueueUrl', stepMessage(run));
-  await harness.runOf(pull.sha, (one) => one.stopping !== undefined);
+  await harness.runOf(pull.sha, (one) => one.progress.stopping !== undefined);
   harness.sim.control.clear();
   await harness.runOf(pull.sha);
 }
@@ -325,10 +325,10 @@ async function decideOn(
   verdict: Decision['verdict'],
   person: Person = { name: 'robin', through: 'github' },
 ): Promise<void> {
-  const { question } = run;
-  if (question === undefined) throw new Error(`run ${run.id} asks nothing`);
+  const { approval } = run;
+  if (approval.request === undefined) throw new Error(`run ${run.id} asks nothing`);
   const decision = { verdict, person, at: new Date().toISOString() };
-  await recordDecision({ table: harness.table, ids: ulids() }, { ...question, run: run.id }, decision);
+  await recordDecision({ table: harness.table, ids: ulids() }, { ...approval.request, run: run.id }, decision);
   await send(harness, 'ControlQueueUrl', stepMessage(run));
 }
 

@@ -92,7 +92,7 @@ describe('a dead-lettered message', () => {
     await deliverPull(harness, pull, 'opened');
     const run = await harness.runOf(pull.sha, isPausedOrDone);
 
-    expect(run).toMatchObject({ outcome: 'failed', stopping: { cause: 'died' } });
+    expect(run).toMatchObject({ outcome: 'failed', progress: { stopping: { cause: 'died' } } });
     expect((await reportOf(harness, run)).problem).toMatchObject({ code: 'INTERRUPTED' });
     const after = await stateOf(harness, pull);
     expect(after.comments[0]?.body).toContain('**INTERRUPTED**');
@@ -112,7 +112,7 @@ describe('a dead-lettered message', () => {
     harness.sim.control.release();
     const run = await harness.runOf(pull.sha, isPausedOrDone);
 
-    expect(run).toMatchObject({ outcome: 'failed', problem: { code: 'INTERRUPTED' } });
+    expect(run).toMatchObject({ outcome: 'failed', progress: { problem: { code: 'INTERRUPTED' } } });
     expect(await stateOf(harness, pull)).toMatchObject({
       branches: ['unsettled'],
       entries: [{ createdBy: 'lockkeeper' }],
@@ -172,16 +172,16 @@ describe('the sweep', () => {
 
   it('queues a run that was recorded but not queued, after a minute', async () => {
     const { pull, run } = await openAndRun(harness, 'lost-run', planOf(db('lost-run')));
-    const { intent, repository, plan, environment, scope, commit, branch, options } = run;
+    const { request, repository, plan, environment, scope, commit, branch } = run;
     const asked = {
-      intent,
+      intent: request.intent,
       repository,
       plan: { name: plan.name, path: plan.path },
       environment,
       scope,
       commit,
       branch,
-      options,
+      options: request.options,
       pullRequest: pull.number,
     };
     const dies = async () => {

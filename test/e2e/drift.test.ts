@@ -305,7 +305,7 @@ describe('a run that may not start', () => {
       const seen = await stateOf(harness, pull);
       return seen.checks[0]?.conclusion === 'action_required' ? seen : undefined;
     });
-    expect(after.comments[0]?.body).toContain(run.question?.digest.slice(0, 12));
+    expect(after.comments[0]?.body).toContain(run.approval.request?.digest.slice(0, 12));
     expect(after).toMatchObject({ lease: undefined, entries: [] });
 
     harness.sim.control.edit('github.close', { number: pull.number });
@@ -355,7 +355,7 @@ describe('a plan', () => {
     const { pull, run } = await openAndRun(harness, 'asked', chain('asked'));
     const before = await stateOf(harness, pull);
     const since = now();
-    const { repository, plan, environment, scope, commit, branch, options } = run;
+    const { repository, plan, environment, scope, commit, branch, request } = run;
     const asked = {
       intent: 'plan' as const,
       repository,
@@ -364,7 +364,7 @@ describe('a plan', () => {
       scope,
       commit,
       branch,
-      options,
+      options: request.options,
     };
 
     const id = await createRun(

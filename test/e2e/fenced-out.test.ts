@@ -87,7 +87,7 @@ describe('a worker that stalls until another run takes its lease', () => {
     await deliverPull(harness, takesDelete, 'reopened');
     for (const [at, pull] of [takesCreate, takesUpdate, takesDelete].entries()) {
       const run = await harness.runOf(pull.sha, isPausedOrDone);
-      expect(run).toMatchObject({ outcome: 'complete', tookOver: firsts[at]?.id });
+      expect(run).toMatchObject({ outcome: 'complete', progress: { tookOver: firsts[at]?.id } });
     }
     Object.assign(stood, {
       create: { frozen: create, pull: takesCreate, first: firsts[0] },
@@ -192,7 +192,7 @@ describe('a worker that stalls until another run takes its lease', () => {
     expect(status).toBe(201);
     expect(run).toMatchObject({ outcome: 'fenced-out' });
     const second = await harness.runOf(next.sha);
-    expect(second).toMatchObject({ outcome: 'complete', tookOver: first.id });
+    expect(second).toMatchObject({ outcome: 'complete', progress: { tookOver: first.id } });
     expect(await stateOf(harness, next)).toMatchObject({
       branches: ['fenced-early'],
       entries: [{ createdBy: 'lockkeeper', run: second.id, fence: 2 }],

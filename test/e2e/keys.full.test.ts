@@ -86,7 +86,7 @@ it('rotates the keys of an installation whose functions are warm, and stops its 
     const { run, pull: next } = await pushAndRun(harness, pull, plan(mode), { 'notes.md': String(++pushes) });
     pull = next;
     return (
-      run.problem?.code ??
+      run.progress.problem?.code ??
       (await linesOf(harness, run)).find(({ result }) => result?.problem)?.result?.problem?.code ??
       run.outcome
     );

@@ -7,6 +7,7 @@ import type { CheckRun } from '../../infra/simulator/github/state.ts';
 import type { WebhookInput, WebhookKind } from '../../infra/simulator/github/webhook.ts';
 import { submitDecision } from '../../shared/approvals/submit-decision.ts';
 import type { Run } from '../../shared/model/run/run.ts';
+import type { RequestedApproval } from '../../shared/model/run/run-approval.ts';
 import { systemClock } from '../../shared/platform/clock.ts';
 import { ulids } from '../../shared/platform/ids.ts';
 import { chain, openAndRun, openPull, planOf, queuesOf, stateOf, untilRunsIdle } from './harness/actions.ts';
@@ -52,7 +53,7 @@ async function decide(run: Run, verdict: 'approve' | 'reject'): Promise<Run> {
     log: quiet,
     timing,
   };
-  await submitDecision(ports, run, run.question as NonNullable<Run['question']>, {
+  await submitDecision(ports, run, run.approval.request as RequestedApproval, {
     verdict,
     person: { name: 'robin', through: 'github' },
   });
@@ -66,7 +67,7 @@ describe('a merge to the default branch', () => {
     expect((await sendWebhook('push', { before })).status).toBe(202);
 
     const asked = await harness.runOf(sha, awaitsApproval);
-    expect(asked).toMatchObject({ environment: 'production', scope: 'main', triggeredBy: 'kim' });
+    expect(asked).toMatchObject({ environment: 'production', scope: 'main', request: { triggeredBy: 'kim' } });
     expect(providerWrites(harness, since)).toEqual([]);
     await advanceUntil(harness.emulator, 'the approval request on the commit', () =>
       checksOf(sha).find(({ conclusion }) => conclusion !== null),
@@ -111,7 +112,7 @@ describe('a merge to the default branch', () => {
 
     expect((await sendWebhook('check_run.rerequested', { id: check?.id ?? 0, sender: 'lou' })).status).toBe(202);
     const second = await harness.runOf(sha, (run) => run.id !== first.id && awaitsApproval(run));
-    expect(second).toMatchObject({ retryOf: first.id, triggeredBy: 'lou' });
+    expect(second).toMatchObject({ request: { retryOf: first.id, triggeredBy: 'lou' } });
     expect((await decide(second, 'approve')).outcome).toBe('complete');
     expect(checksOf(sha)).toMatchObject([{ conclusion: 'success', externalId: second.id }]);
   });
@@ -157,7 +158,7 @@ describe('a failed run of a pull request', () => {
       ).status,
     ).toBe(202);
     const [newest] = await untilRunsIdle(harness, pull, 3);
-    expect(newest).toMatchObject({ outcome: 'complete', triggeredBy: 'robin' });
+    expect(newest).toMatchObject({ outcome: 'complete', request: { triggeredBy: 'robin' } });
     expect(await stateOf(harness, pull)).toMatchObject({ branches: ['flaky'], checks: [{ conclusion: 'success' }] });
   });
 });

@@ -111,7 +111,7 @@ describe('two events of one pull request', () => {
 
     expect(outcomes(runs)).toEqual(['complete', 'complete']);
     expect(runs[0]).toMatchObject({ commit: next.sha });
-    expect(runs[0]?.tookOver).toBeUndefined();
+    expect(runs[0]?.progress.tookOver).toBeUndefined();
     await harness.emulator.idle({ ignoreDelayed: true });
     expect(await stateOf(harness, next)).toMatchObject(whole('waits'));
     expect((await expectChain(harness, pull)).map((receipt) => receipt.commit)).toEqual([pull.sha, next.sha]);

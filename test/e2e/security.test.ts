@@ -3,6 +3,7 @@ import { advanceUntil } from '../../functions/demo/harness/until.ts';
 import type { Webhook } from '../../infra/simulator/github/webhook.ts';
 import type { Person } from '../../shared/model/approval/decision.ts';
 import type { Run } from '../../shared/model/run/run.ts';
+import type { RequestedApproval } from '../../shared/model/run/run-approval.ts';
 import { ulids } from '../../shared/platform/ids.ts';
 import { readDecisions, recordDecision } from '../../shared/store/approvals/decision.ts';
 import {
@@ -53,7 +54,7 @@ describe('a pull request author', () => {
     const since = now();
     await deliverPull(harness, pull, 'opened');
     const run = await harness.runOf(pull.sha, (one) => one.phase === 'awaiting');
-    expect(run.question?.digest).toMatch(/^[0-9a-f]{64}$/);
+    expect(run.approval.request?.digest).toMatch(/^[0-9a-f]{64}$/);
     expect(writes(since)).toEqual([]);
   });
 
@@ -73,7 +74,7 @@ describe('a pull request author', () => {
     const run = await harness.runOf(sha);
     onMain({ 'lockkeeper.yaml': null });
     expect(run.outcome).toBe('failed');
-    expect(run.problem?.code).toMatch(/^POLICY_/);
+    expect(run.progress.problem?.code).toMatch(/^POLICY_/);
     expect(writes(since)).toEqual([]);
   });
 
@@ -81,7 +82,7 @@ describe('a pull request author', () => {
     const since = now();
     const reaching = `  - { id: env, adapter: vercel, op: env, values: { KEY: { secret: 'env://../production/STRIPE_KEY' } } }\n`;
     const { run } = await openAndRun(harness, 'reaching', planOf(reaching));
-    expect(run).toMatchObject({ outcome: 'failed', problem: { code: 'PLAN_INVALID' } });
+    expect(run).toMatchObject({ outcome: 'failed', progress: { problem: { code: 'PLAN_INVALID' } } });
     expect(writes(since)).toEqual([]);
   });
 });
@@ -152,7 +153,7 @@ describe('a holder of the webhook secret', () => {
     const run = await harness.runOf(pull.sha);
     onMain({ 'lockkeeper.yaml': null });
     expect(run.repository.defaultBranch).toBe('main');
-    expect(run.problem?.code).toMatch(/^POLICY_/);
+    expect(run.progress.problem?.code).toMatch(/^POLICY_/);
     expect(writes(since)).toEqual([]);
   });
 
@@ -233,7 +234,7 @@ function knowPeople(): void {
 
 /** Records an approval directly and resumes the run. Returns the reason why it was refused. */
 async function refusalOf(at: EmulatorHarness, run: Run, person: Person): Promise<string> {
-  const question = { ...(run.question as NonNullable<Run['question']>), run: run.id };
+  const question = { ...(run.approval.request as RequestedApproval), run: run.id };
   await recordDecision({ table: at.table, ids: ulids() }, question, {
     verdict: 'approve',
     person,

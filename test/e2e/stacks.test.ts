@@ -90,7 +90,7 @@ describe('a stack of a pull request', () => {
     const applied = tool.calls().slice(planned.length);
     expect(rolesOf(applied)).toContain('apply as lockkeeper-stack-apply');
     expect(applied.find(({ call }) => call === 'apply')?.plan).toBe('the saved plan');
-    const diffs = await showFull(asked.question?.digest.slice(0, 12) ?? '');
+    const diffs = await showFull(asked.approval.request?.digest.slice(0, 12) ?? '');
     expect(diffs).toEqual([{ line: 'net', diff: expect.stringContaining('+ input = "ip-1-1"') }]);
     expect(JSON.stringify(diffs)).not.toContain('CANARY');
     for (const { environment } of tool.calls()) {

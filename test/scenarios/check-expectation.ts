@@ -82,7 +82,7 @@ function checkRun(expected: Expectation, { run, runs, report, ledger, questions,
     ...differences(expected.status, runStatus(run), 'status'),
     ...differences(expected.runs, runs.map(runStatus), 'runs'),
     ...differences({ kind, environment, scope, round }, run ?? {}, 'run'),
-    ...problemDifferences(expected.problem, run?.problem ?? report?.problem, 'problem'),
+    ...problemDifferences(expected.problem, run?.progress.problem ?? report?.problem, 'problem'),
     ...differences({ notUndone, kept, managed, stops }, report ?? {}, ''),
     ...(tookOver === undefined ? [] : differences(tookOver === null ? null : '*', report?.tookOver, 'tookOver')),
     ...differences(expected.questions, questions, 'questions'),
@@ -201,7 +201,7 @@ function checkScans(
   { findings, found, notices }: Expectation,
   { runs, log }: Observed,
 ): string[] {
-  const scan = runs.findLast(({ intent }) => intent === 'drift');
+  const scan = runs.findLast(({ request }) => request.intent === 'drift');
   const kept = driftStatesOf(fixture);
   return [
     ...differences(findings, findingsOf(fixture, scan?.id), 'findings'),

@@ -3,6 +3,7 @@
 import { type Entry, isOneTimeEntry } from '../../shared/model/ledger/entry.ts';
 import { identityHash } from '../../shared/model/ledger/identity.ts';
 import type { Run } from '../../shared/model/run/run.ts';
+import { decodeRun } from '../../shared/model/run/run-codec.ts';
 import type { RunLine } from '../../shared/model/run/run-line.ts';
 import { runScope } from '../../shared/model/run/run-scope.ts';
 import type { Item } from '../../shared/ports/table.ts';
@@ -68,7 +69,7 @@ export async function brokenChains({ house }: ScenarioFixture, tampered: boolean
 /** Once idle, no lease, work item or intent remains, and claims match ledger entries. */
 export function leftoverState({ house }: ScenarioFixture): string[] {
   const items = house.memory.items();
-  const runs = items.filter((item) => item['item'] === 'run') as unknown as Run[];
+  const runs = items.filter((item) => item['item'] === 'run').map(decodeRun);
   const active = runs.filter(({ phase }) => phase !== 'done' && phase !== 'waiting' && phase !== 'awaiting');
   if (active.length > 0) return active.map(({ id, phase }) => `I11: run ${id} is stuck in phase ${phase}`);
   const done = new Set(runs.filter(({ phase }) => phase === 'done').map(({ id }) => `RUN#${id}`));

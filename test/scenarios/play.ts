@@ -172,7 +172,7 @@ async function checkSecondApply(fixture: ScenarioFixture, last: Observed | undef
   const run = last?.run;
   if (run?.kind !== 'apply' || run.outcome !== 'complete' || fixture.scenario.host === 'machine') return [];
   // A dashboard request applies part of a plan and cannot be retried.
-  if (fixture.house.runs().at(-1)?.id !== run.id || run.options.ticked) return [];
+  if (fixture.house.runs().at(-1)?.id !== run.id || run.request.options.dashboardRequest) return [];
   const was = takeBaseline(fixture);
   await retryRun(fixture.house.world(), run);
   await fixture.house.quiet();
@@ -180,7 +180,7 @@ async function checkSecondApply(fixture: ScenarioFixture, last: Observed | undef
   return seen.writes.length === 0 && seen.run?.outcome === 'complete'
     ? []
     : [
-        `I3: it wrote ${seen.writes.map(({ method, path }) => `${method} ${path}`).join(', ') || 'nothing'} and ended ${seen.run?.outcome}: ${seen.run?.problem?.message ?? ''}`,
+        `I3: it wrote ${seen.writes.map(({ method, path }) => `${method} ${path}`).join(', ') || 'nothing'} and ended ${seen.run?.outcome}: ${seen.run?.progress.problem?.message ?? ''}`,
       ];
 }
 

@@ -64,12 +64,12 @@ const states: Readonly<
     async play(harness, { decide }) {
       const id = await harness.command({ commit, environment: 'production', scope: 'main' });
       await harness.quiet();
-      const { question, repository } = await harness.run(id);
-      if (question === undefined) throw new Error('the run asks nothing');
+      const { approval, repository } = await harness.run(id);
+      if (approval.request === undefined) throw new Error('the run asks nothing');
       const at = new Date(harness.clock.now()).toISOString();
       await decide(
         harness.world(),
-        { ...question, run: id },
+        { ...approval.request, run: id },
         { verdict: 'approve', person: { name: 'kim', through: 'machine' }, at },
       );
       await harness.world().queues.control({ format: 1, run: id, group: repository.id });

@@ -1,5 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Run } from '../../shared/model/run/run.ts';
+import type { RequestedApproval } from '../../shared/model/run/run-approval.ts';
+import { decodeRun } from '../../shared/model/run/run-codec.ts';
 import { recordDecision } from '../../shared/store/approvals/decision.ts';
 import { verifyChain } from '../../shared/store/receipts/verify-chain.ts';
 import { scopePath } from '../../shared/table/keys.ts';
@@ -13,8 +15,8 @@ const runsOf = (harness: Harness): Run[] =>
   harness.memory
     .items()
     .filter((item) => item['item'] === 'run')
-    .map((item) => item as unknown as Run)
-    .sort((a, b) => a.startedAt.localeCompare(b.startedAt));
+    .map((item) => decodeRun(item))
+    .sort((a, b) => a.request.startedAt.localeCompare(b.request.startedAt));
 
 const onlyRun = (harness: Harness): Run => runsOf(harness)[0] as Run;
 
@@ -83,7 +85,7 @@ describe('state from the previous format', () => {
 
 async function answered(harness: Harness, verdict: 'approve' | 'reject'): Promise<Run> {
   const run = onlyRun(harness);
-  const { q, digest } = run.question as NonNullable<Run['question']>;
+  const { q, digest } = run.approval.request as RequestedApproval;
   const at = new Date(harness.clock.now()).toISOString();
   await recordDecision(
     harness.world(),
@@ -98,9 +100,13 @@ async function answered(harness: Harness, verdict: 'approve' | 'reject'): Promis
 describe('a pending approval from the previous format', () => {
   it('is approved under its original digest and applied once (I7, I12)', async () => {
     const harness = await restore(readFixture('parked'));
-    const { question } = onlyRun(harness);
+    const { approval } = onlyRun(harness);
     const done = await answered(harness, 'approve');
-    expect(done).toMatchObject({ phase: 'done', outcome: 'complete', question: { q: 1, digest: question?.digest } });
+    expect(done).toMatchObject({
+      phase: 'done',
+      outcome: 'complete',
+      approval: { request: { q: 1, digest: approval.request?.digest } },
+    });
     expect(harness.provider.names()).toEqual(three);
     expect(harness.provider.writes).toHaveLength(3);
     expect(harness.states.open.size).toBe(0);
@@ -112,7 +118,7 @@ describe('a pending approval from the previous format', () => {
     expect(await answered(harness, 'approve')).toMatchObject({
       phase: 'done',
       outcome: 'complete',
-      question: { q: 1 },
+      approval: { request: { q: 1 } },
     });
     expect(harness.provider.writes).toHaveLength(3);
   });
@@ -141,7 +147,7 @@ it('an approved run applies its plan, and its receipt names the approver (I7)', 
   const harness = await restore(readFixture('approved'));
   await harness.quiet();
   const run = onlyRun(harness);
-  expect(run).toMatchObject({ phase: 'done', outcome: 'complete', honoured: { q: 1 } });
+  expect(run).toMatchObject({ phase: 'done', outcome: 'complete', approval: { consumed: { q: 1 } } });
   expect(harness.provider.names()).toEqual(three);
   expect((await harness.report(run.id)).decisions).toMatchObject([{ verdict: 'approve', person: 'kim' }]);
 });

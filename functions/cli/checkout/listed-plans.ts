@@ -3,7 +3,7 @@ import { z } from 'zod';
 import type { Problem } from '../../../shared/errors/error.ts';
 import { isPlainMap } from '../../../shared/json/json-value.ts';
 import { defaultPlanPath } from '../../../shared/model/config/plan.ts';
-import type { PlanSource } from '../../../shared/model/run/run.ts';
+import type { PlanSource } from '../../../shared/model/run/run-request.ts';
 import { defaultTip } from '../../../shared/platform/git/default-tip.ts';
 import { gitIn } from '../../../shared/platform/git/git.ts';
 import { readFileUpTo } from '../../../shared/platform/read-limited.ts';

@@ -2,6 +2,7 @@ import { beforeEach, expect, it } from 'vitest';
 import { submitDecision } from '../../../shared/approvals/submit-decision.ts';
 import { retryRun } from '../../../shared/lifecycle/control/retry.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
+import type { RequestedApproval } from '../../../shared/model/run/run-approval.ts';
 import { createHarness, type Harness, repository } from '../../../test/support/harness/harness.ts';
 import type { Store } from '../model/session.ts';
 import { recordOrFindDecision } from './decide.ts';
@@ -16,7 +17,7 @@ beforeEach(() => {
 async function decided(id: string, verdict: 'approve' | 'reject'): Promise<Run> {
   await harness.quiet();
   const run = await harness.run(id);
-  await submitDecision(harness.world(), run, run.question as NonNullable<Run['question']>, { verdict, person: kim });
+  await submitDecision(harness.world(), run, run.approval.request as RequestedApproval, { verdict, person: kim });
   await harness.quiet();
   return harness.run(id);
 }
@@ -30,9 +31,9 @@ it('does not report an old rejection for a plan that was later approved and appl
   harness.clock.advance(1000);
   const applied = await decided(await retryRun(harness.world(), rejected), 'approve');
   expect([rejected.outcome, applied.outcome]).toEqual(['rejected', 'complete']);
-  expect(applied.question?.digest).toBe(rejected.question?.digest);
+  expect(applied.approval.request?.digest).toBe(rejected.approval.request?.digest);
 
-  const prefix = (applied.question as NonNullable<Run['question']>).digest.slice(0, 12);
+  const prefix = (applied.approval.request as RequestedApproval).digest.slice(0, 12);
   const notes: string[] = [];
   const say = (verdict: 'approve' | 'reject') =>
     recordOrFindDecision(harness.world() as unknown as Store, repository.id, prefix, { verdict, person: kim }, (text) =>

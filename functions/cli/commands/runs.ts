@@ -44,28 +44,26 @@ export interface ListedRun {
 export const listedRun = ({
   id,
   kind,
-  intent,
-  options,
+  request,
   environment,
   scope,
   commit,
   phase,
   outcome,
-  startedAt,
-  question,
+  approval,
 }: Run): ListedRun => ({
   run: id,
-  kind: kind ?? intent,
-  ...(options.undo === undefined ? {} : { undoes: options.undo }),
-  ...(options.forget && { forgets: true }),
-  ...(options.moveTo && { movesTo: options.moveTo.plan.name }),
+  kind: kind ?? request.intent,
+  ...(request.options.undo === undefined ? {} : { undoes: request.options.undo }),
+  ...(request.options.forget && { forgets: true }),
+  ...(request.options.moveTo && { movesTo: request.options.moveTo.plan.name }),
   environment,
   scope,
   commit,
   phase,
   status: phase === 'awaiting' ? phase : (outcome ?? null),
-  startedAt,
-  ...(question ? { digest: question.digest } : {}),
+  startedAt: request.startedAt,
+  ...(approval.request ? { digest: approval.request.digest } : {}),
 });
 
 /** Scans are frequent and repetitive, so only the latest per plan and environment is listed. */
@@ -132,7 +130,7 @@ export const listApprovals = (store: FreezePorts, open: readonly PendingApproval
 export async function waitingRows(store: Store, waiting: readonly Run[], flags: HintFlags): Promise<string[]> {
   const rows = await Promise.all(
     waiting
-      .filter(({ phase, report }) => phase === 'waiting' && report !== undefined)
+      .filter(({ phase, progress }) => phase === 'waiting' && progress.report !== undefined)
       .map(async (run) => {
         const { lines } = reportWithFlags(await loadRunReport(store, run), flags);
         return lines

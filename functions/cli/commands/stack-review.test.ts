@@ -1,11 +1,12 @@
 /** Reviewing a stack's run: the diff, errors, the lock's holder and unsaved state. */
+
 import { mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { handleDeadLine } from '../../../shared/dispatch/dead-letter.ts';
-import { approvalRequestOf, type Run } from '../../../shared/model/run/run.ts';
+import { type Run } from '../../../shared/model/run/run.ts';
 import { renderCheck } from '../../../shared/render/github/check.ts';
 import { renderComment } from '../../../shared/render/github/comment.ts';
 import { openCard } from '../../../shared/render/slack/card.ts';
@@ -18,6 +19,7 @@ import {
   stackLine,
   stacksPolicy,
 } from '../../../test/support/harness/stacks.ts';
+import { approvalRequestOf } from '../../../test/support/harness/stored-run.ts';
 import { toolFailed } from '../../../test/support/ports/fake-stacks.ts';
 import type { Backend } from '../backends/backend.ts';
 import { parseCommandLine } from '../command-line.ts';

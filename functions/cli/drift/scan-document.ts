@@ -13,7 +13,7 @@ import type { ReadRequest } from './read-request.ts';
 
 /** Builds the drift document of a finished scan. @throws LockkeeperError if the scan read nothing. */
 export function documentOfScan({ run, findings }: ScanOutcome, request: ReadRequest, version: string): ReadDocument {
-  const problem = findings?.problem ?? (findings ? undefined : run.problem);
+  const problem = findings?.problem ?? (findings ? undefined : run.progress.problem);
   if (problem) throw new LockkeeperError(problem);
   if (!findings)
     throw new LockkeeperError({
@@ -32,7 +32,7 @@ export function documentOfScan({ run, findings }: ScanOutcome, request: ReadRequ
 /** Adds notes about policy settings that had no effect. */
 function withNotes(
   document: ReadDocument,
-  { warnings = [] }: Run,
+  { progress: { warnings = [] } }: Run,
   { unmatched = [] }: Pick<Findings, 'unmatched'>,
 ): ReadDocument {
   const policyNotes = warnings.filter(({ code }) => code === 'POLICY_DOUBTFUL').map(({ message }) => message);

@@ -1,7 +1,9 @@
 /** Runs on the in-memory installation, with keys that each invocation reloads from two secrets. */
+
 import { randomBytes } from 'node:crypto';
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { Run } from '../../../shared/model/run/run.ts';
+import type { RunRequest } from '../../../shared/model/run/run-request.ts';
 import { always } from '../../../shared/ports/condition.ts';
 import { type Keys, type KeyUse, keysOf, keyUses } from '../../../shared/secrets/key-ring.ts';
 import { keyRecordKey } from '../../../shared/store/keys/key-use.ts';
@@ -42,11 +44,11 @@ const producer = { id: 'p', things: { x: '1' } };
 const lines = (mode = 'classic') => [producer, { id: 'd', things: { token: { from: 'p.once' }, mode } }];
 const value = (name: string) => harness.provider.find(name)?.value;
 const problemOf = async (run: Run) =>
-  run.problem ?? (await harness.report(run.id)).lines.find(({ problem }) => problem)?.problem;
+  run.progress.problem ?? (await harness.report(run.id)).lines.find(({ problem }) => problem)?.problem;
 const ledger = () => harness.memory.items(({ sk }) => sk.startsWith('LEDGER#'));
 const reset = async () => resetKeys(store, (await surveyKeys(store)).keys.filter(isLost));
 
-async function command(commit: string, more: Partial<Pick<Run, 'intent' | 'options'>>): Promise<Run> {
+async function command(commit: string, more: Partial<Pick<RunRequest, 'intent' | 'options'>>): Promise<Run> {
   const id = await harness.command({
     commit,
     start: newKey(),
@@ -72,9 +74,11 @@ describe.each(keyUses)('a replaced %s key', (use) => {
     for (const intent of ['plan', 'apply', 'drift', 'prune', 'destroy'] as const)
       expect(await command('one', { intent }), intent).toMatchObject({
         outcome: 'failed',
-        problem: { code: 'KEY_CHANGED' },
+        progress: { problem: { code: 'KEY_CHANGED' } },
       });
-    expect((await harness.release(8, 'other', [{ id: 'n', things: { n: '1' } }])).problem?.code).toBe('KEY_CHANGED');
+    expect((await harness.release(8, 'other', [{ id: 'n', things: { n: '1' } }])).progress.problem?.code).toBe(
+      'KEY_CHANGED',
+    );
     await expect(rotateKeys(store)).rejects.toMatchObject({ code: 'KEY_CHANGED' });
     expect([ledger(), harness.provider.writes.length]).toEqual([stored, writes]);
     secrets[use] = original;
@@ -84,7 +88,10 @@ describe.each(keyUses)('a replaced %s key', (use) => {
   it('stops an approved run', async () => {
     const asked = await nextRun(harness, 'one', lines());
     secrets[use] = newKey();
-    expect(await answer(harness, asked)).toMatchObject({ outcome: 'failed', problem: { code: 'KEY_CHANGED' } });
+    expect(await answer(harness, asked)).toMatchObject({
+      outcome: 'failed',
+      progress: { problem: { code: 'KEY_CHANGED' } },
+    });
     expect(harness.provider.writes).toEqual([]);
   });
 
@@ -115,7 +122,7 @@ describe('after a rotation', () => {
     await approvedRun(harness, 'one', lines());
     const asked = await nextRun(harness, 'two', lines('new'));
     await rotateKeys(store);
-    expect(await answer(harness, asked)).toMatchObject({ outcome: 'complete', question: { q: 1 } });
+    expect(await answer(harness, asked)).toMatchObject({ outcome: 'complete', approval: { request: { q: 1 } } });
     expect(value('mode')).toBe('new');
   });
 
@@ -124,7 +131,7 @@ describe('after a rotation', () => {
     await rotateKeys(store);
     await retireKeys(store, false);
     const again = await answer(harness, asked);
-    expect(again).toMatchObject({ phase: 'awaiting', question: { q: 2 } });
+    expect(again).toMatchObject({ phase: 'awaiting', approval: { request: { q: 2 } } });
     expect((await answer(harness, again)).outcome).toBe('complete');
   });
 
@@ -179,7 +186,7 @@ describe('after a rotation', () => {
     const asked = await nextRun(harness, 'one', [stackLine('net', { size: 'small' })]);
     await rotateKeys(store);
     const again = await answer(harness, asked);
-    expect(again).toMatchObject({ phase: 'awaiting', question: { q: 2 } });
+    expect(again).toMatchObject({ phase: 'awaiting', approval: { request: { q: 2 } } });
     expect((await answer(harness, again)).outcome).toBe('complete');
   });
 

@@ -1,7 +1,7 @@
 import type { LineCommandRequest } from '../../../events/line-command.ts';
 import type { Engine, Read } from '../../../shared/drift/format/record.ts';
 import { LockkeeperError } from '../../../shared/errors/error.ts';
-import type { RunOptions } from '../../../shared/model/run/run.ts';
+import type { RunOptions } from '../../../shared/model/run/run-request.ts';
 import type { SetupFlags } from './setup-flags.ts';
 
 /** The commands that start a run. */

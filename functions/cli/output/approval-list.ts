@@ -37,18 +37,21 @@ export const toListedApproval = ({ digest, expiresAt, run }: PendingApproval, fr
 });
 
 /** An undo, forget or move is stored as a prune, but is shown to users under its own name. */
-export const runKindOf = ({ kind, intent, options }: Pick<Run, 'kind' | 'intent' | 'options'>): string =>
-  options.forget ? 'forget' : options.moveTo ? 'move' : options.undo === undefined ? (kind ?? intent) : 'undo';
+export const runKindOf = ({ kind, request }: Pick<Run, 'kind' | 'request'>): string =>
+  request.options.forget
+    ? 'forget'
+    : request.options.moveTo
+      ? 'move'
+      : request.options.undo === undefined
+        ? (kind ?? request.intent)
+        : 'undo';
 
-function approvalsOf({
-  question,
-  approvals,
-  required = 1,
-}: PendingApproval['run']): Pick<ListedApproval, 'approvals' | 'approved'> {
+function approvalsOf({ approval, settings }: Run): Pick<ListedApproval, 'approvals' | 'approved'> {
+  const { partial, request } = approval;
   const given =
-    approvals && approvals.q === question?.q
-      ? { by: approvals.by, required: approvals.required }
-      : { by: [], required };
+    partial && partial.q === request?.q
+      ? { by: partial.by, required: partial.required }
+      : { by: [], required: settings.required ?? 1 };
   return {
     ...(given.required > 1 && { approvals: given }),
     ...(given.by.length >= given.required && { approved: given.by }),

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import type { Run } from '../../../shared/model/run/run.ts';
+import { decodeRun, encodeRun } from '../../../shared/model/run/run-codec.ts';
 import {
   decisionCommands,
   envelopeWithFlags,
@@ -89,13 +90,13 @@ it('names the command in a help hint, and the installation in a setup hint', () 
 });
 
 it('completes a logged problem for its run, and does not suggest retrying a dashboard request', () => {
-  const run = {
+  const run = decodeRun({
     id: digest,
     environment: 'production',
     branch: 'main',
     plan: { path: 'data.yaml' },
     options: {},
-  } as Run;
+  });
   const problem = {
     code: 'INTERRUPTED',
     message: 'It crashed.',
@@ -105,5 +106,7 @@ it('completes a logged problem for its run, and does not suggest retrying a dash
     problemOfRunWithFlags(problem, { sim: true, local: false, stateDir: '.lockkeeper', pr: 7 }, of).hint;
   const show = 'See `lockkeeper show --env production --branch main --plan data.yaml --sim`';
   expect(hintOf(run)).toBe(`${show}, then run \`lockkeeper retry 3f2a9c81e4d0 --sim\`.`);
-  expect(hintOf({ ...run, options: { ticked: {} } } as Run)).toBe(`${show}, then select the dashboard checkbox again.`);
+  expect(hintOf(decodeRun({ ...encodeRun(run), options: { ticked: {} } }))).toBe(
+    `${show}, then select the dashboard checkbox again.`,
+  );
 });

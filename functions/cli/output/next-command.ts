@@ -11,6 +11,7 @@ import {
 } from '../../../shared/model/run/complete-commands.ts';
 import type { RunReport } from '../../../shared/model/run/report.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
+import { isDashboardRun } from '../../../shared/model/run/run.ts';
 import { completeProblem, completeReport, contextOfReport } from '../../../shared/render/text/complete-report.ts';
 import type { Invocation } from '../model/input.ts';
 import type { Envelope } from './envelope.ts';
@@ -76,13 +77,17 @@ export const withInstallation = (text: string, installation: string | undefined)
 
 /** Also fills in the code's default hint. */
 export function problemWithFlags(problem: Problem, given: HintFlags, report?: RunReport): Problem {
-  const { hint = codes[problem.code].hint, ...rest } = completeProblem(problem, contextOf(given, report), report);
+  const { hint = codes[problem.code].hint, ...rest } = completeProblem(
+    problem,
+    contextOf(given, report),
+    report?.ticked !== undefined,
+  );
   return { ...rest, hint: withFlags(hint, given, report) };
 }
 
 /** Completes the commands of a problem that a run logged. */
 export const problemOfRunWithFlags = (problem: Problem, given: HintFlags, run: Run): Problem =>
-  completeProblem(problem, { ...contextOf(given), ...contextOfRun(run) }, run.options);
+  completeProblem(problem, { ...contextOf(given), ...contextOfRun(run) }, isDashboardRun(run));
 
 /** Completes every command in a report. */
 export const reportWithFlags = (report: RunReport, given: HintFlags): RunReport =>

@@ -106,7 +106,7 @@ async function describeClosedRequests(
     closed.map(async ({ run: id, q }): Promise<[string, string]> => {
       const [run, decisions] = await Promise.all([readRun(table, id), readDecisions(table, { digest, run: id, q })]);
       const verdicts = decisions.map(({ verdict, person }) => `${verbs[verdict]} by ${plain(person.name)}`);
-      const isLast = run?.question?.q === q;
+      const isLast = run?.approval.request?.q === q;
       const state =
         run === undefined
           ? []

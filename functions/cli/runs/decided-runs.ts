@@ -1,15 +1,16 @@
-import { approvalRequestOf, type Run } from '../../../shared/model/run/run.ts';
+import type { RunWithRequest } from '../../../shared/model/run/run.ts';
+import { type Run } from '../../../shared/model/run/run.ts';
 import { readDecisions } from '../../../shared/store/approvals/decision.ts';
 import { listPendingApprovals } from '../../../shared/store/approvals/find-request.ts';
 import { findActiveFreeze } from '../../../shared/store/freezes/active-freeze.ts';
 import type { Store } from '../model/session.ts';
 
 /** For local runs, one decision is enough regardless of the policy. */
-export async function hasDecision({ table }: Pick<Store, 'table'>, run: Run): Promise<boolean> {
-  return (await readDecisions(table, { ...approvalRequestOf(run), run: run.id })).length > 0;
+export async function hasDecision({ table }: Pick<Store, 'table'>, run: RunWithRequest): Promise<boolean> {
+  return (await readDecisions(table, { ...run.approval.request, run: run.id })).length > 0;
 }
 
-export async function isReadyToResume(store: Pick<Store, 'table' | 'clock'>, run: Run): Promise<boolean> {
+export async function isReadyToResume(store: Pick<Store, 'table' | 'clock'>, run: RunWithRequest): Promise<boolean> {
   return (await hasDecision(store, run)) && !(await findActiveFreeze(store, run));
 }
 

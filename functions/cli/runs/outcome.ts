@@ -46,8 +46,9 @@ export interface PlanFacts {
 
 /** Returns undefined for other kinds of run, and if the plan file was not found. */
 export async function planFacts(store: Store, run: Run): Promise<PlanFacts | undefined> {
-  const { intent, plan, protects = [] } = run;
-  if (intent !== 'plan' || plan.hash === undefined) return undefined;
+  const { request, plan } = run;
+  const { protects = [] } = run.settings;
+  if (request.intent !== 'plan' || plan.hash === undefined) return undefined;
   return {
     planHash: plan.hash,
     requiresApproval: protects.length > 0,

@@ -13,10 +13,13 @@ it('waits until a superseded run has closed its approval request', async () => {
   for (
     let message = harness.queues.take();
     message;
-    message = (await harness.run(older.id)).stopping ? undefined : harness.queues.take()
+    message = (await harness.run(older.id)).progress.stopping ? undefined : harness.queues.take()
   )
     await harness.deliver(message);
-  expect(await harness.run(older.id)).toMatchObject({ phase: 'awaiting', stopping: { cause: 'superseded' } });
+  expect(await harness.run(older.id)).toMatchObject({
+    phase: 'awaiting',
+    progress: { stopping: { cause: 'superseded' } },
+  });
 
   // The remaining messages are delivered only once the command is waiting.
   const progress = { show: () => void harness.quiet() } as unknown as Progress;

@@ -1,7 +1,9 @@
 import { setTimeout } from 'node:timers/promises';
 import { isPlanLine } from '../../../shared/engine/redeploy/line-results.ts';
 import { LockkeeperError } from '../../../shared/errors/error.ts';
-import { approvalRequestOf, isCancelled, parseRun, type Run } from '../../../shared/model/run/run.ts';
+import type { RunWithRequest } from '../../../shared/model/run/run.ts';
+import { isCancelled, type Run } from '../../../shared/model/run/run.ts';
+import { parseRun } from '../../../shared/model/run/run-codec.ts';
 import { isRemoval } from '../../../shared/model/run/run-kind.ts';
 import type { RunLine } from '../../../shared/model/run/run-line.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
@@ -43,16 +45,16 @@ const wakeEveryMs = 1_000;
 export const isPausedOrDone = ({ phase }: Pick<Run, 'phase'>): boolean =>
   phase === 'done' || phase === 'waiting' || phase === 'awaiting';
 
-const isBeingSuperseded = ({ phase, stopping }: Run): boolean =>
-  phase === 'awaiting' && stopping?.cause === 'superseded';
+const isBeingSuperseded = ({ phase, progress }: Run): boolean =>
+  phase === 'awaiting' && progress.stopping?.cause === 'superseded';
 
 /** An awaiting run counts as paused only once its approval request is stored and any decision just made has been processed. */
 async function canStopPolling(store: Store, run: Run, decidedRequest: number | undefined): Promise<boolean> {
   // The run has not processed its cancellation yet.
   if (isCancelled(run) && run.phase !== 'done') return false;
   if (isBeingSuperseded(run)) return false;
-  if (run.phase !== 'awaiting' || !run.question) return isPausedOrDone(run);
-  const { digest, q } = run.question;
+  if (run.phase !== 'awaiting' || !run.approval.request) return isPausedOrDone(run);
+  const { digest, q } = run.approval.request;
   if (q === decidedRequest) return remainsAwaiting(store, run);
   return (await readApprovalRequest(store.table, digest, run.id, q)) !== undefined;
 }
@@ -81,7 +83,7 @@ export async function pollRun(
     if (await canStopPolling(session.store, run, decidedRequest)) return run;
     if (
       leaseSeconds !== undefined &&
-      run.waitsUntil !== undefined &&
+      run.timers.leaseRetryAt !== undefined &&
       run.phase === 'preparing' &&
       Date.now() - began > leaseSeconds * 1000
     )
@@ -104,13 +106,13 @@ export async function pollRun(
 }
 
 /** Whether the run has processed a withdrawal, or is approved but blocked by a freeze. Reads the freeze again, because the run's copy may be out of date. */
-async function remainsAwaiting(store: Store, run: Run): Promise<boolean> {
-  const { q, expiresAt } = approvalRequestOf(run);
+async function remainsAwaiting(store: Store, run: RunWithRequest): Promise<boolean> {
+  const { q, expiresAt } = run.approval.request;
   if (expiresAt <= store.clock.now()) return false;
-  const approvals = run.approvals?.q === q ? run.approvals : undefined;
+  const approvals = run.approval.partial?.q === q ? run.approval.partial : undefined;
   if (!(await hasDecision(store, run))) return approvals === undefined || approvals.by.length === 0;
   const isApproved = approvals !== undefined && approvals.by.length >= approvals.required;
-  return isApproved && run.frozen?.q === q && (await findActiveFreeze(store, run)) !== undefined;
+  return isApproved && run.approval.freeze?.q === q && (await findActiveFreeze(store, run)) !== undefined;
 }
 
 function leaseTimeoutError({ id }: Run, seconds: number): LockkeeperError {
@@ -148,7 +150,7 @@ export async function finishSuperseded(
 
 /** Whether the run lost the workers that it started with, and no step holds a live claim on it. */
 const isAbandoned = (session: Session, run: Run): boolean =>
-  Date.parse(run.startedAt) < session.since && (run.step?.until ?? 0) < session.store.clock.now();
+  Date.parse(run.request.startedAt) < session.since && (run.progress.step?.until ?? 0) < session.store.clock.now();
 
 const phaseLabels: Partial<Record<Run['phase'], string>> = {
   preparing: 'Preparing',

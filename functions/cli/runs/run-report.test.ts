@@ -11,7 +11,7 @@ it('reports the current freeze, even if the run’s copy is out of date', async 
   await harness.quiet();
   const run = await harness.run(id);
   expect(run).toMatchObject({ phase: 'awaiting' });
-  expect(run.frozen).toBeUndefined();
+  expect(run.approval.freeze).toBeUndefined();
 
   const world = harness.world();
   const about = { policy: policyOf(), repository, environment: 'production' };
@@ -25,7 +25,7 @@ it('reports the current freeze, even if the run’s copy is out of date', async 
 
   await harness.quiet();
   const stored = await harness.run(id);
-  expect(stored.frozen).toBeDefined();
+  expect(stored.approval.freeze).toBeDefined();
   await setFreeze(world, about, 'thaw', { ...word, start: 'unfreeze' });
   expect((await loadRunReport(world, stored)).frozen).toBeUndefined();
 });

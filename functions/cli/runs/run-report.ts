@@ -10,24 +10,24 @@ import type { Store } from '../model/session.ts';
 /** Loads the report of a run's latest round, with its current approvals. @throws LockkeeperError NOT_FOUND, RECEIPT_CORRUPT, RECEIPT_VERSION */
 export async function loadRunReport(
   store: Pick<Store, 'objects' | 'table' | 'clock'>,
-  run: Pick<
-    Run,
-    'id' | 'phase' | 'report' | 'question' | 'approvals' | 'frozen' | 'repository' | 'environment' | 'protects'
-  >,
+  run: Pick<Run, 'id' | 'phase' | 'progress' | 'approval' | 'repository' | 'environment' | 'settings'>,
 ): Promise<RunReport> {
   const { objects } = store;
-  const stored = run.report === undefined ? undefined : await objects.get(run.report);
+  const stored = run.progress.report === undefined ? undefined : await objects.get(run.progress.report);
   if (!stored)
     throw new LockkeeperError({
       code: 'NOT_FOUND',
       message: `Run ${run.id} has no report: it is ${phaseLabels[run.phase]}.`,
     });
   const report = parseReport(stored.body, run.id);
-  if (!run.question || report.status !== 'awaiting') return report;
+  if (!run.approval.request || report.status !== 'awaiting') return report;
   // Read the freeze directly, because the run's copy lags when a freeze starts or ends.
-  const { frozen: _recorded, ...awaiting } = run;
+  const { freeze: _recorded, ...approval } = run.approval;
   const freeze = await findActiveFreeze(store, run);
-  return withApprovalProgress(report, freeze ? { ...awaiting, frozen: { ...freeze, q: run.question.q } } : awaiting);
+  return withApprovalProgress(
+    report,
+    freeze ? { ...approval, freeze: { ...freeze, q: run.approval.request.q } } : approval,
+  );
 }
 
 function parseReport(body: string, run: string): RunReport {

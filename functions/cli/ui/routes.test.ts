@@ -3,7 +3,7 @@ import { driftRecord } from '../../../shared/drift/format/drift-record.ts';
 import { failedRead, readDocument } from '../../../shared/drift/format/read-document.ts';
 import { driftLine, driftStart, encodeDriftLine } from '../../../shared/drift/format/stream.ts';
 import { LockkeeperError } from '../../../shared/errors/error.ts';
-import { approvalRequestOf, type Run } from '../../../shared/model/run/run.ts';
+import { type Run } from '../../../shared/model/run/run.ts';
 import { latestKey } from '../../../shared/store/receipts/chain.ts';
 import { parseReceipt } from '../../../shared/store/receipts/codec.ts';
 import { scopePath } from '../../../shared/table/keys.ts';
@@ -11,6 +11,7 @@ import { answer, runAwaitingApproval } from '../../../test/support/harness/appro
 import { createHarness, type Harness, repository } from '../../../test/support/harness/harness.ts';
 import { fire, hour, released, scanned } from '../../../test/support/harness/scans.ts';
 import { createStackHarness, stackLine } from '../../../test/support/harness/stacks.ts';
+import { approvalRequestOf } from '../../../test/support/harness/stored-run.ts';
 import type { UiClient } from '../../../test/support/ui/client.ts';
 import { serveUi } from '../../../test/support/ui/serve.ts';
 import { pullRequestUrl } from './queries/overview.ts';

@@ -1,9 +1,9 @@
 import { once } from 'node:events';
 import { type IncomingMessage, request } from 'node:http';
 import { expect, test } from 'vitest';
-import { approvalRequestOf } from '../../../shared/model/run/run.ts';
 import { runAwaitingApproval } from '../../../test/support/harness/approvals.ts';
 import { createHarness } from '../../../test/support/harness/harness.ts';
+import { approvalRequestOf } from '../../../test/support/harness/stored-run.ts';
 import { serveUi, shellSecret } from '../../../test/support/ui/serve.ts';
 
 /** `fetch` cannot set the Host header. */

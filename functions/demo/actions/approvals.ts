@@ -40,7 +40,7 @@ export async function approveByCli(context: DemoContext, login: Login, run: Run)
     action: 'approve',
     requestId: store.ids.fresh(),
     run: run.id,
-    q: run.question?.q ?? 0,
+    q: run.approval.request?.q ?? 0,
     digest: digestOf(run),
   });
 }

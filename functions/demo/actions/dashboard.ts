@@ -24,7 +24,7 @@ export function dashboardOf({ harness }: DemoContext, says: string): Promise<Iss
 export async function scheduledScan(context: DemoContext): Promise<Run> {
   const before = new Set((await context.harness.runs({ list: 'scan' })).map(({ id }) => id));
   await context.harness.emulator.invoke('schedule', { scheduledAt: new Date().toISOString() });
-  return newRun(context, 'scan', (run) => run.options.scan?.by === 'schedule' && !before.has(run.id));
+  return newRun(context, 'scan', (run) => run.request.options.scan?.by === 'schedule' && !before.has(run.id));
 }
 
 /** Selects a checkbox, on a stack's row if `line` is given, and waits for the run that it starts. */
@@ -36,13 +36,17 @@ export async function selectCheckbox(
   line?: string,
 ): Promise<Run> {
   await editCheckbox(context, number, line === undefined ? `<!-- lockkeeper:${box} ` : ` line="${line}"`, author);
-  return newRun(context, 'run', ({ options: { ticked } }) => ticked?.box === box && ticked.line === line);
+  return newRun(
+    context,
+    'run',
+    ({ request }) => request.options.dashboardRequest?.box === box && request.options.dashboardRequest.line === line,
+  );
 }
 
 /** Selects the rescan checkbox and waits for the scan. */
 export async function rescan(context: DemoContext, number: number, author: string): Promise<Run> {
   await editCheckbox(context, number, '<!-- lockkeeper:rescan ', author);
-  return newRun(context, 'scan', (run) => run.options.scan?.by === 'person');
+  return newRun(context, 'scan', (run) => run.request.options.scan?.by === 'person');
 }
 
 async function editCheckbox(context: DemoContext, number: number, box: string, author: string): Promise<void> {

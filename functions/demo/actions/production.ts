@@ -52,14 +52,14 @@ async function deliverPush({ harness }: DemoContext): Promise<void> {
 
 /** Waits until a commit's run has published its `q`th approval request. */
 export async function untilApprovalRequested(context: DemoContext, commit: string, q = 1): Promise<Run> {
-  const run = await runOf(context, commit, ({ phase, question }) => phase === 'awaiting' && question?.q === q);
+  const run = await runOf(context, commit, ({ phase, approval }) => phase === 'awaiting' && approval.request?.q === q);
   await untilIdle(context);
   return run;
 }
 
 export function digestOf(run: Run): string {
-  if (!run.question) throw new DemoFailed(`run ${run.id} has no approval request`);
-  return run.question.digest;
+  if (!run.approval.request) throw new DemoFailed(`run ${run.id} has no approval request`);
+  return run.approval.request.digest;
 }
 
 /** Commits the policy that names the approvers, unless the default branch has one. */

@@ -36,7 +36,7 @@ export const drift: Chapter = {
     const repair = await selectCheckbox(context, drifted.number, 'repair', 'robin');
     page.run(repair, 'ticked');
     const { decisions, ticked } = await reportOf(context, repair);
-    check(repair.outcome === 'complete', 'the repair run is complete', repair.problem ?? repair.outcome);
+    check(repair.outcome === 'complete', 'the repair run is complete', repair.progress.problem ?? repair.outcome);
     check(
       decisions?.map(({ person, through }) => `${person} by ${through}`).join() === 'robin by tick',
       'selecting the checkbox counts as approval',

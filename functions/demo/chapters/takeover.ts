@@ -32,9 +32,9 @@ export const takeover: Chapter = {
     const { pull, run } = await nextRun(context, page, dead);
     const creates = (path: string) =>
       writesSince(context, before).filter((write) => write.path.endsWith(path) && write.method === 'POST').length;
-    check(run.outcome === 'complete' && run.tookOver === dead.id, 'the next run takes over and is complete', [
+    check(run.outcome === 'complete' && run.progress.tookOver === dead.id, 'the next run takes over and is complete', [
       run.outcome,
-      run.tookOver,
+      run.progress.tookOver,
     ]);
     check((await reportOf(context, run)).tookOver === dead.id, 'its receipt says whose lease it took over');
     check(
@@ -116,7 +116,7 @@ async function nextRun(context: DemoContext, page: Page, dead: Run): Promise<{ p
   const { pull } = await push(context, 'search', 'Search, next try', {
     'src/search.js': 'export const fast = true;\n',
   });
-  const waiting = await runOf(context, pull.sha, (run) => run.waitsUntil !== undefined);
+  const waiting = await runOf(context, pull.sha, (run) => run.timers.leaseRetryAt !== undefined);
   const lease = (await leaseOf(context, pull)) as Lease;
   page.step(
     `lou pushes ${short(pull.sha)}`,

@@ -28,8 +28,8 @@ export const providerWrites = (harness: InstallationHarness, since = 0): LoggedW
   harness.sim.writes({ since }).filter((write) => write.provider !== 'github' && write.provider !== 'slack');
 
 export async function reportOf(harness: InstallationHarness, run: Run): Promise<RunReport> {
-  const object = run.report === undefined ? undefined : await harness.objects.get(run.report);
-  if (!object) throw new Error(`run ${run.id} names no stored report: ${run.report}`);
+  const object = run.progress.report === undefined ? undefined : await harness.objects.get(run.progress.report);
+  if (!object) throw new Error(`run ${run.id} names no stored report: ${run.progress.report}`);
   return JSON.parse(object.body) as RunReport;
 }
 

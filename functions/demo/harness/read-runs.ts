@@ -1,5 +1,6 @@
 import { demo } from '../../../infra/simulator/seed.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
+import { decodeRun } from '../../../shared/model/run/run-codec.ts';
 import type { Table } from '../../../shared/ports/table.ts';
 
 /** Filters for {@link readRuns}. Defaults to all runs of the demo repository. */
@@ -25,5 +26,5 @@ export async function readRuns(
     (item) => (commit === undefined || item['commit'] === commit) && (scope === undefined || item['scope'] === scope),
   );
   const items = await Promise.all(wanted.map(({ pk, sk }) => table.get({ pk, sk })));
-  return items.filter((item) => item !== undefined) as unknown as Run[];
+  return items.filter((item) => item !== undefined).map(decodeRun);
 }

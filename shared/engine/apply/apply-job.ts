@@ -56,9 +56,9 @@ export async function runApplyJob(
   secrets: RunSecrets,
 ): Promise<JobOutcome> {
   // mutation-point: apply.stop-check
-  if (run.stopping) return { result: { ...emptyResult, status: 'skipped' } };
+  if (run.progress.stopping) return { result: { ...emptyResult, status: 'skipped' } };
   // mutation-point: apply.stale-check
-  if (run.gated && (await isStale(ports, run)) && !(await hasPendingCreate(ports, run, line)))
+  if (run.settings.gated && (await isStale(ports, run)) && !(await hasPendingCreate(ports, run, line)))
     return skipInStaleRound(ports, run, line);
   const needs = await readDependencies(ports, run, line);
   if (needs.state === 'dead') return { result: { ...emptyResult, status: 'skipped', problem: needs.problem } };
@@ -148,7 +148,7 @@ export async function ensureLedgerLine(
   if (found) return found;
   const { id, adapter, op, needs, writes } = line.spec;
   const written = writes === undefined ? {} : { writes };
-  const isProtected = environmentsOf(run, written).some((environment) => run.protects?.includes(environment));
+  const isProtected = environmentsOf(run, written).some((environment) => run.settings.protects?.includes(environment));
   // mutation-point: apply.insert-deadline
   guard.beforeWrite(ports.timing.storeTimeout);
   await createLedgerLine(ports, scope, lease, run.id, {

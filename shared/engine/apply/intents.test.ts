@@ -242,7 +242,7 @@ test('the next run inherits a resource that was still provisioning when the leas
     if (!harness.queues.take()) harness.clock.set(harness.queues.nextAt() as number);
   harness.clock.advance(60_000);
   const run = await harness.release(7, 'two', [{ id: 'a', things: { x: '2' } }]);
-  expect(run).toMatchObject({ outcome: 'complete', tookOver: expect.any(String) });
+  expect(run).toMatchObject({ outcome: 'complete', progress: { tookOver: expect.any(String) } });
   expect(harness.provider.names()).toEqual(['x=2']);
   await harness.close(7, 'two');
   expect(harness.provider.names()).toEqual([]);

@@ -8,7 +8,7 @@ import { addressOf, givenOutputs } from './effects.ts';
 import { type Evidence, evaluateResource, type Verdict } from './evaluate-resource.ts';
 
 /** Whether a dashboard request selected nothing in this line. Such a line is read only for its outputs. */
-export const isUnselectedLine = (run: Pick<Run, 'options'>, { spec }: Pick<RunLine, 'spec'>): boolean =>
+export const isUnselectedLine = (run: Pick<Run, 'request'>, { spec }: Pick<RunLine, 'spec'>): boolean =>
   isDashboardRun(run) && spec.approved?.length === 0;
 
 /** The neutral result for an unselected line, used even if it cannot be read. */

@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
-import type { Run } from '../../model/run/run.ts';
+import { decodeRun } from '../../model/run/run-codec.ts';
 import type { RunLine } from '../../model/run/run-line.ts';
 import { nothingToAccept } from './drift-acceptance.ts';
 
 it('refuses to accept drift on a stack and suggests drift.ignore', () => {
-  const run = { round: 1, options: { accept: 'net' } } as unknown as Run;
+  const run = decodeRun({ round: 1, options: { accept: 'net' } });
   const line = (spec: object) => ({ spec: { id: 'net', ...spec } }) as unknown as RunLine;
   expect(nothingToAccept({ run, line: line({ stack: {} }) })).toMatchObject({
     code: 'NOTHING_TO_ACCEPT',

@@ -149,7 +149,7 @@ async function gatherEvidence(
   const mayDeclare = (other: LineSpec): boolean => mayDeclareIdentity(ports, contextOf(run), other, identity);
   const known = await readOwnership(
     ports,
-    { scope, run: run.id, line: line.spec.id, ledger, predecessor: run.predecessor, mayDeclare },
+    { scope, run: run.id, line: line.spec.id, ledger, predecessor: run.settings.predecessor, mayDeclare },
     identity,
   );
   const compared = compareWithLastWrite(
@@ -195,12 +195,14 @@ async function foundAsRecorded(
 }
 
 /** Whether the run may overwrite outside changes to this line. */
-export const reconciles = ({ options: { reconcile } }: Run, line: string): boolean =>
-  reconcile === true || (Array.isArray(reconcile) && reconcile.includes(line));
+export function reconciles(run: Run, line: string): boolean {
+  const { reconcile } = run.request.options;
+  return reconcile === true || (Array.isArray(reconcile) && reconcile.includes(line));
+}
 
 /** Whether this run, or the apply that it previews, needs approval. If so, approvers see any adoption before it happens. */
-const requiresApproval = ({ gated, kind, protects }: Run): boolean =>
-  gated === true || (isReadOnly(kind) && (protects?.length ?? 0) > 0);
+const requiresApproval = ({ settings, kind }: Run): boolean =>
+  settings.gated === true || (isReadOnly(kind) && (settings.protects?.length ?? 0) > 0);
 
 /** Registers sensitive outputs with the redactor before anything is logged or stored. The run's other jobs learn them when this job ends. */
 export function registerOutputs(

@@ -113,7 +113,7 @@ export function rollbackNotes(
   job: InspectContext,
   { resources, reading, refusal }: Inspection,
 ): Readonly<Record<string, string>> {
-  if (job.run.rollback !== 'restore' || isScan(job.run.kind) || refusal) return {};
+  if (job.run.settings.rollback !== 'restore' || isScan(job.run.kind) || refusal) return {};
   const updates = resources.filter(({ verdict }) => verdict.do === 'update');
   const lost = updates
     .filter((resource) => encryptedLiveValue(job, reading, resource) === undefined)

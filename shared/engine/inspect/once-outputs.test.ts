@@ -33,7 +33,7 @@ const release = (commit: string, lines: readonly object[] = [producer, dependent
 async function commanded(
   commit: string,
   lines: readonly object[],
-  options: Partial<Run['options']>,
+  options: Partial<Run['request']['options']>,
   intent: 'plan' | 'apply' = 'apply',
 ): Promise<Run> {
   harness.pull(7, commit, lines);
@@ -195,7 +195,7 @@ describe('a stored once-only output', () => {
     await approvedRun(harness, 'one', [producer]);
     expect(await approvedRun(harness, 'two', [producer, dependent])).toMatchObject({
       outcome: 'complete',
-      question: { q: 1 },
+      approval: { request: { q: 1 } },
     });
     expect(value('y')).toBe('told-once-of-id-1');
   });
@@ -279,7 +279,9 @@ describe('once-only outputs that an older version did not store', () => {
     const added = [...lines, { id: 'e', things: { v: { from: 'p.once' } } }];
     expect(await advice(await release('two', added))).toContain('--recreate p --recreate q');
     const writes = harness.provider.writes.length;
-    expect((await commanded('three', added, { recreate: ['p'] })).problem?.hint).toContain('--recreate p --recreate q');
+    expect((await commanded('three', added, { recreate: ['p'] })).progress.problem?.hint).toContain(
+      '--recreate p --recreate q',
+    );
     expect(harness.provider.writes.length).toBe(writes);
   });
 });
@@ -358,7 +360,10 @@ describe('a line that is recreated', () => {
     happens(harness);
     const run = await commanded('two', lines, { recreate });
     expect(run.outcome).toBe('failed');
-    const codes = [run.problem?.code, ...(await harness.report(run.id)).lines.map(({ problem }) => problem?.code)];
+    const codes = [
+      run.progress.problem?.code,
+      ...(await harness.report(run.id)).lines.map(({ problem }) => problem?.code),
+    ];
     expect(codes).toContain('USAGE');
     expect(harness.provider.find('x')?.id).toBe('id-1');
     expect(harness.provider.find('w')?.id).toBe(recreate.includes('n') ? 'id-2' : undefined);
@@ -368,7 +373,7 @@ describe('a line that is recreated', () => {
     harness.provider.edit('x', '1');
     await release('one', [producer]);
     const run = await commanded('two', [producer], option);
-    expect(run.problem?.code).toBe('USAGE');
+    expect(run.progress.problem?.code).toBe('USAGE');
     expect(harness.provider.find('x')?.id).toBe('id-1');
   });
 
@@ -381,12 +386,12 @@ describe('a line that is recreated', () => {
       if (harness.fates.met() === undefined) break;
       await harness.sweep();
       const now = await harness.run(run.id);
-      const reported = `${fate} ${at}: ${now.outcome} ${JSON.stringify(now.problem ?? (await harness.report(now.id)).lines.map(({ problem }) => problem?.code))}`;
+      const reported = `${fate} ${at}: ${now.outcome} ${JSON.stringify(now.progress.problem ?? (await harness.report(now.id)).lines.map(({ problem }) => problem?.code))}`;
       if (now.outcome !== 'complete') {
         const third = await commanded('three', [producer, dependent], option);
         expect(
           third.outcome,
-          `${reported}; ${JSON.stringify(third.problem ?? (await harness.report(third.id)).lines)}`,
+          `${reported}; ${JSON.stringify(third.progress.problem ?? (await harness.report(third.id)).lines)}`,
         ).toBe('complete');
       }
       expect(harness.provider.find('x')?.id, reported).not.toBe('id-1');
@@ -434,7 +439,7 @@ describe('a recreated line in a protected environment', () => {
         ],
       },
     ]);
-    expect(await answer(harness, run)).toMatchObject({ outcome: 'complete', question: { q: 1 } });
+    expect(await answer(harness, run)).toMatchObject({ outcome: 'complete', approval: { request: { q: 1 } } });
     expect(value('y')).toBe('told-once-of-id-4');
   });
 
@@ -442,7 +447,7 @@ describe('a recreated line in a protected environment', () => {
     await approvedRun(harness, 'zero', [producer, dependent]);
     const run = await asked();
     harness.provider.edit('x', 'by hand');
-    expect(await answer(harness, run)).toMatchObject({ phase: 'awaiting', question: { q: 2 } });
+    expect(await answer(harness, run)).toMatchObject({ phase: 'awaiting', approval: { request: { q: 2 } } });
     expect(harness.provider.find('x')?.id).toBe('id-1');
   });
 
@@ -451,7 +456,7 @@ describe('a recreated line in a protected environment', () => {
     const run = await asked();
     harness.fates.plan(at, 'after', (name) => name === 'provider.send');
     const ended = await answer(harness, run);
-    expect(ended.question?.q).toBe(1);
+    expect(ended.approval.request?.q).toBe(1);
     expect(harness.provider.names().filter((name) => name.startsWith('x='))).toEqual(['x=1']);
     expect(harness.provider.find('x')?.id).not.toBe('id-1');
   });

@@ -61,7 +61,7 @@ export const holdsOnceOutputs = ({ ports }: Pick<Producer, 'ports'>, { onceOutpu
 
 /** The stored one-time outputs of the resources that stay, registered for masking. A merge preview runs unmerged code and gets none. */
 export async function storedOnceOutputs(job: Producer, resources: readonly EvaluatedResource[]): Promise<Outputs> {
-  if (job.run.options.afterMerge || onceNames(job).length === 0) return {};
+  if (job.run.request.options.afterMerge || onceNames(job).length === 0) return {};
   const found: Outputs[] = [];
   for (const resource of resources.filter(({ verdict }) => verdict.do !== 'replace')) {
     const entry = resource.verdict.do === 'rely' ? await sharedEntry(job, resource) : resource.ownership.entry;

@@ -81,7 +81,7 @@ export function listCacheKey(
 }
 
 async function isOwned({ ports, scope, run, line, ledger, op, call }: InspectContext, key: string): Promise<boolean> {
-  const query = { scope, run: run.id, line: line.spec.id, ledger, predecessor: run.predecessor };
+  const query = { scope, run: run.id, line: line.spec.id, ledger, predecessor: run.settings.predecessor };
   const known = await readOwnership(ports, query, { adapter: op.adapter, account: call.identity, key });
   return known.entry !== undefined || known.owner.by === 'other';
 }

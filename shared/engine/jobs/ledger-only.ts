@@ -21,13 +21,13 @@ import { entryEffect } from '../remove/removal-effects.ts';
 import { previousUndoOutcome } from '../remove/undo-line.ts';
 import { emptyResult, leaseLost } from '../values/job-outcomes.ts';
 
-const actionFor = ({ options }: Run): 'forget' | 'move' => (options.moveTo ? 'move' : 'forget');
+const actionFor = ({ request }: Run): 'forget' | 'move' => (request.options.moveTo ? 'move' : 'forget');
 
 export async function planLedgerOnly(ports: WorkerPorts, run: Run, line: RunLine): Promise<JobOutcome> {
-  if (run.stopping) return { result: { ...emptyResult, status: 'skipped' } };
+  if (run.progress.stopping) return { result: { ...emptyResult, status: 'skipped' } };
   const entries =
     (await readLedgerLine(ports.table, runScope(run), line.spec.id))?.entries.filter(pruneFilter(run)) ?? [];
-  const { moveTo } = run.options;
+  const { moveTo } = run.request.options;
   const target = moveTo && `line ${moveTo.line ?? line.spec.id} of plan ${moveTo.plan.name}`;
   const as = actionFor(run);
   const effects = sortEffects(
@@ -52,7 +52,7 @@ export async function applyLedgerOnly(ports: WorkerPorts, run: Run, line: RunLin
   if (!entered.ours) return leaseLost(entered.current?.holder);
   let ledger = await readLedgerLine(ports.table, scope, line.spec.id);
   if (!ledger) return { result: { ...emptyResult, status: 'destroyed' } };
-  if (run.options.moveTo && ledger.entries.length > 0) {
+  if (run.request.options.moveTo && ledger.entries.length > 0) {
     const message = `Line ${line.spec.id} was not moved: its resources do not fit in the target line's record.`;
     return {
       result: {

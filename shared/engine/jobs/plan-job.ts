@@ -59,7 +59,7 @@ export async function runPlanJob(
   secrets: RunSecrets,
   isReadValid?: ReadValidityCheck,
 ): Promise<JobOutcome> {
-  if (run.stopping && !hasOpenToolJob(line)) return { result: { ...emptyResult, status: 'skipped' } };
+  if (run.progress.stopping && !hasOpenToolJob(line)) return { result: { ...emptyResult, status: 'skipped' } };
   const { deferred, refusal } = line.spec;
   if (refusal) return { result: { ...emptyResult, status: 'blocked', problem: refusal } };
   if (deferred !== undefined) return plannedAfterMerge(deferred);
@@ -125,7 +125,7 @@ export async function runPlanJob(
     return { result: limitSizeIfNeeded(run, line, markUnscannable(run, await planAction(job, op.action))) };
   if (op.stack) return planStack({ ...job, line, secrets }, op.stack, isReadValid);
   const inspection = await inspect(job);
-  if (run.options.afterMerge && inspection.refusal?.code === 'OUTPUT_UNAVAILABLE')
+  if (run.request.options.afterMerge && inspection.refusal?.code === 'OUTPUT_UNAVAILABLE')
     return plannedAfterMerge('it needs a one-time output');
   return toJobResult(
     job,
@@ -199,7 +199,7 @@ async function toJobResult(
 ): Promise<JobOutcome> {
   const { ports, run, line, op } = job;
   // Previews of unmerged code and invalidated scans must not become the basis for a later accept or adopt.
-  if (!run.options.afterMerge && isReadValid) {
+  if (!run.request.options.afterMerge && isReadValid) {
     await recordShownAdoptions(job, found);
     await recordShownDrift(job, found);
   }

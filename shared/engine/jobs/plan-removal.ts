@@ -26,7 +26,7 @@ export async function planRemovalLine(
   line: RunLine,
   secrets: RunSecrets,
 ): Promise<JobOutcome> {
-  if (run.stopping && !isJobOpen(line.tool)) return { result: { ...emptyResult, status: 'skipped' } };
+  if (run.progress.stopping && !isJobOpen(line.tool)) return { result: { ...emptyResult, status: 'skipped' } };
   if (line.spec.refusal) return { result: { ...emptyResult, status: 'blocked', problem: line.spec.refusal } };
   const scope = runScope(run);
   // Keep the lease alive while an approved plan is rechecked. If another run took it, the approval check finds out before anything is removed.
@@ -46,10 +46,10 @@ export async function planRemovalLine(
     (entry) => restoredByUndo(run)(entry) && !removalFilter(run)(entry),
   );
   const dangling =
-    run.options.undo === undefined || run.options.restore
+    run.request.options.undo === undefined || run.request.options.restore
       ? []
       : danglingValues(run, await readLedger(ports.table, scope), [ledger.line]);
-  const rest = run.options.restore
+  const rest = run.request.options.restore
     ? precededBy(removal, { ...restore, left: [...restore.left, ...kept] })
     : { ...removal, left: [...removal.left, ...dangling] };
   return {

@@ -47,8 +47,8 @@ export async function runUndoJob(
   const blocked = needs.state === 'dead' ? needs.problem : undefined;
   // A dependant that stays blocks this line's deletions, but not its restores.
   const restoring = rollingBack
-    ? run.rollback === 'restore'
-    : run.options.restore === true && line.spec.stack === undefined;
+    ? run.settings.rollback === 'restore'
+    : run.request.options.restore === true && line.spec.stack === undefined;
   if (blocked && !restoring)
     return { result: { ...emptyResult, status: rollingBack ? 'rollback_failed' : 'skipped', problem: blocked } };
   if (needs.state === 'waiting')
@@ -128,8 +128,8 @@ const restoreNotes = ({
 });
 
 /** Selects the entries that a destroy or prune removes. */
-export const removalFilter = ({ kind, options }: Pick<Run, 'kind' | 'options'>): ((entry: Entry) => boolean) =>
-  kind === 'prune' ? pruneFilter({ options }) : () => true;
+export const removalFilter = ({ kind, request }: Pick<Run, 'kind' | 'request'>): ((entry: Entry) => boolean) =>
+  kind === 'prune' ? pruneFilter({ request }) : () => true;
 
 /** Removals produce no outputs. */
 const noOutputs: GivenOutputs = new Map();

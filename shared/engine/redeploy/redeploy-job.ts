@@ -46,7 +46,7 @@ export async function redeployLine(
   line: RunLine,
   secrets: RunSecrets,
 ): Promise<JobOutcome> {
-  if (run.stopping) return { result: { ...emptyResult, status: 'skipped' } };
+  if (run.progress.stopping) return { result: { ...emptyResult, status: 'skipped' } };
   const scope = runScope(run);
   const entry = await enterLease(ports, scope, run.id);
   if (!entry.ours) return leaseLost(entry.current?.holder);

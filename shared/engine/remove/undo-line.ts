@@ -143,7 +143,7 @@ async function removeResource(context: UndoContext, hold: Hold, undone: UndoResu
     const hint = `To delete it anyway, run \`lockkeeper undo ${run.id.slice(0, 12)}\`.`;
     throw new LockkeeperError({ code: 'RESOURCE_IN_USE', message: `it is used by ${holderLabels(users, run)}.`, hint });
   }
-  const outsiders = run.options.retires
+  const outsiders = run.request.options.retires
     ? users.filter(({ scope }) => scopeAddress(scope).repository !== run.repository.id)
     : [];
   if (outsiders.length > 0) {

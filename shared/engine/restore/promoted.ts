@@ -24,7 +24,7 @@ export async function spareLiveResources(
   line: LedgerLine,
   removes: EntryFilter,
 ): Promise<Spared> {
-  const restoring = run.options.restore === true || run.rollback === 'restore';
+  const restoring = run.request.options.restore === true || run.settings.rollback === 'restore';
   if (!restoring || run.environment === 'preview' || !line.entries.some(removes)) return { removes, kept: [] };
   const ledger = await readLedger(ports.table, runScope(run));
   const promotions = ledger

@@ -75,6 +75,6 @@ export async function redeployRestored(
     return { result: { ...nothing, notes: { redeploy: 'due: the next run deploys it' } } };
   // Rebuilding the commit of an older run would revert the code too.
   const latest = appliesPlan(run.kind) ? undefined : (await readHead(ports.table, scope))?.history.at(-1)?.sha;
-  const { stopping: _failure, ...running } = run;
-  return redeployLine(ports, { ...running, commit: latest ?? run.commit }, line, secrets);
+  const { stopping: _failure, ...progress } = run.progress;
+  return redeployLine(ports, { ...run, progress, commit: latest ?? run.commit }, line, secrets);
 }

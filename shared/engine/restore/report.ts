@@ -30,10 +30,11 @@ function ledgerIn(body: string): readonly LedgerLine[] {
 /** For `undo --restore`: updates of the undone run that the ledger no longer attributes to it. Only its receipt still names them. */
 export async function supersededUpdates(
   ports: Ports,
-  { options: { undo, restore } }: Run,
+  { request }: Run,
   ledger: readonly LedgerLine[],
 ): Promise<string[]> {
-  const key = restore && undo !== undefined ? (await readRun(ports.table, undo))?.report : undefined;
+  const { undo, restore } = request.options;
+  const key = restore && undo !== undefined ? (await readRun(ports.table, undo))?.progress.report : undefined;
   const stored = key === undefined ? undefined : await ports.objects.get(key);
   if (!stored) return [];
   const current = new Map(
@@ -52,11 +53,8 @@ export async function supersededUpdates(
 }
 
 /** For an undo without `--restore`: updated values that stay and contain an output of one of the `removed` lines. */
-export function danglingValues(
-  { options: { undo, restore } }: Run,
-  ledger: readonly LedgerLine[],
-  removed: readonly string[],
-): string[] {
+export function danglingValues({ request }: Run, ledger: readonly LedgerLine[], removed: readonly string[]): string[] {
+  const { undo, restore } = request.options;
   if (undo === undefined || restore) return [];
   return ledger
     .flatMap(({ entries }) => entries)

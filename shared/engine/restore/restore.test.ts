@@ -14,7 +14,7 @@ const release = (harness: Harness, commit: string, things: object): Promise<Run>
 async function undo(harness: Harness, run: Run): Promise<RunReport> {
   const id = await undoRun(harness.world(), run, { restore: true });
   await harness.quiet();
-  return JSON.parse(harness.bucket.bodies((await harness.run(id)).report ?? '').at(-1) ?? '') as RunReport;
+  return JSON.parse(harness.bucket.bodies((await harness.run(id)).progress.report ?? '').at(-1) ?? '') as RunReport;
 }
 
 it('names a value that a later run changed, and redeploys the latest commit', async () => {
@@ -71,7 +71,9 @@ it('does not point a value back at a resource that the run recreated', async () 
 it('keeps a previous value encrypted in the ledger and out of receipts (I1) [SEC-32]', async () => {
   const harness = createHarness();
   await release(harness, 'one', { a: 'the old value' });
-  const { report = '' } = await release(harness, 'two', { a: '2' });
+  const {
+    progress: { report = '' },
+  } = await release(harness, 'two', { a: '2' });
   const line = await readLedgerLine(harness.memory.table, scopeOf(7), 'app');
   expect(line?.entries[0]?.previous?.sealed).toMatch(/^lk1\./);
   expect(JSON.stringify(line)).not.toContain('the old value');

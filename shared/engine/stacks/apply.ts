@@ -55,8 +55,8 @@ export async function applyStackLine(
   secrets: RunSecrets,
 ): Promise<JobOutcome> {
   const begun = await hasBegunTool(ports, run, line);
-  if (!begun && run.stopping) return { result: { ...emptyResult, status: 'skipped' } };
-  if (!begun && run.gated && (await isStale(ports, run))) return skipInStaleRound(ports, run, line);
+  if (!begun && run.progress.stopping) return { result: { ...emptyResult, status: 'skipped' } };
+  if (!begun && run.settings.gated && (await isStale(ports, run))) return skipInStaleRound(ports, run, line);
   const readOnly = isUnselectedLine(run, line);
   if (readOnly && line.spec.dependants.length === 0) return { result: unselectedResult };
   const needs = await readDependencies(ports, run, line);
@@ -127,7 +127,7 @@ async function startApply(job: StackApplyContext): Promise<JobOutcome> {
 
   const known = await readOwnership(
     ports,
-    { scope, run: run.id, line: line.spec.id, ledger: job.ledger, predecessor: run.predecessor },
+    { scope, run: run.id, line: line.spec.id, ledger: job.ledger, predecessor: run.settings.predecessor },
     identity,
   );
   const owned = known.inherited ? { ...job, ledger: await inheritIdentity(job, identity, known.inherited) } : job;
@@ -137,7 +137,7 @@ async function startApply(job: StackApplyContext): Promise<JobOutcome> {
     const problem = stackOwnedByOther(op, hand.stack, identity, claim.owner, { scope, line: line.spec.id });
     return { result: { ...emptyResult, status: 'blocked', problem } };
   }
-  const users = run.gated ? undefined : await relyingScopes(ports.table, run, claim);
+  const users = run.settings.gated ? undefined : await relyingScopes(ports.table, run, claim);
   if (users)
     return { result: { ...emptyResult, status: 'blocked', problem: stackInUse(stackLabel(hand.stack), users) } };
   const before = known.entry && withEarlierJob(ports, known.entry, owned.ledger.left);
@@ -156,7 +156,7 @@ async function applyIfAccepted(
 ): Promise<JobOutcome> {
   const { job, problem } = await acceptState(base, found);
   const { ports, scope, lease, run, ledger, guard } = job;
-  if (problem || run.stopping) {
+  if (problem || run.progress.stopping) {
     await recordNoWrites(job, record);
     return {
       result: {

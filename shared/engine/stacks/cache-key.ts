@@ -17,7 +17,7 @@ export function deriveCacheKey(
   purpose: ToolPurpose,
   now: number,
 ): string | undefined {
-  if (run.options.afterMerge) return undefined;
+  if (run.request.options.afterMerge) return undefined;
   const context = ['lockkeeper download cache', runScope(run), purpose, Math.floor(now / rotationMs)];
   return createHmac('sha256', key).update(JSON.stringify(context)).digest('base64');
 }

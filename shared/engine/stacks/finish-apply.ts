@@ -42,7 +42,7 @@ export async function finishApply(
     await (ran.lost === 'not-begun'
       ? recordNoWrites(job, record)
       : recordJobEnd(job, record, (entry) => unknownEntry(entry, run.id)));
-    const skipped = ran.lost === 'not-begun' && run.stopping !== undefined;
+    const skipped = ran.lost === 'not-begun' && run.progress.stopping !== undefined;
     return {
       result: {
         ...emptyResult,
@@ -208,7 +208,7 @@ async function recordFailure(
   }
   const stopped =
     failure.cause === 'stopped' &&
-    run.stopping !== undefined &&
+    run.progress.stopping !== undefined &&
     (failure.done ?? []).length === 0 &&
     failure.unsavedState === undefined;
   if (stopped) return { result: { ...emptyResult, status: 'skipped', ...identityFields(job, true), ...toolResult } };

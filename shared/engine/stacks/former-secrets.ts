@@ -49,7 +49,7 @@ export function withFormerSecrets(
     .filter((secret) => secret.length >= minSecretLength && !plain.has(secret));
   for (const secret of masks) ports.redactor.register(secret, 'an earlier secret of a stack');
   // Unmerged code must not receive them.
-  return run.options.afterMerge ? resolved : { ...resolved, masks };
+  return run.request.options.afterMerge ? resolved : { ...resolved, masks };
 }
 
 /** Encrypts the current secrets and as many earlier ones as fit. Of the policy's secrets only input variables are kept, not the tool's credentials. */

@@ -97,8 +97,8 @@ export function stackSpecOf({ id, stack }: LineSpec): StackSpec {
 }
 
 /** Reports that a commit's source files are unavailable to the tool. */
-function sourceProblem({ sources }: StackContext['run'], commit: string): Problem | undefined {
-  const source = sources?.[commit];
+function sourceProblem({ settings }: StackContext['run'], commit: string): Problem | undefined {
+  const source = settings.sources?.[commit];
   if (source && !('problem' in source)) return undefined;
   const why = source === undefined ? 'they were not stored' : source.problem.message.replace(/\.$/, '');
   return { code: 'SOURCE_UNUSABLE', message: `The files of commit ${commit.slice(0, 7)} are unavailable: ${why}.` };
@@ -138,7 +138,7 @@ export function stackRequest(job: StackContext, resolved: ResolvedStack, command
     ...timeLimitOf(resolved.given, purpose),
     work: () => buildToolWork(job, resolved, command, purpose),
     // A plan ends whenever its run stops. A running apply ends early only if a user cancels it.
-    ends: purpose === 'plan' ? job.run.stopping !== undefined : isCancelled(job.run),
+    ends: purpose === 'plan' ? job.run.progress.stopping !== undefined : isCancelled(job.run),
     approved: command.approved !== undefined,
   };
 }
@@ -158,7 +158,7 @@ async function buildToolWork(
   purpose: ToolPurpose,
 ): Promise<ToolWork> {
   const { ports, run } = job;
-  const source = run.sources?.[commit];
+  const source = run.settings.sources?.[commit];
   if (!source || 'problem' in source)
     throw new LockkeeperError(
       sourceProblem(run, commit) ?? { code: 'INTERNAL', message: 'The source files for the stack are missing.' },
@@ -177,7 +177,7 @@ async function buildToolWork(
     secretVariables: stack.secretVariables,
     ...(stack.structured ? { structured: stack.structured } : {}),
     ...(stack.backend ? { backendConfig: stack.backend.config } : {}),
-    ...(purpose === 'plan' && !run.gated ? { discardsPlan: true as const } : {}),
+    ...(purpose === 'plan' && !run.settings.gated ? { discardsPlan: true as const } : {}),
     environment: { ...given.env, ...secret },
     mask: [...new Set([...Object.values(secret), ...texts, ...nestedSecrets(stack), ...masks])],
     cacheKey: deriveCacheKey(ports.keys.sealing, run, purpose, ports.clock.now()),

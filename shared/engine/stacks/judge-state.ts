@@ -107,7 +107,7 @@ export const isOwnLine = ({ scope, line }: Context, holder: StateHolder): boolea
 
 /** Whether the holder's line no longer declares it. Only a line of the same repository, environment and scope may take its state over. */
 async function isRetired({ ports, run, scope, line }: Context, holder: StateHolder): Promise<boolean> {
-  if (holder.scope !== scope && holder.scope !== run.predecessor)
+  if (holder.scope !== scope && holder.scope !== run.settings.predecessor)
     return holder.entry.orphan === true && withoutPlan(holder.scope) === withoutPlan(scope);
   if (holder.line === line.spec.id) return true;
   return holder.entry.orphan === true || !(await readRunLine(ports.table, run.id, holder.line))?.spec.stack;

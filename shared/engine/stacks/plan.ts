@@ -82,7 +82,7 @@ async function findOwnStack(
 ): Promise<Entry | undefined> {
   const holder = await readHolder(ports, identity);
   const isOwn =
-    holder && (withoutPlan(holder.scope) === withoutPlan(runScope(run)) || holder.scope === run.predecessor);
+    holder && (withoutPlan(holder.scope) === withoutPlan(runScope(run)) || holder.scope === run.settings.predecessor);
   return isOwn ? { ...holder.entry, takenFrom: holder.line } : undefined;
 }
 
@@ -107,7 +107,7 @@ export async function planStack(
   const skipped = line.tool ? undefined : await skipIfUnchanged(job, resolved);
   if (skipped) return skipped;
   // A preview of unmerged code must not lock others out of the stack.
-  const lock = !isScan(run.kind) && run.options.afterMerge !== true;
+  const lock = !isScan(run.kind) && run.request.options.afterMerge !== true;
   const request = stackRequest(job, resolved, {
     do: 'plan',
     lock,
@@ -229,7 +229,7 @@ async function plannedResult(
   const addresses = plan.changes.map(
     ({ address, previousAddress = '' }) => `${inStack(identity.key, address)} ${previousAddress}`,
   );
-  const owned = writes || run.gated ? await checkOwnership(job, resolved) : undefined;
+  const owned = writes || run.settings.gated ? await checkOwnership(job, resolved) : undefined;
   const refused =
     secretInIdentity(ports, 'The name of a resource', addresses) ??
     owned ??
@@ -237,7 +237,7 @@ async function plannedResult(
   const stack = { ...toolResult.stack, key: identity.key, version: plan.version };
   if (refused) return { result: { ...emptyResult, status: 'blocked', problem: refused, stack } };
   const entry = entryOf(job.ledger, identity);
-  const saved = writes && run.gated ? await storeSavedPlan(job, plan) : undefined;
+  const saved = writes && run.settings.gated ? await storeSavedPlan(job, plan) : undefined;
   const result: LineResult = {
     ...emptyResult,
     status: statusOf(plan, entry),
@@ -258,7 +258,11 @@ async function checkOwnership(
 ): Promise<Problem | undefined> {
   if (isScan(run.kind)) return undefined;
   const own = { scope, line: line.spec.id };
-  const { owner } = await readOwnership(ports, { ...own, run: run.id, ledger, predecessor: run.predecessor }, identity);
+  const { owner } = await readOwnership(
+    ports,
+    { ...own, run: run.id, ledger, predecessor: run.settings.predecessor },
+    identity,
+  );
   return owner.by === 'other' ? stackOwnedByOther(op, stack, identity, owner, own) : undefined;
 }
 

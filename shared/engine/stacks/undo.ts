@@ -248,7 +248,7 @@ async function recordFailedDestroy(
       ran.record,
       ran.lost === 'not-begun' ? undefined : { ...entry, stack: { ...stack, ...unsure(stack) } },
     );
-    const skipped = ran.lost === 'not-begun' && run.stopping !== undefined;
+    const skipped = ran.lost === 'not-begun' && run.progress.stopping !== undefined;
     return {
       result: skipped
         ? { ...emptyResult, status: 'skipped' }
@@ -393,7 +393,7 @@ export async function planStackRemoval(
     plan.changes.map(({ address }) => address),
   );
   if (inName) return { result: { ...emptyResult, status: 'error', problem: inName } };
-  const keeps = effects.length > 0 && plan.saved && run.gated;
+  const keeps = effects.length > 0 && plan.saved && run.settings.gated;
   const prefix = `${savedPlansPrefix}${plan.saved?.sha256}/`;
   const saved =
     keeps &&

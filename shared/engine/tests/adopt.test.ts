@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { createHarness, type Harness, repository, scopeOf } from '../../../test/support/harness/harness.ts';
 import type { Run } from '../../model/run/run.ts';
+import type { RequestedApproval } from '../../model/run/run-approval.ts';
 import { recordDecision } from '../../store/approvals/decision.ts';
 import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { recordOverrideForRun } from '../../store/overrides/adoption.ts';
@@ -52,7 +53,7 @@ const everything = (harness: Harness) =>
   ]);
 
 async function approve(harness: Harness, run: Run): Promise<Run> {
-  const { q, digest } = run.question as NonNullable<Run['question']>;
+  const { q, digest } = run.approval.request as RequestedApproval;
   await recordDecision(
     harness.world(),
     { q, digest, run: run.id },
@@ -247,7 +248,7 @@ describe('adoption in a protected environment', () => {
     const run = await production(harness);
     harness.provider.edit('x', 'another first value');
     const again = await approve(harness, run);
-    expect(again).toMatchObject({ phase: 'awaiting', question: { q: 2 } });
+    expect(again).toMatchObject({ phase: 'awaiting', approval: { request: { q: 2 } } });
     expect(harness.provider.names()).toEqual(['x=another first value']);
   });
 });

@@ -145,7 +145,7 @@ test('a fingerprint under an unknown key stops the run', async () => {
   await harness.memory.table.write(ledgerKey(scopeOf(7), 'a'), { set: { entries: older } }, present);
   expect(await harness.release(7, 'two', lines('2'))).toMatchObject({
     outcome: 'failed',
-    problem: { code: 'KEY_CHANGED' },
+    progress: { problem: { code: 'KEY_CHANGED' } },
   });
   expect(harness.provider.names()).toEqual(['x=1']);
 });

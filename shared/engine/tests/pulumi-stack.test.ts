@@ -44,7 +44,7 @@ test('an approved update follows its saved plan after a fresh preview', async ()
   const self = createPulumiHarness();
   self.program('one', 'net', program(1));
   const run = await asked(self, [pulumiLine('net')], 'one');
-  expect(run).toMatchObject({ phase: 'awaiting', question: { q: 1 } });
+  expect(run).toMatchObject({ phase: 'awaiting', approval: { request: { q: 1 } } });
   expect(self.backend().world()).toEqual({});
   self.calls.length = 0;
   expect(await answer(self.harness, run)).toMatchObject({ phase: 'done', outcome: 'complete' });

@@ -173,5 +173,5 @@ test('an invalid workspace is quoted, with the variable to use instead', async (
   const run = await createStackHarness().harness.release(7, 'one', [
     stackLine('net', {}, { workspace: 'a/${ctx.scope}' }),
   ]);
-  expect(run.problem?.message).toMatch(/`a\/pr-7` is not valid.*ctx\.slug/);
+  expect(run.progress.problem?.message).toMatch(/`a\/pr-7` is not valid.*ctx\.slug/);
 });

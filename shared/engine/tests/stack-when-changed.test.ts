@@ -7,7 +7,8 @@ import {
   stackLine,
   stacksPolicy,
 } from '../../../test/support/harness/stacks.ts';
-import type { Run } from '../../model/run/run.ts';
+import type { RunUpdate } from '../../model/run/run-change.ts';
+import { changedRun } from '../../model/run/run-change.ts';
 import { edited, enableDashboard, pushed, rowsNow, selecting } from '../../reporting/dashboard/dashboard.fixture.ts';
 import { startScan } from '../../store/scans/start-scan.ts';
 import { deriveCacheKey } from '../stacks/cache-key.ts';
@@ -220,10 +221,10 @@ test('no pull request gets the cache key of production [SEC-117]', async () => {
   const self = createStackHarness();
   const run = await runAwaitingApproval(self.harness, net);
   const { keys, clock } = self.harness.world();
-  const keyOf = (more: Partial<Run>): string | undefined =>
-    deriveCacheKey(keys.sealing, { ...run, ...more }, 'plan', clock.now());
+  const keyOf = (more: RunUpdate & { id?: string }): string | undefined =>
+    deriveCacheKey(keys.sealing, changedRun(run, more), 'plan', clock.now());
   expect(keyOf({ id: 'later', commit: 'later' })).toBe(self.runner.began[0]?.work.cacheKey);
-  expect(keyOf({ options: { busy: 'wait', afterMerge: true } })).toBeUndefined();
+  expect(keyOf({ request: { options: { busy: 'wait', afterMerge: true } } })).toBeUndefined();
   const distinct = [
     ...[{}, { scope: 'pr-7' }, { environment: 'preview' }, { repository: { ...repository, id: '2' } }].map(keyOf),
     deriveCacheKey(keys.sealing, run, 'apply', clock.now()),

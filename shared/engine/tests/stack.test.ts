@@ -41,7 +41,7 @@ test('without approval, one job plans and applies the stack and returns its outp
 test('exactly the approved saved plan is applied', async () => {
   const self = createStackHarness();
   const run = await awaitingApproval(self, [stackLine('net', { a: '1' })]);
-  expect(run).toMatchObject({ phase: 'awaiting', question: { q: 1 } });
+  expect(run).toMatchObject({ phase: 'awaiting', approval: { request: { q: 1 } } });
   expect(self.jobs()).toEqual(['plan']);
   const done = await answer(self.harness, run);
   expect(done).toMatchObject({ phase: 'done', outcome: 'complete' });
@@ -54,8 +54,8 @@ test('a state change after approval is recorded as stale before replanning and a
   const run = await awaitingApproval(self, [stackLine('net', { a: '1' })]);
   self.state().serial += 1;
   const again = await answer(self.harness, run);
-  expect(again).toMatchObject({ phase: 'awaiting', question: { q: 2 } });
-  expect(again.question?.digest).not.toBe(run.question?.digest);
+  expect(again).toMatchObject({ phase: 'awaiting', approval: { request: { q: 2 } } });
+  expect(again.approval.request?.digest).not.toBe(run.approval.request?.digest);
   expect(self.state().live.size).toBe(0);
   const done = await answer(self.harness, again);
   expect(done.outcome).toBe('complete');
@@ -65,8 +65,8 @@ test('a state change after approval is recorded as stale before replanning and a
       round: 1,
       step: 'net',
       cause: 'state',
-      approved: run.question?.digest,
-      replanned: again.question?.digest,
+      approved: run.approval.request?.digest,
+      replanned: again.approval.request?.digest,
       differs: false,
     },
   ]);
@@ -95,7 +95,7 @@ test('a recheck that finds a changed value requests approval again', async () =>
   const run = await awaitingApproval(self, [stackLine('net', { a: '2' })]);
   self.state().live.set('thing.a', 'by hand');
   const again = await answer(self.harness, run);
-  expect(again).toMatchObject({ phase: 'awaiting', question: { q: 2 } });
+  expect(again).toMatchObject({ phase: 'awaiting', approval: { request: { q: 2 } } });
   const done = await answer(self.harness, again);
   expect(done.outcome).toBe('complete');
   expect(self.state().live.get('thing.a')).toBe('2');
@@ -130,9 +130,9 @@ test('a stack with a pending input is planned later and approved separately', as
   const self = createStackHarness();
   const changes = [stackLine('net', { a: '1' }, { outputs: ['a'] }), stackLine('app', { b: { from: 'net.a' } })];
   const first = await awaitingApproval(self, changes);
-  expect(first.question?.q).toBe(1);
+  expect(first.approval.request?.q).toBe(1);
   const second = await answer(self.harness, first);
-  expect(second).toMatchObject({ phase: 'awaiting', question: { q: 2 } });
+  expect(second).toMatchObject({ phase: 'awaiting', approval: { request: { q: 2 } } });
   expect(self.state('infra/app').live.size).toBe(0);
   const done = await answer(self.harness, second);
   expect(done.outcome).toBe('complete');
@@ -367,7 +367,7 @@ test('a stack that policy does not allow is denied before any secret is read', a
   const self = createStackHarness();
   putPolicy(self.harness, JSON.stringify({ version: 1 }));
   const run = await self.harness.release(7, 'one', [stackLine('net', { a: '1' })]);
-  expect(run).toMatchObject({ outcome: 'failed', problem: { code: 'POLICY_DENIED' } });
+  expect(run).toMatchObject({ outcome: 'failed', progress: { problem: { code: 'POLICY_DENIED' } } });
   expect(self.jobs()).toEqual([]);
 });
 

@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { expect, it } from 'vitest';
 import { countingIds } from '../../../test/support/ports/counting-ids.ts';
 import { memoryTable } from '../../../test/support/ports/memory-table.ts';
-import type { Run } from '../../model/run/run.ts';
+import { decodeRun } from '../../model/run/run-codec.ts';
 import { absent } from '../../ports/condition.ts';
 import { createRedactor } from '../../redact/redactor.ts';
 import { keysOf, reloadableKeys, ringsOf } from '../../secrets/key-ring.ts';
@@ -28,7 +28,7 @@ it('a worker that read the sealing key before it was replaced opens the secrets 
     credentials: {},
   });
   await write(worker, runSecretsKey('run'), { put: { sealed, keys: ringsOf(stored) } }, absent);
-  expect(await decryptRunSecrets(worker, { id: 'run' } as Run)).toMatchObject({
+  expect(await decryptRunSecrets(worker, decodeRun({ id: 'run' }))).toMatchObject({
     references: { 'env://A': 'canary-value' },
   });
 });

@@ -1,8 +1,8 @@
 import type { CommandRecord } from '../../../events/command-record.ts';
 import { LockkeeperError } from '../../errors/error.ts';
 import type { Policy, PolicyPlan } from '../../model/config/policy.ts';
-import type { PlanSource } from '../../model/run/run.ts';
 import type { RunKind } from '../../model/run/run-kind.ts';
+import type { PlanSource } from '../../model/run/run-request.ts';
 import { planWithPath } from '../../plan/plan-path.ts';
 import { scopeName } from '../../plan/scope.ts';
 import type { Repository } from '../../ports/code-host.ts';

@@ -68,8 +68,7 @@ describe('a command sent to an installation', () => {
       repository,
       scope: 'branch-feat-7',
       environment: 'preview',
-      intent: 'apply',
-      triggeredBy: 'ada',
+      request: { intent: 'apply', triggeredBy: 'ada' },
       outcome: 'complete',
     });
     expect(harness.provider.names()).toEqual(['x=1']);
@@ -170,8 +169,8 @@ describe('a drift read', () => {
       branch: 'main',
       commit: commitOf('main'),
     });
-    expect(scan.options.scan).toMatchObject({ by: 'person', lines: ['a'] });
-    expect([scan.options.scan?.person, scan.triggeredBy]).toEqual([undefined, undefined]);
+    expect(scan.request.options.scan).toMatchObject({ by: 'person', lines: ['a'] });
+    expect([scan.request.options.scan?.person, scan.request.triggeredBy]).toEqual([undefined, undefined]);
     expect(harness.provider.names()).toEqual([]);
   });
 
@@ -213,7 +212,7 @@ describe('a command on a pull request', () => {
     expect(await harness.run(String(run))).toMatchObject({
       scope: 'pr-7',
       branch: 'feat-7',
-      intent: 'follow',
+      request: { intent: 'follow' },
       outcome: 'complete',
     });
   });
@@ -232,7 +231,7 @@ test('a retry creates a new run attributed to the caller', async () => {
   const first = await runCommand();
   const { run } = await runCommand({ intent: 'retry', again: String(first.run) });
   expect(run).not.toBe(first.run);
-  expect(await harness.run(String(run))).toMatchObject({ outcome: 'complete', triggeredBy: 'ada' });
+  expect(await harness.run(String(run))).toMatchObject({ outcome: 'complete', request: { triggeredBy: 'ada' } });
 });
 
 test('GitHub failures are retried, and a dead-lettered command gets a result', async () => {

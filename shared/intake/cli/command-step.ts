@@ -98,8 +98,8 @@ async function start(ports: Ports, recorded: CommandRecord): Promise<string | un
     await authorizeRunRemoval(ports, policy, undoSpec, by);
     return undoRun(ports, target, { start: command.id, restore: command.restore, triggeredBy: command.person.name });
   }
-  if (target.options.retires) throw new LockkeeperError(stillReachable(repository));
-  if (isRemoval(target.intent)) await authorizeRunRemoval(ports, policy, target, by);
+  if (target.request.options.retires) throw new LockkeeperError(stillReachable(repository));
+  if (isRemoval(target.request.intent)) await authorizeRunRemoval(ports, policy, { ...target, ...target.request }, by);
   return retryRun(ports, target, command.id, command.person.name);
 }
 
@@ -151,7 +151,13 @@ async function authorizeRunRemoval(
   by: Actor,
 ): Promise<void> {
   if (run.intent === 'prune' && !run.options.confirmed) return;
-  await authorizeRemoval(ports, by, run, policy, selectForRemoval(run, await readLedger(ports.table, runScope(run))));
+  await authorizeRemoval(
+    ports,
+    by,
+    run,
+    policy,
+    selectForRemoval({ request: run }, await readLedger(ports.table, runScope(run))),
+  );
 }
 
 const actorOf = ({ name, principal }: CommandRecord['person']): Actor => ({

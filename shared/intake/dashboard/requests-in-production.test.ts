@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { commitOf, createHarness, type Harness } from '../../../test/support/harness/harness.ts';
 import type { Run } from '../../model/run/run.ts';
+import type { RequestedApproval } from '../../model/run/run-approval.ts';
 import { decisionTexts } from '../../render/text/approval-text.ts';
 import { freeze } from '../../store/freezes/freeze.ts';
 import {
@@ -30,7 +31,7 @@ async function drifted(production: object = {}): Promise<{ readonly harness: Har
   const [first] = harness.memory.items().filter(({ sk, phase }) => sk === 'META' && phase === 'awaiting');
   const { recordDecision: decide } = await import('../../store/approvals/decision.ts');
   const run = await harness.run(String(first?.['id']));
-  const { q, digest } = run.question as NonNullable<Run['question']>;
+  const { q, digest } = run.approval.request as RequestedApproval;
   for (const name of ['kim', 'robin'])
     await decide(
       { table: harness.memory.table, ids: harness.world().ids },
@@ -56,7 +57,7 @@ test('a request from an approver approves its run and appears in the receipt (I7
   const sk = await submitRequest(harness, box);
   await harness.quiet();
   const run = await runOf(harness, sk);
-  expect(run).toMatchObject({ outcome: 'complete', gated: true });
+  expect(run).toMatchObject({ outcome: 'complete', settings: { gated: true } });
   expect(harness.provider.names()).toEqual(['x=1']);
   expect(await harness.report(run.id)).toMatchObject({
     decisions: [{ verdict: 'approve', person: 'kim', through: 'tick', standing: 'verified' }],
@@ -69,7 +70,10 @@ test('a second required approver uses the same checkbox', async () => {
   const first = await submitRequest(harness, box);
   await harness.quiet();
   expect(await readRequest(harness, first)).toMatchObject({ state: 'done' });
-  expect(await runOf(harness, first)).toMatchObject({ phase: 'awaiting', approvals: { by: ['kim'], required: 2 } });
+  expect(await runOf(harness, first)).toMatchObject({
+    phase: 'awaiting',
+    approval: { partial: { by: ['kim'], required: 2 } },
+  });
   expect(harness.provider.names()).toEqual(['x=by hand']);
   const second = await submitRequest(harness, box, { login: 'robin' }, { no: 1 });
   await harness.quiet();
@@ -142,7 +146,7 @@ test('a request approves a run that is waiting on the same changes', async () =>
     run: id,
     kind: 'apply',
     commit: commitOf('two'),
-    startedAt: (await harness.run(id)).startedAt,
+    startedAt: (await harness.run(id)).request.startedAt,
     rests: 'asking',
   };
   await harness.memory.table.write(key, { set: { open } }, { is: 'always' });
@@ -161,7 +165,10 @@ test('a request that goes stale before the second approval ends without changes 
   harness.provider.edit('x', 'by somebody else');
   await submitRequest(harness, box, { login: 'robin' }, { no: 1 });
   await harness.quiet();
-  expect(await runOf(harness, first)).toMatchObject({ outcome: 'stale', problem: { code: 'TICK_STALE' } });
+  expect(await runOf(harness, first)).toMatchObject({
+    outcome: 'stale',
+    progress: { problem: { code: 'TICK_STALE' } },
+  });
   expect(harness.provider.names()).toEqual(['x=by somebody else']);
 });
 

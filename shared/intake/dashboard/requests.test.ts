@@ -119,7 +119,7 @@ describe('a dashboard request in an unprotected environment (I7)', () => {
     harness.provider.edit('x', 'by somebody else');
     const sk = await submitRequest(harness, boxes.repair);
     await harness.quiet();
-    expect(await runOf(harness, sk)).toMatchObject({ outcome: 'stale', problem: { code: 'TICK_STALE' } });
+    expect(await runOf(harness, sk)).toMatchObject({ outcome: 'stale', progress: { problem: { code: 'TICK_STALE' } } });
     expect(harness.provider.names()).toEqual(['x=by somebody else', 'y=2']);
     expect(await readRequest(harness, sk)).toMatchObject({
       state: 'refused',
@@ -184,7 +184,10 @@ describe('between a request and its apply', () => {
     };
     const sk = await submitRequest(harness, boxes.repair);
     await harness.quiet();
-    expect(await runOf(harness, sk)).toMatchObject({ outcome: 'failed', problem: { code: 'NOT_AN_APPROVER' } });
+    expect(await runOf(harness, sk)).toMatchObject({
+      outcome: 'failed',
+      progress: { problem: { code: 'NOT_AN_APPROVER' } },
+    });
     expect(await readRequest(harness, sk)).toMatchObject({
       state: 'refused',
       say: expect.stringContaining('NOT_AN_APPROVER'),
@@ -201,7 +204,7 @@ describe('between a request and its apply', () => {
     const sk = await submitRequest(harness, boxes.repair);
     await harness.quiet();
     expect(looks).toBe(2);
-    expect(await runOf(harness, sk)).toMatchObject({ outcome: 'stale', problem: { code: 'TICK_STALE' } });
+    expect(await runOf(harness, sk)).toMatchObject({ outcome: 'stale', progress: { problem: { code: 'TICK_STALE' } } });
     expect(harness.provider.names()).toEqual(['x=at the last moment', 'y=2']);
   });
 
@@ -324,7 +327,10 @@ test('selecting a checkbox again after its run ends starts a new run', async () 
   const second = await submitRequest(harness, boxes.repair, { login: 'robin' }, { no: 1 });
   await harness.quiet();
   expect((await readRequest(harness, second)).started).not.toBe((await readRequest(harness, first)).started);
-  expect(await runOf(harness, second)).toMatchObject({ outcome: 'complete', options: { ticked: { by: 'robin' } } });
+  expect(await runOf(harness, second)).toMatchObject({
+    outcome: 'complete',
+    request: { options: { ticked: { by: 'robin' } } },
+  });
   expect(harness.provider.names()).toEqual(['x=1', 'y=2']);
 });
 
@@ -364,7 +370,7 @@ test('a request during an active run is refused and can be repeated', async () =
     run,
     kind: 'apply',
     commit: commitOf('one'),
-    startedAt: (await harness.run(run)).startedAt,
+    startedAt: (await harness.run(run)).request.startedAt,
     rests: 'waiting',
   };
   await harness.memory.table.write({ pk: 'DASH#7101', sk: 'ROW#main#preview' }, { set: { open } }, { is: 'always' });

@@ -1,7 +1,7 @@
 import { expect } from 'vitest';
 import { mayFail, sweepFaults } from '../../../test/support/harness/fault-sweep.ts';
 import { commitOf, type Harness } from '../../../test/support/harness/harness.ts';
-import type { Run } from '../../model/run/run.ts';
+import type { RequestedApproval } from '../../model/run/run-approval.ts';
 import { recordDecision } from '../../store/approvals/decision.ts';
 import {
   effectOn,
@@ -27,7 +27,7 @@ async function first(harness: Harness): Promise<void> {
   await released(harness, 'one', 'production');
   const [f] = harness.memory.items().filter(({ sk, phase }) => sk === 'META' && phase === 'awaiting');
   const run = await harness.run(String(f?.['id']));
-  const { q, digest } = run.question as NonNullable<Run['question']>;
+  const { q, digest } = run.approval.request as RequestedApproval;
   await recordDecision(
     { table: harness.memory.table, ids: harness.world().ids },
     { q, digest, run: run.id },
@@ -51,7 +51,7 @@ async function first(harness: Harness): Promise<void> {
     run: id,
     kind: 'apply',
     commit: commitOf('two'),
-    startedAt: (await harness.run(id)).startedAt,
+    startedAt: (await harness.run(id)).request.startedAt,
     rests: 'asking',
   };
   await harness.memory.table.write(key, { set: { open } }, { is: 'always' });

@@ -2,8 +2,7 @@ import { submitDecision } from '../../approvals/submit-decision.ts';
 import { sha256 } from '../../json/sha256.ts';
 import { throughDashboard } from '../../model/approval/decision.ts';
 import type { RequestedChanges } from '../../model/dashboard/requested-changes.ts';
-import type { Run } from '../../model/run/run.ts';
-import { approvalRequestOf } from '../../model/run/run.ts';
+import type { Run, RunWithRequest } from '../../model/run/run.ts';
 import { readRequesters, recordRequester } from '../../reporting/dashboard/requesters.ts';
 import type { BasePorts, Ports } from '../../runtime/ports.ts';
 import { readDecisions } from '../../store/approvals/decision.ts';
@@ -88,7 +87,7 @@ export async function startRequestedRun(
       ...run,
       options: {
         busy: 'wait',
-        ticked: { box, digest, by, at, tick: sk, expiresAt, ...(line === undefined ? {} : { line }) },
+        dashboardRequest: { box, digest, by, at, tick: sk, expiresAt, ...(line === undefined ? {} : { line }) },
       },
     });
   }
@@ -113,7 +112,7 @@ async function approveWaitingRun(
   ports: Pick<Ports, 'table' | 'queues' | 'clock' | 'ids'>,
   request: RowRequest,
   sk: string,
-  run: Run,
+  run: RunWithRequest,
   login: string,
 ): Promise<void> {
   await recordRequester(ports, run.id, { login, at: request.at, requestKey: sk });
@@ -122,7 +121,7 @@ async function approveWaitingRun(
       ? request
       : await updateDashboardRequest(ports, request, { state: 'asked', started: run.id });
   if (!named) return;
-  await submitDecision(ports, run, approvalRequestOf(run), {
+  await submitDecision(ports, run, run.approval.request, {
     verdict: 'approve',
     person: { name: login, through: throughDashboard },
     told: sk,
@@ -138,8 +137,8 @@ async function finishIfDecided(
   login: string,
 ): Promise<boolean> {
   const run = request.started === undefined ? undefined : await readRun(ports.table, request.started);
-  if (!run?.question) return false;
-  const decisions = await readDecisions(ports.table, { ...run.question, run: run.id });
+  if (!run?.approval.request) return false;
+  const decisions = await readDecisions(ports.table, { ...run.approval.request, run: run.id });
   if (!decisions.some(({ person }) => person.through === throughDashboard && person.name === login)) return false;
   await queueStep(ports, run);
   await updateDashboardRequest(ports, request, { state: 'done', started: run.id });

@@ -4,8 +4,8 @@ import { loadPlan, protectedEnvironments } from '../../lifecycle/prepare/load-pl
 import { findEffects, normalizeWrites } from '../../model/approval/effects-document.ts';
 import { effectsDigest, findPlanDocument } from '../../model/approval/plan-document.ts';
 import type { RowCheckboxKind } from '../../model/dashboard/requested-changes.ts';
-import { hasEnded } from '../../model/phase/phase.ts';
-import type { Run } from '../../model/run/run.ts';
+import { hasEnded, isAwaitingApproval } from '../../model/phase/phase.ts';
+import type { Run, RunWithRequest } from '../../model/run/run.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { withDependencies } from '../../plan/with-dependencies.ts';
 import type { Repository } from '../../ports/code-host.ts';
@@ -26,7 +26,7 @@ export interface AuthorizedRequest {
   /** The run to create. */
   readonly run: Omit<NewRun, 'options'>;
   /** A run that awaits approval for the same changes. The request approves it instead of starting another. */
-  readonly asking?: Run;
+  readonly asking?: RunWithRequest;
 }
 
 /**
@@ -50,14 +50,23 @@ export async function validateDashboardRequest(
   const run = await runOf(ports, request, repository);
   if ('code' in run) return run;
   const protects = await protectedOf(ports, request, run);
-  const freeze = await findActiveFreeze(ports, { repository, environment: request.environment, protects });
+  const freeze = await findActiveFreeze(ports, {
+    repository,
+    environment: request.environment,
+    settings: { protects },
+  });
   if (freeze) return frozenProblem(freeze);
   const policy = await loadPolicy(ports, repository);
   const refused = await authorizeRequester(ports, policy, { ...run, protects }, login);
   // mutation-point: dashboard.authorize
   if (refused) return refused;
   const asking =
-    open && request.box === 'apply' && (await awaitsApprovalFor(ports, open, request.digest)) ? { asking: open } : {};
+    open &&
+    isAwaitingApproval(open) &&
+    request.box === 'apply' &&
+    (await awaitsApprovalFor(ports, open, request.digest))
+      ? { asking: open }
+      : {};
   return { run, ...asking };
 }
 
@@ -103,11 +112,10 @@ async function protectedOf(
 /** Whether the run awaits approval for exactly the requested changes. */
 async function awaitsApprovalFor(
   ports: Pick<Ports, 'objects'>,
-  { phase, question }: Run,
+  { approval }: RunWithRequest,
   digest: string,
 ): Promise<boolean> {
-  if (phase !== 'awaiting' || !question) return false;
-  const { document } = await findPlanDocument(ports.objects, question.digest);
+  const { document } = await findPlanDocument(ports.objects, approval.request.digest);
   return (
     document !== undefined &&
     effectsDigest({ lines: normalizeWrites(document.lines) as typeof document.lines }) === digest

@@ -5,6 +5,8 @@ import type { Decision } from '../../model/approval/decision.ts';
 import { hasEnded } from '../../model/phase/phase.ts';
 import { contextOfRun } from '../../model/run/complete-commands.ts';
 import type { Run } from '../../model/run/run.ts';
+import { hasRequest } from '../../model/run/run.ts';
+import type { RequestedApproval } from '../../model/run/run-approval.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import { linesBlockedByDrift } from '../../render/github/check-actions.ts';
 import { refusedCommandText } from '../../render/github/refused-command.ts';
@@ -68,9 +70,9 @@ async function decide(
   run: Run,
   { verb, digest, requestTag: tag }: Exclude<CheckButton, { verb: 'reconcile' }>,
 ): Promise<Problem | undefined> {
-  const samePlan = run.question?.digest.startsWith(digest) ? run.question : undefined;
+  const samePlan = run.approval.request?.digest.startsWith(digest) ? run.approval.request : undefined;
   const request = samePlan && approvalRequestTag({ run: run.id, q: samePlan.q }) === tag ? samePlan : undefined;
-  if (request && (await openRequestOf(ports, run)))
+  if (request && hasRequest(run) && (await openRequestOf(ports, run)))
     return recordGitHubDecision(ports, event, run, request, verb, 'check');
   if (request && (await hasSameDecision(ports, event, run, request, verb))) return undefined;
   const staleMessage =
@@ -90,7 +92,7 @@ async function hasSameDecision(
   ports: Pick<Ports, 'table'>,
   { sender }: CheckButtonEvent,
   run: Run,
-  { digest, q }: NonNullable<Run['question']>,
+  { digest, q }: RequestedApproval,
   verdict: Decision['verdict'],
 ): Promise<boolean> {
   const account = accountOf({ name: sender.login, through: 'github' });
@@ -124,9 +126,9 @@ async function reconcile(ports: Ports, event: CheckButtonEvent, run: Run): Promi
     if (isTransientProblem(problem)) throw error;
     return problem;
   }
-  const { intent, repository, plan, environment, scope, commit, branch, pullRequest } = run;
+  const { request, repository, plan, environment, scope, commit, branch, pullRequest } = run;
   const fixed = {
-    intent,
+    intent: request.intent,
     repository,
     plan: { name: plan.name, path: plan.path },
     environment,

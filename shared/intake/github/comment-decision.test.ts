@@ -50,7 +50,7 @@ async function comment(
   await harness.quiet();
 }
 
-const digestOf = (run: Run) => run.question?.digest.slice(0, 12) as string;
+const digestOf = (run: Run) => run.approval.request?.digest.slice(0, 12) as string;
 const replies = (harness: Harness) =>
   [...harness.code.comments].filter(([key]) => key.includes('answer to')).map(([, body]) => body);
 
@@ -60,7 +60,7 @@ describe('a decision comment', () => {
     await comment(harness, 'ada', 'approve', digestOf(run));
     expect(await harness.run(run.id)).toMatchObject({
       outcome: 'complete',
-      honoured: { decisions: [{ person: { name: 'ada', through: 'github' } }] },
+      approval: { consumed: { decisions: [{ person: { name: 'ada', through: 'github' } }] } },
     });
     expect(replies(harness)).toEqual([]);
   });
@@ -132,7 +132,10 @@ describe('a comment written before the approval request', () => {
     const again = await retryRun(harness.world(), await harness.run(run.id));
     await harness.quiet();
     const second = await harness.run(again);
-    expect(second).toMatchObject({ phase: 'awaiting', question: { digest: run.question?.digest } });
+    expect(second).toMatchObject({
+      phase: 'awaiting',
+      approval: { request: { digest: run.approval.request?.digest } },
+    });
     return { harness, run: second, before };
   }
   const at = (moment: number) => new Date(moment).toISOString();
@@ -153,7 +156,7 @@ describe('a comment written before the approval request', () => {
     const { skew } = harness.world().timing;
     const { askedAt } = (await readApprovalRequest(
       harness.memory.table,
-      run.question?.digest ?? '',
+      run.approval.request?.digest ?? '',
       run.id,
       1,
     )) as ApprovalRequest;
@@ -184,7 +187,7 @@ describe('a comment written before the approval request', () => {
     harness.clock.advance(60_000);
     await comment(harness, 'ada', 'approve', digestOf(run), { login: 'ada', body: body(run), at: at(before + 3000) });
     const decisions = await readDecisions(harness.memory.table, {
-      digest: run.question?.digest ?? '',
+      digest: run.approval.request?.digest ?? '',
       run: run.id,
       q: 1,
     });
@@ -195,7 +198,7 @@ describe('a comment written before the approval request', () => {
     const { harness, run } = await awaitingApproval();
     const { askedAt } = (await readApprovalRequest(
       harness.memory.table,
-      run.question?.digest ?? '',
+      run.approval.request?.digest ?? '',
       run.id,
       1,
     )) as ApprovalRequest;

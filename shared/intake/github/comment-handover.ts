@@ -2,7 +2,7 @@ import type { InboundEventOf } from '../../../events/inbound-event.ts';
 import { authorizeRemoval } from '../../approvals/authorize.ts';
 import { LockkeeperError } from '../../errors/error.ts';
 import type { Policy } from '../../model/config/policy.ts';
-import type { PlanSource } from '../../model/run/run.ts';
+import type { PlanSource } from '../../model/run/run-request.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { scopeName } from '../../plan/scope.ts';
 import type { PullRequest, Repository } from '../../ports/code-host.ts';
@@ -38,7 +38,13 @@ export async function handleHandoverComment(
   const runs = await buildRuns(ports, { repository, policy, pull, by: by.name }, command);
   await refuseNamesInText(ports, request, runs, command.line);
   for (const run of runs)
-    await authorizeRemoval(ports, by, run, policy, selectForRemoval(run, await readLedger(ports.table, runScope(run))));
+    await authorizeRemoval(
+      ports,
+      by,
+      run,
+      policy,
+      selectForRemoval({ request: run }, await readLedger(ports.table, runScope(run))),
+    );
   for (const run of runs) await createRun(ports, startOf(request, run), run);
 }
 

@@ -1,6 +1,6 @@
 import type { CommentCommand } from '../../../events/comment-commands.ts';
 import { authorizeRemoval } from '../../approvals/authorize.ts';
-import type { RunOptions } from '../../model/run/run.ts';
+import type { RunOptions } from '../../model/run/run-request.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { startedText } from '../../render/github/comment-reply.ts';
 import type { Ports } from '../../runtime/ports.ts';
@@ -41,7 +41,7 @@ export async function handlePruneComment(
   const prunes = await Promise.all(
     selectScopes(request, target, scopes).map(async (scope) => {
       const run: NewRun = { ...scope, intent: 'prune', options: { busy: 'wait', ...selection } };
-      return { run, orphans: selectForRemoval(run, await readLedger(ports.table, runScope(run))) };
+      return { run, orphans: selectForRemoval({ request: run }, await readLedger(ports.table, runScope(run))) };
     }),
   );
   const withOrphans = prunes.filter(({ orphans }) => orphans.length > 0);

@@ -11,6 +11,7 @@ import { createHarness, type Harness, repository } from '../../../test/support/h
 import { submitDecision } from '../../approvals/submit-decision.ts';
 import { givenBefore } from '../../approvals/withdraw-decision.ts';
 import type { Run } from '../../model/run/run.ts';
+import type { RequestedApproval } from '../../model/run/run-approval.ts';
 
 /** A production run that requires two approvals and has ada's. */
 async function partlyApproved(): Promise<{
@@ -49,9 +50,9 @@ async function postCommand(
 }
 
 describe.each(['withdraw', 'cancel'] as const)('%s in a comment (P6)', (verb) => {
-  const of = ({ id, question }: Run): RunComment => ({
+  const of = ({ id, approval }: Run): RunComment => ({
     verb,
-    of: (verb === 'withdraw' ? question?.digest : id)?.slice(0, 12) as string,
+    of: (verb === 'withdraw' ? approval.request?.digest : id)?.slice(0, 12) as string,
   });
   const stands = async (harness: Harness, run: Run, decision: Record<string, unknown> | undefined) => [
     (await harness.run(run.id)).phase,
@@ -81,9 +82,9 @@ describe.each(['withdraw', 'cancel'] as const)('%s in a comment (P6)', (verb) =>
 describe('a withdrawal comment delivered late', () => {
   const seconds = (harness: Harness, count: number) =>
     new Date(Math.floor(harness.clock.now() / 1000 + count) * 1000).toISOString();
-  const withdraw = ({ question }: Run): RunComment => ({
+  const withdraw = ({ approval }: Run): RunComment => ({
     verb: 'withdraw',
-    of: question?.digest.slice(0, 12) as string,
+    of: approval.request?.digest.slice(0, 12) as string,
   });
   const replies = (harness: Harness) =>
     [...harness.code.comments].filter(([key]) => key.includes('answer to')).map(([, body]) => body);
@@ -119,7 +120,7 @@ describe('a withdrawal comment delivered late', () => {
     });
     expect(decision()).toHaveProperty('withdrawn');
     const person = throughAws('ada');
-    await submitDecision(harness.world(), run, run.question as NonNullable<Run['question']>, {
+    await submitDecision(harness.world(), run, run.approval.request as RequestedApproval, {
       verdict: 'approve',
       person,
       told: 'a message',

@@ -76,9 +76,9 @@ export async function ownScopes(
     options: { busy: 'wait' },
   } as const;
   return newestPerScope(await runsOf(ports, request, head.sha, number)).map(
-    ({ intent, plan: { name, path }, environment, scope, commit, branch }) => ({
+    ({ request, plan: { name, path }, environment, scope, commit, branch }) => ({
       ...common,
-      ...{ intent, plan: { name, path }, environment, scope, commit, branch },
+      ...{ intent: request.intent, plan: { name, path }, environment, scope, commit, branch },
     }),
   );
 }

@@ -11,12 +11,17 @@ import {
 import { consistencyViolations } from '../../../test/support/invariants/consistency.ts';
 import { submitDecision } from '../../approvals/submit-decision.ts';
 import type { Run } from '../../model/run/run.ts';
+import type { RequestedApproval } from '../../model/run/run-approval.ts';
+import { decodeRun } from '../../model/run/run-codec.ts';
 import { readHead } from '../../store/ledger/head.ts';
 
 const lines = [{ id: 'a', things: { x: '1' } }];
 const production = scopeOf('main', 'production');
 const runsOf = (harness: Harness): Run[] =>
-  harness.memory.items().filter((item) => item['item'] === 'run') as unknown as Run[];
+  harness.memory
+    .items()
+    .filter((item) => item['item'] === 'run')
+    .map(decodeRun);
 const checkOf = (harness: Harness, commit: string) =>
   harness.code.checks.get(`${commitOf(commit)} lockkeeper / production`);
 const commentOn = (harness: Harness, pullRequest: number): string | undefined =>
@@ -30,7 +35,7 @@ async function pushed(harness: Harness, commit: string, changes: readonly object
 }
 
 async function decide(harness: Harness, run: Run, verdict: 'approve' | 'reject' = 'approve'): Promise<Run> {
-  const question = run.question as NonNullable<Run['question']>;
+  const question = run.approval.request as RequestedApproval;
   await submitDecision(harness.world(), run, question, { verdict, person: { name: 'kim', through: 'github' } });
   await harness.quiet();
   return harness.run(run.id);
@@ -49,7 +54,7 @@ describe('a push to the default branch', () => {
       scope: 'main',
       branch: 'main',
       commit: commitOf('one'),
-      triggeredBy: 'mona',
+      request: { triggeredBy: 'mona' },
     });
     expect(asked.pullRequest).toBeUndefined();
     expect(harness.provider.names()).toEqual([]);
@@ -108,7 +113,7 @@ describe('a push to the default branch', () => {
       });
     await harness.quiet();
     expect(runsOf(harness)).toHaveLength(1);
-    expect((await harness.run(run.id)).question?.q).toBe(1);
+    expect((await harness.run(run.id)).approval.request?.q).toBe(1);
   });
 
   test('is superseded by a newer push before planning (P6)', async () => {
@@ -290,7 +295,7 @@ describe('a run that waits in production for a deployment', () => {
       phase: 'done',
       outcome: 'complete',
       round: 2,
-      question: { q: 1 },
+      approval: { request: { q: 1 } },
     });
     expect(harness.provider.names()).toHaveLength(2);
   });

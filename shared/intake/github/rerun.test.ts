@@ -2,10 +2,15 @@ import { describe, expect, test } from 'vitest';
 import { commitOf, createHarness, type Harness, mona } from '../../../test/support/harness/harness.ts';
 import { submitDecision } from '../../approvals/submit-decision.ts';
 import type { Run } from '../../model/run/run.ts';
+import type { RequestedApproval } from '../../model/run/run-approval.ts';
+import { decodeRun } from '../../model/run/run-codec.ts';
 
 const lines = [{ id: 'a', things: { x: '1' } }];
 const runsOf = (harness: Harness): Run[] =>
-  harness.memory.items().filter((item) => item['item'] === 'run') as unknown as Run[];
+  harness.memory
+    .items()
+    .filter((item) => item['item'] === 'run')
+    .map(decodeRun);
 const checkOf = (harness: Harness, commit: string, environment = 'preview') =>
   harness.code.checks.get(`${commitOf(commit)} lockkeeper / ${environment}`);
 
@@ -58,8 +63,13 @@ describe('"Re-run" on a check', () => {
     const harness = createHarness();
     const first = await failed(harness);
     await rerunCheck(harness, 'one', first.id);
-    const again = runsOf(harness).find(({ retryOf }) => retryOf === first.id);
-    expect(again).toMatchObject({ outcome: 'complete', commit: commitOf('one'), pullRequest: 7, triggeredBy: 'mona' });
+    const again = runsOf(harness).find(({ request }) => request.retryOf === first.id);
+    expect(again).toMatchObject({
+      outcome: 'complete',
+      commit: commitOf('one'),
+      pullRequest: 7,
+      request: { triggeredBy: 'mona' },
+    });
     expect(harness.provider.names()).toEqual(['x=1']);
     expect(checkOf(harness, 'one')).toMatchObject({ conclusion: 'success', externalId: again?.id });
   });
@@ -112,7 +122,9 @@ describe('"Re-run" on a check', () => {
     await harness.quiet();
     await rerunCheck(harness, 'one', id);
     await rerunAll(harness, 'one');
-    expect(runsOf(harness).filter((run) => run.retryOf !== undefined || run.options.reconcile)).toMatchObject([{ id }]);
+    expect(
+      runsOf(harness).filter((run) => run.request.retryOf !== undefined || run.request.options.reconcile),
+    ).toMatchObject([{ id }]);
   });
 
   test('of a former head commit ends as superseded and updates the check [SEC-81]', async () => {
@@ -120,7 +132,9 @@ describe('"Re-run" on a check', () => {
     const first = await failed(harness);
     await harness.release(7, 'two', lines);
     await rerunCheck(harness, 'one', first.id);
-    expect(runsOf(harness).find(({ retryOf }) => retryOf === first.id)).toMatchObject({ outcome: 'superseded' });
+    expect(runsOf(harness).find(({ request }) => request.retryOf === first.id)).toMatchObject({
+      outcome: 'superseded',
+    });
     expect(checkOf(harness, 'one')).toMatchObject({ status: 'completed', conclusion: 'neutral' });
     expect(checkOf(harness, 'two')).toMatchObject({ conclusion: 'success' });
   });
@@ -144,7 +158,7 @@ describe('"Re-run" on a check', () => {
     const id = await harness.push('one', lines);
     await harness.quiet();
     const asked = await harness.run(id);
-    await submitDecision(harness.world(), asked, asked.question as NonNullable<Run['question']>, {
+    await submitDecision(harness.world(), asked, asked.approval.request as RequestedApproval, {
       verdict: 'approve',
       person: { name: 'kim', through: 'github' },
     });
@@ -166,10 +180,12 @@ describe('"Re-run all checks" of a commit', () => {
     await rerunCheck(harness, 'one', first.id);
     harness.provider.faults.clear();
     harness.clock.advance(1000);
-    const second = runsOf(harness).find(({ retryOf }) => retryOf === first.id);
+    const second = runsOf(harness).find(({ request }) => request.retryOf === first.id);
     await rerunAll(harness, 'one');
     expect(runsOf(harness)).toHaveLength(3);
-    expect(runsOf(harness).filter(({ retryOf }) => retryOf === second?.id)).toMatchObject([{ outcome: 'complete' }]);
+    expect(runsOf(harness).filter(({ request }) => request.retryOf === second?.id)).toMatchObject([
+      { outcome: 'complete' },
+    ]);
   });
 
   test('starts the runs of a missed event', async () => {

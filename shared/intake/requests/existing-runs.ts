@@ -15,7 +15,7 @@ const runsAt = (runs: readonly Run[], { plan, environment, scope }: Place): Run[
 export const effectiveRuns = (runs: readonly Run[], place: Place): Run[] =>
   runsAt(runs, place).filter(
     (run) =>
-      ['follow', 'apply', 'destroy'].includes(run.intent) &&
+      ['follow', 'apply', 'destroy'].includes(run.request.intent) &&
       !isDashboardRun(run) &&
       run.outcome !== 'superseded' &&
       run.outcome !== 'stale',
@@ -25,7 +25,7 @@ export const effectiveRuns = (runs: readonly Run[], place: Place): Run[] =>
 export async function hasRun(table: Table, runs: readonly Run[], wanted: NewRun): Promise<boolean> {
   const { commit, branch } = wanted;
   if (wanted.options.afterMerge)
-    return runsAt(runs, wanted).some((run) => run.options.afterMerge && run.commit === commit);
+    return runsAt(runs, wanted).some((run) => run.request.options.afterMerge && run.commit === commit);
   // An unfinished run of a former default branch, or one of another commit that has not started, is about to be superseded.
   const isObsolete = (run: Run): boolean =>
     (run.pullRequest === undefined && run.branch !== branch && !hasEnded(run)) ||

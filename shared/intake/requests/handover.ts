@@ -1,7 +1,7 @@
 import type { CommandRecord } from '../../../events/command-record.ts';
 import { LockkeeperError } from '../../errors/error.ts';
 import type { Policy } from '../../model/config/policy.ts';
-import type { RunOptions } from '../../model/run/run.ts';
+import type { RunOptions } from '../../model/run/run-request.ts';
 import { listed, quoted } from '../../text/quoted.ts';
 import { listedPlan } from './stored-plans.ts';
 

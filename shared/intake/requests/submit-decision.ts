@@ -5,7 +5,7 @@ import { alreadyDecided, alreadyWithdrawn, submitDecision } from '../../approval
 import type { Problem } from '../../errors/error.ts';
 import { problemOf } from '../../errors/error.ts';
 import type { Decision, Person } from '../../model/approval/decision.ts';
-import type { Run } from '../../model/run/run.ts';
+import type { Run, RunWithRequest } from '../../model/run/run.ts';
 import type { BasePorts, Ports } from '../../runtime/ports.ts';
 import { accountOf, isSameChannel, readDecisions } from '../../store/approvals/decision.ts';
 import type { PendingApproval } from '../../store/approvals/find-request.ts';
@@ -19,7 +19,7 @@ import { isTransientProblem } from './transient.ts';
  */
 export async function submitChannelDecision(
   ports: BasePorts & Pick<Ports, 'codeHost' | 'mode' | 'redactor'>,
-  run: Run,
+  run: RunWithRequest,
   { digest, q }: Pick<PendingApproval, 'digest' | 'q'>,
   decision: Pick<Decision, 'verdict' | 'person' | 'told' | 'at' | 'reason'>,
 ): Promise<Decision | Problem> {
@@ -47,7 +47,7 @@ async function refusedReplacement(
   if (!earlier || isSameChannel(earlier.person, person)) return undefined;
   // Without a readable policy the decision is recorded and evaluated later: a rejection must not wait for GitHub.
   const policy = await loadPolicy(ports, run.repository).catch(() => undefined);
-  return policy && channelRefusal(policy, run.protects ?? [run.environment], person, verdict);
+  return policy && channelRefusal(policy, run.settings.protects ?? [run.environment], person, verdict);
 }
 
 /**
@@ -58,7 +58,7 @@ async function refusedReplacement(
 export async function recordGitHubDecision(
   ports: BasePorts & Pick<Ports, 'codeHost' | 'mode' | 'redactor'>,
   { sender, id, receivedAt }: Pick<InboundEvent, 'sender' | 'id' | 'receivedAt'>,
-  run: Run,
+  run: RunWithRequest,
   request: Pick<PendingApproval, 'digest' | 'q'>,
   verdict: Decision['verdict'],
   via: NonNullable<Person['via']>,

@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest';
 import type { InboundEventOf } from '../../../events/inbound-event.ts';
 import { createHarness, type Harness, mona } from '../../../test/support/harness/harness.ts';
 import type { Run } from '../../model/run/run.ts';
+import { decodeRun } from '../../model/run/run-codec.ts';
 
 /** A pull request whose run failed, because the provider refused its one write. */
 async function failed(): Promise<Harness> {
@@ -14,7 +15,10 @@ async function failed(): Promise<Harness> {
 }
 
 const runsIn = (harness: Harness): Run[] =>
-  harness.memory.items().filter((item) => item['item'] === 'run') as unknown as Run[];
+  harness.memory
+    .items()
+    .filter((item) => item['item'] === 'run')
+    .map(decodeRun);
 
 /** Delivers a comment event. `written` is the comment that GitHub returns. */
 async function deliverComment(

@@ -65,7 +65,7 @@ export async function destroyIfAbandoned(
 /** The sweep retries failed destroys. A second destroy would duplicate every notification. */
 async function isDestroyRetryScheduled(ports: Pick<Ports, 'table'>, { tombstone }: Head): Promise<boolean> {
   const run = tombstone && (await readRun(ports.table, tombstone.run));
-  return run?.phase === 'done' && run.resumeAt !== undefined;
+  return run?.phase === 'done' && run.timers.resumeAt !== undefined;
 }
 
 /** Returns the commit and branch for the destroy run, only if the code host confirms that the pull request is closed or the branch deleted. */

@@ -3,7 +3,7 @@ import type { ControlMessage } from '../../../events/control-message.ts';
 import { commitOf, createHarness, type Harness, mona, scopeOf } from '../../../test/support/harness/harness.ts';
 import { consistencyViolations } from '../../../test/support/invariants/consistency.ts';
 import { LockkeeperError } from '../../errors/error.ts';
-import type { Run } from '../../model/run/run.ts';
+import { decodeRun } from '../../model/run/run-codec.ts';
 import { scopeName } from '../../plan/scope.ts';
 import { listEveryHead, listHeads, readHead } from '../../store/ledger/head.ts';
 import { headKey } from '../../table/keys.ts';
@@ -18,7 +18,10 @@ async function cleanUp(harness: Harness): Promise<void> {
 
 const liveNames = (harness: Harness) => harness.provider.names().map((name) => name.slice(0, name.indexOf('=')));
 const destroys = (harness: Harness) =>
-  harness.memory.items().filter((item) => item['item'] === 'run' && item['kind'] === 'destroy') as unknown as Run[];
+  harness.memory
+    .items()
+    .filter((item) => item['item'] === 'run' && item['kind'] === 'destroy')
+    .map(decodeRun);
 const counts = (harness: Harness) =>
   harness.logged.filter(({ message }) => message === 'clean-up finished').at(-1)?.fields;
 

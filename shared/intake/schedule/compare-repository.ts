@@ -132,7 +132,7 @@ async function wasUndone(
   const own = all.filter(
     (run) => run.scope === scope && run.commit === commit && followsBranch(run) && !isDashboardRun(run),
   );
-  for (const run of own) if (!(await hasRun(ports.table, all, { ...run, branch }))) return true;
+  for (const run of own) if (!(await hasRun(ports.table, all, { ...run, ...run.request, branch }))) return true;
   if (own.every(hasEnded)) await updateHandledRef(ports, repository.id, scope, { compared: changedAt }, ['noticed']);
   return false;
 }

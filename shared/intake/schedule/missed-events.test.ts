@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { commitOf, createHarness, type Harness, mona, repository } from '../../../test/support/harness/harness.ts';
 import { LockkeeperError } from '../../errors/error.ts';
 import type { Run } from '../../model/run/run.ts';
+import { decodeRun } from '../../model/run/run-codec.ts';
 import { recordRepository } from '../../store/repositories/known-repository.ts';
 import { isServed } from '../requests/is-served.ts';
 import { recoverMissedEvents } from './missed-events.ts';
@@ -10,7 +11,10 @@ const lines = [{ id: 'a', things: { x: '1' } }];
 const minute = 60_000;
 const day = 24 * 60 * minute;
 const runsOf = (harness: Harness): Run[] =>
-  harness.memory.items().filter((item) => item['item'] === 'run') as unknown as Run[];
+  harness.memory
+    .items()
+    .filter((item) => item['item'] === 'run')
+    .map(decodeRun);
 
 /** Triggers the controller's poll for missed events. */
 async function poll(harness: Harness): Promise<void> {
@@ -103,7 +107,7 @@ describe('an open pull request whose head has no run', () => {
     const harness = await withMissedPullRequest(20);
     await poll(harness);
     expect(runsOf(harness)).toMatchObject([
-      { pullRequest: 7, commit: commitOf('one'), outcome: 'complete', triggeredBy: 'mona' },
+      { pullRequest: 7, commit: commitOf('one'), outcome: 'complete', request: { triggeredBy: 'mona' } },
     ]);
     expect(harness.provider.names()).toEqual(['x=1']);
   });

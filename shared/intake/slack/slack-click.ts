@@ -3,6 +3,7 @@ import { whyIgnored } from '../../approvals/evaluate-request.ts';
 import { type Problem, problemOf } from '../../errors/error.ts';
 import { slackClickCodec } from '../../model/event/codec.ts';
 import type { Run } from '../../model/run/run.ts';
+import { hasRequest } from '../../model/run/run.ts';
 import { loginForSlackMember } from '../../policy/policy.ts';
 import type { Chat } from '../../ports/chat.ts';
 import { decisionRecordedText, refusalText } from '../../render/slack/replies.ts';
@@ -57,6 +58,7 @@ async function decide(ports: Ports, chat: Chat, click: SlackClick, run: Run | un
   if (run?.repository.id !== click.repository.id) return unknown('This approval request was not found.');
   if ((await chat.team()) !== click.team)
     return notAPerson('Your account is not in the Slack workspace connected to this installation.');
+  if (!hasRequest(run)) return refuseStale(ports, click, run);
   // mutation-point: slack.open-request
   const open = await openRequestOf(ports, run);
   // mutation-point: slack.match-request

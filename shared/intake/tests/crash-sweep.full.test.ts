@@ -2,10 +2,14 @@ import { expect } from 'vitest';
 import { mayFail, runUntilIdle, sweepFaults } from '../../../test/support/harness/fault-sweep.ts';
 import { commitOf, type Harness, mona } from '../../../test/support/harness/harness.ts';
 import type { Run } from '../../model/run/run.ts';
+import { decodeRun } from '../../model/run/run-codec.ts';
 
 const lines = [{ id: 'a', things: { x: '1' } }];
 const runsOf = (harness: Harness): Run[] =>
-  harness.memory.items().filter((item) => item['item'] === 'run') as unknown as Run[];
+  harness.memory
+    .items()
+    .filter((item) => item['item'] === 'run')
+    .map(decodeRun);
 const events = (harness: Harness) => harness.memory.items().filter((item) => item['kind'] === 'intake');
 
 /** Drains the queues, then runs the schedule a few times while work is pending. */
@@ -35,7 +39,7 @@ sweepFaults('wherever one fault falls (P6, I10, I11)', {
       () => hasUnprocessedEvent(harness) || !runsOf(harness).some((run) => run.phase === 'awaiting'),
     );
     if ((await harness.run(id)).outcome === 'failed' && mayFail(harness)) return;
-    expect(runsOf(harness)).toMatchObject([{ id, phase: 'awaiting', question: { q: 1 } }]);
+    expect(runsOf(harness)).toMatchObject([{ id, phase: 'awaiting', approval: { request: { q: 1 } } }]);
     expect(harness.code.checks.get(`${commitOf('one')} lockkeeper / production`)).toMatchObject({
       conclusion: 'action_required',
       externalId: id,
@@ -65,7 +69,7 @@ sweepFaults('wherever one fault falls (P6, I10, I11)', {
     });
     await settled(harness, () => hasUnprocessedEvent(harness) || runsOf(harness).some((run) => run.phase !== 'done'));
     await runUntilIdle(harness);
-    const again = runsOf(harness).filter(({ retryOf }) => retryOf === first.id);
+    const again = runsOf(harness).filter(({ request }) => request.retryOf === first.id);
     expect(again).toHaveLength(1);
     if (again[0]?.outcome === 'failed' && mayFail(harness)) return;
     expect(harness.provider.names()).toEqual(['x=1']);

@@ -15,10 +15,10 @@ async function awaitingApproval(): Promise<{ harness: Harness; run: Run }> {
   return { harness, run: await runAwaitingApproval(harness, [{ id: 'a', things: { x: '1' } }]) };
 }
 
-const requestOf = ({ id, question }: Run) => ({
+const requestOf = ({ id, approval }: Run) => ({
   run: id,
-  q: question?.q as number,
-  digest: question?.digest as string,
+  q: approval.request?.q as number,
+  digest: approval.request?.digest as string,
 });
 const decisionsOf = (harness: Harness, run: Run) => readDecisions(harness.memory.table, requestOf(run));
 
@@ -79,7 +79,11 @@ test('a redelivered check button click does not restore a withdrawn approval (P7
     sha: run.commit,
     externalId: run.id,
     id: 1,
-    pressed: { verb: 'approve', digest, requestTag: approvalRequestTag({ run: run.id, q: run.question?.q ?? 0 }) },
+    pressed: {
+      verb: 'approve',
+      digest,
+      requestTag: approvalRequestTag({ run: run.id, q: run.approval.request?.q ?? 0 }),
+    },
   } as const;
   await harness.happens({
     format: 4,

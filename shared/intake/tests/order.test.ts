@@ -12,6 +12,7 @@ import {
 } from '../../../test/support/harness/harness.ts';
 import { consistencyViolations } from '../../../test/support/invariants/consistency.ts';
 import type { Run } from '../../model/run/run.ts';
+import { decodeRun } from '../../model/run/run-codec.ts';
 import { readHead } from '../../store/ledger/head.ts';
 
 /** The plan at each commit. `none` has no plan file. */
@@ -45,7 +46,10 @@ const actions: fc.Arbitrary<Action> = fc.oneof(
 );
 
 const runsOf = (harness: Harness): Run[] =>
-  harness.memory.items().filter((item) => item['item'] === 'run') as unknown as Run[];
+  harness.memory
+    .items()
+    .filter((item) => item['item'] === 'run')
+    .map(decodeRun);
 
 /** Changes the pull request and queues its event without processing it. */
 async function perform(harness: Harness, action: Action, head: { commit: Commit; open: boolean }): Promise<void> {

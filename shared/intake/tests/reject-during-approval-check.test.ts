@@ -6,6 +6,7 @@ import { enableSlackApprovals, press } from '../../../test/support/harness/slack
 import { submitDecision } from '../../approvals/submit-decision.ts';
 import { releaseAndWake } from '../../lifecycle/control/run-lease.ts';
 import type { Run } from '../../model/run/run.ts';
+import type { RequestedApproval } from '../../model/run/run-approval.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { approvalRequestTag } from '../../store/approvals/approval-request.ts';
 import { findPendingApproval, listPendingApprovals } from '../../store/approvals/find-request.ts';
@@ -33,9 +34,9 @@ async function waitingForLease(): Promise<{ harness: Harness; run: Run; goOn: ()
   return { harness, run, goOn };
 }
 
-const digestAndQ = ({ question }: Run) => question as NonNullable<Run['question']>;
+const digestAndQ = ({ approval }: Run) => approval.request as RequestedApproval;
 const waits = (harness: Harness, run: Run) =>
-  deliverUntil(harness, async () => (await harness.run(run.id)).waitsUntil !== undefined);
+  deliverUntil(harness, async () => (await harness.run(run.id)).timers.leaseRetryAt !== undefined);
 const alex = { login: 'alex', type: 'User' } as const;
 
 const channels: readonly [string, (harness: Harness, run: Run) => Promise<unknown>][] = [

@@ -11,6 +11,6 @@ test.each(['rolling-back', 'settling'] as const)(
     const run = await runAwaitingApproval(harness, [{ id: 'a', things: { x: '1' } }]);
     await harness.memory.table.write(runKey(run.id), { set: { phase } }, { is: 'always' });
     expect(await cancelRun(harness.world(), run, { name: 'kim' })).toBe('ending');
-    expect((await harness.run(run.id)).stopping).toBeUndefined();
+    expect((await harness.run(run.id)).progress.stopping).toBeUndefined();
   },
 );

@@ -1,8 +1,9 @@
 import { LockkeeperError } from '../../errors/error.ts';
 import type { Person } from '../../model/approval/decision.ts';
 import { cancellablePhases } from '../../model/phase/phase.ts';
-import type { Run, Stopping } from '../../model/run/run.ts';
+import type { Run } from '../../model/run/run.ts';
 import { isCancelled } from '../../model/run/run.ts';
+import type { Stopping } from '../../model/run/run-progress.ts';
 import { all, any, equal, lacks, present } from '../../ports/condition.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { queueStep } from '../../store/runs/phase.ts';
@@ -45,10 +46,9 @@ export async function cancelRun(
 }
 
 /** The environments in which a user needs permission to cancel the run. */
-export const affectedEnvironments = ({
-  environment,
-  protects = [],
-}: Pick<Run, 'environment' | 'protects'>): readonly string[] => [...new Set([environment, ...protects])];
+export const affectedEnvironments = ({ environment, settings }: Run): readonly string[] => [
+  ...new Set([environment, ...(settings.protects ?? [])]),
+];
 
 function runOver({ id, outcome }: Run): LockkeeperError {
   const message = `Run ${id.slice(0, 12)} has already ended (${outcome ?? 'done'}) and cannot be cancelled.`;

@@ -1,5 +1,6 @@
-import { phaseTraits } from '../../model/phase/phase.ts';
-import { approvalRequestOf, isRechecking, type Run } from '../../model/run/run.ts';
+import { isAwaitingApproval, phaseTraits } from '../../model/phase/phase.ts';
+import type { RunWithRequest } from '../../model/run/run.ts';
+import { isRechecking, type Run } from '../../model/run/run.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readDecisions } from '../../store/approvals/decision.ts';
 import { saveRunOrRetry } from '../../store/runs/run-store.ts';
@@ -18,7 +19,7 @@ export interface StateMachineTask {
 
 /** Replanning can start a new execution, which makes the previous execution's tasks obsolete. */
 export const isFromOldExecution = (run: Run, { execution }: StateMachineTask): boolean =>
-  execution !== undefined && run.execution !== undefined && execution !== run.execution;
+  execution !== undefined && run.approval.execution !== undefined && execution !== run.approval.execution;
 
 /**
  * Handles a state machine task under the step claim. Tasks can arrive late, twice or out of order: one that matches the run's phase is stored,
@@ -32,8 +33,8 @@ export async function receiveTask(
   if (isFromOldExecution(run, task)) return completeTask(ports, run, task, 'done');
   const expected = isRechecking(run) ? 'guard' : phaseTraits[run.phase].task;
   if (task.step === expected) return expected === 'ask' ? run : storeTaskToken(ports, run, task);
-  if (expected !== 'ask') return completeTask(ports, run, task, expected === 'replan' ? 'replan' : 'done');
-  return task.step === 'guard' && !run.stopping && (await hasApproval(ports, run))
+  if (!isAwaitingApproval(run)) return completeTask(ports, run, task, expected === 'replan' ? 'replan' : 'done');
+  return task.step === 'guard' && !run.progress.stopping && (await hasApproval(ports, run))
     ? enterApprovalCheck(ports, run, task)
     : completeTask(ports, run, task, 'ask');
 }
@@ -49,18 +50,23 @@ async function completeTask(
 }
 
 /** Tests only that an approval exists. The approval check validates it. */
-async function hasApproval(ports: Pick<Ports, 'table'>, run: Run): Promise<boolean> {
-  const { q, digest } = approvalRequestOf(run);
+async function hasApproval(ports: Pick<Ports, 'table'>, run: RunWithRequest): Promise<boolean> {
+  const { q, digest } = run.approval.request;
   return (await readDecisions(ports.table, { q, digest, run: run.id })).some(({ verdict }) => verdict === 'approve');
 }
 
 async function enterApprovalCheck(
   ports: Pick<Ports, 'table' | 'clock' | 'ids'>,
-  run: Run,
+  run: RunWithRequest,
   { token, entered }: StateMachineTask,
 ): Promise<Run> {
   const since = isoNow(ports.clock);
-  return saveRunOrRetry(ports, run, { phase: 'guarding', status: 'open', guard: { token, entered }, since });
+  return saveRunOrRetry(ports, run, {
+    phase: 'guarding',
+    status: 'open',
+    approval: { checkTask: { token, entered } },
+    since,
+  });
 }
 
 /** Keeps the token of the most recently entered state, since retries invalidate older tokens. */
@@ -69,9 +75,9 @@ async function storeTaskToken(
   run: Run,
   { step, token, entered }: StateMachineTask,
 ): Promise<Run> {
-  const name = step === 'guard' ? 'guard' : 'replan';
-  const known = run[name];
+  const name = step === 'guard' ? 'checkTask' : 'replanTask';
+  const known = run.approval[name];
   if (known !== undefined && known.entered >= entered) return run;
   // mutation-point: step.store-token
-  return saveRunOrRetry(ports, run, { [name]: { token, entered } });
+  return saveRunOrRetry(ports, run, { approval: { [name]: { token, entered } } });
 }

@@ -18,10 +18,9 @@ test('a failed run is run again as a new one, for the same commit, plan, environ
   expect(again).not.toBe(id);
   expect(await harness.run(again)).toMatchObject({
     outcome: 'complete',
-    intent: 'apply',
+    request: { intent: 'apply', options: { busy: 'fail', reconcile: true } },
     commit: commitOf('one'),
     scope: 'branch-x',
-    options: { busy: 'fail', reconcile: true },
   });
   expect(await harness.run(id)).toMatchObject({ outcome: 'failed' });
 });
@@ -64,6 +63,6 @@ test('a run in progress or awaiting approval is refused with a hint', async () =
   });
   await harness.quiet();
   const asking = await harness.run(id);
-  const hint = expect.stringContaining(`lockkeeper approve ${asking.question?.digest.slice(0, 12)}`);
+  const hint = expect.stringContaining(`lockkeeper approve ${asking.approval.request?.digest.slice(0, 12)}`);
   await expect(retryRun(harness.world(), asking)).rejects.toMatchObject({ problem: { code: 'RUN_NOT_OVER', hint } });
 });

@@ -23,14 +23,14 @@ export async function retryRun(
   if (await resumeRun(ports, run)) return run.id;
   if (isDashboardRun(run)) throw dashboardRunNotRetryable();
   if (!hasEnded(run)) throw runNotOver(run);
-  const { intent, repository, plan, environment, scope, commit, branch, pullRequest } = run;
+  const { request, repository, plan, environment, scope, commit, branch, pullRequest } = run;
   // `--recreate` is destructive, so a retry never repeats it.
-  const { recreate: _said, ...options } = run.options;
+  const { recreate: _said, ...options } = run.request.options;
   const { name, path, object } = plan;
   // Overrides apply only to the run they started.
   const { adopt: _lift, accept: _acceptance, ...kept } = options;
   return createRun(ports, start, {
-    intent,
+    intent: request.intent,
     repository,
     plan: { name, path, ...(object === undefined ? {} : { object }) },
     environment,
@@ -59,7 +59,7 @@ function runNotOver(run: Run): LockkeeperError {
       code: 'RUN_NOT_OVER',
       message: `Run ${short} is still running (${phaseLabels[run.phase]}).`,
     });
-  const digest = run.question?.digest.slice(0, 12) ?? '';
+  const digest = run.approval.request?.digest.slice(0, 12) ?? '';
   const hint = `Run \`lockkeeper approve ${digest}\` or \`lockkeeper reject ${digest}\` first.`;
   return new LockkeeperError({
     code: 'RUN_NOT_OVER',

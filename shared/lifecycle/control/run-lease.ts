@@ -17,7 +17,7 @@ export async function awaitLease(
   run: Run,
 ): Promise<GrantedLease | undefined> {
   for (;;) {
-    const grant = await grantLease(ports, runScope(run), run.id, { ttl: run.leaseTtlMs });
+    const grant = await grantLease(ports, runScope(run), run.id, { ttl: run.settings.leaseTtlMs });
     if (grant.granted) return grant;
     if ((await waitForLease(ports, runScope(run), run.id, grant.current)) === 'free') continue;
     await scheduleLeaseRetry(ports, run, grant.current);
@@ -35,8 +35,14 @@ async function scheduleLeaseRetry(
   const leaseWait = leaseWaitOf(run, lease.holder, now);
   const step = freedStep(run);
   const seconds = Math.min(900, Math.max(1, Math.ceil((lease.expiresAt + ports.timing.skew - now) / 1000) + 1));
-  const hasMessage = run.waitsUntil !== undefined && run.waitsUntil > now;
-  await saveRun(ports, run, hasMessage ? { step } : { step, leaseWait, waitsUntil: now + seconds * 1000 });
+  const hasMessage = run.timers.leaseRetryAt !== undefined && run.timers.leaseRetryAt > now;
+  await saveRun(
+    ports,
+    run,
+    hasMessage
+      ? { progress: { step } }
+      : { progress: { step }, timers: { leaseWait, leaseRetryAt: now + seconds * 1000 } },
+  );
   if (hasMessage) return;
   await logEvent(ports, run, 'waiting for the lease', { detail: `held by ${lease.holder}` });
   await queueStep(ports, run, seconds);
@@ -49,13 +55,20 @@ export async function pollForLease(
   { holder }: Lease,
 ): Promise<void> {
   const leaseWait = leaseWaitOf(run, holder, ports.clock.now());
-  if (await saveRun(ports, run, { step: freedStep(run), leaseWait }))
+  if (await saveRun(ports, run, { progress: { step: freedStep(run) }, timers: { leaseWait } }))
     await queueStep(ports, run, busySeconds(run.id, '', ports.clock.now() - leaseWait.since));
 }
 
 /** @throws LockkeeperError LOCK_HELD once the run has waited too long. */
-function leaseWaitOf({ id, round, phase, leaseWait }: Run, holder: string, now: number): NonNullable<Run['leaseWait']> {
-  const wait = leaseWait?.round === round && leaseWait.phase === phase ? leaseWait : { round, phase, since: now };
+function leaseWaitOf(
+  { id, round, phase, timers }: Run,
+  holder: string,
+  now: number,
+): NonNullable<Run['timers']['leaseWait']> {
+  const wait =
+    timers.leaseWait?.round === round && timers.leaseWait.phase === phase
+      ? timers.leaseWait
+      : { round, phase, since: now };
   limitLeaseWait(id, holder, now - wait.since);
   return wait;
 }
@@ -65,7 +78,7 @@ export async function releaseAndWake(ports: BasePorts, run: Run, scope: string =
   const waiters = await releaseIfReadable(ports, run, scope);
   const runs = await Promise.all(waiters.map((id) => readRun(ports.table, id)));
   const waiting = runs.filter((one) => one && phaseTraits[one.phase].acquiresLease);
-  const newest = waiting.sort((a, b) => ((a as Run).startedAt < (b as Run).startedAt ? 1 : -1))[0];
+  const newest = waiting.sort((a, b) => ((a as Run).request.startedAt < (b as Run).request.startedAt ? 1 : -1))[0];
   if (newest) await queueStep(ports, newest);
 }
 

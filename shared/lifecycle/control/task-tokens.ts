@@ -1,6 +1,7 @@
 import { phaseTraits } from '../../model/phase/phase.ts';
 import type { Run } from '../../model/run/run.ts';
 import { isRechecking } from '../../model/run/run.ts';
+import type { Removable } from '../../model/run/run-change.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readApprovalRequest } from '../../store/approvals/approval-request.ts';
 
@@ -11,24 +12,21 @@ export function requestApprovalOutput(
   ports: Pick<Ports, 'clock'>,
   run: Run,
 ): { readonly next: 'ask'; readonly expiresSeconds: number } {
-  const left = (run.question?.expiresAt ?? 0) - ports.clock.now();
+  const left = (run.approval.request?.expiresAt ?? 0) - ports.clock.now();
   return { next: 'ask', expiresSeconds: Math.max(60, Math.ceil(left / 1000)) };
 }
 
 /** Completes the tasks of phases that the run has already left, which a crash may have skipped. Returns the token fields that can be removed. */
-export async function completeObsoleteTasks(
-  ports: StateMachinePorts,
-  run: Run,
-): Promise<readonly ('guard' | 'replan')[]> {
-  const completed: ('guard' | 'replan')[] = [];
-  const complete = async (name: 'guard' | 'replan', output: object | undefined): Promise<void> => {
-    const waiting = run[name];
+export async function completeObsoleteTasks(ports: StateMachinePorts, run: Run): Promise<Removable[]> {
+  const completed: Removable[] = [];
+  const complete = async (name: 'checkTask' | 'replanTask', output: object | undefined): Promise<void> => {
+    const waiting = run.approval[name];
     if (waiting === undefined || output === undefined) return;
     await ports.machine.succeed(waiting.token, { ...output });
-    completed.push(name);
+    completed.push(`approval.${name}`);
   };
-  await complete('guard', guardOutput(run));
-  await complete('replan', replanOutput(ports, run));
+  await complete('checkTask', guardOutput(run));
+  await complete('replanTask', replanOutput(ports, run));
   return completed;
 }
 
@@ -47,7 +45,7 @@ function replanOutput(ports: Pick<Ports, 'clock'>, run: Run): object | undefined
 /** Also completes the RequestApproval task. */
 export async function completeAllTasks(ports: StateMachinePorts, run: Run): Promise<void> {
   await completeObsoleteTasks(ports, run);
-  if (!run.question) return;
-  const question = await readApprovalRequest(ports.table, run.question.digest, run.id, run.question.q);
-  if (question?.token !== undefined) await ports.machine.succeed(question.token, { next: 'done' });
+  const { request } = run.approval;
+  const stored = request && (await readApprovalRequest(ports.table, request.digest, run.id, request.q));
+  if (stored?.token !== undefined) await ports.machine.succeed(stored.token, { next: 'done' });
 }

@@ -17,17 +17,22 @@ import { retryRun } from './retry.ts';
 
 /** Polls once. Safe to repeat: the retry's id derives from the run's. */
 export async function watchRedeploy(ports: Ports, run: Run): Promise<void> {
-  if (run.watchUntil === undefined) return;
+  if (run.timers.watchUntil === undefined) return;
   const isLatest = (await readHead(ports.table, runScope(run)))?.settled?.run === run.id;
   const statuses = isLatest ? await statusesOf(ports, run) : [];
   if (statuses.includes('outdated')) {
     // Permission to overwrite drift was given for the first run only.
-    await retryRun(ports, { ...run, options: { busy: 'wait' } }, `redeploy:${run.id}`, run.triggeredBy);
+    await retryRun(
+      ports,
+      { ...run, request: { ...run.request, options: { busy: 'wait' } } },
+      `redeploy:${run.id}`,
+      run.request.triggeredBy,
+    );
   } else if (statuses.includes('pending')) {
-    if (ports.clock.now() < run.watchUntil) return;
+    if (ports.clock.now() < run.timers.watchUntil) return;
     ports.log.warn('no build has taken the written values; the redeploy stays due for the next run', { run: run.id });
   }
-  await saveRun(ports, run, { status: 'complete' }, ['watchUntil', 'since']);
+  await saveRun(ports, run, { status: 'complete' }, ['timers.watchUntil', 'since']);
 }
 
 async function statusesOf(

@@ -29,7 +29,7 @@ export async function closeEarly(
   const reason: Problem | undefined =
     problem ??
     (status === 'complete' ? undefined : { code: status === 'stale' ? 'STALE' : 'SUPERSEDED', message: why });
-  if (run.gated && !isUnreadable(problem?.code) && (await hasApplied(ports, run)))
+  if (run.settings.gated && !isUnreadable(problem?.code) && (await hasApplied(ports, run)))
     return finalizeAs(ports, run, status, reason ? { problem: reason } : {});
   const report = buildReport(run, {
     status,
@@ -40,13 +40,13 @@ export async function closeEarly(
   });
   const key = await storeReport(ports, report);
   await publish(ports, run, report);
-  if (run.question) await dropOpenRuns(ports, runScope(run), [run.id]);
+  if (run.approval.request) await dropOpenRuns(ports, runScope(run), [run.id]);
   await endRun(ports, run, report, key);
 }
 
 /** Whether an earlier round applied anything. `appliedUnder` covers writes that another run has since overwritten. */
 export async function hasApplied(ports: Pick<Ports, 'table'>, run: Run): Promise<boolean> {
-  if (run.appliedUnder !== undefined) return true;
+  if (run.progress.appliedUnder !== undefined) return true;
   const ledger = await readLedger(ports.table, runScope(run));
   // A removal usually leaves the lines it wrote empty.
   return ledger.some((line) => line.lastRun === run.id && (line.entries.length > 0 || isRemoval(run.kind)));
@@ -57,13 +57,16 @@ export async function finalizeAs(
   ports: Ports,
   run: Run,
   ending: RunStatus,
-  why: { problem?: Problem; answers?: readonly Decision[] } = {},
+  { problem, decisions }: { problem?: Problem; decisions?: readonly Decision[] } = {},
 ): Promise<void> {
-  const since = isoNow(ports.clock);
-  await finalizeRun(
-    ports,
-    await saveRunOrRetry(ports, run, { phase: 'settling', ending, status: 'open', since, ...why }),
-  );
+  const settling = await saveRunOrRetry(ports, run, {
+    phase: 'settling',
+    status: 'open',
+    since: isoNow(ports.clock),
+    progress: { ending, ...(problem && { problem }) },
+    approval: { ...(decisions && { finalDecisions: decisions }) },
+  });
+  await finalizeRun(ports, settling);
 }
 
 /** Runs `step`, and fails the run if the scope's stored state proves unreadable before any line has started. */

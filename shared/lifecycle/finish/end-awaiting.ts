@@ -3,7 +3,9 @@ import type { Problem } from '../../errors/error.ts';
 import type { Decision } from '../../model/approval/decision.ts';
 import type { Freeze } from '../../model/approval/freeze.ts';
 import type { RunStatus } from '../../model/run/report.ts';
-import { approvalRequestOf, isDashboardRun, type Run } from '../../model/run/run.ts';
+import type { RunWithRequest } from '../../model/run/run.ts';
+import { isDashboardRun } from '../../model/run/run.ts';
+import { changedRun } from '../../model/run/run-change.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { publish } from '../../reporting/publish/publish.ts';
 import { buildReport } from '../../reporting/report/build-report.ts';
@@ -22,30 +24,31 @@ import { endRun } from './end-run.ts';
 /** Ends a run that is waiting for approval. Changes approved in earlier rounds are kept and get a receipt. */
 export async function endAwaitingRun(
   ports: Ports,
-  run: Run,
+  run: RunWithRequest,
   status: Extract<RunStatus, 'rejected' | 'expired' | 'cancelled' | 'superseded' | 'stale' | 'failed'>,
-  { answers = [], problem }: { readonly answers?: readonly Decision[]; readonly problem?: Problem } = {},
+  { decisions = [], problem }: { readonly decisions?: readonly Decision[]; readonly problem?: Problem } = {},
 ): Promise<void> {
-  const { q, digest } = approvalRequestOf(run);
+  const { q, digest } = run.approval.request;
   // mutation-point: request.close-on-end
   await closeApprovalRequest(ports, { q, digest, run: run.id });
-  if (await hasApplied(ports, run)) await finalizeAs(ports, run, status, { answers, ...(problem ? { problem } : {}) });
-  else await endWithoutReceipt(ports, problem ? { ...run, problem } : run, status, answers);
+  if (await hasApplied(ports, run))
+    await finalizeAs(ports, run, status, { decisions, ...(problem ? { problem } : {}) });
+  else await endWithoutReceipt(ports, problem ? changedRun(run, { progress: { problem } }) : run, status, decisions);
 }
 
 /** The error for an approved plan that expired, either during a freeze or before it could be applied. */
-export const approvalExpiredProblem = (run: Run, freeze?: Freeze): Problem =>
+export const approvalExpiredProblem = (run: RunWithRequest, freeze?: Freeze): Problem =>
   freeze
     ? frozenProblem(freeze, isDashboardRun(run) ? undefined : run)
     : {
         code: 'EXPIRED',
-        message: `The approval of plan ${approvalRequestOf(run).digest.slice(0, 12)} expired before all changes were applied.`,
+        message: `The approval of plan ${run.approval.request.digest.slice(0, 12)} expired before all changes were applied.`,
         ...(isDashboardRun(run) ? { hint: 'Select the checkbox on the dashboard again.' } : {}),
       };
 
 async function endWithoutReceipt(
   ports: Ports,
-  run: Run,
+  run: RunWithRequest,
   status: RunStatus,
   counted: readonly Decision[],
 ): Promise<void> {
@@ -53,8 +56,8 @@ async function endWithoutReceipt(
   const managed = await countManagedResources(ports, run);
   const decisions = reportedDecisions(counted);
   const finishedAt = isoNow(ports.clock);
-  const question = approvalRequestOf(run);
-  const shown = { digest: question.digest, expiresAt: isoTime(question.expiresAt) };
+  const { digest, expiresAt } = run.approval.request;
+  const shown = { digest, expiresAt: isoTime(expiresAt) };
   const report = ports.redactor.maskJson(
     buildReport(run, {
       status,

@@ -2,6 +2,7 @@ import { problemOf } from '../../errors/error.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import type { Run } from '../../model/run/run.ts';
 import { followsBranch, hasCrashed, isDashboardRun } from '../../model/run/run.ts';
+import type { RunChange, RunUpdate } from '../../model/run/run-change.ts';
 import { appliesPlan, isScan } from '../../model/run/run-kind.ts';
 import type { RunLine } from '../../model/run/run-line.ts';
 import { runScope } from '../../model/run/run-scope.ts';
@@ -33,20 +34,26 @@ export async function endRun(
 ): Promise<void> {
   await deleteRunSecrets(ports, run);
   const retryAt = nextRetryAt(ports, run, report);
-  const due = retryAt === undefined ? {} : { since: isoTime(retryAt), resumeAt: retryAt };
-  const problem = report.problem ? { problem: report.problem } : {};
-  const change = {
-    ...ended(run, report, key),
-    phase: 'done' as const,
+  const due =
+    retryAt === undefined
+      ? redeployWatchFields(ports, run, report, lines)
+      : { since: isoTime(retryAt), timers: { resumeAt: retryAt } };
+  const change: RunChange = {
+    phase: 'done',
+    outcome: report.status,
     status: report.status,
     kind: report.kind,
-    ...redeployWatchFields(ports, run, report, lines),
+    progress: { report: key, step: freedStep(run), ...(report.problem && { problem: report.problem }) },
     ...due,
-    ...problem,
   };
   await recordRunEndOnDashboard(ports, run, report);
   // If this save loses, another step ends the run and releases the lease.
-  await saveRunOrRetry(ports, run, change, 'since' in change ? ['cursor'] : ['since', 'cursor']);
+  const ended = await saveRunOrRetry(
+    ports,
+    run,
+    change,
+    due.since ? ['progress.cursor'] : ['since', 'progress.cursor'],
+  );
   await logEvent(ports, run, 'settled', { detail: report.status });
   ports.log.info('run ended', {
     run: run.id,
@@ -58,13 +65,14 @@ export async function endRun(
   if (report.stops !== undefined) await announceStalePlans(ports, run);
   await announceRunEnd(ports, report);
   // A consumed request was already closed by the approval check.
-  const hasOpenRequest = run.question && run.honoured?.q !== run.question.q;
+  const hasOpenRequest = run.approval.request && run.approval.consumed?.q !== run.approval.request.q;
   // mutation-point: request.close-on-finalize
-  if (run.question && hasOpenRequest) await closeApprovalRequest(ports, { ...run.question, run: run.id });
-  await (hasOpenRequest ? completeAllTasks : completeObsoleteTasks)(ports, { ...run, phase: 'done' });
+  if (run.approval.request && hasOpenRequest)
+    await closeApprovalRequest(ports, { ...run.approval.request, run: run.id });
+  await (hasOpenRequest ? completeAllTasks : completeObsoleteTasks)(ports, ended);
   await releaseAndWake(ports, run);
   await wakeDashboardRequests(ports, run);
-  if (isScan(run.kind) && run.board) await markDashboardDirty(ports, run.repository);
+  if (isScan(run.kind) && run.scan.onDashboard) await markDashboardDirty(ports, run.repository);
   await rescanAfterRun(ports, run, report);
 }
 
@@ -78,15 +86,20 @@ export async function pauseRun(ports: BasePorts, run: Run, report: RunReport, ke
   const polls = Object.keys(deployWaits).length > 0;
   // `since` puts the run into the sweep's index, where it stays until it is resumed.
   const wakeAt = polls ? ports.clock.now() + firstPollAfter : resumeAt;
-  const timed = {
-    ...(resumeAt !== undefined && { resumeAt }),
-    ...(wakeAt !== undefined && { since: isoTime(wakeAt) }),
-    ...(polls && { deployWaits }),
-  };
-  const unset = (['since', 'resumeAt', 'deployWaits'] as const).filter((name) => !(name in timed));
+  const timers = { ...(resumeAt !== undefined && { resumeAt }), ...(polls && { deployWaits }) };
+  const unset = (['resumeAt', 'deployWaits'] as const)
+    .filter((name) => !(name in timers))
+    .map((name) => `timers.${name}` as const);
   await recordOpenRun(ports, run, 'waiting');
-  const change = { ...ended(run, report, key), phase: 'waiting' as const, status: 'waiting', ...timed };
-  const waiting = await saveRunOrRetry(ports, run, change, unset);
+  const change: RunChange = {
+    phase: 'waiting',
+    outcome: report.status,
+    status: 'waiting',
+    ...(wakeAt !== undefined && { since: isoTime(wakeAt) }),
+    progress: { report: key, step: freedStep(run) },
+    timers,
+  };
+  const waiting = await saveRunOrRetry(ports, run, change, wakeAt === undefined ? ['since', ...unset] : unset);
   await logEvent(ports, run, 'settled', { detail: report.status });
   await afterWait(ports, waiting);
 }
@@ -99,12 +112,6 @@ export async function afterWait(ports: BasePorts, waiting: Run): Promise<void> {
   // mutation-point: deployment.check-notes
   if (head && head.notes.length > 0 && head.openRuns.includes(waiting.id)) await resumeRun(ports, waiting);
 }
-
-const ended = (run: Run, report: RunReport, key: string) => ({
-  outcome: report.status,
-  report: key,
-  step: freedStep(run),
-});
 
 /** The event is informational, so bus errors are only logged. */
 async function announceRunEnd(
@@ -125,7 +132,8 @@ async function announceRunEnd(
 function nextRetryAt(ports: Pick<Ports, 'clock'>, run: Run, report: RunReport): number | undefined {
   const crashedBeforeKindKnown = hasCrashed(run) && run.kind === undefined && followsBranch(run);
   const removes = report.kind === 'destroy' && run.pullRequest !== undefined;
-  if (report.status !== 'failed' || run.options.cleanUp || !(removes || crashedBeforeKindKnown)) return undefined;
+  if (report.status !== 'failed' || run.request.options.cleanUp || !(removes || crashedBeforeKindKnown))
+    return undefined;
   return ports.clock.now() + untilNextRound(run.round);
 }
 
@@ -135,17 +143,17 @@ function redeployWatchFields(
   run: Run,
   report: RunReport,
   lines: readonly RunLine[],
-): { status?: string; since?: string; watchUntil?: number } {
+): RunUpdate {
   const retriable =
     appliesPlan(report.kind) &&
     report.status === 'complete' &&
     !isDashboardRun(run) &&
-    run.honoured?.head === undefined;
+    run.approval.consumed?.head === undefined;
   if (!retriable || ports.mode === 'local' || !lines.some(({ result }) => result?.buildPending)) return {};
   const now = ports.clock.now();
   return {
     status: 'deploying',
     since: isoTime(now + firstPollAfter),
-    watchUntil: now + longestDeployWait,
+    timers: { watchUntil: now + longestDeployWait },
   };
 }

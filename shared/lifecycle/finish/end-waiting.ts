@@ -36,6 +36,6 @@ export async function endWaiting(
   // Delete secrets first: a retry after a crash does not revisit an ended run.
   await deleteRunSecrets(ports, run);
   if (status === 'cancelled') await dropOpenRuns(ports, runScope(run), [run.id]);
-  const ended = { phase: 'done' as const, outcome: status, status, report: key, ...reason };
-  return (await saveRun(ports, run, ended, ['since', 'resumeAt'])) !== undefined;
+  const ended = { phase: 'done' as const, outcome: status, status, progress: { report: key, ...reason } };
+  return (await saveRun(ports, run, ended, ['since', 'timers.resumeAt'])) !== undefined;
 }

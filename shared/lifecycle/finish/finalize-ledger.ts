@@ -45,7 +45,7 @@ export async function resolveScopeIntents(
   const scope = runScope(run);
   const ledger = await readLedger(ports.table, scope);
   if (!ledger.some((line) => line.entries.some(isIntent))) return { ledger };
-  const guard = deadline(ports.clock, run.step?.until ?? 0, lease.deadline);
+  const guard = deadline(ports.clock, run.progress.step?.until ?? 0, lease.deadline);
   let unresolved: Problem | undefined;
   const resolved: LedgerLine[] = [];
   for (const line of ledger) {

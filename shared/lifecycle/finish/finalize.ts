@@ -93,12 +93,15 @@ export async function finalizePlan(ports: Ports, run: Run): Promise<void> {
 export async function finalizeRun(ports: Ports, run: Run): Promise<void> {
   const scope = runScope(run);
   const entry = await enterLease(ports, scope, run.id);
-  if (!entry.ours && run.ending === undefined) return endFencedOut(ports, run, entry.current?.holder ?? 'another run');
+  if (!entry.ours && run.progress.ending === undefined)
+    return endFencedOut(ports, run, entry.current?.holder ?? 'another run');
   // A run that ended while parked released its lease on purpose, so it waits for the lease rather than ending as fenced out.
   const lease = entry.ours ? entry.lease : (await awaitLease(ports, run))?.lease;
   if (!lease) return;
   const head =
-    run.ending === undefined ? await readHead(ports.table, scope) : await ensureHead(ports, runAddress(run), lease);
+    run.progress.ending === undefined
+      ? await readHead(ports.table, scope)
+      : await ensureHead(ports, runAddress(run), lease);
   if (!head) return endFencedOut(ports, run, 'no run (the scope’s head record is missing)');
   const { secrets, lines } = await loadMaskedLines(ports, run);
   const { ledger, unresolved } = await resolveScopeIntents(ports, run, lease, secrets);
@@ -108,9 +111,10 @@ export async function finalizeRun(ports: Ports, run: Run): Promise<void> {
     return finalizeRun(ports, run);
   }
   // Only an apply of the whole plan that was not stopped can orphan resources.
-  const skipsOrphans = isRemoval(run.kind) || run.ending !== undefined || isCancelled(run) || isDashboardRun(run);
+  const skipsOrphans =
+    isRemoval(run.kind) || run.progress.ending !== undefined || isCancelled(run) || isDashboardRun(run);
   // Restored values may point at what the failed plan no longer names, so nothing becomes an orphan.
-  const restored = run.rollback === 'restore' && lines.some((line) => isRollingBack(line));
+  const restored = run.settings.rollback === 'restore' && lines.some((line) => isRollingBack(line));
   const orphans =
     skipsOrphans || restored ? { ledger, drift: [] } : await markOrphans(ports, run, lease, ledger, lines);
   const decided = { stops: await readStaleRecords(ports, run.id), ...approvalOf(run) };
@@ -170,8 +174,10 @@ export async function loadMaskedLines(
 }
 
 /** The approval request and the decisions that started or ended the run, if any. */
-function approvalOf({ honoured, answers, question }: Run): Pick<RunReport, 'question' | 'decisions'> {
-  const [asked, decisions] = answers ? [question, answers] : [honoured, honoured?.decisions ?? []];
+function approvalOf({ approval }: Run): Pick<RunReport, 'question' | 'decisions'> {
+  const [asked, decisions] = approval.finalDecisions
+    ? [approval.request, approval.finalDecisions]
+    : [approval.consumed, approval.consumed?.decisions ?? []];
   if (!asked || decisions.length === 0) return {};
   return {
     question: { digest: asked.digest, expiresAt: isoTime(asked.expiresAt) },
@@ -191,7 +197,7 @@ function buildFinalReport(
   unresolved?: Problem,
 ): RunReport {
   const managed = countManaged(ledger);
-  const outcome = unresolved ? 'failed' : (run.ending ?? roundStatus(run, lines));
+  const outcome = unresolved ? 'failed' : (run.progress.ending ?? roundStatus(run, lines));
   const status =
     run.kind === 'destroy' && ledger.some(({ entries }) => entries.length > 0) && outcome === 'complete'
       ? 'failed'
@@ -217,7 +223,7 @@ function buildFinalReport(
 
 /** Resources that an apply wrote before it was cancelled, rejected or otherwise stopped (P7). */
 function keptChanges(run: Run, ledger: readonly LedgerLine[]): string[] {
-  if (!appliesPlan(run.kind) || (run.ending === undefined && !isCancelled(run))) return [];
+  if (!appliesPlan(run.kind) || (run.progress.ending === undefined && !isCancelled(run))) return [];
   const entries = ledger.flatMap((line) => line.entries);
   const written = entries.filter(
     (entry) => (entry.run === run.id && entry.createdBy === 'lockkeeper') || entry.updatedBy === run.id,
@@ -228,7 +234,7 @@ function keptChanges(run: Run, ledger: readonly LedgerLine[]): string[] {
 /** Updates and one-time actions that were not rolled back. */
 function notUndone(run: Run, ledger: readonly LedgerLine[]): string[] {
   const entries = ledger.flatMap((line) => line.entries);
-  const id = (run.options.restore && run.options.undo) ?? run.id;
+  const id = (run.request.options.restore && run.request.options.undo) ?? run.id;
   const updated = entries.filter((entry) => entry.updatedBy === id);
   const sent = entries.filter((entry) => entry.action?.run === id);
   return [
@@ -253,15 +259,13 @@ async function recordReceiptAndEnd(
   const scope = runScope(run);
   const report = ports.redactor.maskJson(unmasked);
   const history =
-    isRemoval(run.kind) || run.options.ticked?.box === 'repair' || isOvertaken(run, head)
+    isRemoval(run.kind) || run.request.options.dashboardRequest?.box === 'repair' || isOvertaken(run, head)
       ? head.history
       : withCommit(head.history, run.commit, report.finishedAt);
   const path = scopePath(runAddress(run));
   const snapshot = ledgerForReceipt(ledger);
-  const {
-    triggeredBy,
-    options: { localUser },
-  } = run;
+  const { triggeredBy } = run.request;
+  const { localUser } = run.request.options;
   const author = ports.redactor.maskJson({ ...(triggeredBy && { triggeredBy }), ...(localUser && { localUser }) });
   const stored = await storeReceipt(
     ports,
@@ -296,12 +300,12 @@ async function recordReceiptAndEnd(
 }
 
 /** Whether another run has finalized since this run last wrote, making that run's commit the latest applied. */
-function isOvertaken({ id, ending, honoured, appliedUnder }: Run, { settled }: Head): boolean {
+function isOvertaken({ id, progress, approval }: Run, { settled }: Head): boolean {
   return (
-    ending !== undefined &&
+    progress.ending !== undefined &&
     settled !== undefined &&
     settled.run !== id &&
-    settled.fence > Math.max(honoured?.fence ?? 0, appliedUnder ?? 0)
+    settled.fence > Math.max(approval.consumed?.fence ?? 0, progress.appliedUnder ?? 0)
   );
 }
 

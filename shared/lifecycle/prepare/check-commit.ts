@@ -26,11 +26,11 @@ export interface OutdatedVerdict {
 
 /** Decides from the current branch or pull request, because events arrive late, twice and out of order. The verdict is authoritative only under the lease. */
 export async function checkBranchState(ports: Pick<Ports, 'codeHost'>, run: Run): Promise<CommitVerdict> {
-  if (run.intent === 'destroy') return { is: 'destroy' };
+  if (run.request.intent === 'destroy') return { is: 'destroy' };
   const former = await checkDefaultBranch(ports, run);
   if (former) return former;
   if (!followsBranch(run)) return { is: 'apply' };
-  if (run.options.cleanUp) return checkAbandoned(ports, run);
+  if (run.request.options.cleanUp) return checkAbandoned(ports, run);
   if (run.pullRequest === undefined) return checkTip(ports, run);
   // mutation-point: pull-request.read-live-state
   const pullRequest = await ports.codeHost.pullRequest(run.repository, run.pullRequest);
@@ -115,7 +115,7 @@ export async function checkStillCurrent(
   head: Head | undefined,
 ): Promise<OutdatedVerdict | undefined> {
   const verdict =
-    (run.intent === 'destroy' ? await checkDefaultBranch(ports, run) : undefined) ??
+    (run.request.intent === 'destroy' ? await checkDefaultBranch(ports, run) : undefined) ??
     (await checkBranchState(ports, run));
   if (verdict.is === 'superseded' && verdict.newer && !(await isSuccessorUnderWay(ports, run)))
     return { is: verdict.is, why: verdict.why };

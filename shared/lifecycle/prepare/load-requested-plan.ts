@@ -17,7 +17,7 @@ export async function loadRequestedPlan(ports: Ports, run: Run): Promise<Request
   const loaded = await loadPlanOrEndRun(ports, run);
   if (!loaded) return undefined;
   try {
-    const effects = await findEffects(ports.objects, run.options.ticked?.digest ?? '');
+    const effects = await findEffects(ports.objects, run.request.options.dashboardRequest?.digest ?? '');
     return {
       loaded: {
         ...loaded,

@@ -20,7 +20,7 @@ export async function withPreflight(
   policy: Policy,
   secrets: SecretSet,
 ): Promise<readonly PhaseLine[]> {
-  if (isScan(run.intent)) return lines;
+  if (isScan(run.request.intent)) return lines;
   const specs = lines.map(({ spec }) => spec);
   const checked = specs.filter((spec) => spec.account && opOf(ports, spec).preflight);
   const check = async (group: readonly LineSpec[]): Promise<readonly PreflightFinding[]> => {

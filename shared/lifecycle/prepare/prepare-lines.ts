@@ -9,11 +9,13 @@ import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
 import { writtenEnvironments } from '../../model/ledger/entry.ts';
 import type { HeldLease } from '../../model/ledger/held-lease.ts';
 import { declaredOutputs } from '../../model/op/declared-outputs.ts';
-import type { Run } from '../../model/run/run.ts';
+import type { Run, RunScan } from '../../model/run/run.ts';
+import type { RunUpdate } from '../../model/run/run-change.ts';
 import type { RunKind } from '../../model/run/run-kind.ts';
 import { isScan } from '../../model/run/run-kind.ts';
 import type { LineSpec } from '../../model/run/run-line.ts';
 import { environmentsOf, runScope } from '../../model/run/run-scope.ts';
+import type { RunSettings } from '../../model/run/run-settings.ts';
 import { ignoreRulesForLine } from '../../model/scan/ignored.ts';
 import { referencesIn } from '../../plan/references.ts';
 import { mainScope } from '../../plan/scope.ts';
@@ -36,6 +38,13 @@ import { withPreflight } from './preflight.ts';
 import { stackLinks, stackSecrets, withRunSource, withStacks } from './prepare-stacks.ts';
 import { credentialVariables, storeReadCredentials, storeRunSecrets, storeScanSecrets } from './store-secrets.ts';
 
+/** What the workflow has found out, to be saved with the lines. */
+interface Preparation extends Pick<RunUpdate, 'settings' | 'approval' | 'scan'> {
+  readonly kind: RunKind;
+  readonly warnings: readonly Problem[];
+  readonly approved?: ReadonlyMap<string, readonly Effect[]>;
+}
+
 /**
  * Resolves secrets and accounts, builds the line specs, and enters `applying` (with `lease`) or `planning` (without). Returns false if a
  * preflight check ended the run, or if time ran out and another step continues.
@@ -44,30 +53,7 @@ export async function prepareLines(
   ports: Ports,
   run: Run,
   loaded: LoadedPlan,
-  {
-    approved,
-    ...settings
-  }: Pick<
-    Run,
-    | 'gated'
-    | 'protects'
-    | 'expiresMs'
-    | 'approvers'
-    | 'required'
-    | 'allowSelf'
-    | 'channels'
-    | 'slack'
-    | 'leaseTtlMs'
-    | 'predecessor'
-    | 'seen'
-    | 'unreleased'
-  > & {
-    kind: RunKind;
-    warnings: readonly Problem[];
-    asOf?: NonNullable<Run['asOf']>;
-    silent?: true;
-    approved?: ReadonlyMap<string, readonly Effect[]>;
-  },
+  { approved, warnings, ...update }: Preparation,
   lease?: HeldLease,
 ): Promise<boolean> {
   const ledger = lease ? await readLedger(ports.table, runScope(run)) : [];
@@ -112,17 +98,12 @@ export async function prepareLines(
   }
   const configured = await withStacks(ports, run, lease ? withRedeploys(ports, run, checked) : checked, loaded.policy);
   const { lines: all, ...sources } = await withRunSource(ports, run, configured);
-  const flags = {
-    ...dashboardFlag(ports, run, loaded.policy),
-    ...scannedFlag(run, loaded.policy),
-    ...(loaded.rollback && { rollback: loaded.rollback }),
-  };
-  const change = {
-    ...settings,
-    ...flags,
-    ...sources,
-    ...protectedByPolicy(loaded.policy),
-    warnings: [...settings.warnings, ...shortSecretWarnings(ports)],
+  const rollback = loaded.rollback && { rollback: loaded.rollback };
+  const change: RunUpdate = {
+    ...update,
+    settings: { ...update.settings, ...sources, ...rollback, ...protectedByPolicy(loaded.policy) },
+    scan: { ...update.scan, ...dashboardFlag(ports, run, loaded.policy), ...scannedFlag(run, loaded.policy) },
+    progress: { warnings: [...warnings, ...shortSecretWarnings(ports)] },
     plan: { ...run.plan, hash: loaded.hash, ...(loaded.recipes !== undefined && { recipes: loaded.recipes }) },
   };
   const phase = lease ? 'applying' : 'planning';
@@ -130,20 +111,20 @@ export async function prepareLines(
   const entered = await enterPhase(ports, run, { phase, lines: all, change, fence: lease?.fence ?? 0, ...ledgers });
   if (entered) await recordOpenRun(ports, entered);
   if (entered)
-    await logEvent(ports, entered, entered.tookOver ? 'took over' : 'prepared', {
+    await logEvent(ports, entered, entered.progress.tookOver ? 'took over' : 'prepared', {
       detail: count(lines.length, 'line'),
     });
   return entered !== undefined;
 }
 
-function protectedByPolicy(policy: Policy): Pick<Run, 'protectedEnvironments'> {
+function protectedByPolicy(policy: Policy): RunSettings {
   const names = environmentsIn(policy).filter((name) => name !== alwaysProtected && isProtected(policy, name));
   return names.length === 0 ? {} : { protectedEnvironments: names };
 }
 
 /** Only runs of the default branch appear on the dashboard. */
-const dashboardFlag = ({ codeHost }: Pick<Ports, 'codeHost'>, run: Run, policy: Policy): Pick<Run, 'board'> =>
-  run.scope === mainScope && codeHost.issues !== undefined && hasDashboard(policy) ? { board: true } : {};
+const dashboardFlag = ({ codeHost }: Pick<Ports, 'codeHost'>, run: Run, policy: Policy): RunScan =>
+  run.scope === mainScope && codeHost.issues !== undefined && hasDashboard(policy) ? { onDashboard: true } : {};
 
 function secretsFor(
   ports: Ports,
@@ -152,15 +133,15 @@ function secretsFor(
   policy: Policy,
   entries: readonly Entry[],
 ): Promise<SecretSet> {
-  if (run.options.afterMerge) return storeReadCredentials(ports, run, lines, policy);
+  if (run.request.options.afterMerge) return storeReadCredentials(ports, run, lines, policy);
   const tools = lines.some((line) => isStack(ports, line)) ? stackSecrets(policy, run) : [];
-  return isScan(run.intent)
+  return isScan(run.request.intent)
     ? storeScanSecrets(ports, run, lines, policy, tools)
     : storeRunSecrets(ports, run, lines, entries, tools);
 }
 
 /** Runs in a scanned scope update the scan results themselves, which saves a scan. */
-const scannedFlag = (run: Run, policy: Policy): Pick<Run, 'watched'> =>
+const scannedFlag = (run: Run, policy: Policy): RunScan =>
   run.scope === mainScope && environmentPolicy(policy, run.environment).drift.enabled ? { watched: true } : {};
 
 /** The lines that a merge preview skips, with reasons. */
@@ -169,7 +150,7 @@ function deferredLines(
   run: Run,
   { policy, lines }: LoadedPlan,
 ): ReadonlyMap<string, string> {
-  if (!run.options.afterMerge) return new Map();
+  if (!run.request.options.afterMerge) return new Map();
   return new Map(
     lines.flatMap((line): [string, string][] => {
       const why = deferralReason(

@@ -6,8 +6,9 @@ import { backendId, splitInitArgs } from '../../iac/terraform/backend.ts';
 import type { ActiveLine } from '../../model/config/plan.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
-import type { CommitSource, Run } from '../../model/run/run.ts';
+import type { Run } from '../../model/run/run.ts';
 import type { EncryptedArtifact, LineSpec, StackSpec } from '../../model/run/run-line.ts';
+import type { CommitSource, RunSettings } from '../../model/run/run-settings.ts';
 import { outputsIn } from '../../plan/references.ts';
 import { environmentPolicy, policyOf } from '../../policy/policy.ts';
 import { isStack } from '../../runtime/line-call.ts';
@@ -20,14 +21,14 @@ import { readRunLines } from '../../store/runs/run-store.ts';
 import { withWatchedFiles } from './watch-stacks.ts';
 
 /** The environment's tool settings from policy. Empty if policy has no `stacks` section, so older stacks can still be destroyed. */
-function stackSpec(policy: Policy, run: Pick<Run, 'environment' | 'options'>): StackSpec {
+function stackSpec(policy: Policy, run: Pick<Run, 'environment' | 'request'>): StackSpec {
   const { stacks, drift } = environmentPolicy(policy, run.environment);
   const { env = {}, secrets = {}, planRole, applyRole, timeLimitMs = defaultTimeLimitMs } = stacks ?? {};
   return {
     env,
     ...policyBackends(policy),
     // Unmerged code is planned without secrets.
-    secrets: run.options.afterMerge ? {} : secrets,
+    secrets: run.request.options.afterMerge ? {} : secrets,
     ...(planRole === undefined ? {} : { planRole }),
     ...(applyRole === undefined ? {} : { applyRole }),
     timeLimitMs,
@@ -47,7 +48,7 @@ function policyBackends({ environments }: Policy): Pick<StackSpec, 'backends'> {
 const defaultTimeLimitMs = 3_600_000;
 
 /** Addresses of the secrets that an environment's tools are given. */
-export const stackSecrets = (policy: Policy, run: Pick<Run, 'environment' | 'options'>): readonly string[] =>
+export const stackSecrets = (policy: Policy, run: Pick<Run, 'environment' | 'request'>): readonly string[] =>
   Object.values(stackSpec(policy, run).secrets);
 
 const holdsStack = ({ entries }: Pick<LedgerLine, 'entries'>): boolean =>
@@ -93,12 +94,12 @@ async function storeSources(
   ports: Pick<Ports, 'objects' | 'codeHost' | 'keys' | 'ids'>,
   run: Run,
   commits: readonly string[],
-): Promise<Pick<Run, 'sources'>> {
+): Promise<Pick<RunSettings, 'sources'>> {
   const wanted = [...new Set(commits)];
   if (wanted.length === 0) return {};
   const stored: [string, CommitSource][] = [];
   for (const commit of wanted) stored.push([commit, (await storeSource(ports, run, commit)).source]);
-  return { sources: { ...run.sources, ...Object.fromEntries(stored) } };
+  return { sources: { ...run.settings.sources, ...Object.fromEntries(stored) } };
 }
 
 /** Stores the run's commit if a stack needs it, and adds the digests that `when_changed` compares. */
@@ -106,11 +107,11 @@ export async function withRunSource(
   ports: Ports,
   run: Run,
   lines: readonly PhaseLine[],
-): Promise<Pick<Run, 'sources'> & { readonly lines: readonly PhaseLine[] }> {
+): Promise<Pick<RunSettings, 'sources'> & { readonly lines: readonly PhaseLine[] }> {
   if (!lines.some(({ spec }) => spec.stack && spec.deferred === undefined)) return { lines };
   const { source, archive } = await storeSource(ports, run, run.commit);
   return {
-    sources: { ...run.sources, [run.commit]: source },
+    sources: { ...run.settings.sources, [run.commit]: source },
     lines: archive ? withWatchedFiles(ports, lines, archive) : lines,
   };
 }
@@ -141,7 +142,7 @@ export async function stacksOfRemoval(
   taken: readonly LedgerLine[],
   policy?: Policy,
 ): Promise<{
-  readonly sources: Pick<Run, 'sources'>;
+  readonly sources: Pick<RunSettings, 'sources'>;
   readonly tools: readonly string[];
   give(lines: readonly PhaseLine[]): Promise<PhaseLine[]>;
 }> {

@@ -7,7 +7,8 @@ import { problemOf } from '../../errors/error.ts';
 import { canonicalJson } from '../../json/canonical-json.ts';
 import type { ActiveLine } from '../../model/config/plan.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
-import type { PlanSource, Run } from '../../model/run/run.ts';
+import type { Run } from '../../model/run/run.ts';
+import type { PlanSource } from '../../model/run/run-request.ts';
 import { runAddress } from '../../model/run/run-scope.ts';
 import { contextOf } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
@@ -39,12 +40,12 @@ export function scopePlans(
   commit: string,
   own?: readonly ActiveLine[],
 ): ScopePlans {
-  const listed: readonly PlanSource[] = run.options.plans ?? policy.plans;
+  const listed: readonly PlanSource[] = run.request.options.plans ?? policy.plans;
   const [files, accounts] = [new Map<string, Promise<Declared>>(), new Map<string, Promise<string | undefined>>()];
   async function read(name: string): Promise<Declared> {
     const plan = listed.find((one) => one.name === name);
     if (own && name === run.plan.name) return declarationsOf(ports, run, own);
-    if (!plan || (run.options.plans && plan.object === undefined)) return [];
+    if (!plan || (run.request.options.plans && plan.object === undefined)) return [];
     try {
       return declarationsOf(ports, run, (await readPlanLines(ports, { ...run, plan, commit })).lines);
     } catch (error) {
@@ -86,7 +87,7 @@ function declarationsOf(ports: Pick<Ports, 'registry'>, run: Run, lines: readonl
 
 /** The commit whose configuration counts for a removal, which can be started from any checkout. Undefined once the pull request or branch is gone. */
 export async function currentCommit({ codeHost }: Pick<Ports, 'codeHost'>, run: Run): Promise<string | undefined> {
-  if (run.options.plans) return run.commit;
+  if (run.request.options.plans) return run.commit;
   if (run.pullRequest === undefined) return codeHost.branchTip(run.repository, run.branch);
   const pull = await codeHost.pullRequest(run.repository, run.pullRequest);
   return pull?.open ? pull.head.sha : undefined;
@@ -94,7 +95,7 @@ export async function currentCommit({ codeHost }: Pick<Ports, 'codeHost'>, run: 
 
 /** The plans that a local run brought with it, or else the policy's. Only the run's own while the policy is invalid. */
 export async function plansOfRun(ports: Pick<Ports, 'codeHost' | 'timing'>, run: Run): Promise<readonly PlanSource[]> {
-  if (run.options.plans) return run.options.plans;
+  if (run.request.options.plans) return run.request.options.plans;
   try {
     return (await loadPolicy(ports, run.repository)).plans;
   } catch (error) {

@@ -7,8 +7,9 @@ import type { Problem } from '../../errors/error.ts';
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
 import { isOneTimeEntry } from '../../model/ledger/entry.ts';
 import { flagsForPlan, moveCommand } from '../../model/run/move-command.ts';
-import type { PlanSource, Run } from '../../model/run/run.ts';
+import type { Run } from '../../model/run/run.ts';
 import { followsBranch, keepsResources } from '../../model/run/run.ts';
+import type { PlanSource } from '../../model/run/run-request.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { shellQuote } from '../../model/run/suggested-commands.ts';
 import { orphaned } from '../../reporting/report/orphans.ts';
@@ -32,11 +33,11 @@ export async function refuseStillDeclared(
   lines: readonly PhaseLine[],
   selected: readonly LedgerLine[],
 ): Promise<PhaseLine[]> {
-  const isPrune = run.intent === 'prune' && run.options.undo === undefined;
+  const isPrune = run.request.intent === 'prune' && run.request.options.undo === undefined;
   if (selected.length === 0 || followsBranch(run) || keepsResources(run) || ports.codeHost.unverified)
     return [...lines];
   // A local run has its plan files in `options.plans`. What is committed may be older than what was applied.
-  if (ports.codeHost.channels === undefined && !run.options.plans) return [...lines];
+  if (ports.codeHost.channels === undefined && !run.request.options.plans) return [...lines];
   const listed = await plansOfRun(ports, run);
   const asked = listed.filter(({ name }) => isPrune || name !== run.plan.name);
   const commit = asked.length === 0 ? undefined : await currentCommit(ports, run);

@@ -44,7 +44,7 @@ test.each([
   ['while it waits for an event', 'waiting', []],
   ['while its lines are running', 'applying', ['SEALED']],
 ])('a stalled step that stores secrets %s leaves none behind (P1, I1)', async (_when, phase, left) => {
-  const stale = { ...run, step: { attempt: 1, until: harness.clock.now() - 1 } };
+  const stale = { ...run, progress: { ...run.progress, step: { attempt: 1, until: harness.clock.now() - 1 } } };
   await harness.memory.table.write({ pk: `RUN#${run.id}`, sk: 'META' }, { set: { phase } }, { is: 'always' });
   const sealed = storeRemovalSecrets(harness.world(), stale, [], []);
   if (left.length === 0) await expect(sealed).rejects.toThrow(RetryLater);
@@ -54,6 +54,11 @@ test.each([
 
 test('a step within its claim stores secrets without rereading the run', async () => {
   const before = harness.memory.itemsRead();
-  await storeRemovalSecrets(harness.world(), { ...run, step: { attempt: 1, until: harness.clock.now() + 1 } }, [], []);
+  await storeRemovalSecrets(
+    harness.world(),
+    { ...run, progress: { ...run.progress, step: { attempt: 1, until: harness.clock.now() + 1 } } },
+    [],
+    [],
+  );
   expect(harness.memory.itemsRead()).toBe(before);
 });

@@ -147,7 +147,7 @@ async function store(ports: Pick<Ports, 'keys' | 'table' | 'clock' | 'ids'>, run
   };
   const stored = await write(ports, key, { put }, found ? equal('writeId', found['writeId'] as string) : absent);
   if (!stored.won) throw new RetryLater(`another step of run ${run.id} has stored its secrets`, 0);
-  if (ports.clock.now() > (run.step?.until ?? 0)) await deleteIfRunStopped(ports, run);
+  if (ports.clock.now() > (run.progress.step?.until ?? 0)) await deleteIfRunStopped(ports, run);
 }
 
 /** The `deleteRunSecrets` mode for each phase that needs no secrets. */

@@ -38,7 +38,10 @@ describe('while another run holds the lease (P3)', () => {
     const id = await harness.command({ commit: 'one' });
     await harness.quiet();
     const run = await harness.run(id);
-    expect(run).toMatchObject({ outcome: 'failed', problem: { code: 'LOCK_HELD', details: { holder: 'somebody' } } });
+    expect(run).toMatchObject({
+      outcome: 'failed',
+      progress: { problem: { code: 'LOCK_HELD', details: { holder: 'somebody' } } },
+    });
     expect(harness.provider.calls.filter((call) => call.method !== 'GET')).toEqual([]);
   });
 
@@ -101,7 +104,7 @@ describe('a run that crashes while holding the lease', () => {
       harness.queues.take() ?? harness.clock.set(harness.queues.nextAt() as number);
     harness.clock.advance(18_001);
     const next = await harness.release(7, 'two', lines);
-    expect(next).toMatchObject({ outcome: 'complete', tookOver: dead });
+    expect(next).toMatchObject({ outcome: 'complete', progress: { tookOver: dead } });
     expect((await harness.report(next.id)).tookOver).toBe(dead);
     expect(harness.provider.writes).toHaveLength(2);
     await harness.sweep();
@@ -123,7 +126,7 @@ describe('a run that crashes while holding the lease', () => {
     const writes = harness.provider.writes.length;
     await harness.quiet();
     const run = await harness.run(old);
-    expect(run).toMatchObject({ phase: 'done', outcome: 'fenced-out', problem: { code: 'LOCK_LOST' } });
+    expect(run).toMatchObject({ phase: 'done', outcome: 'fenced-out', progress: { problem: { code: 'LOCK_LOST' } } });
     expect(await harness.statuses(old)).toMatchObject({ b: 'skipped' });
     expect(scope().filter((item) => item.sk !== 'SURFACE')).toEqual(before.filter((item) => item.sk !== 'SURFACE'));
     expect(harness.provider.writes.length).toBe(writes);

@@ -1,6 +1,7 @@
 import type { Problem } from '../../errors/error.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import type { Run } from '../../model/run/run.ts';
+import { changedRun } from '../../model/run/run-change.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { environmentPolicy } from '../../policy/policy.ts';
 import type { Ports } from '../../runtime/ports.ts';
@@ -11,8 +12,8 @@ import { closeEarly } from '../finish/close-early.ts';
 
 /** Acquires the lease. If it is held, the run waits or fails according to its `busy` option, and the result is undefined. */
 export async function takeLease(ports: Ports, run: Run): Promise<GrantedLease | undefined> {
-  if (run.options.busy === 'wait') return awaitLease(ports, run);
-  const grant = await grantLease(ports, runScope(run), run.id, { ttl: run.leaseTtlMs });
+  if (run.request.options.busy === 'wait') return awaitLease(ports, run);
+  const grant = await grantLease(ports, runScope(run), run.id, { ttl: run.settings.leaseTtlMs });
   if (grant.granted) return grant;
   await closeEarly(ports, run, 'failed', 'Another run holds the lease.', leaseHeld(grant.current));
   return undefined;
@@ -21,7 +22,7 @@ export async function takeLease(ports: Ports, run: Run): Promise<GrantedLease | 
 /** Applies the lease duration from policy. */
 export function withLeaseTtl(run: Run, policy: Policy): Run {
   const { leaseTtlMs } = environmentPolicy(policy, run.environment);
-  return leaseTtlMs === undefined ? run : { ...run, leaseTtlMs };
+  return leaseTtlMs === undefined ? run : changedRun(run, { settings: { leaseTtlMs } });
 }
 
 export function leaseHeld(lease: Lease): Problem {

@@ -18,7 +18,7 @@ export async function validateRecreate(
   run: Run,
   lines: readonly Pick<ActiveLine, 'id' | 'params'>[],
 ): Promise<Problem | undefined> {
-  const { recreate = [] } = run.options;
+  const { recreate = [] } = run.request.options;
   if (recreate.length === 0) return undefined;
   const unknown = recreate.flatMap(
     (line) =>
@@ -47,7 +47,7 @@ export async function validateRecreate(
 
 /** Refuses to revoke a credential whose replacement could not be delivered. */
 function refuseIncomplete(run: Run, needed: readonly string[]): Problem | undefined {
-  const others = needed.filter((line) => !run.options.recreate?.includes(line));
+  const others = needed.filter((line) => !run.request.options.recreate?.includes(line));
   if (others.length === 0) return undefined;
   const message = `The new value is written together with a one-time output of ${listed(others, 'and')}, which is not stored. Nothing was recreated.`;
   return {

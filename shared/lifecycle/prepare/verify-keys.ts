@@ -29,7 +29,7 @@ export async function verifyKeys(ports: Pick<Ports, 'table' | 'keys' | 'ids'>, r
     if (missing !== undefined) throw keyChanged(use, missing, keys[use].id);
   }
   // Before a recovery, the table says nothing about the keys of the state that will be restored.
-  if (run.intent === 'recover' || (recorded && keyUses.every((use) => recorded[use] === keys[use].id))) return;
+  if (run.request.intent === 'recover' || (recorded && keyUses.every((use) => recorded[use] === keys[use].id))) return;
   if (!recorded) await verifyOtherScopes(ports, run);
   const put = { format: 1, fingerprint: keys.fingerprint.id, sealing: keys.sealing.id };
   await write(ports, keyRecordKey, { put }, recorded ? equal('writeId', recorded.writeId) : absent);

@@ -7,7 +7,8 @@ import type { LedgerLine } from '../../model/ledger/entry.ts';
 import { countManaged } from '../../model/ledger/entry.ts';
 import type { HeldLease } from '../../model/ledger/held-lease.ts';
 import { ledgerForReceipt } from '../../model/ledger/previous-value.ts';
-import type { Run, RunOptions } from '../../model/run/run.ts';
+import type { Run } from '../../model/run/run.ts';
+import type { RunOptions } from '../../model/run/run-request.ts';
 import { runAddress, runScope } from '../../model/run/run-scope.ts';
 import { buildReport } from '../../reporting/report/build-report.ts';
 import { deadline } from '../../runtime/deadline.ts';
@@ -45,11 +46,11 @@ export async function withOtherPlan(
 ): Promise<Run | undefined> {
   const address = { ...runAddress(initial), plan: other.name };
   const [ours, theirs] = [runScope(initial), scopeKey(address)];
-  const run = await saveRunOrRetry(ports, initial, { transferring: other.name });
+  const run = await saveRunOrRetry(ports, initial, { progress: { transferring: other.name } });
   const held = new Map<string, LeasedScope>();
   // In one order, so that two runs do not keep turning each other away.
   for (const scope of [ours, theirs].sort()) {
-    const grant = await grantLease(ports, scope, run.id, scope === ours ? { ttl: run.leaseTtlMs } : {});
+    const grant = await grantLease(ports, scope, run.id, scope === ours ? { ttl: run.settings.leaseTtlMs } : {});
     if (!grant.granted) {
       for (const one of [ours, theirs]) await releaseAndWake(ports, run, one);
       return void (await pollForLease(ports, run, grant.current));
@@ -57,14 +58,14 @@ export async function withOtherPlan(
     held.set(scope, { scope, lease: grant.lease });
   }
   const [own, foreign] = [held.get(ours), held.get(theirs)] as [LeasedScope, LeasedScope];
-  const guard = deadline(ports.clock, run.step?.until ?? 0, own.lease.deadline, foreign.lease.deadline);
+  const guard = deadline(ports.clock, run.progress.step?.until ?? 0, own.lease.deadline, foreign.lease.deadline);
   guard.beforeWrite(ports.timing.storeTimeout);
   await together([ensureHead(ports, runAddress(run), own.lease), ensureHead(ports, address, foreign.lease)]);
   const job = { ports, run: run.id, guard };
   await work({ toOther: { ...job, from: own, to: foreign }, fromOther: { ...job, from: foreign, to: own } });
   await recordInOtherPlan(ports, run, address, foreign.lease, other.path);
   await releaseAndWake(ports, run, theirs);
-  return saveRunOrRetry(ports, run, {}, ['transferring']);
+  return saveRunOrRetry(ports, run, {}, ['progress.transferring']);
 }
 
 /** Recovery rebuilds a ledger from its latest receipt, so the other plan needs one too. */
@@ -88,7 +89,7 @@ async function recordInOtherPlan(
   };
   const finishedAt = isoNow(ports.clock);
   const report = buildReport(
-    { ...run, plan, warnings: [] },
+    { ...run, plan, progress: { ...run.progress, warnings: [] } },
     { status: 'superseded', lines: [], managed: countManaged(ledger), finishedAt, problem },
   );
   const snapshot = ledgerForReceipt(ledger);
@@ -111,7 +112,7 @@ async function recordInOtherPlan(
  * @returns undefined if the step must be repeated later.
  */
 export function moveSelected(ports: Ports, run: Run, selected: readonly LedgerLine[]): Promise<Run | undefined> {
-  const { plan, line: as } = run.options.moveTo as NonNullable<RunOptions['moveTo']>;
+  const { plan, line: as } = run.request.options.moveTo as NonNullable<RunOptions['moveTo']>;
   return withOtherPlan(ports, run, plan, async ({ toOther }) => {
     for (const { line: id } of selected) {
       const line = await readLedgerLine(ports.table, toOther.from.scope, id);

@@ -8,8 +8,9 @@ import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
 import { countManaged } from '../../model/ledger/entry.ts';
 import type { PlanLineRef } from '../../model/run/move-command.ts';
 import { flagsForPlan } from '../../model/run/move-command.ts';
-import type { PlanSource, Run } from '../../model/run/run.ts';
+import type { Run } from '../../model/run/run.ts';
 import { isRemoval } from '../../model/run/run-kind.ts';
+import type { PlanSource } from '../../model/run/run-request.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { shellQuote } from '../../model/run/suggested-commands.ts';
 import { planWithPath } from '../../plan/plan-path.ts';
@@ -41,7 +42,7 @@ export interface MoveSearch {
 
 /** Undefined if nothing can move: the scope has only one plan, or the run's plan is not the one that policy lists. */
 export async function beginMoveSearch(ports: Ports, run: Run, plans: ScopePlans): Promise<MoveSearch | undefined> {
-  const own = run.options.plans
+  const own = run.request.options.plans
     ? plans.listed.find(({ name }) => name === run.plan.name)
     : planAt(plans, run.plan.path);
   if (own?.name !== run.plan.name) return undefined;
@@ -64,7 +65,7 @@ export async function beginMoveSearch(ports: Ports, run: Run, plans: ScopePlans)
 export async function findMoves(search: MoveSearch): Promise<Move[]> {
   const { ports, run, plans, others } = search;
   const ledger = await readLedger(ports.table, runScope(run));
-  const declared = isRemoval(run.intent) ? [] : await plans.declared(run.plan.name);
+  const declared = isRemoval(run.request.intent) ? [] : await plans.declared(run.plan.name);
   const held = new Set(
     ledger.flatMap(({ entries }) => entries.filter(({ use }) => !use).map(({ adapter, key }) => `${adapter} ${key}`)),
   );
@@ -100,7 +101,7 @@ const followsFile = (search: MoveSearch, plan: string): boolean => !isListed(sea
 async function movesFrom(search: MoveSearch, plan: string, ledger: readonly LedgerLine[]): Promise<Move[]> {
   const { ports, run, plans } = search;
   const isOwn = plan === run.plan.name;
-  const rivals = isRemoval(run.intent)
+  const rivals = isRemoval(run.request.intent)
     ? []
     : isOwn
       ? plans.listed.map(({ name }) => name).filter((name) => name !== plan)

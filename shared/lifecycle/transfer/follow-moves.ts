@@ -39,7 +39,7 @@ export async function followMoves(
   if (!search) return { run: initial, warnings: [] };
   const otherOf = ({ from, to }: Move): string => (from.plan === initial.plan.name ? to : from).plan;
   const due = new Set([
-    ...(initial.transferring === undefined ? [] : [initial.transferring]),
+    ...(initial.progress.transferring === undefined ? [] : [initial.progress.transferring]),
     ...(await findMoves(search)).map(otherOf),
   ]);
   let run: Run | undefined = initial;
@@ -67,7 +67,7 @@ export async function followMoves(
 
 /** A run that does not wait for its own lease goes on, and fails when it asks for it. */
 async function mustFailIfBusy(ports: Ports, run: Run): Promise<boolean> {
-  const lease = run.options.busy === 'fail' ? await readLease(ports, runScope(run)) : undefined;
+  const lease = run.request.options.busy === 'fail' ? await readLease(ports, runScope(run)) : undefined;
   return isLive(lease, ports.clock.now()) && lease?.holder !== run.id;
 }
 
@@ -80,7 +80,7 @@ async function transferGroup(run: Run, { toOther, fromOther }: BothWays, moves: 
 
 /** For a destroy or prune that a user started. A closed pull request is destroyed in every plan anyway. */
 export async function followMovesForRemoval(ports: Ports, run: Run): Promise<Run | undefined> {
-  if (followsBranch(run) || run.options.moveTo) return run;
+  if (followsBranch(run) || run.request.options.moveTo) return run;
   const policy = { plans: await plansOfRun(ports, run) };
   return (await followMoves(ports, run, scopePlans(ports, run, policy, run.commit), async () => true))?.run;
 }

@@ -2,7 +2,8 @@ import { expect } from 'vitest';
 import { putPolicy, wake, writeDecision } from '../../../test/support/harness/approvals.ts';
 import { runUntilIdle, sweepFaults } from '../../../test/support/harness/fault-sweep.ts';
 import { type Harness, repository } from '../../../test/support/harness/harness.ts';
-import type { Run, RunOptions } from '../../model/run/run.ts';
+import type { Run } from '../../model/run/run.ts';
+import type { RunOptions } from '../../model/run/run-request.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
 import { scopeKey } from '../../table/keys.ts';
 

@@ -147,7 +147,7 @@ describe('a pull request whose head branch had a scope of its own', () => {
     expect(await harness.run(branch)).toMatchObject({
       phase: 'done',
       outcome: 'superseded',
-      problem: { message: `Superseded by run ${run.id}.` },
+      progress: { problem: { message: `Superseded by run ${run.id}.` } },
     });
     expect((await readHead(harness.memory.table, old))?.openRuns).toEqual([]);
     expect((await harness.run(run.id)).phase).toBe('waiting');

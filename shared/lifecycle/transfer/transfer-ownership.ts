@@ -115,7 +115,7 @@ async function isDue(ports: Ports, run: Run, from: ScopeAddress): Promise<boolea
 
 async function transferLines(ports: Ports, run: Run, to: LeasedScope, from: LeasedScope): Promise<number> {
   // mutation-point: transfer.deadline
-  const guard = deadline(ports.clock, run.step?.until ?? 0, to.lease.deadline, from.lease.deadline);
+  const guard = deadline(ports.clock, run.progress.step?.until ?? 0, to.lease.deadline, from.lease.deadline);
   const head = (await readHead(ports.table, from.scope)) as Head;
   guard.beforeWrite(ports.timing.storeTimeout);
   const supersededBy = {

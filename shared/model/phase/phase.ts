@@ -9,6 +9,10 @@ export type Phase =
   | 'rolling-back'
   | 'settling'
   | 'done';
+/** The phases in which the round is over. */
+export type IdlePhase = 'waiting' | 'done';
+/** The phases that need neither an approval request nor an outcome. */
+export type WorkingPhase = Exclude<Phase, 'awaiting' | 'guarding' | IdlePhase>;
 /** The phases that run line jobs. */
 export type LinePhase = 'planning' | 'applying' | 'rolling-back';
 
@@ -57,7 +61,8 @@ type InPhase = { readonly phase: Phase };
 
 export const isIdle = ({ phase }: InPhase): boolean => phaseTraits[phase].idle === true;
 export const hasEnded = ({ phase }: InPhase): boolean => phase === 'done';
-export const isAwaitingApproval = ({ phase }: InPhase): boolean => phase === 'awaiting';
+export const isAwaitingApproval = <T extends InPhase>(run: T): run is T & { readonly phase: 'awaiting' } =>
+  run.phase === 'awaiting';
 export const isWaitingForEvent = ({ phase }: InPhase): boolean => phase === 'waiting';
 export const isPlanning = ({ phase }: InPhase): boolean => phase === 'planning';
 export const isRollingBack = ({ phase }: InPhase): boolean => phase === 'rolling-back';

@@ -20,8 +20,8 @@ export interface CommandContext {
   readonly stateDir?: string | undefined;
 }
 
-export function contextOfRun({ id, environment, pullRequest, branch, plan, question }: Run): CommandContext {
-  return { environment, pullRequest, branch, plan: plan.path, run: id, digest: question?.digest };
+export function contextOfRun({ id, environment, pullRequest, branch, plan, approval }: Run): CommandContext {
+  return { environment, pullRequest, branch, plan: plan.path, run: id, digest: approval.request?.digest };
 }
 
 const verbs = (names: string): ReadonlySet<string> => new Set(names.split(' '));

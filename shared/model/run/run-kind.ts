@@ -26,8 +26,6 @@ export const kindTraits: Readonly<Record<RunKind, KindTraits>> = {
 };
 
 export const initialKind = (intent: RunIntent): RunKind => (intent === 'follow' ? 'apply' : intent);
-export const kindOf = ({ kind, intent }: { readonly kind?: RunKind; readonly intent: RunIntent }): RunKind =>
-  kind ?? initialKind(intent);
 
 /** A run whose kind is not decided yet has no traits. */
 const traitsOf = (kind?: RunIntent): KindTraits | undefined =>

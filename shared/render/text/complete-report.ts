@@ -26,11 +26,11 @@ export function contextOfReport(report: RunReport & { readonly branch?: string }
 }
 
 /** Completes the commands in a problem and in those that it lists. A default hint is filled in if it suggests a command. */
-export function completeProblem(problem: Problem, context: CommandContext, run?: Pick<RunReport, 'ticked'>): Problem {
+export function completeProblem(problem: Problem, context: CommandContext, isDashboardRun = false): Problem {
   const [line, problems] = [lineOfProblem(problem), listedProblems(problem)];
   const { ways } = detailsOf(problem, 'DRIFT_CHANGED');
   const complete = (text: string): string =>
-    completeCommands(run?.ticked ? withoutRetry(text) : text, line === undefined ? context : { ...context, line });
+    completeCommands(isDashboardRun ? withoutRetry(text) : text, line === undefined ? context : { ...context, line });
   // A newer installation may report a code that this version does not know.
   const hint = problem.hint ?? codes[problem.code]?.hint;
   return {
@@ -46,7 +46,10 @@ export function completeProblem(problem: Problem, context: CommandContext, run?:
       },
     }),
     ...(problems && {
-      details: { ...problem.details, problems: problems.map((one) => completeProblem(one, context, run)) },
+      details: {
+        ...problem.details,
+        problems: problems.map((one) => completeProblem(one, context, isDashboardRun)),
+      },
     }),
   };
 }
@@ -64,8 +67,10 @@ export function completeReport<Report extends RunReport>(report: Report, context
   const failed = lines.find((line) => line.problem !== undefined && line.problem.code === problem?.code);
   return {
     ...report,
-    ...(problem && { problem: completeProblem(problem, { ...context, line: failed?.id }, report) }),
-    warnings: warnings.map((warning) => completeProblem(warning, context, report)),
+    ...(problem && {
+      problem: completeProblem(problem, { ...context, line: failed?.id }, report.ticked !== undefined),
+    }),
+    warnings: warnings.map((warning) => completeProblem(warning, context, report.ticked !== undefined)),
     drift: drift.map((item) => ({ ...item, message: completeCommands(item.message, { ...context, line: item.line }) })),
     lines: lines.map((line) => completeLine(line, { ...context, line: line.id }, report)),
     kept: kept.map((text) => completeCommands(text, context)),
@@ -77,7 +82,7 @@ function completeLine(line: LineReport, context: CommandContext, report: RunRepo
   const { problem, notes, manual } = line;
   return {
     ...line,
-    ...(problem && { problem: completeProblem(problem, context, report) }),
+    ...(problem && { problem: completeProblem(problem, context, report.ticked !== undefined) }),
     ...(notes && {
       notes: Object.fromEntries(Object.entries(notes).map(([name, text]) => [name, completeCommands(text, context)])),
     }),

@@ -47,7 +47,7 @@ function requestResultText(
       ? ''
       : ` of ${line === undefined ? '' : `stack **${prose(line)}** of `}**${prose(plan)}** in **${prose(environment)}**`;
   const about = { ...(run && contextOfRun(run)), line, installation: ports.installation };
-  return `${checkboxLabels[box]}${where}: ${problemText(completeProblem(maskProblem(ports, problem), about, run?.options))}`;
+  return `${checkboxLabels[box]}${where}: ${problemText(completeProblem(maskProblem(ports, problem), about, run && isDashboardRun(run)))}`;
 }
 
 /**
@@ -81,7 +81,8 @@ export async function finishDashboardRequest(
 
 /** The problem to report: the run's own, or that of its first failed line. */
 async function problemOfRun({ table }: Pick<Ports, 'table'>, run: Run): Promise<Problem | undefined> {
-  const { id, outcome, problem, warnings = [] } = run;
+  const { id, outcome } = run;
+  const { problem, warnings = [] } = run.progress;
   if (outcome === 'complete') return warnings.find(({ code }) => code === 'DRIFT_GONE');
   if (outcome === 'partial') return undefined;
   if (problem) return problem;
@@ -99,9 +100,9 @@ async function problemOfRun({ table }: Pick<Ports, 'table'>, run: Run): Promise<
 /** Queues every dashboard request that started or approved the run. Idempotent. */
 export async function wakeDashboardRequests(
   ports: Pick<Ports, 'table' | 'queues'>,
-  run: Pick<Run, 'id' | 'repository' | 'options' | 'board'>,
+  run: Pick<Run, 'id' | 'repository' | 'request' | 'scan'>,
 ): Promise<void> {
-  if (!isDashboardRun(run) && !run.board) return;
+  if (!isDashboardRun(run) && !run.scan.onDashboard) return;
   for (const { requestKey } of await readRequesters(ports.table, run))
     await ports.queues.control(dashboardMessage(run.repository.id, requestKey));
 }

@@ -42,7 +42,7 @@ export async function loadDashboard(
     answered: currentCheckboxNumbers(requests),
     previews: await openPreviews(ports, repository),
     scanning: (await runningScans(ports, repository.id))
-      .filter(({ board }) => board)
+      .filter(({ scan }) => scan.onDashboard)
       .map(({ plan, environment }) => ({ plan: plan.name, environment })),
     freezes: await freezesOf(ports, repository, rows),
     rescan: { run: rescanRun, digest: rescanDigest(repository.id) },

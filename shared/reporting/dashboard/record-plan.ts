@@ -19,7 +19,7 @@ export async function recordPlanOnDashboard(
 ): Promise<void> {
   if (!isShownOnDashboard(run)) return;
   const fence = (await readHead(ports.table, runScope(run)))?.settled?.fence ?? 0;
-  const source = { run: run.id, commit: run.commit, asOf: { fence, at: run.startedAt } };
+  const source = { run: run.id, commit: run.commit, asOf: { fence, at: run.request.startedAt } };
   if (isDashboardRun(run)) return recordOpenRun(ports, run, 'asking');
   const native = lines.filter(({ spec }) => spec.stack === undefined);
   await putPlanned(ports, run, rowAddressOf(run), native, source);

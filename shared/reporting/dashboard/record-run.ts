@@ -26,8 +26,8 @@ import { type StackRowResult, stackResultPatch } from './stack-result.ts';
 export const rowAddressOf = ({ repository, plan, environment }: Run) => ({ repository, plan: plan.name, environment });
 
 /** Scans and plan runs change nothing, so they are not shown as in progress. */
-export const isShownOnDashboard = ({ board, kind }: Pick<Run, 'board' | 'kind'>): boolean =>
-  board === true && !isReadOnly(kind);
+export const isShownOnDashboard = ({ scan, kind }: Pick<Run, 'scan' | 'kind'>): boolean =>
+  scan.onDashboard === true && !isReadOnly(kind);
 
 /** Shows the run as running or paused in its rows. Idempotent. */
 export async function recordOpenRun(ports: DashboardPorts, run: Run, rests?: OpenRun['rests']): Promise<void> {
@@ -44,8 +44,8 @@ export async function recordOpenRun(ports: DashboardPorts, run: Run, rests?: Ope
 /** The rows of the run's plan and stacks, or only the requested row if the run was started from the dashboard. */
 async function rowsOf({ table }: Pick<DashboardPorts, 'table'>, run: Run): Promise<readonly RowAddress[]> {
   const at = rowAddressOf(run);
-  const { ticked } = run.options;
-  if (ticked) return [ticked.line === undefined ? at : { ...at, line: ticked.line }];
+  const { dashboardRequest: asked } = run.request.options;
+  if (asked) return [asked.line === undefined ? at : { ...at, line: asked.line }];
   return [at, ...(await readStackRows(table, at)).map(({ line }) => ({ ...at, line }))];
 }
 
@@ -53,13 +53,13 @@ async function rowsOf({ table }: Pick<DashboardPorts, 'table'>, run: Run): Promi
 export const isNewerOpen = (known: OpenRun | undefined, open: OpenRun): boolean =>
   known !== undefined && known.run !== open.run && known.startedAt > open.startedAt;
 
-export function toOpenRun(
-  { id, kind = 'apply', commit, startedAt, triggeredBy, options }: Run,
-  rests?: OpenRun['rests'],
-): OpenRun {
-  const by = options.ticked?.by ?? triggeredBy;
-  const named = { ...(by === undefined ? {} : { by }), ...(options.ticked ? { box: options.ticked.box } : {}) };
-  return { run: id, kind, commit, startedAt, ...named, ...(rests === undefined ? {} : { rests }) };
+export function toOpenRun({ id, kind = 'apply', commit, request }: Run, rests?: OpenRun['rests']): OpenRun {
+  const by = request.options.dashboardRequest?.by ?? request.triggeredBy;
+  const named = {
+    ...(by === undefined ? {} : { by }),
+    ...(request.options.dashboardRequest ? { box: request.options.dashboardRequest.box } : {}),
+  };
+  return { run: id, kind, commit, startedAt: request.startedAt, ...named, ...(rests === undefined ? {} : { rests }) };
 }
 
 const sameOpen = (a: OpenRun | undefined, b: OpenRun): boolean =>
@@ -109,11 +109,11 @@ function stacksIn(
 /** Whether the run's result belongs on the dashboard. Removals and early failures never read policy, so for them this checks whether a dashboard exists. */
 export async function affectsDashboard(
   { table }: Pick<DashboardPorts, 'table'>,
-  { board, scope, repository }: Run,
+  { scan, scope, repository }: Run,
   { kind, status, ...report }: RunReport,
 ): Promise<boolean> {
   if (isReadOnly(kind)) return false;
-  if (board || scope !== mainScope) return board === true;
+  if (scan.onDashboard || scope !== mainScope) return scan.onDashboard === true;
   if (status !== 'failed' && !invalidatesRow({ kind, ...report }) && kind !== 'prune') return false;
   return (await table.get(issueKey(repository.id))) !== undefined;
 }
@@ -143,26 +143,27 @@ function runResultPatch(before: RowContent, run: Run, report: RunReport, asOf: A
 /** Updates a row after a successful apply. A dashboard request only clears the part that its checkbox covered. A repair does not change the deployed commit. */
 function applied(
   before: RowContent,
-  { id, commit, triggeredBy, options: { ticked } }: Run,
+  { id, commit, request }: Run,
   report: RunReport,
   source: NonNullable<Row['lastRead']>,
 ): RowPatch {
+  const { dashboardRequest } = request.options;
   const { finishedAt, drift } = report;
-  const by = ticked?.by ?? triggeredBy;
+  const by = dashboardRequest?.by ?? request.triggeredBy;
   const done = { run: id, at: finishedAt, ...(by === undefined ? {} : { by }) };
-  const isRepair = ticked?.box === 'repair';
+  const isRepair = dashboardRequest?.box === 'repair';
   // A no-op run does not replace the last recorded deployment.
   const hasReleased = !isRepair && !(wroteNothing(report) && before.applied);
   const orphans = drift.filter(({ kind }) => kind === 'orphan').length;
   return {
     ...(hasReleased ? { applied: { ...done, commit } } : {}),
     ...(isRepair && !wroteNothing(report) ? { repaired: done } : {}),
-    ...(ticked ? {} : { unsure: undefined, orphans: orphans === 0 ? undefined : orphans }),
+    ...(dashboardRequest ? {} : { unsure: undefined, orphans: orphans === 0 ? undefined : orphans }),
     failed: undefined,
     lastRead: source,
     ...(isRepair ? {} : { pending: undefined }),
     // The apply checkbox does not repair drift, so the drift stays in the row.
-    drift: ticked?.box === 'apply' ? before.drift : undefined,
+    drift: dashboardRequest?.box === 'apply' ? before.drift : undefined,
   };
 }
 

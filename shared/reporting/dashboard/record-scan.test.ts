@@ -51,7 +51,7 @@ const findings = (
   ...more,
 });
 const found = async (harness: Harness, ...all: readonly Findings[]): Promise<Row> => {
-  for (const one of all) await recordScanOnDashboard(harness.world(), { board: true }, one);
+  for (const one of all) await recordScanOnDashboard(harness.world(), { scan: { onDashboard: true } }, one);
   return rowsNow(harness)[0] as Row;
 };
 const repair = (digest: string) => ({ repair: { digest: digest.repeat(64), lines: [] } });
@@ -177,7 +177,7 @@ describe('recording a scan', () => {
     const harness = createHarness();
     await recordScanOnDashboard(
       harness.world(),
-      {},
+      { scan: {} },
       findings('s1', 1, early, [line('a', [drifted('x')])], repair('a')),
     );
     expect(harness.memory.items()).toEqual([]);

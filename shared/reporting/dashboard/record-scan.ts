@@ -29,10 +29,10 @@ import { countByKind, countedAs, stableSource, truncateChanges, truncateToFit } 
  */
 export async function recordScanOnDashboard(
   ports: DashboardPorts,
-  { board }: Pick<Run, 'board'>,
+  { scan }: Pick<Run, 'scan'>,
   findings: Findings,
 ): Promise<void> {
-  if (!board && !(findings.problem && (await ports.table.get(issueKey(findings.repository.id))))) return;
+  if (!scan.onDashboard && !(findings.problem && (await ports.table.get(issueKey(findings.repository.id))))) return;
   const { repository, plan, environment, lines } = findings;
   const at = { repository, plan, environment };
   const put = (where: RowAddress, of: Findings): Promise<void> =>

@@ -39,12 +39,18 @@ export async function recordRequester(
 /** A run's requesters, oldest first. The initiator comes from the run item, because a crash may have prevented their own record. */
 export async function readRequesters(
   table: Table,
-  { id, options: { ticked } }: Pick<Run, 'id' | 'options'>,
+  { id, request }: Pick<Run, 'id' | 'request'>,
 ): Promise<DashboardRequester[]> {
+  const { dashboardRequest } = request.options;
   const items = await table.query(runPartition(id), requesterPrefix);
   const noted = items.map(requesterCodec.decode).map(({ login, at, requestKey }) => ({ login, at, requestKey }));
-  const starter = ticked ? [{ login: ticked.by, at: ticked.at, requestKey: ticked.tick }] : [];
-  const requesters = [...starter, ...noted.filter(({ login }) => login.toLowerCase() !== ticked?.by.toLowerCase())];
+  const starter = dashboardRequest
+    ? [{ login: dashboardRequest.by, at: dashboardRequest.at, requestKey: dashboardRequest.tick }]
+    : [];
+  const requesters = [
+    ...starter,
+    ...noted.filter(({ login }) => login.toLowerCase() !== dashboardRequest?.by.toLowerCase()),
+  ];
   return requesters.sort((a, b) => (a.at === b.at ? (a.login < b.login ? -1 : 1) : a.at < b.at ? -1 : 1));
 }
 
@@ -54,7 +60,7 @@ export async function readRequesters(
  */
 export async function recordRequesterApprovals(
   ports: Pick<BasePorts, 'table' | 'ids'>,
-  run: Pick<Run, 'id' | 'options'>,
+  run: Pick<Run, 'id' | 'request'>,
   request: Pick<ApprovalRequest, 'digest' | 'q'>,
 ): Promise<void> {
   for (const { login, at, requestKey } of await readRequesters(ports.table, run))

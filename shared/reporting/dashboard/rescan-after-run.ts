@@ -22,25 +22,26 @@ export async function rescanAfterRun(
 }
 
 /** The scan costs no more than the blocked run would have. Dashboard requests start their own rescan. */
-const isBlockedByDrift = ({ options }: Run, report: RunReport): boolean =>
-  failedOnDrift(report) && options.ticked === undefined;
+const isBlockedByDrift = ({ request }: Run, report: RunReport): boolean =>
+  failedOnDrift(report) && request.options.dashboardRequest === undefined;
 
 /** Repeats {@link rescanAfterRun} from the stored report, in case a crash interrupted it. */
 export async function rescanFromStoredReport(
   ports: BasePorts & Pick<Ports, 'objects' | 'codeHost'>,
   run: Run,
 ): Promise<void> {
-  if (run.report === undefined || (!run.board && !isRemoval(run.kind) && run.kind !== 'recover')) return;
-  const stored = await ports.objects.get(run.report);
+  if (run.progress.report === undefined || (!run.scan.onDashboard && !isRemoval(run.kind) && run.kind !== 'recover'))
+    return;
+  const stored = await ports.objects.get(run.progress.report);
   if (stored) await rescanAfterRun(ports, run, JSON.parse(stored.body) as RunReport);
 }
 
 /** Starts at most one scan per run to refresh its row. Uses the default branch's tip, or the run's commit if GitHub is unavailable. */
 export async function rescanRow(
   ports: Pick<Ports, 'codeHost' | 'table' | 'queues' | 'clock' | 'ids'>,
-  { id, repository, plan, environment, commit, options }: Run,
+  { id, repository, plan, environment, commit, request }: Run,
 ): Promise<void> {
-  const person = options.ticked?.by;
+  const person = request.options.dashboardRequest?.by;
   const scan = { by: 'person', slot: id, ...(person === undefined ? {} : { person }) } as const;
   await startScan(ports, {
     repository,

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import type { LineReport, RunReport } from '../../model/run/report.ts';
 import type { Run } from '../../model/run/run.ts';
+import { decodeRun } from '../../model/run/run-codec.ts';
 import { withoutUndefined } from '../../store/dashboard/row-store.ts';
 import { stackResultPatch } from './stack-result.ts';
 
@@ -9,7 +10,7 @@ const before = {
   drift: { ...source, digest: 'd'.repeat(64), counts: { changed: 1 }, resources: [] },
   pending: { ...source, digest: 'e'.repeat(64), counts: { update: 1 }, changes: [] },
 };
-const run = (more: object = {}) => ({ id: 'r2', commit: 'c2', options: {}, ...more }) as unknown as Run;
+const run = (more: object = {}) => decodeRun({ id: 'r2', commit: 'c2', options: {}, ...more });
 const report = (more: object = {}) =>
   ({
     kind: 'apply',

@@ -52,15 +52,12 @@ export function stackResultPatch(
 }
 
 /** A repair restores earlier values, so it does not change the deployed commit. */
-function done(
-  { id, commit, triggeredBy, options: { ticked } }: Run,
-  { finishedAt }: RunReport,
-  source: Source,
-): RowPatch {
-  const by = ticked?.by ?? triggeredBy;
+function done({ id, commit, request }: Run, { finishedAt }: RunReport, source: Source): RowPatch {
+  const { dashboardRequest } = request.options;
+  const by = dashboardRequest?.by ?? request.triggeredBy;
   const done = { run: id, at: finishedAt, ...(by === undefined ? {} : { by }) };
   return {
-    ...(ticked?.box === 'repair' ? { repaired: done } : { applied: { ...done, commit } }),
+    ...(dashboardRequest?.box === 'repair' ? { repaired: done } : { applied: { ...done, commit } }),
     failed: undefined,
     lastFailed: undefined,
     unsure: undefined,

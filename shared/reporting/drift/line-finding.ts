@@ -6,7 +6,7 @@ import type { DriftState } from '../../store/scans/drift-state.ts';
 import type { LineFinding } from '../../store/scans/findings.ts';
 
 interface FindingInput {
-  readonly run: Pick<Run, 'id' | 'startedAt'>;
+  readonly run: Pick<Run, 'id' | 'request'>;
   readonly line: Pick<RunLine, 'spec' | 'result'>;
   /** Stored results of earlier scans. */
   readonly known: DriftState | undefined;
@@ -51,7 +51,7 @@ const stackOf = ({ spec, result }: FindingInput['line']): Pick<LineFinding, 'sta
 
 /** Whether the stored state comes from a different run that started later. */
 const isOlder = (run: FindingInput['run'], known: DriftState | undefined): boolean =>
-  known !== undefined && known.run !== run.id && known.at > run.startedAt;
+  known !== undefined && known.run !== run.id && known.at > run.request.startedAt;
 
 const isFailed = ({ result }: FindingInput['line']): boolean =>
   result?.status === 'error' || result?.status === 'blocked';
@@ -66,7 +66,7 @@ function countFailure(
   const step = result?.status === 'error' ? ('check' as const) : ('preview' as const);
   // A retried step must not count its own failure twice.
   const times = (before?.times ?? 0) + (before && known?.run === run.id ? 0 : 1);
-  return { step, problem, times, since: before?.since ?? run.startedAt };
+  return { step, problem, times, since: before?.since ?? run.request.startedAt };
 }
 
 function mergeResources(
@@ -78,25 +78,25 @@ function mergeResources(
   const notified = new Set(known?.notified ?? []);
   const all = resources.map(
     (one): KnownResource =>
-      one.drifted ? { ...one, firstSeen: before.get(one.key)?.firstSeen ?? run.startedAt } : one,
+      one.drifted ? { ...one, firstSeen: before.get(one.key)?.firstSeen ?? run.request.startedAt } : one,
   );
   const drifted = all.filter((one) => one.drifted !== undefined);
   const news = drifted.flatMap(({ fingerprint }) =>
     fingerprint !== undefined && !notified.has(fingerprint) ? [fingerprint] : [],
   );
-  const cleanAt = drifted.length === 0 ? run.startedAt : known?.cleanAt;
+  const cleanAt = drifted.length === 0 ? run.request.startedAt : known?.cleanAt;
   return { resources: all, ...(cleanAt === undefined ? {} : { cleanAt }), ...(news.length > 0 ? { news } : {}) };
 }
 
 /** Returns the line's new drift state, or undefined to leave it unchanged. */
 export function nextDriftState(
-  run: Pick<Run, 'id' | 'startedAt'>,
+  run: Pick<Run, 'id' | 'request'>,
   finding: LineFinding,
   before: DriftState | undefined,
 ): Omit<DriftState, 'line' | 'version'> | undefined {
   if (isOlder(run, before) || finding.looked === 'busy' || finding.looked === 'cannot') return undefined;
   const lastRun = finding.lastRun === undefined ? {} : { lastRun: finding.lastRun };
-  const own = { run: run.id, at: run.startedAt, ...lastRun };
+  const own = { run: run.id, at: run.request.startedAt, ...lastRun };
   if (finding.looked === 'failed') {
     const { version: _version, line: _line, ...previous } = before ?? { version: '', line: '' };
     return { ...previous, ...own, ...(finding.failed ? { failed: finding.failed } : {}) };

@@ -66,7 +66,7 @@ async function notifyUsers(
   newDrift: readonly LineFinding[],
 ): Promise<boolean | undefined> {
   const { chat } = ports;
-  const channel = run.slack?.channel;
+  const channel = run.settings.slack?.channel;
   const at = { installation: ports.installation, plan: run.plan.path };
   let sent = false;
   if (chat && channel !== undefined) {

@@ -16,7 +16,7 @@ import { scanDocument, scanDocumentKey } from './scan-document.ts';
  */
 export async function publishFindings(ports: Ports, run: Run, findings: Findings): Promise<void> {
   await recordScanOnDashboard(ports, run, findings);
-  if (!run.watched) return;
+  if (!run.scan.watched) return;
   if (!findings.problem)
     await ports.objects.put(scanDocumentKey(findings), JSON.stringify(scanDocument(findings)), { ifAbsent: true });
   const scope = runScope(run);
@@ -26,7 +26,7 @@ export async function publishFindings(ports: Ports, run: Run, findings: Findings
   );
   if (!findings.partial && !findings.problem) await deleteRemovedLines(ports, scope, known, findings);
   const news = await findUnnotified(ports, scope, findings.lines);
-  if (news.length > 0 && (run.silent || (await notifyNewDrift(ports, run, findings, news)))) {
+  if (news.length > 0 && (run.scan.silent || (await notifyNewDrift(ports, run, findings, news)))) {
     const now = await readDriftStates(ports.table, scope);
     await inBatches(news, (line) =>
       updateDriftState(ports, scope, line.id, now.get(line.id), (before) => markNotified(line, before)),

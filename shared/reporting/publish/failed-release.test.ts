@@ -4,6 +4,7 @@ import { type Harness, repository } from '../../../test/support/harness/harness.
 import { handleDeadStep } from '../../dispatch/dead-letter.ts';
 import { retryRun } from '../../lifecycle/control/retry.ts';
 import type { Run } from '../../model/run/run.ts';
+import { decodeRun } from '../../model/run/run-codec.ts';
 import {
   cardsOf,
   checkOn,
@@ -18,7 +19,11 @@ import {
 
 const unresolved = things({ secret: 'env://PAY_KEY' });
 const staging = policyOf({ events: { push: ['staging'] } });
-const runsOf = (harness: Harness) => harness.memory.items().filter(({ item }) => item === 'run') as unknown as Run[];
+const runsOf = (harness: Harness) =>
+  harness.memory
+    .items()
+    .filter(({ item }) => item === 'run')
+    .map(decodeRun);
 const archived = () => ({ status: 200, body: { ok: false, error: 'is_archived' } });
 
 async function merged(harness: Harness, ...given: [number, readonly object[], string?]): Promise<string> {

@@ -1,6 +1,7 @@
 import { effectsDigest, findPlanDocument } from '../../model/approval/plan-document.ts';
 import { isAwaitingApproval } from '../../model/phase/phase.ts';
-import { approvalRequestOf, type Run } from '../../model/run/run.ts';
+import type { RunWithRequest } from '../../model/run/run.ts';
+import { type Run } from '../../model/run/run.ts';
 import { absent, all, lacks, present } from '../../ports/condition.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { cardPurpose, pendingPost, readPosted } from '../../store/runs/post-once.ts';
@@ -15,15 +16,16 @@ import { readPublishedIds } from './published.ts';
  */
 export async function inheritCard(
   ports: Pick<Ports, 'objects' | 'chat' | 'table' | 'clock' | 'ids'>,
-  run: Run,
+  run: RunWithRequest,
 ): Promise<void> {
-  if (!ports.chat || !run.slack || (await readPosted(ports, run, cardPurpose))) return;
+  if (!ports.chat || !run.settings.slack || (await readPosted(ports, run, cardPurpose))) return;
   const older = (await readPublishedIds(ports, run)).card?.run;
   if (older === undefined || older === run.id) return;
   const [from, card] = [await readRun(ports.table, older), await readPosted(ports, { id: older }, cardPurpose)];
   // A slow older run must not take a newer run's card, which would remove its buttons.
-  if (!from || from.startedAt > run.startedAt) return;
-  if (card?.ts === undefined || card.channel !== run.slack.channel || !(await sameEffects(ports, run, from))) return;
+  if (!from || from.request.startedAt > run.request.startedAt) return;
+  if (card?.ts === undefined || card.channel !== run.settings.slack.channel || !(await sameEffects(ports, run, from)))
+    return;
   if (card.passedTo === undefined)
     await write(ports, chatKey(older, cardPurpose), { set: { passedTo: run.id } }, all(present, lacks('passedTo')));
   else if (card.passedTo !== run.id) return;
@@ -36,10 +38,10 @@ export async function inheritCard(
 }
 
 /** Whether the older run still awaits approval for the same effects. */
-async function sameEffects(ports: Pick<Ports, 'objects'>, run: Run, older: Run): Promise<boolean> {
-  if (!older.question || older.honoured?.q === older.question.q || !isAwaitingApproval(older)) return false;
+async function sameEffects(ports: Pick<Ports, 'objects'>, run: RunWithRequest, older: Run): Promise<boolean> {
+  if (!isAwaitingApproval(older) || older.approval.consumed?.q === older.approval.request.q) return false;
   const [now, before] = await Promise.all(
-    [approvalRequestOf(run), older.question].map(({ digest }) => findPlanDocument(ports.objects, digest)),
+    [run.approval.request, older.approval.request].map(({ digest }) => findPlanDocument(ports.objects, digest)),
   );
   if (!now?.document || !before?.document || now.document.kind !== before.document.kind) return false;
   return effectsDigest(now.document) === effectsDigest(before.document);

@@ -22,7 +22,7 @@ import { hasFailed } from './slack-failure.ts';
  * @throws LockkeeperError if GitHub cannot name the pull request.
  */
 export async function commentOnMergedPullRequest(ports: OutboxPorts, run: Run, report: RunReport): Promise<void> {
-  if (run.pullRequest !== undefined || !followsBranch(run) || run.options.cleanUp) return;
+  if (run.pullRequest !== undefined || !followsBranch(run) || run.request.options.cleanUp) return;
   const known = await readPublishedIds(ports, run);
   const { mergedComment } = known;
   const orphans = report.status === 'complete' ? orphansOf(report) : known.orphans;
@@ -33,8 +33,8 @@ export async function commentOnMergedPullRequest(ports: OutboxPorts, run: Run, r
   if (isOutdated && isReported && mergedComment.run !== run.id) return;
   if (hasRequestedApproval(run) || hasFailed(report) || leftOrphans || isReported) {
     const cached = isReported ? mergedComment.pullRequest : undefined;
-    const mine = { commit: run.commit, run: run.id, startedAt: run.startedAt };
-    const isLatest = !isOutdated && (mergedComment?.startedAt ?? '') <= run.startedAt;
+    const mine = { commit: run.commit, run: run.id, startedAt: run.request.startedAt };
+    const isLatest = !isOutdated && (mergedComment?.startedAt ?? '') <= run.request.startedAt;
     // Saved before GitHub is asked. A retry of this commit then reports too, so that a late comment on the failure cannot hide its result.
     if (isLatest && mergedComment?.run !== run.id)
       await savePublishedIds(ports, run, {
@@ -75,5 +75,5 @@ const orphansOf = ({ drift }: RunReport): string[] =>
     .slice(0, maxRememberedOrphans);
 
 /** A first plan with no changes sets `question` without requesting approval. */
-const hasRequestedApproval = ({ question, honoured }: Run): boolean =>
-  question !== undefined && (question.q > 1 || honoured?.decisions.length !== 0);
+const hasRequestedApproval = ({ approval }: Run): boolean =>
+  approval.request !== undefined && (approval.request.q > 1 || approval.consumed?.decisions.length !== 0);

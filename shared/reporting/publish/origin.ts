@@ -13,16 +13,16 @@ export interface Origin {
 }
 
 /** A run that is at work. */
-export const originOfProgress = ({ id, startedAt, round }: Run, now: number): Origin => ({
+export const originOfProgress = ({ id, request, round }: Run, now: number): Origin => ({
   run: id,
-  startedAt,
+  startedAt: request.startedAt,
   progress: 2 * round,
   at: isoTime(now),
 });
 
-export const originOfReport = ({ id, startedAt, round }: Run, { status, finishedAt }: RunReport): Origin => ({
+export const originOfReport = ({ id, request, round }: Run, { status, finishedAt }: RunReport): Origin => ({
   run: id,
-  startedAt,
+  startedAt: request.startedAt,
   progress: 2 * round + Number(status !== 'awaiting'),
   at: finishedAt,
 });

@@ -46,7 +46,7 @@ const retrySeconds = 60;
 export async function publishOnce(ports: Ports, run: Run, report: RunReport): Promise<boolean> {
   const isInSlack = await showResultOnCard(ports, run, report);
   const isCommented = !isPublished(ports, run) || isDashboardRun(run) || (await showComment(ports, run, report));
-  const isOnlyEnded = hasNothingToReport(report) && !hasOwnCheck(run) && !run.options.afterMerge;
+  const isOnlyEnded = hasNothingToReport(report) && !hasOwnCheck(run) && !run.request.options.afterMerge;
   await showReportOnCheck(ports, run, report, isOnlyEnded ? { when: (writer) => ownsCheck(run, writer) } : {});
   return isInSlack && isCommented;
 }
@@ -66,8 +66,8 @@ const hasNothingToReport = (report: RunReport): boolean =>
 /** Whether this run, or the run it retries, started the check and no other run has taken it over. */
 const ownsCheck = (run: Run, writer: string | undefined): boolean =>
   writer === undefined
-    ? appliesPlan(run.kind) || run.retryOf !== undefined
-    : writer === run.id || writer === run.retryOf;
+    ? appliesPlan(run.kind) || run.request.retryOf !== undefined
+    : writer === run.id || writer === run.request.retryOf;
 
 const placeOf = ({ repository, environment }: Run, pullRequest: number, topic: CommentTopic) => ({
   repository,
@@ -96,13 +96,13 @@ async function showComment(ports: Ports, run: Run, report: RunReport): Promise<b
 
 /** A GitHub user's prune on the default branch is answered on the pull request that merged its commit. */
 const pullRequestOfPrune = async ({ codeHost }: Pick<Ports, 'codeHost'>, run: Run): Promise<number | undefined> =>
-  run.triggeredBy !== undefined && run.branch === run.repository.defaultBranch
+  run.request.triggeredBy !== undefined && run.branch === run.repository.defaultBranch
     ? codeHost.mergedPullRequest(run.repository, run.commit)
     : undefined;
 
 /** Completes the check of a run that lost its lease, unless the new holder runs the same commit and so owns the check. */
 export async function publishFencedOut(ports: Ports, run: Run, report: RunReport, holder: string): Promise<void> {
-  if (!appliesPlan(run.kind) && !run.gated) return;
+  if (!appliesPlan(run.kind) && !run.settings.gated) return;
   if ((await readRun(ports.table, holder))?.commit === run.commit) return;
   await (run.pullRequest === undefined ? publish(ports, run, report) : showReportOnCheck(ports, run, report));
 }

@@ -16,7 +16,7 @@ import { tryPublish } from './published.ts';
  * @returns whether it was tried.
  */
 export async function republish(ports: Ports, run: Run): Promise<boolean> {
-  if (run.untold && isIdle(run)) await convertOldMark(ports, run);
+  if (run.progress.unpublished && isIdle(run)) await convertOldMark(ports, run);
   const mark = await readUnpublished(ports.table, run.id);
   if (!mark) return false;
   let isDone = false;
@@ -34,12 +34,18 @@ async function convertOldMark(ports: Ports, run: Run): Promise<void> {
   await markUnpublished(ports, run);
   // A run with a timer shares these attributes, and keeps them.
   const status = hasEnded(run) ? (run.outcome ?? 'failed') : 'waiting';
-  await saveRun(ports, run, { status }, run.resumeAt === undefined && hasEnded(run) ? ['untold', 'since'] : ['untold']);
+  await saveRun(
+    ports,
+    run,
+    { status },
+    run.timers.resumeAt === undefined && hasEnded(run) ? ['progress.unpublished', 'since'] : ['progress.unpublished'],
+  );
 }
 
 /** A run that the dead-letter function ended has no report of its failure. */
 async function currentReport(ports: Ports, run: Run, finishedAt: string): Promise<RunReport> {
-  const stored = run.report === undefined ? undefined : await readCurrentReport(ports, run).catch(() => undefined);
+  const stored =
+    run.progress.report === undefined ? undefined : await readCurrentReport(ports, run).catch(() => undefined);
   if (!hasEnded(run) || !run.outcome || stored?.status === run.outcome) return stored ?? readCurrentReport(ports, run);
   if (stored && run.outcome !== 'failed') return { ...stored, status: run.outcome };
   const lines = await readLinesOfRound(ports.table, run);

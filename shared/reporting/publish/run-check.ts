@@ -19,17 +19,18 @@ export type ShownCheck = Omit<CheckRun, 'name' | 'commit' | 'externalId'>;
 /** Plans, recoveries, scans and runs of uncommitted plan files are not published to GitHub. */
 export const isPublished = (ports: Pick<Ports, 'codeHost'>, run: Run): boolean =>
   ports.codeHost.channels !== undefined &&
-  kindTraits[initialKind(run.intent)].check !== 'none' &&
+  kindTraits[initialKind(run.request.intent)].check !== 'none' &&
   run.plan.object === undefined;
 
 /** Prunes and dashboard requests report under another name, and leave the environment's check alone. */
-export const hasOwnCheck = (run: Run): boolean => hasSeparateCheck(initialKind(run.intent)) || isDashboardRun(run);
+export const hasOwnCheck = (run: Run): boolean =>
+  hasSeparateCheck(initialKind(run.request.intent)) || isDashboardRun(run);
 
 /** Whether the run's result goes on a check. A prune or dashboard request has one only if it requires approval. */
 export function hasCheck(ports: Pick<Ports, 'codeHost'>, run: Run): boolean {
-  if (!isPublished(ports, run)) return run.options.afterMerge === true;
-  if (isDashboardRun(run)) return run.question !== undefined && run.protects?.length !== 0;
-  return !hasOwnCheck(run) || run.gated === true;
+  if (!isPublished(ports, run)) return run.request.options.afterMerge === true;
+  if (isDashboardRun(run)) return run.approval.request !== undefined && run.settings.protects?.length !== 0;
+  return !hasOwnCheck(run) || run.settings.gated === true;
 }
 
 interface CheckOptions {
@@ -49,7 +50,10 @@ export async function showReportOnCheck(
   const slack = await readSlackFailure(ports, run, report);
   const notes = [note, slack && slackFailureNote(slack)].filter((text) => text !== undefined).join('\n\n');
   // A run that lost its lease learns of it late. Its result is as old as the run.
-  const origin = { ...originOfReport(run, report), ...(report.status === 'fenced-out' && { at: run.startedAt }) };
+  const origin = {
+    ...originOfReport(run, report),
+    ...(report.status === 'fenced-out' && { at: run.request.startedAt }),
+  };
   await showOnCheck(ports, run, checkOfReport(ports, run, report, notes), origin, when);
 }
 
@@ -107,22 +111,24 @@ export async function checkUrlOf(ports: Pick<Ports, 'codeHost' | 'table'>, run: 
 
 /** Older versions kept the id of a scope's latest check on the scope. */
 async function checkOfOlderVersion(ports: Pick<Ports, 'table'>, run: Run) {
-  const check = hasOwnCheck(run) || run.options.afterMerge ? undefined : (await readPublishedIds(ports, run)).check;
+  const check =
+    hasOwnCheck(run) || run.request.options.afterMerge ? undefined : (await readPublishedIds(ports, run)).check;
   return check?.commit === run.commit ? check : undefined;
 }
 
 /** The runs of a scope share a check run. Two pull requests with the same head do not. */
 const ownerOf = (run: Run): string => (hasOwnCheck(run) ? run.id : run.scope);
 
-function checkNameOf({ plan, environment, intent, options }: Run): string {
-  if (options.afterMerge) return afterMergeName(plan.name, environment);
-  const name = checkName(plan.name, environment, initialKind(intent));
-  return options.ticked ? `${name} · ${options.ticked.box}` : name;
+function checkNameOf({ plan, environment, request }: Run): string {
+  if (request.options.afterMerge) return afterMergeName(plan.name, environment);
+  const name = checkName(plan.name, environment, initialKind(request.intent));
+  return request.options.dashboardRequest ? `${name} · ${request.options.dashboardRequest.box}` : name;
 }
 
 /** Branch protection accepts `neutral`, so the check of an apply that waits for a provider stays in progress. */
 function checkOfReport(ports: Pick<Ports, 'installation'>, run: Run, report: RunReport, note: string): ShownCheck {
-  if (run.options.afterMerge) return { ...renderAfterMerge(withInstallationName(ports, report)), status: 'completed' };
+  if (run.request.options.afterMerge)
+    return { ...renderAfterMerge(withInstallationName(ports, report)), status: 'completed' };
   const { conclusion, ...shown } = renderCheck(withInstallationName(ports, report), note);
   if (appliesPlan(report.kind) && report.status === 'partial' && !waitsForManualStep(report) && !hasOwnCheck(run))
     return { ...shown, status: 'in_progress' };

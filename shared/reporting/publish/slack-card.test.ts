@@ -20,6 +20,7 @@ import {
   signingSecret,
   take,
 } from '../../../test/support/harness/slack.ts';
+import { approvalRequestOf } from '../../../test/support/harness/stored-run.ts';
 import { handleDeadStep } from '../../dispatch/dead-letter.ts';
 import type { Run } from '../../model/run/run.ts';
 import { freeze } from '../../store/freezes/freeze.ts';
@@ -367,7 +368,7 @@ describe('a new approval request after a stale plan', () => {
 
   test('reuses the card and notifies earlier approvers in its thread', async () => {
     const run = await movedOnce();
-    expect(run).toMatchObject({ phase: 'awaiting', question: { q: 2 } });
+    expect(run).toMatchObject({ phase: 'awaiting', approval: { request: { q: 2 } } });
     expect(harness.slack.cards()).toHaveLength(2);
     expect(buttonsOfCard(1)).toHaveLength(2);
     const below = harness.slack.below(harness.slack.cards()[1]?.ts as string);
@@ -496,7 +497,8 @@ describe('a newer commit', () => {
     const second = await asked('two');
     await inheritCard(harness.world(), {
       ...first,
-      slack: second.slack as NonNullable<Run['slack']>,
+      approval: { ...first.approval, request: approvalRequestOf(first) },
+      settings: { ...first.settings, slack: second.settings.slack as NonNullable<Run['settings']['slack']> },
       id: 'an older run without a card',
     });
     expect((await harness.memory.table.get(chatKey(second.id, 'card')))?.['passedTo']).toBeUndefined();

@@ -4,8 +4,9 @@ import { sha256 } from '../../json/sha256.ts';
 import type { Decision } from '../../model/approval/decision.ts';
 import { hasEnded, isAwaitingApproval } from '../../model/phase/phase.ts';
 import type { RunReport } from '../../model/run/report.ts';
-import { approvalRequestOf, type Run } from '../../model/run/run.ts';
-import { appliesPlan, kindOf } from '../../model/run/run-kind.ts';
+import type { RunWithRequest } from '../../model/run/run.ts';
+import { kindOf, type Run } from '../../model/run/run.ts';
+import { appliesPlan } from '../../model/run/run-kind.ts';
 import type { Chat, ChatMessage, ChatMessageRef } from '../../ports/chat.ts';
 import { all, lacks, present } from '../../ports/condition.ts';
 import { type CardContext, openCard } from '../../render/slack/card.ts';
@@ -35,12 +36,12 @@ import { postPlanChangedReply, postReminder } from './slack-thread.ts';
  * Posts the approval request's Slack card, thread replies and reminders. Called on every step of a parked run, so missed posts are retried.
  * Slack errors are named on the check and never affect the request.
  */
-export async function showCard(ports: Ports, run: Run): Promise<void> {
+export async function showCard(ports: Ports, run: RunWithRequest): Promise<void> {
   const { chat } = ports;
-  const { slack } = run;
+  const { slack } = run.settings;
   if (!chat || !slack) return;
   const { isNews } = await tryCard(ports, run, async () => {
-    const { q, digest } = approvalRequestOf(run);
+    const { q, digest } = run.approval.request;
     const report = withInstallationName(ports, await readCurrentReport(ports, run));
     const buttonValue = { repository: run.repository.id, run: run.id, q, digest };
     const facts = {
@@ -58,7 +59,7 @@ export async function showCard(ports: Ports, run: Run): Promise<void> {
 
 /** Replaces the card's buttons with the approvers' names. */
 export async function showApproved(ports: Ports, run: Run, approvedBy: readonly string[]): Promise<void> {
-  if (!run.slack) return;
+  if (!run.settings.slack) return;
   await change(ports, run, async (facts) =>
     approvedCard(withInstallationName(ports, await readCurrentReport(ports, run)), { ...facts, approvedBy }),
   );
@@ -66,8 +67,8 @@ export async function showApproved(ports: Ports, run: Run, approvedBy: readonly 
 
 /** Repeats {@link showApproved} for a run that is still at work, if Slack refused it. */
 export async function repairApprovedCard(ports: Ports, run: Run): Promise<void> {
-  if (run.slack && run.honoured && (await hasSlackFailure(ports, run)))
-    await showApproved(ports, run, approverNames(run.honoured.decisions));
+  if (run.settings.slack && run.approval.consumed && (await hasSlackFailure(ports, run)))
+    await showApproved(ports, run, approverNames(run.approval.consumed.decisions));
 }
 
 const approverNames = (decisions: readonly Decision[]): string[] => decisions.map(({ person }) => person.name);
@@ -80,7 +81,7 @@ export async function showResultOnCard(ports: Ports, run: Run, report: RunReport
   const known = await readPosted(ports, run, cardPurpose);
   if (!hasFailed(report) || known?.ts !== undefined || !(known || isRelease(ports, run)))
     return change(ports, run, render);
-  let channel = known?.channel ?? run.slack?.channel;
+  let channel = known?.channel ?? run.settings.slack?.channel;
   const isKnown = await tryPublish(ports, run, async () => {
     channel ??= await failureChannel(ports, run.repository, run.environment);
   });
@@ -104,7 +105,7 @@ const isRelease = (ports: Pick<Ports, 'codeHost'>, run: Run): boolean =>
 
 /** Updates the card of a paused or finished run, in case its last edit was lost. */
 export async function repairCard(ports: Ports, run: Run): Promise<void> {
-  if (!ports.chat || !run.slack || !run.question || run.report === undefined) return;
+  if (!ports.chat || !run.settings.slack || !run.approval.request || run.progress.report === undefined) return;
   const report = await readCurrentReport(ports, run);
   const result = report.status === 'awaiting' && run.outcome ? { ...report, status: run.outcome } : report;
   if (!(await showResultOnCard(ports, run, result))) await markUnpublished(ports, run);
@@ -238,7 +239,7 @@ async function loadCardFacts(ports: Pick<Ports, 'codeHost' | 'table'>, run: Run)
   return {
     id: blockIdOf(run, cardPurpose),
     ...(repositoryUrl === undefined ? {} : { repositoryUrl }),
-    ...(run.triggeredBy === undefined ? {} : { asker: run.triggeredBy }),
+    ...(run.request.triggeredBy === undefined ? {} : { asker: run.request.triggeredBy }),
     ...(checkUrl === undefined ? {} : { checkUrl }),
   };
 }

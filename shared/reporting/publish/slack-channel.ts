@@ -33,7 +33,7 @@ const maxCommitsRead = 3;
 /** Only commits of the default branch count: a pull request must not choose the channel. */
 async function earlierPolicy(ports: ChannelPorts, repository: Repository): Promise<Policy | undefined> {
   const runs = (await latestRuns(ports, repository.id)).filter(
-    (run) => run.intent === 'follow' && run.pullRequest === undefined && !run.options.cleanUp,
+    (run) => run.request.intent === 'follow' && run.pullRequest === undefined && !run.request.options.cleanUp,
   );
   for (const commit of [...new Set(runs.map((run) => run.commit))].slice(0, maxCommitsRead)) {
     const file = await ports.codeHost.file(repository, policyPath, commit);

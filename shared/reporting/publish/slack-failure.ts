@@ -14,7 +14,7 @@ export const hasFailed = ({ status }: Pick<RunReport, 'status'>): boolean =>
 
 /** Saves other runs the read. A release that crashed can be resumed after its failure was posted. */
 export const mayHaveCard = (run: Run, report: RunReport): boolean =>
-  (run.slack !== undefined && run.question !== undefined) ||
+  (run.settings.slack !== undefined && run.approval.request !== undefined) ||
   (run.pullRequest === undefined && (hasFailed(report) || run.round > 1));
 
 export async function readSlackFailure(

@@ -1,5 +1,6 @@
 import type { RunReport } from '../../model/run/report.ts';
-import { approvalRequestOf, type Run } from '../../model/run/run.ts';
+import type { RunWithRequest } from '../../model/run/run.ts';
+import { type Run } from '../../model/run/run.ts';
 import type { Chat, ChatMessageRef } from '../../ports/chat.ts';
 import { reminder, stalePlanReply } from '../../render/slack/replies.ts';
 import type { Ports } from '../../runtime/ports.ts';
@@ -13,11 +14,11 @@ import { blockIdOf, postOnce, readPosted } from '../../store/runs/post-once.ts';
 export async function postPlanChangedReply(
   ports: Pick<Ports, 'codeHost' | 'table' | 'clock' | 'ids' | 'timing'>,
   chat: Chat,
-  run: Run,
+  run: RunWithRequest,
   place: ChatMessageRef,
   report: RunReport,
 ): Promise<void> {
-  const { q, digest } = approvalRequestOf(run);
+  const { q, digest } = run.approval.request;
   const stop = (await readStaleRecords(ports, run.id)).findLast(({ replanned }) => replanned === digest);
   const purpose = `moved-${q}`;
   if (q === 1 || !stop || (await readPosted(ports, run, purpose))?.ts !== undefined) return;
@@ -61,12 +62,12 @@ const reminders = [
 export async function postReminder(
   ports: Pick<Ports, 'table' | 'clock' | 'ids' | 'timing'>,
   chat: Chat,
-  run: Run,
+  run: RunWithRequest,
   place: ChatMessageRef,
 ): Promise<void> {
-  const { q, digest, expiresAt } = approvalRequestOf(run);
+  const { q, digest, expiresAt } = run.approval.request;
   // No reminder is needed if the plan is approved and only a freeze blocks it.
-  if (run.frozen?.q === q && (run.approvals?.by.length ?? 0) >= (run.required ?? 1)) return;
+  if (run.approval.freeze?.q === q && (run.approval.partial?.by.length ?? 0) >= (run.settings.required ?? 1)) return;
   const question = await readApprovalRequest(ports.table, digest, run.id, q);
   if (!question) return;
   const askedAt = Date.parse(question.askedAt);
@@ -80,7 +81,7 @@ export async function postReminder(
     run,
     purpose,
     place.channel,
-    reminder(blockIdOf(run, purpose), expiresAt, run.slack?.mention),
+    reminder(blockIdOf(run, purpose), expiresAt, run.settings.slack?.mention),
     place.ts,
   );
 }

@@ -6,10 +6,11 @@ import { canonicalJson } from '../../json/canonical-json.ts';
 import type { Effect } from '../../model/approval/effect.ts';
 import type { DriftItem } from '../../model/ledger/drift.ts';
 import type { Run } from '../../model/run/run.ts';
+import { decodeRun } from '../../model/run/run-codec.ts';
 import type { LineResult, RunLine } from '../../model/run/run-line.ts';
 import { buildPlanDocument } from './build-plan-document.ts';
 
-const run = {
+const run = decodeRun({
   id: 'first',
   intent: 'apply',
   repository: { id: '7101', owner: 'acme', name: 'shop' },
@@ -24,7 +25,7 @@ const run = {
     { code: 'SECRET_SHORT', message: 'one' },
     { code: 'RECEIPTS_IGNORED', message: 'two' },
   ],
-} as unknown as Run;
+});
 
 const effect = (key: string, action: Effect['action']): Effect => ({
   address: JSON.stringify(['x', [], key]),
@@ -90,10 +91,13 @@ function buildShuffled({ lines, inside, id, at, attempt }: Shuffle) {
   const mine: Run = {
     ...run,
     id,
-    startedAt: at,
+    request: { ...run.request, startedAt: at },
     version: id,
     round: attempt,
-    warnings: of([...(run.warnings ?? []), ...(run.warnings ?? [])].slice(0, 3)),
+    progress: {
+      ...run.progress,
+      warnings: of([...(run.progress.warnings ?? []), ...(run.progress.warnings ?? [])].slice(0, 3)),
+    },
   };
   return canonicalJson(
     buildPlanDocument(mine, of(state), shuffled, ({ id }) => (id === 'b' ? 'production' : undefined)),
@@ -152,7 +156,7 @@ test('a later run over the same state has the same digest and includes unchanged
   const earlier = await ask();
   harness.clock.advance(3_600_000);
   const later = await ask();
-  expect(later.question?.digest).toBe(earlier.question?.digest);
+  expect(later.approval.request?.digest).toBe(earlier.approval.request?.digest);
   expect(later.id).not.toBe(earlier.id);
   expect(plannedIn(harness, later)).toMatchObject({
     format: 2,

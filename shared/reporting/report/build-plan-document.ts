@@ -55,7 +55,9 @@ export function buildPlanDocument(
     state: [...state].sort((a, b) => (a.line < b.line ? -1 : 1)),
     // mutation-point: plan.sort-lines
     lines: lines.map((line) => plannedLine(line, redeploys(line.spec))).sort((a, b) => (a.id < b.id ? -1 : 1)),
-    warnings: distinct((run.warnings ?? []).map(({ code }) => code).filter((code) => !outsideDigest.has(code))),
+    warnings: distinct(
+      (run.progress.warnings ?? []).map(({ code }) => code).filter((code) => !outsideDigest.has(code)),
+    ),
   };
 }
 

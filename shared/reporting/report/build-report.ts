@@ -7,8 +7,8 @@ import { isRollingBack } from '../../model/phase/phase.ts';
 import { cancelledHint } from '../../model/run/cancelled-hint.ts';
 import type { LineReport, LineStatus, ManualTodo, RunReport, RunStatus } from '../../model/run/report.ts';
 import type { Run } from '../../model/run/run.ts';
-import { hasCrashed } from '../../model/run/run.ts';
-import { appliesPlan, isRemoval, kindOf } from '../../model/run/run-kind.ts';
+import { hasCrashed, kindOf } from '../../model/run/run.ts';
+import { appliesPlan, isRemoval } from '../../model/run/run-kind.ts';
 import type { LineResult, LineSpec, RunLine } from '../../model/run/run-line.ts';
 import { type LineDrift, mergeLineDrift } from './drift-of-lines.ts';
 import { collectWarnings } from './warnings.ts';
@@ -99,7 +99,8 @@ export function firstFailure(
 /** Derives the round's status from its stop cause and line results. */
 export function roundStatus(run: Run, lines: readonly RunLine[]): RunStatus {
   if (hasCrashed(run)) return 'failed';
-  if (run.stopping?.cause === 'superseded' || run.stopping?.cause === 'cancelled') return run.stopping.cause;
+  if (run.progress.stopping?.cause === 'superseded' || run.progress.stopping?.cause === 'cancelled')
+    return run.progress.stopping.cause;
   const results = lines.map(mergedResult);
   const failed = results.some(
     (result) => hasFailed(result) || (isRemoval(run.kind) && result.status === 'skipped' && !result.planStale),
@@ -135,9 +136,10 @@ export interface ReportInput {
   readonly recovery?: RunReport['recovery'];
 }
 
-function dashboardRequestFields({ options: { ticked } }: Run): Pick<RunReport, 'ticked'> {
-  if (ticked === undefined) return {};
-  const { box, digest, by, at } = ticked;
+function dashboardRequestFields({ request }: Run): Pick<RunReport, 'ticked'> {
+  const { dashboardRequest } = request.options;
+  if (dashboardRequest === undefined) return {};
+  const { box, digest, by, at } = dashboardRequest;
   return { ticked: { box, digest, by, at } };
 }
 
@@ -152,7 +154,7 @@ export function buildReport(run: Run, input: ReportInput): RunReport {
   const merged = input.lines.map((line) => ({ ...line, result: mergedResult(line) }));
   const redeploys = input.lines.filter((line) => !isPlanLine(line));
   const results = merged.map(({ result }) => result);
-  const reason = input.problem ?? run.problem ?? run.stopping?.problem;
+  const reason = input.problem ?? run.progress.problem ?? run.progress.stopping?.problem;
   const problem = reason?.code === 'CANCELLED' ? { hint: cancelledHint(run, results, input.stays), ...reason } : reason;
   return {
     format: 1,
@@ -166,7 +168,7 @@ export function buildReport(run: Run, input: ReportInput): RunReport {
     scope: run.scope,
     commit: run.commit,
     ...(run.pullRequest === undefined ? { branch: run.branch } : { pullRequest: run.pullRequest }),
-    startedAt: run.startedAt,
+    startedAt: run.request.startedAt,
     finishedAt: input.finishedAt,
     ...(problem && input.status !== 'complete' && input.status !== 'partial' ? { problem } : {}),
     lines: input.lines
@@ -175,20 +177,20 @@ export function buildReport(run: Run, input: ReportInput): RunReport {
       .map((line) => (endedUnsuccessfully(input.status) ? withoutConfirm(line) : line)),
     drift: [...mergeLineDrift(input.lines.map((line, at) => driftOf(line, results[at]))), ...(input.drift ?? [])],
     warnings: collectWarnings(run, merged),
-    notUndone: input.status === 'failed' || run.options.undo !== undefined ? (input.notUndone ?? []) : [],
+    notUndone: input.status === 'failed' || run.request.options.undo !== undefined ? (input.notUndone ?? []) : [],
     ...(input.stays && input.stays.length > 0 ? { stays: input.stays } : {}),
     kept: results.flatMap((result) => result.kept ?? []),
     ...(input.question ? { question: input.question } : {}),
     ...(input.decisions && input.decisions.length > 0 ? { decisions: input.decisions } : {}),
     ...(input.stops && input.stops.length > 0 ? { stops: input.stops } : {}),
     ...(input.recovery ? { recovery: input.recovery } : {}),
-    ...(run.honoured?.head ? { head: run.honoured.head } : {}),
-    ...(run.options.undo === undefined ? {} : { undoes: run.options.undo }),
-    ...(run.options.restore && { restores: true }),
-    ...(run.options.forget && { forgets: true }),
-    ...(run.options.moveTo && { movesTo: run.options.moveTo.plan.name }),
+    ...(run.approval.consumed?.head ? { head: run.approval.consumed.head } : {}),
+    ...(run.request.options.undo === undefined ? {} : { undoes: run.request.options.undo }),
+    ...(run.request.options.restore && { restores: true }),
+    ...(run.request.options.forget && { forgets: true }),
+    ...(run.request.options.moveTo && { movesTo: run.request.options.moveTo.plan.name }),
     ...dashboardRequestFields(run),
-    ...(run.tookOver === undefined ? {} : { tookOver: run.tookOver }),
+    ...(run.progress.tookOver === undefined ? {} : { tookOver: run.progress.tookOver }),
     managed: input.managed,
   };
 }

@@ -1,5 +1,6 @@
 import type { ReportedApprovalRequest, RunReport } from '../../model/run/report.ts';
 import type { Run } from '../../model/run/run.ts';
+import type { RequestedApproval } from '../../model/run/run-approval.ts';
 import { isRemoval } from '../../model/run/run-kind.ts';
 import type { RunLine } from '../../model/run/run-line.ts';
 import { runScope } from '../../model/run/run-scope.ts';
@@ -22,11 +23,11 @@ import { planInputs } from './plan-inputs.ts';
 export async function storeRequestReport(
   ports: Pick<Ports, 'objects' | 'redactor' | 'registry' | 'table' | 'clock'>,
   run: Run,
-  question: NonNullable<Run['question']>,
+  question: RequestedApproval,
   lines: readonly RunLine[],
 ): Promise<string> {
   const { digest, expiresAt } = question;
-  const { approvers, required, allowSelf, channels, unreleased } = run;
+  const { settings, approval } = run;
   const ledger = await readLedger(ports.table, runScope(run));
   const done = run.round > 1 ? writtenBy(run.id, ledger) : [];
   // Show approvers the resources that this plan will orphan.
@@ -45,15 +46,15 @@ export async function storeRequestReport(
     digest,
     q: question.q,
     expiresAt: isoTime(expiresAt),
-    ...(approvers && { approvers }),
-    ...(required !== undefined && required > 1 && { required }),
-    ...(allowSelf && { allowSelf }),
-    ...(channels && { channels }),
+    ...(settings.approvers && { approvers: settings.approvers }),
+    ...(settings.required !== undefined && settings.required > 1 && { required: settings.required }),
+    ...(settings.allowSelf && { allowSelf: settings.allowSelf }),
+    ...(settings.channels && { channels: settings.channels }),
     ...(earlier && { earlier }),
-    ...(unreleased && { unreleased }),
+    ...(approval.unreleased && { unreleased: approval.unreleased }),
   };
   const report: RunReport = { ...planned, question: reportedRequest, ...(done.length > 0 ? { done } : {}) };
-  const key = `runs/${run.id}/question-${question.q}-${run.step?.attempt ?? 0}.json`;
+  const key = `runs/${run.id}/question-${question.q}-${run.progress.step?.attempt ?? 0}.json`;
   await ports.objects.put(key, JSON.stringify(ports.redactor.maskJson(report)), { ifAbsent: true });
   return key;
 }

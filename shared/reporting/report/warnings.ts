@@ -10,7 +10,7 @@ export function collectWarnings(run: Run, lines: readonly FinishedLine[]): Probl
   return [
     ...bypassWarnings(run),
     ...unverifiedHeadWarnings(run),
-    ...(run.warnings ?? []),
+    ...(run.progress.warnings ?? []),
     ...lines.flatMap(({ spec }) => spec.warnings ?? []),
     ...lines.flatMap(deletedDriftWarnings),
     ...lines.flatMap(toolDifferedWarnings),
@@ -19,7 +19,8 @@ export function collectWarnings(run: Run, lines: readonly FinishedLine[]): Probl
   ];
 }
 
-function bypassWarnings({ options: { beside } }: Run): Problem[] {
+function bypassWarnings({ request }: Run): Problem[] {
+  const { beside } = request.options;
   if (beside === undefined) return [];
   return [
     {
@@ -29,8 +30,8 @@ function bypassWarnings({ options: { beside } }: Run): Problem[] {
   ];
 }
 
-function unverifiedHeadWarnings({ honoured, commit }: Run): Problem[] {
-  if (honoured?.head === undefined) return [];
+function unverifiedHeadWarnings({ approval, commit }: Run): Problem[] {
+  if (approval.consumed?.head === undefined) return [];
   const message = `GitHub was unavailable during the approval check, so Lockkeeper could not verify that ${commit.slice(0, 7)} was still the latest commit.`;
   return [{ code: 'HEAD_UNVERIFIED', message }];
 }

@@ -25,8 +25,8 @@ export async function explainClosedRequest(
 }
 
 export async function explainClosedRequestInRun(store: Reads, run: Run, prefix: string): Promise<string | undefined> {
-  if (run.question?.digest.startsWith(prefix)) {
-    const name = short(run.question.digest);
+  if (run.approval.request?.digest.startsWith(prefix)) {
+    const name = short(run.approval.request.digest);
     return isIdle(run)
       ? `Plan ${name} is no longer waiting for approval: run ${short(run.id)} has ended as ${run.outcome}.${supersededReason(run)}`
       : `Plan ${name} has already been decided: run ${short(run.id)} is ${phaseLabels[run.phase]}.`;
@@ -41,12 +41,12 @@ export async function explainClosedRequestInRun(store: Reads, run: Run, prefix: 
   return `Plan ${short(stop.approved)} became stale ${next}: run ${short(run.id)} is ${run.outcome ?? phaseLabels[run.phase]}.`;
 }
 
-function supersededReason({ outcome, problem, stopping }: Run): string {
-  const why = problem ?? stopping?.problem;
+function supersededReason({ outcome, progress }: Run): string {
+  const why = progress.problem ?? progress.stopping?.problem;
   return outcome === 'superseded' && why ? ` ${why.message}` : '';
 }
 
-export function nextStepHint(run: Pick<Run, 'id' | 'phase' | 'outcome' | 'options'>): string | undefined {
+export function nextStepHint(run: Pick<Run, 'id' | 'phase' | 'outcome' | 'request'>): string | undefined {
   const id = short(run.id);
   if (isAwaitingApproval(run)) return undefined;
   if (!hasEnded(run)) return `Run \`lockkeeper cancel ${id}\` to stop the run before its next write.`;

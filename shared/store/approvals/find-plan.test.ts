@@ -2,12 +2,12 @@ import { expect, it } from 'vitest';
 import { createHarness, type Harness, repository } from '../../../test/support/harness/harness.ts';
 import { canonicalJson } from '../../json/canonical-json.ts';
 import { type PlanDocument, planDigest, planKey } from '../../model/approval/plan-document.ts';
-import type { Run } from '../../model/run/run.ts';
+import type { RunWithRequest } from '../../model/run/run.ts';
 import { approvalRequestKey, runKey } from '../../table/keys.ts';
 import { openApprovalRequest } from './approval-request.ts';
 import { findPlan } from './find-plan.ts';
 
-type Asking = Run & { readonly question: NonNullable<Run['question']> };
+type Asking = RunWithRequest;
 
 /** A production run waiting for approval. */
 async function asking(harness: Harness, commit = 'one', scope = 'main'): Promise<Asking> {
@@ -21,11 +21,11 @@ const code = (name: string) => ({ problem: { code: name } });
 
 it('finds a plan, its run and its values by digest or 12-digit prefix', async () => {
   const harness = createHarness();
-  const { id, question } = await asking(harness);
-  for (const wanted of [question.digest, question.digest.slice(0, 12).toUpperCase()]) {
+  const { id, approval } = await asking(harness);
+  for (const wanted of [approval.request.digest, approval.request.digest.slice(0, 12).toUpperCase()]) {
     const found = await findPlan(harness.world(), repository.id, wanted);
     expect(found).toMatchObject({
-      digest: question.digest,
+      digest: approval.request.digest,
       document: { scope: 'main' },
       approvalRequests: [{ run: id, q: 1, state: 'open' }],
     });
@@ -37,32 +37,32 @@ it('finds a plan, its run and its values by digest or 12-digit prefix', async ()
 
 it('finds the plan of a closed request through its run', async () => {
   const harness = createHarness();
-  const { question } = await asking(harness);
+  const { approval } = await asking(harness);
   await harness.sweep(25 * 60);
-  const found = await findPlan(harness.world(), repository.id, question.digest.slice(0, 12));
+  const found = await findPlan(harness.world(), repository.id, approval.request.digest.slice(0, 12));
   expect(found).toMatchObject({ approvalRequests: [{ state: 'closed' }], shown: { status: 'awaiting' } });
 });
 
 it('a plan from an earlier version has no values to show', async () => {
   const harness = createHarness();
-  const { id, question } = await asking(harness);
+  const { id, approval } = await asking(harness);
   await harness.memory.table.write(
-    approvalRequestKey(question.digest, id, 1),
+    approvalRequestKey(approval.request.digest, id, 1),
     { set: {}, remove: ['report'] },
     { is: 'always' },
   );
-  expect(await findPlan(harness.world(), repository.id, question.digest)).not.toHaveProperty('shown');
+  expect(await findPlan(harness.world(), repository.id, approval.request.digest)).not.toHaveProperty('shown');
 });
 
 it('an ambiguous prefix gives USAGE', async () => {
   const harness = createHarness();
   const first = await asking(harness);
   const other = await asking(harness, 'two', 'branch-y');
-  const digest = `${first.question.digest.slice(0, 12)}${'0'.repeat(52)}`;
+  const digest = `${first.approval.request.digest.slice(0, 12)}${'0'.repeat(52)}`;
   const address = { repository: repository.id, environment: 'production', scope: 'branch-y' };
   await harness.memory.table.write(
     runKey(other.id),
-    { set: { question: { ...other.question, digest } } },
+    { set: { question: { ...other.approval.request, digest } } },
     { is: 'always' },
   );
   await openApprovalRequest(
@@ -75,17 +75,17 @@ it('an ambiguous prefix gives USAGE', async () => {
 
 it('an unknown plan or one from another repository gives NOT_FOUND', async () => {
   const harness = createHarness();
-  const { question } = await asking(harness);
+  const { approval } = await asking(harness);
   for (const wanted of ['f'.repeat(12), 'f'.repeat(64)])
     await expect(findPlan(harness.world(), repository.id, wanted)).rejects.toMatchObject(code('NOT_FOUND'));
-  await expect(findPlan(harness.world(), 'another', question.digest)).rejects.toMatchObject(code('NOT_FOUND'));
+  await expect(findPlan(harness.world(), 'another', approval.request.digest)).rejects.toMatchObject(code('NOT_FOUND'));
   await expect(findPlan(harness.world(), repository.id, 'main')).rejects.toMatchObject(code('USAGE'));
 });
 
 it('a newer, missing or altered plan is not shown', async () => {
   const harness = createHarness();
-  const { id, question } = await asking(harness);
-  const found = await findPlan(harness.world(), repository.id, question.digest);
+  const { id, approval } = await asking(harness);
+  const found = await findPlan(harness.world(), repository.id, approval.request.digest);
   const newer = { ...found.document, format: 9 } as unknown as PlanDocument;
   await harness.world().objects.put(planKey(planDigest(newer)), canonicalJson(newer), { ifAbsent: true });
   await expect(findPlan(harness.world(), repository.id, planDigest(newer))).rejects.toMatchObject(
@@ -93,7 +93,11 @@ it('a newer, missing or altered plan is not shown', async () => {
   );
 
   const gone = 'e'.repeat(64);
-  await harness.memory.table.write(runKey(id), { set: { question: { ...question, digest: gone } } }, { is: 'always' });
+  await harness.memory.table.write(
+    runKey(id),
+    { set: { question: { ...approval.request, digest: gone } } },
+    { is: 'always' },
+  );
   await expect(findPlan(harness.world(), repository.id, gone.slice(0, 12))).rejects.toMatchObject(code('PLAN_CORRUPT'));
   await harness.world().objects.put(planKey(gone), canonicalJson(found.document), { ifAbsent: true });
   await expect(findPlan(harness.world(), repository.id, gone.slice(0, 12))).rejects.toMatchObject(code('PLAN_CORRUPT'));

@@ -53,9 +53,9 @@ async function digestsWith(reads: Reads, repository: string, prefix: string): Pr
   const open = (await findOpenApprovalRequests(reads.table, repository, prefix)).map((item) => String(item['digest']));
   const runs = await latestRuns(reads, repository);
   const runDigests = await Promise.all(
-    runs.map(async ({ id, round, question }) => {
+    runs.map(async ({ id, round, approval }) => {
       const stops = round > 1 ? await readStaleRecords(reads, id) : [];
-      return [question?.digest, ...stops.flatMap(({ approved, replanned }) => [approved, replanned])];
+      return [approval.request?.digest, ...stops.flatMap(({ approved, replanned }) => [approved, replanned])];
     }),
   );
   return [...new Set([...open, ...runDigests.flat()].filter((digest) => digest?.startsWith(prefix)))] as string[];

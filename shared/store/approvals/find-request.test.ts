@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { commitOf, createHarness, type Harness, repository } from '../../../test/support/harness/harness.ts';
 import { submitDecision } from '../../approvals/submit-decision.ts';
 import { retryRun } from '../../lifecycle/control/retry.ts';
-import type { Run } from '../../model/run/run.ts';
+import type { RunWithRequest } from '../../model/run/run.ts';
 import { runKey } from '../../table/keys.ts';
 import { findRun } from '../runs/find-run.ts';
 import { openApprovalRequest } from './approval-request.ts';
@@ -12,15 +12,11 @@ import { findPendingApproval, findPreviousDecision, listPendingApprovals } from 
 const kim = { name: 'kim', through: 'github' as const };
 
 /** A production run waiting for approval. */
-async function asking(
-  harness: Harness,
-  commit = 'one',
-  scope = 'main',
-): Promise<Run & { question: NonNullable<Run['question']> }> {
+async function asking(harness: Harness, commit = 'one', scope = 'main'): Promise<RunWithRequest> {
   harness.pull(7, commit, [{ id: 'a', things: { [`x-${commit}`]: '1' } }]);
   const id = await harness.command({ commit, environment: 'production', scope });
   await harness.quiet();
-  return (await harness.run(id)) as Run & { question: NonNullable<Run['question']> };
+  return (await harness.run(id)) as RunWithRequest;
 }
 
 const problem = (code: string, ...parts: string[]) => ({
@@ -29,10 +25,14 @@ const problem = (code: string, ...parts: string[]) => ({
 
 it('is found by its digest, or by twelve digits or more of it, in either case', async () => {
   const harness = createHarness();
-  const { id, question } = await asking(harness);
-  for (const wanted of [question.digest, question.digest.slice(0, 12), question.digest.slice(0, 20).toUpperCase()]) {
+  const { id, approval } = await asking(harness);
+  for (const wanted of [
+    approval.request.digest,
+    approval.request.digest.slice(0, 12),
+    approval.request.digest.slice(0, 20).toUpperCase(),
+  ]) {
     expect(await findPendingApproval(harness.world(), repository.id, wanted)).toMatchObject({
-      digest: question.digest,
+      digest: approval.request.digest,
       q: 1,
       run: { id },
     });
@@ -52,16 +52,16 @@ it('an ambiguous prefix lists the runs: USAGE', async () => {
   const harness = createHarness();
   const first = await asking(harness, 'one', 'main');
   const other = await asking(harness, 'two', 'branch-y');
-  const digest = `${first.question.digest.slice(0, 12)}${'0'.repeat(52)}`;
+  const digest = `${first.approval.request.digest.slice(0, 12)}${'0'.repeat(52)}`;
   const address = { repository: repository.id, environment: 'production', scope: 'branch-y' };
   await harness.memory.table.write(
     runKey(other.id),
-    { set: { question: { ...other.question, digest } } },
+    { set: { question: { ...other.approval.request, digest } } },
     { is: 'always' },
   );
   await openApprovalRequest(
     harness.world(),
-    { run: other.id, q: 1, digest, askedAt: '2026-01-01T00:00:00.000Z', expiresAt: other.question.expiresAt },
+    { run: other.id, q: 1, digest, askedAt: '2026-01-01T00:00:00.000Z', expiresAt: other.approval.request.expiresAt },
     address,
   );
   const both = problem(
@@ -70,7 +70,9 @@ it('an ambiguous prefix lists the runs: USAGE', async () => {
     `(?=.*${first.id.slice(0, 12)})(?=.*${other.id.slice(0, 12)})`,
   );
   await expect(findPendingApproval(harness.world(), repository.id, digest.slice(0, 12))).rejects.toMatchObject(both);
-  expect(await findPendingApproval(harness.world(), repository.id, first.question.digest.slice(0, 20))).toMatchObject({
+  expect(
+    await findPendingApproval(harness.world(), repository.id, first.approval.request.digest.slice(0, 20)),
+  ).toMatchObject({
     run: { id: first.id },
   });
 });
@@ -80,18 +82,18 @@ it('an unknown digest lists the open requests', async () => {
   await expect(findPendingApproval(harness.world(), repository.id, 'f'.repeat(12))).rejects.toMatchObject(
     problem('QUESTION_UNKNOWN', 'No plans are waiting for approval'),
   );
-  const { question } = await asking(harness);
-  const wanted = problem('QUESTION_UNKNOWN', question.digest.slice(0, 12), 'production, main');
+  const { approval } = await asking(harness);
+  const wanted = problem('QUESTION_UNKNOWN', approval.request.digest.slice(0, 12), 'production, main');
   await expect(findPendingApproval(harness.world(), repository.id, 'f'.repeat(12))).rejects.toMatchObject(wanted);
-  await expect(findPendingApproval(harness.world(), 'another repository', question.digest)).rejects.toMatchObject(
-    problem('QUESTION_UNKNOWN', 'No plans are waiting for approval'),
-  );
+  await expect(
+    findPendingApproval(harness.world(), 'another repository', approval.request.digest),
+  ).rejects.toMatchObject(problem('QUESTION_UNKNOWN', 'No plans are waiting for approval'));
 });
 
 it('explains a mix-up of run id and digest', async () => {
   const harness = createHarness();
-  const { id, question } = await asking(harness);
-  const short = question.digest.slice(0, 12);
+  const { id, approval } = await asking(harness);
+  const short = approval.request.digest.slice(0, 12);
   await expect(findPendingApproval(harness.world(), repository.id, id.slice(0, 12))).rejects.toMatchObject(
     problem('QUESTION_UNKNOWN', 'is a run id, not a plan digest', short),
   );
@@ -106,16 +108,16 @@ it('explains a mix-up of run id and digest', async () => {
 it('a closed request reports whether it was rejected, expired or replaced', async () => {
   const harness = createHarness();
   const rejected = await asking(harness, 'one', 'main');
-  await submitDecision(harness.world(), rejected, rejected.question, { verdict: 'reject', person: kim });
+  await submitDecision(harness.world(), rejected, rejected.approval.request, { verdict: 'reject', person: kim });
   await harness.quiet();
-  await expect(findPendingApproval(harness.world(), repository.id, rejected.question.digest)).rejects.toMatchObject(
-    problem('QUESTION_UNKNOWN', 'has ended as rejected'),
-  );
+  await expect(
+    findPendingApproval(harness.world(), repository.id, rejected.approval.request.digest),
+  ).rejects.toMatchObject(problem('QUESTION_UNKNOWN', 'has ended as rejected'));
   const expired = await asking(harness, 'two', 'branch-y');
   await harness.sweep(25 * 60);
-  await expect(findPendingApproval(harness.world(), repository.id, expired.question.digest)).rejects.toMatchObject(
-    problem('QUESTION_UNKNOWN', 'has ended as expired'),
-  );
+  await expect(
+    findPendingApproval(harness.world(), repository.id, expired.approval.request.digest),
+  ).rejects.toMatchObject(problem('QUESTION_UNKNOWN', 'has ended as expired'));
   expect(await listPendingApprovals(harness.world(), repository.id)).toEqual([]);
   expect(rejected.commit).toBe(commitOf('one'));
 });
@@ -124,9 +126,9 @@ it('finds an earlier decision by the same user', async () => {
   const harness = createHarness();
   const run = await asking(harness);
   const approval = { verdict: 'approve', person: kim } as const;
-  await submitDecision(harness.world(), run, run.question, approval);
+  await submitDecision(harness.world(), run, run.approval.request, approval);
   await harness.quiet();
-  const prefix = run.question.digest.slice(0, 12);
+  const prefix = run.approval.request.digest.slice(0, 12);
   expect(await findPreviousDecision(harness.world(), repository.id, prefix, approval)).toMatchObject({
     run: { id: run.id, outcome: 'complete' },
     decision: approval,
@@ -139,15 +141,15 @@ it('finds an earlier decision by the same user', async () => {
 it('the rejection of an older run does not affect a newer approval of the same plan', async () => {
   const harness = createHarness();
   const first = await asking(harness);
-  await submitDecision(harness.world(), first, first.question, { verdict: 'reject', person: kim });
+  await submitDecision(harness.world(), first, first.approval.request, { verdict: 'reject', person: kim });
   await harness.quiet();
   harness.clock.advance(1000);
   const id = await retryRun(harness.world(), await harness.run(first.id));
   await harness.quiet();
   const again = (await harness.run(id)) as typeof first;
-  expect(again.question.digest).toBe(first.question.digest);
-  const prefix = first.question.digest.slice(0, 12);
-  await submitDecision(harness.world(), again, again.question, { verdict: 'approve', person: kim });
+  expect(again.approval.request.digest).toBe(first.approval.request.digest);
+  const prefix = first.approval.request.digest.slice(0, 12);
+  await submitDecision(harness.world(), again, again.approval.request, { verdict: 'approve', person: kim });
   await harness.quiet();
   expect(await findPreviousDecision(harness.world(), repository.id, prefix, { person: kim })).toMatchObject({
     run: { id },
@@ -164,9 +166,11 @@ it.each(['rejected', 'expired'] as const)(
     const harness = createHarness();
     const run = await asking(harness);
     if (end === 'rejected')
-      await submitDecision(harness.world(), run, run.question, { verdict: 'reject', person: kim });
+      await submitDecision(harness.world(), run, run.approval.request, { verdict: 'reject', person: kim });
     await (end === 'rejected' ? harness.quiet() : harness.sweep(25 * 60));
-    await expect(findPendingApproval(harness.world(), repository.id, run.question.digest)).rejects.toMatchObject({
+    await expect(
+      findPendingApproval(harness.world(), repository.id, run.approval.request.digest),
+    ).rejects.toMatchObject({
       problem: { hint: expect.stringContaining(`lockkeeper retry ${run.id.slice(0, 12)}`) },
     });
   },
@@ -177,10 +181,10 @@ it('deciding a superseded request names the newer run', async () => {
   const first = await asking(harness);
   harness.clock.advance(1000);
   const other = await asking(harness);
-  expect(other.question.digest).toBe(first.question.digest);
-  await submitDecision(harness.world(), other, other.question, { verdict: 'approve', person: kim });
+  expect(other.approval.request.digest).toBe(first.approval.request.digest);
+  await submitDecision(harness.world(), other, other.approval.request, { verdict: 'approve', person: kim });
   await harness.quiet();
   expect(
-    await explainClosedRequestInRun(harness.world(), await harness.run(first.id), first.question.digest),
+    await explainClosedRequestInRun(harness.world(), await harness.run(first.id), first.approval.request.digest),
   ).toContain(other.id);
 });

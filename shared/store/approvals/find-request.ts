@@ -1,7 +1,8 @@
 import { hasCode, LockkeeperError } from '../../errors/error.ts';
 import type { Decision } from '../../model/approval/decision.ts';
 import { isAwaitingApproval } from '../../model/phase/phase.ts';
-import type { Run } from '../../model/run/run.ts';
+import type { Run, RunWithRequest } from '../../model/run/run.ts';
+import { hasRequest } from '../../model/run/run.ts';
 import type { BasePorts } from '../../runtime/ports.ts';
 import { latestRuns } from '../runs/latest-runs.ts';
 import { readRun } from '../runs/run-store.ts';
@@ -15,7 +16,7 @@ export interface PendingApproval {
   readonly q: number;
   /** Epoch ms. */
   readonly expiresAt: number;
-  readonly run: Run;
+  readonly run: RunWithRequest;
 }
 
 type Reads = Pick<BasePorts, 'table'>;
@@ -35,10 +36,9 @@ async function listOpenRequests({ table }: Reads, repository: string, prefix = '
   const found = await Promise.all(
     listed.map(async (item): Promise<PendingApproval | undefined> => {
       const run = await readRun(table, item['run'] as string);
-      const question = run && (await openRequestOf({ table }, run));
-      return question && question.digest === item['digest'] && question.q === item['q']
-        ? { ...question, run }
-        : undefined;
+      if (!run || !hasRequest(run)) return undefined;
+      const request = await openRequestOf({ table }, run);
+      return request && request.digest === item['digest'] && request.q === item['q'] ? { ...request, run } : undefined;
     }),
   );
   return found.filter((one) => one !== undefined);
@@ -46,12 +46,12 @@ async function listOpenRequests({ table }: Reads, repository: string, prefix = '
 
 export async function openRequestOf(
   { table }: Reads,
-  { id, phase, question: matchingRun }: Run,
+  { id, phase, approval }: Run,
 ): Promise<Pick<PendingApproval, 'digest' | 'q' | 'expiresAt'> | undefined> {
-  if (!matchingRun || phase === 'done') return undefined;
-  const { digest, q } = matchingRun;
-  const question = await readApprovalRequest(table, digest, id, q);
-  return question?.state === 'open' ? { digest, q, expiresAt: question.expiresAt } : undefined;
+  if (!approval.request || phase === 'done') return undefined;
+  const { digest, q } = approval.request;
+  const request = await readApprovalRequest(table, digest, id, q);
+  return request?.state === 'open' ? { digest, q, expiresAt: request.expiresAt } : undefined;
 }
 
 /** Validates and lowercases a digest prefix. @throws LockkeeperError USAGE. */
@@ -66,9 +66,9 @@ export function digestPrefix(wanted: string): string {
 export async function findPendingApproval(store: Reads, repository: string, wanted: string): Promise<PendingApproval> {
   const prefix = digestPrefix(wanted);
   const found = await listOpenRequests(store, repository, prefix);
-  const [question, another] = found;
-  if (question && !another) return question;
-  if (!question) throw await requestNotFound(store, repository, prefix);
+  const [request, another] = found;
+  if (request && !another) return request;
+  if (!request) throw await requestNotFound(store, repository, prefix);
   const runs = found.map(
     ({ run, digest }) =>
       `${digest.slice(0, prefix.length + 4)} of run ${run.id.slice(0, 12)} (${run.environment}, ${run.scope})`,
@@ -88,11 +88,11 @@ export async function findWithdrawableRequest(
   } catch (error) {
     if (!hasCode(error, 'QUESTION_UNKNOWN')) throw error;
     const runs = await latestRuns(store, repository);
-    const matchingRun = runs.find(
-      ({ phase, question }) => phase !== 'done' && question?.digest.startsWith(wanted.toLowerCase()),
-    );
-    if (!matchingRun?.question) throw error;
-    return { digest: matchingRun.question.digest, q: matchingRun.question.q, run: matchingRun };
+    const run = runs
+      .filter(hasRequest)
+      .find(({ phase, approval }) => phase !== 'done' && approval.request.digest.startsWith(wanted.toLowerCase()));
+    if (!run) throw error;
+    return { digest: run.approval.request.digest, q: run.approval.request.q, run };
   }
 }
 
@@ -113,7 +113,7 @@ export async function findPreviousDecision(
 ): Promise<PreviousDecision | undefined> {
   const prefix = wanted.toLowerCase();
   for (const run of await latestRuns({ table }, repository)) {
-    const { digest, q } = run.question ?? { digest: '', q: 0 };
+    const { digest, q } = run.approval.request ?? { digest: '', q: 0 };
     if (!digest.startsWith(prefix)) {
       if ((await explainClosedRequestInRun({ table }, run, prefix)) !== undefined) return undefined;
       continue;
@@ -129,8 +129,8 @@ async function requestNotFound(store: Reads, repository: string, prefix: string)
   const explanation = await explainClosedRequest(store, repository, prefix);
   if (explanation) return new LockkeeperError({ code: 'QUESTION_UNKNOWN', ...explanation });
   const named = (await latestRuns(store, repository)).find(({ id }) => id.startsWith(prefix));
-  if (named?.question) {
-    const message = `${prefix.slice(0, minPrefixLength)} is a run id, not a plan digest. The latest plan of that run is ${named.question.digest.slice(0, minPrefixLength)}.`;
+  if (named?.approval.request) {
+    const message = `${prefix.slice(0, minPrefixLength)} is a run id, not a plan digest. The latest plan of that run is ${named.approval.request.digest.slice(0, minPrefixLength)}.`;
     return new LockkeeperError({ code: 'QUESTION_UNKNOWN', message, hint: 'Review the plan, then use its digest.' });
   }
   const open = await listPendingApprovals(store, repository);

@@ -1,3 +1,5 @@
+import { hasRequest } from '../../model/run/run.ts';
+import { decodeRun } from '../../model/run/run-codec.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { Table } from '../../ports/table.ts';
 import { readApprovalRequest } from './approval-request.ts';
@@ -12,13 +14,11 @@ export async function oldestApprovalRequestSeconds({
 }): Promise<number> {
   const parked = await table.list({ index: 'due', partition: 'awaiting' });
   const requests = await Promise.all(
-    parked.map((item) => {
-      // An unexpected item in the index must not break the scheduled job.
-      const request = item['question'] as { digest: string; q: number } | undefined;
-      return request === undefined
-        ? undefined
-        : readApprovalRequest(table, request.digest, item['id'] as string, request.q);
-    }),
+    // An unexpected item in the index must not break the scheduled job.
+    parked
+      .map(decodeRun)
+      .filter(hasRequest)
+      .map(({ id, approval }) => readApprovalRequest(table, approval.request.digest, id, approval.request.q)),
   );
   const requestTimes = requests.flatMap((request) => (request?.state === 'open' ? [Date.parse(request.askedAt)] : []));
   return requestTimes.length === 0 ? 0 : Math.max(0, Math.floor((clock.now() - Math.min(...requestTimes)) / 1000));

@@ -26,7 +26,7 @@ async function findPreviousRequestReport(
   ports: Pick<Ports, 'objects' | 'table'>,
   run: Run,
 ): Promise<RunReport | undefined> {
-  const own = run.question === undefined ? undefined : await readRequestReport(ports, run);
+  const own = run.approval.request === undefined ? undefined : await readRequestReport(ports, run);
   if (own) return own;
   const older = await olderAwaitingRun(ports, run);
   return older && readRequestReport(ports, older);
@@ -35,11 +35,11 @@ async function findPreviousRequestReport(
 /** Returns undefined unless the run's latest report is its approval request. */
 async function readRequestReport(
   { objects }: Pick<Ports, 'objects'>,
-  { report, question }: Run,
+  { progress, approval }: Run,
 ): Promise<RunReport | undefined> {
-  const stored = report === undefined ? undefined : await objects.get(report);
+  const stored = progress.report === undefined ? undefined : await objects.get(progress.report);
   const found = stored && (JSON.parse(stored.body) as RunReport);
-  return found?.status === 'awaiting' && found.question?.digest === question?.digest ? found : undefined;
+  return found?.status === 'awaiting' && found.question?.digest === approval.request?.digest ? found : undefined;
 }
 
 /** Lists attributes whose planned value differs between the two plans and is plain text in at least one. */

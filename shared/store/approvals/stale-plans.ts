@@ -27,12 +27,12 @@ const notReplanned: ReplanResult = { replanned: null, differs: null };
  */
 export async function recordStale(
   ports: Pick<Ports, 'table' | 'clock' | 'ids'>,
-  run: Pick<Run, 'id' | 'round' | 'honoured' | 'question'>,
+  run: Pick<Run, 'id' | 'round' | 'approval'>,
   step: string,
   cause: PlanStale['cause'],
   found: ReplanResult & Pick<PlanStale, 'waited' | 'recipe'> = notReplanned,
 ): Promise<boolean> {
-  const approved = run.honoured?.digest ?? run.question?.digest ?? '';
+  const approved = run.approval.consumed?.digest ?? run.approval.request?.digest ?? '';
   const entry: PlanStale = { round: run.round, step, cause, approved, ...found };
   const ttl = runTtl(ports.clock.now());
   // mutation-point: stale.record

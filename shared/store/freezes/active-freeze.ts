@@ -1,22 +1,22 @@
 import type { Problem } from '../../errors/error.ts';
 import type { Freeze } from '../../model/approval/freeze.ts';
+import type { RunSettings } from '../../model/run/run-settings.ts';
 import { formatUtc } from '../../time/timestamps.ts';
 import { type FreezePorts, readFreeze } from './freeze.ts';
 
 export interface FreezeTarget {
   readonly repository: { readonly id: string };
   readonly environment: string;
-  /** The protected environments that the run changes. */
-  readonly protects?: readonly string[];
+  readonly settings: Pick<RunSettings, 'protects'>;
 }
 
 /** Returns the longest-lasting active freeze among the environments that a run changes. */
 export async function findActiveFreeze(
   ports: FreezePorts,
-  { repository, environment, protects = [] }: FreezeTarget,
+  { repository, environment, settings }: FreezeTarget,
 ): Promise<Freeze | undefined> {
   const found: Freeze[] = [];
-  for (const one of new Set([environment, ...protects])) {
+  for (const one of new Set([environment, ...(settings.protects ?? [])])) {
     const freeze = await readFreeze(ports, repository.id, one);
     if (freeze) found.push(freeze);
   }

@@ -140,8 +140,8 @@ describe('while an environment is frozen', () => {
     const harness = createHarness();
     await freezes(harness, 'preview');
     const run = await previewRun(harness);
-    expect(run).toMatchObject({ phase: 'done', outcome: 'failed', problem: { code: 'FROZEN' } });
-    expect(run.problem?.message).toMatch(/^preview is frozen until .* by ada: year end\.$/);
+    expect(run).toMatchObject({ phase: 'done', outcome: 'failed', progress: { problem: { code: 'FROZEN' } } });
+    expect(run.progress.problem?.message).toMatch(/^preview is frozen until .* by ada: year end\.$/);
     expect(harness.provider.writes).toEqual([]);
     expect(harness.memory.items().find((item) => item.sk === 'LEASE')).toMatchObject({ released: true });
     harness.clock.advance(2 * 3_600_000);
@@ -160,7 +160,10 @@ describe('while an environment is frozen', () => {
     const harness = createHarness();
     await freezes(harness, 'production');
     const run = await answer(harness, await runAwaitingApproval(harness, changes));
-    expect(run).toMatchObject({ phase: 'awaiting', frozen: { environment: 'production', reason: 'year end' } });
+    expect(run).toMatchObject({
+      phase: 'awaiting',
+      approval: { freeze: { environment: 'production', reason: 'year end' } },
+    });
     expect([...harness.code.checks.values()].map(({ text = '', summary }) => `${summary} ${text}`).join(' ')).toContain(
       'is frozen until',
     );
@@ -187,7 +190,7 @@ describe('while an environment is frozen', () => {
     const run = await runAwaitingApproval(harness, changes);
     await freezes(harness, 'production');
     await harness.sweep();
-    expect(await harness.run(run.id)).toMatchObject({ frozen: { q: 1, reason: 'year end' } });
+    expect(await harness.run(run.id)).toMatchObject({ approval: { freeze: { q: 1, reason: 'year end' } } });
     const check = () =>
       [...harness.code.checks.values()].map(({ text = '', summary }) => `${summary} ${text}`).join(' ');
     expect(check()).toContain('is frozen until');
@@ -207,7 +210,7 @@ describe('while an environment is frozen', () => {
     await harness.memory.table.write(freezeKey(repository.id, 'production'), { set: { until: 'soon' } }, present);
     await answer(harness, run);
     for (let times = 0; times < 3; times += 1) await harness.sweep();
-    expect(await harness.run(run.id)).toMatchObject({ phase: 'awaiting', frozen: { unreadable: true } });
+    expect(await harness.run(run.id)).toMatchObject({ phase: 'awaiting', approval: { freeze: { unreadable: true } } });
     expect(harness.provider.writes).toEqual([]);
     expect(JSON.stringify([...harness.code.checks.values()])).toContain(
       'production is frozen because its freeze record cannot be read (it is corrupt)',
@@ -232,7 +235,7 @@ describe('while an environment is frozen', () => {
     };
     const parked = await answer(harness, run);
     harness.code.onAsk = undefined;
-    expect(parked).toMatchObject({ phase: 'awaiting', question: run.question });
+    expect(parked).toMatchObject({ phase: 'awaiting', approval: { request: run.approval.request } });
     expect(harness.provider.writes).toEqual([]);
     await thaws(harness, 'production');
     await harness.sweep();
@@ -284,7 +287,7 @@ describe('while an environment is frozen', () => {
     await freezes(harness, 'preview');
     const typed = await harness.command({ commit: 'one', environment: 'preview', scope: 'pr-7', intent: 'destroy' });
     await harness.quiet();
-    expect(await harness.run(typed)).toMatchObject({ outcome: 'failed', problem: { code: 'FROZEN' } });
+    expect(await harness.run(typed)).toMatchObject({ outcome: 'failed', progress: { problem: { code: 'FROZEN' } } });
     expect(await harness.close(7, 'one')).toMatchObject({ kind: 'destroy', outcome: 'complete' });
     expect(harness.provider.writes.at(-1)).toMatchObject({ method: 'DELETE' });
   });

@@ -37,15 +37,18 @@ const rankIn = (scope: string, isProtected: boolean): Rank => (!isProtected ? 0 
 export const ownRank = (run: Run, line: Pick<LedgerLine, 'writes' | 'wrote'>): Rank =>
   rankIn(
     run.scope,
-    environmentsOf(run, line).some((name) => name === alwaysProtected || run.protects?.includes(name)),
+    environmentsOf(run, line).some((name) => name === alwaysProtected || run.settings.protects?.includes(name)),
   );
 
-type PolicyOfRun = Pick<Run, 'repository' | 'protectedEnvironments'>;
+type PolicyOfRun = Pick<Run, 'repository' | 'settings'>;
 
 /** A line of the run's repository also counts as protected if policy has protected its environment since the line last ran. */
 export function rankOf(scope: string, line: LedgerLine | undefined, run?: PolicyOfRun): Rank {
   const address = scopeAddress(scope);
-  const names = [alwaysProtected, ...((run?.repository.id === address.repository && run.protectedEnvironments) || [])];
+  const names = [
+    alwaysProtected,
+    ...((run?.repository.id === address.repository && run.settings.protectedEnvironments) || []),
+  ];
   return rankIn(
     address.scope,
     line?.protected === true || environmentsOf(address, line ?? {}).some((name) => names.includes(name)),

@@ -1,3 +1,4 @@
+import type { Run } from '../../model/run/run.ts';
 import { all, lacks } from '../../ports/condition.ts';
 import { compareFingerprints } from '../../secrets/fingerprint.ts';
 import { overrideKey } from '../../table/keys.ts';
@@ -5,18 +6,15 @@ import { type Writer, write } from '../../table/write.ts';
 import type { ObservedResources } from './observed.ts';
 import { consumeOverride, isStillStored, type Override, readOverride } from './override.ts';
 
-interface AcceptingRun {
-  readonly id: string;
-  readonly round: number;
-  readonly options: { readonly accept?: string };
-}
+type AcceptingRun = Pick<Run, 'id' | 'round'> & {
+  readonly request: { readonly options: { readonly accept?: string } };
+};
 
 /** Current state of a resource that was changed outside Lockkeeper. */
 export type DriftedResource = ObservedResources[number];
 
 /** Whether the run was started by `accept` for this line. */
-export const isAcceptRun = ({ options }: Pick<AcceptingRun, 'options'>, line: string): boolean =>
-  options.accept === line;
+export const isAcceptRun = ({ request }: AcceptingRun, line: string): boolean => request.options.accept === line;
 
 /**
  * Whether the resource is still in the state that the user accepted. If no state had been reported, the run started by `accept` accepts what

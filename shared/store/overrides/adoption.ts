@@ -1,3 +1,4 @@
+import type { Run } from '../../model/run/run.ts';
 import { compareFingerprints, type Fingerprint } from '../../secrets/fingerprint.ts';
 import type { Writer } from '../../table/write.ts';
 import { readRun } from '../runs/run-store.ts';
@@ -31,14 +32,10 @@ export async function recordOverrideForRun(
   });
 }
 
-interface AdoptingRun {
-  readonly id: string;
-  readonly round: number;
-  readonly options: { readonly adopt?: string };
-}
+type AdoptingRun = Pick<Run, 'id' | 'round'> & { readonly request: { readonly options: { readonly adopt?: string } } };
 
 /** Whether the run was started by `adopt` for this line. */
-export const isAdoptRun = ({ options }: Pick<AdoptingRun, 'options'>, line: string): boolean => options.adopt === line;
+export const isAdoptRun = ({ request }: AdoptingRun, line: string): boolean => request.options.adopt === line;
 
 /**
  * Whether the run may adopt the resource: it must still be in the reported state. If no state was reported, only the first round may adopt,

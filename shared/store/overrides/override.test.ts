@@ -75,7 +75,7 @@ describe('an override', () => {
 describe('an adoption override', () => {
   const held = { key: 'k1', mac: 'aa' };
   const shown = { ...lift, for: 'run-1', found: [{ identity: 'x', held }] } as Override;
-  const run = { id: 'run-1', round: 1, options: { adopt: 'a' } };
+  const run = { id: 'run-1', round: 1, request: { options: { adopt: 'a' } } };
 
   test('lets only its run adopt only what was shown [SEC-30] [MUT-22]', () => {
     expect(adoptionCovers(shown, run, 'x', held)).toBe(true);

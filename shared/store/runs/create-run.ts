@@ -1,6 +1,7 @@
 import { sha256 } from '../../json/sha256.ts';
-import type { Run } from '../../model/run/run.ts';
+import type { RunTarget } from '../../model/run/run.ts';
 import { initialKind, isScan, kindTraits } from '../../model/run/run-kind.ts';
+import type { RunRequest } from '../../model/run/run-request.ts';
 import { absent } from '../../ports/condition.ts';
 import type { BasePorts } from '../../runtime/ports.ts';
 import { runKey } from '../../table/keys.ts';
@@ -9,15 +10,7 @@ import { isoTime } from '../../time/timestamps.ts';
 import { queueStep } from './phase.ts';
 import { runTtl } from './run-log.ts';
 
-export type NewRun = Pick<
-  Run,
-  'intent' | 'repository' | 'plan' | 'environment' | 'scope' | 'commit' | 'branch' | 'options'
-> & {
-  readonly pullRequest?: number;
-  readonly triggeredBy?: string;
-  readonly retryOf?: string;
-  readonly leaseFirst?: true;
-};
+export type NewRun = RunTarget & Omit<RunRequest, 'startedAt'>;
 
 /** Derives the run id from its trigger, so a duplicate event cannot start a second run (P6). */
 export const runIdOf = (
@@ -60,6 +53,6 @@ export async function createRun(
 function formatOf({ intent, options }: NewRun): number {
   if (options.forget || options.moveTo) return 6;
   if (options.restore) return 5;
-  const ofOptions = options.ticked ? 4 : options.afterMerge || options.undo !== undefined ? 3 : 1;
+  const ofOptions = options.dashboardRequest ? 4 : options.afterMerge || options.undo !== undefined ? 3 : 1;
   return Math.max(ofOptions, kindTraits[initialKind(intent)].format);
 }

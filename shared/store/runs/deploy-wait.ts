@@ -16,18 +16,18 @@ const awaitedLine = (result: LineResult | undefined): string | undefined =>
   result?.status === 'waiting' && result.waitingFor === 'deploy' ? result.waitingOn : undefined;
 
 /** A new approval starts a new wait: time spent waiting for people does not count. */
-const waitKey = (run: Run, line: string): string => `${run.honoured?.q ?? 0}:${line}`;
+const waitKey = (run: Run, line: string): string => `${run.approval.consumed?.q ?? 0}:${line}`;
 
 /** Start times of the round's waits. A wait that an earlier round began keeps its start. */
 export function deployWaitsOf(run: Run, lines: readonly RunLine[], now: number): Record<string, number> {
-  const earlier = new Map(Object.entries(run.deployWaits ?? {}));
+  const earlier = new Map(Object.entries(run.timers.deployWaits ?? {}));
   const awaited = lines.filter(({ round }) => round === run.round).flatMap(({ result }) => awaitedLine(result) ?? []);
   return Object.fromEntries(awaited.map((line) => [waitKey(run, line), earlier.get(waitKey(run, line)) ?? now]));
 }
 
 /** Keys of the waits that have lasted at least `ms`. */
 export const awaitedFor = (run: Run, ms: number, now: number): string[] =>
-  Object.entries(run.deployWaits ?? {}).flatMap(([key, since]) => (now - since >= ms ? [key] : []));
+  Object.entries(run.timers.deployWaits ?? {}).flatMap(([key, since]) => (now - since >= ms ? [key] : []));
 
 /** Turns a result that would wait past the deadline into a failure that rolls nothing back. */
 export function limitDeployWait(run: Run, result: LineResult, now: number): LineResult {
@@ -41,8 +41,8 @@ export function limitDeployWait(run: Run, result: LineResult, now: number): Line
 
 /** Starts polling and the deadline for a wait that an earlier version stored without them. */
 export async function addDeadlineToStoredWait(ports: Pick<Ports, 'table' | 'clock' | 'ids'>, run: Run): Promise<void> {
-  if (run.deployWaits !== undefined) return;
+  if (run.timers.deployWaits !== undefined) return;
   const now = ports.clock.now();
   const deployWaits = deployWaitsOf(run, await readLinesOfRound(ports.table, run), now);
-  if (Object.keys(deployWaits).length > 0) await saveRun(ports, run, { deployWaits, since: isoTime(now) });
+  if (Object.keys(deployWaits).length > 0) await saveRun(ports, run, { timers: { deployWaits }, since: isoTime(now) });
 }

@@ -48,7 +48,7 @@ test('a pull request that closes between two steps of a long prepare is destroye
     if (!next) throw new Error('the prepare went through in one step');
     await harness.deliver(next);
     const run = await harness.run(id).catch(() => undefined);
-    if (run?.cursor !== undefined) break;
+    if (run?.progress.cursor !== undefined) break;
   }
   const pull = harness.code.pulls.get(7);
   if (pull) harness.code.pulls.set(7, { ...pull, open: false });
@@ -79,7 +79,7 @@ test('opened again between two steps of a long destroy, the same run applies', a
     if (!next) throw new Error('the prepare went through in one step');
     await harness.deliver(next);
     const run = await harness.run(id).catch(() => undefined);
-    if (run?.cursor !== undefined) break;
+    if (run?.progress.cursor !== undefined) break;
   }
   if (pull) harness.code.pulls.set(7, { ...pull, open: true });
   await harness.quiet();
@@ -93,7 +93,10 @@ test('a step writes no items if its claim could expire first (P1.2)', async () =
   harness.pull(7, 'one', many(2));
   const id = await harness.event('opened', 7, 'one');
   await harness.deliver(harness.queues.takeAt(0) as Queued);
-  const run = { ...(await harness.run(id)), step: { attempt: 1, until: harness.clock.now() + 100 } };
+  const run = {
+    ...(await harness.run(id)),
+    progress: { ...(await harness.run(id)).progress, step: { attempt: 1, until: harness.clock.now() + 100 } },
+  };
   const lines = [
     {
       spec: {

@@ -2,6 +2,7 @@ import { together } from '../../async/together.ts';
 import { RetryLater } from '../../errors/retry-later.ts';
 import type { LinePhase } from '../../model/phase/phase.ts';
 import type { Run } from '../../model/run/run.ts';
+import type { RunUpdate } from '../../model/run/run-change.ts';
 import { appliesPlan } from '../../model/run/run-kind.ts';
 import type { LineResult, LineSpec, RunLine } from '../../model/run/run-line.ts';
 import { runLineCodec } from '../../model/run/run-line-codec.ts';
@@ -13,13 +14,13 @@ import { lineKey, openKey } from '../../table/keys.ts';
 import { write } from '../../table/write.ts';
 import { type PhaseLine, queueStep, swapPhase } from './phase.ts';
 import { runTtl } from './run-log.ts';
-import { claimMargin, freeStep, type RunChange, readRunLines, saveRun } from './run-store.ts';
+import { claimMargin, freeStep, readRunLines, saveRun } from './run-store.ts';
 
 export interface PhaseEntry {
   readonly phase: LinePhase;
   readonly lines: readonly PhaseLine[];
   /** Other run fields to save with the phase. */
-  readonly change: RunChange;
+  readonly change: RunUpdate;
   /** The lease's fence, or 0 without a lease. */
   readonly fence: number;
   /** Creates any other items that a line needs before it starts. */
@@ -37,11 +38,12 @@ export async function enterPhase(
   entry: PhaseEntry,
 ): Promise<Run | undefined> {
   const { phase, fence, change } = entry;
-  const start = run.cursor?.phase === phase && run.cursor.fence === fence ? run.cursor.at : 0;
+  const start =
+    run.progress.cursor?.phase === phase && run.progress.cursor.fence === fence ? run.progress.cursor.at : 0;
   // mutation-point: phase.put-items
   const next = await putItems(ports, run, entry, start);
   if (next !== undefined) {
-    const saved = await saveRun(ports, run, { cursor: { at: next, phase, fence } });
+    const saved = await saveRun(ports, run, { progress: { cursor: { at: next, phase, fence } } });
     if (saved) await freeStep(ports, saved);
     await queueStep(ports, run);
     return undefined;
@@ -62,7 +64,7 @@ async function putItems(
   { phase, lines, alsoPut }: PhaseEntry,
   start: number,
 ): Promise<number | undefined> {
-  const halfTime = (run.step?.until ?? 0) - claimMargin - ports.timing.functionTimeout / 2;
+  const halfTime = (run.progress.step?.until ?? 0) - claimMargin - ports.timing.functionTimeout / 2;
   const known = new Map((await readRunLines(ports.table, run.id)).map((line) => [line.spec.id, line]));
   const dependants = dependantsOf(lines);
   const ttl = runTtl(ports.clock.now());
@@ -89,8 +91,8 @@ async function putItems(
 }
 
 /** Stops a slow step from overwriting the items of a later phase (P1.2). @throws RetryLater if its claim could expire during the write. */
-function assertClaimCoversWrite({ clock, timing }: Pick<Ports, 'clock' | 'timing'>, { id, step }: Run): void {
-  if (step && clock.now() + timing.storeTimeout > step.until)
+function assertClaimCoversWrite({ clock, timing }: Pick<Ports, 'clock' | 'timing'>, { id, progress }: Run): void {
+  if (progress.step && clock.now() + timing.storeTimeout > progress.step.until)
     throw new RetryLater(`the step claim of run ${id} is about to expire`, 0);
 }
 
@@ -110,7 +112,7 @@ async function putLine(
 ): Promise<void> {
   const key = lineKey(run.id, spec.id);
   const { round } = run;
-  const scope = phase === 'applying' && appliesPlan(run.kind) && !run.gated ? { scope: runScope(run) } : {};
+  const scope = phase === 'applying' && appliesPlan(run.kind) && !run.settings.gated ? { scope: runScope(run) } : {};
   if (!known) {
     const line = runLineCodec.encode({ run: run.id, spec, round, phase, attempt: 0, until: 0 });
     await write(ports, key, { put: { format: 1, ...line, ttl, ...scope } }, absent);

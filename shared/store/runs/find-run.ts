@@ -21,7 +21,9 @@ export async function findRun(store: Pick<BasePorts, 'table'>, repository: strin
 function runNotFound(wanted: string, runs: readonly Run[]): LockkeeperError {
   const message = `Run ${JSON.stringify(wanted)} was not found.`;
   const owner =
-    wanted.length >= 12 ? runs.find(({ question }) => question?.digest.startsWith(wanted.toLowerCase())) : undefined;
+    wanted.length >= 12
+      ? runs.find(({ approval }) => approval.request?.digest.startsWith(wanted.toLowerCase()))
+      : undefined;
   if (!owner) return new LockkeeperError({ code: 'NOT_FOUND', message });
   return new LockkeeperError({
     code: 'NOT_FOUND',

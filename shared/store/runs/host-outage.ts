@@ -1,5 +1,7 @@
 import { isOutage, problemOf } from '../../errors/error.ts';
 import type { Run } from '../../model/run/run.ts';
+import type { Outage } from '../../model/run/run-approval.ts';
+import { runAttribute } from '../../model/run/run-codec.ts';
 import { policyPath } from '../../policy/policy-file.ts';
 import type { CodeHost } from '../../ports/code-host.ts';
 import { present } from '../../ports/condition.ts';
@@ -73,20 +75,20 @@ export function watchCodeHost(ports: Ports): WatchedHost {
 }
 
 /** Records a failed probe, extending the current outage or starting a new one. */
-export function extendOutage({ away }: Run, now: number): NonNullable<Run['away']> {
-  return away && now - away.last <= maxProbeGapMs ? { since: away.since, last: now } : { since: now, last: now };
+export function extendOutage(run: Run, now: number): Outage {
+  const { outage } = run.approval;
+  return { since: outage && now - outage.last <= maxProbeGapMs ? outage.since : now, last: now };
 }
 
-export const allowsBreakGlass = ({ since, last }: NonNullable<Run['away']>): boolean =>
-  last - since >= breakGlassAfterMs;
+export const allowsBreakGlass = ({ since, last }: Outage): boolean => last - since >= breakGlassAfterMs;
 
 export const outageProbeSeconds = 60;
 
 /** Stops duplicate messages from each scheduling their own probe. */
-export const isProbeDue = ({ away }: Run, now: number): boolean =>
-  away === undefined || now - away.last >= (outageProbeSeconds * 1000) / 2;
+export const isProbeDue = ({ approval }: Run, now: number): boolean =>
+  approval.outage === undefined || now - approval.outage.last >= (outageProbeSeconds * 1000) / 2;
 
 /** Resets the outage timer after a response. Leaves the run's version unchanged so concurrent steps can still save. A race can only delay break-glass. */
-export async function clearOutage(ports: Pick<Ports, 'table' | 'ids'>, { id, away }: Run): Promise<void> {
-  if (away) await write(ports, runKey(id), { remove: ['away'] }, present);
+export async function clearOutage(ports: Pick<Ports, 'table' | 'ids'>, { id, approval }: Run): Promise<void> {
+  if (approval.outage) await write(ports, runKey(id), { remove: [runAttribute('approval.outage')] }, present);
 }

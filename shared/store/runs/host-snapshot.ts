@@ -1,6 +1,8 @@
 import { z } from 'zod';
 import { sha256 } from '../../json/sha256.ts';
-import type { Run } from '../../model/run/run.ts';
+import type { Run, RunWithRequest } from '../../model/run/run.ts';
+import type { RunApproval } from '../../model/run/run-approval.ts';
+import { changedRun } from '../../model/run/run-change.ts';
 import { isRemoval } from '../../model/run/run-kind.ts';
 import { policyPath } from '../../policy/policy-file.ts';
 import type { CodeHost } from '../../ports/code-host.ts';
@@ -8,7 +10,7 @@ import type { Ports } from '../../runtime/ports.ts';
 import { saveRun } from './run-store.ts';
 
 /** GitHub data saved at planning time, with the most recently read policy. */
-const seen = z.strictObject({
+const hostSnapshot = z.strictObject({
   format: z.literal(1),
   /** The text of the plan file (absent for a removal) and of `lockkeeper.yaml`. */
   plan: z.string().optional(),
@@ -16,7 +18,7 @@ const seen = z.strictObject({
   /** Logins of the commit's author and committer. */
   authors: z.array(z.string()),
 });
-type HostSnapshot = z.infer<typeof seen>;
+type HostSnapshot = z.infer<typeof hostSnapshot>;
 
 /**
  * Saves what a break-glass approval check needs from GitHub. Local runs need no snapshot. Neither file holds secrets, since plans with literal
@@ -26,23 +28,23 @@ export async function storeHostSnapshot(
   ports: Pick<Ports, 'objects' | 'codeHost' | 'mode'>,
   run: Run,
   source: Pick<HostSnapshot, 'plan' | 'policy'>,
-): Promise<Pick<Run, 'seen'>> {
+): Promise<Pick<RunApproval, 'snapshot'>> {
   if (ports.mode === 'local' || run.plan.object !== undefined) return {};
   const authors = [...(await ports.codeHost.authorsOf(run.repository, run.commit))];
   const body = JSON.stringify({ format: 1, ...source, authors } satisfies HostSnapshot);
-  const object = `runs/${run.id}/seen-${run.round}-${run.step?.attempt ?? 0}.json`;
+  const object = `runs/${run.id}/seen-${run.round}-${run.progress.step?.attempt ?? 0}.json`;
   await ports.objects.put(object, body, { ifAbsent: true });
   const stored = await ports.objects.get(object);
-  return { seen: { object, hash: sha256(stored?.body ?? body), policy: policyHash(source.policy) } };
+  return { snapshot: { object, hash: sha256(stored?.body ?? body), policy: policyHash(source.policy) } };
 }
 
 /** Updates the snapshot's policy, so an approver who was removed before an outage cannot use break-glass. Returns the updated run. */
 export async function updateSnapshotPolicy(
   ports: Pick<Ports, 'objects' | 'table' | 'ids'>,
-  run: Run,
+  run: RunWithRequest,
   read: { readonly text?: string } | undefined,
-): Promise<Run> {
-  if (!run.seen || !read || run.seen.policy === policyHash(read.text)) return run;
+): Promise<RunWithRequest> {
+  if (!run.approval.snapshot || !read || run.approval.snapshot.policy === policyHash(read.text)) return run;
   const before = await readHostSnapshot(ports, run);
   if (!before) return run;
   const { policy: _older, ...rest } = before;
@@ -53,17 +55,19 @@ export async function updateSnapshotPolicy(
   const hash = sha256(body);
   const object = `runs/${run.id}/seen-${hash.slice(0, 32)}.json`;
   await ports.objects.put(object, body, { ifAbsent: true });
-  const seen = { object, hash, policy: policyHash(read.text) };
-  return (await saveRun(ports, run, { seen })) ?? { ...run, seen };
+  const change = { approval: { snapshot: { object, hash, policy: policyHash(read.text) } } };
+  return (await saveRun(ports, run, change)) ?? changedRun(run, change);
 }
 
 /** The stored copy. Undefined if there is none or its hash does not match. */
 export async function readHostSnapshot(
   { objects }: Pick<Ports, 'objects'>,
-  { seen: known }: Run,
+  { approval }: Run,
 ): Promise<HostSnapshot | undefined> {
-  const stored = known && (await objects.get(known.object));
-  return stored && sha256(stored.body) === known.hash ? seen.parse(JSON.parse(stored.body)) : undefined;
+  const stored = approval.snapshot && (await objects.get(approval.snapshot.object));
+  return stored && sha256(stored.body) === approval.snapshot.hash
+    ? hostSnapshot.parse(JSON.parse(stored.body))
+    : undefined;
 }
 
 const policyHash = (text: string | undefined): string => (text === undefined ? 'none' : sha256(text));
@@ -108,7 +112,7 @@ export async function snapshotCodeHost(
     comment: fails,
     branchTip: async (_repository, branch) => (branch !== run.branch ? fails() : removes ? undefined : run.commit),
     // The commit was checked against everything that was applied before its run started.
-    isTip: async ({ applied }) => applied.at < run.startedAt,
+    isTip: async ({ applied }) => applied.at < run.request.startedAt,
     defaultTip: async () => snapshotCommit,
     ancestry: fails,
     permission: async () => 'none',

@@ -1,6 +1,7 @@
 import { hasEnded } from '../../model/phase/phase.ts';
 import type { Run } from '../../model/run/run.ts';
-import type { Table } from '../../ports/table.ts';
+import { decodeRun } from '../../model/run/run-codec.ts';
+import type { Item, Table } from '../../ports/table.ts';
 import type { BasePorts } from '../../runtime/ports.ts';
 import { readRun } from './run-store.ts';
 
@@ -19,13 +20,7 @@ const maxRunsSearched = 500;
 
 /** A repository's latest runs, newest first, from an index that may lag. */
 export const recentRuns = async (table: Table, repository: string): Promise<Run[]> =>
-  (await table.list({
-    index: 'repo',
-    partition: repository,
-    prefix: 'run#',
-    newestFirst: true,
-    limit: maxRunsSearched,
-  })) as unknown as Run[];
+  (await listIndexed(table, repository, 'run#', maxRunsSearched)).map(decodeRun);
 
 const maxCheckedScans = 20;
 
@@ -33,25 +28,17 @@ const maxCheckedScans = 20;
 export async function runningScans(
   { table }: Pick<BasePorts, 'table'>,
   repository: string,
-): Promise<readonly Pick<Run, 'plan' | 'environment' | 'board'>[]> {
-  const listed = await table.list({
-    index: 'repo',
-    partition: repository,
-    prefix: 'scan#',
-    newestFirst: true,
-    limit: maxCheckedScans,
-  });
-  return (listed as unknown as readonly Run[]).filter((run) => !hasEnded(run));
+): Promise<readonly Pick<Run, 'plan' | 'environment' | 'scan'>[]> {
+  return (await listIndexed(table, repository, 'scan#', maxCheckedScans))
+    .map(decodeRun)
+    .filter((run) => !hasEnded(run));
 }
 
+const listIndexed = (table: Table, repository: string, prefix: string, limit: number): Promise<readonly Item[]> =>
+  table.list({ index: 'repo', partition: repository, prefix, newestFirst: true, limit });
+
 async function listedRuns({ table }: Pick<BasePorts, 'table'>, repository: string, prefix: string): Promise<Run[]> {
-  const listed = await table.list({
-    index: 'repo',
-    partition: repository,
-    prefix,
-    newestFirst: true,
-    limit: maxListedRuns,
-  });
+  const listed = await listIndexed(table, repository, prefix, maxListedRuns);
   const runs = await Promise.all(listed.map((item) => readRun(table, item['id'] as string)));
   return runs.filter((run) => run !== undefined);
 }

@@ -9,15 +9,17 @@ import { readRun } from './run-store.ts';
 
 /** Orders runs by immutable fields, so every step gets the same result. */
 export const isNewer = (one: Run, other: Run): boolean =>
-  one.startedAt === other.startedAt ? one.id > other.id : one.startedAt > other.startedAt;
+  one.request.startedAt === other.request.startedAt
+    ? one.id > other.id
+    : one.request.startedAt > other.request.startedAt;
 
 /**
  * A dashboard request covers only part of a release, so it supersedes only a run of the same checkbox. A manual removal may still be rejected,
  * so it supersedes only a run of the same kind. If both runs stay open, applying one makes the other's plan stale.
  */
 export function canSupersede(newer: Run, older: Run): boolean {
-  const { ticked } = newer.options;
-  if (ticked) return older.options.ticked?.box === ticked.box;
+  const { dashboardRequest } = newer.request.options;
+  if (dashboardRequest) return older.request.options.dashboardRequest?.box === dashboardRequest.box;
   // mutation-point: request.superseded-by
   return !isRemoval(newer.kind) || followsBranch(newer) || newer.kind === older.kind;
 }

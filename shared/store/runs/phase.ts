@@ -3,6 +3,7 @@ import type { LineMessage } from '../../../events/line-message.ts';
 import { together } from '../../async/together.ts';
 import type { LinePhase } from '../../model/phase/phase.ts';
 import type { Run } from '../../model/run/run.ts';
+import type { RunUpdate } from '../../model/run/run-change.ts';
 import type { LineSpec, RunLine } from '../../model/run/run-line.ts';
 import { present } from '../../ports/condition.ts';
 import type { BasePorts, Ports } from '../../runtime/ports.ts';
@@ -10,7 +11,7 @@ import { inBatches } from '../../table/in-batches.ts';
 import { openKey, openPrefix, runPartition } from '../../table/keys.ts';
 import { write } from '../../table/write.ts';
 import { isoNow } from '../../time/timestamps.ts';
-import { freedStep, type RunChange, saveRun } from './run-store.ts';
+import { freedStep, saveRun } from './run-store.ts';
 
 export interface PhaseLine {
   readonly spec: LineSpec;
@@ -23,12 +24,14 @@ export async function swapPhase(
   ports: Pick<Ports, 'table' | 'queues' | 'clock' | 'ids'>,
   run: Run,
   phase: LinePhase,
-  change: RunChange,
+  change: RunUpdate,
 ): Promise<Run | undefined> {
   const now = isoNow(ports.clock);
   // The work items are complete before the swap, and no job changes them until it has won, so they can be read meanwhile.
   const [swapped, open] = await together([
-    saveRun(ports, run, { ...change, phase, step: freedStep(run), since: now }, ['cursor']),
+    saveRun(ports, run, { ...change, phase, progress: { ...change.progress, step: freedStep(run) }, since: now }, [
+      'progress.cursor',
+    ]),
     readOpenWork(ports, { id: run.id, round: change.round ?? run.round, phase }),
   ]);
   const ready = open.filter(({ after }) => after.length === 0).map(({ line }) => line);

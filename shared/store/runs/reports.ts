@@ -1,6 +1,7 @@
 import { LockkeeperError } from '../../errors/error.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import type { Run } from '../../model/run/run.ts';
+import type { RunApproval } from '../../model/run/run-approval.ts';
 import type { Ports } from '../../runtime/ports.ts';
 
 const reportKey = (run: string, round: number): string => `runs/${run}/report-${round}.json`;
@@ -14,31 +15,28 @@ export async function storeReport(ports: Pick<Ports, 'objects'>, report: RunRepo
 
 /** Reads the run's latest masked report, with its approval progress. @throws LockkeeperError RECEIPT_CORRUPT if it is missing. */
 export async function readCurrentReport({ objects }: Pick<Ports, 'objects'>, run: Run): Promise<RunReport> {
-  const stored = run.report === undefined ? undefined : await objects.get(run.report);
+  const stored = run.progress.report === undefined ? undefined : await objects.get(run.progress.report);
   if (!stored)
     throw new LockkeeperError({
       code: 'RECEIPT_CORRUPT',
       message: `The report of run ${run.id} is missing from the bucket.`,
     });
-  return withApprovalProgress(JSON.parse(stored.body) as RunReport, run);
+  return withApprovalProgress(JSON.parse(stored.body) as RunReport, run.approval);
 }
 
 /** Adds partial approvals and any blocking freeze to an approval request's report. */
-export function withApprovalProgress(
-  report: RunReport,
-  run: Pick<Run, 'approvals' | 'question' | 'frozen'>,
-): RunReport {
-  const { approvals, question } = run;
+export function withApprovalProgress(report: RunReport, approval: RunApproval): RunReport {
+  const { partial, request } = approval;
   if (report.status !== 'awaiting' || !report.question) return report;
   const approved =
-    approvals && approvals.q === question?.q && approvals.by.length > 0
-      ? { required: approvals.required, approvedBy: approvals.by }
+    partial && partial.q === request?.q && partial.by.length > 0
+      ? { required: partial.required, approvedBy: partial.by }
       : {};
-  return { ...report, question: { ...report.question, ...approved }, ...frozenOf(run) };
+  return { ...report, question: { ...report.question, ...approved }, ...frozenOf(approval) };
 }
 
-function frozenOf({ frozen, question }: Pick<Run, 'question' | 'frozen'>): Pick<RunReport, 'frozen'> {
-  if (!frozen || frozen.q !== question?.q) return {};
-  const { q: _q, ...freeze } = frozen;
+function frozenOf(approval: RunApproval): Pick<RunReport, 'frozen'> {
+  if (!approval.freeze || approval.freeze.q !== approval.request?.q) return {};
+  const { q: _q, ...freeze } = approval.freeze;
   return { frozen: freeze };
 }

@@ -1,9 +1,12 @@
 import { RetryLater } from '../../errors/retry-later.ts';
 import type { Run } from '../../model/run/run.ts';
-import { parseRun } from '../../model/run/run.ts';
+import type { Changed, Removable, RunChange } from '../../model/run/run-change.ts';
+import { changedRun, encodeChange } from '../../model/run/run-change.ts';
+import { parseRun, runAttribute } from '../../model/run/run-codec.ts';
 import type { RunKind } from '../../model/run/run-kind.ts';
 import type { RunLine } from '../../model/run/run-line.ts';
 import { parseRunLine, runLineCodec } from '../../model/run/run-line-codec.ts';
+import type { StepClaim } from '../../model/run/run-progress.ts';
 import { all, any, below, equal, lacks, present } from '../../ports/condition.ts';
 import type { Table } from '../../ports/table.ts';
 import type { Ports } from '../../runtime/ports.ts';
@@ -32,42 +35,36 @@ export async function readLinesOfRound(table: Table, run: Run): Promise<RunLine[
   return lines.filter((line) => line.round === run.round).sort((a, b) => a.spec.order - b.spec.order);
 }
 
-/** `status` and `since` are the keys of the sweep's index. */
-export type RunChange = Partial<Omit<Run, 'id' | 'version'>> & { readonly status?: string; readonly since?: string };
-
 /** Updates a run by compare-and-swap. Returns undefined if another writer changed it first (P2). */
-export async function saveRun(
+export async function saveRun<R extends Run>(
   writer: Writer,
-  run: Run,
-  change: RunChange,
-  remove: readonly (keyof Run | 'since')[] = [],
-): Promise<Run | undefined> {
+  run: R,
+  change: RunChange<NoInfer<R>>,
+  remove: readonly Removable[] = [],
+): Promise<Changed<R> | undefined> {
   const result = await write(
     writer,
     runKey(run.id),
-    (writeId) => ({ set: { ...change, version: writeId }, remove }),
+    (writeId) => ({ set: { ...encodeChange(change), version: writeId }, remove: remove.map(runAttribute) }),
     all(present, equal('version', run.version)),
   );
-  if (!result.won) return undefined;
-  const kept = Object.fromEntries(Object.entries(run).filter(([name]) => !remove.includes(name as keyof Run)));
-  const { status: _status, since: _since, ...own } = change;
-  return { ...(kept as unknown as Run), ...own, version: result.writeId };
+  return result.won ? changedRun<R>({ ...run, version: result.writeId }, change, remove) : undefined;
 }
 
 /** Like {@link saveRun}, but throws RetryLater on conflict. */
-export async function saveRunOrRetry(
+export async function saveRunOrRetry<R extends Run>(
   writer: Writer,
-  run: Run,
-  change: RunChange,
-  remove: readonly (keyof Run | 'since')[] = [],
-): Promise<Run> {
+  run: R,
+  change: RunChange<NoInfer<R>>,
+  remove: readonly Removable[] = [],
+): Promise<Changed<R>> {
   const saved = await saveRun(writer, run, change, remove);
   if (!saved) throw new RetryLater(`run ${run.id} was changed by another step`, 0);
   return saved;
 }
 
 /** A released step claim, keeping the attempt count. */
-export const freedStep = (run: Run): NonNullable<Run['step']> => ({ attempt: run.step?.attempt ?? 0, until: 0 });
+export const freedStep = (run: Run): StepClaim => ({ attempt: run.progress.step?.attempt ?? 0, until: 0 });
 
 /**
  * Claims the run's next control step by compare-and-swap (P1.1).
@@ -77,15 +74,18 @@ export const freedStep = (run: Run): NonNullable<Run['step']> => ({ attempt: run
 export async function claimStep(
   ports: Pick<Ports, 'table' | 'clock' | 'ids' | 'timing'>,
   run: Run,
-  remove: readonly (keyof Run)[] = [],
+  remove: readonly Removable[] = [],
 ): Promise<Run> {
   const now = ports.clock.now();
-  const free = (run.step?.until ?? 0) + 2 * ports.timing.skew;
+  const free = (run.progress.step?.until ?? 0) + 2 * ports.timing.skew;
   // mutation-point: step.claim
-  if (run.step && now <= free)
+  if (run.progress.step && now <= free)
     throw new RetryLater(`another step of run ${run.id} is running`, (free - now) / 1000, 'claimed');
-  const step = { attempt: (run.step?.attempt ?? 0) + 1, until: now + ports.timing.functionTimeout + claimMargin };
-  return saveRunOrRetry(ports, run, { step }, remove);
+  const step = {
+    attempt: (run.progress.step?.attempt ?? 0) + 1,
+    until: now + ports.timing.functionTimeout + claimMargin,
+  };
+  return saveRunOrRetry(ports, run, { progress: { step } }, remove);
 }
 
 /** How long a claim outlives the function that made it, ms (P1.1). */
@@ -94,7 +94,7 @@ export const claimMargin = 5_000;
 /** Releases the step claim. Does nothing if the run has changed since. */
 // mutation-point: step.release
 export async function freeStep(writer: Writer, run: Run): Promise<void> {
-  await saveRun(writer, run, { step: freedStep(run) });
+  await saveRun(writer, run, { progress: { step: freedStep(run) } });
 }
 
 /** Claims a line job. Returns `live` with the expiry of another worker's claim, or `moved` if the line is finished or in another round or phase. */
@@ -159,13 +159,13 @@ export async function setRunKind(
   kind: RunKind,
   tookOver: string | undefined,
 ): Promise<Run> {
-  const taken = tookOver === undefined ? {} : { tookOver };
+  const taken = tookOver === undefined ? {} : { progress: { tookOver } };
   if (run.kind === kind && tookOver === undefined) return run;
   const kindChanged = run.kind !== undefined && run.kind !== kind;
   return saveRunOrRetry(
     ports,
     run,
     { kind, ...taken, ...(kindChanged ? { round: run.round + 1 } : {}) },
-    kindChanged ? ['cursor'] : [],
+    kindChanged ? ['progress.cursor'] : [],
   );
 }

@@ -1,9 +1,10 @@
 import { LockkeeperError } from '../../errors/error.ts';
 import { type Entry, isOneTimeEntry, isOrphan } from '../../model/ledger/entry.ts';
 import { hasEnded, phaseLabels } from '../../model/phase/phase.ts';
-import type { Run, RunOptions } from '../../model/run/run.ts';
+import type { Run, WithOptions } from '../../model/run/run.ts';
 import { keepsResources } from '../../model/run/run.ts';
 import { appliesPlan } from '../../model/run/run-kind.ts';
+import type { RunOptions } from '../../model/run/run-request.ts';
 import type { BasePorts } from '../../runtime/ports.ts';
 import { createRun, type NewRun } from './create-run.ts';
 
@@ -25,7 +26,7 @@ export function buildUndoRun(run: Run, { busy = 'wait', restore, localUser }: Un
     throw new LockkeeperError({ code: 'RUN_NOT_OVER', message, hint: `Run \`lockkeeper cancel ${short}\` first.` });
   }
   if (!appliesPlan(run.kind)) {
-    const message = `Run ${short} is a ${run.kind ?? run.intent} run and created nothing to undo.`;
+    const message = `Run ${short} is a ${run.kind ?? run.request.intent} run and created nothing to undo.`;
     throw new LockkeeperError({ code: 'USAGE', message, hint: 'Run `lockkeeper runs` to find the id of an apply.' });
   }
   const { repository, plan, environment, scope, commit, branch, pullRequest } = run;
@@ -66,9 +67,9 @@ export async function undoRun(
 }
 
 /** Selects orphans, everything for `forget` and `move` or, for an undo, the entries that the run created. Replacements from `--recreate` are kept, since the resource existed before that run. */
-export function pruneFilter({ options }: Pick<Run, 'options'>): (entry: Entry) => boolean {
-  const { undo } = options;
-  if (keepsResources({ options }) && !options.orphans) return () => true;
+export function pruneFilter({ request }: WithOptions): (entry: Entry) => boolean {
+  const { undo, orphans } = request.options;
+  if (keepsResources({ request }) && !orphans) return () => true;
   if (undo === undefined) return isOrphan;
   return (entry) =>
     entry.run === undo && entry.createdBy !== 'adopted' && entry.replaces?.run !== undo && !isOneTimeEntry(entry);

@@ -20,7 +20,7 @@ export async function clearAppliedDrift(
   report: RunReport,
   ledger: readonly LedgerLine[],
 ): Promise<void> {
-  if (!run.watched || !appliesPlan(report.kind)) return;
+  if (!run.scan.watched || !appliesPlan(report.kind)) return;
   const scope = runScope(run);
   const clean = new Set(
     report.lines
@@ -45,11 +45,11 @@ const isDone = ({ status }: LineReport): boolean => status === 'applied' || stat
 /** A tool that plans from its state file reads live state only for a dashboard request. */
 function hasReadLiveState(
   { registry }: Pick<Ports, 'registry'>,
-  { options }: Run,
+  { request }: Run,
   { adapter, op }: LineReport,
 ): boolean {
   const stack = registry.find(adapter, op)?.stack;
-  return stack === undefined || stack.readsLive || options.ticked !== undefined;
+  return stack === undefined || stack.readsLive || request.options.dashboardRequest !== undefined;
 }
 
 /** A dashboard request changes only these addresses, so other drift on the same lines remains. Undefined for runs that cover whole lines. */

@@ -6,7 +6,7 @@ import { endedAttribute } from './schedule.ts';
 
 /** Records the completion time for the overdue-scan alarm, regardless of the result. Does not use `version`, so it never conflicts with a schedule update. */
 export async function recordScanEnd(writer: Writer, run: Run, at: string): Promise<void> {
-  if (run.options.scan?.by === 'push') return;
+  if (run.request.options.scan?.by === 'push') return;
   await write(
     writer,
     scanKey(run.repository.id, run.environment),

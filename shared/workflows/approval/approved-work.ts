@@ -59,9 +59,15 @@ async function loadApprovedApply(ports: Ports, run: Run): Promise<ApprovedWork |
     prepare(saved, lease, approved) {
       const warnings = [
         ...loaded.warnings,
-        ...(saved.warnings ?? []).filter(({ code }) => code === 'DRIFT_GONE' || code === 'PLAN_LEFT_BEHIND'),
+        ...(saved.progress.warnings ?? []).filter(({ code }) => code === 'DRIFT_GONE' || code === 'PLAN_LEFT_BEHIND'),
       ];
-      return prepareLines(ports, saved, loaded, { kind: 'apply', warnings, gated: true, approved }, lease);
+      return prepareLines(
+        ports,
+        saved,
+        loaded,
+        { kind: 'apply', warnings, settings: { gated: true }, approved },
+        lease,
+      );
     },
   };
 }

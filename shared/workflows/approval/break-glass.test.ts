@@ -55,7 +55,7 @@ describe('while GitHub is unavailable', () => {
     const over = await answered(harness, run);
     expect(over).toMatchObject({
       outcome: 'complete',
-      honoured: { head: 'unverified', decisions: [{ person: { name: 'ada' } }] },
+      approval: { consumed: { head: 'unverified', decisions: [{ person: { name: 'ada' } }] } },
     });
     expect(harness.provider.names()).toEqual(['x=1']);
     expect(harness.clock.now() - since).toBeGreaterThanOrEqual(breakGlassAfterMs);
@@ -73,7 +73,7 @@ describe('while GitHub is unavailable', () => {
       harness.fates.plan(nth, 'after', (name) => name === 'table.write');
       const over = await answered(harness, run);
       if (harness.fates.met() === undefined) break;
-      if (over.honoured?.head !== 'unverified') continue;
+      if (over.approval.consumed?.head !== 'unverified') continue;
       requests += 1;
       expect([nth, harness.fates.met(), breakGlassLogs(harness).length > 0]).toEqual([nth, harness.fates.met(), true]);
     }
@@ -106,7 +106,10 @@ describe('while GitHub is unavailable', () => {
     };
     await wake(harness, run);
     await harness.quiet();
-    expect(await harness.run(run.id)).toMatchObject({ outcome: 'complete', honoured: { head: 'unverified' } });
+    expect(await harness.run(run.id)).toMatchObject({
+      outcome: 'complete',
+      approval: { consumed: { head: 'unverified' } },
+    });
   });
 
   test('an outage under five minutes does not trigger break-glass', async () => {
@@ -114,7 +117,7 @@ describe('while GitHub is unavailable', () => {
     startOutage(harness, 4);
     const over = await answered(harness, run);
     expect(over.outcome).toBe('complete');
-    expect(over.honoured?.head).toBeUndefined();
+    expect(over.approval.consumed?.head).toBeUndefined();
     expect(breakGlassLogs(harness)).toEqual([]);
   });
 
@@ -129,16 +132,19 @@ describe('while GitHub is unavailable', () => {
     await answer(harness, run, 'approve', throughAws('bob'));
     await harness.sweep(4);
     expect(breakGlassLogs(harness)).toEqual([]);
-    expect(await harness.run(run.id)).toMatchObject({ outcome: 'complete', honoured: { decisions: [{}, {}] } });
-    expect((await harness.run(run.id)).honoured?.head).toBeUndefined();
-    expect((await harness.run(run.id)).away).toBeUndefined();
+    expect(await harness.run(run.id)).toMatchObject({
+      outcome: 'complete',
+      approval: { consumed: { decisions: [{}, {}] } },
+    });
+    expect((await harness.run(run.id)).approval.consumed?.head).toBeUndefined();
+    expect((await harness.run(run.id)).approval.outage).toBeUndefined();
   });
 
   test('polling every minute separates two brief failures (I7)', async () => {
     const { harness, run } = await asked(2);
     startOutage(harness, 0.5);
     await answer(harness, run, 'approve', throughAws('ada'));
-    expect((await harness.run(run.id)).away).toBeUndefined();
+    expect((await harness.run(run.id)).approval.outage).toBeUndefined();
     startOutage(harness, 15.5);
     harness.clock.advance(15 * minute);
     await answer(harness, run, 'approve', throughAws('bob'));
@@ -166,10 +172,10 @@ describe('while GitHub is unavailable', () => {
   test('an approver removed before the outage does not count (I7)', async () => {
     const { harness, run } = await asked(2);
     await answer(harness, run, 'approve', throughAws('ada'));
-    expect((await harness.run(run.id)).approvals?.by).toEqual(['ada']);
+    expect((await harness.run(run.id)).approval.partial?.by).toEqual(['ada']);
     configureApprovers(harness, ['ada', 'bob', 'cleo'], ['bob', 'cleo'], 2);
     await harness.sweep(15);
-    expect((await harness.run(run.id)).approvals?.by).toEqual([]);
+    expect((await harness.run(run.id)).approval.partial?.by).toEqual([]);
     startOutage(harness, 240);
     await answer(harness, run, 'approve', throughAws('bob'));
     for (let look = 0; look < 3; look += 1) await harness.sweep(15);
@@ -177,7 +183,10 @@ describe('while GitHub is unavailable', () => {
     expect(harness.provider.names()).toEqual([]);
     // An approver added by that policy does count.
     await answer(harness, run, 'approve', throughAws('cleo'));
-    expect(await harness.run(run.id)).toMatchObject({ outcome: 'complete', honoured: { head: 'unverified' } });
+    expect(await harness.run(run.id)).toMatchObject({
+      outcome: 'complete',
+      approval: { consumed: { head: 'unverified' } },
+    });
   });
 
   test('a policy read just before the failure is used (I7)', async () => {
@@ -205,9 +214,9 @@ describe('while GitHub is unavailable', () => {
     const { harness, run } = await asked();
     startOutage(harness, 60);
     await answered(harness, run, person);
-    expect(harness.provider.names().length === 0 || (await harness.run(run.id)).honoured?.head === undefined).toBe(
-      true,
-    );
+    expect(
+      harness.provider.names().length === 0 || (await harness.run(run.id)).approval.consumed?.head === undefined,
+    ).toBe(true);
     expect(breakGlassLogs(harness)).toEqual([]);
   });
 
@@ -232,7 +241,7 @@ describe('while GitHub is unavailable', () => {
 
   test('altered stored files prevent break-glass (I7)', async () => {
     const { harness, run } = await asked();
-    const object = run.seen?.object as string;
+    const object = run.approval.snapshot?.object as string;
     const found = await harness.bucket.objects.get(object);
     const stored = JSON.parse(found?.body ?? '');
     await harness.bucket.objects.put(object, JSON.stringify({ ...stored, authors: [], policy: `${stored.policy} ` }), {
@@ -241,7 +250,7 @@ describe('while GitHub is unavailable', () => {
     startOutage(harness, 60);
     const over = await answered(harness, run);
     expect(breakGlassLogs(harness)).toEqual([]);
-    expect(over.honoured?.head).toBeUndefined();
+    expect(over.approval.consumed?.head).toBeUndefined();
   });
 
   test('a stale plan fails the run because it cannot be replanned (I7, I12)', async () => {
@@ -250,9 +259,13 @@ describe('while GitHub is unavailable', () => {
     startOutage(harness, 60);
     await answered(harness, run);
     expect(harness.provider.find('x')?.value).toBe('theirs');
-    expect(await harness.run(run.id)).toMatchObject({ phase: 'done', outcome: 'failed', question: { q: 1 } });
+    expect(await harness.run(run.id)).toMatchObject({
+      phase: 'done',
+      outcome: 'failed',
+      approval: { request: { q: 1 } },
+    });
     expect(stopsOf(harness)).toMatchObject([
-      { cause: 'drift', approved: run.question?.digest, replanned: null, differs: null },
+      { cause: 'drift', approved: run.approval.request?.digest, replanned: null, differs: null },
     ]);
     expect(requestsOf(harness)).toMatchObject([{ q: 1, state: 'closed' }]);
   });

@@ -1,5 +1,5 @@
 import { releaseAndWake } from '../../lifecycle/control/run-lease.ts';
-import type { Run } from '../../model/run/run.ts';
+import type { RunWithRequest } from '../../model/run/run.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { limitHostWait, longestHostOutage } from '../../runtime/wait-limits.ts';
 import {
@@ -21,7 +21,7 @@ import { checkApproval } from './check-approval.ts';
  * approvers mapped to an AWS principal. The receipt then marks the branch head as unverified and an alarm fires.
  * Local runs read from git and report its errors directly.
  */
-export async function checkApprovalOrBreakGlass(ports: Ports, run: Run): Promise<void> {
+export async function checkApprovalOrBreakGlass(ports: Ports, run: RunWithRequest): Promise<void> {
   if (ports.mode === 'local') return checkApproval(ports, run);
   const watched = watchCodeHost(ports);
   try {
@@ -35,17 +35,17 @@ export async function checkApprovalOrBreakGlass(ports: Ports, run: Run): Promise
   if (watched.hasResponded()) await clearOutage(ports, run);
 }
 
-async function handleOutage(ports: Ports, run: Run, error: unknown): Promise<void> {
-  const away = extendOutage(run, ports.clock.now());
-  const snapshot = allowsBreakGlass(away) ? await snapshotCodeHost(ports, run, error) : undefined;
+async function handleOutage(ports: Ports, run: RunWithRequest, error: unknown): Promise<void> {
+  const outage = extendOutage(run, ports.clock.now());
+  const snapshot = allowsBreakGlass(outage) ? await snapshotCodeHost(ports, run, error) : undefined;
   if (snapshot && (await checkAgainstSnapshot(ports, run, snapshot, error))) return;
   const now = await readRun(ports.table, run.id);
   // Another step changed the run and will continue it.
   if (now?.phase !== 'guarding' || now.version !== run.version) return;
-  limitHostWait(run.id, away.since + longestHostOutage, ports.clock.now());
+  limitHostWait(run.id, outage.since + longestHostOutage, ports.clock.now());
   const waiting = await saveRunOrRetry(ports, now, {
-    away,
-    step: freedStep(now),
+    approval: { outage },
+    progress: { step: freedStep(now) },
     status: 'open',
     since: isoNow(ports.clock),
   });
@@ -56,14 +56,14 @@ async function handleOutage(ports: Ports, run: Run, error: unknown): Promise<voi
 /** Returns false if the snapshot lacks something the check needs; the run then waits for GitHub. */
 async function checkAgainstSnapshot(
   ports: Ports,
-  run: Run,
+  run: RunWithRequest,
   codeHost: Ports['codeHost'],
-  away: unknown,
+  outageError: unknown,
 ): Promise<boolean> {
   try {
     await checkApproval({ ...ports, codeHost }, run);
   } catch (error) {
-    if (error === away) return false;
+    if (error === outageError) return false;
     throw error;
   }
   return true;

@@ -4,7 +4,8 @@ import { takeLease } from '../../lifecycle/prepare/take-lease.ts';
 import { isWrite } from '../../model/approval/effect.ts';
 import { findPlanDocument, isLedgerUnchanged, type PlanDocument } from '../../model/approval/plan-document.ts';
 import type { HeldLease } from '../../model/ledger/held-lease.ts';
-import type { Run } from '../../model/run/run.ts';
+import type { RunWithRequest } from '../../model/run/run.ts';
+import type { ConsumedApproval } from '../../model/run/run-approval.ts';
 import { runAddress, runScope } from '../../model/run/run-scope.ts';
 import { publishStart } from '../../reporting/publish/publish.ts';
 import { showApproved } from '../../reporting/publish/slack-card.ts';
@@ -15,7 +16,7 @@ import { dropNotes, ensureHead, type Head } from '../../store/ledger/head.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
 import { saveRunOrRetry } from '../../store/runs/run-store.ts';
 import { type ApprovedWork, loadApprovedWork } from './approved-work.ts';
-import { type ConsumedApproval, consumeApproval, endIfRejectedMeanwhile, logBreakGlass } from './consume-approval.ts';
+import { consumeApproval, endIfRejectedMeanwhile, logBreakGlass } from './consume-approval.ts';
 import { beginRecheck, needsRecheck } from './recheck.ts';
 import { replan } from './replan.ts';
 
@@ -24,9 +25,9 @@ import { replan } from './replan.ts';
  * record, the branch and scope head, the decisions, the plan document's digest, the ledger state and, if policy requires a recheck, live
  * state. A stale plan is planned again and needs a new approval.
  */
-export async function checkApproval(ports: Ports, run: Run): Promise<void> {
-  if (run.stopping?.cause === 'superseded')
-    return closeEarly(ports, run, 'superseded', 'A newer run superseded this run.', run.stopping.problem);
+export async function checkApproval(ports: Ports, run: RunWithRequest): Promise<void> {
+  if (run.progress.stopping?.cause === 'superseded')
+    return closeEarly(ports, run, 'superseded', 'A newer run superseded this run.', run.progress.stopping.problem);
   const held = await takeLease(ports, run);
   if (!held) return;
   // mutation-point: approval.stale-check
@@ -66,7 +67,7 @@ interface CheckedScope {
 /** Queues the lines with their approved effects. The task token is completed last, because a large plan takes several steps. */
 async function startApprovedLines(
   ports: Ports,
-  run: Run,
+  run: RunWithRequest,
   { lease, tookOver, head, going: approvedWork }: CheckedScope,
   consumed: ConsumedApproval,
   document: PlanDocument,
@@ -77,10 +78,10 @@ async function startApprovedLines(
   await publishStart(ports, run);
   await logBreakGlass(ports, run, consumed);
   const saved = await saveRunOrRetry(ports, run, {
-    honoured: consumed,
-    ...(tookOver === undefined ? {} : { tookOver }),
+    approval: { consumed },
+    ...(tookOver === undefined ? {} : { progress: { tookOver } }),
   });
-  if (await endIfRejectedMeanwhile(ports, saved, run.honoured, approvedWork.policy)) return;
+  if (await endIfRejectedMeanwhile(ports, saved, run.approval.consumed, approvedWork.policy)) return;
   await showApproved(
     ports,
     saved,
@@ -88,5 +89,6 @@ async function startApprovedLines(
   );
   const approved = new Map(document.lines.map((line) => [line.id, line.effects.filter(isWrite)]));
   const entered = await approvedWork.prepare(saved, lease, approved);
-  if (entered && saved.guard) await ports.machine.succeed(saved.guard.token, { next: 'done' });
+  if (entered && saved.approval.checkTask)
+    await ports.machine.succeed(saved.approval.checkTask.token, { next: 'done' });
 }

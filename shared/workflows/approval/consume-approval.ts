@@ -5,7 +5,10 @@ import { requestApprovalOutput } from '../../lifecycle/control/task-tokens.ts';
 import { approvalExpiredProblem, endAwaitingRun } from '../../lifecycle/finish/end-awaiting.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import type { HeldLease } from '../../model/ledger/held-lease.ts';
-import { approvalRequestOf, isDashboardRun, type Run } from '../../model/run/run.ts';
+import type { RunWithRequest } from '../../model/run/run.ts';
+import { isDashboardRun, type Run } from '../../model/run/run.ts';
+import type { ConsumedApproval } from '../../model/run/run-approval.ts';
+import { changedRun } from '../../model/run/run-change.ts';
 import type { BasePorts, Ports } from '../../runtime/ports.ts';
 import { readDecisions } from '../../store/approvals/decision.ts';
 import { findActiveFreeze } from '../../store/freezes/active-freeze.ts';
@@ -16,7 +19,8 @@ import { isoTime } from '../../time/timestamps.ts';
 import { recheckDashboardRequest } from './recheck-request.ts';
 import { replan } from './replan.ts';
 
-export type ConsumedApproval = NonNullable<Run['honoured']>;
+/** Removed when a run goes back to waiting for approval. */
+export const approvalProgress = ['approval.consumed', 'approval.recheck', 'progress.cursor'] as const;
 
 /**
  * Validates the decisions once, under the lease. Later expiry does not stop a running apply; only a resume checks expiry again (P7). Returns
@@ -24,23 +28,24 @@ export type ConsumedApproval = NonNullable<Run['honoured']>;
  */
 export async function consumeApproval(
   ports: Ports,
-  run: Run,
+  run: RunWithRequest,
   lease: HeldLease,
   { policy, protects: protectedNow }: { readonly policy: Policy; readonly protects: readonly string[] },
 ): Promise<ConsumedApproval | undefined> {
-  const question = approvalRequestOf(run);
-  const consumed = run.honoured?.q === question.q ? run.honoured : undefined;
-  const protects = [...new Set([...(run.protects ?? []), ...protectedNow])].sort();
+  const request = run.approval.request;
+  const consumed = run.approval.consumed?.q === request.q ? run.approval.consumed : undefined;
+  const protects = [...new Set([...(run.settings.protects ?? []), ...protectedNow])].sort();
+  const current = changedRun(run, { settings: { protects } });
   const now = ports.clock.now();
   // The check can repeat after a recheck or a crash. Nothing is written until the lines start.
   const begun = consumed !== undefined && (consumed.begun === true || consumed.round !== run.round);
   if (consumed && !begun && consumed.decisions.length > 0) {
     // mutation-point: approval.freeze-after-consume
-    if (await findActiveFreeze(ports, { ...run, protects })) return returnToAwaiting(ports, run, protects);
+    if (await findActiveFreeze(ports, current)) return returnToAwaiting(ports, run, protects);
   }
   if (consumed && !begun && isDashboardRun(run) && consumed.decisions.length === 0) {
     // The environment became protected after the dashboard request, so approval is now required.
-    if (protects.length > 0 && (run.protects ?? []).length === 0) return replanForApproval(ports, run);
+    if (protects.length > 0 && (run.settings.protects ?? []).length === 0) return replanForApproval(ports, run);
     if (protects.length === 0 && !(await recheckDashboardRequest(ports, run, policy))) return undefined;
   }
   // mutation-point: approval.expiry
@@ -49,23 +54,22 @@ export async function consumeApproval(
   if (stillValid) return { ...consumed, fence: lease.fence, round: run.round, ...(begun && { begun }) };
   // A consumed approval cannot be withdrawn, but it can expire.
   if (consumed) return end(ports, run, 'expired', consumed.decisions, approvalExpiredProblem(run));
-  const { verdict, counted } = await evaluateApprovalRequest(ports, { ...run, protects }, policy);
+  const { verdict, counted } = await evaluateApprovalRequest(ports, current, policy);
   // mutation-point: approval.rejected
   if (verdict === 'reject') return end(ports, run, 'rejected', await lockCountedDecisions(ports, run, counted));
-  if (question.expiresAt <= now)
+  if (request.expiresAt <= now)
     return end(
       ports,
       run,
       'expired',
       counted,
-      verdict && approvalExpiredProblem(run, await findActiveFreeze(ports, { ...run, protects })),
+      verdict && approvalExpiredProblem(run, await findActiveFreeze(ports, current)),
     );
   // mutation-point: approval.approved-and-unfrozen
-  if (verdict === undefined || (await findActiveFreeze(ports, { ...run, protects })))
-    return returnToAwaiting(ports, run, protects);
+  if (verdict === undefined || (await findActiveFreeze(ports, current))) return returnToAwaiting(ports, run, protects);
   const head = ports.codeHost.unverified ? ({ head: 'unverified' } as const) : {};
   return {
-    ...question,
+    ...request,
     decisions: await lockCountedDecisions(ports, run, counted),
     fence: lease.fence,
     round: run.round,
@@ -77,12 +81,16 @@ export async function consumeApproval(
 export async function logBreakGlass(
   ports: Pick<Ports, 'table' | 'clock' | 'ids' | 'log'>,
   run: Run,
-  honoured: ConsumedApproval,
+  consumed: ConsumedApproval,
 ): Promise<void> {
-  if (honoured.head === undefined || (run.honoured?.q === honoured.q && run.honoured.head !== undefined)) return;
+  if (
+    consumed.head === undefined ||
+    (run.approval.consumed?.q === consumed.q && run.approval.consumed.head !== undefined)
+  )
+    return;
   // A CloudWatch alarm matches this text.
   ports.log.error('the glass was broken', { run: run.id, environment: run.environment, scope: run.scope });
-  await logEvent(ports, run, 'glass broken', { detail: honoured.digest });
+  await logEvent(ports, run, 'glass broken', { detail: consumed.digest });
 }
 
 /**
@@ -92,14 +100,17 @@ export async function logBreakGlass(
  */
 export async function endIfRejectedMeanwhile(
   ports: Ports,
-  run: Run,
-  consumed: Run['honoured'],
+  run: RunWithRequest,
+  consumed: ConsumedApproval | undefined,
   policy: Policy,
 ): Promise<boolean> {
-  const question = approvalRequestOf(run);
-  if (run.honoured?.decisions.length === 0 || (consumed?.q === question.q && consumed.round !== run.honoured?.round))
+  const request = run.approval.request;
+  if (
+    run.approval.consumed?.decisions.length === 0 ||
+    (consumed?.q === request.q && consumed.round !== run.approval.consumed?.round)
+  )
     return false;
-  const recordedDecisions = await readDecisions(ports.table, { ...question, run: run.id });
+  const recordedDecisions = await readDecisions(ports.table, { ...request, run: run.id });
   // mutation-point: approval.late-rejection
   if (!recordedDecisions.some(({ verdict }) => verdict === 'reject')) return false;
   const { verdict, counted } = await evaluateApprovalRequest(ports, run, policy);
@@ -115,12 +126,12 @@ async function replanForApproval(ports: BasePorts & Pick<Ports, 'machine'>, run:
 
 async function end(
   ports: Ports,
-  run: Run,
+  run: RunWithRequest,
   status: 'rejected' | 'expired',
   recordedDecisions: ConsumedApproval['decisions'],
   problem?: Problem,
 ): Promise<undefined> {
-  await endAwaitingRun(ports, run, status, { answers: recordedDecisions, ...(problem && { problem }) });
+  await endAwaitingRun(ports, run, status, { decisions: recordedDecisions, ...(problem && { problem }) });
   return undefined;
 }
 
@@ -131,15 +142,21 @@ async function end(
  */
 async function returnToAwaiting(
   ports: BasePorts & Pick<Ports, 'machine'>,
-  run: Run,
+  run: RunWithRequest,
   protects: readonly string[],
 ): Promise<undefined> {
-  const since = isoTime(approvalRequestOf(run).expiresAt);
-  const parked = { phase: 'awaiting' as const, status: 'awaiting', since, step: freedStep(run), protects };
-  const awaitingRun = await saveRunOrRetry(ports, run, parked, ['honoured', 'recheck', 'cursor']);
+  const since = isoTime(run.approval.request.expiresAt);
+  const parked = {
+    phase: 'awaiting',
+    status: 'awaiting',
+    since,
+    settings: { protects },
+    progress: { step: freedStep(run) },
+  } as const;
+  const awaitingRun = await saveRunOrRetry(ports, run, parked, approvalProgress);
   await releaseAndWake(ports, awaitingRun);
-  if (awaitingRun.guard)
-    await ports.machine.succeed(awaitingRun.guard.token, requestApprovalOutput(ports, awaitingRun));
+  if (awaitingRun.approval.checkTask)
+    await ports.machine.succeed(awaitingRun.approval.checkTask.token, requestApprovalOutput(ports, awaitingRun));
   await queueStep(ports, awaitingRun);
   return undefined;
 }

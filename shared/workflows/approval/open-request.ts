@@ -4,7 +4,8 @@ import { closeEarly } from '../../lifecycle/finish/close-early.ts';
 import { registerOpenRun, supersededProblem, supersedeOlderRuns } from '../../lifecycle/finish/supersede.ts';
 import { checkStillCurrent, type OutdatedVerdict } from '../../lifecycle/prepare/check-commit.ts';
 import { hasEnded } from '../../model/phase/phase.ts';
-import { approvalRequestOf, type Run } from '../../model/run/run.ts';
+import type { RunWithRequest } from '../../model/run/run.ts';
+import { type Run } from '../../model/run/run.ts';
 import { runAddress, runScope } from '../../model/run/run-scope.ts';
 import { wakeDashboardRequests } from '../../reporting/dashboard/finish-request.ts';
 import { inheritCard } from '../../reporting/publish/inherit-card.ts';
@@ -29,10 +30,10 @@ import { isoNow } from '../../time/timestamps.ts';
  * Publishes the plan, supersedes older runs and stores the approval request. The request is written last, so its existence proves the other
  * steps are done (P2). Returns false if the run was outdated and has ended, or if GitHub is unavailable and the step will be retried.
  */
-export async function publishApprovalRequest(ports: Ports, run: Run): Promise<boolean> {
-  const { q, digest, expiresAt } = approvalRequestOf(run);
+export async function publishApprovalRequest(ports: Ports, run: RunWithRequest): Promise<boolean> {
+  const { q, digest, expiresAt } = run.approval.request;
   const outdated = await checkOutdatedOrOutage(ports, run);
-  if (outdated === 'away') return retryAfterOutage(ports, run);
+  if (outdated === 'outage') return retryAfterOutage(ports, run);
   if (outdated) {
     await closeEarly(ports, run, outdated.is, outdated.why, outdated.problem);
     return false;
@@ -43,31 +44,31 @@ export async function publishApprovalRequest(ports: Ports, run: Run): Promise<bo
   await supersedeOlderRuns(ports, run);
   await logEvent(ports, run, 'asked', { detail: digest });
   const askedAt = isoNow(ports.clock);
-  const shown = run.report === undefined ? {} : { report: run.report };
+  const shown = run.progress.report === undefined ? {} : { report: run.progress.report };
   await openApprovalRequest(ports, { run: run.id, q, digest, askedAt, expiresAt, ...shown }, runAddress(run));
   await wakeDashboardRequests(ports, run);
   return closeUnlessAwaiting(ports, run);
 }
 
 /** Reopens a request that the approval check closed before parking the run again. */
-export async function reopenForDecisions(ports: Pick<Ports, 'table' | 'ids'>, run: Run): Promise<boolean> {
-  const { q, digest } = approvalRequestOf(run);
+export async function reopenForDecisions(ports: Pick<Ports, 'table' | 'ids'>, run: RunWithRequest): Promise<boolean> {
+  const { q, digest } = run.approval.request;
   await reopenApprovalRequest(ports, { q, digest, run: run.id }, runAddress(run));
   return closeUnlessAwaiting(ports, run);
 }
 
 /** If the run ended or proceeded while the request was being written, closes the request. Returns whether it is still open. */
-async function closeUnlessAwaiting(ports: Pick<Ports, 'table' | 'ids'>, run: Run): Promise<boolean> {
-  const { q, digest } = approvalRequestOf(run);
+async function closeUnlessAwaiting(ports: Pick<Ports, 'table' | 'ids'>, run: RunWithRequest): Promise<boolean> {
+  const { q, digest } = run.approval.request;
   const now = await readRun(ports.table, run.id);
-  if (now && !hasEnded(now) && now.question?.q === q && now.question.digest === digest && now.honoured?.q !== q)
-    return true;
+  const { request, consumed } = now && !hasEnded(now) ? now.approval : {};
+  if (request?.q === q && request.digest === digest && consumed?.q !== q) return true;
   await closeApprovalRequest(ports, { q, digest, run: run.id });
   return false;
 }
 
 /** A GitHub outage only delays the request. Local git errors are thrown. */
-async function checkOutdatedOrOutage(ports: Ports, run: Run): Promise<OutdatedVerdict | 'away' | undefined> {
+async function checkOutdatedOrOutage(ports: Ports, run: Run): Promise<OutdatedVerdict | 'outage' | undefined> {
   const watched = watchCodeHost(ports);
   try {
     return await checkOutdated(watched.ports, run);
@@ -77,12 +78,15 @@ async function checkOutdatedOrOutage(ports: Ports, run: Run): Promise<OutdatedVe
       run: run.id,
       code: problemOf(error).code,
     });
-    return 'away';
+    return 'outage';
   }
 }
 
-async function retryAfterOutage(ports: Pick<Ports, 'table' | 'queues' | 'clock' | 'ids'>, run: Run): Promise<false> {
-  limitHostWait(run.id, approvalRequestOf(run).expiresAt, ports.clock.now());
+async function retryAfterOutage(
+  ports: Pick<Ports, 'table' | 'queues' | 'clock' | 'ids'>,
+  run: RunWithRequest,
+): Promise<false> {
+  limitHostWait(run.id, run.approval.request.expiresAt, ports.clock.now());
   await freeStep(ports, run);
   await queueStep(ports, run, outageProbeSeconds);
   return false;
@@ -100,7 +104,7 @@ async function checkOutdated(ports: Ports, run: Run): Promise<OutdatedVerdict | 
 /** Moves the state machine to RequestApproval, starting an execution if needed. Idempotent. */
 export async function enterApprovalState(ports: Pick<Ports, 'machine' | 'clock'>, run: Run): Promise<void> {
   // The execution waits in Guard after a failed recheck, and in Replan after a replan.
-  for (const waiting of [run.replan, run.guard]) {
+  for (const waiting of [run.approval.replanTask, run.approval.checkTask]) {
     if (
       waiting !== undefined &&
       (await ports.machine.succeed(waiting.token, requestApprovalOutput(ports, run))) === 'done'
@@ -112,7 +116,7 @@ export async function enterApprovalState(ports: Pick<Ports, 'machine' | 'clock'>
 
 export function startExecution(ports: Pick<Ports, 'machine' | 'clock'>, run: Run): Promise<'started' | 'exists'> {
   const { expiresSeconds } = requestApprovalOutput(ports, run);
-  return ports.machine.start(run.execution as string, {
+  return ports.machine.start(run.approval.execution as string, {
     enter: 'ask',
     run: run.id,
     group: run.repository.id,

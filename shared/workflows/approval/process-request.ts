@@ -5,7 +5,10 @@ import { approvalExpiredProblem, endAwaitingRun } from '../../lifecycle/finish/e
 import { supersededProblem } from '../../lifecycle/finish/supersede.ts';
 import { checkStillCurrent } from '../../lifecycle/prepare/check-commit.ts';
 import type { Freeze } from '../../model/approval/freeze.ts';
-import { approvalRequestOf, isCancelled, isDashboardRun, type Run } from '../../model/run/run.ts';
+import type { RunWithRequest } from '../../model/run/run.ts';
+import { isCancelled, isDashboardRun } from '../../model/run/run.ts';
+import type { Removable } from '../../model/run/run-change.ts';
+import { changedRun } from '../../model/run/run-change.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { recordRequesterApprovals } from '../../reporting/dashboard/requesters.ts';
 import { publish } from '../../reporting/publish/publish.ts';
@@ -40,22 +43,22 @@ import { publishApprovalRequest, reopenForDecisions, startExecution } from './op
  */
 export async function processApprovalRequest(
   ports: Ports,
-  parked: Run,
+  parked: RunWithRequest,
   task?: { token: string; entered: string },
 ): Promise<void> {
-  const { q, digest, expiresAt } = approvalRequestOf(parked);
+  const { q, digest, expiresAt } = parked.approval.request;
   const found = await readApprovalRequest(ports.table, digest, parked.id, q);
   // mutation-point: request.store-token
-  const question = task && found ? await storeToken(ports, found, task.token, task.entered) : found;
+  const request = task && found ? await storeToken(ports, found, task.token, task.entered) : found;
   // mutation-point: request.stop-check
-  if (parked.stopping)
+  if (parked.progress.stopping)
     return endAwaitingRun(
       ports,
       parked,
-      isCancelled(parked) ? 'cancelled' : parked.stopping.cause === 'died' ? 'failed' : 'superseded',
+      isCancelled(parked) ? 'cancelled' : parked.progress.stopping.cause === 'died' ? 'failed' : 'superseded',
     );
   // Create the request if a crash after the phase swap prevented it.
-  if (!question)
+  if (!request)
     return (await publishApprovalRequest(ports, parked)) ? processApprovalRequest(ports, parked, task) : undefined;
   if (isDashboardRun(parked)) await recordRequesterApprovals(ports, parked, { q, digest });
   const newer = await newerOpenRun(ports, parked);
@@ -65,14 +68,17 @@ export async function processApprovalRequest(
   const { run, verdict, counted, approvals } = await evaluateOrTrackOutage(ports, parked, watched);
   // mutation-point: request.rejected
   if (verdict === 'reject')
-    return endAwaitingRun(ports, run, 'rejected', { answers: await lockCountedDecisions(ports, run, counted) });
+    return endAwaitingRun(ports, run, 'rejected', { decisions: await lockCountedDecisions(ports, run, counted) });
   const freeze = await findActiveFreeze(ports, run);
   // An approved plan waits out a freeze without needing a new approval.
   const waits = verdict === undefined || freeze !== undefined;
   // mutation-point: request.expiry
   if (waits && expiresAt <= ports.clock.now()) {
     const kept = verdict === undefined ? {} : { problem: approvalExpiredProblem(run, freeze) };
-    return endAwaitingRun(ports, run, 'expired', { answers: await lockCountedDecisions(ports, run, counted), ...kept });
+    return endAwaitingRun(ports, run, 'expired', {
+      decisions: await lockCountedDecisions(ports, run, counted),
+      ...kept,
+    });
   }
   // Skip this for approved plans (the approval check does it) and new requests (just done).
   const outdated =
@@ -84,13 +90,13 @@ export async function processApprovalRequest(
       problem: { code: outdated.is === 'stale' ? 'STALE' : 'SUPERSEDED', message: outdated.why },
     });
   // mutation-point: request.continue-without-token
-  if (!waits && !(await signalApproved(ports, run, question))) return startCheckWithoutToken(ports, run);
+  if (!waits && !(await signalApproved(ports, run, request))) return startCheckWithoutToken(ports, run);
   // A restarted local emulator has lost its executions. Starting an existing one does nothing.
   if (waits && !task) await startExecution(ports, run);
   if (!waits) return freeStep(ports, run);
-  if (question.state === 'closed' && !(await reopenForDecisions(ports, run))) return freeStep(ports, run);
+  if (request.state === 'closed' && !(await reopenForDecisions(ports, run))) return freeStep(ports, run);
   // mutation-point: request.release-decisions
-  await releaseDecisions(ports, { q, digest, run: run.id }, run.step?.attempt ?? 0);
+  await releaseDecisions(ports, { q, digest, run: run.id }, run.progress.step?.attempt ?? 0);
   if (run.round > 1) await announceStalePlans(ports, run);
   const published = await publishApprovalProgress(ports, run, approvals, freeze);
   await showCard(ports, published);
@@ -100,9 +106,9 @@ export async function processApprovalRequest(
 /** Evaluates the decisions. During a GitHub outage, polls every minute until break-glass is allowed, then evaluates AWS principals against the snapshot. */
 async function evaluateOrTrackOutage(
   ports: Ports,
-  parked: Run,
+  parked: RunWithRequest,
   watched: WatchedHost,
-): Promise<Pick<DecisionOutcome, 'verdict' | 'counted' | 'approvals'> & { readonly run: Run }> {
+): Promise<Pick<DecisionOutcome, 'verdict' | 'counted' | 'approvals'> & { readonly run: RunWithRequest }> {
   let outageError: unknown;
   const evaluation = await ignoreHostErrors(ports, parked, () =>
     evaluateApprovalRequest(watched.ports, parked).catch((error: unknown) => {
@@ -114,10 +120,10 @@ async function evaluateOrTrackOutage(
   if (evaluation) return { run, ...evaluation };
   if (outageError === undefined || ports.mode === 'local') return { run, counted: [] };
   const now = ports.clock.now();
-  const away = extendOutage(run, now);
-  const noted = await saveRunOrRetry(ports, run, { away });
-  if (!allowsBreakGlass(away) && isProbeDue(run, now)) await queueStep(ports, noted, outageProbeSeconds);
-  const codeHost = allowsBreakGlass(away) ? await snapshotCodeHost(ports, noted, outageError) : undefined;
+  const outage = extendOutage(run, now);
+  const noted = await saveRunOrRetry(ports, run, { approval: { outage } });
+  if (!allowsBreakGlass(outage) && isProbeDue(run, now)) await queueStep(ports, noted, outageProbeSeconds);
+  const codeHost = allowsBreakGlass(outage) ? await snapshotCodeHost(ports, noted, outageError) : undefined;
   if (!codeHost) return { run: noted, counted: [] };
   const { verdict, counted } = await evaluateApprovalRequest({ ...ports, codeHost }, noted);
   return { run: noted, counted, ...(verdict === undefined ? {} : { verdict }) };
@@ -126,32 +132,34 @@ async function evaluateOrTrackOutage(
 /** Publishes partial approvals and any blocking freeze when they change. */
 async function publishApprovalProgress(
   ports: Ports,
-  run: Run,
+  run: RunWithRequest,
   approvals: Approvals | undefined,
   freeze: Freeze | undefined,
-): Promise<Run> {
-  const { q } = approvalRequestOf(run);
-  const published = run.approvals?.q === q ? run.approvals.by : [];
-  const shown = run.frozen?.q === q ? run.frozen : undefined;
+): Promise<RunWithRequest> {
+  const { q } = run.approval.request;
+  const published = run.approval.partial?.q === q ? run.approval.partial.by : [];
+  const shown = run.approval.freeze?.q === q ? run.approval.freeze : undefined;
   if (
     String(approvals?.by ?? published) === String(published) &&
     freeze?.until === shown?.until &&
     freeze?.reason === shown?.reason
   )
     return run;
-  const { frozen: _ended, ...thawed } = run;
-  const next = { ...(approvals && { approvals: { q, ...approvals } }), ...(freeze && { frozen: { ...freeze, q } }) };
-  await publish(ports, run, await readCurrentReport(ports, { ...thawed, ...next }));
-  return saveRunOrRetry(ports, run, next, freeze ? [] : ['frozen']);
+  const next = {
+    approval: { ...(approvals && { partial: { q, ...approvals } }), ...(freeze && { freeze: { ...freeze, q } }) },
+  };
+  const removed: Removable[] = freeze ? [] : ['approval.freeze'];
+  await publish(ports, run, await readCurrentReport(ports, changedRun(run, next, removed)));
+  return saveRunOrRetry(ports, run, next, removed);
 }
 
-const checkOutdated = async (ports: Ports, run: Run) =>
+const checkOutdated = async (ports: Ports, run: RunWithRequest) =>
   checkStillCurrent(ports, run, await readHead(ports.table, runScope(run)));
 
 /** Returns undefined on a code host error. */
 async function ignoreHostErrors<T>(
   ports: Pick<Ports, 'redactor' | 'log'>,
-  run: Run,
+  run: RunWithRequest,
   call: () => Promise<T>,
 ): Promise<T | undefined> {
   try {
@@ -171,7 +179,7 @@ async function ignoreHostErrors<T>(
 /** Sends the execution to the Guard state. Returns false if no task is waiting. */
 async function signalApproved(
   ports: Pick<Ports, 'machine' | 'clock'>,
-  run: Run,
+  run: RunWithRequest,
   { token }: ApprovalRequest,
 ): Promise<boolean> {
   if (token === undefined) return (await startExecution(ports, run)) === 'started';
@@ -180,9 +188,9 @@ async function signalApproved(
 
 async function startCheckWithoutToken(
   ports: Pick<Ports, 'table' | 'queues' | 'clock' | 'ids'>,
-  run: Run,
+  run: RunWithRequest,
 ): Promise<void> {
   const since = isoNow(ports.clock);
-  await saveRunOrRetry(ports, run, { phase: 'guarding', status: 'open', since, step: freedStep(run) });
+  await saveRunOrRetry(ports, run, { phase: 'guarding', status: 'open', since, progress: { step: freedStep(run) } });
   await queueStep(ports, run);
 }

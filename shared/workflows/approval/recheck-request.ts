@@ -23,8 +23,8 @@ async function refusal(
   run: Run,
   policy: Policy,
 ): Promise<Problem | undefined> {
-  const { ticked } = run.options;
-  if (ticked && ticked.expiresAt <= ports.clock.now())
+  const { dashboardRequest } = run.request.options;
+  if (dashboardRequest && dashboardRequest.expiresAt <= ports.clock.now())
     return {
       code: 'EXPIRED',
       message: 'The dashboard request expired. Nothing was applied.',

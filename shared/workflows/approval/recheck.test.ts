@@ -36,8 +36,7 @@ describe('with recheck', () => {
     expect(run).toMatchObject({
       phase: 'done',
       outcome: 'complete',
-      question: { q: 1, digest: asked.question?.digest },
-      recheck: { q: 1, holds: true },
+      approval: { request: { q: 1, digest: asked.approval.request?.digest }, recheck: { q: 1, holds: true } },
     });
     expect(harness.provider.names()).toEqual(['x=2', 'y=1']);
     expect((await harness.report(run.id)).stops).toBeUndefined();
@@ -52,21 +51,21 @@ describe('with recheck', () => {
     harness.provider.remove('x');
     const writes = harness.provider.writes.length;
     const again = await answer(harness, asked);
-    expect(again).toMatchObject({ phase: 'awaiting', question: { q: 2 } });
+    expect(again).toMatchObject({ phase: 'awaiting', approval: { request: { q: 2 } } });
     expect(harness.provider.writes).toHaveLength(writes);
     const [stop] = (await harness.report(again.id)).stops ?? [];
     expect(stop).toEqual({
       round: 1,
       step: 'guard',
       cause: 'drift',
-      approved: asked.question?.digest,
-      replanned: again.question?.digest,
+      approved: asked.approval.request?.digest,
+      replanned: again.approval.request?.digest,
       differs: true,
       different: [{ line: 'a', resource: 'thing:x', what: 'changed' }],
     });
     expect(plannedIn(harness, again).lines[0]?.effects).toMatchObject([{ action: 'create' }]);
     expect(announced(harness)).toMatchObject([
-      { id: `${again.id}/1`, cause: 'drift', replanned: again.question?.digest, differs: true },
+      { id: `${again.id}/1`, cause: 'drift', replanned: again.approval.request?.digest, differs: true },
     ]);
     const done = await answer(harness, again);
     expect(done.outcome).toBe('complete');
@@ -83,12 +82,12 @@ describe('with recheck', () => {
       harness.provider.remove('x');
       harness.bus.refuses = refuses;
       const again = await answer(harness, asked);
-      expect(again).toMatchObject({ phase: 'awaiting', question: { q: 2 } });
+      expect(again).toMatchObject({ phase: 'awaiting', approval: { request: { q: 2 } } });
       if (refuses === 2) expect(announced(harness)).toEqual([]);
       await answer(harness, again, 'reject');
       await harness.sweep();
       expect(announced(harness)).toMatchObject([
-        { id: `${again.id}/1`, cause: 'drift', replanned: again.question?.digest, differs: true },
+        { id: `${again.id}/1`, cause: 'drift', replanned: again.approval.request?.digest, differs: true },
       ]);
     }
   });
@@ -101,11 +100,17 @@ describe('with recheck', () => {
     harness.provider.edit('x', 'by another hand');
     const writes = harness.provider.writes.length;
     const again = await answer(harness, asked);
-    expect(again).toMatchObject({ phase: 'awaiting', question: { q: 2 } });
+    expect(again).toMatchObject({ phase: 'awaiting', approval: { request: { q: 2 } } });
     expect(harness.provider.writes).toHaveLength(writes);
     const { stops } = await harness.report(again.id);
     expect(stops).toMatchObject([
-      { step: 'a', cause: 'drift', differs: false, replanned: again.question?.digest, moved: [{ paths: ['value'] }] },
+      {
+        step: 'a',
+        cause: 'drift',
+        differs: false,
+        replanned: again.approval.request?.digest,
+        moved: [{ paths: ['value'] }],
+      },
     ]);
     expect(announced(harness)).toHaveLength(1);
     expect((await answer(harness, again)).outcome).toBe('complete');
@@ -140,7 +145,7 @@ describe('with recheck', () => {
     const waiting = await answer(harness, await nextRun(harness, 'one', chain));
     expect(waiting.phase).toBe('waiting');
     const run = await deployedTo(harness, waiting, 'one');
-    expect(run).toMatchObject({ phase: 'done', outcome: 'complete', question: { q: 1 } });
+    expect(run).toMatchObject({ phase: 'done', outcome: 'complete', approval: { request: { q: 1 } } });
     expect(consistencyViolations(harness)).toEqual([]);
   });
 
@@ -167,9 +172,8 @@ describe('with recheck', () => {
     expect(run).toMatchObject({
       phase: 'done',
       outcome: 'complete',
-      question: { q: 1 },
+      approval: { request: { q: 1 }, recheck: { round: 3, fence: 100 } },
       round: 3,
-      recheck: { round: 3, fence: 100 },
     });
     expect(harness.provider.names()).toEqual(['x=2', 'y=1']);
   });
@@ -187,7 +191,7 @@ describe('recheck', () => {
     const id = await harness.push('one', one);
     await harness.quiet();
     const run = await answer(harness, await harness.run(id));
-    expect([run.outcome, run.recheck?.holds === true]).toEqual(['complete', on]);
+    expect([run.outcome, run.approval.recheck?.holds === true]).toEqual(['complete', on]);
   });
 });
 
@@ -201,7 +205,7 @@ describe('without recheck', () => {
     ]);
     harness.provider.remove('x');
     const again = await answer(harness, asked);
-    expect(again).toMatchObject({ phase: 'awaiting', question: { q: 2 } });
+    expect(again).toMatchObject({ phase: 'awaiting', approval: { request: { q: 2 } } });
     expect(harness.provider.names()).toEqual(['y=1']);
     expect((await harness.report(again.id)).stops).toMatchObject([{ step: 'a', cause: 'drift', differs: true }]);
   });

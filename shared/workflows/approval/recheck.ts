@@ -4,7 +4,9 @@ import { takeLease } from '../../lifecycle/prepare/take-lease.ts';
 import { findChangedValues } from '../../model/approval/differences.ts';
 import { findPlanDocument, ledgerVersions, type PlanDocument } from '../../model/approval/plan-document.ts';
 import type { HeldLease } from '../../model/ledger/held-lease.ts';
-import type { Run } from '../../model/run/run.ts';
+import type { RecheckingRun, Run, RunWithRequest } from '../../model/run/run.ts';
+import type { ConsumedApproval } from '../../model/run/run-approval.ts';
+import type { RunUpdate } from '../../model/run/run-change.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { requiresRecheck } from '../../policy/policy.ts';
 import { isStack } from '../../runtime/line-call.ts';
@@ -18,7 +20,7 @@ import { logEvent } from '../../store/runs/run-log.ts';
 import { freedStep, saveRunOrRetry } from '../../store/runs/run-store.ts';
 import { isoNow } from '../../time/timestamps.ts';
 import { type ApprovedWork, loadApprovedWork } from './approved-work.ts';
-import { type ConsumedApproval, endIfRejectedMeanwhile, logBreakGlass } from './consume-approval.ts';
+import { approvalProgress, endIfRejectedMeanwhile, logBreakGlass } from './consume-approval.ts';
 
 /**
  * A recheck plans every line again under the lease, in its own round, before anything is applied. If the changes match, the run returns to the
@@ -31,41 +33,41 @@ export function needsRecheck(
   { decisions, q }: ConsumedApproval,
   lease: HeldLease,
 ): boolean {
-  const { recheck } = run;
+  const { recheck } = run.approval;
   const done =
     recheck?.q === q && recheck.holds === true && (recheck.round < run.round || recheck.fence === lease.fence);
   // mutation-point: approval.recheck
-  return decisions.length > 0 && !done && requiresRecheck(policy, run.protects ?? [run.environment]);
+  return decisions.length > 0 && !done && requiresRecheck(policy, run.settings.protects ?? [run.environment]);
 }
 
 /** Consumes the approval whatever the recheck finds. From here on, only `cancel` stops the run. */
 export async function beginRecheck(
   ports: Ports,
-  run: Run,
-  honoured: ConsumedApproval,
+  run: RunWithRequest,
+  consumed: ConsumedApproval,
   lease: HeldLease,
   approvedWork: ApprovedWork,
 ): Promise<void> {
-  await closeApprovalRequest(ports, { ...honoured, run: run.id });
+  await closeApprovalRequest(ports, { ...consumed, run: run.id });
   const round = run.round + 1;
-  const recheck = { q: honoured.q, round, fence: lease.fence };
-  await logBreakGlass(ports, run, honoured);
+  const recheck = { q: consumed.q, round, fence: lease.fence };
+  await logBreakGlass(ports, run, consumed);
   const begun = await saveRunOrRetry(
     ports,
     run,
-    { phase: 'preparing', round, recheck, honoured: { ...honoured, round } },
-    ['cursor'],
+    { phase: 'preparing', round, approval: { recheck, consumed: { ...consumed, round } } },
+    ['progress.cursor'],
   );
-  if (await endIfRejectedMeanwhile(ports, begun, run.honoured, approvedWork.policy)) return;
-  await logEvent(ports, begun, 'rechecking', { detail: honoured.digest });
+  if (await endIfRejectedMeanwhile(ports, begun, run.approval.consumed, approvedWork.policy)) return;
+  await logEvent(ports, begun, 'rechecking', { detail: consumed.digest });
   await inspectAgain(ports, begun, approvedWork);
 }
 
 /** Resumes an interrupted recheck. If the lease was lost meanwhile, the approval check starts over. */
-export async function resumeRecheck(ports: Ports, run: Run): Promise<void> {
+export async function resumeRecheck(ports: Ports, run: RunWithRequest): Promise<void> {
   const held = await takeLease(ports, run);
   if (!held) return;
-  if (held.lease.fence !== run.recheck?.fence) return returnToApprovalCheck(ports, run, {});
+  if (held.lease.fence !== run.approval.recheck?.fence) return returnToApprovalCheck(ports, run, {});
   const approvedWork = await loadApprovedWork(ports, run);
   if (approvedWork) await inspectAgain(ports, run, approvedWork);
 }
@@ -77,16 +79,22 @@ async function inspectAgain(
 ): Promise<void> {
   const state = ledgerVersions(await readLedger(ports.table, runScope(run)));
   await ports.objects.put(planStateKey(run), JSON.stringify(state), { ifAbsent: true });
-  await approvedWork.plan(run, run.protects ?? [run.environment]);
+  await approvedWork.plan(run, run.settings.protects ?? [run.environment]);
 }
 
 async function returnToApprovalCheck(
   ports: Pick<Ports, 'table' | 'queues' | 'clock' | 'ids'>,
-  run: Run,
-  change: Pick<Run, 'recheck'> | object,
+  run: RunWithRequest,
+  change: Pick<RunUpdate, 'approval'>,
 ): Promise<void> {
   const since = isoNow(ports.clock);
-  await saveRunOrRetry(ports, run, { ...change, phase: 'guarding', status: 'open', since, step: freedStep(run) });
+  await saveRunOrRetry(ports, run, {
+    ...change,
+    phase: 'guarding',
+    status: 'open',
+    since,
+    progress: { step: freedStep(run) },
+  });
   await queueStep(ports, run);
 }
 
@@ -107,22 +115,22 @@ function haveStackValuesChanged(ports: Pick<Ports, 'registry'>, approved: PlanDo
  */
 export async function evaluateRecheck(
   ports: BasePorts & Pick<Ports, 'objects' | 'registry'>,
-  run: Run,
+  run: RecheckingRun,
   document: PlanDocument,
   digest: string,
 ): Promise<RecheckResult> {
-  const { honoured, recheck } = run as Run & { honoured: ConsumedApproval; recheck: NonNullable<Run['recheck']> };
-  const approved = await findPlanDocument(ports.objects, honoured.digest);
+  const { consumed, recheck } = run.approval;
+  const approved = await findPlanDocument(ports.objects, consumed.digest);
   if (!approved.document) return { problem: approved.problem };
   const found = compareReplanned(approved.document, document, digest);
   if (!found.differs && !haveStackValuesChanged(ports, approved.document, document)) {
-    await returnToApprovalCheck(ports, run, { recheck: { ...recheck, holds: true } });
+    await returnToApprovalCheck(ports, run, { approval: { recheck: { ...recheck, holds: true } } });
     return undefined;
   }
   // The stale record belongs to the approved round, not the recheck round.
   await recordStale(ports, { ...run, round: run.round - 1 }, 'guard', 'drift', found);
-  const saved = await saveRunOrRetry(ports, run, {}, ['honoured', 'recheck', 'cursor']);
-  await logEvent(ports, saved, 'plan.stale', { detail: honoured.digest });
+  const saved = await saveRunOrRetry(ports, run, {}, approvalProgress);
+  await logEvent(ports, saved, 'plan.stale', { detail: consumed.digest });
   await releaseAndWake(ports, saved);
   return { run: saved };
 }

@@ -15,34 +15,35 @@ import { isoNow } from '../../time/timestamps.ts';
  */
 // mutation-point: replan.start
 export async function replan(ports: BasePorts & Pick<Ports, 'machine'>, run: Run): Promise<void> {
-  const { question, guard } = run;
+  const { approval } = run;
   // mutation-point: replan.close-request
-  if (question) await closeApprovalRequest(ports, { ...question, run: run.id });
+  if (approval.request) await closeApprovalRequest(ports, { ...approval.request, run: run.id });
   const since = isoNow(ports.clock);
   const round = run.round + 1;
   const step = freedStep(run);
   // mutation-point: replan.execution-name
-  const execution = guard === undefined ? `${run.id}-${round}` : run.execution;
+  const execution = approval.checkTask === undefined ? `${run.id}-${round}` : run.approval.execution;
   const applied =
-    run.phase === 'applying' && run.honoured && (await hasApplied(ports, run))
-      ? { appliedUnder: run.honoured.fence }
+    run.phase === 'applying' && run.approval.consumed && (await hasApplied(ports, run))
+      ? { appliedUnder: run.approval.consumed.fence }
       : {};
   const next = {
     phase: 'preparing' as const,
     round,
     status: 'open',
     since,
-    step,
-    ...applied,
-    ...(execution === undefined ? {} : { execution }),
+    progress: { step, ...applied },
+    approval: execution === undefined ? {} : { execution },
   };
   // mutation-point: replan.save
-  const raised = await saveRunOrRetry(ports, run, next, ['honoured', 'cursor']);
-  await logEvent(ports, raised, 'plan.stale', { detail: question?.digest ?? '' });
+  const raised = await saveRunOrRetry(ports, run, next, ['approval.consumed', 'progress.cursor']);
+  await logEvent(ports, raised, 'plan.stale', { detail: approval.request?.digest ?? '' });
   await releaseAndWake(ports, raised);
-  const resumed = guard !== undefined && (await ports.machine.succeed(guard.token, { next: 'replan' })) === 'done';
+  const resumed =
+    approval.checkTask !== undefined &&
+    (await ports.machine.succeed(approval.checkTask.token, { next: 'replan' })) === 'done';
   if (!resumed)
-    await ports.machine.start(raised.execution as string, {
+    await ports.machine.start(raised.approval.execution as string, {
       enter: 'replan',
       run: run.id,
       group: run.repository.id,

@@ -16,7 +16,7 @@ function harness(): Harness {
 }
 
 const comments = (on: Harness): string[] => [...on.code.comments.values()].map((comment) => JSON.stringify(comment));
-const digestOf = (run: Run): string => run.question?.digest ?? 'no question';
+const digestOf = (run: Run): string => run.approval.request?.digest ?? 'no question';
 
 describe('requesting approval', () => {
   test('stores the displayed changes, digest and expiry', async () => {
@@ -24,7 +24,7 @@ describe('requesting approval', () => {
     const run = await on.release(7, 'one', gated);
     expect(await on.report(run.id)).toMatchObject({
       status: 'awaiting',
-      question: { digest: digestOf(run), expiresAt: new Date(run.question?.expiresAt ?? 0).toISOString() },
+      question: { digest: digestOf(run), expiresAt: new Date(run.approval.request?.expiresAt ?? 0).toISOString() },
       lines: [
         { id: 'a', status: 'create', changes: [{ kind: 'create' }] },
         { id: 'b', status: 'create', changes: [{ kind: 'create' }] },

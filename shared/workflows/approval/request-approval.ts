@@ -41,8 +41,8 @@ export async function finishPlanning(ports: Ports, run: Run, planned: readonly R
   if (since) return closeEarly(ports, run, 'stale', since.message, since);
   if (roundStatus(run, lines) === 'failed') return endFailedPlan(ports, run, lines);
   const plan = await buildAndStorePlan(ports, run, lines);
-  const { ticked } = run.options;
-  const dashboardCheck = ticked && (await compareWithRequested(ports, ticked, plan.document));
+  const { dashboardRequest } = run.request.options;
+  const dashboardCheck = dashboardRequest && (await compareWithRequested(ports, dashboardRequest, plan.document));
   if (dashboardCheck && 'stale' in dashboardCheck)
     return closeEarly(ports, run, 'stale', dashboardCheck.stale.message, dashboardCheck.stale);
   if (!isRechecking(run)) return requestApproval(ports, run, lines, plan, dashboardCheck?.left);
@@ -64,33 +64,39 @@ async function requestApproval(
   await announceStalePlans(ports, run);
   await recordPlanDiffs(ports, digest, lines);
   // mutation-point: request.number
-  const q = (run.question?.q ?? 0) + 1;
+  const q = (run.approval.request?.q ?? 0) + 1;
   // In an unprotected environment the dashboard request authorizes the run. The approval check validates it.
-  const needsNoApproval = !wouldWrite(document) || (isDashboardRun(run) && run.protects?.length === 0);
+  const needsNoApproval = !wouldWrite(document) || (isDashboardRun(run) && run.settings.protects?.length === 0);
   const expiresAt =
-    (needsNoApproval ? run.options.ticked?.expiresAt : undefined) ?? ports.clock.now() + (run.expiresMs ?? 0);
-  const question = { q, digest, expiresAt };
+    (needsNoApproval ? run.request.options.dashboardRequest?.expiresAt : undefined) ??
+    ports.clock.now() + (run.settings.expiresMs ?? 0);
+  const request = { q, digest, expiresAt };
+  const requesting = { ...run, approval: { ...run.approval, request } };
   const step = freedStep(run);
   const warningUpdate =
-    left === undefined ? {} : { warnings: [...(run.warnings ?? []).filter(({ code }) => code !== left.code), left] };
+    left === undefined
+      ? {}
+      : { warnings: [...(run.progress.warnings ?? []).filter(({ code }) => code !== left.code), left] };
   if (needsNoApproval) {
-    const honoured = { q, digest, expiresAt, decisions: [], fence: 0, round: run.round };
-    await saveRunOrRetry(ports, run, { phase: 'guarding', question, honoured, status: 'open', step, ...warningUpdate });
+    const consumed = { ...request, decisions: [], fence: 0, round: run.round };
+    await saveRunOrRetry(ports, requesting, {
+      phase: 'guarding',
+      status: 'open',
+      approval: { request, consumed },
+      progress: { step, ...warningUpdate },
+    });
     return queueStep(ports, run);
   }
-  const execution = run.execution ?? `${run.id}-${run.round}`;
-  const report = await storeRequestReport(ports, run, question, lines);
+  const execution = run.approval.execution ?? `${run.id}-${run.round}`;
+  const report = await storeRequestReport(ports, run, request, lines);
   await recordPlanOnDashboard(ports, run, lines);
   const since = isoTime(expiresAt);
-  const parked = await saveRunOrRetry(ports, run, {
+  const parked = await saveRunOrRetry(ports, requesting, {
     phase: 'awaiting',
-    question,
-    execution,
     status: 'awaiting',
     since,
-    step,
-    report,
-    ...warningUpdate,
+    approval: { request, execution },
+    progress: { step, report, ...warningUpdate },
   });
   if (await publishApprovalRequest(ports, parked)) await enterApprovalState(ports, parked);
 }

@@ -13,7 +13,8 @@ import { step } from '../../adapters/manual/step.ts';
 import { createRegistry } from '../../adapters/registry.ts';
 import { confirmStep, findStep } from '../../intake/requests/confirm-line.ts';
 import type { Op } from '../../model/op/op.ts';
-import type { Run, RunOptions } from '../../model/run/run.ts';
+import type { Run } from '../../model/run/run.ts';
+import type { RunOptions } from '../../model/run/run-request.ts';
 import type { Item } from '../../ports/table.ts';
 import { grantLease, readLease } from '../../store/lease/lease.ts';
 import { readHead } from '../../store/ledger/head.ts';
@@ -152,7 +153,10 @@ describe('a recovery', () => {
     const harness = await released();
     await overwriteReceipt(harness, JSON.stringify({ format: 2, run: 'newer', ledger: [] }));
     await lose(harness);
-    expect(await recover(harness)).toMatchObject({ outcome: 'failed', problem: { code: 'RECEIPT_VERSION' } });
+    expect(await recover(harness)).toMatchObject({
+      outcome: 'failed',
+      progress: { problem: { code: 'RECEIPT_VERSION' } },
+    });
     expect(await held(harness)).toEqual([]);
   });
 
@@ -165,7 +169,10 @@ describe('a recovery', () => {
     expect(await does(harness, run)).toEqual(['keep a', 'restore b']);
     expect(await held(harness)).toEqual(['b z']);
     await damage(harness, 'LEDGER#a', { format: 2 });
-    expect(await recover(harness)).toMatchObject({ outcome: 'failed', problem: { code: 'RECEIPT_VERSION' } });
+    expect(await recover(harness)).toMatchObject({
+      outcome: 'failed',
+      progress: { problem: { code: 'RECEIPT_VERSION' } },
+    });
   });
 
   test('replaces a corrupt ledger line and head', async () => {
@@ -191,7 +198,7 @@ describe('a recovery', () => {
     expect(await does(harness, await recover(harness, {}))).toEqual(['keep a', 'keep b', 'lost q']);
     expect(await recover(harness)).toMatchObject({
       outcome: 'failed',
-      problem: { code: 'RECEIPT_CORRUPT', message: expect.stringContaining('LEDGER#q') },
+      progress: { problem: { code: 'RECEIPT_CORRUPT', message: expect.stringContaining('LEDGER#q') } },
     });
   });
 
@@ -285,15 +292,18 @@ describe('a recovery', () => {
     const harness = await released();
     await lose(harness, ({ sk }) => sk === 'LEDGER#b');
     await grantLease(harness.world(), scope, 'an active run');
-    expect(await recover(harness)).toMatchObject({ outcome: 'failed', problem: { code: 'LOCK_HELD' } });
+    expect(await recover(harness)).toMatchObject({ outcome: 'failed', progress: { problem: { code: 'LOCK_HELD' } } });
     expect(await held(harness)).toEqual(['a x', 'a y']);
   });
 
   test('changes nothing without a readable receipt', async () => {
     const harness = createHarness();
-    expect(await recover(harness)).toMatchObject({ outcome: 'failed', problem: { code: 'NOT_FOUND' } });
+    expect(await recover(harness)).toMatchObject({ outcome: 'failed', progress: { problem: { code: 'NOT_FOUND' } } });
     await harness.bucket.objects.put(latestKey(path), 'nothing of ours', { ifAbsent: true });
-    expect(await recover(harness)).toMatchObject({ outcome: 'failed', problem: { code: 'RECEIPT_CORRUPT' } });
+    expect(await recover(harness)).toMatchObject({
+      outcome: 'failed',
+      progress: { problem: { code: 'RECEIPT_CORRUPT' } },
+    });
     expect(stored(harness, () => true)).toEqual([]);
   });
 

@@ -40,7 +40,7 @@ import { type Survey, surveyScope } from './survey.ts';
 export async function recover(ports: Ports, run: Run): Promise<void> {
   try {
     const good = await findReadableReceipt(ports.objects, scopePath(runAddress(run)));
-    await (run.options.confirmed ? rebuild(ports, run, good) : previewRecovery(ports, run, good));
+    await (run.request.options.confirmed ? rebuild(ports, run, good) : previewRecovery(ports, run, good));
   } catch (error) {
     const problem = problemOf(error);
     if (!['NOT_FOUND', 'RECEIPT_CORRUPT', 'RECEIPT_VERSION'].includes(problem.code)) throw error;
@@ -75,7 +75,7 @@ async function rebuild(ports: Ports, run: Run, good: ReadableReceipt): Promise<v
   if (!grant.granted)
     return closeEarly(ports, run, 'failed', 'Another run holds the lease on this scope.', leaseHeld(grant.current));
   const surviving = await surveyScope(ports.table, scope);
-  const guard = deadline(ports.clock, run.step?.until ?? 0, grant.lease.deadline);
+  const guard = deadline(ports.clock, run.progress.step?.until ?? 0, grant.lease.deadline);
   const job: RecoveryContext = { ports, run: run.id, at: runAddress(run), lease: grant.lease, guard };
   await recoverHead(job, good.receipt, surviving.head);
   const lines: Recovery['lines'][number][] = [];
@@ -161,5 +161,9 @@ function linesNotInReceipt({ receipt }: ReadableReceipt, { lines }: Survey): Rec
 function withChainWarning(run: Run, { broken }: ReadableReceipt): Run {
   const warning: Problem[] =
     broken === undefined ? [] : [{ code: 'RECEIPT_CORRUPT', message: `The receipt chain is broken: ${broken}.` }];
-  return { ...run, kind: 'recover', warnings: [...(run.warnings ?? []), ...warning] };
+  return {
+    ...run,
+    kind: 'recover',
+    progress: { ...run.progress, warnings: [...(run.progress.warnings ?? []), ...warning] },
+  };
 }

@@ -10,7 +10,7 @@ import { ensureHead } from '../../store/ledger/head.ts';
 
 /** Takes the lease and creates the scope's head. Returns the fence, or undefined if the run must check its commit first. */
 export async function takeLeaseEarly(ports: Ports, run: Run): Promise<number | undefined> {
-  if (!run.leaseFirst || run.round > 1 || run.kind !== undefined) return undefined;
+  if (!run.request.leaseFirst || run.round > 1 || run.kind !== undefined) return undefined;
   const lease = await readLease(ports, runScope(run));
   // Only a run whose commit is known to be current may take over an expired lease.
   if (lease && !lease.released && lease.holder !== run.id) return undefined;

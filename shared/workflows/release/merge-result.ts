@@ -24,7 +24,7 @@ export async function atMergeResult(ports: Ports, run: Run): Promise<Ports | und
       codeHost: { ...codeHost, file, archive: (repository, commit) => codeHost.archive(repository, source(commit)) },
     };
   }
-  if (result === 'pending' && ports.clock.now() - Date.parse(run.startedAt) < longestWaitMs) {
+  if (result === 'pending' && ports.clock.now() - Date.parse(run.request.startedAt) < longestWaitMs) {
     await freeStep(ports, run);
     await queueStep(ports, run, pollSeconds);
   } else {

@@ -7,6 +7,7 @@ import { ledgerVersions } from '../../model/approval/plan-document.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import type { Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
+import type { RunSettings } from '../../model/run/run-settings.ts';
 import { approversOfAll, channelsOf, environmentPolicy, expiresOf, quorumOf, slackOf } from '../../policy/policy.ts';
 import { publishStart } from '../../reporting/publish/publish.ts';
 import { isStack } from '../../runtime/line-call.ts';
@@ -44,15 +45,14 @@ export async function planForApproval(
   requestedEffects?: ReadonlyMap<string, readonly Effect[]>,
 ): Promise<void> {
   const inputs = { recipes: loaded.recipes !== undefined, stacks: loaded.lines.some((line) => isStack(ports, line)) };
-  const unreleased = run.unreleased ?? (await findUnreleased(ports, run, inputs));
+  const unreleased = run.approval.unreleased ?? (await findUnreleased(ports, run, inputs));
   await prepareLines(ports, run, loaded, {
-    ...(unreleased && { unreleased }),
     kind: 'apply',
     warnings: loaded.warnings,
-    gated: true,
+
     ...(requestedEffects ? { approved: requestedEffects } : {}),
-    ...approvalSettings(ports, loaded.policy, protects, run),
-    ...(await storeHostSnapshot(ports, run, loaded.source)),
+    settings: approvalSettings(ports, loaded.policy, protects, run),
+    approval: { ...(unreleased && { unreleased }), ...(await storeHostSnapshot(ports, run, loaded.source)) },
   });
 }
 
@@ -61,20 +61,21 @@ export function approvalSettings(
   { mode }: Pick<Ports, 'mode'>,
   policy: Policy,
   protects: readonly string[],
-  run: Pick<Run, 'environment' | 'leaseTtlMs'>,
-): Pick<Run, 'protects' | 'expiresMs' | 'approvers' | 'required' | 'allowSelf' | 'channels' | 'slack' | 'leaseTtlMs'> {
+  run: Pick<Run, 'environment' | 'settings'>,
+): RunSettings {
   const expires = protects.map((environment) => expiresOf(policy, environment));
   const approvers = approversOfAll(policy, protects);
   const channels = channelsOf(policy, protects);
   const slack = slackOf(policy, protects);
   // Keep the first round's lease duration, since the lease may already be held.
-  const leaseTtlMs = run.leaseTtlMs ?? environmentPolicy(policy, run.environment).leaseTtlMs;
+  const leaseTtlMs = run.settings.leaseTtlMs ?? environmentPolicy(policy, run.environment).leaseTtlMs;
   const optional = {
     ...(approvers && { approvers }),
     ...(slack && { slack }),
     ...(leaseTtlMs !== undefined && { leaseTtlMs }),
   };
   return {
+    gated: true,
     protects,
     ...(expires.length > 0 && { expiresMs: Math.min(...expires) }),
     ...optional,

@@ -64,9 +64,11 @@ export async function prepareApply(base: Ports, run: Run): Promise<void> {
 /** @param earlyFence the fence under which the commit was found to be current, if the run took the lease first. */
 async function chooseGate(ports: Ports, run: Run, loaded: LoadedPlan, earlyFence?: number): Promise<void> {
   // A run that once required approval still does, even if policy has been relaxed.
-  const protects = [...new Set([...(run.protects ?? []), ...protectedEnvironments(ports, run, loaded)])].sort();
+  const protects = [
+    ...new Set([...(run.settings.protects ?? []), ...protectedEnvironments(ports, run, loaded)]),
+  ].sort();
   // The policy may have changed since the event.
-  const needsOtherLease = protects.length > 0 || withLeaseTtl(run, loaded.policy).leaseTtlMs !== undefined;
+  const needsOtherLease = protects.length > 0 || withLeaseTtl(run, loaded.policy).settings.leaseTtlMs !== undefined;
   if (earlyFence !== undefined && needsOtherLease) await releaseAndWake(ports, run);
   if (protects.length === 0) return applyWithoutApproval(ports, run, loaded, earlyFence);
   // Do not request approval, or supersede other runs, for a commit that the approval check would refuse.
@@ -100,17 +102,12 @@ async function applyWithoutApproval(base: Ports, initial: Run, loaded: LoadedPla
   ]);
   await takeScope(ports, run, held.lease, head);
   if (predecessor) await transferOwnership(ports, run, held.lease);
-  const { leaseTtlMs } = leased;
+  const { leaseTtlMs } = leased.settings;
   // The lines need not wait for GitHub: a late start never replaces the run's result on the check.
+  const settings = leaseTtlMs === undefined ? {} : { leaseTtlMs };
   await together([
     publishStart(ports, run),
-    prepareLines(
-      ports,
-      run,
-      loaded,
-      { kind: 'apply', warnings: loaded.warnings, ...(leaseTtlMs !== undefined && { leaseTtlMs }) },
-      held.lease,
-    ),
+    prepareLines(ports, run, loaded, { kind: 'apply', warnings: loaded.warnings, settings }, held.lease),
   ]);
 }
 

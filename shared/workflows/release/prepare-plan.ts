@@ -19,7 +19,7 @@ import { atMergeResult } from './merge-result.ts';
 /** A plan takes no lease. An outdated commit is planned with a warning. */
 export async function preparePlan(base: Ports, run: Run): Promise<void> {
   const { files } = await prefetchForStep(base, { ...run, plan: run.plan.path });
-  const ports = run.options.afterMerge ? await atMergeResult(files, run) : files;
+  const ports = run.request.options.afterMerge ? await atMergeResult(files, run) : files;
   if (!ports) return;
   const loaded = await loadPlanOrEndRun(ports, run);
   if (!loaded || !(await acceptsOptions(ports, run, loaded))) return;
@@ -29,14 +29,13 @@ export async function preparePlan(base: Ports, run: Run): Promise<void> {
   const predecessor = (await predecessorOf(ports, run)) ?? (await sourceOfMoves(ports, run, loaded));
   // Show the approvals that an apply would require.
   const protects = protectedEnvironments(ports, run, loaded);
-  const freeze = await findActiveFreeze(ports, { ...run, protects });
+  const freeze = await findActiveFreeze(ports, { ...run, settings: { protects } });
   const before = predecessor ? { predecessor: scopeKey(predecessor) } : {};
   const protection = protects.length > 0 ? { protects } : {};
   await prepareLines(ports, run, loaded, {
     kind: 'plan',
     warnings: [...loaded.warnings, ...stale, ...(freeze ? [frozenProblem(freeze)] : [])],
-    ...before,
-    ...protection,
+    settings: { ...before, ...protection },
   });
 }
 

@@ -33,15 +33,15 @@ export async function preparePrune(ports: Ports, initial: Run): Promise<void> {
     return closeEarly(ports, initial, 'complete', 'There is nothing to remove.');
   const invalid = keepsResources(initial) ? await invalidTransfer(ports, initial) : undefined;
   if (invalid) return closeEarly(ports, initial, 'failed', invalid.message, invalid);
-  if (!initial.options.confirmed) return showOrphans(ports, initial);
+  if (!initial.request.options.confirmed) return showOrphans(ports, initial);
   const held = await takeLease(ports, initial);
   if (!held) return;
   await verifyLedgerComplete(ports, initial);
   const ledger = await readLedger(ports.table, scope);
-  const { only, undo, restore } = initial.options;
+  const { only, undo, restore } = initial.request.options;
   const wanted = selectForRemoval(initial, ledger);
   // A run that already requested approval must replan to complete its stale record.
-  if (wanted.length === 0 && undo !== undefined && !restore && initial.protects === undefined)
+  if (wanted.length === 0 && undo !== undefined && !restore && initial.settings.protects === undefined)
     return closeEarly(ports, initial, 'complete', 'Nothing is left to undo.');
   const gate = await removalGate(ports, initial, wanted);
   if (gate.is === 'asked') return prepareRemovalForApproval(ports, initial, 'prune', ledger, gate);
@@ -74,13 +74,13 @@ async function showOrphans(ports: Ports, run: Run): Promise<void> {
 }
 
 async function invalidTransfer(ports: Pick<Ports, 'table'>, run: Run): Promise<Problem | undefined> {
-  if (run.options.moveTo?.plan.name === run.plan.name)
+  if (run.request.options.moveTo?.plan.name === run.plan.name)
     return {
       code: 'USAGE',
       message: `The resources are already in plan ${run.plan.name}.`,
       hint: 'To rename a line, change its id in the plan file and apply it.',
     };
-  const as = run.options.moveTo?.line;
+  const as = run.request.options.moveTo?.line;
   if (as !== undefined && !idPattern.test(as))
     return {
       code: 'USAGE',
@@ -96,7 +96,7 @@ async function invalidTransfer(ports: Pick<Ports, 'table'>, run: Run): Promise<P
 }
 
 const nothingToRemove = (run: Run, line: string, ledger: readonly LedgerLine[]): Problem =>
-  keepsResources(run) && !run.options.orphans ? notRecorded(line, ledger) : noOrphans(run, line, ledger);
+  keepsResources(run) && !run.request.options.orphans ? notRecorded(line, ledger) : noOrphans(run, line, ledger);
 
 function notRecorded(line: string, ledger: readonly LedgerLine[]): Problem {
   const lines = ledger.filter(({ entries }) => entries.length > 0).map((one) => one.line);
@@ -108,13 +108,13 @@ function notRecorded(line: string, ledger: readonly LedgerLine[]): Problem {
   };
 }
 
-function noOrphans({ options }: Run, line: string, ledger: readonly LedgerLine[]): Problem {
+function noOrphans({ request }: Run, line: string, ledger: readonly LedgerLine[]): Problem {
   const lines = ledger.filter(({ entries }) => entries.some(isOrphan)).map((one) => one.line);
   const where = lines.length === 0 ? 'This scope has no orphans.' : `Lines with orphans: ${listed(lines)}.`;
   const message = `Line ${quoted(line)} has no orphaned resources. ${where}`;
   if (!ledger.some((one) => one.line === line && one.entries.length > 0))
     return { code: 'USAGE', message, hint: 'Run `lockkeeper prune` to list orphans.' };
   // A line removed from the plan file is orphaned only once that plan is applied.
-  const hint = `Remove the line from the plan file and run \`lockkeeper apply\`, then \`lockkeeper ${options.forget ? 'forget --orphans' : 'prune'} ${shellQuote(line)}\`.`;
+  const hint = `Remove the line from the plan file and run \`lockkeeper apply\`, then \`lockkeeper ${request.options.forget ? 'forget --orphans' : 'prune'} ${shellQuote(line)}\`.`;
   return { code: 'USAGE', message, hint };
 }

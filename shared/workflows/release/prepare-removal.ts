@@ -15,6 +15,8 @@ import type { LedgerLine } from '../../model/ledger/entry.ts';
 import type { HeldLease } from '../../model/ledger/held-lease.ts';
 import type { Run } from '../../model/run/run.ts';
 import { keepsResources } from '../../model/run/run.ts';
+import type { RunRequest } from '../../model/run/run-request.ts';
+import type { RunSettings } from '../../model/run/run-settings.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { enterPhase } from '../../store/runs/enter-phase.ts';
 import { storeHostSnapshot } from '../../store/runs/host-snapshot.ts';
@@ -30,19 +32,24 @@ import { approvalSettings } from './plan-for-approval.ts';
  * with `--restore`). Includes the lines that an interrupted `move` has already emptied.
  */
 export function selectForRemoval(
-  { id, kind, intent, options }: Pick<Run, 'intent' | 'options'> & Partial<Pick<Run, 'id' | 'kind'>>,
+  {
+    id,
+    kind,
+    request,
+  }: Partial<Pick<Run, 'id' | 'kind'>> & { readonly request: Pick<RunRequest, 'intent' | 'options'> },
   ledger: readonly LedgerLine[],
 ): LedgerLine[] {
-  const isPrune = (kind ?? intent) === 'prune';
-  const lines = isPrune && options.only !== undefined ? ledger.filter(({ line }) => line === options.only) : ledger;
-  const [removes, restores] = [pruneFilter({ options }), restoredByUndo({ options })];
+  const isPrune = (kind ?? request.intent) === 'prune';
+  const { only } = request.options;
+  const lines = isPrune && only !== undefined ? ledger.filter(({ line }) => line === only) : ledger;
+  const [removes, restores] = [pruneFilter({ request }), restoredByUndo({ request })];
   return lines
     .map((line) =>
       isPrune ? { ...line, entries: line.entries.filter((entry) => removes(entry) || restores(entry)) } : line,
     )
     .filter(
       ({ entries, undoOutcome }) =>
-        entries.length > 0 || (options.moveTo !== undefined && id !== undefined && undoOutcome?.run === id),
+        entries.length > 0 || (request.options.moveTo !== undefined && id !== undefined && undoOutcome?.run === id),
     );
 }
 
@@ -71,16 +78,11 @@ export async function planRemoval(
   const entries = selected.flatMap((line) => line.entries);
   const removal = await removalLines(ports, run, ledger, selected, policy);
   const lines = removal.lines.map(({ spec }) => ({ spec, after: [] }));
-  const seen = await storeHostSnapshot(ports, run, text === undefined ? {} : { policy: text }).catch(
+  const approval = await storeHostSnapshot(ports, run, text === undefined ? {} : { policy: text }).catch(
     skipSnapshotIfCommitGone,
   );
-  const change = {
-    gated: true,
-    ...approvalSettings(ports, policy, protects, run),
-    ...seen,
-    ...removal.sources,
-  } as const;
-  const entered = await enterPhase(ports, run, { phase: 'planning', lines, change, fence: 0 });
+  const settings = { ...approvalSettings(ports, policy, protects, run), ...removal.sources };
+  const entered = await enterPhase(ports, run, { phase: 'planning', lines, change: { settings, approval }, fence: 0 });
   if (entered) await logEvent(ports, entered, 'prepared', { detail: `${entries.length} resources, approval required` });
 }
 
@@ -97,7 +99,7 @@ async function removalLines(
   ledger: readonly LedgerLine[],
   selected: readonly LedgerLine[],
   policy?: Policy,
-): Promise<{ readonly lines: readonly PhaseLine[]; readonly sources: Pick<Run, 'sources'> }> {
+): Promise<{ readonly lines: readonly PhaseLine[]; readonly sources: Pick<RunSettings, 'sources'> }> {
   if (keepsResources(run)) return { lines: destroyLines(selected, () => true), sources: {} };
   const stacks = await stacksOfRemoval(ports, run, selected, policy);
   // The redeploy of what an earlier round restored needs credentials too.
@@ -121,7 +123,7 @@ export async function startRemoval(
   approved?: ReadonlyMap<string, readonly Effect[]>,
 ): Promise<boolean> {
   const selected = selectForRemoval(initial, ledger);
-  const run = initial.options.moveTo ? await moveSelected(ports, initial, selected) : initial;
+  const run = initial.request.options.moveTo ? await moveSelected(ports, initial, selected) : initial;
   if (!run) return false;
   const removal = await removalLines(ports, run, ledger, selected);
   const lines = removal.lines.map(({ spec, after }) => ({
@@ -129,8 +131,9 @@ export async function startRemoval(
     after,
   }));
   const jobs = withRestoreRedeploys(run, lines, ledger, restoredByUndo(run));
-  const entered = await enterPhase(ports, run, { phase: 'applying', lines: jobs, change: removal.sources, fence });
+  const change = { settings: removal.sources };
+  const entered = await enterPhase(ports, run, { phase: 'applying', lines: jobs, change, fence });
   const detail = `${selected.flatMap((line) => line.entries).length} resources`;
-  if (entered) await logEvent(ports, entered, entered.tookOver ? 'took over' : 'prepared', { detail });
+  if (entered) await logEvent(ports, entered, entered.progress.tookOver ? 'took over' : 'prepared', { detail });
   return entered !== undefined;
 }

@@ -14,8 +14,10 @@ export async function prepareRequestedRun(ports: Ports, run: Run): Promise<void>
   const requested = await loadRequestedPlan(ports, run);
   if (!requested) return;
   const { loaded, effects } = requested;
-  const protects = [...new Set([...(run.protects ?? []), ...protectedEnvironments(ports, run, loaded)])].sort();
-  const freeze = run.round === 1 ? await findActiveFreeze(ports, { ...run, protects }) : undefined;
+  const protects = [
+    ...new Set([...(run.settings.protects ?? []), ...protectedEnvironments(ports, run, loaded)]),
+  ].sort();
+  const freeze = run.round === 1 ? await findActiveFreeze(ports, { ...run, settings: { protects } }) : undefined;
   if (freeze) return closeEarly(ports, run, 'failed', 'The environment is frozen.', frozenProblem(freeze));
   const past = await checkScopeHistory(ports, run, await readHead(ports.table, runScope(run)));
   if (past) return closeEarly(ports, run, past.is, past.why);

@@ -62,14 +62,14 @@ async function readOrphanDrift(
   const ledger = await readLedger(ports.table, scope);
   const lease = await readLease(ports, scope);
   const settled = (await readHead(ports.table, scope))?.settled?.fence ?? 0;
-  if (isLive(lease, ports.clock.now() - 2 * ports.timing.skew) || settled !== (run.asOf?.fence ?? 0)) return [];
+  if (isLive(lease, ports.clock.now() - 2 * ports.timing.skew) || settled !== (run.scan.asOf?.fence ?? 0)) return [];
   return findOrphans(ports, run, ledger, lines).drift;
 }
 
-const isPartial = ({ options }: Run): boolean => options.scan?.lines !== undefined;
+const isPartial = ({ request }: Run): boolean => request.options.scan?.lines !== undefined;
 
 function scanMetadata(run: Run, endedAt: string): Omit<Findings, 'lines' | 'beside'> {
-  const { id, repository, plan, environment, scope, commit, startedAt, options } = run;
+  const { id, repository, plan, environment, scope, commit, request } = run;
   return {
     run: id,
     repository,
@@ -77,10 +77,10 @@ function scanMetadata(run: Run, endedAt: string): Omit<Findings, 'lines' | 'besi
     environment,
     scope,
     commit,
-    by: options.scan?.by ?? 'person',
-    startedAt,
+    by: request.options.scan?.by ?? 'person',
+    startedAt: request.startedAt,
     endedAt,
-    asOf: run.asOf ?? { fence: 0, at: startedAt },
+    asOf: run.scan.asOf ?? { fence: 0, at: request.startedAt },
     ...(isPartial(run) ? { partial: true as const } : {}),
   };
 }
@@ -95,7 +95,7 @@ async function buildFindings(
   const scope = runScope(run);
   const known = await readDriftStates(ports.table, scope);
   const ledger = new Map((await readLedger(ports.table, scope)).map((line) => [line.line, line]));
-  const selection = run.options.scan?.lines;
+  const selection = run.request.options.scan?.lines;
   const found = scannedLines
     .filter(({ spec }) => selection === undefined || selection.includes(spec.id))
     .map((line) => buildLineFinding({ run, line, known: known.get(line.spec.id), ledger: ledger.get(line.spec.id) }));

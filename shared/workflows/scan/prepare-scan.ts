@@ -5,6 +5,7 @@ import { sourceOfMoves } from '../../lifecycle/transfer/follow-moves.ts';
 import { predecessorOf } from '../../lifecycle/transfer/transfer-ownership.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import type { Run } from '../../model/run/run.ts';
+import { changedRun } from '../../model/run/run-change.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { withDependencies } from '../../plan/with-dependencies.ts';
 import { environmentPolicy } from '../../policy/policy.ts';
@@ -22,16 +23,13 @@ import { publishScanFailure } from './finalize-scan.ts';
 export async function prepareScan(ports: Ports, initial: Run): Promise<void> {
   let run = initial;
   const head = await readHead(ports.table, runScope(run));
-  const asOf = run.asOf ?? { fence: head?.settled?.fence ?? 0, at: run.startedAt };
-  const loaded = await loadPlanOrEndRun(ports, run, (problem) =>
-    publishScanFailure(
-      ports,
-      { ...run, asOf, ...(run.options.scan?.by === 'person' ? {} : { watched: true }) },
-      problem,
-    ),
-  );
+  const asOf = run.scan.asOf ?? { fence: head?.settled?.fence ?? 0, at: run.request.startedAt };
+  const failed = changedRun(run, {
+    scan: { asOf, ...(run.request.options.scan?.by !== 'person' && { watched: true }) },
+  });
+  const loaded = await loadPlanOrEndRun(ports, run, (problem) => publishScanFailure(ports, failed, problem));
   if (!loaded) return;
-  const { scan } = run.options;
+  const { scan } = run.request.options;
   const { drift, slack } = environmentPolicy(loaded.policy, run.environment);
   if (scan?.by !== 'person' && !drift.enabled)
     return closeEarly(
@@ -44,7 +42,9 @@ export async function prepareScan(ports: Ports, initial: Run): Promise<void> {
   const wanted = scan?.lines ?? configuredLines(loaded.policy, run);
   // Store the selection, so that the findings are treated as partial.
   if (scan && wanted && !scan.lines)
-    run = await saveRunOrRetry(ports, run, { options: { ...run.options, scan: { ...scan, lines: wanted } } });
+    run = await saveRunOrRetry(ports, run, {
+      request: { options: { ...run.request.options, scan: { ...scan, lines: wanted } } },
+    });
   const lines = wanted === undefined ? loaded.lines : withDependencies(loaded.lines, wanted);
   const predecessor = (await predecessorOf(ports, run)) ?? (await sourceOfMoves(ports, run, loaded));
   const protects = protectedEnvironments(ports, run, loaded);
@@ -55,15 +55,16 @@ export async function prepareScan(ports: Ports, initial: Run): Promise<void> {
     {
       kind: 'drift',
       warnings: loaded.warnings,
-      asOf,
-      ...(slack ? { slack } : {}),
-      ...(drift.notify ? {} : { silent: true as const }),
-      ...(predecessor ? { predecessor: scopeKey(predecessor) } : {}),
-      ...(protects.length > 0 ? { protects } : {}),
+      scan: { asOf, ...(drift.notify ? {} : { silent: true }) },
+      settings: {
+        ...(slack ? { slack } : {}),
+        ...(predecessor ? { predecessor: scopeKey(predecessor) } : {}),
+        ...(protects.length > 0 ? { protects } : {}),
+      },
     },
   );
 }
 
 /** A scan requested by a user ignores `drift.lines`. */
-const configuredLines = (policy: Policy, { environment, options }: Run): readonly string[] | undefined =>
-  options.scan?.by === 'person' ? undefined : environmentPolicy(policy, environment).drift.lines;
+const configuredLines = (policy: Policy, { environment, request }: Run): readonly string[] | undefined =>
+  request.options.scan?.by === 'person' ? undefined : environmentPolicy(policy, environment).drift.lines;

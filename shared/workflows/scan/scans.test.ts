@@ -46,7 +46,7 @@ test('the first scan starts at the next poll, then once per interval', async () 
       kind: 'drift',
       scope: 'main',
       environment: 'preview',
-      options: { scan: { by: 'schedule' } },
+      request: { options: { scan: { by: 'schedule' } } },
     },
   ]);
   for (let look = 1; look <= 8; look += 1) {
@@ -65,7 +65,7 @@ test('missed intervals produce a single scan', async () => {
   await fire(harness);
   const [, second, ...more] = scans(harness);
   expect(more).toEqual([]);
-  expect(second?.options.scan?.slot).toBe(new Date(Date.parse(next) + 49 * hour).toISOString());
+  expect(second?.request.options.scan?.slot).toBe(new Date(Date.parse(next) + 49 * hour).toISOString());
 });
 
 test('duplicate events and messages start one scan (I10, P6)', async () => {

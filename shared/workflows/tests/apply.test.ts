@@ -86,7 +86,7 @@ describe('a pull request', () => {
   test('with an invalid plan fails before using a lease, secret or scope item', async () => {
     const harness = createHarness();
     const run = await harness.release(7, 'one', [{ id: 'a', op: 'thingies' }]);
-    expect(run).toMatchObject({ outcome: 'failed', problem: { code: 'OP_UNKNOWN' } });
+    expect(run).toMatchObject({ outcome: 'failed', progress: { problem: { code: 'OP_UNKNOWN' } } });
     expect(harness.memory.items().filter((item) => item.pk.startsWith('SCOPE#') && item.sk !== 'SURFACE')).toEqual([]);
   });
 });
@@ -183,7 +183,7 @@ test('a plan writes nothing to a provider and nothing of the scope (I4)', async 
 test('a run with a production line requests approval before taking the lease (I7)', async () => {
   const harness = createHarness();
   const run = await harness.release(7, 'one', [...chain, { id: 'p', things: { p: '1' }, environment: 'production' }]);
-  expect(run).toMatchObject({ phase: 'awaiting', gated: true });
+  expect(run).toMatchObject({ phase: 'awaiting', settings: { gated: true } });
   expect(harness.provider.writes).toEqual([]);
   expect(harness.memory.items().some((item) => item.sk === 'LEASE')).toBe(false);
 });

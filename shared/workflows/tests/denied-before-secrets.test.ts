@@ -27,7 +27,7 @@ describe('policy violations are refused before any secret is read', () => {
   ])('%s [SEC-16]', async (_, preview) => {
     const { harness: opened, asked } = harness(preview);
     const run = await opened.release(7, 'one', [{ id: 'a', things: { x: secret } }]);
-    expect(run).toMatchObject({ phase: 'done', outcome: 'failed', problem: { code: 'POLICY_DENIED' } });
+    expect(run).toMatchObject({ phase: 'done', outcome: 'failed', progress: { problem: { code: 'POLICY_DENIED' } } });
     expect(asked).toEqual([]);
     expect(opened.provider.calls).toEqual([]);
   });

@@ -25,9 +25,9 @@ describe('a destroy requires approval (I7)', () => {
   test('for a whole preview if one line changes a protected environment', async () => {
     const harness = createHarness();
     putPolicy(harness, policy(true));
-    expect((await released(harness, writing('staging'))).gated).toBe(true);
+    expect((await released(harness, writing('staging'))).settings.gated).toBe(true);
     const run = await harness.close(7, 'one');
-    expect(run).toMatchObject({ phase: 'awaiting', kind: 'destroy', protects: ['staging'] });
+    expect(run).toMatchObject({ phase: 'awaiting', kind: 'destroy', settings: { protects: ['staging'] } });
     expect(await harness.statuses(run.id)).toEqual({ a: 'delete', b: 'delete' });
     expect(harness.provider.names()).toEqual(['x=1', 'y=2']);
     expect(await answer(harness, run)).toMatchObject({ outcome: 'complete' });
@@ -46,7 +46,7 @@ describe('a destroy requires approval (I7)', () => {
     const destroy = await harness.command({ ...ids, intent: 'destroy' });
     await harness.quiet();
     const asked = await harness.run(destroy);
-    expect(asked).toMatchObject({ phase: 'awaiting', kind: 'destroy', protects: ['staging'] });
+    expect(asked).toMatchObject({ phase: 'awaiting', kind: 'destroy', settings: { protects: ['staging'] } });
     expect(harness.provider.names()).toEqual(['x=1', 'y=2']);
     expect(await answer(harness, asked, 'reject')).toMatchObject({ outcome: 'rejected' });
     expect(harness.provider.names()).toEqual(['x=1', 'y=2']);
@@ -82,7 +82,10 @@ describe('resources stay protected after their line moves to another environment
     expect((await harness.release(7, 'two', second)).outcome).toBe('complete');
     harness.clock.advance(1000);
     expect((await harness.release(7, 'three', second)).outcome).toBe('complete');
-    expect(await harness.close(7, 'three')).toMatchObject({ phase: 'awaiting', protects: ['production'] });
+    expect(await harness.close(7, 'three')).toMatchObject({
+      phase: 'awaiting',
+      settings: { protects: ['production'] },
+    });
     expect(harness.provider.names()).toEqual(['x=1', 'y=2']);
   });
 
@@ -95,7 +98,10 @@ describe('resources stay protected after their line moves to another environment
     await released(harness, [{ id: 'a', things: { x: '1' }, environment: 'staging' }]);
     expect((await harness.release(7, 'two', second)).outcome).toBe('complete');
     putPolicy(harness, broken);
-    expect(await harness.close(7, 'two')).toMatchObject({ outcome: 'failed', problem: { code: 'ENV_NOT_APPROVED' } });
+    expect(await harness.close(7, 'two')).toMatchObject({
+      outcome: 'failed',
+      progress: { problem: { code: 'ENV_NOT_APPROVED' } },
+    });
     expect(harness.provider.names()).toEqual(['x=1', 'y=2']);
   });
 
@@ -156,7 +162,7 @@ describe('a destroy with an invalid policy', () => {
     const run = await harness.close(7, 'one');
     expect(run).toMatchObject({
       outcome: 'failed',
-      problem: { code: 'ENV_NOT_APPROVED', message: expect.stringContaining('lockkeeper.yaml') },
+      progress: { problem: { code: 'ENV_NOT_APPROVED', message: expect.stringContaining('lockkeeper.yaml') } },
     });
     expect(harness.provider.names()).toEqual(['x=1', 'y=2']);
     putPolicy(harness, policy(false));
@@ -169,7 +175,7 @@ describe('a destroy with an invalid policy', () => {
     putPolicy(harness, policy(true));
     await released(harness, writing('staging'));
     putPolicy(harness, policy(false));
-    expect((await released(harness, writing('staging'))).gated).toBeUndefined();
+    expect((await released(harness, writing('staging'))).settings.gated).toBeUndefined();
     putPolicy(harness, broken);
     expect((await harness.close(7, 'one')).outcome).toBe('complete');
   });
@@ -178,7 +184,10 @@ describe('a destroy with an invalid policy', () => {
     const harness = createHarness();
     await released(harness, writing('production'));
     putPolicy(harness, broken);
-    expect(await harness.close(7, 'one')).toMatchObject({ outcome: 'failed', problem: { code: 'ENV_NOT_APPROVED' } });
+    expect(await harness.close(7, 'one')).toMatchObject({
+      outcome: 'failed',
+      progress: { problem: { code: 'ENV_NOT_APPROVED' } },
+    });
     expect(harness.provider.names()).toEqual(['x=1', 'y=2']);
   });
 

@@ -42,7 +42,7 @@ describe('the lease TTL', () => {
     const id = await opened.command({ commit: 'one' });
     await opened.quiet();
     const run = await opened.run(id);
-    expect(run).toMatchObject({ outcome: 'failed', problem: { code: 'POLICY_INVALID' } });
-    expect(run.problem?.message).toContain('this installation requires `18s` or more');
+    expect(run).toMatchObject({ outcome: 'failed', progress: { problem: { code: 'POLICY_INVALID' } } });
+    expect(run.progress.problem?.message).toContain('this installation requires `18s` or more');
   });
 });

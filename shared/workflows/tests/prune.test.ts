@@ -3,7 +3,7 @@ import { answer } from '../../../test/support/harness/approvals.ts';
 import { createHarness, type Harness, mona, scopeOf } from '../../../test/support/harness/harness.ts';
 import { consistencyViolations } from '../../../test/support/invariants/consistency.ts';
 import { LockkeeperError } from '../../errors/error.ts';
-import type { RunOptions } from '../../model/run/run.ts';
+import type { RunOptions } from '../../model/run/run-request.ts';
 import { readHead } from '../../store/ledger/head.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
 
@@ -92,7 +92,7 @@ describe('a prune', () => {
     const run = await prune(harness, { only: 'nope' });
     expect(run).toMatchObject({
       outcome: 'failed',
-      problem: { code: 'USAGE', message: expect.stringContaining('`a`, `b` and `c`') },
+      progress: { problem: { code: 'USAGE', message: expect.stringContaining('`a`, `b` and `c`') } },
     });
     expect(there(harness)).toEqual(['w', 'x', 'y', 'z']);
   });
@@ -125,7 +125,7 @@ describe('a prune', () => {
     );
     const run = await prune(harness);
     expect(run).toMatchObject({ outcome: 'failed' });
-    expect(run.resumeAt).toBeUndefined();
+    expect(run.timers.resumeAt).toBeUndefined();
     expect(there(harness)).toEqual(['x', 'y']);
     expect(
       (await readLedger(harness.memory.table, scopeOf(7)))
@@ -147,7 +147,7 @@ describe('a prune', () => {
       'version: 1\nenvironments: { preview: { protected: true } }\n',
     );
     const run = await prune(harness);
-    expect(run).toMatchObject({ phase: 'awaiting', kind: 'prune', protects: ['preview'] });
+    expect(run).toMatchObject({ phase: 'awaiting', kind: 'prune', settings: { protects: ['preview'] } });
     expect(there(harness)).toEqual(['w', 'x', 'y', 'z']);
     expect(await answer(harness, run)).toMatchObject({ outcome: 'complete' });
     expect(there(harness)).toEqual(['x']);

@@ -3,13 +3,14 @@ import { runAwaitingApproval, wake, writeDecision } from '../../../test/support/
 import { sweepFaults } from '../../../test/support/harness/fault-sweep.ts';
 import type { Harness } from '../../../test/support/harness/harness.ts';
 import { enableSlackApprovals } from '../../../test/support/harness/slack.ts';
+import { storedRun } from '../../../test/support/harness/stored-run.ts';
 import type { Run } from '../../model/run/run.ts';
 
 const robin = { name: 'robin', through: 'github' } as const;
 const changes = [{ id: 'a', things: { x: '1' } }];
 
 const isRun = (item: object): boolean => 'item' in item && item.item === 'run';
-const onlyRun = (harness: Harness): Run => harness.memory.items().find(isRun) as unknown as Run;
+const onlyRun = (harness: Harness): Run => storedRun(harness.memory.items().find(isRun));
 /** The replies to the only card. */
 const threadReplies = (harness: Harness): string[] => {
   const cards = harness.slack.cards();

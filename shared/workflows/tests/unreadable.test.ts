@@ -120,7 +120,7 @@ test('closing a pull request with an unreadable ledger deletes nothing and repor
   const harness = await prepared();
   await set('LEDGER#a', { entries: 'none' })(harness);
   const run = await harness.close(7, 'three');
-  expect(run).toMatchObject({ outcome: 'failed', problem: { code: 'RECEIPT_CORRUPT' } });
+  expect(run).toMatchObject({ outcome: 'failed', progress: { problem: { code: 'RECEIPT_CORRUPT' } } });
   expect(harness.provider.names()).toEqual(['x=1', 'y=1']);
   expect([...harness.code.comments.values()].some((body) => body.includes('RECEIPT_CORRUPT'))).toBe(true);
   expect(run.commit).toBe(commitOf('three'));

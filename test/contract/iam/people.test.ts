@@ -27,6 +27,7 @@ import type { Grant } from '../../../infra/local/iam/grant.ts';
 import { account, arn, region } from '../../../infra/local/template/endpoints.ts';
 import { demo } from '../../../infra/simulator/seed.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
+import type { RequestedApproval } from '../../../shared/model/run/run-approval.ts';
 import { openRequestOf } from '../../../shared/store/approvals/find-request.ts';
 import { knownRepository } from '../../../shared/store/repositories/known-repository.ts';
 import { readLog } from '../../../shared/store/runs/run-log.ts';
@@ -234,7 +235,7 @@ async function decides(): Promise<void> {
   const run = await harness.runOf(pull.sha, ({ phase }: Run) => phase === 'awaiting');
   const installation = await installationFor('approver');
   const { store } = installation;
-  const question = { ...(run.question as NonNullable<Run['question']>), run: run.id };
+  const question = { ...(run.approval.request as RequestedApproval), run: run.id };
   await until('the approval request', () => openRequestOf(store, run));
   const seen = {
     store,

@@ -115,7 +115,10 @@ async function runHeldIn(phase: Phase): Promise<Run> {
 const cli = async () =>
   installationFromOutputs('Lockkeeper', harness.emulator.outputs, await signedIn(harness, 'robin'));
 
-async function approve({ id, question = { q: 1, digest: 'f'.repeat(64), expiresAt: 0 } }: Run): Promise<void> {
+async function approve({
+  id,
+  approval: { request: question = { q: 1, digest: 'f'.repeat(64), expiresAt: 0 } },
+}: Run): Promise<void> {
   const { api, store } = await cli();
   await api.decide({
     action: 'approve',

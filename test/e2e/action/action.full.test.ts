@@ -1,4 +1,5 @@
 /** The GitHub Action, from a fresh download, in shallow checkouts, against an emulated installation. */
+
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -7,9 +8,9 @@ import { installationFromOutputs } from '../../../functions/cli/backends/remote/
 import { cloned } from '../../../functions/cli/checkout/clone.fixture.ts';
 import { roleOf } from '../../../functions/demo/actions/plans.ts';
 import { canaries } from '../../../functions/demo/harness/harness.ts';
-import { approvalRequestOf } from '../../../shared/model/run/run.ts';
 import type { Listening } from '../../../shared/platform/loopback.ts';
 import { signedIn } from '../../contract/signed-in.ts';
+import { approvalRequestOf } from '../../support/harness/stored-run.ts';
 import { db, planOf } from '../harness/actions.ts';
 import { type EmulatorHarness, openEmulatorHarness } from '../harness/harness.ts';
 import { identityCanaries, startIdentityServices, subject } from './identity-services.ts';

@@ -4,7 +4,7 @@ import { everyItem, everyVersion } from '../../../functions/demo/harness/stored.
 import { sha256 } from '../../../shared/json/sha256.ts';
 import type { Entry } from '../../../shared/model/ledger/entry.ts';
 import { identityHash } from '../../../shared/model/ledger/identity.ts';
-import type { Run } from '../../../shared/model/run/run.ts';
+import { decodeRun } from '../../../shared/model/run/run-codec.ts';
 import type { Item } from '../../../shared/ports/table.ts';
 import type { LatestReceipt } from '../../../shared/store/receipts/receipt.ts';
 import { withoutUses } from '../../support/invariants/uses.ts';
@@ -59,7 +59,7 @@ export async function expectCleanState(harness: EmulatorHarness): Promise<void> 
 export async function expectIdleInvariants(harness: EmulatorHarness): Promise<void> {
   await harness.emulator.idle({ ignoreDelayed: true });
   const items = await everyItem(harness);
-  const runs = items.filter((item) => item['item'] === 'run') as unknown as Run[];
+  const runs = items.filter((item) => item['item'] === 'run').map(decodeRun);
   const done = new Set(runs.filter((run) => run.phase === 'done').map((run) => `RUN#${run.id}`));
   const entriesOf = (item: Item) => item['entries'] as Entry[];
   const ledger = items.filter((item) => item.sk.startsWith('LEDGER#'));

@@ -57,13 +57,13 @@ export function pushStack(harness: EmulatorHarness, { branch, number }: Pull): P
 
 /** Approves the run's pending request as a maintainer. */
 export async function approve(harness: EmulatorHarness, run: Run): Promise<void> {
-  if (!run.question) throw new Error(`run ${run.id} has no approval request`);
+  if (!run.approval.request) throw new Error(`run ${run.id} has no approval request`);
   const decision = {
     verdict: 'approve',
     person: { name: 'robin', through: 'github' },
     at: new Date().toISOString(),
   } as const;
-  await recordDecision(watcher(harness), { ...run.question, run: run.id }, decision);
+  await recordDecision(watcher(harness), { ...run.approval.request, run: run.id }, decision);
   await queueStep(watcher(harness), run);
 }
 

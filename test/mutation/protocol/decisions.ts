@@ -46,7 +46,7 @@ export const decisions: readonly ProtocolMutant[] = [
       replace(
         'step.store-token',
         '$_($_, $run, $target)',
-        "{ ...$$, ...('replan' in $$ && { round: $run.round + 1 }) }",
+        "{ ...$$, ...('replanTask' in $$.approval && { round: $run.round + 1 }) }",
       ),
     ],
     breaks: 'I12',
@@ -59,7 +59,7 @@ export const decisions: readonly ProtocolMutant[] = [
       replace(
         'replan.save',
         '$save($ports, $run, $next, $remove)',
-        "$save($ports, (await {{run.read}}($ports.table, $run.id)) ?? $run, $next, [...$remove, 'stopping'])",
+        "$save($ports, (await {{run.read}}($ports.table, $run.id)) ?? $run, $next, [...$remove, 'progress.stopping'])",
       ),
     ],
     breaks: 'I12',

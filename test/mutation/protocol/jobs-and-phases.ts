@@ -106,7 +106,7 @@ export const jobsAndPhases: readonly ProtocolMutant[] = [
     edits: [
       insertBefore(
         'undo.start',
-        "if ($1.stopping) return { result: { changes: [], outputs: {}, status: 'skipped' } };",
+        "if ($1.progress.stopping) return { result: { changes: [], outputs: {}, status: 'skipped' } };",
       ),
     ],
     breaks: 'I2',

@@ -45,7 +45,7 @@ function withTwoRuns(work: (organisation: Organisation, hours: (count: number) =
     );
     const event = harness.queues.take();
     if (event) await harness.deliver(event);
-    expect(organisation.runs()).toMatchObject([{ leaseFirst: true }, { leaseFirst: true }]);
+    expect(organisation.runs()).toMatchObject([{ request: { leaseFirst: true } }, { request: { leaseFirst: true } }]);
     await work(organisation, (count) => until(harness.clock.now() + count * 3_600_000));
   });
 }

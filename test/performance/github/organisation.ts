@@ -1,4 +1,5 @@
 /** The real handlers and GitHub client against the GitHub simulator, with many repositories and a simulated clock. */
+
 import { generateKeyPairSync } from 'node:crypto';
 import type { APIGatewayProxyEventV2 } from 'aws-lambda';
 import { deliveryHeaders } from '../../../infra/simulator/github/deliver.ts';
@@ -12,6 +13,7 @@ import { githubCodeHost } from '../../../shared/platform/github/code-host.ts';
 import { handlersOf, webhookSecret } from '../../support/harness/handlers.ts';
 import { createHarness, type Harness } from '../../support/harness/harness.ts';
 import { createPoller } from '../../support/harness/poller.ts';
+import { storedRun } from '../../support/harness/stored-run.ts';
 import { manualClock } from '../../support/ports/manual-clock.ts';
 
 export interface Organisation {
@@ -92,7 +94,7 @@ export async function withOrganisation<T>(
       const made = harness.memory.writes.filter(
         ({ applied, change }) => applied && 'put' in change && change.put['item'] === 'run',
       );
-      return made.map(({ key }) => harness.memory.peek(key.pk, key.sk) as unknown as Run);
+      return made.map(({ key }) => storedRun(harness.memory.peek(key.pk, key.sk)));
     },
   };
   // The library that signs the App's requests reads Date.now.

@@ -277,4 +277,4 @@ async function depthOf(harness: EmulatorHarness): Promise<number> {
 
 /** Counts the runs stopped by a dead letter. */
 const deadLetters = async (harness: EmulatorHarness): Promise<number> =>
-  (await allRuns(harness)).filter(({ stopping }) => stopping?.cause === 'died').length;
+  (await allRuns(harness)).filter(({ progress }) => progress.stopping?.cause === 'died').length;

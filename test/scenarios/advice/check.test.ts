@@ -1,15 +1,15 @@
 import { expect, it } from 'vitest';
-import type { Run } from '../../../shared/model/run/run.ts';
+import { decodeRun } from '../../../shared/model/run/run-codec.ts';
 import type { ScenarioFixture } from '../fixture.ts';
 import { wrongAdvice } from './check.ts';
 import { asRead, suggestionsIn } from './suggestions.ts';
 
-const run = {
+const run = decodeRun({
   id: '5d41402abc4b2a76',
   environment: 'production',
   scope: 'main',
   plan: { name: 'data', path: 'data.yaml' },
-} as Run;
+});
 const fixture = { scenario: { host: 'installation' }, house: { runs: () => [run] } } as unknown as ScenarioFixture;
 
 function faultsOf(command: string): string[] {

@@ -50,7 +50,7 @@ function kindOf({ fixture, message: { run, pull }, suggestion: { command, argv, 
     where,
     argv[0],
     flags,
-    run ? [run.kind, report?.status, run.gated, [...problems].sort()] : sentence,
+    run ? [run.kind, report?.status, run.settings.gated, [...problems].sort()] : sentence,
   ]);
 }
 

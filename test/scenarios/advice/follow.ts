@@ -1,7 +1,8 @@
 /** Does what a suggestion says, from another branch, and checks that this makes progress without loss. */
 import { type Entry, isOneTimeEntry } from '../../../shared/model/ledger/entry.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
-import { isRemoval, kindOf } from '../../../shared/model/run/run-kind.ts';
+import { kindOf } from '../../../shared/model/run/run.ts';
+import { isRemoval } from '../../../shared/model/run/run-kind.ts';
 import { runScope } from '../../../shared/model/run/run-scope.ts';
 import { scopePartition } from '../../../shared/table/keys.ts';
 import type { ScenarioFixture } from '../fixture.ts';
@@ -132,23 +133,23 @@ function refusals(
   seen: Observed,
   about: Run | undefined,
 ): string[] {
-  const code = refusalOf(fixture, seen) ?? (seen.run?.problem?.code === 'USAGE' ? 'USAGE' : undefined);
+  const code = refusalOf(fixture, seen) ?? (seen.run?.progress.problem?.code === 'USAGE' ? 'USAGE' : undefined);
   const [verb] = argv;
   // Until the apply, there is no orphan to prune and no step to confirm.
   const isEarly = (verb === 'prune' && conditional) || (verb === 'confirm' && about?.kind === 'plan');
   if (isEarly || personal.includes(code ?? '') || (verb === 'absorb' && code === 'CANNOT_ABSORB')) return [];
   if (code !== undefined && conditional && !misdirected.includes(code)) return [];
   if (code !== undefined)
-    return [`refused with ${code}: ${(seen.outcome.problem ?? seen.run?.problem)?.message ?? ''}`];
+    return [`refused with ${code}: ${(seen.outcome.problem ?? seen.run?.progress.problem)?.message ?? ''}`];
   return seen.outcome.http !== undefined && seen.runs.length === 0 ? ['the comment was ignored'] : [];
 }
 
 /** Approves the run that a suggestion started, as its reader would have it approved. */
 async function approve(fixture: ScenarioFixture, run: Run): Promise<Run> {
   for (const as of ['robin', 'alex', 'kim']) {
-    const { phase, question } = await fixture.house.run(run.id);
-    if (phase !== 'awaiting' || !question) break;
-    await playStep(fixture, { command: `approve ${question.digest.slice(0, 12)}`, as } as Step);
+    const { phase, approval } = await fixture.house.run(run.id);
+    if (phase !== 'awaiting' || !approval.request) break;
+    await playStep(fixture, { command: `approve ${approval.request.digest.slice(0, 12)}`, as } as Step);
   }
   return fixture.house.run(run.id);
 }

@@ -104,7 +104,7 @@ async function applyPrecondition(harness: Harness, run: Run, what: Row['before']
       'year end',
     );
   if (what === 'broken') putPolicy(harness, '{ version: 1, environments: [');
-  if (what === 'expired') harness.clock.advance((run.question?.expiresAt ?? 0) - harness.clock.now() + 1);
+  if (what === 'expired') harness.clock.advance((run.approval.request?.expiresAt ?? 0) - harness.clock.now() + 1);
   if (what === 'superseded') harness.clock.advance(1000);
   if (what === 'superseded')
     await runAwaitingApproval(harness, [{ id: 'a', things: { x: '2' } }], 'two', {
@@ -161,8 +161,8 @@ describe('the decision table', () => {
 
     expect(result.phase === 'awaiting' ? 'awaiting' : result.outcome).toBe(one.is);
     expect(harness.provider.writes).toHaveLength(one.is === 'complete' ? 1 : 0);
-    expect(result.approvals?.by ?? []).toEqual(
-      one.is === 'awaiting' && one.before === undefined ? one.approved : (result.approvals?.by ?? []),
+    expect(result.approval.partial?.by ?? []).toEqual(
+      one.is === 'awaiting' && one.before === undefined ? one.approved : (result.approval.partial?.by ?? []),
     );
     const refusals = harness.logged
       .filter(({ message }) => message === 'decision ignored')

@@ -134,12 +134,12 @@ export const command = {
 
 function invocationOf(fixture: ScenarioFixture, line: string): Invocation {
   const newest = fixture.house.runs().at(-1);
-  const asking = fixture.house.runs().findLast((run) => run.question !== undefined);
+  const asking = fixture.house.runs().findLast((run) => run.approval.request !== undefined);
   const typed = [...line.matchAll(/"([^"]*)"|(\S+)/g)].map(([, whole, word]) => whole ?? word ?? '');
   const words = typed.map((word) =>
     word
       .replace(/\$digest(\d+)/, (_, number) => requestedDigests(fixture)[Number(number) - 1]?.slice(0, 12) ?? '')
-      .replace('$digest', asking?.question?.digest.slice(0, 12) ?? '')
+      .replace('$digest', asking?.approval.request?.digest.slice(0, 12) ?? '')
       .replace('$run', newest?.id ?? '')
       .replace(/\$commit(\d+)/, (_, number) => fixture.commits[Number(number) - 1] ?? ''),
   );
@@ -486,7 +486,7 @@ async function runDecision(
   if (step.unheard) return pendingResult;
   await drainQueues(fixture, step);
   const rested = (await fixture.house.run(run.id)) satisfies Run;
-  if (!here && rested.phase === 'awaiting' && rested.question?.q === q) {
+  if (!here && rested.phase === 'awaiting' && rested.approval.request?.q === q) {
     await waitUntilEvaluated(stackOf(fixture, step), { run: run.id, q, digest }, { person }, patience);
   }
   return decisionResult(invocation.command, await loadRunReport(storeOf(fixture), rested), hintFlagsOf(fixture));
@@ -590,7 +590,10 @@ async function runRetire(
 async function runRetry(fixture: ScenarioFixture, invocation: Invocation, step: Step): Promise<CommandResult> {
   const found = await findRun(storeOf(fixture), repository.id, invocation.run ?? '');
   if (fixture.scenario.host === 'machine') {
-    const id = await retryRun(storeOf(fixture), { ...found, options: { ...found.options, busy: 'fail' } });
+    const id = await retryRun(storeOf(fixture), {
+      ...found,
+      request: { ...found.request, options: { ...found.request.options, busy: 'fail' } },
+    });
     await drainQueues(fixture, step);
     return readRunResult(fixture, id);
   }

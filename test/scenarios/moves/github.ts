@@ -131,11 +131,11 @@ export const code = {
   }),
   /** Comments on the current or most recently merged pull request. `$digest` is the newest approval request's short digest. */
   comment: move(z.string(), async (fixture, body, step) => {
-    const pending = fixture.house.runs().findLast((run) => run.question !== undefined);
+    const pending = fixture.house.runs().findLast((run) => run.approval.request !== undefined);
     const number =
       pullOf(fixture).number || (repositoryOf(fixture).pulls.findLast(({ merged }) => merged)?.number ?? 0);
     const written = body
-      .replace('$digest', pending?.question?.digest.slice(0, 12) ?? '')
+      .replace('$digest', pending?.approval.request?.digest.slice(0, 12) ?? '')
       .replace('$run', fixture.house.runs().at(-1)?.id.slice(0, 12) ?? '');
     return sendWebhook(
       fixture,

@@ -2,8 +2,10 @@
 
 import { cancelRun } from '../../../shared/lifecycle/control/cancel.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
+import type { RequestedApproval } from '../../../shared/model/run/run-approval.ts';
 import { recordDecision, withdrawDecision } from '../../../shared/store/approvals/decision.ts';
 import { deployedTiming } from '../../support/harness/cloud-harness.ts';
+import { approvalRequestOf } from '../../support/harness/stored-run.ts';
 import { runsOf } from '../property/state.ts';
 import { pushHook } from './hooks.ts';
 import { approveAll, release, runFinalChecks } from './scenario.ts';
@@ -52,11 +54,11 @@ export async function push(scene: SeedState): Promise<string> {
   return `a push of ${headOf(scene)}`;
 }
 
-type Asking = Run & { readonly question: NonNullable<Run['question']> };
+type Asking = Run & { readonly question: RequestedApproval };
 
 function pickAwaitingRun({ simulator, random }: SeedState): Asking | undefined {
   const asking = runsOf(simulator.harness).filter(
-    (run): run is Asking => run.phase === 'awaiting' && run.question !== undefined,
+    (run): run is Asking => run.phase === 'awaiting' && approvalRequestOf(run) !== undefined,
   );
   return asking.length === 0 ? undefined : random.one(asking);
 }
@@ -65,7 +67,7 @@ async function answer(scene: SeedState): Promise<string> {
   const { simulator, random } = scene;
   const run = pickAwaitingRun(scene);
   if (!run) return 'no approval is pending';
-  const { q, digest } = run.question;
+  const { q, digest } = approvalRequestOf(run);
   const name = random.one(approvers);
   const verdict = random.chance(0.85) ? 'approve' : 'reject';
   const at = simulator.harness.clock.now();
@@ -82,7 +84,7 @@ async function withdraw(scene: SeedState): Promise<string> {
   const run = pickAwaitingRun(scene);
   const name = random.one(approvers);
   if (!run) return 'no approval is pending';
-  const { q, digest } = run.question;
+  const { q, digest } = approvalRequestOf(run);
   const now = new Date(simulator.harness.clock.now()).toISOString();
   const given = { approve: '9999', reject: '0000' };
   const came = await withdrawDecision(

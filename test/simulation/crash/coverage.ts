@@ -35,7 +35,7 @@ export function coverageOf(simulator: Simulator): InvariantCoverage {
     ...ends,
     I1: simulator.trace.filter(({ call }) => call.port === 'secrets').length,
     I2: rolledBack(simulator).length,
-    I4: runs.filter(({ intent, gated }) => intent === 'plan' || gated).length,
+    I4: runs.filter(({ request, settings }) => request.intent === 'plan' || settings.gated).length,
     I5: harness.provider.things().filter(({ id }) => !ours.has(id)).length,
     I6: receipts.reduce((sum, key) => sum + harness.bucket.bodies(key).length - 1, 0),
     I7: sent.filter(({ run }) => run.environment === 'production').length,

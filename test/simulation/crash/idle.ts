@@ -12,7 +12,7 @@ export function isIdle(harness: Harness): boolean {
     runsOf(harness).every(
       (run) =>
         ['done', 'waiting', 'awaiting'].includes(run.phase) &&
-        !(run.outcome === 'failed' && run.resumeAt !== undefined),
+        !(run.outcome === 'failed' && run.timers.resumeAt !== undefined),
     ) &&
     !harness.memory.each().some((item) => due.has(String(item['status']))) &&
     liveLeases(harness).length === 0

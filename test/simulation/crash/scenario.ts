@@ -62,7 +62,7 @@ export const thingsAt = (harness: Harness): string[] =>
     .sort();
 
 const newestOf = (runs: readonly Run[]): Run | undefined =>
-  [...runs].sort((one, other) => (one.startedAt < other.startedAt ? -1 : 1)).at(-1);
+  [...runs].sort((one, other) => (one.request.startedAt < other.request.startedAt ? -1 : 1)).at(-1);
 
 export const newest = ({ harness }: Simulator): Run | undefined => newestOf(runsOf(harness));
 
@@ -161,7 +161,10 @@ export async function runFinalChecks(simulator: Simulator, where: ReleaseTarget)
 }
 
 const isReleased = (run: Run | undefined, { commit }: ReleaseTarget): boolean =>
-  run?.outcome === 'complete' && run.commit === shaOf(commit) && run.intent !== 'plan' && run.intent !== 'prune';
+  run?.outcome === 'complete' &&
+  run.commit === shaOf(commit) &&
+  run.request.intent !== 'plan' &&
+  run.request.intent !== 'prune';
 
 const completed = (run: Run): string[] =>
   run.outcome === 'complete' ? [] : [`I11: after the last fault a release ends ${run.outcome} in ${run.phase}`];

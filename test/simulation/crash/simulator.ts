@@ -1,9 +1,10 @@
 /** The crash simulator: the real handlers on the in-memory harness, with every port call held at a gate. Fully deterministic. */
+
 import type { APIGatewayProxyEventV2, APIGatewayProxyStructuredResultV2, SQSBatchResponse } from 'aws-lambda';
 import type { Requeue } from '../../../functions/runtime/queue-job.ts';
 import { deliveryHeaders } from '../../../infra/simulator/github/deliver.ts';
 import { type Press, type Pressed, pressed, signed } from '../../../infra/simulator/slack/press.ts';
-import type { Run } from '../../../shared/model/run/run.ts';
+import { decodeRun } from '../../../shared/model/run/run-codec.ts';
 import { deployedTiming } from '../../support/harness/cloud-harness.ts';
 import { handlersOf, webhookSecret } from '../../support/harness/handlers.ts';
 import type { Harness, HarnessOptions } from '../../support/harness/harness.ts';
@@ -239,8 +240,9 @@ export function openSimulator({ mode = 'installation', ...parts }: SimulatorOpti
     async click(press) {
       const payload = 'actions' in press ? press : simulator.button(press);
       const answer = decisionIn(payload);
-      const run = harness.memory.peek(`RUN#${answer.run}`, 'META') as unknown as Run | undefined;
-      const inTime = run?.phase === 'awaiting' && run.question?.q === answer.q;
+      const item = harness.memory.peek(`RUN#${answer.run}`, 'META');
+      const run = item && decodeRun(item);
+      const inTime = run?.phase === 'awaiting' && run.approval.request?.q === answer.q;
       simulator.answers.push({ ...answer, inTime, at: clock.now() });
       await simulator.interact(payload, `click ${answer.verdict}`);
     },

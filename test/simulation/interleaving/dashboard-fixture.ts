@@ -2,6 +2,8 @@
 
 import type { ProviderRequest } from '../../../shared/http/request.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
+import type { RequestedApproval } from '../../../shared/model/run/run-approval.ts';
+import { decodeRun } from '../../../shared/model/run/run-codec.ts';
 import { recordDecision } from '../../../shared/store/approvals/decision.ts';
 import { commitOf, createHarness, type Harness, planOf, planPath, repository } from '../../support/harness/harness.ts';
 
@@ -162,7 +164,7 @@ export async function approvePending(harness: Harness): Promise<void> {
 }
 
 export async function approve(harness: Harness, run: Run, name: string): Promise<void> {
-  const { q, digest } = run.question as NonNullable<Run['question']>;
+  const { q, digest } = run.approval.request as RequestedApproval;
   const at = new Date(harness.clock.now()).toISOString();
   const writer = { table: harness.memory.table, ids: harness.world().ids };
   await recordDecision(
@@ -174,7 +176,10 @@ export async function approve(harness: Harness, run: Run, name: string): Promise
 }
 
 export const runsOf = (harness: Harness): Run[] =>
-  harness.memory.items().filter((item) => item['item'] === 'run') as unknown as Run[];
+  harness.memory
+    .items()
+    .filter((item) => item['item'] === 'run')
+    .map(decodeRun);
 
 function keepIssues({ code: { issues } }: Harness): () => void {
   const kept = issues.kept.map((one) => [one, [...one.edits], one.open, one.title, one.gone] as const);

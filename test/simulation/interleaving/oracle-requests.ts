@@ -67,7 +67,7 @@ export function checkRequestOutcomes(
     if (end !== undefined) tally[end] = (tally[end] ?? 0) + 1;
     return end === undefined
       ? [
-          `[lost-request] a selection is lost: ${selection.login}'s of ${selection.text} at ${selection.at} (save ${selection.save}; before: ${JSON.stringify(selection.before)}); known: ${JSON.stringify(known.filter((one) => formatCheckboxMarker(one) === selection.text).map(({ by, at, state, say }) => ({ by: by?.login, at, state, say: say?.slice(0, 60) })))}; its run: ${JSON.stringify(runs.filter(({ id }) => known.some((one) => formatCheckboxMarker(one) === selection.text && one.started === id)).map(({ id, phase, outcome, problem, options }) => ({ id: id.slice(0, 8), phase, outcome, problem, ticked: options.ticked !== undefined })))}`,
+          `[lost-request] a selection is lost: ${selection.login}'s of ${selection.text} at ${selection.at} (save ${selection.save}; before: ${JSON.stringify(selection.before)}); known: ${JSON.stringify(known.filter((one) => formatCheckboxMarker(one) === selection.text).map(({ by, at, state, say }) => ({ by: by?.login, at, state, say: say?.slice(0, 60) })))}; its run: ${JSON.stringify(runs.filter(({ id }) => known.some((one) => formatCheckboxMarker(one) === selection.text && one.started === id)).map(({ id, phase, outcome, progress, request }) => ({ id: id.slice(0, 8), phase, outcome, problem: progress.problem, ticked: request.options.dashboardRequest !== undefined })))}`,
         ]
       : [];
   });
@@ -90,8 +90,8 @@ const writtenByUs = (stage: InterleavingState): ReadonlySet<string> =>
 
 function startedTwice({ house: { harness } }: InterleavingState): string[] {
   const by = Map.groupBy(
-    runsOf(harness).filter(({ options }) => options.ticked !== undefined),
-    ({ options }) => options.ticked?.tick,
+    runsOf(harness).filter(({ request }) => request.options.dashboardRequest !== undefined),
+    ({ request }) => request.options.dashboardRequest?.tick,
   );
   return [...by].flatMap(([selection, runs]) =>
     runs.length > 1 ? [`[duplicate-run] started twice: ${selection} has ${runs.length} runs`] : [],

@@ -31,12 +31,12 @@ async function whyWrong(harness: Bench, run: Run | undefined, one: Sent): Promis
   if (run.kind === 'drift' || run.kind === 'plan') return 'a run that only looks wrote (I4)';
   if (one.method === 'PATCH' && one.from === one.value) return 'applied twice (I10)';
   if (run.phase === 'rolling-back' || run.outcome === 'failed') return undefined;
-  const { ticked } = run.options;
-  if (ticked && !isAmong(one, await effectsOf(harness, ticked.digest, one.line)))
+  const { dashboardRequest } = run.request.options;
+  if (dashboardRequest && !isAmong(one, await effectsOf(harness, dashboardRequest.digest, one.line)))
     return '[unapproved-effect] not among what was ticked (I7)';
-  if (!run.gated || !run.honoured?.decisions.length)
+  if (!run.settings.gated || !run.approval.consumed?.decisions.length)
     return run.environment === 'production' ? 'nobody decided (I7)' : undefined;
-  const body = harness.bucket.bodies(`plans/${run.honoured.digest}.json`).at(-1);
+  const body = harness.bucket.bodies(`plans/${run.approval.consumed.digest}.json`).at(-1);
   const document = body === undefined ? undefined : (JSON.parse(body) as PlanDocument);
   const asked = document?.lines.find(({ id }) => id === one.line)?.effects ?? [];
   return isAmong(one, asked) ? undefined : '[unapproved-effect] not among what was decided (I7)';

@@ -5,6 +5,7 @@ import { LockkeeperError } from '../../../shared/errors/error.ts';
 import { cancelRun } from '../../../shared/lifecycle/control/cancel.ts';
 import type { Decision } from '../../../shared/model/approval/decision.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
+import { decodeRun } from '../../../shared/model/run/run-codec.ts';
 import type { Item } from '../../../shared/ports/table.ts';
 import type { ApprovalRequest } from '../../../shared/store/approvals/approval-request.ts';
 import { recordDecision, withdrawDecision } from '../../../shared/store/approvals/decision.ts';
@@ -13,6 +14,7 @@ import { grantLease, releaseLease } from '../../../shared/store/lease/lease.ts';
 import { queueStep } from '../../../shared/store/runs/phase.ts';
 import { throughAws } from '../../support/harness/approvals.ts';
 import { repository } from '../../support/harness/harness.ts';
+import { storedRun } from '../../support/harness/stored-run.ts';
 import type { Queued } from '../../support/ports/memory-queues.ts';
 import type { Budget } from './settings.ts';
 import { deliver, type ModelState, type ObservedDecision, push, runOfCommit, scope } from './state.ts';
@@ -29,7 +31,7 @@ export interface Move {
 
 const itemsOf = ({ harness }: ModelState): readonly Item[] => harness.memory.each();
 const runsIn = (stage: ModelState): Run[] =>
-  itemsOf(stage).flatMap((item) => (item['item'] === 'run' ? [item as unknown as Run] : []));
+  itemsOf(stage).flatMap((item) => (item['item'] === 'run' ? [decodeRun(item)] : []));
 const questionsIn = (stage: ModelState): (ApprovalRequest & { pk: string })[] =>
   itemsOf(stage).flatMap((item) =>
     item.sk.startsWith('QUESTION#') ? [item as unknown as ApprovalRequest & { pk: string }] : [],
@@ -116,8 +118,8 @@ function answer(
   const by = throughAws(person);
   /** Tracks an accepted decision, and whether it came before the approval check. */
   const say = async (where: ModelState, answering: () => Promise<Decision>): Promise<void> => {
-    const now = where.harness.memory.peek(`RUN#${run.id}`, 'META') as unknown as Run;
-    const inTime = now.honoured?.q !== q && now.phase !== 'done';
+    const now = storedRun(where.harness.memory.peek(`RUN#${run.id}`, 'META'));
+    const inTime = now.approval.consumed?.q !== q && now.phase !== 'done';
     if ((await answering()).verdict !== verdict) return;
     where.past = {
       ...where.past,
@@ -162,7 +164,7 @@ function answer(
 /** Cancels an unfinished run. */
 const cancels = (stage: ModelState): Move[] =>
   runsIn(stage)
-    .filter(({ phase, stopping }) => phase !== 'done' && stopping === undefined)
+    .filter(({ phase, progress }) => phase !== 'done' && progress.stopping === undefined)
     .map((run) => ({
       actor: 'olga',
       says: `cancels ${run.id === runOfCommit('two') ? 'two' : 'one'}`,
@@ -170,8 +172,8 @@ const cancels = (stage: ModelState): Move[] =>
       make: (where) => cancelRun(where.harness.world(), run, { name: 'olga' }).then(() => undefined, refused),
     }));
 
-const hasStartedApplying = ({ phase, honoured }: Run): boolean =>
-  honoured?.begun === true || !['guarding', 'preparing', 'planning'].includes(phase);
+const hasStartedApplying = ({ phase, approval }: Run): boolean =>
+  approval.consumed?.begun === true || !['guarding', 'preparing', 'planning'].includes(phase);
 
 const freezes = ({ past }: ModelState): Move[] =>
   past.frozen
@@ -183,7 +185,7 @@ const freezes = ({ past }: ModelState): Move[] =>
           costs: 'freezes',
           async make(where) {
             const frozen = runsIn(where).flatMap((run) =>
-              run.honoured && hasStartedApplying(run) ? [`${run.id} ${run.honoured.q}`] : [],
+              run.approval.consumed && hasStartedApplying(run) ? [`${run.id} ${run.approval.consumed.q}`] : [],
             );
             where.past = { ...where.past, frozen };
             const word = {
@@ -291,7 +293,9 @@ const endOfTime = (stage: ModelState): number =>
   Math.max(
     0,
     ...stage.harness.states.waiting().map(({ until }) => until),
-    ...runsIn(stage).flatMap(({ phase, honoured }) => (phase === 'waiting' && honoured ? [honoured.expiresAt] : [])),
+    ...runsIn(stage).flatMap(({ phase, approval }) =>
+      phase === 'waiting' && approval.consumed ? [approval.consumed.expiresAt] : [],
+    ),
   );
 
 function passing(here: ModelState): Move[] {
@@ -309,8 +313,8 @@ function passing(here: ModelState): Move[] {
       says: 'an approval request expires',
       costs: 'days',
       async make(stage) {
-        const waited = runsIn(stage).flatMap(({ id, phase, honoured }) =>
-          phase === 'waiting' && honoured ? [`${id} ${honoured.q}`] : [],
+        const waited = runsIn(stage).flatMap(({ id, phase, approval }) =>
+          phase === 'waiting' && approval.consumed ? [`${id} ${approval.consumed.q}`] : [],
         );
         stage.past = { ...stage.past, over: waited };
         stage.harness.clock.set(Math.max(stage.harness.clock.now(), expiry) + 1000);

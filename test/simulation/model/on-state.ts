@@ -2,6 +2,7 @@
 
 import type { PlanStale } from '../../../shared/model/run/report.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
+import { decodeRun } from '../../../shared/model/run/run-codec.ts';
 import type { RunLine } from '../../../shared/model/run/run-line.ts';
 import type { Item } from '../../../shared/ports/table.ts';
 import type { ApprovalRequest } from '../../../shared/store/approvals/approval-request.ts';
@@ -21,7 +22,7 @@ export function takeSnapshot({ harness }: ModelState): Snapshot {
   const questions: ApprovalRequest[] = [];
   const stops = new Map<string, PlanStale>();
   for (const item of harness.memory.each() as readonly Item[]) {
-    if (item['item'] === 'run') runs.set(item['id'] as string, item as unknown as Run);
+    if (item['item'] === 'run') runs.set(item['id'] as string, decodeRun(item));
     else if (item.sk.startsWith('QUESTION#')) questions.push(item as unknown as ApprovalRequest);
     else if (item.sk.startsWith('STALE#')) {
       const key = `${item.pk.slice('RUN#'.length)} ${String(item['round'])}`;
@@ -81,7 +82,7 @@ function stopFirst({ past }: ModelState, before: Snapshot, after: Snapshot): str
     if (
       !was ||
       was.round === now.round ||
-      now.recheck?.round === now.round ||
+      now.approval.recheck?.round === now.round ||
       was.phase === 'waiting' ||
       was.phase === 'done'
     )
@@ -96,12 +97,12 @@ function stopFirst({ past }: ModelState, before: Snapshot, after: Snapshot): str
 
 /** I12: each later approval request has its own stale record and a newer plan. */
 function questionPerStop({ runs, stops, questions }: Snapshot): string[] {
-  return [...runs].flatMap(([id, { question }]) => {
+  return [...runs].flatMap(([id, { approval }]) => {
     const mine = [...stops].filter(([key]) => key.startsWith(id)).map(([, stop]) => stop);
     const asked = questions.filter((one) => one.run === id);
     const many =
-      (question?.q ?? 0) > mine.length + 1
-        ? [`I12: ${named(id)} is at question ${question?.q} after ${mine.length} stops`]
+      (approval.request?.q ?? 0) > mine.length + 1
+        ? [`I12: ${named(id)} is at question ${approval.request?.q} after ${mine.length} stops`]
         : [];
     const strange = asked.filter(({ q, digest }) => q > 1 && !mine.some(({ replanned }) => replanned === digest));
     return [...many, ...strange.map(({ q }) => `I12: no stale plan of ${named(id)} leads to request ${q}`)];
@@ -162,7 +163,7 @@ export async function checkIdleState(stage: ModelState): Promise<string[]> {
   return [
     ...[...runs.values()].flatMap((run) => atRest(stage, run, open)),
     ...open.flatMap(({ run, q }) =>
-      runs.get(run)?.question?.q === q && runs.get(run)?.phase === 'awaiting'
+      runs.get(run)?.approval.request?.q === q && runs.get(run)?.phase === 'awaiting'
         ? []
         : [`I11: request ${q} of ${named(run)} is open, but no run is waiting for it`],
     ),
@@ -190,7 +191,7 @@ function atRest(stage: ModelState, run: Run, open: readonly ApprovalRequest[]): 
     return [`I11: ${named(run.id)} is waiting for approval, but its request is not open`];
   if (executions.length !== 1) return [`I11: ${executions.length} executions wait for the answer of ${named(run.id)}`];
   const answers = stage.past.said.filter(
-    (one) => one.run === run.id && one.q === run.question?.q && one.digest === run.question.digest,
+    (one) => one.run === run.id && one.q === run.approval.request?.q && one.digest === run.approval.request.digest,
   );
   if (enough(stage, answers) && !stage.past.frozen)
     return [`P7: ${named(run.id)} was approved, and waits [approved-waits]`];
@@ -206,11 +207,11 @@ const unfinished = ({ replanned, differs }: PlanStale, run: Run | undefined): st
     : [];
 
 /** Every outcome must have an external cause. */
-function endings(stage: ModelState, { id, outcome, question, stopping }: Run): string[] {
+function endings(stage: ModelState, { id, outcome, approval, progress }: Run): string[] {
   const answers = stage.past.said.filter(
-    (one) => one.run === id && one.q === question?.q && one.digest === question?.digest,
+    (one) => one.run === id && one.q === approval.request?.q && one.digest === approval.request?.digest,
   );
-  if (stopping?.cause === 'cancelled' && outcome === 'complete')
+  if (progress.stopping?.cause === 'cancelled' && outcome === 'complete')
     return [`P1: ${named(id)} was cancelled, and ended complete`];
   if (outcome === 'rejected' && !answers.some(({ verdict }) => verdict === 'reject'))
     return [`P7: ${named(id)} ended rejected, and nobody had rejected it [false-rejection]`];

@@ -89,13 +89,13 @@ const afterTheStop = ({ late, method, name }: Sent): string[] =>
 
 /** P7: a freeze blocks every run that has not passed the approval check. */
 function inAFreeze({ past }: ModelState, { run, method, name }: Sent): string[] {
-  if (past.frozen === undefined || past.frozen.includes(`${run.id} ${run.honoured?.q}`)) return [];
+  if (past.frozen === undefined || past.frozen.includes(`${run.id} ${run.approval.consumed?.q}`)) return [];
   return [`P7: ${method} ${name} in a frozen environment [frozen]`];
 }
 
 /** P7: a waiting run cannot use an expired approval. */
 const tooLate = ({ past }: ModelState, { run, method, name }: Sent): string[] =>
-  past.over?.includes(`${run.id} ${run.honoured?.q}`)
+  past.over?.includes(`${run.id} ${run.approval.consumed?.q}`)
     ? [`P7: ${method} ${name} under a decision whose time was over [expired]`]
     : [];
 
@@ -109,7 +109,7 @@ function withoutLease({ harness }: ModelState, { run, method, name }: Sent): str
 
 /** I12: the ledger must be unchanged since planning, except for the run's own writes. */
 function overMovedState({ harness }: ModelState, { run }: Sent): string[] {
-  const digest = run.honoured?.digest;
+  const digest = run.approval.consumed?.digest;
   const body = digest === undefined ? undefined : harness.bucket.bodies(`plans/${digest}.json`).at(-1);
   if (body === undefined) return [];
   const planned = new Map((JSON.parse(body) as PlanDocument).state.map(({ line, version }) => [line, version]));

@@ -1,4 +1,5 @@
 /** The harness and history on which the model explorer operates. */
+
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { LockkeeperError } from '../../../shared/errors/error.ts';
 import type { ProviderHttp, ProviderRequest } from '../../../shared/http/request.ts';
@@ -7,6 +8,7 @@ import { policyPath } from '../../../shared/policy/policy-file.ts';
 import { runIdOf } from '../../../shared/store/runs/create-run.ts';
 import { principalOf } from '../../support/harness/approvals.ts';
 import { commitOf, createHarness, type Harness, planOf, planPath, scopeOf } from '../../support/harness/harness.ts';
+import { storedRun } from '../../support/harness/stored-run.ts';
 import type { ExampleProvider } from '../../support/ports/example-provider.ts';
 import type { Queued } from '../../support/ports/memory-queues.ts';
 import type { Setting } from './settings.ts';
@@ -106,7 +108,7 @@ function sentBy({ harness, working }: ModelState, { method, path, body }: Provid
   const { name, value } = (body ?? {}) as { name?: string; value?: string };
   const work = working.getStore();
   const message = work?.message as { run: string; line?: string };
-  const run = harness.memory.peek(`RUN#${message.run}`, 'META') as unknown as Run;
+  const run = storedRun(harness.memory.peek(`RUN#${message.run}`, 'META'));
   return {
     method,
     name: found?.name ?? name ?? '',
@@ -125,7 +127,7 @@ export async function deliver({ harness, working }: ModelState, message: Queued)
 
 function isLate({ memory }: Harness, { queue, message }: Queued): boolean {
   if (queue !== 'lines') return false;
-  const stopping = memory.peek(`RUN#${message.run}`, 'META')?.['stopping'] as Run['stopping'];
+  const stopping = memory.peek(`RUN#${message.run}`, 'META')?.['stopping'] as Run['progress']['stopping'];
   if (stopping?.cause === 'cancelled') return true;
   const line = memory.peek(`RUN#${message.run}`, `LINE#${message.line}`);
   return line?.['attempt'] === 0 && memory.peek(`RUN#${message.run}`, `STALE#${message.round}`) !== undefined;

@@ -59,7 +59,8 @@ async function runUntilIdle(stage: PropertyState): Promise<void> {
 const isMoving = ({ harness }: PropertyState): boolean =>
   runsOf(harness).some(
     (run) =>
-      !['done', 'waiting', 'awaiting'].includes(run.phase) || (run.resumeAt !== undefined && run.outcome === 'failed'),
+      !['done', 'waiting', 'awaiting'].includes(run.phase) ||
+      (run.timers.resumeAt !== undefined && run.outcome === 'failed'),
   );
 
 export async function end(stage: PropertyState): Promise<void> {
@@ -80,7 +81,7 @@ export async function end(stage: PropertyState): Promise<void> {
 
 /** Whether a CLI run is unfinished. Such a run is independent of the pull request's state. */
 const hasCommand = ({ harness }: PropertyState): boolean =>
-  runsOf(harness).some((run) => run.intent === 'apply' && run.phase !== 'done');
+  runsOf(harness).some((run) => run.request.intent === 'apply' && run.phase !== 'done');
 
 async function endProtected(stage: PropertyState): Promise<void> {
   await applied(stage, () => release(stage));

@@ -9,6 +9,7 @@ import type { Op, OpRegistry } from '../../../shared/model/op/op.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
 import type { Item } from '../../../shared/ports/table.ts';
 import { createHarness, type Harness, type HarnessOptions } from '../../support/harness/harness.ts';
+import { storedRun } from '../../support/harness/stored-run.ts';
 import { exampleRegistry, things } from '../../support/ports/example-op.ts';
 import type { Queued } from '../../support/ports/memory-queues.ts';
 
@@ -97,7 +98,7 @@ export function createObservedHarness(
 
   async function write<T>(request: ProviderRequest<T>): Promise<T> {
     const { message } = working.getStore() as Queued & { message: { run: string; line?: string } };
-    const run = harness.memory.peek(`RUN#${message.run}`, 'META') as unknown as Run;
+    const run = storedRun(harness.memory.peek(`RUN#${message.run}`, 'META'));
     const scope = scopeOfRun(run);
     const body = request.body as { name?: string; value?: string; place?: string } | undefined;
     const id = request.path.split('/')[1];

@@ -1,5 +1,7 @@
 /** Tests each oracle by corrupting one detail of a successful scenario. */
+
 import { beforeEach, describe, expect, test } from 'vitest';
+import { encodeRun } from '../../../shared/model/run/run-codec.ts';
 import type { Sent } from './observed-harness.ts';
 import { always } from './oracles/always.ts';
 import { notAsPlanned } from './oracles/as-planned.ts';
@@ -49,7 +51,12 @@ describe('oracles for a pull request', () => {
     const thing = played.harness.provider.edit('left', '1');
     played.ours.add(thing.id);
     spoil(played, { run: { ...(made as Sent['run']) }, id: thing.id, method: 'POST', done: true });
-    await plant(played, `RUN#${made?.id}`, 'META', { ...made, item: 'run', outcome: 'failed', report: 'spoilt' });
+    await plant(played, `RUN#${made?.id}`, 'META', {
+      ...encodeRun(made ?? {}),
+      item: 'run',
+      outcome: 'failed',
+      report: 'spoilt',
+    });
     played.harness.bucket.plant('spoilt', JSON.stringify({ lines: [{ status: 'rolled_back' }], notUndone: [] }));
     expect(said(played)).toMatch(/^I2: .* that it made is still there/m);
   });
@@ -149,7 +156,7 @@ describe('oracles for a protected environment', () => {
       when: { is: 'always' },
       applied: true,
     });
-    expect(first?.run.honoured).toBeDefined();
+    expect(first?.run.approval.consumed).toBeDefined();
     expect(said(played)).toMatch(/^I12: .* applied q1, although line x had been written/m);
   });
 });

@@ -1,6 +1,7 @@
 /** The state of a running scenario: harness, current plan, decisions and outside changes. */
 
 import type { Run } from '../../../shared/model/run/run.ts';
+import { decodeRun } from '../../../shared/model/run/run-codec.ts';
 import { recordDecision } from '../../../shared/store/approvals/decision.ts';
 import { commitOf, type Harness, maintainer } from '../../support/harness/harness.ts';
 import { createObservedHarness, entriesIn, type ObservedHarness } from './observed-harness.ts';
@@ -156,10 +157,12 @@ export const awaitingRun = ({ harness }: PropertyState): Run | undefined =>
   runsOf(harness).find((run) => run.phase === 'awaiting');
 
 export const runsOf = (harness: Pick<Harness, 'memory'>): Run[] =>
-  harness.memory.items((item) => item['item'] === 'run') as unknown as Run[];
+  harness.memory.items((item) => item['item'] === 'run').map(decodeRun);
 
 const isOlder = (one: Run, other: Run): boolean =>
-  one.startedAt === other.startedAt ? one.id < other.id : one.startedAt < other.startedAt;
+  one.request.startedAt === other.request.startedAt
+    ? one.id < other.id
+    : one.request.startedAt < other.request.startedAt;
 
 export const newestRun = ({ harness }: PropertyState): Run | undefined =>
   runsOf(harness).reduce<Run | undefined>((newest, run) => (newest && isOlder(run, newest) ? newest : run), undefined);
@@ -172,8 +175,8 @@ export async function answer(
 ): Promise<void> {
   const { harness } = stage;
   const run = awaitingRun(stage);
-  if (!run?.question) return;
-  const { q, digest } = run.question;
+  if (!run?.approval.request) return;
+  const { q, digest } = run.approval.request;
   const at = harness.clock.now();
   harness.code.people.set(by, 'maintain');
   const writer = { table: harness.memory.table, ids: harness.world().ids };

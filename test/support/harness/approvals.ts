@@ -2,6 +2,7 @@
 
 import type { Decision, Person } from '../../../shared/model/approval/decision.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
+import type { RequestedApproval } from '../../../shared/model/run/run-approval.ts';
 import { policyPath } from '../../../shared/policy/policy-file.ts';
 import { recordDecision } from '../../../shared/store/approvals/decision.ts';
 import { commitOf, type Harness, maintainer } from './harness.ts';
@@ -63,7 +64,7 @@ export async function writeDecision(
   verdict: Decision['verdict'],
   person: Person = approverOf(harness),
 ): Promise<void> {
-  const { q, digest } = run.question as NonNullable<Run['question']>;
+  const { q, digest } = run.approval.request as RequestedApproval;
   const at = new Date(harness.clock.now()).toISOString();
   // Bypass fault injection.
   const writer = { table: harness.memory.table, ids: harness.world().ids };

@@ -14,6 +14,7 @@ import { LockkeeperError } from '../../../shared/errors/error.ts';
 import { allOps, type Op } from '../../../shared/model/op/op.ts';
 import type { RunReport } from '../../../shared/model/run/report.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
+import { decodeRun } from '../../../shared/model/run/run-codec.ts';
 import type { RunLine } from '../../../shared/model/run/run-line.ts';
 import { githubCodeHost } from '../../../shared/platform/github/code-host.ts';
 import { slackChat } from '../../../shared/platform/slack/chat.ts';
@@ -26,6 +27,7 @@ import { type ClockedCloud, startTime } from './cloud.ts';
 import { handlersOf, webhookSecret } from './handlers.ts';
 import { createHarness, type Harness, storeLost } from './harness.ts';
 import { createPoller } from './poller.ts';
+import { storedRun } from './stored-run.ts';
 
 /** The timing of a real installation. */
 export const deployedTiming: Timing = {
@@ -195,8 +197,9 @@ export function createCloudHarness(cloud: ClockedCloud, options: CloudHarnessOpt
   };
 
   function report(id: string): RunReport | undefined {
-    const run = memory.peek(`RUN#${id}`, 'META') as unknown as Run | undefined;
-    const body = run?.report === undefined ? undefined : bucket.bodies(run.report).at(-1);
+    const item = memory.peek(`RUN#${id}`, 'META');
+    const run = item && decodeRun(item);
+    const body = run?.progress.report === undefined ? undefined : bucket.bodies(run.progress.report).at(-1);
     return body === undefined ? undefined : (JSON.parse(body) as RunReport);
   }
 
@@ -251,7 +254,7 @@ export function createCloudHarness(cloud: ClockedCloud, options: CloudHarnessOpt
       const made = memory.writes.flatMap(({ applied, key, change }) =>
         applied && 'put' in change && change.put['item'] === 'run' ? [key] : [],
       );
-      return made.map(({ pk, sk }) => memory.peek(pk, sk) as unknown as Run);
+      return made.map(({ pk, sk }) => storedRun(memory.peek(pk, sk)));
     },
     lines: (id) => readRunLines(memory.table, id),
     report,

@@ -401,7 +401,7 @@ export function createHarness(mode: Ports['mode'] = 'installation', parts: Harne
   }
 
   async function report(id: string): Promise<RunReport> {
-    const key = (await run(id)).report;
+    const key = (await run(id)).progress.report;
     const body = key === undefined ? undefined : bucket.bodies(key).at(-1);
     if (body === undefined) throw new Error(`run ${id} has no report: ${JSON.stringify(await run(id))}`);
     return JSON.parse(body) as RunReport;

@@ -34,8 +34,8 @@ export async function deployedTo(harness: Harness, run: Run, commit: string): Pr
 }
 
 /** The stored plan document of a run's approval request. */
-export function plannedIn(harness: Harness, { question }: Run): PlanDocument {
-  const body = harness.bucket.bodies(`plans/${question?.digest}.json`).at(-1);
+export function plannedIn(harness: Harness, { approval }: Run): PlanDocument {
+  const body = harness.bucket.bodies(`plans/${approval.request?.digest}.json`).at(-1);
   if (body === undefined) throw new Error('there is no plan');
   return JSON.parse(body) as PlanDocument;
 }

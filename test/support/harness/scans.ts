@@ -1,6 +1,7 @@
 /** A policy that scans `preview` for drift, without a dashboard. */
 
 import type { Run } from '../../../shared/model/run/run.ts';
+import { decodeRun } from '../../../shared/model/run/run-codec.ts';
 import { queueDueScans } from '../../../shared/store/scans/queue-due-scans.ts';
 import { commitOf, type Harness, repository } from './harness.ts';
 
@@ -41,9 +42,11 @@ export async function fire(harness: Harness, at = harness.clock.now()): Promise<
 
 /** Every scan there is, oldest first. */
 export const scans = (harness: Harness): Run[] =>
-  (
-    harness.memory.items().filter((item) => item['item'] === 'run' && item['intent'] === 'drift') as unknown as Run[]
-  ).toSorted((a, b) => (a.startedAt < b.startedAt ? -1 : 1));
+  harness.memory
+    .items()
+    .filter((item) => item['item'] === 'run' && item['intent'] === 'drift')
+    .map(decodeRun)
+    .toSorted((a, b) => (a.request.startedAt < b.request.startedAt ? -1 : 1));
 
 /** Items whose sort key has this prefix. */
 export const itemsOf = (harness: Harness, sk: string) =>

@@ -36,7 +36,7 @@ describe('an installation upgraded from 0d2bb3fc', () => {
     const pending = await harness.run(runIn('awaiting'));
     expect(await answer(harness, pending, 'approve', throughAws('kim'))).toMatchObject({
       outcome: 'complete',
-      question: { q: 1, digest: pending.question?.digest },
+      approval: { request: { q: 1, digest: pending.approval.request?.digest } },
     });
     expect(jobs()).toEqual(['apply']);
     expect(state('infra/net#main').live.get('thing.size')).toBe('small');

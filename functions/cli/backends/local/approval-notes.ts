@@ -40,8 +40,8 @@ export async function supersededNotes(
 ): Promise<string[]> {
   const runs = await Promise.all(open.map(({ run }) => readRun(table, run.id)));
   return runs.flatMap((run, at) => {
-    const why = run?.problem ?? run?.stopping?.problem;
-    const isSuperseded = run?.outcome === 'superseded' || run?.stopping?.cause === 'superseded';
+    const why = run?.progress.problem ?? run?.progress.stopping?.problem;
+    const isSuperseded = run?.outcome === 'superseded' || run?.progress.stopping?.cause === 'superseded';
     if (!run || !isSuperseded || detailsOf(why, 'SUPERSEDED').by !== by) return [];
     return [
       `This run supersedes run ${run.id.slice(0, 12)}, which was waiting for approval of plan ${open[at]?.digest.slice(0, 12)}.`,

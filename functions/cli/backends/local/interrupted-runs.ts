@@ -19,7 +19,7 @@ export async function resumeInterruptedRuns(
   if (!sessions.current().holds) return;
   for (const run of await listActiveRuns(sessions.current().store)) {
     note(
-      `Resuming interrupted run ${run.id.slice(0, 12)} (${run.intent} of ${run.environment}, ${run.scope}) first. If it was killed, its jobs restart within 35 s.`,
+      `Resuming interrupted run ${run.id.slice(0, 12)} (${run.request.intent} of ${run.environment}, ${run.scope}) first. If it was killed, its jobs restart within 35 s.`,
     );
     const { outcome } = await pollRun(sessions, run.id, polling);
     if (outcome === 'failed')

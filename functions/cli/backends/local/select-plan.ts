@@ -12,7 +12,8 @@ import {
 } from '../../../../shared/intake/requests/stored-plans.ts';
 import { sha256 } from '../../../../shared/json/sha256.ts';
 import { defaultPlanPath } from '../../../../shared/model/config/plan.ts';
-import type { PlanSource, Run, RunOptions } from '../../../../shared/model/run/run.ts';
+import type { Run } from '../../../../shared/model/run/run.ts';
+import type { PlanSource, RunOptions } from '../../../../shared/model/run/run-request.ts';
 import { planSpellings, planWithPath } from '../../../../shared/plan/plan-path.ts';
 import { listed as listOf, quoted } from '../../../../shared/text/quoted.ts';
 import { listedPlans } from '../../checkout/listed-plans.ts';
@@ -143,7 +144,7 @@ export function currentPlanOf(known: KnownPlans, run: Run): Run['plan'] {
     planWithPath(known.listed, normalized(known, plan.path)) !== undefined ||
     (isFile(known.cwd, plan.path) && !known.problem);
   // A run that can still resume must keep its scope.
-  const isOver = run.phase === 'done' && run.resumeAt === undefined;
+  const isOver = run.phase === 'done' && run.timers.resumeAt === undefined;
   return plan.object !== undefined && isOver && isKnown ? { ...plan, name: selectPlan(known, plan.path).name } : plan;
 }
 

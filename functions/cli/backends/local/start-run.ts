@@ -2,7 +2,7 @@ import { confirmStep, findStep } from '../../../../shared/intake/requests/confir
 import { optionsForLineCommand } from '../../../../shared/intake/requests/record-line-command.ts';
 import { type ActiveLine, defaultPlanPath } from '../../../../shared/model/config/plan.ts';
 import { flagsForPlan } from '../../../../shared/model/run/move-command.ts';
-import type { PlanSource, RunOptions } from '../../../../shared/model/run/run.ts';
+import type { PlanSource, RunOptions } from '../../../../shared/model/run/run-request.ts';
 import { assertEnvironmentDeclared } from '../../../../shared/plan/activate.ts';
 import { systemClock } from '../../../../shared/platform/clock.ts';
 import { formatUtc } from '../../../../shared/render/text/labels.ts';

@@ -20,7 +20,10 @@ export async function stateWarnings(
   if (!['destroy', 'prune', 'forget', 'move'].includes(command) || (await readHead(store.table, where.scope)))
     return [];
   // The folder's existence proves nothing: a `plan` or an earlier `destroy` creates it.
-  if (!inCi(where.environment) && (await latestRuns(store, where.repository)).some(({ intent }) => intent === 'apply'))
+  if (
+    !inCi(where.environment) &&
+    (await latestRuns(store, where.repository)).some(({ request }) => request.intent === 'apply')
+  )
     return [];
   return [
     {

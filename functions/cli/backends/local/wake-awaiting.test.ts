@@ -60,11 +60,14 @@ async function approvedAndFrozen(harness: Harness): Promise<string> {
   await submitDecision(
     harness.world(),
     run,
-    { digest: run.question?.digest ?? '', q: 1 },
+    { digest: run.approval.request?.digest ?? '', q: 1 },
     { verdict: 'approve', person: kim },
   );
   await harness.quiet();
-  expect(await harness.run(id)).toMatchObject({ phase: 'awaiting', frozen: { q: 1 }, approvals: { by: ['kim'] } });
+  expect(await harness.run(id)).toMatchObject({
+    phase: 'awaiting',
+    approval: { freeze: { q: 1 }, partial: { by: ['kim'] } },
+  });
   harness.states.restart();
   return id;
 }
@@ -77,17 +80,17 @@ it('restarts an awaiting run’s execution without waiting for a decision', asyn
   expect(await wake(harness)).toEqual([]);
   await harness.quiet();
   expect(harness.states.started.slice(started)).toEqual([`${id}-1`]);
-  expect(await harness.run(id)).toMatchObject({ phase: 'awaiting', question: { q: 1 } });
+  expect(await harness.run(id)).toMatchObject({ phase: 'awaiting', approval: { request: { q: 1 } } });
 });
 
 it('ends and reports an expired run', async () => {
   const harness = createHarness('local');
   const id = await awaitingRun(harness);
-  const { question } = await harness.run(id);
+  const { approval } = await harness.run(id);
   harness.states.restart();
   harness.clock.advance(25 * 3600 * 1000);
   expect(await wake(harness)).toEqual([
-    `Plan ${question?.digest.slice(0, 12)} of run ${id.slice(0, 12)} expired without approval.`,
+    `Plan ${approval.request?.digest.slice(0, 12)} of run ${id.slice(0, 12)} expired without approval.`,
   ]);
   expect(await harness.run(id)).toMatchObject({ phase: 'done', outcome: 'expired' });
   expect(await listPendingApprovals(harness.world(), repository.id)).toEqual([]);
@@ -116,9 +119,9 @@ it('resumes an approved run after its freeze, and waits for it (I11)', async () 
 it('skips the plan that the command is about to decide', async () => {
   const harness = createHarness('local');
   const id = await approvedAndFrozen(harness);
-  const { question } = await harness.run(id);
+  const { approval } = await harness.run(id);
   harness.clock.advance(2 * 3600 * 1000);
-  expect(await wake(harness, true, question?.digest.slice(0, 12))).toEqual([]);
+  expect(await wake(harness, true, approval.request?.digest.slice(0, 12))).toEqual([]);
   await harness.quiet();
   expect(await harness.run(id)).toMatchObject({ phase: 'awaiting' });
   expect(harness.provider.writes).toEqual([]);
@@ -151,16 +154,16 @@ it('waits until a decision made during a freeze is processed', async () => {
   await queueStep(harness.world(), await harness.run(id));
   await harness.quiet();
   const run = await harness.run(id);
-  expect(run).toMatchObject({ frozen: { q: 1 }, approvals: { by: [] } });
+  expect(run).toMatchObject({ approval: { freeze: { q: 1 }, partial: { by: [] } } });
   await submitDecision(
     harness.world(),
     run,
-    { digest: run.question?.digest ?? '', q: 1 },
+    { digest: run.approval.request?.digest ?? '', q: 1 },
     { verdict: 'approve', person: kim },
   );
   expect(await whileDelivering(harness, pollRun(session(harness), id, polling, 1))).toMatchObject({
     phase: 'awaiting',
-    approvals: { by: ['kim'] },
+    approval: { partial: { by: ['kim'] } },
   });
 });
 
@@ -169,10 +172,10 @@ it('stops waiting if the run is frozen or the decision was withdrawn', async () 
   const id = await approvedAndFrozen(harness);
   expect(await pollRun(session(harness), id, polling, 1)).toMatchObject({ phase: 'awaiting' });
   await unfreeze(harness.world(), repository.id, 'production', attribution(harness));
-  const { question } = await harness.run(id);
+  const { approval } = await harness.run(id);
   await withdrawDecision(
     harness.world(),
-    { run: id, digest: question?.digest ?? '', q: 1 },
+    { run: id, digest: approval.request?.digest ?? '', q: 1 },
     kim,
     new Date(harness.clock.now()).toISOString(),
   );

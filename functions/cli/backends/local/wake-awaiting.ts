@@ -1,4 +1,6 @@
-import { parseRun, type Run } from '../../../../shared/model/run/run.ts';
+import type { RunWithRequest } from '../../../../shared/model/run/run.ts';
+import { type Run } from '../../../../shared/model/run/run.ts';
+import { parseRun } from '../../../../shared/model/run/run-codec.ts';
 import { queueStep } from '../../../../shared/store/runs/phase.ts';
 import { readRun } from '../../../../shared/store/runs/run-store.ts';
 import type { RecoverableSession, Store } from '../../model/session.ts';
@@ -22,8 +24,8 @@ export async function wakeAwaitingRuns(
   const listed = await store.table.list({ index: 'due', partition: 'awaiting' });
   for (const { id } of listed.map(parseRun)) {
     const run = await readRun(store.table, id);
-    if (run?.phase !== 'awaiting' || run.question === undefined) continue;
-    const { digest, q, expiresAt } = run.question;
+    if (run?.phase !== 'awaiting' || run.approval.request === undefined) continue;
+    const { digest, q, expiresAt } = run.approval.request;
     const expired = expiresAt <= store.clock.now();
     if (exceptDigest !== undefined && digest.startsWith(exceptDigest) && !expired) continue;
     const resumes = !expired && (await isReadyToResume(store, run));
@@ -34,10 +36,10 @@ export async function wakeAwaitingRuns(
   }
 }
 
-const resumeNote = ({ id, intent, environment, scope }: Run): string =>
-  `Resuming run ${id.slice(0, 12)} (${intent} of ${environment}, ${scope}) first: it has a decision and is no longer blocked.`;
+const resumeNote = ({ id, request, environment, scope }: Run): string =>
+  `Resuming run ${id.slice(0, 12)} (${request.intent} of ${environment}, ${scope}) first: it has a decision and is no longer blocked.`;
 
-async function expiryNote(store: Store, run: Run, digest: string): Promise<string> {
+async function expiryNote(store: Store, run: RunWithRequest, digest: string): Promise<string> {
   const [plan, runId] = [digest.slice(0, 12), run.id.slice(0, 12)];
   if (await hasDecision(store, run))
     return `Plan ${plan} of run ${runId} expired before the decision could take effect.`;

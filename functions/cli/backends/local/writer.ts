@@ -6,9 +6,10 @@ import { cancelRun } from '../../../../shared/lifecycle/control/cancel.ts';
 import { retryRun } from '../../../../shared/lifecycle/control/retry.ts';
 import { phaseLabels } from '../../../../shared/model/phase/phase.ts';
 import type { RunReport } from '../../../../shared/model/run/report.ts';
-import type { Run, RunOptions } from '../../../../shared/model/run/run.ts';
+import type { Run } from '../../../../shared/model/run/run.ts';
 import { isCancelled, keepsResources } from '../../../../shared/model/run/run.ts';
 import { isRemoval } from '../../../../shared/model/run/run-kind.ts';
+import type { RunOptions } from '../../../../shared/model/run/run-request.ts';
 import { runScope } from '../../../../shared/model/run/run-scope.ts';
 import { gitCodeHost } from '../../../../shared/platform/git/code-host.ts';
 import { plannedText } from '../../../../shared/render/text/outcome.ts';
@@ -64,11 +65,12 @@ export function createLocalWriter(
   const store = (): Store => sessions.current().store;
   /** A plan may have declared a resource again while its removal waited for approval, so the run checks the files as they are now. */
   async function withCurrentPlans(run: Run): Promise<Run> {
-    if (!isRemoval(run.intent) || keepsResources(run) || run.phase !== 'awaiting') return run;
+    if (!isRemoval(run.request.intent) || keepsResources(run) || run.phase !== 'awaiting') return run;
     const known = await findKnownPlans(store(), { ...run, folder }, context);
-    const options = { ...run.options, ...(await storePlans(store(), known, [run.plan])) };
+    const options = { ...run.request.options, ...(await storePlans(store(), known, [run.plan])) };
     return (
-      (await saveRun(store(), run, { options })) ?? withCurrentPlans((await readRun(store().table, run.id)) as Run)
+      (await saveRun(store(), run, { request: { options } })) ??
+      withCurrentPlans((await readRun(store().table, run.id)) as Run)
     );
   }
   return {
@@ -98,16 +100,25 @@ export function createLocalWriter(
       const options = {
         busy,
         ...runAuthor(),
-        ...(await storePlans(store(), known, run.options.moveTo ? [plan, run.options.moveTo.plan] : [plan])),
+        ...(await storePlans(
+          store(),
+          known,
+          run.request.options.moveTo ? [plan, run.request.options.moveTo.plan] : [plan],
+        )),
       };
-      if (intent === 'retry') return retryRun(store(), { ...run, plan, options: { ...run.options, ...options } });
+      if (intent === 'retry')
+        return retryRun(store(), {
+          ...run,
+          plan,
+          request: { ...run.request, options: { ...run.request.options, ...options } },
+        });
       const undo = buildUndoRun({ ...run, plan }, { restore });
       return createRun(store(), store().ids.fresh(), { ...undo, options: { ...undo.options, ...options } });
     },
     async withdraw(digest) {
       const run = await withdrawDecisionByDigest(store(), repository.id, digest, localUser());
       await logEvent(store(), run, 'withdrawn', { detail: `by ${localUser().name}` });
-      return followRun(sessions, run.id, polling, run.question?.q);
+      return followRun(sessions, run.id, polling, run.approval.request?.q);
     },
     async setFreeze({ env: environment }, change) {
       const policy = await loadPolicy({ codeHost: gitCodeHost(folder) }, repository);
@@ -122,7 +133,7 @@ export function createLocalWriter(
       for (const run of approved) {
         if (await findActiveFreeze(store(), run)) continue;
         // If another process serves the state, it stops as soon as no command is waiting.
-        const ended = await followRun(sessions, run.id, polling, run.question?.q);
+        const ended = await followRun(sessions, run.id, polling, run.approval.request?.q);
         note(
           `Run ${run.id.slice(0, 12)}, which the freeze had blocked, is now ${ended.outcome ?? phaseLabels[ended.phase]}.`,
         );
@@ -135,5 +146,5 @@ export function createLocalWriter(
 
 async function describeRun(store: Store, run: Run): Promise<string> {
   const changes = plannedText(await loadRunReport(store, run));
-  return `${runKindOf(run)} of ${run.environment}, ${run.scope}: ${changes} (plan ${run.question?.digest.slice(0, 12)}, run ${run.id.slice(0, 12)})`;
+  return `${runKindOf(run)} of ${run.environment}, ${run.scope}: ${changes} (plan ${run.approval.request?.digest.slice(0, 12)}, run ${run.id.slice(0, 12)})`;
 }

@@ -1,6 +1,7 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { Decision } from '../../../../shared/model/approval/decision.ts';
 import type { Run } from '../../../../shared/model/run/run.ts';
+import type { RequestedApproval } from '../../../../shared/model/run/run-approval.ts';
 import { markDecisionIgnored, recordDecision } from '../../../../shared/store/approvals/decision.ts';
 import { runKey } from '../../../../shared/table/keys.ts';
 import { stackAs } from '../../../../test/support/harness/cli-api.ts';
@@ -24,7 +25,7 @@ beforeEach(async () => {
   const id = await harness.command({ commit: 'one', environment: 'production', scope: 'main' });
   await harness.quiet();
   run = await harness.run(id);
-  const { q, digest } = run.question as NonNullable<Run['question']>;
+  const { q, digest } = run.approval.request as RequestedApproval;
   question = { run: id, q, digest };
   await recordDecision(harness.world(), question, decision);
 });

@@ -37,7 +37,7 @@ export async function approvalView(view: View, wanted: string): Promise<Approval
   const request = approvalRequests.findLast(({ state }) => state === 'open') ?? approvalRequests.at(-1);
   const run = request && (await readRun(store.table, request.run));
   const decisions = request ? await readDecisions(store.table, request) : [];
-  const replacedBy = run?.question?.digest === digest ? undefined : run?.question?.digest;
+  const replacedBy = run?.approval.request?.digest === digest ? undefined : run?.approval.request?.digest;
   const isOpen = request?.state === 'open' && run?.phase === 'awaiting' && replacedBy === undefined;
   const report = isOpen ? await loadRunReport(store, run) : plan.shown;
   const question = isOpen ? report?.question : undefined;
@@ -55,7 +55,7 @@ export async function approvalView(view: View, wanted: string): Promise<Approval
     previous: report && (await previousPlan(view, digest, report)),
     details: [
       ...pairsOf({
-        'Started by': run?.triggeredBy ?? run?.options.localUser,
+        'Started by': run?.request.triggeredBy ?? run?.request.options.localUser,
         Approvers: question && (flags.installation === undefined ? 'You, as the local user' : approversText(question)),
         Approvals: question && approvalsText(question),
         Commits: unreleased && `${unreleased.summary}: ${unreleased.commits.join('; ')}`,

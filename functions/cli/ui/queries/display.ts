@@ -51,10 +51,10 @@ export const runSummary = (run: Run): RunSummary => ({
   run: run.id,
   kind: runKindOf(run),
   commit: run.commit,
-  startedAt: run.startedAt,
-  by: run.options.ticked?.by ?? run.triggeredBy ?? run.options.localUser,
+  startedAt: run.request.startedAt,
+  by: run.request.options.dashboardRequest?.by ?? run.request.triggeredBy ?? run.request.options.localUser,
   badge: runBadge(run),
-  digest: run.question?.digest,
+  digest: run.approval.request?.digest,
 });
 
 export const changeTone = (type: ChangeType): Tone =>

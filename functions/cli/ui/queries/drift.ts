@@ -34,7 +34,7 @@ const driftBadge = (status: Status): Badge => ({ text: status.replace('-', ' '),
 export async function listScans(state: State, cache: SummaryCache): Promise<ScanSummary[]> {
   const finished = (await latestScans(state.store, state.repository.id)).filter(hasEnded);
   const current = [...Map.groupBy(finished, runScope).values()].flatMap((scans) => {
-    const full = scans.findIndex(({ options }) => options.scan?.lines === undefined);
+    const full = scans.findIndex(({ request }) => request.options.scan?.lines === undefined);
     return full < 0 ? scans : scans.slice(0, full + 1);
   });
   return inBatches(current, async (run) => {
@@ -50,7 +50,7 @@ async function summarizeScan(
   run: Run,
 ): Promise<ScanSummary & { readonly fence: number | undefined }> {
   const findings = await readFindings(store, run);
-  const scan = { ...placeOf(runAddress(run)), run: run.id, at: run.startedAt, fence: findings?.asOf.fence };
+  const scan = { ...placeOf(runAddress(run)), run: run.id, at: run.request.startedAt, fence: findings?.asOf.fence };
   if (!findings || findings.problem)
     return { ...scan, hasDrift: false, badges: [{ text: 'scan failed', tone: 'bad' }] };
   const { counts } = scanDocument(findings);
@@ -74,7 +74,10 @@ export async function scanView(state: State, wanted: string): Promise<DriftView>
   const findings = await readFindings(state.store, run);
   if (!findings)
     throw new LockkeeperError(
-      run.problem ?? { code: 'NOT_FOUND', message: `Run ${run.id.slice(0, 12)} is not a finished drift scan.` },
+      run.progress.problem ?? {
+        code: 'NOT_FOUND',
+        message: `Run ${run.id.slice(0, 12)} is not a finished drift scan.`,
+      },
     );
   const warnings = [
     ...(findings.problem ? [`The scan failed. ${findings.problem.message}`] : []),

@@ -33,12 +33,12 @@ export async function runView(
   const [lines, events, report] = await Promise.all([
     readLinesOfRound(store.table, run),
     readLog(store, run.id),
-    isRunning(run) || run.report === undefined
+    isRunning(run) || run.progress.report === undefined
       ? undefined
       : loadRunReport(store, run).then((stored) => reportWithFlags(stored, flags)),
   ]);
   const byId = new Map(lines.map((line) => [line.spec.id, line]));
-  const problem = report ? report.problem : run.problem;
+  const problem = report ? report.problem : run.progress.problem;
   return {
     ...runSummary(run),
     activity: isRunning(run) ? 'running' : hasEnded(run) ? 'ended' : 'paused',
@@ -52,7 +52,7 @@ export async function runView(
         : [],
     notes: report ? notesOf(report) : [],
     events: [
-      { at: run.startedAt, event: 'created', round: 1 } as const,
+      { at: run.request.startedAt, event: 'created', round: 1 } as const,
       ...events.filter(({ event }) => event !== 'created'),
     ].map(eventView),
     ...(isInterrupted && interruption(run, flags)),

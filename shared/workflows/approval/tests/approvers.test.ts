@@ -88,7 +88,7 @@ describe('on an installation', () => {
         scope: 'branch-x',
       },
     );
-    expect(run).toMatchObject({ phase: 'awaiting', protects: ['production'] });
+    expect(run).toMatchObject({ phase: 'awaiting', settings: { protects: ['production'] } });
     expect((await answer(harness, run, 'approve', throughAws('ada'))).phase).toBe('awaiting');
     expect((await answer(harness, run, 'approve', throughAws('bob'))).outcome).toBe('complete');
   });
@@ -124,7 +124,11 @@ describe('on an installation', () => {
       if (question === 'permission' && ++asked === 2) harness.code.people.set('ada', 'write'); // The second lookup is the approval check.
     };
     const back = await answer(harness, run, 'approve', throughAws('ada'));
-    expect(back).toMatchObject({ phase: 'awaiting', round: 1, question: { q: 1, digest: run.question?.digest } });
+    expect(back).toMatchObject({
+      phase: 'awaiting',
+      round: 1,
+      approval: { request: { q: 1, digest: run.approval.request?.digest } },
+    });
     expect(harness.provider.writes).toEqual([]);
     expect(harness.memory.items().find((item) => item.sk === 'LEASE')).toMatchObject({ released: true });
     expect([...harness.states.open.values()]).toEqual(['ask']);
@@ -147,7 +151,7 @@ describe('on an installation', () => {
     };
     putPolicy(harness, JSON.stringify({ version: 1, environments }));
     const back = await answer(harness, run, 'approve', throughAws('ada'));
-    expect(back).toMatchObject({ phase: 'awaiting', protects: ['production', 'staging'] });
+    expect(back).toMatchObject({ phase: 'awaiting', settings: { protects: ['production', 'staging'] } });
     for (let times = 0; times < 3; times += 1) await harness.sweep();
     expect((await harness.run(run.id)).phase).toBe('awaiting');
     expect((await answer(harness, back, 'approve', throughAws('mona'))).outcome).toBe('complete');
@@ -171,7 +175,7 @@ describe('with several required approvals', () => {
     const harness = governed({ required: 2 });
     const run = await runAwaitingApproval(harness, changes);
     const half = await answer(harness, run, 'approve', throughAws('ada'));
-    expect(half).toMatchObject({ phase: 'awaiting', approvals: { q: 1, by: ['ada'], required: 2 } });
+    expect(half).toMatchObject({ phase: 'awaiting', approval: { partial: { q: 1, by: ['ada'], required: 2 } } });
     expect(harness.provider.writes).toEqual([]);
     expect(check(harness)).toContain('1 of 2 (ada)');
     for (let times = 0; times < 3; times += 1) await harness.sweep();
@@ -185,7 +189,7 @@ describe('with several required approvals', () => {
     const harness = governed({ required: 2 });
     const run = await runAwaitingApproval(harness, changes);
     await answer(harness, run, 'approve', throughAws('ada'));
-    expect((await answer(harness, run, 'approve', onGithub('ADA'))).approvals?.by).toHaveLength(1);
+    expect((await answer(harness, run, 'approve', onGithub('ADA'))).approval.partial?.by).toHaveLength(1);
     expect((await answer(harness, run, 'approve', onGithub('mona'))).outcome).toBe('complete');
   });
 
@@ -203,7 +207,7 @@ describe('with several required approvals', () => {
     await answer(harness, run, 'approve', throughAws('ada'));
     harness.code.people.set('ada', 'read');
     const back = await answer(harness, run, 'approve', throughAws('mona'));
-    expect(back).toMatchObject({ phase: 'awaiting', approvals: { by: ['mona'], required: 2 } });
+    expect(back).toMatchObject({ phase: 'awaiting', approval: { partial: { by: ['mona'], required: 2 } } });
     expect((await answer(harness, run, 'approve', throughAws('kim'))).outcome).toBe('complete');
   });
 
@@ -220,7 +224,10 @@ describe('with several required approvals', () => {
     );
     await wake(harness, run);
     await harness.quiet();
-    expect(await harness.run(run.id)).toMatchObject({ phase: 'awaiting', approvals: { by: ['ada'], required: 2 } });
+    expect(await harness.run(run.id)).toMatchObject({
+      phase: 'awaiting',
+      approval: { partial: { by: ['ada'], required: 2 } },
+    });
   });
 });
 

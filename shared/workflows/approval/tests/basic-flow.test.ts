@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { createHarness, type Harness } from '../../../../test/support/harness/harness.ts';
 import type { Run } from '../../../model/run/run.ts';
+import type { RequestedApproval } from '../../../model/run/run-approval.ts';
 import { recordDecision } from '../../../store/approvals/decision.ts';
 
 const changes = [
@@ -17,7 +18,7 @@ async function asked(harness: Harness, more: object = {}): Promise<Run> {
 }
 
 async function answer(harness: Harness, run: Run, verdict: 'approve' | 'reject' = 'approve'): Promise<Run> {
-  const { q, digest } = run.question as NonNullable<Run['question']>;
+  const { q, digest } = run.approval.request as RequestedApproval;
   await recordDecision(
     harness.world(),
     { q, digest, run: run.id },
@@ -31,7 +32,7 @@ async function answer(harness: Harness, run: Run, verdict: 'approve' | 'reject' 
 test('a production run plans and waits for approval without changes', async () => {
   const harness = createHarness();
   const run = await asked(harness);
-  expect(run).toMatchObject({ phase: 'awaiting', question: { q: 1 } });
+  expect(run).toMatchObject({ phase: 'awaiting', approval: { request: { q: 1 } } });
   expect(harness.provider.names()).toEqual([]);
 });
 
@@ -87,8 +88,8 @@ test('a ledger change after planning emits plan.stale and requires approval of a
     { is: 'always' },
   );
   const again = await answer(harness, before);
-  expect(again).toMatchObject({ phase: 'awaiting', question: { q: 2 } });
-  expect(again.question?.digest).not.toBe(before.question?.digest);
+  expect(again).toMatchObject({ phase: 'awaiting', approval: { request: { q: 2 } } });
+  expect(again.approval.request?.digest).not.toBe(before.approval.request?.digest);
   expect(harness.provider.names()).toEqual(['x=1', 'y=2']);
   const done = await answer(harness, again);
   expect(done.outcome).toBe('complete');
@@ -98,8 +99,8 @@ test('a ledger change after planning emits plan.stale and requires approval of a
       round: 1,
       step: 'guard',
       cause: 'state',
-      approved: before.question?.digest,
-      replanned: again.question?.digest,
+      approved: before.approval.request?.digest,
+      replanned: again.approval.request?.digest,
       differs: false,
     },
   ]);
@@ -130,7 +131,7 @@ test('a resource created after approval is not adopted without a new approval (I
   const run = await asked(harness);
   harness.provider.edit('y', 'by hand');
   const again = await answer(harness, run);
-  expect(again).toMatchObject({ phase: 'awaiting', question: { q: 2 } });
+  expect(again).toMatchObject({ phase: 'awaiting', approval: { request: { q: 2 } } });
   expect(await harness.statuses(run.id)).toMatchObject({ b: 'adopt' });
   expect(harness.provider.names()).toEqual(['x=1', 'y=by hand']);
   expect((await answer(harness, again)).outcome).toBe('complete');
@@ -149,7 +150,7 @@ test('drift that changes an action requests approval for the remaining changes [
   await harness.quiet();
   harness.provider.remove('y');
   const again = await answer(harness, await harness.run(id));
-  expect(again).toMatchObject({ phase: 'awaiting', question: { q: 2 }, round: 2 });
+  expect(again).toMatchObject({ phase: 'awaiting', approval: { request: { q: 2 } }, round: 2 });
   expect(harness.provider.names()).toEqual(['x=2']);
   expect((await answer(harness, again)).outcome).toBe('complete');
   expect(harness.provider.names()).toEqual(['x=2', 'y=3']);

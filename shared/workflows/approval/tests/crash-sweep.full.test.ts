@@ -22,10 +22,10 @@ async function parked(harness: Harness, id: string, q: number): Promise<Run | un
   for (let times = 0; times < 4 && (await harness.run(id)).phase !== 'awaiting'; times += 1) await harness.sweep();
   const run = await harness.run(id);
   if (run.outcome === 'failed' && mayFail(harness)) return undefined;
-  expect(run).toMatchObject({ phase: 'awaiting', question: { q } });
+  expect(run).toMatchObject({ phase: 'awaiting', approval: { request: { q } } });
   if (open(harness).length === 0) await harness.sweep(); // After a crash, the sweep creates the missing request.
   expect(open(harness).map((item) => [item['run'], item['q'], item['digest']])).toEqual([
-    [id, q, run.question?.digest],
+    [id, q, run.approval.request?.digest],
   ]);
   expect(harness.states.open.size).toBeLessThanOrEqual(1);
   return run;
@@ -223,11 +223,11 @@ sweepFaults('wherever one fault falls (I7, I11, I12)', {
       await harness.deployed('one', 'success');
       await harness.quiet();
       for (let times = 0; times < 3 && (await harness.run(id)).phase !== 'done'; times += 1) await harness.sweep();
-      const { outcome, question } = await harness.run(id);
+      const { outcome, approval } = await harness.run(id);
       // A lost response while polling the deployment leaves the line waiting or failed.
       if (outcome !== 'complete' && mayFail(harness)) return;
       await ends(harness, id, 'complete');
-      expect(question?.q).toBe(1);
+      expect(approval.request?.q).toBe(1);
       expect(written(harness)).toEqual(['a', 'b']);
     },
   ],

@@ -20,6 +20,7 @@ import { cancelRun } from '../../../lifecycle/control/cancel.ts';
 import { retryRun } from '../../../lifecycle/control/retry.ts';
 import type { Person } from '../../../model/approval/decision.ts';
 import type { Run } from '../../../model/run/run.ts';
+import { decodeRun } from '../../../model/run/run-codec.ts';
 
 const one = [{ id: 'a', things: { x: '1' } }];
 const two = [
@@ -70,7 +71,7 @@ const withdraw = async (run: Run, by: Person = maintainer): Promise<void> => {
   await withdrawDecisionByDigest(
     { ...harness.world(), table: harness.memory.table },
     repository.id,
-    run.question?.digest.slice(0, 12) ?? '',
+    run.approval.request?.digest.slice(0, 12) ?? '',
     by,
   );
 };
@@ -82,7 +83,7 @@ describe('an approval', () => {
     await Promise.all([writeDecision(harness, run, 'approve'), writeDecision(harness, run, 'approve')]);
     await Promise.all([wake(harness, run), wake(harness, run)]);
     await harness.quiet();
-    expect(await harness.run(run.id)).toMatchObject({ outcome: 'complete', question: { q: 1 } });
+    expect(await harness.run(run.id)).toMatchObject({ outcome: 'complete', approval: { request: { q: 1 } } });
     expect(harness.provider.writes).toHaveLength(1);
     expect((await harness.report(run.id)).decisions).toHaveLength(1);
   });
@@ -105,7 +106,7 @@ describe('an approval', () => {
     harness.clock.advance(25 * 3_600_000);
     expect(await answer(harness, run)).toMatchObject({ phase: 'done', outcome: 'expired' });
     await harness.sweep();
-    expect(await again(run)).toMatchObject({ phase: 'awaiting', question: { q: 1 } });
+    expect(await again(run)).toMatchObject({ phase: 'awaiting', approval: { request: { q: 1 } } });
     expect(harness.provider.writes).toEqual([]);
   });
 
@@ -115,14 +116,14 @@ describe('an approval', () => {
     const first = await nextRun(harness, 'two', two);
     deleteOutside('x');
     const second = await answer(harness, first);
-    expect(second).toMatchObject({ phase: 'awaiting', question: { q: 2 } });
+    expect(second).toMatchObject({ phase: 'awaiting', approval: { request: { q: 2 } } });
     const writes = harness.provider.writes.length;
     // A user with the old card still open.
     harness.code.people.set('another', 'maintain');
     await writeDecision(harness, first, 'approve', { name: 'another', through: 'github' });
     await wake(harness, second);
     await harness.quiet();
-    expect(await harness.run(first.id)).toMatchObject({ phase: 'awaiting', question: { q: 2 } });
+    expect(await harness.run(first.id)).toMatchObject({ phase: 'awaiting', approval: { request: { q: 2 } } });
     expect(harness.provider.writes).toHaveLength(writes);
   });
 
@@ -131,7 +132,7 @@ describe('an approval', () => {
     const run = await runAwaitingApproval(harness, one);
     expect((await answer(harness, run, 'reject')).outcome).toBe('rejected');
     const next = await again(run);
-    expect(next).toMatchObject({ phase: 'awaiting', question: { digest: run.question?.digest } });
+    expect(next).toMatchObject({ phase: 'awaiting', approval: { request: { digest: run.approval.request?.digest } } });
     expect((await answer(harness, next)).outcome).toBe('complete');
     expect((await harness.run(run.id)).outcome).toBe('rejected');
     expect(harness.provider.writes).toHaveLength(1);
@@ -143,7 +144,7 @@ describe('an approval', () => {
     await writeDecision(harness, run, 'approve');
     expect(await cancel(run)).toMatchObject({ phase: 'done', outcome: 'cancelled' });
     const next = await again(run);
-    expect(next).toMatchObject({ phase: 'awaiting', question: { digest: run.question?.digest } });
+    expect(next).toMatchObject({ phase: 'awaiting', approval: { request: { digest: run.approval.request?.digest } } });
     await harness.sweep();
     expect(harness.provider.writes).toEqual([]);
   });
@@ -183,11 +184,17 @@ describe('a stale approved plan', () => {
     deleteOutside('x');
     deleteOutside('y');
     const stopped = await answer(harness, run);
-    expect(stopped).toMatchObject({ phase: 'awaiting', question: { q: 2 } });
+    expect(stopped).toMatchObject({ phase: 'awaiting', approval: { request: { q: 2 } } });
     const { stops } = await harness.report(run.id);
     expect(stops).toHaveLength(1);
     expect(stops).toMatchObject([
-      { round: 1, cause: 'drift', approved: run.question?.digest, replanned: stopped.question?.digest, differs: true },
+      {
+        round: 1,
+        cause: 'drift',
+        approved: run.approval.request?.digest,
+        replanned: stopped.approval.request?.digest,
+        differs: true,
+      },
     ]);
     expect(harness.logged.filter(({ level, message }) => level === 'bus' && message === 'plan.stale')).toHaveLength(1);
   });
@@ -205,7 +212,7 @@ describe('a stale approved plan', () => {
     harness.provider.faults.before(posting, async () => harness.deliver(harness.queues.take('lines') as Queued));
     harness.provider.faults.fail(posting, refused);
     const ended = await answer(harness, run);
-    expect(ended).toMatchObject({ phase: 'done', outcome: 'failed', question: { q: 1 } });
+    expect(ended).toMatchObject({ phase: 'done', outcome: 'failed', approval: { request: { q: 1 } } });
     expect((await harness.report(run.id)).stops).toMatchObject([{ step: 'b', cause: 'drift', replanned: null }]);
   });
 
@@ -227,7 +234,7 @@ describe('a stale approved plan', () => {
       round: 1,
       step: 'guard',
       cause: 'state',
-      approved: run.question?.digest,
+      approved: run.approval.request?.digest,
       replanned: null,
       differs: null,
     };
@@ -265,7 +272,7 @@ describe('a withdrawal', () => {
     await writeDecision(harness, run, 'approve');
     await withdraw(run);
     await harness.sweep();
-    expect(await harness.run(run.id)).toMatchObject({ phase: 'awaiting', question: { q: 1 } });
+    expect(await harness.run(run.id)).toMatchObject({ phase: 'awaiting', approval: { request: { q: 1 } } });
     expect(harness.provider.writes).toEqual([]);
     expect((await answer(harness, run)).outcome).toBe('complete');
     expect((await harness.report(run.id)).decisions).toHaveLength(1);
@@ -298,7 +305,7 @@ describe('a withdrawal', () => {
     );
     const back = await answer(harness, run);
     expect(once).toBe(false);
-    expect(back).toMatchObject({ phase: 'awaiting', question: { q: 1 } });
+    expect(back).toMatchObject({ phase: 'awaiting', approval: { request: { q: 1 } } });
     expect(harness.provider.writes).toEqual([]);
   });
 
@@ -328,7 +335,10 @@ describe('a withdrawal', () => {
       await wake(harness, run);
       await harness.quiet();
       expect(made).toBe(2);
-      expect(await harness.run(run.id)).toMatchObject({ phase: 'awaiting', approvals: { by: ['ada'], required: 2 } });
+      expect(await harness.run(run.id)).toMatchObject({
+        phase: 'awaiting',
+        approval: { partial: { by: ['ada'], required: 2 } },
+      });
       if (then === 'withdraws') await withdraw(run, throughAws('ada'));
       else await writeDecision(harness, run, 'reject', throughAws('ada'));
       await writeDecision(harness, run, 'approve', throughAws('bob'));
@@ -382,7 +392,11 @@ describe('a run that is cancelled', () => {
         await harness.memory.table.write({ pk: `RUN#${run.id}`, sk: 'META' }, { set: { phase } }, { is: 'always' });
         await writeDecision(harness, run, 'approve');
       }
-      expect(await cancel(run)).toMatchObject({ phase: 'done', outcome: 'cancelled', problem: { code: 'CANCELLED' } });
+      expect(await cancel(run)).toMatchObject({
+        phase: 'done',
+        outcome: 'cancelled',
+        progress: { problem: { code: 'CANCELLED' } },
+      });
       expect(harness.provider.writes).toEqual([]);
     },
   );
@@ -402,7 +416,7 @@ describe('a run that is cancelled', () => {
     open();
     harness.pull(7, 'one', two);
     const id = await harness.event('opened', 7, 'one');
-    stopAfter({ id, repository, round: 1 } as Run, 'x');
+    stopAfter(decodeRun({ id, repository, round: 1 }), 'x');
     await harness.quiet();
     expect(await harness.run(id)).toMatchObject({ phase: 'done', outcome: 'cancelled' });
     expect(harness.provider.names()).toEqual(['x=2']);

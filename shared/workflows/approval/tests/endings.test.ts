@@ -25,7 +25,7 @@ const next = [
   { id: 'b', things: { y: '3' }, depends_on: ['a'] },
 ];
 const scope = scopeOf('main', 'production');
-const digestOf = (run: Run): string => run.question?.digest ?? '';
+const digestOf = (run: Run): string => run.approval.request?.digest ?? '';
 
 /** A run that applied line `a`, then stopped at line `b` because `y` was deleted. */
 async function stoppedRun(harness: Harness, stop: (run: Run) => boolean = () => false): Promise<Run> {
@@ -41,7 +41,7 @@ async function stoppedRun(harness: Harness, stop: (run: Run) => boolean = () => 
 
 async function atSecondRequest(harness: Harness): Promise<Run> {
   const run = await stoppedRun(harness);
-  expect(run).toMatchObject({ phase: 'awaiting', round: 2, question: { q: 2 } });
+  expect(run).toMatchObject({ phase: 'awaiting', round: 2, approval: { request: { q: 2 } } });
   return run;
 }
 
@@ -70,7 +70,7 @@ describe('a corrupt stored plan', () => {
     expect(await answer(harness, run)).toMatchObject({
       phase: 'done',
       outcome: 'failed',
-      problem: { code: 'PLAN_CORRUPT' },
+      progress: { problem: { code: 'PLAN_CORRUPT' } },
     });
     expect(harness.clock.now() - before).toBeLessThan(1_000);
     expect(harness.provider.names()).toEqual([]);
@@ -81,7 +81,10 @@ describe('a corrupt stored plan', () => {
     const harness = createHarness();
     const run = await atSecondRequest(harness);
     harness.bucket.plant(planKey(digestOf(run)), '{}');
-    expect(await answer(harness, run)).toMatchObject({ outcome: 'failed', problem: { code: 'PLAN_CORRUPT' } });
+    expect(await answer(harness, run)).toMatchObject({
+      outcome: 'failed',
+      progress: { problem: { code: 'PLAN_CORRUPT' } },
+    });
     expect(receipt(harness)).toMatchObject({
       run: run.id,
       status: 'failed',
@@ -99,7 +102,7 @@ describe('a run that ends at its second approval request', () => {
     await grantLease(harness.world({ leaseTtl: 900_000 }), scope, 'another');
     await writeDecision(harness, run, 'reject');
     await wake(harness, run);
-    await deliverUntil(harness, async () => (await harness.run(run.id)).waitsUntil !== undefined);
+    await deliverUntil(harness, async () => (await harness.run(run.id)).timers.leaseRetryAt !== undefined);
     expect((await harness.run(run.id)).phase).toBe('settling');
     const released = harness.clock.now();
     await releaseAndWake(harness.world(), { ...run, id: 'another' });
@@ -181,10 +184,10 @@ describe('a dead letter after an approved first round', () => {
         for (let time = 0; time < times; time += 1) {
           await die(harness, run);
           // A second dead letter counts only if it is from a new attempt.
-          const { step } = await harness.run(run.id);
+          const { progress } = await harness.run(run.id);
           await harness.memory.table.write(
             { pk: `RUN#${run.id}`, sk: 'META' },
-            { set: { step: { attempt: (step?.attempt ?? 0) + time + 1, until: 0 } } },
+            { set: { step: { attempt: (progress.step?.attempt ?? 0) + time + 1, until: 0 } } },
             { is: 'always' },
           );
         }
@@ -193,7 +196,7 @@ describe('a dead letter after an approved first round', () => {
         expect(await harness.run(run.id)).toMatchObject({
           phase: 'done',
           outcome: 'failed',
-          problem: { code: 'INTERRUPTED' },
+          progress: { problem: { code: 'INTERRUPTED' } },
         });
         expect(harness.provider.names()).toEqual(['x=2', 'z=1']);
         expect(receipt(harness)).toMatchObject({ run: run.id, status: 'failed' });
@@ -213,7 +216,7 @@ describe('a dead letter after an approved first round', () => {
     const asked = await harness.run(run.id);
     await writeDecision(harness, asked, 'approve');
     await wake(harness, asked);
-    await deliverUntil(harness, async () => (await harness.run(run.id)).waitsUntil !== undefined);
+    await deliverUntil(harness, async () => (await harness.run(run.id)).timers.leaseRetryAt !== undefined);
     await releaseLease(harness.world(), scope, 'another');
   }
 
@@ -248,8 +251,8 @@ test('the state machine is notified only after a multi-step approval check has s
   await deliverUntil(harness, (message) => comesFrom(message, 'guard'));
   let steps = 0;
   await deliverUntil(harness, async () => {
-    const { phase, cursor } = await harness.run(run.id);
-    if (phase === 'guarding' && cursor) {
+    const { phase, progress } = await harness.run(run.id);
+    if (phase === 'guarding' && progress.cursor) {
       steps += 1;
       expect([...harness.states.open.values()]).toEqual(['guard']);
     }
@@ -273,7 +276,11 @@ test('a run keeps requiring approval after policy removes the protection', async
   harness.provider.remove('y');
   putPolicy(harness, JSON.stringify({ version: 1, environments: {} }));
   const again = await answer(harness, run);
-  expect(again).toMatchObject({ phase: 'awaiting', question: { q: 2 }, protects: ['staging'] });
+  expect(again).toMatchObject({
+    phase: 'awaiting',
+    approval: { request: { q: 2 } },
+    settings: { protects: ['staging'] },
+  });
   expect((await answer(harness, again)).outcome).toBe('complete');
 });
 
@@ -291,8 +298,8 @@ test('a request for several environments uses their shortest expiry', async () =
   ];
   const asked = harness.clock.now();
   const run = await runAwaitingApproval(harness, both, 'one', { environment: 'preview' });
-  expect(run.protects).toEqual(['production', 'staging']);
-  expect((run.question?.expiresAt ?? 0) - asked).toBeLessThanOrEqual(2 * 3_600_000 + 1_000);
+  expect(run.settings.protects).toEqual(['production', 'staging']);
+  expect((run.approval.request?.expiresAt ?? 0) - asked).toBeLessThanOrEqual(2 * 3_600_000 + 1_000);
   await harness.sweep(2 * 60 + 15);
   expect((await harness.run(run.id)).outcome).toBe('expired');
 });

@@ -65,7 +65,7 @@ describe.each([
       if (began) continue;
       parked.push(nth);
       const run = await harness.run(id);
-      expect([nth, run.phase, run.question?.q, run.honoured, harness.provider.writes.length]).toEqual([
+      expect([nth, run.phase, run.approval.request?.q, run.approval.consumed, harness.provider.writes.length]).toEqual([
         nth,
         'awaiting',
         1,
@@ -104,7 +104,7 @@ describe.each([
       await withdrawDecisionByDigest(
         { ...harness.world(), table: harness.memory.table },
         repository.id,
-        run.question?.digest.slice(0, 12) ?? '',
+        run.approval.request?.digest.slice(0, 12) ?? '',
         maintainer,
       );
       await endFreeze(harness);
@@ -149,7 +149,7 @@ test('a request that expires during a freeze reports the freeze as the cause', a
   await harness.quiet();
   harness.clock.advance(61 * 60_000);
   await harness.sweep();
-  expect(await harness.run(asked.id)).toMatchObject({ outcome: 'expired', problem: { code: 'FROZEN' } });
+  expect(await harness.run(asked.id)).toMatchObject({ outcome: 'expired', progress: { problem: { code: 'FROZEN' } } });
   const report = await harness.report(asked.id);
   expect(outcomeOf(report).title).toBe('Expired during a freeze, no changes made');
   expect(problemOfReport(report)).toMatchObject({

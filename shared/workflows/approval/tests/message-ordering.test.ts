@@ -92,7 +92,7 @@ describe('between the Guard state and the approval check', () => {
     const harness = createHarness();
     const run = await atApprovalCheck(harness);
     await holdLease(harness, false);
-    harness.clock.set((run.question?.expiresAt ?? 0) + 1);
+    harness.clock.set((run.approval.request?.expiresAt ?? 0) + 1);
     await harness.sweep();
     expect((await harness.run(run.id)).outcome).toBe('expired');
     expect([harness.provider.writes, harness.states.open.size]).toEqual([[], 0]);
@@ -105,7 +105,7 @@ describe('between the Guard state and the approval check', () => {
     harness.code.history.push(run.commit, 'newer');
     await harness.memory.table.write(
       { pk: head.pk, sk: 'HEAD' },
-      { set: { history: [{ sha: 'newer', at: run.startedAt }] } },
+      { set: { history: [{ sha: 'newer', at: run.request.startedAt }] } },
       { is: 'always' },
     );
     expect((await answer(harness, run)).outcome).toBe('stale');
@@ -119,7 +119,7 @@ describe('between the Guard state and the approval check', () => {
   test('an old task token does not replace a newer one', async () => {
     const harness = createHarness();
     const run = await atApprovalCheck(harness);
-    const { guard } = await harness.run(run.id);
+    const { approval } = await harness.run(run.id);
     const older = {
       format: 2,
       run: run.id,
@@ -129,7 +129,7 @@ describe('between the Guard state and the approval check', () => {
       entered: '2020-01-01T00:00:00.000Z#0',
     } as const;
     await harness.deliver({ queue: 'control', message: older, at: harness.clock.now() });
-    expect((await harness.run(run.id)).guard).toEqual(guard);
+    expect((await harness.run(run.id)).approval.checkTask).toEqual(approval.checkTask);
     await holdLease(harness, false);
     await wake(harness, run);
     await harness.quiet();
@@ -148,7 +148,7 @@ describe('between the Guard state and the approval check', () => {
     expect(await until(harness, run, 'guarding')).toBe(true);
     await recordStale(harness.world(), await harness.run(run.id), 'guard', 'state');
     await harness.quiet();
-    expect(await harness.run(run.id)).toMatchObject({ phase: 'awaiting', execution: `${run.id}-2` });
+    expect(await harness.run(run.id)).toMatchObject({ phase: 'awaiting', approval: { execution: `${run.id}-2` } });
     await harness.deliver(late);
     await harness.quiet();
     expect([...harness.states.open]).toEqual([[`${run.id}-2`, 'ask']]);
@@ -173,13 +173,13 @@ describe('between the Guard state and the approval check', () => {
     await writeDecision(harness, run, 'approve');
     await wake(harness, run);
     await until(harness, run, 'guarding');
-    await deliverUntil(harness, async () => (await harness.run(run.id)).waitsUntil !== undefined);
+    await deliverUntil(harness, async () => (await harness.run(run.id)).timers.leaseRetryAt !== undefined);
     await holdLease(harness, false);
     const release = (call: { op: string; change?: object }) =>
       call.op === 'write' && (call.change as { set?: { released?: true } }).set?.released === true;
     harness.memory.faults.fail(release, new Error('crashed before notifying the state machine'));
     await harness.quiet();
-    expect(await harness.run(run.id)).toMatchObject({ phase: 'awaiting', question: { q: 2 } });
+    expect(await harness.run(run.id)).toMatchObject({ phase: 'awaiting', approval: { request: { q: 2 } } });
     expect([...harness.states.open.values()]).toEqual(['ask']);
     expect((await answer(harness, await harness.run(run.id))).outcome).toBe('complete');
     expect(harness.states.open.size).toBe(0);
@@ -188,7 +188,7 @@ describe('between the Guard state and the approval check', () => {
   test('releasing the lease wakes the run', async () => {
     const harness = createHarness();
     const run = await atApprovalCheck(harness);
-    await deliverUntil(harness, async () => (await harness.run(run.id)).waitsUntil !== undefined);
+    await deliverUntil(harness, async () => (await harness.run(run.id)).timers.leaseRetryAt !== undefined);
     const started = harness.clock.now();
     await releaseAndWake(harness.world(), { ...run, id: 'another' });
     await harness.quiet();
@@ -206,8 +206,8 @@ describe('a consumed approval', () => {
     const swap = (call: { op: string; change?: { set?: object } }) =>
       call.op === 'write' && (call.change?.set as { phase?: string })?.phase === 'applying';
     harness.memory.faults.fail(swap as never, new Error('died before the swap'), 1);
-    await deliverUntil(harness, async () => (await harness.run(run.id)).honoured !== undefined);
-    harness.clock.set((run.question?.expiresAt ?? 0) + 1);
+    await deliverUntil(harness, async () => (await harness.run(run.id)).approval.consumed !== undefined);
+    harness.clock.set((run.approval.request?.expiresAt ?? 0) + 1);
     await harness.quiet();
     await harness.sweep();
     expect((await harness.run(run.id)).outcome).toBe('complete');
@@ -226,11 +226,11 @@ describe('a consumed approval', () => {
       const run = await answer(harness, await runAwaitingApproval(harness, waiting), 'approve', throughAws('ada'));
       expect(run).toMatchObject({ phase: 'waiting', outcome: 'partial' });
       harness.code.people.delete('ada');
-      if (late) harness.clock.set((run.question?.expiresAt ?? 0) + 1);
+      if (late) harness.clock.set((run.approval.request?.expiresAt ?? 0) + 1);
       await harness.deployed('one', 'success');
       await harness.quiet();
       const after = await harness.run(run.id);
-      expect([after.outcome, after.question?.q]).toEqual(late ? ['expired', 1] : ['complete', 1]);
+      expect([after.outcome, after.approval.request?.q]).toEqual(late ? ['expired', 1] : ['complete', 1]);
       expect(harness.provider.names().length).toBe(late ? 1 : 2);
       expect(consistencyViolations(harness)).toEqual([]);
     }
@@ -249,7 +249,7 @@ describe('a round after the first', () => {
     const run = await runAwaitingApproval(harness, next, 'two');
     harness.provider.remove('y');
     const again = await answer(harness, run);
-    expect(again).toMatchObject({ phase: 'awaiting', round: 2, question: { q: 2 } });
+    expect(again).toMatchObject({ phase: 'awaiting', round: 2, approval: { request: { q: 2 } } });
     return again;
   }
 
@@ -338,7 +338,7 @@ test.each([1, 2, 3])(
       await writeDecision(harness, await harness.run(id), 'approve');
       await wake(harness, await harness.run(id));
       await deliverAll(harness, seen);
-      expect(await harness.run(id)).toMatchObject({ phase: 'awaiting', question: { q: time + 1 } });
+      expect(await harness.run(id)).toMatchObject({ phase: 'awaiting', approval: { request: { q: time + 1 } } });
       expect([...harness.states.open.values()]).toEqual(['ask']);
     }
     await writeDecision(harness, await harness.run(id), 'approve');
@@ -371,7 +371,7 @@ test('a stopped round stays stopped even if the state reverts (I12)', async () =
   const harness = createHarness();
   const run = await runAwaitingApproval(harness, one);
   await recordStale(harness.world(), run, 'guard', 'state');
-  expect(await answer(harness, run)).toMatchObject({ phase: 'awaiting', round: 2, question: { q: 2 } });
+  expect(await answer(harness, run)).toMatchObject({ phase: 'awaiting', round: 2, approval: { request: { q: 2 } } });
   expect(harness.provider.writes).toEqual([]);
 });
 
@@ -398,7 +398,11 @@ test.each(Array.from({ length: 14 }, (_, at) => at))(
       await harness.sweep();
       await approve();
     }
-    expect(await harness.run(id)).toMatchObject({ phase: 'done', outcome: 'complete', question: { q: 1 } });
+    expect(await harness.run(id)).toMatchObject({
+      phase: 'done',
+      outcome: 'complete',
+      approval: { request: { q: 1 } },
+    });
     expect(harness.provider.names()).toEqual(['x=1', 'y=2']);
     expect(harness.provider.writes).toHaveLength(2);
     expect([consistencyViolations(harness), harness.states.open.size]).toEqual([[], 0]);
@@ -419,7 +423,7 @@ test('a dead-lettered Guard step fails the run and releases the state machine', 
   expect(await harness.run(run.id)).toMatchObject({
     phase: 'done',
     outcome: 'failed',
-    problem: { code: 'INTERRUPTED' },
+    progress: { problem: { code: 'INTERRUPTED' } },
   });
   expect([harness.provider.writes, harness.states.open.size]).toEqual([[], 0]);
   expect(consistencyViolations(harness)).toEqual([]);
@@ -439,7 +443,7 @@ test('a dead-lettered waiting step ends the run as failed, not superseded', asyn
   expect(await harness.run(run.id)).toMatchObject({
     phase: 'done',
     outcome: 'failed',
-    problem: { code: 'INTERRUPTED' },
+    progress: { problem: { code: 'INTERRUPTED' } },
   });
   expect(harness.states.open.size).toBe(0);
 });

@@ -50,10 +50,10 @@ describe('only the newest run in a scope has an open approval request', () => {
     expect(await harness.run(older)).toMatchObject({
       phase: 'done',
       outcome: 'superseded',
-      problem: { code: 'SUPERSEDED', message: `Superseded by run ${younger.id}.` },
+      progress: { problem: { code: 'SUPERSEDED', message: `Superseded by run ${younger.id}.` } },
     });
     expect(openQuestions(harness)).toEqual([younger.id]);
-    expect([...harness.states.open.keys()]).toEqual([younger.execution]);
+    expect([...harness.states.open.keys()]).toEqual([younger.approval.execution]);
     expect((await answer(harness, younger)).outcome).toBe('complete');
     expect(harness.provider.names()).toEqual(['x=9']);
   });
@@ -103,9 +103,9 @@ describe('only the newest run in a scope has an open approval request', () => {
     await giveBack();
     await harness.quiet();
     expect((await harness.run(older.id)).outcome).toBe('complete');
-    expect(await harness.run(younger)).toMatchObject({ phase: 'awaiting', question: { q: 1 } });
+    expect(await harness.run(younger)).toMatchObject({ phase: 'awaiting', approval: { request: { q: 1 } } });
     const again = await answer(harness, await harness.run(younger));
-    expect(again).toMatchObject({ phase: 'awaiting', question: { q: 2 } });
+    expect(again).toMatchObject({ phase: 'awaiting', approval: { request: { q: 2 } } });
     expect(openQuestions(harness)).toEqual([younger]);
     expect((await answer(harness, again)).outcome).toBe('complete');
   });
@@ -173,7 +173,7 @@ describe('a run marked to stop', () => {
     const guard = harness.queues.takeAt(0) as Queued;
     harness.clock.advance(1000);
     const id = await started(harness, 'two', newer);
-    await deliverUntil(harness, async () => (await harness.run(run.id)).stopping !== undefined);
+    await deliverUntil(harness, async () => (await harness.run(run.id)).progress.stopping !== undefined);
     expect((await harness.run(id)).phase).toBe('awaiting');
     return { run, guard };
   }
@@ -239,7 +239,7 @@ describe('a run marked to stop', () => {
         const [key, change] = given;
         if (!done && key.pk === `RUN#${older.id}` && 'set' in change && change.set?.['phase'] === 'guarding') {
           done = true;
-          await deliverUntil(harness, async () => (await harness.run(older.id)).stopping !== undefined);
+          await deliverUntil(harness, async () => (await harness.run(older.id)).progress.stopping !== undefined);
         }
         return write(...given);
       },

@@ -13,7 +13,7 @@ async function parked(harness: Harness, id: string, q: number): Promise<Run | un
   for (let times = 0; times < 4 && (await harness.run(id)).phase !== 'awaiting'; times += 1) await harness.sweep();
   const run = await harness.run(id);
   if (run.outcome === 'failed' && mayFail(harness)) return undefined;
-  expect(run).toMatchObject({ phase: 'awaiting', question: { q } });
+  expect(run).toMatchObject({ phase: 'awaiting', approval: { request: { q } } });
   if (open(harness).length === 0) await harness.sweep();
   expect(open(harness).map((item) => [item['run'], item['q']])).toEqual([[id, q]]);
   return run;
@@ -55,7 +55,7 @@ sweepFaults('wherever one fault falls (I7, I11, I12)', {
       expect((await harness.run(id)).outcome).toBe('complete');
       expect([harness.provider.names(), open(harness), [...harness.states.open]]).toEqual([['x=1'], [], []]);
       expect((await harness.report(id)).stops).toMatchObject([
-        { step: 'guard', cause: 'drift', differs: true, replanned: again.question?.digest },
+        { step: 'guard', cause: 'drift', differs: true, replanned: again.approval.request?.digest },
       ]);
       expect(harness.logged.filter(({ message }) => message === 'plan.stale').length).toBeGreaterThan(0);
     },

@@ -38,7 +38,7 @@ describe('a resource name with an unresolved output', () => {
       'thing {a.id}-m',
     ]);
     const ended = await answer(harness, run);
-    expect(ended).toMatchObject({ outcome: 'complete', question: { q: 1 } });
+    expect(ended).toMatchObject({ outcome: 'complete', approval: { request: { q: 1 } } });
     expect(harness.provider.names()).toEqual(['id-1-k=first-secret-value', 'id-1-l=2', 'id-1-m=token-of-id-1', 'x=1']);
     expect(consistencyViolations(harness)).toEqual([]);
   });
@@ -49,7 +49,7 @@ describe('a resource name with an unresolved output', () => {
     const run = await nextRun(harness, 'one', named('env://S'));
     harness.secrets.set('S', 'rotated-secret-value');
     const again = await answer(harness, run);
-    expect(again).toMatchObject({ phase: 'awaiting', question: { q: 2 } });
+    expect(again).toMatchObject({ phase: 'awaiting', approval: { request: { q: 2 } } });
     expect(harness.provider.names()).toEqual(['x=1']);
     expect((await answer(harness, again)).outcome).toBe('complete');
     expect(harness.provider.find('id-1-k')?.value).toBe('rotated-secret-value');
@@ -63,7 +63,7 @@ describe('a resource name with an unresolved output', () => {
       { id: 'b', prefix: { from: 'a.id' }, things: { k: '2' } },
     ]);
     const again = await answer(harness, run);
-    expect(again).toMatchObject({ phase: 'awaiting', question: { q: 2 } });
+    expect(again).toMatchObject({ phase: 'awaiting', approval: { request: { q: 2 } } });
     expect(harness.provider.names()).toEqual(['id-2-k=1', 'x=1']);
     expect((await answer(harness, again)).outcome).toBe('complete');
     expect(harness.provider.names()).toEqual(['id-2-k=2', 'x=1']);
@@ -105,7 +105,7 @@ describe('a value with an unresolved output', () => {
     const waiting = await approvedRun(harness, 'one', chain);
     expect(waiting.phase).toBe('waiting');
     const run = await deployedTo(harness, waiting, 'one');
-    expect(run).toMatchObject({ outcome: 'complete', question: { q: 1 } });
+    expect(run).toMatchObject({ outcome: 'complete', approval: { request: { q: 1 } } });
     expect(harness.provider.find('z')?.value).toBe(harness.provider.find('y')?.id);
   });
 
@@ -117,7 +117,7 @@ describe('a value with an unresolved output', () => {
       { id: 'b', things: { k: { secret: 'env://S' }, y: { from: 'a.id' } } },
     ]);
     harness.secrets.set('S', 'rotated-secret-value');
-    expect(await answer(harness, run)).toMatchObject({ phase: 'awaiting', question: { q: 2 } });
+    expect(await answer(harness, run)).toMatchObject({ phase: 'awaiting', approval: { request: { q: 2 } } });
     expect(harness.provider.names()).toEqual(['x=1']);
   });
 
@@ -129,7 +129,11 @@ describe('a value with an unresolved output', () => {
       { id: 'b', things: { y: { from: 'a.id' } } },
     ]);
     harness.provider.edit('y', 'by hand');
-    expect(await answer(harness, run)).toMatchObject({ phase: 'done', outcome: 'failed', question: { q: 1 } });
+    expect(await answer(harness, run)).toMatchObject({
+      phase: 'done',
+      outcome: 'failed',
+      approval: { request: { q: 1 } },
+    });
     expect(harness.provider.find('y')?.value).toBe('by hand');
   });
 });
@@ -152,7 +156,7 @@ describe('a template with outputs', () => {
         waitsFor: ['a.id', 'a.value', 'b.id'],
       },
     ]);
-    expect(await answer(harness, run)).toMatchObject({ outcome: 'complete', question: { q: 1 } });
+    expect(await answer(harness, run)).toMatchObject({ outcome: 'complete', approval: { request: { q: 1 } } });
     expect(harness.provider.find('of-id-1-z')?.value).toMatch(/^https:\/\/id-[12]\/1$/);
     expect(consistencyViolations(harness)).toEqual([]);
   });
@@ -174,7 +178,7 @@ describe('a template with outputs', () => {
     ]);
     harness.provider.edit('x', 'by hand');
     const again = await answer(harness, run);
-    expect(again).toMatchObject({ phase: 'awaiting', question: { q: 2 } });
+    expect(again).toMatchObject({ phase: 'awaiting', approval: { request: { q: 2 } } });
     expect(harness.provider.find('z')).toBeUndefined();
     expect((await answer(harness, again)).outcome).toBe('complete');
     expect(harness.provider.find('z')?.value).toBe(`${harness.provider.find('y')?.id} of by hand`);
@@ -188,7 +192,7 @@ describe('a template with outputs', () => {
       { id: 'b', things: { y: '2' } },
       { id: 'c', things: { z: 'https://u:${lines.a.token}@${lines.b.id}' } },
     ]);
-    expect(await answer(harness, run)).toMatchObject({ outcome: 'complete', question: { q: 1 } });
+    expect(await answer(harness, run)).toMatchObject({ outcome: 'complete', approval: { request: { q: 1 } } });
     expect(harness.provider.find('z')?.value).toBe('https://u:token-of-id-1@id-2');
     const stored = JSON.stringify([
       harness.memory.items(),
@@ -226,7 +230,10 @@ test.each(['create', 'value', 'example', 'a.id'])(
       { id: 'a', things: { x: '1' } },
       { id: 'b', things: { y: { secret: 'env://S' }, z: { from: 'a.id' } } },
     ];
-    expect(await approvedRun(harness, 'one', lines)).toMatchObject({ outcome: 'complete', question: { q: 1 } });
+    expect(await approvedRun(harness, 'one', lines)).toMatchObject({
+      outcome: 'complete',
+      approval: { request: { q: 1 } },
+    });
   },
 );
 
@@ -256,6 +263,6 @@ test('two runs over the same state have the same digest', async () => {
   const one = await nextRun(harness, 'one', lines);
   await answer(harness, one, 'reject');
   const other = await nextRun(harness, 'one', lines);
-  expect(other.question?.digest).toBe(one.question?.digest);
-  expect(harness.bucket.bodies(`plans/${one.question?.digest}.json`)).toHaveLength(1);
+  expect(other.approval.request?.digest).toBe(one.approval.request?.digest);
+  expect(harness.bucket.bodies(`plans/${one.approval.request?.digest}.json`)).toHaveLength(1);
 });

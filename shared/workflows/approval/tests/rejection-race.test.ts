@@ -25,7 +25,7 @@ async function rejectedAt(
     .deliver(harness.queues.takeAt(harness.queues.waiting().indexOf(message)) ?? message)
     .then(() => false);
   if (!(await Promise.race([still, guarding]))) return undefined;
-  const honoured = (await harness.run(run.id)).honoured !== undefined;
+  const honoured = (await harness.run(run.id)).approval.consumed !== undefined;
   harness.code.people.set('lee', 'maintain');
   await writeDecision(harness, run, 'reject', { name: 'lee', through: 'github' });
   await wake(harness, run);

@@ -2,6 +2,7 @@ import { expect } from 'vitest';
 import { putPolicy, wake, writeDecision } from '../../../../test/support/harness/approvals.ts';
 import { mayFail, runUntilIdle, sweepFaults } from '../../../../test/support/harness/fault-sweep.ts';
 import type { Harness } from '../../../../test/support/harness/harness.ts';
+import { storedRun } from '../../../../test/support/harness/stored-run.ts';
 import type { Run } from '../../../model/run/run.ts';
 
 const open = (harness: Harness) =>
@@ -14,7 +15,7 @@ async function parked(harness: Harness, id: string): Promise<Run> {
   const run = await harness.run(id);
   expect(run).toMatchObject({ phase: 'awaiting', kind: 'destroy' });
   if (open(harness).length === 0) await harness.sweep();
-  expect(open(harness).map((item) => [item['run'], item['q']])).toEqual([[id, run.question?.q]]);
+  expect(open(harness).map((item) => [item['run'], item['q']])).toEqual([[id, run.approval.request?.q]]);
   return run;
 }
 
@@ -37,7 +38,7 @@ async function askedThenMoved(harness: Harness): Promise<void> {
 }
 
 const removal = (harness: Harness): Run =>
-  harness.memory.items().find((item) => item['kind'] === 'destroy' && item.sk === 'META') as unknown as Run;
+  storedRun(harness.memory.items().find((item) => item['kind'] === 'destroy' && item.sk === 'META'));
 
 sweepFaults(
   'wherever one fault falls (I7, I8, I11, I12)',

@@ -37,8 +37,8 @@ async function destroyed(harness: Harness, more: object = {}): Promise<Run> {
   return harness.run(id);
 }
 
-const documentOf = async (harness: Harness, { question }: Run) =>
-  (await findPlanDocument(harness.world().objects, question?.digest ?? '')).document;
+const documentOf = async (harness: Harness, { approval }: Run) =>
+  (await findPlanDocument(harness.world().objects, approval.request?.digest ?? '')).document;
 
 describe('a removal that requires approval (P7)', () => {
   test('records its kind and deletions in the plan document', async () => {
@@ -136,7 +136,7 @@ describe('changes between approval and deletion (I7, I12)', () => {
       { is: 'always' },
     );
     const again = await answer(harness, asked);
-    expect(again).toMatchObject({ phase: 'awaiting', question: { q: 2 } });
+    expect(again).toMatchObject({ phase: 'awaiting', approval: { request: { q: 2 } } });
     expect((await harness.report(again.id)).stops).toMatchObject([{ step: 'guard', cause: 'state', differs: false }]);
     expect(harness.provider.names()).toEqual(['x=1', 'y=1', 'z=1']);
     expect(await answer(harness, again)).toMatchObject({ outcome: 'complete' });
@@ -147,7 +147,7 @@ describe('changes between approval and deletion (I7, I12)', () => {
     const asked = await destroyed(harness);
     harness.provider.edit('x', 'by hand');
     const again = await answer(harness, asked);
-    expect(again).toMatchObject({ phase: 'awaiting', question: { q: 2 }, round: 2 });
+    expect(again).toMatchObject({ phase: 'awaiting', approval: { request: { q: 2 } }, round: 2 });
     expect(harness.provider.names()).toEqual(['x=by hand', 'y=1']);
     const ended = await answer(harness, again, 'reject');
     expect(ended.outcome).toBe('rejected');
@@ -168,7 +168,7 @@ describe('changes between approval and deletion (I7, I12)', () => {
       () => harness.provider.edit('z', 'by hand'),
     );
     const again = await answer(harness, asked);
-    expect(again).toMatchObject({ phase: 'awaiting', question: { q: 2 } });
+    expect(again).toMatchObject({ phase: 'awaiting', approval: { request: { q: 2 } } });
     expect(harness.provider.names()).toEqual(['x=1', 'y=1', 'z=by hand']);
   });
 
@@ -176,7 +176,7 @@ describe('changes between approval and deletion (I7, I12)', () => {
     const harness = await released();
     const asked = await destroyed(harness);
     harness.provider.remove('y');
-    expect(await answer(harness, asked)).toMatchObject({ outcome: 'complete', question: { q: 1 } });
+    expect(await answer(harness, asked)).toMatchObject({ outcome: 'complete', approval: { request: { q: 1 } } });
     expect(harness.provider.names()).toEqual([]);
   });
 
@@ -270,7 +270,7 @@ describe('concurrent approval requests', () => {
     expect(await harness.statuses(pruning.id)).toEqual({ b: 'delete' });
     expect((await answer(harness, release)).outcome).toBe('complete');
     const again = await answer(harness, pruning);
-    expect(again).toMatchObject({ phase: 'awaiting', question: { q: 2 } });
+    expect(again).toMatchObject({ phase: 'awaiting', approval: { request: { q: 2 } } });
     expect(await answer(harness, again)).toMatchObject({ outcome: 'complete' });
     expect(harness.provider.names()).toEqual(['x=3', 'y=1']);
   });
@@ -283,6 +283,9 @@ test('an invalid policy ends a local removal without deleting anything', async (
   putPolicy(harness, '{ "version": 7 }');
   await wake(harness, asked);
   await harness.quiet();
-  expect(await harness.run(asked.id)).toMatchObject({ outcome: 'failed', problem: { code: 'ENV_NOT_APPROVED' } });
+  expect(await harness.run(asked.id)).toMatchObject({
+    outcome: 'failed',
+    progress: { problem: { code: 'ENV_NOT_APPROVED' } },
+  });
   expect(harness.provider.names()).toEqual(['x=1', 'y=1', 'z=1']);
 });

@@ -18,7 +18,7 @@ describe('a resumed run', () => {
     const waiting = await approvedRun(harness, 'one', site);
     expect(waiting.phase).toBe('waiting');
     const run = await deployedTo(harness, waiting, 'one');
-    expect(run).toMatchObject({ phase: 'done', outcome: 'complete', question: { q: 1 } });
+    expect(run).toMatchObject({ phase: 'done', outcome: 'complete', approval: { request: { q: 1 } } });
     expect(harness.memory.items().filter((item) => item.sk === 'LEDGER#old')).toEqual([]);
     expect(consistencyViolations(harness)).toEqual([]);
   });
@@ -34,7 +34,7 @@ describe('a line whose plan is stale', () => {
     ]);
     harness.provider.remove('y');
     const again = await answer(harness, run);
-    expect(again).toMatchObject({ phase: 'awaiting', question: { q: 2 } });
+    expect(again).toMatchObject({ phase: 'awaiting', approval: { request: { q: 2 } } });
     expect(plannedIn(harness, again).lines.map(({ id, effects }) => [id, effects.map(({ action }) => action)])).toEqual(
       [
         ['a', ['no-op']],
@@ -85,7 +85,7 @@ describe('a line whose plan is stale', () => {
     harness.provider.remove('z');
     harness.provider.deploy(commitOf('one'), 'failure');
     const ended = await answer(harness, run);
-    expect(ended).toMatchObject({ phase: 'done', outcome: 'failed', question: { q: 1 } });
+    expect(ended).toMatchObject({ phase: 'done', outcome: 'failed', approval: { request: { q: 1 } } });
     expect(harness.states.open.size).toBe(0);
   });
 });
@@ -100,11 +100,11 @@ describe('a corrupt stored plan', () => {
   test('ends the run without changes and releases the request, state machine and lease (I7)', async () => {
     const harness = createHarness();
     const run = await nextRun(harness, 'one', site);
-    const key = `plans/${run.question?.digest}.json`;
+    const key = `plans/${run.approval.request?.digest}.json`;
     await corrupt(harness, key);
     const before = harness.clock.now();
     const ended = await answer(harness, run);
-    expect(ended).toMatchObject({ phase: 'done', outcome: 'failed', problem: { code: 'PLAN_CORRUPT' } });
+    expect(ended).toMatchObject({ phase: 'done', outcome: 'failed', progress: { problem: { code: 'PLAN_CORRUPT' } } });
     expect(harness.clock.now() - before).toBeLessThan(5_000);
     expect(harness.provider.names()).toEqual([]);
     expect(harness.memory.items().find((item) => item.sk.startsWith('QUESTION#'))?.['state']).toBe('closed');
@@ -120,13 +120,13 @@ describe('a corrupt stored plan', () => {
       { id: 'b', things: { y: '2' }, depends_on: ['a'] },
     ]);
     harness.provider.remove('y');
-    const key = `plans/${run.question?.digest}.json`;
+    const key = `plans/${run.approval.request?.digest}.json`;
     harness.memory.faults.before(
       (call) => call.op === 'write' && call.key.sk.startsWith('STALE#'),
       () => corrupt(harness, key),
     );
     const ended = await answer(harness, run);
-    expect(ended).toMatchObject({ phase: 'done', outcome: 'failed', problem: { code: 'PLAN_CORRUPT' } });
+    expect(ended).toMatchObject({ phase: 'done', outcome: 'failed', progress: { problem: { code: 'PLAN_CORRUPT' } } });
     expect(harness.provider.names()).toEqual(['x=1']);
     expect(harness.states.open.size).toBe(0);
   });

@@ -87,7 +87,10 @@ describe('an obsolete approval request (P6)', () => {
     const asked = await harness.release(7, 'two', production('2'));
     harness.clock.advance(1000);
     putPolicy(harness, '{ "version": 7 }');
-    expect(await harness.close(7, 'two')).toMatchObject({ outcome: 'failed', problem: { code: 'ENV_NOT_APPROVED' } });
+    expect(await harness.close(7, 'two')).toMatchObject({
+      outcome: 'failed',
+      progress: { problem: { code: 'ENV_NOT_APPROVED' } },
+    });
     expect((await harness.run(asked.id)).outcome).toBe('superseded');
     expect(openQuestions(harness)).toEqual([]);
   });
@@ -159,7 +162,10 @@ test('a rejection after the approval was consumed has no effect, and the run can
   );
   await writeDecision(harness, waits, 'reject');
   harness.clock.advance(25 * 3_600_000);
-  expect(await deployedTo(harness, waits, 'one')).toMatchObject({ outcome: 'expired', problem: { code: 'EXPIRED' } });
+  expect(await deployedTo(harness, waits, 'one')).toMatchObject({
+    outcome: 'expired',
+    progress: { problem: { code: 'EXPIRED' } },
+  });
   // The title must not claim that approval was missing.
   expect(outcomeOf(await harness.report(waits.id)).title).toBe('Expired before finishing, 1 resource already applied');
 });
@@ -191,13 +197,12 @@ test('a destroy that resumes after a refusal reports its own outcome (I11)', asy
   }
   expect(await harness.run(id)).toMatchObject({
     outcome: 'failed',
-    ending: 'failed',
-    problem: { code: 'ENV_NOT_APPROVED' },
+    progress: { ending: 'failed', problem: { code: 'ENV_NOT_APPROVED' } },
   });
   policy(true);
   await harness.sweep(25 * 60);
   const asked = await harness.run(id);
-  expect(asked).toMatchObject({ kind: 'destroy', phase: 'awaiting', question: { q: 2 } });
+  expect(asked).toMatchObject({ kind: 'destroy', phase: 'awaiting', approval: { request: { q: 2 } } });
   expect(await answer(harness, asked)).toMatchObject({ kind: 'destroy', outcome: 'complete' });
   expect(harness.provider.names()).toEqual([]);
 });
@@ -211,7 +216,7 @@ test('approved changes get a receipt even if a newer run has overwritten them (I
   await approvedRun(harness, 'one', lines('1', {}));
   const older = await nextRun(harness, 'two', lines('2', { c: '9' }));
   harness.provider.remove('b');
-  expect(await answer(harness, older)).toMatchObject({ phase: 'awaiting', question: { q: 2 } });
+  expect(await answer(harness, older)).toMatchObject({ phase: 'awaiting', approval: { request: { q: 2 } } });
   harness.clock.advance(1000);
   harness.pull(7, 'three', lines('3', { c: '9' }));
   const id = await harness.command({

@@ -16,10 +16,10 @@ import { withdrawDecision } from '../../../store/approvals/decision.ts';
 import { listPendingApprovals } from '../../../store/approvals/find-request.ts';
 
 const changes = [{ id: 'a', things: { x: '1' } }];
-const takeBack = (harness: Harness, { id, question }: Run, login: string) =>
+const takeBack = (harness: Harness, { id, approval }: Run, login: string) =>
   withdrawDecision(
     { table: harness.memory.table, ids: harness.world().ids },
-    { run: id, q: question?.q as number, digest: question?.digest as string },
+    { run: id, q: approval.request?.q as number, digest: approval.request?.digest as string },
     throughAws(login),
     new Date(harness.clock.now()).toISOString(),
   );
@@ -44,7 +44,7 @@ test('a request closed by a crashed approval check reopens if no valid approval 
   await looked(harness);
   expect((await harness.run(run.id)).phase).toBe('awaiting');
   expect(await listPendingApprovals(harness.world(), repository.id)).toMatchObject([
-    { q: 1, digest: run.question?.digest },
+    { q: 1, digest: run.approval.request?.digest },
   ]);
   expect(await takeBack(harness, run, 'ada')).toBe('withdrawn');
   expect((await answer(harness, run, 'approve', throughAws('bob'))).outcome).toBe('complete');

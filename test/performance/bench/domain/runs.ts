@@ -1,6 +1,7 @@
 /** Runs of many lines through the whole domain in one process, counted and timed by a simulated clock. */
 
 import type { Run } from '../../../../shared/model/run/run.ts';
+import type { RequestedApproval } from '../../../../shared/model/run/run-approval.ts';
 import { recordDecision } from '../../../../shared/store/approvals/decision.ts';
 import { runKey, runPartition } from '../../../../shared/table/keys.ts';
 import {
@@ -12,6 +13,7 @@ import {
   planPath,
   repository,
 } from '../../../support/harness/harness.ts';
+import { storedRun } from '../../../support/harness/stored-run.ts';
 import { itemRegistry } from './item-op.ts';
 import { itemProvider } from './item-provider.ts';
 import { type Concurrency, type ExternalWork, playOut, simulatedWaits } from './simulated-time.ts';
@@ -106,7 +108,7 @@ export function openDomain({
     );
     const id = await starting;
     const { pk, sk } = runKey(id);
-    return { run: memory.peek(pk, sk) as unknown as Run, ...(grown as typeof after), ms: finishedAt(id) - before.ms };
+    return { run: storedRun(memory.peek(pk, sk)), ...(grown as typeof after), ms: finishedAt(id) - before.ms };
   }
 
   return {
@@ -125,7 +127,7 @@ export function openDomain({
       return counted(() => workbench.command({ intent, commit, scope: name, branch: name, environment }));
     },
     approve(run) {
-      const { q, digest } = run.question as NonNullable<Run['question']>;
+      const { q, digest } = run.approval.request as RequestedApproval;
       const decision = {
         verdict: 'approve',
         person: { name: 'kim', through: 'machine' },

@@ -80,7 +80,7 @@ const readers: Readonly<Record<string, Reader>> = {
     return undefined;
   },
   'lockkeeper receipt <run>': async (harness, random) => {
-    const { id } = random.one(runsOf(harness).filter(({ report }) => report));
+    const { id } = random.one(runsOf(harness).filter(({ progress }) => progress.report));
     (await receiptOfRun({ store: storeOf(harness), repository, run: id, flags } as View)).text(screen);
     return undefined;
   },
@@ -103,7 +103,8 @@ async function read(harness: Harness, name: string, random: Random): Promise<Inp
     const ended = await harness.run(id);
     const codes = codesOf(harness, ended);
     const how = `${ended.outcome ?? ended.phase}${codes.length > 0 ? ` ${codes}` : ''}`;
-    if (codes.some((code) => unclear.has(code))) return { answer: how, wrong: JSON.stringify(ended.problem ?? codes) };
+    if (codes.some((code) => unclear.has(code)))
+      return { answer: how, wrong: JSON.stringify(ended.progress.problem ?? codes) };
     if (ended.outcome === 'failed' && codes.length === 0)
       return { answer: how, wrong: 'a run failed, and there is no code that says why' };
     return { answer: how };

@@ -102,7 +102,7 @@ export const dashboards: EntryPoint = {
       ({ marker, checked: is }) => is && known.has(formatCheckboxMarker(marker)),
     );
     const wrote = harness.provider.writes.length > written;
-    const begun = runsOf(harness).filter(({ id, intent }) => !before.has(id) && intent !== 'drift');
+    const begun = runsOf(harness).filter(({ id, request }) => !before.has(id) && request.intent !== 'drift');
     const codes = [...new Set(begun.flatMap((run) => codesOf(harness, run)))].sort();
     const answer = wrote
       ? 'done'

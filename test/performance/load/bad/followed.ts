@@ -39,8 +39,8 @@ async function click(simulator: Simulator, random: Random): Promise<string> {
   // The I7 oracle needs a record of each approver's decision.
   await simulator.interact(payload);
   const isTaken = simulator.harness.queues.waiting().length > 0;
-  if (isTaken && asking?.question && approvers.has((payload as { user?: { id?: string } }).user?.id ?? '')) {
-    const { q, digest } = asking.question;
+  if (isTaken && asking?.approval.request && approvers.has((payload as { user?: { id?: string } }).user?.id ?? '')) {
+    const { q, digest } = asking.approval.request;
     simulator.answers.push({
       run: asking.id,
       q,

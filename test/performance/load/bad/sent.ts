@@ -1,6 +1,8 @@
 /** Valid webhooks for a simulator with pull request 7 and a default branch. */
+
 import { formatButtonId } from '../../../../events/check-button.ts';
 import type { Run } from '../../../../shared/model/run/run.ts';
+import type { RequestedApproval } from '../../../../shared/model/run/run-approval.ts';
 import { approvalRequestTag } from '../../../../shared/store/approvals/approval-request.ts';
 import { deploymentHook, type Hook, pullHook, pushHook } from '../../../simulation/crash/hooks.ts';
 import { pushed } from '../../../simulation/crash/scenarios/approval.ts';
@@ -55,10 +57,10 @@ const words: readonly ((run: Run) => string)[] = [
   () => '/lockkeeper retry',
   () => '/lockkeeper prune --all',
   () => '/lockkeeper prune a',
-  ({ question }) => `/lockkeeper approve ${question?.digest.slice(0, 12)}`,
-  ({ question }) => `/lockkeeper reject ${question?.digest}`,
+  ({ approval }) => `/lockkeeper approve ${approval.request?.digest.slice(0, 12)}`,
+  ({ approval }) => `/lockkeeper reject ${approval.request?.digest}`,
   () => '/lockkeeper approve',
-  ({ question }) => `/lockkeeper withdraw ${question?.digest.slice(0, 12)}`,
+  ({ approval }) => `/lockkeeper withdraw ${approval.request?.digest.slice(0, 12)}`,
   ({ id }) => `/lockkeeper cancel ${id.slice(0, 12)}`,
   ({ id }) => `/lockkeeper undo ${id}`,
   () => '/lockkeeper adopt a',
@@ -86,7 +88,7 @@ export const hooks: readonly HookBuilder[] = [
   },
   (simulator, random) => {
     const run = asking(simulator);
-    const { digest, q } = run.question as NonNullable<Run['question']>;
+    const { digest, q } = run.approval.request as RequestedApproval;
     const verb = random.one(['approve', 'reject'] as const);
     const identifier = random.chance(0.2)
       ? formatButtonId({ verb: 'reconcile' })

@@ -111,7 +111,7 @@ async function planned(text: string): Promise<InputResult> {
   if (run.phase !== 'done' || (run.outcome !== 'complete' && codes.length === 0))
     return { answer, wrong: `the run rests in ${run.phase}, ${run.outcome}, and has no code` };
   if (codes.some((code) => notAPlans.has(code)) || raw)
-    return { answer, wrong: `${JSON.stringify(run.problem ?? raw ?? report).slice(0, 500)}` };
+    return { answer, wrong: `${JSON.stringify(run.progress.problem ?? raw ?? report).slice(0, 500)}` };
   return { answer, ...(leaked ? { wrong: leaked } : {}) };
 }
 

@@ -1,6 +1,7 @@
 /** Races between approval requests, decisions and stale-plan records (P7). */
 
 import type { Run } from '../../../../shared/model/run/run.ts';
+import type { RequestedApproval } from '../../../../shared/model/run/run-approval.ts';
 import { recordDecision } from '../../../../shared/store/approvals/decision.ts';
 import { runsOf } from '../../property/state.ts';
 import { approve, approveAll, newest, thingsAt } from '../scenario.ts';
@@ -52,7 +53,7 @@ function mustHave(simulator: Simulator, run: Run, { stops, questions }: { stops:
 
 /** Approves a plan before its card is posted. */
 async function approveByDigest({ harness, answers }: Simulator, run: Run): Promise<void> {
-  const { q, digest } = run.question as NonNullable<Run['question']>;
+  const { q, digest } = run.approval.request as RequestedApproval;
   const at = harness.clock.now();
   const person = { name: 'robin', through: 'github' } as const;
   const made = { verdict: 'approve', person, at: new Date(at).toISOString() } as const;
@@ -131,14 +132,14 @@ export const decisionCases: readonly Case[] = [
       const deciding = await runUntilCall(simulator, 'table.write DECISION#');
       await deciding.step();
       crashWithoutRedelivery(simulator, deciding);
-      simulator.harness.clock.set(Number(run.question?.expiresAt) + 1000);
+      simulator.harness.clock.set(Number(run.approval.request?.expiresAt) + 1000);
       await simulator.runUntilIdle();
       if (own(simulator, run).outcome !== 'expired')
         throw new Error(`I7: the request expired, but its run ended ${own(simulator, run).outcome}`);
       await pushed(simulator, 'two', next);
       await simulator.runUntilIdle();
       const again = newest(simulator) as Run;
-      if (again.question?.digest !== run.question?.digest)
+      if (again.approval.request?.digest !== run.approval.request?.digest)
         throw new Error('invalid setup: the same plan produced a different digest');
       if (again.phase !== 'awaiting')
         throw new Error(`I7: the new request has no decision, but its run is ${again.outcome ?? again.phase}`);

@@ -110,7 +110,7 @@ export const roundCases: readonly Case[] = [
     guards: ['I11'],
     async play(simulator) {
       const run = await awaitingApproval(simulator);
-      simulator.harness.clock.set(Number(run.question?.expiresAt) + 1000);
+      simulator.harness.clock.set(Number(run.approval.request?.expiresAt) + 1000);
       await simulator.runUntilIdle();
       mustEnd(simulator, run, 'expired', 'I11');
     },

@@ -45,7 +45,7 @@ export const cancel: CrashScenario = {
     if (overtaken) return made === '' ? [] : [`I8: the pull request is closed, and there is ${made}`];
     if (mayFail && run?.outcome !== 'cancelled') return [];
     // The fault delayed the comment until the run had ended.
-    const tooLate = fault !== undefined && run?.stopping === undefined && run?.outcome === 'complete';
+    const tooLate = fault !== undefined && run?.progress.stopping === undefined && run?.outcome === 'complete';
     if (tooLate) return made === 'a=1,b=1,c=1' ? [] : [`I2: a run that ended complete has made ${made}`];
     return [
       ...(run?.outcome === 'cancelled' ? [] : [`I11: a run that was cancelled ended ${run?.outcome} in ${run?.phase}`]),

@@ -43,7 +43,7 @@ export const plan: CrashScenario = {
   },
   after(simulator, { overtaken }) {
     const { harness } = simulator;
-    const planned = runsOf(harness).find(({ intent }) => intent === 'plan');
+    const planned = runsOf(harness).find(({ request }) => request.intent === 'plan');
     const things = harness.provider.names().join();
     // The overtaking run closed the pull request.
     return [

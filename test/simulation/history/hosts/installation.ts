@@ -1,4 +1,5 @@
 /** An installation: the deployed handlers, adapters and GitHub client on in-memory stores and the provider simulator. */
+
 import { createHash } from 'node:crypto';
 import type { APIGatewayProxyEventV2 } from 'aws-lambda';
 import { runResult } from '../../../../functions/cli/output/run-result.ts';
@@ -11,7 +12,9 @@ import { opBinder } from '../../../../shared/adapters/bind.ts';
 import { registry } from '../../../../shared/adapters/registry.ts';
 import { type Problem, problemOf } from '../../../../shared/errors/error.ts';
 import type { RunReport } from '../../../../shared/model/run/report.ts';
-import type { Run, RunOptions } from '../../../../shared/model/run/run.ts';
+import type { Run } from '../../../../shared/model/run/run.ts';
+import { decodeRun } from '../../../../shared/model/run/run-codec.ts';
+import type { RunOptions } from '../../../../shared/model/run/run-request.ts';
 import { painter } from '../../../../shared/render/terminal/paint.ts';
 import type { Ports, Timing } from '../../../../shared/runtime/ports.ts';
 import { commandKey } from '../../../../shared/table/keys.ts';
@@ -160,11 +163,11 @@ export async function openInstallation(repositories: readonly Repository[], watc
 
   const runOf = (id: string | undefined): Run | undefined => {
     const item = id === undefined ? undefined : memory.peek(`RUN#${id}`, 'META');
-    return item?.['item'] === 'run' ? (item as unknown as Run) : undefined;
+    return item?.['item'] === 'run' ? decodeRun(item) : undefined;
   };
 
   function actorOf(run: Run): Actor {
-    const { id, environment, scope, plan, options, phase } = run;
+    const { id, environment, scope, plan, request, phase } = run;
     return {
       run: id,
       repository: repositories.find(({ name }) => name === run.repository.name) as Repository,
@@ -172,9 +175,9 @@ export async function openInstallation(repositories: readonly Repository[], watc
       scope,
       plan: plan.name,
       does: purposeOf(run),
-      only: options.only,
-      recreates: options.recreate ?? [],
-      adopts: options.adopt !== undefined,
+      only: request.options.only,
+      recreates: request.options.recreate ?? [],
+      adopts: request.options.adopt !== undefined,
       writing: phase === 'applying' || phase === 'rolling-back' || run.outcome === 'complete',
     };
   }
@@ -203,8 +206,8 @@ export async function openInstallation(repositories: readonly Repository[], watc
 
   function report(run: Run | undefined): void {
     const body =
-      run?.report !== undefined && (run.phase === 'done' || run.phase === 'awaiting')
-        ? bucket.bodies(run.report).at(-1)
+      run?.progress.report !== undefined && (run.phase === 'done' || run.phase === 'awaiting')
+        ? bucket.bodies(run.progress.report).at(-1)
         : undefined;
     if (!run || body === undefined || reported.get(run.id) === body) return;
     reported.set(run.id, body);
@@ -295,9 +298,11 @@ export async function openInstallation(repositories: readonly Repository[], watc
         await handlers.schedule('tick');
         await host.work(Number.POSITIVE_INFINITY, random);
       }
-      const runs = (memory.items().filter(({ item }) => item === 'run') as unknown as Run[]).sort((a, b) =>
-        a.startedAt.localeCompare(b.startedAt),
-      );
+      const runs = memory
+        .items()
+        .filter(({ item }) => item === 'run')
+        .map(decodeRun)
+        .sort((a, b) => a.request.startedAt.localeCompare(b.request.startedAt));
       const behind = [...hosted.values()].flatMap((place) => unconverged(place, runs));
       if (behind.length > 0)
         watcher.refused({ code: 'INTERNAL', message: `two sweeps left ${behind.join(', ')} without its run` });
@@ -307,12 +312,12 @@ export async function openInstallation(repositories: readonly Repository[], watc
   return host;
 }
 
-function purposeOf({ intent, kind, options }: Run): Actor['does'] {
-  const { forget, moveTo, undo, confirmed } = options as RunOptions & {
+function purposeOf({ request, kind }: Run): Actor['does'] {
+  const { forget, moveTo, undo, confirmed } = request.options as RunOptions & {
     readonly forget?: unknown;
     readonly moveTo?: unknown;
   };
-  if (kind === 'destroy') return intent === 'destroy' ? 'destroy' : 'close';
+  if (kind === 'destroy') return request.intent === 'destroy' ? 'destroy' : 'close';
   if (kind !== 'prune') return kind === 'apply' || kind === undefined ? 'apply' : 'read';
   if (undo) return 'undo';
   if (!confirmed) return 'read';

@@ -33,7 +33,7 @@ export function unconverged({ id, name, branches, pulls, commits }: HostedReposi
         run.repository.id === String(id) &&
         run.scope === scope &&
         run.outcome !== 'superseded' &&
-        run.intent !== 'plan',
+        run.request.intent !== 'plan',
     );
   const lacksRun = (scope: string, commit = ''): boolean =>
     'release.plan.yaml' in (commits[commit]?.files ?? {}) &&

@@ -17,7 +17,7 @@ export function invalidApprovalRequests({ harness }: Observations): string[] {
     const stops = stopped.filter(({ sk }) => !late.has(sk)) as unknown as PlanStale[];
     const numbers = own.map((item) => item['q'] as number);
     const wrong = [];
-    if (run.phase === 'awaiting' && (open.length !== 1 || open[0]?.['digest'] !== run.question?.digest))
+    if (run.phase === 'awaiting' && (open.length !== 1 || open[0]?.['digest'] !== run.approval.request?.digest))
       wrong.push(`${open.length} open requests while it waits for approval`);
     if (run.phase === 'done' && open.length > 0) wrong.push(`${open.length} open requests although it is done`);
     if (new Set(numbers).size !== numbers.length) wrong.push(`a duplicate request number: ${numbers}`);

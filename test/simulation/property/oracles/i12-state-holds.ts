@@ -7,12 +7,12 @@ import { lastRunOf, setTo } from './table-writes.ts';
 export function appliedOverOtherState(stage: Observations): string[] {
   const first = new Map(
     stage.sent
-      .filter(({ run }) => run.honoured)
-      .map((one) => [`${one.run.id} ${one.run.honoured?.q}`, one] as const)
+      .filter(({ run }) => run.approval.consumed)
+      .map((one) => [`${one.run.id} ${one.run.approval.consumed?.q}`, one] as const)
       .reverse(),
   );
   return [...first.values()].flatMap(({ run, after }) => {
-    const body = stage.harness.bucket.bodies(`plans/${run.honoured?.digest}.json`).at(-1);
+    const body = stage.harness.bucket.bodies(`plans/${run.approval.consumed?.digest}.json`).at(-1);
     if (body === undefined) return [];
     const planned = new Map(
       (JSON.parse(body) as PlanDocument).state.map(({ line, version }: LineState) => [line, version]),
@@ -23,7 +23,7 @@ export function appliedOverOtherState(stage: Observations): string[] {
     const moved = others.filter(({ line, version }) => planned.get(line) !== version);
     return moved.map(
       ({ line }) =>
-        `I12: run ${run.id} applied q${run.honoured?.q}, although line ${line} had been written since it was planned`,
+        `I12: run ${run.id} applied q${run.approval.consumed?.q}, although line ${line} had been written since it was planned`,
     );
   });
 }

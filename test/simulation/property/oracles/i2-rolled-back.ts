@@ -34,11 +34,11 @@ export function rolledBack({
   harness,
 }: Pick<Observations, 'harness'>): { readonly id: string; readonly report: Report }[] {
   const failed = runsOf(harness).filter(
-    (run) => run.phase === 'done' && run.outcome === 'failed' && run.kind === 'apply' && !run.gated,
+    (run) => run.phase === 'done' && run.outcome === 'failed' && run.kind === 'apply' && !run.settings.gated,
   );
-  return failed.flatMap(({ id, stopping }) => {
+  return failed.flatMap(({ id, progress }) => {
     const report = reportsOf(harness, id).at(-1);
-    return !report || stopping?.cause === 'died' || isUndoneInPart(report) || !hasFailedLine(report)
+    return !report || progress.stopping?.cause === 'died' || isUndoneInPart(report) || !hasFailedLine(report)
       ? []
       : [{ id, report }];
   });

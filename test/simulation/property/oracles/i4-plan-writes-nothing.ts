@@ -3,7 +3,7 @@ import { lastRunOf } from './table-writes.ts';
 
 /** I4: planning writes to neither the provider nor the ledger. */
 export function writtenByPlans({ harness, sent }: Observations): string[] {
-  const plans = new Set(runsOf(harness).flatMap((run) => (run.intent === 'plan' ? [run.id] : [])));
+  const plans = new Set(runsOf(harness).flatMap((run) => (run.request.intent === 'plan' ? [run.id] : [])));
   return [
     ...sent
       .filter(({ run }) => plans.has(run.id) || run.phase === 'planning')

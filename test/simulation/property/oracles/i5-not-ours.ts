@@ -15,9 +15,9 @@ export function foreignWrites({ sent, ours, ambiguous }: Observations): string[]
     one.run.kind === 'apply' &&
     one.run.phase === 'applying' &&
     one.entry?.run === one.run.id &&
-    !one.run.gated &&
-    one.run.options.adopt !== one.line &&
-    !one.run.options.reconcile;
+    !one.run.settings.gated &&
+    one.run.request.options.adopt !== one.line &&
+    !one.run.request.options.reconcile;
   const wrong = sent.filter((one) => deleted(one) || unmanaged(one) || takenOver(one));
   return wrong.map((one) => `I5: run ${one.run.id} sent ${one.method} for ${one.name} (${one.id}), which is not ours`);
 }

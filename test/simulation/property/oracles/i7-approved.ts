@@ -35,16 +35,16 @@ function notGivenBack({ sent }: Observations, one: Sent): string | undefined {
 }
 
 function notApproved(stage: Observations, one: Sent): string | undefined {
-  const { honoured } = one.run;
-  if (!honoured) return 'no decision was consumed';
+  const { consumed } = one.run.approval;
+  if (!consumed) return 'no decision was consumed';
   const answers = stage.answers.filter(
     (answer) =>
-      answer.run === one.run.id && answer.q === honoured.q && answer.digest === honoured.digest && answer.at <= one.at,
+      answer.run === one.run.id && answer.q === consumed.q && answer.digest === consumed.digest && answer.at <= one.at,
   );
   if (!answers.some((answer) => answer.verdict === 'approve')) return 'nobody approved';
   if (answers.some((answer) => answer.verdict === 'reject' && answer.inTime)) return 'somebody rejected it in time';
-  const body = stage.harness.bucket.bodies(`plans/${honoured.digest}.json`).at(-1);
-  if (body === undefined || createHash('sha256').update(body).digest('hex') !== honoured.digest)
+  const body = stage.harness.bucket.bodies(`plans/${consumed.digest}.json`).at(-1);
+  if (body === undefined || createHash('sha256').update(body).digest('hex') !== consumed.digest)
     return 'the document is not what was approved';
   const document = JSON.parse(body) as PlanDocument;
   const effects = document.lines.filter(({ id }) => id === one.line).flatMap((line) => line.effects);

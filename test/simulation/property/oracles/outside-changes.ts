@@ -23,7 +23,11 @@ export function editsOverwritten(stage: Observations): string[] {
   };
   const overwritten = stage.sent.filter(
     (one) =>
-      one.method === 'PATCH' && one.done && one.run.kind === 'apply' && !one.run.options.reconcile && !known(one),
+      one.method === 'PATCH' &&
+      one.done &&
+      one.run.kind === 'apply' &&
+      !one.run.request.options.reconcile &&
+      !known(one),
   );
   return overwritten.map(
     (one) =>

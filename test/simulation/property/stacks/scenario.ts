@@ -187,9 +187,9 @@ async function end(state: ScenarioState): Promise<void> {
   const { id, outcome } = await harness.release(7, 'the last commit', planOf('9'));
   await runUntilIdle(state);
   const last = await harness.run(id);
-  const report = last.report ? await harness.report(id) : undefined;
+  const report = last.progress.report ? await harness.report(id) : undefined;
   if (last.outcome !== 'complete')
-    broken.push(`the last commit ends ${outcome}: ${JSON.stringify(report?.lines ?? last.problem)}`);
+    broken.push(`the last commit ends ${outcome}: ${JSON.stringify(report?.lines ?? last.progress.problem)}`);
   const live = [...self.state().live].map(([name, value]) => `${name}=${value}`).sort();
   if (String(live) !== 'thing.a=9,thing.b=2') broken.push(`the stack holds ${live}`);
   const ledger = await readLedgerLine(harness.memory.table, scope, 'net');

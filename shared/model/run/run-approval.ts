@@ -1,0 +1,68 @@
+import type { Decision } from '../approval/decision.ts';
+import type { Freeze } from '../approval/freeze.ts';
+import type { Unreleased } from '../approval/unreleased.ts';
+
+/** How far a run has come with its approval (P7). Empty in a run that needs none. */
+export interface RunApproval {
+  /** The commits that an approval would release, as found at planning time. Absent in local runs and removals. */
+  readonly unreleased?: Unreleased;
+  /** The latest request. Later rounds replace it, but never remove it. */
+  readonly request?: RequestedApproval;
+  /** Who has approved request `q` so far, as last evaluated. */
+  readonly partial?: { readonly q: number; readonly by: readonly string[]; readonly required: number };
+  /** The freeze that blocks request `q`, as last published. */
+  readonly freeze?: Freeze & { readonly q: number };
+  readonly consumed?: ConsumedApproval;
+  readonly recheck?: Recheck;
+  /** The decisions that led to the run's `progress.ending`. */
+  readonly finalDecisions?: readonly Decision[];
+  /** The copy of GitHub's data for break-glass: its object key, its SHA-256 and the hash of the policy in it. */
+  readonly snapshot?: { readonly object: string; readonly hash: string; readonly policy?: string };
+  readonly outage?: Outage;
+  /** Name of the Step Functions execution that handles the run's requests. */
+  readonly execution?: string;
+  /** The tasks of its Guard and Replan states. */
+  readonly checkTask?: TaskToken;
+  readonly replanTask?: TaskToken;
+}
+
+export interface RequestedApproval {
+  /** Sequence number within the run. */
+  readonly q: number;
+  readonly digest: string;
+  readonly expiresAt: number;
+}
+
+/** The approval that the approval check has accepted. */
+export interface ConsumedApproval extends RequestedApproval {
+  /** Empty if none was required. */
+  readonly decisions: readonly Decision[];
+  readonly fence: number;
+  /** The round that consumed the approval. Later rounds check its expiry again. */
+  readonly round: number;
+  /** An earlier round started applying, so a freeze no longer stops the run. */
+  readonly begun?: true;
+  /** Break-glass: GitHub could not confirm that the commit was still the latest. */
+  readonly head?: 'unverified';
+}
+
+/** The recheck of request `q`. `holds` is set once the fresh plan has matched the approved plan. */
+export interface Recheck {
+  readonly q: number;
+  readonly round: number;
+  readonly fence: number;
+  readonly holds?: true;
+}
+
+/** First and latest failed probe of the current GitHub outage, epoch ms. */
+export interface Outage {
+  readonly since: number;
+  readonly last: number;
+}
+
+/** A Step Functions task token that the run has yet to complete. */
+export interface TaskToken {
+  readonly token: string;
+  /** When its state was entered. */
+  readonly entered: string;
+}

@@ -1,0 +1,174 @@
+/** The run item, `RUN#<id>` / `META`. It is flat, so that a write can set or test a single field. */
+import { z } from 'zod';
+import { codec, type Stored } from '../../json/codec.ts';
+import type { Item } from '../../ports/table.ts';
+import { assertReadableItem } from '../../table/damaged.ts';
+import { isIdle, type Phase, phaseTraits } from '../phase/phase.ts';
+import type { Run, RunCore, RunParts } from './run.ts';
+import type { RunOptions } from './run-request.ts';
+
+/**
+ * A higher format makes older code refuse a run that it would misread, so the message is retried until newer code takes
+ * it. 2: prune and recover (read as apply). 3: undo (read as a full prune) and merge previews (would resolve secrets).
+ * 4: scans and dashboard requests (read as a full apply). 5: `undo --restore` (would delete without restoring).
+ * 6: `forget` and `move` (would delete).
+ */
+const latestRunFormat = 6;
+
+/** The type of a field's stored value; also its stored name and its value's codec, where they are needed. */
+type Field = z.ZodType | { readonly as?: string; readonly is: z.ZodType; readonly via?: ValueCodec };
+type Fields<Part> = { readonly [Name in keyof Part]-?: Field };
+type ValueCodec = { encode(value: never): unknown; decode(stored: unknown): unknown };
+
+// Members that only describe, such as error codes, stay open: a newer version may add values without a new format.
+const [text, number, flag] = [z.string(), z.number(), z.literal(true)];
+const [texts, name] = [z.array(text), text.min(1)];
+const phase = z.enum(Object.keys(phaseTraits));
+const problem = z.object({ code: text, message: text });
+const request = z.object({ q: number, digest: text, expiresAt: number });
+const decisions = z.array(z.object({ verdict: text, person: z.object({ name: text }) }));
+const task = z.object({ token: text, entered: text });
+
+const core: Fields<RunCore & Pick<Run, 'phase' | 'outcome'>> = {
+  id: name,
+  kind: text,
+  phase,
+  round: number,
+  outcome: text,
+  version: name,
+  repository: z.object({ id: text, owner: text, name: text }),
+  plan: z.object({ name: text, path: text }),
+  environment: text,
+  scope: text,
+  commit: text,
+  branch: text,
+  pullRequest: number,
+};
+
+const parts: { readonly [Part in keyof RunParts]: Fields<RunParts[Part]> } = {
+  request: {
+    intent: text,
+    options: { is: z.object({}), via: codec<RunOptions>({ dashboardRequest: 'ticked' }) },
+    startedAt: text,
+    triggeredBy: text,
+    retryOf: text,
+    leaseFirst: flag,
+  },
+  settings: {
+    gated: flag,
+    protects: texts,
+    protectedEnvironments: texts,
+    leaseTtlMs: number,
+    rollback: text,
+    sources: z.record(text, z.object({})),
+    predecessor: text,
+    expiresMs: number,
+    slack: z.object({ channel: text }),
+    approvers: texts,
+    required: number,
+    allowSelf: z.boolean(),
+    channels: texts,
+  },
+  progress: {
+    step: z.object({ attempt: number, until: number }),
+    cursor: z.object({ at: number, phase, fence: number }),
+    stopping: z.object({ cause: text, round: number }),
+    ending: text,
+    problem,
+    warnings: z.array(problem),
+    tookOver: text,
+    appliedUnder: number,
+    transferring: text,
+    report: text,
+    unpublished: { as: 'untold', is: flag },
+  },
+  approval: {
+    unreleased: z.object({ commits: z.array(z.object({ sha: text })), authors: texts }),
+    request: { as: 'question', is: request },
+    partial: { as: 'approvals', is: z.object({ q: number, by: texts, required: number }) },
+    freeze: { as: 'frozen', is: z.object({ q: number, environment: text, until: text }) },
+    consumed: { as: 'honoured', is: request.extend({ decisions, fence: number, round: number }) },
+    recheck: z.object({ q: number, round: number, fence: number }),
+    finalDecisions: { as: 'answers', is: decisions },
+    snapshot: { as: 'seen', is: z.object({ object: text, hash: text }) },
+    outage: { as: 'away', is: z.object({ since: number, last: number }) },
+    execution: text,
+    checkTask: { as: 'guard', is: task },
+    replanTask: { as: 'replan', is: task },
+  },
+  scan: {
+    asOf: z.object({ fence: number, at: text }),
+    silent: flag,
+    watched: flag,
+    onDashboard: { as: 'board', is: flag },
+  },
+  timers: {
+    leaseWait: z.object({ round: number, phase, since: number }),
+    leaseRetryAt: { as: 'waitsUntil', is: number },
+    resumeAt: number,
+    deployWaits: z.record(text, number),
+    watchUntil: number,
+  },
+};
+
+const mandatory = 'id phase round version repository plan environment scope commit branch intent options startedAt';
+
+/** Every field, with the part that holds it. */
+const fields = [[undefined, core] as const, ...Object.entries(parts)].flatMap(([part, members]) =>
+  Object.entries<Field>(members).map(([name, field]) => ({
+    part,
+    name,
+    as: name,
+    ...(field instanceof z.ZodType ? { is: field } : field),
+  })),
+);
+const byAttribute = new Map(fields.map((field) => [field.as, field]));
+const byPath = new Map(fields.map((field) => [field.part ? `${field.part}.${field.name}` : field.name, field]));
+
+/** A field of a part, as in `approval.consumed`. */
+export type RunField = { [Part in keyof RunParts]: `${Part}.${keyof RunParts[Part] & string}` }[keyof RunParts];
+
+/** A field's stored name, for conditions and removals. Any other name is an attribute already. */
+export const runAttribute = (field: RunField | 'outcome' | 'since'): string => byPath.get(field)?.as ?? field;
+
+/** @throws LockkeeperError RECEIPT_VERSION for a newer format; RECEIPT_CORRUPT for an invalid item. */
+export function parseRun(item: Item): Run {
+  assertReadableItem(item, `Item ${item.pk} ${item.sk}`, latestRunFormat, isValid);
+  return decodeRun(item);
+}
+
+const isValid = (item: Item): boolean =>
+  [...mandatory.split(' '), ...neededIn(item['phase'] as Phase)].every((attribute) => attribute in item) &&
+  Object.entries(item).every(([attribute, value]) => byAttribute.get(attribute)?.is.safeParse(value).success ?? true);
+
+const neededIn = (phase: Phase): string[] =>
+  phase === 'awaiting' || phase === 'guarding'
+    ? ['question']
+    : phase in phaseTraits && isIdle({ phase })
+      ? ['outcome']
+      : [];
+
+/** Like {@link parseRun}, without validation. For index listings, which one damaged or newer run must not break. */
+export function decodeRun(item: Stored): Run {
+  const run = Object.fromEntries([...Object.keys(parts), 'attributes'].map((part): [string, Stored] => [part, {}]));
+  for (const [attribute, value] of Object.entries(item)) {
+    const { part, name = attribute, via } = byAttribute.get(attribute) ?? { part: 'attributes' };
+    ((part && run[part]) || (run as Stored))[name] = via ? via.decode(value) : value;
+  }
+  return run as unknown as Run;
+}
+
+/** Any subset of a run's fields. */
+export type RunFields = Partial<RunCore & Pick<Run, 'phase' | 'outcome' | 'attributes'>> & {
+  readonly [Part in keyof RunParts]?: Partial<RunParts[Part]>;
+};
+
+/** The attributes of a whole run, or of the fields that a write sets. */
+export function encodeRun(run: RunFields): Stored {
+  const item: Stored = { ...run.attributes };
+  for (const { part, name, as, via } of fields) {
+    const value = ((part ? (run as Stored)[part] : run) as Stored | undefined)?.[name];
+    if (value !== undefined) item[as] = via ? via.encode(value as never) : value;
+  }
+  return item;
+}

@@ -1,0 +1,66 @@
+import type { RequestedChanges } from '../dashboard/requested-changes.ts';
+import type { ScanOptions } from '../scan/scan-options.ts';
+import type { RunIntent } from './run-kind.ts';
+
+/** What was asked for, by whom and when. Set when the run is created. */
+export interface RunRequest {
+  readonly intent: RunIntent;
+  readonly options: RunOptions;
+  readonly startedAt: string;
+  /** GitHub login of the user who triggered the run. Used to refuse self-approval. */
+  readonly triggeredBy?: string;
+  /** Id of the run that this run retries. */
+  readonly retryOf?: string;
+  /** The run may take a free lease before it reads its pull request. Older code ignores this and reads twice. */
+  readonly leaseFirst?: true;
+}
+
+/** A plan of the policy. `object` is the bucket key of an uncommitted plan file. */
+export interface PlanSource {
+  readonly name: string;
+  readonly path: string;
+  readonly object?: string;
+}
+
+export interface RunOptions {
+  /** Overwrite changes made outside Lockkeeper, in all lines or the listed ones. */
+  readonly reconcile?: boolean | readonly string[];
+  /** The line whose adoption override started this run. Only this run may use the override. */
+  readonly adopt?: string;
+  /** The line whose `accept` override started this run. If no drift was shown, the run accepts what it finds. */
+  readonly accept?: string;
+  /** Lines whose resources are deleted and recreated. */
+  readonly recreate?: readonly string[];
+  /** Started by the nightly clean-up. The run may only destroy. */
+  readonly cleanUp?: true;
+  /** Previews the effect of merging a pull request, with read-only credentials and no secrets. */
+  readonly afterMerge?: true;
+  /** Prune only: remove the resources this run created instead of orphans. */
+  readonly undo?: string;
+  /** With `undo`: also restore the values that run updated. */
+  readonly restore?: true;
+  /** Prune only: limit removal to this line's orphans. */
+  readonly only?: string;
+  /** Prune only: stop managing the resources of line `only`, or of every line, and leave them at the provider. */
+  readonly forget?: true;
+  /** With `forget`: only the orphans. */
+  readonly orphans?: true;
+  /** Prune only: transfer the resources of line `only`, or of every line, to another plan, there named `line`. */
+  readonly moveTo?: { readonly plan: PlanSource; readonly line?: string };
+  /** Local runs only: every plan of the policy, as found in the working tree. One without `object` has no file. */
+  readonly plans?: readonly PlanSource[];
+  /** Started by `lockkeeper retire`. The repository is gone, so an administrator's command replaces the approval. */
+  readonly retires?: true;
+  /** Without this, a prune or recovery only shows a preview. */
+  readonly confirmed?: true;
+  /** Scans only: the trigger and the lines to scan. */
+  readonly scan?: ScanOptions;
+  /** The dashboard request that started the run and limits its changes. */
+  readonly dashboardRequest?: RequestedChanges;
+  /** What to do while another run holds the lease. */
+  readonly busy: 'wait' | 'fail';
+  /** The installation that this run bypassed with `--local`. */
+  readonly beside?: string;
+  /** The operating system user who started a local run. It is not a GitHub login, so approval rules ignore it. */
+  readonly localUser?: string;
+}

@@ -1,0 +1,34 @@
+import type { Problem } from '../../errors/error.ts';
+import type { ApprovalChannel, SlackTarget } from '../config/policy.ts';
+import type { EncryptedArtifact } from './run-line.ts';
+
+/** What policy, the plan file and the ledger said when the round was prepared. Empty until then. */
+export interface RunSettings {
+  /** The run plans first and applies only approved effects. */
+  readonly gated?: true;
+  /** The protected environments that the run writes to. */
+  readonly protects?: readonly string[];
+  /** All environments that policy protects, other than production. */
+  readonly protectedEnvironments?: readonly string[];
+  readonly leaseTtlMs?: number;
+  /** A failure also restores updated values. */
+  readonly rollback?: 'restore';
+  /** Source archives for stack lines, by commit. */
+  readonly sources?: Readonly<Record<string, CommitSource>>;
+  /** Plans only: the scope whose ledger entries an apply would take over. */
+  readonly predecessor?: string;
+  /** Lifetime of approval requests. */
+  readonly expiresMs?: number;
+  /** Where to post approval requests. */
+  readonly slack?: SlackTarget;
+  /** This and the next three are for display only. Decisions are validated against current policy. */
+  readonly approvers?: readonly string[];
+  /** Number of approvals. */
+  readonly required?: number;
+  readonly allowSelf?: boolean;
+  /** Absent: all. */
+  readonly channels?: readonly ApprovalChannel[];
+}
+
+/** A commit's source archive, or the error that prevented creating it. */
+export type CommitSource = EncryptedArtifact | { readonly problem: Problem };
