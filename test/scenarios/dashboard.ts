@@ -1,5 +1,7 @@
 /** Reads dashboard state for expectations. */
 
+import type { Item } from '../../shared/ports/table.ts';
+import { parseRow } from '../../shared/store/dashboard/codec.ts';
 import type { DashboardRequest } from '../../shared/store/dashboard/dashboard-request.ts';
 import { type Row, rowState } from '../../shared/store/dashboard/row.ts';
 import type { ScenarioFixture } from './fixture.ts';
@@ -15,10 +17,9 @@ export function dashboardIssueOf({ house }: ScenarioFixture): { readonly number:
 /** Row states by environment, or by `<environment>/<line>` for a stack. */
 export const rowsOf = ({ house }: ScenarioFixture): Record<string, string> =>
   Object.fromEntries(
-    itemsOf<Row>(house, 'ROW#').map((row) => [
-      nameOf(row),
-      row.open?.rests === 'asking' ? `${rowState(row)}, asking` : rowState(row),
-    ]),
+    itemsOf<Item>(house, 'ROW#')
+      .map(parseRow)
+      .map((row) => [nameOf(row), row.open?.rests === 'asking' ? `${rowState(row)}, asking` : rowState(row)]),
   );
 
 const nameOf = ({ environment, line }: Row): string => (line === undefined ? environment : `${environment}/${line}`);
