@@ -23,7 +23,7 @@ const layers = {
   'shared/adapters/http-api': '. resource',
   'shared/drift': 'format readers',
   'shared/engine': 'values inspect apply remove stacks redeploy restore jobs',
-  'shared/iac': 'values diff',
+  'shared/iac': 'values diff checkout definition * . usage',
   'shared/intake': 'requests schedule',
   'shared/lifecycle': 'control finish prepare transfer',
   'shared/model': 'config phase iac op ledger approval dashboard scan run',
@@ -47,7 +47,7 @@ const layers = {
   'functions/cli/ui': 'model',
   'functions/cli/ui/web': 'lib components',
   'functions/demo': 'harness output context actions chapters',
-  'functions/tool-job': 'diagnostics process cache checkout install driver',
+  'functions/tool-job': 'diagnostics process cache checkout install driver stack',
 };
 
 /** One rule for each layer of `folder`, and of every folder below it. */

@@ -1,7 +1,7 @@
 import { retry } from '../../shared/async/retry.ts';
 import type { JobEnvironment } from '../../shared/iac/jobs/job-environment.ts';
 import { type JobMailbox, openJobMailbox } from '../../shared/iac/jobs/job-mailbox.ts';
-import type { ToolWork } from '../../shared/model/iac/tool-work.ts';
+import type { JobWork } from '../../shared/model/iac/tool-work.ts';
 import type { Clock } from '../../shared/ports/clock.ts';
 import type { Objects } from '../../shared/ports/objects.ts';
 import { isoNow } from '../../shared/time/timestamps.ts';
@@ -91,7 +91,7 @@ async function waitForWork(
   clock: Clock,
   waitMs: number,
   lookMs: number,
-): Promise<ToolWork | 'closed'> {
+): Promise<JobWork | 'closed'> {
   const began = clock.now();
   while (clock.now() < began + waitMs) {
     const found = await mailbox.input().catch(() => undefined);
@@ -103,7 +103,7 @@ async function waitForWork(
 }
 
 /** A job with the plan role must never apply, even if the worker asks it to. */
-function assertPurpose(work: ToolWork, { purpose }: JobEnvironment): void {
+function assertPurpose(work: JobWork, { purpose }: JobEnvironment): void {
   if (purpose === 'plan' && work.do !== 'plan') throw new Error('a job that was started to plan was asked to apply');
 }
 

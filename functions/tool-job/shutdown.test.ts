@@ -7,8 +7,8 @@ import { gunzipSync } from 'node:zlib';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { runCommand } from '../../shared/platform/secrets/run-command.ts';
 import { createToolLog } from './diagnostics/tool-log.ts';
-import type { DriverContext } from './driver/driver.ts';
 import { createProcessRunner } from './process/run-tool.ts';
+import type { StackContext } from './stack/driver.ts';
 import { pushErroredState } from './terraform/errored-state.ts';
 
 const environment = { PATH: '/usr/bin:/bin' };
@@ -94,7 +94,7 @@ test('a cancelled job whose backend hangs hands over its unsaved state before th
     run({ program: 'sh', args: ['-c', tool('')], readsBack: true, lines: () => vi.advanceTimersByTime(90_000) });
   const log = createToolLog({ mask: [], variables: {}, secretVariables: [] });
   const { unsavedState = '' } = await pushErroredState(
-    { root, log, sleep: async (_ms: number) => {} } as DriverContext,
+    { root, log, sleep: async (_ms: number) => {} } as StackContext,
     { call },
   );
   expect(gunzipSync(Buffer.from(unsavedState, 'base64')).toString()).toBe('CANARY-state');

@@ -6,7 +6,7 @@ import type { CommandSpec } from './spec.ts';
 const group = 'Drift:';
 
 const driftOutput = [
-  repeatable('--show <type#path>', 'show the values of this Terraform or Pulumi attribute and its children'),
+  repeatable('--show <type#path>', 'show the values of this attribute of a stack, and of its children'),
   flag('--stream', 'print NDJSON, one record per line'),
   flag('--text', 'print a readable list (the default on a terminal)'),
   flag('--format <schema>', 'schema of the JSON or NDJSON; chant’s cannot describe Lockkeeper’s own lines').choices([
@@ -23,7 +23,7 @@ export const driftCommands = {
     summary: 'Detect changes made outside Lockkeeper',
     details: 'Prints one record per resource and changes nothing. Requires --env if the plan has several environments.',
     options: [
-      flag('--member <name>', 'plan name from lockkeeper.yaml, or the id of a Terraform or Pulumi line'),
+      flag('--member <name>', 'plan name from lockkeeper.yaml, or the id of a stack line'),
       flag(
         '--read <read>',
         'what to read: live-read or state for a plan, state or plan for Terraform, refresh for Pulumi',

@@ -5,7 +5,7 @@ const group = 'Inspection:';
 
 const toolOutput = {
   group,
-  summary: 'Show the Terraform, OpenTofu or Pulumi output of a run',
+  summary: 'Show what a tool such as Terraform printed in a run',
   details: 'Known secrets are masked.',
   arguments: [run, { ...line, field: 'other' }],
   examples: ['5d41402abc4b network'],
@@ -28,7 +28,7 @@ export const inspectionCommands = {
     group,
     summary: 'Show the resources and open runs of a scope, or a saved plan',
     arguments: [{ ...digest, usage: '[digest]' }],
-    options: [flag('--full', 'with a digest: print the complete Terraform or Pulumi diff, with secrets masked')],
+    options: [flag('--full', 'with a digest: print the complete diff of each stack, with secrets masked')],
     examples: ['--env production', '3f2a9c81e4d0 --full'],
     access: 'read',
     load: async () => (await import('../commands/show.ts')).showCommand,

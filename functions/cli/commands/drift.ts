@@ -35,7 +35,7 @@ function checkShowFlag(input: DriftInput, context: Context): void {
   throw new LockkeeperError({
     code: 'USAGE',
     message:
-      '--show applies only to Terraform, OpenTofu and Pulumi lines. Other lines always show their non-secret values.',
+      '--show applies only to stack lines, such as `terraform.root`. Other lines always show their non-secret values.',
     hint: 'Remove --show, or select a stack with --member <line>.',
   });
 }

@@ -29,13 +29,13 @@ export async function buildQuotaFinding(read: () => Promise<number>): Promise<Fi
     if (builds === 0)
       return failure(
         check,
-        'the account may run 0 CodeBuild builds: no Terraform, OpenTofu or Pulumi line can run',
+        'the account may run 0 CodeBuild builds: no line can run a tool such as Terraform',
         requestMore,
       );
     if (builds === 1)
       return warning(
         check,
-        'the account may run 1 CodeBuild build at a time: Terraform, OpenTofu and Pulumi lines wait for each other',
+        'the account may run 1 CodeBuild build at a time: lines that run a tool such as Terraform wait for each other',
         requestMore,
       );
     return passed(check, `the account may run ${builds} CodeBuild builds at once`);

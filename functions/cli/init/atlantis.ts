@@ -2,7 +2,8 @@ import { posix } from 'node:path';
 import { parse, YAMLError } from 'yaml';
 import { z } from 'zod';
 import { LockkeeperError } from '../../../shared/errors/error.ts';
-import { minimumVersions, versionFault } from '../../../shared/iac/values/version.ts';
+import { stackTools } from '../../../shared/iac/stack-tools.ts';
+import { versionFault } from '../../../shared/iac/values/version.ts';
 import { maxBytes } from '../../../shared/input/limits.ts';
 import { convertWorkflow, type Workflow } from './atlantis-workflow.ts';
 import { type FoundStack, toolOf } from './find-roots.ts';
@@ -152,8 +153,8 @@ function workflowOf({ workflows }: Config, { workflow, name, dir }: Project, wor
 function versionNote(tool: string, version: string): string | undefined {
   if (tool !== 'terraform' && tool !== 'tofu')
     return '`terraform_version` (put it in .terraform-version or .opentofu-version)';
-  const usable = /^\d+\.\d+\.\d+$/.test(version) && versionFault(tool, version, undefined) === undefined;
+  const usable = /^\d+\.\d+\.\d+$/.test(version) && versionFault(stackTools[tool], version, undefined) === undefined;
   return usable
     ? undefined
-    : `\`terraform_version\` ${version} (\`version\` takes an exact release from ${minimumVersions[tool]} on)`;
+    : `\`terraform_version\` ${version} (\`version\` takes an exact release from ${stackTools[tool].minimumVersion} on)`;
 }

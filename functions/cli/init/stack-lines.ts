@@ -120,7 +120,7 @@ export function stacksWithoutLines(cwd: string, paths: readonly unknown[]): Prob
 const lineOf = ({ adapter, params }: FoundStack, id: string, after: readonly string[]): NewLine => ({
   id,
   adapter,
-  op: adapter === 'pulumi' ? 'stack' : 'root',
+  op: registry.ops(adapter)[0] ?? '',
   environments: ['production'],
   params: { ...params, ...(after.length === 0 ? {} : { depends_on: after }) },
 });

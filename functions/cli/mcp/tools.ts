@@ -70,7 +70,7 @@ export const tools = {
     input: optional({
       ...selector,
       digest: name.describe('Plan digest, or at least its first 12 characters.'),
-      full: z.boolean().describe('With `digest`: add the complete Terraform or Pulumi diff.'),
+      full: z.boolean().describe('With `digest`: add the complete diff of each stack.'),
       cursor: name.describe('From `truncated` in the result of any tool. Other arguments are then ignored.'),
     }).refine(({ full, digest }) => !full || digest !== undefined, { path: ['full'], message: 'needs `digest`' }),
   },
@@ -82,7 +82,7 @@ export const tools = {
     input: optional({
       ...selector,
       env: name.describe('Environment. Required if the plan has several.'),
-      member: name.describe('Plan name from lockkeeper.yaml, or the id of a Terraform or Pulumi line.'),
+      member: name.describe('Plan name from lockkeeper.yaml, or the id of a stack line.'),
       read: z
         .enum(reads)
         .describe('live-read (default) or state for a plan, state or plan for Terraform, refresh for Pulumi.'),

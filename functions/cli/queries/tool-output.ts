@@ -26,7 +26,7 @@ export async function toolOutput({ store, repository, run: wanted, other: line }
     throw new LockkeeperError({
       code: 'NOT_FOUND',
       message: found ? `Run ${id} has no tool output for line ${line}.` : `Run ${id} has no line ${line}.`,
-      hint: `Tool output is kept for 90 days, for Terraform, OpenTofu and Pulumi lines only. See what the run did with \`lockkeeper log ${id}\`.`,
+      hint: `Tool output is kept for 90 days, and only for lines that run a tool such as Terraform. See what the run did with \`lockkeeper log ${id}\`.`,
     });
   }
   return {

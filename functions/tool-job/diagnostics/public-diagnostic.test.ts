@@ -3,9 +3,9 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { diagnosticSentences } from '../../../shared/engine/stacks/diagnostics.ts';
-import type { DriverContext } from '../driver/driver.ts';
 import type { ProcessOutput } from '../process/run-tool.ts';
 import { callFailed as pulumiFailed } from '../pulumi/call.ts';
+import type { StackContext } from '../stack/driver.ts';
 import { callFailed, collectEvents } from '../terraform/call-result.ts';
 import { publicDiagnostic } from './public-diagnostic.ts';
 import type { ToolFailed } from './tool-failed.ts';
@@ -77,7 +77,7 @@ test.each([
     mkdirSync(dirname(join(root, file)), { recursive: true });
     writeFileSync(join(root, file), '');
   }
-  const [place, message] = [{ root, source: root, log } as DriverContext, text.replaceAll('ROOT', root)];
+  const [place, message] = [{ root, source: root, log } as StackContext, text.replaceAll('ROOT', root)];
   const failing = { what: 'pulumi preview', cause: 'plan-failed' } as const;
   expect(sentences(pulumiFailed(place, exited(message), failing))).toBe(expected);
   expect(

@@ -1,29 +1,32 @@
+import type { SourceTree } from '../../../shared/iac/checkout/tree.ts';
+import type { Program } from '../../../shared/iac/definition/program.ts';
 import type { StateFacts } from '../../../shared/model/iac/state-facts.ts';
 import type {
-  StackChange,
-  StackOutput,
-  StackPlan,
-  StateVersion,
+  EncryptedObjectRef,
+  JobResult,
+  JobWork,
+  ToolFailureCause,
   ToolWarning,
-  ToolWork,
 } from '../../../shared/model/iac/tool-work.ts';
 import type { DownloadCache } from '../cache/download-cache.ts';
 import type { ToolLog } from '../diagnostics/tool-log.ts';
 import type { RunTool } from '../process/run-tool.ts';
 
+/** One kind of tool job. The runner provides isolation, masking, the time limit and the clean-up. */
+export interface JobDriver<Work extends JobWork = JobWork> {
+  /** @throws ToolFailed */
+  run(job: JobContext<Work>): Promise<JobResult>;
+}
+
 /** The folders and services available to a driver during one job. */
-export interface DriverContext {
-  readonly work: ToolWork;
+export interface JobScope<Work> {
+  readonly work: Work;
   /** Absolute path of the job's private checkout. */
   readonly source: string;
-  /** Absolute path of the stack's folder in the checkout. */
-  readonly root: string;
   /** Private folder (mode 0700) outside the checkout, for variable files and saved plans. */
   readonly folder: string;
   /** Whether local files outlive the job. In CodeBuild they do not. */
   readonly machine: 'persistent' | 'temporary';
-  /** Runs a program in `root` with `work.environment` instead of Lockkeeper's environment. Stops it on cancellation or timeout. */
-  readonly run: RunTool;
   /** When the job began, RFC 3339. */
   readonly began: string;
   readonly sleep: (ms: number) => Promise<void>;
@@ -34,45 +37,17 @@ export interface DriverContext {
   readonly warn: (warning: ToolWarning) => void;
 }
 
-export interface ApplyResult {
-  readonly changes: readonly StackChange[];
-  readonly differs: readonly string[];
-  readonly outputs: Readonly<Record<string, StackOutput>>;
-  readonly state?: StateVersion;
-  readonly resources: readonly string[];
+export interface JobContext<Work extends JobWork = JobWork> extends JobScope<Work> {
+  /** The tool's `HOME`. */
+  readonly home: string;
+  /** Reads and verifies an object that the worker stored. @throws ToolFailed with `cause`, naming `what` */
+  load(object: EncryptedObjectRef, cause: ToolFailureCause, what: string): Promise<Buffer>;
+  /** Writes the commit's files into `source`. */
+  checkOut(): Promise<SourceTree>;
+  /** Downloads a program for later calls of `runIn`. Absent on a machine that has its own tools. */
+  readonly install: ((program: Program, version?: string) => Promise<void>) | undefined;
+  /** Runs programs in a folder, with `work.environment`. Stops them on cancellation or timeout. */
+  runIn(folder: string): RunTool;
+  /** Reports the tool's state in the outcome, even if the job then fails. */
+  observe(facts: StateFacts | undefined): void;
 }
-
-/** An approved plan, or one that this job has just created. */
-export interface PlanToApply {
-  /** Path of the saved plan, whose hash is already verified. Absent if the tool saves no plan. */
-  readonly file?: string;
-  readonly changes: readonly StackChange[];
-  readonly state?: StateVersion;
-}
-
-/** Runs one IaC tool. A job calls `version`, `prepare`, then `plan`, `apply` or both. Failures are thrown as `ToolFailed`. */
-export interface ToolDriver {
-  /** Returns the version of the tool on the job's `PATH`. @throws ToolFailed `tool-missing`, `tool-too-old`, `wrong-version` */
-  version(): Promise<string>;
-  /**
-   * Initializes providers, plugins, backend and workspace. A plan job changes nothing remote; an apply job may create the workspace.
-   * @throws ToolFailed `init-failed`, `source-unusable`
-   */
-  prepare(approved?: PlanToApply): Promise<void>;
-  /** Reads the state's location, lineage and resources. Undefined if reading it fails, or failed when the apply ended. */
-  readState(): Promise<StateFacts | undefined>;
-  /** Removes what `prepare` created in the backend, when the job ends without a plan. */
-  discard?(): Promise<void>;
-  /**
-   * Plans an apply, or a destroy if `work.destroys` is set, and saves the plan if the tool supports that.
-   * @throws ToolFailed `plan-failed`, `busy`, `not-understood`, `output-too-large`, `timed-out`, `stopped`
-   */
-  plan(version: string): Promise<StackPlan>;
-  /**
-   * Applies exactly the given plan, unless the state has changed since planning.
-   * @throws ToolFailed `state-moved`, `busy`; or `apply-failed`, `timed-out`, `stopped`, which list the completed and remaining changes.
-   */
-  apply(plan: PlanToApply): Promise<ApplyResult>;
-}
-
-export type DriverFactory = (job: DriverContext) => ToolDriver;

@@ -7,9 +7,10 @@ import { join } from 'node:path';
 import { deflateRawSync } from 'node:zlib';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { packedFiles } from '../../../shared/iac/checkout/tar-file.ts';
-import { defaultVersions, minimumVersions, versionFault } from '../../../shared/iac/values/version.ts';
+import { releaseSites } from '../../../shared/iac/definition/program.ts';
+import { stackTools } from '../../../shared/iac/stack-tools.ts';
+import { versionFault } from '../../../shared/iac/values/version.ts';
 import { installTool } from './install.ts';
-import { releaseSites } from './releases.ts';
 import { fileInZip } from './zip.ts';
 
 /** Builds a deflated zip whose headers have an extra field, as Go writes them. */
@@ -67,7 +68,7 @@ afterEach(() => {
 });
 
 const install = (tool: 'terraform' | 'tofu' | 'pulumi', version?: string, ending = new AbortController().signal) =>
-  installTool(tool, version, { folder, ending, sites: { hashicorp: origin, github: origin }, pauseMs: 1 });
+  installTool(stackTools[tool], version, { folder, ending, sites: { hashicorp: origin, github: origin }, pauseMs: 1 });
 
 function release(archive: Buffer, checksum = sha256(archive)): void {
   const name = 'terraform_1.9.8_linux_amd64.zip';
@@ -145,11 +146,11 @@ describe('installTool', () => {
   it('defaults to HTTPS sites and supported versions', () => {
     for (const address of Object.values(releaseSites)) expect(address).toMatch(/^https:\/\//);
     for (const tool of ['terraform', 'tofu', 'pulumi'] as const)
-      expect([tool, minimumVersions[tool], versionFault(tool, defaultVersions[tool], undefined)]).toEqual([
+      expect([
         tool,
-        minimumVersions[tool],
-        undefined,
-      ]);
+        stackTools[tool].minimumVersion,
+        versionFault(stackTools[tool], stackTools[tool].defaultVersion, undefined),
+      ]).toEqual([tool, stackTools[tool].minimumVersion, undefined]);
   });
 });
 

@@ -2,13 +2,11 @@ import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { extractSync } from 'tar';
 import { repeatUntil } from '../../../shared/async/retry.ts';
-import { defaultVersions } from '../../../shared/iac/values/version.ts';
+import { type Program, type Release, type ReleaseSites, releaseSites } from '../../../shared/iac/definition/program.ts';
 import { readStreamUpTo } from '../../../shared/input/read-bytes.ts';
 import { sha256 } from '../../../shared/json/sha256.ts';
-import type { Tool } from '../../../shared/model/iac/tool-work.ts';
 import { systemClock } from '../../../shared/platform/clock.ts';
 import { ToolFailed } from '../diagnostics/tool-failed.ts';
-import { type Release, type ReleaseSites, releaseOf, releaseSites } from './releases.ts';
 import { fileInZip } from './zip.ts';
 
 export interface InstallOptions {
@@ -30,18 +28,19 @@ const requestTimeoutMs = 180_000;
  * @throws ToolFailed `tool-missing`
  */
 export async function installTool(
-  tool: Tool,
+  program: Program,
   pinned: string | undefined,
   { folder, ending, sites = releaseSites, pauseMs = 2_000 }: InstallOptions,
 ): Promise<string> {
-  const version = pinned ?? defaultVersions[tool];
+  const [tool, version] = [program.name, pinned ?? program.defaultVersion];
   if (!/^\d+\.\d+\.\d+(-[0-9A-Za-z.]+)?$/.test(version))
     throw installError(`${JSON.stringify(version)} is not a valid version of ${tool}.`);
-  const release = releaseOf(tool, version, sites);
-  const fetchBytes = (address: string): Promise<Buffer> => download(address, `${tool} ${version}`, ending, pauseMs);
-  const expected = findChecksum((await fetchBytes(release.checksums)).toString('utf8'), release.name);
+  const release = program.release(version, sites);
+  const fetchBytes = (file: string): Promise<Buffer> =>
+    download(`${release.folder}/${file}`, `${tool} ${version}`, ending, pauseMs);
+  const expected = findChecksum((await fetchBytes(release.checksums)).toString('utf8'), release.archive);
   if (expected === undefined)
-    throw installError(`The checksum list of ${tool} ${version} has no entry for ${release.name}.`);
+    throw installError(`The checksum list of ${tool} ${version} has no entry for ${release.archive}.`);
   const archive = await fetchBytes(release.archive);
   if (sha256(archive) !== expected)
     throw installError(`The download of ${tool} ${version} does not match its checksum and was not run.`);
@@ -63,7 +62,7 @@ function findChecksum(list: string, name: string): string | undefined {
   return line?.[1];
 }
 
-function unpack(archive: Buffer, { packed }: Release, tool: Tool, folder: string): string {
+function unpack(archive: Buffer, { packed }: Release, tool: string, folder: string): string {
   mkdirSync(folder, { recursive: true, mode: 0o700 });
   if (packed !== 'tar.gz') {
     const program = join(folder, tool);

@@ -8,8 +8,8 @@ import { inputBytes } from '../../../shared/json/input-bytes.ts';
 import { parseJson } from '../../../shared/json/parse-json.ts';
 import type { StackOutput } from '../../../shared/model/iac/tool-work.ts';
 import { ToolFailed } from '../diagnostics/tool-failed.ts';
-import type { ApplyResult, DriverContext } from '../driver/driver.ts';
 import type { ToolExit } from '../process/run-tool.ts';
+import type { ApplyResult, StackContext } from '../stack/driver.ts';
 import { callFailed, logMessage, parseOrFail, pulumi, requireSuccess } from './call.ts';
 import type { SavedPreview } from './plan.ts';
 import { stackOf } from './prepare.ts';
@@ -29,7 +29,7 @@ export interface UpdateOptions {
  * Runs `pulumi up` or `pulumi destroy`, with the saved plan if there is one, and compares the result with the preview.
  * @throws ToolFailed `state-moved`, `busy`, `apply-failed`, `timed-out`, `stopped`, `not-understood`
  */
-export async function update(job: DriverContext, options: UpdateOptions): Promise<ApplyResult> {
+export async function update(job: StackContext, options: UpdateOptions): Promise<ApplyResult> {
   const { planned, file, refresh, skipPreview } = options;
   const stack = stackOf(job);
   const destroys = job.work.destroys === true;
@@ -57,7 +57,7 @@ export async function update(job: DriverContext, options: UpdateOptions): Promis
 
 /** If Pulumi rejected the plan before writing anything, reports a stale plan instead of a partial apply. */
 async function updateFailed(
-  job: DriverContext,
+  job: StackContext,
   { steps }: SavedPreview,
   end: ToolExit,
   output: UpdateOutput,
@@ -83,7 +83,7 @@ async function updateFailed(
 }
 
 /** @throws ToolFailed `apply-failed`, `not-understood` */
-export async function readOutputs(job: DriverContext): Promise<Record<string, StackOutput>> {
+export async function readOutputs(job: StackContext): Promise<Record<string, StackOutput>> {
   const stack = stackOf(job);
   const read = async (secrets: boolean) => {
     const end = await pulumi(job, outputArgs(stack, { secrets }), { readsBack: true });

@@ -4,8 +4,8 @@ import type { PulumiMessage } from '../../../shared/iac/pulumi/event.ts';
 import { UnreadableError } from '../../../shared/json/unreadable.ts';
 import type { ToolFailure, ToolFailureCause } from '../../../shared/model/iac/tool-work.ts';
 import { ToolFailed } from '../diagnostics/tool-failed.ts';
-import type { DriverContext } from '../driver/driver.ts';
 import type { ProcessOutput, ToolCall, ToolExit } from '../process/run-tool.ts';
+import type { StackContext } from '../stack/driver.ts';
 import { sourcePosition } from './source-position.ts';
 
 export interface FailureOptions {
@@ -20,7 +20,7 @@ export interface FailureOptions {
 
 /** Runs Pulumi in the stack's folder and appends its stderr to the tool output. */
 export async function pulumi(
-  job: DriverContext,
+  job: StackContext,
   args: readonly string[],
   more: Partial<ToolCall> = {},
 ): Promise<ToolExit> {
@@ -36,19 +36,19 @@ export async function pulumi(
 
 /** Appends a Pulumi diagnostic to the tool output. */
 export const logMessage =
-  ({ log }: DriverContext) =>
+  ({ log }: StackContext) =>
   ({ severity, message }: PulumiMessage): void =>
     log.append(`${severity}: ${message.trimEnd()}`);
 
 /** @throws ToolFailed unless the command exited with status 0. */
-export function requireSuccess(job: DriverContext, end: ToolExit, options: FailureOptions): ProcessOutput {
+export function requireSuccess(job: StackContext, end: ToolExit, options: FailureOptions): ProcessOutput {
   if (end.end === 'exited' && end.exit === 0) return end;
   throw callFailed(job, end, options);
 }
 
 /** Builds the error for a failed Pulumi command. */
 export function callFailed(
-  job: DriverContext,
+  job: StackContext,
   end: ToolExit,
   { what, cause, messages = [], more = {} }: FailureOptions,
 ): ToolFailed {
@@ -94,7 +94,7 @@ export function callFailed(
   return new ToolFailed({ cause, message: `${what} ${how}.`, diagnostics, ...more });
 }
 
-const maskLock = (job: DriverContext, lock: ToolFailure['lock']): NonNullable<ToolFailure['lock']> =>
+const maskLock = (job: StackContext, lock: ToolFailure['lock']): NonNullable<ToolFailure['lock']> =>
   Object.fromEntries(Object.entries(lock ?? {}).map(([name, text]) => [name, job.log.mask(text)]));
 
 /** @throws ToolFailed `not-understood` if `read` cannot parse the command's output. */

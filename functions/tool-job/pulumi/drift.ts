@@ -7,9 +7,9 @@ import { refreshArgs, streamingEnvironment } from '../../../shared/iac/pulumi/co
 import { type ExportedState, managedUrns } from '../../../shared/iac/pulumi/exported-state.ts';
 import { inputBytes } from '../../../shared/json/input-bytes.ts';
 import { UnreadableError } from '../../../shared/json/unreadable.ts';
-import type { DriverContext } from '../driver/driver.ts';
-import { maskDrift } from '../driver/mask-drift.ts';
-import { readerContext } from '../driver/reader-context.ts';
+import type { StackContext } from '../stack/driver.ts';
+import { maskDrift } from '../stack/mask-drift.ts';
+import { readerContext } from '../stack/reader-context.ts';
 import { callFailed, pulumi } from './call.ts';
 import { stackOf } from './prepare.ts';
 
@@ -22,7 +22,7 @@ const maxTargets = 25;
  * @returns undefined if the refresh output is unusable.
  * @throws ToolFailed `timed-out`, `stopped`
  */
-export async function liveDrift(job: DriverContext): Promise<readonly DriftRecord[] | undefined> {
+export async function liveDrift(job: StackContext): Promise<readonly DriftRecord[] | undefined> {
   const stack = stackOf(job);
   const all = await previewRefresh(job, refreshArgs(stack));
   if (all === undefined) return undefined;
@@ -39,10 +39,7 @@ export async function liveDrift(job: DriverContext): Promise<readonly DriftRecor
 const isMissed = ({ status, unobserved }: DriftRecord): boolean =>
   status === 'not-observed' && unobserved?.reason === 'not-reached';
 
-async function previewRefresh(
-  job: DriverContext,
-  args: readonly string[],
-): Promise<readonly DriftRecord[] | undefined> {
+async function previewRefresh(job: StackContext, args: readonly string[]): Promise<readonly DriftRecord[] | undefined> {
   const end = await pulumi(job, args, { environment: streamingEnvironment });
   if (end.end !== 'exited') throw callFailed(job, end, { what: 'pulumi refresh --preview-only', cause: 'plan-failed' });
   try {
@@ -54,10 +51,10 @@ async function previewRefresh(
   }
 }
 
-const contextOf = (job: DriverContext): ReaderContext => ({ ...readerContext(job), graph: { has: () => false } });
+const contextOf = (job: StackContext): ReaderContext => ({ ...readerContext(job), graph: { has: () => false } });
 
 /** Fallback when live resources cannot be read: lists the state's resources as `recorded`, never as in sync. */
-export function recordedDrift(job: DriverContext, state: ExportedState): readonly DriftRecord[] {
+export function recordedDrift(job: StackContext, state: ExportedState): readonly DriftRecord[] {
   const findings = managedUrns(state).flatMap((urn): Finding[] => {
     const type = urnParts(urn)?.type;
     return type === undefined

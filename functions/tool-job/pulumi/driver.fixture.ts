@@ -14,7 +14,7 @@ import {
 } from '../../../test/support/tools/pulumi/stack.ts';
 import { ToolFailed } from '../diagnostics/tool-failed.ts';
 import { createToolLog } from '../diagnostics/tool-log.ts';
-import type { ApplyResult, DriverContext, PlanToApply, ToolDriver } from '../driver/driver.ts';
+import type { ApplyResult, PlanToApply, StackContext, StackDriver } from '../stack/driver.ts';
 import { pulumiDriver } from './driver.ts';
 
 /** Runs the Pulumi driver in this process against a fake Pulumi. */
@@ -50,12 +50,12 @@ export function openPulumiFixture(): PulumiFixture {
 
   let log = createToolLog(usual);
 
-  function job(more: Partial<ToolWork> = {}): ToolDriver {
+  function job(more: Partial<ToolWork> = {}): StackDriver {
     const work = { ...usual, environment: { PULUMI_BACKEND_URL: pathToFileURL(states).href }, ...more };
     const own = join(folder, `job-${++jobs}`);
     mkdirSync(own);
     log = createToolLog(work);
-    const place: DriverContext = {
+    const place: StackContext = {
       machine: 'persistent',
       work,
       sleep: async () => undefined,

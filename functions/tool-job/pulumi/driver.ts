@@ -3,8 +3,8 @@ import { knownOutputs, outputNamesOfPreview } from '../../../shared/iac/pulumi/o
 import { compareChanges } from '../../../shared/iac/values/compare-changes.ts';
 import type { StackChange, StackPlan } from '../../../shared/model/iac/tool-work.ts';
 import { ToolFailed } from '../diagnostics/tool-failed.ts';
-import type { ApplyResult, DriverContext, PlanToApply, ToolDriver } from '../driver/driver.ts';
-import { rejectMissingOutputs } from '../driver/validate.ts';
+import type { ApplyResult, PlanToApply, StackContext, StackDriver } from '../stack/driver.ts';
+import { rejectMissingOutputs } from '../stack/validate.ts';
 import { readOutputs, update } from './apply.ts';
 import { liveDrift, recordedDrift } from './drift.ts';
 import { preview, type SavedPreview, savedPlan } from './plan.ts';
@@ -33,7 +33,7 @@ function markDriftRepairs(
   };
 }
 
-export function pulumiDriver(job: DriverContext): ToolDriver {
+export function pulumiDriver(job: StackContext): StackDriver {
   const { work } = job;
   /** The plan that this job created, if any. */
   let ownPlan: { readonly planned: SavedPreview; readonly refresh: boolean } | undefined;

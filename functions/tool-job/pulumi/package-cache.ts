@@ -1,7 +1,7 @@
 import { join } from 'node:path';
+import { digestFiles, packageFiles } from '../../../shared/iac/checkout/file-sets.ts';
 import type { SourceTree } from '../../../shared/iac/checkout/tree.ts';
-import { digestFiles, packageFiles } from '../../../shared/iac/checkout/watched-files.ts';
-import type { DriverContext } from '../driver/driver.ts';
+import type { StackContext } from '../stack/driver.ts';
 
 /** Download folders under `HOME`. None holds credentials or settings, and `pulumi install` still runs. */
 const downloadFolders = [
@@ -19,7 +19,7 @@ const downloadFolders = [
 
 /** Restores plugins and packages before `install`, and saves the missing ones after it. Projects with the same package files share an entry. */
 export async function withCachedPackages(
-  { cache, work, home }: Pick<DriverContext, 'cache' | 'work'> & { readonly home: string },
+  { cache, work, home }: Pick<StackContext, 'cache' | 'work'> & { readonly home: string },
   tree: SourceTree,
   install: () => Promise<void>,
 ): Promise<void> {

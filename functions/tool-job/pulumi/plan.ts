@@ -18,8 +18,8 @@ import { sha256 } from '../../../shared/json/sha256.ts';
 import { UnreadableError } from '../../../shared/json/unreadable.ts';
 import type { StackPlan } from '../../../shared/model/iac/tool-work.ts';
 import { ToolFailed } from '../diagnostics/tool-failed.ts';
-import type { DriverContext } from '../driver/driver.ts';
 import type { ToolExit } from '../process/run-tool.ts';
+import type { StackContext } from '../stack/driver.ts';
 import { callFailed, logMessage, parseOrFail, pulumi } from './call.ts';
 import { stackOf } from './prepare.ts';
 import { hideStateSecrets } from './state.ts';
@@ -39,7 +39,7 @@ export interface SavedPreview extends Preview {
  * @throws ToolFailed `plan-failed`, `busy`, `not-understood`, `output-too-large`, `timed-out`, `stopped`
  */
 export async function preview(
-  job: DriverContext,
+  job: StackContext,
   { refresh, save }: { readonly refresh: boolean; readonly save?: string },
 ): Promise<SavedPreview> {
   const stack = stackOf(job);
@@ -81,7 +81,7 @@ const isUnknownFlag = (end: ToolExit): boolean =>
   end.end === 'exited' && end.exit !== 0 && kindOf(end.stderr) === 'unknown-flag';
 
 /** Parses the preview output. Parse errors are ignored for a failed preview, whose output may be truncated. */
-function outputOf(job: DriverContext, end: ToolExit, what: string): PreviewOutput | undefined {
+function outputOf(job: StackContext, end: ToolExit, what: string): PreviewOutput | undefined {
   if (end.end !== 'exited') return undefined;
   const read = (): PreviewOutput => parsePreviewOutput(end.stdout);
   if (end.exit === 0) return logMessages(job, parseOrFail(what, read));
@@ -92,7 +92,7 @@ function outputOf(job: DriverContext, end: ToolExit, what: string): PreviewOutpu
   }
 }
 
-function logMessages(job: DriverContext, output: PreviewOutput): PreviewOutput {
+function logMessages(job: StackContext, output: PreviewOutput): PreviewOutput {
   output.messages.forEach(logMessage(job));
   return output;
 }

@@ -2,12 +2,12 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { configSetArgs, installArgs, versionArgs } from '../../../shared/iac/pulumi/commands.ts';
 import { ToolFailed } from '../diagnostics/tool-failed.ts';
-import type { DriverContext } from '../driver/driver.ts';
-import { validateVersion } from '../driver/validate.ts';
+import type { StackContext } from '../stack/driver.ts';
+import { validateVersion } from '../stack/validate.ts';
 import { callFailed, pulumi, requireSuccess } from './call.ts';
 
 /** @throws ToolFailed `tool-missing`, `tool-too-old`, `wrong-version` */
-export async function versionOf(job: DriverContext): Promise<string> {
+export async function versionOf(job: StackContext): Promise<string> {
   const end = await pulumi(job, versionArgs);
   if (end.end !== 'exited') throw callFailed(job, end, { what: 'pulumi version', cause: 'tool-missing' });
   const found = /^v?(\d+\.\d+\.\d+\S*)\s*$/.exec(end.stdout.toString('utf8'))?.[1];
@@ -15,7 +15,7 @@ export async function versionOf(job: DriverContext): Promise<string> {
 }
 
 /** Returns the Pulumi stack name: `dev` or `organization/project/dev`. */
-export function stackOf({ work }: DriverContext): string {
+export function stackOf({ work }: StackContext): string {
   if (work.root.stack === undefined)
     throw new ToolFailed({
       cause: 'source-unusable',
@@ -29,7 +29,7 @@ export function stackOf({ work }: DriverContext): string {
  * the environment that the policy defines.
  * @throws ToolFailed `source-unusable`, `init-failed`
  */
-export async function prepare(job: DriverContext): Promise<void> {
+export async function prepare(job: StackContext): Promise<void> {
   const { work, root } = job;
   const stack = stackOf(job);
   if (!['yaml', 'yml', 'json'].some((extension) => existsSync(join(root, `Pulumi.${extension}`))))

@@ -11,12 +11,12 @@ import type { StateFacts } from '../../../shared/model/iac/state-facts.ts';
 import { optionalText } from '../../../shared/platform/terraform-files.ts';
 import { ToolFailed } from '../diagnostics/tool-failed.ts';
 import { holdsInputSecret } from '../diagnostics/tool-log.ts';
-import type { DriverContext } from '../driver/driver.ts';
+import type { StackContext } from '../stack/driver.ts';
 import { pulumi } from './call.ts';
 import { stackOf } from './prepare.ts';
 
 /** Exports the state, even after the job has timed out. Returns undefined if the state cannot be read. */
-export async function exportState(job: DriverContext): Promise<ExportedState | undefined> {
+export async function exportState(job: StackContext): Promise<ExportedState | undefined> {
   const document = await exportDocument(job, false);
   try {
     return document === undefined ? undefined : parseExportedState(document);
@@ -25,7 +25,7 @@ export async function exportState(job: DriverContext): Promise<ExportedState | u
   }
 }
 
-export async function readStateFacts(job: DriverContext): Promise<StateFacts | undefined> {
+export async function readStateFacts(job: StackContext): Promise<StateFacts | undefined> {
   const { work, root } = job;
   const project = ['yaml', 'yml', 'json']
     .map((extension) => optionalText(join(root, `Pulumi.${extension}`)))
@@ -37,7 +37,7 @@ export async function readStateFacts(job: DriverContext): Promise<StateFacts | u
   );
 }
 
-async function exportDocument(job: DriverContext, secrets: boolean): Promise<Json | undefined> {
+async function exportDocument(job: StackContext, secrets: boolean): Promise<Json | undefined> {
   const end = await pulumi(job, exportArgs(stackOf(job), { secrets }), { readsBack: true });
   if (end.end !== 'exited' || end.exit !== 0) return undefined;
   try {
@@ -51,14 +51,14 @@ async function exportDocument(job: DriverContext, secrets: boolean): Promise<Jso
  * Masks the state's secrets in the tool output, if they can be read, and rethrows. When Pulumi rejects a saved plan it prints the old value of
  * a rotated secret, which only the state still contains.
  */
-export async function withSecretsHidden(job: DriverContext, thrown: unknown): Promise<never> {
+export async function withSecretsHidden(job: StackContext, thrown: unknown): Promise<never> {
   if (thrown instanceof ToolFailed && thrown.failure.diagnostics.length > 0 && job.work.root.stack !== undefined)
     await hideStateSecrets(job);
   throw thrown;
 }
 
 /** Registers the state's secrets for masking: a program or a provider can copy one into a property that is not marked. */
-export async function hideStateSecrets(job: DriverContext): Promise<void> {
+export async function hideStateSecrets(job: StackContext): Promise<void> {
   const document = await exportDocument(job, true);
   if (document !== undefined) markState(rootNode(document), { mark: (value) => job.log.addSecret(value) });
 }

@@ -6,7 +6,7 @@ import { withVarFiles } from '../../../shared/iac/terraform/variables.ts';
 import { unapprovedAddresses } from '../../../shared/iac/values/compare-changes.ts';
 import type { StackChange, StateVersion, ToolFailure } from '../../../shared/model/iac/tool-work.ts';
 import { ToolFailed } from '../diagnostics/tool-failed.ts';
-import type { ApplyResult, DriverContext, PlanToApply } from '../driver/driver.ts';
+import type { ApplyResult, PlanToApply, StackContext } from '../stack/driver.ts';
 import { callFailed, type StreamResult } from './call-result.ts';
 import { type Calls, isSuccess } from './calls.ts';
 import { warnOfFailedChecks } from './checks.ts';
@@ -20,7 +20,7 @@ import { applyVariableFiles } from './variable-files.ts';
  * completed and remaining changes.
  */
 export async function applyPlan(
-  job: DriverContext,
+  job: StackContext,
   calls: Calls,
   { file, changes, state }: PlanToApply & { readonly file: string },
 ): Promise<ApplyResult> {

@@ -3,8 +3,8 @@ import { showArgs, statePullArgs, terraformEnvironment } from '../../../shared/i
 import { parseStateVersion } from '../../../shared/iac/terraform/state-version.ts';
 import { withEarlyVariables } from '../../../shared/iac/terraform/variables.ts';
 import type { StateVersion, ToolFailureCause } from '../../../shared/model/iac/tool-work.ts';
-import type { DriverContext } from '../driver/driver.ts';
 import type { ToolCall, ToolExit } from '../process/run-tool.ts';
+import type { StackContext } from '../stack/driver.ts';
 import { callFailed, collectEvents, type StreamResult } from './call-result.ts';
 import { type PlanDocument, readState, type StateDocument } from './documents.ts';
 import { variableFiles } from './variable-files.ts';
@@ -34,7 +34,7 @@ export interface Calls {
 }
 
 /** @param dataDir `TF_DATA_DIR`, which becomes part of `path.module` in fetched modules. */
-export function terraformCalls(job: DriverContext, version: string, dataDir: string): Calls {
+export function terraformCalls(job: StackContext, version: string, dataDir: string): Calls {
   const { work, root, run, log } = job;
   const { tool: program } = work;
   const data = resolve(root, dataDir);

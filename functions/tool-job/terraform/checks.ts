@@ -1,12 +1,12 @@
 import { publicDiagnostic } from '../diagnostics/public-diagnostic.ts';
-import type { DriverContext } from '../driver/driver.ts';
+import type { StackContext } from '../stack/driver.ts';
 import { summarizeDiagnostics } from './diagnostics.ts';
 import type { ToolDiagnostic } from './events.ts';
 
 const maxListed = 3;
 
 /** A failed `check` block does not stop the tool. Its `error_message` can hold values, so the warning gives only its position. */
-export function warnOfFailedChecks({ work, log, warn }: DriverContext, diagnostics: readonly ToolDiagnostic[]): void {
+export function warnOfFailedChecks({ work, log, warn }: StackContext, diagnostics: readonly ToolDiagnostic[]): void {
   const failed = summarizeDiagnostics(diagnostics.filter(({ summary }) => summary === 'Check block assertion failed'));
   if (failed.length === 0) return;
   const places = [

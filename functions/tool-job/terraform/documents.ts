@@ -13,9 +13,9 @@ import { parseJson } from '../../../shared/json/parse-json.ts';
 import { UnreadableError } from '../../../shared/json/unreadable.ts';
 import type { StackChange, StackPlan } from '../../../shared/model/iac/tool-work.ts';
 import { ToolFailed } from '../diagnostics/tool-failed.ts';
-import type { DriverContext } from '../driver/driver.ts';
-import { maskDrift } from '../driver/mask-drift.ts';
-import { readerContext } from '../driver/reader-context.ts';
+import type { StackContext } from '../stack/driver.ts';
+import { maskDrift } from '../stack/mask-drift.ts';
+import { readerContext } from '../stack/reader-context.ts';
 
 /** Parsed `show -json` output for a plan. */
 export interface PlanDocument {
@@ -25,7 +25,7 @@ export interface PlanDocument {
 }
 
 /** @throws ToolFailed `not-understood`, with the address where there is one. */
-export function readPlan(bytes: Uint8Array, job: DriverContext): PlanDocument {
+export function readPlan(bytes: Uint8Array, job: StackContext): PlanDocument {
   return parseOrFail(() => {
     const json = parseJson(inputBytes(bytes));
     markPlan(rootNode(json), { mark: job.log.addSecret });
@@ -43,7 +43,7 @@ export function readPlan(bytes: Uint8Array, job: DriverContext): PlanDocument {
 
 /** The complete diff of a plan that `readPlan` has read, if the job was asked for it. */
 export const diffOf = (
-  { work, log }: DriverContext,
+  { work, log }: StackContext,
   json: Json,
   changes: readonly StackChange[],
 ): Pick<StackPlan, 'diff'> => (work.diff ? { diff: fullDiff(changes, valuesOfPlan(json), log.mask) } : {});
@@ -57,7 +57,7 @@ export interface StateDocument {
 }
 
 /** @param fellBackFrom the failed read that this one replaces. @throws ToolFailed `not-understood` */
-export function readState(bytes: Uint8Array, job: DriverContext, fellBackFrom?: string): StateDocument {
+export function readState(bytes: Uint8Array, job: StackContext, fellBackFrom?: string): StateDocument {
   return parseOrFail(() => {
     const json = parseJson(inputBytes(bytes));
     const values = optionalChild(rootNode(json), 'values');

@@ -17,9 +17,9 @@ import { dirname, join, resolve } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import type { StackPlan, ToolWarning, ToolWork } from '../../../shared/model/iac/tool-work.ts';
 import { createToolLog } from '../diagnostics/tool-log.ts';
-import type { ApplyResult, DriverContext } from '../driver/driver.ts';
 import { workOn } from '../job.fixture.ts';
 import type { ProcessOutput, ToolCall } from '../process/run-tool.ts';
+import type { ApplyResult, StackContext } from '../stack/driver.ts';
 import { terraformDriver } from './driver.ts';
 import { type PlanFile, packBundle, unpackBundle } from './plan-bundle.ts';
 import { restoreFiles } from './plan-files.ts';
@@ -59,7 +59,7 @@ function openJob(more: Partial<ToolWork> = {}, answers: Readonly<Record<string, 
   const work = workOn({ object: '', key: '', sha256: '' }, more);
   const folders = { source: at('..'), root: at('.'), folder: at('../../own') };
   const warn = (warning: ToolWarning): void => void warnings.push(warning);
-  const place: DriverContext = {
+  const place: StackContext = {
     ...folders,
     work,
     run,

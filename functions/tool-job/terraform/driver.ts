@@ -7,7 +7,7 @@ import type { StateFacts } from '../../../shared/model/iac/state-facts.ts';
 import type { StackPlan } from '../../../shared/model/iac/tool-work.ts';
 import { ToolFailed } from '../diagnostics/tool-failed.ts';
 import { holdsInputSecret } from '../diagnostics/tool-log.ts';
-import type { ApplyResult, DriverContext, PlanToApply, ToolDriver } from '../driver/driver.ts';
+import type { ApplyResult, PlanToApply, StackContext, StackDriver } from '../stack/driver.ts';
 import { applyPlan } from './apply.ts';
 import { type Calls, terraformCalls } from './calls.ts';
 import { rejectIgnoredFiles } from './ignored-files.ts';
@@ -20,7 +20,7 @@ import { lockFileOf, rejectChangedInputs, watchPlan } from './saved-plan.ts';
 import { deleteWorkspace, workspaceOf } from './workspace.ts';
 
 /** Terraform and OpenTofu, which take the same arguments and write the same documents. */
-export function terraformDriver(job: DriverContext): ToolDriver {
+export function terraformDriver(job: StackContext): StackDriver {
   const { work } = job;
   const planFile = join(job.folder, 'saved.tfplan');
   let version = '';

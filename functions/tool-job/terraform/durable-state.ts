@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { dirname, isAbsolute, join, relative } from 'node:path';
 import { type Backend, recordedBackend } from '../../../shared/iac/terraform/backend.ts';
 import { ToolFailed } from '../diagnostics/tool-failed.ts';
-import type { DriverContext } from '../driver/driver.ts';
+import type { StackContext } from '../stack/driver.ts';
 import { workspaceOf } from './workspace.ts';
 
 /**
@@ -11,7 +11,7 @@ import { workspaceOf } from './workspace.ts';
  * @param data the tool's data folder, after `init`.
  * @throws ToolFailed `no-backend`
  */
-export function requireDurableState(job: Pick<DriverContext, 'work' | 'source' | 'machine'>, data: string): Backend {
+export function requireDurableState(job: Pick<StackContext, 'work' | 'source' | 'machine'>, data: string): Backend {
   const refusal = (why: string): ToolFailed =>
     new ToolFailed({
       cause: 'no-backend',
@@ -27,7 +27,7 @@ export function requireDurableState(job: Pick<DriverContext, 'work' | 'source' |
 }
 
 function stateLossReason(
-  { work, source, machine }: Pick<DriverContext, 'work' | 'source' | 'machine'>,
+  { work, source, machine }: Pick<StackContext, 'work' | 'source' | 'machine'>,
   backend: Backend,
 ): string | undefined {
   if (backend.type !== 'local') return undefined;

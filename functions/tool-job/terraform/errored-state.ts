@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { statePushArgs } from '../../../shared/iac/terraform/commands.ts';
 import type { ToolFailure } from '../../../shared/model/iac/tool-work.ts';
-import type { DriverContext } from '../driver/driver.ts';
+import type { StackContext } from '../stack/driver.ts';
 import type { Calls } from './calls.ts';
 import { isSuccess } from './calls.ts';
 
@@ -14,7 +14,7 @@ const erroredStateFile = 'errored.tfstate';
 const retryDelaysMs = [0, 5_000, 20_000];
 
 /** Removes a committed `errored.tfstate`, so that it is never pushed as the result of this apply. */
-export const removeErroredState = ({ root }: DriverContext): void =>
+export const removeErroredState = ({ root }: StackContext): void =>
   rmSync(join(root, erroredStateFile), { force: true, recursive: true });
 
 /**
@@ -22,7 +22,7 @@ export const removeErroredState = ({ root }: DriverContext): void =>
  * @returns the state if the push fails, so that the outcome preserves it when the job's folder is deleted.
  */
 export async function pushErroredState(
-  { root, log, sleep, work }: DriverContext,
+  { root, log, sleep, work }: StackContext,
   { call }: Pick<Calls, 'call'>,
 ): Promise<Pick<ToolFailure, 'unsavedState'>> {
   const file = join(root, erroredStateFile);

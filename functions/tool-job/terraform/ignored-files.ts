@@ -7,7 +7,7 @@ import { isConfigurationFile } from '../../../shared/iac/terraform/declarations.
 import { isAtLeast } from '../../../shared/iac/values/version.ts';
 import { optionalText } from '../../../shared/platform/terraform-files.ts';
 import { ToolFailed } from '../diagnostics/tool-failed.ts';
-import type { DriverContext } from '../driver/driver.ts';
+import type { StackContext } from '../stack/driver.ts';
 
 const manifest = z.object({ Modules: z.array(z.object({ Dir: z.string() })) });
 const tofuSuffix = /\.tofu(\.json)?$/;
@@ -18,7 +18,7 @@ const tofuSuffix = /\.tofu(\.json)?$/;
  * @throws ToolFailed `source-unusable`
  */
 export function rejectIgnoredFiles(
-  { work, root }: Pick<DriverContext, 'work' | 'root'>,
+  { work, root }: Pick<StackContext, 'work' | 'root'>,
   version: string,
   data: string,
 ): void {

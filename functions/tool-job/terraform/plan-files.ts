@@ -16,10 +16,10 @@ import {
 import { basename, dirname, isAbsolute, join, relative, resolve } from 'node:path';
 import { sha256OfParts } from '../../../shared/json/sha256.ts';
 import { ToolFailed } from '../diagnostics/tool-failed.ts';
-import type { DriverContext } from '../driver/driver.ts';
+import type { StackContext } from '../stack/driver.ts';
 import { filesTooLarge, largestUnpacked, type PlanFile } from './plan-bundle.ts';
 
-type Folders = Pick<DriverContext, 'source' | 'root' | 'folder'>;
+type Folders = Pick<StackContext, 'source' | 'root' | 'folder'>;
 
 /** By absolute path, parents before their children. */
 export type Snapshot = ReadonlyMap<string, Stats>;

@@ -5,8 +5,8 @@ import { hasValue, membersIn, optionalChild, rootNode } from '../../../shared/js
 import { sha256 } from '../../../shared/json/sha256.ts';
 import type { StackPlan } from '../../../shared/model/iac/tool-work.ts';
 import { ToolFailed } from '../diagnostics/tool-failed.ts';
-import type { DriverContext } from '../driver/driver.ts';
-import { rejectMissingOutputs } from '../driver/validate.ts';
+import type { StackContext } from '../stack/driver.ts';
+import { rejectMissingOutputs } from '../stack/validate.ts';
 import type { StreamResult } from './call-result.ts';
 import { callFailed } from './call-result.ts';
 import type { Calls } from './calls.ts';
@@ -22,7 +22,7 @@ const maxPlanBytes = 16 * 1024 * 1024;
 
 /** @throws ToolFailed `plan-failed` (with the state's resources attached), `busy`, `not-understood`, `output-too-large`, `timed-out`, `stopped` */
 export async function createPlan(
-  job: DriverContext,
+  job: StackContext,
   calls: Calls,
   file: string,
   version: string,
@@ -60,7 +60,7 @@ export async function createPlan(
 
 /** Parses a saved plan with `show -json`. @throws ToolFailed `not-understood`, `output-too-large`, or `defaultCause` */
 export async function showPlan(
-  job: DriverContext,
+  job: StackContext,
   { call, shown }: Calls,
   file: string,
   defaultCause: 'plan-failed' | 'apply-failed',
@@ -82,7 +82,7 @@ export async function showPlan(
 }
 
 /** Terraform ignores undeclared variables with at most a warning, so a misspelled name would apply the default. @throws ToolFailed `plan-failed` */
-function rejectUndeclaredVariables({ variables, root }: DriverContext['work'], plan: PlanDocument['json']): void {
+function rejectUndeclaredVariables({ variables, root }: StackContext['work'], plan: PlanDocument['json']): void {
   const configured = optionalChild(rootNode(plan), 'configuration');
   if (!hasValue(configured)) return;
   const declared = new Set(
@@ -98,7 +98,7 @@ function rejectUndeclaredVariables({ variables, root }: DriverContext['work'], p
 }
 
 async function planFailed(
-  { work: { tool }, log }: DriverContext,
+  { work: { tool }, log }: StackContext,
   calls: Calls,
   result: StreamResult,
 ): Promise<ToolFailed> {
@@ -116,7 +116,7 @@ async function planFailed(
  *
  * @throws ToolFailed `plan-failed`
  */
-function rejectRemoteExecution({ work }: DriverContext, { diagnostics, end }: StreamResult, planFile: string): void {
+function rejectRemoteExecution({ work }: StackContext, { diagnostics, end }: StreamResult, planFile: string): void {
   const errors = [...diagnostics.map(({ summary }) => summary), end.end === 'exited' ? end.stderr : ''];
   const isRefused = errors.some((text) => text.includes('Saving a generated plan is currently not supported'));
   const isPointer = existsSync(planFile) && readFileSync(planFile).subarray(0, 64).includes('"remote_plan_format"');

@@ -6,9 +6,9 @@ import { initArgs, terraformEnvironment, versionArgs, versionIn } from '../../..
 import { isConfigurationFile } from '../../../shared/iac/terraform/declarations.ts';
 import { optionalText } from '../../../shared/platform/terraform-files.ts';
 import { ToolFailed } from '../diagnostics/tool-failed.ts';
-import type { DriverContext } from '../driver/driver.ts';
-import { validateVersion } from '../driver/validate.ts';
 import type { ToolExit } from '../process/run-tool.ts';
+import type { StackContext } from '../stack/driver.ts';
+import { validateVersion } from '../stack/validate.ts';
 import { callFailed } from './call-result.ts';
 import type { CallOptions, Calls } from './calls.ts';
 import { isSuccess } from './calls.ts';
@@ -18,7 +18,7 @@ import type { WorkspaceStatus } from './workspace.ts';
 import { noWorkspace, openWorkspace, workspaceOf } from './workspace.ts';
 
 /** @throws ToolFailed `tool-missing`, `tool-too-old`, `wrong-version` */
-export async function detectVersion(job: DriverContext): Promise<string> {
+export async function detectVersion(job: StackContext): Promise<string> {
   const { tool } = job.work;
   const end = await job.run({ program: tool, args: versionArgs, environment: terraformEnvironment({}) });
   if (end.end === 'missing')
@@ -36,7 +36,7 @@ export interface PreparedRoot {
 }
 
 /** Runs `init` in the job's checkout and selects the workspace. @throws ToolFailed `source-unusable`, `init-failed`, `no-backend` */
-export async function prepareRoot(job: DriverContext, calls: Calls): Promise<PreparedRoot> {
+export async function prepareRoot(job: StackContext, calls: Calls): Promise<PreparedRoot> {
   const { root, environment } = job.work;
   if (!readdirSync(job.root).some(isConfigurationFile))
     throw new ToolFailed({ cause: 'source-unusable', message: `There is no root module in ${root.path}.` });
@@ -57,7 +57,7 @@ export async function prepareRoot(job: DriverContext, calls: Calls): Promise<Pre
 }
 
 /** A committed `.terraform` folder must not choose the state: the line does. */
-function dropCommittedSelection(job: DriverContext, { data }: Calls): void {
+function dropCommittedSelection(job: StackContext, { data }: Calls): void {
   const { root, destroys } = job.work;
   const selected = optionalText(join(data, 'environment')).trim();
   if (!['', 'default'].includes(selected) && workspaceOf(job) === undefined && !destroys)
@@ -69,7 +69,7 @@ function dropCommittedSelection(job: DriverContext, { data }: Calls): void {
 }
 
 /** Without `-upgrade`, `init` keeps the locked versions and verifies their checksums. It may add this platform's hashes, which later commands need. */
-async function init(job: DriverContext, { call }: Calls, options: CallOptions): Promise<ToolExit> {
+async function init(job: StackContext, { call }: Calls, options: CallOptions): Promise<ToolExit> {
   const files = (job.work.backendConfig ?? []).map((part, index) =>
     typeof part === 'string' ? lineFile(job, part) : privateJson(job, `backend-${index}.json`, part),
   );
@@ -78,7 +78,7 @@ async function init(job: DriverContext, { call }: Calls, options: CallOptions): 
   return end;
 }
 
-function initFailed({ work: { tool }, log }: DriverContext, end: ToolExit): ToolFailed {
+function initFailed({ work: { tool }, log }: StackContext, end: ToolExit): ToolFailed {
   const { failure } = callFailed(end, 'init-failed', `${tool} init`, [], log);
   const remedies: readonly (readonly [RegExp, string])[] = [
     [

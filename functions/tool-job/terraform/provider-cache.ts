@@ -3,7 +3,7 @@ import { existsSync, realpathSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { optionalText } from '../../../shared/platform/terraform-files.ts';
 import type { CacheEntry } from '../cache/download-cache.ts';
-import type { DriverContext } from '../driver/driver.ts';
+import type { StackContext } from '../stack/driver.ts';
 import type { Calls } from './calls.ts';
 import { jobFolder } from './plan-files.ts';
 import { lockFileOf } from './saved-plan.ts';
@@ -26,7 +26,7 @@ const lockedProviders = (lock: string, data: string): LockedProvider[] =>
   }));
 
 /** Restores providers before `init`, and saves the missing ones after it, before any of them has run. */
-export async function withCachedProviders<T>(job: DriverContext, { data }: Calls, init: () => Promise<T>): Promise<T> {
+export async function withCachedProviders<T>(job: StackContext, { data }: Calls, init: () => Promise<T>): Promise<T> {
   const { cache } = job;
   if (!cache || existsSync(join(data, 'providers'))) return init();
   const readLock = (): string => optionalText(lockFileOf(job));

@@ -4,18 +4,18 @@ import { z } from 'zod';
 import type { Json } from '../../../shared/json/json-value.ts';
 import { optionalText } from '../../../shared/platform/terraform-files.ts';
 import { ToolFailed } from '../diagnostics/tool-failed.ts';
-import type { DriverContext } from '../driver/driver.ts';
+import type { StackContext } from '../stack/driver.ts';
 import type { Calls } from './calls.ts';
 import { type PlanBundle, packBundle } from './plan-bundle.ts';
 import { changedFiles, jobFolder, modulesDigest, snapshotFiles } from './plan-files.ts';
 
-export const lockFileOf = ({ root }: DriverContext): string => join(root, '.terraform.lock.hcl');
+export const lockFileOf = ({ root }: StackContext): string => join(root, '.terraform.lock.hcl');
 
 /** Turns the tool's plan file and its JSON form into the bytes that are stored. */
 export type SavePlan = (plan: Buffer, json: Json) => Buffer;
 
 /** Call after `init` and before `plan`. */
-export function watchPlan(job: DriverContext, { data }: Calls): SavePlan {
+export function watchPlan(job: StackContext, { data }: Calls): SavePlan {
   const before = snapshotFiles(job);
   const modules = modulesDigest(data);
   return (plan, json) => {
@@ -56,7 +56,7 @@ const archivesIn = ({ resources = [], child_modules = [] }: z.infer<typeof state
 ];
 
 /** Call after `init`. @throws ToolFailed `state-moved`, which leads to a new plan and a new approval; `source-unusable` */
-export function rejectChangedInputs(job: DriverContext, { data }: Calls, { modules, boundTo }: PlanBundle): void {
+export function rejectChangedInputs(job: StackContext, { data }: Calls, { modules, boundTo }: PlanBundle): void {
   if (modules !== modulesDigest(data))
     throw new ToolFailed({
       cause: 'state-moved',

@@ -8,17 +8,17 @@ import {
   unitIn,
 } from '../../../shared/iac/terraform/terragrunt.ts';
 import { ToolFailed } from '../diagnostics/tool-failed.ts';
-import type { DriverContext, PlanToApply, ToolDriver } from '../driver/driver.ts';
-import { validateVersion } from '../driver/validate.ts';
 import type { RunTool, ToolExit } from '../process/run-tool.ts';
+import type { PlanToApply, StackContext, StackDriver } from '../stack/driver.ts';
+import { validateVersion } from '../stack/validate.ts';
 import { callFailed } from './call-result.ts';
 import { isSuccess } from './calls.ts';
 import { terraformDriver } from './driver.ts';
 import { removeMockOutputs } from './remove-mocks.ts';
 
 /** One Terragrunt unit: the Terraform driver, with every command sent through `terragrunt run`. */
-export function terragruntDriver(job: DriverContext): ToolDriver {
-  let engine: ToolDriver;
+export function terragruntDriver(job: StackContext): StackDriver {
+  let engine: StackDriver;
   let hadMocks = false;
   const explain = (error: unknown): Promise<never> => Promise.reject(hadMocks ? withMocksNamed(error, job) : error);
   async function prepare(approved?: PlanToApply): Promise<void> {
@@ -47,7 +47,7 @@ export function terragruntDriver(job: DriverContext): ToolDriver {
 class MocksRefused extends ToolFailed {}
 
 /** Terragrunt's error for a removed mock value is that of any missing output. */
-function withMocksNamed(error: unknown, { work, log }: DriverContext): unknown {
+function withMocksNamed(error: unknown, { work, log }: StackContext): unknown {
   const isMissing = /Unsupported attribute|Invalid index|No value for required variable|mock outputs provided/.test(
     log.text(),
   );
@@ -56,7 +56,7 @@ function withMocksNamed(error: unknown, { work, log }: DriverContext): unknown {
   return new ToolFailed({ ...error.failure, message: `${error.message} ${why} ${applyFirst}` });
 }
 
-async function engineContext(job: DriverContext): Promise<DriverContext> {
+async function engineContext(job: StackContext): Promise<StackContext> {
   const { run, root, source, log } = job;
   const { version: _ofTerragrunt, ...work } = job.work;
   if (!['terragrunt.hcl', 'terragrunt.hcl.json'].some((name) => existsSync(join(root, name))))
@@ -75,7 +75,7 @@ async function engineContext(job: DriverContext): Promise<DriverContext> {
 }
 
 /** If it cannot evaluate the unit, `info print` exits 0 with the unit's own folder, and gives the reason only in its debug log. */
-async function rejectUnevaluatedUnit({ run, work, log }: DriverContext, printed: ToolExit): Promise<void> {
+async function rejectUnevaluatedUnit({ run, work, log }: StackContext, printed: ToolExit): Promise<void> {
   const end = await run({
     program: 'terragrunt',
     args: ['info', 'print'],
@@ -94,7 +94,7 @@ async function rejectUnevaluatedUnit({ run, work, log }: DriverContext, printed:
 
 const applyFirst = 'Apply the dependency first, or name its line in `depends_on`.';
 
-function throughTerragrunt({ run, work, log }: DriverContext): RunTool {
+function throughTerragrunt({ run, work, log }: StackContext): RunTool {
   return async (call) => {
     const end = await run({
       ...call,

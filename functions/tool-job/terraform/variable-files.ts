@@ -5,21 +5,21 @@ import { variableValues } from '../../../shared/iac/terraform/variables.ts';
 import { type Json, toPlainJson } from '../../../shared/json/json-value.ts';
 import { readDeclarations } from '../../../shared/platform/terraform-files.ts';
 import { pathInSource } from '../checkout/source.ts';
-import type { DriverContext } from '../driver/driver.ts';
+import type { StackContext } from '../stack/driver.ts';
 
 /** A file that the line names, absolute. It is relative to the line's `path`, which under Terragrunt is not where the tool runs. */
-export const lineFile = ({ source, work }: DriverContext, file: string): string =>
+export const lineFile = ({ source, work }: StackContext, file: string): string =>
   pathInSource(source, pathInSource(source, source, work.root.path, 'folder'), file, 'file');
 
 /** Values go into files because any process can read another's arguments. */
-export function privateJson({ folder }: DriverContext, name: string, values: object): string {
+export function privateJson({ folder }: StackContext, name: string, values: object): string {
   const file = join(folder, name);
   writeFileSync(file, JSON.stringify(values), { mode: 0o600 });
   return file;
 }
 
 /** The line's `var_files`, then its `variables`, which win. */
-export function variableFiles(job: DriverContext): string[] {
+export function variableFiles(job: StackContext): string[] {
   const { work, root } = job;
   const values = variableValues(work, readDeclarations(root, work.tool));
   return [...work.root.varFiles.map((file) => lineFile(job, file)), privateJson(job, 'line.tfvars.json', values)];
@@ -33,7 +33,7 @@ const plannedVariables = z.object({
  * Terraform needs variables next to a saved plan only if some are ephemeral. OpenTofu also needs them to decrypt the plan, and fails if
  * `terraform.tfvars` or `TF_VAR_*` alone give another value than was planned. The last file repeats planned values, in case a secret was rotated.
  */
-export function applyVariableFiles(job: DriverContext, plan: Json): string[] {
+export function applyVariableFiles(job: StackContext, plan: Json): string[] {
   const { work, root } = job;
   const { variables } = readDeclarations(root, work.tool);
   if (work.tool !== 'tofu' && ![...variables.values()].some(({ ephemeral }) => ephemeral)) return [];

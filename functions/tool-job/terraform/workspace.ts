@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { splitInitArgs } from '../../../shared/iac/terraform/backend.ts';
 import { initArgs, workspaceListArgs, workspacesIn } from '../../../shared/iac/terraform/commands.ts';
-import type { DriverContext } from '../driver/driver.ts';
+import type { StackContext } from '../stack/driver.ts';
 import { callFailed } from './call-result.ts';
 import { type CallOptions, type Calls, isSuccess } from './calls.ts';
 
@@ -11,7 +11,7 @@ import { type CallOptions, type Calls, isSuccess } from './calls.ts';
 export type WorkspaceStatus = 'existing' | 'created' | 'simulated';
 
 /** Undefined for the default workspace. */
-export function workspaceOf({ work }: Pick<DriverContext, 'work'>): string | undefined {
+export function workspaceOf({ work }: Pick<StackContext, 'work'>): string | undefined {
   const name = work.root.stack ?? work.environment['TF_WORKSPACE'];
   return name && name !== 'default' ? name : undefined;
 }
@@ -19,7 +19,7 @@ export function workspaceOf({ work }: Pick<DriverContext, 'work'>): string | und
 export const noWorkspace: CallOptions = { environment: { TF_WORKSPACE: '' } };
 
 /** @throws ToolFailed `init-failed`, `busy` */
-export async function openWorkspace(job: DriverContext, calls: Calls, name: string): Promise<WorkspaceStatus> {
+export async function openWorkspace(job: StackContext, calls: Calls, name: string): Promise<WorkspaceStatus> {
   const { work, log } = job;
   async function run(what: string, args: readonly string[], options: CallOptions): Promise<string> {
     const end = await calls.call(args, options);
@@ -44,7 +44,7 @@ export async function openWorkspace(job: DriverContext, calls: Calls, name: stri
 }
 
 /** Deletes the line's workspace. Without `-force` the tool refuses one that still tracks resources. A failure is only a warning. */
-export async function deleteWorkspace({ work, log, warn }: DriverContext, { call }: Calls): Promise<void> {
+export async function deleteWorkspace({ work, log, warn }: StackContext, { call }: Calls): Promise<void> {
   const name = work.root.stack;
   if (name === undefined) return;
   const end = await call(['workspace', 'delete', '-no-color', name], {

@@ -20,7 +20,7 @@ export function chantDocument(document: ReadDocument, engine: Engine): ReadDocum
     throw new LockkeeperError({
       code: 'USAGE',
       message: 'chant’s schema has no engine for Lockkeeper’s own lines, so --format chant cannot describe this read.',
-      hint: 'Select a Terraform, OpenTofu or Pulumi line with --member or --resource, or leave out --format.',
+      hint: 'Select a stack line with --member or --resource, or leave out --format.',
     });
   return { ...document, $schema: chantSchemaId, records: records.map(chantRecord) };
 }

@@ -1,4 +1,5 @@
 import { together } from '../../async/together.ts';
+import { stackTools } from '../../iac/stack-tools.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { readClaim } from '../../store/lease/claim.ts';
 import { scopeKey } from '../../table/keys.ts';
@@ -14,7 +15,11 @@ export async function withPolicyBackend(
   hand: ResolvedStack,
 ): Promise<ResolvedStack> {
   const { given, identity } = hand;
-  if (given.backends === undefined || hand.stack.tool === 'pulumi' || hand.stack.root.backend !== undefined)
+  if (
+    given.backends === undefined ||
+    !stackTools[hand.stack.tool].takesPolicyBackend ||
+    hand.stack.root.backend !== undefined
+  )
     return hand;
   const backend = given.backends[run.environment] ?? 'default';
   const stack = { ...hand.stack, root: { ...hand.stack.root, backend } };

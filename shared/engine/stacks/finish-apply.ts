@@ -1,4 +1,5 @@
 import type { RunnerReport } from '../../iac/jobs/runner-limits.ts';
+import { stackTools } from '../../iac/stack-tools.ts';
 import { createdAddresses, hasImports, unownedDeletions } from '../../iac/values/compare-changes.ts';
 import { stateId } from '../../model/iac/state-facts.ts';
 import type { ToolRecord } from '../../model/iac/tool-record.ts';
@@ -228,7 +229,7 @@ async function recordFailure(
 
 /** Whether an interrupted apply started with no state. Pulumi plans do not reveal this. */
 function wasEmpty({ hand, line: { spec } }: StackApplyContext, { cause, planned, done = [] }: ToolFailure): boolean {
-  if (hand.stack.tool === 'pulumi' || (cause !== 'apply-failed' && done.length === 0)) return false;
+  if (!stackTools[hand.stack.tool].plansNameState || (cause !== 'apply-failed' && done.length === 0)) return false;
   if (planned) return planned.state === undefined;
   const saved = spec.approved && savedPlanOf(spec.approved);
   return saved !== undefined && saved.lineage === undefined;

@@ -1,10 +1,10 @@
 /** `when_changed`: a successful apply records a baseline, and later runs skip the tool while their inputs match it. */
 
 import { together } from '../../async/together.ts';
-import { defaultVersions } from '../../iac/values/version.ts';
+import { stackTools } from '../../iac/stack-tools.ts';
 import { canonicalJson } from '../../json/canonical-json.ts';
 import type { ToolRecord } from '../../model/iac/tool-record.ts';
-import type { StackOutput, Tool } from '../../model/iac/tool-work.ts';
+import type { StackOutput } from '../../model/iac/tool-work.ts';
 import { entryOf } from '../../model/ledger/entry.ts';
 import { identityHash } from '../../model/ledger/identity.ts';
 import type { StackBaseline } from '../../model/ledger/stack-entry.ts';
@@ -137,7 +137,9 @@ async function upstreamWrites({ ports, scope, line }: Context): Promise<string[]
 
 /** The versions of the tools that the line does not pin. Version files are among the watched files. */
 function toolVersions({ ports }: Context, { tool, version }: StackLine): Promise<string[]> {
-  const engines: Tool[] = tool === 'terragrunt' ? ['terraform', 'tofu'] : [];
+  const { engines = [] } = stackTools[tool];
   const unpinned = version === undefined ? [tool, ...engines] : engines;
-  return together(unpinned.map(async (one) => (await ports.tools?.installedVersion?.(one)) ?? defaultVersions[one]));
+  return together(
+    unpinned.map(async (one) => (await ports.tools?.installedVersion?.(one)) ?? stackTools[one].defaultVersion),
+  );
 }

@@ -1,5 +1,5 @@
 import type { z } from 'zod';
-import type { ToolOutcome, ToolWork } from '../../model/iac/tool-work.ts';
+import type { JobOutcome, JobWork } from '../../model/iac/tool-work.ts';
 import type { Objects } from '../../ports/objects.ts';
 import { decrypt, encrypt } from '../../secrets/encryption.ts';
 import {
@@ -17,12 +17,12 @@ import { outcomeCodec } from './outcome-codec.ts';
 /** The job's side of the mailbox. */
 export interface JobMailbox {
   /** Returns the work, undefined if it has not arrived yet, or `closed` if it never will. */
-  input(): Promise<ToolWork | 'closed' | undefined>;
+  input(): Promise<JobWork | 'closed' | undefined>;
   /** Closes the input. If work arrived first, returns that work, and the job must run it. */
-  giveUp(): Promise<ToolWork | 'closed'>;
+  giveUp(): Promise<JobWork | 'closed'>;
   isCancelled(): Promise<boolean>;
   /** Writes the encrypted outcome. Call it only after the tool has exited. */
-  sendOutcome(outcome: ToolOutcome): Promise<void>;
+  sendOutcome(outcome: JobOutcome): Promise<void>;
 }
 
 /** `job` is the runner's id for this process. */
@@ -48,7 +48,7 @@ export async function openJobMailbox(
 
   let worker: string | undefined;
   const nonce = () => random(12);
-  async function read(): Promise<ToolWork | 'closed' | undefined> {
+  async function read(): Promise<JobWork | 'closed' | undefined> {
     const found = await objects.get(mailboxKey(mailbox, 'input'));
     if (!found) return undefined;
     const message = input.parse(JSON.parse(found.body));
@@ -60,7 +60,7 @@ export async function openJobMailbox(
         message.sealed,
         mailboxKey(mailbox, 'input'),
       ),
-    ) as ToolWork;
+    ) as JobWork;
   }
 
   return {

@@ -8,7 +8,7 @@ import { statuses } from '../../drift/format/record.ts';
 import { codec } from '../../json/codec.ts';
 import { tryParseJson } from '../../json/try-parse.ts';
 import { maxSampled } from '../../model/iac/state-facts.ts';
-import { type ToolOutcome, toolWarnings } from '../../model/iac/tool-work.ts';
+import { type JobOutcome, type JobResult, type StackResult, toolWarnings } from '../../model/iac/tool-work.ts';
 
 const text = z.string().max(4096);
 const scalar = z.union([z.string(), z.number(), z.boolean()]);
@@ -116,22 +116,25 @@ const applied = z.object({
   resources: z.array(text),
 });
 
-const outcome = z
-  .object({
-    format: z.literal(1),
-    words: z.string(),
-    seen: stateFacts.optional(),
-    warnings: z
-      .array(z.object({ code: z.enum(toolWarnings), message: text }))
-      .max(10)
-      .optional(),
-  })
-  .and(z.discriminatedUnion('did', [z.object({ did: z.literal('planned'), plan }), applied, failure]));
+export const stackResult = z.discriminatedUnion('did', [
+  z.object({ did: z.literal('planned'), plan }),
+  applied,
+]) as z.ZodType as z.ZodType<StackResult>;
 
-export const outcomeCodec = codec<ToolOutcome>({ toolOutput: 'words', observed: 'seen' });
+const envelope = z.object({
+  format: z.literal(1),
+  words: z.string(),
+  seen: stateFacts.optional(),
+  warnings: z
+    .array(z.object({ code: z.enum(toolWarnings), message: text }))
+    .max(10)
+    .optional(),
+});
 
-/** Returns undefined for an invalid outcome. */
-export function parseToolOutcome(body: string): ToolOutcome | undefined {
-  const { data } = outcome.safeParse(tryParseJson(body));
-  return data && outcomeCodec.decode(data);
+export const outcomeCodec = codec<JobOutcome>({ toolOutput: 'words', observed: 'seen' });
+
+/** @param result validates what this kind of job returns. @returns undefined for an invalid outcome. */
+export function parseJobOutcome<R extends JobResult>(body: string, result: z.ZodType<R>): JobOutcome<R> | undefined {
+  const { data } = envelope.and(z.union([result, failure])).safeParse(tryParseJson(body));
+  return data && (outcomeCodec.decode(data) as JobOutcome<R>);
 }

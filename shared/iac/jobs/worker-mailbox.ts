@@ -1,6 +1,6 @@
 import type { z } from 'zod';
 import { tryParseJson } from '../../json/try-parse.ts';
-import type { ToolOutcome, ToolWork } from '../../model/iac/tool-work.ts';
+import type { JobOutcome, JobResult, JobWork, ToolOutcome } from '../../model/iac/tool-work.ts';
 import type { Objects } from '../../ports/objects.ts';
 import { decrypt, encrypt } from '../../secrets/encryption.ts';
 import type { EncryptionKey } from '../../secrets/keys.ts';
@@ -16,7 +16,7 @@ import {
   result,
   workerKey,
 } from './mailbox.ts';
-import { parseToolOutcome } from './outcome-codec.ts';
+import { parseJobOutcome, stackResult } from './outcome-codec.ts';
 
 /** Dependencies for the worker's side of a mailbox. Workers need only the installation's key. */
 export interface MailboxPorts {
@@ -47,7 +47,7 @@ export async function sendInput(
   { objects, keys }: MailboxPorts,
   mailbox: Mailbox,
   to: { readonly key: string },
-  work: ToolWork,
+  work: JobWork,
 ): Promise<void> {
   const privateKey = workerKey(keys.sealing, mailbox.token);
   const objectKey = mailboxKey(mailbox, 'input');
@@ -90,10 +90,11 @@ export async function requestCancel({ objects }: MailboxPorts, mailbox: Mailbox,
  * Returns the job's outcome, if written. `unreadable` means it is invalid or the installation's key has changed. That does not prove the job
  * has ended, because untrusted code runs in it.
  */
-export async function readResult(
+export async function readOutcome<R extends JobResult>(
   ports: MailboxPorts,
   mailbox: Mailbox,
-): Promise<ToolOutcome | 'unreadable' | undefined> {
+  schema: z.ZodType<R>,
+): Promise<JobOutcome<R> | 'unreadable' | undefined> {
   const found = await ports.objects.get(mailboxKey(mailbox, 'result'));
   if (!found) return undefined;
   const from = await readHello(ports, mailbox);
@@ -105,10 +106,14 @@ export async function readResult(
       const key = deriveMessageKey(mailbox, 'result', workerKey(sealing, mailbox.token), from.key, () =>
         sealing.nonce(),
       );
-      return parseToolOutcome(decrypt(key, sealed, mailboxKey(mailbox, 'result'))) ?? 'unreadable';
+      return parseJobOutcome(decrypt(key, sealed, mailboxKey(mailbox, 'result')), schema) ?? 'unreadable';
     } catch {
       // Try the next key.
     }
   }
   return 'unreadable';
 }
+
+/** {@link readOutcome} for a stack's job. */
+export const readResult = (ports: MailboxPorts, mailbox: Mailbox): Promise<ToolOutcome | 'unreadable' | undefined> =>
+  readOutcome(ports, mailbox, stackResult);

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { stackTools } from '../stack-tools.ts';
 import { versionFault } from './version.ts';
 
 describe('the version of a tool', () => {
@@ -14,13 +15,13 @@ describe('the version of a tool', () => {
     ['pulumi', 'unknown', 'unknown'],
     ['pulumi', undefined, 'unknown'],
   ] as const)('is validated: %s %s', (tool, version, fault) => {
-    expect(versionFault(tool, version, undefined)).toBe(fault);
+    expect(versionFault(stackTools[tool], version, undefined)).toBe(fault);
   });
 
   it('must equal the pinned version', () => {
-    expect(versionFault('terraform', '1.11.4', '1.11.4')).toBeUndefined();
-    expect(versionFault('pulumi', 'v3.259.0', '3.259.0')).toBeUndefined();
-    expect(versionFault('terraform', '1.12.0', '1.11.4')).toBe('wrong');
-    expect(versionFault('terraform', '1.4.0', '1.4.0')).toBe('too-old');
+    expect(versionFault(stackTools.terraform, '1.11.4', '1.11.4')).toBeUndefined();
+    expect(versionFault(stackTools.pulumi, 'v3.259.0', '3.259.0')).toBeUndefined();
+    expect(versionFault(stackTools.terraform, '1.12.0', '1.11.4')).toBe('wrong');
+    expect(versionFault(stackTools.terraform, '1.4.0', '1.4.0')).toBe('too-old');
   });
 });

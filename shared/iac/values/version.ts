@@ -1,30 +1,13 @@
-import type { Tool } from '../../model/iac/tool-work.ts';
-
-export const minimumVersions: Readonly<Record<Tool, string>> = {
-  terraform: '1.5.0',
-  tofu: '1.6.0',
-  terragrunt: '0.88.0',
-  pulumi: '3.229.0',
-};
-
-/** Versions installed when none is pinned: the newest that this release of Lockkeeper was tested with. */
-export const defaultVersions: Readonly<Record<Tool, string>> = {
-  terraform: '1.11.4',
-  tofu: '1.10.6',
-  terragrunt: '1.0.6',
-  pulumi: '3.259.0',
-};
-
 /** `too-old`: below the minimum. `wrong`: not the pinned version. `unknown`: not parseable. */
 export type VersionFault = 'too-old' | 'wrong' | 'unknown';
 
 /** Returns undefined if the installed version is acceptable. */
 export function versionFault(
-  tool: Tool,
+  { minimumVersion }: { readonly minimumVersion: string },
   found: string | undefined,
   pinned: string | undefined,
 ): VersionFault | undefined {
-  const [installed, minimum] = [parseVersion(found ?? ''), parseVersion(minimumVersions[tool])];
+  const [installed, minimum] = [parseVersion(found ?? ''), parseVersion(minimumVersion)];
   if (installed === undefined || minimum === undefined) return 'unknown';
   if (pinned !== undefined && pinned !== found?.replace(/^v/, '')) return 'wrong';
   return isBefore(installed, minimum) ? 'too-old' : undefined;

@@ -2,7 +2,7 @@ import { LockkeeperError } from '../../errors/error.ts';
 import { openCheckout } from '../../iac/checkout/checkout.ts';
 import { TarError } from '../../iac/checkout/tar-file.ts';
 import { type SourceTree, sourceTree } from '../../iac/checkout/tree.ts';
-import { watchFiles } from '../../iac/checkout/watched-files.ts';
+import { watchFiles } from '../../iac/usage/watched-files.ts';
 import { resolveParams } from '../../plan/resolve.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import type { PhaseLine } from '../../store/runs/phase.ts';

@@ -44,36 +44,49 @@ export interface EncryptedObjectRef {
 }
 
 /**
- * A tool job's complete input, encrypted for the process that claimed the mailbox. The tool sees only `environment` plus the job's `PATH`,
- * `HOME` and `TMPDIR`.
- * `plan` saves a plan, `apply` applies a saved plan, and `plan-and-apply` does both in one job. `destroys` makes it a destroy of the whole
- * stack.
+ * The input that every kind of tool job has, encrypted for the process that claimed the mailbox. The tool sees only
+ * `environment` plus the job's `PATH`, `HOME` and `TMPDIR`.
  */
-export interface ToolWork {
+export interface JobWork {
   readonly format: 1;
-  readonly do: 'plan' | 'apply' | 'plan-and-apply';
-  readonly destroys?: true;
-  readonly tool: Tool;
-  /** An exact version, such as `1.11.4`. If absent, any supported version is accepted. */
-  readonly version?: string;
-  readonly root: StackRoot;
+  /** Selects the driver. */
+  readonly tool: string;
+  /** What the driver must do. A job with the read-only role accepts only `plan`. */
+  readonly do: string;
+  /** The folder that the tool runs in, relative to the repository root. */
+  readonly root: { readonly path: string };
   /** The commit's files, as a gzipped tar. */
   readonly source: EncryptedObjectRef;
   /** Values of the tool's variables (Terraform), or of its configuration (Pulumi). */
   readonly variables: Readonly<Record<string, Scalar>>;
   /** Names of the secret variables. */
   readonly secretVariables: readonly string[];
+  readonly environment: Readonly<Record<string, string>>;
+  /** Names and authenticates the job's cached downloads. Without it, nothing is cached. */
+  readonly cacheKey?: string | undefined;
+  /** Secrets to mask in all output. */
+  readonly mask: readonly string[];
+  /** After this time the job interrupts the tool and reports its progress. */
+  readonly timeoutMs: number;
+}
+
+/**
+ * The input of a stack's job. `plan` saves a plan, `apply` applies a saved plan, and `plan-and-apply` does both in one
+ * job. `destroys` makes it a destroy of the whole stack.
+ */
+export interface ToolWork extends JobWork {
+  readonly do: 'plan' | 'apply' | 'plan-and-apply';
+  readonly destroys?: true;
+  readonly tool: Tool;
+  /** An exact version, such as `1.11.4`. If absent, any supported version is accepted. */
+  readonly version?: string;
+  readonly root: StackRoot;
   readonly structured?: StructuredVariables;
   readonly backendConfig?: BackendConfig;
   /** Outputs that the stack must declare, and those of them that must not be null. */
   readonly outputs?: { readonly named: readonly string[]; readonly used: readonly string[] };
   /** No later job will apply this plan, so it need not be saved. */
   readonly discardsPlan?: true;
-  readonly environment: Readonly<Record<string, string>>;
-  /** Names and authenticates the job's cached downloads. Without it, nothing is cached. */
-  readonly cacheKey?: string | undefined;
-  /** Secrets to mask in all output. */
-  readonly mask: readonly string[];
   /** Whether to lock the state. Drift scans do not. */
   readonly lock: boolean;
   /** Whether to check for drift. Pulumi needs a separate refresh; a Terraform plan always includes it. */
@@ -101,8 +114,6 @@ export interface ToolWork {
   readonly expects?: string;
   /** For a first apply: the only addresses that it may delete. Any other was there before, and fails the job with `deletes-existing`. */
   readonly deletable?: readonly string[];
-  /** After this time the job interrupts the tool and reports its progress. */
-  readonly timeoutMs: number;
 }
 
 /** Identifies the state that a plan was based on, so that a stale plan is detected before the apply. */
@@ -211,15 +222,22 @@ export interface StackPlan {
   readonly version: string;
 }
 
+/** What a driver returns. Each kind of job adds its own fields. */
+export interface JobResult {
+  readonly did: string;
+}
+
 /** The result that a tool job writes to its mailbox, encrypted for the worker. */
-export type ToolOutcome = {
+export type JobOutcome<Result = JobResult> = {
   readonly format: 1;
   /** Masked tool output, stored encrypted for authorized users. */
   readonly toolOutput: string;
   readonly warnings?: readonly ToolWarning[];
   /** The state as the job left it. Absent if the job could not read it. */
   readonly observed?: StateFacts;
-} & (
+} & (Result | ToolFailure);
+
+export type StackResult =
   | { readonly did: 'planned'; readonly plan: StackPlan }
   | {
       readonly did: 'applied';
@@ -232,6 +250,6 @@ export type ToolOutcome = {
       readonly state?: StateVersion;
       /** Addresses of all resources now in the state. */
       readonly resources: readonly string[];
-    }
-  | ToolFailure
-);
+    };
+
+export type ToolOutcome = JobOutcome<StackResult>;

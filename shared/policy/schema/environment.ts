@@ -137,7 +137,7 @@ export const environment = z
     }),
     stacks: stacks.optional().meta({
       description:
-        'Enables Terraform, OpenTofu and Pulumi lines, which execute code from the commit. Default: disabled.',
+        'Enables stack lines such as `terraform.root`, which execute code from the commit. Default: disabled.',
     }),
   })
   .meta({ id: 'environment' });

@@ -1,3 +1,4 @@
+import { defaultToolOf } from '../../iac/stack-tools.ts';
 import type { ShownChange } from '../../model/op/resource.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import { shellQuote } from '../../model/run/suggested-commands.ts';
@@ -11,9 +12,8 @@ export interface ValuesHint {
   readonly commands: readonly string[];
 }
 
-/** Whether a line is planned by Terraform, OpenTofu or Pulumi. */
-export const isToolLine = ({ adapter }: { readonly adapter: string }): boolean =>
-  adapter === 'terraform' || adapter === 'pulumi';
+/** Whether a line is a stack, which its own tool plans. */
+export const isToolLine = ({ adapter }: { readonly adapter: string }): boolean => defaultToolOf(adapter) !== undefined;
 
 const maxCommands = 3;
 

@@ -5,6 +5,7 @@ import type { Attribute, DriftRecord, Ownership, Unobserved, UnobservedReason } 
 import { isSensitivePath } from '../../drift/format/sensitive-key.ts';
 import { detailsOf } from '../../errors/details.ts';
 import type { Problem } from '../../errors/error.ts';
+import { defaultToolOf, stackTools } from '../../iac/stack-tools.ts';
 import type { DriftItem } from '../../model/ledger/drift.ts';
 import type { KnownResource, LineScanStatus, ScannedResource } from '../../model/scan/scanned-line.ts';
 import type { Findings, LineFinding } from '../../store/scans/findings.ts';
@@ -39,13 +40,9 @@ export function recordsOfFindings({ plan, endedAt, lines, beside }: FindingsInpu
 /** Returns the tool's records, or one `not-observed` record if the stack could not be scanned. */
 function stackRecords(line: LineFinding, observedAt: string): DriftRecord[] {
   const { id: member, adapter, looked, failed, resources, stack } = line;
-  const {
-    engine = adapter === 'pulumi' ? 'pulumi' : 'terraform',
-    read = engine === 'pulumi' ? 'refresh' : 'plan',
-    version,
-    records = [],
-  } = stack?.toolScan ?? {};
-  const graph = engine === 'pulumi' ? anyGraph : { ...anyGraph, root: member };
+  const { drift } = defaultToolOf(adapter) ?? stackTools.terraform;
+  const { engine = drift.engine, read = drift.scanRead, version, records = [] } = stack?.toolScan ?? {};
+  const graph = drift.hasRoot ? { ...anyGraph, root: member } : anyGraph;
   const of = {
     member,
     engine,

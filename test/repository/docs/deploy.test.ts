@@ -5,7 +5,7 @@ import { handledEvents } from '../../../functions/github-webhook/parse-event.ts'
 import { awsTiming } from '../../../infra/constructs/timing.ts';
 import { stackRoles } from '../../../infra/constructs/tool-projects.ts';
 import { synthesizeTemplate } from '../../../infra/template.ts';
-import { defaultVersions } from '../../../shared/iac/values/version.ts';
+import { stackTools } from '../../../shared/iac/stack-tools.ts';
 import { type Access, appEvents, appPermissions, covers } from '../../../shared/platform/github/app-permissions.ts';
 import { ofType } from '../../support/template/reading.ts';
 
@@ -68,7 +68,9 @@ function routes(): string[] {
 
 describe('docs/guides/deploy.md', () => {
   it('names the default tool versions and the role to trust', () => {
-    const { terraform, tofu, terragrunt, pulumi } = defaultVersions;
+    const [terraform, tofu, terragrunt, pulumi] = (['terraform', 'tofu', 'terragrunt', 'pulumi'] as const).map(
+      (tool) => stackTools[tool].defaultVersion,
+    );
     for (const version of [terraform, tofu, terragrunt, pulumi]) expect(page).toContain(version);
     expect(Object.keys(template.Outputs ?? {})).toContain('LineWorkerRoleArn');
     expect(page).toContain('`LineWorkerRoleArn`');

@@ -1,4 +1,5 @@
 /** The harness with the real Pulumi driver calling the fake Pulumi in process. */
+
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -6,6 +7,7 @@ import { pathToFileURL } from 'node:url';
 import { onTestFinished } from 'vitest';
 import { executeWork } from '../../../functions/tool-job/job.ts';
 import { stack } from '../../../shared/adapters/pulumi/stack.ts';
+import type { ToolOutcome } from '../../../shared/model/iac/tool-work.ts';
 import type { OpRegistry } from '../../../shared/model/op/op.ts';
 import { exampleRegistry } from '../ports/example-op.ts';
 import { inThisProcess } from '../tools/pulumi/in-this-process.ts';
@@ -72,7 +74,7 @@ export function createPulumiHarness(
       graceMs: 0,
       sleep: async () => undefined,
       runs: ({ cwd, environment }) => inThisProcess({ folder: cwd, environment, calls }),
-    });
+    }) as Promise<ToolOutcome>;
   };
   return {
     harness,

@@ -104,9 +104,10 @@ export function memoryToolRunner(objects: Objects, clock: Pick<Clock, 'now'>): M
     const found = clock.now() - process.since > longestWait ? await box.giveUp() : await box.input();
     if (found === 'closed') return end(process, 'succeeded');
     if (found === undefined) return;
-    process.work = found;
+    const work = found as ToolWork;
+    process.work = work;
     process.at = 'working';
-    began.push({ job: process.job, token: process.token, work: found });
+    began.push({ job: process.job, token: process.token, work });
   }
 
   async function work(process: Living, box: JobMailbox, given: ToolWork): Promise<void> {

@@ -1,7 +1,8 @@
 import { driftRecord } from '../../../../shared/drift/format/drift-record.ts';
 import { nodeOf } from '../../../../shared/drift/format/placement.ts';
 import type { Engine, Read, UnobservedReason } from '../../../../shared/drift/format/record.ts';
-import { minimumVersions, versionFault } from '../../../../shared/iac/values/version.ts';
+import { stackTools } from '../../../../shared/iac/stack-tools.ts';
+import { versionFault } from '../../../../shared/iac/values/version.ts';
 import type { ToolRead, ToolReadResult } from './tool-read.ts';
 
 /** Returns a single not-observed record, for the requested address or the whole line. */
@@ -27,15 +28,15 @@ export function notObserved(
 
 /** Explains why the installed version is unusable, if it is. */
 export function versionProblem({ tool, version }: ToolRead['line'], found: string | undefined): string | undefined {
-  switch (versionFault(tool, found, version)) {
+  switch (versionFault(stackTools[tool], found, version)) {
     case undefined:
       return undefined;
     case 'wrong':
       return `The line pins ${tool} ${version}, but ${found} is on the PATH. Install the pinned version.`;
     case 'too-old':
-      return `${tool} ${found} is too old. Install ${minimumVersions[tool]} or newer.`;
+      return `${tool} ${found} is too old. Install ${stackTools[tool].minimumVersion} or newer.`;
     case 'unknown':
-      return `Cannot determine the version of ${tool} on the PATH. Install ${tool} ${version ?? `${minimumVersions[tool]} or newer`}.`;
+      return `Cannot determine the version of ${tool} on the PATH. Install ${tool} ${version ?? `${stackTools[tool].minimumVersion} or newer`}.`;
   }
 }
 

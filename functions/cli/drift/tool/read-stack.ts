@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { readDocument } from '../../../../shared/drift/format/read-document.ts';
 import type { Read } from '../../../../shared/drift/format/record.ts';
 import { LockkeeperError } from '../../../../shared/errors/error.ts';
+import { stackTools } from '../../../../shared/iac/stack-tools.ts';
 import { maxInputBytes } from '../../../../shared/json/input-bytes.ts';
 import type { StackLine } from '../../../../shared/model/op/kinds.ts';
 import { systemClock } from '../../../../shared/platform/clock.ts';
@@ -18,12 +19,18 @@ import { fingerprintHint, hasPathOnlyDrift, memberKey } from '../fingerprints.ts
 import { ReadRefused } from '../refused-read.ts';
 import type { DriftOutcome } from '../result.ts';
 import { visibleAttributes } from '../visible-attributes.ts';
-import { writeValues } from './line-inputs.ts';
 import { readPulumi } from './pulumi.ts';
 import { findStackLine } from './stack-line.ts';
 import { readTerraform } from './terraform.ts';
 import { readTerragrunt } from './terragrunt.ts';
 import { graphOf, type RunTool, type ToolRead, type ToolReadResult } from './tool-read.ts';
+
+const readers: Readonly<Record<StackLine['tool'], (request: ToolRead) => Promise<ToolReadResult>>> = {
+  terraform: readTerraform,
+  tofu: readTerraform,
+  terragrunt: readTerragrunt,
+  pulumi: readPulumi,
+};
 
 /** Large stacks are slow to plan, and the user can press Ctrl-C. */
 const timeoutMs = 60 * 60_000;
@@ -54,7 +61,7 @@ export async function readStack(input: DriftInput, context: Context): Promise<Dr
       scratch,
       ...createToolRunner(folder, line, context),
     };
-    const found = await readWithTool(request);
+    const found = await readers[line.tool](request);
     throwIfInterrupted(context.signal);
     return toOutcome(found, request, { environment, version: context.version, note: context.reporter.note });
   } finally {
@@ -64,7 +71,7 @@ export async function readStack(input: DriftInput, context: Context): Promise<Dr
 
 /** @throws ReadRefused */
 function selectRead({ tool }: StackLine, request: Read | undefined): Read {
-  const reads: readonly Read[] = tool === 'pulumi' ? ['refresh'] : ['state', 'plan'];
+  const { reads } = stackTools[tool].drift;
   const read = request ?? reads[0];
   if (read !== undefined && reads.includes(read)) return read;
   throw new ReadRefused(
@@ -96,7 +103,8 @@ function createToolRunner(
   const own = Object.entries(environment).filter(
     (one): one is [string, string] => one[1] !== undefined && !one[0].startsWith('LOCKKEEPER_'),
   );
-  const inherited = Object.fromEntries(own.filter(([name]) => name !== 'TF_WORKSPACE' && name !== 'PULUMI_STACK'));
+  const selectors = Object.values(stackTools).map(({ stackVariable }) => stackVariable);
+  const inherited = Object.fromEntries(own.filter(([name]) => !selectors.includes(name)));
   const call: RunTool = (args, variables = {}, program = tool) =>
     runCommand({
       program,
@@ -108,13 +116,6 @@ function createToolRunner(
       signal,
     });
   return { call, environment: inherited };
-}
-
-function readWithTool(request: ToolRead): Promise<ToolReadResult> {
-  if (request.line.tool === 'pulumi') return readPulumi(request);
-  if (request.line.tool === 'terragrunt') return readTerragrunt(request);
-  writeValues(request);
-  return readTerraform(request);
 }
 
 function toOutcome(

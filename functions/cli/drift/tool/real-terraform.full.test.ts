@@ -4,7 +4,8 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, wr
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { minimumVersions, versionFault } from '../../../../shared/iac/values/version.ts';
+import { stackTools } from '../../../../shared/iac/stack-tools.ts';
+import { versionFault } from '../../../../shared/iac/values/version.ts';
 import type { StackLine } from '../../../../shared/model/op/kinds.ts';
 import { runCommand } from '../../../../shared/platform/secrets/run-command.ts';
 import { readTerraform } from './terraform.ts';
@@ -23,14 +24,14 @@ const installedTools = (['terraform', 'tofu'] as const).flatMap((tool) => {
       stdio: ['ignore', 'pipe', 'ignore'],
     }).toString();
     const { terraform_version: version } = JSON.parse(output) as { terraform_version: string };
-    return versionFault(tool, version, undefined) === undefined ? [{ tool, version }] : [];
+    return versionFault(stackTools[tool], version, undefined) === undefined ? [{ tool, version }] : [];
   } catch {
     return [];
   }
 });
 
 it(`says what real tool these tests ran with: ${installedTools.map(({ tool, version }) => `${tool} ${version}`).join(', ') || 'none, nothing below was run'}`, () => {
-  expect(Object.keys(minimumVersions)).toContain(installedTools[0]?.tool ?? 'terraform');
+  expect(Object.keys(stackTools)).toContain(installedTools[0]?.tool ?? 'terraform');
 });
 
 describe.each(installedTools)('$tool $version in a user’s folder', ({ tool }) => {

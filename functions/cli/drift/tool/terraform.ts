@@ -6,6 +6,7 @@ import type { DriftRecord } from '../../../../shared/drift/format/record.ts';
 import { graphOfPlan } from '../../../../shared/drift/readers/terraform-graph.ts';
 import { readTerraformPlan } from '../../../../shared/drift/readers/terraform-plan.ts';
 import { readTerraformState } from '../../../../shared/drift/readers/terraform-state.ts';
+import { stackTools } from '../../../../shared/iac/stack-tools.ts';
 import {
   planArgs,
   showArgs,
@@ -22,7 +23,7 @@ import { parseJson } from '../../../../shared/json/parse-json.ts';
 import { UnreadableError } from '../../../../shared/json/unreadable.ts';
 import type { CommandOutcome } from '../../../../shared/platform/secrets/run-command.ts';
 import { ReadRefused } from '../refused-read.ts';
-import { otherBackendSettings, varFilesOf } from './line-inputs.ts';
+import { otherBackendSettings, varFilesOf, writeValues } from './line-inputs.ts';
 import { launchProblem, notObserved, versionProblem } from './not-observed.ts';
 import type { ToolRead, ToolReadResult } from './tool-read.ts';
 
@@ -32,9 +33,10 @@ import type { ToolRead, ToolReadResult } from './tool-read.ts';
  * @throws ReadRefused if the workspace does not exist.
  */
 export async function readTerraform(request: ToolRead): Promise<ToolReadResult> {
+  writeValues(request);
   const { tool } = request.line;
   const read = request.read === 'plan' ? 'plan' : 'state';
-  const of = { engine: tool === 'tofu' ? 'tofu' : 'terraform', read } as const;
+  const of = { engine: stackTools[tool].drift.engine, read } as const;
   const version = await request.call(versionArgs);
   const used = version.end === 'output' ? versionIn(version.bytes.toString('utf8')) : undefined;
   const fault = launchProblem(tool, version.end) ?? versionProblem(request.line, used);

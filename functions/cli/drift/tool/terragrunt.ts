@@ -7,7 +7,6 @@ import {
   terragruntVersionIn,
   unitIn,
 } from '../../../../shared/iac/terraform/terragrunt.ts';
-import { writeValues } from './line-inputs.ts';
 import { launchProblem, notObserved, versionProblem } from './not-observed.ts';
 import { readTerraform } from './terraform.ts';
 import type { RunTool, ToolRead, ToolReadResult } from './tool-read.ts';
@@ -49,6 +48,5 @@ export async function readTerragrunt(request: ToolRead): Promise<ToolReadResult>
     unitFolder: request.folder,
     line: { ...line, root, tool: unit.engine },
   };
-  writeValues(inEngine);
   return readTerraform(inEngine);
 }

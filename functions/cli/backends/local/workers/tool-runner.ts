@@ -14,6 +14,8 @@ import {
   tokenVariable,
 } from '../../../../../shared/iac/jobs/job-environment.ts';
 import { type Mailbox, mailboxKey } from '../../../../../shared/iac/jobs/mailbox.ts';
+import { stackTools } from '../../../../../shared/iac/stack-tools.ts';
+import type { Tool } from '../../../../../shared/model/iac/tool-work.ts';
 import type { ToolJobDetails, ToolJobState, ToolRunner } from '../../../../../shared/ports/tool-runner.ts';
 import type { Context } from '../../../model/context.ts';
 import { databaseFile } from '../migration/migrate.ts';
@@ -119,14 +121,7 @@ async function wakeLine(
 
 /** The first line that the tool prints about its version. Empty if it is not installed. */
 function printVersion(tool: string, path: string | undefined): Promise<string> {
-  const options = {
-    cwd: tmpdir(),
-    env: { PATH: path, CHECKPOINT_DISABLE: '1', PULUMI_SKIP_UPDATE_CHECK: 'true' },
-    timeout: 10_000,
-  };
-  return new Promise((resolve) =>
-    execFile(tool, [tool === 'pulumi' ? 'version' : '--version'], options, (_error, text) =>
-      resolve(text.split('\n')[0] ?? ''),
-    ),
-  );
+  const { args, env } = stackTools[tool as Tool].versionCall;
+  const options = { cwd: tmpdir(), env: { ...env, PATH: path }, timeout: 10_000 };
+  return new Promise((resolve) => execFile(tool, args, options, (_error, text) => resolve(text.split('\n')[0] ?? '')));
 }

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { WatchedFiles } from '../../model/run/run-line.ts';
-import { sourceTree } from './tree.ts';
+import { sourceTree } from '../checkout/tree.ts';
 import type { Stack } from './usage.ts';
 import { watchFiles } from './watched-files.ts';
 

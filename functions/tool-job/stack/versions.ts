@@ -1,20 +1,12 @@
-import { readFileSync } from 'node:fs';
 import { posix } from 'node:path';
 import { foldersUp, resolvePath, type SourceTree } from '../../../shared/iac/checkout/tree.ts';
-import { defaultVersions, minimumVersions, versionFault } from '../../../shared/iac/values/version.ts';
+import { stackTools } from '../../../shared/iac/stack-tools.ts';
+import { versionFault } from '../../../shared/iac/values/version.ts';
 import type { Tool, ToolWork } from '../../../shared/model/iac/tool-work.ts';
 import { ToolFailed } from '../diagnostics/tool-failed.ts';
-import { fileInZip } from './zip.ts';
+import type { StackSupport } from './driver.ts';
 
 type Work = Pick<ToolWork, 'tool' | 'version' | 'root' | 'environment' | 'destroys'>;
-
-/** The files of tfenv, tofuenv, tgenv and Pulumi's GitHub action. */
-const fileNames: Readonly<Record<Tool, string>> = {
-  terraform: '.terraform-version',
-  tofu: '.opentofu-version',
-  terragrunt: '.terragrunt-version',
-  pulumi: '.pulumi.version',
-};
 
 interface VersionFile {
   readonly path: string;
@@ -24,9 +16,9 @@ interface VersionFile {
 }
 
 /** The nearest version file, from the stack's folder up to the top of the repository. */
-function versionFile(tree: SourceTree, { root }: Work, tool: Tool): VersionFile | undefined {
+export function versionFile(tree: SourceTree, { root }: Pick<Work, 'root'>, tool: Tool): VersionFile | undefined {
   const path = foldersUp(root.path)
-    .map((folder) => posix.join(resolvePath(tree, '.', folder) ?? folder, fileNames[tool]))
+    .map((folder) => posix.join(resolvePath(tree, '.', folder) ?? folder, stackTools[tool].versionFile))
     .find((one) => tree.files.has(one) || tree.gaps.has(one));
   if (path === undefined) return undefined;
   const text = new TextDecoder()
@@ -37,35 +29,35 @@ function versionFile(tree: SourceTree, { root }: Work, tool: Tool): VersionFile 
 }
 
 /**
- * Returns the tools to install: the line's tool and, for Terragrunt, the engine it runs. The line's `version` overrides a version file.
+ * Returns the tools to install: the line's tool and, for a wrapper, the engine it runs. The line's `version` overrides a version file.
  * @param savedPlan path of the approved plan, when applying.
  * @throws ToolFailed `wrong-version`, `tool-too-old`
  */
-export function versionsToInstall(tree: SourceTree, work: Work, savedPlan?: string): [Tool, string][] {
-  const tools = work.tool === 'terragrunt' ? [engineOf(tree, work), work.tool] : [work.tool];
+export function versionsToInstall(
+  tree: SourceTree,
+  work: Work,
+  { engine, plannedWith }: Pick<StackSupport, 'engine' | 'plannedWith'>,
+  savedPlan?: string,
+): [Tool, string][] {
+  const tools = engine ? [engine(tree, work), work.tool] : [work.tool];
   return tools.map((tool) => {
     if (tool === work.tool && work.version !== undefined) return [tool, work.version];
     const file = versionFile(tree, work, tool);
+    const { defaultVersion } = stackTools[tool];
     // Earlier versions of Lockkeeper ignored these files. What they planned must still apply, and what they created must still be destroyed.
-    if (file === undefined || plannedWith(savedPlan) === defaultVersions[tool]) return [tool, defaultVersions[tool]];
+    if (file === undefined || (savedPlan && plannedWith?.(savedPlan)) === defaultVersion) return [tool, defaultVersion];
     const refusal = versionFileError(file, tool);
     if (refusal !== undefined && !work.destroys) throw refusal;
-    return [tool, (refusal === undefined ? file.exact : undefined) ?? defaultVersions[tool]];
+    return [tool, (refusal === undefined ? file.exact : undefined) ?? defaultVersion];
   });
 }
 
-function engineOf(tree: SourceTree, work: Work): Tool {
-  const chosen = work.environment['TG_TF_PATH'];
-  if (chosen === 'terraform' || chosen === 'tofu') return chosen;
-  return versionFile(tree, work, 'terraform') && !versionFile(tree, work, 'tofu') ? 'terraform' : 'tofu';
-}
-
 function versionFileError({ path, text, exact }: VersionFile, tool: Tool): ToolFailed | undefined {
-  const fix = `Write a version such as ${defaultVersions[tool]} there, or set \`version\` on the line.`;
-  if (exact !== undefined && versionFault(tool, exact, undefined) === 'too-old')
+  const fix = `Write a version such as ${stackTools[tool].defaultVersion} there, or set \`version\` on the line.`;
+  if (exact !== undefined && versionFault(stackTools[tool], exact, undefined) === 'too-old')
     return new ToolFailed({
       cause: 'tool-too-old',
-      message: `${path} asks for ${tool} ${exact}, but ${minimumVersions[tool]} is the oldest supported. ${fix}`,
+      message: `${path} asks for ${tool} ${exact}, but ${stackTools[tool].minimumVersion} is the oldest supported. ${fix}`,
     });
   // These keywords leave the choice to `required_version`, which the tool enforces itself.
   if (exact !== undefined || /^(?:latest(?:-allowed|-stable)?|min-required)$/.test(text)) return undefined;
@@ -73,18 +65,6 @@ function versionFileError({ path, text, exact }: VersionFile, tool: Tool): ToolF
     cause: 'wrong-version',
     message: `${path} does not name one exact version of ${tool}. ${fix}`,
   });
-}
-
-/** A plain Terraform plan is a zip whose copy of the state names the version that wrote it. */
-function plannedWith(savedPlan: string | undefined): unknown {
-  try {
-    return (
-      savedPlan &&
-      JSON.parse(fileInZip(readFileSync(savedPlan), 'tfstate', 128 * 1024 * 1024).toString('utf8')).terraform_version
-    );
-  } catch {
-    return undefined;
-  }
 }
 
 /** A warning if a version file asks for another version than the one that runs. */

@@ -3,16 +3,17 @@ import { join } from 'node:path';
 import { zipSync } from 'fflate';
 import { describe, expect, it } from 'vitest';
 import { type SourceTree, sourceTree } from '../../../shared/iac/checkout/tree.ts';
-import { defaultVersions } from '../../../shared/iac/values/version.ts';
+import { stackTools } from '../../../shared/iac/stack-tools.ts';
 import type { ToolWork } from '../../../shared/model/iac/tool-work.ts';
 import { scratchFolder } from '../../../test/support/tools/git/repository.ts';
+import { engineOf, plannedWith } from '../terraform/jobs.ts';
 import { versionsToInstall, versionWarning } from './versions.ts';
 
 const work = { tool: 'terraform', root: { path: 'infra/net', varFiles: [] }, environment: {} } as const;
 const treeOf = (files: Record<string, string>): SourceTree =>
   sourceTree({ files: Object.entries(files).map(([path, text]) => ({ path, body: Buffer.from(text) })), gaps: [] });
 const asking = (text: string): SourceTree => treeOf({ '.terraform-version': text });
-const usual = { terraform: defaultVersions.terraform };
+const usual = { terraform: stackTools.terraform.defaultVersion };
 
 describe('the version that a job installs', () => {
   it.each<[string, SourceTree, Partial<ToolWork>, object]>([
@@ -39,17 +40,21 @@ describe('the version that a job installs', () => {
       { terraform: '1.9.8', terragrunt: '1.0.1' },
     ],
   ])('comes from %s', (_, tree, more, expected) => {
-    expect(Object.fromEntries(versionsToInstall(tree, { ...work, ...more }))).toEqual(expected);
+    expect(
+      Object.fromEntries(
+        versionsToInstall(tree, { ...work, ...more }, more.tool === 'terragrunt' ? { engine: engineOf } : {}),
+      ),
+    ).toEqual(expected);
   });
 
   it('stays the default for a plan that was approved before version files were read', () => {
     const plan = join(scratchFolder(), 'plan');
     writeFileSync(plan, zipSync({ tfstate: Buffer.from(JSON.stringify({ terraform_version: usual.terraform })) }));
-    expect(Object.fromEntries(versionsToInstall(asking('1.9.8'), work, plan))).toEqual(usual);
+    expect(Object.fromEntries(versionsToInstall(asking('1.9.8'), work, { plannedWith }, plan))).toEqual(usual);
   });
 
   it.each(['', '1.9', 'latest:^1.5', '1.3.0', '1.9.8/../CANARY'])('is refused for a file that says "%s"', (text) => {
-    expect(() => versionsToInstall(asking(text), work)).toThrow(/^\.terraform-version (?!.*CANARY)/);
+    expect(() => versionsToInstall(asking(text), work, {})).toThrow(/^\.terraform-version (?!.*CANARY)/);
   });
 });
 

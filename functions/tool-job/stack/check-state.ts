@@ -1,12 +1,10 @@
 import { unownedDeletions } from '../../../shared/iac/values/compare-changes.ts';
-import { isEmptyState, type StateFacts, stateId } from '../../../shared/model/iac/state-facts.ts';
+import { isEmptyState, stateId } from '../../../shared/model/iac/state-facts.ts';
 import type { StackPlan, ToolWork } from '../../../shared/model/iac/tool-work.ts';
 import { ToolFailed } from '../diagnostics/tool-failed.ts';
 import { createToolLog } from '../diagnostics/tool-log.ts';
-import type { ToolDriver } from './driver.ts';
-
-/** Sets the state that the job's outcome reports. */
-export type SeeState = (facts: StateFacts | undefined) => void;
+import type { JobContext } from '../driver/driver.ts';
+import type { StackDriver } from './driver.ts';
 
 /**
  * Stops a job before it writes to a state that the engine has not accepted. Only the engine knows the other stacks, so it decides and then
@@ -15,13 +13,13 @@ export type SeeState = (facts: StateFacts | undefined) => void;
  */
 export async function checkState(
   { expects, do: command, root, approved }: ToolWork,
-  driver: ToolDriver,
-  see: SeeState,
+  driver: StackDriver,
+  observe: JobContext['observe'],
 ): Promise<void> {
   if (expects === undefined) return;
   try {
     const found = await driver.readState();
-    see(found);
+    observe(found);
     if (command === 'plan' || (found && stateId(found) === expects)) return;
     if (
       command === 'apply' &&

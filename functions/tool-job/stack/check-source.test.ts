@@ -3,11 +3,13 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { packCheckout, submoduleGap } from '../../../shared/iac/checkout/checkout.ts';
 import type { SourceTree } from '../../../shared/iac/checkout/tree.ts';
-import type { Stack } from '../../../shared/iac/checkout/usage.ts';
+import type { Stack } from '../../../shared/iac/usage/usage.ts';
 import { git, scratchFolder, writeFiles } from '../../../test/support/tools/git/repository.ts';
+import { unpackSource } from '../checkout/source.ts';
 import { ToolFailed } from '../diagnostics/tool-failed.ts';
 import { openJobFixture, workOn } from '../job.fixture.ts';
-import { checkFetchedModules, checkOut, withGapNamed } from './check-out.ts';
+import { checkFetchedModules, dropWorkspaceChoice } from '../terraform/check-source.ts';
+import { checkSource, withGapNamed } from './check-source.ts';
 
 /** Files by path; `-> target` is a link. */
 type Files = Readonly<Record<string, string>>;
@@ -31,7 +33,9 @@ function checkedOut(own: Files, stack: Partial<Stack> = {}, folder = scratchFold
     text.startsWith('-> ') ? { path, body: Buffer.alloc(0), link: text.slice(3) } : { path, body: Buffer.from(text) },
   );
   const packed = packCheckout({ files, gaps: [submoduleGap('vendor', 'that cannot be read.')], commit });
-  return checkOut(packed, folder, { ...usual, ...stack });
+  const tree = unpackSource(packed, folder);
+  for (const check of [checkSource, dropWorkspaceChoice]) check(tree, folder, { ...usual, ...stack });
+  return tree;
 }
 
 describe('a stack that uses a gap is refused', () => {

@@ -1,17 +1,18 @@
+import { stackTools } from '../../../shared/iac/stack-tools.ts';
 import { findOutputError, type OutputNames } from '../../../shared/iac/values/output-check.ts';
-import { minimumVersions, versionFault } from '../../../shared/iac/values/version.ts';
+import { versionFault } from '../../../shared/iac/values/version.ts';
 import { ToolFailed } from '../diagnostics/tool-failed.ts';
-import type { DriverContext } from './driver.ts';
+import type { StackContext } from './driver.ts';
 
 /** @param names undefined if the plan does not list them. @throws ToolFailed `output-missing` */
-export function rejectMissingOutputs({ work, log }: DriverContext, names: OutputNames | undefined): void {
+export function rejectMissingOutputs({ work, log }: StackContext, names: OutputNames | undefined): void {
   const message = names && findOutputError(work, names);
   if (message !== undefined) throw new ToolFailed({ cause: 'output-missing', message: log.mask(message) });
 }
 
 /** @throws ToolFailed `tool-too-old`, `wrong-version` */
-export function validateVersion({ work: { tool, version: pinned } }: DriverContext, found: string | undefined): string {
-  const fault = versionFault(tool, found, pinned);
+export function validateVersion({ work: { tool, version: pinned } }: StackContext, found: string | undefined): string {
+  const fault = versionFault(stackTools[tool], found, pinned);
   if (fault === 'wrong')
     throw new ToolFailed({
       cause: 'wrong-version',
@@ -21,6 +22,6 @@ export function validateVersion({ work: { tool, version: pinned } }: DriverConte
   const installed = fault === 'unknown' ? 'an unknown version' : found;
   throw new ToolFailed({
     cause: 'tool-too-old',
-    message: `${tool} ${minimumVersions[tool]} or newer is required, but ${installed} is installed.`,
+    message: `${tool} ${stackTools[tool].minimumVersion} or newer is required, but ${installed} is installed.`,
   });
 }

@@ -1,6 +1,6 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { runsPrograms, type Usage } from '../../../shared/iac/checkout/usage.ts';
+import { runsPrograms, type Usage } from '../../../shared/iac/checkout/walk.ts';
 import { ToolFailed } from '../diagnostics/tool-failed.ts';
 
 const supportedCommands =

@@ -1,0 +1,11 @@
+import type { JobDriver } from './driver/driver.ts';
+import { pulumiJob } from './pulumi/job.ts';
+import { terraformJob, terragruntJob } from './terraform/jobs.ts';
+
+/** Every kind of tool job, by the `tool` that its work names. */
+export const drivers: Readonly<Record<string, JobDriver>> = {
+  terraform: terraformJob,
+  tofu: terraformJob,
+  terragrunt: terragruntJob,
+  pulumi: pulumiJob,
+};

@@ -1,0 +1,71 @@
+import type { SourceTree } from '../../../shared/iac/checkout/tree.ts';
+import type { StateFacts } from '../../../shared/model/iac/state-facts.ts';
+import type {
+  StackChange,
+  StackOutput,
+  StackPlan,
+  StateVersion,
+  Tool,
+  ToolWork,
+} from '../../../shared/model/iac/tool-work.ts';
+import type { JobScope } from '../driver/driver.ts';
+import type { RunTool } from '../process/run-tool.ts';
+
+export interface StackContext extends JobScope<ToolWork> {
+  /** Absolute path of the stack's folder in the checkout. */
+  readonly root: string;
+  /** Runs a program in `root`. */
+  readonly run: RunTool;
+}
+
+export interface ApplyResult {
+  readonly changes: readonly StackChange[];
+  readonly differs: readonly string[];
+  readonly outputs: Readonly<Record<string, StackOutput>>;
+  readonly state?: StateVersion;
+  readonly resources: readonly string[];
+}
+
+/** An approved plan, or one that this job has just created. */
+export interface PlanToApply {
+  /** Path of the saved plan, whose hash is already verified. Absent if the tool saves no plan. */
+  readonly file?: string;
+  readonly changes: readonly StackChange[];
+  readonly state?: StateVersion;
+}
+
+/** Runs one IaC tool. A job calls `version`, `prepare`, then `plan`, `apply` or both. Failures are thrown as `ToolFailed`. */
+export interface StackDriver {
+  /** Returns the version of the tool on the job's `PATH`. @throws ToolFailed `tool-missing`, `tool-too-old`, `wrong-version` */
+  version(): Promise<string>;
+  /**
+   * Initializes providers, plugins, backend and workspace. A plan job changes nothing remote; an apply job may create the workspace.
+   * @throws ToolFailed `init-failed`, `source-unusable`
+   */
+  prepare(approved?: PlanToApply): Promise<void>;
+  /** Reads the state's location, lineage and resources. Undefined if reading it fails, or failed when the apply ended. */
+  readState(): Promise<StateFacts | undefined>;
+  /** Removes what `prepare` created in the backend, when the job ends without a plan. */
+  discard?(): Promise<void>;
+  /**
+   * Plans an apply, or a destroy if `work.destroys` is set, and saves the plan if the tool supports that.
+   * @throws ToolFailed `plan-failed`, `busy`, `not-understood`, `output-too-large`, `timed-out`, `stopped`
+   */
+  plan(version: string): Promise<StackPlan>;
+  /**
+   * Applies exactly the given plan, unless the state has changed since planning.
+   * @throws ToolFailed `state-moved`, `busy`; or `apply-failed`, `timed-out`, `stopped`, which list the completed and remaining changes.
+   */
+  apply(plan: PlanToApply): Promise<ApplyResult>;
+}
+
+/** What a stack's job needs from one tool. */
+export interface StackSupport {
+  open(job: StackContext & { readonly tree: SourceTree; readonly home: string }): StackDriver;
+  /** Runs before the tool is installed. @throws ToolFailed `source-unusable` */
+  checkSource?(tree: SourceTree, source: string, work: ToolWork): void;
+  /** For a wrapper: the tool that it will run, which is installed too. */
+  engine?(tree: SourceTree, work: Pick<ToolWork, 'root' | 'environment'>): Tool;
+  /** The version that wrote a saved plan, if the file tells. */
+  plannedWith?(file: string): unknown;
+}

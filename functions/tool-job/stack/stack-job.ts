@@ -1,0 +1,109 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { SourceTree } from '../../../shared/iac/checkout/tree.ts';
+import { stackTools } from '../../../shared/iac/stack-tools.ts';
+import { unapprovedAddresses, unownedAddresses } from '../../../shared/iac/values/compare-changes.ts';
+import type { StackPlan, StackResult, ToolWork } from '../../../shared/model/iac/tool-work.ts';
+import { pathInSource } from '../checkout/source.ts';
+import { ToolFailed } from '../diagnostics/tool-failed.ts';
+import { createToolLog, type ToolLog } from '../diagnostics/tool-log.ts';
+import type { JobContext, JobDriver } from '../driver/driver.ts';
+import { checkSource, withGapNamed } from './check-source.ts';
+import { checkState, rejectExistingDeletions } from './check-state.ts';
+import type { ApplyResult, PlanToApply, StackDriver, StackSupport } from './driver.ts';
+import { versionsToInstall, versionWarning } from './versions.ts';
+
+/** The job of a tool that plans and applies stacks. It writes only what was approved. */
+export const stackJob = (support: StackSupport): JobDriver<ToolWork> => ({
+  async run(job) {
+    const { work, source, install, log } = job;
+    // Verify the saved plan first, so that nothing runs if it was altered.
+    const approved = work.do === 'apply' ? await loadApprovedPlan(job) : undefined;
+    const tree = await job.checkOut();
+    checkSource(tree, source, work);
+    support.checkSource?.(tree, source, work);
+    const root = pathInSource(source, source, work.root.path, 'folder');
+    // A commit chooses only the version of a tool, never where it comes from.
+    if (install)
+      for (const [tool, version] of versionsToInstall(tree, work, support, approved?.file))
+        await install(stackTools[tool], version);
+    const driver = support.open({ ...job, tree, root, run: job.runIn(root) });
+    return planOrApply(job, driver, tree, approved).catch((error: unknown) =>
+      Promise.reject(withGapNamed(error, tree, log.text())),
+    );
+  },
+});
+
+async function planOrApply(
+  { work, log, warn, observe }: JobContext<ToolWork>,
+  driver: StackDriver,
+  tree: SourceTree,
+  approved: PlanToApply | undefined,
+): Promise<StackResult> {
+  const version = await driver.version();
+  const mismatch = versionWarning(tree, work, version);
+  if (mismatch !== undefined) warn({ code: 'TOOL_WARNING', message: mismatch });
+  await driver.prepare(approved);
+  await checkState(work, driver, observe);
+  const readBack = async (): Promise<void> =>
+    observe(work.expects === undefined ? undefined : await driver.readState());
+  if (approved !== undefined) return { did: 'applied', ...(await driver.apply(approved).finally(readBack)) };
+  const plan = await driver.plan(version);
+  if (work.do === 'plan') return { did: 'planned', plan };
+  rejectUnapprovedChanges(work, plan, log);
+  rejectSecretAddresses(work, plan);
+  rejectExistingDeletions(work, plan);
+  return { did: 'applied', plan, ...(await applyFreshPlan(driver, plan).finally(readBack)) };
+}
+
+/** Without an approved plan file, a fresh plan may contain only approved changes and, if `only` is set, may delete only those resources. */
+function rejectUnapprovedChanges({ approved, only }: ToolWork, plan: StackPlan, log: ToolLog): void {
+  const unapproved = approved === undefined ? [] : unapprovedAddresses(approved.changes, plan.changes);
+  const rejected = [...unapproved, ...(only === undefined ? [] : unownedAddresses(only, plan.changes, log.mask))];
+  if (rejected.length === 0) return;
+  const diagnostics = rejected.map((address) => ({ severity: 'error', kind: 'not-approved', address }) as const);
+  throw new ToolFailed({
+    cause: 'not-approved',
+    message: 'The new plan contains unapproved changes. Nothing was applied.',
+    diagnostics,
+    planned: plan,
+  });
+}
+
+/** Addresses are stored in plain text. When one job both plans and applies, no earlier step has checked them for secrets. */
+function rejectSecretAddresses(work: ToolWork, { changes }: StackPlan): void {
+  // Existing resources with such an address can still be destroyed.
+  if (work.destroys) return;
+  const { mask } = createToolLog(work);
+  const leaking = changes.map(({ address }) => address).filter((address) => mask(address) !== address);
+  if (leaking.length === 0) return;
+  const diagnostics = leaking.map(
+    (address) => ({ severity: 'error', kind: 'secret-in-address', address: mask(address) }) as const,
+  );
+  throw new ToolFailed({
+    cause: 'plan-failed',
+    message: 'A resource address would contain a secret value. Nothing was applied.',
+    diagnostics,
+  });
+}
+
+async function applyFreshPlan(driver: StackDriver, plan: StackPlan): Promise<ApplyResult> {
+  try {
+    return await driver.apply({ changes: plan.changes, ...(plan.state === undefined ? {} : { state: plan.state }) });
+  } catch (error) {
+    if (error instanceof ToolFailed) throw new ToolFailed({ ...error.failure, planned: plan });
+    throw error;
+  }
+}
+
+/** Verifies the saved plan against its approved hash and writes those exact bytes to a file for the tool. */
+async function loadApprovedPlan({ work, folder, load }: JobContext<ToolWork>): Promise<PlanToApply> {
+  const { approved } = work;
+  if (approved?.plan === undefined)
+    throw new ToolFailed({ cause: 'plan-altered', message: 'There is no saved plan to apply.' });
+  const { plan, state, changes } = approved;
+  const bytes = await load(plan, 'plan-altered', 'the saved plan');
+  const file = join(folder, 'approved.plan');
+  writeFileSync(file, bytes, { mode: 0o600 });
+  return { file, changes, ...(state === undefined ? {} : { state }) };
+}

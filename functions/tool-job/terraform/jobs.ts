@@ -1,0 +1,41 @@
+import { readFileSync } from 'node:fs';
+import type { SourceTree } from '../../../shared/iac/checkout/tree.ts';
+import type { Tool, ToolWork } from '../../../shared/model/iac/tool-work.ts';
+import { fileInZip } from '../install/zip.ts';
+import type { StackContext, StackDriver, StackSupport } from '../stack/driver.ts';
+import { stackJob } from '../stack/stack-job.ts';
+import { versionFile } from '../stack/versions.ts';
+import { checkFetchedModules, dropWorkspaceChoice } from './check-source.ts';
+import { terraformDriver } from './driver.ts';
+import { terragruntDriver } from './terragrunt.ts';
+
+const supportFor = (createDriver: (job: StackContext) => StackDriver): StackSupport => ({
+  checkSource: dropWorkspaceChoice,
+  plannedWith,
+  open(job) {
+    const driver = createDriver(job);
+    return {
+      ...driver,
+      prepare: (approved) => driver.prepare(approved).then(() => checkFetchedModules(job.tree, job.root, job.work)),
+    };
+  },
+});
+
+export const terraformJob = stackJob(supportFor(terraformDriver));
+export const terragruntJob = stackJob({ ...supportFor(terragruntDriver), engine: engineOf });
+
+export function engineOf(tree: SourceTree, work: Pick<ToolWork, 'root' | 'environment'>): Tool {
+  const chosen = work.environment['TG_TF_PATH'];
+  if (chosen === 'terraform' || chosen === 'tofu') return chosen;
+  return versionFile(tree, work, 'terraform') && !versionFile(tree, work, 'tofu') ? 'terraform' : 'tofu';
+}
+
+/** A plain Terraform plan is a zip whose copy of the state names the version that wrote it. */
+export function plannedWith(savedPlan: string): unknown {
+  try {
+    return JSON.parse(fileInZip(readFileSync(savedPlan), 'tfstate', 128 * 1024 * 1024).toString('utf8'))
+      .terraform_version;
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,19 @@
+/** Base URLs of the official release sites. */
+export const releaseSites = { hashicorp: 'https://releases.hashicorp.com', github: 'https://github.com' };
+export type ReleaseSites = typeof releaseSites;
+
+/** One release for Linux on x86. `archive` and `checksums` are file names below the URL `folder`. */
+export interface Release {
+  readonly folder: string;
+  readonly archive: string;
+  readonly checksums: string;
+  readonly packed: 'zip' | 'tar.gz' | 'binary';
+}
+
+/** A program that a tool job can install. */
+export interface Program {
+  readonly name: string;
+  /** Installed when no version is pinned: the newest that this release of Lockkeeper was tested with. */
+  readonly defaultVersion: string;
+  release(version: string, sites: ReleaseSites): Release;
+}

@@ -1,0 +1,40 @@
+import type { Engine, Read } from '../../drift/format/record.ts';
+import type { StackRoot, Tool } from '../../model/iac/tool-work.ts';
+import type { SourceTree } from '../checkout/tree.ts';
+import type { Walk } from '../checkout/walk.ts';
+import type { Program } from './program.ts';
+
+/** What code outside a job must know about a tool that plans and applies stacks. */
+export interface StackTool extends Program {
+  /** The adapter whose lines use it. */
+  readonly adapter: string;
+  readonly minimumVersion: string;
+  /** The file from which its version manager reads the version. */
+  readonly versionFile: string;
+  /** Prints the version on the first line, without checking for updates. */
+  readonly versionCall: { readonly args: readonly string[]; readonly env: Readonly<Record<string, string>> };
+  /** The tools that a wrapper may run. */
+  readonly engines?: readonly Tool[];
+  /** The environment variable that selects another stack in the same folder. */
+  readonly stackVariable: string;
+  /** Whether the policy's `TF_CLI_ARGS_init` can select its backend. */
+  readonly takesPolicyBackend: boolean;
+  /** Whether a plan names the state that it is based on, so that a plan without one shows an empty state. */
+  readonly plansNameState: boolean;
+  /** `reads` are those of `lockkeeper drift`, the default first. A scan uses `scanRead`. */
+  readonly drift: {
+    readonly engine: Engine;
+    readonly reads: readonly Read[];
+    readonly scanRead: Read;
+    /** Whether its drift records name the line as their graph's root. */
+    readonly hasRoot: boolean;
+  };
+  /** Finds the files that a stack uses. */
+  readonly source: {
+    useRoot(walk: Walk, root: StackRoot): void;
+    /** Adds what the files found so far may read in turn. */
+    useIndirect?(walk: Walk): void;
+    /** Adds files that only `when_changed` needs. */
+    addWatched?(tree: SourceTree, root: string, paths: Set<string>): void;
+  };
+}

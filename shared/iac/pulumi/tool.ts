@@ -1,0 +1,23 @@
+import type { StackTool } from '../definition/stack-tool.ts';
+import { pulumiEnvironment, versionArgs } from './commands.ts';
+import { addProgramFiles, useProgram } from './source.ts';
+
+export const pulumi: StackTool = {
+  name: 'pulumi',
+  minimumVersion: '3.229.0',
+  defaultVersion: '3.259.0',
+  versionFile: '.pulumi.version',
+  release: (version, { github }) => ({
+    folder: `${github}/pulumi/pulumi/releases/download/v${version}`,
+    archive: `pulumi-v${version}-linux-x64.tar.gz`,
+    checksums: `pulumi-${version}-checksums.txt`,
+    packed: 'tar.gz',
+  }),
+  adapter: 'pulumi',
+  versionCall: { args: versionArgs, env: pulumiEnvironment },
+  stackVariable: 'PULUMI_STACK',
+  takesPolicyBackend: false,
+  plansNameState: false,
+  drift: { engine: 'pulumi', reads: ['refresh'], scanRead: 'refresh', hasRoot: false },
+  source: { useRoot: useProgram, addWatched: addProgramFiles },
+};

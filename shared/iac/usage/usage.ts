@@ -1,0 +1,46 @@
+import type { ToolWork } from '../../model/iac/tool-work.ts';
+import { resolvePath, type SourceTree } from '../checkout/tree.ts';
+import { follow, isGap, type Usage, usePath, type Walk } from '../checkout/walk.ts';
+import { stackTools } from '../stack-tools.ts';
+
+export type Stack = Pick<ToolWork, 'tool' | 'root' | 'variables' | 'backendConfig' | 'environment' | 'destroys'>;
+
+/** Follows links, local modules and mentioned paths from a stack's folder. `extraText` is read as if the root contained it. */
+export const analyzeUsage = (tree: SourceTree, stack: Stack, extraText = ''): Usage =>
+  walkStack(tree, stack, extraText, { exhaustive: tree.gaps.size > 0, speculative: false });
+
+/** Like {@link analyzeUsage}, and also lists every module, folder and data file that the stack may use. */
+export function analyzeAllUsage(tree: SourceTree, stack: Stack): Usage & { readonly used: readonly string[] } {
+  const walk = walkStack(tree, stack, '', { exhaustive: true, speculative: true });
+  stackTools[stack.tool].source.useIndirect?.(walk);
+  const { gaps, texts, modules, used } = walk;
+  return { gaps, texts, used: [...modules, ...used] };
+}
+
+function walkStack(
+  tree: SourceTree,
+  { tool, root: line, variables, backendConfig, environment }: Stack,
+  extraText: string,
+  mode: Pick<Walk, 'exhaustive' | 'speculative'>,
+): Walk {
+  const root = resolvePath(tree, '.', line.path) ?? line.path;
+  const walk: Walk = {
+    tree,
+    root,
+    ...mode,
+    gaps: new Set(),
+    texts: new Map(),
+    modules: new Set(),
+    used: new Set(),
+    named: new Set(),
+  };
+  if (isGap(walk, root)) return walk;
+  stackTools[tool].source.useRoot(walk, line);
+  follow(walk, `${JSON.stringify([variables, backendConfig, environment], undefined, 1)}\n${extraText}`, [root]);
+  // These calls return an empty list for a missing folder instead of failing, so treat every bare word as a possible folder name.
+  const listsFolders = [...walk.texts.values()].some((text) =>
+    /\bfileset\(\s*(?!path\.|"(?:[^$]|\$\{path\.))\S|readdir|listdir|\bglob|\bwalk\(/i.test(text),
+  );
+  if (listsFolders) for (const path of walk.named) usePath(walk, path);
+  return walk;
+}

@@ -1,0 +1,51 @@
+/** Selects the files that `when_changed` compares. Watching too many costs a plan; watching too few would hide a change. */
+
+import { posix } from 'node:path';
+import type { WatchedFiles } from '../../model/run/run-line.ts';
+import { digestFiles, expand, findUp } from '../checkout/file-sets.ts';
+import { matchAcrossFolders } from '../checkout/possible-paths.ts';
+import { foldersUp, resolvePath, type SourceTree } from '../checkout/tree.ts';
+import { stackTools } from '../stack-tools.ts';
+import { analyzeAllUsage, type Stack } from './usage.ts';
+
+/** Each tool's own version file, and those of asdf and mise. */
+const versionFiles = [
+  ...Object.values(stackTools).map((tool) => tool.versionFile),
+  '.tool-versions',
+  'mise.toml',
+  '.mise.toml',
+];
+
+/** @param patterns further files and folders, relative to the stack's folder. */
+export function watchFiles(tree: SourceTree, stack: Stack, patterns: readonly string[]): WatchedFiles {
+  const root = resolvePath(tree, '.', stack.root.path) ?? stack.root.path;
+  if (!tree.folders.has(root)) return { reason: `${stack.root.path} is not a folder in the commit` };
+  const unmatched = patterns.find(
+    (pattern) => matchAcrossFolders(tree, root, pattern).flatMap((path) => expand(tree, path)).length === 0,
+  );
+  if (unmatched !== undefined)
+    return { reason: `\`${unmatched}\` matches no file. Patterns are relative to ${stack.root.path}` };
+  const { used, texts, gaps } = analyzeAllUsage(tree, stack);
+  const listed = [
+    ...patterns.flatMap((pattern) => matchAcrossFolders(tree, root, pattern)),
+    ...findUp(tree, root, (name) => versionFiles.includes(name)),
+  ];
+  const paths = new Set([root, ...used, ...texts.keys(), ...listed].flatMap((path) => expand(tree, path)));
+  stackTools[stack.tool].source.addWatched?.(tree, root, paths);
+  const gap = [...gaps][0]?.path ?? [...paths].find((path) => tree.gaps.has(path));
+  if (gap !== undefined) return { reason: `the content of ${gap.slice(0, 200)} is unavailable` };
+  addLinks(tree, paths);
+  const text = [...texts.values(), JSON.stringify(stack)].join('\n');
+  return {
+    digest: digestFiles(tree, paths),
+    ...(/rev-parse\b[^)\]]{0,80}\bHEAD\b/.test(text) ? { readsCommit: true } : {}),
+  };
+}
+
+/** The paths are resolved, so they do not show a link that now points to another watched file. */
+function addLinks(tree: SourceTree, paths: Set<string>): void {
+  const targets = new Set([...paths].flatMap(foldersUp));
+  for (const { path, link } of tree.files.values())
+    if (link !== undefined && (paths.has(posix.dirname(path)) || targets.has(resolvePath(tree, '.', path) ?? path)))
+      paths.add(path);
+}
