@@ -3,10 +3,20 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
+import type { z } from 'zod';
 import { packedFiles } from '../../shared/iac/checkout/tar-file.ts';
 import { encryptObject } from '../../shared/iac/jobs/encrypted-object.ts';
-import { readHello, readResult, requestCancel, sendInput } from '../../shared/iac/jobs/worker-mailbox.ts';
-import type { EncryptedObjectRef, StackPlan, ToolOutcome, ToolWork } from '../../shared/model/iac/tool-work.ts';
+import { stackResult } from '../../shared/iac/jobs/outcome-codec.ts';
+import { readHello, readOutcome, requestCancel, sendInput } from '../../shared/iac/jobs/worker-mailbox.ts';
+import type {
+  EncryptedObjectRef,
+  JobOutcome,
+  JobResult,
+  JobWork,
+  StackPlan,
+  ToolOutcome,
+  ToolWork,
+} from '../../shared/model/iac/tool-work.ts';
 import { systemClock } from '../../shared/platform/clock.ts';
 import type { Objects } from '../../shared/ports/objects.ts';
 import { encryptionKey } from '../../shared/secrets/keys.ts';
@@ -28,6 +38,13 @@ export interface JobFixture {
     meanwhile?: (ends: { cancel(): Promise<void> }) => void | Promise<void>,
     pathOptions?: PathOptions,
   ): Promise<ToolOutcome>;
+  /** Like `job`, for any kind of job. `result` validates what its driver returns. */
+  run<R extends JobResult>(
+    work: JobWork,
+    result: z.ZodType<R>,
+    meanwhile?: Parameters<JobFixture['job']>[1],
+    pathOptions?: PathOptions,
+  ): Promise<JobOutcome<R>>;
   /** Job folders that were not removed. */
   leftBehind(): string[];
 }
@@ -58,6 +75,38 @@ export function openJobFixture({ times = {} }: JobFixtureOptions = {}): JobFixtu
     return opens;
   }
 
+  const run: JobFixture['run'] = async (
+    work,
+    result,
+    meanwhile,
+    { programs = [], path = process.env['PATH'] ?? '' } = {},
+  ) => {
+    const box = { purpose: work.do === 'plan' ? 'plan' : 'apply', token: `token-${++count}` } as const;
+    const end = { objects, keys: { sealing: key } };
+    const ran = runJob({
+      place: { ...box, bucket: 'bucket', job: `job-${count}` },
+      objects,
+      random: randomBytes,
+      clock: { ...systemClock, sleep: (ms) => systemClock.sleep(Math.min(ms, 20)) },
+      path: [...programs, path].join(':'),
+      tmp,
+      times: { lookMs: 20, graceMs: 300_000, ...times },
+    });
+    for (;;) {
+      const hello = await readHello(end, box);
+      if (hello !== undefined && hello !== 'closed') {
+        await sendInput(end, box, hello, work);
+        break;
+      }
+      await systemClock.sleep(5);
+    }
+    await meanwhile?.({ cancel: async () => void (await requestCancel(end, box, systemClock.now())) });
+    await ran;
+    const outcome = await readOutcome(end, box, result);
+    if (outcome === undefined || outcome === 'unreadable') throw new Error('the job has not answered');
+    return outcome;
+  };
+
   return {
     folder,
     objects,
@@ -70,32 +119,8 @@ export function openJobFixture({ times = {} }: JobFixtureOptions = {}): JobFixtu
       if (plan.saved === undefined) throw new Error('nothing was saved');
       return put(`plans/${plan.saved.sha256}`, Buffer.from(plan.saved.bytes, 'base64'));
     },
-    async job(work, meanwhile, { programs = [], path = process.env['PATH'] ?? '' } = {}) {
-      const box = { purpose: work.do === 'plan' ? 'plan' : 'apply', token: `token-${++count}` } as const;
-      const end = { objects, keys: { sealing: key } };
-      const ran = runJob({
-        place: { ...box, bucket: 'bucket', job: `job-${count}` },
-        objects,
-        random: randomBytes,
-        clock: { ...systemClock, sleep: (ms) => systemClock.sleep(Math.min(ms, 20)) },
-        path: [...programs, path].join(':'),
-        tmp,
-        times: { lookMs: 20, graceMs: 300_000, ...times },
-      });
-      for (;;) {
-        const hello = await readHello(end, box);
-        if (hello !== undefined && hello !== 'closed') {
-          await sendInput(end, box, hello, work);
-          break;
-        }
-        await systemClock.sleep(5);
-      }
-      await meanwhile?.({ cancel: async () => void (await requestCancel(end, box, systemClock.now())) });
-      await ran;
-      const outcome = await readResult(end, box);
-      if (outcome === undefined || outcome === 'unreadable') throw new Error('the job has not answered');
-      return outcome;
-    },
+    job: (work, meanwhile, pathOptions) => run(work, stackResult, meanwhile, pathOptions),
+    run,
     leftBehind: () => readdirSync(tmp),
   };
 }

@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { createLineSplitter } from './line-splitter.ts';
 import { holdOutput, type Watchdog } from './watchdog.ts';
 
-/** One command to run in the stack's folder, without a shell. */
+/** One command to run in the job's folder, without a shell. */
 export interface ToolCall {
   readonly program: string;
   readonly args: readonly string[];
@@ -27,6 +27,8 @@ export interface ProcessOutput {
 
 /** `too-large`: the process was stopped for exceeding the stdout limit. `timed-out`, `stopped`: it was interrupted and has exited. */
 export type ToolExit = ProcessOutput | { readonly end: 'missing' | 'too-large' | 'timed-out' | 'stopped' };
+
+export const isSuccess = (end: ToolExit): end is ProcessOutput => end.end === 'exited' && end.exit === 0;
 
 export type RunTool = (call: ToolCall) => Promise<ToolExit>;
 

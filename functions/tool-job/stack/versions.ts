@@ -29,7 +29,8 @@ export function versionFile(tree: SourceTree, { root }: Pick<Work, 'root'>, tool
 }
 
 /**
- * Returns the tools to install: the line's tool and, for a wrapper, the engine it runs. The line's `version` overrides a version file.
+ * Returns the tools to install: the line's tool and, for a wrapper, the engine it runs.
+ * The line's `version` overrides a version file.
  * @param savedPlan path of the approved plan, when applying.
  * @throws ToolFailed `wrong-version`, `tool-too-old`
  */

@@ -4,6 +4,7 @@ import { parseStateVersion } from '../../../shared/iac/terraform/state-version.t
 import { withEarlyVariables } from '../../../shared/iac/terraform/variables.ts';
 import type { StateVersion, ToolFailureCause } from '../../../shared/model/iac/tool-work.ts';
 import type { ToolCall, ToolExit } from '../process/run-tool.ts';
+import { isSuccess } from '../process/run-tool.ts';
 import type { StackContext } from '../stack/driver.ts';
 import { callFailed, collectEvents, type StreamResult } from './call-result.ts';
 import { type PlanDocument, readState, type StateDocument } from './documents.ts';
@@ -82,6 +83,3 @@ export function terraformCalls(job: StackContext, version: string, dataDir: stri
     },
   };
 }
-
-export const isSuccess = (end: ToolExit): end is Extract<ToolExit, { readonly end: 'exited' }> =>
-  end.end === 'exited' && end.exit === 0;

@@ -3,9 +3,9 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { statePushArgs } from '../../../shared/iac/terraform/commands.ts';
 import type { ToolFailure } from '../../../shared/model/iac/tool-work.ts';
+import { isSuccess } from '../process/run-tool.ts';
 import type { StackContext } from '../stack/driver.ts';
 import type { Calls } from './calls.ts';
-import { isSuccess } from './calls.ts';
 
 /** Terraform writes this file when it cannot save the state. It is then the only record of new resources. */
 const erroredStateFile = 'errored.tfstate';

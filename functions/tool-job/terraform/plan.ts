@@ -5,12 +5,12 @@ import { hasValue, membersIn, optionalChild, rootNode } from '../../../shared/js
 import { sha256 } from '../../../shared/json/sha256.ts';
 import type { StackPlan } from '../../../shared/model/iac/tool-work.ts';
 import { ToolFailed } from '../diagnostics/tool-failed.ts';
+import { isSuccess } from '../process/run-tool.ts';
 import type { StackContext } from '../stack/driver.ts';
 import { rejectMissingOutputs } from '../stack/validate.ts';
 import type { StreamResult } from './call-result.ts';
 import { callFailed } from './call-result.ts';
 import type { Calls } from './calls.ts';
-import { isSuccess } from './calls.ts';
 import { warnOfFailedChecks } from './checks.ts';
 import type { PlanDocument } from './documents.ts';
 import { diffOf, readPlan } from './documents.ts';

@@ -7,11 +7,11 @@ import { isConfigurationFile } from '../../../shared/iac/terraform/declarations.
 import { optionalText } from '../../../shared/platform/terraform-files.ts';
 import { ToolFailed } from '../diagnostics/tool-failed.ts';
 import type { ToolExit } from '../process/run-tool.ts';
+import { isSuccess } from '../process/run-tool.ts';
 import type { StackContext } from '../stack/driver.ts';
 import { validateVersion } from '../stack/validate.ts';
 import { callFailed } from './call-result.ts';
 import type { CallOptions, Calls } from './calls.ts';
-import { isSuccess } from './calls.ts';
 import { requireDurableState } from './durable-state.ts';
 import { lineFile, privateJson } from './variable-files.ts';
 import type { WorkspaceStatus } from './workspace.ts';

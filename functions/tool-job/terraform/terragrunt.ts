@@ -9,10 +9,10 @@ import {
 } from '../../../shared/iac/terraform/terragrunt.ts';
 import { ToolFailed } from '../diagnostics/tool-failed.ts';
 import type { RunTool, ToolExit } from '../process/run-tool.ts';
+import { isSuccess } from '../process/run-tool.ts';
 import type { PlanToApply, StackContext, StackDriver } from '../stack/driver.ts';
 import { validateVersion } from '../stack/validate.ts';
 import { callFailed } from './call-result.ts';
-import { isSuccess } from './calls.ts';
 import { terraformDriver } from './driver.ts';
 import { removeMockOutputs } from './remove-mocks.ts';
 

@@ -3,9 +3,10 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { splitInitArgs } from '../../../shared/iac/terraform/backend.ts';
 import { initArgs, workspaceListArgs, workspacesIn } from '../../../shared/iac/terraform/commands.ts';
+import { isSuccess } from '../process/run-tool.ts';
 import type { StackContext } from '../stack/driver.ts';
 import { callFailed } from './call-result.ts';
-import { type CallOptions, type Calls, isSuccess } from './calls.ts';
+import type { CallOptions, Calls } from './calls.ts';
 
 /** `simulated`: it does not exist, and the job works on an empty local state under its name. */
 export type WorkspaceStatus = 'existing' | 'created' | 'simulated';

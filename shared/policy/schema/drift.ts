@@ -57,7 +57,7 @@ export const drift = z
     }),
     show: z.array(attribute).optional().meta({
       description:
-        'Attributes whose values appear in the terminal, comments, checks, Slack and drift reports, as `<type>#<path>`. Includes everything below the path. `*` is a wildcard, as in `aws_*#tags` or `aws_security_group#ingress[*].cidr_blocks`; `"*"` alone shows every non-sensitive Terraform, OpenTofu and Pulumi value. For other lines, use the exact op, as in `vercel.env#values.BANNER`; drift in that value can then be absorbed. Values that are marked sensitive, are known secrets or are named like secrets stay hidden. Default: none, because tools do not mark every secret.',
+        'Attributes whose values appear in the terminal, comments, checks, Slack and drift reports, as `<type>#<path>`. Includes everything below the path. `*` is a wildcard, as in `aws_*#tags` or `aws_security_group#ingress[*].cidr_blocks`; `"*"` alone shows every non-sensitive value of a stack. For other lines, use the exact op, as in `vercel.env#values.BANNER`; drift in that value can then be absorbed. Values that are marked sensitive, are known secrets or are named like secrets stay hidden. Default: none, because tools do not mark every secret.',
     }),
   })
   .meta({ id: 'drift' });
