@@ -27,8 +27,8 @@ async function killJob(script: string, graceMs: number): Promise<string> {
   const cwd = join(folder, 'job');
   mkdirSync(cwd);
   const program = `
-    import { startWatchdog } from ${JSON.stringify(join(import.meta.dirname, 'watchdog.ts'))};
-    import { createProcessRunner } from ${JSON.stringify(join(import.meta.dirname, 'run-tool.ts'))};
+    import { startWatchdog } from ${JSON.stringify(join(import.meta.dirname, 'process/watchdog.ts'))};
+    import { createProcessRunner } from ${JSON.stringify(join(import.meta.dirname, 'process/run-tool.ts'))};
     const options = ${JSON.stringify({ cwd, environment, graceMs })};
     const run = createProcessRunner({ ...options, ending: new AbortController().signal, guard: startWatchdog(options.cwd, options.graceMs) });
     await run({ program: 'sh', args: ['-c', ${JSON.stringify(script)}], lines: () => process.kill(process.pid, 'SIGKILL') });`;
