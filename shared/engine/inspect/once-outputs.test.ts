@@ -236,7 +236,7 @@ describe('a stored once-only output', () => {
       else
         expect(await harness.run(run.id), `call ${at}`).toMatchObject({
           outcome: 'complete',
-          ...(asked && { question: { q: 1 } }),
+          ...(asked && { approval: { request: { q: 1 } } }),
         });
       expect([value('y'), harness.provider.names().length], `call ${at}`).toEqual([reported(), 3]);
     }

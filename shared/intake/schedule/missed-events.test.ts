@@ -243,7 +243,7 @@ describe('a busy organisation', () => {
     expect(
       harness.logged
         .filter(({ message }) => message === 'checked for missed events')
-        .map(({ fields }) => fields?.['untold']),
+        .map(({ fields }) => fields?.['recovered']),
     ).toEqual([20, 20, 5]);
   });
 });

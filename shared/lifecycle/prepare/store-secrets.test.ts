@@ -45,7 +45,12 @@ test.each([
   ['while its lines are running', 'applying', ['SEALED']],
 ])('a stalled step that stores secrets %s leaves none behind (P1, I1)', async (_when, phase, left) => {
   const stale = { ...run, progress: { ...run.progress, step: { attempt: 1, until: harness.clock.now() - 1 } } };
-  await harness.memory.table.write({ pk: `RUN#${run.id}`, sk: 'META' }, { set: { phase } }, { is: 'always' });
+  const outcome = { done: { outcome: 'complete' }, waiting: { outcome: 'partial' } }[phase];
+  await harness.memory.table.write(
+    { pk: `RUN#${run.id}`, sk: 'META' },
+    { set: { phase, ...outcome } },
+    { is: 'always' },
+  );
   const sealed = storeRemovalSecrets(harness.world(), stale, [], []);
   if (left.length === 0) await expect(sealed).rejects.toThrow(RetryLater);
   else await sealed;

@@ -199,7 +199,7 @@ describe('while an environment is frozen', () => {
     expect(check()).toBe('');
     harness.clock.advance(2 * 3_600_000);
     await harness.sweep();
-    expect(await harness.run(run.id)).not.toHaveProperty('frozen');
+    expect((await harness.run(run.id)).approval.freeze).toBeUndefined();
     expect(check()).not.toContain('is frozen until');
   });
 

@@ -23,7 +23,7 @@ test('a thousand-line plan is prepared across several steps', async () => {
   await harness.quiet();
   const run = await harness.run(id);
   expect(run.outcome).toBe('complete');
-  expect(run).not.toHaveProperty('cursor');
+  expect(run.progress.cursor).toBeUndefined();
   const cursors = harness.memory.writes.filter(
     (one) => one.key.sk === 'META' && 'set' in one.change && one.change.set?.['cursor'] !== undefined,
   );

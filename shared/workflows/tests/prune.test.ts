@@ -37,7 +37,7 @@ describe('a prune', () => {
   test('removes only orphans, dependents first', async () => {
     const harness = await withOrphans();
     const run = await prune(harness);
-    expect(run).toMatchObject({ outcome: 'complete', kind: 'prune', format: 2 });
+    expect(run).toMatchObject({ outcome: 'complete', kind: 'prune', attributes: { format: 2 } });
     expect(there(harness)).toEqual(['x']);
     expect(deleted(harness).indexOf('w')).toBeLessThan(deleted(harness).indexOf('z'));
     expect((await harness.report(run.id)).managed).toBe(1);

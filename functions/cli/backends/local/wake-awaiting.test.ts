@@ -181,7 +181,7 @@ it('stops waiting if the run is frozen or the decision was withdrawn', async () 
   );
   await queueStep(harness.world(), await harness.run(id));
   await harness.quiet();
-  expect(await harness.run(id)).not.toHaveProperty('frozen');
+  expect((await harness.run(id)).approval.freeze).toBeUndefined();
   expect(await pollRun(session(harness), id, polling, 1)).toMatchObject({ phase: 'awaiting' });
   expect(harness.provider.writes).toEqual([]);
 });
