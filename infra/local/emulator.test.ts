@@ -7,8 +7,8 @@ import { GetSecretValueCommand, SecretsManagerClient } from '@aws-sdk/client-sec
 import type { SQSEvent } from 'aws-lambda';
 import { afterEach, describe, expect, test } from 'vitest';
 import { type Emulator, type EmulatorOptions, startEmulator } from './emulator.ts';
-import { dynamodbOf, s3Of, sendTo } from './sample-clients.ts';
-import { bucket, functionNamed, jobsFor, table, templateOf } from './sample-template.ts';
+import { dynamodbOf, s3Of, sendTo } from './sample-clients.fixture.ts';
+import { bucket, functionNamed, jobsFor, table, templateOf } from './sample-template.fixture.ts';
 
 let emulator: Emulator | undefined;
 afterEach(() => emulator?.stop());

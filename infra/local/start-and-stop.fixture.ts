@@ -1,6 +1,6 @@
 import { startEmulator } from './emulator.ts';
-import { sendTo } from './sample-clients.ts';
-import { bucket, functionNamed, jobsFor, table, templateOf } from './sample-template.ts';
+import { sendTo } from './sample-clients.fixture.ts';
+import { bucket, functionNamed, jobsFor, table, templateOf } from './sample-template.fixture.ts';
 
 /** Starts the emulator, processes one message and stops. */
 const emulator = await startEmulator({

@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { at, sendRequest } from './ask.ts';
+import { at, sendRequest } from './ask.fixture.ts';
 import { demo } from './seed.ts';
 import { type Sim, startSim } from './sim.ts';
 

@@ -2,7 +2,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { at, sendRequest } from './ask.ts';
+import { at, sendRequest } from './ask.fixture.ts';
 import { demo } from './seed.ts';
 import { startSim } from './sim.ts';
 

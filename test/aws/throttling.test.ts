@@ -3,7 +3,7 @@ import type { DynamoDBDocumentClient } from '@aws-sdk/lib-dynamodb';
 import dynalite from 'dynalite';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { partitionLimit, throttleWrites } from '../../infra/local/data-plane/partition-limit.ts';
-import { table as sample } from '../../infra/local/sample-template.ts';
+import { table as sample } from '../../infra/local/sample-template.fixture.ts';
 import { dynamoReads, dynamoWrites } from '../../shared/platform/aws/aws-clients.ts';
 import { awsRequestError } from '../../shared/platform/aws/aws-errors.ts';
 import { dynamoTable } from '../../shared/platform/aws/dynamo-table.ts';

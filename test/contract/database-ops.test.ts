@@ -3,7 +3,7 @@ import { afterAll, afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { context, resolve } from '../../infra/adapter-testing/contract/op-contract.ts';
 import { apiUrls } from '../../infra/simulator/api-urls.ts';
 import { demoDatabase } from '../../infra/simulator/planetscale/state.ts';
-import { description } from '../../infra/simulator/published/conform.ts';
+import { description } from '../../infra/simulator/published/conform.fixture.ts';
 import { startSim } from '../../infra/simulator/sim.ts';
 import { demoSupabaseProject as project } from '../../infra/simulator/supabase/state.ts';
 import type { Exchange } from '../../infra/simulator/wire/exchange.ts';

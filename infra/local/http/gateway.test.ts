@@ -1,7 +1,7 @@
 import type { APIGatewayProxyEventV2 } from 'aws-lambda';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { type Emulator, startEmulator } from '../emulator.ts';
-import { functionNamed, templateOf } from '../sample-template.ts';
+import { functionNamed, templateOf } from '../sample-template.fixture.ts';
 
 let emulator: Emulator;
 let respond: (event: APIGatewayProxyEventV2) => unknown = () => ({ statusCode: 204 });

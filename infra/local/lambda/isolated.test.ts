@@ -5,8 +5,8 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 import { type Listening, listenOnLoopback } from '../../../shared/platform/loopback.ts';
 import { type Emulator, startEmulator } from '../emulator.ts';
 import { advanceClock } from '../process/clock.ts';
-import { sendTo } from '../sample-clients.ts';
-import { functionNamed, jobsFor, templateOf } from '../sample-template.ts';
+import { sendTo } from '../sample-clients.fixture.ts';
+import { functionNamed, jobsFor, templateOf } from '../sample-template.fixture.ts';
 
 interface Work {
   readonly pid: number;

@@ -1,7 +1,7 @@
 import { afterEach, expect, test } from 'vitest';
 import { type Emulator, startEmulator } from '../emulator.ts';
-import { sendTo } from '../sample-clients.ts';
-import { functionNamed, jobsFor, templateOf } from '../sample-template.ts';
+import { sendTo } from '../sample-clients.fixture.ts';
+import { functionNamed, jobsFor, templateOf } from '../sample-template.fixture.ts';
 
 let emulator: Emulator;
 afterEach(() => emulator.stop());

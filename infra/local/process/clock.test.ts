@@ -1,7 +1,7 @@
 import { afterEach, expect, test, vi } from 'vitest';
 import { type Emulator, startEmulator } from '../emulator.ts';
-import { sendTo } from '../sample-clients.ts';
-import { functionNamed, jobsFor, templateOf } from '../sample-template.ts';
+import { sendTo } from '../sample-clients.fixture.ts';
+import { functionNamed, jobsFor, templateOf } from '../sample-template.fixture.ts';
 import { advanceClock, offsetMs, setAlarm } from './clock.ts';
 
 const day = 86_400_000;

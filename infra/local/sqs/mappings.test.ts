@@ -2,8 +2,8 @@ import type { SQSEvent } from 'aws-lambda';
 import { afterEach, expect, test } from 'vitest';
 import { type Emulator, startEmulator } from '../emulator.ts';
 import { advanceClock } from '../process/clock.ts';
-import { sendTo } from '../sample-clients.ts';
-import { functionNamed, jobsFor, type QueueParts, templateOf } from '../sample-template.ts';
+import { sendTo } from '../sample-clients.fixture.ts';
+import { functionNamed, jobsFor, type QueueParts, templateOf } from '../sample-template.fixture.ts';
 
 let emulator: Emulator | undefined;
 afterEach(() => emulator?.stop());

@@ -10,8 +10,8 @@ import { ReceiveMessageCommand } from '@aws-sdk/client-sqs';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { approvalStates } from '../../constructs/approval-states.ts';
 import { type Emulator, startEmulator } from '../emulator.ts';
-import { sqsOf } from '../sample-clients.ts';
-import { templateOf } from '../sample-template.ts';
+import { sqsOf } from '../sample-clients.fixture.ts';
+import { templateOf } from '../sample-template.fixture.ts';
 import type { Declaration, Template } from '../template/template.ts';
 
 /** The definition as CDK writes it: text with references in it. */

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { LockkeeperError } from '../../../shared/errors/error.ts';
 import { kindsByType } from '../resources/kinds.ts';
-import { functionNamed, jobsFor, templateOf } from '../sample-template.ts';
+import { functionNamed, jobsFor, templateOf } from '../sample-template.fixture.ts';
 import type { Template } from './template.ts';
 import { modelOf } from './template-model.ts';
 

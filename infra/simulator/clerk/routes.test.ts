@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { at, sendRequest } from '../ask.ts';
-import { description, responseViolations } from '../published/conform.ts';
+import { at, sendRequest } from '../ask.fixture.ts';
+import { description, responseViolations } from '../published/conform.fixture.ts';
 import { demo } from '../seed.ts';
 import { type Sim, startSim } from '../sim.ts';
 

@@ -2,8 +2,8 @@ import { generateKeyPairSync } from 'node:crypto';
 import { createAppAuth } from '@octokit/auth-app';
 import { Octokit } from '@octokit/core';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { at, sendRequest } from '../ask.ts';
-import { description, responseViolations } from '../published/conform.ts';
+import { at, sendRequest } from '../ask.fixture.ts';
+import { description, responseViolations } from '../published/conform.fixture.ts';
 import { demo } from '../seed.ts';
 import { type Sim, startSim } from '../sim.ts';
 

@@ -3,7 +3,7 @@ import type { AddressInfo } from 'node:net';
 import examples from '@octokit/webhooks-examples' with { type: 'json' };
 import { verify } from '@octokit/webhooks-methods';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { sendRequest } from '../ask.ts';
+import { sendRequest } from '../ask.fixture.ts';
 import { demo } from '../seed.ts';
 import { type Sim, startSim } from '../sim.ts';
 import { sign } from './deliver.ts';

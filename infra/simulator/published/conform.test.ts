@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { description, responseViolations } from './conform.ts';
+import { description, responseViolations } from './conform.fixture.ts';
 
 const clerk = description('clerk');
 const one = { object: 'redirect_url', id: 'ru_1', url: 'https://a.example', created_at: 1, updated_at: 1 };

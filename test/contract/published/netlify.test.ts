@@ -5,7 +5,7 @@ import { apiUrls } from '../../../infra/simulator/api-urls.ts';
 import { route } from '../../../infra/simulator/kit/router.ts';
 import { netlifyRoutes } from '../../../infra/simulator/netlify/routes.ts';
 import { demoSite } from '../../../infra/simulator/netlify/state.ts';
-import type { Description, Operation, Parameter, Schema } from '../../../infra/simulator/published/conform.ts';
+import type { Description, Operation, Parameter, Schema } from '../../../infra/simulator/published/conform.fixture.ts';
 import { startSim } from '../../../infra/simulator/sim.ts';
 import type { Exchange } from '../../../infra/simulator/wire/exchange.ts';
 import { opBinder } from '../../../shared/adapters/bind.ts';

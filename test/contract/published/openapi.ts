@@ -7,7 +7,7 @@ import {
   type ResponseSpec,
   resolve,
   type Schema,
-} from '../../../infra/simulator/published/conform.ts';
+} from '../../../infra/simulator/published/conform.fixture.ts';
 import { unknownFields } from './unknown-fields.ts';
 import { type Place, placeOf, type SpecValidator, type Validation } from './validator.ts';
 

@@ -1,5 +1,5 @@
 import { route } from '../../../infra/simulator/kit/router.ts';
-import { description } from '../../../infra/simulator/published/conform.ts';
+import { description } from '../../../infra/simulator/published/conform.fixture.ts';
 import type { Provider } from '../../../infra/simulator/registry/providers.ts';
 import { byProvider, moduleOf } from '../../../infra/simulator/registry/providers.ts';
 import type { Exchange } from '../../../infra/simulator/wire/exchange.ts';

@@ -1,4 +1,4 @@
-import { type Description, resolve, type Schema } from '../../../infra/simulator/published/conform.ts';
+import { type Description, resolve, type Schema } from '../../../infra/simulator/published/conform.fixture.ts';
 
 /** Lists fields that the schema does not declare. JSON Schema allows them by default, but here they indicate a deviation from the spec. */
 export function unknownFields(document: Description, schemas: readonly Schema[], value: unknown, at = '$'): string[] {

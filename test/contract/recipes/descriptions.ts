@@ -2,7 +2,7 @@
 
 import { buildClientSchema, graphqlSync, type IntrospectionQuery } from 'graphql';
 import { type Json, objectOf } from '../../../infra/simulator/kit/message.ts';
-import type { Description, Operation } from '../../../infra/simulator/published/conform.ts';
+import type { Description, Operation } from '../../../infra/simulator/published/conform.fixture.ts';
 import { formBody } from '../../../infra/simulator/rest/form.ts';
 import type { Exchange } from '../../../infra/simulator/wire/exchange.ts';
 import { valueAt } from '../../../shared/yaml/shape-problems.ts';
