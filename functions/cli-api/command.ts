@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { RetireRequest, RunRequest } from '../../events/cli-request.ts';
 import { controlFormat } from '../../events/control-format.ts';
-import { LockkeeperError } from '../../shared/errors/error.ts';
+import { usageError } from '../../shared/errors/error.ts';
 import { runRequestCodec } from '../../shared/model/event/codec.ts';
 import { absent } from '../../shared/ports/condition.ts';
 import { runTtl } from '../../shared/store/runs/run-log.ts';
@@ -73,11 +73,7 @@ async function record<Fields extends { readonly repository: { readonly id: strin
   };
   const written = await write(ports, commandKey(id), { put }, absent);
   if (!written.won && !isDeepStrictEqual(written.found, { ...written.found, ...command }))
-    throw new LockkeeperError({
-      code: 'USAGE',
-      message: `Request id ${requestId} was already used for another command.`,
-      hint: 'Run the command again.',
-    });
+    throw usageError(`Request id ${requestId} was already used for another command.`, 'Run the command again.');
   await ports.queues.control({ format: controlFormat.wake, run: id, group: fields.repository.id });
   return { command: id };
 }

@@ -4,8 +4,7 @@ import { alreadyWithdrawn, submitDecision } from '../../shared/approvals/submit-
 import { withdrawFrom } from '../../shared/approvals/withdraw-decision.ts';
 import { LockkeeperError } from '../../shared/errors/error.ts';
 import type { Decision, Person } from '../../shared/model/approval/decision.ts';
-import type { Run, RunWithRequest } from '../../shared/model/run/run.ts';
-import { hasRequest } from '../../shared/model/run/run.ts';
+import { hasRequest, type Run, type RunWithRequest } from '../../shared/model/run/run.ts';
 import { loginForPrincipal } from '../../shared/policy/policy.ts';
 import { unmappedPrincipalError } from '../../shared/policy/unmapped-principal.ts';
 import { openRequestOf } from '../../shared/store/approvals/find-request.ts';

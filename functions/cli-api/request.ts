@@ -1,7 +1,7 @@
 import type { APIGatewayProxyEventV2 } from 'aws-lambda';
 import type { z } from 'zod';
 import { decideRequest, retireRequest, runRequest } from '../../events/cli-request.ts';
-import { LockkeeperError, problemOf } from '../../shared/errors/error.ts';
+import { LockkeeperError, problemOf, usageError } from '../../shared/errors/error.ts';
 import { decodeUtf8 } from '../../shared/input/decode.ts';
 import { formatSize, maxBytes } from '../../shared/input/limits.ts';
 import { isTransientProblem } from '../../shared/intake/requests/transient.ts';
@@ -77,11 +77,10 @@ function parseBody<T>(schema: z.ZodType<T>, { body = '', isBase64Encoded }: CliA
 }
 
 const invalid = (reason: string): LockkeeperError =>
-  new LockkeeperError({
-    code: 'USAGE',
-    message: `The installation rejected the request: ${reason}.`,
-    hint: 'Check the arguments. Run `lockkeeper doctor --stack <name>` to compare the CLI and installation versions.',
-  });
+  usageError(
+    `The installation rejected the request: ${reason}.`,
+    'Check the arguments. Run `lockkeeper doctor --stack <name>` to compare the CLI and installation versions.',
+  );
 
 const json = (statusCode: number, body: object): CliApiResponse => ({
   statusCode,

@@ -1,11 +1,10 @@
 import { Argument, Command, CommanderError } from 'commander';
-import { LockkeeperError } from '../../shared/errors/error.ts';
+import { type LockkeeperError, usageError } from '../../shared/errors/error.ts';
 import { didYouMean } from '../../shared/text/nearest.ts';
 import { parsePullRequest } from './checkout/ref-forms.ts';
 import { parsePositiveInteger } from './command-specs/parameters.ts';
 import type { CommandSpec } from './command-specs/spec.ts';
-import type { CommandName } from './command-table.ts';
-import { commands, commandTable } from './command-table.ts';
+import { type CommandName, commands, commandTable } from './command-table.ts';
 import type { Invocation } from './model/input.ts';
 
 /** Either a command to run, or help or version text to print. */
@@ -33,7 +32,7 @@ export function parseCommandLine(argv: readonly string[], version: string): Comm
     program.parse(argv.length === 0 ? ['--help'] : [...argv], { from: 'user' });
   } catch (error) {
     if (!(error instanceof CommanderError)) throw error;
-    if (error.exitCode !== 0) throw usageError(error, argv, program);
+    if (error.exitCode !== 0) throw commanderError(error, argv, program);
   }
   if (invocation) return { invocation };
   return { text: printed.join('') };
@@ -100,11 +99,7 @@ function buildInvocation(name: string, spec: CommandSpec, command: Command): Inv
     command.args.map((value, index) => [spec.arguments?.[index]?.field, value]),
   );
   if (flags.full && positional.digest === undefined)
-    throw new LockkeeperError({
-      code: 'USAGE',
-      message: '--full needs the digest of a plan.',
-      hint: 'Find it with `lockkeeper runs`.',
-    });
+    throw usageError('--full needs the digest of a plan.', 'Find it with `lockkeeper runs`.');
   if (positional.env !== undefined && flags.env !== undefined && flags.env !== positional.env)
     throw conflictingEnvironments(name, flags.env, positional.env);
   const given =
@@ -127,11 +122,7 @@ function buildInvocation(name: string, spec: CommandSpec, command: Command): Inv
 
 function conflictingEnvironments(name: string, flag: string, named: string): LockkeeperError {
   const message = `Conflicting environments for ${name}: ${named} and --env ${flag}.`;
-  return new LockkeeperError({
-    code: 'USAGE',
-    message,
-    hint: `Name one environment: \`lockkeeper ${name} <environment>\`.`,
-  });
+  return usageError(message, `Name one environment: \`lockkeeper ${name} <environment>\`.`);
 }
 
 /** Some CI hosts say `false` outside a pull request. An empty `--pr "$PR"` stays an error: taken as no pull request, it would point a `destroy` at the branch. */
@@ -139,7 +130,7 @@ const pullRequest = (text: string): number | false =>
   text !== 'false' && (parsePullRequest(text) ?? parsePositiveInteger(text));
 
 /** Converts a parser error to a one-sentence USAGE error with a spelling suggestion. */
-function usageError(error: CommanderError, argv: readonly string[], program: Command): LockkeeperError {
+function commanderError(error: CommanderError, argv: readonly string[], program: Command): LockkeeperError {
   // Commander's message would quote the secret.
   if (
     ['commander.excessArguments', 'commander.unknownOption'].includes(error.code) &&
@@ -147,14 +138,10 @@ function usageError(error: CommanderError, argv: readonly string[], program: Com
   ) {
     const hint =
       'Run `lockkeeper secrets list` or `lockkeeper secrets set <name> [--replace]`. The value is read from a prompt or stdin.';
-    return new LockkeeperError({ code: 'USAGE', message: 'Unexpected arguments for secrets.', hint });
+    return usageError('Unexpected arguments for secrets.', hint);
   }
   if (error.code === 'commander.help') {
-    return new LockkeeperError({
-      code: 'USAGE',
-      message: 'No command given.',
-      hint: 'Run `lockkeeper --help` to list the commands.',
-    });
+    return usageError('No command given.', 'Run `lockkeeper --help` to list the commands.');
   }
   // The value of an unknown option may be a secret.
   const message = error.message
@@ -169,9 +156,5 @@ function usageError(error: CommanderError, argv: readonly string[], program: Com
   const guess =
     word === undefined ? '' : didYouMean(word, word.startsWith('-') ? [...flags, '--help'] : Object.keys(commands));
   const hint = `Run \`lockkeeper ${command ? `${command.name()} ` : ''}--help\`.`;
-  return new LockkeeperError({
-    code: 'USAGE',
-    message: `${message[0]?.toUpperCase() ?? ''}${message.slice(1)}${guess}.`.replace(/\.\.$/, '.'),
-    hint,
-  });
+  return usageError(`${message[0]?.toUpperCase() ?? ''}${message.slice(1)}${guess}.`.replace(/\.\.$/, '.'), hint);
 }

@@ -1,8 +1,7 @@
 import { Stack, Validations } from 'aws-cdk-lib';
 import type { CfnBucket } from 'aws-cdk-lib/aws-s3';
 import type { IConstruct } from 'constructs';
-import type { LockkeeperBucket } from './bucket.ts';
-import { foldersInUse, lineFoldersInUse } from './bucket.ts';
+import { foldersInUse, type LockkeeperBucket, lineFoldersInUse } from './bucket.ts';
 import { storedPolicies } from './grants.ts';
 import { stackRoles } from './tool-projects.ts';
 

@@ -1,5 +1,5 @@
 /** What the CDK app and `lockkeeper setup` must agree on. This file does not import the CDK. */
-import { LockkeeperError } from '../../shared/errors/error.ts';
+import { usageError } from '../../shared/errors/error.ts';
 
 const repository = '([\\w.-]+/([\\w.-]+|\\*)|\\d+|\\*)';
 export const repositoriesPattern = `^${repository}(\\s*,\\s*${repository})*$`;
@@ -21,7 +21,7 @@ export const settingForms = {
 export function checkSetting(name: keyof typeof settingForms, value: unknown, label: string = name): string {
   const { pattern, form } = settingForms[name];
   if (typeof value === 'string' && pattern.test(value)) return value;
-  throw new LockkeeperError({ code: 'USAGE', message: `Invalid option ${label}=${String(value)}: use ${form}.` });
+  throw usageError(`Invalid option ${label}=${String(value)}: use ${form}.`);
 }
 
 /**
@@ -36,11 +36,10 @@ export const allowListRoom = (installation: string, secretsPrefix: string): numb
 export function checkAllowListFits(list: string, installation: string, secretsPrefix: string): void {
   const room = allowListRoom(installation, secretsPrefix);
   if (list.length <= room) return;
-  throw new LockkeeperError({
-    code: 'USAGE',
-    message: `The list of repositories has ${list.length} characters, but Lambda’s environment variables have room for ${room}. Use owner/* or numeric ids.`,
-    hint: 'With owner/*, only the repositories where the GitHub App is installed can use Lockkeeper.',
-  });
+  throw usageError(
+    `The list of repositories has ${list.length} characters, but Lambda’s environment variables have room for ${room}. Use owner/* or numeric ids.`,
+    'With owner/*, only the repositories where the GitHub App is installed can use Lockkeeper.',
+  );
 }
 
 /** The template and file list in `dist/setup.json`, with which `lockkeeper setup` deploys without the CDK. */

@@ -1,8 +1,7 @@
 import type { Problem } from '../errors/error.ts';
 import { throughDashboard } from '../model/approval/decision.ts';
 import type { Policy } from '../model/config/policy.ts';
-import type { Repository } from '../ports/code-host.ts';
-import { hasWriteAccess } from '../ports/code-host.ts';
+import { hasWriteAccess, type Repository } from '../ports/code-host.ts';
 import type { DashboardRequest } from '../store/dashboard/dashboard-request.ts';
 import { type ApproverPorts, loadEligibleApprovers } from './eligible-approvers.ts';
 import { checkEligibility } from './evaluate-decisions.ts';

@@ -1,5 +1,4 @@
-import type { Decision, Person } from '../model/approval/decision.ts';
-import { throughDashboard } from '../model/approval/decision.ts';
+import { type Decision, type Person, throughDashboard } from '../model/approval/decision.ts';
 import type { ApprovalChannel, Policy } from '../model/config/policy.ts';
 import { channelsOf, quorumOf } from '../policy/policy.ts';
 import { hasCallerChosenName, sessionNameRemedy } from '../policy/session-names.ts';

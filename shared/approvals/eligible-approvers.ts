@@ -1,5 +1,4 @@
-import type { Person } from '../model/approval/decision.ts';
-import { throughDashboard } from '../model/approval/decision.ts';
+import { type Person, throughDashboard } from '../model/approval/decision.ts';
 import type { Unreleased } from '../model/approval/unreleased.ts';
 import type { Policy } from '../model/config/policy.ts';
 import type { Run } from '../model/run/run.ts';

@@ -1,6 +1,5 @@
 import type { Code } from '../errors/codes.ts';
-import type { Decision, Person } from '../model/approval/decision.ts';
-import { throughDashboard } from '../model/approval/decision.ts';
+import { type Decision, type Person, throughDashboard } from '../model/approval/decision.ts';
 import type { Permission } from '../ports/code-host.ts';
 
 /** The configuration, policy and GitHub data needed to evaluate a run's decisions. */

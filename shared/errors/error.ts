@@ -38,6 +38,10 @@ export class LockkeeperError<C extends Code = Code> extends Error {
   }
 }
 
+/** Refuses a command for its arguments. Without `hint`, it gets the code's own. */
+export const usageError = (message: string, hint?: string): LockkeeperError =>
+  new LockkeeperError({ code: 'USAGE', message, ...(hint !== undefined && { hint }) });
+
 /** Whether a thrown value is an expected failure with one of these codes. */
 export const hasCode = (thrown: unknown, ...wanted: Code[]): boolean =>
   thrown instanceof LockkeeperError && wanted.includes(thrown.code);

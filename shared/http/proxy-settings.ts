@@ -1,4 +1,4 @@
-import { LockkeeperError } from '../errors/error.ts';
+import { usageError } from '../errors/error.ts';
 
 /** The proxy variables in the form that Node.js takes as `proxyEnv`. Empty: no proxy for that scheme. */
 export type ProxySettings = Readonly<Record<'HTTP_PROXY' | 'HTTPS_PROXY' | 'NO_PROXY', string>>;
@@ -30,11 +30,10 @@ function addressOf(name: string, value: string): string {
   if (value === '' || /^socks/i.test(URL.parse(value)?.host ? value : '')) return '';
   const url = URL.parse(value.includes('://') ? value : `http://${value}`);
   if (url?.protocol === 'http:' || url?.protocol === 'https:') return url.href;
-  throw new LockkeeperError({
-    code: 'USAGE',
-    message: `${name} is not the address of an HTTP proxy.`,
-    hint: 'Write it as in `http://proxy.example:3128`, with special characters in a password percent-encoded.',
-  });
+  throw usageError(
+    `${name} is not the address of an HTTP proxy.`,
+    'Write it as in `http://proxy.example:3128`, with special characters in a password percent-encoded.',
+  );
 }
 
 /** The proxy for a request; undefined where it goes direct. */

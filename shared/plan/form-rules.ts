@@ -2,14 +2,11 @@
 
 import type { Code } from '../errors/codes.ts';
 import type { Problem } from '../errors/error.ts';
-import type { PlanPath } from '../model/config/plan.ts';
-import { isFrom, isKeep, isSecret } from '../model/config/plan.ts';
+import { isFrom, isKeep, isSecret, type PlanPath } from '../model/config/plan.ts';
 import { describeInvalidReference, parseReference } from '../secrets/reference.ts';
 import { describeType, quoted } from '../text/quoted.ts';
-import type { SchemaCheck } from '../yaml/shape-problems.ts';
-import { shapeProblems as problemsOfShape } from '../yaml/shape-problems.ts';
-import type { ValueLocation, Violation } from './placeholder-rules.ts';
-import { validatePlaceholders } from './placeholder-rules.ts';
+import { shapeProblems as problemsOfShape, type SchemaCheck } from '../yaml/shape-problems.ts';
+import { type ValueLocation, type Violation, validatePlaceholders } from './placeholder-rules.ts';
 import { unsupportedScheme } from './unsupported.ts';
 import { referencePattern, variablePattern } from './value-forms.ts';
 

@@ -7,8 +7,7 @@ import { quoted } from '../text/quoted.ts';
 import type { PositionOf } from '../yaml/path.ts';
 import type { AddProblem } from '../yaml/problem-collector.ts';
 import { durationMs, leasePattern } from './schema/duration.ts';
-import type { PathMatch } from './select.ts';
-import { selectStrings, selectValues } from './select.ts';
+import { type PathMatch, selectStrings, selectValues } from './select.ts';
 
 type Root = Readonly<Record<string, unknown>>;
 

@@ -15,8 +15,7 @@ import type { PullRequest } from '../ports/code-host.ts';
 import { defaultScanInterval } from './schema/drift.ts';
 import { durationMs } from './schema/duration.ts';
 import { defaultExpires } from './schema/environment.ts';
-import type { PolicyContent } from './schema/file.ts';
-import { defaultLabel, defaultTitle } from './schema/file.ts';
+import { defaultLabel, defaultTitle, type PolicyContent } from './schema/file.ts';
 import { matchesPrincipal } from './schema/principal.ts';
 import { defaultTimeLimit } from './schema/stacks.ts';
 

@@ -1,7 +1,7 @@
 import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { z } from 'zod';
-import { LockkeeperError } from '../../../shared/errors/error.ts';
+import { type LockkeeperError, usageError } from '../../../shared/errors/error.ts';
 import { defaultPlanPath } from '../../../shared/model/config/plan.ts';
 import { ciFacts } from '../checkout/ci-variables.ts';
 import { planReference } from '../checkout/plan-name.ts';
@@ -42,11 +42,7 @@ export interface Step {
 }
 
 export const inputError = (name: keyof Inputs, reason: string): LockkeeperError =>
-  new LockkeeperError({
-    code: 'USAGE',
-    message: `Input \`${name}\`: ${reason}.`,
-    hint: 'Correct it under `with` in the workflow file.',
-  });
+  usageError(`Input \`${name}\`: ${reason}.`, 'Correct it under `with` in the workflow file.');
 
 /** Reads the `INPUT_*` variables, and passes them through the CLI's parser. @throws LockkeeperError USAGE */
 export function readStep({ environment, cwd, version }: Pick<Context, 'environment' | 'cwd' | 'version'>): Step {

@@ -1,4 +1,4 @@
-import { LockkeeperError } from '../../../shared/errors/error.ts';
+import { usageError } from '../../../shared/errors/error.ts';
 import { configuredInstallation, wrongTargetError } from '../checkout/configured-installation.ts';
 import type { Target } from '../model/input.ts';
 
@@ -25,5 +25,5 @@ function rejectLocalFlags({ sim, local, stateDir, concurrency }: Target): void {
   ];
   if (flag === undefined) return;
   const message = `${flag} applies to local runs and cannot be combined with --stack.`;
-  throw new LockkeeperError({ code: 'USAGE', message, hint: 'Remove one of the two flags.' });
+  throw usageError(message, 'Remove one of the two flags.');
 }

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { LockkeeperError } from '../../../shared/errors/error.ts';
+import { LockkeeperError, usageError } from '../../../shared/errors/error.ts';
 import { sha256 } from '../../../shared/json/sha256.ts';
 import type { AbsorbedValue } from '../../../shared/plan/absorb/absorbable.ts';
 import type { Context } from '../model/context.ts';
@@ -91,11 +91,7 @@ const checksum = (tree: string, parent: string, text: string): string => sha256(
 
 function branchEditedError(remote: string, branch: string): LockkeeperError {
   const message = `Refusing to overwrite branch ${branch} on ${remote}: it has a commit that absorb did not create.`;
-  return new LockkeeperError({
-    code: 'USAGE',
-    message,
-    hint: 'Merge or close its pull request, delete the branch, and run the command again.',
-  });
+  return usageError(message, 'Merge or close its pull request, delete the branch, and run the command again.');
 }
 
 async function createCommit({ root }: Remote, path: string, change: PlanFileChange): Promise<string> {

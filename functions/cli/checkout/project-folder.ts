@@ -1,6 +1,6 @@
 import { existsSync, statSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
-import { LockkeeperError } from '../../../shared/errors/error.ts';
+import { usageError } from '../../../shared/errors/error.ts';
 import { planSpellings } from '../../../shared/plan/plan-path.ts';
 import type { Invocation } from '../model/input.ts';
 
@@ -55,11 +55,7 @@ export function resolveStartFolder(cwd: string, { folder }: Pick<Invocation, 'fo
   if (folder === undefined) return cwd;
   const path = resolve(cwd, folder);
   if (existsSync(path) && statSync(path).isDirectory()) return path;
-  throw new LockkeeperError({
-    code: 'USAGE',
-    message: `${path} is not a folder.`,
-    hint: 'Name the folder that contains the plan file.',
-  });
+  throw usageError(`${path} is not a folder.`, 'Name the folder that contains the plan file.');
 }
 
 /** Makes file arguments absolute, except `-` for stdin. */

@@ -1,6 +1,6 @@
 import { realpathSync } from 'node:fs';
 import { relative, resolve } from 'node:path';
-import { LockkeeperError } from '../../../shared/errors/error.ts';
+import { LockkeeperError, usageError } from '../../../shared/errors/error.ts';
 import { git, isShallow } from './git.ts';
 import { type Remote, remoteTip } from './remote.ts';
 
@@ -8,11 +8,7 @@ import { type Remote, remoteTip } from './remote.ts';
 export function pathInRepository(root: string, cwd: string, plan: string): string {
   const path = relative(realpathSync(root), resolve(realpathSync(cwd), plan)).replaceAll('\\', '/');
   if (!path.startsWith('../') && !path.startsWith('/')) return path;
-  throw new LockkeeperError({
-    code: 'USAGE',
-    message: `${plan} is outside the repository.`,
-    hint: 'Pass a file inside the repository to --plan.',
-  });
+  throw usageError(`${plan} is outside the repository.`, 'Pass a file inside the repository to --plan.');
 }
 
 export interface RunSource {

@@ -1,4 +1,4 @@
-import { LockkeeperError } from '../../../shared/errors/error.ts';
+import { LockkeeperError, usageError } from '../../../shared/errors/error.ts';
 import type { ReleaseContext } from '../../../shared/model/config/plan.ts';
 import { scopeName } from '../../../shared/plan/scope.ts';
 import type { Repository } from '../../../shared/ports/code-host.ts';
@@ -135,11 +135,10 @@ async function expandSha(folder: string, sha: string): Promise<string> {
   if (/^[0-9a-f]{40}([0-9a-f]{24})?$/i.test(sha)) return sha.toLowerCase();
   const whole = sha.startsWith('-') ? undefined : await fullSha(folder, sha);
   if (whole !== undefined) return whole;
-  throw new LockkeeperError({
-    code: 'USAGE',
-    message: `Commit ${JSON.stringify(sha)} was not found in this repository.`,
-    hint: 'Pass a full commit SHA to --sha.',
-  });
+  throw usageError(
+    `Commit ${JSON.stringify(sha)} was not found in this repository.`,
+    'Pass a full commit SHA to --sha.',
+  );
 }
 
 const missing = (message: string, hint: string): LockkeeperError =>

@@ -12,8 +12,7 @@ import {
 } from '../../../shared/store/approvals/find-request.ts';
 import type { RecordDecision } from '../backends/backend.ts';
 import type { Input, VerdictCommand } from '../model/input.ts';
-import type { CommandResult } from '../model/result.ts';
-import { asSuccess } from '../model/result.ts';
+import { asSuccess, type CommandResult } from '../model/result.ts';
 import type { Store } from '../model/session.ts';
 import type { HintFlags } from '../output/next-command.ts';
 import { runResult } from '../output/run-result.ts';

@@ -1,4 +1,4 @@
-import { LockkeeperError } from '../../../shared/errors/error.ts';
+import { usageError } from '../../../shared/errors/error.ts';
 import { withAwsErrors } from '../backends/remote/aws-problem.ts';
 import { awsProbes } from '../doctor/aws-probes.ts';
 import { localCodeHash } from '../doctor/local-build.ts';
@@ -13,11 +13,7 @@ export async function doctor(
   { installation }: Pick<Invocation, 'installation'>,
   { environment, redactor, version }: Pick<Context, 'environment' | 'redactor' | 'version'>,
 ): Promise<CommandResult> {
-  if (!installation)
-    throw new LockkeeperError({
-      code: 'USAGE',
-      message: 'doctor checks a deployed installation. Run `lockkeeper doctor --stack <name>`.',
-    });
+  if (!installation) throw usageError('doctor checks a deployed installation. Run `lockkeeper doctor --stack <name>`.');
   const probes = awsProbes(environment, redactor);
   try {
     return await withAwsErrors(async () =>

@@ -10,7 +10,7 @@ import {
 import type { DriftRecord } from '../../../shared/drift/format/record.ts';
 import { coversType, parseShowPattern } from '../../../shared/drift/readers/parsing/show.ts';
 import { type ReadOutput, readToolOutput } from '../../../shared/drift/readers/read-output.ts';
-import { LockkeeperError } from '../../../shared/errors/error.ts';
+import { usageError } from '../../../shared/errors/error.ts';
 import { readStreamUpTo } from '../../../shared/input/read-bytes.ts';
 import { maxInputBytes } from '../../../shared/json/input-bytes.ts';
 import { UnreadableError } from '../../../shared/json/unreadable.ts';
@@ -41,11 +41,7 @@ export async function ingestCommand(
   checkFlags(input, cwd);
   const { ingest = '-', beside, member, engine } = input;
   if (ingest === '-' && beside === '-')
-    throw new LockkeeperError({
-      code: 'USAGE',
-      message: 'The input and --beside cannot both be read from stdin.',
-      hint: 'Pass a file for one of them.',
-    });
+    throw usageError('The input and --beside cannot both be read from stdin.', 'Pass a file for one of them.');
   const by = { lockkeeper: version, ...(member === undefined ? {} : { member }) };
   if (member === undefined || member === '') {
     const message = 'Pass --member <name> to say which workspace member the input belongs to.';
@@ -138,11 +134,7 @@ function checkFlags(input: DriftInput, cwd: string): void {
   };
   const [flag] = Object.entries(flags).flatMap(([name, value]) => (value === undefined ? [] : [name]));
   if (flag === undefined) return;
-  throw new LockkeeperError({
-    code: 'USAGE',
-    message: `${flag} cannot be used with drift ingest, which only reads existing output.`,
-    hint: 'Remove the flag.',
-  });
+  throw usageError(`${flag} cannot be used with drift ingest, which only reads existing output.`, 'Remove the flag.');
 }
 
 /** Reads a file, or all of stdin for `-`. */
@@ -160,10 +152,6 @@ function withReadErrors<T>(path: string, read: () => T): T {
     return read();
   } catch (error) {
     const { code = 'it is too large' } = error as NodeJS.ErrnoException;
-    throw new LockkeeperError({
-      code: 'USAGE',
-      message: `${quoted(path)} cannot be read: ${code}.`,
-      hint: 'Pass the file that the tool wrote, or - for stdin.',
-    });
+    throw usageError(`${quoted(path)} cannot be read: ${code}.`, 'Pass the file that the tool wrote, or - for stdin.');
   }
 }

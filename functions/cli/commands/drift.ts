@@ -1,5 +1,5 @@
 import { failedRead, type ReadDocument } from '../../../shared/drift/format/read-document.ts';
-import { LockkeeperError, problemOf } from '../../../shared/errors/error.ts';
+import { problemOf, usageError } from '../../../shared/errors/error.ts';
 import { declaredEnvironments, readPlanFile } from '../checkout/plan-file.ts';
 import { documentOfLedger } from '../drift/ledger-document.ts';
 import { resolveMember } from '../drift/member.ts';
@@ -32,12 +32,10 @@ function checkShowFlag(input: DriftInput, context: Context): void {
   if (input.show === undefined) return;
   visibleAttributes({ show: input.show }, context.cwd);
   if (isStackLine(input, context)) return;
-  throw new LockkeeperError({
-    code: 'USAGE',
-    message:
-      '--show applies only to stack lines, such as `terraform.root`. Other lines always show their non-secret values.',
-    hint: 'Remove --show, or select a stack with --member <line>.',
-  });
+  throw usageError(
+    '--show applies only to stack lines, such as `terraform.root`. Other lines always show their non-secret values.',
+    'Remove --show, or select a stack with --member <line>.',
+  );
 }
 
 async function readDrift(input: DriftInput, context: CommandContext): Promise<DriftOutcome> {

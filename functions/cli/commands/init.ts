@@ -1,7 +1,7 @@
 import { existsSync, rmSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { registry } from '../../../shared/adapters/registry.ts';
-import { LockkeeperError, type Problem } from '../../../shared/errors/error.ts';
+import { LockkeeperError, type Problem, usageError } from '../../../shared/errors/error.ts';
 import type { DriftItem } from '../../../shared/model/ledger/drift.ts';
 import type { LineReport } from '../../../shared/model/run/report.ts';
 import { readPlan } from '../../../shared/plan/read.ts';
@@ -69,11 +69,10 @@ export async function initialize(
 
 function createPlanFile(input: InitInput, cwd: string): CommandResult {
   if ((input.adopt ?? []).length > 0)
-    throw new LockkeeperError({
-      code: 'USAGE',
-      message: `Cannot adopt resources: ${input.plan} does not exist.`,
-      hint: 'Run `lockkeeper init` without --adopt first.',
-    });
+    throw usageError(
+      `Cannot adopt resources: ${input.plan} does not exist.`,
+      'Run `lockkeeper init` without --adopt first.',
+    );
   const detected = detect(cwd);
   const roots = stackLines(cwd, detected.found.length > 0);
   const unread = (detected.notes ?? []).map((message): Problem => ({ code: 'INIT_INCOMPLETE', message }));
@@ -222,11 +221,10 @@ function assertLinesAdded(cwd: string, { path, plan }: PlanFile, bytes: Buffer, 
   if (same && problems.length === 0) return;
   const names = taken.map(({ line }) => line.id).join(', ');
   const message = `Adding the lines ${names} would make ${path} invalid${problems[0] ? `: ${problems[0].message}` : ''}.`;
-  throw new LockkeeperError({
-    code: 'USAGE',
+  throw usageError(
     message,
-    hint: `Nothing was written. Select fewer resources with --adopt, or add these manually: ${taken.map(({ line }) => flowText(line)).join(' ')}`,
-  });
+    `Nothing was written. Select fewer resources with --adopt, or add these manually: ${taken.map(({ line }) => flowText(line)).join(' ')}`,
+  );
 }
 
 /** Creates all of the files or none, so that `init` can be repeated. */
@@ -244,10 +242,6 @@ function createAll(cwd: string, files: readonly (readonly [name: string, text: s
 /** Replaces the file atomically, unless it was edited during planning. */
 function replace(cwd: string, { path, bytes }: PlanFile, after: Buffer): void {
   if (!readPlanBytes(cwd, path).equals(bytes))
-    throw new LockkeeperError({
-      code: 'USAGE',
-      message: `${path} changed during planning.`,
-      hint: 'Nothing was written. Run the command again.',
-    });
+    throw usageError(`${path} changed during planning.`, 'Nothing was written. Run the command again.');
   writing(path, () => replaceFile(resolve(cwd, path), after));
 }

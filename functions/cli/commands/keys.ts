@@ -1,4 +1,4 @@
-import { LockkeeperError } from '../../../shared/errors/error.ts';
+import { usageError } from '../../../shared/errors/error.ts';
 import { wrapLines } from '../../../shared/render/text/wrap.ts';
 import type { KeyStore } from '../keys/key-store.ts';
 import {
@@ -21,8 +21,7 @@ type KeysInput = Input<never, 'other' | 'yes'> & { readonly force?: boolean };
 
 /** Shows, rotates, retires or resets the keys. Prints their ids, never the keys. */
 export async function keysCommand(input: KeysInput, context: Context): Promise<CommandResult> {
-  if (input.force && input.other !== 'retire')
-    throw new LockkeeperError({ code: 'USAGE', message: '--force applies only to retiring keys.' });
+  if (input.force && input.other !== 'retire') throw usageError('--force applies only to retiring keys.');
   const use = (store: KeyStore): Promise<CommandResult> => manageKeys(store, input);
   if (input.installation === undefined) return (await import('../keys/local.ts')).withLocalKeys(input, context, use);
   return (await import('../keys/installation.ts')).withInstallationKeys(input.installation, context, use);

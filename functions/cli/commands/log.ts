@@ -1,4 +1,4 @@
-import { LockkeeperError } from '../../../shared/errors/error.ts';
+import { usageError } from '../../../shared/errors/error.ts';
 import type { PlanStale } from '../../../shared/model/run/report.ts';
 import { problemText } from '../../../shared/render/terminal/terminal-problem.ts';
 import { shortDigest, stopText } from '../../../shared/render/text/approval-text.ts';
@@ -18,12 +18,7 @@ export const logCommand = readCommand<Input<'run'>>(log);
 
 /** Lists a run's events, oldest first. @throws LockkeeperError NOT_FOUND, USAGE */
 export async function log({ store, repository, run: wanted, flags }: View): Promise<CommandResult> {
-  if (wanted === undefined)
-    throw new LockkeeperError({
-      code: 'USAGE',
-      message: 'A run id is required.',
-      hint: 'List recent runs with `lockkeeper runs`.',
-    });
+  if (wanted === undefined) throw usageError('A run id is required.', 'List recent runs with `lockkeeper runs`.');
   const found = await findRun(store, repository.id, wanted);
   const run = listedRun(found);
   const [logged, stops] = await Promise.all([readLog(store, run.run), readStaleRecords(store, run.run)]);

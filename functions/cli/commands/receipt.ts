@@ -1,5 +1,4 @@
-import type { Problem } from '../../../shared/errors/error.ts';
-import { LockkeeperError } from '../../../shared/errors/error.ts';
+import { LockkeeperError, type Problem } from '../../../shared/errors/error.ts';
 import { renderTerminal } from '../../../shared/render/terminal/terminal.ts';
 import { count } from '../../../shared/render/text/labels.ts';
 import { validateStoredReport } from '../../../shared/render/text/validate-report.ts';
@@ -13,8 +12,7 @@ import type { Store } from '../model/session.ts';
 import { type HintFlags, reportWithFlags, withFlags } from '../output/next-command.ts';
 import type { View } from '../queries/view.ts';
 import { loadRunReport } from '../runs/run-report.ts';
-import type { CommandHandler } from './command.ts';
-import { readCommand } from './command.ts';
+import { type CommandHandler, readCommand } from './command.ts';
 import { forEachPlan, plansToRead } from './each-plan.ts';
 
 export const receiptCommand: CommandHandler<Input<never, 'run'>> = async (input, context) =>

@@ -1,5 +1,5 @@
 import { registry } from '../../../shared/adapters/registry.ts';
-import { LockkeeperError } from '../../../shared/errors/error.ts';
+import { usageError } from '../../../shared/errors/error.ts';
 import { providerOf } from '../../../shared/plan/recipe-catalog.ts';
 import { listRecipe, type RecipeListing } from '../../../shared/plan/recipe-listing.ts';
 import { builtinRecipes } from '../../../shared/plan/recipes/builtin/index.ts';
@@ -38,7 +38,7 @@ export function recipesCommand(
   if (wanted !== undefined && recipes.length === 0 && !problem) {
     const names = all.flatMap(({ name }) => [name, providerOf(name)]);
     const message = `There is no recipe ${quoted(wanted)}${didYouMean(wanted, names)}.`;
-    throw new LockkeeperError({ code: 'USAGE', message, hint: 'Run `lockkeeper recipes` to list them.' });
+    throw usageError(message, 'Run `lockkeeper recipes` to list them.');
   }
   const blocks = recipes.map((recipe) => [...overview(recipe), ...(wanted === undefined ? [] : details(recipe))]);
   const footer =

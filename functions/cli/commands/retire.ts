@@ -1,5 +1,5 @@
 import { typedRepositoryPattern } from '../../../events/retire-command.ts';
-import { LockkeeperError } from '../../../shared/errors/error.ts';
+import { usageError } from '../../../shared/errors/error.ts';
 import { defaultPlanPath } from '../../../shared/model/config/plan.ts';
 import type { Entry } from '../../../shared/model/ledger/entry.ts';
 import type { RunReport } from '../../../shared/model/run/report.ts';
@@ -35,17 +35,12 @@ export function retireAction({
   planGiven,
 }: RetireInput): 'check' | 'destroy' | 'forget' {
   if ((env ?? pr ?? branch ?? planGiven) !== undefined || !planSpellings(defaultPlanPath).includes(plan))
-    throw new LockkeeperError({
-      code: 'USAGE',
-      message: 'retire covers every plan, environment and scope.',
-      hint: 'Remove --plan, --env, --pr and --branch.',
-    });
+    throw usageError('retire covers every plan, environment and scope.', 'Remove --plan, --env, --pr and --branch.');
   if (!typedRepositoryPattern.test(repository))
-    throw new LockkeeperError({
-      code: 'USAGE',
-      message: 'The repository must be given as owner/name or as its numeric id.',
-      hint: 'Run `lockkeeper retire --help`.',
-    });
+    throw usageError(
+      'The repository must be given as owner/name or as its numeric id.',
+      'Run `lockkeeper retire --help`.',
+    );
   return yes ? (forget ? 'forget' : 'destroy') : 'check';
 }
 

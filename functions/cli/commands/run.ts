@@ -1,9 +1,16 @@
 import type { LineCommandRequest } from '../../../events/line-command.ts';
-import { LockkeeperError } from '../../../shared/errors/error.ts';
+import { usageError } from '../../../shared/errors/error.ts';
 import { listed } from '../../../shared/text/quoted.ts';
 import type { PlanChoice } from '../backends/backend.ts';
-import type { Input, LineVerb, RunCommand } from '../model/input.ts';
-import { buildLineCommand, ledgerOptions, moveTarget, worksFromLedger } from '../model/input.ts';
+import {
+  buildLineCommand,
+  type Input,
+  type LineVerb,
+  ledgerOptions,
+  moveTarget,
+  type RunCommand,
+  worksFromLedger,
+} from '../model/input.ts';
 import { problemWithFlags } from '../output/next-command.ts';
 import { runResult, withTimeout } from '../output/run-result.ts';
 import type { CommandHandler } from './command.ts';
@@ -38,11 +45,7 @@ function coveredPlans(intent: RunCommand, { line, to }: RunInput, all: readonly 
   const holders = all.filter(({ plan, lines }) => plan !== to && (line === undefined || lines.includes(line)));
   const plans = (holders.length > 0 ? holders : all.slice(0, 1)).map(({ plan }) => plan);
   if (plans.length <= 1 || (intent !== 'forget' && intent !== 'move')) return plans;
-  throw new LockkeeperError({
-    code: 'USAGE',
-    message: `Several plans have such resources: ${listed(plans)}.`,
-    hint: 'Select one with --plan.',
-  });
+  throw usageError(`Several plans have such resources: ${listed(plans)}.`, 'Select one with --plan.');
 }
 
 /** `adopt`, `accept`, `reconcile`, `recreate` and `confirm`: an apply with an instruction for one line. */

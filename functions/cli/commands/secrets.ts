@@ -1,6 +1,6 @@
 import { isUtf8 } from 'node:buffer';
 import { SecretsManagerClient } from '@aws-sdk/client-secrets-manager';
-import { LockkeeperError } from '../../../shared/errors/error.ts';
+import { usageError } from '../../../shared/errors/error.ts';
 import { formatSize, maxBytes } from '../../../shared/input/limits.ts';
 import { readStreamUpTo } from '../../../shared/input/read-bytes.ts';
 import { didYouMean } from '../../../shared/text/nearest.ts';
@@ -61,11 +61,7 @@ export async function setSecret(store: SecretStore, input: SecretsInput, context
   const replaced = !(await store.create(name, value));
   if (replaced) {
     if (!input.replace && !(prompt && (await confirm(prompt, `${name} already exists. Replace it?`))))
-      throw new LockkeeperError({
-        code: 'USAGE',
-        message: `${name} already exists and was not changed.`,
-        hint: 'Add --replace to overwrite it.',
-      });
+      throw usageError(`${name} already exists and was not changed.`, 'Add --replace to overwrite it.');
     await store.update(name, value);
   }
   warnIfUnmaskable(context, name, value);
@@ -93,14 +89,12 @@ function qualifiedName({ secretName = '', env }: SecretsInput, { environment }: 
   if (!isPlanSecret(name)) {
     const message =
       'Name the secret as NAME or <environment>/NAME, without the installation’s prefix. NAME has only letters, digits and underscores.';
-    throw new LockkeeperError({
-      code: 'USAGE',
+    throw usageError(
       message,
-      hint: 'The value is read from a prompt or stdin. For GitHub and Slack, use `lockkeeper setup`.',
-    });
+      'The value is read from a prompt or stdin. For GitHub and Slack, use `lockkeeper setup`.',
+    );
   }
-  if (env !== undefined && !name.startsWith(`${env}/`))
-    throw new LockkeeperError({ code: 'USAGE', message: `${name} conflicts with --env ${env}.` });
+  if (env !== undefined && !name.startsWith(`${env}/`)) throw usageError(`${name} conflicts with --env ${env}.`);
   return name;
 }
 
@@ -113,17 +107,12 @@ async function readPipedValue({ stdin, signal }: Context): Promise<string> {
   // Ctrl-C also stops the command that feeds the pipe, which may leave half a value.
   if (signal.aborted) throw new Interrupted(undefined, 'Nothing was stored.');
   if (bytes.length > maxBytes.secretValue + wrappingBytes)
-    throw new LockkeeperError({
-      code: 'USAGE',
-      message: `The value is larger than ${formatSize(maxBytes.secretValue)}.`,
-      hint: 'Nothing was stored. Check what you pipe to the command.',
-    });
+    throw usageError(
+      `The value is larger than ${formatSize(maxBytes.secretValue)}.`,
+      'Nothing was stored. Check what you pipe to the command.',
+    );
   // ASCII text in UTF-16 is valid UTF-8 with NUL bytes, which no header or environment variable can hold.
   if (!isUtf8(bytes) || bytes.includes(0))
-    throw new LockkeeperError({
-      code: 'USAGE',
-      message: 'The value is not UTF-8 text.',
-      hint: 'Encode it first, for example with base64.',
-    });
+    throw usageError('The value is not UTF-8 text.', 'Encode it first, for example with base64.');
   return new TextDecoder().decode(bytes).replace(/^([^\n]*?)\r?\n$/, '$1');
 }

@@ -1,5 +1,5 @@
 import { spawn } from 'node:child_process';
-import { LockkeeperError } from '../../../shared/errors/error.ts';
+import { usageError } from '../../../shared/errors/error.ts';
 import { awsClientSettings } from '../backends/remote/outputs.ts';
 import type { Context } from '../model/context.ts';
 import type { CommandResult } from '../model/result.ts';
@@ -14,7 +14,7 @@ import { readSuppliedSecrets } from '../setup/session/supplied-secrets.ts';
 /** Installs, updates or removes Lockkeeper in the caller's AWS account. With `--sim`, rehearses this on MiniStack. */
 export async function setupCommand(input: SetupInput, context: Context): Promise<CommandResult> {
   if (input.remove) return remove(input, context);
-  if (input.deleteData) throw new LockkeeperError({ code: 'USAGE', message: '--delete-data needs --remove.' });
+  if (input.deleteData) throw usageError('--delete-data needs --remove.');
   if (input.sim) return (await import('../setup/trial/trial.ts')).runTrial(input, context);
   const installation = await selectInstallation(input, context.cwd);
   const supplied = readSuppliedSecrets(input, context);
@@ -43,7 +43,7 @@ async function remove(input: SetupInput, context: Context): Promise<CommandResul
   // These flags could be taken to limit what is removed.
   if ((env ?? pr ?? branch ?? repositories ?? secretsPrefix ?? revertDrift) !== undefined) {
     const hint = 'Leave out --env, --pr, --branch, --repositories, --secrets-prefix and --revert-drift.';
-    throw new LockkeeperError({ code: 'USAGE', message: '--remove removes the whole installation.', hint });
+    throw usageError('--remove removes the whole installation.', hint);
   }
   const installation = await selectInstallation(input, context.cwd);
   const session = {

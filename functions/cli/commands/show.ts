@@ -22,8 +22,7 @@ import { freezeRows } from '../output/freeze-list.ts';
 import type { HintFlags } from '../output/next-command.ts';
 import { showPlan } from '../queries/plans.ts';
 import { listActiveRuns } from '../runs/poll-run.ts';
-import type { CommandContext, CommandHandler } from './command.ts';
-import { readCommand } from './command.ts';
+import { type CommandContext, type CommandHandler, readCommand } from './command.ts';
 import { forEachPlan, plansToRead } from './each-plan.ts';
 import { listApprovals, listedRun, runRows, waitingRows } from './runs.ts';
 

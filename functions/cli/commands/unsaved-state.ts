@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import { gunzipSync } from 'node:zlib';
-import { LockkeeperError } from '../../../shared/errors/error.ts';
+import { LockkeeperError, usageError } from '../../../shared/errors/error.ts';
 import { createFile, writeError } from '../../../shared/platform/write-file.ts';
 import { findRun } from '../../../shared/store/runs/find-run.ts';
 import { findUnsavedState } from '../../../shared/store/tool-jobs/unsaved-state.ts';
@@ -8,8 +8,7 @@ import type { Input } from '../model/input.ts';
 import type { CommandResult } from '../model/result.ts';
 import { readEncrypted } from '../output/tool-text.ts';
 import type { View } from '../queries/view.ts';
-import type { CommandHandler } from './command.ts';
-import { readCommand } from './command.ts';
+import { type CommandHandler, readCommand } from './command.ts';
 
 export const unsavedStateCommand: CommandHandler<Input<'run' | 'other' | 'output'>> = (input, context) =>
   readCommand<typeof input>(unsavedState)({ ...input, output: resolve(context.cwd, input.output) }, context);
@@ -49,6 +48,6 @@ function writeNew(file: string, bytes: Uint8Array): void {
   } catch (error) {
     const hint = 'Name another file with --output.';
     if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw writeError(file, error, hint);
-    throw new LockkeeperError({ code: 'USAGE', message: `${file} already exists, and was not overwritten.`, hint });
+    throw usageError(`${file} already exists, and was not overwritten.`, hint);
   }
 }

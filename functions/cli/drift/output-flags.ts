@@ -1,6 +1,6 @@
 import { accessSync, constants, statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
-import { LockkeeperError } from '../../../shared/errors/error.ts';
+import { type LockkeeperError, usageError } from '../../../shared/errors/error.ts';
 import { writeError } from '../../../shared/platform/write-file.ts';
 import type { DriftInput } from '../model/input.ts';
 
@@ -14,12 +14,7 @@ export function checkOutputFlags(
     text ? '--text' : '',
     json ? '--json' : '',
   ].filter((flag) => flag !== '');
-  if (named.length > 1)
-    throw new LockkeeperError({
-      code: 'USAGE',
-      message: `${named.join(' and ')} cannot be combined.`,
-      hint: 'Choose one output format.',
-    });
+  if (named.length > 1) throw usageError(`${named.join(' and ')} cannot be combined.`, 'Choose one output format.');
   if (output !== undefined) assertWritable(resolve(cwd, output), output);
 }
 

@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
 import { parse, YAMLError } from 'yaml';
 import { z } from 'zod';
-import { LockkeeperError } from '../../../shared/errors/error.ts';
+import { type LockkeeperError, usageError } from '../../../shared/errors/error.ts';
 import { stackTools } from '../../../shared/iac/stack-tools.ts';
 import { versionFault } from '../../../shared/iac/values/version.ts';
 import { maxBytes } from '../../../shared/input/limits.ts';
@@ -90,11 +90,7 @@ function configOf(file: string, text: string): Config {
 }
 
 const refusal = (message: string): LockkeeperError =>
-  new LockkeeperError({
-    code: 'USAGE',
-    message,
-    hint: 'Nothing was written. Fix or move the file, then run `lockkeeper init` again.',
-  });
+  usageError(message, 'Nothing was written. Fix or move the file, then run `lockkeeper init` again.');
 
 /** One project per folder that `dir` matches. */
 function expanded({ start, folders }: RepositoryFiles, project: Project): Project[] {

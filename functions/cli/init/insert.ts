@@ -1,5 +1,5 @@
 import { isMap, isSeq, parseDocument, type YAMLSeq } from 'yaml';
-import { LockkeeperError } from '../../../shared/errors/error.ts';
+import { type LockkeeperError, usageError } from '../../../shared/errors/error.ts';
 import { blockLines, flowText, type NewLine } from './line-text.ts';
 
 /**
@@ -68,8 +68,7 @@ function endOfItem(text: string, at: number): number {
 }
 
 const cannotAdd = (lines: readonly NewLine[]): LockkeeperError =>
-  new LockkeeperError({
-    code: 'USAGE',
-    message: 'Cannot append lines to `changes` in its current form.',
-    hint: `Write it as a plain list, or add these manually: ${lines.map(flowText).join(' ')}`,
-  });
+  usageError(
+    'Cannot append lines to `changes` in its current form.',
+    `Write it as a plain list, or add these manually: ${lines.map(flowText).join(' ')}`,
+  );

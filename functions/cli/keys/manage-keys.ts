@@ -1,5 +1,5 @@
 /** Each change writes one secret at a time. Every state in between is valid, so an interrupted command can be repeated. */
-import { LockkeeperError } from '../../../shared/errors/error.ts';
+import { LockkeeperError, usageError } from '../../../shared/errors/error.ts';
 import { listed } from '../../../shared/text/quoted.ts';
 import { formatKeySecret, newKey } from '../backends/key-secret.ts';
 import type { KeyStore } from './key-store.ts';
@@ -40,11 +40,7 @@ export async function retireKeys(store: KeyStore, force: boolean): Promise<boole
   if (behind.length > 0 && !force) {
     const hint =
       'Apply each of these scopes, prune or forget lines that left the plan, and let the runs finish. See docs/guides/keys.md.';
-    throw new LockkeeperError({
-      code: 'USAGE',
-      message: `Nothing was retired. A previous key is still needed by ${listBehind(behind)}.`,
-      hint,
-    });
+    throw usageError(`Nothing was retired. A previous key is still needed by ${listBehind(behind)}.`, hint);
   }
   const rotated = keys.filter(({ previous }) => previous.length > 0);
   for (const { use, secret, previous } of rotated)

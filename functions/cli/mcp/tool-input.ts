@@ -1,6 +1,6 @@
 import { existsSync, realpathSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
-import { LockkeeperError } from '../../../shared/errors/error.ts';
+import { usageError } from '../../../shared/errors/error.ts';
 import { planSpellings } from '../../../shared/plan/plan-path.ts';
 import { listed } from '../../../shared/text/quoted.ts';
 import type { Input, Invocation, Selector } from '../model/input.ts';
@@ -19,7 +19,7 @@ export function buildToolInput(
   const fixed = fixedSelectors(launch);
   const conflict = fixed.find((field) => given[field] !== undefined && given[field] !== launch[field]);
   if (conflict)
-    throw usage(
+    throw usageError(
       `\`${conflict}\` is fixed by the flags that this server was started with.`,
       'Omit it, or ask a person to reconfigure the server.',
     );
@@ -40,7 +40,7 @@ function parseArguments(tool: ToolName, raw: Readonly<Record<string, unknown>>):
   ];
   if (issues.length === 0) return data as ToolArguments;
   const names = Object.keys(input.shape);
-  throw usage(
+  throw usageError(
     `Invalid arguments for ${tool}. ${issues.join('; ')}.`,
     `This tool takes ${names.length === 0 ? 'no arguments' : listed(names)}.`,
   );
@@ -61,7 +61,7 @@ function pathInProject(cwd: string, path: string): string {
   const file = resolve(cwd, path);
   const real = relative(realpathSync(cwd), followLinks(file));
   if (real.split(sep)[0] === '..' || isAbsolute(real))
-    throw usage(`${path} is outside the project folder.`, `Use a plan file inside ${cwd}.`);
+    throw usageError(`${path} is outside the project folder.`, `Use a plan file inside ${cwd}.`);
   return relative(cwd, file);
 }
 
@@ -70,5 +70,3 @@ const followLinks = (path: string): string => {
   if (existsSync(path)) return realpathSync(path);
   return dirname(path) === path ? path : join(followLinks(dirname(path)), basename(path));
 };
-
-const usage = (message: string, hint: string): LockkeeperError => new LockkeeperError({ code: 'USAGE', message, hint });

@@ -1,6 +1,6 @@
 import type { LineCommandRequest } from '../../../events/line-command.ts';
 import type { Engine, Read } from '../../../shared/drift/format/record.ts';
-import { LockkeeperError } from '../../../shared/errors/error.ts';
+import { usageError } from '../../../shared/errors/error.ts';
 import type { RunOptions } from '../../../shared/model/run/run-request.ts';
 import type { SetupFlags } from './setup-flags.ts';
 
@@ -121,36 +121,22 @@ export function ledgerOptions({
   if (command === 'recover') return yes ? { confirmed: true } : {};
   if (command !== 'prune' && command !== 'forget' && command !== 'move') return {};
   if (line !== undefined && all)
-    throw new LockkeeperError({
-      code: 'USAGE',
-      message: 'A line and --all cannot be combined.',
-      hint:
-        command === 'prune' ? 'Run `lockkeeper prune <line>` or `lockkeeper prune --all`.' : 'Remove one of the two.',
-    });
+    throw usageError(
+      'A line and --all cannot be combined.',
+      command === 'prune' ? 'Run `lockkeeper prune <line>` or `lockkeeper prune --all`.' : 'Remove one of the two.',
+    );
   if (line !== undefined || all)
     return { ...(line === undefined ? {} : { only: line }), ...(orphans && { orphans }), confirmed: true };
   if (command === 'prune') return {};
-  throw new LockkeeperError({
-    code: 'USAGE',
-    message: `Name the line to ${command}, or pass --all.`,
-    hint: 'Run `lockkeeper show` to list the lines.',
-  });
+  throw usageError(`Name the line to ${command}, or pass --all.`, 'Run `lockkeeper show` to list the lines.');
 }
 
 /** Where `move` transfers to. @throws LockkeeperError USAGE */
 export function moveTarget({ line, to, as }: Pick<Invocation, 'line' | 'to' | 'as'>): Pick<Invocation, 'to' | 'as'> {
   if (as !== undefined && line === undefined)
-    throw new LockkeeperError({
-      code: 'USAGE',
-      message: '--as renames one line and cannot be combined with --all.',
-      hint: 'Name the line, or remove --as.',
-    });
+    throw usageError('--as renames one line and cannot be combined with --all.', 'Name the line, or remove --as.');
   if (to === '' || as === '')
-    throw new LockkeeperError({
-      code: 'USAGE',
-      message: `${to === '' ? '--to' : '--as'} is empty.`,
-      hint: 'Run `lockkeeper move --help`.',
-    });
+    throw usageError(`${to === '' ? '--to' : '--as'} is empty.`, 'Run `lockkeeper move --help`.');
   return { ...(to === undefined ? {} : { to }), ...(as === undefined ? {} : { as }) };
 }
 

@@ -10,8 +10,7 @@ import {
   stateFlags,
 } from '../../../shared/model/run/complete-commands.ts';
 import type { RunReport } from '../../../shared/model/run/report.ts';
-import type { Run } from '../../../shared/model/run/run.ts';
-import { isDashboardRun } from '../../../shared/model/run/run.ts';
+import { isDashboardRun, type Run } from '../../../shared/model/run/run.ts';
 import { completeProblem, completeReport, contextOfReport } from '../../../shared/render/text/complete-report.ts';
 import type { Invocation } from '../model/input.ts';
 import type { Envelope } from './envelope.ts';

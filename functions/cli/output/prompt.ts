@@ -1,5 +1,5 @@
 import { createInterface } from 'node:readline';
-import { LockkeeperError } from '../../../shared/errors/error.ts';
+import { type LockkeeperError, usageError } from '../../../shared/errors/error.ts';
 import type { Context } from '../model/context.ts';
 import { Interrupted } from '../model/interrupted.ts';
 
@@ -42,11 +42,7 @@ export function createPrompt(
 }
 
 const severalLines = (): LockkeeperError =>
-  new LockkeeperError({
-    code: 'USAGE',
-    message: 'The input has several lines and was not used.',
-    hint: 'Pipe such a value to `lockkeeper secrets set <name>`.',
-  });
+  usageError('The input has several lines and was not used.', 'Pipe such a value to `lockkeeper secrets set <name>`.');
 
 /** Asks a question whose default is no. */
 export const confirm = async (prompt: Prompt, question: string): Promise<boolean> =>

@@ -1,4 +1,4 @@
-import { LockkeeperError } from '../../../shared/errors/error.ts';
+import { LockkeeperError, usageError } from '../../../shared/errors/error.ts';
 import { findRun } from '../../../shared/store/runs/find-run.ts';
 import { readRunLine } from '../../../shared/store/runs/run-store.ts';
 import type { CommandResult } from '../model/result.ts';
@@ -11,8 +11,7 @@ import type { View } from './view.ts';
  * @throws LockkeeperError NOT_FOUND, USAGE, SEAL_UNREADABLE
  */
 export async function toolOutput({ store, repository, run: wanted, other: line }: View): Promise<CommandResult> {
-  if (wanted === undefined || line === undefined)
-    throw new LockkeeperError({ code: 'USAGE', message: 'A run id and a line id are required.' });
+  if (wanted === undefined || line === undefined) throw usageError('A run id and a line id are required.');
   const run = await findRun(store, repository.id, wanted);
   const found = await readRunLine(store.table, run.id, line);
   const stored = [found?.result?.stack, found?.applied?.stack].find((stack) => stack?.toolOutput ?? stack?.diff);

@@ -1,5 +1,4 @@
-import type { RunWithRequest } from '../../../shared/model/run/run.ts';
-import { type Run } from '../../../shared/model/run/run.ts';
+import type { Run, RunWithRequest } from '../../../shared/model/run/run.ts';
 import { readDecisions } from '../../../shared/store/approvals/decision.ts';
 import { listPendingApprovals } from '../../../shared/store/approvals/find-request.ts';
 import { findActiveFreeze } from '../../../shared/store/freezes/active-freeze.ts';

@@ -6,11 +6,9 @@ import { isLive, readLease } from '../../../shared/store/lease/lease.ts';
 import { isoTime } from '../../../shared/time/timestamps.ts';
 import type { Invocation } from '../model/input.ts';
 import type { RecoverableSession, Store } from '../model/session.ts';
-import type { PollOptions } from './poll-run.ts';
-import { defaultWaitSeconds } from './poll-run.ts';
+import { defaultWaitSeconds, type PollOptions } from './poll-run.ts';
 import { loadRunReport } from './run-report.ts';
-import type { EventWaitOptions, EventWaitResult } from './wait-for-events.ts';
-import { waitForEvents } from './wait-for-events.ts';
+import { type EventWaitOptions, type EventWaitResult, waitForEvents } from './wait-for-events.ts';
 
 export interface RunOutcome {
   readonly report: RunReport;

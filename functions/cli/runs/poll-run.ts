@@ -1,8 +1,7 @@
 import { setTimeout } from 'node:timers/promises';
 import { isPlanLine } from '../../../shared/engine/redeploy/line-results.ts';
 import { LockkeeperError } from '../../../shared/errors/error.ts';
-import type { RunWithRequest } from '../../../shared/model/run/run.ts';
-import { isCancelled, type Run } from '../../../shared/model/run/run.ts';
+import { isCancelled, type Run, type RunWithRequest } from '../../../shared/model/run/run.ts';
 import { parseRun } from '../../../shared/model/run/run-codec.ts';
 import { isRemoval } from '../../../shared/model/run/run-kind.ts';
 import type { RunLine } from '../../../shared/model/run/run-line.ts';

@@ -5,7 +5,7 @@ import {
   paginateListSecrets,
   type SecretsManagerClient,
 } from '@aws-sdk/client-secrets-manager';
-import { LockkeeperError } from '../../../shared/errors/error.ts';
+import { LockkeeperError, usageError } from '../../../shared/errors/error.ts';
 import { exceptionName } from '../../../shared/platform/aws/aws-errors.ts';
 import { minSecretLength } from '../../../shared/redact/forms.ts';
 import type { Redactor } from '../../../shared/redact/redactor.ts';
@@ -28,10 +28,9 @@ const MAX_BYTES = 65_536;
 export function createSecretStore(client: SecretsManagerClient, prefix: string, redactor: Redactor): SecretStore {
   const checked = (name: string, value: string): string => {
     if (value.trim() === '' || Buffer.byteLength(value) > MAX_BYTES)
-      throw new LockkeeperError({
-        code: 'USAGE',
-        message: `The value of ${name} is ${value.trim() === '' ? 'empty' : 'larger than 64 KiB'}. Nothing was stored.`,
-      });
+      throw usageError(
+        `The value of ${name} is ${value.trim() === '' ? 'empty' : 'larger than 64 KiB'}. Nothing was stored.`,
+      );
     redactor.register(value, name);
     return value;
   };

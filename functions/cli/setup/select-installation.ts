@@ -1,5 +1,5 @@
 import { checkSetting, defaultInstallation } from '../../../infra/constructs/settings.ts';
-import { LockkeeperError } from '../../../shared/errors/error.ts';
+import { usageError } from '../../../shared/errors/error.ts';
 import { checkTarget } from '../backends/check-target.ts';
 import { configuredInstallation } from '../checkout/configured-installation.ts';
 import type { Target } from '../model/input.ts';
@@ -8,11 +8,7 @@ import type { Target } from '../model/input.ts';
 export async function selectInstallation(target: Target, cwd: string): Promise<string> {
   if (target.sim || target.local) {
     const message = `This command works on an installation in AWS and does not accept ${target.sim ? '--sim' : '--local'}.`;
-    throw new LockkeeperError({
-      code: 'USAGE',
-      message,
-      hint: 'Local runs need no setup and read secrets from environment variables.',
-    });
+    throw usageError(message, 'Local runs need no setup and read secrets from environment variables.');
   }
   const installation = checkSetting(
     'installation',

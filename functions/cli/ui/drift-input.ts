@@ -2,7 +2,7 @@ import { constants, createReadStream, openSync } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import { Socket } from 'node:net';
 import { basename, resolve } from 'node:path';
-import { LockkeeperError } from '../../../shared/errors/error.ts';
+import { usageError } from '../../../shared/errors/error.ts';
 import { readStreamUpTo } from '../../../shared/input/read-bytes.ts';
 import { maxInputBytes } from '../../../shared/json/input-bytes.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
@@ -40,11 +40,7 @@ export async function openDriftInput(
 
 function requirePipe(stream: (NodeJS.ReadableStream & { isTTY?: boolean }) | undefined): NodeJS.ReadableStream {
   if (stream && !stream.isTTY) return stream;
-  throw new LockkeeperError({
-    code: 'USAGE',
-    message: 'Nothing is piped to stdin.',
-    hint: 'Pipe a drift document or stream to this command, or name a file.',
-  });
+  throw usageError('Nothing is piped to stdin.', 'Pipe a drift document or stream to this command, or name a file.');
 }
 
 /** A pipe can be read only once, so its bytes are kept. Reading stops just past the size that the parser refuses. */
@@ -69,10 +65,6 @@ function followPipe(name: string, stream: NodeJS.ReadableStream): DriftInput {
 
 function throwUnreadable(path: string): (error: NodeJS.ErrnoException) => never {
   return ({ code }) => {
-    throw new LockkeeperError({
-      code: 'USAGE',
-      message: `${quoted(path)} cannot be read: ${code}.`,
-      hint: driftFileHint,
-    });
+    throw usageError(`${quoted(path)} cannot be read: ${code}.`, driftFileHint);
   };
 }

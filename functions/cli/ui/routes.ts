@@ -1,4 +1,4 @@
-import { LockkeeperError, problemOf } from '../../../shared/errors/error.ts';
+import { LockkeeperError, problemOf, usageError } from '../../../shared/errors/error.ts';
 import type { RunReport } from '../../../shared/model/run/report.ts';
 import { systemClock } from '../../../shared/platform/clock.ts';
 import { outcomeOf } from '../../../shared/render/text/outcome.ts';
@@ -90,20 +90,12 @@ function withHintFlags(handler: Handler<unknown>, flags: HintFlags): Handler<unk
 function required(query: URLSearchParams, name: string): string {
   const value = query.get(name);
   if (value) return value;
-  throw new LockkeeperError({
-    code: 'USAGE',
-    message: `The address has no ${name}.`,
-    hint: 'Check that the link is complete.',
-  });
+  throw usageError(`The address has no ${name}.`, 'Check that the link is complete.');
 }
 
 function requireFile({ file }: UiSource): DriftInput {
   if (file) return file;
-  throw new LockkeeperError({
-    code: 'USAGE',
-    message: 'The console was started without a drift file.',
-    hint: driftFileHint,
-  });
+  throw usageError('The console was started without a drift file.', driftFileHint);
 }
 
 function sessionView({ flags, file }: UiSource): SessionView {
@@ -118,12 +110,7 @@ function sessionView({ flags, file }: UiSource): SessionView {
 }
 
 async function decide(source: UiSource, verdict: VerdictCommand, digest: string): Promise<Badge> {
-  if (!/^[0-9a-f]{64}$/.test(digest))
-    throw new LockkeeperError({
-      code: 'USAGE',
-      message: 'A decision needs the full plan digest.',
-      hint: 'Reload the page.',
-    });
+  if (!/^[0-9a-f]{64}$/.test(digest)) throw usageError('A decision needs the full plan digest.', 'Reload the page.');
   const report = await source.decide(verdict, digest);
   const isReplanned = report.status === 'awaiting' && report.question?.digest !== digest;
   const text = isReplanned

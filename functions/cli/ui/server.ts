@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { createServer, type IncomingMessage, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
-import { LockkeeperError, problemOf } from '../../../shared/errors/error.ts';
+import { LockkeeperError, problemOf, usageError } from '../../../shared/errors/error.ts';
 import { formatSize, maxBytes } from '../../../shared/input/limits.ts';
 import { exemptFields } from '../../../shared/redact/exempt-fields.ts';
 import type { Redactor } from '../../../shared/redact/redactor.ts';
@@ -139,11 +139,10 @@ async function readBody(request: AsyncIterable<Buffer>): Promise<Buffer> {
     if (room >= 0) chunks.push(chunk);
   }
   if (room >= 0) return Buffer.concat(chunks);
-  throw new LockkeeperError({
-    code: 'USAGE',
-    message: `The file is larger than ${formatSize(maxBytes.consoleRequest)}.`,
-    hint: 'Open it with `lockkeeper ui <file>`.',
-  });
+  throw usageError(
+    `The file is larger than ${formatSize(maxBytes.consoleRequest)}.`,
+    'Open it with `lockkeeper ui <file>`.',
+  );
 }
 
 function refusal(status: number, message: string): Reply {

@@ -1,6 +1,5 @@
 import { mark, pullOf } from '../actions/pull-requests.ts';
-import type { Chapter } from '../context/chapter.ts';
-import { check } from '../context/chapter.ts';
+import { type Chapter, check } from '../context/chapter.ts';
 import { untilIdle } from '../context/context.ts';
 
 export const again: Chapter = {

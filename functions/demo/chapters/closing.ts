@@ -1,7 +1,6 @@
 import { demo } from '../../../infra/simulator/seed.ts';
 import { branchNames, commentOf, ledgerOf, redirects, reportOf, runOf, variablesOf } from '../actions/pull-requests.ts';
-import type { Chapter, Page } from '../context/chapter.ts';
-import { check } from '../context/chapter.ts';
+import { type Chapter, check, type Page } from '../context/chapter.ts';
 import type { DemoContext, Pull } from '../context/context.ts';
 
 export const closing: Chapter = {

@@ -14,8 +14,7 @@ import {
   untilHeld,
   writesSince,
 } from '../actions/pull-requests.ts';
-import type { Chapter } from '../context/chapter.ts';
-import { check } from '../context/chapter.ts';
+import { type Chapter, check } from '../context/chapter.ts';
 import { type DemoContext, untilIdle } from '../context/context.ts';
 import type { Invocation } from '../context/journal.ts';
 import { until } from '../harness/until.ts';

@@ -2,8 +2,7 @@ import { dashboardOf, scheduledScan, selectCheckbox } from '../actions/dashboard
 import { driftPolicy } from '../actions/plans.ts';
 import { productionVariables, pushToMain } from '../actions/production.ts';
 import { mark, reportOf, runOf, short, writesSince } from '../actions/pull-requests.ts';
-import type { Chapter } from '../context/chapter.ts';
-import { check } from '../context/chapter.ts';
+import { type Chapter, check } from '../context/chapter.ts';
 
 export const drift: Chapter = {
   name: 'drift',

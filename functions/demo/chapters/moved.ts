@@ -9,8 +9,7 @@ import {
   untilApprovalRequested,
 } from '../actions/production.ts';
 import { checksOf, mark, push, redirects, reportOf, runOf, short, writesSince } from '../actions/pull-requests.ts';
-import type { Chapter } from '../context/chapter.ts';
-import { check } from '../context/chapter.ts';
+import { type Chapter, check } from '../context/chapter.ts';
 import { untilIdle } from '../context/context.ts';
 
 export const moved: Chapter = {

@@ -11,8 +11,7 @@ import {
   variablesOf,
   writesSince,
 } from '../actions/pull-requests.ts';
-import type { Chapter } from '../context/chapter.ts';
-import { check } from '../context/chapter.ts';
+import { type Chapter, check } from '../context/chapter.ts';
 
 export const neighbour: Chapter = {
   name: 'neighbour',

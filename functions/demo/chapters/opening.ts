@@ -16,8 +16,7 @@ import {
   variablesOf,
   writesSince,
 } from '../actions/pull-requests.ts';
-import type { Chapter } from '../context/chapter.ts';
-import { check } from '../context/chapter.ts';
+import { type Chapter, check } from '../context/chapter.ts';
 
 export const opening: Chapter = {
   name: 'opening',

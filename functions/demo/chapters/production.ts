@@ -19,8 +19,7 @@ import {
   short,
   writesSince,
 } from '../actions/pull-requests.ts';
-import type { Chapter } from '../context/chapter.ts';
-import { check } from '../context/chapter.ts';
+import { type Chapter, check } from '../context/chapter.ts';
 import { untilIdle } from '../context/context.ts';
 import { newestCard } from '../harness/slack.ts';
 import { cardLines, commentLines } from '../output/excerpts.ts';

@@ -2,8 +2,7 @@ import { redacted } from '../../../shared/redact/redactor.ts';
 import { leaksIn } from '../actions/leaks.ts';
 import { searchPlan } from '../actions/plans.ts';
 import { branchNames, checksOf, commentOf, push, reportOf, runOf, variablesOf } from '../actions/pull-requests.ts';
-import type { Chapter } from '../context/chapter.ts';
-import { check } from '../context/chapter.ts';
+import { type Chapter, check } from '../context/chapter.ts';
 import { canaries } from '../harness/harness.ts';
 
 export const refusal: Chapter = {

@@ -2,8 +2,7 @@ import { approveByCli } from '../actions/approvals.ts';
 import { withReports } from '../actions/plans.ts';
 import { pushToMain, untilApprovalRequested } from '../actions/production.ts';
 import { branchNames, push, reportOf, runOf } from '../actions/pull-requests.ts';
-import type { Chapter } from '../context/chapter.ts';
-import { check } from '../context/chapter.ts';
+import { type Chapter, check } from '../context/chapter.ts';
 
 export const sharing: Chapter = {
   name: 'sharing',

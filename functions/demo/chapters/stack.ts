@@ -4,8 +4,7 @@ import { stackPlan, stackPolicy } from '../actions/plans.ts';
 import { digestOf, productionVariables, pushToMain, untilApprovalRequested } from '../actions/production.ts';
 import { mark, reportOf, runOf, short, statuses, writesSince } from '../actions/pull-requests.ts';
 import { applyByHand, installedTool, shopRoot } from '../actions/stack-tool.ts';
-import type { Chapter } from '../context/chapter.ts';
-import { check } from '../context/chapter.ts';
+import { type Chapter, check } from '../context/chapter.ts';
 
 export const stack: Chapter = {
   name: 'stack',

@@ -16,8 +16,7 @@ import {
   untilHeld,
   writesSince,
 } from '../actions/pull-requests.ts';
-import type { Chapter, Page } from '../context/chapter.ts';
-import { check } from '../context/chapter.ts';
+import { type Chapter, check, type Page } from '../context/chapter.ts';
 import { type DemoContext, type Pull, untilIdle } from '../context/context.ts';
 import { type Invocation, isAlive } from '../context/journal.ts';
 import { until, untilWaiting } from '../harness/until.ts';

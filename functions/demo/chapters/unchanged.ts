@@ -10,8 +10,7 @@ import {
   statuses,
   writesSince,
 } from '../actions/pull-requests.ts';
-import type { Chapter } from '../context/chapter.ts';
-import { check } from '../context/chapter.ts';
+import { type Chapter, check } from '../context/chapter.ts';
 
 export const unchanged: Chapter = {
   name: 'unchanged',

@@ -1,4 +1,5 @@
 import pc from 'picocolors';
+import { secondsUntil } from '../../../shared/time/timestamps.ts';
 import type { Screen } from './printer.ts';
 
 const width = 30;
@@ -22,7 +23,7 @@ export async function progressBar<T>(
   const draw = () => {
     const gone = performance.now() - started;
     const full = Math.min(width, Math.round((gone / expected) * width));
-    const left = Math.max(0, Math.ceil((expected - gone) / 1000));
+    const left = Math.max(0, secondsUntil(expected, gone));
     print(
       `${clearLine}      ${paint.cyan('█'.repeat(full))}${paint.dim('░'.repeat(width - full))} ${String(left).padStart(2)} s ${what}`,
     );

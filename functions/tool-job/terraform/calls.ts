@@ -3,8 +3,7 @@ import { showArgs, statePullArgs, terraformEnvironment } from '../../../shared/i
 import { parseStateVersion } from '../../../shared/iac/terraform/state-version.ts';
 import { withEarlyVariables } from '../../../shared/iac/terraform/variables.ts';
 import type { StateVersion, ToolFailureCause } from '../../../shared/model/iac/tool-work.ts';
-import type { ToolCall, ToolExit } from '../process/run-tool.ts';
-import { isSuccess } from '../process/run-tool.ts';
+import { isSuccess, type ToolCall, type ToolExit } from '../process/run-tool.ts';
 import type { StackContext } from '../stack/driver.ts';
 import { callFailed, collectEvents, type StreamResult } from './call-result.ts';
 import { type PlanDocument, readState, type StateDocument } from './documents.ts';

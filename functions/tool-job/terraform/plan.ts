@@ -8,12 +8,10 @@ import { ToolFailed } from '../diagnostics/tool-failed.ts';
 import { isSuccess } from '../process/run-tool.ts';
 import type { StackContext } from '../stack/driver.ts';
 import { rejectMissingOutputs } from '../stack/validate.ts';
-import type { StreamResult } from './call-result.ts';
-import { callFailed } from './call-result.ts';
+import { callFailed, type StreamResult } from './call-result.ts';
 import type { Calls } from './calls.ts';
 import { warnOfFailedChecks } from './checks.ts';
-import type { PlanDocument } from './documents.ts';
-import { diffOf, readPlan } from './documents.ts';
+import { diffOf, type PlanDocument, readPlan } from './documents.ts';
 import type { SavePlan } from './saved-plan.ts';
 import { variableFiles } from './variable-files.ts';
 

@@ -1,21 +1,18 @@
 import { readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Backend } from '../../../shared/iac/terraform/backend.ts';
-import { isHcp, missingLockSetting } from '../../../shared/iac/terraform/backend.ts';
+import { type Backend, isHcp, missingLockSetting } from '../../../shared/iac/terraform/backend.ts';
 import { initArgs, terraformEnvironment, versionArgs, versionIn } from '../../../shared/iac/terraform/commands.ts';
 import { isConfigurationFile } from '../../../shared/iac/terraform/declarations.ts';
 import { optionalText } from '../../../shared/platform/terraform-files.ts';
 import { ToolFailed } from '../diagnostics/tool-failed.ts';
-import type { ToolExit } from '../process/run-tool.ts';
-import { isSuccess } from '../process/run-tool.ts';
+import { isSuccess, type ToolExit } from '../process/run-tool.ts';
 import type { StackContext } from '../stack/driver.ts';
 import { validateVersion } from '../stack/validate.ts';
 import { callFailed } from './call-result.ts';
 import type { CallOptions, Calls } from './calls.ts';
 import { requireDurableState } from './durable-state.ts';
 import { lineFile, privateJson } from './variable-files.ts';
-import type { WorkspaceStatus } from './workspace.ts';
-import { noWorkspace, openWorkspace, workspaceOf } from './workspace.ts';
+import { noWorkspace, openWorkspace, type WorkspaceStatus, workspaceOf } from './workspace.ts';
 
 /** @throws ToolFailed `tool-missing`, `tool-too-old`, `wrong-version` */
 export async function detectVersion(job: StackContext): Promise<string> {

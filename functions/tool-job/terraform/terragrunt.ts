@@ -8,8 +8,7 @@ import {
   unitIn,
 } from '../../../shared/iac/terraform/terragrunt.ts';
 import { ToolFailed } from '../diagnostics/tool-failed.ts';
-import type { RunTool, ToolExit } from '../process/run-tool.ts';
-import { isSuccess } from '../process/run-tool.ts';
+import { isSuccess, type RunTool, type ToolExit } from '../process/run-tool.ts';
 import type { PlanToApply, StackContext, StackDriver } from '../stack/driver.ts';
 import { validateVersion } from '../stack/validate.ts';
 import { callFailed } from './call-result.ts';

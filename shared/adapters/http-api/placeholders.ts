@@ -1,7 +1,6 @@
 import { LockkeeperError } from '../../errors/error.ts';
 import type { Scalar } from '../../model/config/plan.ts';
-import type { ResolvedParams, Value } from '../../model/op/value.ts';
-import { isValue } from '../../model/op/value.ts';
+import { isValue, type ResolvedParams, type Value } from '../../model/op/value.ts';
 import { invalid, keyText } from '../params/param.ts';
 import { entriesAt } from '../params/value-tree.ts';
 

@@ -1,5 +1,5 @@
 /** Writes `v1` as chant's schema has it. That schema has fewer engines and reasons than ours, and requires each record's tool. */
-import { LockkeeperError } from '../../errors/error.ts';
+import { usageError } from '../../errors/error.ts';
 import { driftRecord } from './drift-record.ts';
 import type { ReadDocument } from './read-document.ts';
 import type { DriftRecord, Engine, Unobserved, UnobservedReason } from './record.ts';
@@ -17,11 +17,10 @@ export function chantDocument(document: ReadDocument, engine: Engine): ReadDocum
   if (
     records.length === 0 ? engine === 'lockkeeper' && !error : records.some((record) => record.engine === 'lockkeeper')
   )
-    throw new LockkeeperError({
-      code: 'USAGE',
-      message: 'chant’s schema has no engine for Lockkeeper’s own lines, so --format chant cannot describe this read.',
-      hint: 'Select a stack line with --member or --resource, or leave out --format.',
-    });
+    throw usageError(
+      'chant’s schema has no engine for Lockkeeper’s own lines, so --format chant cannot describe this read.',
+      'Select a stack line with --member or --resource, or leave out --format.',
+    );
   return { ...document, $schema: chantSchemaId, records: records.map(chantRecord) };
 }
 

@@ -1,7 +1,6 @@
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
 import type { HeldLease } from '../../model/ledger/held-lease.ts';
-import type { Identity } from '../../model/ledger/identity.ts';
-import { identityHash } from '../../model/ledger/identity.ts';
+import { type Identity, identityHash } from '../../model/ledger/identity.ts';
 import type { Fingerprint } from '../../secrets/fingerprint.ts';
 import { saveLedgerLine } from '../../store/ledger/ledger-line.ts';
 import type { Writer } from '../../table/write.ts';

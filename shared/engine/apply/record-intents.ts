@@ -1,7 +1,6 @@
 import { LockkeeperError } from '../../errors/error.ts';
 import { storedSize } from '../../model/ledger/codec.ts';
-import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
-import { isIntent } from '../../model/ledger/entry.ts';
+import { type Entry, isIntent, type LedgerLine } from '../../model/ledger/entry.ts';
 import { identityHash } from '../../model/ledger/identity.ts';
 import { withinSize, withoutRestoreState } from '../../model/ledger/previous-value.ts';
 import type { LiveResource } from '../../model/op/resource.ts';

@@ -1,10 +1,8 @@
 import { canonicalJson } from '../../json/canonical-json.ts';
-import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
-import { entryOf } from '../../model/ledger/entry.ts';
+import { type Entry, entryOf, type LedgerLine } from '../../model/ledger/entry.ts';
 import type { LiveResource } from '../../model/op/resource.ts';
 import { fingerprint } from '../../secrets/fingerprint.ts';
-import type { Claim, Holder } from '../../store/lease/claim.ts';
-import { isUser, saveClaim, takeClaim, withoutMark } from '../../store/lease/claim.ts';
+import { type Claim, type Holder, isUser, saveClaim, takeClaim, withoutMark } from '../../store/lease/claim.ts';
 import { holderLabel, isBeingWritten } from '../../store/lease/uses.ts';
 import { readRunLine } from '../../store/runs/run-store.ts';
 import type { ApplyContext, EvaluatedResource } from '../inspect/context.ts';

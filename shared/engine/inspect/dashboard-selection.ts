@@ -1,6 +1,5 @@
 import { resolveAddresses } from '../../model/approval/effect.ts';
-import type { Run } from '../../model/run/run.ts';
-import { isDashboardRun } from '../../model/run/run.ts';
+import { isDashboardRun, type Run } from '../../model/run/run.ts';
 import type { LineResult, RunLine } from '../../model/run/run-line.ts';
 import type { EvaluatedResource, InspectContext } from './context.ts';
 import { isRefusedForDrift } from './drift-acceptance.ts';

@@ -1,8 +1,14 @@
 /** Which resources a line declares, from its configuration alone. Reads neither the ledger nor the provider. */
 
 import { canonicalJson } from '../../json/canonical-json.ts';
-import type { ActiveLine, Params, PlanValue, ReleaseContext } from '../../model/config/plan.ts';
-import { isFrom, isKeep } from '../../model/config/plan.ts';
+import {
+  type ActiveLine,
+  isFrom,
+  isKeep,
+  type Params,
+  type PlanValue,
+  type ReleaseContext,
+} from '../../model/config/plan.ts';
 import { stackKey } from '../../model/iac/tool-work.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
 import type { Identity } from '../../model/ledger/identity.ts';

@@ -1,5 +1,4 @@
-import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
-import { entryOf, isIntent } from '../../model/ledger/entry.ts';
+import { type Entry, entryOf, isIntent, type LedgerLine } from '../../model/ledger/entry.ts';
 import type { Identity } from '../../model/ledger/identity.ts';
 import type { LineSpec } from '../../model/run/run-line.ts';
 import type { BasePorts, WorkerPorts } from '../../runtime/ports.ts';

@@ -1,5 +1,4 @@
-import type { Entry } from '../../model/ledger/entry.ts';
-import { entryOf } from '../../model/ledger/entry.ts';
+import { type Entry, entryOf } from '../../model/ledger/entry.ts';
 import type { Identity } from '../../model/ledger/identity.ts';
 import type { LiveResource, ResourceChange } from '../../model/op/resource.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';

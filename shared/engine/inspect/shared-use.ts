@@ -4,8 +4,7 @@ import type { Problem } from '../../errors/error.ts';
 import { entryOf } from '../../model/ledger/entry.ts';
 import { moveCommand } from '../../model/run/move-command.ts';
 import { runAddress } from '../../model/run/run-scope.ts';
-import type { Claim } from '../../store/lease/claim.ts';
-import { isUser } from '../../store/lease/claim.ts';
+import { type Claim, isUser } from '../../store/lease/claim.ts';
 import {
   handedEntry,
   holderLabel,

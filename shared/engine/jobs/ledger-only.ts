@@ -1,8 +1,7 @@
 /** The line jobs of `forget` and `move`. They change only the ledger, so they work without credentials, tools or the op itself. */
 
 import { sortEffects } from '../../model/approval/effect.ts';
-import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
-import { isOneTimeEntry } from '../../model/ledger/entry.ts';
+import { type Entry, isOneTimeEntry, type LedgerLine } from '../../model/ledger/entry.ts';
 import type { ShownChange } from '../../model/op/resource.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { JobOutcome, RunLine } from '../../model/run/run-line.ts';
@@ -14,8 +13,7 @@ import { enterLease } from '../../store/lease/lease.ts';
 import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { endAcceptance } from '../../store/overrides/acceptance.ts';
 import { pruneFilter } from '../../store/runs/undo.ts';
-import type { LedgerContext } from '../apply/intents.ts';
-import { replaceEntry } from '../apply/intents.ts';
+import { type LedgerContext, replaceEntry } from '../apply/intents.ts';
 import { asAdopted, releaseHold } from '../remove/release.ts';
 import { entryEffect } from '../remove/removal-effects.ts';
 import { previousUndoOutcome } from '../remove/undo-line.ts';

@@ -1,7 +1,6 @@
 import type { LinePhase } from '../../model/phase/phase.ts';
-import type { Run } from '../../model/run/run.ts';
-import { isCancelled, keepsResources, kindOf } from '../../model/run/run.ts';
-import { type RunKind } from '../../model/run/run-kind.ts';
+import { isCancelled, keepsResources, kindOf, type Run } from '../../model/run/run.ts';
+import type { RunKind } from '../../model/run/run-kind.ts';
 import type { JobOutcome, RunLine } from '../../model/run/run-line.ts';
 import { opOf } from '../../runtime/line-call.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';

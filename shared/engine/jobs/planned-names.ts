@@ -1,15 +1,21 @@
-import type { Effect } from '../../model/approval/effect.ts';
-import { outputPlaceholder, sortEffects } from '../../model/approval/effect.ts';
+import { type Effect, outputPlaceholder, sortEffects } from '../../model/approval/effect.ts';
 import { identityHash } from '../../model/ledger/identity.ts';
 import type { Op } from '../../model/op/op.ts';
 import type { FieldChange, ResourceChange } from '../../model/op/resource.ts';
-import type { Resolved, ResolvedParams, Value } from '../../model/op/value.ts';
-import { fieldHashes, hashOfValue, isValue, pendingIn, sideOf } from '../../model/op/value.ts';
+import {
+  fieldHashes,
+  hashOfValue,
+  isValue,
+  pendingIn,
+  type Resolved,
+  type ResolvedParams,
+  sideOf,
+  type Value,
+} from '../../model/op/value.ts';
 import type { NamedResource } from '../../model/run/run-line.ts';
 import { leaves } from '../../plan/resolve.ts';
 import type { EvaluatedResource, InspectContext } from '../inspect/context.ts';
-import type { EffectContext } from '../inspect/effects.ts';
-import { effectOf } from '../inspect/effects.ts';
+import { type EffectContext, effectOf } from '../inspect/effects.ts';
 import { hideSecrets } from '../inspect/inspect.ts';
 
 type PendingNameContext = EffectContext & Pick<InspectContext, 'params' | 'line'>;

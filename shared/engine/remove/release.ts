@@ -2,11 +2,17 @@
 
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
 import type { Run } from '../../model/run/run.ts';
-import type { Claim } from '../../store/lease/claim.ts';
-import { isSameHolder, isUser, readClaim, saveClaim } from '../../store/lease/claim.ts';
+import { type Claim, isSameHolder, isUser, readClaim, saveClaim } from '../../store/lease/claim.ts';
 import type { LeasePorts } from '../../store/lease/lease.ts';
-import type { Peer } from '../../store/lease/uses.ts';
-import { handedEntry, holderLabel, holderLabels, ownedEntry, ownRank, readUsers } from '../../store/lease/uses.ts';
+import {
+  handedEntry,
+  holderLabel,
+  holderLabels,
+  ownedEntry,
+  ownRank,
+  type Peer,
+  readUsers,
+} from '../../store/lease/uses.ts';
 
 export interface HoldContext {
   readonly ports: LeasePorts;

@@ -4,8 +4,7 @@ import { createdAddresses, hasImports, unownedDeletions } from '../../iac/values
 import { stateId } from '../../model/iac/state-facts.ts';
 import type { ToolRecord } from '../../model/iac/tool-record.ts';
 import type { ToolFailure, ToolOutcome } from '../../model/iac/tool-work.ts';
-import type { LedgerLine } from '../../model/ledger/entry.ts';
-import { entryOf } from '../../model/ledger/entry.ts';
+import { entryOf, type LedgerLine } from '../../model/ledger/entry.ts';
 import type { JobOutcome, LineResult, RunLine } from '../../model/run/run-line.ts';
 import { storedLineSize } from '../../model/run/run-line-codec.ts';
 import { recordStale } from '../../store/approvals/stale-plans.ts';

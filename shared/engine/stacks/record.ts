@@ -1,8 +1,7 @@
 /** Records the outcome of a stack's tool job in the ledger. */
 
 import { isJobOpen, type ToolRecord } from '../../model/iac/tool-record.ts';
-import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
-import { entryOf } from '../../model/ledger/entry.ts';
+import { type Entry, entryOf, type LedgerLine } from '../../model/ledger/entry.ts';
 import { identityHash } from '../../model/ledger/identity.ts';
 import type { RunLine } from '../../model/run/run-line.ts';
 import { dropClaim, readClaim } from '../../store/lease/claim.ts';

@@ -3,10 +3,8 @@ import { childNode, itemsIn, mapIn, membersIn, rootNode, textOf, tokenPattern } 
 import type { Json, JsonMap } from '../../json/json-value.ts';
 import { UnreadableError } from '../../json/unreadable.ts';
 import type { StackChange } from '../../model/iac/tool-work.ts';
-import type { DisplayOptions } from './change.ts';
-import { changesOf, rootType } from './change.ts';
-import type { PulumiMessage, PulumiStep, Summary } from './event.ts';
-import { parsePulumiEvent } from './event.ts';
+import { changesOf, type DisplayOptions, rootType } from './change.ts';
+import { type PulumiMessage, type PulumiStep, parsePulumiEvent, type Summary } from './event.ts';
 import { splitJsonValues } from './json-splitter.ts';
 
 export interface Preview {

@@ -1,5 +1,5 @@
 import type { CommandRecord } from '../../../events/command-record.ts';
-import { LockkeeperError } from '../../errors/error.ts';
+import { LockkeeperError, usageError } from '../../errors/error.ts';
 import type { Policy, PolicyPlan } from '../../model/config/policy.ts';
 import type { RunKind } from '../../model/run/run-kind.ts';
 import type { PlanSource } from '../../model/run/run-request.ts';
@@ -131,11 +131,7 @@ async function onPullRequest(
   const { branch } = pull.head;
   if (needsNoCommit.has(intent)) return { intent, branch, pullRequest: number };
   if (intent === 'apply' && !pull.open) {
-    throw new LockkeeperError({
-      code: 'USAGE',
-      message: `Cannot apply ${label} because it is closed.`,
-      hint: 'Reopen the pull request to apply it.',
-    });
+    throw usageError(`Cannot apply ${label} because it is closed.`, 'Reopen the pull request to apply it.');
   }
   await assertPushed(ports, repository, commit, pull.head.sha, label);
   return { intent: intent === 'apply' ? 'follow' : intent, branch, pullRequest: number };

@@ -1,5 +1,5 @@
 import type { RetireCommand } from '../../../events/retire-command.ts';
-import { LockkeeperError } from '../../errors/error.ts';
+import { LockkeeperError, usageError } from '../../errors/error.ts';
 import { environmentsOf } from '../../model/run/run-scope.ts';
 import { scopeOwner } from '../../plan/scope.ts';
 import type { Repository } from '../../ports/code-host.ts';
@@ -63,7 +63,7 @@ async function findGoneRepository(ports: Ports, typed: string): Promise<Reposito
   const occupied = gone.filter((_, at) => counts[at] !== 0);
   if (occupied.length <= 1) return (occupied[0] ?? gone[0]) as Repository;
   const message = `Several deleted repositories were named ${typed}. Their ids are ${listed(occupied.map(({ id }) => id))}.`;
-  throw new LockkeeperError({ code: 'USAGE', message, hint: 'Pass one of the ids instead of the name.' });
+  throw usageError(message, 'Pass one of the ids instead of the name.');
 }
 
 /** Older versions dropped a repository's record when another took its name. */

@@ -4,8 +4,7 @@ import { finishDashboardRequest } from '../../reporting/dashboard/finish-request
 import { updateDashboardIssue } from '../../reporting/dashboard/update-issue.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { parseDashboardRequest } from '../../store/dashboard/codec.ts';
-import type { DashboardRequest } from '../../store/dashboard/dashboard-request.ts';
-import { isActiveRequest } from '../../store/dashboard/dashboard-request.ts';
+import { type DashboardRequest, isActiveRequest } from '../../store/dashboard/dashboard-request.ts';
 import { markDashboardDirty } from '../../store/dashboard/mark-dirty.ts';
 import { dashboardPartition } from '../../table/keys.ts';
 import { processDashboardRequest } from './process-request.ts';

@@ -1,6 +1,5 @@
 import { checkWriteAccess, identifyRequester } from '../../approvals/authorize-requester.ts';
-import type { Problem } from '../../errors/error.ts';
-import { problemOf } from '../../errors/error.ts';
+import { type Problem, problemOf } from '../../errors/error.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import { refuseDashboardRequest } from '../../reporting/dashboard/finish-request.ts';
 import type { BasePorts, Ports } from '../../runtime/ports.ts';
@@ -9,8 +8,7 @@ import { issueItemOf } from '../../store/dashboard/issue-item.ts';
 import { updateDashboardRequest } from '../../store/dashboard/request-store.ts';
 import { readRows } from '../../store/dashboard/row-store.ts';
 import { loadPolicy } from '../../store/repositories/load-policy.ts';
-import type { NewScan } from '../../store/scans/start-scan.ts';
-import { startScan } from '../../store/scans/start-scan.ts';
+import { type NewScan, startScan } from '../../store/scans/start-scan.ts';
 import { issueKey } from '../../table/keys.ts';
 import { isServed } from '../requests/is-served.ts';
 import { isTransientProblem } from '../requests/transient.ts';

@@ -1,6 +1,6 @@
 import type { InboundEventOf } from '../../../events/inbound-event.ts';
 import { authorizeRemoval } from '../../approvals/authorize.ts';
-import { LockkeeperError } from '../../errors/error.ts';
+import { type LockkeeperError, usageError } from '../../errors/error.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import type { PlanSource } from '../../model/run/run-request.ts';
 import { runScope } from '../../model/run/run-scope.ts';
@@ -90,11 +90,10 @@ async function buildRuns(ports: Ports, { repository, policy, pull, by }: Target,
       });
   }
   if (runs.length > 0) return runs;
-  throw new LockkeeperError({
-    code: 'USAGE',
-    message: `This pull request has no such resources${command.line === undefined ? '' : ` in line ${quoted(command.line)}`}.`,
-    hint: 'A comment acts only on the pull request’s own resources. For those of a branch, use the command line.',
-  });
+  throw usageError(
+    `This pull request has no such resources${command.line === undefined ? '' : ` in line ${quoted(command.line)}`}.`,
+    'A comment acts only on the pull request’s own resources. For those of a branch, use the command line.',
+  );
 }
 
 /** The plans that have the resources, among those that `--plan` selects. */
@@ -114,15 +113,10 @@ async function findHolders(
 }
 
 const ambiguous = (plans: readonly PlanSource[]): LockkeeperError =>
-  new LockkeeperError({
-    code: 'USAGE',
-    message: `Several plans have such resources: ${listed(plans.map(({ name }) => name))}.`,
-    hint: 'Select one with --plan.',
-  });
+  usageError(`Several plans have such resources: ${listed(plans.map(({ name }) => name))}.`, 'Select one with --plan.');
 
 const usage = (verb: Command['verb']): LockkeeperError =>
-  new LockkeeperError({
-    code: 'USAGE',
-    message: 'The command was not understood.',
-    hint: `Give a line or --all${verb === 'move' ? ', and --to with the receiving plan. --as names the line there' : ''}. --plan and --env narrow the selection.`,
-  });
+  usageError(
+    'The command was not understood.',
+    `Give a line or --all${verb === 'move' ? ', and --to with the receiving plan. --as names the line there' : ''}. --plan and --env narrow the selection.`,
+  );

@@ -1,5 +1,5 @@
 import type { LineCommandRequest } from '../../../events/line-command.ts';
-import type { Problem } from '../../errors/error.ts';
+import { type Problem, usageError } from '../../errors/error.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { startedText } from '../../render/github/comment-reply.ts';
 import type { Ports } from '../../runtime/ports.ts';
@@ -7,7 +7,7 @@ import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { createRun, type NewRun } from '../../store/runs/create-run.ts';
 import { confirmLine, findStep } from '../requests/confirm-line.ts';
 import { optionsForLineCommand, recordLineCommand } from '../requests/record-line-command.ts';
-import { attempt, type CommentRequest, refusal, usageError } from './comment-request.ts';
+import { attempt, type CommentRequest, refusal } from './comment-request.ts';
 import {
   closedError,
   defaultBranchScopes,

@@ -1,5 +1,6 @@
 import type { CommentCommand } from '../../../events/comment-commands.ts';
 import { authorizeRemoval } from '../../approvals/authorize.ts';
+import { usageError } from '../../errors/error.ts';
 import type { RunOptions } from '../../model/run/run-request.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { startedText } from '../../render/github/comment-reply.ts';
@@ -9,7 +10,7 @@ import { loadPolicy } from '../../store/repositories/load-policy.ts';
 import { createRun, type NewRun } from '../../store/runs/create-run.ts';
 import { quoted } from '../../text/quoted.ts';
 import { selectForRemoval } from '../../workflows/release/prepare-removal.ts';
-import { attempt, type CommentRequest, refusal, usageError } from './comment-request.ts';
+import { attempt, type CommentRequest, refusal } from './comment-request.ts';
 import {
   closedError,
   defaultBranchScopes,

@@ -1,6 +1,6 @@
 /** What the handlers of comment commands share. Each returns the text of its reply, if it needs one, or throws the reason for a refusal. */
 import type { InboundEventOf } from '../../../events/inbound-event.ts';
-import { LockkeeperError, type Problem, problemOf } from '../../errors/error.ts';
+import { type Problem, problemOf } from '../../errors/error.ts';
 import type { CommandContext } from '../../model/run/complete-commands.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import { commandName } from '../../render/github/comment-reply.ts';
@@ -52,6 +52,3 @@ export function refusal(
     true,
   );
 }
-
-export const usageError = (message: string, hint: string): LockkeeperError =>
-  new LockkeeperError({ code: 'USAGE', message, hint });

@@ -1,9 +1,10 @@
+import { usageError } from '../../errors/error.ts';
 import { retryRun } from '../../lifecycle/control/retry.ts';
 import { hasEnded, isWaitingForEvent, phaseLabels } from '../../model/phase/phase.ts';
 import type { Run } from '../../model/run/run.ts';
 import { startedText } from '../../render/github/comment-reply.ts';
 import type { Ports } from '../../runtime/ports.ts';
-import { type CommentRequest, usageError } from './comment-request.ts';
+import type { CommentRequest } from './comment-request.ts';
 import { closedError, findTarget, runsOf, selectScopes, startOf } from './comment-scopes.ts';
 import { newestPerScope } from './rerun.ts';
 

@@ -1,5 +1,6 @@
 /** Selects the plans and environments that a comment acts on. */
 
+import { usageError } from '../../errors/error.ts';
 import { loadPlan } from '../../lifecycle/prepare/load-plan.ts';
 import type { Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
@@ -12,7 +13,7 @@ import { loadPolicy } from '../../store/repositories/load-policy.ts';
 import { type NewRun, runIdOf } from '../../store/runs/create-run.ts';
 import { quoted } from '../../text/quoted.ts';
 import { buildDefaultBranchRun, triggerOf } from '../requests/trigger.ts';
-import { attempt, type CommentRequest, usageError } from './comment-request.ts';
+import { attempt, type CommentRequest } from './comment-request.ts';
 import { listEventRuns, newestPerScope } from './rerun.ts';
 
 export interface CommentTarget {

@@ -20,8 +20,7 @@ import type { Ports } from '../../runtime/ports.ts';
 import type { NewRun } from '../../store/runs/create-run.ts';
 import { findPolicy } from '../requests/policy.ts';
 import { isTransientProblem } from '../requests/transient.ts';
-import type { RunTrigger } from '../requests/trigger.ts';
-import { buildDefaultBranchRun } from '../requests/trigger.ts';
+import { buildDefaultBranchRun, type RunTrigger } from '../requests/trigger.ts';
 import { buildPullRequestRun, targetsDefaultBranch } from './pull-request.ts';
 import { showNothingToDo } from './skipped-checks.ts';
 

@@ -15,8 +15,7 @@ import { isStack } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { createRun, type NewRun } from '../../store/runs/create-run.ts';
 import { isTransientProblem } from '../requests/transient.ts';
-import type { RunTrigger } from '../requests/trigger.ts';
-import { buildDefaultBranchRun } from '../requests/trigger.ts';
+import { buildDefaultBranchRun, type RunTrigger } from '../requests/trigger.ts';
 
 const externalId = (commit: string): string => `after-merge-${commit}`;
 /** Whether the id belongs to this commit's check listing the lines that are planned only after the merge. */

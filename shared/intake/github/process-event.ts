@@ -1,6 +1,5 @@
 import { kindOf } from '../../../events/control-codec.ts';
-import type { InboundEvent, InboundEventOf } from '../../../events/inbound-event.ts';
-import { inboundEvent } from '../../../events/inbound-event.ts';
+import { type InboundEvent, type InboundEventOf, inboundEvent } from '../../../events/inbound-event.ts';
 import { together } from '../../async/together.ts';
 import { inboundEventCodec } from '../../model/event/codec.ts';
 import type { Repository } from '../../ports/code-host.ts';
@@ -14,8 +13,7 @@ import { issueKey, runKey } from '../../table/keys.ts';
 import { write } from '../../table/write.ts';
 import { isServed } from '../requests/is-served.ts';
 import { triggerOf } from '../requests/trigger.ts';
-import type { CheckButtonEvent } from './check-button.ts';
-import { handleCheckButton } from './check-button.ts';
+import { type CheckButtonEvent, handleCheckButton } from './check-button.ts';
 import { handleComment } from './comment.ts';
 import { handleDeployment } from './deployment.ts';
 import { checkMergeGroup } from './merge-group.ts';

@@ -2,8 +2,7 @@ import type { InboundEvent, InboundEventOf } from '../../../events/inbound-event
 import { problemOf } from '../../errors/error.ts';
 import { retryRun } from '../../lifecycle/control/retry.ts';
 import { hasEnded, isAwaitingApproval, isWaitingForEvent } from '../../model/phase/phase.ts';
-import type { Run } from '../../model/run/run.ts';
-import { followsBranch, isDashboardRun } from '../../model/run/run.ts';
+import { followsBranch, isDashboardRun, type Run } from '../../model/run/run.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import { forgetSentChecks } from '../../reporting/publish/outbox-check.ts';
 import { publish, publishStart } from '../../reporting/publish/publish.ts';

@@ -1,5 +1,5 @@
 import { authorizeActor } from '../../approvals/authorize.ts';
-import { LockkeeperError } from '../../errors/error.ts';
+import { LockkeeperError, usageError } from '../../errors/error.ts';
 import { resumeById } from '../../lifecycle/control/resume.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
 import { hasEnded } from '../../model/phase/phase.ts';
@@ -57,11 +57,10 @@ export async function findStep(
   const done = ledger?.entries.find((entry) => entry.manual)?.manual;
   if (done && head?.settled) return { run: head.settled.run, done };
   if (ledger && ledger.entries.length > 0) throw notManual(line, ledger);
-  throw new LockkeeperError({
-    code: 'USAGE',
-    message: `No run in this scope is waiting for confirmation of line ${line}.`,
-    hint: 'Run `lockkeeper apply` to see the manual step, then confirm it.',
-  });
+  throw usageError(
+    `No run in this scope is waiting for confirmation of line ${line}.`,
+    'Run `lockkeeper apply` to see the manual step, then confirm it.',
+  );
 }
 
 const notManual = (

@@ -1,7 +1,6 @@
 import { hashedJitter } from '../../json/sha256.ts';
 import { isPlanning, isRollingBack } from '../../model/phase/phase.ts';
-import type { Run } from '../../model/run/run.ts';
-import { isCancelled } from '../../model/run/run.ts';
+import { isCancelled, type Run } from '../../model/run/run.ts';
 import type { JobOutcome, RunLine } from '../../model/run/run-line.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { isStack } from '../../runtime/line-call.ts';

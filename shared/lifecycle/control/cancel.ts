@@ -1,8 +1,7 @@
 import { LockkeeperError } from '../../errors/error.ts';
 import type { Person } from '../../model/approval/decision.ts';
 import { cancellablePhases } from '../../model/phase/phase.ts';
-import type { Run } from '../../model/run/run.ts';
-import { isCancelled } from '../../model/run/run.ts';
+import { isCancelled, type Run } from '../../model/run/run.ts';
 import type { Stopping } from '../../model/run/run-progress.ts';
 import { all, any, equal, lacks, present } from '../../ports/condition.ts';
 import type { Ports } from '../../runtime/ports.ts';

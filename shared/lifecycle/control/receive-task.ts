@@ -1,6 +1,5 @@
 import { isAwaitingApproval, phaseTraits } from '../../model/phase/phase.ts';
-import type { RunWithRequest } from '../../model/run/run.ts';
-import { isRechecking, type Run } from '../../model/run/run.ts';
+import { isRechecking, type Run, type RunWithRequest } from '../../model/run/run.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readDecisions } from '../../store/approvals/decision.ts';
 import { saveRunOrRetry } from '../../store/runs/run-store.ts';

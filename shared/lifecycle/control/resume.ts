@@ -1,6 +1,5 @@
 import { hasEnded, isWaitingForEvent } from '../../model/phase/phase.ts';
-import type { Run } from '../../model/run/run.ts';
-import { hasRequest, isCancelled } from '../../model/run/run.ts';
+import { hasRequest, isCancelled, type Run } from '../../model/run/run.ts';
 import type { Removable } from '../../model/run/run-change.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { queueStep } from '../../store/runs/phase.ts';

@@ -1,7 +1,6 @@
-import { LockkeeperError } from '../../errors/error.ts';
+import { LockkeeperError, usageError } from '../../errors/error.ts';
 import { hasEnded, isAwaitingApproval, phaseLabels } from '../../model/phase/phase.ts';
-import type { Run } from '../../model/run/run.ts';
-import { isDashboardRun } from '../../model/run/run.ts';
+import { isDashboardRun, type Run } from '../../model/run/run.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { createRun } from '../../store/runs/create-run.ts';
 import { resumeRun } from './resume.ts';
@@ -45,11 +44,10 @@ export async function retryRun(
 }
 
 function dashboardRunNotRetryable(): LockkeeperError {
-  return new LockkeeperError({
-    code: 'USAGE',
-    message: 'A run started from the dashboard cannot be retried.',
-    hint: 'Select the checkbox on the dashboard again.',
-  });
+  return usageError(
+    'A run started from the dashboard cannot be retried.',
+    'Select the checkbox on the dashboard again.',
+  );
 }
 
 function runNotOver(run: Run): LockkeeperError {

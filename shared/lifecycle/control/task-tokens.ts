@@ -1,6 +1,5 @@
 import { phaseTraits } from '../../model/phase/phase.ts';
-import type { Run } from '../../model/run/run.ts';
-import { isRechecking } from '../../model/run/run.ts';
+import { isRechecking, type Run } from '../../model/run/run.ts';
 import type { Removable } from '../../model/run/run-change.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readApprovalRequest } from '../../store/approvals/approval-request.ts';

@@ -1,5 +1,4 @@
-import type { Problem } from '../../errors/error.ts';
-import { isUnreadable, problemOf } from '../../errors/error.ts';
+import { isUnreadable, type Problem, problemOf } from '../../errors/error.ts';
 import type { Decision } from '../../model/approval/decision.ts';
 import type { RunStatus } from '../../model/run/report.ts';
 import type { Run } from '../../model/run/run.ts';

@@ -1,7 +1,6 @@
 import { problemOf } from '../../errors/error.ts';
 import type { RunReport } from '../../model/run/report.ts';
-import type { Run } from '../../model/run/run.ts';
-import { followsBranch, hasCrashed, isDashboardRun } from '../../model/run/run.ts';
+import { followsBranch, hasCrashed, isDashboardRun, type Run } from '../../model/run/run.ts';
 import type { RunChange, RunUpdate } from '../../model/run/run-change.ts';
 import { appliesPlan, isScan } from '../../model/run/run-kind.ts';
 import type { RunLine } from '../../model/run/run-line.ts';

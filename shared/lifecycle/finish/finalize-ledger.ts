@@ -1,7 +1,6 @@
 import { entryCalls } from '../../engine/apply/entry-call.ts';
 import { resolveIntents } from '../../engine/apply/intents.ts';
-import type { Hold } from '../../engine/remove/release.ts';
-import { releaseHold } from '../../engine/remove/release.ts';
+import { type Hold, releaseHold } from '../../engine/remove/release.ts';
 import { requestOf } from '../../errors/details.ts';
 import { LockkeeperError, type Problem } from '../../errors/error.ts';
 import type { DriftItem } from '../../model/ledger/drift.ts';

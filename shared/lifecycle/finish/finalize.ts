@@ -4,14 +4,12 @@ import { danglingValues, supersededUpdates } from '../../engine/restore/report.t
 import { decryptSecretsAndOutputs } from '../../engine/values/run-secrets.ts';
 import { type Problem, problemOf } from '../../errors/error.ts';
 import { isJobOpen } from '../../model/iac/tool-record.ts';
-import type { LedgerLine } from '../../model/ledger/entry.ts';
-import { countManaged } from '../../model/ledger/entry.ts';
+import { countManaged, type LedgerLine } from '../../model/ledger/entry.ts';
 import type { HeldLease } from '../../model/ledger/held-lease.ts';
 import { ledgerForReceipt } from '../../model/ledger/previous-value.ts';
 import { isRollingBack } from '../../model/phase/phase.ts';
 import type { RunReport } from '../../model/run/report.ts';
-import type { Run } from '../../model/run/run.ts';
-import { isCancelled, isDashboardRun } from '../../model/run/run.ts';
+import { isCancelled, isDashboardRun, type Run } from '../../model/run/run.ts';
 import { appliesPlan, isRemoval } from '../../model/run/run-kind.ts';
 import type { RunLine } from '../../model/run/run-line.ts';
 import { runAddress, runScope } from '../../model/run/run-scope.ts';

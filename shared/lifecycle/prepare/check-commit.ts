@@ -1,7 +1,6 @@
 import { LockkeeperError, type Problem } from '../../errors/error.ts';
 import { hasEnded } from '../../model/phase/phase.ts';
-import type { Run } from '../../model/run/run.ts';
-import { followsBranch } from '../../model/run/run.ts';
+import { followsBranch, type Run } from '../../model/run/run.ts';
 import { isRemoval } from '../../model/run/run-kind.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { mainScope } from '../../plan/scope.ts';

@@ -1,7 +1,6 @@
 /** The plans that share a run's repository, environment and scope: what each declares, and what its ledger holds. */
 
-import type { Declaration } from '../../engine/inspect/declaration.ts';
-import { declarationOf } from '../../engine/inspect/declaration.ts';
+import { type Declaration, declarationOf } from '../../engine/inspect/declaration.ts';
 import type { Code } from '../../errors/codes.ts';
 import { problemOf } from '../../errors/error.ts';
 import { canonicalJson } from '../../json/canonical-json.ts';

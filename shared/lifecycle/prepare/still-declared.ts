@@ -4,11 +4,9 @@ import { together } from '../../async/together.ts';
 import { declaresKey, matchesPattern, mayDeclare } from '../../engine/inspect/declaration.ts';
 import { readHold } from '../../engine/remove/release.ts';
 import type { Problem } from '../../errors/error.ts';
-import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
-import { isOneTimeEntry } from '../../model/ledger/entry.ts';
+import { type Entry, isOneTimeEntry, type LedgerLine } from '../../model/ledger/entry.ts';
 import { flagsForPlan, moveCommand } from '../../model/run/move-command.ts';
-import type { Run } from '../../model/run/run.ts';
-import { followsBranch, keepsResources } from '../../model/run/run.ts';
+import { followsBranch, keepsResources, type Run } from '../../model/run/run.ts';
 import type { PlanSource } from '../../model/run/run-request.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { shellQuote } from '../../model/run/suggested-commands.ts';
@@ -19,8 +17,7 @@ import { readLedger } from '../../store/ledger/ledger-line.ts';
 import type { PhaseLine } from '../../store/runs/phase.ts';
 import { inBatches } from '../../table/in-batches.ts';
 import { scopeKey } from '../../table/keys.ts';
-import type { Declared, ScopePlans } from './scope-plans.ts';
-import { currentCommit, plansOfRun, scopePlans } from './scope-plans.ts';
+import { currentCommit, type Declared, plansOfRun, type ScopePlans, scopePlans } from './scope-plans.ts';
 
 /**
  * Adds a refusal to each line that would delete such a resource. A closed pull request has no configuration left to ask. Break-glass cannot

@@ -3,8 +3,7 @@
 import { together } from '../../async/together.ts';
 import type { Problem } from '../../errors/error.ts';
 import { RetryLater } from '../../errors/retry-later.ts';
-import type { LedgerLine } from '../../model/ledger/entry.ts';
-import { countManaged } from '../../model/ledger/entry.ts';
+import { countManaged, type LedgerLine } from '../../model/ledger/entry.ts';
 import type { HeldLease } from '../../model/ledger/held-lease.ts';
 import { ledgerForReceipt } from '../../model/ledger/previous-value.ts';
 import type { Run } from '../../model/run/run.ts';
@@ -14,18 +13,15 @@ import { buildReport } from '../../reporting/report/build-report.ts';
 import { deadline } from '../../runtime/deadline.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { grantLease } from '../../store/lease/lease.ts';
-import type { Head } from '../../store/ledger/head.ts';
-import { ensureHead, readHead, saveHead } from '../../store/ledger/head.ts';
+import { ensureHead, type Head, readHead, saveHead } from '../../store/ledger/head.ts';
 import { readLedger, readLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { readLatestReceipt, receiptKey, storeReceipt } from '../../store/receipts/chain.ts';
 import { saveRunOrRetry } from '../../store/runs/run-store.ts';
-import type { ScopeAddress } from '../../table/keys.ts';
-import { scopeKey, scopePath } from '../../table/keys.ts';
+import { type ScopeAddress, scopeKey, scopePath } from '../../table/keys.ts';
 import { isoNow } from '../../time/timestamps.ts';
 import { pollForLease, releaseAndWake } from '../control/run-lease.ts';
 import { supersedeOpenRuns } from '../finish/supersede.ts';
-import type { LeasedScope, Transfer } from './transfer-line.ts';
-import { transferLine } from './transfer-line.ts';
+import { type LeasedScope, type Transfer, transferLine } from './transfer-line.ts';
 
 /** The same transfer in either direction. */
 export interface BothWays {

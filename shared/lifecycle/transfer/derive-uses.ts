@@ -2,12 +2,10 @@
 
 import { together } from '../../async/together.ts';
 import { isUnreadable, problemOf } from '../../errors/error.ts';
-import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
-import { entryOf } from '../../model/ledger/entry.ts';
+import { type Entry, entryOf, type LedgerLine } from '../../model/ledger/entry.ts';
 import type { Identity } from '../../model/ledger/identity.ts';
 import type { LineReport } from '../../model/run/report.ts';
-import type { Run } from '../../model/run/run.ts';
-import { kindOf } from '../../model/run/run.ts';
+import { kindOf, type Run } from '../../model/run/run.ts';
 import { appliesPlan, isRemoval } from '../../model/run/run-kind.ts';
 import { always } from '../../ports/condition.ts';
 import type { Item } from '../../ports/table.ts';
@@ -22,8 +20,7 @@ import { everyRepository } from '../../store/repositories/known-repository.ts';
 import { queueStep } from '../../store/runs/phase.ts';
 import { freeStep, readRunLine } from '../../store/runs/run-store.ts';
 import { inBatches } from '../../table/in-batches.ts';
-import type { ScopeAddress } from '../../table/keys.ts';
-import { derivedUsesKey, scopeAddress, scopeKey, scopePath } from '../../table/keys.ts';
+import { derivedUsesKey, type ScopeAddress, scopeAddress, scopeKey, scopePath } from '../../table/keys.ts';
 import { write } from '../../table/write.ts';
 
 /** True too for a run that writes nothing, and so needs no uses. */

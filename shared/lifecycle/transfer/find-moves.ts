@@ -1,13 +1,10 @@
 /** Finds the ledger entries that belong to another plan of the same scope than the one that holds them (P11). Writes nothing. */
 
 import { posix } from 'node:path';
-import type { Declaration } from '../../engine/inspect/declaration.ts';
-import { declaresKey, matchesPattern } from '../../engine/inspect/declaration.ts';
+import { type Declaration, declaresKey, matchesPattern } from '../../engine/inspect/declaration.ts';
 import type { Problem } from '../../errors/error.ts';
-import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
-import { countManaged } from '../../model/ledger/entry.ts';
-import type { PlanLineRef } from '../../model/run/move-command.ts';
-import { flagsForPlan } from '../../model/run/move-command.ts';
+import { countManaged, type Entry, type LedgerLine } from '../../model/ledger/entry.ts';
+import { flagsForPlan, type PlanLineRef } from '../../model/run/move-command.ts';
 import type { Run } from '../../model/run/run.ts';
 import { isRemoval } from '../../model/run/run-kind.ts';
 import type { PlanSource } from '../../model/run/run-request.ts';
@@ -19,11 +16,9 @@ import type { Ports } from '../../runtime/ports.ts';
 import { listHeads } from '../../store/ledger/head.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
 import { inBatches } from '../../table/in-batches.ts';
-import type { ScopeAddress } from '../../table/keys.ts';
-import { scopeKey } from '../../table/keys.ts';
+import { type ScopeAddress, scopeKey } from '../../table/keys.ts';
 import type { ScopePlans } from '../prepare/scope-plans.ts';
-import type { OriginOf } from './last-plan-file.ts';
-import { originsInOwnLedger, originsInSharedLedger } from './last-plan-file.ts';
+import { type OriginOf, originsInOwnLedger, originsInSharedLedger } from './last-plan-file.ts';
 
 /** `entry` is as the target should record it. */
 export interface Move {

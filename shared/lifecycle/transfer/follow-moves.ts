@@ -1,8 +1,7 @@
 /** Before a run writes, moves the entries of moved lines and renamed plans to the plan that they now belong to (P11). */
 
 import type { Problem } from '../../errors/error.ts';
-import type { Run } from '../../model/run/run.ts';
-import { followsBranch } from '../../model/run/run.ts';
+import { followsBranch, type Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { count } from '../../render/text/labels.ts';
 import type { Ports } from '../../runtime/ports.ts';
@@ -12,12 +11,9 @@ import { logEvent } from '../../store/runs/run-log.ts';
 import type { ScopeAddress } from '../../table/keys.ts';
 import { releaseAndWake } from '../control/run-lease.ts';
 import type { LoadedPlan } from '../prepare/load-plan.ts';
-import type { ScopePlans } from '../prepare/scope-plans.ts';
-import { plansOfRun, scopePlans } from '../prepare/scope-plans.ts';
-import type { BothWays } from './between-plans.ts';
-import { withOtherPlan } from './between-plans.ts';
-import type { Move } from './find-moves.ts';
-import { beginMoveSearch, findMoves, leftBehindWarnings } from './find-moves.ts';
+import { plansOfRun, type ScopePlans, scopePlans } from '../prepare/scope-plans.ts';
+import { type BothWays, withOtherPlan } from './between-plans.ts';
+import { beginMoveSearch, findMoves, leftBehindWarnings, type Move } from './find-moves.ts';
 import { transferLine } from './transfer-line.ts';
 
 export interface FollowedMoves {

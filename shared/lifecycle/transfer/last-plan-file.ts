@@ -1,14 +1,12 @@
 /** Finds from receipts which plan file a ledger's entries came from. */
 
 import { posix } from 'node:path';
-import type { Entry } from '../../model/ledger/entry.ts';
-import { isOrphan } from '../../model/ledger/entry.ts';
+import { type Entry, isOrphan } from '../../model/ledger/entry.ts';
 import { appliesPlan } from '../../model/run/run-kind.ts';
 import type { Objects } from '../../ports/objects.ts';
 import { readLatestReceipt, receiptsOf } from '../../store/receipts/chain.ts';
 import type { LatestReceipt } from '../../store/receipts/receipt.ts';
-import type { ScopeAddress } from '../../table/keys.ts';
-import { scopePath } from '../../table/keys.ts';
+import { type ScopeAddress, scopePath } from '../../table/keys.ts';
 
 export interface Origin {
   readonly path: string;

@@ -11,22 +11,19 @@ import { buildReport } from '../../reporting/report/build-report.ts';
 import { deadline } from '../../runtime/deadline.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { grantLease } from '../../store/lease/lease.ts';
-import type { Head } from '../../store/ledger/head.ts';
-import { ensureHead, finalizedBy, listHeads, readHead, saveHead } from '../../store/ledger/head.ts';
+import { ensureHead, finalizedBy, type Head, listHeads, readHead, saveHead } from '../../store/ledger/head.ts';
 import { readLedger, removeLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { receiptKey, receiptsOf, storeReceipt } from '../../store/receipts/chain.ts';
 import { logEvent } from '../../store/runs/run-log.ts';
 import { inBatches } from '../../table/in-batches.ts';
-import type { ScopeAddress } from '../../table/keys.ts';
-import { scopeKey, scopePath } from '../../table/keys.ts';
+import { type ScopeAddress, scopeKey, scopePath } from '../../table/keys.ts';
 import { isoNow } from '../../time/timestamps.ts';
 import { releaseAndWake } from '../control/run-lease.ts';
 import { supersedeOpenRuns } from '../finish/supersede.ts';
 import { checkBranchState } from '../prepare/check-commit.ts';
 import { branchScopeOf } from '../prepare/default-names.ts';
 import { plansOfRun } from '../prepare/scope-plans.ts';
-import type { LeasedScope } from './transfer-line.ts';
-import { transferLine } from './transfer-line.ts';
+import { type LeasedScope, transferLine } from './transfer-line.ts';
 
 /** Treated as default branches, in case the real default is unknown. */
 const longLived: ReadonlySet<string> = new Set(['main', 'master']);

@@ -3,8 +3,7 @@ import type { ProviderBlock, RecipeRef } from '../config/plan.ts';
 import type { AbandonedJob, ToolRecord } from '../iac/tool-record.ts';
 import type { StoredRequest } from '../op/kinds.ts';
 import type { Outputs, Recall } from '../op/resource.ts';
-import type { Identity } from './identity.ts';
-import { identityHash } from './identity.ts';
+import { type Identity, identityHash } from './identity.ts';
 import type { PreviousValue, WrittenCopy } from './previous-value.ts';
 import type { StackEntry } from './stack-entry.ts';
 

@@ -3,8 +3,7 @@ import type { Ancestry, CodeHost, FileContent } from '../../ports/code-host.ts';
 import { withoutCredentials } from '../../redact/credentials.ts';
 import { archiveOf } from './archive.ts';
 import { defaultTip, tipOf } from './default-tip.ts';
-import type { Git } from './git.ts';
-import { gitFailed, gitIn } from './git.ts';
+import { type Git, gitFailed, gitIn } from './git.ts';
 import { isRealTip } from './real-tip.ts';
 import { isUnpushed } from './unpushed.ts';
 

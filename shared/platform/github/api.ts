@@ -4,8 +4,7 @@ import { failedRequest } from '../../errors/details.ts';
 import { LockkeeperError } from '../../errors/error.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import type { GithubIdentity } from './identity.ts';
-import type { GithubCall, GithubResponse, GithubSend } from './send.ts';
-import { parseGithubResponse } from './send.ts';
+import { type GithubCall, type GithubResponse, type GithubSend, parseGithubResponse } from './send.ts';
 
 /** A request relative to a repository, such as `GET /pulls/{number}`. `GET ` reads the repository itself. `/orgs/…` and `/graphql` are absolute. */
 export interface RepositoryCall {

@@ -1,8 +1,7 @@
 import { createAppAuth } from '@octokit/auth-app';
 import type { z } from 'zod';
 import { LockkeeperError } from '../../errors/error.ts';
-import type { GithubCall, GithubResponse, GithubSend } from './send.ts';
-import { parseGithubResponse } from './send.ts';
+import { type GithubCall, type GithubResponse, type GithubSend, parseGithubResponse } from './send.ts';
 
 /** A GitHub App's id (or client id) and PEM private key. */
 export interface AppKey {

@@ -1,8 +1,7 @@
 import { z } from 'zod';
 import { orAbsent } from '../../http/absent.ts';
 import type { CheckRun, Repository, UpsertOptions } from '../../ports/code-host.ts';
-import type { RepositoryApi } from './api.ts';
-import { createOrFind } from './api.ts';
+import { createOrFind, type RepositoryApi } from './api.ts';
 import { githubSiteUrl } from './urls.ts';
 
 const written = z.object({ id: z.int(), status: z.string(), conclusion: z.string().nullish() });

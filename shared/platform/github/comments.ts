@@ -1,8 +1,7 @@
 import { z } from 'zod';
 import { orAbsent } from '../../http/absent.ts';
 import type { Comment, UpsertOptions } from '../../ports/code-host.ts';
-import type { RepositoryApi } from './api.ts';
-import { createOrFind } from './api.ts';
+import { createOrFind, type RepositoryApi } from './api.ts';
 import type { Author } from './identity.ts';
 
 const commentResponse = z.object({

@@ -1,8 +1,7 @@
 import { z } from 'zod';
 import type { Delivery, HostDeliveries } from '../../ports/code-host.ts';
 import { type AppKey, sendAsApp } from './as-app.ts';
-import type { GithubResponse, GithubSend } from './send.ts';
-import { parseGithubResponse } from './send.ts';
+import { type GithubResponse, type GithubSend, parseGithubResponse } from './send.ts';
 
 /** https://docs.github.com/en/rest/apps/webhooks#list-deliveries-for-an-app-webhook */
 const page = z.array(

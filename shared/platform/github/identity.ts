@@ -3,8 +3,7 @@ import { LockkeeperError } from '../../errors/error.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import { type AppKey, asApp } from './as-app.ts';
-import type { GithubSend } from './send.ts';
-import { parseGithubResponse } from './send.ts';
+import { type GithubSend, parseGithubResponse } from './send.ts';
 
 export type GithubCredentials = AppKey | { readonly token: string };
 

@@ -4,8 +4,7 @@ import { LockkeeperError } from '../../errors/error.ts';
 import { orAbsent } from '../../http/absent.ts';
 import { withLineFeeds } from '../../model/dashboard/marker.ts';
 import type { HostIssues, Issue, Repository } from '../../ports/code-host.ts';
-import type { RepositoryApi } from './api.ts';
-import { createOrFind } from './api.ts';
+import { createOrFind, type RepositoryApi } from './api.ts';
 import type { Author } from './identity.ts';
 import { issueEdits } from './issue-edits.ts';
 

@@ -1,4 +1,4 @@
-import { LockkeeperError } from '../../errors/error.ts';
+import { usageError } from '../../errors/error.ts';
 
 /** github.com and Enterprise Cloud with data residency serve their API from an `api.` host. Enterprise Server uses one host for both. */
 const hostedByGithub = /^(?:api\.)?(github\.com|[\w-]+\.ghe\.com)$/;
@@ -17,10 +17,7 @@ export function githubApiUrl(siteUrl: string): string {
   const url = URL.canParse(siteUrl) ? new URL(siteUrl) : undefined;
   const secure = url?.protocol === 'https:' || (url?.protocol === 'http:' && isLoopback(url));
   if (!secure || url.href.replace(/(\/api\/v3)?\/?$/, '') !== url.origin)
-    throw new LockkeeperError({
-      code: 'USAGE',
-      message: 'The GitHub URL must use HTTPS and name only a host, such as https://github.example.com.',
-    });
+    throw usageError('The GitHub URL must use HTTPS and name only a host, such as https://github.example.com.');
   const [, site] = hostedByGithub.exec(url.hostname) ?? [];
   return site ? `https://api.${site}` : `${url.origin}/api/v3`;
 }

@@ -13,8 +13,7 @@ import { qualifyCommands } from '../text/qualify-commands.ts';
 import { driftLine, omittedDeletionsNote, pendingLines } from './change-lines.ts';
 import type { CommandTarget, DashboardData } from './dashboard-data.ts';
 import { countsLine, statusBanner } from './header.ts';
-import type { Part } from './layout.ts';
-import { fitParts, fixedPart } from './layout.ts';
+import { fitParts, fixedPart, type Part } from './layout.ts';
 import { renderCheckbox, renderRowCheckboxes } from './row-checkboxes.ts';
 import {
   byText,

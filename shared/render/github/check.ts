@@ -1,7 +1,6 @@
 import { type CommandContext, completeCommand } from '../../model/run/complete-commands.ts';
 import type { RunReport } from '../../model/run/report.ts';
-import type { RunKind } from '../../model/run/run-kind.ts';
-import { hasSeparateCheck } from '../../model/run/run-kind.ts';
+import { hasSeparateCheck, type RunKind } from '../../model/run/run-kind.ts';
 import type { CheckAction, CheckConclusion } from '../../ports/code-host.ts';
 import { asciiJson, code, jsonBlock, plain, prose } from '../text/escape.ts';
 import { count } from '../text/labels.ts';

@@ -4,8 +4,7 @@ import type { Problem } from '../../errors/error.ts';
 import type { DriftItem } from '../../model/ledger/drift.ts';
 import type { Side } from '../../model/op/value.ts';
 import { completeCommands } from '../../model/run/complete-commands.ts';
-import type { LineReport, RunReport } from '../../model/run/report.ts';
-import { isSkippedStack } from '../../model/run/report.ts';
+import { isSkippedStack, type LineReport, type RunReport } from '../../model/run/report.ts';
 import { isRemoval } from '../../model/run/run-kind.ts';
 import { code, htmlCode, message, prose } from '../text/escape.ts';
 import {

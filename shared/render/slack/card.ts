@@ -14,14 +14,12 @@ import {
 import { plain } from '../text/escape.ts';
 import { count } from '../text/labels.ts';
 import { effectOf, removalOf } from '../text/outcome.ts';
-import type { PlannedChange } from '../text/planned-changes.ts';
-import { isDestructive, plannedChanges } from '../text/planned-changes.ts';
+import { isDestructive, type PlannedChange, plannedChanges } from '../text/planned-changes.ts';
 import { qualifyCommands } from '../text/qualify-commands.ts';
 import type { ShownReport } from '../text/shown-report.ts';
 import { unreleasedText } from '../text/unreleased-text.ts';
 import { valuesHintSentences } from '../text/values-hint.ts';
-import type { Button } from './block-kit.ts';
-import { actions, button, context, limits, section, sections } from './block-kit.ts';
+import { actions, type Button, button, context, limits, section, sections } from './block-kit.ts';
 import { fallback, footer, nameOf, sourceLine } from './frame.ts';
 import { code, link, mentionGroup, message, mrkdwn, slackDate } from './mrkdwn.ts';
 import { stalePlanText } from './replies.ts';

@@ -1,11 +1,9 @@
 import { dashboardMessage } from '../../../events/control-codec.ts';
-import type { CheckboxMarker } from '../../model/dashboard/checkbox.ts';
-import { checkboxKey, rescanDigest, rescanRun } from '../../model/dashboard/checkbox.ts';
+import { type CheckboxMarker, checkboxKey, rescanDigest, rescanRun } from '../../model/dashboard/checkbox.ts';
 import { formatCheckboxMarker, parseCheckboxes } from '../../model/dashboard/marker.ts';
 import type { HostIssues, Issue, IssueEdit, Repository } from '../../ports/code-host.ts';
 import type { Ports } from '../../runtime/ports.ts';
-import type { DashboardRequest } from '../../store/dashboard/dashboard-request.ts';
-import { currentCheckboxNumbers } from '../../store/dashboard/dashboard-request.ts';
+import { currentCheckboxNumbers, type DashboardRequest } from '../../store/dashboard/dashboard-request.ts';
 import type { IssueItem } from '../../store/dashboard/issue-item.ts';
 import {
   readDashboardRequests,

@@ -1,7 +1,6 @@
 import type { Code } from '../../errors/codes.ts';
 import type { RunReport } from '../../model/run/report.ts';
-import type { Run } from '../../model/run/run.ts';
-import { isDashboardRun } from '../../model/run/run.ts';
+import { isDashboardRun, type Run } from '../../model/run/run.ts';
 import { appliesPlan, isReadOnly } from '../../model/run/run-kind.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import type { AsOf } from '../../model/scan/scan-options.ts';

@@ -1,11 +1,8 @@
-import type { LineReport, RunReport } from '../../model/run/report.ts';
-import { isSkippedStack } from '../../model/run/report.ts';
-import type { Run } from '../../model/run/run.ts';
-import { isDashboardRun } from '../../model/run/run.ts';
+import { isSkippedStack, type LineReport, type RunReport } from '../../model/run/report.ts';
+import { isDashboardRun, type Run } from '../../model/run/run.ts';
 import { appliesPlan } from '../../model/run/run-kind.ts';
 import type { Source } from '../../store/dashboard/row.ts';
-import type { RowContent } from '../../store/dashboard/row-store.ts';
-import { type RowPatch, resetRow } from '../../store/dashboard/row-store.ts';
+import { type RowContent, type RowPatch, resetRow } from '../../store/dashboard/row-store.ts';
 import { invalidatesRow } from '../../store/dashboard/run-outcome.ts';
 
 /** A run's result for one stack. `live`: the tool refreshed the live state. */

@@ -1,7 +1,6 @@
 import { effectsDigest, findPlanDocument } from '../../model/approval/plan-document.ts';
 import { isAwaitingApproval } from '../../model/phase/phase.ts';
-import type { RunWithRequest } from '../../model/run/run.ts';
-import { type Run } from '../../model/run/run.ts';
+import type { Run, RunWithRequest } from '../../model/run/run.ts';
 import { absent, all, lacks, present } from '../../ports/condition.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { cardPurpose, pendingPost, readPosted } from '../../store/runs/post-once.ts';

@@ -1,6 +1,5 @@
 import type { RunReport } from '../../model/run/report.ts';
-import type { RunWithRequest } from '../../model/run/run.ts';
-import { type Run } from '../../model/run/run.ts';
+import type { Run, RunWithRequest } from '../../model/run/run.ts';
 import type { Chat, ChatMessageRef } from '../../ports/chat.ts';
 import { reminder, stalePlanReply } from '../../render/slack/replies.ts';
 import type { Ports } from '../../runtime/ports.ts';

@@ -9,8 +9,7 @@ import {
 } from '../../model/approval/plan-document.ts';
 import { isKeep, type PlanValue } from '../../model/config/plan.ts';
 import type { DriftItem } from '../../model/ledger/drift.ts';
-import type { Run } from '../../model/run/run.ts';
-import { keepsResources } from '../../model/run/run.ts';
+import { keepsResources, type Run } from '../../model/run/run.ts';
 import { isRemoval } from '../../model/run/run-kind.ts';
 import type { LineSpec, RunLine } from '../../model/run/run-line.ts';
 import type { Ports } from '../../runtime/ports.ts';

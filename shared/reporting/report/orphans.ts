@@ -1,5 +1,4 @@
-import type { Declaration } from '../../engine/inspect/declaration.ts';
-import { declarationOf, declaresKey, mayDeclare } from '../../engine/inspect/declaration.ts';
+import { type Declaration, declarationOf, declaresKey, mayDeclare } from '../../engine/inspect/declaration.ts';
 import type { DriftItem } from '../../model/ledger/drift.ts';
 import { type Entry, isOneTimeEntry, type LedgerLine } from '../../model/ledger/entry.ts';
 import { identityHash } from '../../model/ledger/identity.ts';

@@ -1,6 +1,5 @@
 import { hasEnded, isAwaitingApproval, isIdle, phaseLabels } from '../../model/phase/phase.ts';
-import type { Run } from '../../model/run/run.ts';
-import { isDashboardRun } from '../../model/run/run.ts';
+import { isDashboardRun, type Run } from '../../model/run/run.ts';
 import type { BasePorts } from '../../runtime/ports.ts';
 import { latestRuns } from '../runs/latest-runs.ts';
 import { readStaleRecords } from './stale-plans.ts';

@@ -1,11 +1,9 @@
-import type { Decision, Person } from '../../model/approval/decision.ts';
-import { decision, decisionCodec, verdicts } from '../../model/approval/decision.ts';
+import { type Decision, decision, decisionCodec, type Person, verdicts } from '../../model/approval/decision.ts';
 import { absent, all, any, below, equal, has, lacks, present } from '../../ports/condition.ts';
 import type { Table } from '../../ports/table.ts';
 import { rejectNewerFormat } from '../../table/damaged.ts';
 import { decisionKey, decisionPrefix, planPartition } from '../../table/keys.ts';
-import type { Writer } from '../../table/write.ts';
-import { write } from '../../table/write.ts';
+import { type Writer, write } from '../../table/write.ts';
 import type { ApprovalRequest } from './approval-request.ts';
 
 /**

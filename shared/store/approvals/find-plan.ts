@@ -1,4 +1,4 @@
-import { LockkeeperError } from '../../errors/error.ts';
+import { LockkeeperError, usageError } from '../../errors/error.ts';
 import { findPlanDocument, type PlanDocument } from '../../model/approval/plan-document.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import type { Ports } from '../../runtime/ports.ts';
@@ -30,7 +30,7 @@ export async function findPlan(reads: Reads, repository: string, wanted: string)
   if (another !== undefined) {
     const all = [digest, another, ...more];
     const message = `${all.length} plans begin with ${prefix}: ${all.map((one) => one.slice(0, prefix.length + 4)).join(', ')}.`;
-    throw new LockkeeperError({ code: 'USAGE', message, hint: 'Use a longer digest prefix.' });
+    throw usageError(message, 'Use a longer digest prefix.');
   }
   const found = await findPlanDocument(reads.objects, digest);
   const approvalRequests = await listRequestsForPlan(reads.table, digest);

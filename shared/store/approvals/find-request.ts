@@ -1,8 +1,7 @@
-import { hasCode, LockkeeperError } from '../../errors/error.ts';
+import { hasCode, LockkeeperError, usageError } from '../../errors/error.ts';
 import type { Decision } from '../../model/approval/decision.ts';
 import { isAwaitingApproval } from '../../model/phase/phase.ts';
-import type { Run, RunWithRequest } from '../../model/run/run.ts';
-import { hasRequest } from '../../model/run/run.ts';
+import { hasRequest, type Run, type RunWithRequest } from '../../model/run/run.ts';
 import type { BasePorts } from '../../runtime/ports.ts';
 import { latestRuns } from '../runs/latest-runs.ts';
 import { readRun } from '../runs/run-store.ts';
@@ -59,7 +58,7 @@ export function digestPrefix(wanted: string): string {
   const prefix = wanted.toLowerCase();
   if (/^[0-9a-f]{1,64}$/.test(prefix) && prefix.length >= minPrefixLength) return prefix;
   const message = `${JSON.stringify(wanted)} is not a plan digest. Give at least the first ${minPrefixLength} of its 64 hexadecimal digits.`;
-  throw new LockkeeperError({ code: 'USAGE', message, hint: 'Run `lockkeeper runs` to list pending approvals.' });
+  throw usageError(message, 'Run `lockkeeper runs` to list pending approvals.');
 }
 
 /** Finds the open approval request with this digest prefix. @throws LockkeeperError USAGE for an invalid or ambiguous prefix; QUESTION_UNKNOWN. */
@@ -74,7 +73,7 @@ export async function findPendingApproval(store: Reads, repository: string, want
       `${digest.slice(0, prefix.length + 4)} of run ${run.id.slice(0, 12)} (${run.environment}, ${run.scope})`,
   );
   const message = `${found.length} plans waiting for approval begin with ${prefix}: ${runs.join('; ')}.`;
-  throw new LockkeeperError({ code: 'USAGE', message, hint: 'Use a longer digest prefix.' });
+  throw usageError(message, 'Use a longer digest prefix.');
 }
 
 /** Like {@link findPendingApproval}, but also finds the closed request of an unfinished run. */

@@ -1,5 +1,4 @@
-import type { CheckboxMarker } from '../../model/dashboard/checkbox.ts';
-import { checkboxKey } from '../../model/dashboard/checkbox.ts';
+import { type CheckboxMarker, checkboxKey } from '../../model/dashboard/checkbox.ts';
 
 /**
  * `asked`: not processed yet. `nameless`: the author is unknown. `working`: the request started or approved a run. The other states are final

@@ -4,8 +4,7 @@ import type { Table } from '../../ports/table.ts';
 import { dashboardPartition, rowKey, rowPrefix, stackRowPrefix } from '../../table/keys.ts';
 import { write } from '../../table/write.ts';
 import { parseRow, rowCodec } from './codec.ts';
-import type { DashboardPorts } from './mark-dirty.ts';
-import { markDashboardDirty } from './mark-dirty.ts';
+import { type DashboardPorts, markDashboardDirty } from './mark-dirty.ts';
 import type { Row } from './row.ts';
 
 export interface RowAddress {

@@ -1,15 +1,12 @@
 /** A freeze blocks new applies in an environment until a given time. It is stored in the environment's `FREEZE` item. */
 import { z } from 'zod';
-import { LockkeeperError } from '../../errors/error.ts';
+import { usageError } from '../../errors/error.ts';
 import type { Freeze } from '../../model/approval/freeze.ts';
-import type { Condition } from '../../ports/condition.ts';
-import { absent, equal, present } from '../../ports/condition.ts';
+import { absent, type Condition, equal, present } from '../../ports/condition.ts';
 import type { Item, Table } from '../../ports/table.ts';
 import { freezeKey } from '../../table/keys.ts';
-import type { Writer } from '../../table/write.ts';
-import { write } from '../../table/write.ts';
-import type { Actor } from '../overrides/override.ts';
-import { actorSchema } from '../overrides/override.ts';
+import { type Writer, write } from '../../table/write.ts';
+import { type Actor, actorSchema } from '../overrides/override.ts';
 import { parseUntil } from '../overrides/until.ts';
 
 /** Longer freezes must be renewed, so that a forgotten one cannot block releases forever. */
@@ -66,12 +63,7 @@ export async function freeze(
   reason: string,
 ): Promise<Freeze> {
   const why = reason.trim();
-  if (why === '')
-    throw new LockkeeperError({
-      code: 'USAGE',
-      message: `A reason is required to freeze ${environment}.`,
-      hint: 'Give a reason with --reason.',
-    });
+  if (why === '') throw usageError(`A reason is required to freeze ${environment}.`, 'Give a reason with --reason.');
   const end = parseUntil(until, Date.parse(at), maxFreezeDays);
   await writeFreeze(writer, repository, environment, { by, start, at }, () => ({ reason: why, until: end }));
   return { environment, reason: why, until: end, by: by.name };

@@ -7,8 +7,7 @@ import { absent, all, equal } from '../../ports/condition.ts';
 import type { Item } from '../../ports/table.ts';
 import { assertReadableItem, isText } from '../../table/damaged.ts';
 import { claimKey } from '../../table/keys.ts';
-import type { Writer } from '../../table/write.ts';
-import { write } from '../../table/write.ts';
+import { type Writer, write } from '../../table/write.ts';
 import { readLedgerLine } from '../ledger/ledger-line.ts';
 import { isLive, type LeasePorts, readLease } from './lease.ts';
 

@@ -1,8 +1,7 @@
 import type { Item, Table } from '../../ports/table.ts';
 import { headKey, leaseKey, ledgerPrefix } from '../../table/keys.ts';
 import { type Read, readAhead, readAheadMs } from '../../table/read-ahead.ts';
-import type { LeasePorts } from './lease.ts';
-import { appliedFence } from './lease.ts';
+import { appliedFence, type LeasePorts } from './lease.ts';
 
 /**
  * Reads ahead a run's lease together with items that it protects. The ledger and head must be read after fencing (P3), and an item that carries

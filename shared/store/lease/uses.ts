@@ -2,8 +2,7 @@
 
 import { canonicalJson } from '../../json/canonical-json.ts';
 import type { PathEffect } from '../../model/approval/effect.ts';
-import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
-import { entryOf } from '../../model/ledger/entry.ts';
+import { type Entry, entryOf, type LedgerLine } from '../../model/ledger/entry.ts';
 import type { Identity } from '../../model/ledger/identity.ts';
 import type { Run } from '../../model/run/run.ts';
 import { environmentsOf } from '../../model/run/run-scope.ts';

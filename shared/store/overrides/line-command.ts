@@ -1,5 +1,5 @@
 import type { LineCommandRequest } from '../../../events/line-command.ts';
-import { LockkeeperError, type Problem } from '../../errors/error.ts';
+import { LockkeeperError, type Problem, usageError } from '../../errors/error.ts';
 import { listed, quoted } from '../../text/quoted.ts';
 import { isoTime } from '../../time/timestamps.ts';
 import type { Actor, NewOverride } from './override.ts';
@@ -45,8 +45,4 @@ export function unknownLine(line: string, lines: readonly string[]): Problem | u
 }
 
 const usage = (message: string): LockkeeperError =>
-  new LockkeeperError({
-    code: 'USAGE',
-    message,
-    hint: 'Run `lockkeeper accept <line> --until <date or duration> --reason <text>`.',
-  });
+  usageError(message, 'Run `lockkeeper accept <line> --until <date or duration> --reason <text>`.');

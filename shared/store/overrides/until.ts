@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { LockkeeperError } from '../../errors/error.ts';
+import { type LockkeeperError, usageError } from '../../errors/error.ts';
 import { durationMs, durationPattern } from '../../policy/schema/duration.ts';
 import { isoTime } from '../../time/timestamps.ts';
 
@@ -15,7 +15,7 @@ const timestamp = z.iso.datetime({ offset: true });
  * @throws LockkeeperError USAGE if it is malformed, in the past, or more than `maxDays` ahead.
  */
 export function parseUntil(text: string, now: number, maxDays = maxAcceptDays): string {
-  const usage = (message: string) => usageError(message, maxDays);
+  const usage = (message: string) => untilError(message, maxDays);
   const at = parseTime(text, now);
   if (at === undefined) throw usage(`${JSON.stringify(text)} is not a valid date or duration.`);
   if (at <= now) throw usage(`${JSON.stringify(text)} is in the past.`);
@@ -29,9 +29,8 @@ function parseTime(text: string, now: number): number | undefined {
   return timestamp.safeParse(text).success ? Date.parse(text) : undefined;
 }
 
-const usageError = (message: string, maxDays: number): LockkeeperError =>
-  new LockkeeperError({
-    code: 'USAGE',
+const untilError = (message: string, maxDays: number): LockkeeperError =>
+  usageError(
     message,
-    hint: `Use a date (2027-01-31), a timestamp (2027-01-31T18:00:00Z) or a duration (7d, 12h, 30m), at most ${maxDays} days from now.`,
-  });
+    `Use a date (2027-01-31), a timestamp (2027-01-31T18:00:00Z) or a duration (7d, 12h, 30m), at most ${maxDays} days from now.`,
+  );

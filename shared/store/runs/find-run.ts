@@ -1,4 +1,4 @@
-import { LockkeeperError } from '../../errors/error.ts';
+import { LockkeeperError, usageError } from '../../errors/error.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { BasePorts } from '../../runtime/ports.ts';
 import { latestRuns, latestScans } from './latest-runs.ts';
@@ -14,7 +14,7 @@ export async function findRun(store: Pick<BasePorts, 'table'>, repository: strin
   if (run && !another) return run;
   if (!run) throw runNotFound(wanted, listed);
   const message = `${found.length} runs begin with ${JSON.stringify(wanted)}: ${found.map(({ id }) => id.slice(0, 12)).join(', ')}.`;
-  throw new LockkeeperError({ code: 'USAGE', message, hint: 'Use a longer run id.' });
+  throw usageError(message, 'Use a longer run id.');
 }
 
 /** Plan digests look like run ids, so the error names the right run if the user gave a digest. */

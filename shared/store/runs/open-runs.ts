@@ -1,6 +1,5 @@
 import { hasEnded, isAwaitingApproval } from '../../model/phase/phase.ts';
-import type { Run } from '../../model/run/run.ts';
-import { followsBranch } from '../../model/run/run.ts';
+import { followsBranch, type Run } from '../../model/run/run.ts';
 import { isRemoval } from '../../model/run/run-kind.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import type { Ports } from '../../runtime/ports.ts';

@@ -1,7 +1,6 @@
 import { RetryLater } from '../../errors/retry-later.ts';
 import type { Run } from '../../model/run/run.ts';
-import type { Changed, Removable, RunChange } from '../../model/run/run-change.ts';
-import { changedRun, encodeChange } from '../../model/run/run-change.ts';
+import { type Changed, changedRun, encodeChange, type Removable, type RunChange } from '../../model/run/run-change.ts';
 import { parseRun, runAttribute } from '../../model/run/run-codec.ts';
 import type { RunKind } from '../../model/run/run-kind.ts';
 import type { RunLine } from '../../model/run/run-line.ts';
@@ -11,8 +10,7 @@ import { all, any, below, equal, lacks, present } from '../../ports/condition.ts
 import type { Table } from '../../ports/table.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { lineKey, linePrefix, runKey, runPartition } from '../../table/keys.ts';
-import type { Writer } from '../../table/write.ts';
-import { write } from '../../table/write.ts';
+import { type Writer, write } from '../../table/write.ts';
 
 // mutation-point: run.read
 export async function readRun(table: Table, id: string): Promise<Run | undefined> {

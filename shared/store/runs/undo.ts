@@ -1,8 +1,7 @@
-import { LockkeeperError } from '../../errors/error.ts';
+import { LockkeeperError, usageError } from '../../errors/error.ts';
 import { type Entry, isOneTimeEntry, isOrphan } from '../../model/ledger/entry.ts';
 import { hasEnded, phaseLabels } from '../../model/phase/phase.ts';
-import type { Run, WithOptions } from '../../model/run/run.ts';
-import { keepsResources } from '../../model/run/run.ts';
+import { keepsResources, type Run, type WithOptions } from '../../model/run/run.ts';
 import { appliesPlan } from '../../model/run/run-kind.ts';
 import type { RunOptions } from '../../model/run/run-request.ts';
 import type { BasePorts } from '../../runtime/ports.ts';
@@ -27,7 +26,7 @@ export function buildUndoRun(run: Run, { busy = 'wait', restore, localUser }: Un
   }
   if (!appliesPlan(run.kind)) {
     const message = `Run ${short} is a ${run.kind ?? run.request.intent} run and created nothing to undo.`;
-    throw new LockkeeperError({ code: 'USAGE', message, hint: 'Run `lockkeeper runs` to find the id of an apply.' });
+    throw usageError(message, 'Run `lockkeeper runs` to find the id of an apply.');
   }
   const { repository, plan, environment, scope, commit, branch, pullRequest } = run;
   const { name, path } = plan;

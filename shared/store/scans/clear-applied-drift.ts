@@ -1,8 +1,6 @@
 import type { LedgerLine } from '../../model/ledger/entry.ts';
-import type { LineReport, RunReport } from '../../model/run/report.ts';
-import { isSkippedStack } from '../../model/run/report.ts';
-import type { Run } from '../../model/run/run.ts';
-import { isDashboardRun } from '../../model/run/run.ts';
+import { isSkippedStack, type LineReport, type RunReport } from '../../model/run/report.ts';
+import { isDashboardRun, type Run } from '../../model/run/run.ts';
 import { appliesPlan } from '../../model/run/run-kind.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import type { Ports } from '../../runtime/ports.ts';

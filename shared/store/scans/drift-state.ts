@@ -4,8 +4,7 @@ import { absent, equal } from '../../ports/condition.ts';
 import type { Item, Table } from '../../ports/table.ts';
 import { assertReadableItem, isText } from '../../table/damaged.ts';
 import { driftFoundKey, driftFoundPrefix, scopePartition } from '../../table/keys.ts';
-import type { Writer } from '../../table/write.ts';
-import { write } from '../../table/write.ts';
+import { type Writer, write } from '../../table/write.ts';
 
 /**
  * A line's known drift, stored as `SCOPE#<scope>` / `DRIFT#<line>` where scans are enabled. It is unfenced and separate from the ledger. An

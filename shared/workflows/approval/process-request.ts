@@ -5,10 +5,8 @@ import { approvalExpiredProblem, endAwaitingRun } from '../../lifecycle/finish/e
 import { supersededProblem } from '../../lifecycle/finish/supersede.ts';
 import { checkStillCurrent } from '../../lifecycle/prepare/check-commit.ts';
 import type { Freeze } from '../../model/approval/freeze.ts';
-import type { RunWithRequest } from '../../model/run/run.ts';
-import { isCancelled, isDashboardRun } from '../../model/run/run.ts';
-import type { Removable } from '../../model/run/run-change.ts';
-import { changedRun } from '../../model/run/run-change.ts';
+import { isCancelled, isDashboardRun, type RunWithRequest } from '../../model/run/run.ts';
+import { changedRun, type Removable } from '../../model/run/run-change.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { recordRequesterApprovals } from '../../reporting/dashboard/requesters.ts';
 import { publish } from '../../reporting/publish/publish.ts';

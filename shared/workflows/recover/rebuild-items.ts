@@ -7,8 +7,15 @@ import { absent, all, type Condition, equal, lacks, present } from '../../ports/
 import type { Item, Key } from '../../ports/table.ts';
 import type { Deadline } from '../../runtime/deadline.ts';
 import type { Ports } from '../../runtime/ports.ts';
-import type { Claim, Holder } from '../../store/lease/claim.ts';
-import { isAbandoned, isUser, readClaim, saveClaim, takeClaim } from '../../store/lease/claim.ts';
+import {
+  type Claim,
+  type Holder,
+  isAbandoned,
+  isUser,
+  readClaim,
+  saveClaim,
+  takeClaim,
+} from '../../store/lease/claim.ts';
 import { rankOf } from '../../store/lease/uses.ts';
 import { headCodec } from '../../store/ledger/head.ts';
 import { LedgerConflict, readLedgerLine } from '../../store/ledger/ledger-line.ts';

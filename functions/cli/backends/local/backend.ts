@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import { LockkeeperError } from '../../../../shared/errors/error.ts';
+import { usageError } from '../../../../shared/errors/error.ts';
 import { defaultPlanPath } from '../../../../shared/model/config/plan.ts';
 import { isFile } from '../../checkout/plan-name.ts';
 import { locateScope, resolveCheckout, resolveScope } from '../../checkout/release.ts';
@@ -7,8 +7,7 @@ import type { Context } from '../../model/context.ts';
 import type { Backend } from '../backend.ts';
 import { findKnownPlans, hasDefaultPlan, holderOf, plansWithState, selectPlan } from './select-plan.ts';
 import { confirmManualStep, startLocalRun, startLocalScan } from './start-run.ts';
-import type { StorageOptions } from './storage.ts';
-import { createStorage } from './storage.ts';
+import { createStorage, type StorageOptions } from './storage.ts';
 import { createLocalWriter } from './writer.ts';
 
 /** Runs commands on this machine, as the operating system's user. */
@@ -55,7 +54,7 @@ export function createLocalBackend(options: StorageOptions, context: Context): B
     async retire() {
       const hint =
         'Local state does not need the remote: destroy or forget each scope in the clone, keeping its remote’s address unchanged.';
-      throw new LockkeeperError({ code: 'USAGE', message: 'retire acts on an installation and needs --stack.', hint });
+      throw usageError('retire acts on an installation and needs --stack.', hint);
     },
     scan: (request) => startLocalScan(request, local),
   };

@@ -1,5 +1,4 @@
-import type { RunWithRequest } from '../../../../shared/model/run/run.ts';
-import { type Run } from '../../../../shared/model/run/run.ts';
+import type { Run, RunWithRequest } from '../../../../shared/model/run/run.ts';
 import { parseRun } from '../../../../shared/model/run/run-codec.ts';
 import { queueStep } from '../../../../shared/store/runs/phase.ts';
 import { readRun } from '../../../../shared/store/runs/run-store.ts';

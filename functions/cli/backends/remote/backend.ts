@@ -6,23 +6,24 @@ import { readFindings } from '../../../../shared/store/scans/store-findings.ts';
 import { namedCommit } from '../../checkout/named-commit.ts';
 import { committedPolicies, planReference } from '../../checkout/plan-name.ts';
 import { assertPushed, pathInRepository } from '../../checkout/pushed.ts';
-import type { Release } from '../../checkout/release.ts';
-import { locateScope, resolveRelease, resolveScope } from '../../checkout/release.ts';
-import type { Remote } from '../../checkout/remote.ts';
-import { findRemote } from '../../checkout/remote.ts';
+import { locateScope, type Release, resolveRelease, resolveScope } from '../../checkout/release.ts';
+import { findRemote, type Remote } from '../../checkout/remote.ts';
 import type { Context } from '../../model/context.ts';
 import { worksFromLedger } from '../../model/input.ts';
 import { awaitOutcome } from '../../runs/outcome.ts';
-import type { PollOptions } from '../../runs/poll-run.ts';
-import { leaseTimeout } from '../../runs/poll-run.ts';
+import { leaseTimeout, type PollOptions } from '../../runs/poll-run.ts';
 import type { Backend, State, Writer } from '../backend.ts';
 import { withAwsErrors } from './aws-problem.ts';
-import type { CommandRequest } from './command.ts';
-import { sendCommand, waitForCommand, waitForRunId } from './command.ts';
+import { type CommandRequest, sendCommand, waitForCommand, waitForRunId } from './command.ts';
 import { decideThroughApi, sendWithdrawal, waitAfterDecision } from './decisions.ts';
 import { identifyApprover, identifyCaller, identifyUser } from './identity.ts';
-import type { Installation } from './installation.ts';
-import { findRepository, openInstallation, remoteSession, waitForRemoteRun } from './installation.ts';
+import {
+  findRepository,
+  type Installation,
+  openInstallation,
+  remoteSession,
+  waitForRemoteRun,
+} from './installation.ts';
 import { findLedgerName } from './ledger-name.ts';
 import { awaitRetirement, sendRetirement } from './retire.ts';
 

@@ -6,8 +6,7 @@ import { knownRepository } from '../../../../shared/store/repositories/known-rep
 import type { Remote } from '../../checkout/remote.ts';
 import { Interrupted } from '../../model/interrupted.ts';
 import type { RecoverableSession, Store } from '../../model/session.ts';
-import type { PollOptions } from '../../runs/poll-run.ts';
-import { pollRun } from '../../runs/poll-run.ts';
+import { type PollOptions, pollRun } from '../../runs/poll-run.ts';
 import { createStore } from '../store.ts';
 import { createInstallationApi, type InstallationApi } from './api.ts';
 import { callerCredentials } from './credentials.ts';

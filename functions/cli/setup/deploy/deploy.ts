@@ -1,9 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { SetupPackage } from '../../../../infra/constructs/settings.ts';
-import { LockkeeperError } from '../../../../shared/errors/error.ts';
+import { LockkeeperError, usageError } from '../../../../shared/errors/error.ts';
 import { githubSiteUrl } from '../../../../shared/platform/github/urls.ts';
-import type { CfnStack } from '../../backends/remote/outputs.ts';
-import { requireOutputs } from '../../backends/remote/outputs.ts';
+import { type CfnStack, requireOutputs } from '../../backends/remote/outputs.ts';
 import { isDeployedBySetup, remediesFor } from '../../backends/remote/remedies.ts';
 import { confirm } from '../../output/prompt.ts';
 import type { Account } from '../account/account.ts';
@@ -119,11 +118,7 @@ function keepCdkInstallation(session: SetupSession, found: CfnStack): Deployment
         ? [remedies.setConcurrency(Number(control ?? 10), Number(lines ?? 50))]
         : []),
     ];
-    throw new LockkeeperError({
-      code: 'USAGE',
-      message,
-      hint: hints.join(' ') || 'Set the prop `githubUrl` in a CDK app. See docs/guides/cdk.md.',
-    });
+    throw usageError(message, hints.join(' ') || 'Set the prop `githubUrl` in a CDK app. See docs/guides/cdk.md.');
   }
   session.reporter.note(message);
   return { action: 'none', installed: found };
@@ -183,11 +178,7 @@ async function isConfirmed({ input, prompt }: SetupSession): Promise<boolean> {
   if (input.dryRun) return false;
   if (input.yes) return true;
   if (prompt) return confirm(prompt, 'Deploy?');
-  throw new LockkeeperError({
-    code: 'USAGE',
-    message: 'Nothing was deployed, because there is no terminal to confirm on.',
-    hint: 'Add --yes to deploy.',
-  });
+  throw usageError('Nothing was deployed, because there is no terminal to confirm on.', 'Add --yes to deploy.');
 }
 
 async function uploadCode(

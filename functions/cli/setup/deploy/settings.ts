@@ -4,12 +4,11 @@ import {
   defaultSecretsPrefix,
   setupDescription,
 } from '../../../../infra/constructs/settings.ts';
-import { LockkeeperError } from '../../../../shared/errors/error.ts';
+import { usageError } from '../../../../shared/errors/error.ts';
 import { exceptionName } from '../../../../shared/platform/aws/aws-errors.ts';
 import { GITHUB_API_URL } from '../../../../shared/platform/github/code-host.ts';
 import { githubApiUrl } from '../../../../shared/platform/github/urls.ts';
-import type { CfnStack } from '../../backends/remote/outputs.ts';
-import { prefixOf } from '../../backends/remote/outputs.ts';
+import { type CfnStack, prefixOf } from '../../backends/remote/outputs.ts';
 import { remediesFor } from '../../backends/remote/remedies.ts';
 import { findRemote } from '../../checkout/remote.ts';
 import { buildQuotaFinding } from '../../doctor/build-quota.ts';
@@ -35,11 +34,11 @@ export function updatedSettings(session: SetupSession, current: Settings): Setti
   if (settings.parameters['Repositories'] !== current.parameters['Repositories']) checkFits(session, settings);
   if (settings.secretsPrefix !== current.secretsPrefix) {
     const message = `${session.installation} uses the prefix ${current.secretsPrefix}. Changing it would replace the encryption keys.`;
-    throw new LockkeeperError({ code: 'USAGE', message, hint: 'Leave out --secrets-prefix.' });
+    throw usageError(message, 'Leave out --secrets-prefix.');
   }
   if (settings.githubApiUrl !== current.githubApiUrl && !session.input.replaceGithubApp) {
     const message = `${session.installation} uses ${current.githubApiUrl}. Another GitHub site needs another App.`;
-    throw new LockkeeperError({ code: 'USAGE', message, hint: 'Add --replace-github-app, or leave out --github-url.' });
+    throw usageError(message, 'Add --replace-github-app, or leave out --github-url.');
   }
   return settings;
 }

@@ -1,5 +1,5 @@
 import { checkSetting } from '../../../../infra/constructs/settings.ts';
-import { LockkeeperError, problemOf } from '../../../../shared/errors/error.ts';
+import { problemOf, usageError } from '../../../../shared/errors/error.ts';
 import { githubApp } from '../../../../shared/platform/github/app.ts';
 import type { AppKey } from '../../../../shared/platform/github/as-app.ts';
 import {
@@ -75,10 +75,7 @@ export function checkAppFlags(session: SetupSession): void {
   const { githubOwner, githubAppName } = session.input;
   if (githubOwner !== undefined) checkSetting('githubOwner', githubOwner, '--github-owner');
   if (githubAppName !== undefined && (!githubAppName.trim() || githubAppName.length > MAX_NAME_LENGTH))
-    throw new LockkeeperError({
-      code: 'USAGE',
-      message: `--github-app-name must have 1 to ${MAX_NAME_LENGTH} characters.`,
-    });
+    throw usageError(`--github-app-name must have 1 to ${MAX_NAME_LENGTH} characters.`);
   parseSuppliedKey(session);
 }
 
@@ -89,7 +86,7 @@ function parseSuppliedKey({ input, supplied }: SetupSession): AppKey | undefined
   );
   if (typeof key !== 'string') return key;
   const hint = `The variable for ${githubKeyInput} must hold the contents of the .pem file.`;
-  throw new LockkeeperError({ code: 'USAGE', message: `The GitHub App was not stored: ${key}.`, hint });
+  throw usageError(`The GitHub App was not stored: ${key}.`, hint);
 }
 
 async function importApp(session: SetupSession, target: GithubTarget): Promise<AppKey | undefined> {

@@ -1,4 +1,4 @@
-import { LockkeeperError } from '../../../../shared/errors/error.ts';
+import { type LockkeeperError, usageError } from '../../../../shared/errors/error.ts';
 import { shellQuote } from '../../../../shared/model/run/suggested-commands.ts';
 import { cdkCommand, isDeployedBySetup } from '../../backends/remote/remedies.ts';
 import type { CommandResult } from '../../model/result.ts';
@@ -59,11 +59,10 @@ function cdkInstallationError(
   cfnStack: NonNullable<Survey['cfnStack']>,
 ): LockkeeperError {
   session.reporter.note(`\n${surveyText({ ...survey, cfnStack: undefined }, '').trimEnd()}\n`);
-  return new LockkeeperError({
-    code: 'USAGE',
-    message: `${session.installation} was deployed with the CDK, so setup does not delete its CloudFormation stack.`,
-    hint: `${cdkCommand(session.installation, cfnStack, 'destroy')} Then run ${removeCommand(session)} for its data.`,
-  });
+  return usageError(
+    `${session.installation} was deployed with the CDK, so setup does not delete its CloudFormation stack.`,
+    `${cdkCommand(session.installation, cfnStack, 'destroy')} Then run ${removeCommand(session)} for its data.`,
+  );
 }
 
 /** Asks both questions before anything is deleted. `--yes` alone never deletes data. */
@@ -73,11 +72,7 @@ async function askForConsent(session: SetupSession, survey: Survey): Promise<{ r
   if (input.yes) return { data: ownsData(survey) && input.deleteData === true };
   if (!prompt) {
     const hint = 'Add --yes to remove the installation, and also --delete-data to delete its data permanently.';
-    throw new LockkeeperError({
-      code: 'USAGE',
-      message: 'Nothing was removed, because there is no terminal to confirm on.',
-      hint,
-    });
+    throw usageError('Nothing was removed, because there is no terminal to confirm on.', hint);
   }
   if ((survey.cfnStack || ownsCode(survey)) && !(await confirm(prompt, `Remove ${installation}?`))) return undefined;
   if (!ownsData(survey)) return { data: false };

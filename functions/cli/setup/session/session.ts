@@ -1,6 +1,6 @@
 import { setTimeout } from 'node:timers/promises';
 import { checkSetting, settingForms } from '../../../../infra/constructs/settings.ts';
-import { LockkeeperError } from '../../../../shared/errors/error.ts';
+import { LockkeeperError, usageError } from '../../../../shared/errors/error.ts';
 import type { Context } from '../../model/context.ts';
 import type { Input } from '../../model/input.ts';
 import { Interrupted } from '../../model/interrupted.ts';
@@ -51,12 +51,7 @@ export async function ask(
   const { question, flag } = questions[name];
   const given = input[name] ?? (input.yes || !prompt ? byDefault : undefined);
   if (given !== undefined) return checkSetting(name, given, flag);
-  if (!prompt)
-    throw new LockkeeperError({
-      code: 'USAGE',
-      message: `${question}: no value was given.`,
-      hint: `Pass it with ${flag}.`,
-    });
+  if (!prompt) throw usageError(`${question}: no value was given.`, `Pass it with ${flag}.`);
   for (;;) {
     const value = (await prompt(`${question}${byDefault ? ` [${byDefault}]` : ''}: `)) || (byDefault ?? '');
     if (settingForms[name].pattern.test(value)) return value;

@@ -1,4 +1,4 @@
-import { LockkeeperError } from '../../../../shared/errors/error.ts';
+import { type LockkeeperError, usageError } from '../../../../shared/errors/error.ts';
 import type { Context } from '../../model/context.ts';
 import type { SetupFlags } from '../../model/setup-flags.ts';
 import { isPlanSecret } from '../../secrets/needed-secrets.ts';
@@ -7,7 +7,7 @@ export const slackInputs = ['slack-bot-token', 'slack-signing-secret'] as const;
 export const githubKeyInput = 'github-private-key';
 
 const usage = (message: string): LockkeeperError =>
-  new LockkeeperError({ code: 'USAGE', message, hint: 'Run `lockkeeper setup --help` for an example.' });
+  usageError(message, 'Run `lockkeeper setup --help` for an example.');
 
 /** Reads the variables that `--secret-from` names. Errors never quote the variable, because the user may have passed its value. */
 export function readSuppliedSecrets(

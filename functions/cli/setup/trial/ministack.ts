@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
-import { LockkeeperError } from '../../../../shared/errors/error.ts';
+import { usageError } from '../../../../shared/errors/error.ts';
 import { isLoopback } from '../../../../shared/platform/github/urls.ts';
 import type { Context } from '../../model/context.ts';
 import { setupFailed, waitFor } from '../session/session.ts';
@@ -23,11 +23,10 @@ export async function freeLoopbackUrl(): Promise<string> {
 export async function withMinistack<T>(context: Context, use: (endpoint: string) => Promise<T>): Promise<T> {
   const url = URL.parse(context.environment['AWS_ENDPOINT_URL'] || (await freeLoopbackUrl()));
   if (!url?.port || !isLoopback(url))
-    throw new LockkeeperError({
-      code: 'USAGE',
-      message: 'With --sim, AWS_ENDPOINT_URL must name a port on this machine.',
-      hint: 'Unset it to use a temporary MiniStack.',
-    });
+    throw usageError(
+      'With --sim, AWS_ENDPOINT_URL must name a port on this machine.',
+      'Unset it to use a temporary MiniStack.',
+    );
   if (await isHealthy(url)) return use(url.origin);
   context.reporter.note(`Starting a temporary MiniStack at ${url.origin}.`);
   const ministack = startMinistack(url.port, context.environment);

@@ -4,7 +4,7 @@ import { demoSeed } from '../../../../infra/simulator/registry/state.ts';
 import { demo } from '../../../../infra/simulator/seed.ts';
 import { type Sim, startSim } from '../../../../infra/simulator/sim.ts';
 import { registry } from '../../../../shared/adapters/registry.ts';
-import { LockkeeperError } from '../../../../shared/errors/error.ts';
+import { usageError } from '../../../../shared/errors/error.ts';
 import { defaultPlanPath, type Plan } from '../../../../shared/model/config/plan.ts';
 import { readPlan } from '../../../../shared/plan/read.ts';
 import { renderTerminal } from '../../../../shared/render/terminal/terminal.ts';
@@ -44,11 +44,10 @@ export async function runTrial(input: SetupInput, context: Context): Promise<Com
     input.slack ||
     input.replaceSlack
   )
-    throw new LockkeeperError({
-      code: 'USAGE',
-      message: '--sim uses a simulated repository, App and secrets, and no Slack.',
-      hint: 'Run `lockkeeper setup --sim` alone.',
-    });
+    throw usageError(
+      '--sim uses a simulated repository, App and secrets, and no Slack.',
+      'Run `lockkeeper setup --sim` alone.',
+    );
   return withMinistack(context, async (endpoint) => {
     const id = String(randomInt(1e7, 1e8));
     const plan = withTrialId(samplePlan, id);
