@@ -38,7 +38,7 @@ export async function handleDecision(
     ports,
     run,
     { q, digest },
-    { verdict: request.action, person, told: request.requestId },
+    { verdict: request.action, person, eventId: request.requestId },
   );
   if (decision.withdrawn !== undefined) throw alreadyWithdrawn(decision);
   return { decision };

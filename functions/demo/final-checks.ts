@@ -1,6 +1,6 @@
 import { demo } from '../../infra/simulator/seed.ts';
 import { sha256 } from '../../shared/json/sha256.ts';
-import type { RunReport } from '../../shared/model/run/report.ts';
+import { reportOfJson } from '../../shared/model/run/report-codec.ts';
 import { latestKey } from '../../shared/store/receipts/chain.ts';
 import type { LatestReceipt } from '../../shared/store/receipts/receipt.ts';
 import { everySink, leaksIn } from './actions/leaks.ts';
@@ -62,8 +62,8 @@ export async function checkFinalState(context: DemoContext): Promise<string[]> {
   prove(true, 'the receipts form an unbroken hash chain');
   const receipts = (await versionsOf(context, 'receipts/')).filter((body) => body.startsWith('{'));
   const unverified = receipts
-    .flatMap((body) => (JSON.parse(body) as Partial<RunReport>).decisions ?? [])
-    .filter(({ standing }) => standing !== 'verified');
+    .flatMap((body) => reportOfJson(body).decisions ?? [])
+    .filter(({ verification }) => verification !== 'verified');
   prove(
     unverified.length === 0,
     'every approval in a receipt comes from a verified person other than the author',

@@ -10,7 +10,7 @@ import { queueDueScans } from '../../shared/store/scans/queue-due-scans.ts';
  * its error is thrown once they have finished. `scheduledAt` is in epoch ms.
  */
 export async function runPeriodicTasks(ports: BasePorts, scheduledAt: number = ports.clock.now()) {
-  const [, woken, scans, oldestQuestionSeconds] = await together([
+  const [, woken, scans, oldestRequestSeconds] = await together([
     ports.queues.control(controlHeader.missedEvents),
     sweep(ports),
     queueDueScans(ports, scheduledAt),
@@ -18,6 +18,6 @@ export async function runPeriodicTasks(ports: BasePorts, scheduledAt: number = p
   ]);
   const swept = { ...woken, ...scans };
   // infra/constructs/alarms.ts matches this log message.
-  ports.log.info('swept', { ...swept, oldestQuestionSeconds });
+  ports.log.info('swept', { ...swept, oldestQuestionSeconds: oldestRequestSeconds });
   return swept;
 }

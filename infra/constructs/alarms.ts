@@ -92,7 +92,7 @@ export class LockkeeperAlarms extends Construct {
       oldest(queues.lines),
       stuck(timing.lineTimeoutSeconds),
     );
-    const approvalAge = this.#oldestQuestion(scheduleLog);
+    const approvalAge = this.#oldestRequest(scheduleLog);
     this.#alarm(
       'oldest-question',
       `An approval request has been open for ${PENDING_APPROVAL_HOURS} hours`,
@@ -197,7 +197,7 @@ export class LockkeeperAlarms extends Construct {
   }
 
   /** The sweep runs every 15 minutes, so a 30-minute period always has a data point. */
-  #oldestQuestion(log: ILogGroup): Metric {
+  #oldestRequest(log: ILogGroup): Metric {
     const pattern = FilterPattern.stringValue('$.message', '=', sweptLine);
     return this.#counted('OldestQuestionSeconds', log, pattern, '$.oldestQuestionSeconds').with({
       statistic: 'Maximum',

@@ -17,7 +17,7 @@ export const reportedDecisions = (decisions: readonly Decision[]): ReportedDecis
   decisions.map(({ verdict, person, at, reason }) => ({
     verdict,
     person: person.name,
-    standing: person.through === 'machine' ? 'unverified, self' : 'verified',
+    verification: person.through === 'machine' ? 'unverified, self' : 'verified',
     through: person.through,
     at,
     ...(reason !== undefined && { reason }),

@@ -12,19 +12,19 @@ import { isoNow } from '../time/timestamps.ts';
 /**
  * Stores a user's decision, then wakes the run. Safe to repeat: a user's second decision changes nothing. The approval check validates it
  * later.
- * @param answer has `told` and `at` if it came from a recorded event.
+ * @param answer has `eventId` and `at` if it came from a recorded event.
  * @returns the user's stored decision.
  */
 export async function submitDecision(
   ports: Pick<Ports, 'table' | 'queues' | 'clock' | 'ids'>,
   run: Run,
-  question: Pick<ApprovalRequest, 'digest' | 'q'>,
-  answer: Pick<Decision, 'verdict' | 'person' | 'told' | 'reason'> & Partial<Pick<Decision, 'at'>>,
+  request: Pick<ApprovalRequest, 'digest' | 'q'>,
+  answer: Pick<Decision, 'verdict' | 'person' | 'eventId' | 'reason'> & Partial<Pick<Decision, 'at'>>,
 ): Promise<Decision> {
   // mutation-point: decision.submitted
   const decision: Decision = { at: isoNow(ports.clock), ...answer };
   // mutation-point: decision.stored
-  const stored = await recordDecision(ports, { ...question, run: run.id }, decision);
+  const stored = await recordDecision(ports, { ...request, run: run.id }, decision);
   if (stored === decision)
     await logEvent(ports, run, 'decided', { detail: `${answer.verdict} by ${answer.person.name}` });
   // mutation-point: decision.wake-run

@@ -2,6 +2,7 @@
 
 import { demo } from '../../infra/simulator/seed.ts';
 import { covers } from '../../infra/simulator/wire/glob.ts';
+import { reportCodec } from '../../shared/model/run/report-codec.ts';
 import { painter } from '../../shared/render/terminal/paint.ts';
 import { countChecked, dashboardComments, dashboardIssueOf, dashboardRequestsOf, rowsOf } from './dashboard.ts';
 import { differences, partDifferences } from './differences.ts';
@@ -83,11 +84,11 @@ function checkRun(expected: Expectation, { run, runs, report, ledger, questions,
     ...differences(expected.runs, runs.map(runStatus), 'runs'),
     ...differences({ kind, environment, scope, round }, run ?? {}, 'run'),
     ...problemDifferences(expected.problem, run?.progress.problem ?? report?.problem, 'problem'),
-    ...differences({ notUndone, kept, managed, stops }, report ?? {}, ''),
+    ...differences({ notUndone, kept, managed, stops }, reportCodec.encode(report ?? {}), ''),
     ...(tookOver === undefined ? [] : differences(tookOver === null ? null : '*', report?.tookOver, 'tookOver')),
     ...differences(expected.questions, questions, 'questions'),
     ...differences(expected.stale, stale, 'stale'),
-    ...differences(expected.report, report, 'report'),
+    ...differences(expected.report, report && reportCodec.encode(report), 'report'),
     ...differences(expected.ledger, ledger, 'ledger'),
     ...(expected.warnings === undefined ? [] : warningDifferences(expected.warnings, report?.warnings ?? [])),
     ...(expected.drift === undefined ? [] : driftDifferences(expected.drift, managedOnly(report?.drift ?? []))),

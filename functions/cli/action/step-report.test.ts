@@ -34,9 +34,12 @@ it.each([
   ['', 2, 'error'],
   ['continue', 0, 'notice'],
 ])('with if-approval-required "%s", a pending approval exits with %i', (input, exit, level) => {
-  const question = { digest: 'a'.repeat(64), expiresAt: '2027-01-01T00:00:00.000Z' };
-  const report = reportRun({ status: 'awaiting', question }, input);
-  expect(report).toMatchObject({ exit, outputs: { status: 'awaiting', 'exit-code': '2', digest: question.digest } });
+  const approvalRequest = { digest: 'a'.repeat(64), expiresAt: '2027-01-01T00:00:00.000Z' };
+  const report = reportRun({ status: 'awaiting', approvalRequest }, input);
+  expect(report).toMatchObject({
+    exit,
+    outputs: { status: 'awaiting', 'exit-code': '2', digest: approvalRequest.digest },
+  });
   expect(report.annotations).toMatchObject([
     { level, message: expect.stringContaining('approve aaaaaaaaaaaa --stack Releases') },
   ]);

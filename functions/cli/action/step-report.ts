@@ -87,7 +87,7 @@ function outputsOf(
     'exit-code': String(exit),
     'error-code': problem?.code ?? '',
     run: report?.run ?? '',
-    digest: report?.question?.digest ?? '',
+    digest: report?.approvalRequest?.digest ?? '',
     'has-changes':
       report?.kind === 'plan' && exit === 0 ? String(lines.some(({ status }) => status !== 'unchanged')) : '',
     outputs: maskedJson(Object.fromEntries(lines.map(({ id, outputs }) => [id, outputs])), redactor),

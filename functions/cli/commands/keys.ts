@@ -30,14 +30,14 @@ export async function keysCommand(input: KeysInput, context: Context): Promise<C
 export async function manageKeys(store: KeyStore, input: KeysInput): Promise<CommandResult> {
   const { other: action = 'status' } = input;
   if (action === 'reset' && !input.yes) return previewReset(store, input);
-  const said = await act(store, input);
+  const done = await act(store, input);
   const { keys, behind } = await surveyIntactKeys(store);
   const next =
     behind.length > 0
       ? `A previous key is still needed by ${listBehind(behind)}. An apply moves its scope to the current keys.`
       : retireHint;
   const rows = [
-    ...said,
+    ...done,
     ...keys.map(
       ({ use, id, previous }) => `${use} key: ${id}${previous.length > 0 ? ` (previous: ${previous.join(', ')})` : ''}`,
     ),

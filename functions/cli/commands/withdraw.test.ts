@@ -11,7 +11,7 @@ it('shows the withdrawal before the run has processed it', () => {
   const report = reportOf({
     status: 'awaiting',
     environment: 'production',
-    question: { digest, expiresAt: '2026-01-05T12:00:00.000Z', approvedBy: ['kim'] },
+    approvalRequest: { digest, expiresAt: '2026-01-05T12:00:00.000Z', approvedBy: ['kim'] },
     frozen: { environment: 'production', reason: 'year end', until: '2026-01-05T10:00:00.000Z', by: 'ada' },
   });
   const { exit, problem, text } = withdrawalResult(report, flags, 'kim');
@@ -25,12 +25,12 @@ it('shows the withdrawal before the run has processed it', () => {
 });
 
 it('keeps other users’ approvals', () => {
-  const question = {
+  const approvalRequest = {
     digest: 'ab'.repeat(32),
     expiresAt: '2026-01-05T12:00:00.000Z',
     required: 2,
     approvedBy: ['Kim', 'ada'],
   };
-  const { text } = withdrawalResult(reportOf({ status: 'awaiting', question }), flags, 'kim');
+  const { text } = withdrawalResult(reportOf({ status: 'awaiting', approvalRequest }), flags, 'kim');
   expect(text(screen)).toContain('Approved 1 of 2 (ada)');
 });

@@ -59,8 +59,8 @@ function approvalsOf({ approval, settings }: Run): Pick<ListedApproval, 'approva
 }
 
 /** Formats `? 3f2a9c81e4d0  apply    production/main  until 2026-01-06 09:00 UTC  run 5d41402abc4b`, followed by the next commands. */
-function approvalRows(question: ListedApproval, { paint }: Pick<Screen, 'paint'>, flags: HintFlags): string[] {
-  const { digest, expiresAt, run, kind, environment, scope, approvals, approved, frozen } = question;
+function approvalRows(request: ListedApproval, { paint }: Pick<Screen, 'paint'>, flags: HintFlags): string[] {
+  const { digest, expiresAt, run, kind, environment, scope, approvals, approved, frozen } = request;
   const place = `${plain(environment)}/${plain(scope)}`;
   const row = `  ${paint('open', '?')} ${digest.slice(0, 12)}  ${kind.padEnd(7)}  ${place}  until ${formatUtc(expiresAt)}  run ${run.slice(0, 12)}`;
   const command = (args: string): string => `      ${withFlags(`\`lockkeeper ${args}\``, flags).slice(1, -1)}`;

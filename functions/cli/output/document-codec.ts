@@ -1,8 +1,10 @@
 import { codec, type Stored } from '../../../shared/json/codec.ts';
+import { planStaleCodec } from '../../../shared/model/run/report-codec.ts';
 import { receiptCodec } from '../../../shared/store/receipts/codec.ts';
 
 const fields = {
   receipt: receiptCodec,
+  stops: planStaleCodec,
   toolOutput: 'words',
   approvalRequests: 'questions',
   changedAnnotations: 'told',

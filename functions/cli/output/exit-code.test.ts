@@ -50,10 +50,10 @@ it('reports the run’s problem, or else that of the failed line rather than a b
 
 const here = { sim: true, local: false, stateDir: '.lockkeeper' };
 
-const question = { digest: '3f2a9c81e4d0b6a7'.repeat(4), expiresAt: '2026-03-02T09:30:00.000Z' };
+const approvalRequest = { digest: '3f2a9c81e4d0b6a7'.repeat(4), expiresAt: '2026-03-02T09:30:00.000Z' };
 
 it('an awaiting run suggests approve and reject', () => {
-  expect(problemOfReport(reportOf({ status: 'awaiting', question }), here)).toEqual({
+  expect(problemOfReport(reportOf({ status: 'awaiting', approvalRequest }), here)).toEqual({
     code: 'ENV_NOT_APPROVED',
     message: 'Plan 3f2a9c81e4d0 is waiting for approval.',
     hint: 'Run `lockkeeper approve 3f2a9c81e4d0 --sim` or `lockkeeper reject 3f2a9c81e4d0 --sim`.',
@@ -62,7 +62,11 @@ it('an awaiting run suggests approve and reject', () => {
 
 it('an approved but frozen run explains how it resumes', () => {
   const frozen = { environment: 'production', reason: 'year end', until: '2026-03-02T08:00:00.000Z', by: 'ada' };
-  const kept = reportOf({ status: 'awaiting', frozen, question: { ...question, approvedBy: ['kim'], required: 1 } });
+  const kept = reportOf({
+    status: 'awaiting',
+    frozen,
+    approvalRequest: { ...approvalRequest, approvedBy: ['kim'], required: 1 },
+  });
   const message =
     'Plan 3f2a9c81e4d0 is approved, but production is frozen until 2026-03-02 08:00 UTC by ada: year end.';
   const ends = 'To end the freeze early, run `lockkeeper unfreeze production`.';
@@ -73,22 +77,22 @@ it('an approved but frozen run explains how it resumes', () => {
     message,
     hint: `The run resumes automatically after the freeze. ${ends}`,
   });
-  expect(problemOfReport(reportOf({ status: 'awaiting', frozen, question }), here)).toMatchObject({
+  expect(problemOfReport(reportOf({ status: 'awaiting', frozen, approvalRequest }), here)).toMatchObject({
     code: 'ENV_NOT_APPROVED',
   });
 });
 
 it('rejected and expired runs give the reason and suggest retry', () => {
   const decisions = [
-    { verdict: 'reject', person: 'kim', standing: 'verified', at: '2026-03-01T10:00:00.000Z' },
+    { verdict: 'reject', person: 'kim', verification: 'verified', at: '2026-03-01T10:00:00.000Z' },
   ] as const;
   const hint = expect.stringContaining('lockkeeper retry 5d41402abc4b');
-  expect(problemOfReport(reportOf({ status: 'rejected', question, decisions }))).toEqual({
+  expect(problemOfReport(reportOf({ status: 'rejected', approvalRequest, decisions }))).toEqual({
     code: 'REJECTED',
     message: 'kim rejected plan 3f2a9c81e4d0.',
     hint,
   });
-  expect(problemOfReport(reportOf({ status: 'expired', question }))).toEqual({
+  expect(problemOfReport(reportOf({ status: 'expired', approvalRequest }))).toEqual({
     code: 'EXPIRED',
     message: 'Plan 3f2a9c81e4d0 expired without approval.',
     hint,

@@ -36,8 +36,8 @@ export function problemOfReport(report: RunReport, flags?: HintFlags): Problem {
 
 /** Explains a run that is awaiting approval, blocked by a freeze, rejected or expired. */
 function approvalProblem(report: RunReport, flags?: HintFlags): Problem | undefined {
-  const { status, kind, run, question, decisions, stays, problem } = report;
-  const plan = question ? `plan ${question.digest.slice(0, 12)}` : 'the plan';
+  const { status, kind, run, approvalRequest, decisions, stays, problem } = report;
+  const plan = approvalRequest ? `plan ${approvalRequest.digest.slice(0, 12)}` : 'the plan';
   const freeze = blockingFreeze(report);
   if (freeze) {
     const { code, message } = frozenProblem(freeze);
@@ -45,14 +45,15 @@ function approvalProblem(report: RunReport, flags?: HintFlags): Problem | undefi
       code,
       message: `${capitalize(plan)} is approved, but ${message}`,
       hint: expiresDuringFreeze(report)
-        ? `The plan expires at ${formatUtc(question?.expiresAt ?? '')}, before the freeze ends. To end the freeze early, run \`lockkeeper unfreeze ${freeze.environment}\`. Otherwise, ${retryApprovalHint(report)}`
+        ? `The plan expires at ${formatUtc(approvalRequest?.expiresAt ?? '')}, before the freeze ends. To end the freeze early, run \`lockkeeper unfreeze ${freeze.environment}\`. Otherwise, ${retryApprovalHint(report)}`
         : `${flags ? `${afterFreezeText(flags)} ` : ''}To end the freeze early, run \`lockkeeper unfreeze ${freeze.environment}\`.`,
     };
   }
   if (status === 'awaiting') {
-    const commands = flags && question && decisionCommands(question.digest, flags);
+    const commands = flags && approvalRequest && decisionCommands(approvalRequest.digest, flags);
     const hint = commands ? { hint: `Run \`${commands.approve}\` or \`${commands.reject}\`.` } : {};
-    const approved = question && question.approvedBy !== undefined ? approvalsText(question) : undefined;
+    const approved =
+      approvalRequest && approvalRequest.approvedBy !== undefined ? approvalsText(approvalRequest) : undefined;
     const message =
       approved === undefined
         ? `${capitalize(plan)} is waiting for approval.`

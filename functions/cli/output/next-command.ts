@@ -10,6 +10,7 @@ import {
   stateFlags,
 } from '../../../shared/model/run/complete-commands.ts';
 import type { RunReport } from '../../../shared/model/run/report.ts';
+import { reportCodec } from '../../../shared/model/run/report-codec.ts';
 import { isDashboardRun, type Run } from '../../../shared/model/run/run.ts';
 import { completeProblem, completeReport, contextOfReport } from '../../../shared/render/text/complete-report.ts';
 import type { Invocation } from '../model/input.ts';
@@ -79,7 +80,7 @@ export function problemWithFlags(problem: Problem, given: HintFlags, report?: Ru
   const { hint = codes[problem.code].hint, ...rest } = completeProblem(
     problem,
     contextOf(given, report),
-    report?.ticked !== undefined,
+    report?.dashboardRequest !== undefined,
   );
   return { ...rest, hint: withFlags(hint, given, report) };
 }
@@ -106,7 +107,7 @@ export function envelopeWithFlags(envelope: Envelope, given: HintFlags): Envelop
     // `receipt` and `show` print the report of any run.
     const fields =
       field === 'receipt' && Array.isArray(value['warnings'])
-        ? { ...reportWithFlags(value as unknown as RunReport, given) }
+        ? reportCodec.encode(reportWithFlags(reportCodec.decode(value), given))
         : value;
     const found = Object.entries(fields).filter(([name]) => suggestionFields.includes(name));
     return { ...fields, ...Object.fromEntries(found.map(([name, inner]) => [name, visit(inner, name)])) };

@@ -23,7 +23,7 @@ import {
 export function runResult(report: RunReport, flags: HintFlags, facts?: PlanFacts): CommandResult {
   const exit = exitOfReport(report);
   const shown = reportWithFlags(report, flags);
-  const pending = report.status === 'awaiting' ? report.question : undefined;
+  const pending = report.status === 'awaiting' ? report.approvalRequest : undefined;
   const commands = pending && decisionCommands(pending.digest, flags);
   return {
     exit,
@@ -75,11 +75,11 @@ const resumeHint = 'Run the same command again once the event has happened, or u
 
 /** Local runs cannot verify identity, so the policy's approvers are shown but not enforced. */
 function approverOption(
-  question: NonNullable<RunReport['question']>,
+  request: NonNullable<RunReport['approvalRequest']>,
   { installation }: HintFlags,
 ): { decides: string } {
-  if (installation !== undefined) return { decides: approversText(question) };
-  const { approvers } = question;
+  if (installation !== undefined) return { decides: approversText(request) };
+  const { approvers } = request;
   if (!approvers || approvers.length === 0) return { decides: 'you (a local run needs only your approval)' };
   return { decides: `${approvers.join(', ')} by policy, but a local run needs only your approval` };
 }

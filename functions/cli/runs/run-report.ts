@@ -1,6 +1,7 @@
 import { LockkeeperError } from '../../../shared/errors/error.ts';
 import { phaseLabels } from '../../../shared/model/phase/phase.ts';
 import type { RunReport } from '../../../shared/model/run/report.ts';
+import { reportOfJson } from '../../../shared/model/run/report-codec.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
 import { validateStoredReport } from '../../../shared/render/text/validate-report.ts';
 import { findActiveFreeze } from '../../../shared/store/freezes/active-freeze.ts';
@@ -33,7 +34,7 @@ export async function loadRunReport(
 function parseReport(body: string, run: string): RunReport {
   let report: Partial<RunReport> | undefined;
   try {
-    report = JSON.parse(body) as Partial<RunReport>;
+    report = reportOfJson(body);
   } catch (cause) {
     throw new LockkeeperError({ code: 'RECEIPT_CORRUPT', message: `The report of run ${run} is not JSON.` }, { cause });
   }

@@ -112,7 +112,7 @@ function sessionView({ flags, file }: UiSource): SessionView {
 async function decide(source: UiSource, verdict: VerdictCommand, digest: string): Promise<Badge> {
   if (!/^[0-9a-f]{64}$/.test(digest)) throw usageError('A decision needs the full plan digest.', 'Reload the page.');
   const report = await source.decide(verdict, digest);
-  const isReplanned = report.status === 'awaiting' && report.question?.digest !== digest;
+  const isReplanned = report.status === 'awaiting' && report.approvalRequest?.digest !== digest;
   const text = isReplanned
     ? 'Lockkeeper had to plan again. Review the new plan.'
     : `Your decision was recorded. ${outcomeOf(report).title}.`;

@@ -34,14 +34,14 @@ export const drift: Chapter = {
 
     const repair = await selectCheckbox(context, drifted.number, 'repair', 'robin');
     page.run(repair, 'ticked');
-    const { decisions, ticked } = await reportOf(context, repair);
+    const { decisions, dashboardRequest } = await reportOf(context, repair);
     check(repair.outcome === 'complete', 'the repair run is complete', repair.progress.problem ?? repair.outcome);
     check(
       decisions?.map(({ person, through }) => `${person} by ${through}`).join() === 'robin by tick',
       'selecting the checkbox counts as approval',
       decisions,
     );
-    check(ticked?.box === 'repair', 'the receipt records the checkbox', ticked);
+    check(dashboardRequest?.box === 'repair', 'the receipt records the checkbox', dashboardRequest);
     check(productionVariables(context)['CHECKOUT_MODE'] === released, 'production has the released value again');
     const writes = writesSince(context, before).map(({ method, path }) => `${method} ${path.split('/')[2]}`);
     check(

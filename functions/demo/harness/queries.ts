@@ -1,8 +1,10 @@
 /** Reads the state of the installation and the simulated providers. */
+
 import type { CheckRun } from '../../../infra/simulator/github/state.ts';
 import { demo } from '../../../infra/simulator/seed.ts';
 import type { LoggedWrite } from '../../../infra/simulator/wire/log.ts';
 import type { RunReport } from '../../../shared/model/run/report.ts';
+import { reportOfJson } from '../../../shared/model/run/report-codec.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
 import { systemClock } from '../../../shared/platform/clock.ts';
 import { ulids } from '../../../shared/platform/ids.ts';
@@ -30,7 +32,7 @@ export const providerWrites = (harness: InstallationHarness, since = 0): LoggedW
 export async function reportOf(harness: InstallationHarness, run: Run): Promise<RunReport> {
   const object = run.progress.report === undefined ? undefined : await harness.objects.get(run.progress.report);
   if (!object) throw new Error(`run ${run.id} names no stored report: ${run.progress.report}`);
-  return JSON.parse(object.body) as RunReport;
+  return reportOfJson(object.body);
 }
 
 const scheduleIds = ({ template: { Resources } }: InstallationHarness): string[] =>

@@ -76,7 +76,7 @@ export function createBuilds(
 ): Builds {
   const projects = new Map<string, BuildProject>();
   const builds = new Map<string, Running>();
-  const tokens = new Map<string, { readonly said: string; readonly id: string; readonly at: number }>();
+  const tokens = new Map<string, { readonly signature: string; readonly id: string; readonly at: number }>();
   const limits: BuildLimits = { concurrent: Number.POSITIVE_INFINITY, timeoutMinutes: Number.POSITIVE_INFINITY };
   const inProgress = (): number => [...builds.values()].filter(({ build }) => build.status === 'IN_PROGRESS').length;
   let stopping = false;
@@ -145,9 +145,9 @@ export function createBuilds(
       const signature = JSON.stringify([request.project, request.variables, request.timeoutMinutes]);
       const known = tokens.get(request.token);
       if (known && now() - known.at < TOKEN_MS)
-        return known.said === signature ? (builds.get(known.id) as Running).build : 'mismatch';
+        return known.signature === signature ? (builds.get(known.id) as Running).build : 'mismatch';
       const build = begin(project, request);
-      if (build !== 'over quota') tokens.set(request.token, { said: signature, id: build.id, at: now() });
+      if (build !== 'over quota') tokens.set(request.token, { signature, id: build.id, at: now() });
       return build;
     },
     find: (id) => builds.get(id)?.build,

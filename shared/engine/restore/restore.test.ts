@@ -3,6 +3,7 @@ import { registry } from '../../../test/simulation/crash/scenarios/redeploy.ts';
 import { createHarness, type Harness, scopeOf } from '../../../test/support/harness/harness.ts';
 import { withinSize } from '../../model/ledger/previous-value.ts';
 import type { RunReport } from '../../model/run/report.ts';
+import { reportOfJson } from '../../model/run/report-codec.ts';
 import type { Run } from '../../model/run/run.ts';
 import { readPlan } from '../../plan/read.ts';
 import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
@@ -14,7 +15,7 @@ const release = (harness: Harness, commit: string, things: object): Promise<Run>
 async function undo(harness: Harness, run: Run): Promise<RunReport> {
   const id = await undoRun(harness.world(), run, { restore: true });
   await harness.quiet();
-  return JSON.parse(harness.bucket.bodies((await harness.run(id)).progress.report ?? '').at(-1) ?? '') as RunReport;
+  return reportOfJson(harness.bucket.bodies((await harness.run(id)).progress.report ?? '').at(-1) ?? '');
 }
 
 it('names a value that a later run changed, and redeploys the latest commit', async () => {

@@ -60,8 +60,8 @@ test('a request from an approver approves its run and appears in the receipt (I7
   expect(run).toMatchObject({ outcome: 'complete', settings: { gated: true } });
   expect(harness.provider.names()).toEqual(['x=1']);
   expect(await harness.report(run.id)).toMatchObject({
-    decisions: [{ verdict: 'approve', person: 'kim', through: 'tick', standing: 'verified' }],
-    ticked: { box: 'repair', by: 'kim' },
+    decisions: [{ verdict: 'approve', person: 'kim', through: 'tick', verification: 'verified' }],
+    dashboardRequest: { box: 'repair', by: 'kim' },
   });
 });
 
@@ -174,9 +174,11 @@ test('a request that goes stale before the second approval ends without changes 
 
 test('the receipt, terminal and check name the requester and the approvers', () => {
   const at = '2026-01-05T10:00:00.000Z';
-  const ticked = { box: 'repair', digest: 'a'.repeat(64), by: 'kim', at } as const;
-  const decisions = [{ verdict: 'approve', person: 'kim', standing: 'verified', through: 'tick', at }] as const;
-  expect(decisionTexts({ ticked, decisions, question: { digest: 'b'.repeat(64), expiresAt: at } })).toEqual([
+  const dashboardRequest = { box: 'repair', digest: 'a'.repeat(64), by: 'kim', at } as const;
+  const decisions = [{ verdict: 'approve', person: 'kim', verification: 'verified', through: 'tick', at }] as const;
+  expect(
+    decisionTexts({ dashboardRequest, decisions, approvalRequest: { digest: 'b'.repeat(64), expiresAt: at } }),
+  ).toEqual([
     'kim requested Repair (aaaaaaaaaaaa) on the dashboard at 2026-01-05 10:00 UTC',
     'kim approved plan bbbbbbbbbbbb at 2026-01-05 10:00 UTC',
   ]);

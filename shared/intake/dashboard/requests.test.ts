@@ -65,7 +65,7 @@ describe('a dashboard request in an unprotected environment (I7)', () => {
     const run = await runOf(harness, sk);
     expect(run).toMatchObject({ phase: 'done', outcome: 'complete' });
     expect(await harness.report(run.id)).toMatchObject({
-      ticked: { box: 'repair', by: 'kim', digest: boxes.repair.digest },
+      dashboardRequest: { box: 'repair', by: 'kim', digest: boxes.repair.digest },
       lines: [{ id: 'a' }],
     });
     expect(await readRequest(harness, sk)).toMatchObject({ state: 'done' });

@@ -87,7 +87,7 @@ export async function startRequestedRun(
       ...run,
       options: {
         busy: 'wait',
-        dashboardRequest: { box, digest, by, at, tick: sk, expiresAt, ...(line === undefined ? {} : { line }) },
+        dashboardRequest: { box, digest, by, at, requestKey: sk, expiresAt, ...(line === undefined ? {} : { line }) },
       },
     });
   }
@@ -124,7 +124,7 @@ async function approveWaitingRun(
   await submitDecision(ports, run, run.approval.request, {
     verdict: 'approve',
     person: { name: login, through: throughDashboard },
-    told: sk,
+    eventId: sk,
     at: request.at,
   });
   await updateDashboardRequest(ports, named, { state: 'done', started: run.id });

@@ -77,8 +77,8 @@ async function findPendingRequest(
   repository: Repository,
 ): Promise<PendingApproval | Problem | 'answered'> {
   try {
-    const question = await findPendingApproval(ports, repository.id, digest);
-    return (await checkPullRequest(ports, event, question, repository)) ?? question;
+    const request = await findPendingApproval(ports, repository.id, digest);
+    return (await checkPullRequest(ports, event, request, repository)) ?? request;
   } catch (error) {
     const problem = problemOf(error);
     if (isTransientProblem(problem)) throw error;

@@ -123,7 +123,7 @@ describe('a withdrawal comment delivered late', () => {
     await submitDecision(harness.world(), run, run.approval.request as RequestedApproval, {
       verdict: 'approve',
       person,
-      told: 'a message',
+      eventId: 'a message',
       at: given,
     });
     expect(decision()).toMatchObject({ verdict: 'approve', at: given });

@@ -20,7 +20,7 @@ export async function submitChannelDecision(
   ports: BasePorts & Pick<Ports, 'codeHost' | 'mode' | 'redactor'>,
   run: RunWithRequest,
   { digest, q }: Pick<PendingApproval, 'digest' | 'q'>,
-  decision: Pick<Decision, 'verdict' | 'person' | 'told' | 'at' | 'reason'>,
+  decision: Pick<Decision, 'verdict' | 'person' | 'eventId' | 'at' | 'reason'>,
 ): Promise<Decision | Problem> {
   const refusal = await refusedReplacement(ports, run, { digest, q }, decision);
   if (refusal !== undefined)
@@ -72,7 +72,7 @@ export async function recordGitHubDecision(
   const current = await submitChannelDecision(ports, run, request, {
     verdict,
     person: { name: sender.login, through: 'github', via },
-    told: id,
+    eventId: id,
     at: receivedAt,
     ...(reason && { reason }),
   });

@@ -77,7 +77,7 @@ async function decide(ports: Ports, chat: Chat, click: SlackClick, run: Run | un
     ports,
     run,
     { digest, q },
-    { verdict: click.verdict, person, told: click.id, at: click.receivedAt },
+    { verdict: click.verdict, person, eventId: click.id, at: click.receivedAt },
   );
   return 'code' in current ? current : whyIgnored(ports, run, current);
 }

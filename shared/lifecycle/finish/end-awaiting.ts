@@ -63,7 +63,7 @@ async function endWithoutReceipt(
       lines,
       managed,
       finishedAt,
-      question: shown,
+      approvalRequest: shown,
       decisions,
       stops: await readStaleRecords(ports, run.id),
     }),

@@ -172,13 +172,13 @@ export async function loadMaskedLines(
 }
 
 /** The approval request and the decisions that started or ended the run, if any. */
-function approvalOf({ approval }: Run): Pick<RunReport, 'question' | 'decisions'> {
+function approvalOf({ approval }: Run): Pick<RunReport, 'approvalRequest' | 'decisions'> {
   const [asked, decisions] = approval.finalDecisions
     ? [approval.request, approval.finalDecisions]
     : [approval.consumed, approval.consumed?.decisions ?? []];
   if (!asked || decisions.length === 0) return {};
   return {
-    question: { digest: asked.digest, expiresAt: isoTime(asked.expiresAt) },
+    approvalRequest: { digest: asked.digest, expiresAt: isoTime(asked.expiresAt) },
     decisions: reportedDecisions(decisions),
   };
 }
@@ -191,7 +191,7 @@ function buildFinalReport(
     ledger,
     drift,
     ...gate
-  }: Awaited<ReturnType<typeof markOrphans>> & Pick<RunReport, 'stops' | 'question' | 'decisions'>,
+  }: Awaited<ReturnType<typeof markOrphans>> & Pick<RunReport, 'stops' | 'approvalRequest' | 'decisions'>,
   unresolved?: Problem,
 ): RunReport {
   const managed = countManaged(ledger);

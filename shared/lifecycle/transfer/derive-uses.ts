@@ -130,7 +130,7 @@ async function reliancesOf(ports: Ports, scope: string): Promise<Reliance[]> {
       const isHeld = receipt.ledger.some((one) => one.line === line.id && one.entries.length > 0);
       if (!isHeld && !found.has(line.id)) found.set(line.id, { receipt, line });
     }
-    if (receipt.status !== 'complete' || receipt.ticked) continue;
+    if (receipt.status !== 'complete' || receipt.dashboardRequest) continue;
     if (ports.mode === 'installation') break;
     complete.add(receipt.plan.path);
   }

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import type { Renamed } from '../../../events/renamed.ts';
 import { codec } from '../../json/codec.ts';
 
 /** The `through` of a decision made with a dashboard checkbox. */
@@ -37,9 +38,10 @@ export const decision = z.object({
 export type Person = z.infer<typeof person>;
 
 /** One user's approval or rejection, bound to a plan digest, run and approval request number (P7). */
-export type Decision = z.infer<typeof decision>;
+export type Decision = Renamed<z.infer<typeof decision>, { told: 'eventId' }>;
 
 /** `consumed` is only in the item: the attempt of the step that locked the decision against withdrawal. */
 export const decisionCodec = codec<Decision & { readonly consumed?: number }>({
+  eventId: 'told',
   consumed: 'honoured',
 });

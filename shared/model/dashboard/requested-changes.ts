@@ -14,7 +14,7 @@ export interface RequestedChanges {
   /** When the checkbox was checked, ISO 8601. */
   readonly at: string;
   /** Sort key of the request that started the run. */
-  readonly tick: string;
+  readonly requestKey: string;
   /** The deadline for starting to apply, epoch ms. */
   readonly expiresAt: number;
 }

@@ -112,7 +112,7 @@ export interface LineReport {
 export interface ReportedDecision {
   readonly verdict: 'approve' | 'reject';
   readonly person: string;
-  readonly standing: 'verified' | 'unverified, self';
+  readonly verification: 'verified' | 'unverified, self';
   /** The approval channel. Absent in older receipts. */
   readonly through?: Person['through'];
   readonly at: string;
@@ -138,7 +138,7 @@ export interface PlanStale {
   /** The first 20 resources that differ. */
   readonly different?: readonly PlanDifference[];
   /** The first 20 resources with the same action but different values. Lists attribute names, never values. */
-  readonly moved?: readonly ChangedValues[];
+  readonly changedValues?: readonly ChangedValues[];
 }
 
 /** The result or preview of `lockkeeper recover`. */
@@ -220,7 +220,7 @@ export interface RunReport {
   /** Resources that a destroy or rollback stopped managing but did not delete, with reasons. */
   readonly kept: readonly string[];
   /** The approval request. */
-  readonly question?: ReportedApprovalRequest;
+  readonly approvalRequest?: ReportedApprovalRequest;
   /** The freeze that blocks the plan, even if approved. */
   readonly frozen?: Freeze;
   readonly decisions?: readonly ReportedDecision[];
@@ -242,7 +242,7 @@ export interface RunReport {
   readonly movesTo?: string;
   readonly recovery?: Recovery;
   /** The dashboard request that started the run: checkbox, digest and first requester. */
-  readonly ticked?: Pick<RequestedChanges, 'box' | 'digest' | 'by' | 'at'>;
+  readonly dashboardRequest?: Pick<RequestedChanges, 'box' | 'digest' | 'by' | 'at'>;
   /** How many resources the scope manages after the run. */
   readonly managed: number;
 }

@@ -1,8 +1,10 @@
 /** The run item, `RUN#<id>` / `META`. It is flat, so that a write can set or test a single field. */
+
 import { z } from 'zod';
 import { codec, type Stored } from '../../json/codec.ts';
 import type { Item } from '../../ports/table.ts';
 import { assertReadableItem } from '../../table/damaged.ts';
+import { decisionCodec } from '../approval/decision.ts';
 import { isIdle, type Phase, phaseTraits } from '../phase/phase.ts';
 import type { Run, RunCore, RunParts } from './run.ts';
 import type { RunOptions } from './run-request.ts';
@@ -48,7 +50,10 @@ const core: Fields<RunCore & Pick<Run, 'phase' | 'outcome'>> = {
 const parts: { readonly [Part in keyof RunParts]: Fields<RunParts[Part]> } = {
   request: {
     intent: text,
-    options: { is: z.object({}), via: codec<RunOptions>({ dashboardRequest: 'ticked' }) },
+    options: {
+      is: z.object({}),
+      via: codec<RunOptions>({ dashboardRequest: ['ticked', codec({ requestKey: 'tick' })] }),
+    },
     startedAt: text,
     triggeredBy: text,
     retryOf: text,
@@ -87,9 +92,13 @@ const parts: { readonly [Part in keyof RunParts]: Fields<RunParts[Part]> } = {
     request: { as: 'question', is: request },
     partial: { as: 'approvals', is: z.object({ q: number, by: texts, required: number }) },
     freeze: { as: 'frozen', is: z.object({ q: number, environment: text, until: text }) },
-    consumed: { as: 'honoured', is: request.extend({ decisions, fence: number, round: number }) },
+    consumed: {
+      as: 'honoured',
+      is: request.extend({ decisions, fence: number, round: number }),
+      via: codec<Stored>({ decisions: decisionCodec }),
+    },
     recheck: z.object({ q: number, round: number, fence: number }),
-    finalDecisions: { as: 'answers', is: decisions },
+    finalDecisions: { as: 'answers', is: decisions, via: decisionCodec },
     snapshot: { as: 'seen', is: z.object({ object: text, hash: text }) },
     outage: { as: 'away', is: z.object({ since: number, last: number }) },
     execution: text,

@@ -68,14 +68,14 @@ export function describeFailedCall(
   { failed, status = 0 }: FailedCall,
   timeoutMs: number,
   at: number | undefined,
-): { readonly code: Code; readonly said: string } {
-  if (at !== undefined) return { code: 'PROVIDER_AGAIN', said: `asked Lockkeeper to retry at ${isoTime(at)}` };
-  if (failed === 'timed-out') return { code: 'PROVIDER_TIMEOUT', said: `did not respond within ${timeoutMs} ms` };
-  if (failed === 'unreadable') return { code: 'CODE_HOST', said: 'returned a response that is too large' };
+): { readonly code: Code; readonly reason: string } {
+  if (at !== undefined) return { code: 'PROVIDER_AGAIN', reason: `asked Lockkeeper to retry at ${isoTime(at)}` };
+  if (failed === 'timed-out') return { code: 'PROVIDER_TIMEOUT', reason: `did not respond within ${timeoutMs} ms` };
+  if (failed === 'unreadable') return { code: 'CODE_HOST', reason: 'returned a response that is too large' };
   if (failed === 'broken')
-    return { code: 'PROVIDER_TRANSIENT', said: 'could not be reached, or closed the connection' };
-  if (failed === 'limited') return { code: 'PROVIDER_TRANSIENT', said: 'is rate limiting requests' };
-  return { code: codeOf(status), said: `returned ${status}` };
+    return { code: 'PROVIDER_TRANSIENT', reason: 'could not be reached, or closed the connection' };
+  if (failed === 'limited') return { code: 'PROVIDER_TRANSIENT', reason: 'is rate limiting requests' };
+  return { code: codeOf(status), reason: `returned ${status}` };
 }
 
 /** Classifies the refusals that share their status with others, so that only GitHub's text tells them apart. */

@@ -115,7 +115,7 @@ export function githubSend(transport: GithubTransport): GithubSend {
   };
 
   const failure = (call: GithubCall, failed: FailedCall, at?: number): LockkeeperError => {
-    const { code, said } = describeFailedCall(failed, call.timeoutMs ?? timeoutMs, at);
+    const { code, reason } = describeFailedCall(failed, call.timeoutMs ?? timeoutMs, at);
     const text = failed.text === undefined ? '' : `: ${errorText(failed.text, redact)}`;
     const route = call.displayName ?? call.route;
     const refusal = refusalOf(failed);
@@ -126,7 +126,7 @@ export function githubSend(transport: GithubTransport): GithubSend {
       ...(failed.status === undefined ? {} : { status: failed.status }),
       ...(at === undefined ? {} : { at }),
     };
-    return new LockkeeperError({ code, message: `GitHub ${said}${text} (${route})`, details }, causeOf(call, failed));
+    return new LockkeeperError({ code, message: `GitHub ${reason}${text} (${route})`, details }, causeOf(call, failed));
   };
 
   return async (call) => {

@@ -27,7 +27,7 @@ export type GitHubChannel = 'check' | 'comment' | 'summary';
 
 /** Renders an open approval request: destructive changes, instructions, expiry, approvers and digest. */
 export function approvalSection(report: ShownReport, on: GitHubChannel): Block {
-  const request = report.status === 'awaiting' ? report.question : undefined;
+  const request = report.status === 'awaiting' ? report.approvalRequest : undefined;
   const approved = request && approvalsText(request);
   const unreleased = unreleasedText(request);
   const items = request

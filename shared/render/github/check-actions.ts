@@ -10,11 +10,11 @@ import { offersChannel, shortDigest } from '../text/approval-text.ts';
  * carry the request tag and digest, so a click applies only to the displayed plan.
  */
 export function checkActions(report: RunReport): readonly CheckAction[] {
-  if (report.status === 'awaiting' && report.question) {
+  if (report.status === 'awaiting' && report.approvalRequest) {
     if (!offersChannel(report, 'check')) return [];
     const names = {
-      digest: shortDigest(report.question.digest),
-      requestTag: approvalRequestTag({ run: report.run, q: report.question.q ?? 1 }),
+      digest: shortDigest(report.approvalRequest.digest),
+      requestTag: approvalRequestTag({ run: report.run, q: report.approvalRequest.q ?? 1 }),
     };
     return [
       {

@@ -29,7 +29,10 @@ const everyStatus: Readonly<
   >
 > = {
   awaiting: {
-    changes: { question: asked, lines: [lineOf('db', { status: 'create', changes: [changeOf('branch:live')] })] },
+    changes: {
+      approvalRequest: asked,
+      lines: [lineOf('db', { status: 'create', changes: [changeOf('branch:live')] })],
+    },
     conclusion: 'action_required',
     title: 'Waiting for approval: 1 to create',
     buttons: ['Approve', 'Reject'],
@@ -82,7 +85,7 @@ describe('the check run', () => {
 
   it('shows a refusal note first, and only when one is given', () => {
     const { summary } = renderCheck(
-      reportOf({ status: 'awaiting', question: asked }),
+      reportOf({ status: 'awaiting', approvalRequest: asked }),
       '⛔ mallory’s `approve` was not accepted.',
     );
     expect(summary.startsWith('⛔ mallory’s `approve` was not accepted.\n⏳')).toBe(true);

@@ -156,9 +156,9 @@ export const valuesNote = (report: ShownReport): Block => ({
 const hasNotes = ({ notes = {} }: LineReport): boolean => Object.keys(notes).length > 0;
 
 /** Whether the approval section's list of deletions already covers this line. */
-const isNamedAbove = (line: LineReport, { status, question }: RunReport): boolean =>
+const isNamedAbove = (line: LineReport, { status, approvalRequest }: RunReport): boolean =>
   status === 'awaiting' &&
-  question !== undefined &&
+  approvalRequest !== undefined &&
   !hasNotes(line) &&
   line.status === 'delete' &&
   line.changes.every(isBareDeletion);

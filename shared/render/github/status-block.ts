@@ -1,5 +1,7 @@
 import { codes } from '../../errors/codes.ts';
+import { codec } from '../../json/codec.ts';
 import type { LineReport, PlanStale, ReportedDecision, RunReport } from '../../model/run/report.ts';
+import { reportFields } from '../../model/run/report-codec.ts';
 import { asciiJson, jsonBlock } from '../text/escape.ts';
 import { statusStyles } from '../text/labels.ts';
 import { failedLines } from '../text/outcome.ts';
@@ -30,7 +32,7 @@ export interface StatusBlock {
   readonly code?: string;
   readonly hint?: string;
   /** The open or most recent approval request. */
-  readonly question?: {
+  readonly approvalRequest?: {
     readonly digest: string;
     readonly expiresAt: string;
     readonly approved?: number;
@@ -39,13 +41,16 @@ export interface StatusBlock {
   /** When the active freeze ends. */
   readonly frozenUntil?: string;
   /** The first ten decisions. */
-  readonly decisions?: readonly Pick<ReportedDecision, 'verdict' | 'person' | 'standing'>[];
+  readonly decisions?: readonly Pick<ReportedDecision, 'verdict' | 'person' | 'verification'>[];
   /** The most recent time that an approved plan became stale. */
-  readonly stale?: Omit<PlanStale, 'different' | 'moved'>;
+  readonly stale?: Omit<PlanStale, 'different' | 'changedValues'>;
   readonly lines: readonly LineState[];
   /** Number of lines omitted for length. Unchanged lines are dropped first. */
   readonly omitted: number;
 }
+
+const blockCodec = codec<StatusBlock>(reportFields);
+const blockJson = (block: StatusBlock): string => asciiJson(blockCodec.encode(block));
 
 /** The fenced block at the end of a check run's text. Its JSON is valid, pure ASCII, and never longer than 8 KiB. */
 export function statusBlock(report: RunReport): string {
@@ -61,17 +66,17 @@ export function statusJson(report: RunReport): string {
     [changed, true],
     [changed, false],
   ] as const) {
-    const json = asciiJson(blockOf(report, lines, hints));
+    const json = blockJson(blockOf(report, lines, hints));
     if (json.length <= MAX_STATUS_BLOCK_BYTES) return json;
   }
-  return asciiJson(blockOf(report, mostUrgent(report, changed), false));
+  return blockJson(blockOf(report, mostUrgent(report, changed), false));
 }
 
 /** Selects the lines that fit, preferring failed and then waiting ones. Keeps the report's order. */
 function mostUrgent(report: RunReport, lines: readonly LineReport[]): readonly LineReport[] {
   const bad = new Set(failedLines(report));
   const urgency = (line: LineReport) => (bad.has(line) ? 0 : statusStyles[line.status].tone === 'done' ? 2 : 1);
-  let room = MAX_STATUS_BLOCK_BYTES - asciiJson(blockOf(report, [], false)).length - String(report.lines.length).length;
+  let room = MAX_STATUS_BLOCK_BYTES - blockJson(blockOf(report, [], false)).length - String(report.lines.length).length;
   const fitting = new Set<LineReport>();
   for (const line of lines.toSorted((a, b) => urgency(a) - urgency(b))) {
     room -= asciiJson(stateOf(line, false)).length + 1;
@@ -102,34 +107,42 @@ function blockOf(report: RunReport, lines: readonly LineReport[], hints: boolean
 }
 
 function approvalFields(
-  { question, decisions, stops, frozen }: RunReport,
+  { approvalRequest, decisions, stops, frozen }: RunReport,
   short: (text: string) => string,
-): Pick<StatusBlock, 'question' | 'frozenUntil' | 'decisions' | 'stale'> {
+): Pick<StatusBlock, 'approvalRequest' | 'frozenUntil' | 'decisions' | 'stale'> {
   const stop = stops?.at(-1);
   return {
-    ...(question
-      ? { question: { digest: short(question.digest), expiresAt: short(question.expiresAt), ...quorumOf(question) } }
+    ...(approvalRequest
+      ? {
+          approvalRequest: {
+            digest: short(approvalRequest.digest),
+            expiresAt: short(approvalRequest.expiresAt),
+            ...quorumOf(approvalRequest),
+          },
+        }
       : {}),
     ...(frozen ? { frozenUntil: short(frozen.unreadable ? 'unknown' : frozen.until) } : {}),
     ...(decisions
       ? {
-          decisions: decisions
-            .slice(0, 10)
-            .map(({ verdict, person, standing }) => ({ verdict, person: short(person), standing })),
+          decisions: decisions.slice(0, 10).map(({ verdict, person, verification }) => ({
+            verdict,
+            person: short(person),
+            verification: verification,
+          })),
         }
       : {}),
     ...(stop ? { stale: staleOf(stop, short) } : {}),
   };
 }
 
-const quorumOf = ({ required = 1, approvedBy = [] }: NonNullable<RunReport['question']>) =>
+const quorumOf = ({ required = 1, approvedBy = [] }: NonNullable<RunReport['approvalRequest']>) =>
   required > 1 ? { approved: approvedBy.length, required } : {};
 
 /** Omits the lists of differences, which can be long. */
 function staleOf(
-  { different: _different, moved: _moved, ...stop }: PlanStale,
+  { different: _different, changedValues: _changedValues, ...stop }: PlanStale,
   short: (text: string) => string,
-): Omit<PlanStale, 'different' | 'moved'> {
+): Omit<PlanStale, 'different' | 'changedValues'> {
   return { ...stop, step: short(stop.step) };
 }
 

@@ -19,11 +19,11 @@ const facts = {
   checkUrl: 'https://github.com/acme/storefront/runs/77',
 };
 const expiresAt = '2026-03-02T09:30:00.000Z';
-const question = { digest, expiresAt, approvers: ['robin', 'alex'] };
+const approvalRequest = { digest, expiresAt, approvers: ['robin', 'alex'] };
 const literal = (value: string) => ({ state: 'literal', value }) as const;
 
 const plan = (changes: Partial<RunReport> = {}): RunReport =>
-  reportOf({ status: 'awaiting', environment: 'production', question, ...changes });
+  reportOf({ status: 'awaiting', environment: 'production', approvalRequest, ...changes });
 
 const mixed = plan({
   lines: [
@@ -86,8 +86,8 @@ describe('an open approval card', () => {
     });
     const since = (n: number) =>
       plan({
-        question: {
-          ...question,
+        approvalRequest: {
+          ...approvalRequest,
           earlier: { digest: 'e'.repeat(64), literals: Array.from({ length: n }, (_, at) => moved(at)) },
         },
       });
@@ -136,12 +136,12 @@ describe('an open approval card', () => {
 
   it('explains an active freeze', () => {
     const frozen = { environment: 'production', reason: 'year <end>', until: '2026-03-02T08:00:00.000Z', by: 'ada' };
-    const text = rows(open(plan({ question, frozen })));
+    const text = rows(open(plan({ approvalRequest, frozen })));
     expect(text).toContain(
       'production is frozen until 2026-03-02 08:00 UTC by ada: year &lt;end&gt;. Approved changes wait until the freeze ends.',
     );
-    expect(rows(open(plan({ question })))).not.toContain('frozen');
-    const longer = rows(open(plan({ question, frozen: { ...frozen, until: '2026-03-09T08:00:00.000Z' } })));
+    expect(rows(open(plan({ approvalRequest })))).not.toContain('frozen');
+    const longer = rows(open(plan({ approvalRequest, frozen: { ...frozen, until: '2026-03-09T08:00:00.000Z' } })));
     expect(longer).toContain('The approval request expires first');
     expect(longer).not.toContain('wait until the freeze ends');
   });
@@ -155,7 +155,9 @@ describe('an open approval card', () => {
       replanned: digest,
       differs: false,
     };
-    const text = rows(open(plan({ question: { ...question, required: 2, approvedBy: ['robin'] }, stops: [stop] })));
+    const text = rows(
+      open(plan({ approvalRequest: { ...approvalRequest, required: 2, approvedBy: ['robin'] }, stops: [stop] })),
+    );
     expect(text).toContain('*1 of 2* approved (robin)');
     expect(text).toContain('applied changes remain');
     expect(text).toContain(
@@ -202,7 +204,7 @@ describe('a closed approval card', () => {
         lineOf('site', { status: 'delete', changes: [changeOf('HOST', { kind: 'delete' })] }),
         lineOf('key', { status: 'unchanged', earlier: ['STRIPE'] }),
       ],
-      decisions: [{ verdict: 'approve', person: 'robin', standing: 'verified', at: expiresAt }],
+      decisions: [{ verdict: 'approve', person: 'robin', verification: 'verified', at: expiresAt }],
     });
     const text = rows(endedCard({ ...report, installation: 'releases' }, facts));
     for (const part of [
@@ -273,8 +275,8 @@ describe('untrusted text', () => {
       lines,
       environment: name,
       plan: { name, path: name },
-      question: { ...question, approvers: [name, name], required: 3, approvedBy: [name] },
-      decisions: [{ verdict: 'approve', person: name, standing: 'verified', at: expiresAt }],
+      approvalRequest: { ...approvalRequest, approvers: [name, name], required: 3, approvedBy: [name] },
+      decisions: [{ verdict: 'approve', person: name, verification: 'verified', at: expiresAt }],
     }),
   );
   const stops = hostile.map(
@@ -326,7 +328,7 @@ test('the largest plan stays within the limits and keeps its buttons', () => {
     lines,
     environment: worst,
     plan: { name: worst, path: worst },
-    question: { ...question, approvers: names, required: 500, approvedBy: names },
+    approvalRequest: { ...approvalRequest, approvers: names, required: 500, approvedBy: names },
   });
   const message = open(report, { asker: worst, mention: worst });
   expect(validateBlocks(message.blocks)).toEqual([]);
@@ -334,7 +336,7 @@ test('the largest plan stays within the limits and keeps its buttons', () => {
   const decisions = names.map((person) => ({
     verdict: 'approve' as const,
     person,
-    standing: 'verified' as const,
+    verification: 'verified' as const,
     at: expiresAt,
   }));
   expect(

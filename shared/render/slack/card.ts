@@ -116,16 +116,16 @@ export function openCard(report: ShownReport, card: OpenCard): ChatMessage {
 const maxListed = 5;
 
 /** Shows the visible values that changed since the previous approval request. */
-function changedValueBlocks({ question }: RunReport): ChatBlock[] {
-  const moved = question ? changedValueTexts(question) : [];
+function changedValueBlocks({ approvalRequest }: RunReport): ChatBlock[] {
+  const moved = approvalRequest ? changedValueTexts(approvalRequest) : [];
   const listed = moved.slice(0, maxListed).map((text) => `Changed since the previous plan: ${mrkdwn(text, 400)}`);
   const more = moved.length > maxListed ? [`…and ${moved.length - maxListed} more changed.`] : [];
   return listed.length === 0 ? [] : [context(...listed, ...more)];
 }
 
 /** The commits that the approval releases, after any rejections among them. The check run has the whole list. */
-function unreleasedBlocks({ question }: RunReport): ChatBlock[] {
-  const unreleased = unreleasedText(question);
+function unreleasedBlocks({ approvalRequest }: RunReport): ChatBlock[] {
+  const unreleased = unreleasedText(approvalRequest);
   if (!unreleased) return [];
   const { summary, rejections, commits } = unreleased;
   const listed = (texts: readonly string[], mark: string): string[] => [
@@ -138,9 +138,9 @@ function unreleasedBlocks({ question }: RunReport): ChatBlock[] {
 
 /** The approval count, expiry and approvers. */
 function approvalStatus(report: RunReport): string {
-  const { question } = report;
-  if (!question) return 'The approval request is no longer available. See the check run.';
-  const { required = 1, approvedBy = [], expiresAt } = question;
+  const { approvalRequest } = report;
+  if (!approvalRequest) return 'The approval request is no longer available. See the check run.';
+  const { required = 1, approvedBy = [], expiresAt } = approvalRequest;
   const by = approvedBy.length === 0 ? '' : ` (${mrkdwn(approvedBy.join(', '), 200)})`;
   const done = effectOf(report);
   const stays =
@@ -150,7 +150,7 @@ function approvalStatus(report: RunReport): string {
         ? `nothing more is ${done}`
         : 'applied changes remain';
   const until = `Expires ${slackDate(Date.parse(expiresAt))}. Without approval, the run ends and ${stays}.`;
-  return `*${approvedBy.length} of ${required}* approved${by}. ${until} Approvers: ${mrkdwn(approversText(question), 300)}.`;
+  return `*${approvedBy.length} of ${required}* approved${by}. ${until} Approvers: ${mrkdwn(approversText(approvalRequest), 300)}.`;
 }
 
 function buttons(planned: readonly PlannedChange[], { asked }: OpenCard): ChatBlock {
@@ -176,7 +176,7 @@ function cardTitle(report: RunReport, environment: string): string {
 
 /** Explains why the previously approved plan stopped. */
 const stopped = (stop: PlanStale, report: RunReport): string =>
-  stop.replanned === report.question?.digest
+  stop.replanned === report.approvalRequest?.digest
     ? `${stalePlanText(stop, report)}. A new approval is required.`
     : message(stopText(stop, report.round, resourceLabelsOf(report)), 600);
 

@@ -19,7 +19,7 @@ export function sourceLine(report: RunReport, { asker, repositoryUrl }: CardCont
 
 /** Shows the short digest and run id, which all commands accept. */
 export function footer(report: RunReport, { checkUrl }: CardContext): string {
-  const plan = report.question ? `Plan ${code(shortDigest(report.question.digest))} · ` : '';
+  const plan = report.approvalRequest ? `Plan ${code(shortDigest(report.approvalRequest.digest))} · ` : '';
   return `${plan}run ${code(report.run.slice(0, 12))}${checkUrl === undefined ? '' : ` · ${link(checkUrl, 'check run')}`}`;
 }
 

@@ -27,18 +27,18 @@ type Row = readonly [name: string, text: string, command?: 'command'];
 
 /** Renders an open approval request and the commands to approve or reject it. */
 export function approvalRequestRows(report: RunReport, options: ApprovalDisplayOptions, width: number): string[] {
-  const { question } = report;
-  if (report.status !== 'awaiting' || !question) return [];
+  const { approvalRequest } = report;
+  if (report.status !== 'awaiting' || !approvalRequest) return [];
   const earlier =
-    question.earlier === undefined
+    approvalRequest.earlier === undefined
       ? []
-      : ['', `Changed since the previous plan, ${shortDigest(question.earlier.digest)}:`];
+      : ['', `Changed since the previous plan, ${shortDigest(approvalRequest.earlier.digest)}:`];
   return [
     ...earlier,
-    ...changedValueTexts(question).map((text) => `  ${plain(text)}`),
+    ...changedValueTexts(approvalRequest).map((text) => `  ${plain(text)}`),
     '',
     blockingFreeze(report) ? 'Approved, but blocked by a freeze:' : 'This plan requires approval:',
-    ...rowsOf(report, question, options).flatMap(([name, text, kind]) => {
+    ...rowsOf(report, approvalRequest, options).flatMap(([name, text, kind]) => {
       const start = `  ${name.padEnd(8)} `;
       return kind === 'command' ? [start + plain(text)] : wrap(plain(text), ' '.repeat(start.length), width, start);
     }),
@@ -47,17 +47,17 @@ export function approvalRequestRows(report: RunReport, options: ApprovalDisplayO
 
 function rowsOf(
   report: RunReport,
-  question: NonNullable<RunReport['question']>,
+  request: NonNullable<RunReport['approvalRequest']>,
   { commands, goesOn, decides, asTyped }: ApprovalDisplayOptions,
 ): Row[] {
   const { frozen, done = [] } = report;
   const kept = blockingFreeze(report);
-  const approved = approvalsText(question) ?? (kept && `by ${(question.approvedBy ?? []).join(', ')}`);
-  const unreleased = unreleasedText(question);
+  const approved = approvalsText(request) ?? (kept && `by ${(request.approvedBy ?? []).join(', ')}`);
+  const unreleased = unreleasedText(request);
   const rows: (Row | undefined)[] = [
-    ['Plan', shortDigest(question.digest)],
-    ['Digest', question.digest],
-    ['Expires', formatUtc(question.expiresAt)],
+    ['Plan', shortDigest(request.digest)],
+    ['Digest', request.digest],
+    ['Expires', formatUtc(request.expiresAt)],
     done.length > 0 ? ['Applied', done.join(', ')] : undefined,
     ...(unreleased ? [unreleased.summary, ...unreleased.commits] : []).map(
       (text, at): Row => [at === 0 ? 'Commits' : '', text],
@@ -81,12 +81,12 @@ function frozenRows(
   goesOn: string | undefined,
   typed: (command: string) => string,
 ): Row[] {
-  const { question, run } = report;
+  const { approvalRequest, run } = report;
   const then: Row[] = expiresDuringFreeze(report)
     ? [
         [
           'Next',
-          `The approval request expires first, at ${formatUtc(question?.expiresAt ?? '')}, so the plan will not be applied. After the freeze, run:`,
+          `The approval request expires first, at ${formatUtc(approvalRequest?.expiresAt ?? '')}, so the plan will not be applied. After the freeze, run:`,
         ],
         ['', typed(`lockkeeper retry ${run.slice(0, 12)}`), 'command'],
       ]
@@ -94,7 +94,7 @@ function frozenRows(
   const ways: Row[] = blockingFreeze(report)
     ? [
         ['Unfreeze', typed(`lockkeeper unfreeze ${frozen.environment}`), 'command'],
-        ['Withdraw', typed(`lockkeeper withdraw ${shortDigest(question?.digest ?? '')}`), 'command'],
+        ['Withdraw', typed(`lockkeeper withdraw ${shortDigest(approvalRequest?.digest ?? '')}`), 'command'],
       ]
     : [];
   return [['Frozen', freezeText(frozen)], ...then, ...ways];

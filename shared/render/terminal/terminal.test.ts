@@ -78,10 +78,10 @@ describe('renderTerminal', () => {
       approved: before,
       replanned: now,
       differs: false,
-      moved: [{ address: JSON.stringify(['neon', 'branch', 'env:production:*:MODE']), paths: ['values.MODE'] }],
+      changedValues: [{ address: JSON.stringify(['neon', 'branch', 'env:production:*:MODE']), paths: ['values.MODE'] }],
     };
     const change = changeOf('env:production:*:MODE', { kind: 'update', label: 'Vercel variable MODE (production)' });
-    const moved = { round: 2, stops: [stop], question: { digest: now, expiresAt: '2026-03-02T09:30:00.000Z' } };
+    const moved = { round: 2, stops: [stop], approvalRequest: { digest: now, expiresAt: '2026-03-02T09:30:00.000Z' } };
     const asked = renderTerminal(
       reportOf({ status: 'awaiting', ...moved, lines: [lineOf('vars', { status: 'update', changes: [change] })] }),
       wide,
@@ -121,10 +121,10 @@ describe('renderTerminal', () => {
     ],
   ])('a freeze that %s', (_, until, says) => {
     const frozen = { environment: 'production', reason: 'year end', until, by: 'ada' };
-    const question = { digest: 'b'.repeat(64), expiresAt: '2026-03-02T09:30:00.000Z' };
-    expect(renderTerminal(reportOf({ status: 'awaiting', frozen, question }), wide)).toMatch(says);
+    const approvalRequest = { digest: 'b'.repeat(64), expiresAt: '2026-03-02T09:30:00.000Z' };
+    expect(renderTerminal(reportOf({ status: 'awaiting', frozen, approvalRequest }), wide)).toMatch(says);
     const kept = renderTerminal(
-      reportOf({ status: 'awaiting', frozen, question: { ...question, approvedBy: ['kim'] } }),
+      reportOf({ status: 'awaiting', frozen, approvalRequest: { ...approvalRequest, approvedBy: ['kim'] } }),
       {
         ...wide,
         asTyped: (text) => text.replace(/`$/, ' --sim`'),

@@ -100,14 +100,14 @@ function stopsHeading(report: RunReport): string {
 }
 
 /** Whether the open approval request resulted from the latest stop. */
-const isReapproval = ({ status, stops, question }: RunReport): boolean =>
-  status === 'awaiting' && question !== undefined && stops?.at(-1)?.replanned === question.digest;
+const isReapproval = ({ status, stops, approvalRequest }: RunReport): boolean =>
+  status === 'awaiting' && approvalRequest !== undefined && stops?.at(-1)?.replanned === approvalRequest.digest;
 
 /** States an unsuccessful outcome first, so that the planned changes below are not mistaken for applied ones. */
 function verdictTexts(report: RunReport, paint: Painter, columns: number): string[] {
-  const { status, question, stops, done = [], lines } = report;
+  const { status, approvalRequest, stops, done = [], lines } = report;
   if (isReapproval(report)) {
-    const [before, now] = [shortDigest(stops?.at(-1)?.approved ?? ''), shortDigest(question?.digest ?? '')];
+    const [before, now] = [shortDigest(stops?.at(-1)?.approved ?? ''), shortDigest(approvalRequest?.digest ?? '')];
     const stop = stops?.at(-1);
     if (stop?.waited)
       return wrap(

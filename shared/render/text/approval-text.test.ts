@@ -16,12 +16,12 @@ const stop: PlanStale = { round: 1, step: 'guard', cause: 'state', approved: dig
 const approval: ReportedDecision = {
   verdict: 'approve',
   person: 'kim',
-  standing: 'unverified, self',
+  verification: 'unverified, self',
   at: '2026-03-01T10:00:00.000Z',
 };
 const creates = lineOf('db', { status: 'create', changes: [changeOf('branch:main', { fields: [] })] });
 const asks = (changes: Partial<RunReport> = {}): RunReport =>
-  reportOf({ status: 'awaiting', question, lines: [creates], ...changes });
+  reportOf({ status: 'awaiting', approvalRequest: question, lines: [creates], ...changes });
 
 const commands = {
   approve: `lockkeeper approve ${digest.slice(0, 12)} --sim`,
@@ -51,7 +51,7 @@ describe('approval wording', () => {
       'The ledger changed after plan 3f2a9c81e4d0 was approved. Planned again as 9e1d5b7c0a24: the actions differ: vars, PAYMENT is new; db, y needs a different action; db, x no longer needs a change.',
     ],
     [
-      { differs: false, moved: [{ address: '["vercel",[],"env:HOST"]', paths: ['value'] }] },
+      { differs: false, changedValues: [{ address: '["vercel",[],"env:HOST"]', paths: ['value'] }] },
       'The ledger changed after plan 3f2a9c81e4d0 was approved. Planned again as 9e1d5b7c0a24: the same actions, with different values: env:HOST, value.',
     ],
     [
@@ -72,7 +72,7 @@ describe('approval wording', () => {
     expect(decisionText(approval, question)).toBe(
       'kim (unverified, self) approved plan 3f2a9c81e4d0 at 2026-03-01 10:00 UTC',
     );
-    expect(decisionText({ ...approval, verdict: 'reject', standing: 'verified' }, undefined)).toBe(
+    expect(decisionText({ ...approval, verdict: 'reject', verification: 'verified' }, undefined)).toBe(
       'kim rejected the plan at 2026-03-01 10:00 UTC',
     );
   });
@@ -184,7 +184,7 @@ Waiting for approval: 1 to create. 0 resources managed;`);
 
 describe('a run with decisions', () => {
   it.each(['complete', 'rejected', 'failed'] as const)('lists them in every channel when %s', (status) => {
-    const report = reportOf({ status, question, decisions: [approval], lines: [lineOf('db')] });
+    const report = reportOf({ status, approvalRequest: question, decisions: [approval], lines: [lineOf('db')] });
     for (const text of [terminal(report, 400), renderComment(report).body, renderCheck(report).summary]) {
       expect(text).toContain('kim (unverified, self) approved plan 3f2a9c81e4d0');
       expect(text).not.toContain('lockkeeper approve');
@@ -213,7 +213,7 @@ it('escapes untrusted names in approval requests, stops and decisions', () => {
   fc.assert(
     fc.property(hostile, (text) => {
       const report = asks({
-        question: { ...question, approvers: [text] },
+        approvalRequest: { ...question, approvers: [text] },
         stops: [{ ...stop, step: text, cause: 'drift' }],
         decisions: [{ ...approval, person: text }],
       });

@@ -19,8 +19,10 @@ export function approversText({ approvers, allowSelf, channels, unreleased }: Re
 }
 
 /** Whether to offer a channel's buttons or instructions. */
-export const offersChannel = ({ question }: Pick<RunReport, 'question'>, channel: ApprovalChannel): boolean =>
-  question?.channels?.includes(channel) ?? true;
+export const offersChannel = (
+  { approvalRequest }: Pick<RunReport, 'approvalRequest'>,
+  channel: ApprovalChannel,
+): boolean => approvalRequest?.channels?.includes(channel) ?? true;
 
 /** For example `1 of 2 (ada)`. Undefined if one approval is enough. */
 export function approvalsText({ required = 1, approvedBy = [] }: ReportedApprovalRequest): string | undefined {
@@ -32,27 +34,34 @@ export function approvalsText({ required = 1, approvedBy = [] }: ReportedApprova
 export function blockingFreeze({
   status,
   frozen,
-  question,
-}: Pick<RunReport, 'status' | 'frozen' | 'question'>): RunReport['frozen'] {
-  const { required = 1, approvedBy = [] } = question ?? {};
+  approvalRequest,
+}: Pick<RunReport, 'status' | 'frozen' | 'approvalRequest'>): RunReport['frozen'] {
+  const { required = 1, approvedBy = [] } = approvalRequest ?? {};
   return status === 'awaiting' && approvedBy.length >= required ? frozen : undefined;
 }
 
 /** Whether the approval request expires before the freeze ends. */
-export const expiresDuringFreeze = ({ frozen, question }: Pick<RunReport, 'frozen' | 'question'>): boolean =>
-  frozen !== undefined && question !== undefined && Date.parse(frozen.until) > Date.parse(question.expiresAt);
+export const expiresDuringFreeze = ({
+  frozen,
+  approvalRequest,
+}: Pick<RunReport, 'frozen' | 'approvalRequest'>): boolean =>
+  frozen !== undefined &&
+  approvalRequest !== undefined &&
+  Date.parse(frozen.until) > Date.parse(approvalRequest.expiresAt);
 
 /** Explains how a freeze affects the approval request. Follows {@link freezeText}. */
-export function freezeConsequenceText(report: Pick<RunReport, 'frozen' | 'question' | 'run' | 'ticked'>): string {
+export function freezeConsequenceText(
+  report: Pick<RunReport, 'frozen' | 'approvalRequest' | 'run' | 'dashboardRequest'>,
+): string {
   if (!expiresDuringFreeze(report)) return 'Approved changes wait until the freeze ends.';
-  const { question, frozen } = report;
-  const ends = `The approval request expires first, at ${formatUtc(question?.expiresAt ?? '')}`;
+  const { approvalRequest, frozen } = report;
+  const ends = `The approval request expires first, at ${formatUtc(approvalRequest?.expiresAt ?? '')}`;
   return `${ends}. To end the freeze early, run \`lockkeeper unfreeze ${frozen?.environment}\`. Otherwise, ${retryApprovalHint(report)}`;
 }
 
 /** How to request approval again after a freeze. Continues a sentence. */
-export const retryApprovalHint = ({ run, ticked }: Pick<RunReport, 'run' | 'ticked'>): string =>
-  ticked
+export const retryApprovalHint = ({ run, dashboardRequest }: Pick<RunReport, 'run' | 'dashboardRequest'>): string =>
+  dashboardRequest
     ? 'select the dashboard checkbox again after the freeze.'
     : `run \`lockkeeper retry ${run.slice(0, 12)}\` after the freeze.`;
 
@@ -65,11 +74,11 @@ export const changedValueTexts = ({ earlier }: ReportedApprovalRequest): string[
 
 /** `kim (unverified, self) approved plan 3f2a9c81e4d0 at 2026-01-05 10:00 UTC`. */
 export function decisionText(
-  { verdict, person, standing, at, reason }: ReportedDecision,
-  question: RunReport['question'],
+  { verdict, person, verification, at, reason }: ReportedDecision,
+  request: RunReport['approvalRequest'],
 ): string {
-  const who = standing === 'verified' ? person : `${person} (${standing})`;
-  const plan = question ? `plan ${shortDigest(question.digest)}` : 'the plan';
+  const who = verification === 'verified' ? person : `${person} (${verification})`;
+  const plan = request ? `plan ${shortDigest(request.digest)}` : 'the plan';
   return `${who} ${verdict === 'approve' ? 'approved' : 'rejected'} ${plan} at ${formatUtc(at)}${reason ? `: ${reason}` : ''}`;
 }
 
@@ -93,11 +102,11 @@ export function resourceLabelsOf({
 
 /** Names the resources that changed since the approval, excluding those that the run itself applied. */
 export function changedResourceNames(
-  { different = [], moved = [] }: Pick<PlanStale, 'different' | 'moved'>,
+  { different = [], changedValues = [] }: Pick<PlanStale, 'different' | 'changedValues'>,
   { label, done }: ResourceLabels,
 ): string[] {
   const names = [
-    ...moved.map(({ address }) => label(resourceOf({ address }))),
+    ...changedValues.map(({ address }) => label(resourceOf({ address }))),
     ...different.map(({ resource }) => label(resource)),
   ];
   return [...new Set(names)].filter((name) => !done.includes(name));
@@ -109,14 +118,14 @@ export const orphanNames = ({ drift }: Pick<RunReport, 'drift'>): string[] =>
 /** One sentence per decision, preceded by the dashboard request that started the run, if any. */
 export function decisionTexts({
   decisions = [],
-  question,
-  ticked,
-}: Pick<RunReport, 'decisions' | 'question' | 'ticked'>): string[] {
-  const all = decisions.map((decision) => decisionText(decision, question));
-  if (!ticked) return all;
-  const box = ticked.box === 'repair' ? 'Repair' : 'Apply';
+  approvalRequest,
+  dashboardRequest,
+}: Pick<RunReport, 'decisions' | 'approvalRequest' | 'dashboardRequest'>): string[] {
+  const all = decisions.map((decision) => decisionText(decision, approvalRequest));
+  if (!dashboardRequest) return all;
+  const box = dashboardRequest.box === 'repair' ? 'Repair' : 'Apply';
   return [
-    `${ticked.by} requested ${box} (${shortDigest(ticked.digest)}) on the dashboard at ${formatUtc(ticked.at)}`,
+    `${dashboardRequest.by} requested ${box} (${shortDigest(dashboardRequest.digest)}) on the dashboard at ${formatUtc(dashboardRequest.at)}`,
     ...all,
   ];
 }
@@ -151,10 +160,10 @@ function changedValuesText(moved: readonly ChangedValues[], { label }: ResourceL
 
 /** Describes how the new plan differs from the approved one. */
 function replannedText(
-  { differs, different, moved = [] }: PlanStale,
+  { differs, different, changedValues = [] }: PlanStale,
   known: ResourceLabels = resourceLabelsOf(),
 ): string {
-  const values = moved.length === 0 ? '' : changedValuesText(moved, known);
+  const values = changedValues.length === 0 ? '' : changedValuesText(changedValues, known);
   if (differs)
     return `the actions differ${differencesText(different, known)}${values === '' ? '' : `. Other values also changed${values}`}.`;
   return values === ''

@@ -12,7 +12,7 @@ import { scopeOwner } from '../../plan/scope.ts';
 
 /** The plan, environment, scope and run of a report. Older reports do not name the default branch. */
 export function contextOfReport(report: RunReport & { readonly branch?: string }): CommandContext {
-  const { environment, pullRequest, plan, run, question } = report;
+  const { environment, pullRequest, plan, run, approvalRequest } = report;
   const owner = scopeOwner(report.scope);
   const branch = typeof owner === 'object' && 'branch' in owner ? owner.branch : report.branch;
   return {
@@ -20,7 +20,7 @@ export function contextOfReport(report: RunReport & { readonly branch?: string }
     pullRequest,
     plan: plan.path,
     run,
-    digest: question?.digest,
+    digest: approvalRequest?.digest,
     ...(branch !== undefined && { branch }),
   };
 }
@@ -68,9 +68,9 @@ export function completeReport<Report extends RunReport>(report: Report, context
   return {
     ...report,
     ...(problem && {
-      problem: completeProblem(problem, { ...context, line: failed?.id }, report.ticked !== undefined),
+      problem: completeProblem(problem, { ...context, line: failed?.id }, report.dashboardRequest !== undefined),
     }),
-    warnings: warnings.map((warning) => completeProblem(warning, context, report.ticked !== undefined)),
+    warnings: warnings.map((warning) => completeProblem(warning, context, report.dashboardRequest !== undefined)),
     drift: drift.map((item) => ({ ...item, message: completeCommands(item.message, { ...context, line: item.line }) })),
     lines: lines.map((line) => completeLine(line, { ...context, line: line.id }, report)),
     kept: kept.map((text) => completeCommands(text, context)),
@@ -82,7 +82,7 @@ function completeLine(line: LineReport, context: CommandContext, report: RunRepo
   const { problem, notes, manual } = line;
   return {
     ...line,
-    ...(problem && { problem: completeProblem(problem, context, report.ticked !== undefined) }),
+    ...(problem && { problem: completeProblem(problem, context, report.dashboardRequest !== undefined) }),
     ...(notes && {
       notes: Object.fromEntries(Object.entries(notes).map(([name, text]) => [name, completeCommands(text, context)])),
     }),

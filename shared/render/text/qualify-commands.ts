@@ -55,6 +55,6 @@ function commentFor(command: string, place: Place): string | undefined {
 
 /** The next step after an approval request expired, unless the run's problem gives one. The dashboard gives it for its own requests. */
 export const expiryHints = (report: ShownReport): string[] =>
-  report.status === 'expired' && !report.problem && !report.ticked
+  report.status === 'expired' && !report.problem && !report.dashboardRequest
     ? [qualifyCommands('To request approval again, run `lockkeeper retry <run>`.', placeOf(report))]
     : [];

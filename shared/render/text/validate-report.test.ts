@@ -33,7 +33,7 @@ describe('a stored report', () => {
       ({ lines: [first] }) => ({ lines: [{ ...first, notes: { a: null } }] }),
     ],
     ['a warning with an unknown code', 'warnings.0', () => ({ warnings: [{ code: 'constructor', message: 'x' }] })],
-    ['a time that is none', 'question.expiresAt', () => ({ question: { digest: 'd', expiresAt: 'soon' } })],
+    ['a time that is none', 'question.expiresAt', () => ({ approvalRequest: { digest: 'd', expiresAt: 'soon' } })],
   ])('with %s is reported as corrupt, with the path', async (_what, at, change) => {
     const report = await stored();
     const damaged = { ...report, ...change(report) } as RunReport;

@@ -1,8 +1,10 @@
 /** Validates the fields of a stored report that renderers rely on. Unknown fields from newer versions are allowed. */
+
 import { z } from 'zod';
 import { codes } from '../../errors/codes.ts';
 import { LockkeeperError } from '../../errors/error.ts';
 import type { RunReport, RunStatus } from '../../model/run/report.ts';
+import { reportCodec } from '../../model/run/report-codec.ts';
 import type { RunKind } from '../../model/run/run-kind.ts';
 import { driftLabels, statusStyles } from './labels.ts';
 
@@ -83,7 +85,7 @@ const drifted = z.looseObject({
   accepted: z.looseObject({ until: timestamp, by: text, reason: text }).optional(),
 });
 
-const question = z.looseObject({
+const approvalRequest = z.looseObject({
   digest: text,
   expiresAt: timestamp,
   approvers: texts.optional(),
@@ -143,7 +145,7 @@ const report = z.looseObject({
   notUndone: texts,
   stays: texts.optional(),
   kept: texts,
-  question: question.optional(),
+  question: approvalRequest.optional(),
   frozen: z.looseObject({ environment: text, reason: text, until: timestamp, by: text }).optional(),
   decisions: z.array(z.looseObject({ verdict: z.enum(['approve', 'reject']), person: text, at: timestamp })).optional(),
   stops: z.array(stop).optional(),
@@ -160,7 +162,7 @@ const report = z.looseObject({
 
 /** @param what names the report in the error message. @throws LockkeeperError RECEIPT_CORRUPT with the path of the invalid field. */
 export function validateStoredReport<R extends RunReport>(stored: R, what: string): R {
-  const read = report.safeParse(stored);
+  const read = report.safeParse(reportCodec.encode(stored));
   if (read.success) return stored;
   const at = read.error.issues[0]?.path.join('.') ?? '';
   throw new LockkeeperError({

@@ -20,7 +20,7 @@ const maxCommands = 3;
 /** Undefined where no stack changes. A run that needs no approval has no digest: its diff is part of the tool's output. */
 export function valuesHint(
   report: RunReport,
-  digest: string | undefined = report.question?.digest,
+  digest: string | undefined = report.approvalRequest?.digest,
 ): ValuesHint | undefined {
   const lines = report.lines.filter((line) => isToolLine(line) && line.changes.length > 0);
   if (lines.length === 0) return undefined;

@@ -95,12 +95,12 @@ export async function recordRunEndOnDashboard(
 /** The report's stack lines by id, with whether the run refreshed their live state. */
 function stacksIn(
   { registry }: Pick<Ports, 'registry'>,
-  { lines, ticked }: RunReport,
+  { lines, dashboardRequest }: RunReport,
 ): ReadonlyMap<string, StackRowResult> {
   return new Map(
     lines.flatMap((line): [string, StackRowResult][] => {
       const stack = registry.find(line.adapter, line.op)?.stack;
-      return stack ? [[line.id, { line, live: stack.readsLive || ticked !== undefined }]] : [];
+      return stack ? [[line.id, { line, live: stack.readsLive || dashboardRequest !== undefined }]] : [];
     }),
   );
 }

@@ -45,7 +45,7 @@ export async function readRequesters(
   const items = await table.query(runPartition(id), requesterPrefix);
   const noted = items.map(requesterCodec.decode).map(({ login, at, requestKey }) => ({ login, at, requestKey }));
   const starter = dashboardRequest
-    ? [{ login: dashboardRequest.by, at: dashboardRequest.at, requestKey: dashboardRequest.tick }]
+    ? [{ login: dashboardRequest.by, at: dashboardRequest.at, requestKey: dashboardRequest.requestKey }]
     : [];
   const requesters = [
     ...starter,
@@ -67,6 +67,6 @@ export async function recordRequesterApprovals(
     await recordDecision(
       ports,
       { ...request, run: run.id },
-      { verdict: 'approve', person: { name: login, through: throughDashboard }, at, told: requestKey },
+      { verdict: 'approve', person: { name: login, through: throughDashboard }, at, eventId: requestKey },
     );
 }

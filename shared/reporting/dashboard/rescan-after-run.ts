@@ -1,5 +1,6 @@
 import { LockkeeperError } from '../../errors/error.ts';
 import type { RunReport } from '../../model/run/report.ts';
+import { reportOfJson } from '../../model/run/report-codec.ts';
 import type { Run } from '../../model/run/run.ts';
 import { isRemoval } from '../../model/run/run-kind.ts';
 import type { BasePorts, Ports } from '../../runtime/ports.ts';
@@ -33,7 +34,7 @@ export async function rescanFromStoredReport(
   if (run.progress.report === undefined || (!run.scan.onDashboard && !isRemoval(run.kind) && run.kind !== 'recover'))
     return;
   const stored = await ports.objects.get(run.progress.report);
-  if (stored) await rescanAfterRun(ports, run, JSON.parse(stored.body) as RunReport);
+  if (stored) await rescanAfterRun(ports, run, reportOfJson(stored.body));
 }
 
 /** Starts at most one scan per run to refresh its row. Uses the default branch's tip, or the run's commit if GitHub is unavailable. */

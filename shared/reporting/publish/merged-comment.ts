@@ -74,6 +74,6 @@ const orphansOf = ({ drift }: RunReport): string[] =>
     .map(({ line, resource }) => sha256(JSON.stringify([line, resource.key])).slice(0, 12))
     .slice(0, maxRememberedOrphans);
 
-/** A first plan with no changes sets `question` without requesting approval. */
+/** A first plan with no changes sets `approval.request` without requesting approval. */
 const hasRequestedApproval = ({ approval }: Run): boolean =>
   approval.request !== undefined && (approval.request.q > 1 || approval.consumed?.decisions.length !== 0);

@@ -67,9 +67,9 @@ export async function postReminder(
   const { q, digest, expiresAt } = run.approval.request;
   // No reminder is needed if the plan is approved and only a freeze blocks it.
   if (run.approval.freeze?.q === q && (run.approval.partial?.by.length ?? 0) >= (run.settings.required ?? 1)) return;
-  const question = await readApprovalRequest(ports.table, digest, run.id, q);
-  if (!question) return;
-  const askedAt = Date.parse(question.askedAt);
+  const request = await readApprovalRequest(ports.table, digest, run.id, q);
+  if (!request) return;
+  const askedAt = Date.parse(request.askedAt);
   const passed = (ports.clock.now() - askedAt) / (expiresAt - askedAt);
   const due = reminders.find(({ part }) => passed >= part);
   if (!due) return;

@@ -128,18 +128,18 @@ export interface ReportInput {
   /** Updates that were not rolled back. */
   readonly notUndone?: readonly string[];
   readonly stays?: readonly string[];
-  readonly question?: RunReport['question'];
+  readonly approvalRequest?: RunReport['approvalRequest'];
   readonly decisions?: RunReport['decisions'];
   readonly stops?: RunReport['stops'];
   readonly problem?: Problem;
   readonly recovery?: RunReport['recovery'];
 }
 
-function dashboardRequestFields({ request }: Run): Pick<RunReport, 'ticked'> {
+function dashboardRequestFields({ request }: Run): Pick<RunReport, 'dashboardRequest'> {
   const { dashboardRequest } = request.options;
   if (dashboardRequest === undefined) return {};
   const { box, digest, by, at } = dashboardRequest;
-  return { ticked: { box, digest, by, at } };
+  return { dashboardRequest: { box, digest, by, at } };
 }
 
 const driftOf = (line: RunLine, result: LineResult | undefined): LineDrift => ({
@@ -179,7 +179,7 @@ export function buildReport(run: Run, input: ReportInput): RunReport {
     notUndone: input.status === 'failed' || run.request.options.undo !== undefined ? (input.notUndone ?? []) : [],
     ...(input.stays && input.stays.length > 0 ? { stays: input.stays } : {}),
     kept: results.flatMap((result) => result.kept ?? []),
-    ...(input.question ? { question: input.question } : {}),
+    ...(input.approvalRequest ? { approvalRequest: input.approvalRequest } : {}),
     ...(input.decisions && input.decisions.length > 0 ? { decisions: input.decisions } : {}),
     ...(input.stops && input.stops.length > 0 ? { stops: input.stops } : {}),
     ...(input.recovery ? { recovery: input.recovery } : {}),

@@ -1,4 +1,5 @@
 import type { ReportedApprovalRequest, RunReport } from '../../model/run/report.ts';
+import { reportJson } from '../../model/run/report-codec.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { RequestedApproval } from '../../model/run/run-approval.ts';
 import { isRemoval } from '../../model/run/run-kind.ts';
@@ -23,10 +24,10 @@ import { planInputs } from './plan-inputs.ts';
 export async function storeRequestReport(
   ports: Pick<Ports, 'objects' | 'redactor' | 'registry' | 'table' | 'clock'>,
   run: Run,
-  question: RequestedApproval,
+  request: RequestedApproval,
   lines: readonly RunLine[],
 ): Promise<string> {
-  const { digest, expiresAt } = question;
+  const { digest, expiresAt } = request;
   const { settings, approval } = run;
   const ledger = await readLedger(ports.table, runScope(run));
   const done = run.round > 1 ? writtenBy(run.id, ledger) : [];
@@ -44,7 +45,7 @@ export async function storeRequestReport(
   const earlier = await diffWithPreviousRequest(ports, run, planned.lines);
   const reportedRequest: ReportedApprovalRequest = {
     digest,
-    q: question.q,
+    q: request.q,
     expiresAt: isoTime(expiresAt),
     ...(settings.approvers && { approvers: settings.approvers }),
     ...(settings.required !== undefined && settings.required > 1 && { required: settings.required }),
@@ -53,8 +54,8 @@ export async function storeRequestReport(
     ...(earlier && { earlier }),
     ...(approval.unreleased && { unreleased: approval.unreleased }),
   };
-  const report: RunReport = { ...planned, question: reportedRequest, ...(done.length > 0 ? { done } : {}) };
-  const key = `runs/${run.id}/question-${question.q}-${run.progress.step?.attempt ?? 0}.json`;
-  await ports.objects.put(key, JSON.stringify(ports.redactor.maskJson(report)), { ifAbsent: true });
+  const report: RunReport = { ...planned, approvalRequest: reportedRequest, ...(done.length > 0 ? { done } : {}) };
+  const key = `runs/${run.id}/question-${request.q}-${run.progress.step?.attempt ?? 0}.json`;
+  await ports.objects.put(key, reportJson(ports.redactor.maskJson(report)), { ifAbsent: true });
   return key;
 }

@@ -60,7 +60,7 @@ export async function recordDecision(writer: Writer, request: RequestKey, incomi
     at: incoming.at,
     person: incoming.person,
     format: formatOf(incoming.person),
-    ...(incoming.told !== undefined && { told: incoming.told }),
+    ...(incoming.eventId !== undefined && { eventId: incoming.eventId }),
     ...(incoming.reason !== undefined && { reason: incoming.reason }),
   };
   const replaceable = all(
@@ -83,8 +83,8 @@ export const isSameChannel = (one: Person, other: Person): boolean =>
   one.through === other.through && one.principal === other.principal && one.via === other.via;
 
 /** Whether the incoming decision repeats the withdrawn one or predates the withdrawal. */
-const isStaleDelivery = ({ told, at }: Decision, found: Decision): boolean =>
-  told !== undefined && found.withdrawn !== undefined && (told === found.told || at < found.withdrawn);
+const isStaleDelivery = ({ eventId, at }: Decision, found: Decision): boolean =>
+  eventId !== undefined && found.withdrawn !== undefined && (eventId === found.eventId || at < found.withdrawn);
 
 /**
  * Reads a request's decisions with a consistent read, skipping malformed and withdrawn items.

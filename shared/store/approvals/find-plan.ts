@@ -1,6 +1,7 @@
 import { LockkeeperError, usageError } from '../../errors/error.ts';
 import { findPlanDocument, type PlanDocument } from '../../model/approval/plan-document.ts';
 import type { RunReport } from '../../model/run/report.ts';
+import { reportOfJson } from '../../model/run/report-codec.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { latestRuns } from '../runs/latest-runs.ts';
 import { type ApprovalRequest, findOpenApprovalRequests, listRequestsForPlan } from './approval-request.ts';
@@ -63,8 +64,8 @@ async function digestsWith(reads: Reads, repository: string, prefix: string): Pr
 
 async function readRequestReport(
   { objects }: Reads,
-  question: ApprovalRequest | undefined,
+  request: ApprovalRequest | undefined,
 ): Promise<RunReport | undefined> {
-  const stored = question?.report === undefined ? undefined : await objects.get(question.report);
-  return stored && (JSON.parse(stored.body) as RunReport);
+  const stored = request?.report === undefined ? undefined : await objects.get(request.report);
+  return stored && reportOfJson(stored.body);
 }

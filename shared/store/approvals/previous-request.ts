@@ -1,5 +1,6 @@
 import type { ShownField } from '../../model/op/resource.ts';
 import type { ChangedLiteral, LineReport, ReportedApprovalRequest, RunReport } from '../../model/run/report.ts';
+import { reportOfJson } from '../../model/run/report-codec.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { olderAwaitingRun } from '../runs/open-runs.ts';
@@ -16,7 +17,7 @@ export async function diffWithPreviousRequest(
   lines: readonly LineReport[],
 ): Promise<ReportedApprovalRequest['earlier']> {
   const earlier = await findPreviousRequestReport(ports, run);
-  const digest = earlier?.question?.digest;
+  const digest = earlier?.approvalRequest?.digest;
   if (!earlier || digest === undefined) return undefined;
   const literals = changedLiterals(earlier.lines, lines);
   return literals.length > 0 ? { digest, literals: literals.slice(0, maxListedLiterals) } : undefined;
@@ -38,8 +39,8 @@ async function readRequestReport(
   { progress, approval }: Run,
 ): Promise<RunReport | undefined> {
   const stored = progress.report === undefined ? undefined : await objects.get(progress.report);
-  const found = stored && (JSON.parse(stored.body) as RunReport);
-  return found?.status === 'awaiting' && found.question?.digest === approval.request?.digest ? found : undefined;
+  const found = stored && reportOfJson(stored.body);
+  return found?.status === 'awaiting' && found.approvalRequest?.digest === approval.request?.digest ? found : undefined;
 }
 
 /** Lists attributes whose planned value differs between the two plans and is plain text in at least one. */

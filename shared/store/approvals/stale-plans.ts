@@ -7,6 +7,7 @@ import {
 } from '../../model/approval/differences.ts';
 import type { PlanDocument } from '../../model/approval/plan-document.ts';
 import type { PlanStale } from '../../model/run/report.ts';
+import { planStaleCodec } from '../../model/run/report-codec.ts';
 import type { Run } from '../../model/run/run.ts';
 import { absent, all, lacks, present } from '../../ports/condition.ts';
 import type { BasePorts, Ports } from '../../runtime/ports.ts';
@@ -15,7 +16,7 @@ import { write } from '../../table/write.ts';
 import { runTtl } from '../runs/run-log.ts';
 
 /** The fields of a stale record that are filled in after replanning. */
-type ReplanResult = Pick<PlanStale, 'replanned' | 'differs' | 'different' | 'moved'>;
+type ReplanResult = Pick<PlanStale, 'replanned' | 'differs' | 'different' | 'changedValues'>;
 
 const notReplanned: ReplanResult = { replanned: null, differs: null };
 
@@ -36,7 +37,14 @@ export async function recordStale(
   const entry: PlanStale = { round: run.round, step, cause, approved, ...found };
   const ttl = runTtl(ports.clock.now());
   // mutation-point: stale.record
-  return (await write(ports, staleKey(run.id, run.round), { put: { ...entry, format: 1, ttl } }, absent)).won;
+  return (
+    await write(
+      ports,
+      staleKey(run.id, run.round),
+      { put: { ...planStaleCodec.encode(entry), format: 1, ttl } },
+      absent,
+    )
+  ).won;
 }
 
 /** Ends the round because a pending stack can be planned now. */
@@ -61,19 +69,20 @@ const maxListedResources = 20;
 /** Lists the actions and values that differ between the approved plan and the new plan. */
 export function compareReplanned(approved: PlanDocument, fresh: PlanDocument, digest: string): ReplanResult {
   const different: readonly PlanDifference[] = findPlanDifferences(approved, fresh);
-  const moved: readonly ChangedValues[] = findChangedValues(approved, fresh);
+  const changedValues: readonly ChangedValues[] = findChangedValues(approved, fresh);
   return {
     replanned: digest,
     differs: different.length > 0,
     ...(different.length > 0 ? { different: different.slice(0, maxListedResources) } : {}),
-    ...(moved.length > 0 ? { moved: moved.slice(0, maxListedResources) } : {}),
+    ...(changedValues.length > 0 ? { changedValues: changedValues.slice(0, maxListedResources) } : {}),
   };
 }
 
 /** Adds the replan result to the run's incomplete stale records. */
 export async function completeStale(ports: Pick<Ports, 'table' | 'ids'>, run: Run, found: ReplanResult): Promise<void> {
   const open = (await readStaleRecords(ports, run.id)).filter((stop) => stop.replanned === null);
-  for (const stop of open) await write(ports, staleKey(run.id, stop.round), { set: { ...found } }, present);
+  for (const stop of open)
+    await write(ports, staleKey(run.id, stop.round), { set: planStaleCodec.encode(found) }, present);
 }
 
 /**
@@ -83,7 +92,7 @@ export async function completeStale(ports: Pick<Ports, 'table' | 'ids'>, run: Ru
 export async function announceStalePlans(ports: Pick<Ports, 'bus' | 'table' | 'ids' | 'log'>, run: Run): Promise<void> {
   const items = await ports.table.query(runPartition(run.id), stalePrefix);
   for (const item of items) {
-    const { round, step, cause, approved, replanned, differs } = item as unknown as PlanStale;
+    const { round, step, cause, approved, replanned, differs } = planStaleCodec.decode(item);
     if (replanned === null || item['announced'] === true) continue;
     const { repository, environment, scope, commit } = run;
     const about = {
@@ -116,7 +125,7 @@ export async function readStaleRecords(ports: Pick<BasePorts, 'table'>, run: str
   const items = await ports.table.query(runPartition(run), stalePrefix);
   const stops = items.map(
     ({ pk: _pk, sk: _sk, writeId: _writeId, ttl: _ttl, format: _format, announced: _announced, ...stop }) =>
-      stop as unknown as PlanStale,
+      planStaleCodec.decode(stop),
   );
   return stops.sort((a, b) => a.round - b.round);
 }

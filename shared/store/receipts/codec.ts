@@ -1,10 +1,11 @@
 import { LockkeeperError } from '../../errors/error.ts';
 import { codec } from '../../json/codec.ts';
 import { isValidLedgerLine, ledgerLineCodec } from '../../model/ledger/codec.ts';
+import { reportFields } from '../../model/run/report-codec.ts';
 import { isText, rejectNewerFormat } from '../../table/damaged.ts';
 import type { LatestReceipt } from './receipt.ts';
 
-export const receiptCodec = codec<LatestReceipt>({ ledger: ledgerLineCodec });
+export const receiptCodec = codec<LatestReceipt>({ ...reportFields, ledger: ledgerLineCodec });
 
 /** Returns undefined if the receipt is damaged or has a newer format. */
 export function tryParseReceipt(body: string): LatestReceipt | undefined {

@@ -1,5 +1,6 @@
 import { LockkeeperError } from '../../errors/error.ts';
 import type { RunReport } from '../../model/run/report.ts';
+import { reportJson, reportOfJson } from '../../model/run/report-codec.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { RunApproval } from '../../model/run/run-approval.ts';
 import type { Ports } from '../../runtime/ports.ts';
@@ -9,7 +10,7 @@ const reportKey = (run: string, round: number): string => `runs/${run}/report-${
 /** Stores a report outside the receipt chain, for a plan or a run that ended without a lease. The first write wins. */
 export async function storeReport(ports: Pick<Ports, 'objects'>, report: RunReport): Promise<string> {
   const key = reportKey(report.run, report.round);
-  await ports.objects.put(key, JSON.stringify(report), { ifAbsent: true });
+  await ports.objects.put(key, reportJson(report), { ifAbsent: true });
   return key;
 }
 
@@ -21,18 +22,18 @@ export async function readCurrentReport({ objects }: Pick<Ports, 'objects'>, run
       code: 'RECEIPT_CORRUPT',
       message: `The report of run ${run.id} is missing from the bucket.`,
     });
-  return withApprovalProgress(JSON.parse(stored.body) as RunReport, run.approval);
+  return withApprovalProgress(reportOfJson(stored.body), run.approval);
 }
 
 /** Adds partial approvals and any blocking freeze to an approval request's report. */
 export function withApprovalProgress(report: RunReport, approval: RunApproval): RunReport {
   const { partial, request } = approval;
-  if (report.status !== 'awaiting' || !report.question) return report;
+  if (report.status !== 'awaiting' || !report.approvalRequest) return report;
   const approved =
     partial && partial.q === request?.q && partial.by.length > 0
       ? { required: partial.required, approvedBy: partial.by }
       : {};
-  return { ...report, question: { ...report.question, ...approved }, ...frozenOf(approval) };
+  return { ...report, approvalRequest: { ...report.approvalRequest, ...approved }, ...frozenOf(approval) };
 }
 
 function frozenOf(approval: RunApproval): Pick<RunReport, 'frozen'> {

@@ -109,7 +109,7 @@ describe('with recheck', () => {
         cause: 'drift',
         differs: false,
         replanned: again.approval.request?.digest,
-        moved: [{ paths: ['value'] }],
+        changedValues: [{ paths: ['value'] }],
       },
     ]);
     expect(announced(harness)).toHaveLength(1);

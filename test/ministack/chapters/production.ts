@@ -4,6 +4,7 @@ import { check } from '../../../functions/demo/context/chapter.ts';
 import { untilIdle } from '../../../functions/demo/context/context.ts';
 import { demo } from '../../../infra/simulator/seed.ts';
 import type { RunReport } from '../../../shared/model/run/report.ts';
+import { reportCodec } from '../../../shared/model/run/report-codec.ts';
 import { installationName } from '../cdk.ts';
 import type { Checkout, Document } from '../checkout.ts';
 import type { Person } from '../person.ts';
@@ -35,7 +36,7 @@ function digestIn({ exit, document }: JsonResult): string {
   return digest.slice(0, 12);
 }
 
-const receiptIn = ({ document }: JsonResult): RunReport => document['receipt'] as RunReport;
+const receiptIn = ({ document }: JsonResult): RunReport => reportCodec.decode(document['receipt']);
 
 /** A production release that waits in Step Functions, with approvers identified by their AWS principals. */
 export const production = (checkout: Checkout, ada: Person, grace: Person): Chapter => ({
@@ -77,7 +78,7 @@ export const production = (checkout: Checkout, ada: Person, grace: Person): Chap
     check(approved.exit === 0 && receipt.status === 'complete', 'the approved plan is applied', approved);
     const [decision] = receipt.decisions ?? [];
     check(
-      decision?.person === 'ada' && decision.standing === 'verified',
+      decision?.person === 'ada' && decision.verification === 'verified',
       'the receipt names who approved it, verified',
       receipt.decisions,
     );

@@ -116,7 +116,7 @@ export async function playHistory({ released, steps }: History, open: OpenHost):
     await command(
       request.actor.repository,
       branchOfResult(request),
-      [verdict, request.report.question?.digest.slice(0, 12) ?? ''],
+      [verdict, request.report.approvalRequest?.digest.slice(0, 12) ?? ''],
       'robin',
     );
   }

@@ -91,7 +91,7 @@ const writtenByUs = (stage: InterleavingState): ReadonlySet<string> =>
 function startedTwice({ house: { harness } }: InterleavingState): string[] {
   const by = Map.groupBy(
     runsOf(harness).filter(({ request }) => request.options.dashboardRequest !== undefined),
-    ({ request }) => request.options.dashboardRequest?.tick,
+    ({ request }) => request.options.dashboardRequest?.requestKey,
   );
   return [...by].flatMap(([selection, runs]) =>
     runs.length > 1 ? [`[duplicate-run] started twice: ${selection} has ${runs.length} runs`] : [],

@@ -13,6 +13,7 @@ import { createRegistry, registry } from '../../../shared/adapters/registry.ts';
 import { LockkeeperError } from '../../../shared/errors/error.ts';
 import { allOps, type Op } from '../../../shared/model/op/op.ts';
 import type { RunReport } from '../../../shared/model/run/report.ts';
+import { reportOfJson } from '../../../shared/model/run/report-codec.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
 import { decodeRun } from '../../../shared/model/run/run-codec.ts';
 import type { RunLine } from '../../../shared/model/run/run-line.ts';
@@ -200,7 +201,7 @@ export function createCloudHarness(cloud: ClockedCloud, options: CloudHarnessOpt
     const item = memory.peek(`RUN#${id}`, 'META');
     const run = item && decodeRun(item);
     const body = run?.progress.report === undefined ? undefined : bucket.bodies(run.progress.report).at(-1);
-    return body === undefined ? undefined : (JSON.parse(body) as RunReport);
+    return body === undefined ? undefined : reportOfJson(body);
   }
 
   const cloudHarness: CloudHarness = {

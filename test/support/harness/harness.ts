@@ -15,6 +15,7 @@ import type { ProviderHttp } from '../../../shared/http/request.ts';
 import { inboundEventCodec } from '../../../shared/model/event/codec.ts';
 import type { OpRegistry } from '../../../shared/model/op/op.ts';
 import type { RunReport } from '../../../shared/model/run/report.ts';
+import { reportOfJson } from '../../../shared/model/run/report-codec.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
 import type { RunLine } from '../../../shared/model/run/run-line.ts';
 import type { Repository } from '../../../shared/ports/code-host.ts';
@@ -404,7 +405,7 @@ export function createHarness(mode: Ports['mode'] = 'installation', parts: Harne
     const key = (await run(id)).progress.report;
     const body = key === undefined ? undefined : bucket.bodies(key).at(-1);
     if (body === undefined) throw new Error(`run ${id} has no report: ${JSON.stringify(await run(id))}`);
-    return JSON.parse(body) as RunReport;
+    return reportOfJson(body);
   }
 
   return {

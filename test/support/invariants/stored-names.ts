@@ -3,26 +3,30 @@
  * refuse them, so any test fails on a record that bypasses its codec.
  */
 const codeNames = [
-  'expectedFingerprint',
   'appliedFence',
   'approvalRequest',
   'approvalRequests',
   'changedAnnotations',
+  'changedValues',
+  'dashboardRequest',
+  'eventId',
+  'expectedFingerprint',
   'hasReceipt',
+  'lastRead',
   'lineCommand',
   'mergedComment',
+  'notified',
+  'observed',
   'orderKey',
+  'planStale',
   'requestKey',
   'requestTag',
   'runCommand',
-  'toolScan',
-  'lastRead',
-  'notified',
-  'observed',
-  'planStale',
   'toolOutput',
+  'toolScan',
   'unchangedEffects',
   'undoOutcome',
+  'verification',
 ];
 const asKey = new RegExp(`"(${codeNames.join('|')})":`);
 

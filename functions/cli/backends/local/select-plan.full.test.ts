@@ -127,7 +127,7 @@ it('undoes an apply under the name that its plan has now', async () => {
 it('does not prune a line that was declared again while the prune waited for approval', async () => {
   const policy = JSON.stringify({ version: 1, environments: { preview: { protected: true } } });
   const { run, commit, live } = await localProject({ 'lockkeeper.yaml': policy, 'release.plan.yaml': planOf('cart') });
-  const approve = ({ report }: CommandResult) => run(`approve ${report?.question?.digest}`);
+  const approve = ({ report }: CommandResult) => run(`approve ${report?.approvalRequest?.digest}`);
   await approve(await run('apply'));
   commit({ 'release.plan.yaml': planOf('other') });
   await approve(await run('apply'));

@@ -84,8 +84,8 @@ export function createLocalWriter(
     resumeRuns: (exceptDigest) => resumeInterruptedRuns(sessions, polling, note, exceptDigest),
     waitForRun: (id) => followRun(sessions, id, polling),
     waitForDecision: ({ run, q }) => followRun(sessions, run, polling, q),
-    decide: async (_store, run, question, decision) =>
-      submitDecision(store(), decision.verdict === 'approve' ? await withCurrentPlans(run) : run, question, decision),
+    decide: async (_store, run, request, decision) =>
+      submitDecision(store(), decision.verdict === 'approve' ? await withCurrentPlans(run) : run, request, decision),
     async submit(run, { intent, restore }) {
       if (intent === 'cancel') {
         if (run.phase === 'done' && isCancelled(run))

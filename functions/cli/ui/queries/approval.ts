@@ -40,9 +40,9 @@ export async function approvalView(view: View, wanted: string): Promise<Approval
   const replacedBy = run?.approval.request?.digest === digest ? undefined : run?.approval.request?.digest;
   const isOpen = request?.state === 'open' && run?.phase === 'awaiting' && replacedBy === undefined;
   const report = isOpen ? await loadRunReport(store, run) : plan.shown;
-  const question = isOpen ? report?.question : undefined;
+  const pending = isOpen ? report?.approvalRequest : undefined;
   const changes = changesOf(plan);
-  const unreleased = unreleasedText(question);
+  const unreleased = unreleasedText(pending);
   return {
     ...placeOf({ ...document, plan: document.plan.name }),
     digest,
@@ -56,8 +56,8 @@ export async function approvalView(view: View, wanted: string): Promise<Approval
     details: [
       ...pairsOf({
         'Started by': run?.request.triggeredBy ?? run?.request.options.localUser,
-        Approvers: question && (flags.installation === undefined ? 'You, as the local user' : approversText(question)),
-        Approvals: question && approvalsText(question),
+        Approvers: pending && (flags.installation === undefined ? 'You, as the local user' : approversText(pending)),
+        Approvals: pending && approvalsText(pending),
         Commits: unreleased && `${unreleased.summary}: ${unreleased.commits.join('; ')}`,
       }),
       ...decisions.map(decisionPair),
@@ -142,7 +142,7 @@ function decisionPair({ verdict, person, at, ignored, withdrawn }: Decision): Pa
 
 async function previousPlan(view: View, digest: string, report: RunReport): Promise<ApprovalView['previous']> {
   const stop = report.stops?.findLast(({ replanned }) => replanned === digest);
-  const earlier = stop?.approved ?? report.question?.earlier?.digest;
+  const earlier = stop?.approved ?? report.approvalRequest?.earlier?.digest;
   if (!earlier) return undefined;
   // An unreadable earlier plan must not block a decision on this one.
   const comparison = await diffPlans({ ...view, digest: earlier, other: digest }).then(

@@ -40,12 +40,25 @@ export async function receiptsView(state: State, place: Omit<Place, 'title'>): P
 }
 
 async function receiptView({ store }: State, receipt: Receipt & { readonly hash: string }): Promise<ReceiptView> {
-  const { run, round, commit, finishedAt: at, hash, ticked, decisions = [], question } = receipt;
+  const { run, round, commit, finishedAt: at, hash, dashboardRequest, decisions = [], approvalRequest } = receipt;
   // Older receipts do not name the user. Their run does, until it expires.
   const by =
-    ticked?.by ?? receipt.triggeredBy ?? receipt.localUser ?? (await readRun(store.table, run))?.request.triggeredBy;
+    dashboardRequest?.by ??
+    receipt.triggeredBy ??
+    receipt.localUser ??
+    (await readRun(store.table, run))?.request.triggeredBy;
   const approvers = decisions
     .filter(({ verdict }) => verdict === 'approve')
-    .map(({ person, standing }) => (standing === 'verified' ? person : `${person} (${standing})`));
-  return { run, round, commit, at, hash, by, approvers, digest: question?.digest, summary: outcomeOf(receipt).title };
+    .map(({ person, verification }) => (verification === 'verified' ? person : `${person} (${verification})`));
+  return {
+    run,
+    round,
+    commit,
+    at,
+    hash,
+    by,
+    approvers,
+    digest: approvalRequest?.digest,
+    summary: outcomeOf(receipt).title,
+  };
 }

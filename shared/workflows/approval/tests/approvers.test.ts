@@ -32,7 +32,7 @@ describe('on an installation', () => {
     const harness = deployed();
     const run = await answer(harness, await runAwaitingApproval(harness, changes), 'approve', throughAws(login));
     expect(run.outcome).toBe('complete');
-    expect((await harness.report(run.id)).decisions).toMatchObject([{ person: login, standing: 'verified' }]);
+    expect((await harness.report(run.id)).decisions).toMatchObject([{ person: login, verification: 'verified' }]);
   });
 
   test.each([
@@ -298,7 +298,9 @@ describe('on the local emulator', () => {
       if (question === 'permission' || question === 'authorsOf') throw new Error('unexpected user lookup');
     };
     expect((await answer(harness, run)).outcome).toBe('complete');
-    expect((await harness.report(run.id)).decisions).toMatchObject([{ person: 'kim', standing: 'unverified, self' }]);
+    expect((await harness.report(run.id)).decisions).toMatchObject([
+      { person: 'kim', verification: 'unverified, self' },
+    ]);
   });
 
   test('AWS principals are still verified', async () => {

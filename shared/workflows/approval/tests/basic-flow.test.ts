@@ -43,7 +43,7 @@ test('an approved run applies exactly its plan', async () => {
   expect(harness.provider.names()).toEqual(['x=1', 'y=2']);
   expect(harness.states.open.size).toBe(0);
   expect((await harness.report(run.id)).decisions).toEqual([
-    { verdict: 'approve', person: 'kim', standing: 'verified', through: 'github', at: '2026-01-01T00:00:00.000Z' },
+    { verdict: 'approve', person: 'kim', verification: 'verified', through: 'github', at: '2026-01-01T00:00:00.000Z' },
   ]);
 });
 

@@ -95,7 +95,7 @@ describe('a removal that requires approval (P7)', () => {
     expect((await readHead(harness.memory.table, scopeOf('main', 'production')))?.tombstone).toMatchObject({
       run: run.id,
     });
-    expect((await harness.report(run.id)).decisions).toMatchObject([{ verdict: 'approve', standing: 'verified' }]);
+    expect((await harness.report(run.id)).decisions).toMatchObject([{ verdict: 'approve', verification: 'verified' }]);
     expect(consistencyViolations(harness)).toEqual([]);
   });
 

@@ -11,7 +11,7 @@ import type { Webhook } from '../../../../infra/simulator/github/webhook.ts';
 import { opBinder } from '../../../../shared/adapters/bind.ts';
 import { registry } from '../../../../shared/adapters/registry.ts';
 import { type Problem, problemOf } from '../../../../shared/errors/error.ts';
-import type { RunReport } from '../../../../shared/model/run/report.ts';
+import { reportOfJson } from '../../../../shared/model/run/report-codec.ts';
 import type { Run } from '../../../../shared/model/run/run.ts';
 import { decodeRun } from '../../../../shared/model/run/run-codec.ts';
 import type { RunOptions } from '../../../../shared/model/run/run-request.ts';
@@ -211,7 +211,7 @@ export async function openInstallation(repositories: readonly Repository[], watc
         : undefined;
     if (!run || body === undefined || reported.get(run.id) === body) return;
     reported.set(run.id, body);
-    const report = JSON.parse(body) as RunReport;
+    const report = reportOfJson(body);
     const flags = {
       sim: false,
       local: false,
