@@ -31,6 +31,8 @@ const request = z.object({ q: number, digest: text, expiresAt: number });
 const decisions = z.array(z.object({ verdict: text, person: z.object({ name: text }) }));
 const task = z.object({ token: text, entered: text });
 
+export const runOptionsCodec = codec<RunOptions>({ dashboardRequest: ['ticked', codec({ requestKey: 'tick' })] });
+
 const core: Fields<RunCore & Pick<Run, 'phase' | 'outcome'>> = {
   id: name,
   kind: text,
@@ -50,10 +52,7 @@ const core: Fields<RunCore & Pick<Run, 'phase' | 'outcome'>> = {
 const parts: { readonly [Part in keyof RunParts]: Fields<RunParts[Part]> } = {
   request: {
     intent: text,
-    options: {
-      is: z.object({}),
-      via: codec<RunOptions>({ dashboardRequest: ['ticked', codec({ requestKey: 'tick' })] }),
-    },
+    options: { is: z.object({}), via: runOptionsCodec },
     startedAt: text,
     triggeredBy: text,
     retryOf: text,

@@ -1,5 +1,6 @@
 import { sha256 } from '../../json/sha256.ts';
 import type { RunTarget } from '../../model/run/run.ts';
+import { runOptionsCodec } from '../../model/run/run-codec.ts';
 import { initialKind, isScan, kindTraits } from '../../model/run/run-kind.ts';
 import type { RunRequest } from '../../model/run/run-request.ts';
 import { absent } from '../../ports/condition.ts';
@@ -36,6 +37,7 @@ export async function createRun(
   const format = formatOf(run);
   const fixed = {
     ...run,
+    options: runOptionsCodec.encode(run.options),
     item: 'run',
     format,
     id,
