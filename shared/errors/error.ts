@@ -42,6 +42,12 @@ export class LockkeeperError<C extends Code = Code> extends Error {
 export const usageError = (message: string, hint?: string): LockkeeperError =>
   new LockkeeperError({ code: 'USAGE', message, ...(hint !== undefined && { hint }) });
 
+/** Without a hint, the error has its code's default hint. */
+export const codedError = (code: Code, message: string, hint?: string): LockkeeperError =>
+  new LockkeeperError({ code, message, ...(hint !== undefined && { hint }) });
+
+export const usageError = (message: string, hint?: string): LockkeeperError => codedError('USAGE', message, hint);
+
 /** Whether a thrown value is an expected failure with one of these codes. */
 export const hasCode = (thrown: unknown, ...wanted: Code[]): boolean =>
   thrown instanceof LockkeeperError && wanted.includes(thrown.code);
