@@ -38,10 +38,6 @@ export class LockkeeperError<C extends Code = Code> extends Error {
   }
 }
 
-/** Refuses a command for its arguments. Without `hint`, it gets the code's own. */
-export const usageError = (message: string, hint?: string): LockkeeperError =>
-  new LockkeeperError({ code: 'USAGE', message, ...(hint !== undefined && { hint }) });
-
 /** Without a hint, the error has its code's default hint. */
 export const codedError = (code: Code, message: string, hint?: string): LockkeeperError =>
   new LockkeeperError({ code, message, ...(hint !== undefined && { hint }) });
