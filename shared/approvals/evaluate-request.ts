@@ -3,7 +3,7 @@ import { RetryLater } from '../errors/retry-later.ts';
 import type { Decision } from '../model/approval/decision.ts';
 import type { Policy } from '../model/config/policy.ts';
 import type { ReportedDecision } from '../model/run/report.ts';
-import type { Run, RunWithRequest } from '../model/run/run.ts';
+import { type Run, type RunWithRequest, requestKeyOf } from '../model/run/run.ts';
 import { policyOf } from '../policy/policy.ts';
 import type { BasePorts, Ports } from '../runtime/ports.ts';
 import { consumeDecisions, markDecisionIgnored, readDecisions } from '../store/approvals/decision.ts';
@@ -32,7 +32,7 @@ export async function evaluateApprovalRequest(
   run: RunWithRequest,
   policy?: Policy,
 ): Promise<DecisionOutcome> {
-  const request = { ...run.approval.request, run: run.id };
+  const request = requestKeyOf(run);
   const recordedDecisions = await readDecisions(ports.table, request);
   const decisions = ports.codeHost.unverified ? breakGlassDecisions(recordedDecisions) : recordedDecisions;
   const people = decisions.map(({ person }) => person);
@@ -105,13 +105,7 @@ export async function markIfIgnored(
 ): Promise<boolean> {
   const policy = await loadPolicyIfValid(ports, run);
   const found = policy && (await findIgnoreReason(ports, policy, run, decision));
-  if (found)
-    await markDecisionIgnored(
-      ports,
-      { ...run.approval.request, run: run.id },
-      decision,
-      ports.redactor.mask(found.why),
-    );
+  if (found) await markDecisionIgnored(ports, requestKeyOf(run), decision, ports.redactor.mask(found.why));
   return found !== undefined;
 }
 
@@ -139,7 +133,6 @@ export async function lockCountedDecisions(
   run: RunWithRequest,
   counted: readonly Decision[],
 ): Promise<readonly Decision[]> {
-  if (await consumeDecisions(ports, { ...run.approval.request, run: run.id }, counted, run.progress.step?.attempt ?? 0))
-    return counted;
+  if (await consumeDecisions(ports, requestKeyOf(run), counted, run.progress.step?.attempt ?? 0)) return counted;
   throw new RetryLater(`a decision on run ${run.id} was withdrawn during the approval check`, 0);
 }

@@ -4,7 +4,7 @@ import { releaseAndWake } from '../lifecycle/control/run-lease.ts';
 import { watchRedeploy } from '../lifecycle/control/watch-redeploy.ts';
 import { afterWait } from '../lifecycle/finish/end-run.ts';
 import { endWaiting } from '../lifecycle/finish/end-waiting.ts';
-import { isCancelled, type Run } from '../model/run/run.ts';
+import { hasRequest, isCancelled, isUnconsumed, type Run, requestKeyOf } from '../model/run/run.ts';
 import { wakeDashboardRequests } from '../reporting/dashboard/finish-request.ts';
 import { rescanFromStoredReport } from '../reporting/dashboard/rescan-after-run.ts';
 import { republish } from '../reporting/publish/republish.ts';
@@ -24,8 +24,7 @@ export async function resumeIfDue(ports: Ports, run: Run): Promise<void> {
 
 /** Completes cleanup that a crash may have interrupted after the run ended, or retries a failed destroy that is due. */
 export async function cleanUpEndedRun(ports: Ports, run: Run): Promise<void> {
-  if (run.approval.request && run.approval.consumed?.q !== run.approval.request.q)
-    await closeApprovalRequest(ports, { ...run.approval.request, run: run.id });
+  if (hasRequest(run) && isUnconsumed(run)) await closeApprovalRequest(ports, requestKeyOf(run));
   if (!(await republish(ports, run))) await repairCard(ports, run);
   if (isResumeDue(ports, run)) return void (await resumeRun(ports, run));
   await releaseAndWake(ports, run);

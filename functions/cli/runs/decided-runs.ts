@@ -1,4 +1,4 @@
-import type { Run, RunWithRequest } from '../../../shared/model/run/run.ts';
+import { type Run, type RunWithRequest, requestKeyOf } from '../../../shared/model/run/run.ts';
 import { readDecisions } from '../../../shared/store/approvals/decision.ts';
 import { listPendingApprovals } from '../../../shared/store/approvals/find-request.ts';
 import { findActiveFreeze } from '../../../shared/store/freezes/active-freeze.ts';
@@ -6,7 +6,7 @@ import type { Store } from '../model/session.ts';
 
 /** For local runs, one decision is enough regardless of the policy. */
 export async function hasDecision({ table }: Pick<Store, 'table'>, run: RunWithRequest): Promise<boolean> {
-  return (await readDecisions(table, { ...run.approval.request, run: run.id })).length > 0;
+  return (await readDecisions(table, requestKeyOf(run))).length > 0;
 }
 
 export async function isReadyToResume(store: Pick<Store, 'table' | 'clock'>, run: RunWithRequest): Promise<boolean> {

@@ -52,7 +52,7 @@ async function canStopPolling(store: Store, run: Run, decidedRequest: number | u
   // The run has not processed its cancellation yet.
   if (isCancelled(run) && run.phase !== 'done') return false;
   if (isBeingSuperseded(run)) return false;
-  if (run.phase !== 'awaiting' || !run.approval.request) return isPausedOrDone(run);
+  if (run.phase !== 'awaiting') return isPausedOrDone(run);
   const { digest, q } = run.approval.request;
   if (q === decidedRequest) return remainsAwaiting(store, run);
   return (await readApprovalRequest(store.table, digest, run.id, q)) !== undefined;

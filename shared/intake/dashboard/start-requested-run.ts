@@ -3,6 +3,7 @@ import { sha256 } from '../../json/sha256.ts';
 import { throughDashboard } from '../../model/approval/decision.ts';
 import type { RequestedChanges } from '../../model/dashboard/requested-changes.ts';
 import type { Run, RunWithRequest } from '../../model/run/run.ts';
+import { hasRequest, requestKeyOf } from '../../model/run/run.ts';
 import { readRequesters, recordRequester } from '../../reporting/dashboard/requesters.ts';
 import type { BasePorts, Ports } from '../../runtime/ports.ts';
 import { readDecisions } from '../../store/approvals/decision.ts';
@@ -137,8 +138,8 @@ async function finishIfDecided(
   login: string,
 ): Promise<boolean> {
   const run = request.started === undefined ? undefined : await readRun(ports.table, request.started);
-  if (!run?.approval.request) return false;
-  const decisions = await readDecisions(ports.table, { ...run.approval.request, run: run.id });
+  if (!run || !hasRequest(run)) return false;
+  const decisions = await readDecisions(ports.table, requestKeyOf(run));
   if (!decisions.some(({ person }) => person.through === throughDashboard && person.name === login)) return false;
   await queueStep(ports, run);
   await updateDashboardRequest(ports, request, { state: 'done', started: run.id });

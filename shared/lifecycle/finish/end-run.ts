@@ -1,6 +1,14 @@
 import { problemOf } from '../../errors/error.ts';
 import type { RunReport } from '../../model/run/report.ts';
-import { followsBranch, hasCrashed, isDashboardRun, type Run } from '../../model/run/run.ts';
+import {
+  followsBranch,
+  hasCrashed,
+  hasRequest,
+  isDashboardRun,
+  isUnconsumed,
+  type Run,
+  requestKeyOf,
+} from '../../model/run/run.ts';
 import type { RunChange, RunUpdate } from '../../model/run/run-change.ts';
 import { appliesPlan, isScan } from '../../model/run/run-kind.ts';
 import type { RunLine } from '../../model/run/run-line.ts';
@@ -63,11 +71,9 @@ export async function endRun(
   });
   if (report.stops !== undefined) await announceStalePlans(ports, run);
   await announceRunEnd(ports, report);
-  // A consumed request was already closed by the approval check.
-  const hasOpenRequest = run.approval.request && run.approval.consumed?.q !== run.approval.request.q;
+  const hasOpenRequest = hasRequest(run) && isUnconsumed(run);
   // mutation-point: request.close-on-finalize
-  if (run.approval.request && hasOpenRequest)
-    await closeApprovalRequest(ports, { ...run.approval.request, run: run.id });
+  if (hasOpenRequest) await closeApprovalRequest(ports, requestKeyOf(run));
   await (hasOpenRequest ? completeAllTasks : completeObsoleteTasks)(ports, ended);
   await releaseAndWake(ports, run);
   await wakeDashboardRequests(ports, run);

@@ -77,6 +77,15 @@ export type RunWithRequest = Run & WithRequest;
 
 export const hasRequest = (run: Run): run is RunWithRequest => run.approval.request !== undefined;
 
+/** The key of the run's latest approval request. */
+export const requestKeyOf = ({ id, approval }: RunWithRequest): RequestedApproval & { readonly run: string } => ({
+  ...approval.request,
+  run: id,
+});
+
+/** Whether the latest request is still to be closed. The approval check closes the one that it consumes. */
+export const isUnconsumed = (run: RunWithRequest): boolean => run.approval.consumed?.q !== run.approval.request.q;
+
 export const kindOf = ({ kind, request }: Pick<Run, 'kind' | 'request'>): RunKind =>
   kind ?? initialKind(request.intent);
 

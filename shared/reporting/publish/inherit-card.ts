@@ -1,6 +1,6 @@
 import { effectsDigest, findPlanDocument } from '../../model/approval/plan-document.ts';
 import { isAwaitingApproval } from '../../model/phase/phase.ts';
-import type { Run, RunWithRequest } from '../../model/run/run.ts';
+import { isUnconsumed, type Run, type RunWithRequest } from '../../model/run/run.ts';
 import { absent, all, lacks, present } from '../../ports/condition.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { cardPurpose, pendingPost, readPosted } from '../../store/runs/post-once.ts';
@@ -38,7 +38,7 @@ export async function inheritCard(
 
 /** Whether the older run still awaits approval for the same effects. */
 async function sameEffects(ports: Pick<Ports, 'objects'>, run: RunWithRequest, older: Run): Promise<boolean> {
-  if (!isAwaitingApproval(older) || older.approval.consumed?.q === older.approval.request.q) return false;
+  if (!isAwaitingApproval(older) || !isUnconsumed(older)) return false;
   const [now, before] = await Promise.all(
     [run.approval.request, older.approval.request].map(({ digest }) => findPlanDocument(ports.objects, digest)),
   );

@@ -1,6 +1,6 @@
 import { sha256 } from '../../json/sha256.ts';
 import type { RunTarget } from '../../model/run/run.ts';
-import { runOptionsCodec } from '../../model/run/run-codec.ts';
+import { encodeRun } from '../../model/run/run-codec.ts';
 import { initialKind, isScan, kindTraits } from '../../model/run/run-kind.ts';
 import type { RunRequest } from '../../model/run/run-request.ts';
 import { absent } from '../../ports/condition.ts';
@@ -34,24 +34,14 @@ export async function createRun(
   const due = { status: 'open', since: startedAt };
   // Scans are frequent, so they are indexed separately from other runs.
   const listed = { repo: run.repository.id, order: `${isScan(run.intent) ? 'scan' : 'run'}#${startedAt}` };
-  const format = formatOf(run);
-  const fixed = {
-    ...run,
-    options: runOptionsCodec.encode(run.options),
-    item: 'run',
-    format,
-    id,
-    phase: 'preparing',
-    round: 1,
-    startedAt,
-    ttl: runTtl(now),
-  };
-  await write(ports, runKey(id), (writeId) => ({ put: { ...fixed, ...due, ...listed, version: writeId } }), absent);
+  const attributes = { item: 'run', format: formatOf(run), ttl: runTtl(now), ...due, ...listed };
+  const item = encodeRun({ ...run, id, phase: 'preparing', round: 1, request: { ...run, startedAt }, attributes });
+  await write(ports, runKey(id), (writeId) => ({ put: { ...item, version: writeId } }), absent);
   await queueStep(ports, { id, repository: run.repository });
   return id;
 }
 
-/** The lowest format that older versions either handle correctly or refuse. See `parseRun`. */
+/** The lowest format that older versions either handle correctly or refuse. See `run-codec.ts`. */
 function formatOf({ intent, options }: NewRun): number {
   if (options.forget || options.moveTo) return 6;
   if (options.restore) return 5;

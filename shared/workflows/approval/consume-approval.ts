@@ -5,7 +5,7 @@ import { requestApprovalOutput } from '../../lifecycle/control/task-tokens.ts';
 import { approvalExpiredProblem, endAwaitingRun } from '../../lifecycle/finish/end-awaiting.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import type { HeldLease } from '../../model/ledger/held-lease.ts';
-import { isDashboardRun, type Run, type RunWithRequest } from '../../model/run/run.ts';
+import { isDashboardRun, type Run, type RunWithRequest, requestKeyOf } from '../../model/run/run.ts';
 import type { ConsumedApproval } from '../../model/run/run-approval.ts';
 import { changedRun } from '../../model/run/run-change.ts';
 import type { BasePorts, Ports } from '../../runtime/ports.ts';
@@ -31,7 +31,7 @@ export async function consumeApproval(
   lease: HeldLease,
   { policy, protects: protectedNow }: { readonly policy: Policy; readonly protects: readonly string[] },
 ): Promise<ConsumedApproval | undefined> {
-  const request = run.approval.request;
+  const { request } = run.approval;
   const consumed = run.approval.consumed?.q === request.q ? run.approval.consumed : undefined;
   const protects = [...new Set([...(run.settings.protects ?? []), ...protectedNow])].sort();
   const current = changedRun(run, { settings: { protects } });
@@ -103,13 +103,13 @@ export async function endIfRejectedMeanwhile(
   consumed: ConsumedApproval | undefined,
   policy: Policy,
 ): Promise<boolean> {
-  const request = run.approval.request;
+  const { request } = run.approval;
   if (
     run.approval.consumed?.decisions.length === 0 ||
     (consumed?.q === request.q && consumed.round !== run.approval.consumed?.round)
   )
     return false;
-  const recordedDecisions = await readDecisions(ports.table, { ...request, run: run.id });
+  const recordedDecisions = await readDecisions(ports.table, requestKeyOf(run));
   // mutation-point: approval.late-rejection
   if (!recordedDecisions.some(({ verdict }) => verdict === 'reject')) return false;
   const { verdict, counted } = await evaluateApprovalRequest(ports, run, policy);
@@ -154,8 +154,8 @@ async function returnToAwaiting(
   } as const;
   const awaitingRun = await saveRunOrRetry(ports, run, parked, approvalProgress);
   await releaseAndWake(ports, awaitingRun);
-  if (awaitingRun.approval.checkTask)
-    await ports.machine.succeed(awaitingRun.approval.checkTask.token, requestApprovalOutput(ports, awaitingRun));
+  const { checkTask } = awaitingRun.approval;
+  if (checkTask) await ports.machine.succeed(checkTask.token, requestApprovalOutput(ports, awaitingRun));
   await queueStep(ports, awaitingRun);
   return undefined;
 }

@@ -15,18 +15,16 @@ import { isoNow } from '../../time/timestamps.ts';
  */
 // mutation-point: replan.start
 export async function replan(ports: BasePorts & Pick<Ports, 'machine'>, run: Run): Promise<void> {
-  const { approval } = run;
+  const { request, consumed, checkTask } = run.approval;
   // mutation-point: replan.close-request
-  if (approval.request) await closeApprovalRequest(ports, { ...approval.request, run: run.id });
+  if (request) await closeApprovalRequest(ports, { ...request, run: run.id });
   const since = isoNow(ports.clock);
   const round = run.round + 1;
   const step = freedStep(run);
   // mutation-point: replan.execution-name
-  const execution = approval.checkTask === undefined ? `${run.id}-${round}` : run.approval.execution;
+  const execution = checkTask === undefined ? `${run.id}-${round}` : run.approval.execution;
   const applied =
-    run.phase === 'applying' && run.approval.consumed && (await hasApplied(ports, run))
-      ? { appliedUnder: run.approval.consumed.fence }
-      : {};
+    run.phase === 'applying' && consumed && (await hasApplied(ports, run)) ? { appliedUnder: consumed.fence } : {};
   const next = {
     phase: 'preparing' as const,
     round,
@@ -37,11 +35,10 @@ export async function replan(ports: BasePorts & Pick<Ports, 'machine'>, run: Run
   };
   // mutation-point: replan.save
   const raised = await saveRunOrRetry(ports, run, next, ['approval.consumed', 'progress.cursor']);
-  await logEvent(ports, raised, 'plan.stale', { detail: approval.request?.digest ?? '' });
+  await logEvent(ports, raised, 'plan.stale', { detail: request?.digest ?? '' });
   await releaseAndWake(ports, raised);
   const resumed =
-    approval.checkTask !== undefined &&
-    (await ports.machine.succeed(approval.checkTask.token, { next: 'replan' })) === 'done';
+    checkTask !== undefined && (await ports.machine.succeed(checkTask.token, { next: 'replan' })) === 'done';
   if (!resumed)
     await ports.machine.start(raised.approval.execution as string, {
       enter: 'replan',

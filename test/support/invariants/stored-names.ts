@@ -3,6 +3,11 @@
  * refuse them, so any test fails on a record that bypasses its codec.
  */
 const codeNames = [
+  'replanTask',
+  'onDashboard',
+  'leaseRetryAt',
+  'finalDecisions',
+  'checkTask',
   'appliedFence',
   'approvalRequest',
   'approvalRequests',

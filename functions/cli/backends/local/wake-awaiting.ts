@@ -23,7 +23,7 @@ export async function wakeAwaitingRuns(
   const listed = await store.table.list({ index: 'due', partition: 'awaiting' });
   for (const { id } of listed.map(parseRun)) {
     const run = await readRun(store.table, id);
-    if (run?.phase !== 'awaiting' || run.approval.request === undefined) continue;
+    if (run?.phase !== 'awaiting') continue;
     const { digest, q, expiresAt } = run.approval.request;
     const expired = expiresAt <= store.clock.now();
     if (exceptDigest !== undefined && digest.startsWith(exceptDigest) && !expired) continue;

@@ -23,7 +23,7 @@ export async function waitAfterDecision(
     const counted = await waitUntilEvaluated(installation, request, recorded, polling);
     if (counted) return counted;
     const run = await waitForRemoteRun(installation, request.run, polling);
-    if (run.phase !== 'awaiting' || run.approval.request?.q !== request.q) return run;
+    if (run.phase !== 'awaiting' || run.approval.request.q !== request.q) return run;
   }
 }
 
@@ -55,7 +55,7 @@ export async function waitUntilEvaluated(
   let woken = since;
   for (;;) {
     const run = await readRun(table, request.run);
-    if (run?.phase !== 'awaiting' || run.approval.request?.q !== request.q) return undefined;
+    if (run?.phase !== 'awaiting' || run.approval.request.q !== request.q) return undefined;
     if (
       run.approval.partial?.q === request.q &&
       run.approval.partial.by.some((name) => name.toLowerCase() === person.name.toLowerCase())
