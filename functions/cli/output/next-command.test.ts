@@ -106,7 +106,7 @@ it('completes a logged problem for its run, and does not suggest retrying a dash
     problemOfRunWithFlags(problem, { sim: true, local: false, stateDir: '.lockkeeper', pr: 7 }, of).hint;
   const show = 'See `lockkeeper show --env production --branch main --plan data.yaml --sim`';
   expect(hintOf(run)).toBe(`${show}, then run \`lockkeeper retry 3f2a9c81e4d0 --sim\`.`);
-  expect(hintOf(decodeRun({ ...encodeRun(run), options: { dashboardRequest: {} } }))).toBe(
+  expect(hintOf(decodeRun({ ...encodeRun(run), options: { ticked: {} } }))).toBe(
     `${show}, then select the dashboard checkbox again.`,
   );
 });

@@ -5,6 +5,7 @@ import { exampleRegistry, things } from '../../../test/support/ports/example-op.
 import type { Queued } from '../../../test/support/ports/memory-queues.ts';
 import { written } from '../../../test/support/ports/memory-table.ts';
 import { LockkeeperError } from '../../errors/error.ts';
+import { entryCodec } from '../../model/ledger/codec.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
 import type { Op } from '../../model/op/op.ts';
 import { takeClaim } from '../../store/lease/claim.ts';
@@ -142,7 +143,7 @@ describe('an interrupted create', () => {
     expect(await takeClaim(world, intent as Entry, scopeOf(8), 'b')).toMatchObject({ ours: true });
     await harness.memory.table.write(
       { pk: `SCOPE#${scopeOf(7)}`, sk: 'LEDGER#a' },
-      { set: { entries: [intent] } },
+      { set: { entries: [entryCodec.encode(intent as Entry)] } },
       { is: 'present' },
     );
     await harness.close(7, 'one');

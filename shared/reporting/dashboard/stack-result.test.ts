@@ -53,7 +53,7 @@ it('a plan failure is recorded, except for blocked dependencies and dashboard re
   const locked = { code: 'TOOL_LOCKED', message: 'held' };
   expect(after(end('error', true, locked))).toMatchObject({ failed: { code: 'TOOL_LOCKED', message: 'held' } });
   expect(after(end('blocked', true, { code: 'DEPENDENCY_BLOCKED', message: 'x' }))).toEqual(before);
-  expect(after(end('error', true, locked), run({ options: { dashboardRequest: { box: 'repair' } } }))).toEqual(before);
+  expect(after(end('error', true, locked), run({ options: { ticked: { box: 'repair' } } }))).toEqual(before);
 });
 
 it('a stack missing from the report keeps its data, except after a destroy', () => {
