@@ -12,7 +12,7 @@ export interface EmulatorOptions {
   readonly parameters?: Readonly<Record<string, string>>;
   /** Variables that every function sees; they win over the template's. */
   readonly environment?: Readonly<Record<string, string>>;
-  /** Values of secrets by name; they replace what is stored. */
+  /** Values of secrets by name, instead of generated ones. */
   readonly secrets?: Readonly<Record<string, string>>;
   /** Entries that run in processes of their own instead of in this one. */
   readonly isolated?: readonly IsolatedFunction[];

@@ -5,7 +5,9 @@ import { UnreadableError } from '../../../shared/json/unreadable.ts';
 import type { ToolFailure, ToolFailureCause } from '../../../shared/model/iac/tool-work.ts';
 import { ToolFailed } from '../diagnostics/tool-failed.ts';
 import type { ProcessOutput, ToolCall, ToolExit } from '../process/run-tool.ts';
+import { isSuccess } from '../process/run-tool.ts';
 import type { StackContext } from '../stack/driver.ts';
+import { endedEarly } from '../stack/ended-early.ts';
 import { sourcePosition } from './source-position.ts';
 
 export interface FailureOptions {
@@ -42,7 +44,7 @@ export const logMessage =
 
 /** @throws ToolFailed unless the command exited with status 0. */
 export function requireSuccess(job: StackContext, end: ToolExit, options: FailureOptions): ProcessOutput {
-  if (end.end === 'exited' && end.exit === 0) return end;
+  if (isSuccess(end)) return end;
   throw callFailed(job, end, options);
 }
 
@@ -58,22 +60,7 @@ export function callFailed(
       cause: 'tool-missing',
       message: 'pulumi was not found. Install it and add it to the PATH.',
     });
-  if (end.end === 'too-large')
-    return new ToolFailed({
-      cause: 'output-too-large',
-      message: `The output of ${what} is too large. Split the stack.`,
-      diagnostics: fromEvents,
-      ...more,
-    });
-  if (end.end === 'timed-out')
-    return new ToolFailed({
-      cause: 'timed-out',
-      message: `${what} reached its time limit and was interrupted.`,
-      diagnostics: fromEvents,
-      ...more,
-    });
-  if (end.end !== 'exited')
-    return new ToolFailed({ cause: 'stopped', message: `${what} was cancelled.`, diagnostics: fromEvents, ...more });
+  if (end.end !== 'exited') return endedEarly(end.end, what, { diagnostics: fromEvents, ...more });
   const errors = fromEvents.some(({ severity }) => severity === 'error');
   const text = [end.stderr, ...messages.map(({ message }) => message)].join('\n');
   const reported = errors ? fromEvents : [...fromEvents, diagnosticOfExit(end.exit, end.stderr)];

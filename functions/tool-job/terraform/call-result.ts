@@ -1,7 +1,8 @@
-import type { Diagnostic, StackAction, ToolFailureCause } from '../../../shared/model/iac/tool-work.ts';
+import type { StackAction, ToolFailureCause } from '../../../shared/model/iac/tool-work.ts';
 import { ToolFailed } from '../diagnostics/tool-failed.ts';
 import type { ToolLog } from '../diagnostics/tool-log.ts';
 import type { ToolExit } from '../process/run-tool.ts';
+import { endedEarly } from '../stack/ended-early.ts';
 import { diagnosticText, isStale, parseLockHolder, summarizeDiagnostics } from './diagnostics.ts';
 import { diagnosticsInText, parseEvent, type ToolDiagnostic } from './events.ts';
 
@@ -48,7 +49,7 @@ export function callFailed(
 ): ToolFailed {
   const diagnostics = [...events, ...(end.end === 'exited' ? diagnosticsInText(end.stderr) : [])];
   const reported = summarizeDiagnostics(diagnostics);
-  if (end.end !== 'exited') return endedEarly(end.end, what, reported);
+  if (end.end !== 'exited') return endedEarly(end.end, what, end.end === 'too-large' ? {} : { diagnostics: reported });
   const lock = parseLockHolder(diagnostics);
   if (lock !== undefined) {
     const masked = Object.fromEntries(Object.entries(lock).map(([name, text]) => [name, log?.mask(text) ?? text]));
@@ -67,27 +68,4 @@ export function callFailed(
     });
   const how = end.exit === null ? 'was killed' : 'failed';
   return new ToolFailed({ cause: defaultCause, message: `${what} ${how}.`, diagnostics: reported });
-}
-
-function endedEarly(
-  end: Exclude<ToolExit['end'], 'exited'>,
-  what: string,
-  diagnostics: readonly Diagnostic[],
-): ToolFailed {
-  if (end === 'timed-out')
-    return new ToolFailed({
-      cause: 'timed-out',
-      message: `${what} reached its time limit and was interrupted.`,
-      diagnostics,
-    });
-  if (end === 'stopped') return new ToolFailed({ cause: 'stopped', message: `${what} was cancelled.`, diagnostics });
-  if (end === 'too-large')
-    return new ToolFailed({
-      cause: 'output-too-large',
-      message: `The output of ${what} is too large. Split the stack.`,
-    });
-  return new ToolFailed({
-    cause: 'tool-missing',
-    message: `Cannot run ${what}: the program was not found on the PATH.`,
-  });
 }

@@ -8,17 +8,7 @@ import type { TableSpec } from './tables.ts';
 
 export interface Request {
   readonly id: number;
-  readonly call:
-    | 'addSession'
-    | 'createTable'
-    | 'createQueue'
-    | 'send'
-    | 'depths'
-    | 'nextDue'
-    | 'endPolls'
-    | 'counts'
-    | 'resetCounts'
-    | 'stop';
+  readonly call: Exclude<keyof DataPlane, 'dynamodb' | 'sqs'>;
   readonly args: readonly unknown[];
 }
 
