@@ -31,7 +31,7 @@ const request = z.object({ q: number, digest: text, expiresAt: number });
 const decisions = z.array(z.object({ verdict: text, person: z.object({ name: text }) }));
 const task = z.object({ token: text, entered: text });
 
-export const runOptionsCodec = codec<RunOptions>({ dashboardRequest: ['ticked', codec({ requestKey: 'tick' })] });
+const runOptionsCodec = codec<RunOptions>({ dashboardRequest: ['ticked', codec({ requestKey: 'tick' })] });
 
 const core: Fields<RunCore & Pick<Run, 'phase' | 'outcome'>> = {
   id: name,

@@ -21,7 +21,7 @@ export interface RunProgress {
   readonly transferring?: string;
   /** Object key of the latest report. */
   readonly report?: string;
-  /** Set by version 0.1 if the run ended during a GitHub outage. The outbox now holds such results. */
+  /** Set by 0.1.0 if the run ended during a GitHub outage. The outbox now holds such results. */
   readonly unpublished?: true;
 }
 
