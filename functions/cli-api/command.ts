@@ -27,26 +27,20 @@ export function recordCommand(
   principal: string,
 ): Promise<{ command: string }> {
   const repository = { id: `${owner}/${name}`.toLowerCase(), owner, name };
-  const format =
-    request.intent === 'forget' || request.intent === 'move'
-      ? 3
-      : request.lineCommand || newerIntents.has(request.intent)
-        ? 2
-        : 1;
+  const isHandover = request.intent === 'forget' || request.intent === 'move';
+  const format = isHandover ? 3 : request.lineCommand || newerIntents.has(request.intent) ? 2 : 1;
   return record(ports, requestId, { format, repository, ...runRequestCodec.encode(request) }, principal);
 }
 
-export const recordRetirement = (
+export function recordRetirement(
   ports: CliApiPorts,
-  { requestId, repository, action }: RetireRequest,
+  request: RetireRequest,
   principal: string,
-): Promise<{ command: string }> =>
-  record(
-    ports,
-    requestId,
-    { format: 4, repository: { id: repository.toLowerCase() }, intent: 'retire', action },
-    principal,
-  );
+): Promise<{ command: string }> {
+  const repository = { id: request.repository.toLowerCase() };
+  const fields = { format: 4, repository, intent: 'retire', action: request.action };
+  return record(ports, request.requestId, fields, principal);
+}
 
 /**
  * Records a command under the verified caller and queues it; the controller authorises it (P6). After a crash between the two steps,
@@ -64,13 +58,7 @@ async function record<Fields extends { readonly repository: { readonly id: strin
   const now = ports.clock.now();
   const receivedAt = isoTime(now);
   const command = { kind: 'command', id, ...fields, person: { principal } };
-  const put = {
-    ...command,
-    receivedAt,
-    status: 'recorded',
-    since: receivedAt,
-    ttl: runTtl(now),
-  };
+  const put = { ...command, receivedAt, status: 'recorded', since: receivedAt, ttl: runTtl(now) };
   const written = await write(ports, commandKey(id), { put }, absent);
   if (!written.won && !isDeepStrictEqual(written.found, { ...written.found, ...command }))
     throw usageError(`Request id ${requestId} was already used for another command.`, 'Run the command again.');

@@ -2,7 +2,7 @@ import type { DecideRequest } from '../../events/cli-request.ts';
 import { channelRefusal, sessionNameRefusal } from '../../shared/approvals/channel-rules.ts';
 import { alreadyWithdrawn, submitDecision } from '../../shared/approvals/submit-decision.ts';
 import { withdrawFrom } from '../../shared/approvals/withdraw-decision.ts';
-import { LockkeeperError } from '../../shared/errors/error.ts';
+import { codedError, type LockkeeperError } from '../../shared/errors/error.ts';
 import type { Decision, Person } from '../../shared/model/approval/decision.ts';
 import { hasRequest, type Run, type RunWithRequest } from '../../shared/model/run/run.ts';
 import { loginForPrincipal } from '../../shared/policy/policy.ts';
@@ -60,8 +60,7 @@ async function identify(
     action === 'withdraw'
       ? sessionNameRefusal(policy, environments, person)
       : channelRefusal(policy, environments, person, action);
-  if (refusal !== undefined)
-    throw new LockkeeperError({ code: 'NOT_AN_APPROVER', message: refusal, hint: 'Nothing was recorded.' });
+  if (refusal !== undefined) throw codedError('NOT_AN_APPROVER', refusal, 'Nothing was recorded.');
   return person;
 }
 
@@ -88,7 +87,4 @@ async function withdrawDecision(
 }
 
 const notPending = ({ run, digest }: DecideRequest): LockkeeperError =>
-  new LockkeeperError({
-    code: 'QUESTION_UNKNOWN',
-    message: `Run ${run.slice(0, 12)} is not waiting for approval of plan ${digest.slice(0, 12)}.`,
-  });
+  codedError('QUESTION_UNKNOWN', `Run ${run.slice(0, 12)} is not waiting for approval of plan ${digest.slice(0, 12)}.`);

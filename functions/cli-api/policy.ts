@@ -1,4 +1,4 @@
-import { LockkeeperError } from '../../shared/errors/error.ts';
+import { codedError } from '../../shared/errors/error.ts';
 import type { Policy } from '../../shared/model/config/policy.ts';
 import type { Run } from '../../shared/model/run/run.ts';
 import { policyFrom } from '../../shared/policy/read.ts';
@@ -28,7 +28,7 @@ export async function policyOfRun(ports: CliApiPorts, run: Run): Promise<Policy>
 function withinDeadline<T>(read: Promise<T>): Promise<T> {
   return new Promise((resolve, reject) => {
     const timer = setTimeout(
-      () => reject(new LockkeeperError({ code: 'CODE_HOST', message: 'GitHub did not return the policy in time.' })),
+      () => reject(codedError('CODE_HOST', 'GitHub did not return the policy in time.')),
       githubDeadlineMs,
     );
     read.then(resolve, reject).finally(() => clearTimeout(timer));

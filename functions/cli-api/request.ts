@@ -1,7 +1,7 @@
 import type { APIGatewayProxyEventV2 } from 'aws-lambda';
 import type { z } from 'zod';
 import { decideRequest, retireRequest, runRequest } from '../../events/cli-request.ts';
-import { LockkeeperError, problemOf, usageError } from '../../shared/errors/error.ts';
+import { codedError, type LockkeeperError, problemOf, usageError } from '../../shared/errors/error.ts';
 import { decodeUtf8 } from '../../shared/input/decode.ts';
 import { formatSize, maxBytes } from '../../shared/input/limits.ts';
 import { isTransientProblem } from '../../shared/intake/requests/transient.ts';
@@ -28,10 +28,10 @@ export async function handleRequest(ports: CliApiPorts, event: CliApiEvent): Pro
   const fields = { route: event.routeKey, caller };
   try {
     if (!caller)
-      throw new LockkeeperError({
-        code: 'AWS_ACCESS',
-        message: 'API Gateway did not identify the caller. The route must use AWS_IAM authorization.',
-      });
+      throw codedError(
+        'AWS_ACCESS',
+        'API Gateway did not identify the caller. The route must use AWS_IAM authorization.',
+      );
     const result = await route(ports, event, caller);
     ports.log.info('CLI request accepted', fields);
     return json(200, result);

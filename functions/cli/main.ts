@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { codes } from '../../shared/errors/codes.ts';
 import { type Problem, problemOf } from '../../shared/errors/error.ts';
+import { orUndefined } from '../../shared/errors/or-undefined.ts';
 import { createRedactor } from '../../shared/redact/redactor.ts';
 import { resolveProjectFolder, resolveStartFolder } from './checkout/project-folder.ts';
 import { buildProgram, findCommandName, parseCommandLine } from './command-line.ts';
@@ -54,12 +55,8 @@ async function main(argv: readonly string[]): Promise<number> {
 /** Adds the user's flags to the commands that a problem suggests, if the arguments are valid. */
 function withHintFlags(problem: Problem, argv: readonly string[]): Problem {
   const plain = { ...problem, hint: problem.hint ?? codes[problem.code].hint };
-  try {
-    const parsed = parseCommandLine(argv, packageVersion());
-    return 'invocation' in parsed ? problemWithFlags(problem, parsed.invocation) : plain;
-  } catch {
-    return plain;
-  }
+  const parsed = orUndefined(() => parseCommandLine(argv, packageVersion()));
+  return parsed && 'invocation' in parsed ? problemWithFlags(problem, parsed.invocation) : plain;
 }
 
 async function run(argv: readonly string[], console: Console, context: Context): Promise<number> {

@@ -55,6 +55,5 @@ export async function admit(event: APIGatewayProxyEventV2, rules: AdmissionRules
 }
 
 /** Size of the raw body, found without decoding it. */
-function bodyBytes({ body = '', isBase64Encoded }: APIGatewayProxyEventV2): number {
-  return isBase64Encoded ? Buffer.byteLength(body, 'base64') : Buffer.byteLength(body, 'utf8');
-}
+const bodyBytes = ({ body = '', isBase64Encoded }: APIGatewayProxyEventV2): number =>
+  Buffer.byteLength(body, isBase64Encoded ? 'base64' : 'utf8');

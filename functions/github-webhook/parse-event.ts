@@ -40,30 +40,27 @@ const parseWith =
   };
 
 /** All other events and actions are acknowledged and ignored. */
-const parsers: ReadonlyMap<string, EventParser> = new Map<string, EventParser>([
-  [
-    'pull_request',
-    {
-      actions: ['opened', 'reopened', 'synchronize', 'closed', 'edited'],
-      read: parseWith(pullRequestPayload, fromPullRequest),
-    },
-  ],
-  ['deployment_status', { actions: ['created'], read: parseWith(deploymentStatusPayload, fromDeployment) }],
-  ['push', { read: parseWith(pushPayload, fromPush) }],
-  ['check_run', { actions: ['rerequested', 'requested_action'], read: parseWith(checkRunPayload, fromCheckRun) }],
-  ['check_suite', { actions: ['rerequested'], read: parseWith(checkSuitePayload, fromCheckSuite) }],
-  ['issue_comment', { actions: ['created', 'edited'], read: parseWith(issueCommentPayload, fromComment) }],
-  [
-    'issues',
-    { actions: ['edited', 'closed', 'deleted', 'transferred', 'unlabeled'], read: parseWith(issuesPayload, fromIssue) },
-  ],
-  ['merge_group', { actions: ['checks_requested'], read: parseWith(mergeGroupPayload, fromMergeGroup) }],
-]);
+const parsers: Readonly<Record<string, EventParser>> = {
+  pull_request: {
+    actions: ['opened', 'reopened', 'synchronize', 'closed', 'edited'],
+    read: parseWith(pullRequestPayload, fromPullRequest),
+  },
+  deployment_status: { actions: ['created'], read: parseWith(deploymentStatusPayload, fromDeployment) },
+  push: { read: parseWith(pushPayload, fromPush) },
+  check_run: { actions: ['rerequested', 'requested_action'], read: parseWith(checkRunPayload, fromCheckRun) },
+  check_suite: { actions: ['rerequested'], read: parseWith(checkSuitePayload, fromCheckSuite) },
+  issue_comment: { actions: ['created', 'edited'], read: parseWith(issueCommentPayload, fromComment) },
+  issues: {
+    actions: ['edited', 'closed', 'deleted', 'transferred', 'unlabeled'],
+    read: parseWith(issuesPayload, fromIssue),
+  },
+  merge_group: { actions: ['checks_requested'], read: parseWith(mergeGroupPayload, fromMergeGroup) },
+};
 
-export const handledEvents: readonly string[] = [...parsers.keys()];
+export const handledEvents: readonly string[] = Object.keys(parsers);
 
 export function parseEvent(event: string, payload: Readonly<Record<string, unknown>>): ParseResult {
-  const parser = parsers.get(event);
+  const parser = Object.hasOwn(parsers, event) ? parsers[event] : undefined;
   if (!parser || (parser.actions && !parser.actions.some((one) => one === payload['action']))) return 'nothing';
   return parser.read(payload);
 }
@@ -107,19 +104,10 @@ function fromPush({ ref, after, deleted, ...common }: z.infer<typeof pushPayload
   return { format: 2, event: 'push', ...repositoryAndSender(common), push: { branch, sha: after } };
 }
 
-function fromMergeGroup({
-  action,
-  merge_group: group,
-  ...common
-}: z.infer<typeof mergeGroupPayload>): ParsedEventOf<'merge_group'> {
-  const branch = group.head_ref.replace(/^refs\/heads\/(?=.)/, '');
-  return {
-    format: 8,
-    event: 'merge_group',
-    action,
-    ...repositoryAndSender(common),
-    mergeGroup: { branch, sha: group.head_sha },
-  };
+function fromMergeGroup(payload: z.infer<typeof mergeGroupPayload>): ParsedEventOf<'merge_group'> {
+  const { action, merge_group: group } = payload;
+  const mergeGroup = { branch: group.head_ref.replace(/^refs\/heads\/(?=.)/, ''), sha: group.head_sha };
+  return { format: 8, event: 'merge_group', action, ...repositoryAndSender(payload), mergeGroup };
 }
 
 function fromCheckRun({

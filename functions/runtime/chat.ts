@@ -1,4 +1,4 @@
-import { LockkeeperError } from '../../shared/errors/error.ts';
+import { codedError } from '../../shared/errors/error.ts';
 import { type Environment, secretsManager } from '../../shared/platform/aws/aws-clients.ts';
 import { systemClock } from '../../shared/platform/clock.ts';
 import { secretText } from '../../shared/platform/secrets/secrets-manager.ts';
@@ -26,8 +26,7 @@ async function loadSecret(environment: Environment, secretId: string): Promise<S
   const cached = secrets.get(cacheKey);
   if (cached && cached.until > systemClock.now()) return cached.secret;
   const read = await secretText(secretsManager(environment), secretId);
-  if (!read.found)
-    throw new LockkeeperError({ code: 'SECRET_UNRESOLVED', message: `Slack is not set up: ${read.why}.` });
+  if (!read.found) throw codedError('SECRET_UNRESOLVED', `Slack is not set up: ${read.why}.`);
   const secret = slackSecretOf(secretId, read.value);
   secrets.set(cacheKey, { secret, until: systemClock.now() + SECRET_TTL_MS });
   return secret;

@@ -1,4 +1,4 @@
-import { LockkeeperError } from '../../shared/errors/error.ts';
+import { codedError } from '../../shared/errors/error.ts';
 import { tryParseObject } from '../../shared/json/try-parse.ts';
 import { type Environment, secretsManager } from '../../shared/platform/aws/aws-clients.ts';
 import { systemClock } from '../../shared/platform/clock.ts';
@@ -110,8 +110,5 @@ function parseAppSecret(secretId: string, text: string): { appId: string; privat
   const { appId, privateKey } = tryParseObject(text) ?? {};
   if ((typeof appId === 'string' || typeof appId === 'number') && typeof privateKey === 'string')
     return { appId: String(appId), privateKey };
-  throw new LockkeeperError({
-    code: 'CODE_HOST',
-    message: `The secret ${secretId} must be JSON: {"appId": "…", "privateKey": "-----BEGIN…"}.`,
-  });
+  throw codedError('CODE_HOST', `The secret ${secretId} must be JSON: {"appId": "…", "privateKey": "-----BEGIN…"}.`);
 }

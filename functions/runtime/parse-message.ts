@@ -1,5 +1,5 @@
 import type { z } from 'zod';
-import { LockkeeperError } from '../../shared/errors/error.ts';
+import { codedError, type LockkeeperError } from '../../shared/errors/error.ts';
 import { tryParseJson } from '../../shared/json/try-parse.ts';
 
 const maxIssues = 5;
@@ -16,4 +16,4 @@ export function parseMessage<M>(body: string, schema: z.ZodType<M>): M {
   throw unreadable(`This version does not support the queue message’s format: ${issues.join(', ')}.`);
 }
 
-const unreadable = (message: string): LockkeeperError => new LockkeeperError({ code: 'MESSAGE_UNREADABLE', message });
+const unreadable = (message: string): LockkeeperError => codedError('MESSAGE_UNREADABLE', message);

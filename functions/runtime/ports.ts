@@ -69,6 +69,11 @@ export function createBasePorts(
   };
 }
 
+export function createObjects(environment: Environment): Ports['objects'] {
+  const bucket = requireVariable(environment, 'BUCKET_NAME');
+  return s3Objects({ bucket, writes: s3Writes(environment), reads: s3Reads(environment), clock: systemClock });
+}
+
 export async function createWorkerPorts(environment: Environment, logging?: Logging): Promise<WorkerPorts> {
   const base = createBasePorts(environment, logging);
   return {
@@ -86,7 +91,7 @@ function createToolPorts(environment: Environment): Pick<WorkerPorts, 'objects' 
   if (!bucket || !plan || !apply) return {};
   return {
     ...(environment['SECRETS_SOURCE'] === 'simulated' ? { simulated: true as const } : {}),
-    objects: s3Objects({ bucket, writes: s3Writes(environment), reads: s3Reads(environment), clock: systemClock }),
+    objects: createObjects(environment),
     tools: codebuildRunner({ client: codebuild(environment), projects: { plan, apply }, clock: systemClock }),
     roles: assumedRoles(sts(environment)),
   };
@@ -98,12 +103,7 @@ export async function createControllerPorts(environment: Environment, logging?: 
   return {
     ...ports,
     ...(chat ? { chat } : {}),
-    objects: s3Objects({
-      bucket: requireVariable(environment, 'BUCKET_NAME'),
-      writes: s3Writes(environment),
-      reads: s3Reads(environment),
-      clock: systemClock,
-    }),
+    objects: createObjects(environment),
     codeHost: createCodeHost(environment),
     secrets: createSecretSource(environment, ports),
     bus: eventBus(eventBridge(environment), requireVariable(environment, 'EVENT_BUS_NAME')),

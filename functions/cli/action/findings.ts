@@ -1,5 +1,6 @@
 import { everyProblem } from '../../../shared/errors/details.ts';
 import type { Position, Problem } from '../../../shared/errors/error.ts';
+import { orUndefined } from '../../../shared/errors/or-undefined.ts';
 import type { RunReport } from '../../../shared/model/run/report.ts';
 import { failedLines, isProblemOf } from '../../../shared/render/text/outcome.ts';
 import { readPlanFile } from '../checkout/plan-file.ts';
@@ -32,10 +33,6 @@ export function collectFindings({ problem, document, report }: CommandResult, ro
 
 /** Empty unless the checkout has the very file that was run. A merge commit's may differ, or be invalid. */
 function linePositions(root: string, { path, hash }: RunReport['plan']): ReadonlyMap<string, Position> {
-  try {
-    const { plan } = readPlanFile(root, path);
-    return new Map(plan.hash === hash ? plan.lines.map(({ id, at }) => [id, at]) : []);
-  } catch {
-    return new Map();
-  }
+  const plan = orUndefined(() => readPlanFile(root, path).plan);
+  return new Map(plan?.hash === hash ? plan?.lines.map(({ id, at }) => [id, at]) : []);
 }

@@ -2,6 +2,7 @@ import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { z } from 'zod';
 import { type LockkeeperError, usageError } from '../../../shared/errors/error.ts';
+import { definedFields } from '../../../shared/json/defined-fields.ts';
 import { defaultPlanPath } from '../../../shared/model/config/plan.ts';
 import { ciFacts } from '../checkout/ci-variables.ts';
 import { planReference } from '../checkout/plan-name.ts';
@@ -52,14 +53,8 @@ export function readStep({ environment, cwd, version }: Pick<Context, 'environme
     throw inputError('working-directory', `${folder} is not a folder`);
   const { command, stack, environment: env, plan, pr, branch, sha } = inputs;
   // With `=`, no value can be read as another flag.
-  const flags = Object.entries({
-    stack,
-    env,
-    plan: plan === defaultPlanPath ? undefined : plan,
-    pr,
-    branch,
-    sha,
-  }).flatMap(([name, value]) => (value === undefined ? [] : `--${name}=${value}`));
+  const given = { stack, env, plan: plan === defaultPlanPath ? undefined : plan, pr, branch, sha };
+  const flags = Object.entries(definedFields(given)).map(([name, value]) => `--${name}=${value}`);
   const { invocation } = parseCommandLine([command, ...flags], version) as { invocation: Invocation };
   // An expression that came out empty looks like an omitted input, and would select the workflow's own branch.
   if (command === 'destroy' && !(invocation.pr ?? branch ?? ciFacts(environment).pullRequest))

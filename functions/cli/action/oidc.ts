@@ -1,7 +1,7 @@
 import { AssumeRoleWithWebIdentityCommand, STSClient } from '@aws-sdk/client-sts';
 import { z } from 'zod';
 import { repeatUntil } from '../../../shared/async/retry.ts';
-import { LockkeeperError, problemOf } from '../../../shared/errors/error.ts';
+import { codedError, type LockkeeperError, problemOf } from '../../../shared/errors/error.ts';
 import { tryParseObject } from '../../../shared/json/try-parse.ts';
 import type { Clock } from '../../../shared/ports/clock.ts';
 import { isTransient } from '../backends/remote/api.ts';
@@ -78,5 +78,4 @@ function subjectOf(token: string): string {
   return claims ? String(claims['sub']) : 'unknown';
 }
 
-const accessError = (message: string, hint: string): LockkeeperError =>
-  new LockkeeperError({ code: 'AWS_ACCESS', message, hint });
+const accessError = (message: string, hint: string): LockkeeperError => codedError('AWS_ACCESS', message, hint);

@@ -1,11 +1,11 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { LockkeeperError, usageError } from '../../../shared/errors/error.ts';
+import { codedError, type LockkeeperError, usageError } from '../../../shared/errors/error.ts';
 import { sha256 } from '../../../shared/json/sha256.ts';
 import type { AbsorbedValue } from '../../../shared/plan/absorb/absorbable.ts';
 import type { Context } from '../model/context.ts';
-import { git, gitWith } from './git.ts';
+import { git, gitFetch, gitWith } from './git.ts';
 import { openPullRequest } from './open-pull-request.ts';
 import { pathInRepository } from './pushed.ts';
 import { findRemote, type Remote, remoteTip } from './remote.ts';
@@ -71,7 +71,7 @@ export async function pushAbsorbBranch(
 }
 
 async function assertBranchUnedited({ root, remote }: Remote, branch: string, tip: string): Promise<void> {
-  await stdoutOf(git(root, 'fetch', '--quiet', '--no-tags', '--no-write-fetch-head', remote, `refs/heads/${branch}`));
+  await stdoutOf(gitFetch(root, remote, `refs/heads/${branch}`));
   const [tree = '', parents = '', message = ''] = (
     await stdoutOf(git(root, 'log', '-1', '--format=%T%x00%P%x00%B', tip))
   ).split('\0');
@@ -117,9 +117,9 @@ async function createCommit({ root }: Remote, path: string, change: PlanFileChan
 async function stdoutOf(pending: ReturnType<typeof git>): Promise<string> {
   const result = await pending;
   if (result.ok) return result.text.trim();
-  throw new LockkeeperError({
-    code: 'GIT_FAILED',
-    message: `git failed: ${result.stderr}`,
-    hint: 'No resources were changed. Fix the git error and run the command again.',
-  });
+  throw codedError(
+    'GIT_FAILED',
+    `git failed: ${result.stderr}`,
+    'No resources were changed. Fix the git error and run the command again.',
+  );
 }

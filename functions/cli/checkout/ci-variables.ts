@@ -1,3 +1,4 @@
+import { orUndefined } from '../../../shared/errors/or-undefined.ts';
 import { decodeText } from '../../../shared/input/decode.ts';
 import { maxBytes } from '../../../shared/input/limits.ts';
 import { readFileUpTo } from '../../../shared/platform/read-limited.ts';
@@ -105,11 +106,8 @@ interface GithubEvent {
 /** Reads the workflow's event payload. Returns an empty object if it is missing or invalid. */
 function githubEvent(path: string | undefined): GithubEvent {
   if (!path) return {};
-  try {
-    return (JSON.parse(decodeText(readFileUpTo(path, maxBytes.workflowEvent)) ?? '') as GithubEvent | null) ?? {};
-  } catch {
-    return {};
-  }
+  const read = () => JSON.parse(decodeText(readFileUpTo(path, maxBytes.workflowEvent)) ?? '') as GithubEvent | null;
+  return orUndefined(read) ?? {};
 }
 
 export const parsePullRequestNumber = (text: string | undefined): number | undefined =>

@@ -1,11 +1,9 @@
-import { join } from 'node:path';
 import { LockkeeperError } from '../../../shared/errors/error.ts';
 import { decodeText } from '../../../shared/input/decode.ts';
-import { maxBytes } from '../../../shared/input/limits.ts';
-import { readFileUpTo } from '../../../shared/platform/read-limited.ts';
 import { policyPath } from '../../../shared/policy/policy-file.ts';
 import { readPolicy } from '../../../shared/policy/read.ts';
 import { fileAt, git } from './git.ts';
+import { policyInWorkingTree } from './listed-plans.ts';
 
 /**
  * Returns the `stack` set in lockkeeper.yaml in the working tree, at HEAD, or on the last fetched default branch. Any of them counts, because
@@ -15,21 +13,13 @@ export async function configuredInstallation(folder: string): Promise<string | u
   const root = await git(folder, 'rev-parse', '--show-toplevel');
   const top = root.ok ? root.text.trim() : folder;
   const texts = [
-    inWorkingTree(top),
+    policyInWorkingTree(top),
     await fileAt(top, 'HEAD', policyPath),
     await fileAt(top, 'refs/remotes/origin/HEAD', policyPath),
   ];
   return texts
     .flatMap((text) => (text === undefined ? [] : [installationIn(text)]))
     .find((installation) => installation !== undefined);
-}
-
-function inWorkingTree(root: string): Buffer | undefined {
-  try {
-    return readFileUpTo(join(root, policyPath), maxBytes.policy);
-  } catch {
-    return undefined;
-  }
 }
 
 /** Finds `stack` even if the rest of the policy is invalid. */
@@ -41,16 +31,9 @@ function installationIn(bytes: Buffer): string | undefined {
 }
 
 export function wrongTargetError(configured: string, wanted: string | undefined): LockkeeperError {
-  if (wanted !== undefined) {
-    const message = `lockkeeper.yaml assigns this repository to installation ${configured}, not ${wanted}.`;
-    return new LockkeeperError({
-      code: 'STACK_EXISTS',
-      message,
-      hint: `Use --stack ${configured}.`,
-      details: { stack: configured },
-    });
-  }
-  const message = `lockkeeper.yaml assigns this repository to installation ${configured}.`;
-  const hint = `Add \`--stack ${configured}\`. To run on this machine anyway, add \`--local\`; the receipt records the bypass.`;
+  const assigned = `lockkeeper.yaml assigns this repository to installation ${configured}`;
+  const message = wanted === undefined ? `${assigned}.` : `${assigned}, not ${wanted}.`;
+  const bypass = `Add \`--stack ${configured}\`. To run on this machine anyway, add \`--local\`; the receipt records the bypass.`;
+  const hint = wanted === undefined ? bypass : `Use --stack ${configured}.`;
   return new LockkeeperError({ code: 'STACK_EXISTS', message, hint, details: { stack: configured } });
 }

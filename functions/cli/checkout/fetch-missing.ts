@@ -1,4 +1,4 @@
-import { git, isShallow } from './git.ts';
+import { git, gitFetch, isShallow } from './git.ts';
 import type { Release } from './release.ts';
 
 /** Usually reaches the point where a pull request left the default branch. */
@@ -22,17 +22,7 @@ export async function fetchMissing(
   ];
   for (const refspec of missing) {
     const limit = (await isShallow(folder)) ? [`--depth=${depth}`] : [];
-    const fetched = await git(
-      folder,
-      'fetch',
-      '--quiet',
-      '--no-tags',
-      '--no-write-fetch-head',
-      '--no-recurse-submodules',
-      ...limit,
-      'origin',
-      refspec,
-    );
+    const fetched = await gitFetch(folder, '--no-recurse-submodules', ...limit, 'origin', refspec);
     const what = refspec === sha ? `commit ${sha.slice(0, 7)}` : defaultBranch;
     note(
       fetched.ok

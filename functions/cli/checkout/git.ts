@@ -21,6 +21,10 @@ export type GitResult =
 /** Runs git in a folder, with password prompts disabled. */
 export const git = (folder: string, ...args: string[]): Promise<GitResult> => gitWith({})(folder, ...args);
 
+/** Fetches without creating tags or overwriting the user's FETCH_HEAD. */
+export const gitFetch = (folder: string, ...args: string[]): Promise<GitResult> =>
+  git(folder, 'fetch', '--quiet', '--no-tags', '--no-write-fetch-head', ...args);
+
 /** Like `git`, with extra environment variables. */
 export const gitWith =
   (variables: Readonly<Record<`GIT_${string}`, string>>) =>

@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { z } from 'zod';
 import type { Problem } from '../../../shared/errors/error.ts';
+import { orUndefined } from '../../../shared/errors/or-undefined.ts';
 import { isPlainMap } from '../../../shared/json/json-value.ts';
 import { defaultPlanPath } from '../../../shared/model/config/plan.ts';
 import type { PlanSource } from '../../../shared/model/run/run-request.ts';
@@ -46,13 +47,8 @@ function combine(merged: readonly PlanSource[], proposed: readonly PlanSource[])
 const policyAt = async (folder: string, commit: string | undefined): Promise<Buffer | undefined> =>
   commit === undefined ? undefined : fileAt(folder, commit, policyPath);
 
-function policyInWorkingTree(folder: string): Buffer | undefined {
-  try {
-    return readFileUpTo(join(folder, policyPath), policyFile.maxBytes);
-  } catch {
-    return undefined;
-  }
-}
+export const policyInWorkingTree = (root: string): Buffer | undefined =>
+  orUndefined(() => readFileUpTo(join(root, policyPath), policyFile.maxBytes));
 
 function plansIn(text: Buffer | undefined): ListedPlans {
   if (text === undefined) return { plans: [] };

@@ -14,16 +14,9 @@ export interface LocalGit {
 
 /** Returns undefined if git is missing, fails or prints nothing. */
 async function git(folder: string, ...args: string[]): Promise<string | undefined> {
+  const options = { timeout: 10_000, encoding: 'utf8', env: withoutCredentials(process.env) } as const;
   try {
-    return (
-      (
-        await run('git', ['-C', folder, ...args], {
-          timeout: 10_000,
-          encoding: 'utf8',
-          env: withoutCredentials(process.env),
-        })
-      ).stdout.trim() || undefined
-    );
+    return (await run('git', ['-C', folder, ...args], options)).stdout.trim() || undefined;
   } catch {
     return undefined;
   }
@@ -54,14 +47,8 @@ export const committedFile = (folder: string, sha: string, path: string): Promis
 async function defaultBranchOf(folder: string): Promise<string> {
   const head = await git(folder, 'symbolic-ref', '--short', '--quiet', 'refs/remotes/origin/HEAD');
   if (head !== undefined) return head.replace(/^origin\//, '');
-  const known = await git(
-    folder,
-    'for-each-ref',
-    '--format=%(refname:short)',
-    'refs/heads/main',
-    'refs/heads/master',
-    'refs/remotes/origin/main',
-  );
+  const refs = ['refs/heads/main', 'refs/heads/master', 'refs/remotes/origin/main'];
+  const known = await git(folder, 'for-each-ref', '--format=%(refname:short)', ...refs);
   const names = known?.split('\n') ?? [];
   return names.includes('master') && !names.some((name) => /(^|\/)main$/.test(name)) ? 'master' : 'main';
 }

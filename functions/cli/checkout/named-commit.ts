@@ -1,9 +1,9 @@
-import { LockkeeperError } from '../../../shared/errors/error.ts';
+import { codedError } from '../../../shared/errors/error.ts';
 import type { Context } from '../model/context.ts';
 import type { Selector } from '../model/input.ts';
 import { ciFacts } from './ci-variables.ts';
 import { withoutEmpty } from './facts.ts';
-import { fileAt, git } from './git.ts';
+import { fileAt, git, gitFetch } from './git.ts';
 import { localGit } from './local-git.ts';
 import { pathInRepository } from './pushed.ts';
 import { normalizeFacts } from './ref-forms.ts';
@@ -38,12 +38,9 @@ async function pullRequestHead({ root, remote }: Remote, number: number): Promis
 /** Fetches a pushed commit and reads its plan file. @throws LockkeeperError GIT_FAILED */
 export async function fetchPlanFile(cwd: string, plan: string, commit: string): Promise<Buffer> {
   const { root, remote } = await findRemote(cwd);
-  const fetched = await git(root, 'fetch', '--quiet', '--no-tags', '--no-write-fetch-head', remote, commit);
+  const fetched = await gitFetch(root, remote, commit);
   const bytes = await fileAt(root, commit, pathInRepository(root, cwd, plan));
   if (bytes) return bytes;
   const why = fetched.ok ? 'the commit has no such file' : fetched.stderr;
-  throw new LockkeeperError({
-    code: 'GIT_FAILED',
-    message: `Cannot read ${plan} of commit ${commit.slice(0, 7)}: ${why}`,
-  });
+  throw codedError('GIT_FAILED', `Cannot read ${plan} of commit ${commit.slice(0, 7)}: ${why}`);
 }

@@ -2,8 +2,10 @@ import { existsSync, readdirSync } from 'node:fs';
 import { basename, dirname, extname, resolve } from 'node:path';
 import { registry } from '../../../shared/adapters/registry.ts';
 import { throwProblems } from '../../../shared/errors/details.ts';
-import { LockkeeperError, type Problem } from '../../../shared/errors/error.ts';
+import { codedError, LockkeeperError, type Problem } from '../../../shared/errors/error.ts';
+import { orUndefined } from '../../../shared/errors/or-undefined.ts';
 import { maxBytes } from '../../../shared/input/limits.ts';
+import { definedFields } from '../../../shared/json/defined-fields.ts';
 import type { ActiveLine, Plan, ReleaseContext } from '../../../shared/model/config/plan.ts';
 import { activateLines } from '../../../shared/plan/activate.ts';
 import { readPlan } from '../../../shared/plan/read.ts';
@@ -31,11 +33,7 @@ export function readPlanBytes(folder: string, path: string): Buffer {
         message: `Plan file ${path} was not found.`,
         ...similarFile(resolve(folder, path)),
       });
-    throw new LockkeeperError({
-      code: 'PLAN_PARSE',
-      message: `${path} cannot be read: ${(error as Error).message}`,
-      hint: readErrorHint(error),
-    });
+    throw codedError('PLAN_PARSE', `${path} cannot be read: ${(error as Error).message}`, readErrorHint(error));
   }
 }
 
@@ -71,9 +69,5 @@ export const activeLines = ({ plan }: PlanFile, context: ReleaseContext): readon
 
 /** Returns the environments that the plan file declares. Ignores a missing or invalid file, because callers can work without one. */
 export function declaredEnvironments(cwd: string, path: string): { declared?: readonly string[] } {
-  try {
-    return { declared: readPlanFile(cwd, path).plan.environments };
-  } catch {
-    return {};
-  }
+  return definedFields({ declared: orUndefined(() => readPlanFile(cwd, path).plan.environments) });
 }

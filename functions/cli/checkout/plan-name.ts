@@ -1,5 +1,6 @@
 import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { orUndefined } from '../../../shared/errors/or-undefined.ts';
 import type { Policy } from '../../../shared/model/config/policy.ts';
 import { policyPath } from '../../../shared/policy/policy-file.ts';
 import { readPolicy } from '../../../shared/policy/read.ts';
@@ -29,10 +30,5 @@ export const defaultPlanName = 'main';
 /** Whether a word could be the name of a plan in the policy. */
 export const isPlanName = (word: string): boolean => planNamePattern.test(word);
 
-export function isFile(folder: string, path: string): boolean {
-  try {
-    return statSync(resolve(folder, path)).isFile();
-  } catch {
-    return false;
-  }
-}
+export const isFile = (folder: string, path: string): boolean =>
+  orUndefined(() => statSync(resolve(folder, path)).isFile()) ?? false;

@@ -1,7 +1,7 @@
 import { realpathSync } from 'node:fs';
 import { relative, resolve } from 'node:path';
-import { LockkeeperError, usageError } from '../../../shared/errors/error.ts';
-import { git, isShallow } from './git.ts';
+import { codedError, type LockkeeperError, usageError } from '../../../shared/errors/error.ts';
+import { git, gitFetch, isShallow } from './git.ts';
 import { type Remote, remoteTip } from './remote.ts';
 
 /** Returns the plan file's POSIX path from the repository root. @throws LockkeeperError USAGE if it is outside. */
@@ -29,30 +29,15 @@ export async function assertPushed(remote: Remote, { commit, branch, path, pullR
   if (pullRequest !== undefined) return;
   const tip = await remoteTip(remote, branch);
   if (tip === commit) return;
-  if (tip === undefined)
-    throw notPushed(
-      `Branch ${branch} does not exist on ${remote.remote}.`,
-      `Push it: \`git push ${remote.remote} ${branch}\`.`,
-    );
+  const pushHint = `Push it: \`git push ${remote.remote} ${branch}\`.`;
+  if (tip === undefined) throw notPushed(`Branch ${branch} does not exist on ${remote.remote}.`, pushHint);
   // A shallow clone lacks the history for this check. The installation checks the commit too.
   if (await isShallow(remote.root)) return;
-  await git(
-    remote.root,
-    'fetch',
-    '--quiet',
-    '--no-tags',
-    '--no-write-fetch-head',
-    remote.remote,
-    `refs/heads/${branch}`,
-  );
+  await gitFetch(remote.root, remote.remote, `refs/heads/${branch}`);
   const behind = await git(remote.root, 'merge-base', '--is-ancestor', commit, tip);
   // Status 1 means "not an ancestor". Other failures are inconclusive.
-  if (!behind.ok && behind.status === 1) {
-    throw notPushed(
-      `Commit ${commit.slice(0, 7)} is not on ${branch} at ${remote.remote}.`,
-      `Push it: \`git push ${remote.remote} ${branch}\`.`,
-    );
-  }
+  if (!behind.ok && behind.status === 1)
+    throw notPushed(`Commit ${commit.slice(0, 7)} is not on ${branch} at ${remote.remote}.`, pushHint);
 }
 
 async function assertCommitted(root: string, path: string): Promise<void> {
@@ -64,5 +49,4 @@ async function assertCommitted(root: string, path: string): Promise<void> {
   );
 }
 
-const notPushed = (message: string, hint: string): LockkeeperError =>
-  new LockkeeperError({ code: 'COMMIT_NOT_PUSHED', message, hint });
+const notPushed = (message: string, hint: string): LockkeeperError => codedError('COMMIT_NOT_PUSHED', message, hint);

@@ -3,6 +3,7 @@ import { lstatSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { registry } from '../../../shared/adapters/registry.ts';
 import type { Problem } from '../../../shared/errors/error.ts';
+import { orUndefined } from '../../../shared/errors/or-undefined.ts';
 import { maxBytes } from '../../../shared/input/limits.ts';
 import { type RecipeRead, readRecipe } from '../../../shared/plan/read-recipe.ts';
 import type { RecipeFiles } from '../../../shared/plan/recipe-catalog.ts';
@@ -25,11 +26,7 @@ export const mergedRecipes =
 
 function inWorkingTree(folder: string, provider: string): Buffer | undefined {
   const path = join(repositoryRoot(folder), recipePath(provider));
-  try {
-    return lstatSync(path).isFile() ? readFileUpTo(path, maxBytes.recipe) : undefined;
-  } catch {
-    return undefined;
-  }
+  return orUndefined(() => (lstatSync(path).isFile() ? readFileUpTo(path, maxBytes.recipe) : undefined));
 }
 
 const defaultBranches = ['origin/HEAD', 'origin/main', 'main', 'origin/master', 'master'];
@@ -70,24 +67,16 @@ export function readRecipeFolder(folder: string): RecipeFile[] {
     .filter((name) => /\.ya?ml$/i.test(name))
     .map((name): RecipeFile => {
       const [provider, path] = [name.replace(/\.yaml$/, ''), `${recipeFolder}/${name}`];
-      const invalid = (message: string): Problem[] => [
-        { code: 'PLAN_INVALID', message, at: { file: path, line: 1, column: 1 } },
-      ];
-      if (!namePattern.test(provider))
-        return {
-          provider,
-          path,
-          problems: invalid(
-            'this file is never read: name it `<provider>.yaml`, with lowercase letters, digits and `_`',
-          ),
-        };
-      const bytes = inWorkingTree(folder, provider);
-      return {
+      const at = { file: path, line: 1, column: 1 };
+      const invalid = (message: string): RecipeFile => ({
         provider,
         path,
-        ...(bytes
-          ? readRecipe(bytes, provider, registry)
-          : { problems: invalid('a recipe must be a readable, regular file') }),
-      };
+        problems: [{ code: 'PLAN_INVALID', message, at }],
+      });
+      if (!namePattern.test(provider))
+        return invalid('this file is never read: name it `<provider>.yaml`, with lowercase letters, digits and `_`');
+      const bytes = inWorkingTree(folder, provider);
+      if (!bytes) return invalid('a recipe must be a readable, regular file');
+      return { provider, path, ...readRecipe(bytes, provider, registry) };
     });
 }

@@ -1,4 +1,5 @@
-import { LockkeeperError, usageError } from '../../../shared/errors/error.ts';
+import { codedError, type LockkeeperError, usageError } from '../../../shared/errors/error.ts';
+import { definedFields } from '../../../shared/json/defined-fields.ts';
 import type { ReleaseContext } from '../../../shared/model/config/plan.ts';
 import { scopeName } from '../../../shared/plan/scope.ts';
 import type { Repository } from '../../../shared/ports/code-host.ts';
@@ -64,8 +65,7 @@ function scopeFrom(
     ...toCheckout(git, folder, facts),
     environment: facts.environment ?? 'preview',
     scope,
-    ...(facts.branch === undefined ? {} : { branch: facts.branch }),
-    ...(facts.sha === undefined ? {} : { sha: facts.sha }),
+    ...definedFields({ branch: facts.branch, sha: facts.sha }),
     ...(typeof facts.pullRequest === 'number' ? { pullRequest: facts.pullRequest } : {}),
   };
 }
@@ -78,9 +78,8 @@ export async function resolveCheckout(folder: string): Promise<Checkout> {
 
 function toCheckout(git: LocalGit | undefined, folder: string, { defaultBranch }: Facts): Checkout {
   const root = git?.root ?? folder;
-  const remote = git?.remote === undefined ? {} : { remote: git.remote };
   return {
-    repository: localRepository({ root, ...remote, ...(defaultBranch === undefined ? {} : { defaultBranch }) }),
+    repository: localRepository({ root, ...definedFields({ remote: git?.remote, defaultBranch }) }),
     folder: root,
   };
 }
@@ -116,11 +115,11 @@ export const releaseContext = ({ environment, scope, branch, sha, pullRequest }:
 function overrideFacts(environment: Environment): Facts {
   const pr = environment['LOCKKEEPER_CTX_PR'];
   if (pr && parsePullRequest(pr) === undefined) {
-    throw new LockkeeperError({
-      code: 'CTX_NULL',
-      message: 'LOCKKEEPER_CTX_PR is not a pull request number.',
-      hint: 'Set it to a number, or leave it empty.',
-    });
+    throw codedError(
+      'CTX_NULL',
+      'LOCKKEEPER_CTX_PR is not a pull request number.',
+      'Set it to a number, or leave it empty.',
+    );
   }
   return withoutEmpty({
     environment: environment['LOCKKEEPER_CTX_ENV'],
@@ -141,8 +140,7 @@ async function expandSha(folder: string, sha: string): Promise<string> {
   );
 }
 
-const missing = (message: string, hint: string): LockkeeperError =>
-  new LockkeeperError({ code: 'CTX_NULL', message, hint });
+const missing = (message: string, hint: string): LockkeeperError => codedError('CTX_NULL', message, hint);
 
 const outside = (flags: string): string => `Run it inside a git repository, or pass ${flags}.`;
 
@@ -158,12 +156,8 @@ export interface LocatedScope extends ResolvedScope {
 
 /** Adds the table key and the bucket path of a plan's scope. */
 export function locateScope(resolved: ResolvedScope, plan: string): LocatedScope {
-  const address = {
-    repository: resolved.repository.id,
-    plan,
-    environment: resolved.environment,
-    scope: resolved.scope,
-  };
+  const { repository, environment, scope } = resolved;
+  const address = { repository: repository.id, plan, environment, scope };
   return { ...resolved, plan, key: scopeKey(address), path: scopePath(address) };
 }
 

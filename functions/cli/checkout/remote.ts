@@ -1,8 +1,8 @@
-import { LockkeeperError } from '../../../shared/errors/error.ts';
+import { codedError, type LockkeeperError } from '../../../shared/errors/error.ts';
 import type { Policy } from '../../../shared/model/config/policy.ts';
 import { policyPath } from '../../../shared/policy/policy-file.ts';
 import { policyFrom } from '../../../shared/policy/read.ts';
-import { fileAt, git, isShallow } from './git.ts';
+import { fileAt, git, gitFetch, isShallow } from './git.ts';
 import { remoteAddress } from './repository.ts';
 
 /** A checkout's GitHub repository. */
@@ -25,7 +25,7 @@ export async function findRemote(folder: string): Promise<Remote> {
   const [owner, name] = url?.ok ? remoteAddress(url.text.trim()).split('/').slice(-2) : [];
   if (!root.ok || remote === undefined || !owner || !name) {
     const message = 'Cannot determine the GitHub repository: this folder has no usable git remote.';
-    throw new LockkeeperError({ code: 'CTX_NULL', message, hint: 'Run it in a clone of the repository.' });
+    throw codedError('CTX_NULL', message, 'Run it in a clone of the repository.');
   }
   return { root: root.text.trim(), remote, owner, name };
 }
@@ -33,18 +33,7 @@ export async function findRemote(folder: string): Promise<Remote> {
 /** Fetches the policy from the remote's default branch, because the local copy may be old or edited. @throws LockkeeperError CODE_HOST, POLICY_INVALID */
 export async function fetchPolicy({ root, remote }: Remote): Promise<Policy> {
   const head = await git(root, 'ls-remote', remote, 'HEAD');
-  const fetched = head.ok
-    ? await git(
-        root,
-        'fetch',
-        '--quiet',
-        '--no-tags',
-        '--no-write-fetch-head',
-        ...(await depthLimit(root)),
-        remote,
-        'HEAD',
-      )
-    : head;
+  const fetched = head.ok ? await gitFetch(root, ...(await depthLimit(root)), remote, 'HEAD') : head;
   const tip = head.ok ? head.text.split(/\s/)[0] : undefined;
   if (!fetched.ok || !tip) throw unreachableError(remote, fetched.ok ? 'it has no default branch' : fetched.stderr);
   return policyFrom(await fileAt(root, tip, policyPath));
@@ -71,8 +60,8 @@ export async function remoteTip({ root, remote }: Remote, branch: string): Promi
 }
 
 const unreachableError = (remote: string, reason: string): LockkeeperError =>
-  new LockkeeperError({
-    code: 'CODE_HOST',
-    message: `Cannot read from git remote ${remote}: ${reason}`,
-    hint: 'Check that `git fetch` works here. If the repository was deleted, see `lockkeeper retire --help`.',
-  });
+  codedError(
+    'CODE_HOST',
+    `Cannot read from git remote ${remote}: ${reason}`,
+    'Check that `git fetch` works here. If the repository was deleted, see `lockkeeper retire --help`.',
+  );

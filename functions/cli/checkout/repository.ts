@@ -4,15 +4,8 @@ import { sha256 } from '../../../shared/json/sha256.ts';
 import type { Repository } from '../../../shared/ports/code-host.ts';
 
 /** Identifies a repository for local runs. The id hashes the remote's address, so all clones share it; without a remote, it hashes the folder's path. */
-export function localRepository({
-  root,
-  remote,
-  defaultBranch,
-}: {
-  root: string;
-  remote?: string;
-  defaultBranch?: string;
-}): Repository {
+export function localRepository(clone: { root: string; remote?: string; defaultBranch?: string }): Repository {
+  const { root, remote, defaultBranch } = clone;
   const address = remote === undefined ? undefined : remoteAddress(remote);
   const place = address ?? realpathSync(root);
   const parts = place.split('/').filter((part) => part !== '');

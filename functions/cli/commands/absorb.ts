@@ -42,12 +42,8 @@ export async function absorbCommand(input: Input<'line'>, context: CommandContex
     return absorbResult(input, { absorbed, left }, `Updated ${plan}. Review and commit the change, then apply it.`);
   }
   const pushed = await pushAbsorbBranch({ line, path: plan, body, absorbed, ...(base && { base }) }, context);
-  return absorbResult(
-    input,
-    { absorbed, left },
-    `Pushed branch ${pushed.branch} to ${pushed.remote}. ${pushed.opened ? 'Review the' : 'Open a'} pull request: ${pushed.url}`,
-    pushed,
-  );
+  const next = `Pushed branch ${pushed.branch} to ${pushed.remote}. ${pushed.opened ? 'Review the' : 'Open a'} pull request: ${pushed.url}`;
+  return absorbResult(input, { absorbed, left }, next, pushed);
 }
 
 /** Returns the plan file with the live values that a plan run found for one line. */
@@ -105,19 +101,14 @@ export function absorbResult(
       ...(skipped.length === 0 ? {} : { left: skipped }),
       ...(branch === undefined ? {} : { branch, url }),
     },
-    text: ({ paint, columns }) =>
-      wrapLines(
-        [
-          ...absorbed.map(
-            ({ label, path: at, from, to }) =>
-              `${paint('done', '~')} ${plain(label)}: ${plain(at)} ${plain(formatValue(from))} → ${plain(formatValue(to))}`,
-          ),
-          ...skipped.map(({ why, hint }) => `${paint('open', '?')} Skipped: ${plain(why)}. ${plain(hint)}`),
-          plain(next),
-          '',
-        ].join('\n'),
-        columns,
-      ),
+    text: ({ paint, columns }) => {
+      const rows = absorbed.map(
+        ({ label, path: at, from, to }) =>
+          `${paint('done', '~')} ${plain(label)}: ${plain(at)} ${plain(formatValue(from))} → ${plain(formatValue(to))}`,
+      );
+      const skips = skipped.map(({ why, hint }) => `${paint('open', '?')} Skipped: ${plain(why)}. ${plain(hint)}`);
+      return wrapLines([...rows, ...skips, plain(next), ''].join('\n'), columns);
+    },
   };
 }
 

@@ -16,12 +16,8 @@ export async function doctor(
   if (!installation) throw usageError('doctor checks a deployed installation. Run `lockkeeper doctor --stack <name>`.');
   const probes = awsProbes(environment, redactor);
   try {
-    return await withAwsErrors(async () =>
-      doctorResult(
-        installation,
-        await runChecks(probes, { installation, version, code: localCodeHash(), now: Date.now() }, redactor.mask),
-      ),
-    );
+    const own = { installation, version, code: localCodeHash(), now: Date.now() };
+    return await withAwsErrors(async () => doctorResult(installation, await runChecks(probes, own, redactor.mask)));
   } finally {
     probes.close();
   }

@@ -43,16 +43,11 @@ export async function ingestCommand(
   if (ingest === '-' && beside === '-')
     throw usageError('The input and --beside cannot both be read from stdin.', 'Pass a file for one of them.');
   const by = { lockkeeper: version, ...(member === undefined ? {} : { member }) };
+  const resultOf = (outcome: DriftOutcome): CommandResult => driftResult(outcome, input, context);
   if (member === undefined || member === '') {
     const message = 'Pass --member <name> to say which workspace member the input belongs to.';
-    return driftResult(
-      {
-        document: failedRead(by, 'member-required', message),
-        problem: { code: 'DRIFT_NOT_READ', message, details: { reason: 'member-required' } },
-      },
-      input,
-      context,
-    );
+    const problem = { code: 'DRIFT_NOT_READ', message, details: { reason: 'member-required' } } as const;
+    return resultOf({ document: failedRead(by, 'member-required', message), problem });
   }
   const key = memberKey(member, context);
   const show = visibleAttributes(input, cwd);
@@ -67,24 +62,17 @@ export async function ingestCommand(
     limitHeapGrowth(given.bytes.length + (given.beside?.length ?? 0));
     const options = { member, observedAt: modifiedAt.toISOString(), show, graph: graphOf(member) };
     const output = readToolOutput(given, key === undefined ? options : { ...options, key });
-    if (output.reading.failure) return driftResult(reportedFailure(by, output.reading.failure), input, context);
+    if (output.reading.failure) return resultOf(reportedFailure(by, output.reading.failure));
     const keyNotes = key === undefined && hasPathOnlyDrift(output.reading.records) ? [fingerprintHint] : [];
     const unused = unusedShowNotes(input, output.reading.records, cwd);
     for (const note of [`Detected input format: ${output.kind}.`, ...output.reading.notes, ...keyNotes, ...unused])
       context.reporter.note(note);
-    return driftResult(
-      { document: documentOf(output, { ...by, member }), read: output.reading.read, engine: output.reading.engine },
-      input,
-      context,
-    );
+    const { read, engine: detected } = output.reading;
+    return resultOf({ document: documentOf(output, { ...by, member }), read, engine: detected });
   } catch (error) {
     if (!(error instanceof UnreadableError)) throw error;
     const { problem } = error;
-    return driftResult(
-      { document: failedRead(by, 'command-failed', `${problem.code}: ${problem.message}`), problem },
-      input,
-      context,
-    );
+    return resultOf({ document: failedRead(by, 'command-failed', `${problem.code}: ${problem.message}`), problem });
   }
 }
 

@@ -40,7 +40,7 @@ function checkShowFlag(input: DriftInput, context: Context): void {
 
 async function readDrift(input: DriftInput, context: CommandContext): Promise<DriftOutcome> {
   const { member } = input;
-  const { version } = context;
+  const by = { member, lockkeeper: context.version };
   try {
     if (isStackLine(input, context)) return await readStack(input, context);
     const request = parseReadRequest(input);
@@ -52,13 +52,10 @@ async function readDrift(input: DriftInput, context: CommandContext): Promise<Dr
     if (error instanceof Interrupted) throw error;
     if (error instanceof ReadRefused) {
       const problem = { code: 'DRIFT_NOT_READ', message: error.message, details: { reason: error.code } } as const;
-      return { document: failedRead({ member, lockkeeper: version }, error.code, error.message), problem };
+      return { document: failedRead(by, error.code, error.message), problem };
     }
     const problem = problemOf(error);
-    return {
-      document: failedRead({ member, lockkeeper: version }, 'command-failed', `${problem.code}: ${problem.message}`),
-      problem,
-    };
+    return { document: failedRead(by, 'command-failed', `${problem.code}: ${problem.message}`), problem };
   }
 }
 

@@ -2,8 +2,7 @@ import { existsSync, rmSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { registry } from '../../../shared/adapters/registry.ts';
 import { LockkeeperError, type Problem, usageError } from '../../../shared/errors/error.ts';
-import type { DriftItem } from '../../../shared/model/ledger/drift.ts';
-import type { LineReport } from '../../../shared/model/run/report.ts';
+import type { LineReport, RunReport } from '../../../shared/model/run/report.ts';
 import { readPlan } from '../../../shared/plan/read.ts';
 import { createFile, replaceFile, writeError, writing } from '../../../shared/platform/write-file.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
@@ -119,13 +118,9 @@ function createdText(
       `${paint('done', '=')} ${id}: ${params['tool'] ?? adapter} in ${plain(String(params['path']))}`,
   );
   const notes = stacks.warnings.map(({ message }) => `${paint('open', '?')} ${message}`);
-  const seen = found.map(
-    ({ name, evidence }) => `${paint('done', '=')} ${name}: ${evidence.map((one) => plain(one)).join(', ')}`,
-  );
-  const others = unsupported.map(
-    ({ name, evidence, pointer }) =>
-      `${paint('open', '?')} ${name}: ${evidence.map((one) => plain(one)).join(', ')}. ${pointer}`,
-  );
+  const listOf = (evidence: readonly string[]): string => evidence.map((one) => plain(one)).join(', ');
+  const seen = found.map(({ name, evidence }) => `${paint('done', '=')} ${name}: ${listOf(evidence)}`);
+  const others = unsupported.map((one) => `${paint('open', '?')} ${one.name}: ${listOf(one.evidence)}. ${one.pointer}`);
   const guess = assumed ? [`${paint('open', '?')} No provider detected. Using ${exampleTitles} as examples.`] : [];
   const fill = todo.map(
     ({ path, placeholder, hint }) => `${paint('open', '?')} Fill in ${path} (${placeholder}). ${hint}`,
@@ -143,12 +138,7 @@ function createdText(
 async function adopt(input: InitInput, cwd: string, runPlan: RunPlan): Promise<CommandResult> {
   const file = readPlanFile(cwd, input.plan);
   const seen = await runPlan();
-  const report = seen.document as unknown as {
-    environment?: string;
-    drift?: readonly DriftItem[];
-    lines?: readonly LineReport[];
-  };
-  const { environment, drift, lines } = report;
+  const { environment, drift, lines } = seen.document as Partial<Pick<RunReport, 'environment' | 'drift' | 'lines'>>;
   // The plan failed before reading any resource, so return its error.
   if (environment === undefined || drift === undefined || lines === undefined) return seen;
   const found = selectResources(findUnmanaged({ drift, lines }), input.adopt ?? []);

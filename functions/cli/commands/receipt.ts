@@ -1,4 +1,4 @@
-import { LockkeeperError, type Problem } from '../../../shared/errors/error.ts';
+import { codedError, type Problem } from '../../../shared/errors/error.ts';
 import { renderTerminal } from '../../../shared/render/terminal/terminal.ts';
 import { count } from '../../../shared/render/text/labels.ts';
 import { validateStoredReport } from '../../../shared/render/text/validate-report.ts';
@@ -43,11 +43,7 @@ export async function latestReceipt(
   const chain = await verifyChain(store.objects, path, await readReceiptKey(store.table, key));
   if (!chain) {
     const message = `No receipt found: nothing has been applied in ${environment}, scope ${scope}.`;
-    throw new LockkeeperError({
-      code: 'NOT_FOUND',
-      message,
-      hint: 'To see the report of a plan run, use `lockkeeper receipt <run>`.',
-    });
+    throw codedError('NOT_FOUND', message, 'To see the report of a plan run, use `lockkeeper receipt <run>`.');
   }
   const problem = problemOf(chain);
   const { links } = chain;

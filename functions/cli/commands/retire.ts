@@ -62,18 +62,12 @@ export async function retireResult(
   { repository, runs }: Retirement,
   input: RetireInput,
 ): Promise<CommandResult> {
+  const actionOf = (entry: Entry): keyof typeof fates => (input.forget ? 'forget' : fateOf(entry));
   const reports = await Promise.all(runs.map((run) => loadRunReport(store, run)));
   const remaining = (await occupiedScopes(store.table, repository.id)).flatMap(
     ({ address: { plan, environment, scope }, lines }) =>
       lines.flatMap(({ line, entries }) =>
-        entries.map((entry) => ({
-          plan,
-          environment,
-          scope,
-          line,
-          label: entry.label,
-          action: input.forget ? ('forget' as const) : fateOf(entry),
-        })),
+        entries.map((entry) => ({ plan, environment, scope, line, label: entry.label, action: actionOf(entry) })),
       ),
   );
   const rows = [

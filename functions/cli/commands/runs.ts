@@ -1,4 +1,5 @@
 import { codes } from '../../../shared/errors/codes.ts';
+import { definedFields } from '../../../shared/json/defined-fields.ts';
 import type { LineReport } from '../../../shared/model/run/report.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
@@ -41,29 +42,19 @@ export interface ListedRun {
   readonly digest?: string;
 }
 
-export const listedRun = ({
-  id,
-  kind,
-  request,
-  environment,
-  scope,
-  commit,
-  phase,
-  outcome,
-  approval,
-}: Run): ListedRun => ({
+export const listedRun = ({ id, kind, request, ...run }: Run): ListedRun => ({
   run: id,
   kind: kind ?? request.intent,
-  ...(request.options.undo === undefined ? {} : { undoes: request.options.undo }),
+  ...definedFields({ undoes: request.options.undo }),
   ...(request.options.forget && { forgets: true }),
   ...(request.options.moveTo && { movesTo: request.options.moveTo.plan.name }),
-  environment,
-  scope,
-  commit,
-  phase,
-  status: phase === 'awaiting' ? phase : (outcome ?? null),
+  environment: run.environment,
+  scope: run.scope,
+  commit: run.commit,
+  phase: run.phase,
+  status: run.phase === 'awaiting' ? run.phase : (run.outcome ?? null),
   startedAt: request.startedAt,
-  ...(approval.request ? { digest: approval.request.digest } : {}),
+  ...definedFields({ digest: run.approval.request?.digest }),
 });
 
 /** Scans are frequent and repetitive, so only the latest per plan and environment is listed. */
@@ -109,13 +100,11 @@ export async function runs(view: View): Promise<CommandResult> {
 }
 
 /** A failure to update the dashboard cannot be shown on the dashboard, so it is shown here. */
-const dashboardProblemRows = (problem: IssueItem['problem']): string[] =>
-  problem === undefined
-    ? []
-    : [
-        `Updates to the dashboard issue have failed since ${formatUtc(problem.since)}: ${problem.code}. ${codes.ISSUES_OFF.hint}`,
-        '',
-      ];
+function dashboardProblemRows(problem: IssueItem['problem']): string[] {
+  if (problem === undefined) return [];
+  const since = formatUtc(problem.since);
+  return [`Updates to the dashboard issue have failed since ${since}: ${problem.code}. ${codes.ISSUES_OFF.hint}`, ''];
+}
 
 const rowsOf = (listed: readonly ListedRun[]): string[] =>
   listed.length === 0
@@ -128,20 +117,16 @@ export const listApprovals = (store: FreezePorts, open: readonly PendingApproval
 
 /** Lists the manual steps and events that runs are waiting for. Approvals are listed separately. */
 export async function waitingRows(store: Store, waiting: readonly Run[], flags: HintFlags): Promise<string[]> {
-  const rows = await Promise.all(
-    waiting
-      .filter(({ phase, progress }) => phase === 'waiting' && progress.report !== undefined)
-      .map(async (run) => {
-        const { lines } = reportWithFlags(await loadRunReport(store, run), flags);
-        return lines
-          .filter(({ status }) => status === 'waiting')
-          .flatMap((line) => [
-            `  run ${run.id.slice(0, 12)}  ${plain(line.id)}: ${waitReason(line)}`,
-            ...confirmCommandRows(line),
-          ]);
-      }),
-  );
-  return rows.flat().length === 0 ? [] : ['Waiting:', ...rows.flat(), ''];
+  const rowsOfRun = async (run: Run): Promise<string[]> => {
+    const { lines } = reportWithFlags(await loadRunReport(store, run), flags);
+    const row = (line: LineReport): string => `  run ${run.id.slice(0, 12)}  ${plain(line.id)}: ${waitReason(line)}`;
+    return lines
+      .filter(({ status }) => status === 'waiting')
+      .flatMap((line) => [row(line), ...confirmCommandRows(line)]);
+  };
+  const reported = waiting.filter(({ phase, progress }) => phase === 'waiting' && progress.report !== undefined);
+  const rows = (await Promise.all(reported.map(rowsOfRun))).flat();
+  return rows.length === 0 ? [] : ['Waiting:', ...rows, ''];
 }
 
 const confirmCommandRows = ({ manual }: LineReport): string[] =>

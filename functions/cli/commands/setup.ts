@@ -23,15 +23,8 @@ export async function setupCommand(input: SetupInput, context: Context): Promise
     context.reporter.note(`${purpose}:\n  ${url}`);
     if (prompt && input.browser !== false) openBrowser(url);
   };
-  const session = {
-    ...context,
-    input,
-    installation,
-    supplied,
-    prompt,
-    open,
-    needed: readNeededSecrets(input, context),
-  };
+  const needed = readNeededSecrets(input, context);
+  const session = { ...context, input, installation, supplied, prompt, open, needed };
   const result = await runSetup(session, awsClientSettings(context.environment));
   if (!result.outputs || result.problem) return result;
   const next = `Next: open a pull request that contains ${input.plan}, then run \`lockkeeper receipt --stack ${installation} --pr <number>\`.\n`;
@@ -46,18 +39,10 @@ async function remove(input: SetupInput, context: Context): Promise<CommandResul
     throw usageError('--remove removes the whole installation.', hint);
   }
   const installation = await selectInstallation(input, context.cwd);
-  const session = {
-    ...context,
-    input,
-    installation,
-    prompt: createPrompt(context),
-    needed: new Map(),
-    supplied: new Map(),
-    open: () => undefined,
-  };
-  return withAccount(session, awsClientSettings(context.environment), (account) =>
-    removeInstallation(session, account),
-  );
+  const withoutSecrets = { needed: new Map(), supplied: new Map(), open: () => undefined };
+  const session = { ...context, input, installation, prompt: createPrompt(context), ...withoutSecrets };
+  const settings = awsClientSettings(context.environment);
+  return withAccount(session, settings, (account) => removeInstallation(session, account));
 }
 
 /** A failure is ignored, because the URL is also printed. */

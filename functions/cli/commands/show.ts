@@ -7,11 +7,10 @@ import { count, formatUtc } from '../../../shared/render/text/labels.ts';
 import { wrapLines } from '../../../shared/render/text/wrap.ts';
 import { listPendingApprovals } from '../../../shared/store/approvals/find-request.ts';
 import { readFreeze } from '../../../shared/store/freezes/freeze.ts';
-import { isLive, type Lease, readLease } from '../../../shared/store/lease/lease.ts';
+import { readLease } from '../../../shared/store/lease/lease.ts';
 import { readHead } from '../../../shared/store/ledger/head.ts';
 import { readLedger } from '../../../shared/store/ledger/ledger-line.ts';
 import { readRun } from '../../../shared/store/runs/run-store.ts';
-import { isoTime } from '../../../shared/time/timestamps.ts';
 import { declaredEnvironments } from '../checkout/plan-file.ts';
 import type { LocatedScope } from '../checkout/release.ts';
 import type { Input } from '../model/input.ts';
@@ -21,6 +20,7 @@ import { approvalSections } from '../output/approval-list.ts';
 import { freezeRows } from '../output/freeze-list.ts';
 import type { HintFlags } from '../output/next-command.ts';
 import { showPlan } from '../queries/plans.ts';
+import { lockOf } from '../runs/outcome.ts';
 import { listActiveRuns } from '../runs/poll-run.ts';
 import { type CommandContext, type CommandHandler, readCommand } from './command.ts';
 import { forEachPlan, plansToRead } from './each-plan.ts';
@@ -68,22 +68,18 @@ export async function show(
   if (head === undefined && ledger.length === 0)
     assertEnvironmentDeclared({ environments: declared ?? [located.environment] }, located.environment);
   const resources = ledger.flatMap((line) => line.entries.map((entry) => managedOf(line, entry)));
-  const [managed, used] = [
-    resources.filter(({ origin }) => origin !== 'used'),
-    resources.filter(({ origin }) => origin === 'used'),
-  ];
-  const lock = lease && isLive(lease, store.clock.now()) ? lockOf(lease) : null;
-  const waiting = await Promise.all((head?.openRuns ?? []).map((id) => readRun(store.table, id)));
-  const waits = await waitingRows(
-    store,
-    waiting.filter((run) => run !== undefined),
-    flags,
+  const { managed = [], used = [] } = Object.groupBy(resources, ({ origin }) =>
+    origin === 'used' ? 'used' : 'managed',
   );
+  const lock = lockOf(lease, store.clock.now());
+  const paused = await Promise.all((head?.openRuns ?? []).map((id) => readRun(store.table, id)));
+  const waiting = paused.filter((run) => run !== undefined);
+  const waits = await waitingRows(store, waiting, flags);
   const inScope = (run: Run) =>
     run.environment === located.environment &&
     run.scope === located.scope &&
     run.repository.id === located.repository.id;
-  const all = [...open.filter(inScope), ...waiting.filter((run) => run !== undefined)].map(listedRun);
+  const all = [...open.filter(inScope), ...waiting].map(listedRun);
   const approvalRequests = await listApprovals(
     store,
     pending.filter(({ run }) => inScope(run)),
@@ -141,20 +137,9 @@ async function readOwnLedger(
   }));
 }
 
-const lockOf = ({ holder, grantedAt, expiresAt }: Lease) => ({
-  holder,
-  acquiredAt: isoTime(grantedAt),
-  expiresAt: isoTime(expiresAt),
-});
-
 function managedOf({ line }: LedgerLine, entry: Entry): ManagedResource {
-  const origin = isIntent(entry)
-    ? 'being created'
-    : entry.use
-      ? 'used'
-      : entry.createdBy === 'adopted'
-        ? 'adopted'
-        : 'created';
+  const made = entry.createdBy === 'adopted' ? 'adopted' : 'created';
+  const origin = isIntent(entry) ? 'being created' : entry.use ? 'used' : made;
   const { adapter, op, key, label, id = null, cleanAt = null } = entry;
   return { line, resource: `${adapter}.${op}`, key, id, label, origin, orphan: entry.orphan === true, cleanAt };
 }

@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import { gunzipSync } from 'node:zlib';
-import { LockkeeperError, usageError } from '../../../shared/errors/error.ts';
+import { codedError, usageError } from '../../../shared/errors/error.ts';
 import { createFile, writeError } from '../../../shared/platform/write-file.ts';
 import { findRun } from '../../../shared/store/runs/find-run.ts';
 import { findUnsavedState } from '../../../shared/store/tool-jobs/unsaved-state.ts';
@@ -30,7 +30,7 @@ export async function unsavedState({
   if (packed === undefined) {
     const id = run.id.slice(0, 12);
     const hint = `A state is kept for 90 days, and only if the tool could not save it. See what the run did with \`lockkeeper log ${id}\`.`;
-    throw new LockkeeperError({ code: 'NOT_FOUND', message: `Run ${id} has no unsaved state for line ${line}.`, hint });
+    throw codedError('NOT_FOUND', `Run ${id} has no unsaved state for line ${line}.`, hint);
   }
   writeNew(file, gunzipSync(packed));
   const rows = [

@@ -36,13 +36,8 @@ export async function appFindings(app: GithubApp, { webhookUrl, list, now }: App
     known = await app.describe();
   } catch (error) {
     if (!isRefusal(error)) throw error;
-    return [
-      failure(
-        'GitHub App',
-        'GitHub rejected the App id or private key',
-        `Generate a new private key in ${settings} and put it into the secret, with the App’s id.`,
-      ),
-    ];
+    const remedy = `Generate a new private key in ${settings} and put it into the secret, with the App’s id.`;
+    return [failure('GitHub App', 'GitHub rejected the App id or private key', remedy)];
   }
   const installations = await app.installations();
   return [
@@ -68,24 +63,12 @@ function mergeQueueFindings(app: AppDescription, installations: readonly Install
   const effect = 'a merge queue that requires a Lockkeeper check will time out';
   const ready = ({ permissions, events }: AppDescription | Installation): boolean =>
     covers(permissions['merge_queues'], 'read') && events.includes('merge_group');
-  if (!ready(app))
-    return [
-      warning(
-        check,
-        `the App does not receive merge_group: ${effect}`,
-        `In ${settings}, Permissions & events, set Merge queues to read-only, then subscribe to Merge group.`,
-      ),
-    ];
+  const subscribe = `In ${settings}, Permissions & events, set Merge queues to read-only, then subscribe to Merge group.`;
+  if (!ready(app)) return [warning(check, `the App does not receive merge_group: ${effect}`, subscribe)];
   const behind = installations.filter((one) => !ready(one)).map(accountName);
-  return behind.length === 0
-    ? []
-    : [
-        warning(
-          check,
-          `not accepted by ${behind.join(', ')}: ${effect}`,
-          'Ask the owner to accept the new permissions.',
-        ),
-      ];
+  if (behind.length === 0) return [];
+  const remedy = 'Ask the owner to accept the new permissions.';
+  return [warning(check, `not accepted by ${behind.join(', ')}: ${effect}`, remedy)];
 }
 
 const missingPermissions = (granted: Readonly<Record<string, string>>, none: readonly string[] = []): string[] =>
@@ -97,17 +80,12 @@ const missingEvents = (events: readonly string[]): string[] =>
   requiredEvents.filter((event) => !events.includes(event));
 
 function permissionFinding({ permissions }: AppDescription): Finding {
+  const check = 'GitHub App permissions';
   const missing = missingPermissions(permissions);
   if (missing.length === 0)
-    return passed(
-      'GitHub App permissions',
-      requiredPermissions.map(([name, access]) => `${name}: ${access}`).join(', '),
-    );
-  return failure(
-    'GitHub App permissions',
-    `missing: ${missing.join(', ')}`,
-    `Add them in ${settings}, Permissions & events; each owner then has to accept them.`,
-  );
+    return passed(check, requiredPermissions.map(([name, access]) => `${name}: ${access}`).join(', '));
+  const remedy = `Add them in ${settings}, Permissions & events; each owner then has to accept them.`;
+  return failure(check, `missing: ${missing.join(', ')}`, remedy);
 }
 
 function eventFinding({ events }: AppDescription): Finding {

@@ -1,10 +1,6 @@
 import { CloudFormationClient, DescribeStacksCommand, type Stack } from '@aws-sdk/client-cloudformation';
 import { BatchGetProjectsCommand, CodeBuildClient } from '@aws-sdk/client-codebuild';
-import {
-  type GetAccountAuthorizationDetailsResponse,
-  IAMClient,
-  paginateGetAccountAuthorizationDetails,
-} from '@aws-sdk/client-iam';
+import { IAMClient, paginateGetAccountAuthorizationDetails } from '@aws-sdk/client-iam';
 import { GetAccountSettingsCommand, LambdaClient, ListEventSourceMappingsCommand } from '@aws-sdk/client-lambda';
 import { HeadObjectCommand, S3Client } from '@aws-sdk/client-s3';
 import { GetScheduleCommand, SchedulerClient } from '@aws-sdk/client-scheduler';
@@ -12,6 +8,8 @@ import { SecretsManagerClient } from '@aws-sdk/client-secrets-manager';
 import { ServiceQuotasClient } from '@aws-sdk/client-service-quotas';
 import { GetTopicAttributesCommand, SNSClient } from '@aws-sdk/client-sns';
 import { GetQueueAttributesCommand, SQSClient } from '@aws-sdk/client-sqs';
+import { allPages } from '../../../shared/async/all-pages.ts';
+import { definedFields } from '../../../shared/json/defined-fields.ts';
 import type { Environment } from '../../../shared/platform/aws/aws-clients.ts';
 import { statusOf } from '../../../shared/platform/aws/aws-errors.ts';
 import { systemClock } from '../../../shared/platform/clock.ts';
@@ -21,7 +19,7 @@ import { githubSend } from '../../../shared/platform/github/send.ts';
 import { secretText } from '../../../shared/platform/secrets/secrets-manager.ts';
 import { SLACK_API_URL, slackChat } from '../../../shared/platform/slack/chat.ts';
 import type { Redactor } from '../../../shared/redact/redactor.ts';
-import { awsClientSettings, type CfnStack } from '../backends/remote/outputs.ts';
+import { awsClientSettings, type CfnStack, stackOutputs } from '../backends/remote/outputs.ts';
 import { webhookAddress } from '../backends/remote/webhook-address.ts';
 import { secretNames } from '../secrets/secret-store.ts';
 import { readBuildQuota } from './build-quota.ts';
@@ -103,22 +101,15 @@ async function describe(
 }
 
 export function toCfnStack(cfnStack: Stack): Required<CfnStack> {
-  const outputs = (cfnStack.Outputs ?? []).map(({ OutputKey, OutputValue }) => [
-    String(OutputKey),
-    String(OutputValue),
-  ]);
-  const parameters = (cfnStack.Parameters ?? []).map(({ ParameterKey, ParameterValue }) => [
-    String(ParameterKey),
-    String(ParameterValue),
-  ]);
+  const outputs = stackOutputs(cfnStack);
+  const parameters = (cfnStack.Parameters ?? []).map((one) => [String(one.ParameterKey), String(one.ParameterValue)]);
   // lockkeeper/cdk has no allow-list parameter and reports the list as an output.
-  for (const [name, value] of outputs)
-    if (name === 'AllowedRepositories') parameters.push(['Repositories', String(value)]);
+  const allowList = definedFields({ Repositories: outputs['AllowedRepositories'] });
   return {
     status: String(cfnStack.StackStatus),
     description: cfnStack.Description ?? '',
-    outputs: Object.fromEntries(outputs),
-    parameters: Object.fromEntries(parameters),
+    outputs,
+    parameters: { ...Object.fromEntries(parameters), ...allowList },
   };
 }
 
@@ -181,13 +172,9 @@ async function subscriptions(client: SNSClient, TopicArn: string): Promise<numbe
 }
 
 async function iamDetails(client: IAMClient): ReturnType<Probes['iamDetails']> {
-  const pages: GetAccountAuthorizationDetailsResponse[] = [];
-  for await (const page of paginateGetAccountAuthorizationDetails(
-    { client },
-    { Filter: ['User', 'Group', 'Role', 'LocalManagedPolicy'] },
-  ))
-    pages.push(page);
-  return pages;
+  return allPages(
+    paginateGetAccountAuthorizationDetails({ client }, { Filter: ['User', 'Group', 'Role', 'LocalManagedPolicy'] }),
+  );
 }
 
 async function ping(url: string): Promise<number> {

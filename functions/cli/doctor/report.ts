@@ -18,15 +18,10 @@ export function doctorResult(installation: string, results: readonly Finding[]):
     text: ({ paint }) => {
       const width = Math.max(...findings.map(({ check }) => check.length));
       const rows = findings.map(({ check, ok, says, remedy }) => {
-        const label = ok
-          ? remedy === undefined
-            ? paint('done', 'ok     ')
-            : paint('same', 'note   ')
-          : paint('bad', 'missing');
-        const first = `${label}  ${plain(check).padEnd(width)}  ${plain(says)}\n`;
-        return remedy === undefined
-          ? first
-          : `${first}         ${' '.repeat(width)}  ${paint('same', plain(remedy))}\n`;
+        const good = remedy === undefined ? paint('done', 'ok     ') : paint('same', 'note   ');
+        const first = `${ok ? good : paint('bad', 'missing')}  ${plain(check).padEnd(width)}  ${plain(says)}\n`;
+        if (remedy === undefined) return first;
+        return `${first}         ${' '.repeat(width)}  ${paint('same', plain(remedy))}\n`;
       });
       const notes = findings.filter(({ ok, remedy }) => ok && remedy !== undefined).length;
       const good = notes === 0 ? 'All checks passed.' : `All checks passed, with ${count(notes, 'note')}.`;

@@ -1,4 +1,5 @@
 import { createPrivateKey } from 'node:crypto';
+import { orUndefined } from '../../../shared/errors/or-undefined.ts';
 import { tryParseObject } from '../../../shared/json/try-parse.ts';
 import type { AppKey } from '../../../shared/platform/github/as-app.ts';
 import { fingerprintKey } from '../../../shared/secrets/keys.ts';
@@ -92,14 +93,7 @@ function formatFinding(
 const isWebhookSecret = (value: string): boolean => value.length >= minWebhookSecretLength && !/\s/.test(value);
 
 /** Uses the same validation as the Lambda functions. */
-function isKey(value: string): boolean {
-  try {
-    fingerprintKey(value);
-    return true;
-  } catch {
-    return false;
-  }
-}
+const isKey = (value: string): boolean => orUndefined(() => fingerprintKey(value)) !== undefined;
 
 /** Returns the key or an error message. Parser errors are dropped because they may quote the secret. */
 export function parseAppKey(value: string): AppKey | string {

@@ -1,4 +1,5 @@
 import { problemOf } from '../../../shared/errors/error.ts';
+import { orUndefined } from '../../../shared/errors/or-undefined.ts';
 import { slackSecretOf } from '../../../shared/platform/slack/secret.ts';
 import { type Finding, failure, passed } from './finding.ts';
 import type { Probes } from './probes.ts';
@@ -12,17 +13,9 @@ export async function slackFindings(
 ): Promise<Finding[]> {
   const read = await probes.secret(id);
   if (!read.found) return [passed('Slack', `not set up (${read.why}); approval requests are not sent to Slack`)];
-  const token = tokenIn(id, read.value);
+  const token = orUndefined(() => slackSecretOf(id, read.value).botToken);
   if (token === undefined) return [failure('Slack', `the value of ${id} cannot be used`, fill)];
   return [await tokenFinding(probes, token), routeFinding(await probes.ping(url), url)];
-}
-
-function tokenIn(id: string, value: string): string | undefined {
-  try {
-    return slackSecretOf(id, value).botToken;
-  } catch {
-    return undefined;
-  }
 }
 
 async function tokenFinding(probes: Pick<Probes, 'slackTeam'>, token: string): Promise<Finding> {

@@ -16,16 +16,11 @@ export async function stackToolFindings(
   const names = [String(outputs['ToolPlanProjectName']), String(outputs['ToolApplyProjectName'])];
   const existing = await probes.projects(names);
   const missing = names.filter((name) => !existing.includes(name));
+  const says = `missing from CodeBuild: ${missing.join(', ')}. No stack can be planned or applied`;
   const projects =
     missing.length === 0
       ? [passed('tool projects', names.join(' and ')), await codeFinding(probes, names, remedies)]
-      : [
-          failure(
-            'tool projects',
-            `missing from CodeBuild: ${missing.join(', ')}. No stack can be planned or applied`,
-            remedies.revertDrift,
-          ),
-        ];
+      : [failure('tool projects', says, remedies.revertDrift)];
   return [
     ...projects,
     await buildQuotaFinding(probes.buildQuota),

@@ -25,15 +25,6 @@ export function filterRecords(
   );
   if (found.length > 0) return found;
   const place = nodeOf({ member: of.member, address }, graph);
-  return [
-    driftRecord({
-      ...of,
-      engine,
-      address,
-      ...place,
-      read,
-      status: 'not-observed',
-      unobserved: { reason: 'not-reached' },
-    }),
-  ];
+  const unobserved = { reason: 'not-reached' } as const;
+  return [driftRecord({ ...of, engine, address, ...place, read, status: 'not-observed', unobserved })];
 }

@@ -11,6 +11,7 @@ import {
   type ReadIdentity,
 } from '../../../shared/drift/format/stream.ts';
 import type { Problem } from '../../../shared/errors/error.ts';
+import { definedFields } from '../../../shared/json/defined-fields.ts';
 import { replaceFile } from '../../../shared/platform/write-file.ts';
 import { painter } from '../../../shared/render/terminal/paint.ts';
 import { count } from '../../../shared/render/text/labels.ts';
@@ -44,11 +45,11 @@ export function driftResult(
     options.format === 'chant'
       ? chantDocument(masked, ('engine' in outcome && outcome.engine) || 'lockkeeper')
       : masked;
-  const cause =
-    'problem' in outcome
-      ? outcome.problem
-      : (outcome.unread ??
-        (options.failOnDrift && hasDrift(document) ? driftFound(document, outcome.engine) : undefined));
+  const finding =
+    options.failOnDrift && hasDrift(document) && !('problem' in outcome)
+      ? driftFound(document, outcome.engine)
+      : undefined;
+  const cause = 'problem' in outcome ? outcome.problem : (outcome.unread ?? finding);
   const problem = cause && problemWithFlags(cause, options);
   const isList = (screen: Screen): boolean =>
     options.text === true ||
@@ -120,8 +121,7 @@ function* readStream({ member, engine, read }: ReadIdentity, records: readonly D
   const expected = records.map(({ address, node, instanceOf, resourceType }) => ({
     address,
     node,
-    ...(instanceOf === undefined ? {} : { instanceOf }),
-    ...(resourceType === undefined ? {} : { resourceType }),
+    ...definedFields({ instanceOf, resourceType }),
   }));
   const fellBackFrom = records.find((record) => record.fellBackFrom !== undefined)?.fellBackFrom;
   yield encodeDriftLine(driftStart(of, expected, fellBackFrom === undefined ? {} : { fellBackFrom }));

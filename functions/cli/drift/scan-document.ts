@@ -1,6 +1,6 @@
 import { driftDocument } from '../../../shared/drift/format/document.ts';
 import type { ReadDocument } from '../../../shared/drift/format/read-document.ts';
-import { LockkeeperError } from '../../../shared/errors/error.ts';
+import { codedError, LockkeeperError } from '../../../shared/errors/error.ts';
 import { phaseLabels } from '../../../shared/model/phase/phase.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
 import { policyPath } from '../../../shared/policy/policy-file.ts';
@@ -16,10 +16,10 @@ export function documentOfScan({ run, findings }: ScanOutcome, request: ReadRequ
   const problem = findings?.problem ?? (findings ? undefined : run.progress.problem);
   if (problem) throw new LockkeeperError(problem);
   if (!findings)
-    throw new LockkeeperError({
-      code: 'NOT_FOUND',
-      message: `Run ${run.id.slice(0, 12)} is ${run.outcome ?? phaseLabels[run.phase]} and has no scan results.`,
-    });
+    throw codedError(
+      'NOT_FOUND',
+      `Run ${run.id.slice(0, 12)} is ${run.outcome ?? phaseLabels[run.phase]} and has no scan results.`,
+    );
   const document = withNotes(scanDocument(findings, version), run, findings);
   const records = filterRecords(document.records, request, { member: findings.plan, observedAt: findings.endedAt });
   // If every read failed, as with an expired credential, fail instead of appearing to report no drift.

@@ -77,10 +77,7 @@ export function driftText(
   const own = byStack.size === 0 ? records : records.filter((record) => record.member === member);
   const isFromTool = own.length === 0 ? 'input' in document : own.some(({ engine }) => engine !== 'lockkeeper');
   const widest = Math.min(60, (columns ?? Number.POSITIVE_INFINITY) - statusColumns);
-  const width = Math.max(
-    0,
-    records.reduce((most, { address }) => Math.max(most, plain(address).length), 0),
-  );
+  const width = records.reduce((most, { address }) => Math.max(most, plain(address).length), 0);
   const layout = { paint, columns, width: Math.max(0, Math.min(widest, width)) };
   const rows = [
     `${isFromTool ? 'Member' : 'Plan'} ${plain(member)}${where.length === 0 ? '' : ` in ${where.join(', scope ')}`}: ${found.length === 0 ? 'nothing to read' : found.join(', ')}`,

@@ -1,5 +1,5 @@
 import { parseShowPattern, type ShowPattern } from '../../../shared/drift/readers/parsing/show.ts';
-import { LockkeeperError } from '../../../shared/errors/error.ts';
+import { LockkeeperError, usageError } from '../../../shared/errors/error.ts';
 import { defaultEnvironments, environmentPolicy } from '../../../shared/policy/policy.ts';
 import { policyPath } from '../../../shared/policy/policy-file.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
@@ -12,7 +12,7 @@ export function visibleAttributes({ show = [], env }: Pick<Invocation, 'show' | 
     const shown = parseShowPattern(text);
     if (shown !== undefined) return shown;
     const message = `--show expects <type>#<path>, but got ${quoted(text)}.`;
-    throw new LockkeeperError({ code: 'USAGE', message, hint: "Example: --show 'aws_instance#tags.Name'." });
+    throw usageError(message, "Example: --show 'aws_instance#tags.Name'.");
   });
   if (env === undefined) return fromFlags;
   const file = readPolicyFile(cwd);

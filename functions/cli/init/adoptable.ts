@@ -1,7 +1,6 @@
 import { LockkeeperError } from '../../../shared/errors/error.ts';
-import type { DriftItem } from '../../../shared/model/ledger/drift.ts';
 import type { AdoptedLine, OpRegistry } from '../../../shared/model/op/op.ts';
-import type { LineReport } from '../../../shared/model/run/report.ts';
+import type { RunReport } from '../../../shared/model/run/report.ts';
 import { redacted } from '../../../shared/redact/redactor.ts';
 import { listed } from '../../../shared/text/quoted.ts';
 import type { NewLine } from './line-text.ts';
@@ -15,13 +14,7 @@ export interface UnmanagedResource {
 }
 
 /** Lists the unmanaged resources in a plan report, without duplicates: several lines can report the same one. */
-export function findUnmanaged({
-  drift,
-  lines,
-}: {
-  readonly drift: readonly DriftItem[];
-  readonly lines: readonly LineReport[];
-}): readonly UnmanagedResource[] {
+export function findUnmanaged({ drift, lines }: Pick<RunReport, 'drift' | 'lines'>): readonly UnmanagedResource[] {
   const wanted = new Set(
     lines.flatMap(({ adapter, changes }) => changes.map(({ key }) => JSON.stringify([adapter, key]))),
   );

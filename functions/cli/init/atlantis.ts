@@ -72,15 +72,8 @@ export function atlantisProjects(files: RepositoryFiles): { readonly stacks: Fou
 function configOf(file: string, text: string): Config {
   try {
     // Scalars stay text: a workspace `010` is not the number 10.
-    return fileSchema.parse(
-      parse(text, {
-        schema: 'failsafe',
-        customTags: ['null'],
-        merge: true,
-        logLevel: 'error',
-        maxAliasCount: 10_000,
-      }) ?? {},
-    );
+    const options = { schema: 'failsafe', merge: true, logLevel: 'error', maxAliasCount: 10_000 } as const;
+    return fileSchema.parse(parse(text, { ...options, customTags: ['null'] }) ?? {});
   } catch (error) {
     let where = 'its aliases';
     if (error instanceof YAMLError) where = `line ${error.linePos?.[0].line}`;

@@ -1,6 +1,7 @@
 import { readdirSync } from 'node:fs';
 import type { ProjectFiles, Starter } from '../../../shared/adapters/definition/starter.ts';
 import { providerAdapters } from '../../../shared/adapters/registry.ts';
+import { orUndefined } from '../../../shared/errors/or-undefined.ts';
 import { isPlainMap } from '../../../shared/json/json-value.ts';
 import { tryParseObject } from '../../../shared/json/try-parse.ts';
 import { scanProject } from './project-files.ts';
@@ -71,13 +72,7 @@ export function detect(folder: string): Detected {
   };
 }
 
-function namesOf(folder: string): string[] {
-  try {
-    return readdirSync(folder).sort();
-  } catch {
-    return [];
-  }
-}
+const namesOf = (folder: string): string[] => orUndefined(() => readdirSync(folder).sort()) ?? [];
 
 function packagesIn({ dependencies, devDependencies }: Readonly<Record<string, unknown>>): string[] {
   return [dependencies, devDependencies].flatMap((names) => (isPlainMap(names) ? Object.keys(names) : [])).sort();

@@ -112,12 +112,6 @@ function pulumiStacks(files: RepositoryFiles, path: string): FoundStack[] {
   );
   if (stacks.length > 0)
     return stacks.map((stack) => ({ name: `${path}-${stack}`, adapter: 'pulumi', params: { path, stack }, notes }));
-  return [
-    {
-      name: path,
-      adapter: 'pulumi',
-      params: { path, stack: 'fill-in-the-stack' },
-      notes: ['Set `stack` to a name from `pulumi stack ls`.', ...notes],
-    },
-  ];
+  const fillIn = 'Set `stack` to a name from `pulumi stack ls`.';
+  return [{ name: path, adapter: 'pulumi', params: { path, stack: 'fill-in-the-stack' }, notes: [fillIn, ...notes] }];
 }

@@ -1,6 +1,8 @@
-import { type Dirent, existsSync, readdirSync } from 'node:fs';
-import { dirname, join, posix, relative } from 'node:path';
+import { type Dirent, readdirSync } from 'node:fs';
+import { join, posix, relative } from 'node:path';
 import ignore, { type Ignore } from 'ignore';
+import { orUndefined } from '../../../shared/errors/or-undefined.ts';
+import { repositoryRoot } from '../checkout/project-folder.ts';
 import { type ProjectFile, type ProjectScan, readProjectFile, scanProject } from './project-files.ts';
 
 /** The files that `init` scans. Paths are relative to the repository root, like a line's `path`. */
@@ -17,7 +19,7 @@ const generated = new Set(['.git', '.lockkeeper', '.terraform', '.terragrunt-cac
 
 /** Leaves out caches, folders that `.gitignore` names, and other repositories. */
 export function repositoryFiles(cwd: string): RepositoryFiles {
-  const top = topOf(cwd) ?? cwd;
+  const top = repositoryRoot(cwd);
   const start = relative(top, cwd).replaceAll('\\', '/') || '.';
   const folders = new Map<string, string[]>();
   const { read, notes } = scanProject(top);
@@ -42,15 +44,5 @@ export function repositoryFiles(cwd: string): RepositoryFiles {
   return { start, folders, read, notes, readExactly: (path, limit) => readProjectFile(join(top, path), limit) };
 }
 
-function topOf(folder: string): string | undefined {
-  if (existsSync(join(folder, '.git'))) return folder;
-  return dirname(folder) === folder ? undefined : topOf(dirname(folder));
-}
-
-function entriesOf(folder: string): Dirent[] {
-  try {
-    return readdirSync(folder, { withFileTypes: true }).sort((a, b) => (a.name < b.name ? -1 : 1));
-  } catch {
-    return [];
-  }
-}
+const entriesOf = (folder: string): Dirent[] =>
+  orUndefined(() => readdirSync(folder, { withFileTypes: true }).sort((a, b) => (a.name < b.name ? -1 : 1))) ?? [];

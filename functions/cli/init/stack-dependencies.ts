@@ -57,14 +57,8 @@ function stateOf(folder: string, type: string | undefined, body: string): string
     ),
   ];
   if (settings.length === 0 || settings.some(([, , value]) => value === undefined)) return undefined;
-  return JSON.stringify([
-    type,
-    settings
-      .map(
-        ([, name, value = '']) => `${name}=${type === 'local' ? posix.resolve('/repository', folder, value) : value}`,
-      )
-      .sort(),
-  ]);
+  const resolved = (value = ''): string => (type === 'local' ? posix.resolve('/repository', folder, value) : value);
+  return JSON.stringify([type, settings.map(([, name, value]) => `${name}=${resolved(value)}`).sort()]);
 }
 
 function blocksIn(text: string, opening: RegExp): { readonly label: string | undefined; readonly body: string }[] {

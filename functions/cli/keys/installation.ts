@@ -1,5 +1,5 @@
 import { SecretsManagerClient } from '@aws-sdk/client-secrets-manager';
-import { LockkeeperError } from '../../../shared/errors/error.ts';
+import { codedError, type LockkeeperError } from '../../../shared/errors/error.ts';
 import { parseKeySecret } from '../../../shared/secrets/keys.ts';
 import { everyRepository } from '../../../shared/store/repositories/known-repository.ts';
 import { withAwsErrors } from '../backends/remote/aws-problem.ts';
@@ -38,8 +38,8 @@ export function withInstallationKeys<T>(
 
 /** The functions name the secret by its ARN, which a new secret of the same name would not have. */
 const deletedSecret = (name: string): LockkeeperError =>
-  new LockkeeperError({
-    code: 'STACK_INCOMPLETE',
-    message: `The secret ${name} does not exist or has no value.`,
-    hint: 'See "A deleted secret" in docs/guides/keys.md.',
-  });
+  codedError(
+    'STACK_INCOMPLETE',
+    `The secret ${name} does not exist or has no value.`,
+    'See "A deleted secret" in docs/guides/keys.md.',
+  );

@@ -1,4 +1,4 @@
-import { LockkeeperError } from '../../../shared/errors/error.ts';
+import { codedError } from '../../../shared/errors/error.ts';
 import { hasState } from '../backends/local/migration/migrate.ts';
 import { findStateFolder } from '../backends/local/state/state-folder.ts';
 import { createStorage } from '../backends/local/storage.ts';
@@ -15,11 +15,7 @@ export async function withLocalKeys<T>(
 ): Promise<T> {
   const folder = findStateFolder(context.cwd, target.stateDir, target.sim);
   if (folder === undefined || !hasState(folder))
-    throw new LockkeeperError({
-      code: 'NOT_FOUND',
-      message: 'There is no local state, and so there are no keys.',
-      hint: 'The first run creates them.',
-    });
+    throw codedError('NOT_FOUND', 'There is no local state, and so there are no keys.', 'The first run creates them.');
   return createStorage({ ...target, command: 'keys' }, context).read(({ table }) =>
     use({
       table,

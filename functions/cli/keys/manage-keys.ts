@@ -1,5 +1,5 @@
 /** Each change writes one secret at a time. Every state in between is valid, so an interrupted command can be repeated. */
-import { LockkeeperError, usageError } from '../../../shared/errors/error.ts';
+import { codedError, usageError } from '../../../shared/errors/error.ts';
 import { listed } from '../../../shared/text/quoted.ts';
 import { formatKeySecret, newKey } from '../backends/key-secret.ts';
 import type { KeyStore } from './key-store.ts';
@@ -16,7 +16,7 @@ export const describeLoss = ({ use, id, missing }: KeyState): string =>
 export async function surveyIntactKeys(store: KeyStore): Promise<KeySurvey> {
   const survey = await surveyKeys(store);
   const lost = survey.keys.filter(isLost);
-  if (lost.length > 0) throw new LockkeeperError({ code: 'KEY_CHANGED', message: lost.map(describeLoss).join(' ') });
+  if (lost.length > 0) throw codedError('KEY_CHANGED', lost.map(describeLoss).join(' '));
   return survey;
 }
 

@@ -39,20 +39,13 @@ export async function surveyKeys(store: KeyStore): Promise<KeySurvey> {
   const scopes = await listScopes(table, await store.repositories());
   const lines = (await inBatches(scopes, (at) => linesOf(table, at))).flat();
   const keys: KeyState[] = [];
-  for (const use of keyUses)
-    keys.push(
-      stateOf(use, await store.read(use), [
-        ...(recorded ? [recorded[use]] : []),
-        ...lines.flatMap((line) => line[use]),
-      ]),
-    );
+  for (const use of keyUses) {
+    const needed = [...(recorded ? [recorded[use]] : []), ...lines.flatMap((line) => line[use])];
+    keys.push(stateOf(use, await store.read(use), needed));
+  }
   const users = [...lines, ...(await unfinishedRuns(table, scopes))];
-  return {
-    keys,
-    behind: users
-      .filter((user) => keys.some(({ use, previous }) => user[use].some((id) => previous.includes(id))))
-      .map(({ name }) => name),
-  };
+  const isBehind = (user: KeyUser) => keys.some(({ use, previous }) => user[use].some((id) => previous.includes(id)));
+  return { keys, behind: users.filter(isBehind).map(({ name }) => name) };
 }
 
 function stateOf(use: KeyUse, text: string | undefined, needed: readonly string[]): KeyState {
@@ -89,15 +82,10 @@ async function unfinishedRuns(table: Table, scopes: readonly ScopeAddress[]): Pr
   const ids = [...new Set([...active, ...paused.flat()])];
   const users = await inBatches(ids, async (id) => {
     const keys = (await table.get(runSecretsKey(id)))?.['keys'] as KeyIds | undefined;
-    return keys
-      ? [
-          {
-            name: `run ${id.slice(0, 12)}`,
-            fingerprint: keys.fingerprint.slice(0, 1),
-            sealing: keys.sealing.slice(0, 1),
-          },
-        ]
-      : [];
+    if (!keys) return [];
+    return [
+      { name: `run ${id.slice(0, 12)}`, fingerprint: keys.fingerprint.slice(0, 1), sealing: keys.sealing.slice(0, 1) },
+    ];
   });
   return users.flat();
 }

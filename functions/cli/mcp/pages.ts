@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { LockkeeperError } from '../../../shared/errors/error.ts';
+import { codedError } from '../../../shared/errors/error.ts';
 import { isPlainMap } from '../../../shared/json/json-value.ts';
 import type { Envelope } from '../output/envelope.ts';
 import { type Part, shorten } from './shorten.ts';
@@ -43,11 +43,7 @@ export function createPages(): Pages {
         if (part) return { ok: true, command: 'show', ...part, ...readPage(part, cursors) };
       }
       const hint = 'Read the result again. For a plan or an apply, call receipt with its run.';
-      throw new LockkeeperError({
-        code: 'NOT_FOUND',
-        message: `Unknown cursor. The server keeps its last ${keptResults} large results.`,
-        hint,
-      });
+      throw codedError('NOT_FOUND', `Unknown cursor. The server keeps its last ${keptResults} large results.`, hint);
     },
   };
 }

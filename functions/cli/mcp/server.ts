@@ -47,22 +47,17 @@ function createServer(state: ServerState, running: Set<Promise<unknown>>): McpSe
   );
   mcp.server.registerCapabilities({ tools: {} });
   mcp.server.setRequestHandler('tools/list', () => ({ tools: listTools(launch) }));
-  mcp.server.setRequestHandler(
-    'tools/call',
-    ({ params: { name: tool, arguments: args = {} } }, { mcpReq: request }) => {
-      if (!isToolName(tool))
-        throw new ProtocolError(
-          ProtocolErrorCode.InvalidParams,
-          `Unknown tool. The tools are ${listed(Object.keys(tools))}. Other commands need a person.`,
-        );
-      const result = callTool(
-        { tool, args, signal: request.signal, sendProgress: progressSender(request, context) },
-        state,
-      );
-      running.add(result);
-      return result.finally(() => running.delete(result));
-    },
-  );
+  mcp.server.setRequestHandler('tools/call', ({ params }, { mcpReq: request }) => {
+    const { name: tool, arguments: args = {} } = params;
+    if (!isToolName(tool)) {
+      const message = `Unknown tool. The tools are ${listed(Object.keys(tools))}. Other commands need a person.`;
+      throw new ProtocolError(ProtocolErrorCode.InvalidParams, message);
+    }
+    const sendProgress = progressSender(request, context);
+    const result = callTool({ tool, args, signal: request.signal, sendProgress }, state);
+    running.add(result);
+    return result.finally(() => running.delete(result));
+  });
   return mcp;
 }
 

@@ -1,6 +1,7 @@
 import type { LineCommandRequest } from '../../../events/line-command.ts';
 import type { Engine, Read } from '../../../shared/drift/format/record.ts';
 import { usageError } from '../../../shared/errors/error.ts';
+import { definedFields } from '../../../shared/json/defined-fields.ts';
 import type { RunOptions } from '../../../shared/model/run/run-request.ts';
 import type { SetupFlags } from './setup-flags.ts';
 
@@ -85,12 +86,7 @@ export interface Invocation extends SetupFlags {
 export const buildLineCommand = (
   { line = '', until, reason }: Pick<Invocation, 'line' | 'until' | 'reason'>,
   verb: LineVerb,
-): LineCommandRequest => ({
-  verb,
-  line,
-  ...(until === undefined ? {} : { until }),
-  ...(reason === undefined ? {} : { reason }),
-});
+): LineCommandRequest => ({ verb, line, ...definedFields({ until, reason }) });
 
 /** Selects the backend: local state, the simulator, or a deployed installation. */
 export type Target = Pick<Invocation, 'installation' | 'local' | 'sim' | 'stateDir' | 'concurrency'>;
@@ -107,17 +103,11 @@ export type Input<Needed extends keyof Invocation = never, Optional extends keyo
 /** These commands use only the ledger and receipts, so they need no plan file or pushed commit. */
 export const worksFromLedger = (command: RunCommand): boolean => command !== 'plan' && command !== 'apply';
 
+type LedgerOptions = Pick<RunOptions, 'only' | 'orphans' | 'confirmed'>;
+
 /** `prune` and `recover` only preview their changes unless `confirmed` is set. @throws LockkeeperError USAGE */
-export function ledgerOptions({
-  command,
-  line,
-  all,
-  orphans,
-  yes,
-}: Pick<Invocation, 'command' | 'line' | 'all' | 'orphans' | 'yes'>): Pick<
-  RunOptions,
-  'only' | 'orphans' | 'confirmed'
-> {
+export function ledgerOptions(flags: Pick<Invocation, 'command' | 'line' | 'all' | 'orphans' | 'yes'>): LedgerOptions {
+  const { command, line, all, orphans, yes } = flags;
   if (command === 'recover') return yes ? { confirmed: true } : {};
   if (command !== 'prune' && command !== 'forget' && command !== 'move') return {};
   if (line !== undefined && all)
@@ -126,7 +116,7 @@ export function ledgerOptions({
       command === 'prune' ? 'Run `lockkeeper prune <line>` or `lockkeeper prune --all`.' : 'Remove one of the two.',
     );
   if (line !== undefined || all)
-    return { ...(line === undefined ? {} : { only: line }), ...(orphans && { orphans }), confirmed: true };
+    return { ...definedFields({ only: line }), ...(orphans && { orphans }), confirmed: true };
   if (command === 'prune') return {};
   throw usageError(`Name the line to ${command}, or pass --all.`, 'Run `lockkeeper show` to list the lines.');
 }
@@ -137,20 +127,9 @@ export function moveTarget({ line, to, as }: Pick<Invocation, 'line' | 'to' | 'a
     throw usageError('--as renames one line and cannot be combined with --all.', 'Name the line, or remove --as.');
   if (to === '' || as === '')
     throw usageError(`${to === '' ? '--to' : '--as'} is empty.`, 'Run `lockkeeper move --help`.');
-  return { ...(to === undefined ? {} : { to }), ...(as === undefined ? {} : { as }) };
+  return definedFields({ to, as });
 }
 
-export type DriftInput = Input<
-  never,
-  | 'member'
-  | 'read'
-  | 'resource'
-  | 'components'
-  | 'show'
-  | 'json'
-  | 'text'
-  | 'stream'
-  | 'output'
-  | 'failOnDrift'
-  | 'format'
->;
+type DriftReadFlag = 'member' | 'read' | 'resource' | 'components' | 'show';
+type DriftOutputFlag = 'json' | 'text' | 'stream' | 'output' | 'failOnDrift' | 'format';
+export type DriftInput = Input<never, DriftReadFlag | DriftOutputFlag>;

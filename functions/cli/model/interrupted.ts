@@ -20,12 +20,8 @@ export function throwIfInterrupted(signal: AbortSignal): void {
 }
 
 export function interruptedProblem({ run, hint }: Interrupted): Problem {
-  const message =
-    run !== undefined
-      ? `Stopped waiting for run ${run}.`
-      : hint === undefined
-        ? 'Stopped before a run was started.'
-        : 'Stopped waiting.';
+  const withoutRun = hint === undefined ? 'Stopped before a run was started.' : 'Stopped waiting.';
+  const message = run === undefined ? withoutRun : `Stopped waiting for run ${run}.`;
   const cancelHint = run === undefined ? '' : ` To abandon it, run \`lockkeeper cancel ${run.slice(0, 12)}\`.`;
   return {
     code: 'INTERRUPTED',

@@ -37,14 +37,11 @@ export const toListedApproval = ({ digest, expiresAt, run }: PendingApproval, fr
 });
 
 /** An undo, forget or move is stored as a prune, but is shown to users under its own name. */
-export const runKindOf = ({ kind, request }: Pick<Run, 'kind' | 'request'>): string =>
-  request.options.forget
-    ? 'forget'
-    : request.options.moveTo
-      ? 'move'
-      : request.options.undo === undefined
-        ? (kind ?? request.intent)
-        : 'undo';
+export function runKindOf({ kind, request: { intent, options } }: Pick<Run, 'kind' | 'request'>): string {
+  if (options.forget) return 'forget';
+  if (options.moveTo) return 'move';
+  return options.undo === undefined ? (kind ?? intent) : 'undo';
+}
 
 function approvalsOf({ approval, settings }: Run): Pick<ListedApproval, 'approvals' | 'approved'> {
   const { partial, request } = approval;
@@ -87,14 +84,6 @@ export function approvalSections(
 ): string[] {
   const rows = (title: string, listed: readonly ListedApproval[]) =>
     listed.length === 0 ? [] : [title, ...listed.flatMap((one) => approvalRows(one, screen, flags)), ''];
-  return [
-    ...rows(
-      'Waiting for approval:',
-      requests.filter(({ approved }) => !approved),
-    ),
-    ...rows(
-      'Approved:',
-      requests.filter(({ approved }) => approved),
-    ),
-  ];
+  const { waiting = [], approved = [] } = Object.groupBy(requests, (one) => (one.approved ? 'approved' : 'waiting'));
+  return [...rows('Waiting for approval:', waiting), ...rows('Approved:', approved)];
 }

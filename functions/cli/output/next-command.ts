@@ -42,26 +42,11 @@ export const afterFreezeText = ({ installation }: HintFlags): string =>
 /** The report's scope wins over the flags, because the user may be on another branch. A typed `--plan` wins, because it may name a plan that left the policy. */
 function contextOf(given: HintFlags, report?: RunReport): CommandContext {
   const { sim, local, stateDir, installation, env, pr, branch, plan, run, line, digest } = given;
-  const typed = {
-    sim,
-    local,
-    stateDir,
-    installation,
-    environment: env,
-    pullRequest: pr,
-    branch,
-    plan,
-    run,
-    line,
-    digest,
-  };
+  const state = { sim, local, stateDir, installation };
+  const typed = { ...state, environment: env, pullRequest: pr, branch, plan, run, line, digest };
   if (!report) return typed;
-  const isPlanTyped =
-    plan !== undefined &&
-    plan !== defaultPlanPath &&
-    run === undefined &&
-    digest === undefined &&
-    given.command !== 'runs';
+  const namesRun = run !== undefined || digest !== undefined || given.command === 'runs';
+  const isPlanTyped = plan !== undefined && plan !== defaultPlanPath && !namesRun;
   return { ...typed, line: undefined, ...contextOfReport(report), ...(isPlanTyped && { plan }) };
 }
 

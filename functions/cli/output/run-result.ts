@@ -53,21 +53,10 @@ export const withTimeout = (result: CommandResult, problem: Problem): CommandRes
 });
 
 function documentOf(report: RunReport, facts: PlanFacts | undefined): CommandResult['document'] {
-  const { drift, warnings } = report;
-  const todo = report.lines.flatMap(({ id, manual }) => (manual ? [{ line: id, ...manual }] : []));
-  const manual = todo.length > 0 ? { manual: todo } : {};
-  return report.kind === 'plan'
-    ? {
-        environment: report.environment,
-        scope: report.scope,
-        run: report.run,
-        ...facts,
-        lines: report.lines,
-        drift,
-        warnings,
-        ...manual,
-      }
-    : { receipt: report, drift, warnings, ...manual };
+  const { environment, scope, run, lines, drift, warnings } = report;
+  const todo = lines.flatMap(({ id, manual }) => (manual ? [{ line: id, ...manual }] : []));
+  const subject = report.kind === 'plan' ? { environment, scope, run, ...facts, lines } : { receipt: report };
+  return { ...subject, drift, warnings, ...(todo.length > 0 && { manual: todo }) };
 }
 
 /** Local runs receive no webhooks, so the user must resume them. */

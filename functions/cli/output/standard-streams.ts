@@ -1,6 +1,8 @@
 import { fstatSync, writeFileSync } from 'node:fs';
 import { diskFault } from '../../../shared/errors/disk-fault.ts';
 import type { Problem } from '../../../shared/errors/error.ts';
+import { orUndefined } from '../../../shared/errors/or-undefined.ts';
+import type { Invocation } from '../model/input.ts';
 import type { OutputStream } from './console.ts';
 
 /** stdout or stderr. After a failed write it drops all further text, so that the command goes on and its exit code stays true. */
@@ -52,13 +54,7 @@ export function guardStream(stream: NodeJS.WriteStream & { readonly fd: number }
   };
 }
 
-function isFile(descriptor: number): boolean {
-  try {
-    return fstatSync(descriptor).isFile();
-  } catch {
-    return false;
-  }
-}
+const isFile = (descriptor: number): boolean => orUndefined(() => fstatSync(descriptor).isFile()) ?? false;
 
 /** Their output is all that these commands produce. */
 const reportingCommands: ReadonlySet<string> = new Set(
@@ -66,10 +62,5 @@ const reportingCommands: ReadonlySet<string> = new Set(
 );
 
 /** Whether a command has failed if its output is lost. For one that changes something, the exit code is that of the change. */
-export const needsOutput = ({
-  command,
-  dryRun,
-}: {
-  readonly command: string;
-  readonly dryRun?: boolean | undefined;
-}): boolean => dryRun === true || reportingCommands.has(command);
+export const needsOutput = ({ command, dryRun }: Pick<Invocation, 'command' | 'dryRun'>): boolean =>
+  dryRun === true || reportingCommands.has(command);

@@ -1,4 +1,4 @@
-import { LockkeeperError } from '../../../shared/errors/error.ts';
+import { codedError } from '../../../shared/errors/error.ts';
 import { comparePlans } from '../../../shared/model/approval/compare-plans.ts';
 import { isWrite } from '../../../shared/model/approval/effect.ts';
 import { effectsDigest } from '../../../shared/model/approval/plan-document.ts';
@@ -69,11 +69,11 @@ function diffsOf(
     planned.map(async ({ id: line }) => {
       const diff = await readEncrypted(store, await readPlanDiff(store.table, digest, line));
       if (diff) return { line, diff: diff.toString('utf8') };
-      throw new LockkeeperError({
-        code: 'NOT_FOUND',
-        message: `Plan ${shortDigest(digest)} has no complete diff for line ${line}: it is older than 90 days, or was made by an earlier version.`,
-        hint: `Plan again to get one, or read the summary with \`lockkeeper show ${shortDigest(digest)}\`.`,
-      });
+      throw codedError(
+        'NOT_FOUND',
+        `Plan ${shortDigest(digest)} has no complete diff for line ${line}: it is older than 90 days, or was made by an earlier version.`,
+        `Plan again to get one, or read the summary with \`lockkeeper show ${shortDigest(digest)}\`.`,
+      );
     }),
   );
 }
@@ -107,13 +107,10 @@ async function describeClosedRequests(
       const [run, decisions] = await Promise.all([readRun(table, id), readDecisions(table, { digest, run: id, q })]);
       const verdicts = decisions.map(({ verdict, person }) => `${verbs[verdict]} by ${plain(person.name)}`);
       const isLast = run?.approval.request?.q === q;
-      const state =
-        run === undefined
-          ? []
-          : isLast
-            ? [`its run is ${run.outcome ?? phaseLabels[run.phase]}`]
-            : ['its run requested approval again'];
-      return [`${id}#${q}`, [verdicts.join(', ') || 'closed', ...state].join('; ')];
+      const summary = verdicts.join(', ') || 'closed';
+      if (run === undefined) return [`${id}#${q}`, summary];
+      const state = isLast ? `is ${run.outcome ?? phaseLabels[run.phase]}` : 'requested approval again';
+      return [`${id}#${q}`, `${summary}; its run ${state}`];
     }),
   );
   return new Map(entries);

@@ -1,4 +1,4 @@
-import { LockkeeperError, usageError } from '../../../shared/errors/error.ts';
+import { codedError, usageError } from '../../../shared/errors/error.ts';
 import { findRun } from '../../../shared/store/runs/find-run.ts';
 import { readRunLine } from '../../../shared/store/runs/run-store.ts';
 import type { CommandResult } from '../model/result.ts';
@@ -22,11 +22,11 @@ export async function toolOutput({ store, repository, run: wanted, other: line }
   );
   if (text === '' && diff === undefined) {
     const id = run.id.slice(0, 12);
-    throw new LockkeeperError({
-      code: 'NOT_FOUND',
-      message: found ? `Run ${id} has no tool output for line ${line}.` : `Run ${id} has no line ${line}.`,
-      hint: `Tool output is kept for 90 days, and only for lines that run a tool such as Terraform. See what the run did with \`lockkeeper log ${id}\`.`,
-    });
+    throw codedError(
+      'NOT_FOUND',
+      found ? `Run ${id} has no tool output for line ${line}.` : `Run ${id} has no line ${line}.`,
+      `Tool output is kept for 90 days, and only for lines that run a tool such as Terraform. See what the run did with \`lockkeeper log ${id}\`.`,
+    );
   }
   return {
     exit: 0,

@@ -2,7 +2,7 @@ import type { Problem } from '../../../shared/errors/error.ts';
 import type { RunReport } from '../../../shared/model/run/report.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
 import { runScope } from '../../../shared/model/run/run-scope.ts';
-import { isLive, readLease } from '../../../shared/store/lease/lease.ts';
+import { isLive, type Lease, readLease } from '../../../shared/store/lease/lease.ts';
 import { isoTime } from '../../../shared/time/timestamps.ts';
 import type { Invocation } from '../model/input.ts';
 import type { RecoverableSession, Store } from '../model/session.ts';
@@ -47,20 +47,12 @@ export async function planFacts(store: Store, run: Run): Promise<PlanFacts | und
   const { request, plan } = run;
   const { protects = [] } = run.settings;
   if (request.intent !== 'plan' || plan.hash === undefined) return undefined;
-  return {
-    planHash: plan.hash,
-    requiresApproval: protects.length > 0,
-    protects,
-    lock: await lockOf(store, runScope(run)),
-  };
+  const lock = lockOf(await readLease(store, runScope(run)), store.clock.now());
+  return { planHash: plan.hash, requiresApproval: protects.length > 0, protects, lock };
 }
 
-async function lockOf(store: Store, scope: string): Promise<PlanFacts['lock']> {
-  const lease = await readLease(store, scope);
-  if (!lease || !isLive(lease, store.clock.now())) return null;
-  return {
-    holder: lease.holder,
-    acquiredAt: isoTime(lease.grantedAt),
-    expiresAt: isoTime(lease.expiresAt),
-  };
+/** A scope's lease as commands show it, or null unless it is live. */
+export function lockOf(lease: Lease | undefined, now: number): PlanFacts['lock'] {
+  if (!lease || !isLive(lease, now)) return null;
+  return { holder: lease.holder, acquiredAt: isoTime(lease.grantedAt), expiresAt: isoTime(lease.expiresAt) };
 }

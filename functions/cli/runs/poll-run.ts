@@ -1,6 +1,6 @@
 import { setTimeout } from 'node:timers/promises';
 import { isPlanLine } from '../../../shared/engine/redeploy/line-results.ts';
-import { LockkeeperError } from '../../../shared/errors/error.ts';
+import { codedError, type LockkeeperError } from '../../../shared/errors/error.ts';
 import { isCancelled, type Run, type RunWithRequest } from '../../../shared/model/run/run.ts';
 import { parseRun } from '../../../shared/model/run/run-codec.ts';
 import { isRemoval } from '../../../shared/model/run/run-kind.ts';
@@ -78,14 +78,10 @@ export async function pollRun(
     throwIfInterrupted(signal);
     const session = sessions.current();
     const run = await readRun(session.store.table, id);
-    if (!run) throw new LockkeeperError({ code: 'NOT_FOUND', message: `Run ${id} no longer exists.` });
+    if (!run) throw codedError('NOT_FOUND', `Run ${id} no longer exists.`);
     if (await canStopPolling(session.store, run, decidedRequest)) return run;
-    if (
-      leaseSeconds !== undefined &&
-      run.timers.leaseRetryAt !== undefined &&
-      run.phase === 'preparing' &&
-      Date.now() - began > leaseSeconds * 1000
-    )
+    const waitsForLease = run.timers.leaseRetryAt !== undefined && run.phase === 'preparing';
+    if (waitsForLease && leaseSeconds !== undefined && Date.now() - began > leaseSeconds * 1000)
       throw leaseTimeoutError(run, leaseSeconds);
     if (Date.now() - woken > wakeEveryMs && isAbandoned(session, run)) {
       woken = Date.now();
@@ -116,11 +112,11 @@ async function remainsAwaiting(store: Store, run: RunWithRequest): Promise<boole
 
 function leaseTimeoutError({ id }: Run, seconds: number): LockkeeperError {
   const message = `Timed out after ${seconds} s: run ${id.slice(0, 12)} is still waiting for another run to release the lease.`;
-  return new LockkeeperError({
-    code: 'WAIT_TIMEOUT',
+  return codedError(
+    'WAIT_TIMEOUT',
     message,
-    hint: `The run stays queued. Check on it with \`lockkeeper log ${id.slice(0, 12)}\`.`,
-  });
+    `The run stays queued. Check on it with \`lockkeeper log ${id.slice(0, 12)}\`.`,
+  );
 }
 
 /** Like `pollRun`, for the command's own run: an interruption reports the run's id. */

@@ -1,4 +1,4 @@
-import { LockkeeperError } from '../../../shared/errors/error.ts';
+import { codedError, LockkeeperError } from '../../../shared/errors/error.ts';
 import { phaseLabels } from '../../../shared/model/phase/phase.ts';
 import type { RunReport } from '../../../shared/model/run/report.ts';
 import { reportOfJson } from '../../../shared/model/run/report-codec.ts';
@@ -15,11 +15,7 @@ export async function loadRunReport(
 ): Promise<RunReport> {
   const { objects } = store;
   const stored = run.progress.report === undefined ? undefined : await objects.get(run.progress.report);
-  if (!stored)
-    throw new LockkeeperError({
-      code: 'NOT_FOUND',
-      message: `Run ${run.id} has no report: it is ${phaseLabels[run.phase]}.`,
-    });
+  if (!stored) throw codedError('NOT_FOUND', `Run ${run.id} has no report: it is ${phaseLabels[run.phase]}.`);
   const report = parseReport(stored.body, run.id);
   if (!run.approval.request || report.status !== 'awaiting') return report;
   // Read the freeze directly, because the run's copy lags when a freeze starts or ends.
@@ -39,14 +35,11 @@ function parseReport(body: string, run: string): RunReport {
     throw new LockkeeperError({ code: 'RECEIPT_CORRUPT', message: `The report of run ${run} is not JSON.` }, { cause });
   }
   if (typeof report?.format !== 'number' || !Array.isArray(report.lines))
-    throw new LockkeeperError({
-      code: 'RECEIPT_CORRUPT',
-      message: `The report of run ${run} is missing required fields.`,
-    });
+    throw codedError('RECEIPT_CORRUPT', `The report of run ${run} is missing required fields.`);
   if (report.format !== 1)
-    throw new LockkeeperError({
-      code: 'RECEIPT_VERSION',
-      message: `The report of run ${run} has format ${String(report.format)}; this version reads 1.`,
-    });
+    throw codedError(
+      'RECEIPT_VERSION',
+      `The report of run ${run} has format ${String(report.format)}; this version reads 1.`,
+    );
   return validateStoredReport(report as RunReport, `The report of run ${run}`);
 }

@@ -5,7 +5,8 @@ import {
   paginateListSecrets,
   type SecretsManagerClient,
 } from '@aws-sdk/client-secrets-manager';
-import { LockkeeperError, usageError } from '../../../shared/errors/error.ts';
+import { allPages } from '../../../shared/async/all-pages.ts';
+import { codedError, usageError } from '../../../shared/errors/error.ts';
 import { exceptionName } from '../../../shared/platform/aws/aws-errors.ts';
 import { minSecretLength } from '../../../shared/redact/forms.ts';
 import type { Redactor } from '../../../shared/redact/redactor.ts';
@@ -38,11 +39,7 @@ export function createSecretStore(client: SecretsManagerClient, prefix: string, 
     if (exceptionName(error) === expected) return undefined;
     if (exceptionName(error) !== 'InvalidRequestException') throw error;
     const hint = `If it is scheduled for deletion, run \`aws secretsmanager restore-secret --secret-id ${prefix}/${name}\`.`;
-    throw new LockkeeperError({
-      code: 'STACK_INCOMPLETE',
-      message: `The secret ${prefix}/${name} cannot be used: ${error.message}`,
-      hint,
-    });
+    throw codedError('STACK_INCOMPLETE', `The secret ${prefix}/${name} cannot be used: ${error.message}`, hint);
   };
   return {
     names: async () => (await secretNames(client, `${prefix}/`)).map((name) => name.slice(prefix.length + 1)),
@@ -72,12 +69,7 @@ export function warnIfUnmaskable({ reporter }: Pick<Context, 'reporter'>, name: 
 }
 
 export async function secretNames(client: SecretsManagerClient, prefix: string): Promise<string[]> {
-  const names: string[] = [];
-  for await (const { SecretList = [] } of paginateListSecrets(
-    { client },
-    { Filters: [{ Key: 'name', Values: [prefix] }] },
-  )) {
-    names.push(...SecretList.flatMap(({ Name }) => (Name?.startsWith(prefix) ? [Name] : [])));
-  }
-  return names;
+  const pages = await allPages(paginateListSecrets({ client }, { Filters: [{ Key: 'name', Values: [prefix] }] }));
+  const secrets = pages.flatMap(({ SecretList = [] }) => SecretList);
+  return secrets.flatMap(({ Name }) => (Name?.startsWith(prefix) ? [Name] : []));
 }

@@ -1,3 +1,4 @@
+import { orUndefined } from '../../../shared/errors/or-undefined.ts';
 import { slackSecretOf } from '../../../shared/platform/slack/secret.ts';
 import type { Probes } from '../doctor/probes.ts';
 import { confirm } from '../output/prompt.ts';
@@ -40,11 +41,8 @@ export async function connectSlack(
     'Signing Secret, under Basic Information',
   );
   const value = JSON.stringify({ botToken, signingSecret });
-  try {
-    slackSecretOf('slack', value);
-  } catch {
+  if (!orUndefined(() => slackSecretOf('slack', value)))
     throw setupFailed('The Slack token or signing secret is too short. Neither was stored.');
-  }
   const team = await probes.slackTeam(botToken);
   await store.update('slack', value);
   reporter.note(

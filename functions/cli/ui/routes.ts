@@ -54,14 +54,7 @@ export function createRoutes(source: UiSource): Routes {
     drift: (query) => read((view) => scanView(view, required(query, 'run'))),
     'drift-file': () => requireFile(source).read(),
     scopes: () => read(listScopes),
-    receipts: (query) =>
-      read((view) =>
-        receiptsView(view, {
-          plan: required(query, 'plan'),
-          environment: required(query, 'environment'),
-          scope: required(query, 'scope'),
-        }),
-      ),
+    receipts: (query) => read((view) => receiptsView(view, placeIn(query))),
   };
   const actions: Handlers<Actions> = {
     approve: (query) => decide(source, 'approve', required(query, 'digest')),
@@ -86,6 +79,12 @@ function withHintFlags(handler: Handler<unknown>, flags: HintFlags): Handler<unk
     }
   };
 }
+
+const placeIn = (query: URLSearchParams) => ({
+  plan: required(query, 'plan'),
+  environment: required(query, 'environment'),
+  scope: required(query, 'scope'),
+});
 
 function required(query: URLSearchParams, name: string): string {
   const value = query.get(name);

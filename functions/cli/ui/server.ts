@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { createServer, type IncomingMessage, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
-import { LockkeeperError, problemOf, usageError } from '../../../shared/errors/error.ts';
+import { codedError, LockkeeperError, problemOf, usageError } from '../../../shared/errors/error.ts';
 import { formatSize, maxBytes } from '../../../shared/input/limits.ts';
 import { exemptFields } from '../../../shared/redact/exempt-fields.ts';
 import type { Redactor } from '../../../shared/redact/redactor.ts';
@@ -65,12 +65,7 @@ export async function startUiServer(options: ServerOptions): Promise<UiServer> {
     if (asset) return asset;
     if (!hasToken(request, token)) return refusal(401, 'The access token is missing, or belongs to an earlier launch.');
     const route = options.routes.get(`${request.method} ${url.pathname}`);
-    if (!route)
-      throw new LockkeeperError({
-        code: 'NOT_FOUND',
-        message: 'The console has no such route.',
-        hint: 'Reload the page.',
-      });
+    if (!route) throw codedError('NOT_FOUND', 'The console has no such route.', 'Reload the page.');
     return maskedJson(200, await route(url.searchParams, await readBody(request)), options.redactor);
   }
 

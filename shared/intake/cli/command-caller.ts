@@ -1,5 +1,5 @@
 import type { CommandRecord } from '../../../events/command-record.ts';
-import { LockkeeperError } from '../../errors/error.ts';
+import { codedError } from '../../errors/error.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import { loginForPrincipal } from '../../policy/policy.ts';
 import { unmappedPrincipalError } from '../../policy/unmapped-principal.ts';
@@ -19,18 +19,14 @@ export async function resolveCommandRepository(
   const repository = await ports.codeHost.repository({ ...requested, defaultBranch: '' });
   const fullName = `${requested.owner}/${requested.name}`;
   if (!repository)
-    throw new LockkeeperError({
-      code: 'NOT_FOUND',
-      message: `Repository ${fullName} was not found on GitHub.`,
-      hint: 'Check the remote with `git remote -v`. If the repository was deleted, an administrator can remove its resources: see `lockkeeper retire --help`.',
-    });
+    throw codedError(
+      'NOT_FOUND',
+      `Repository ${fullName} was not found on GitHub.`,
+      'Check the remote with `git remote -v`. If the repository was deleted, an administrator can remove its resources: see `lockkeeper retire --help`.',
+    );
   if (!(await isServed(ports, repository))) {
     const hint = `Add it to the parameter \`Repositories\` and deploy again. If it took the name of a renamed repository, add its id, ${repository.id}.`;
-    throw new LockkeeperError({
-      code: 'POLICY_DENIED',
-      message: `Repository ${fullName} is not on this installation’s allow-list.`,
-      hint,
-    });
+    throw codedError('POLICY_DENIED', `Repository ${fullName} is not on this installation’s allow-list.`, hint);
   }
   await recordRepository(ports, repository);
   return repository;

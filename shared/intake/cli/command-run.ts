@@ -1,5 +1,6 @@
 import type { CommandRecord } from '../../../events/command-record.ts';
-import { LockkeeperError, usageError } from '../../errors/error.ts';
+import { codedError, usageError } from '../../errors/error.ts';
+import { definedFields } from '../../json/defined-fields.ts';
 import type { Policy, PolicyPlan } from '../../model/config/policy.ts';
 import type { RunKind } from '../../model/run/run-kind.ts';
 import type { PlanSource } from '../../model/run/run-request.ts';
@@ -44,17 +45,13 @@ export async function buildCommandRun(
   });
   const plan =
     known ?? (await requireFormerPlan(ports, policy, { repository: repository.id, environment, scope }, command.path));
-  const { only, confirmed, recreate } = command;
-  const selection = {
-    ...(only === undefined ? {} : { only }),
-    ...(confirmed ? { confirmed } : {}),
-    ...(recreate ? { recreate } : {}),
-  };
-  const busy = command.intent === 'recover' ? 'fail' : 'wait';
+  const { only, confirmed, recreate, reconcile } = command;
   const options = {
-    busy,
-    ...(command.reconcile ? { reconcile: true } : {}),
-    ...selection,
+    busy: command.intent === 'recover' ? 'fail' : 'wait',
+    ...(reconcile && { reconcile }),
+    ...definedFields({ only }),
+    ...(confirmed && { confirmed }),
+    ...(recreate && { recreate }),
     ...handoverOptions(policy, given.intent, given),
   } as const;
   return {
@@ -65,7 +62,7 @@ export async function buildCommandRun(
     commit,
     ...target,
     options,
-    ...(person.name === undefined ? {} : { triggeredBy: person.name }),
+    ...definedFields({ triggeredBy: person.name }),
   };
 }
 
@@ -84,11 +81,7 @@ export function requirePlanAt({ plans }: Policy, path: string): PolicyPlan {
   const plan = planWithPath(plans, path);
   if (plan) return plan;
   const message = `lockkeeper.yaml on the default branch has no plan at ${quoted(path)}. It lists ${listed(plans.map((one) => one.path))}.`;
-  throw new LockkeeperError({
-    code: 'PLAN_MISSING',
-    message,
-    hint: 'Select a listed plan with --plan, or add the file to `plans`.',
-  });
+  throw codedError('PLAN_MISSING', message, 'Select a listed plan with --plan, or add the file to `plans`.');
 }
 
 /** These run kinds use only the ledger and receipts, so they work after the branch is deleted. */
@@ -117,17 +110,13 @@ async function onPullRequest(
   const pull = await ports.codeHost.pullRequest(repository, number);
   const label = `pull request #${number}`;
   if (!pull)
-    throw new LockkeeperError({
-      code: 'NOT_FOUND',
-      message: `There is no ${label} in ${repository.owner}/${repository.name}.`,
-      hint: 'Check --pr.',
-    });
+    throw codedError('NOT_FOUND', `There is no ${label} in ${repository.owner}/${repository.name}.`, 'Check --pr.');
   if (pull.head.fork)
-    throw new LockkeeperError({
-      code: 'POLICY_DENIED',
-      message: `Cannot run ${label}: pull requests from forks cannot read secrets or apply changes.`,
-      hint: 'Push the branch to the repository itself.',
-    });
+    throw codedError(
+      'POLICY_DENIED',
+      `Cannot run ${label}: pull requests from forks cannot read secrets or apply changes.`,
+      'Push the branch to the repository itself.',
+    );
   const { branch } = pull.head;
   if (needsNoCommit.has(intent)) return { intent, branch, pullRequest: number };
   if (intent === 'apply' && !pull.open) {
@@ -148,5 +137,5 @@ async function assertPushed(
   if (tip === commit) return;
   if (tip !== undefined && (await ports.codeHost.ancestry(repository, commit, tip)) === 'behind') return;
   const message = `Commit ${commit.slice(0, 7)} is not on ${where} of ${repository.owner}/${repository.name}.`;
-  throw new LockkeeperError({ code: 'COMMIT_NOT_PUSHED', message });
+  throw codedError('COMMIT_NOT_PUSHED', message);
 }

@@ -1,5 +1,6 @@
 import type { CommandRecord } from '../../../events/command-record.ts';
-import { LockkeeperError } from '../../errors/error.ts';
+import { codedError } from '../../errors/error.ts';
+import { definedFields } from '../../json/defined-fields.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import { loginForPrincipal } from '../../policy/policy.ts';
 import type { Repository } from '../../ports/code-host.ts';
@@ -19,20 +20,14 @@ export async function startCommandScan(
 ): Promise<string> {
   const plan = requirePlanAt(policy, path);
   const commit = await ports.codeHost.defaultTip(repository);
-  if (commit === undefined)
-    throw new LockkeeperError({ code: 'NOT_FOUND', message: `Branch ${repository.defaultBranch} was not found.` });
+  if (commit === undefined) throw codedError('NOT_FOUND', `Branch ${repository.defaultBranch} was not found.`);
   // Scans are read-only, so the caller does not have to be mapped to a user.
   const name = loginForPrincipal(policy, person.principal);
-  return startScan(ports, {
-    repository,
-    plan: { name: plan.name, path: plan.path },
-    environment,
-    commit,
-    scan: {
-      by: 'person',
-      slot: id,
-      ...(only === undefined ? {} : { lines: [only] }),
-      ...(name === undefined ? {} : { person: name }),
-    },
-  });
+  const scan = {
+    by: 'person',
+    slot: id,
+    ...(only === undefined ? {} : { lines: [only] }),
+    ...definedFields({ person: name }),
+  } as const;
+  return startScan(ports, { repository, plan: { name: plan.name, path: plan.path }, environment, commit, scan });
 }

@@ -3,7 +3,7 @@ import type { LineCommandRequest } from '../../../events/line-command.ts';
 import { type RetireCommand, retireCommand } from '../../../events/retire-command.ts';
 import { authorizeActor, authorizeRemoval } from '../../approvals/authorize.ts';
 import { setFreeze } from '../../approvals/set-freeze.ts';
-import { LockkeeperError, type Problem, problemOf } from '../../errors/error.ts';
+import { codedError, LockkeeperError, type Problem, problemOf } from '../../errors/error.ts';
 import { affectedEnvironments, cancelRun } from '../../lifecycle/control/cancel.ts';
 import { retryRun } from '../../lifecycle/control/retry.ts';
 import type { Policy } from '../../model/config/policy.ts';
@@ -86,7 +86,7 @@ async function start(ports: Ports, recorded: CommandRecord): Promise<string | un
   }
   const target = await readRun(ports.table, command.again ?? '');
   if (target?.repository.id !== repository.id)
-    throw new LockkeeperError({ code: 'NOT_FOUND', message: `Run ${command.again} was not found in this repository.` });
+    throw codedError('NOT_FOUND', `Run ${command.again} was not found in this repository.`);
   const by = actorOf(command.person);
   if (intent === 'cancel') {
     await authorizeActor(ports, by, { repository, policy, environments: affectedEnvironments(target) });
@@ -125,16 +125,8 @@ async function changeFreeze(
 ): Promise<undefined> {
   const by = actorOf(person);
   await authorizeActor(ports, by, { repository, policy, environments: [environment] });
-  await setFreeze(
-    ports,
-    { policy, repository, environment },
-    freeze ? { ...freeze, reason: ports.redactor.mask(freeze.reason) } : 'thaw',
-    {
-      by,
-      start: id,
-      at: receivedAt,
-    },
-  );
+  const change = freeze ? { ...freeze, reason: ports.redactor.mask(freeze.reason) } : 'thaw';
+  await setFreeze(ports, { policy, repository, environment }, change, { by, start: id, at: receivedAt });
   ports.log.info(freeze ? 'environment frozen' : 'environment unfrozen', {
     environment,
     repository: repository.id,

@@ -1,5 +1,5 @@
 import type { RetireCommand } from '../../../events/retire-command.ts';
-import { LockkeeperError, usageError } from '../../errors/error.ts';
+import { codedError, LockkeeperError, usageError } from '../../errors/error.ts';
 import { environmentsOf } from '../../model/run/run-scope.ts';
 import { scopeOwner } from '../../plan/scope.ts';
 import type { Repository } from '../../ports/code-host.ts';
@@ -51,11 +51,11 @@ async function findGoneRepository(ports: Ports, typed: string): Promise<Reposito
       ? [...new Map(matching.map((one) => [one.id, one])).values()]
       : await fromReceipts(ports, typed);
   if (candidates.length === 0)
-    throw new LockkeeperError({
-      code: 'NOT_FOUND',
-      message: `The installation knows no repository ${typed}.`,
-      hint: 'Pass its last owner/name, or its numeric id.',
-    });
+    throw codedError(
+      'NOT_FOUND',
+      `The installation knows no repository ${typed}.`,
+      'Pass its last owner/name, or its numeric id.',
+    );
   const found = await Promise.all(candidates.map((one) => findOnCodeHost(ports, one)));
   const gone = candidates.filter((_, at) => !found[at]);
   if (gone.length === 0) throw new LockkeeperError(stillReachable(found[0] as Repository));

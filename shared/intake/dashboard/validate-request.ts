@@ -60,14 +60,8 @@ export async function validateDashboardRequest(
   const refused = await authorizeRequester(ports, policy, { ...run, protects }, login);
   // mutation-point: dashboard.authorize
   if (refused) return refused;
-  const asking =
-    open &&
-    isAwaitingApproval(open) &&
-    request.box === 'apply' &&
-    (await awaitsApprovalFor(ports, open, request.digest))
-      ? { asking: open }
-      : {};
-  return { run, ...asking };
+  const isAsking = open && isAwaitingApproval(open) && request.box === 'apply';
+  return isAsking && (await awaitsApprovalFor(ports, open, request.digest)) ? { run, asking: open } : { run };
 }
 
 function staleCheckboxProblem({ box, digest, run }: RowRequest, row: Row | undefined): Problem | undefined {

@@ -1,6 +1,7 @@
 import type { CheckButton } from '../../../events/check-button.ts';
 import type { InboundEventOf } from '../../../events/inbound-event.ts';
-import { type Problem, problemOf } from '../../errors/error.ts';
+import type { Problem } from '../../errors/error.ts';
+import { definedFields } from '../../json/defined-fields.ts';
 import type { Decision } from '../../model/approval/decision.ts';
 import { hasEnded } from '../../model/phase/phase.ts';
 import { contextOfRun } from '../../model/run/complete-commands.ts';
@@ -21,7 +22,7 @@ import { readCurrentReport } from '../../store/runs/reports.ts';
 import { readRun } from '../../store/runs/run-store.ts';
 import { optionsForLineCommand, recordLineCommand } from '../requests/record-line-command.ts';
 import { recordGitHubDecision } from '../requests/submit-decision.ts';
-import { isTransientProblem } from '../requests/transient.ts';
+import { attempt } from './comment-request.ts';
 
 export type CheckButtonEvent = InboundEventOf<'check_run'> & {
   readonly check: { readonly pressed: CheckButton; readonly id: number };
@@ -45,21 +46,14 @@ export async function handleCheckButton(ports: Ports, event: CheckButtonEvent, r
   const commandText = pressed.verb === 'reconcile' ? pressed.verb : `${pressed.verb} ${pressed.digest}`;
   // Reload the run, because the decision may have advanced it.
   const current = (await readRun(ports.table, run.id)) ?? run;
-  await publishNote(
-    ports,
-    current,
-    refusedCommandText(
-      {
-        author: event.sender.login,
-        asked: commandText,
-        problem: maskProblem(ports, problem),
-        installation: ports.installation,
-        about: contextOfRun(current),
-      },
-      run.pullRequest !== undefined,
-    ),
-    event.check.id,
-  );
+  const refused = {
+    author: event.sender.login,
+    asked: commandText,
+    problem: maskProblem(ports, problem),
+    installation: ports.installation,
+    about: contextOfRun(current),
+  };
+  await publishNote(ports, current, refusedCommandText(refused, run.pullRequest !== undefined), event.check.id);
 }
 
 /** A button is valid only for the approval request it was shown with, and only while that request is pending. */
@@ -110,21 +104,12 @@ async function reconcile(ports: Ports, event: CheckButtonEvent, run: Run): Promi
       message: 'Nothing to reconcile: no line in this run was blocked by a change made outside Lockkeeper.',
       hint: 'Re-run the check.',
     };
-  try {
+  const by = { name: event.sender.login, through: 'github' } as const;
+  const problem = await attempt(async () => {
     for (const line of lines)
-      await recordLineCommand(
-        ports,
-        run,
-        { verb: 'reconcile', line },
-        { name: event.sender.login, through: 'github' },
-        start,
-        event.receivedAt,
-      );
-  } catch (error) {
-    const problem = problemOf(error);
-    if (isTransientProblem(problem)) throw error;
-    return problem;
-  }
+      await recordLineCommand(ports, run, { verb: 'reconcile', line }, by, start, event.receivedAt);
+  });
+  if (problem) return problem;
   const { request, repository, plan, environment, scope, commit, branch, pullRequest } = run;
   const fixed = {
     intent: request.intent,
@@ -137,11 +122,6 @@ async function reconcile(ports: Ports, event: CheckButtonEvent, run: Run): Promi
     triggeredBy: event.sender.login,
   };
   const options = { ...optionsForLineCommand({ busy: 'wait' }, { verb: 'reconcile', line: '' }), reconcile: lines };
-  await createRun(ports, start, {
-    ...fixed,
-    options,
-    retryOf: run.id,
-    ...(pullRequest === undefined ? {} : { pullRequest }),
-  });
+  await createRun(ports, start, { ...fixed, options, retryOf: run.id, ...definedFields({ pullRequest }) });
   return undefined;
 }

@@ -1,6 +1,6 @@
 import type { InboundEventOf } from '../../../events/inbound-event.ts';
 import { whyIgnored } from '../../approvals/evaluate-request.ts';
-import { type Problem, problemOf } from '../../errors/error.ts';
+import type { Problem } from '../../errors/error.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import { maskUrlPasswords } from '../../redact/url-passwords.ts';
 import { formatUtc } from '../../render/text/labels.ts';
@@ -9,7 +9,7 @@ import { listRequestsForPlan } from '../../store/approvals/approval-request.ts';
 import { findPendingApproval, findPreviousDecision, type PendingApproval } from '../../store/approvals/find-request.ts';
 import { isoTime } from '../../time/timestamps.ts';
 import { recordGitHubDecision } from '../requests/submit-decision.ts';
-import { isTransientProblem } from '../requests/transient.ts';
+import { unlessTransient } from '../requests/transient.ts';
 import { type CommentRequest, refusal } from './comment-request.ts';
 
 type CommentEvent = InboundEventOf<'issue_comment'>;
@@ -80,8 +80,7 @@ async function findPendingRequest(
     const request = await findPendingApproval(ports, repository.id, digest);
     return (await checkPullRequest(ports, event, request, repository)) ?? request;
   } catch (error) {
-    const problem = problemOf(error);
-    if (isTransientProblem(problem)) throw error;
+    const problem = unlessTransient(error);
     const before =
       problem.code === 'QUESTION_UNKNOWN'
         ? await findPreviousDecision(ports, repository.id, digest, { person: personOf(event) })

@@ -37,14 +37,10 @@ export async function handleHandoverComment(
   const by = { name: event.sender.login, through: 'github' } as const;
   const runs = await buildRuns(ports, { repository, policy, pull, by: by.name }, command);
   await refuseNamesInText(ports, request, runs, command.line);
-  for (const run of runs)
-    await authorizeRemoval(
-      ports,
-      by,
-      run,
-      policy,
-      selectForRemoval({ request: run }, await readLedger(ports.table, runScope(run))),
-    );
+  for (const run of runs) {
+    const ledger = await readLedger(ports.table, runScope(run));
+    await authorizeRemoval(ports, by, run, policy, selectForRemoval({ request: run }, ledger));
+  }
   for (const run of runs) await createRun(ports, startOf(request, run), run);
 }
 

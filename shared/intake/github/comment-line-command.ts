@@ -1,7 +1,6 @@
 import type { LineCommandRequest } from '../../../events/line-command.ts';
 import { type Problem, usageError } from '../../errors/error.ts';
 import { runScope } from '../../model/run/run-scope.ts';
-import { startedText } from '../../render/github/comment-reply.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { createRun, type NewRun } from '../../store/runs/create-run.ts';
@@ -14,6 +13,7 @@ import {
   findTarget,
   ownScopes,
   refuseNamesInText,
+  replyOf,
   selectScopes,
   startOf,
 } from './comment-scopes.ts';
@@ -48,19 +48,11 @@ export async function handleLineComment(
   const serious = refusals.filter(({ problem }) => problem.code !== 'USAGE');
   const shown = serious.length > 0 || started.length > 0 ? serious : refusals.slice(0, 1);
   const texts = shown.map(({ run, problem }) => {
-    const about = {
-      environment: run.environment,
-      pullRequest: run.pullRequest,
-      branch: run.branch,
-      plan: run.plan.path,
-      line: command.line,
-    };
+    const { environment, pullRequest, branch } = run;
+    const about = { environment, pullRequest, branch, plan: run.plan.path, line: command.line };
     return refusal(ports, request, problem, about, started.length + shown.length > 1 ? run : undefined);
   });
-  return (
-    [...(tip !== undefined && started.length > 0 ? [startedText(request.event, started)] : []), ...texts].join('\n') ||
-    undefined
-  );
+  return replyOf(request, target, started, texts);
 }
 
 /** A recreated resource or a confirmed step cannot be taken back, so on a merged pull request one comment must not reach several environments. */

@@ -3,7 +3,6 @@ import { authorizeRemoval } from '../../approvals/authorize.ts';
 import { usageError } from '../../errors/error.ts';
 import type { RunOptions } from '../../model/run/run-request.ts';
 import { runScope } from '../../model/run/run-scope.ts';
-import { startedText } from '../../render/github/comment-reply.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
 import { loadPolicy } from '../../store/repositories/load-policy.ts';
@@ -17,6 +16,7 @@ import {
   findTarget,
   ownScopes,
   refuseNamesInText,
+  replyOf,
   selectScopes,
   startOf,
 } from './comment-scopes.ts';
@@ -62,8 +62,5 @@ export async function handlePruneComment(
     if (problem) refusals.push(refusal(ports, request, problem, {}, prunes.length > 1 ? run : undefined));
     else started.push({ id: await createRun(ports, startOf(request, run), run), run });
   }
-  return (
-    [...(tip !== undefined && started.length > 0 ? [startedText(event, started)] : []), ...refusals].join('\n') ||
-    undefined
-  );
+  return replyOf(request, target, started, refusals);
 }

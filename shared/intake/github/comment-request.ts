@@ -1,13 +1,13 @@
 /** What the handlers of comment commands share. Each returns the text of its reply, if it needs one, or throws the reason for a refusal. */
 import type { InboundEventOf } from '../../../events/inbound-event.ts';
-import { type Problem, problemOf } from '../../errors/error.ts';
+import type { Problem } from '../../errors/error.ts';
 import type { CommandContext } from '../../model/run/complete-commands.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import { commandName } from '../../render/github/comment-reply.ts';
 import { refusedCommandText } from '../../render/github/refused-command.ts';
 import { maskProblem } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
-import { isTransientProblem } from '../requests/transient.ts';
+import { unlessTransient } from '../requests/transient.ts';
 import type { VerifiedComment } from '../requests/verify-comment.ts';
 
 /** A comment command that GitHub has confirmed. */
@@ -24,9 +24,7 @@ export async function attempt(action: () => Promise<unknown>): Promise<Problem |
   try {
     return void (await action());
   } catch (error) {
-    const problem = problemOf(error);
-    if (isTransientProblem(problem)) throw error;
-    return problem;
+    return unlessTransient(error);
   }
 }
 

@@ -2,10 +2,9 @@ import { usageError } from '../../errors/error.ts';
 import { retryRun } from '../../lifecycle/control/retry.ts';
 import { hasEnded, isWaitingForEvent, phaseLabels } from '../../model/phase/phase.ts';
 import type { Run } from '../../model/run/run.ts';
-import { startedText } from '../../render/github/comment-reply.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import type { CommentRequest } from './comment-request.ts';
-import { closedError, findTarget, runsOf, selectScopes, startOf } from './comment-scopes.ts';
+import { closedError, findTarget, replyOf, runsOf, selectScopes, startOf } from './comment-scopes.ts';
 import { newestPerScope } from './rerun.ts';
 
 /**
@@ -32,7 +31,7 @@ export async function handleRetryComment(ports: Ports, request: CommentRequest):
   const started = [];
   for (const run of chosen)
     started.push({ id: await retryRun(ports, { ...run, repository }, startOf(request, run), event.sender.login), run });
-  return tip === undefined ? undefined : startedText(event, started);
+  return replyOf(request, target, started);
 }
 
 const hasFailed = (run: Run): boolean => hasEnded(run) && run.outcome !== 'complete';

@@ -1,7 +1,7 @@
 import type { InboundEventOf } from '../../../events/inbound-event.ts';
 import { authorizeActor } from '../../approvals/authorize.ts';
 import { givenBefore, withdrawDecisionByDigest } from '../../approvals/withdraw-decision.ts';
-import { LockkeeperError } from '../../errors/error.ts';
+import { codedError } from '../../errors/error.ts';
 import { affectedEnvironments, cancelRun } from '../../lifecycle/control/cancel.ts';
 import { retryRun } from '../../lifecycle/control/retry.ts';
 import { followsBranch } from '../../model/run/run.ts';
@@ -61,5 +61,5 @@ async function actOnRun(
     }));
   if ((await cancelRun(ports, run, { name: sender.login })) === 'stopped') return;
   const message = `Run ${run.id.slice(0, 12)} was not cancelled because it is already finishing. It will start no more changes.`;
-  throw new LockkeeperError({ code: 'RUN_OVER', message });
+  throw codedError('RUN_OVER', message);
 }

@@ -7,6 +7,7 @@ import { runScope } from '../../model/run/run-scope.ts';
 import { planFileAt } from '../../plan/plan-path.ts';
 import { runsFor } from '../../policy/policy.ts';
 import type { PullRequest } from '../../ports/code-host.ts';
+import { startedText } from '../../render/github/comment-reply.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
 import { loadPolicy } from '../../store/repositories/load-policy.ts';
@@ -45,6 +46,19 @@ export const closedError = (): Error =>
     'This pull request is closed and was not merged into the default branch.',
     'Reopen it, or post the command on a merged pull request.',
   );
+
+/** Runs of the default branch do not report on this pull request, so the reply names them before the refusals. */
+export function replyOf(
+  { event }: CommentRequest,
+  { tip }: CommentTarget,
+  started: StartedRuns,
+  refusals: string[] = [],
+): string | undefined {
+  const announced = tip !== undefined && started.length > 0 ? [startedText(event, started)] : [];
+  return [...announced, ...refusals].join('\n') || undefined;
+}
+
+type StartedRuns = Parameters<typeof startedText>[1];
 
 /** The idempotency key of the run that a comment starts in a scope. */
 export const startOf = ({ event }: CommentRequest, { scope }: Pick<Run, 'scope'>): string => `${event.id}#${scope}`;
@@ -92,11 +106,8 @@ export async function defaultBranchScopes(
 ): Promise<NewRun[]> {
   const { defaultBranch } = repository;
   const runs: NewRun[] = [];
-  for (const each of runsFor(await loadPolicy(ports, repository), {
-    kind: 'push',
-    branch: defaultBranch,
-    defaultBranch,
-  }))
+  const policy = await loadPolicy(ports, repository);
+  for (const each of runsFor(policy, { kind: 'push', branch: defaultBranch, defaultBranch }))
     if (await planFileAt(ports.codeHost, repository, each.path, tip))
       runs.push(buildDefaultBranchRun(triggerOf(event), repository, each, tip));
   return runs;

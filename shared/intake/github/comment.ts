@@ -57,12 +57,10 @@ async function execute(ports: Ports, request: CommentRequest): Promise<string | 
   const { answered, runCommand, handover, prune, lineCommand } = comment;
   const unclear =
     answered?.digest === noDigest ? ({ why: 'argument', verb: answered.verdict } as const) : comment.unclear;
-  if (unclear)
-    return unclearText(
-      sender.login,
-      unclear,
-      unclear.why === 'argument' ? await listChoices(ports, request, unclear.verb) : undefined,
-    );
+  if (unclear) {
+    const choices = unclear.why === 'argument' ? await listChoices(ports, request, unclear.verb) : undefined;
+    return unclearText(sender.login, unclear, choices);
+  }
   if (answered) return handleDecisionComment(ports, request, answered);
   if (runCommand) return handleRunComment(ports, request, runCommand);
   if (!request.canPush) return refusal(ports, request, noWriteAccess(sender.login));
@@ -83,12 +81,10 @@ async function isApprover(ports: Ports, repository: Repository, name: string): P
     if (problemOf(error).code !== 'POLICY_INVALID') throw error;
   });
   if (!policy) return false;
-  for (const environment of Object.keys(policy.environments).filter((one) => isProtected(policy, one)))
-    if (
-      !(await attempt(() =>
-        authorizeActor(ports, { name, through: 'github' }, { repository, policy, environments: [environment] }),
-      ))
-    )
-      return true;
+  const by = { name, through: 'github' } as const;
+  for (const environment of Object.keys(policy.environments).filter((one) => isProtected(policy, one))) {
+    const refused = await attempt(() => authorizeActor(ports, by, { repository, policy, environments: [environment] }));
+    if (!refused) return true;
+  }
   return false;
 }

@@ -1,5 +1,4 @@
 import type { InboundEventOf } from '../../../events/inbound-event.ts';
-import { problemOf } from '../../errors/error.ts';
 import { readPlanLines } from '../../lifecycle/prepare/load-plan.ts';
 import { planFileAt } from '../../plan/plan-path.ts';
 import { mergeRuns } from '../../policy/after-merge.ts';
@@ -14,12 +13,12 @@ import {
   renderValidInQueue,
 } from '../../render/github/merge-group.ts';
 import { renderInvalidPolicy } from '../../render/github/policy-check.ts';
-import { postCheck } from '../../reporting/publish/outbox-check.ts';
+import { completedCheck, postCheck } from '../../reporting/publish/outbox-check.ts';
 import { maskProblem } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import type { NewRun } from '../../store/runs/create-run.ts';
 import { findPolicy } from '../requests/policy.ts';
-import { isTransientProblem } from '../requests/transient.ts';
+import { unlessTransient } from '../requests/transient.ts';
 import { buildDefaultBranchRun, type RunTrigger } from '../requests/trigger.ts';
 import { buildPullRequestRun, targetsDefaultBranch } from './pull-request.ts';
 import { showNothingToDo } from './skipped-checks.ts';
@@ -50,15 +49,13 @@ export async function checkMergeGroup(
   const { policy = policyOf(), broken } = await findPolicy(ports, repository);
   const report = async (name: string, run: NewRun): Promise<void> => {
     const check = broken ? renderInvalidPolicy(maskProblem(ports, broken)) : await validate(ports, run);
-    await postCheck(ports, repository, { ...check, name, commit, externalId: branch, status: 'completed' });
+    await postCheck(ports, repository, completedCheck({ ...check, name }, commit, branch));
   };
   const previews = runsFor(policy, { kind: 'pull_request' });
   if (previews.length === 0) await showNothingToDo(ports, repository, policy, commit);
+  const at = { number, commit, branch: pull.head.branch };
   for (const each of previews)
-    await report(
-      checkName(each.plan, each.environment),
-      buildPullRequestRun(trigger, repository, { number, commit, branch: pull.head.branch }, each),
-    );
+    await report(checkName(each.plan, each.environment), buildPullRequestRun(trigger, repository, at, each));
   if (!targetsDefaultBranch(repository, pull)) return;
   for (const each of mergeRuns(policy, repository.defaultBranch))
     await report(afterMergeName(each.plan, each.environment), buildDefaultBranchRun(trigger, repository, each, commit));
@@ -74,8 +71,6 @@ async function validate(
     await readPlanLines(ports, run);
     return renderValidInQueue(path);
   } catch (error) {
-    const problem = problemOf(error);
-    if (isTransientProblem(problem)) throw error;
-    return renderInvalidInQueue(path, maskProblem(ports, problem));
+    return renderInvalidInQueue(path, maskProblem(ports, unlessTransient(error)));
   }
 }

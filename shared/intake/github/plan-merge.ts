@@ -10,7 +10,7 @@ import { authorizeLines } from '../../policy/authorize-lines.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import { type DeferredLine, renderPlannedLater } from '../../render/github/after-merge.ts';
 import type { OutboxPorts } from '../../reporting/publish/outbox.ts';
-import { postCheck } from '../../reporting/publish/outbox-check.ts';
+import { completedCheck, postCheck } from '../../reporting/publish/outbox-check.ts';
 import { isStack } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { createRun, type NewRun } from '../../store/runs/create-run.ts';
@@ -54,12 +54,8 @@ async function showPlannedLater(
   const lines = await linesIfAny(ports, run);
   if (lines.length === 0) return;
   const variables = (line: ActiveLine) => credentialVariables(ports, [line]);
-  const denied = new Map(
-    authorizeLines(policy, environment, lines, variables, (line) => isStack(ports, line)).map((problem) => [
-      lineOfProblem(problem),
-      problem.message,
-    ]),
-  );
+  const denials = authorizeLines(policy, environment, lines, variables, (line) => isStack(ports, line));
+  const denied = new Map(denials.map((problem) => [lineOfProblem(problem), problem.message]));
   const later = lines.map((line): DeferredLine => {
     const refused = denied.get(line.id);
     const why =
@@ -69,7 +65,7 @@ async function showPlannedLater(
     return { id: ports.redactor.mask(line.id), why: ports.redactor.mask(why), refused: refused !== undefined };
   });
   const check = renderPlannedLater(plan.name, environment, commit, later);
-  await postCheck(ports, repository, { ...check, commit, externalId: externalId(commit), status: 'completed' });
+  await postCheck(ports, repository, completedCheck(check, commit, externalId(commit)));
 }
 
 /** Returns no lines for a missing or invalid plan file. The pull request's own check reports the error. */

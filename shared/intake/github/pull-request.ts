@@ -43,13 +43,8 @@ export async function handlePullRequest(
   const scope = scopeOf(repository, at);
   // The sweep's event is outdated if the pull request has changed again.
   if (isRecovered(event) && (pull?.head.sha !== headSha || pull.open === (event.action === 'closed'))) return;
-  if (event.action === 'closed')
-    return handleState(
-      ports,
-      event,
-      { repository, scope, state: closedState },
-      async (trigger) => void (await startCleanupRuns(ports, trigger, repository, at)),
-    );
+  const cleanUp = async (trigger: RunTrigger) => void (await startCleanupRuns(ports, trigger, repository, at));
+  if (event.action === 'closed') return handleState(ports, event, { repository, scope, state: closedState }, cleanUp);
   if (!pull)
     return ports.log.warn('pull request not found on GitHub', {
       intake: event.id,
@@ -109,20 +104,13 @@ export async function startPullRequestRuns(
     if (isCurrentHead) await showExcludedBot(ports, repository, policy, pull);
     return policy;
   }
+  const at = { number: pull.number, commit, branch: pull.head.branch };
   for (const each of runs) {
-    const run = buildPullRequestRun(
-      trigger,
-      repository,
-      { number: pull.number, commit, branch: pull.head.branch },
-      each,
-    );
+    const run = buildPullRequestRun(trigger, repository, at, each);
     if (await trigger.exists?.(run)) continue;
+    const leaseFirst = isCurrentHead && mayLeaseFirst(ports, policy, each);
     if (await planFileAt(ports.codeHost, repository, each.path, commit))
-      await createRun(
-        ports,
-        trigger.start,
-        isCurrentHead && mayLeaseFirst(ports, policy, each) ? { ...run, leaseFirst: true } : run,
-      );
+      await createRun(ports, trigger.start, leaseFirst ? { ...run, leaseFirst } : run);
     else if (isCurrentHead) await showStillManaged(ports, run, policy);
   }
   if (isCurrentHead && targetsDefaultBranch(repository, pull))
@@ -148,12 +136,8 @@ async function startCleanupRuns(
   at: PullRequestCommit,
 ): Promise<void> {
   const policy = (await policyIfAny(ports, repository)) ?? policyOf();
-  for (const address of await listScopeAddresses(
-    ports,
-    repository,
-    scopeOf(repository, at),
-    runsFor(policy, { kind: 'pull_request' }),
-  )) {
+  const named = runsFor(policy, { kind: 'pull_request' });
+  for (const address of await listScopeAddresses(ports, repository, scopeOf(repository, at), named)) {
     const { plan, environment } = address;
     if (!(await readHead(ports.table, scopeKey(address)))) continue;
     const { path } = await planOfScope(ports, policy.plans, address);

@@ -4,10 +4,10 @@ import { mergeRuns } from '../../policy/after-merge.ts';
 import { policyOf, runsFor } from '../../policy/policy.ts';
 import type { PullRequest, Repository } from '../../ports/code-host.ts';
 import { afterMergeName } from '../../render/github/after-merge.ts';
-import { checkName, renderStillManaged } from '../../render/github/check.ts';
+import { type Check, checkName, renderStillManaged } from '../../render/github/check.ts';
 import { renderExcludedBot, renderFork, renderNothingToDo } from '../../render/github/neutral-checks.ts';
 import type { OutboxPorts } from '../../reporting/publish/outbox.ts';
-import { postCheck } from '../../reporting/publish/outbox-check.ts';
+import { completedCheck, postCheck } from '../../reporting/publish/outbox-check.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
 import type { NewRun } from '../../store/runs/create-run.ts';
 import { policyIfAny } from '../requests/policy.ts';
@@ -15,6 +15,8 @@ import { policyIfAny } from '../requests/policy.ts';
 /** External id of the checks published for a commit that starts no run. */
 const externalId = (commit: string): string => `still-managed-${commit}`;
 export const isStillManagedCheck = (id: string, commit: string): boolean => id === externalId(commit);
+const show = (ports: OutboxPorts, repository: Repository, commit: string, check: Check): Promise<void> =>
+  postCheck(ports, repository, completedCheck(check, commit, externalId(commit)));
 
 /**
  * For a commit without a plan file, publishes a check listing the resources still managed. Skipped if there are none, unless the policy sets
@@ -36,12 +38,7 @@ export async function showStillManaged(ports: OutboxPorts, run: NewRun, policy: 
     lines: managed,
   };
   const at = { pullRequest, branch: run.branch, installation: ports.installation };
-  await postCheck(ports, repository, {
-    ...renderStillManaged({ ...shown, at }),
-    commit,
-    externalId: externalId(commit),
-    status: 'completed',
-  });
+  await show(ports, repository, commit, renderStillManaged({ ...shown, at }));
 }
 
 /** With `checks: always`, publishes a check even though the event targets no environment. */
@@ -51,27 +48,14 @@ export async function showNothingToDo(
   policy: Policy,
   commit: string,
 ): Promise<void> {
-  if (policy.checks !== 'always') return;
-  await postCheck(ports, repository, {
-    ...renderNothingToDo(),
-    commit,
-    externalId: externalId(commit),
-    status: 'completed',
-  });
+  if (policy.checks === 'always') await show(ports, repository, commit, renderNothingToDo());
 }
 
 /** Publishes each expected check with a note that pull requests from forks are skipped. */
 export async function showFork(ports: OutboxPorts, repository: Repository, commit: string): Promise<void> {
   const policy = (await policyIfAny(ports, repository)) ?? policyOf();
-  for (const { plan, environment } of runsFor(policy, { kind: 'pull_request' })) {
-    const check = {
-      ...renderFork(plan, environment),
-      commit,
-      externalId: externalId(commit),
-      status: 'completed' as const,
-    };
-    await postCheck(ports, repository, check);
-  }
+  for (const { plan, environment } of runsFor(policy, { kind: 'pull_request' }))
+    await show(ports, repository, commit, renderFork(plan, environment));
 }
 
 /** Reports every check of an excluded bot's pull request as neutral, so that a required check does not block it. */
@@ -85,11 +69,5 @@ export async function showExcludedBot(
     ...runsFor(policy, { kind: 'pull_request' }).map(({ plan, environment }) => checkName(plan, environment)),
     ...mergeRuns(policy, repository.defaultBranch).map(({ plan, environment }) => afterMergeName(plan, environment)),
   ];
-  for (const name of names)
-    await postCheck(ports, repository, {
-      ...renderExcludedBot(name),
-      commit,
-      externalId: externalId(commit),
-      status: 'completed',
-    });
+  for (const name of names) await show(ports, repository, commit, renderExcludedBot(name));
 }

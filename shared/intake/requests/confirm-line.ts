@@ -1,5 +1,5 @@
 import { authorizeActor } from '../../approvals/authorize.ts';
-import { LockkeeperError, usageError } from '../../errors/error.ts';
+import { type LockkeeperError, usageError } from '../../errors/error.ts';
 import { resumeById } from '../../lifecycle/control/resume.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
 import { hasEnded } from '../../model/phase/phase.ts';
@@ -68,14 +68,12 @@ const notManual = (
   { adapter, op }: { readonly adapter: string; readonly op: string },
   on?: string,
 ): LockkeeperError =>
-  new LockkeeperError({
-    code: 'USAGE',
-    message: `Line ${line} is not a manual step: it uses ${adapter}.${op}.`,
-    hint:
-      on === undefined
-        ? 'Only `manual.step` lines can be confirmed.'
-        : `It is waiting for line ${on}. Run \`lockkeeper confirm ${on}\`.`,
-  });
+  usageError(
+    `Line ${line} is not a manual step: it uses ${adapter}.${op}.`,
+    on === undefined
+      ? 'Only `manual.step` lines can be confirmed.'
+      : `It is waiting for line ${on}. Run \`lockkeeper confirm ${on}\`.`,
+  );
 
 /**
  * Records the confirmation, notes it on the scope head, then resumes the run. In this order, a run that is about to pause still sees it (P5).

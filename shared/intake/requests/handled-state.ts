@@ -17,14 +17,9 @@ export const isRecovered = ({ deliveryId }: InboundEvent): boolean => deliveryId
 /** Changes when a policy would give pull requests other runs or checks. `policy` is undefined if it is invalid. */
 export function pullRequestRules(policy: Policy | undefined, { defaultBranch }: Repository): string {
   if (!policy) return 'invalid';
-  return sha256(
-    JSON.stringify([
-      runsFor(policy, { kind: 'pull_request' }),
-      mergeRuns(policy, defaultBranch),
-      policy.excludeBots,
-      policy.checks,
-    ]),
-  ).slice(0, 16);
+  const previews = runsFor(policy, { kind: 'pull_request' });
+  const rules = [previews, mergeRuns(policy, defaultBranch), policy.excludeBots, policy.checks];
+  return sha256(JSON.stringify(rules)).slice(0, 16);
 }
 
 /**
@@ -45,14 +40,9 @@ export async function handleState(
       ? await recentRuns(ports.table, repository.id)
       : undefined;
   const trigger = triggerOf(event);
-  const policy = await start(
-    runs
-      ? {
-          ...trigger,
-          exists: async (run) => (state === closedState ? hasDestroy(runs, run) : hasRun(ports.table, runs, run)),
-        }
-      : trigger,
-  );
+  const exists: RunTrigger['exists'] =
+    runs && (async (run) => (state === closedState ? hasDestroy(runs, run) : hasRun(ports.table, runs, run)));
+  const policy = await start(exists ? { ...trigger, exists } : trigger);
   const handled = { state, rules: pullRequestRules(policy, repository), recovered: runs !== undefined };
   await updateHandledRef(ports, repository.id, scope, handled, recovered ? ['noticed'] : ['noticed', 'compared']);
 }

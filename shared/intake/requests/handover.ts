@@ -1,5 +1,5 @@
 import type { CommandRecord } from '../../../events/command-record.ts';
-import { LockkeeperError } from '../../errors/error.ts';
+import { codedError } from '../../errors/error.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import type { RunOptions } from '../../model/run/run-request.ts';
 import { listed, quoted } from '../../text/quoted.ts';
@@ -14,9 +14,9 @@ export function handoverOptions(
   if (verb !== 'move') return verb === 'forget' ? { forget: true, ...(orphans && { orphans }) } : {};
   const plan = listedPlan(plans, to);
   if (plan) return { moveTo: { plan, ...(as === undefined ? {} : { line: as }) } };
-  throw new LockkeeperError({
-    code: 'PLAN_MISSING',
-    message: `lockkeeper.yaml on the default branch has no plan ${quoted(to)}. It lists ${listed(plans.map(({ name }) => name))}.`,
-    hint: 'Pass a listed plan to --to, or add the file to `plans` first.',
-  });
+  throw codedError(
+    'PLAN_MISSING',
+    `lockkeeper.yaml on the default branch has no plan ${quoted(to)}. It lists ${listed(plans.map(({ name }) => name))}.`,
+    'Pass a listed plan to --to, or add the file to `plans` first.',
+  );
 }

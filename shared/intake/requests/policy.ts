@@ -3,7 +3,7 @@ import type { Policy } from '../../model/config/policy.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import { renderInvalidPolicy, renderValidPolicy } from '../../render/github/policy-check.ts';
 import type { OutboxPorts } from '../../reporting/publish/outbox.ts';
-import { postCheck } from '../../reporting/publish/outbox-check.ts';
+import { completedCheck, postCheck } from '../../reporting/publish/outbox-check.ts';
 import { maskProblem } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { loadPolicy } from '../../store/repositories/load-policy.ts';
@@ -56,15 +56,10 @@ export async function showBrokenPolicy(
 ): Promise<void> {
   ports.log.warn('no run started: the policy is invalid', { repository: repository.id, commit, code: broken.code });
   const check = renderInvalidPolicy(maskProblem(ports, broken));
-  await postCheck(ports, repository, { ...check, commit, externalId: externalId(commit), status: 'completed' });
+  await postCheck(ports, repository, completedCheck(check, commit, externalId(commit)));
 }
 
 /** Updates the invalid-policy check when it is re-run after the policy was fixed. */
 export async function showFixedPolicy(ports: OutboxPorts, repository: Repository, commit: string): Promise<void> {
-  await postCheck(ports, repository, {
-    ...renderValidPolicy(),
-    commit,
-    externalId: externalId(commit),
-    status: 'completed',
-  });
+  await postCheck(ports, repository, completedCheck(renderValidPolicy(), commit, externalId(commit)));
 }

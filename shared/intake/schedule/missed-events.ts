@@ -46,16 +46,11 @@ async function compareRepositories(
   let recorded = 0;
   for (let start = 0; start < left.length; start += maxRepositoriesPerRead) {
     if (start > 0 && ports.clock.now() > until) {
-      await ports.queues.control({
-        ...controlHeader.missedEvents,
-        after: left[start - 1]?.repository.id as string,
-      });
+      await ports.queues.control({ ...controlHeader.missedEvents, after: left[start - 1]?.repository.id as string });
       break;
     }
-    for (const batch of Map.groupBy(
-      left.slice(start, start + maxRepositoriesPerRead),
-      ({ repository }) => repository.owner,
-    ).values())
+    const slice = left.slice(start, start + maxRepositoriesPerRead);
+    for (const batch of Map.groupBy(slice, ({ repository }) => repository.owner).values())
       recorded +=
         (await attempt(ports, 'branches and pull requests', () => compareBatch(ports, inventory, batch))) ?? 0;
   }

@@ -83,14 +83,9 @@ export async function plansReleasedIn(
   policy: Policy,
   environment: string,
 ): Promise<Policy['plans']> {
-  const has = await Promise.all(
-    policy.plans.map(async ({ name, events }) => {
-      if (events.push.includes(environment)) return true;
-      return (
-        (await readHead(table, scopeKey({ repository: repository.id, plan: name, environment, scope: mainScope }))) !==
-        undefined
-      );
-    }),
-  );
+  const isReleased = async ({ name: plan, events }: Policy['plans'][number]): Promise<boolean> =>
+    events.push.includes(environment) ||
+    (await readHead(table, scopeKey({ repository: repository.id, plan, environment, scope: mainScope }))) !== undefined;
+  const has = await Promise.all(policy.plans.map(isReleased));
   return policy.plans.filter((_, at) => has[at]);
 }

@@ -17,7 +17,7 @@ import { queueStep } from '../../store/runs/phase.ts';
 import { readRun } from '../../store/runs/run-store.ts';
 import { deliveryKey } from '../../table/keys.ts';
 import { submitChannelDecision } from '../requests/submit-decision.ts';
-import { isTransientProblem } from '../requests/transient.ts';
+import { unlessTransient } from '../requests/transient.ts';
 import { closeClick } from './close-click.ts';
 
 /**
@@ -106,12 +106,9 @@ async function orProblem<T extends object>(read: () => Promise<T>): Promise<T | 
   try {
     return await read();
   } catch (error) {
-    const problem = problemOf(error);
-    if (isTransientProblem(problem)) throw error;
-    return {
-      ...problem,
-      message: `Plans cannot be approved or rejected until lockkeeper.yaml is fixed. ${problem.message}`,
-    };
+    const problem = unlessTransient(error);
+    const message = `Plans cannot be approved or rejected until lockkeeper.yaml is fixed. ${problem.message}`;
+    return { ...problem, message };
   }
 }
 

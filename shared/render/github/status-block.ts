@@ -1,5 +1,6 @@
 import { codes } from '../../errors/codes.ts';
 import { codec } from '../../json/codec.ts';
+import { definedFields } from '../../json/defined-fields.ts';
 import type { LineReport, PlanStale, ReportedDecision, RunReport } from '../../model/run/report.ts';
 import { reportFields } from '../../model/run/report-codec.ts';
 import { asciiJson, jsonBlock } from '../text/escape.ts';
@@ -151,8 +152,7 @@ function stateOf({ id, status, problem, waitingFor, waitingOn }: LineReport, hin
     id,
     status,
     ...(problem ? { code: problem.code } : {}),
-    ...(waitingFor === undefined ? {} : { waitingFor }),
-    ...(waitingOn === undefined ? {} : { waitingOn }),
+    ...definedFields({ waitingFor, waitingOn }),
     ...(problem && hints ? { hint: problem.hint ?? codes[problem.code].hint } : {}),
   };
 }

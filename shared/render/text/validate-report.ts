@@ -2,7 +2,7 @@
 
 import { z } from 'zod';
 import { codes } from '../../errors/codes.ts';
-import { LockkeeperError } from '../../errors/error.ts';
+import { codedError } from '../../errors/error.ts';
 import type { RunReport, RunStatus } from '../../model/run/report.ts';
 import { reportCodec } from '../../model/run/report-codec.ts';
 import type { RunKind } from '../../model/run/run-kind.ts';
@@ -165,8 +165,5 @@ export function validateStoredReport<R extends RunReport>(stored: R, what: strin
   const read = report.safeParse(reportCodec.encode(stored));
   if (read.success) return stored;
   const at = read.error.issues[0]?.path.join('.') ?? '';
-  throw new LockkeeperError({
-    code: 'RECEIPT_CORRUPT',
-    message: `${what} is corrupt${at === '' ? '' : ` at ${at}`} and cannot be shown.`,
-  });
+  throw codedError('RECEIPT_CORRUPT', `${what} is corrupt${at === '' ? '' : ` at ${at}`} and cannot be shown.`);
 }

@@ -1,3 +1,4 @@
+import { definedFields } from '../../json/defined-fields.ts';
 import { isWrite } from '../../model/approval/effect.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { KnownResource } from '../../model/scan/scanned-line.ts';
@@ -185,7 +186,7 @@ const driftedToo = ({
   drifted,
   firstSeen,
 }: Pick<KnownResource, 'drifted' | 'firstSeen'>): Pick<PendingChange, 'drifted' | 'firstSeen'> =>
-  drifted ? { drifted: kindOf(drifted), ...(firstSeen === undefined ? {} : { firstSeen }) } : {};
+  drifted ? { drifted: kindOf(drifted), ...definedFields({ firstSeen }) } : {};
 
 const isPendingAndDrifted = ({ drifted, pending }: KnownResource): boolean => drifted !== undefined && pending === true;
 
@@ -222,9 +223,7 @@ function driftedOf(
     label,
     kind: kindOf(drifted as NonNullable<KnownResource['drifted']>),
     fields,
-    ...(firstSeen === undefined ? {} : { firstSeen }),
-    ...(cleanAt === undefined ? {} : { lastClean: cleanAt }),
-    ...(lastRun === undefined ? {} : { lastRun }),
+    ...definedFields({ firstSeen, lastClean: cleanAt, lastRun }),
   };
 }
 

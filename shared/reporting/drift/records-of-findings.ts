@@ -6,6 +6,7 @@ import { isSensitivePath } from '../../drift/format/sensitive-key.ts';
 import { detailsOf } from '../../errors/details.ts';
 import type { Problem } from '../../errors/error.ts';
 import { defaultToolOf, stackTools } from '../../iac/stack-tools.ts';
+import { definedFields } from '../../json/defined-fields.ts';
 import type { DriftItem } from '../../model/ledger/drift.ts';
 import type { KnownResource, LineScanStatus, ScannedResource } from '../../model/scan/scanned-line.ts';
 import type { Findings, LineFinding } from '../../store/scans/findings.ts';
@@ -43,13 +44,7 @@ function stackRecords(line: LineFinding, observedAt: string): DriftRecord[] {
   const { drift } = defaultToolOf(adapter) ?? stackTools.terraform;
   const { engine = drift.engine, read = drift.scanRead, version, records = [] } = stack?.toolScan ?? {};
   const graph = drift.hasRoot ? { ...anyGraph, root: member } : anyGraph;
-  const of = {
-    member,
-    engine,
-    read,
-    observedAt,
-    evidence: { tool: engine, ...(version === undefined ? {} : { version }) },
-  } as const;
+  const of = { member, engine, read, observedAt, evidence: { tool: engine, ...definedFields({ version }) } } as const;
   const known = new Map(resources.map((one) => [one.label, one]));
   if (records.length > 0) {
     return records.map((toolRecord) => {
@@ -159,11 +154,8 @@ function resourceFields(resource: KnownResource, line: LineFinding): RecordField
 }
 
 /** History belongs in `evidence`, because it is not part of the drift itself. */
-const driftHistory = ({ firstSeen }: KnownResource, { cleanAt, lastRun }: LineFinding): object => ({
-  ...(firstSeen === undefined ? {} : { firstSeen }),
-  ...(cleanAt === undefined ? {} : { cleanAt }),
-  ...(lastRun === undefined ? {} : { lastRun }),
-});
+const driftHistory = ({ firstSeen }: KnownResource, { cleanAt, lastRun }: LineFinding): object =>
+  definedFields({ firstSeen, cleanAt, lastRun });
 
 type Field = NonNullable<ScannedResource['change']>['fields'][number];
 

@@ -19,6 +19,15 @@ export type CheckUpdate = (
   known: CheckItem | undefined,
 ) => Promise<Pick<CheckItem, 'origin' | 'hostId' | 'unsure'> | undefined>;
 
+type CheckResult = Omit<CheckRun, 'commit' | 'externalId' | 'status'>;
+
+export const completedCheck = (check: CheckResult, commit: string, externalId: string): CheckRun => ({
+  ...check,
+  commit,
+  externalId,
+  status: 'completed',
+});
+
 /** Publishes a check that belongs to no run. Unchanged content costs no request, and a refused write is repeated. */
 export async function postCheck(ports: OutboxPorts, repository: Repository, check: CheckRun): Promise<void> {
   await submitCheck(ports, repository, check, check.externalId, async () => ({}));

@@ -1,5 +1,6 @@
 import { failedRequest } from '../../errors/details.ts';
 import { isTemporary, problemOf } from '../../errors/error.ts';
+import { definedFields } from '../../json/defined-fields.ts';
 import { sha256 } from '../../json/sha256.ts';
 import type { Decision } from '../../model/approval/decision.ts';
 import { hasEnded, isAwaitingApproval } from '../../model/phase/phase.ts';
@@ -46,7 +47,7 @@ export async function showCard(ports: Ports, run: RunWithRequest): Promise<void>
     const facts = {
       ...(await loadCardFacts(ports, run)),
       asked: buttonValue,
-      ...(slack.mention === undefined ? {} : { mention: slack.mention }),
+      ...definedFields({ mention: slack.mention }),
     };
     const place = await upsertCard(ports, chat, run, slack.channel, openCard(report, facts));
     if (!place) return;
@@ -86,13 +87,8 @@ export async function showResultOnCard(ports: Ports, run: Run, report: RunReport
   });
   if (channel === undefined) return isKnown;
   const to = channel;
-  return (
-    await tryCard(
-      ports,
-      run,
-      async () => void (await upsertCard(ports, chat, run, to, await render(await loadCardFacts(ports, run)))),
-    )
-  ).isShown;
+  const show = async () => void (await upsertCard(ports, chat, run, to, await render(await loadCardFacts(ports, run))));
+  return (await tryCard(ports, run, show)).isShown;
 }
 
 /** An apply of the default branch. */
@@ -237,9 +233,7 @@ async function loadCardFacts(ports: Pick<Ports, 'codeHost' | 'table'>, run: Run)
   const repositoryUrl = ports.codeHost.channels?.repositoryUrl(run.repository);
   return {
     id: blockIdOf(run, cardPurpose),
-    ...(repositoryUrl === undefined ? {} : { repositoryUrl }),
-    ...(run.request.triggeredBy === undefined ? {} : { asker: run.request.triggeredBy }),
-    ...(checkUrl === undefined ? {} : { checkUrl }),
+    ...definedFields({ repositoryUrl, asker: run.request.triggeredBy, checkUrl }),
   };
 }
 

@@ -43,13 +43,9 @@ async function previousDeciders(
   const known = Object.values(policy.environments).flatMap(({ approvers = [] }) => approvers);
   const idOf = (login: string) =>
     known.find(({ github, slack }) => slack !== undefined && github.toLowerCase() === login.toLowerCase())?.slack;
-  return [
-    ...new Set(
-      decisions.map(
-        ({ person }) => (person.through === 'slack' ? person.principal : undefined) ?? idOf(person.name) ?? person.name,
-      ),
-    ),
-  ];
+  const nameOf = ({ person }: (typeof decisions)[number]): string =>
+    (person.through === 'slack' ? person.principal : undefined) ?? idOf(person.name) ?? person.name;
+  return [...new Set(decisions.map(nameOf))];
 }
 
 /** Fractions of the approval period at which to remind. If both have passed, only the later reminder is sent. */

@@ -2,6 +2,7 @@ import { isPlanLine, withRedeployResult } from '../../engine/redeploy/line-resul
 import { withRestoreRedeploy } from '../../engine/restore/report.ts';
 import type { Code } from '../../errors/codes.ts';
 import type { Problem } from '../../errors/error.ts';
+import { definedFields } from '../../json/defined-fields.ts';
 import type { DriftItem } from '../../model/ledger/drift.ts';
 import { isRollingBack } from '../../model/phase/phase.ts';
 import { cancelledHint } from '../../model/run/cancelled-hint.ts';
@@ -43,8 +44,7 @@ function lineReport(line: RunLine, redeploys: readonly RunLine[], { inputs: all,
     ...(spec.recipe && { recipe: spec.recipe.name, changes: withParamNames(spec, changes) }),
     ...(inputs ? { inputs } : {}),
     ...(problem ? { problem } : {}),
-    ...(waitingFor === undefined ? {} : { waitingFor }),
-    ...(waitingOn === undefined ? {} : { waitingOn }),
+    ...definedFields({ waitingFor, waitingOn }),
     ...(manual ? { manual: withoutFingerprint(manual) } : {}),
     ...(notes && Object.keys(notes).length > 0 ? { notes } : {}),
     ...(before ? { earlier: before } : {}),
@@ -162,7 +162,7 @@ export function buildReport(run: Run, input: ReportInput): RunReport {
     status: input.status,
     round: run.round,
     repository: { id: run.repository.id, owner: run.repository.owner, name: run.repository.name },
-    plan: { name: run.plan.name, path: run.plan.path, ...(run.plan.hash === undefined ? {} : { hash: run.plan.hash }) },
+    plan: { name: run.plan.name, path: run.plan.path, ...definedFields({ hash: run.plan.hash }) },
     environment: run.environment,
     scope: run.scope,
     commit: run.commit,
@@ -184,12 +184,12 @@ export function buildReport(run: Run, input: ReportInput): RunReport {
     ...(input.stops && input.stops.length > 0 ? { stops: input.stops } : {}),
     ...(input.recovery ? { recovery: input.recovery } : {}),
     ...(run.approval.consumed?.head ? { head: run.approval.consumed.head } : {}),
-    ...(run.request.options.undo === undefined ? {} : { undoes: run.request.options.undo }),
+    ...definedFields({ undoes: run.request.options.undo }),
     ...(run.request.options.restore && { restores: true }),
     ...(run.request.options.forget && { forgets: true }),
     ...(run.request.options.moveTo && { movesTo: run.request.options.moveTo.plan.name }),
     ...dashboardRequestFields(run),
-    ...(run.progress.tookOver === undefined ? {} : { tookOver: run.progress.tookOver }),
+    ...definedFields({ tookOver: run.progress.tookOver }),
     managed: input.managed,
   };
 }

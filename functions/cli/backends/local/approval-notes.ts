@@ -20,16 +20,9 @@ export async function planSourceNotes(
   const committed = file && (await committedFile(cwd, sha, relative(cwd, resolve(cwd, file.path))));
   const isUncommitted = file !== undefined && committed !== file.bytes.toString('utf8').trim();
   const isOtherBranch = scope.startsWith('branch-') && branch !== repository.defaultBranch;
-  return [
-    ...(isUncommitted
-      ? [`${plain(file.path)} differs from commit ${sha.slice(0, 7)}. This plan uses the file in your working tree.`]
-      : []),
-    ...(isOtherBranch
-      ? [
-          `You are on branch ${plain(branch)}. Scope ${plain(scope)} of ${plain(report.environment)} has its own ledger, separate from that of ${repository.defaultBranch}.`,
-        ]
-      : []),
-  ];
+  const uncommitted = `${plain(file?.path ?? '')} differs from commit ${sha.slice(0, 7)}. This plan uses the file in your working tree.`;
+  const otherBranch = `You are on branch ${plain(branch)}. Scope ${plain(scope)} of ${plain(report.environment)} has its own ledger, separate from that of ${repository.defaultBranch}.`;
+  return [...(isUncommitted ? [uncommitted] : []), ...(isOtherBranch ? [otherBranch] : [])];
 }
 
 /** Describes the approval requests that run `by` superseded. `open` lists those that were pending before it started. */

@@ -1,7 +1,7 @@
 /** Decides which ledger a local command uses. Paths are relative to the project folder, like `--plan`, so that suggested commands can repeat them. */
 import { realpathSync } from 'node:fs';
 import { isAbsolute, join, relative, resolve } from 'node:path';
-import { LockkeeperError, type Problem, problemOf } from '../../../../shared/errors/error.ts';
+import { codedError, LockkeeperError, type Problem, problemOf } from '../../../../shared/errors/error.ts';
 import {
   formerPlan,
   isSameFile,
@@ -105,11 +105,11 @@ export function selectPlan(known: KnownPlans, given: string): PlanSource {
   if (isUnambiguous || (path === defaultPlanPath && !stored.some(({ active }) => active)))
     return { name: defaultPlanName, path: given };
   const names = [...new Set([...listed, ...stored].map(({ name }) => name))];
-  throw new LockkeeperError({
-    code: 'PLAN_MISSING',
-    message: `${quoted(given)} is neither a plan file nor a plan of this scope.${names.length === 0 ? '' : ` Known plans: ${listOf(names)}.`}`,
-    hint: 'Pass the file or name of a plan to --plan.',
-  });
+  throw codedError(
+    'PLAN_MISSING',
+    `${quoted(given)} is neither a plan file nor a plan of this scope.${names.length === 0 ? '' : ` Known plans: ${listOf(names)}.`}`,
+    'Pass the file or name of a plan to --plan.',
+  );
 }
 
 /** A file that the policy does not list is `main`, unless another file is. It is then named after its path, which no listed plan can be. */
@@ -199,11 +199,7 @@ function selectReceiver(known: KnownPlans, to: string): PlanSource {
 }
 
 const noReceiver = (to: string): LockkeeperError =>
-  new LockkeeperError({
-    code: 'PLAN_MISSING',
-    message: `Plan file ${to} was not found.`,
-    hint: 'Pass the file or name of an existing plan to --to.',
-  });
+  codedError('PLAN_MISSING', `Plan file ${to} was not found.`, 'Pass the file or name of an existing plan to --to.');
 
 /** Adds the working tree's file, if there is one. */
 async function withFile(store: Store, { cwd }: KnownPlans, plan: PlanSource): Promise<PlanSource> {

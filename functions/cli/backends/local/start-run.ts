@@ -1,5 +1,6 @@
 import { confirmStep, findStep } from '../../../../shared/intake/requests/confirm-line.ts';
 import { optionsForLineCommand } from '../../../../shared/intake/requests/record-line-command.ts';
+import { definedFields } from '../../../../shared/json/defined-fields.ts';
 import { type ActiveLine, defaultPlanPath } from '../../../../shared/model/config/plan.ts';
 import { flagsForPlan } from '../../../../shared/model/run/move-command.ts';
 import type { PlanSource, RunOptions } from '../../../../shared/model/run/run-request.ts';
@@ -73,19 +74,15 @@ export async function startLocalRun(request: StartRequest, context: LocalContext
     // A scope that has state stays valid after its environment is removed from the plan file.
     if (declared && !(await readHead(store.table, held)))
       assertEnvironmentDeclared({ environments: declared }, release.environment);
-    const busy =
-      intent === 'plan' || intent === 'recover'
-        ? 'fail'
-        : request.wait
-          ? 'wait'
-          : await chooseBusyPolicy(sessions, scope, reporter.note);
+    const neverWaits = intent === 'plan' || intent === 'recover';
+    const busy = neverWaits ? 'fail' : request.wait ? 'wait' : await chooseBusyPolicy(sessions, scope, reporter.note);
     const bypassed = target.local ? await configuredInstallation(release.folder) : undefined;
     const options: RunOptions = {
       ...request.options,
       ...(await planOptions(store, known, plan, request)),
       ...runAuthor(),
       busy,
-      ...(bypassed === undefined ? {} : { beside: bypassed }),
+      ...definedFields({ beside: bypassed }),
     };
     const warnings = await stateWarnings(
       store,
@@ -123,12 +120,10 @@ function otherPlanNotes(known: KnownPlans, own: PlanSource, release: Release, ta
   const scope = { ...release, plan: own };
   return plansWithState(known)
     .filter(({ name, lines }) => name !== own.name && lines.length > 0)
-    .map(({ name, plan }) =>
-      withFlags(
-        `Plan ${name} keeps its resources. To delete them too: \`lockkeeper destroy${flagsForPlan(scope, plan)}\`.`,
-        { ...target },
-      ),
-    );
+    .map(({ name, plan }) => {
+      const destroy = `lockkeeper destroy${flagsForPlan(scope, plan)}`;
+      return withFlags(`Plan ${name} keeps its resources. To delete them too: \`${destroy}\`.`, { ...target });
+    });
 }
 
 export async function startLocalScan(request: ScanRequest, context: LocalContext): Promise<ScanOutcome> {
@@ -202,13 +197,5 @@ async function runSource(
   file: PlanFile | undefined,
 ) {
   const plan = file ? { ...source, object: await storePlanFile(store, file.bytes) } : source;
-  return {
-    repository,
-    plan,
-    environment,
-    scope,
-    commit: sha,
-    branch,
-    ...(pullRequest === undefined ? {} : { pullRequest }),
-  };
+  return { repository, plan, environment, scope, commit: sha, branch, ...definedFields({ pullRequest }) };
 }

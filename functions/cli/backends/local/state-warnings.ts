@@ -1,5 +1,6 @@
 import type { Problem } from '../../../../shared/errors/error.ts';
 import type { RunReport } from '../../../../shared/model/run/report.ts';
+import type { Run } from '../../../../shared/model/run/run.ts';
 import { readHead } from '../../../../shared/store/ledger/head.ts';
 import { latestRuns } from '../../../../shared/store/runs/latest-runs.ts';
 import { inCi } from '../../checkout/ci-variables.ts';
@@ -20,17 +21,10 @@ export async function stateWarnings(
   if (!['destroy', 'prune', 'forget', 'move'].includes(command) || (await readHead(store.table, where.scope)))
     return [];
   // The folder's existence proves nothing: a `plan` or an earlier `destroy` creates it.
-  if (
-    !inCi(where.environment) &&
-    (await latestRuns(store, where.repository)).some(({ request }) => request.intent === 'apply')
-  )
-    return [];
-  return [
-    {
-      code: 'STATE_MISSING',
-      message: `There is no state for this scope in ${stateDir}. Resources that another job or machine applied are still live.`,
-    },
-  ];
+  const isApply = ({ request }: Run): boolean => request.intent === 'apply';
+  if (!inCi(where.environment) && (await latestRuns(store, where.repository)).some(isApply)) return [];
+  const message = `There is no state for this scope in ${stateDir}. Resources that another job or machine applied are still live.`;
+  return [{ code: 'STATE_MISSING', message }];
 }
 
 export const withWarnings = (report: RunReport, warnings: readonly Problem[]): RunReport => ({

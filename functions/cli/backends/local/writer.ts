@@ -2,6 +2,7 @@ import { userInfo } from 'node:os';
 import { setFreeze } from '../../../../shared/approvals/set-freeze.ts';
 import { submitDecision } from '../../../../shared/approvals/submit-decision.ts';
 import { withdrawDecisionByDigest } from '../../../../shared/approvals/withdraw-decision.ts';
+import { orUndefined } from '../../../../shared/errors/or-undefined.ts';
 import { cancelRun } from '../../../../shared/lifecycle/control/cancel.ts';
 import { retryRun } from '../../../../shared/lifecycle/control/retry.ts';
 import { phaseLabels } from '../../../../shared/model/phase/phase.ts';
@@ -36,19 +37,11 @@ export const localUser = () => ({ name: userInfo().username, through: 'machine' 
 
 /** The run option that names the user. A container's user may have only a number. */
 export function runAuthor(): Pick<RunOptions, 'localUser'> {
-  try {
-    return { localUser: localUser().name };
-  } catch {
-    return { localUser: `uid ${process.getuid?.()}` };
-  }
+  return { localUser: orUndefined(() => localUser().name) ?? `uid ${process.getuid?.()}` };
 }
 
 /** Records who made a change and when, under a fresh idempotency key. */
-export const attribution = ({ ids, clock }: Store) => ({
-  by: localUser(),
-  start: ids.fresh(),
-  at: isoNow(clock),
-});
+export const attribution = ({ ids, clock }: Store) => ({ by: localUser(), start: ids.fresh(), at: isoNow(clock) });
 
 /** Writes directly to the local state. */
 export function createLocalWriter(
@@ -56,11 +49,8 @@ export function createLocalWriter(
   { repository, folder }: Checkout,
   context: Context & Pick<Target, 'stateDir'>,
 ): Writer {
-  const {
-    reporter: { note, progress },
-    signal,
-  } = context;
-  const polling = { progress, signal, everyMs: localPollMs };
+  const { note, progress } = context.reporter;
+  const polling = { progress, signal: context.signal, everyMs: localPollMs };
   const store = (): Store => sessions.current().store;
   /** A plan may have declared a resource again while its removal waited for approval, so the run checks the files as they are now. */
   async function withCurrentPlans(run: Run): Promise<Run> {
@@ -96,21 +86,11 @@ export function createLocalWriter(
       const known = await findKnownPlans(store(), { ...run, folder }, context);
       const plan = currentPlanOf(known, run);
       const busy = run.kind === 'plan' ? 'fail' : await chooseBusyPolicy(sessions, runScope({ ...run, plan }), note);
-      const options = {
-        busy,
-        ...runAuthor(),
-        ...(await storePlans(
-          store(),
-          known,
-          run.request.options.moveTo ? [plan, run.request.options.moveTo.plan] : [plan],
-        )),
-      };
-      if (intent === 'retry')
-        return retryRun(store(), {
-          ...run,
-          plan,
-          request: { ...run.request, options: { ...run.request.options, ...options } },
-        });
+      const { moveTo } = run.request.options;
+      const plans = await storePlans(store(), known, moveTo ? [plan, moveTo.plan] : [plan]);
+      const options = { busy, ...runAuthor(), ...plans };
+      const request = { ...run.request, options: { ...run.request.options, ...options } };
+      if (intent === 'retry') return retryRun(store(), { ...run, plan, request });
       const undo = buildUndoRun({ ...run, plan }, { restore });
       return createRun(store(), store().ids.fresh(), { ...undo, options: { ...undo.options, ...options } });
     },

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import type { CliRoute, DecideRequest, RetireRequest, RunRequest } from '../../../../events/cli-request.ts';
 import { repeatUntil } from '../../../../shared/async/retry.ts';
 import { codes } from '../../../../shared/errors/codes.ts';
-import { LockkeeperError, type Problem } from '../../../../shared/errors/error.ts';
+import { codedError, LockkeeperError, type Problem } from '../../../../shared/errors/error.ts';
 import { tryParseJson } from '../../../../shared/json/try-parse.ts';
 import { runRequestCodec } from '../../../../shared/model/event/codec.ts';
 import type { Clock } from '../../../../shared/ports/clock.ts';
@@ -54,22 +54,22 @@ function failure(
   if (problem) return installationError(problem.code === 'STORE_UNREACHABLE' ? { ...problem, hint } : problem);
   // API Gateway's own text is not shown: after a signature mismatch it can quote the session token.
   if (statusCode === 403)
-    return new LockkeeperError({
-      code: 'AWS_ACCESS',
-      message: `API Gateway refused POST /cli/${route} (403).`,
-      hint: `You need execute-api:Invoke on that route: the ${policyNames[route]} policy in docs/guides/deploy.md. If you have it, log in again and check this machine’s clock.`,
-    });
+    return codedError(
+      'AWS_ACCESS',
+      `API Gateway refused POST /cli/${route} (403).`,
+      `You need execute-api:Invoke on that route: the ${policyNames[route]} policy in docs/guides/deploy.md. If you have it, log in again and check this machine’s clock.`,
+    );
   if (statusCode === 404 && route === 'retire')
-    return new LockkeeperError({
-      code: 'STACK_UNKNOWN',
-      message: 'The installation is older than this command.',
-      hint: 'Update it (docs/guides/upgrade.md).',
-    });
-  return new LockkeeperError({
-    code: 'STORE_UNREACHABLE',
-    message: `POST /cli/${route} failed: ${statusCode === 0 ? body : `HTTP ${statusCode}`}.`,
+    return codedError(
+      'STACK_UNKNOWN',
+      'The installation is older than this command.',
+      'Update it (docs/guides/upgrade.md).',
+    );
+  return codedError(
+    'STORE_UNREACHABLE',
+    `POST /cli/${route} failed: ${statusCode === 0 ? body : `HTTP ${statusCode}`}.`,
     hint,
-  });
+  );
 }
 
 /** Wraps a problem that the installation reported. A newer installation may use a code that this CLI does not know. */

@@ -1,3 +1,4 @@
+import { definedFields } from '../../../../shared/json/defined-fields.ts';
 import type { Decision } from '../../../../shared/model/approval/decision.ts';
 import type { Run } from '../../../../shared/model/run/run.ts';
 import { scopeName } from '../../../../shared/plan/scope.ts';
@@ -41,12 +42,8 @@ export function createRemoteBackend(name: string, context: Context): Backend {
 
   async function connect(remote: Remote): Promise<Connection> {
     opened ??= await openInstallation(name, environment);
-    return {
-      installation: opened,
-      remote,
-      store: opened.store,
-      repository: await findRepository(opened.store, remote),
-    };
+    const { store } = opened;
+    return { installation: opened, remote, store, repository: await findRepository(store, remote) };
   }
 
   async function start(request: CommandRequest, options: PollOptions) {
@@ -97,8 +94,7 @@ export function createRemoteBackend(name: string, context: Context): Backend {
         const source = {
           ...requestFields(remote, release, planReference(remote.root, cwd, request.plan)),
           ...(to === undefined ? {} : { to: planReference(remote.root, cwd, to) }),
-          ...(as === undefined ? {} : { as }),
-          ...(pullRequest === undefined ? {} : { pullRequest }),
+          ...definedFields({ as, pullRequest }),
         };
         reporter.progress.show(`Checking that ${release.sha.slice(0, 7)} is pushed to ${remote.remote}`);
         if (needsCommit) await assertPushed(remote, source);
@@ -116,7 +112,7 @@ export function createRemoteBackend(name: string, context: Context): Backend {
         const { remote } = await identifyCaller(name, context);
         const source = requestFields(remote, release, pathInRepository(remote.root, cwd, selector.plan));
         const { installation, run } = await start(
-          { ...source, intent: 'drift', ...(line === undefined ? {} : { only: line }) },
+          { ...source, intent: 'drift', ...definedFields({ only: line }) },
           polling,
         );
         return { run, findings: await readFindings(installation.store, run) };

@@ -2,7 +2,7 @@ import { setTimeout } from 'node:timers/promises';
 import type { z } from 'zod';
 import type { RunRequest } from '../../../../events/cli-request.ts';
 import { type CommandRecord, commandRecord } from '../../../../events/command-record.ts';
-import { LockkeeperError } from '../../../../shared/errors/error.ts';
+import { codedError } from '../../../../shared/errors/error.ts';
 import { commandCodec } from '../../../../shared/model/event/codec.ts';
 import { commandIdOf, commandKey } from '../../../../shared/table/keys.ts';
 import { Interrupted } from '../../model/interrupted.ts';
@@ -25,11 +25,7 @@ const pollIntervalMs = 300;
 /** Like `waitForCommand`, and returns the id of the command's run. */
 export async function waitForRunId(store: Pick<Store, 'table'>, id: string, polling: PollOptions): Promise<string> {
   const { run } = await waitForCommand(store, id, polling);
-  if (run === undefined)
-    throw new LockkeeperError({
-      code: 'INTERNAL',
-      message: `The installation processed command ${id} but started no run.`,
-    });
+  if (run === undefined) throw codedError('INTERNAL', `The installation processed command ${id} but started no run.`);
   return run;
 }
 
@@ -57,11 +53,7 @@ export async function waitForRecord<T extends Pick<CommandRecord, 'status' | 'pr
 
 async function readCommand(table: Store['table'], id: string): Promise<unknown> {
   const item = await table.get(commandKey(id));
-  if (!item)
-    throw new LockkeeperError({
-      code: 'NOT_FOUND',
-      message: `The installation no longer has a record of command ${id}.`,
-    });
+  if (!item) throw codedError('NOT_FOUND', `The installation no longer has a record of command ${id}.`);
   const { pk: _pk, sk: _sk, ...attributes } = item;
   return attributes;
 }

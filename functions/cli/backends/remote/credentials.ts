@@ -1,5 +1,5 @@
 import { defaultProvider } from '@aws-sdk/credential-provider-node';
-import { LockkeeperError } from '../../../../shared/errors/error.ts';
+import { codedError } from '../../../../shared/errors/error.ts';
 import { type CredentialProvider, type Environment, keysOf } from '../../../../shared/platform/aws/aws-clients.ts';
 import { createPrompt } from '../../output/prompt.ts';
 import { currentCommand } from './current-command.ts';
@@ -35,11 +35,11 @@ async function askForMfaCode(environment: Environment, device: string): Promise<
   const command = currentCommand.get(environment);
   const prompt = command && createPrompt(command);
   if (!command || !prompt)
-    throw new LockkeeperError({
-      code: 'AWS_ACCESS',
-      message: `The AWS profile ${environment['AWS_PROFILE'] || 'default'} needs an MFA code from ${device}, and there is no terminal to ask on.`,
-      hint: 'Run the command in a terminal, or first run `eval "$(aws configure export-credentials --format env)" && unset AWS_PROFILE` there and set AWS_REGION.',
-    });
+    throw codedError(
+      'AWS_ACCESS',
+      `The AWS profile ${environment['AWS_PROFILE'] || 'default'} needs an MFA code from ${device}, and there is no terminal to ask on.`,
+      'Run the command in a terminal, or first run `eval "$(aws configure export-credentials --format env)" && unset AWS_PROFILE` there and set AWS_REGION.',
+    );
   command.reporter.progress.clear();
   for (;;) {
     const code = (await prompt(`MFA code for ${device}: `, { hidden: true })).replaceAll(' ', '');

@@ -1,6 +1,6 @@
 import { setTimeout } from 'node:timers/promises';
 import { z } from 'zod';
-import { LockkeeperError } from '../../../../shared/errors/error.ts';
+import { codedError } from '../../../../shared/errors/error.ts';
 import { type Decision, decision } from '../../../../shared/model/approval/decision.ts';
 import type { Run } from '../../../../shared/model/run/run.ts';
 import { accountOf, readDecisions } from '../../../../shared/store/approvals/decision.ts';
@@ -66,10 +66,7 @@ export async function waitUntilEvaluated(
     )?.ignored;
     const isCurrent = why !== before || clock.now() - since > reevaluationTimeoutMs;
     if (why !== undefined && isCurrent)
-      throw new LockkeeperError({
-        code: 'NOT_AN_APPROVER',
-        message: `Your decision was recorded but does not count. ${why}`,
-      });
+      throw codedError('NOT_AN_APPROVER', `Your decision was recorded but does not count. ${why}`);
     if (signal.aborted) throw stillRunning(installation, request.run);
     // While GitHub is unavailable, the controller evaluates decisions only when it is woken.
     if (clock.now() - woken > wakeEveryMs) {

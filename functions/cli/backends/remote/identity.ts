@@ -1,5 +1,5 @@
 import { GetCallerIdentityCommand, STSClient } from '@aws-sdk/client-sts';
-import { LockkeeperError, problemOf } from '../../../../shared/errors/error.ts';
+import { codedError, problemOf } from '../../../../shared/errors/error.ts';
 import type { Policy } from '../../../../shared/model/config/policy.ts';
 import type { Environment } from '../../../../shared/platform/aws/aws-clients.ts';
 import { loginForPrincipal } from '../../../../shared/policy/policy.ts';
@@ -82,8 +82,7 @@ async function fetchCallerArn(environment: Environment): Promise<string> {
   const client = new STSClient(awsClientSettings(environment));
   try {
     const { Arn } = await client.send(new GetCallerIdentityCommand({}));
-    if (!Arn)
-      throw new LockkeeperError({ code: 'AWS_ACCESS', message: 'AWS STS returned no ARN for your credentials.' });
+    if (!Arn) throw codedError('AWS_ACCESS', 'AWS STS returned no ARN for your credentials.');
     return Arn;
   } finally {
     client.destroy();

@@ -1,4 +1,4 @@
-import { LockkeeperError } from '../../../../shared/errors/error.ts';
+import { codedError, type LockkeeperError } from '../../../../shared/errors/error.ts';
 import type { Run } from '../../../../shared/model/run/run.ts';
 import { type Environment, withCredentials } from '../../../../shared/platform/aws/aws-clients.ts';
 import type { Repository } from '../../../../shared/ports/code-host.ts';
@@ -47,11 +47,11 @@ export function installationFromOutputs(
 }
 
 const outdated = (name: string, outputs: Readonly<Record<string, string>>): LockkeeperError =>
-  new LockkeeperError({
-    code: 'STACK_UNKNOWN',
-    message: `Installation ${name} is older than this CLI and has no API for commands and decisions. Nothing was sent.`,
-    hint: `${remediesFor(name, { outputs }).deploy} See docs/guides/upgrade.md. Until then, use the CLI version it was deployed with.`,
-  });
+  codedError(
+    'STACK_UNKNOWN',
+    `Installation ${name} is older than this CLI and has no API for commands and decisions. Nothing was sent.`,
+    `${remediesFor(name, { outputs }).deploy} See docs/guides/upgrade.md. Until then, use the CLI version it was deployed with.`,
+  );
 
 /** Adapts an installation to the session interface used for polling. */
 export function remoteSession({ store }: Pick<Installation, 'store'>): RecoverableSession {
@@ -67,11 +67,11 @@ export async function findRepository(
   const repository = await knownRepository(table, owner, name);
   if (repository) return repository;
   const message = `The installation has not received any event or command for ${owner}/${name}.`;
-  throw new LockkeeperError({
-    code: 'NOT_FOUND',
+  throw codedError(
+    'NOT_FOUND',
     message,
-    hint: 'Check the --stack name, and that the GitHub App is installed on the repository.',
-  });
+    'Check the --stack name, and that the GitHub App is installed on the repository.',
+  );
 }
 
 /** Waits until the run pauses or finishes. @throws Interrupted */

@@ -1,4 +1,4 @@
-import { LockkeeperError } from '../../../../shared/errors/error.ts';
+import { codedError } from '../../../../shared/errors/error.ts';
 import { formerPlan, listedPlan, storedPlans } from '../../../../shared/intake/requests/stored-plans.ts';
 import type { PlanSource } from '../../../../shared/model/run/run-request.ts';
 import { headKey, type ScopeAddress, scopeKey } from '../../../../shared/table/keys.ts';
@@ -21,5 +21,5 @@ export async function findLedgerName(
   const found = formerPlan(listed, await storedPlans(store, place), plan?.path ?? nameOrPath) ?? plan;
   if (found || nameOrPath === defaultPlanName || !isPlanName(nameOrPath)) return found?.name ?? defaultPlanName;
   const message = `Plan ${quoted(nameOrPath)} is not in lockkeeper.yaml and has no state in this scope.`;
-  throw new LockkeeperError({ code: 'PLAN_MISSING', message, hint: 'Pass the file or name of a plan to --plan.' });
+  throw codedError('PLAN_MISSING', message, 'Pass the file or name of a plan to --plan.');
 }

@@ -1,5 +1,5 @@
-import { CloudFormationClient, DescribeStacksCommand } from '@aws-sdk/client-cloudformation';
-import { LockkeeperError } from '../../../../shared/errors/error.ts';
+import { CloudFormationClient, DescribeStacksCommand, type Stack } from '@aws-sdk/client-cloudformation';
+import { codedError, type LockkeeperError } from '../../../../shared/errors/error.ts';
 import { type ProxySettings, proxySettings } from '../../../../shared/http/proxy-settings.ts';
 import type { CredentialProvider, Environment } from '../../../../shared/platform/aws/aws-clients.ts';
 import { exceptionName } from '../../../../shared/platform/aws/aws-errors.ts';
@@ -36,12 +36,7 @@ export async function outputsOf(name: string, environment: Environment): Promise
   try {
     const { Stacks: [cfnStack] = [] } = await client.send(new DescribeStacksCommand({ StackName: name }));
     if (!cfnStack) throw installationNotFound(name);
-    return requireOutputs(
-      name,
-      Object.fromEntries(
-        (cfnStack.Outputs ?? []).map(({ OutputKey, OutputValue }) => [String(OutputKey), String(OutputValue)]),
-      ),
-    );
+    return requireOutputs(name, stackOutputs(cfnStack));
   } catch (error) {
     // CloudFormation reports both a missing stack and an invalid name as ValidationError.
     throw exceptionName(error) === 'ValidationError' ? installationNotFound(name) : error;
@@ -50,12 +45,15 @@ export async function outputsOf(name: string, environment: Environment): Promise
   }
 }
 
+export const stackOutputs = ({ Outputs = [] }: Stack): Record<string, string> =>
+  Object.fromEntries(Outputs.map(({ OutputKey, OutputValue }) => [String(OutputKey), String(OutputValue)]));
+
 const installationNotFound = (name: string): LockkeeperError =>
-  new LockkeeperError({
-    code: 'STACK_UNKNOWN',
-    message: `CloudFormation stack ${JSON.stringify(name)} was not found in this account and region.`,
-    hint: 'Check --stack, AWS_PROFILE and AWS_REGION. To create the installation, run `lockkeeper setup`.',
-  });
+  codedError(
+    'STACK_UNKNOWN',
+    `CloudFormation stack ${JSON.stringify(name)} was not found in this account and region.`,
+    'Check --stack, AWS_PROFILE and AWS_REGION. To create the installation, run `lockkeeper setup`.',
+  );
 
 export function requireOutputs(
   name: string,
@@ -64,11 +62,11 @@ export function requireOutputs(
   const missing = Object.keys(variableOfOutput).filter((output) => !outputs[output]);
   if (missing.length === 0) return outputs;
   const message = `CloudFormation stack ${name} is missing the outputs ${missing.join(', ')}. It is not a Lockkeeper installation, or is an older version.`;
-  throw new LockkeeperError({
-    code: 'STACK_UNKNOWN',
+  throw codedError(
+    'STACK_UNKNOWN',
     message,
-    hint: 'Check --stack. To update an older installation, see docs/guides/upgrade.md.',
-  });
+    'Check --stack. To update an older installation, see docs/guides/upgrade.md.',
+  );
 }
 
 export interface CfnStack {

@@ -1,6 +1,6 @@
 import type { RetireRequest } from '../../../../events/cli-request.ts';
 import { retireCommand } from '../../../../events/retire-command.ts';
-import { LockkeeperError } from '../../../../shared/errors/error.ts';
+import { codedError } from '../../../../shared/errors/error.ts';
 import { commandIdOf } from '../../../../shared/table/keys.ts';
 import type { PollOptions } from '../../runs/poll-run.ts';
 import type { Retirement } from '../backend.ts';
@@ -25,11 +25,7 @@ export async function awaitRetirement(
   polling: PollOptions,
 ): Promise<Retirement> {
   const { retired } = await waitForRecord(installation.store, id, retireCommand, polling);
-  if (!retired)
-    throw new LockkeeperError({
-      code: 'INTERNAL',
-      message: `The installation processed command ${id} but named no repository.`,
-    });
+  if (!retired) throw codedError('INTERNAL', `The installation processed command ${id} but named no repository.`);
   const { runs: ids, ...repository } = retired;
   const runs = [];
   for (const run of ids) runs.push(await waitForRemoteRun(installation, run, polling));

@@ -8,28 +8,17 @@ const timeoutMs = 35_000;
 /** Posts below `apiUrl` with a SigV4 signature. The SDK client supplies the signer, so credentials and region resolve as for every other call. */
 export function signedPost(apiUrl: string, environment: Environment): Post {
   return async (route, body) => {
-    const url = new URL(
-      webhookAddress(
-        `${apiUrl}/${route}`,
-        apiUrl.includes('.execute-api.') ? environment['AWS_ENDPOINT_URL'] : undefined,
-      ),
-    );
+    const endpoint = apiUrl.includes('.execute-api.') ? environment['AWS_ENDPOINT_URL'] : undefined;
+    const url = new URL(webhookAddress(`${apiUrl}/${route}`, endpoint));
     const { protocol, hostname, host, pathname: path } = url;
     const signer = await sts(environment).config.signer();
-    const request = {
-      method: 'POST',
-      protocol,
-      hostname,
-      path,
-      headers: { host, 'content-type': 'application/json' },
-      body,
-    };
+    const post = { method: 'POST', body };
+    const request = { ...post, protocol, hostname, path, headers: { host, 'content-type': 'application/json' } };
     const { headers } = await signer.sign(request, { signingService: 'execute-api' });
     try {
       const response = await fetch(url, {
-        method: 'POST',
+        ...post,
         headers,
-        body,
         redirect: 'manual',
         signal: AbortSignal.timeout(timeoutMs),
       });

@@ -14,15 +14,8 @@ export function notObserved(
 ): ToolReadResult {
   const { member, resource: address = member, context } = request;
   const place = address === member ? { node: null } : nodeOf({ member, address }, context.graph);
-  const record = driftRecord({
-    member,
-    ...of,
-    address,
-    ...place,
-    observedAt: context.observedAt,
-    status: 'not-observed',
-    unobserved: { reason, detail },
-  });
+  const result = { observedAt: context.observedAt, status: 'not-observed', unobserved: { reason, detail } } as const;
+  const record = driftRecord({ member, ...of, address, ...place, ...result });
   return { ...of, records: [record], notes: [], unread: detail };
 }
 

@@ -78,12 +78,8 @@ async function refresh(
     return readPulumiStream(inputBytes(ended.bytes), context);
   } catch (error) {
     if (!(error instanceof UnreadableError)) throw error;
-    return {
-      failed:
-        ended.end === 'failed'
-          ? explainFailure(ended, root)
-          : `Cannot parse the output of \`pulumi refresh\`: ${error.says}.`,
-    };
+    if (ended.end === 'failed') return { failed: explainFailure(ended, root) };
+    return { failed: `Cannot parse the output of \`pulumi refresh\`: ${error.says}.` };
   }
 }
 

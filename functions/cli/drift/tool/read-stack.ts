@@ -3,8 +3,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { readDocument } from '../../../../shared/drift/format/read-document.ts';
 import type { Read } from '../../../../shared/drift/format/record.ts';
-import { LockkeeperError } from '../../../../shared/errors/error.ts';
+import { codedError } from '../../../../shared/errors/error.ts';
 import { stackTools } from '../../../../shared/iac/stack-tools.ts';
+import { definedFields } from '../../../../shared/json/defined-fields.ts';
 import { maxInputBytes } from '../../../../shared/json/input-bytes.ts';
 import type { StackLine } from '../../../../shared/model/op/kinds.ts';
 import { systemClock } from '../../../../shared/platform/clock.ts';
@@ -55,8 +56,8 @@ export async function readStack(input: DriftInput, context: Context): Promise<Dr
       member,
       line,
       read,
-      ...(resource === undefined ? {} : { resource }),
-      context: { member, observedAt, show, graph: graphOf(member), ...(key === undefined ? {} : { key }) },
+      ...definedFields({ resource }),
+      context: { member, observedAt, show, graph: graphOf(member), ...definedFields({ key }) },
       folder,
       scratch,
       ...createToolRunner(folder, line, context),
@@ -87,11 +88,11 @@ function resolveFolder(root: string, { root: { path } }: StackLine): string {
     const [real, top] = [realpathSync(folder), realpathSync(root)];
     if (statSync(real).isDirectory() && `${real}/`.startsWith(`${top}/`)) return folder;
   } catch {}
-  throw new LockkeeperError({
-    code: 'PARAM_INVALID',
-    message: `Folder ${quoted(path)} was not found in this repository.`,
-    hint: 'Fix the line’s `path` in the plan file.',
-  });
+  throw codedError(
+    'PARAM_INVALID',
+    `Folder ${quoted(path)} was not found in this repository.`,
+    'Fix the line’s `path` in the plan file.',
+  );
 }
 
 /** The tool inherits the user's environment, except LOCKKEEPER_* and the variables that select a workspace or stack. */
@@ -138,8 +139,4 @@ function toOutcome(
   return { document, read, engine, ...problem };
 }
 
-const describeStack = ({ tool, root: { path, stack } }: StackLine) => ({
-  tool,
-  path,
-  ...(stack === undefined ? {} : { stack }),
-});
+const describeStack = ({ tool, root: { path, stack } }: StackLine) => ({ tool, path, ...definedFields({ stack }) });

@@ -6,6 +6,7 @@ import type { DriftRecord } from '../../../../shared/drift/format/record.ts';
 import { graphOfPlan } from '../../../../shared/drift/readers/terraform-graph.ts';
 import { readTerraformPlan } from '../../../../shared/drift/readers/terraform-plan.ts';
 import { readTerraformState } from '../../../../shared/drift/readers/terraform-state.ts';
+import { orUndefined } from '../../../../shared/errors/or-undefined.ts';
 import { stackTools } from '../../../../shared/iac/stack-tools.ts';
 import {
   planArgs,
@@ -51,14 +52,9 @@ export async function readTerraform(request: ToolRead): Promise<ToolReadResult> 
       `This root is initialised for another state (different ${differing.join(', ')}): ${remedy}.`,
     );
   }
-  return readRoot(
-    {
-      ...request,
-      call: (args, variables) =>
-        request.call(withEarlyVariables(args, varFilesOf(request), tool, used ?? ''), variables),
-    },
-    of,
-  );
+  const call: ToolRead['call'] = (args, variables) =>
+    request.call(withEarlyVariables(args, varFilesOf(request), tool, used ?? ''), variables);
+  return readRoot({ ...request, call }, of);
 }
 
 /** The program to name in messages. */
@@ -78,13 +74,9 @@ async function readRoot(request: ToolRead, of: Pick<ToolReadResult, 'engine' | '
   const why = explainFailure(request, plan.failed, 'plan');
   const state = await readFromState(request, variables);
   if ('failed' in state || state.records.length === 0) return notObserved(request, of, 'read-failed', why);
-  return {
-    ...found(
-      { ...of, read: 'state' },
-      { ...state, records: state.records.map((record) => driftRecord({ ...record, fellBackFrom: 'plan' })) },
-    ),
-    notes: [`${why} Showing the recorded state instead, which may differ from the live state.`, ...state.notes],
-  };
+  const records = state.records.map((record) => driftRecord({ ...record, fellBackFrom: 'plan' }));
+  const note = `${why} Showing the recorded state instead, which may differ from the live state.`;
+  return { ...of, read: 'state', records, notes: [note, ...state.notes] };
 }
 
 interface ParsedRecords {
@@ -177,13 +169,7 @@ async function workspaceVariables({
 /** Always false for HCP Terraform, where the configuration selects the workspace. */
 function isOtherWorkspaceSelected(folder: string, given: string | undefined): boolean {
   const data = resolve(folder, given || '.terraform');
-  const text = (name: string): string => {
-    try {
-      return readFileSync(join(data, name), 'utf8').trim();
-    } catch {
-      return '';
-    }
-  };
+  const text = (name: string): string => orUndefined(() => readFileSync(join(data, name), 'utf8').trim()) ?? '';
   const selected = text('environment');
   return selected !== '' && selected !== 'default' && !/"type":\s*"(?:cloud|remote)"/.test(text('terraform.tfstate'));
 }

@@ -41,12 +41,6 @@ export async function readTerragrunt(request: ToolRead): Promise<ToolReadResult>
     return end.end === 'output' ? { ...end, bytes: engineOutput(args, end.bytes) } : end;
   };
   const root = { ...line.root, varFiles: line.root.varFiles.map((file) => join(request.folder, file)) };
-  const inEngine = {
-    ...request,
-    call,
-    folder: unit.folder,
-    unitFolder: request.folder,
-    line: { ...line, root, tool: unit.engine },
-  };
-  return readTerraform(inEngine);
+  const inEngine = { ...line, root, tool: unit.engine };
+  return readTerraform({ ...request, call, folder: unit.folder, unitFolder: request.folder, line: inEngine });
 }

@@ -6,6 +6,7 @@ import {
   paginateListStacks,
 } from '@aws-sdk/client-cloudformation';
 import { setupDescription } from '../../../../infra/constructs/settings.ts';
+import { allPages } from '../../../../shared/async/all-pages.ts';
 import type { CfnStack } from '../../backends/remote/outputs.ts';
 import { toCfnStack } from '../../doctor/aws-probes.ts';
 
@@ -38,12 +39,6 @@ export interface CfnStacks {
 }
 
 type PhysicalIds = Map<string, string>;
-
-async function allPages<T>(paginator: AsyncIterable<T>): Promise<T[]> {
-  const pages: T[] = [];
-  for await (const page of paginator) pages.push(page);
-  return pages;
-}
 
 export const cloudFormationStacks = (client: CloudFormationClient): CfnStacks => ({
   async live() {

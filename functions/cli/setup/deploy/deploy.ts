@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { SetupPackage } from '../../../../infra/constructs/settings.ts';
-import { LockkeeperError, usageError } from '../../../../shared/errors/error.ts';
+import { usageError } from '../../../../shared/errors/error.ts';
 import { githubSiteUrl } from '../../../../shared/platform/github/urls.ts';
 import { type CfnStack, requireOutputs } from '../../backends/remote/outputs.ts';
 import { isDeployedBySetup, remediesFor } from '../../backends/remote/remedies.ts';
@@ -108,7 +108,7 @@ function keepCdkInstallation(session: SetupSession, found: CfnStack): Deployment
   const message = `${session.installation} was deployed with the CDK, so setup does not update it.`;
   const remedies = remediesFor(session.installation, found);
   const { repositories, controlConcurrency, lineConcurrency, revertDrift } = session.input;
-  if (revertDrift) throw new LockkeeperError({ code: 'USAGE', message, hint: remedies.revertDrift });
+  if (revertDrift) throw usageError(message, remedies.revertDrift);
   const wanted = updatedSettings(session, settingsOf(found));
   if (!isDeepStrictEqual(wanted, settingsOf(found))) {
     const { ControlConcurrency: control, LineConcurrency: lines } = wanted.parameters;

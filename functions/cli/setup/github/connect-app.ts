@@ -124,24 +124,21 @@ async function registerApp(
     session.reporter.note(
       'The App will be public, because other accounts must install it. Repositories outside the allow-list are still refused.',
     );
-  return runManifestFlow(
-    session,
-    { site, owner, name, webhookUrl, homepage: `${site}/${encodeURIComponent(owner)}`, public: isPublic },
-    async (code) => {
-      redactor.register(code, 'github-app');
-      if ((await store.read('github-app')) !== previous)
-        throw setupFailed('Another setup has stored a GitHub App in the meantime. That App was kept.');
-      const lost = (error: unknown): never => {
-        throw setupFailed(`The new App’s private key may be lost: ${(error as Error).message}`, importHint);
-      };
-      const registered = await convertManifest(target.send, code).catch(lost);
-      for (const value of [registered.key.privateKey, registered.webhookSecret])
-        if (value) redactor.register(value, 'github-app');
-      await storeApp(store, { ...registered.key, webhookPending: true }).catch(lost);
-      await syncWebhookSecret(target, registered.key, registered.webhookSecret);
-      return registered;
-    },
-  );
+  const homepage = `${site}/${encodeURIComponent(owner)}`;
+  return runManifestFlow(session, { site, owner, name, webhookUrl, homepage, public: isPublic }, async (code) => {
+    redactor.register(code, 'github-app');
+    if ((await store.read('github-app')) !== previous)
+      throw setupFailed('Another setup has stored a GitHub App in the meantime. That App was kept.');
+    const lost = (error: unknown): never => {
+      throw setupFailed(`The new App’s private key may be lost: ${(error as Error).message}`, importHint);
+    };
+    const registered = await convertManifest(target.send, code).catch(lost);
+    for (const value of [registered.key.privateKey, registered.webhookSecret])
+      if (value) redactor.register(value, 'github-app');
+    await storeApp(store, { ...registered.key, webhookPending: true }).catch(lost);
+    await syncWebhookSecret(target, registered.key, registered.webhookSecret);
+    return registered;
+  });
 }
 
 const storeApp = (store: SecretStore, app: StoredApp): Promise<void> => store.update('github-app', JSON.stringify(app));

@@ -29,15 +29,11 @@ export function surveyText(
     scope === 'main' ? 'others' : 'previews',
   );
   const code = `code bucket ${codeBucket}`;
+  const stack =
+    cfnStack &&
+    `CloudFormation stack ${cfnStack.name}, with its logs and the GitHub and Slack credentials. Unfinished runs stop.`;
   return [
-    section('Setup will delete:', [
-      ...(cfnStack
-        ? [
-            `CloudFormation stack ${cfnStack.name}, with its logs and the GitHub and Slack credentials. Unfinished runs stop.`,
-          ]
-        : []),
-      ...(hasCode && codeUsedBy.length === 0 ? [code] : []),
-    ]),
+    section('Setup will delete:', [...(stack ? [stack] : []), ...(hasCode && codeUsedBy.length === 0 ? [code] : [])]),
     section(
       `Live previews stay at their providers, and nothing will remove them.${cfnStack ? ' To remove them first, close their pull requests and let the runs finish.' : ''}`,
       previews.flatMap(scopeRows),

@@ -1,5 +1,5 @@
 import { setupDescription } from '../../../../infra/constructs/settings.ts';
-import { LockkeeperError, problemOf } from '../../../../shared/errors/error.ts';
+import { codedError, problemOf } from '../../../../shared/errors/error.ts';
 import type { Table } from '../../../../shared/ports/table.ts';
 import { everyRepository } from '../../../../shared/store/repositories/known-repository.ts';
 import { occupiedScopes } from '../../../../shared/store/repositories/repository-scopes.ts';
@@ -45,11 +45,11 @@ export async function surveyInstallation(session: SetupSession, account: Account
   const found = cfnStack ?? (await account.cfnStacks.lastDeleted(session.installation));
   const candidates = found && (await account.cfnStacks.dataOf(found, !cfnStack));
   if (cfnStack && !candidates)
-    throw new LockkeeperError({
-      code: 'STACK_UNKNOWN',
-      message: `${session.installation} is not a Lockkeeper installation. Nothing was changed.`,
-      hint: 'Check --stack.',
-    });
+    throw codedError(
+      'STACK_UNKNOWN',
+      `${session.installation} is not a Lockkeeper installation. Nothing was changed.`,
+      'Check --stack.',
+    );
   if (!found || !candidates) return undefined;
   const existing = await Promise.all(candidates.map((resource) => account.data.exists(resource)));
   const data = candidates.filter((_, index) => existing[index]);

@@ -1,6 +1,6 @@
 import { setTimeout } from 'node:timers/promises';
 import { checkSetting, settingForms } from '../../../../infra/constructs/settings.ts';
-import { LockkeeperError, usageError } from '../../../../shared/errors/error.ts';
+import { codedError, type LockkeeperError, usageError } from '../../../../shared/errors/error.ts';
 import type { Context } from '../../model/context.ts';
 import type { Input } from '../../model/input.ts';
 import { Interrupted } from '../../model/interrupted.ts';
@@ -28,7 +28,7 @@ export interface SetupSession extends Context {
 export const resumeHint = 'Run the same command again to continue. Finished steps are skipped.';
 
 export const setupFailed = (message: string, hint = resumeHint): LockkeeperError =>
-  new LockkeeperError({ code: 'STACK_INCOMPLETE', message, hint });
+  codedError('STACK_INCOMPLETE', message, hint);
 
 export function stopIfInterrupted({ signal }: Pick<Context, 'signal'>): void {
   if (signal.aborted) throw new Interrupted(undefined, resumeHint);

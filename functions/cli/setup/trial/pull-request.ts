@@ -27,14 +27,10 @@ export async function releasePullRequest(
   );
   if (status !== 202) throw setupFailed(`The webhook returned ${status}: ${body}`);
   const { store } = installationFromOutputs(session.installation, outputs, session.environment);
-  const run = await waitFor(
-    session,
-    'the run. MiniStack needs Node.js 22 or later on its PATH',
-    RUN_SECONDS,
-    async () =>
-      (await latestRuns(store, String(repositories[0]?.id))).find(
-        ({ environment, phase }) => environment === 'preview' && ['done', 'waiting'].includes(phase),
-      ),
-  );
+  const findRun = async () =>
+    (await latestRuns(store, String(repositories[0]?.id))).find(
+      ({ environment, phase }) => environment === 'preview' && ['done', 'waiting'].includes(phase),
+    );
+  const run = await waitFor(session, 'the run. MiniStack needs Node.js 22 or later on its PATH', RUN_SECONDS, findRun);
   return loadRunReport(store, run);
 }

@@ -36,14 +36,8 @@ const credentials = { accessKeyId: 'test', secretAccessKey: 'test' };
 
 /** `setup --sim`: runs the real steps against MiniStack and the simulator, then releases a sample pull request. */
 export async function runTrial(input: SetupInput, context: Context): Promise<CommandResult> {
-  if (
-    input.repositories ||
-    input.githubUrl ||
-    input.githubAppId ||
-    input.secretFrom ||
-    input.slack ||
-    input.replaceSlack
-  )
+  const { repositories, githubUrl, githubAppId, secretFrom, slack, replaceSlack } = input;
+  if (repositories || githubUrl || githubAppId || secretFrom || slack || replaceSlack)
     throw usageError(
       '--sim uses a simulated repository, App and secrets, and no Slack.',
       'Run `lockkeeper setup --sim` alone.',

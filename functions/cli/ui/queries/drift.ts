@@ -72,13 +72,8 @@ async function hasRunSince({ store }: State, scan: Run, fence: number | undefine
 export async function scanView(state: State, wanted: string): Promise<DriftView> {
   const run = await findRun(state.store, state.repository.id, wanted);
   const findings = await readFindings(state.store, run);
-  if (!findings)
-    throw new LockkeeperError(
-      run.progress.problem ?? {
-        code: 'NOT_FOUND',
-        message: `Run ${run.id.slice(0, 12)} is not a finished drift scan.`,
-      },
-    );
+  const missing = { code: 'NOT_FOUND', message: `Run ${run.id.slice(0, 12)} is not a finished drift scan.` } as const;
+  if (!findings) throw new LockkeeperError(run.progress.problem ?? missing);
   const warnings = [
     ...(findings.problem ? [`The scan failed. ${findings.problem.message}`] : []),
     ...(findings.partial ? ['This scan read only some lines.'] : []),

@@ -1,4 +1,4 @@
-import { LockkeeperError } from '../../../../shared/errors/error.ts';
+import { codedError } from '../../../../shared/errors/error.ts';
 import { sha256 } from '../../../../shared/json/sha256.ts';
 import { outcomeOf } from '../../../../shared/render/text/outcome.ts';
 import { validateStoredReport } from '../../../../shared/render/text/validate-report.ts';
@@ -22,7 +22,7 @@ export async function receiptsView(state: State, place: Omit<Place, 'title'>): P
   const bodies = await readChain(objects, scopePath(address));
   if (bodies.length === 0 && recorded === undefined) {
     const message = `Nothing has been applied in ${place.environment}, scope ${place.scope}.`;
-    throw new LockkeeperError({ code: 'NOT_FOUND', message, hint: 'Choose another scope.' });
+    throw codedError('NOT_FOUND', message, 'Choose another scope.');
   }
   const readable = bodies.toReversed().flatMap((body = '') => {
     const receipt = tryParseReceipt(body);

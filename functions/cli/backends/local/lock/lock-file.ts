@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { mkdirSync } from 'node:fs';
 import { setTimeout } from 'node:timers/promises';
-import { LockkeeperError } from '../../../../../shared/errors/error.ts';
+import { codedError, type LockkeeperError } from '../../../../../shared/errors/error.ts';
 import { isAlive, listens, processStart } from '../../../../../shared/platform/process-start.ts';
 import { type Attachment, attach } from './attach.ts';
 import { type HolderEndpoint, openHolderEndpoint } from './holder-endpoint.ts';
@@ -105,9 +105,5 @@ async function isHeld(record: LockRecord): Promise<boolean> {
 
 function folderBusyError(folder: string, { pid, startedAt, command }: LockRecord): LockkeeperError {
   const message = `${folder} is in use by process ${pid} (${command}, since ${startedAt}), which is not responding`;
-  return new LockkeeperError({
-    code: 'STATE_FOLDER',
-    message,
-    hint: 'Stop that process, or use another folder with --state-dir.',
-  });
+  return codedError('STATE_FOLDER', message, 'Stop that process, or use another folder with --state-dir.');
 }

@@ -8,7 +8,7 @@
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { diskFault } from '../../../../../shared/errors/disk-fault.ts';
-import { LockkeeperError } from '../../../../../shared/errors/error.ts';
+import { codedError, LockkeeperError } from '../../../../../shared/errors/error.ts';
 import { renameDurably, replaceDurably } from '../../../../../shared/platform/durable-file.ts';
 import { createDatabase } from '../../../../../shared/platform/sqlite/database.ts';
 
@@ -71,11 +71,11 @@ function assertOneLedger(folder: string): void {
     const message = `${folder} contains two ledgers: state.db, and one from an older version of Lockkeeper.`;
     const hint =
       'To use state.db, move table, queues and bucket out of the folder. To use the older ledger, move out state.db* and before-sqlite.';
-    throw new LockkeeperError({ code: 'STATE_FOLDER', message, hint });
+    throw codedError('STATE_FOLDER', message, hint);
   }
   if (!hasDatabase && existsSync(backupFolder(folder))) {
     const hint = 'Restore the state folder from a backup, or delete it to start with an empty ledger.';
-    throw new LockkeeperError({ code: 'STATE_FOLDER', message: `${databaseFile(folder)} is missing.`, hint });
+    throw codedError('STATE_FOLDER', `${databaseFile(folder)} is missing.`, hint);
   }
 }
 

@@ -1,6 +1,6 @@
 import { setTimeout } from 'node:timers/promises';
 import { diskFault } from '../../../../../shared/errors/disk-fault.ts';
-import { LockkeeperError } from '../../../../../shared/errors/error.ts';
+import { codedError, LockkeeperError } from '../../../../../shared/errors/error.ts';
 import type { Context } from '../../../model/context.ts';
 import { throwIfInterrupted } from '../../../model/interrupted.ts';
 import { type Attached, acquireOrAttach, type Held } from '../lock/lock-file.ts';
@@ -34,11 +34,7 @@ export async function lockFolder(
     lock.detach();
     const holder = `${lock.holder.command} (process ${lock.holder.pid}) of another Lockkeeper version`;
     if (Date.now() > end)
-      throw new LockkeeperError({
-        code: 'STATE_FOLDER',
-        message: `${folder} is in use by ${holder}.`,
-        hint: 'Try again when it has finished.',
-      });
+      throw codedError('STATE_FOLDER', `${folder} is in use by ${holder}.`, 'Try again when it has finished.');
     reporter.progress.show(`Waiting for ${holder}`);
     throwIfInterrupted(signal);
     await setTimeout(200);

@@ -41,12 +41,8 @@ export function createLocalLog({ log, reporter }: Context, redactor: Redactor): 
         JSON.stringify({ ...fields, level, message }, (_, value) => (value instanceof Error ? value.stack : value)),
       );
       log(JSON.stringify(redactor.maskJson(plain)));
-      if (level === 'error')
-        reporter.note(
-          redactor.mask(
-            `${message}${fields['code'] ? ` (${fields['code']})` : ''}. Set LOCKKEEPER_DEBUG=1 for details.`,
-          ),
-        );
+      const code = fields['code'] ? ` (${fields['code']})` : '';
+      if (level === 'error') reporter.note(redactor.mask(`${message}${code}. Set LOCKKEEPER_DEBUG=1 for details.`));
     };
   return { info: at('info'), warn: at('warn'), error: at('error') };
 }

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import { openVault, type Vault } from '../../../../../infra/local/secrets/vault.ts';
-import { LockkeeperError } from '../../../../../shared/errors/error.ts';
+import { codedError } from '../../../../../shared/errors/error.ts';
 import { formatSize, maxBytes } from '../../../../../shared/input/limits.ts';
 import { openDatabase } from '../../../../../shared/platform/sqlite/database.ts';
 import type { Table } from '../../../../../shared/ports/table.ts';
@@ -20,11 +20,11 @@ export function openSecretsFile(folder: string): Vault {
     return openVault(secretsFile(folder));
   } catch {
     const hint = 'Repair it or restore it from a backup. If its keys are lost, move it away and run the command again.';
-    throw new LockkeeperError({
-      code: 'KEY_INVALID',
-      message: `${secretsFile(folder)} cannot be read. It must be JSON in UTF-8 or UTF-16, of at most ${formatSize(maxBytes.secretsFile)}.`,
+    throw codedError(
+      'KEY_INVALID',
+      `${secretsFile(folder)} cannot be read. It must be JSON in UTF-8 or UTF-16, of at most ${formatSize(maxBytes.secretsFile)}.`,
       hint,
-    });
+    );
   }
 }
 
@@ -54,10 +54,10 @@ function readKeys(folder: string): Keys {
   const read = (use: KeyUse): string => {
     const secret = vault.read('secret', keyName(use));
     if (secret !== undefined) return secret;
-    throw new LockkeeperError({
-      code: 'KEY_CHANGED',
-      message: `The state folder has state, but its ${use} key is missing from ${secretsFile(folder)}.`,
-    });
+    throw codedError(
+      'KEY_CHANGED',
+      `The state folder has state, but its ${use} key is missing from ${secretsFile(folder)}.`,
+    );
   };
   return keysOf({ fingerprint: read('fingerprint'), sealing: read('sealing') }, randomBytes);
 }

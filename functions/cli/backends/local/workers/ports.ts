@@ -1,5 +1,5 @@
 import { registry } from '../../../../../shared/adapters/registry.ts';
-import { LockkeeperError } from '../../../../../shared/errors/error.ts';
+import { codedError } from '../../../../../shared/errors/error.ts';
 import { directFetch } from '../../../../../shared/http/node-request.ts';
 import { gitCodeHost } from '../../../../../shared/platform/git/code-host.ts';
 import { simulatedSource } from '../../../../../shared/platform/secrets/simulated-source.ts';
@@ -96,10 +96,10 @@ async function startSimulation(folder: string): Promise<{ variables: Record<stri
 /** Local runs have no line worker role for a stack role to trust. */
 const localRoles: Roles = {
   async assume(role) {
-    throw new LockkeeperError({
-      code: 'ROLE_REFUSED',
-      message: `The role ${role} can only be assumed by a deployed installation. Local runs use \`stacks.env\` and \`stacks.secrets\`.`,
-      hint: 'Run with `--stack <name>`, or use an environment whose `stacks` policy has no role.',
-    });
+    throw codedError(
+      'ROLE_REFUSED',
+      `The role ${role} can only be assumed by a deployed installation. Local runs use \`stacks.env\` and \`stacks.secrets\`.`,
+      'Run with `--stack <name>`, or use an environment whose `stacks` policy has no role.',
+    );
   },
 };

@@ -42,21 +42,14 @@ export function localToolRunner(
   { environment, log }: Context,
   spawnJob: BuildProgram = jobProgram(environment),
 ): ToolRunner & { close(): Promise<void> } {
-  const builds = createBuilds(
-    (entry, variables) => {
-      const child = spawnJob(entry, variables);
-      const mailbox: Mailbox = {
-        purpose: variables[purposeVariable] === 'plan' ? 'plan' : 'apply',
-        token: variables[tokenVariable] ?? '',
-      };
-      wakeLine(store, mailbox, child.ended).catch((error: unknown) =>
-        log('cannot report the progress of a tool job', error),
-      );
-      return child;
-    },
-    undefined,
-    log,
-  );
+  const launch: BuildProgram = (entry, variables) => {
+    const child = spawnJob(entry, variables);
+    const purpose = variables[purposeVariable] === 'plan' ? 'plan' : 'apply';
+    const logFailure = (error: unknown): void => log('cannot report the progress of a tool job', error);
+    wakeLine(store, { purpose, token: variables[tokenVariable] ?? '' }, child.ended).catch(logFailure);
+    return child;
+  };
+  const builds = createBuilds(launch, undefined, log);
   const storage = { [bucketVariable]: databaseFile(folder), [cacheFolderVariable]: join(folder, 'cache') };
   const versions = new Map<string, Promise<string>>();
   for (const name of ['plan', 'apply'])

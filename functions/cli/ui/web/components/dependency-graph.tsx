@@ -70,15 +70,9 @@ function arrange(lines: readonly LineView[]): Graph {
   return graph;
 }
 
-const Node = ({
-  line: { line, type, badge },
-  center: { x, y },
-  isSelected,
-}: {
-  line: LineView;
-  center: Point;
-  isSelected: boolean;
-}): VNode => (
+type NodeProps = { line: LineView; center: Point; isSelected: boolean };
+
+const Node = ({ line: { line, type, badge }, center: { x, y }, isSelected }: NodeProps): VNode => (
   <a
     class={`node ${badge.tone}`}
     href={withParam('line', line)}

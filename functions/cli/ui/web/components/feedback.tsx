@@ -22,13 +22,9 @@ export function Empty({ title, command }: { title: string; command?: string }): 
   );
 }
 
-export const Problem = ({
-  problem: { code, message, hint },
-  children,
-}: {
-  problem: ProblemView;
-  children?: ComponentChildren;
-}): VNode => (
+type ProblemProps = { problem: ProblemView; children?: ComponentChildren };
+
+export const Problem = ({ problem: { code, message, hint }, children }: ProblemProps): VNode => (
   <div class="notice bad" role="alert">
     <div class="problem">
       <strong>{code}</strong>
@@ -59,16 +55,10 @@ export const Warnings = ({ texts }: { texts: readonly string[] }): VNode => (
   </Paged>
 );
 
+type LoadedProps<T> = { result: Result<T>; title?: string; children: (data: T) => ComponentChildren };
+
 /** Shows a query's data, its error or a loading state. `title` heads a page that failed to load. */
-export const Loaded = <T,>({
-  result: { data, problem },
-  title,
-  children,
-}: {
-  result: Result<T>;
-  title?: string;
-  children: (data: T) => ComponentChildren;
-}): VNode => (
+export const Loaded = <T,>({ result: { data, problem }, title, children }: LoadedProps<T>): VNode => (
   <>
     {problem && title && data === undefined && <PageHeader title={`${title} unavailable`} />}
     {problem && (

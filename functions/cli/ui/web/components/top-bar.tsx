@@ -9,15 +9,9 @@ const pages = [
   { path: 'receipts', title: 'Receipts', key: 'e' },
 ];
 
-export function TopBar({
-  page,
-  target,
-  onSkip,
-}: {
-  page: string;
-  target: string | undefined;
-  onSkip: () => void;
-}): VNode {
+type TopBarProps = { page: string; target: string | undefined; onSkip: () => void };
+
+export function TopBar({ page, target, onSkip }: TopBarProps): VNode {
   useLayoutEffect(listenForShortcuts, []);
   return (
     <header class="top-bar">

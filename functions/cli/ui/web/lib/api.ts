@@ -27,13 +27,8 @@ async function request<T>(path: string, init: RequestInit = {}): Promise<Result<
     });
     return response.ok ? { data: await response.json() } : { problem: await response.json() };
   } catch {
-    return {
-      problem: {
-        code: '',
-        message: 'The console is not responding.',
-        hint: 'If it has stopped, run `lockkeeper ui` and open the new address.',
-      },
-    };
+    const hint = 'If it has stopped, run `lockkeeper ui` and open the new address.';
+    return { problem: { code: '', message: 'The console is not responding.', hint } };
   }
 }
 

@@ -159,15 +159,9 @@ function Decision(plan: ApprovalView): VNode {
   );
 }
 
-function Confirmation({
-  plan,
-  verdict,
-  onClose,
-}: {
-  plan: ApprovalView;
-  verdict: Verdict;
-  onClose: () => void;
-}): VNode {
+type ConfirmationProps = { plan: ApprovalView; verdict: Verdict; onClose: () => void };
+
+function Confirmation({ plan, verdict, onClose }: ConfirmationProps): VNode {
   const announce = useContext(Announce);
   const dialog = useRef<HTMLDialogElement>(null);
   useLayoutEffect(() => dialog.current?.showModal(), []);

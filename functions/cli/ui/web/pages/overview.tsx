@@ -142,15 +142,9 @@ const Environments = ({ environments, scopes, freezes }: OverviewView): VNode =>
   </Panel>
 );
 
-function Environment({
-  name,
-  scopes,
-  isFrozen,
-}: {
-  name: string;
-  scopes: readonly ScopeSummary[];
-  isFrozen: boolean;
-}): VNode {
+type EnvironmentProps = { name: string; scopes: readonly ScopeSummary[]; isFrozen: boolean };
+
+function Environment({ name, scopes, isFrozen }: EnvironmentProps): VNode {
   const managed = scopes.reduce((sum, { latest }) => sum + (latest?.managed ?? 0), 0);
   return (
     <li>

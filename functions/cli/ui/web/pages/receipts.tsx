@@ -61,16 +61,8 @@ const Receipts = ({ plan, environment, scope }: Omit<Place, 'title'>): VNode => 
 );
 
 function Verification({ broken, links, receipts }: ReceiptsView): VNode {
-  if (broken)
-    return (
-      <Problem
-        problem={{
-          code: 'RECEIPT_CORRUPT',
-          message: `The chain is broken: ${broken}`,
-          hint: 'The history below may be incomplete or altered.',
-        }}
-      />
-    );
+  const hint = 'The history below may be incomplete or altered.';
+  if (broken) return <Problem problem={{ code: 'RECEIPT_CORRUPT', message: `The chain is broken: ${broken}`, hint }} />;
   const skipped = links - receipts.length;
   return (
     <div class={`notice ${skipped > 0 ? 'warn' : 'good'}`}>
@@ -135,13 +127,8 @@ function Resources(view: ReceiptsView): VNode {
   );
 }
 
-function HistoryEntry({
-  event: { badge, fields, earlierPlans },
-  receipt,
-}: {
-  event: ResourceEvent;
-  receipt: ReceiptView;
-}): VNode {
+function HistoryEntry({ event, receipt }: { event: ResourceEvent; receipt: ReceiptView }): VNode {
+  const { badge, fields, earlierPlans } = event;
   const { isLocal } = useContext(Session);
   const { by = isLocal ? 'the local user' : 'an unrecorded user or a schedule', approvers, digest } = receipt;
   const approval = earlierPlans

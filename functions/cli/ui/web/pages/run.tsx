@@ -113,13 +113,8 @@ const Lines = ({ lines, selected }: { lines: readonly LineView[]; selected: Line
   </Panel>
 );
 
-function LineDetails({
-  view,
-  line: { line, type, needs, badge, problem, changes, details, hasToolOutput },
-}: {
-  view: RunView;
-  line: LineView;
-}): VNode {
+function LineDetails({ view, line: selected }: { view: RunView; line: LineView }): VNode {
+  const { line, type, needs, badge, problem, changes, details, hasToolOutput } = selected;
   const dependents = view.lines.filter((other) => other.needs.includes(line)).map((other) => other.line);
   return (
     <Panel title={`Line ${line}`} action={<Status badge={badge} />}>
@@ -166,11 +161,8 @@ const ToolOutput = (params: { run: string; line: string }): VNode => (
 
 function elapsed(from: string, to: string): string {
   const seconds = Math.max(0, Date.parse(to) - Date.parse(from)) / 1000;
-  return seconds < 120
-    ? `${seconds.toFixed(1)} s`
-    : seconds < 7200
-      ? `${Math.round(seconds / 60)} min`
-      : `${Math.round(seconds / 3600)} h`;
+  if (seconds < 120) return `${seconds.toFixed(1)} s`;
+  return seconds < 7200 ? `${Math.round(seconds / 60)} min` : `${Math.round(seconds / 3600)} h`;
 }
 
 const Timeline = ({ events, startedAt }: RunView): VNode => (
