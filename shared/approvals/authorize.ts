@@ -1,4 +1,4 @@
-import { LockkeeperError } from '../errors/error.ts';
+import { codedError, LockkeeperError } from '../errors/error.ts';
 import type { Policy } from '../model/config/policy.ts';
 import type { LedgerLine } from '../model/ledger/entry.ts';
 import type { Run } from '../model/run/run.ts';
@@ -42,11 +42,11 @@ export async function authorizeActor(
   const permission =
     eligible.permissions.get(by.name.toLowerCase()) ?? (await ports.codeHost.permission(repository, by.name));
   if (!hasWriteAccess(permission))
-    throw new LockkeeperError({
-      code: 'NOT_AN_APPROVER',
-      message: `${by.name} does not have write access to the repository.`,
-      hint: 'Ask a user with write access to run this command.',
-    });
+    throw codedError(
+      'NOT_AN_APPROVER',
+      `${by.name} does not have write access to the repository.`,
+      'Ask a user with write access to run this command.',
+    );
 }
 
 function refusal(
@@ -56,10 +56,7 @@ function refusal(
 ): LockkeeperError {
   if (code === 'APPROVER_NOT_A_PERSON' && by.through !== 'github')
     return unmappedPrincipalError(by.principal ?? by.name);
-  return new LockkeeperError({
-    code,
-    message: protectedEnvironments.length === 0 ? why : `In ${protectedEnvironments.join(', ')}: ${why}`,
-  });
+  return codedError(code, protectedEnvironments.length === 0 ? why : `In ${protectedEnvironments.join(', ')}: ${why}`);
 }
 
 /** Requires an approver if any removed line is in a protected environment. Otherwise anyone who can start a run may remove it. */

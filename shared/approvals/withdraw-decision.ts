@@ -1,4 +1,4 @@
-import { LockkeeperError } from '../errors/error.ts';
+import { codedError } from '../errors/error.ts';
 import type { Person } from '../model/approval/decision.ts';
 import { phaseLabels } from '../model/phase/phase.ts';
 import type { Run } from '../model/run/run.ts';
@@ -52,26 +52,14 @@ export async function withdrawFrom(
   const outcome = await withdrawDecision(ports, { digest, q, run: run.id }, by, at, given);
   const [plan, short] = [digest.slice(0, 12), run.id.slice(0, 12)];
   if (outcome === 'none')
-    throw new LockkeeperError({
-      code: 'NOT_FOUND',
-      message: `You have not approved or rejected plan ${plan}.`,
-      hint: 'There is nothing to withdraw.',
-    });
+    throw codedError('NOT_FOUND', `You have not approved or rejected plan ${plan}.`, 'There is nothing to withdraw.');
   if (outcome === 'later') {
     const message = `Your decision on plan ${plan} is newer than this withdrawal, so it was kept.`;
-    throw new LockkeeperError({
-      code: 'TOO_LATE',
-      message,
-      hint: 'Repeat the withdraw command to withdraw the newer decision.',
-    });
+    throw codedError('TOO_LATE', message, 'Repeat the withdraw command to withdraw the newer decision.');
   }
   if (outcome === 'consumed') {
     const message = `It is too late to withdraw your decision on plan ${plan}: run ${short} is ${run.outcome ?? phaseLabels[run.phase]}.`;
-    throw new LockkeeperError({
-      code: 'TOO_LATE',
-      message,
-      hint: `Run \`lockkeeper cancel ${short}\` to stop the run before its next write.`,
-    });
+    throw codedError('TOO_LATE', message, `Run \`lockkeeper cancel ${short}\` to stop the run before its next write.`);
   }
   await queueStep(ports, run);
   return run;

@@ -1,4 +1,4 @@
-import { LockkeeperError, type Problem } from '../errors/error.ts';
+import { codedError, type Problem } from '../errors/error.ts';
 import type { CredentialSpec } from '../http/credential.ts';
 import type { WriteGuard } from '../http/request.ts';
 import type { ProviderBlock, ReleaseContext } from '../model/config/plan.ts';
@@ -24,10 +24,7 @@ export const contextOf = (
 export function opOf(ports: Pick<Ports, 'registry'>, at: { adapter: string; op: string }): Op {
   const op = ports.registry.find(at.adapter, at.op);
   if (op) return withForeignLabels(op);
-  throw new LockkeeperError({
-    code: 'OP_UNKNOWN',
-    message: `This version of Lockkeeper has no op ${at.adapter}.${at.op}.`,
-  });
+  throw codedError('OP_UNKNOWN', `This version of Lockkeeper has no op ${at.adapter}.${at.op}.`);
 }
 
 /** Whether a line is a Terraform, OpenTofu or Pulumi stack. */

@@ -1,5 +1,5 @@
 import { createHmac } from 'node:crypto';
-import { LockkeeperError } from '../errors/error.ts';
+import { codedError } from '../errors/error.ts';
 import { sha256Bytes } from '../json/sha256.ts';
 import { tryParseObject } from '../json/try-parse.ts';
 
@@ -69,10 +69,7 @@ export function deriveMemberKey({ id, key }: FingerprintKey, member: string): Fi
 
 function derive(text: string, use: 'fingerprint' | 'sealing'): { id: string; key: Uint8Array } {
   if (text.length < minSecretLength) {
-    throw new LockkeeperError({
-      code: 'KEY_INVALID',
-      message: `The ${use} key is shorter than ${minSecretLength} characters.`,
-    });
+    throw codedError('KEY_INVALID', `The ${use} key is shorter than ${minSecretLength} characters.`);
   }
   const key = sha256Bytes(`lockkeeper ${use} key\n${text}`);
   const id = sha256Bytes(`lockkeeper ${use} key id\n${text}`).toString('hex').slice(0, 8);

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { LockkeeperError } from '../errors/error.ts';
+import { codedError, LockkeeperError } from '../errors/error.ts';
 import type { Redactor } from '../redact/redactor.ts';
 import { decrypt, encrypt } from './encryption.ts';
 import type { EncryptionKey } from './keys.ts';
@@ -78,10 +78,7 @@ export function encryptSecretSet(key: EncryptionKey, runId: string, set: SecretS
 export function decryptSecretSet(key: EncryptionKey, runId: string, encrypted: string, redactor: Redactor): SecretSet {
   const parsed = secretSet.safeParse(JSON.parse(decrypt(key, encrypted, associatedDataFor(runId))));
   if (!parsed.success)
-    throw new LockkeeperError({
-      code: 'SEAL_UNREADABLE',
-      message: 'The run’s secrets were encrypted by an incompatible version of Lockkeeper.',
-    });
+    throw codedError('SEAL_UNREADABLE', 'The run’s secrets were encrypted by an incompatible version of Lockkeeper.');
   registerSet(parsed.data, redactor);
   return parsed.data;
 }

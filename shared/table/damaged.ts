@@ -1,4 +1,4 @@
-import { LockkeeperError } from '../errors/error.ts';
+import { codedError, LockkeeperError } from '../errors/error.ts';
 import type { Item } from '../ports/table.ts';
 
 /** Refuses a record that a newer version wrote. @param newest the newest format that this version reads. */
@@ -18,10 +18,7 @@ export function assertReadableItem(item: Item, what: string, newest: number, isV
   const format = item['format'] ?? 1;
   if (typeof format === 'number') rejectNewerFormat(what, format, newest);
   if (typeof format !== 'number' || format < 1 || !isValid(item)) {
-    throw new LockkeeperError({
-      code: 'RECEIPT_CORRUPT',
-      message: `${what} is damaged: required fields are missing or invalid.`,
-    });
+    throw codedError('RECEIPT_CORRUPT', `${what} is damaged: required fields are missing or invalid.`);
   }
 }
 

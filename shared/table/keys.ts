@@ -1,4 +1,4 @@
-import { LockkeeperError } from '../errors/error.ts';
+import { codedError } from '../errors/error.ts';
 import type { Key } from '../ports/table.ts';
 
 /** Identifies a scope of one repository, plan and environment. Each scope has its own lease, ledger and head. */
@@ -16,10 +16,7 @@ export interface ScopeAddress {
  */
 function encodePart(text: string): string {
   if (!text.isWellFormed())
-    throw new LockkeeperError({
-      code: 'INTERNAL',
-      message: 'A name contains invalid Unicode (a lone surrogate) and cannot be used as a key.',
-    });
+    throw codedError('INTERNAL', 'A name contains invalid Unicode (a lone surrogate) and cannot be used as a key.');
   return encodeURIComponent(text);
 }
 

@@ -1,4 +1,4 @@
-import { LockkeeperError } from '../../errors/error.ts';
+import { codedError, LockkeeperError } from '../../errors/error.ts';
 import type { Person } from '../../model/approval/decision.ts';
 import { cancellablePhases } from '../../model/phase/phase.ts';
 import { isCancelled, type Run } from '../../model/run/run.ts';
@@ -51,9 +51,5 @@ export const affectedEnvironments = ({ environment, settings }: Run): readonly s
 
 function runOver({ id, outcome }: Run): LockkeeperError {
   const message = `Run ${id.slice(0, 12)} has already ended (${outcome ?? 'done'}) and cannot be cancelled.`;
-  return new LockkeeperError({
-    code: 'RUN_OVER',
-    message,
-    hint: `Run \`lockkeeper undo ${id.slice(0, 12)}\` to remove what it created.`,
-  });
+  return codedError('RUN_OVER', message, `Run \`lockkeeper undo ${id.slice(0, 12)}\` to remove what it created.`);
 }

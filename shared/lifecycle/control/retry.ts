@@ -1,4 +1,5 @@
-import { LockkeeperError, usageError } from '../../errors/error.ts';
+import { codedError, LockkeeperError, usageError } from '../../errors/error.ts';
+import { definedFields } from '../../json/defined-fields.ts';
 import { hasEnded, isAwaitingApproval, phaseLabels } from '../../model/phase/phase.ts';
 import { isDashboardRun, type Run } from '../../model/run/run.ts';
 import type { Ports } from '../../runtime/ports.ts';
@@ -38,8 +39,7 @@ export async function retryRun(
     branch,
     options: kept,
     retryOf: run.id,
-    ...(pullRequest === undefined ? {} : { pullRequest }),
-    ...(triggeredBy === undefined ? {} : { triggeredBy }),
+    ...definedFields({ pullRequest, triggeredBy }),
   });
 }
 
@@ -53,15 +53,8 @@ function dashboardRunNotRetryable(): LockkeeperError {
 function runNotOver(run: Run): LockkeeperError {
   const short = run.id.slice(0, 12);
   if (!isAwaitingApproval(run))
-    return new LockkeeperError({
-      code: 'RUN_NOT_OVER',
-      message: `Run ${short} is still running (${phaseLabels[run.phase]}).`,
-    });
+    return codedError('RUN_NOT_OVER', `Run ${short} is still running (${phaseLabels[run.phase]}).`);
   const digest = run.approval.request?.digest.slice(0, 12) ?? '';
   const hint = `Run \`lockkeeper approve ${digest}\` or \`lockkeeper reject ${digest}\` first.`;
-  return new LockkeeperError({
-    code: 'RUN_NOT_OVER',
-    message: `Run ${short} is waiting for approval of plan ${digest}.`,
-    hint,
-  });
+  return codedError('RUN_NOT_OVER', `Run ${short} is waiting for approval of plan ${digest}.`, hint);
 }

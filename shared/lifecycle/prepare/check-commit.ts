@@ -1,4 +1,4 @@
-import { LockkeeperError, type Problem } from '../../errors/error.ts';
+import { codedError, type Problem } from '../../errors/error.ts';
 import { hasEnded } from '../../model/phase/phase.ts';
 import { followsBranch, type Run } from '../../model/run/run.ts';
 import { isRemoval } from '../../model/run/run-kind.ts';
@@ -62,10 +62,7 @@ async function currentRepository(
   if (!codeHost.deliveries) return undefined;
   const found = await codeHost.repository(repository);
   if (found) return found;
-  throw new LockkeeperError({
-    code: 'CODE_HOST',
-    message: `The GitHub App cannot read ${repository.owner}/${repository.name}.`,
-  });
+  throw codedError('CODE_HOST', `The GitHub App cannot read ${repository.owner}/${repository.name}.`);
 }
 
 /** Only the current default branch may change its scope, whoever started the run. */

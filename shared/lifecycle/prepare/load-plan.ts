@@ -1,5 +1,5 @@
 import { combinedError } from '../../errors/details.ts';
-import { LockkeeperError, type Problem, problemOf } from '../../errors/error.ts';
+import { codedError, type Problem, problemOf } from '../../errors/error.ts';
 import type { ActiveLine } from '../../model/config/plan.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import type { Run } from '../../model/run/run.ts';
@@ -98,10 +98,7 @@ const maxParamsBytes = 200 * 1024;
 function refuseLargeLines(lines: readonly ActiveLine[]): void {
   const large = lines.find((line) => Buffer.byteLength(JSON.stringify(line.params)) > maxParamsBytes);
   if (!large) return;
-  throw new LockkeeperError({
-    code: 'LINE_TOO_LARGE',
-    message: `The parameters of line ${large.id} take more than ${maxParamsBytes / 1024} KB.`,
-  });
+  throw codedError('LINE_TOO_LARGE', `The parameters of line ${large.id} take more than ${maxParamsBytes / 1024} KB.`);
 }
 
 async function planBytes(ports: Pick<Ports, 'objects' | 'codeHost'>, run: PlanLocation): Promise<Uint8Array | string> {
@@ -111,16 +108,10 @@ async function planBytes(ports: Pick<Ports, 'objects' | 'codeHost'>, run: PlanLo
   } else {
     const bytes = await planFileAt(ports.codeHost, run.repository, run.plan.path, run.commit);
     if (bytes === 'not-a-file')
-      throw new LockkeeperError({
-        code: 'PLAN_MISSING',
-        message: `${run.plan.path} at commit ${run.commit.slice(0, 7)} is not a regular file.`,
-      });
+      throw codedError('PLAN_MISSING', `${run.plan.path} at commit ${run.commit.slice(0, 7)} is not a regular file.`);
     if (bytes) return bytes;
   }
-  throw new LockkeeperError({
-    code: 'PLAN_MISSING',
-    message: `Commit ${run.commit.slice(0, 7)} has no ${run.plan.path}.`,
-  });
+  throw codedError('PLAN_MISSING', `Commit ${run.commit.slice(0, 7)} has no ${run.plan.path}.`);
 }
 
 /** The protected environments that the run or any of its lines writes to. If there are any, the run requires approval. */

@@ -1,4 +1,4 @@
-import { LockkeeperError } from '../../errors/error.ts';
+import { codedError, LockkeeperError } from '../../errors/error.ts';
 import { canonicalJson } from '../../json/canonical-json.ts';
 import { sha256 } from '../../json/sha256.ts';
 import type { Objects } from '../../ports/objects.ts';
@@ -37,10 +37,7 @@ export async function findEffects(objects: Objects, digest: string): Promise<Lin
   const named = digest.slice(0, 12);
   if (stored === undefined) return planWrites(await findPlanDocument(objects, digest));
   if (sha256(stored.body) !== digest)
-    throw new LockkeeperError({
-      code: 'PLAN_CORRUPT',
-      message: `The stored changes ${named} do not match their digest.`,
-    });
+    throw codedError('PLAN_CORRUPT', `The stored changes ${named} do not match their digest.`);
   return JSON.parse(stored.body) as LineEffects;
 }
 

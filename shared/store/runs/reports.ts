@@ -1,4 +1,4 @@
-import { LockkeeperError } from '../../errors/error.ts';
+import { codedError } from '../../errors/error.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import { reportJson, reportOfJson } from '../../model/run/report-codec.ts';
 import type { Run } from '../../model/run/run.ts';
@@ -17,11 +17,7 @@ export async function storeReport(ports: Pick<Ports, 'objects'>, report: RunRepo
 /** Reads the run's latest masked report, with its approval progress. @throws LockkeeperError RECEIPT_CORRUPT if it is missing. */
 export async function readCurrentReport({ objects }: Pick<Ports, 'objects'>, run: Run): Promise<RunReport> {
   const stored = run.progress.report === undefined ? undefined : await objects.get(run.progress.report);
-  if (!stored)
-    throw new LockkeeperError({
-      code: 'RECEIPT_CORRUPT',
-      message: `The report of run ${run.id} is missing from the bucket.`,
-    });
+  if (!stored) throw codedError('RECEIPT_CORRUPT', `The report of run ${run.id} is missing from the bucket.`);
   return withApprovalProgress(reportOfJson(stored.body), run.approval);
 }
 
