@@ -34,12 +34,8 @@ export async function handleDecision(
   const person = await identify(ports, run, principal, request.action);
   if (request.action === 'withdraw') return withdrawDecision(ports, run, request, person).then(() => ({}));
   if (!(await openRequestOf(ports, run))) throw notPending(request);
-  const decision = await submitDecision(
-    ports,
-    run,
-    { q, digest },
-    { verdict: request.action, person, eventId: request.requestId },
-  );
+  const given = { verdict: request.action, person, eventId: request.requestId } as const;
+  const decision = await submitDecision(ports, run, { q, digest }, given);
   if (decision.withdrawn !== undefined) throw alreadyWithdrawn(decision);
   return { decision };
 }
@@ -71,13 +67,8 @@ async function withdrawDecision(
   by: Person,
 ): Promise<void> {
   const before = decidedAt && isoTime(Date.parse(decidedAt) + 1);
-  await withdrawFrom(
-    ports,
-    { run, q, digest },
-    by,
-    isoNow(ports.clock),
-    before ? { approve: before, reject: before } : undefined,
-  );
+  const givenBefore = before ? { approve: before, reject: before } : undefined;
+  await withdrawFrom(ports, { run, q, digest }, by, isoNow(ports.clock), givenBefore);
   // A retry writes the event if the first attempt crashed before it, and does not repeat it otherwise.
   const detail = `by ${by.name}`;
   const isLogged = (await readLog(ports, run.id)).some(

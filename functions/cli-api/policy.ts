@@ -27,10 +27,8 @@ export async function policyOfRun(ports: CliApiPorts, run: Run): Promise<Policy>
 
 function withinDeadline<T>(read: Promise<T>): Promise<T> {
   return new Promise((resolve, reject) => {
-    const timer = setTimeout(
-      () => reject(codedError('CODE_HOST', 'GitHub did not return the policy in time.')),
-      githubDeadlineMs,
-    );
+    const expire = () => reject(codedError('CODE_HOST', 'GitHub did not return the policy in time.'));
+    const timer = setTimeout(expire, githubDeadlineMs);
     read.then(resolve, reject).finally(() => clearTimeout(timer));
   });
 }

@@ -74,10 +74,8 @@ async function run(argv: readonly string[], console: Console, context: Context):
   (await import('./output/redirect-console.ts')).redirectConsole(context);
   const [{ execute }, { followProxyVariables }] = await Promise.all([import('./execute.ts'), import('./proxy.ts')]);
   followProxyVariables(context.environment, console.note);
-  const { invocation, cwd } = resolveProjectFolder(
-    resolveStartFolder(context.cwd, parsed.invocation),
-    parsed.invocation,
-  );
+  const start = resolveStartFolder(context.cwd, parsed.invocation);
+  const { invocation, cwd } = resolveProjectFolder(start, parsed.invocation);
   const name = invocation.ingest === undefined ? (invocation.command as CommandName) : 'drift ingest';
   const reporter = { ...console, note: (text: string) => console.note(withFlags(text, invocation)) };
   const result = await execute(name, invocation, { ...context, cwd, reporter });

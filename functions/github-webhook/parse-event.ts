@@ -72,11 +72,8 @@ function fromPullRequest(payload: z.infer<typeof pullRequestPayload>): ParsedEve
   const { action, pull_request: pull, changes, ...common } = payload;
   const { number, head, base } = pull;
   const fork = head.repo === null || head.repo.id !== base.repo.id;
-  const what = {
-    event: 'pull_request',
-    ...repositoryAndSender(common),
-    pullRequest: { number, headSha: head.sha, headBranch: head.ref, fork },
-  } as const;
+  const pullRequest = { number, headSha: head.sha, headBranch: head.ref, fork };
+  const what = { event: 'pull_request', ...repositoryAndSender(common), pullRequest } as const;
   if (action !== 'edited') return { format: 1, ...what, action };
   // A change of base branch is the only edit that affects what a merge would do.
   return changes?.base === undefined ? 'nothing' : { format: 6, ...what, action };
@@ -110,12 +107,8 @@ function fromMergeGroup(payload: z.infer<typeof mergeGroupPayload>): ParsedEvent
   return { format: 8, event: 'merge_group', action, ...repositoryAndSender(payload), mergeGroup };
 }
 
-function fromCheckRun({
-  action,
-  check_run,
-  requested_action,
-  ...common
-}: z.infer<typeof checkRunPayload>): ParsedEventOf<'check_run'> | 'nothing' {
+function fromCheckRun(payload: z.infer<typeof checkRunPayload>): ParsedEventOf<'check_run'> | 'nothing' {
+  const { action, check_run, requested_action, ...common } = payload;
   const { id, head_sha: sha, external_id: externalId } = check_run;
   if (!externalId) return 'nothing';
   const where = { event: 'check_run', action, ...repositoryAndSender(common) } as const;
@@ -124,22 +117,14 @@ function fromCheckRun({
   return pressed === undefined ? 'nothing' : { format: 4, ...where, check: { sha, externalId, id, pressed } };
 }
 
-function fromCheckSuite({
-  action,
-  check_suite: suite,
-  ...common
-}: z.infer<typeof checkSuitePayload>): ParsedEventOf<'check_suite'> {
+function fromCheckSuite(payload: z.infer<typeof checkSuitePayload>): ParsedEventOf<'check_suite'> {
+  const { action, check_suite: suite, ...common } = payload;
   return { format: 2, event: 'check_suite', action, ...repositoryAndSender(common), suite: { sha: suite.head_sha } };
 }
 
 /** An edit is never obeyed, but one that changes the command gets a reply. */
-function fromComment({
-  action,
-  issue,
-  comment,
-  changes,
-  ...common
-}: z.infer<typeof issueCommentPayload>): ParsedEventOf<'issue_comment'> | 'nothing' {
+function fromComment(payload: z.infer<typeof issueCommentPayload>): ParsedEventOf<'issue_comment'> | 'nothing' {
+  const { action, issue, comment, changes, ...common } = payload;
   const written = common.sender.type === 'Bot' ? undefined : parseComment(comment.body)?.command;
   if (
     !written ||
@@ -150,24 +135,18 @@ function fromComment({
     action === 'edited' ? 'edited' : issue.pull_request || written.unclear?.why === 'help' ? undefined : 'issue';
   const command: CommentCommand = why === undefined ? written : { unclear: { why } };
   const at = { pullRequest: issue.number, id: comment.id };
+  const parsed = { ...at, ...command };
   return {
     format: commentFormat(command),
     event: 'issue_comment',
     action,
     ...repositoryAndSender(common),
-    comment: { ...at, ...command },
+    comment: parsed,
   };
 }
 
-function commentFormat({
-  unclear,
-  only,
-  handover,
-  runCommand,
-  answered,
-  prune,
-  lineCommand,
-}: CommentCommand): ParsedEventOf<'issue_comment'>['format'] {
+function commentFormat(command: CommentCommand): ParsedEventOf<'issue_comment'>['format'] {
+  const { unclear, only, handover, runCommand, answered, prune, lineCommand } = command;
   if (unclear || only) return 10;
   if (handover || runCommand?.verb === 'retry') return 9;
   if (runCommand) return 5;
@@ -179,12 +158,8 @@ function commentFormat({
  * Recognizes the dashboard: an issue opened by an app whose current or previous body starts with the root marker. Ignores that app's own
  * edits. The body is not stored, because GitHub's edit history shows who selected each checkbox.
  */
-function fromIssue({
-  action,
-  issue,
-  changes,
-  ...common
-}: z.infer<typeof issuesPayload>): ParsedEventOf<'issues'> | 'nothing' {
+function fromIssue(payload: z.infer<typeof issuesPayload>): ParsedEventOf<'issues'> | 'nothing' {
+  const { action, issue, changes, ...common } = payload;
   const bodies = [issue.body, changes?.body?.from];
   const isDashboard =
     issue.user?.type === 'Bot' &&

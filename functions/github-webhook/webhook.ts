@@ -30,11 +30,8 @@ async function receive(ports: WebhookPorts, event: APIGatewayProxyEventV2): Prom
   if (!admission.admitted) {
     const { status, reason } = admission;
     const [delivery, name] = [event.headers['x-github-delivery'], event.headers['x-github-event']];
-    ports.log[status < 300 ? 'info' : 'warn'](`webhook returned ${status}: ${reason}`, {
-      status,
-      delivery,
-      event: name,
-    });
+    const message = `webhook returned ${status}: ${reason}`;
+    ports.log[status < 300 ? 'info' : 'warn'](message, { status, delivery, event: name });
     return respond(status, status === 204 ? undefined : { message: reason });
   }
   const { delivery, happening } = admission;

@@ -133,12 +133,8 @@ function createSecretSource(
   };
   if (where !== 'environment') {
     const env = secretsManagerSource(secretsManager(environment), prefix);
-    const api = apiSource({
-      settings: env,
-      redactor,
-      aws: secretsManager(environment).config,
-      timeoutMs: Math.min(10_000, timing.functionTimeout / 4),
-    });
+    const timeoutMs = Math.min(10_000, timing.functionTimeout / 4);
+    const api = apiSource({ settings: env, redactor, aws: secretsManager(environment).config, timeoutMs });
     return routeByScheme({ env, ...aws, doppler: api, op: api, vault: api, 'gcp-sm': api });
   }
   const commands = { environment, redactor, timeoutMs: Math.min(30_000, timing.functionTimeout / 2) };

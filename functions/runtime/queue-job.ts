@@ -32,15 +32,8 @@ export interface QueueJob<M extends object, W extends LoggingPorts> {
  * other error, including an unreadable body, is retried after the visibility timeout until the message is dead-lettered. Every failure is
  * logged, but ordinary waits are not.
  */
-export function queueJob<M extends object, W extends LoggingPorts>({
-  message,
-  open,
-  log,
-  handBack,
-  work,
-  claimDelay = (claimEnds) => claimEnds,
-  isSwept = () => false,
-}: QueueJob<M, W>) {
+export function queueJob<M extends object, W extends LoggingPorts>(job: QueueJob<M, W>) {
+  const { message, open, log, handBack, work, claimDelay = (claimEnds) => claimEnds, isSwept = () => false } = job;
   const processRecord = async (record: SQSRecord): Promise<void> => {
     let parsed: M | undefined;
     let ports: W | undefined;

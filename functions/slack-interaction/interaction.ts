@@ -19,10 +19,8 @@ export async function handleInteraction(ports: InteractionPorts, event: APIGatew
   try {
     const verdict = await admit(event, ports);
     if (!verdict.admitted) {
-      ports.log[verdict.status === 200 ? 'info' : 'warn'](
-        `slack interaction returned ${verdict.status}: ${verdict.reason}`,
-        { status: verdict.status },
-      );
+      const message = `slack interaction returned ${verdict.status}: ${verdict.reason}`;
+      ports.log[verdict.status === 200 ? 'info' : 'warn'](message, { status: verdict.status });
       return { statusCode: verdict.status };
     }
     const delivery = await recordAndQueue(ports, verdict.body, verdict.click);

@@ -81,10 +81,8 @@ export function renderDriftNotice(
   const marker = driftNoticeMarker(findings.run);
   const rows = listed(news, code).map((row) => `- ${row}`);
   const foot = `<sub>Commit ${code(findings.commit.slice(0, 7))} · scan ${code(findings.run, 40)}</sub>`;
-  return {
-    marker,
-    body: `${marker}\n🔀 ${headline(findings, news, code)}.\n\n${rows.join('\n')}\n\n${nextStepsText(findings, lines, at, code)}\n\n${foot}\n`,
-  };
+  const body = `${marker}\n🔀 ${headline(findings, news, code)}.\n\n${rows.join('\n')}\n\n${nextStepsText(findings, lines, at, code)}\n\n${foot}\n`;
+  return { marker, body };
 }
 
 /** Renders the drift notice for Slack. @param id the block id used to find the message again. */
@@ -98,8 +96,6 @@ export function slackDriftNotice(
   const { owner, name } = findings.repository;
   const head = `🔀 ${headline(findings, news, slackCode)} of ${slackCode(`${owner}/${name}`, 140)}`;
   const text = [head, ...listed(news, slackCode).map((row) => `• ${row}`)].join('\n');
-  return {
-    text: head,
-    blocks: [section(text, id), context(nextStepsText(findings, lines, at, slackCode).replaceAll('**', '*'))],
-  };
+  const steps = nextStepsText(findings, lines, at, slackCode);
+  return { text: head, blocks: [section(text, id), context(steps.replaceAll('**', '*'))] };
 }

@@ -25,10 +25,8 @@ export function collectFindings({ problem, document, report }: CommandResult, ro
       ? [{ ...(at && { at }), ...line.problem, message: `Line ${line.id}: ${line.problem.message}` }]
       : [];
   });
-  return {
-    errors: [...problems.filter((each) => !failed.some((line) => isProblemOf(line, each))), ...ofLines],
-    warnings,
-  };
+  const general = problems.filter((each) => !failed.some((line) => isProblemOf(line, each)));
+  return { errors: [...general, ...ofLines], warnings };
 }
 
 /** Empty unless the checkout has the very file that was run. A merge commit's may differ, or be invalid. */

@@ -62,11 +62,8 @@ export function readStep({ environment, cwd, version }: Pick<Context, 'environme
   const project = resolveProjectFolder(folder, invocation);
   const root = repositoryRoot(folder);
   const path = planReference(root, project.cwd, project.invocation.plan);
-  return {
-    inputs,
-    root,
-    invocation: { ...invocation, plan: path, wait: inputs.wait, waitTimeout: inputs['wait-timeout'] },
-  };
+  const resolved = { ...invocation, plan: path, wait: inputs.wait, waitTimeout: inputs['wait-timeout'] };
+  return { inputs, root, invocation: resolved };
 }
 
 function readInputs(environment: Context['environment']): Inputs {

@@ -23,12 +23,8 @@ export async function waitForApproval(
   const sessions = remoteSession({ store });
   const polling = { progress: reporter.progress, signal, everyMs };
   for (;;) {
-    const { report, timeout } = await awaitOutcome(
-      sessions,
-      await followRun(sessions, id, polling),
-      polling,
-      invocation,
-    );
+    const paused = await followRun(sessions, id, polling);
+    const { report, timeout } = await awaitOutcome(sessions, paused, polling, invocation);
     const result = runResult(report, invocation);
     if (report.status !== 'awaiting') return timeout ? withTimeout(result, timeout) : result;
     const remainingMs = deadline - store.clock.now();

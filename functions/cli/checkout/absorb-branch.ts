@@ -62,12 +62,8 @@ export async function pushAbsorbBranch(
   reporter.progress.clear();
   // The variable with which `gh` finds an Enterprise host.
   const host = process.env['GH_HOST'] || 'github.com';
-  return {
-    branch,
-    remote: remote.remote,
-    url: opened ?? `https://${host}/${owner}/${name}/pull/new/${branch}`,
-    opened: opened !== undefined,
-  };
+  const url = opened ?? `https://${host}/${owner}/${name}/pull/new/${branch}`;
+  return { branch, remote: remote.remote, url, opened: opened !== undefined };
 }
 
 async function assertBranchUnedited({ root, remote }: Remote, branch: string, tip: string): Promise<void> {
@@ -117,9 +113,6 @@ async function createCommit({ root }: Remote, path: string, change: PlanFileChan
 async function stdoutOf(pending: ReturnType<typeof git>): Promise<string> {
   const result = await pending;
   if (result.ok) return result.text.trim();
-  throw codedError(
-    'GIT_FAILED',
-    `git failed: ${result.stderr}`,
-    'No resources were changed. Fix the git error and run the command again.',
-  );
+  const hint = 'No resources were changed. Fix the git error and run the command again.';
+  throw codedError('GIT_FAILED', `git failed: ${result.stderr}`, hint);
 }

@@ -20,13 +20,8 @@ export interface NewPullRequest {
  * that the self-approval rule applies.
  * @returns its URL, or undefined if `gh` is missing, logged out or fails.
  */
-export async function openPullRequest({
-  owner,
-  name,
-  branch,
-  title,
-  body,
-}: NewPullRequest): Promise<string | undefined> {
+export async function openPullRequest(pull: NewPullRequest): Promise<string | undefined> {
+  const { owner, name, branch, title, body } = pull;
   const repository = ['--repo', `${owner}/${name}`];
   const created = await gh('pr', 'create', ...repository, '--head', branch, '--title', title, '--body', body);
   return created ?? gh('pr', 'view', branch, ...repository, '--json', 'url', '--jq', '.url');

@@ -27,12 +27,10 @@ export function readPlanBytes(folder: string, path: string): Buffer {
   try {
     return readFileUpTo(resolve(folder, path), maxBytes.plan);
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT')
-      throw new LockkeeperError({
-        code: 'PLAN_MISSING',
-        message: `Plan file ${path} was not found.`,
-        ...similarFile(resolve(folder, path)),
-      });
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT') {
+      const message = `Plan file ${path} was not found.`;
+      throw new LockkeeperError({ code: 'PLAN_MISSING', message, ...similarFile(resolve(folder, path)) });
+    }
     throw codedError('PLAN_PARSE', `${path} cannot be read: ${(error as Error).message}`, readErrorHint(error));
   }
 }

@@ -44,10 +44,8 @@ export function resolveProjectFolder<I extends Pick<Invocation, 'plan' | 'to' | 
   const [plan, to] = [rebased(invocation.plan), invocation.to === undefined ? {} : { to: rebased(invocation.to) }];
   const stateDir =
     invocation.stateDir === defaults.stateDir ? invocation.stateDir : resolve(startFolder, invocation.stateDir);
-  return {
-    cwd,
-    invocation: { ...invocation, plan: spelled(plan), ...to, stateDir, ...resolveFiles(invocation, startFolder) },
-  };
+  const adjusted = { ...invocation, plan: spelled(plan), ...to, stateDir, ...resolveFiles(invocation, startFolder) };
+  return { cwd, invocation: adjusted };
 }
 
 /** Returns the folder that the search for the project starts in. @throws LockkeeperError USAGE */

@@ -43,10 +43,8 @@ export async function assertPushed(remote: Remote, { commit, branch, path, pullR
 async function assertCommitted(root: string, path: string): Promise<void> {
   const status = await git(root, 'status', '--porcelain', '--', path);
   if (!status.ok || status.text.trim() === '') return;
-  throw notPushed(
-    `${path} has uncommitted changes. An installation runs only pushed commits.`,
-    'Commit and push them, or name a pushed commit with --sha.',
-  );
+  const hint = 'Commit and push them, or name a pushed commit with --sha.';
+  throw notPushed(`${path} has uncommitted changes. An installation runs only pushed commits.`, hint);
 }
 
 const notPushed = (message: string, hint: string): LockkeeperError => codedError('COMMIT_NOT_PUSHED', message, hint);

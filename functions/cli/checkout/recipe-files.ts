@@ -37,10 +37,8 @@ function onDefaultBranch(folder: string, provider: string): Buffer | undefined {
   const options = { input, timeout: 10_000, maxBuffer: 2 * maxBytes.recipe, env: withoutCredentials(process.env) };
   // Output beyond the buffer is a copy on another branch, or the rest of a file that is refused for its size.
   const { status, stdout, error } = spawnSync('git', ['-C', folder, 'cat-file', '--batch'], options);
-  const header =
-    status === 0 || (error as NodeJS.ErrnoException | undefined)?.code === 'ENOBUFS'
-      ? /^(?:.* missing\n)*\w+ blob (\d+)\n/.exec(stdout.toString('latin1'))
-      : null;
+  const hasOutput = status === 0 || (error as NodeJS.ErrnoException | undefined)?.code === 'ENOBUFS';
+  const header = hasOutput ? /^(?:.* missing\n)*\w+ blob (\d+)\n/.exec(stdout.toString('latin1')) : null;
   return header ? stdout.subarray(header[0].length, header[0].length + Number(header[1])) : undefined;
 }
 

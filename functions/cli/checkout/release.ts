@@ -90,10 +90,8 @@ export async function resolveRelease(selector: Selector, environment: Environmen
   const resolved = scopeFrom(selector, environment, folder, git);
   const ref = selector.branch ?? environment['LOCKKEEPER_CTX_BRANCH'];
   if (resolved.branch === undefined && ref && parsePullRequest(ref)) {
-    throw missing(
-      `${ref.trim()} names a pull request, but not its source branch.`,
-      `Pass --pr ${parsePullRequest(ref)} --branch <source branch>.`,
-    );
+    const hint = `Pass --pr ${parsePullRequest(ref)} --branch <source branch>.`;
+    throw missing(`${ref.trim()} names a pull request, but not its source branch.`, hint);
   }
   if (resolved.branch === undefined)
     throw missing('Cannot determine the branch.', git ? 'Check out a branch, or pass --branch.' : outside('--branch'));
@@ -115,11 +113,8 @@ export const releaseContext = ({ environment, scope, branch, sha, pullRequest }:
 function overrideFacts(environment: Environment): Facts {
   const pr = environment['LOCKKEEPER_CTX_PR'];
   if (pr && parsePullRequest(pr) === undefined) {
-    throw codedError(
-      'CTX_NULL',
-      'LOCKKEEPER_CTX_PR is not a pull request number.',
-      'Set it to a number, or leave it empty.',
-    );
+    const hint = 'Set it to a number, or leave it empty.';
+    throw codedError('CTX_NULL', 'LOCKKEEPER_CTX_PR is not a pull request number.', hint);
   }
   return withoutEmpty({
     environment: environment['LOCKKEEPER_CTX_ENV'],
@@ -134,10 +129,8 @@ async function expandSha(folder: string, sha: string): Promise<string> {
   if (/^[0-9a-f]{40}([0-9a-f]{24})?$/i.test(sha)) return sha.toLowerCase();
   const whole = sha.startsWith('-') ? undefined : await fullSha(folder, sha);
   if (whole !== undefined) return whole;
-  throw usageError(
-    `Commit ${JSON.stringify(sha)} was not found in this repository.`,
-    'Pass a full commit SHA to --sha.',
-  );
+  const hint = 'Pass a full commit SHA to --sha.';
+  throw usageError(`Commit ${JSON.stringify(sha)} was not found in this repository.`, hint);
 }
 
 const missing = (message: string, hint: string): LockkeeperError => codedError('CTX_NULL', message, hint);

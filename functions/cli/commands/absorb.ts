@@ -55,17 +55,13 @@ export function absorbInto(
   recipes?: RecipeFiles,
 ): AbsorbSelection & { readonly body: Buffer } {
   const lines = (document['lines'] ?? []) as readonly LineReport[];
-  assertLineExists(
-    line,
-    lines.map(({ id }) => id),
-  );
+  const ids = lines.map(({ id }) => id);
+  assertLineExists(line, ids);
   const found = lines.find(({ id }) => id === line) as LineReport;
-  if (registry.find(found.adapter, found.op)?.stack !== undefined)
-    throw cannotAbsorb(
-      line,
-      'it is a stack, whose resources are defined outside the plan file',
-      'Update the stack’s own files with the live values, and commit them.',
-    );
+  if (registry.find(found.adapter, found.op)?.stack !== undefined) {
+    const hint = 'Update the stack’s own files with the live values, and commit them.';
+    throw cannotAbsorb(line, 'it is a stack, whose resources are defined outside the plan file', hint);
+  }
   const { absorbed, left } = selectAbsorbable(line, found, (document['drift'] ?? []) as readonly DriftItem[]);
   const body = absorbIntoPlanFile(before, line, absorbed);
   assertValidPlan(line, body, path, recipes);
@@ -75,12 +71,10 @@ export function absorbInto(
 /** A live value may be invalid in a plan file, for example if it looks like a secret. */
 function assertValidPlan(line: string, bytes: Buffer, path: string, recipes: RecipeFiles | undefined): void {
   const [problem] = readPlan(bytes, path, registry, recipes).problems;
-  if (problem)
-    throw cannotAbsorb(
-      line,
-      `the plan file would become invalid (${problem.code}): ${problem.message.replace(/\.$/, '')}`,
-      problem.hint ?? 'Edit the plan file manually.',
-    );
+  if (problem) {
+    const why = `the plan file would become invalid (${problem.code}): ${problem.message.replace(/\.$/, '')}`;
+    throw cannotAbsorb(line, why, problem.hint ?? 'Edit the plan file manually.');
+  }
 }
 
 export function absorbResult(

@@ -79,10 +79,13 @@ export async function ingestCommand(
 /** The input's own message is not repeated, because it can quote a tool's output. */
 function reportedFailure(by: Reader, reason: ReadError): DriftOutcome {
   const message = `The input reports that its read could not run (${reason}).`;
-  return {
-    document: failedRead(by, reason, message),
-    problem: { code: 'DRIFT_NOT_READ', message, hint: 'Its field `error.message` says why.', details: { reason } },
-  };
+  const problem = {
+    code: 'DRIFT_NOT_READ',
+    message,
+    hint: 'Its field `error.message` says why.',
+    details: { reason },
+  } as const;
+  return { document: failedRead(by, reason, message), problem };
 }
 
 /** Warns about `--show` and `--env` values that match nothing. */

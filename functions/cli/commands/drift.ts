@@ -1,5 +1,6 @@
 import { failedRead, type ReadDocument } from '../../../shared/drift/format/read-document.ts';
 import { problemOf, usageError } from '../../../shared/errors/error.ts';
+import type { ScanRequest } from '../backends/backend.ts';
 import { declaredEnvironments, readPlanFile } from '../checkout/plan-file.ts';
 import { documentOfLedger } from '../drift/ledger-document.ts';
 import { resolveMember } from '../drift/member.ts';
@@ -68,9 +69,6 @@ async function read(
     const { plan } = readPlanFile(cwd, input.plan);
     return backend.readScope(input, ({ store }, scope) => documentOfLedger(store, scope, plan, request, version));
   }
-  return documentOfScan(
-    await backend.scan({ ...input, line: request.line, checkLines: (lines) => assertKnownLine(request, lines) }),
-    request,
-    version,
-  );
+  const scan: ScanRequest = { ...input, line: request.line, checkLines: (lines) => assertKnownLine(request, lines) };
+  return documentOfScan(await backend.scan(scan), request, version);
 }

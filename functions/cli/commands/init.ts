@@ -59,11 +59,8 @@ export async function initialize(
   if (ignore !== undefined && !input.dryRun) addIgnore(cwd, ignore);
   if (ignore === undefined) return result;
   const paragraph = input.dryRun ? `+ .gitignore: ${ignore}` : `Added ${ignore} to .gitignore.`;
-  return {
-    ...result,
-    document: { ...result.document, ignored: ignore },
-    text: (screen) => `${result.text(screen)}${paragraph}\n`,
-  };
+  const document = { ...result.document, ignored: ignore };
+  return { ...result, document, text: (screen) => `${result.text(screen)}${paragraph}\n` };
 }
 
 function createPlanFile(input: InitInput, cwd: string): CommandResult {
@@ -147,11 +144,8 @@ async function adopt(input: InitInput, cwd: string, runPlan: RunPlan): Promise<C
   const paths = file.plan.lines.map(({ params }) => params['path']);
   const warnings = [...left.map(unadoptable), ...lines.flatMap(unreadLineWarnings), ...stacksWithoutLines(cwd, paths)];
   if (taken.length === 0) return adoptionResult(input, [], warnings, '');
-  const { bytes, added } = appendLines(
-    file.bytes,
-    taken.map(({ line }) => line),
-    adoptedComment,
-  );
+  const newLines = taken.map(({ line }) => line);
+  const { bytes, added } = appendLines(file.bytes, newLines, adoptedComment);
   assertLinesAdded(cwd, file, bytes, taken);
   if (!input.dryRun) replace(cwd, file, bytes);
   return adoptionResult(input, taken, warnings, added);
@@ -211,10 +205,8 @@ function assertLinesAdded(cwd: string, { path, plan }: PlanFile, bytes: Buffer, 
   if (same && problems.length === 0) return;
   const names = taken.map(({ line }) => line.id).join(', ');
   const message = `Adding the lines ${names} would make ${path} invalid${problems[0] ? `: ${problems[0].message}` : ''}.`;
-  throw usageError(
-    message,
-    `Nothing was written. Select fewer resources with --adopt, or add these manually: ${taken.map(({ line }) => flowText(line)).join(' ')}`,
-  );
+  const hint = `Nothing was written. Select fewer resources with --adopt, or add these manually: ${taken.map(({ line }) => flowText(line)).join(' ')}`;
+  throw usageError(message, hint);
 }
 
 /** Creates all of the files or none, so that `init` can be repeated. */

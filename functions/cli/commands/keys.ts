@@ -43,11 +43,8 @@ export async function manageKeys(store: KeyStore, input: KeysInput): Promise<Com
     ),
     ...(keys.some(({ previous }) => previous.length > 0) ? [next] : []),
   ];
-  return resultOf(
-    rows,
-    { action, keys: keys.map(({ use, id, previous }) => ({ key: use, id, previous })), behind },
-    input,
-  );
+  const document = { action, keys: keys.map(({ use, id, previous }) => ({ key: use, id, previous })), behind };
+  return resultOf(rows, document, input);
 }
 
 const retireHint = 'Nothing needs the previous keys. To delete them, run `lockkeeper keys retire`.';
@@ -86,11 +83,8 @@ async function previewReset(store: KeyStore, input: KeysInput): Promise<CommandR
     lost.length === 0
       ? [nothingLost]
       : [...lost.map((key) => `${describeLoss(key)} ${consequences[key.use]}`), confirm];
-  return resultOf(
-    rows,
-    { action: 'reset', dry: true, lost: lost.map(({ use, missing }) => ({ key: use, missing })) },
-    input,
-  );
+  const document = { action: 'reset', dry: true, lost: lost.map(({ use, missing }) => ({ key: use, missing })) };
+  return resultOf(rows, document, input);
 }
 
 const resultOf = (rows: readonly string[], document: CommandResult['document'], input: KeysInput): CommandResult => ({

@@ -24,16 +24,8 @@ export const retireCommand: CommandHandler<RetireInput> = (input, { backend }) =
   backend.retire(input.repository, retireAction(input), (store, retirement) => retireResult(store, retirement, input));
 
 /** @throws LockkeeperError USAGE */
-export function retireAction({
-  repository,
-  forget,
-  yes,
-  env,
-  pr,
-  branch,
-  plan,
-  planGiven,
-}: RetireInput): 'check' | 'destroy' | 'forget' {
+export function retireAction(input: RetireInput): 'check' | 'destroy' | 'forget' {
+  const { repository, forget, yes, env, pr, branch, plan, planGiven } = input;
   if ((env ?? pr ?? branch ?? planGiven) !== undefined || !planSpellings(defaultPlanPath).includes(plan))
     throw usageError('retire covers every plan, environment and scope.', 'Remove --plan, --env, --pr and --branch.');
   if (!typedRepositoryPattern.test(repository))
@@ -96,11 +88,8 @@ function runRows({ run, plan, environment, scope, status, problem, lines, kept }
     ...(problems.length === 0 && problem ? [problem.message] : problems),
     ...kept.map((label) => `Kept ${label}`),
   ];
-  return [
-    plain(`Run ${run.slice(0, 12)} of plan ${plan.name} in ${environment}, scope ${scope}: ${status}`),
-    ...details.map((text) => `  ${plain(text)}`),
-    '',
-  ];
+  const title = `Run ${run.slice(0, 12)} of plan ${plan.name} in ${environment}, scope ${scope}: ${status}`;
+  return [plain(title), ...details.map((text) => `  ${plain(text)}`), ''];
 }
 
 function nextSteps(
@@ -116,9 +105,6 @@ function nextSteps(
     return [...caveats, `To stop managing them and leave them at the provider: ${command('--forget --yes')}.`];
   const isStuck = remaining.some(({ action }) => action === 'stack' || action === 'manual');
   const stuck = 'Remove stacks and undo manual steps by hand. What they depend on is kept too. ';
-  return [
-    ...caveats,
-    `To destroy them: ${command('--yes')}.`,
-    `${isStuck ? stuck : ''}To forget what is left instead: ${command('--forget')}.`,
-  ];
+  const instead = `${isStuck ? stuck : ''}To forget what is left instead: ${command('--forget')}.`;
+  return [...caveats, `To destroy them: ${command('--yes')}.`, instead];
 }

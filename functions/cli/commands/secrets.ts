@@ -66,19 +66,14 @@ export async function setSecret(store: SecretStore, input: SecretsInput, context
   }
   warnIfUnmaskable(context, name, value);
   // The command also works outside a repository, so a missing plan is not reported.
-  const needed = readNeededSecrets(
-    { plan: input.plan },
-    { ...context, reporter: { ...context.reporter, note: () => undefined } },
-  );
+  const quiet = { ...context.reporter, note: () => undefined };
+  const needed = readNeededSecrets({ plan: input.plan }, { ...context, reporter: quiet });
   const use =
     needed.size === 0 || needed.has(name)
       ? 'The next run that needs it uses it'
       : `No plan in this folder uses it${didYouMean(name, [...needed.keys()])}`;
-  return {
-    exit: 0,
-    document: { name, replaced },
-    text: () => `${replaced ? 'Replaced' : 'Stored'} ${name}. ${use}.\n`,
-  };
+  const text = () => `${replaced ? 'Replaced' : 'Stored'} ${name}. ${use}.\n`;
+  return { exit: 0, document: { name, replaced }, text };
 }
 
 /** An invalid argument is not quoted, because it may contain the value. */
@@ -89,10 +84,8 @@ function qualifiedName({ secretName = '', env }: SecretsInput, { environment }: 
   if (!isPlanSecret(name)) {
     const message =
       'Name the secret as NAME or <environment>/NAME, without the installation’s prefix. NAME has only letters, digits and underscores.';
-    throw usageError(
-      message,
-      'The value is read from a prompt or stdin. For GitHub and Slack, use `lockkeeper setup`.',
-    );
+    const hint = 'The value is read from a prompt or stdin. For GitHub and Slack, use `lockkeeper setup`.';
+    throw usageError(message, hint);
   }
   if (env !== undefined && !name.startsWith(`${env}/`)) throw usageError(`${name} conflicts with --env ${env}.`);
   return name;

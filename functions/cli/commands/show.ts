@@ -80,10 +80,8 @@ export async function show(
     run.scope === located.scope &&
     run.repository.id === located.repository.id;
   const all = [...open.filter(inScope), ...waiting].map(listedRun);
-  const approvalRequests = await listApprovals(
-    store,
-    pending.filter(({ run }) => inScope(run)),
-  );
+  const pendingHere = pending.filter(({ run }) => inScope(run));
+  const approvalRequests = await listApprovals(store, pendingHere);
   const { environment } = located;
   return {
     exit: 0,

@@ -91,11 +91,8 @@ function permissionFinding({ permissions }: AppDescription): Finding {
 function eventFinding({ events }: AppDescription): Finding {
   const missing = missingEvents(events);
   if (missing.length === 0) return passed('GitHub App events', requiredEvents.join(', '));
-  return failure(
-    'GitHub App events',
-    `missing: ${missing.join(', ')}`,
-    `Subscribe to them in ${settings}, Permissions & events.`,
-  );
+  const remedy = `Subscribe to them in ${settings}, Permissions & events.`;
+  return failure('GitHub App events', `missing: ${missing.join(', ')}`, remedy);
 }
 
 function hookFinding(
@@ -103,12 +100,10 @@ function hookFinding(
   webhookUrl: string,
 ): Finding {
   const check = 'GitHub App webhook';
-  if (url !== webhookUrl)
-    return failure(
-      check,
-      url ? `GitHub sends to ${url}` : 'no URL is set',
-      `Set the webhook’s URL to ${webhookUrl} in ${settings}.`,
-    );
+  if (url !== webhookUrl) {
+    const remedy = `Set the webhook’s URL to ${webhookUrl} in ${settings}.`;
+    return failure(check, url ? `GitHub sends to ${url}` : 'no URL is set', remedy);
+  }
   if (type !== 'json')
     return failure(check, `its content type is ${type ?? 'not set'}`, `Set it to application/json in ${settings}.`);
   if (!secret) return failure(check, 'no secret is set', `Copy Lockkeeper’s webhook secret into ${settings}.`);
@@ -133,20 +128,15 @@ function allowListFinding(installed: readonly string[], list: string): Finding {
   ];
   const logins = installed.map((login) => login.toLowerCase());
   const absent = owners.filter((owner) => !logins.includes(owner));
-  if (absent.length > 0)
-    return failure(
-      check,
-      `the allow-list includes ${absent.join(', ')}, where the App is not installed`,
-      'Install the App there, or correct the Repositories parameter.',
-    );
+  if (absent.length > 0) {
+    const remedy = 'Install the App there, or correct the Repositories parameter.';
+    return failure(check, `the allow-list includes ${absent.join(', ')}, where the App is not installed`, remedy);
+  }
   const open = entries.some((entry) => entry === '*' || /^\d+$/.test(entry));
   const unserved = open ? [] : installed.filter((login) => !owners.includes(login.toLowerCase()));
   if (unserved.length === 0) return passed(check, 'every owner on the allow-list has installed the App');
-  return warning(
-    check,
-    `installed by ${unserved.join(', ')}, whose webhooks get a 403 because they are not on the allow-list`,
-    'To allow them, add them to the Repositories parameter.',
-  );
+  const says = `installed by ${unserved.join(', ')}, whose webhooks get a 403 because they are not on the allow-list`;
+  return warning(check, says, 'To allow them, add them to the Repositories parameter.');
 }
 
 /** Checks the last day's webhook deliveries. Only a failure of the latest one fails the check. */
@@ -162,12 +152,10 @@ function deliveryFinding(deliveries: readonly Delivery[]): Finding {
     return failure(check, `${counted}; the latest got ${newest.status || 'no response'}`, remedyOf(newest.status));
   if (failed.length === 0) return passed(check, `${deliveries.length} ${period}, all accepted`);
   const refused = failed.find(({ status }) => status === 400 || status === 403);
-  if (refused)
-    return warning(
-      check,
-      `${counted}; some got ${refused.status}, which is never redelivered`,
-      remedyOf(refused.status),
-    );
+  if (refused) {
+    const says = `${counted}; some got ${refused.status}, which is never redelivered`;
+    return warning(check, says, remedyOf(refused.status));
+  }
   return warning(check, `${counted}; the latest succeeded`, recovery);
 }
 
@@ -185,29 +173,23 @@ function remedyOf(status: number): string {
 
 function installationFinding(installations: readonly Installation[], known: AppDescription): Finding {
   const check = 'GitHub App installations';
-  if (installations.length === 0)
-    return failure(
-      check,
-      'the App is not installed on any account',
-      `Install ${known.slug} on the repositories that will use Lockkeeper.`,
-    );
+  if (installations.length === 0) {
+    const install = `Install ${known.slug} on the repositories that will use Lockkeeper.`;
+    return failure(check, 'the App is not installed on any account', install);
+  }
   const suspended = installations.filter((one) => one.suspended_at);
-  if (suspended.length > 0)
-    return failure(
-      check,
-      `suspended by ${suspended.map(accountName).join(', ')}`,
-      'Ask its owner to lift the suspension.',
-    );
+  if (suspended.length > 0) {
+    const lift = 'Ask its owner to lift the suspension.';
+    return failure(check, `suspended by ${suspended.map(accountName).join(', ')}`, lift);
+  }
   const behind = installations.filter(
     (one) =>
       missingPermissions(one.permissions, one.account?.type === 'User' ? organizationPermissions : []).length > 0 ||
       missingEvents(one.events).length > 0,
   );
-  if (behind.length > 0)
-    return failure(
-      check,
-      `${behind.map(accountName).join(', ')} has not accepted every permission`,
-      'Ask its owner to accept the new permissions.',
-    );
+  if (behind.length > 0) {
+    const accept = 'Ask its owner to accept the new permissions.';
+    return failure(check, `${behind.map(accountName).join(', ')} has not accepted every permission`, accept);
+  }
   return passed(check, installations.map(accountName).join(', '));
 }

@@ -179,12 +179,8 @@ async function iamDetails(client: IAMClient): ReturnType<Probes['iamDetails']> {
 
 async function ping(url: string): Promise<number> {
   const headers = { 'content-type': 'application/json', 'x-github-event': 'ping' };
-  const response = await fetch(url, {
-    method: 'POST',
-    headers,
-    body: '{}',
-    signal: AbortSignal.timeout(PING_TIMEOUT_MS),
-  });
+  const request = { method: 'POST', headers, body: '{}', signal: AbortSignal.timeout(PING_TIMEOUT_MS) };
+  const response = await fetch(url, request);
   await response.arrayBuffer();
   return response.status;
 }

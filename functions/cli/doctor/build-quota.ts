@@ -26,12 +26,10 @@ export async function readBuildQuota(client: ServiceQuotasClient): Promise<numbe
 export async function buildQuotaFinding(read: () => Promise<number>): Promise<Finding> {
   try {
     const builds = await read();
-    if (builds === 0)
-      return failure(
-        check,
-        'the account may run 0 CodeBuild builds: no line can run a tool such as Terraform',
-        requestMore,
-      );
+    if (builds === 0) {
+      const says = 'the account may run 0 CodeBuild builds: no line can run a tool such as Terraform';
+      return failure(check, says, requestMore);
+    }
     if (builds === 1)
       return warning(
         check,
@@ -42,10 +40,7 @@ export async function buildQuotaFinding(read: () => Promise<number>): Promise<Fi
   } catch (error) {
     const remedy =
       'Allow `servicequotas:GetServiceQuota` and `servicequotas:GetAWSDefaultServiceQuota`, then run doctor again.';
-    return warning(
-      check,
-      `the CodeBuild quota could not be read (${exceptionName(error)}); in a new account it can be 0`,
-      remedy,
-    );
+    const unread = `the CodeBuild quota could not be read (${exceptionName(error)}); in a new account it can be 0`;
+    return warning(check, unread, remedy);
   }
 }

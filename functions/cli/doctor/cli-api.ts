@@ -11,12 +11,10 @@ export async function cliApiFinding(
   url: string | undefined,
   remedies: Remedies,
 ): Promise<Finding> {
-  if (!url)
-    return failure(
-      check,
-      'the installation has no API for commands and decisions, so this CLI can only read it',
-      `${remedies.deploy} Then follow docs/guides/upgrade.md.`,
-    );
+  if (!url) {
+    const says = 'the installation has no API for commands and decisions, so this CLI can only read it';
+    return failure(check, says, `${remedies.deploy} Then follow docs/guides/upgrade.md.`);
+  }
   for (const route of cliRoutes) {
     const status = await probes.ping(`${url}/${route}`);
     // An older version lacks the newer routes.

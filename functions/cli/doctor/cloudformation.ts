@@ -34,14 +34,10 @@ export interface CliVersion {
 
 /** Checks the CloudFormation stack's status, outputs, version and allow-list. */
 export function cfnStackFindings(name: string, cfnStack: CfnStack | undefined, own: CliVersion): Finding[] {
-  if (!cfnStack)
-    return [
-      failure(
-        'stack',
-        `CloudFormation stack ${name} was not found in this account and region`,
-        'Check AWS_PROFILE and AWS_REGION, or run `lockkeeper setup`. See docs/guides/deploy.md.',
-      ),
-    ];
+  if (!cfnStack) {
+    const setup = 'Check AWS_PROFILE and AWS_REGION, or run `lockkeeper setup`. See docs/guides/deploy.md.';
+    return [failure('stack', `CloudFormation stack ${name} was not found in this account and region`, setup)];
+  }
   const remedies = remediesFor(name, cfnStack);
   // Another application's CloudFormation stack must not be deployed over.
   const deploy =
@@ -55,14 +51,10 @@ export function cfnStackFindings(name: string, cfnStack: CfnStack | undefined, o
       : `Read its events in the CloudFormation console, and fix the cause. ${deploy}`;
     return [failure('stack', `${name} is ${cfnStack.status}`, remedy)];
   }
-  if (missing.length > 0)
-    return [
-      failure(
-        'stack',
-        `${name} is missing the outputs ${missing.join(', ')}: it is not a Lockkeeper installation, or is an older version`,
-        deploy,
-      ),
-    ];
+  if (missing.length > 0) {
+    const says = `${name} is missing the outputs ${missing.join(', ')}: it is not a Lockkeeper installation, or is an older version`;
+    return [failure('stack', says, deploy)];
+  }
   return [
     passed('stack', `${name} is ${cfnStack.status}`),
     versionFinding(cfnStack.outputs, own, remedies),
@@ -73,11 +65,8 @@ export function cfnStackFindings(name: string, cfnStack: CfnStack | undefined, o
 function versionFinding(outputs: Readonly<Record<string, string>>, own: CliVersion, { deploy }: Remedies): Finding {
   const [deployed, code] = [String(outputs['Version']), outputs['CodeHash']];
   if (deployed !== own.version) {
-    return failure(
-      'version',
-      `the installation is version ${deployed}, but this CLI is ${own.version}`,
-      `${deploy} Or use CLI version ${deployed}.`,
-    );
+    const remedy = `${deploy} Or use CLI version ${deployed}.`;
+    return failure('version', `the installation is version ${deployed}, but this CLI is ${own.version}`, remedy);
   }
   if (own.code === undefined)
     return warning(
@@ -86,21 +75,15 @@ function versionFinding(outputs: Readonly<Record<string, string>>, own: CliVersi
       'Run `npm run build` first.',
     );
   if (code === own.code) return passed('version', `${deployed}, code ${code}, matching the local build`);
-  return warning(
-    'version',
-    `${deployed}, but the deployed code is ${code} and the local build is ${own.code}`,
-    `${deploy} Ignore this if you deployed from another checkout.`,
-  );
+  const says = `${deployed}, but the deployed code is ${code} and the local build is ${own.code}`;
+  return warning('version', says, `${deploy} Ignore this if you deployed from another checkout.`);
 }
 
 /** With an empty allow-list, an installation looks healthy but refuses every repository. */
 function listFinding(list: string, remedies: Remedies): Finding {
   if (entriesOf(list).length > 0) return passed('Repositories', list);
-  return failure(
-    'Repositories',
-    'the allow-list is empty: every webhook is refused with 403',
-    `${remedies.allow('acme/storefront')} Use your own repositories.`,
-  );
+  const remedy = `${remedies.allow('acme/storefront')} Use your own repositories.`;
+  return failure('Repositories', 'the allow-list is empty: every webhook is refused with 403', remedy);
 }
 
 /** Entries of the allow-list, trimmed. */

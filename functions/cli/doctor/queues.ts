@@ -43,9 +43,6 @@ function deadLetterFinding(
 ): Finding {
   const count = visible + inFlight;
   if (count === 0) return passed(`${queue} queue`, 'consumer enabled; no dead letters');
-  return failure(
-    `${queue} queue`,
-    `${count} dead ${count === 1 ? 'letter' : 'letters'}`,
-    `See docs/guides/runbook.md, section ${sections[queue]}.`,
-  );
+  const remedy = `See docs/guides/runbook.md, section ${sections[queue]}.`;
+  return failure(`${queue} queue`, `${count} dead ${count === 1 ? 'letter' : 'letters'}`, remedy);
 }

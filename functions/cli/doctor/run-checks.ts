@@ -95,19 +95,13 @@ function webhookFinding(status: number, url: string): Finding {
 function alarmFinding(confirmed: number): Finding {
   if (confirmed > 0)
     return passed('alarms', `${confirmed} confirmed ${confirmed === 1 ? 'subscription' : 'subscriptions'}`);
-  return warning(
-    'alarms',
-    'alarms notify no one: the SNS topic has no confirmed subscription',
-    'Subscribe to the alarm topic. See docs/guides/runbook.md.',
-  );
+  const remedy = 'Subscribe to the alarm topic. See docs/guides/runbook.md.';
+  return warning('alarms', 'alarms notify no one: the SNS topic has no confirmed subscription', remedy);
 }
 
 function scheduleFinding(state: string | undefined, remedies: Remedies): Finding {
   if (state === 'ENABLED') return passed('schedule', 'enabled');
   if (state === undefined) return failure('schedule', 'the schedule does not exist', remedies.revertDrift);
-  return failure(
-    'schedule',
-    `the schedule is ${state.toLowerCase()}`,
-    'Enable it in EventBridge Scheduler. Stalled runs are not resumed without it.',
-  );
+  const remedy = 'Enable it in EventBridge Scheduler. Stalled runs are not resumed without it.';
+  return failure('schedule', `the schedule is ${state.toLowerCase()}`, remedy);
 }

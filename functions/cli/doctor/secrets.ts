@@ -44,15 +44,9 @@ export async function secretFindings(
   ];
   for (const name of ['fingerprint-key', 'sealing-key']) {
     const id = `${prefix}/${name}`;
-    findings.push(
-      formatFinding(
-        id,
-        await probes.secret(id),
-        isKey,
-        'it is shorter than 32 characters',
-        'Restore its previous value. Stored fingerprints and encrypted values are unusable with any other key. See docs/guides/keys.md.',
-      ),
-    );
+    const restore =
+      'Restore its previous value. Stored fingerprints and encrypted values are unusable with any other key. See docs/guides/keys.md.';
+    findings.push(formatFinding(id, await probes.secret(id), isKey, 'it is shorter than 32 characters', restore));
   }
   return { findings, ...(typeof key === 'object' ? { app: key } : {}) };
 }

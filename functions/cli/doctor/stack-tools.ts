@@ -21,11 +21,8 @@ export async function stackToolFindings(
     missing.length === 0
       ? [passed('tool projects', names.join(' and ')), await codeFinding(probes, names, remedies)]
       : [failure('tool projects', says, remedies.revertDrift)];
-  return [
-    ...projects,
-    await buildQuotaFinding(probes.buildQuota),
-    passed('roles of stacks', `must be named lockkeeper-stack-… and trust ${outputs['LineWorkerRoleArn']}`),
-  ];
+  const trust = `must be named lockkeeper-stack-… and trust ${outputs['LineWorkerRoleArn']}`;
+  return [...projects, await buildQuotaFinding(probes.buildQuota), passed('roles of stacks', trust)];
 }
 
 /** CodeBuild downloads the code for every build. An unreadable object is only a note, because older IAM policies do not allow this check. */

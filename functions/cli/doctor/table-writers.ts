@@ -21,11 +21,8 @@ export async function tableWritersFinding(probes: Pick<Probes, 'iamDetails'>, ta
       );
     return warning(check, `direct table writes are granted by ${writers.map(({ label }) => label).join(', ')}`, remedy);
   } catch (error) {
-    return warning(
-      check,
-      `not checked: iam:GetAccountAuthorizationDetails failed (${error instanceof Error ? error.name : 'unknown error'})`,
-      remedy,
-    );
+    const says = `not checked: iam:GetAccountAuthorizationDetails failed (${error instanceof Error ? error.name : 'unknown error'})`;
+    return warning(check, says, remedy);
   }
 }
 
@@ -34,12 +31,8 @@ interface LabelledPolicy {
   readonly document: string | undefined;
 }
 
-function policiesIn({
-  UserDetailList = [],
-  GroupDetailList = [],
-  RoleDetailList = [],
-  Policies = [],
-}: GetAccountAuthorizationDetailsResponse): LabelledPolicy[] {
+function policiesIn(details: GetAccountAuthorizationDetailsResponse): LabelledPolicy[] {
+  const { UserDetailList = [], GroupDetailList = [], RoleDetailList = [], Policies = [] } = details;
   const inline = (owner: string, policies: PolicyDetail[] = []) =>
     policies.map((one) => ({ label: `${one.PolicyName} of ${owner}`, document: one.PolicyDocument }));
   return [

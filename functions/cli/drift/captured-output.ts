@@ -31,12 +31,10 @@ function withoutWrapper(bytes: Uint8Array): Uint8Array {
     const start = String.fromCharCode(...row.subarray(0, 64));
     const exit = wrapperExit.exec(start)?.[1] ?? '0';
     // With -detailed-exitcode, 2 means that there are changes.
-    if (exit !== '0' && exit !== '2')
-      throw new UnreadableError(
-        `the wrapper reports that the tool exited with code ${exit}`,
-        { line },
-        'Fix the failing command and capture its output again.',
-      );
+    if (exit !== '0' && exit !== '2') {
+      const hint = 'Fix the failing command and capture its output again.';
+      throw new UnreadableError(`the wrapper reports that the tool exited with code ${exit}`, { line }, hint);
+    }
     if (wrapperLine.test(start)) row.fill(0x20);
   }
   return bytes;

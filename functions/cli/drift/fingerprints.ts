@@ -21,10 +21,8 @@ export function memberKey(
     return deriveMemberKey(fingerprintKey(secret), member);
   } catch (error) {
     if (!(error instanceof LockkeeperError)) throw error;
-    throw new LockkeeperError({
-      ...error.problem,
-      hint: `Set ${variable} to at least 32 random characters, for example from \`openssl rand -hex 32\`.`,
-    });
+    const hint = `Set ${variable} to at least 32 random characters, for example from \`openssl rand -hex 32\`.`;
+    throw new LockkeeperError({ ...error.problem, hint });
   }
 }
 

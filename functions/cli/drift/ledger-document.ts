@@ -22,9 +22,6 @@ export async function documentOfLedger(
   assertKnownLine(request, [...declared, ...ledger.map(({ line }) => ({ id: line }))]);
   const observedAt = isoNow(clock);
   const records = recordsOfLedger({ plan, ledger, declared, observedAt });
-  return readDocument(
-    { member: plan, lockkeeper: version },
-    filterRecords(records, request, { member: plan, observedAt }),
-    { environment, scope },
-  );
+  const by = { member: plan, lockkeeper: version };
+  return readDocument(by, filterRecords(records, request, { member: plan, observedAt }), { environment, scope });
 }

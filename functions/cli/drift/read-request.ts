@@ -14,11 +14,8 @@ export interface ReadRequest {
 }
 
 /** @throws ReadRefused for unsupported flags or an invalid address. */
-export function parseReadRequest({
-  read = 'live-read',
-  resource,
-  components,
-}: Pick<DriftInput, 'read' | 'resource' | 'components'>): ReadRequest {
+export function parseReadRequest(flags: Pick<DriftInput, 'read' | 'resource' | 'components'>): ReadRequest {
+  const { read = 'live-read', resource, components } = flags;
   if (components)
     throw new ReadRefused('read-unsupported', '--components is not supported for plan lines. Remove the flag.');
   if (read !== 'live-read' && read !== 'state')
@@ -56,8 +53,6 @@ export function withEnvironment(
 /** @throws ReadRefused for an address whose line the plan does not have in this environment. */
 export function assertKnownLine({ line, resource = '' }: ReadRequest, lines: readonly { readonly id: string }[]): void {
   if (line === undefined || lines.some(({ id }) => id === line)) return;
-  throw new ReadRefused(
-    'resource-unsupported',
-    `${quoted(resource)} matches no line in this environment. Available lines: ${listed([...new Set(lines.map(({ id }) => id))])}.`,
-  );
+  const message = `${quoted(resource)} matches no line in this environment. Available lines: ${listed([...new Set(lines.map(({ id }) => id))])}.`;
+  throw new ReadRefused('resource-unsupported', message);
 }

@@ -70,10 +70,8 @@ export function driftText(
       (status) =>
         `${counts[status]} ${marks[status][2]}${status === 'in-sync' && partly > 0 ? ` (${partly} partly compared)` : ''}`,
     );
-  const byStack = Map.groupBy(
-    records.filter((record) => record.member !== member),
-    (record) => record.member,
-  );
+  const others = records.filter((record) => record.member !== member);
+  const byStack = Map.groupBy(others, (record) => record.member);
   const own = byStack.size === 0 ? records : records.filter((record) => record.member === member);
   const isFromTool = own.length === 0 ? 'input' in document : own.some(({ engine }) => engine !== 'lockkeeper');
   const widest = Math.min(60, (columns ?? Number.POSITIVE_INFINITY) - statusColumns);

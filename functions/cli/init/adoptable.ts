@@ -59,10 +59,8 @@ export function buildAdoptionLines(
 ): { readonly taken: readonly Adoption[]; readonly left: readonly UnmanagedResource[] } {
   const used = new Set(place.ids);
   const taken: Adoption[] = [];
-  for (const group of Map.groupBy(
-    found.filter(({ key }) => isLiteral(key)),
-    ({ adapter, op }) => JSON.stringify([adapter, op]),
-  ).values()) {
+  const literal = found.filter(({ key }) => isLiteral(key));
+  for (const group of Map.groupBy(literal, ({ adapter, op }) => JSON.stringify([adapter, op])).values()) {
     const [{ adapter, op } = { adapter: '', op: '' }] = group;
     for (const adopted of registry.find(adapter, op)?.adopt?.(group.map(({ key }) => key)) ?? []) {
       const id = freeId(adopted, used);

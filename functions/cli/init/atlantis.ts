@@ -52,10 +52,8 @@ export function atlantisProjects(files: RepositoryFiles): { readonly stacks: Fou
   const stacks = projects.map((project) => {
     const earlier = projects.filter((other) => other.execution_order_group < project.execution_order_group);
     const previous = Math.max(...earlier.map((other) => other.execution_order_group));
-    const after = [
-      ...(project.depends_on ?? []),
-      ...earlier.filter((other) => other.execution_order_group === previous).map(nameOf),
-    ];
+    const previousGroup = earlier.filter((other) => other.execution_order_group === previous);
+    const after = [...(project.depends_on ?? []), ...previousGroup.map(nameOf)];
     const stack = stackOf(files, config, project);
     const missing = files.folders.has(project.dir) ? [] : [`The folder ${project.dir} was not found.`];
     return { ...stack, after, notes: [...lost(stack.notes), ...missing] };
@@ -120,20 +118,14 @@ function stackOf(files: RepositoryFiles, config: Config, project: Project): Foun
     ...(varFiles.length === 0 ? {} : { var_files: varFiles }),
     ...(Object.keys(variables).length === 0 ? {} : { variables }),
   };
-  return {
-    name: nameOf(project),
-    adapter: 'terraform',
-    params,
-    notes: [...unconverted(project, projectSchema.shape), ...(unusable ? [unusable] : []), ...notes],
-  };
+  const allNotes = [...unconverted(project, projectSchema.shape), ...(unusable ? [unusable] : []), ...notes];
+  return { name: nameOf(project), adapter: 'terraform', params, notes: allNotes };
 }
 
 function workflowOf({ workflows }: Config, { workflow, name, dir }: Project, workspace: string): Workflow {
   const stages = new Map(Object.entries(workflows ?? {})).get(workflow ?? 'default');
-  const converted = convertWorkflow(
-    stages ?? {},
-    new Map(Object.entries({ WORKSPACE: workspace, REPO_REL_DIR: dir, PROJECT_NAME: name ?? '', DIR: '.' })),
-  );
+  const known = { WORKSPACE: workspace, REPO_REL_DIR: dir, PROJECT_NAME: name ?? '', DIR: '.' };
+  const converted = convertWorkflow(stages ?? {}, new Map(Object.entries(known)));
   if (workflow && stages === undefined)
     return { ...converted, notes: [`workflow ${workflow} (defined on the Atlantis server)`] };
   return { ...converted, notes: converted.notes.map((note) => `${note} in workflow ${workflow ?? 'default'}`) };

@@ -31,9 +31,10 @@ export function repositoryFiles(cwd: string): RepositoryFiles {
       own === undefined
         ? above
         : [...above, [folder, ignore({ ignorecase: false, allowRelativePaths: true }).add(own)] as const];
+    const plainFiles = entries.filter((entry) => !entry.isDirectory());
     folders.set(
       folder,
-      entries.filter((entry) => !entry.isDirectory()).map(({ name }) => name),
+      plainFiles.map(({ name }) => name),
     );
     for (const { name } of entries.filter((entry) => entry.isDirectory() && !generated.has(entry.name))) {
       const path = posix.join(folder, name);

@@ -27,11 +27,8 @@ export function linkSchema(cwd: string, plan: string): SchemaLink {
   const existing = [...packages, ...folders].map((folder) => join(folder, schemaName)).find(existsSync);
   const from = (folder: string): string =>
     relative(folder, existing ?? join(planFolder, schemaName)).replaceAll('\\', '/');
-  return {
-    modeline: `# yaml-language-server: $schema=${from(planFolder).replace(/^(?!\.)/, './')}`,
-    path: from(cwd),
-    ...(existing === undefined && { copy: schemaText(planJsonSchema(registry)) }),
-  };
+  const modeline = `# yaml-language-server: $schema=${from(planFolder).replace(/^(?!\.)/, './')}`;
+  return { modeline, path: from(cwd), ...(existing === undefined && { copy: schemaText(planJsonSchema(registry)) }) };
 }
 
 export const schemaText = (schema: object): string => `${JSON.stringify(schema, null, 2)}\n`;

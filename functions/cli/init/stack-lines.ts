@@ -43,10 +43,8 @@ export function stackLines(cwd: string, hasOtherLines: boolean): StackLines {
   const rows: string[] = [];
   for (const { stack, id } of accepted.values()) {
     const after = [...new Set(stack.after)];
-    const own = [
-      ...stack.notes,
-      ...after.filter((name) => idsOf(name).length === 0).map((name) => `It depends on ${name}, which has no line.`),
-    ];
+    const unmatched = after.filter((name) => idsOf(name).length === 0);
+    const own = [...stack.notes, ...unmatched.map((name) => `It depends on ${name}, which has no line.`)];
     const line = lineOf(stack, id, after.flatMap(idsOf));
     lines.push(line);
     rows.push('', ...[...own.map((note) => `# ${oneLine(note)}`), ...blockLines(line)].map((row) => `  ${row}`));
@@ -95,10 +93,7 @@ function withDependencyNotes(project: FoundStack, roots: readonly FoundStack[]):
   const matched = (root?.after ?? []).map(
     (folder) => `It reads the stack in ${folder}. Check that \`depends_on\` names its line.`,
   );
-  return {
-    ...project,
-    notes: [...project.notes, ...matched, ...(root?.dependencyNotes ?? [])],
-  };
+  return { ...project, notes: [...project.notes, ...matched, ...(root?.dependencyNotes ?? [])] };
 }
 
 /** For a plan file that exists: a warning about the stacks that it has no line for. */
@@ -108,13 +103,8 @@ export function stacksWithoutLines(cwd: string, paths: readonly unknown[]): Prob
   );
   if (missing.size === 0) return [];
   const hint = 'Run `lockkeeper init --plan new.plan.yaml --dry-run` and copy the lines that you want.';
-  return [
-    {
-      code: 'INIT_INCOMPLETE',
-      message: oneLine(`The plan has no line for the stacks in ${[...missing].join(', ')}.`),
-      hint,
-    },
-  ];
+  const message = `The plan has no line for the stacks in ${[...missing].join(', ')}.`;
+  return [{ code: 'INIT_INCOMPLETE', message: oneLine(message), hint }];
 }
 
 const lineOf = ({ adapter, params }: FoundStack, id: string, after: readonly string[]): NewLine => ({

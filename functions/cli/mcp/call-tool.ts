@@ -41,16 +41,8 @@ export async function callTool(call: ToolCall, server: ServerState): Promise<Cal
   const { cwd, environment, redactor, log, version } = server.context;
   const reporter = createCallReporter(server.context, call.sendProgress);
   const readOnly = tools[call.tool].effect !== 'writes-providers';
-  const page = await runCommand(call, server, {
-    cwd,
-    environment,
-    redactor,
-    log,
-    version,
-    reporter,
-    readOnly,
-    signal: call.signal,
-  });
+  const context = { cwd, environment, redactor, log, version, reporter, readOnly, signal: call.signal };
+  const page = await runCommand(call, server, context);
   const notes = [...reporter.end()];
   if (!page.ok && needsPerson.has(page.error.code))
     notes.push('This needs a person. Give them the suggested command, and do not run it yourself.');

@@ -41,10 +41,8 @@ export async function serveMcp(transport: Transport, launch: Input, context: Fro
 /** Sets the handlers directly, because `registerTool` reports invalid arguments as unmasked text instead of an envelope. */
 function createServer(state: ServerState, running: Set<Promise<unknown>>): McpServer {
   const { launch, context } = state;
-  const mcp = new McpServer(
-    { name: 'lockkeeper', version: context.version },
-    { instructions: `${context.redactor.mask(describeTarget(state))} ${guidance}` },
-  );
+  const instructions = `${context.redactor.mask(describeTarget(state))} ${guidance}`;
+  const mcp = new McpServer({ name: 'lockkeeper', version: context.version }, { instructions });
   mcp.server.registerCapabilities({ tools: {} });
   mcp.server.setRequestHandler('tools/list', () => ({ tools: listTools(launch) }));
   mcp.server.setRequestHandler('tools/call', ({ params }, { mcpReq: request }) => {

@@ -14,12 +14,10 @@ export function stdioTransport(input: NodeJS.ReadableStream, output: OutputStrea
   const refuse = (id: unknown, code: number, message: string): void =>
     void output.write(`${JSON.stringify({ jsonrpc: '2.0', id, error: { code, message } })}\n`);
   const messages = splitLines((line, size) => {
-    if (size > maxBytes.mcpMessage)
-      return refuse(
-        idIn(line),
-        ProtocolErrorCode.InvalidRequest,
-        `The message is larger than ${formatSize(maxBytes.mcpMessage)}.`,
-      );
+    if (size > maxBytes.mcpMessage) {
+      const tooLarge = `The message is larger than ${formatSize(maxBytes.mcpMessage)}.`;
+      return refuse(idIn(line), ProtocolErrorCode.InvalidRequest, tooLarge);
+    }
     if (!isUtf8(line)) return refuse(idIn(line), ProtocolErrorCode.ParseError, 'The message is not UTF-8.');
     const text = new TextDecoder().decode(line).trim();
     if (text === '') return;

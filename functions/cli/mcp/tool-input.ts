@@ -40,10 +40,8 @@ function parseArguments(tool: ToolName, raw: Readonly<Record<string, unknown>>):
   ];
   if (issues.length === 0) return data as ToolArguments;
   const names = Object.keys(input.shape);
-  throw usageError(
-    `Invalid arguments for ${tool}. ${issues.join('; ')}.`,
-    `This tool takes ${names.length === 0 ? 'no arguments' : listed(names)}.`,
-  );
+  const hint = `This tool takes ${names.length === 0 ? 'no arguments' : listed(names)}.`;
+  throw usageError(`Invalid arguments for ${tool}. ${issues.join('; ')}.`, hint);
 }
 
 /** A pull request overrides the branch as the scope, so fixing the branch fixes both. */

@@ -16,14 +16,8 @@ export function createPrompt(
   return (question, { hidden } = { hidden: false }) =>
     new Promise((resolve, reject) => {
       // Terminal mode turns the terminal's own echo off, and without an output stream readline echoes nothing either.
-      const reader = createInterface({
-        input,
-        output: hidden ? undefined : output,
-        terminal: true,
-        historySize: 0,
-        prompt: question,
-        signal,
-      });
+      const echo = hidden ? undefined : output;
+      const reader = createInterface({ input, output: echo, terminal: true, historySize: 0, prompt: question, signal });
       const lines: string[] = [];
       if (hidden) output.write(question);
       else reader.prompt();

@@ -112,11 +112,8 @@ async function remainsAwaiting(store: Store, run: RunWithRequest): Promise<boole
 
 function leaseTimeoutError({ id }: Run, seconds: number): LockkeeperError {
   const message = `Timed out after ${seconds} s: run ${id.slice(0, 12)} is still waiting for another run to release the lease.`;
-  return codedError(
-    'WAIT_TIMEOUT',
-    message,
-    `The run stays queued. Check on it with \`lockkeeper log ${id.slice(0, 12)}\`.`,
-  );
+  const hint = `The run stays queued. Check on it with \`lockkeeper log ${id.slice(0, 12)}\`.`;
+  return codedError('WAIT_TIMEOUT', message, hint);
 }
 
 /** Like `pollRun`, for the command's own run: an interruption reports the run's id. */

@@ -21,10 +21,8 @@ export async function loadRunReport(
   // Read the freeze directly, because the run's copy lags when a freeze starts or ends.
   const { freeze: _recorded, ...approval } = run.approval;
   const freeze = await findActiveFreeze(store, run);
-  return withApprovalProgress(
-    report,
-    freeze ? { ...approval, freeze: { ...freeze, q: run.approval.request.q } } : approval,
-  );
+  const current = freeze ? { ...approval, freeze: { ...freeze, q: run.approval.request.q } } : approval;
+  return withApprovalProgress(report, current);
 }
 
 function parseReport(body: string, run: string): RunReport {

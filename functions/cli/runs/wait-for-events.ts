@@ -43,10 +43,8 @@ export async function waitForEvents(
     if (!first || waiting.some(({ result }) => result?.waitingFor === 'confirmation')) return { run };
     const elapsed = Math.floor((Date.now() - began) / 1000);
     if (elapsed >= seconds) return { run, problem: timeoutProblem(run, first, seconds) };
-    polling.progress.show(
-      `Waiting for ${first.result?.waitingFor ?? 'an event'}`,
-      `line ${first.spec.id}, ${elapsed} of ${seconds} s, run ${run.id.slice(0, 8)}`,
-    );
+    const detail = `line ${first.spec.id}, ${elapsed} of ${seconds} s, run ${run.id.slice(0, 8)}`;
+    polling.progress.show(`Waiting for ${first.result?.waitingFor ?? 'an event'}`, detail);
     await setTimeout(polling.everyMs ?? defaultPollMs);
     if (polling.signal.aborted) throw new Interrupted(run.id, resumeHint(providerPollMs !== undefined));
     const current = (await readRun(sessions.current().store.table, run.id)) ?? run;
@@ -65,11 +63,8 @@ async function waitingLines(sessions: RecoverableSession, run: Run): Promise<Run
 
 function timeoutProblem({ id }: Run, { spec, result }: RunLine, seconds: number): Problem {
   const message = `Timed out after ${seconds} s: line ${spec.id} of run ${id.slice(0, 12)} is still waiting for ${result?.waitingFor ?? 'an event'}. Applied changes are kept.`;
-  return {
-    code: 'WAIT_TIMEOUT',
-    message,
-    hint: 'The run is still open. To keep waiting, run the same command with a longer --wait-timeout.',
-  };
+  const hint = 'The run is still open. To keep waiting, run the same command with a longer --wait-timeout.';
+  return { code: 'WAIT_TIMEOUT', message, hint };
 }
 
 const resumeHint = (isLocal: boolean): string =>

@@ -21,12 +21,10 @@ export async function storePlanSecrets(session: SetupSession, store: SecretStore
       );
   }
   const check = 'secrets of plans';
-  if (missing.length > 0)
-    return failure(
-      check,
-      `not set: ${missing.join(', ')}`,
-      `Run \`lockkeeper secrets set <name> --stack ${installation}\` for each.`,
-    );
+  if (missing.length > 0) {
+    const remedy = `Run \`lockkeeper secrets set <name> --stack ${installation}\` for each.`;
+    return failure(check, `not set: ${missing.join(', ')}`, remedy);
+  }
   return passed(check, [...needed.keys()].join(', ') || 'no plan in this folder needs one');
 }
 

@@ -31,11 +31,8 @@ export async function runSetup(session: SetupSession, settings: AwsClientSetting
     if (!installed || session.input.dryRun)
       return { exit: 0, document: { ...document, dryRun: true }, text: () => 'Nothing was changed.\n' };
     const result = doctorResult(session.installation, await configure(session, account, installed));
-    return {
-      ...result,
-      document: { ...document, outputs: installed.outputs, ...result.document },
-      outputs: installed.outputs,
-    };
+    const merged = { ...document, outputs: installed.outputs, ...result.document };
+    return { ...result, document: merged, outputs: installed.outputs };
   });
 }
 
@@ -77,11 +74,8 @@ async function configure(session: SetupSession, { probes, secrets }: Account, in
   const planSecrets = await storePlanSecrets(session, store);
   stopIfInterrupted(session);
   session.reporter.note('Running doctor.');
-  const findings = await runChecks(
-    probes,
-    { installation, version, code: localCodeHash(), now: Date.now() },
-    redactor.mask,
-  );
+  const own = { installation, version, code: localCodeHash(), now: Date.now() };
+  const findings = await runChecks(probes, own, redactor.mask);
   // Doctor does not read the plans, and the listing it uses can lag behind new secrets by minutes.
   return findings.map((finding) => (finding.check === planSecrets.check ? planSecrets : finding));
 }

@@ -10,11 +10,8 @@ export async function selectInstallation(target: Target, cwd: string): Promise<s
     const message = `This command works on an installation in AWS and does not accept ${target.sim ? '--sim' : '--local'}.`;
     throw usageError(message, 'Local runs need no setup and read secrets from environment variables.');
   }
-  const installation = checkSetting(
-    'installation',
-    target.installation ?? (await configuredInstallation(cwd)) ?? defaultInstallation,
-    '--stack',
-  );
+  const name = target.installation ?? (await configuredInstallation(cwd));
+  const installation = checkSetting('installation', name ?? defaultInstallation, '--stack');
   await checkTarget({ ...target, installation }, cwd, 'read');
   return installation;
 }

@@ -29,17 +29,12 @@ export async function connectSlack(
   if (!requested && !(prompt && !input.yes && (await confirm(prompt, 'Post approval requests to Slack?')))) return;
   if (!slackInputs.every((name) => supplied.has(name))) {
     const manifest = encodeURIComponent(JSON.stringify(slackManifest(interactionsUrl)));
-    session.open(
-      'Create the Slack app and install it in your workspace',
-      `https://api.slack.com/apps?new_app=1&manifest_json=${manifest}`,
-    );
+    const url = `https://api.slack.com/apps?new_app=1&manifest_json=${manifest}`;
+    session.open('Create the Slack app and install it in your workspace', url);
   }
   const botToken = await readCredential(session, 'slack-bot-token', 'Bot User OAuth Token, under OAuth & Permissions');
-  const signingSecret = await readCredential(
-    session,
-    'slack-signing-secret',
-    'Signing Secret, under Basic Information',
-  );
+  const label = 'Signing Secret, under Basic Information';
+  const signingSecret = await readCredential(session, 'slack-signing-secret', label);
   const value = JSON.stringify({ botToken, signingSecret });
   if (!orUndefined(() => slackSecretOf('slack', value)))
     throw setupFailed('The Slack token or signing secret is too short. Neither was stored.');

@@ -104,10 +104,8 @@ async function listen(server: Server, port: number): Promise<number> {
     return (server.address() as AddressInfo).port;
   } catch (cause) {
     const message = `Cannot listen on port ${port}: ${(cause as NodeJS.ErrnoException).code}.`;
-    throw new LockkeeperError(
-      { code: 'USAGE', message, hint: 'Pass a free port up to 65535, or omit --port.' },
-      { cause },
-    );
+    const hint = 'Pass a free port up to 65535, or omit --port.';
+    throw new LockkeeperError({ code: 'USAGE', message, hint }, { cause });
   }
 }
 
@@ -134,18 +132,13 @@ async function readBody(request: AsyncIterable<Buffer>): Promise<Buffer> {
     if (room >= 0) chunks.push(chunk);
   }
   if (room >= 0) return Buffer.concat(chunks);
-  throw usageError(
-    `The file is larger than ${formatSize(maxBytes.consoleRequest)}.`,
-    'Open it with `lockkeeper ui <file>`.',
-  );
+  const hint = 'Open it with `lockkeeper ui <file>`.';
+  throw usageError(`The file is larger than ${formatSize(maxBytes.consoleRequest)}.`, hint);
 }
 
 function refusal(status: number, message: string): Reply {
-  return {
-    status,
-    type: 'application/json',
-    body: JSON.stringify({ code: 'USAGE', message, hint: 'Open the address that `lockkeeper ui` printed.' }),
-  };
+  const hint = 'Open the address that `lockkeeper ui` printed.';
+  return { status, type: 'application/json', body: JSON.stringify({ code: 'USAGE', message, hint }) };
 }
 
 /** Masks secrets and escapes invisible characters in every string. Views never use user text as a key. */

@@ -13,7 +13,7 @@ import { isServed } from '../requests/is-served.ts';
  * @throws LockkeeperError NOT_FOUND, POLICY_DENIED if it is not on the allow-list, or CODE_HOST and PROVIDER_* if GitHub fails.
  */
 export async function resolveCommandRepository(
-  ports: Pick<Ports, 'codeHost' | 'serves' | 'table' | 'ids'>,
+  ports: Ports,
   { repository: requested }: CommandRecord,
 ): Promise<Repository> {
   const repository = await ports.codeHost.repository({ ...requested, defaultBranch: '' });

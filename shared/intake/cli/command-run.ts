@@ -21,7 +21,7 @@ type RunCommand = CommandRecord & { readonly intent: RunKind };
  * @throws LockkeeperError PLAN_MISSING, COMMIT_NOT_PUSHED, NOT_FOUND, POLICY_DENIED, USAGE.
  */
 export async function buildCommandRun(
-  ports: Pick<Ports, 'codeHost' | 'table' | 'objects'>,
+  ports: Ports,
   repository: Repository,
   policy: Policy,
   given: CommandRecord & { readonly intent: RunKind | 'forget' | 'move' },
@@ -111,12 +111,10 @@ async function onPullRequest(
   const label = `pull request #${number}`;
   if (!pull)
     throw codedError('NOT_FOUND', `There is no ${label} in ${repository.owner}/${repository.name}.`, 'Check --pr.');
-  if (pull.head.fork)
-    throw codedError(
-      'POLICY_DENIED',
-      `Cannot run ${label}: pull requests from forks cannot read secrets or apply changes.`,
-      'Push the branch to the repository itself.',
-    );
+  if (pull.head.fork) {
+    const message = `Cannot run ${label}: pull requests from forks cannot read secrets or apply changes.`;
+    throw codedError('POLICY_DENIED', message, 'Push the branch to the repository itself.');
+  }
   const { branch } = pull.head;
   if (needsNoCommit.has(intent)) return { intent, branch, pullRequest: number };
   if (intent === 'apply' && !pull.open) {

@@ -13,7 +13,7 @@ import { requirePlanAt } from './command-run.ts';
  * @throws LockkeeperError PLAN_MISSING, NOT_FOUND.
  */
 export async function startCommandScan(
-  ports: Pick<Ports, 'codeHost' | 'table' | 'queues' | 'clock' | 'ids'>,
+  ports: Ports,
   repository: Repository,
   policy: Policy,
   { id, path, environment, only, person }: CommandRecord,

@@ -12,7 +12,7 @@ import { isRemoval } from '../../model/run/run-kind.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import { equal } from '../../ports/condition.ts';
-import type { BasePorts, Ports } from '../../runtime/ports.ts';
+import type { Ports } from '../../runtime/ports.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
 import type { Actor } from '../../store/overrides/override.ts';
 import { loadPolicy } from '../../store/repositories/load-policy.ts';
@@ -105,7 +105,7 @@ async function start(ports: Ports, recorded: CommandRecord): Promise<string | un
 
 /** Resumes the run waiting on a manual step, even if its pull request is closed or its branch is deleted. */
 async function confirmManualStep(
-  ports: BasePorts & Pick<Ports, 'codeHost' | 'mode' | 'objects'>,
+  ports: Ports,
   repository: Repository,
   policy: Policy,
   command: CommandRecord,
@@ -118,7 +118,7 @@ async function confirmManualStep(
 
 /** Requires an approver in a protected environment, and write access elsewhere. */
 async function changeFreeze(
-  ports: BasePorts & Pick<Ports, 'codeHost' | 'mode' | 'redactor'>,
+  ports: Ports,
   repository: Repository,
   policy: Policy,
   { id, environment, person, receivedAt, freeze }: CommandRecord,
@@ -127,29 +127,16 @@ async function changeFreeze(
   await authorizeActor(ports, by, { repository, policy, environments: [environment] });
   const change = freeze ? { ...freeze, reason: ports.redactor.mask(freeze.reason) } : 'thaw';
   await setFreeze(ports, { policy, repository, environment }, change, { by, start: id, at: receivedAt });
-  ports.log.info(freeze ? 'environment frozen' : 'environment unfrozen', {
-    environment,
-    repository: repository.id,
-    by: by.name,
-  });
+  const fields = { environment, repository: repository.id, by: by.name };
+  ports.log.info(freeze ? 'environment frozen' : 'environment unfrozen', fields);
   return undefined;
 }
 
 /** Authorizes removal of protected resources before the run is created. The run still requires approval. */
-async function authorizeRunRemoval(
-  ports: Pick<Ports, 'codeHost' | 'mode' | 'table'>,
-  policy: Policy,
-  run: NewRun,
-  by: Actor,
-): Promise<void> {
+async function authorizeRunRemoval(ports: Ports, policy: Policy, run: NewRun, by: Actor): Promise<void> {
   if (run.intent === 'prune' && !run.options.confirmed) return;
-  await authorizeRemoval(
-    ports,
-    by,
-    run,
-    policy,
-    selectForRemoval({ request: run }, await readLedger(ports.table, runScope(run))),
-  );
+  const ledger = await readLedger(ports.table, runScope(run));
+  await authorizeRemoval(ports, by, run, policy, selectForRemoval({ request: run }, ledger));
 }
 
 const actorOf = ({ name, principal }: CommandRecord['person']): Actor => ({

@@ -32,12 +32,8 @@ export async function retireRepository(
   const scopes = await occupiedScopes(ports.table, id);
   await liftFreezes(ports, id, scopes, command);
   const runs = await inBatches(scopes, (scope) => startRemoval(ports, repository, scope, command));
-  ports.log.info('repository retired', {
-    repository: id,
-    action: command.action,
-    by: command.person.principal,
-    scopes: runs.length,
-  });
+  const fields = { repository: id, action: command.action, by: command.person.principal, scopes: runs.length };
+  ports.log.info('repository retired', fields);
   return { id, owner, name, runs };
 }
 
@@ -50,12 +46,10 @@ async function findGoneRepository(ports: Ports, typed: string): Promise<Reposito
     matching.length > 0
       ? [...new Map(matching.map((one) => [one.id, one])).values()]
       : await fromReceipts(ports, typed);
-  if (candidates.length === 0)
-    throw codedError(
-      'NOT_FOUND',
-      `The installation knows no repository ${typed}.`,
-      'Pass its last owner/name, or its numeric id.',
-    );
+  if (candidates.length === 0) {
+    const hint = 'Pass its last owner/name, or its numeric id.';
+    throw codedError('NOT_FOUND', `The installation knows no repository ${typed}.`, hint);
+  }
   const found = await Promise.all(candidates.map((one) => findOnCodeHost(ports, one)));
   const gone = candidates.filter((_, at) => !found[at]);
   if (gone.length === 0) throw new LockkeeperError(stillReachable(found[0] as Repository));

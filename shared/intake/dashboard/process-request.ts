@@ -2,7 +2,7 @@ import { checkWriteAccess, identifyRequester } from '../../approvals/authorize-r
 import { type Problem, problemOf } from '../../errors/error.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import { refuseDashboardRequest } from '../../reporting/dashboard/finish-request.ts';
-import type { BasePorts, Ports } from '../../runtime/ports.ts';
+import type { Ports } from '../../runtime/ports.ts';
 import type { DashboardRequest } from '../../store/dashboard/dashboard-request.ts';
 import { issueItemOf } from '../../store/dashboard/issue-item.ts';
 import { updateDashboardRequest } from '../../store/dashboard/request-store.ts';
@@ -73,10 +73,7 @@ async function withRetryDeadline(
 const isInternalFailure = ({ code }: Problem): boolean => code === 'INTERNAL' || code === 'STORE_UNREACHABLE';
 
 /** Fetches the repository again, because its name or default branch may have changed. */
-async function repositoryOf(
-  ports: Pick<Ports, 'codeHost' | 'serves' | 'table'>,
-  id: string,
-): Promise<Repository | undefined> {
+async function repositoryOf(ports: Ports, id: string): Promise<Repository | undefined> {
   const known = issueItemOf(await ports.table.get(issueKey(id)))?.repository;
   const found = known && (await ports.codeHost.repository(known));
   return found?.id === id && (await isServed(ports, found)) ? found : undefined;
@@ -84,7 +81,7 @@ async function repositoryOf(
 
 /** Handles the rescan checkbox: scans every row, and every default-branch environment that has no row yet. */
 async function rescanAll(
-  ports: BasePorts & Pick<Ports, 'codeHost'>,
+  ports: Ports,
   request: DashboardRequest,
   sk: string,
   repository: Repository,
@@ -103,7 +100,7 @@ async function rescanAll(
 }
 
 async function scanTargets(
-  ports: Pick<Ports, 'codeHost' | 'table' | 'timing'>,
+  ports: Ports,
   repository: Repository,
 ): Promise<readonly Pick<NewScan, 'plan' | 'environment'>[]> {
   const { plans } = await loadPolicy(ports, repository);

@@ -5,7 +5,7 @@ import type { RequestedChanges } from '../../model/dashboard/requested-changes.t
 import type { Run, RunWithRequest } from '../../model/run/run.ts';
 import { hasRequest, requestKeyOf } from '../../model/run/run.ts';
 import { readRequesters, recordRequester } from '../../reporting/dashboard/requesters.ts';
-import type { BasePorts, Ports } from '../../runtime/ports.ts';
+import type { BasePorts } from '../../runtime/ports.ts';
 import { readDecisions } from '../../store/approvals/decision.ts';
 import type { DashboardRequest } from '../../store/dashboard/dashboard-request.ts';
 import { updateDashboardRequest } from '../../store/dashboard/request-store.ts';
@@ -60,7 +60,7 @@ async function findCheckboxRun(
 
 /** Resumes a request that had started or approved a run before a crash. Returns false if there is no such run. */
 export async function resumeDashboardRequest(
-  ports: Pick<Ports, 'table' | 'queues' | 'clock' | 'ids'>,
+  ports: BasePorts,
   request: DashboardRequest,
   sk: string,
 ): Promise<boolean> {
@@ -75,7 +75,7 @@ export async function resumeDashboardRequest(
 
 /** Carries out an authorized request: approves a run waiting on the same changes, joins the checkbox's unfinished run, or starts a new one. */
 export async function startRequestedRun(
-  ports: Pick<Ports, 'table' | 'queues' | 'clock' | 'ids'>,
+  ports: BasePorts,
   request: RowRequest,
   sk: string,
   { run, asking, by, expiresAt }: AuthorizedRequest & Pick<RequestedChanges, 'by' | 'expiresAt'>,
@@ -97,7 +97,7 @@ export async function startRequestedRun(
 
 /** Adds the requester to a run. If the run needs approval, its next step records the request as this user's approval. */
 async function attachToRun(
-  ports: Pick<Ports, 'table' | 'queues' | 'clock' | 'ids'>,
+  ports: BasePorts,
   request: RowRequest,
   sk: string,
   run: string,
@@ -110,7 +110,7 @@ async function attachToRun(
 
 /** Approves a run that was started elsewhere. The run id is stored on the request first, because after a crash the row may no longer point to that run. */
 async function approveWaitingRun(
-  ports: Pick<Ports, 'table' | 'queues' | 'clock' | 'ids'>,
+  ports: BasePorts,
   request: RowRequest,
   sk: string,
   run: RunWithRequest,
@@ -122,21 +122,13 @@ async function approveWaitingRun(
       ? request
       : await updateDashboardRequest(ports, request, { state: 'asked', started: run.id });
   if (!named) return;
-  await submitDecision(ports, run, run.approval.request, {
-    verdict: 'approve',
-    person: { name: login, through: throughDashboard },
-    eventId: sk,
-    at: request.at,
-  });
+  const person = { name: login, through: throughDashboard } as const;
+  await submitDecision(ports, run, run.approval.request, { verdict: 'approve', person, eventId: sk, at: request.at });
   await updateDashboardRequest(ports, named, { state: 'done', started: run.id });
 }
 
 /** If the request's decision is already stored, wakes the run, finishes the request and returns true. */
-async function finishIfDecided(
-  ports: Pick<Ports, 'table' | 'queues' | 'clock' | 'ids'>,
-  request: DashboardRequest,
-  login: string,
-): Promise<boolean> {
+async function finishIfDecided(ports: BasePorts, request: DashboardRequest, login: string): Promise<boolean> {
   const run = request.started === undefined ? undefined : await readRun(ports.table, request.started);
   if (!run || !hasRequest(run)) return false;
   const decisions = await readDecisions(ports.table, requestKeyOf(run));

@@ -50,11 +50,8 @@ export async function validateDashboardRequest(
   const run = await runOf(ports, request, repository);
   if ('code' in run) return run;
   const protects = await protectedOf(ports, request, run);
-  const freeze = await findActiveFreeze(ports, {
-    repository,
-    environment: request.environment,
-    settings: { protects },
-  });
+  const target = { repository, environment: request.environment, settings: { protects } };
+  const freeze = await findActiveFreeze(ports, target);
   if (freeze) return frozenProblem(freeze);
   const policy = await loadPolicy(ports, repository);
   const refused = await authorizeRequester(ports, policy, { ...run, protects }, login);
@@ -93,11 +90,7 @@ async function runOf(
 }
 
 /** The protected environments that the requested lines change, under the current plan and policy. */
-async function protectedOf(
-  ports: Pick<Ports, 'objects' | 'codeHost' | 'variable' | 'registry' | 'timing'>,
-  { digest }: RowRequest,
-  run: Omit<NewRun, 'options'>,
-): Promise<string[]> {
+async function protectedOf(ports: Ports, { digest }: RowRequest, run: Omit<NewRun, 'options'>): Promise<string[]> {
   const requested = (await findEffects(ports.objects, digest)).map(({ id }) => id);
   const loaded = await loadPlan(ports, run);
   return protectedEnvironments(ports, run, { ...loaded, lines: withDependencies(loaded.lines, requested) });

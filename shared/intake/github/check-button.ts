@@ -12,7 +12,7 @@ import { linesBlockedByDrift } from '../../render/github/check-actions.ts';
 import { refusedCommandText } from '../../render/github/refused-command.ts';
 import { publishNote } from '../../reporting/publish/publish.ts';
 import { maskProblem } from '../../runtime/line-call.ts';
-import type { BasePorts, Ports } from '../../runtime/ports.ts';
+import type { Ports } from '../../runtime/ports.ts';
 import { approvalRequestTag } from '../../store/approvals/approval-request.ts';
 import { explainClosedRequestInRun } from '../../store/approvals/closed-request.ts';
 import { accountOf, readDecisions } from '../../store/approvals/decision.ts';
@@ -58,7 +58,7 @@ export async function handleCheckButton(ports: Ports, event: CheckButtonEvent, r
 
 /** A button is valid only for the approval request it was shown with, and only while that request is pending. */
 async function decide(
-  ports: BasePorts & Pick<Ports, 'codeHost' | 'mode' | 'redactor'>,
+  ports: Ports,
   event: CheckButtonEvent,
   run: Run,
   { verb, digest, requestTag: tag }: Exclude<CheckButton, { verb: 'reconcile' }>,
@@ -73,11 +73,8 @@ async function decide(
       ? `This button belongs to an earlier approval request. Plan ${digest} has a new request.`
       : undefined;
   const explanation = staleMessage ?? (await explainClosedRequestInRun(ports, run, digest));
-  return {
-    code: 'QUESTION_UNKNOWN',
-    message: explanation ?? `Run ${run.id.slice(0, 12)} is not waiting for approval of plan ${digest}.`,
-    hint: 'Reload the check to see its current state.',
-  };
+  const message = explanation ?? `Run ${run.id.slice(0, 12)} is not waiting for approval of plan ${digest}.`;
+  return { code: 'QUESTION_UNKNOWN', message, hint: 'Reload the check to see its current state.' };
 }
 
 /** Detects a repeated click, which needs no reply. */
@@ -98,12 +95,10 @@ async function hasSameDecision(
 async function reconcile(ports: Ports, event: CheckButtonEvent, run: Run): Promise<Problem | undefined> {
   const lines = hasEnded(run) ? linesBlockedByDrift(await readCurrentReport(ports, run)) : [];
   const start = `${event.id}#${run.scope}`;
-  if (lines.length === 0)
-    return {
-      code: 'USAGE',
-      message: 'Nothing to reconcile: no line in this run was blocked by a change made outside Lockkeeper.',
-      hint: 'Re-run the check.',
-    };
+  if (lines.length === 0) {
+    const message = 'Nothing to reconcile: no line in this run was blocked by a change made outside Lockkeeper.';
+    return { code: 'USAGE', message, hint: 'Re-run the check.' };
+  }
   const by = { name: event.sender.login, through: 'github' } as const;
   const problem = await attempt(async () => {
     for (const line of lines)

@@ -4,7 +4,7 @@ import type { Problem } from '../../errors/error.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import { maskUrlPasswords } from '../../redact/url-passwords.ts';
 import { formatUtc } from '../../render/text/labels.ts';
-import type { BasePorts, Ports } from '../../runtime/ports.ts';
+import type { Ports } from '../../runtime/ports.ts';
 import { listRequestsForPlan } from '../../store/approvals/approval-request.ts';
 import { findPendingApproval, findPreviousDecision, type PendingApproval } from '../../store/approvals/find-request.ts';
 import { isoTime } from '../../time/timestamps.ts';
@@ -28,7 +28,7 @@ export async function handleDecisionComment(
 }
 
 async function decide(
-  ports: BasePorts & Pick<Ports, 'codeHost' | 'mode' | 'redactor'>,
+  ports: Ports,
   { event, repository, posted, canPush }: CommentRequest,
   { verdict, digest }: CommentDecision,
 ): Promise<Problem | undefined> {
@@ -43,15 +43,8 @@ async function decide(
   if (later) return later;
   // Use the comment's time, because GitHub may deliver it after the user has withdrawn the decision.
   const receivedAt = isoTime(Math.min(at, Date.parse(event.receivedAt)));
-  return recordGitHubDecision(
-    ports,
-    { ...event, receivedAt },
-    found.run,
-    found,
-    verdict,
-    'comment',
-    posted.reason && storedReason(ports, posted.reason),
-  );
+  const reason = posted.reason && storedReason(ports, posted.reason);
+  return recordGitHubDecision(ports, { ...event, receivedAt }, found.run, found, verdict, 'comment', reason);
 }
 
 /** Masks first, because a secret that was cut or joined may no longer be recognized. */
@@ -120,9 +113,6 @@ async function checkPullRequest(
   if (at === comment.pullRequest) return undefined;
   const where =
     at === undefined ? `on commit ${run.commit.slice(0, 7)}, which has no pull request` : `on pull request #${at}`;
-  return {
-    code: 'USAGE',
-    message: `Plan ${digest.slice(0, 12)} is waiting for approval ${where}.`,
-    hint: 'Approve or reject it there, or use the buttons on its check.',
-  };
+  const hint = 'Approve or reject it there, or use the buttons on its check.';
+  return { code: 'USAGE', message: `Plan ${digest.slice(0, 12)} is waiting for approval ${where}.`, hint };
 }

@@ -30,7 +30,7 @@ export async function attempt(action: () => Promise<unknown>): Promise<Problem |
 
 /** @param place the plan and environment that refused, if others accepted. */
 export function refusal(
-  ports: Pick<Ports, 'log' | 'redactor' | 'installation'>,
+  ports: Ports,
   { event }: CommentRequest,
   problem: Problem,
   about: CommandContext = {},

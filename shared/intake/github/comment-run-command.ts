@@ -6,7 +6,7 @@ import { affectedEnvironments, cancelRun } from '../../lifecycle/control/cancel.
 import { retryRun } from '../../lifecycle/control/retry.ts';
 import { followsBranch } from '../../model/run/run.ts';
 import type { Repository } from '../../ports/code-host.ts';
-import type { BasePorts, Ports } from '../../runtime/ports.ts';
+import type { Ports } from '../../runtime/ports.ts';
 import { loadPolicy } from '../../store/repositories/load-policy.ts';
 import { findRun } from '../../store/runs/find-run.ts';
 import { logEvent } from '../../store/runs/run-log.ts';
@@ -28,11 +28,7 @@ export async function handleRunComment(
   return problem && refusal(ports, request, problem, verb === 'withdraw' ? { digest: of } : { run: of });
 }
 
-async function withdraw(
-  ports: BasePorts & Pick<Ports, 'codeHost' | 'mode'>,
-  { event, repository, posted }: CommentRequest,
-  digest: string,
-): Promise<void> {
+async function withdraw(ports: Ports, { event, repository, posted }: CommentRequest, digest: string): Promise<void> {
   const by = { name: event.sender.login, through: 'github' } as const;
   const given = givenBefore(Math.min(Date.parse(posted.at), Date.parse(event.receivedAt)), ports.timing);
   const run = await withdrawDecisionByDigest(ports, repository.id, digest, by, given);
@@ -41,7 +37,7 @@ async function withdraw(
 
 /** The author must be authorized in the run's environments. Undoing protected changes still requires approval. */
 async function actOnRun(
-  ports: BasePorts & Pick<Ports, 'codeHost' | 'mode'>,
+  ports: Ports,
   { id, sender, comment }: CommentEvent,
   verb: 'cancel' | 'undo' | 'retry',
   of: string,
@@ -53,12 +49,10 @@ async function actOnRun(
   const environments = verb === 'retry' && followsBranch(run) ? [] : affectedEnvironments(run);
   await authorizeActor(ports, { name: sender.login, through: 'github' }, { repository, policy, environments });
   if (verb === 'retry') return void (await retryRun(ports, run, id, sender.login));
-  if (verb === 'undo')
-    return void (await undoRun(ports, run, {
-      start: id,
-      restore: comment.runCommand?.restore,
-      triggeredBy: sender.login,
-    }));
+  if (verb === 'undo') {
+    const undo = { start: id, restore: comment.runCommand?.restore, triggeredBy: sender.login };
+    return void (await undoRun(ports, run, undo));
+  }
   if ((await cancelRun(ports, run, { name: sender.login })) === 'stopped') return;
   const message = `Run ${run.id.slice(0, 12)} was not cancelled because it is already finishing. It will start no more changes.`;
   throw codedError('RUN_OVER', message);

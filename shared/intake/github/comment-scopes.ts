@@ -134,10 +134,8 @@ export function selectScopes<Scope extends Pick<NewRun, 'plan' | 'environment'>>
   );
   if (selected.length > 0) return selected;
   const names = all.map((one) => `${one.plan.name} in ${one.environment}`).join(', ');
-  throw usageError(
-    `No plan and environment match the flags. This comment can act on ${names}.`,
-    'Correct --plan or --env.',
-  );
+  const hint = 'Correct --plan or --env.';
+  throw usageError(`No plan and environment match the flags. This comment can act on ${names}.`, hint);
 }
 
 /** @throws LockkeeperError USAGE if the text after the command names a line, plan or environment, since it may then be part of the command. */
@@ -149,12 +147,8 @@ export async function refuseNamesInText(
 ): Promise<void> {
   const words = posted.trailing?.map((word) => word.toLowerCase()).filter((word) => word !== line) ?? [];
   for (const run of words.length === 0 ? [] : scopes) {
-    const names = [
-      run.environment,
-      run.plan.name,
-      run.plan.path,
-      ...(await readLedger(ports.table, runScope(run))).map((one) => one.line),
-    ];
+    const ledger = await readLedger(ports.table, runScope(run));
+    const names = [run.environment, run.plan.name, run.plan.path, ...ledger.map((one) => one.line)];
     await attempt(async () => names.push(...(await loadPlan(ports, run)).lines.map(({ id }) => id)));
     const named = names.find((name) => words.includes(name.toLowerCase()));
     if (named !== undefined)

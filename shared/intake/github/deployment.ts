@@ -18,7 +18,7 @@ const finished: ReadonlySet<string> = new Set(['success', 'failure', 'error', 'i
  * requests, and the default branch if the commit is its tip or has an open run. Such a run must wake up to find that it was superseded.
  */
 export async function handleDeployment(
-  ports: BasePorts & Pick<Ports, 'codeHost'>,
+  ports: Ports,
   event: InboundEventOf<'deployment_status'>,
   repository: Repository,
 ): Promise<void> {
@@ -48,11 +48,7 @@ async function hasOpenRunOf(ports: Pick<Ports, 'table'>, scope: string, commit: 
   return runs.some((run) => run?.commit === commit);
 }
 
-async function notifyScope(
-  ports: Pick<Ports, 'table' | 'queues' | 'clock' | 'ids'>,
-  scope: string,
-  note: string,
-): Promise<void> {
+async function notifyScope(ports: BasePorts, scope: string, note: string): Promise<void> {
   // mutation-point: deployment.note
   if (!(await noteEvent(ports, scope, note))) return;
   const head = await readHead(ports.table, scope);

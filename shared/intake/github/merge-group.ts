@@ -61,10 +61,7 @@ export async function checkMergeGroup(
     await report(afterMergeName(each.plan, each.environment), buildDefaultBranchRun(trigger, repository, each, commit));
 }
 
-async function validate(
-  ports: Pick<Ports, 'objects' | 'codeHost' | 'variable' | 'redactor' | 'registry'>,
-  run: NewRun,
-): Promise<QueueCheck> {
+async function validate(ports: Ports, run: NewRun): Promise<QueueCheck> {
   const { path } = run.plan;
   if (!(await planFileAt(ports.codeHost, run.repository, path, run.commit))) return renderMissingInQueue(path);
   try {

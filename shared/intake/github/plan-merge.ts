@@ -9,7 +9,6 @@ import { canPlanBeforeMerge, deferralReason, mergeRuns } from '../../policy/afte
 import { authorizeLines } from '../../policy/authorize-lines.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import { type DeferredLine, renderPlannedLater } from '../../render/github/after-merge.ts';
-import type { OutboxPorts } from '../../reporting/publish/outbox.ts';
 import { completedCheck, postCheck } from '../../reporting/publish/outbox-check.ts';
 import { isStack } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
@@ -45,11 +44,7 @@ export async function planMerge(
   }
 }
 
-async function showPlannedLater(
-  ports: OutboxPorts & Pick<Ports, 'objects' | 'variable' | 'registry'>,
-  run: NewRun,
-  policy: Policy,
-): Promise<void> {
+async function showPlannedLater(ports: Ports, run: NewRun, policy: Policy): Promise<void> {
   const { repository, plan, environment, commit } = run;
   const lines = await linesIfAny(ports, run);
   if (lines.length === 0) return;
@@ -69,10 +64,7 @@ async function showPlannedLater(
 }
 
 /** Returns no lines for a missing or invalid plan file. The pull request's own check reports the error. */
-async function linesIfAny(
-  ports: Pick<Ports, 'objects' | 'codeHost' | 'variable' | 'registry'>,
-  run: NewRun,
-): Promise<readonly ActiveLine[]> {
+async function linesIfAny(ports: Ports, run: NewRun): Promise<readonly ActiveLine[]> {
   try {
     return (await readPlanLines(ports, run)).lines;
   } catch (error) {

@@ -5,7 +5,7 @@ import { inboundEventCodec } from '../../model/event/codec.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import { any, equal } from '../../ports/condition.ts';
 import type { Item } from '../../ports/table.ts';
-import type { Ports } from '../../runtime/ports.ts';
+import type { BasePorts, Ports } from '../../runtime/ports.ts';
 import { issueItemOf } from '../../store/dashboard/issue-item.ts';
 import { markDashboardDirty } from '../../store/dashboard/mark-dirty.ts';
 import { recordRepository } from '../../store/repositories/known-repository.ts';
@@ -105,7 +105,7 @@ function dispatch(ports: Ports, event: InboundEvent, repository: Repository): Pr
 
 /** Queues a dashboard refresh after the issue was edited, closed or removed. Only the stored issue number identifies the dashboard. */
 async function handleDashboardEvent(
-  ports: Pick<Ports, 'table' | 'queues' | 'clock' | 'ids' | 'log'>,
+  ports: BasePorts,
   event: InboundEventOf<'issues'>,
   repository: Repository,
 ): Promise<void> {

@@ -11,7 +11,7 @@ import {
   runsFor,
 } from '../../policy/policy.ts';
 import type { PullRequest, Repository } from '../../ports/code-host.ts';
-import type { BasePorts, Ports } from '../../runtime/ports.ts';
+import type { Ports } from '../../runtime/ports.ts';
 import { readHead } from '../../store/ledger/head.ts';
 import { closedState, pullRequestState } from '../../store/repositories/handled-refs.ts';
 import { createRun, type NewRun } from '../../store/runs/create-run.ts';
@@ -130,7 +130,7 @@ const mayLeaseFirst = ({ codeHost }: Pick<Ports, 'codeHost'>, policy: Policy, { 
  * with GitHub that the pull request is closed.
  */
 async function startCleanupRuns(
-  ports: BasePorts & Pick<Ports, 'codeHost' | 'objects'>,
+  ports: Ports,
   trigger: RunTrigger,
   repository: Repository,
   at: PullRequestCommit,

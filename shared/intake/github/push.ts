@@ -5,7 +5,7 @@ import { mainScope } from '../../plan/scope.ts';
 import { hasDashboard, runsFor } from '../../policy/policy.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import { reportInvalidPolicy } from '../../reporting/publish/invalid-policy.ts';
-import type { BasePorts, Ports } from '../../runtime/ports.ts';
+import type { Ports } from '../../runtime/ports.ts';
 import { markDashboardDisabled } from '../../store/dashboard/mark-dirty.ts';
 import { branchState } from '../../store/repositories/handled-refs.ts';
 import { createRun } from '../../store/runs/create-run.ts';
@@ -17,11 +17,7 @@ import { rescanDrifted } from '../schedule/rescan-drifted.ts';
 import { showNothingToDo, showStillManaged } from './skipped-checks.ts';
 
 /** `repository` comes from GitHub's API, so the payload cannot choose the default branch. */
-export async function handlePush(
-  ports: BasePorts & Pick<Ports, 'codeHost' | 'redactor' | 'chat'>,
-  event: InboundEventOf<'push'>,
-  repository: Repository,
-): Promise<void> {
+export async function handlePush(ports: Ports, event: InboundEventOf<'push'>, repository: Repository): Promise<void> {
   const { branch, sha } = event.push;
   if (branch !== repository.defaultBranch)
     return ports.log.info('ignored a push to a non-default branch', { intake: event.id });
@@ -35,7 +31,7 @@ export async function handlePush(
  * @returns the policy, if it is valid.
  */
 export async function startDefaultBranchRuns(
-  ports: BasePorts & Pick<Ports, 'codeHost' | 'redactor' | 'chat'>,
+  ports: Ports,
   trigger: RunTrigger,
   repository: Repository,
   commit: string,

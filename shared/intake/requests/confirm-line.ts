@@ -38,11 +38,7 @@ export interface Confirmation {
  * Finds the unfinished run that is waiting for this manual step, or its undo, to be confirmed. The run may still be applying other lines.
  * @throws LockkeeperError USAGE if the line is not a manual step or no run is waiting for it.
  */
-export async function findStep(
-  ports: Pick<BasePorts, 'table' | 'clock' | 'timing' | 'ids'>,
-  scope: string,
-  line: string,
-): Promise<PendingStep | DoneStep> {
+export async function findStep(ports: BasePorts, scope: string, line: string): Promise<PendingStep | DoneStep> {
   const head = await readHead(ports.table, scope);
   const holder = (await readLease(ports, scope))?.holder;
   for (const id of [...(head?.openRuns ?? []), ...(holder === undefined ? [] : [holder])]) {
@@ -57,10 +53,8 @@ export async function findStep(
   const done = ledger?.entries.find((entry) => entry.manual)?.manual;
   if (done && head?.settled) return { run: head.settled.run, done };
   if (ledger && ledger.entries.length > 0) throw notManual(line, ledger);
-  throw usageError(
-    `No run in this scope is waiting for confirmation of line ${line}.`,
-    'Run `lockkeeper apply` to see the manual step, then confirm it.',
-  );
+  const hint = 'Run `lockkeeper apply` to see the manual step, then confirm it.';
+  throw usageError(`No run in this scope is waiting for confirmation of line ${line}.`, hint);
 }
 
 const notManual = (
@@ -80,7 +74,7 @@ const notManual = (
  * After a crash, repeating the call with the same `start` completes the remaining steps.
  */
 export async function confirmStep(
-  ports: Pick<Ports, 'table' | 'queues' | 'clock' | 'ids' | 'log'>,
+  ports: BasePorts,
   scope: string,
   { run, line, manual }: PendingStep,
   { by, start, at }: Confirmation,
@@ -89,14 +83,16 @@ export async function confirmStep(
   const isRetry = before?.orderKey.endsWith(`#${start}`) === true;
   // A retry must not confirm instructions that changed since the first attempt.
   if (isRetry && before.shown?.mac !== manual.shown.mac) return;
-  if (!isRetry)
-    await writeOverride(ports, scope, start, {
+  if (!isRetry) {
+    const override = {
       kind: 'confirm',
       line: line.spec.id,
       by,
       at: timestampAfter(before, at),
       shown: manual.shown,
-    });
+    } as const;
+    await writeOverride(ports, scope, start, override);
+  }
   await noteEvent(ports, scope, `confirmed ${line.spec.id} ${start}`);
   await resumeById(ports, run.id);
   ports.log.info('manual step confirmed', { scope, line: line.spec.id, run: run.id, through: by.through });
@@ -109,7 +105,7 @@ export async function confirmStep(
  * @throws LockkeeperError USAGE, NOT_AN_APPROVER, APPROVER_NOT_A_PERSON, or a code host error.
  */
 export async function confirmLine(
-  ports: BasePorts & Pick<Ports, 'codeHost' | 'mode'>,
+  ports: Ports,
   scope: string,
   line: string,
   confirmation: Confirmation,

@@ -35,10 +35,8 @@ export async function handleState(
 ): Promise<void> {
   const recovered = isRecovered(event);
   const before = recovered ? undefined : await readHandledRef(ports.table, repository.id, scope);
-  const runs =
-    recovered || (before?.recovered && before.state === state)
-      ? await recentRuns(ports.table, repository.id)
-      : undefined;
+  const mayHaveRuns = recovered || (before?.recovered && before.state === state);
+  const runs = mayHaveRuns ? await recentRuns(ports.table, repository.id) : undefined;
   const trigger = triggerOf(event);
   const exists: RunTrigger['exists'] =
     runs && (async (run) => (state === closedState ? hasDestroy(runs, run) : hasRun(ports.table, runs, run)));

@@ -14,9 +14,6 @@ export function handoverOptions(
   if (verb !== 'move') return verb === 'forget' ? { forget: true, ...(orphans && { orphans }) } : {};
   const plan = listedPlan(plans, to);
   if (plan) return { moveTo: { plan, ...(as === undefined ? {} : { line: as }) } };
-  throw codedError(
-    'PLAN_MISSING',
-    `lockkeeper.yaml on the default branch has no plan ${quoted(to)}. It lists ${listed(plans.map(({ name }) => name))}.`,
-    'Pass a listed plan to --to, or add the file to `plans` first.',
-  );
+  const message = `lockkeeper.yaml on the default branch has no plan ${quoted(to)}. It lists ${listed(plans.map(({ name }) => name))}.`;
+  throw codedError('PLAN_MISSING', message, 'Pass a listed plan to --to, or add the file to `plans` first.');
 }

@@ -7,10 +7,7 @@ import { isListedByName } from '../../store/repositories/served-repository.ts';
  * Whether the allow-list admits a repository, as GitHub now describes it. A listed `owner/name` stays with the repository that had it through
  * a rename or transfer. It passes to another repository only once the App can no longer see the first.
  */
-export async function isServed(
-  ports: Pick<Ports, 'serves' | 'table' | 'codeHost'>,
-  repository: Repository,
-): Promise<boolean> {
+export async function isServed(ports: Ports, repository: Repository): Promise<boolean> {
   if (ports.serves(repository) && (!isListedByName(ports.serves, repository) || (await mayUseName(ports, repository))))
     return true;
   return (await recordedNames(ports.table, repository.id)).some((former) => isListedByName(ports.serves, former));

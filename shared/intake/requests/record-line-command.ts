@@ -28,10 +28,8 @@ export async function recordLineCommand(
 ): Promise<void> {
   const override = overrideForLineCommand(command, by, at);
   const { lines, policy } = await loadPlan(ports, run);
-  assertLineExists(
-    command.line,
-    lines.map(({ id }) => id),
-  );
+  const ids = lines.map(({ id }) => id);
+  assertLineExists(command.line, ids);
   const line = lines.find(({ id }) => id === command.line);
   const writes =
     line && ports.registry.find(line.adapter, line.op)?.writesEnvironment(line.params, line.provider, contextOf(run));

@@ -46,13 +46,8 @@ async function describe(ports: StatePorts, address: ScopeAddress, head: Item): P
   // Files that share a ledger orphan each other's resources.
   const mayBeShared = ledger?.some(({ entries }) => entries.some(isOrphan)) === true;
   const active = !ledger || lines.length > 0 || head['openRuns'] !== undefined;
-  return {
-    name: address.plan,
-    paths: await appliedPaths(ports, address, mayBeShared),
-    lines,
-    active,
-    hasReceipt: head['receipt'] !== undefined,
-  };
+  const hasReceipt = head['receipt'] !== undefined;
+  return { name: address.plan, paths: await appliedPaths(ports, address, mayBeShared), lines, active, hasReceipt };
 }
 
 const maxReceiptsRead = 50;

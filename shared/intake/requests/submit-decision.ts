@@ -5,7 +5,7 @@ import { alreadyDecided, alreadyWithdrawn, submitDecision } from '../../approval
 import { type Problem, problemOf } from '../../errors/error.ts';
 import type { Decision, Person } from '../../model/approval/decision.ts';
 import type { Run, RunWithRequest } from '../../model/run/run.ts';
-import type { BasePorts, Ports } from '../../runtime/ports.ts';
+import type { Ports } from '../../runtime/ports.ts';
 import { accountOf, isSameChannel, readDecisions } from '../../store/approvals/decision.ts';
 import type { PendingApproval } from '../../store/approvals/find-request.ts';
 import { loadPolicy } from '../../store/repositories/load-policy.ts';
@@ -17,7 +17,7 @@ import { isTransientProblem } from './transient.ts';
  * @returns the user's current decision, which may still not count, or the reason for refusal.
  */
 export async function submitChannelDecision(
-  ports: BasePorts & Pick<Ports, 'codeHost' | 'mode' | 'redactor'>,
+  ports: Ports,
   run: RunWithRequest,
   { digest, q }: Pick<PendingApproval, 'digest' | 'q'>,
   decision: Pick<Decision, 'verdict' | 'person' | 'eventId' | 'at' | 'reason'>,
@@ -35,7 +35,7 @@ export async function submitChannelDecision(
 
 /** A person has one decision item, so a decision from a refused channel must not replace one that came another way. */
 async function refusedReplacement(
-  ports: Pick<Ports, 'codeHost' | 'table' | 'timing'>,
+  ports: Ports,
   run: Run,
   request: Pick<PendingApproval, 'digest' | 'q'>,
   { person, verdict }: Pick<Decision, 'person' | 'verdict'>,
@@ -55,7 +55,7 @@ async function refusedReplacement(
  * @returns the reason if the decision was refused or does not count.
  */
 export async function recordGitHubDecision(
-  ports: BasePorts & Pick<Ports, 'codeHost' | 'mode' | 'redactor'>,
+  ports: Ports,
   { sender, id, receivedAt }: Pick<InboundEvent, 'sender' | 'id' | 'receivedAt'>,
   run: RunWithRequest,
   request: Pick<PendingApproval, 'digest' | 'q'>,
@@ -63,12 +63,10 @@ export async function recordGitHubDecision(
   via: NonNullable<Person['via']>,
   reason?: string,
 ): Promise<Problem | undefined> {
-  if (sender.type !== 'User')
-    return {
-      code: 'APPROVER_NOT_A_PERSON',
-      message: `${sender.login} is not a personal GitHub account.`,
-      hint: 'Apps cannot approve or reject plans. Use a personal GitHub account.',
-    };
+  if (sender.type !== 'User') {
+    const hint = 'Apps cannot approve or reject plans. Use a personal GitHub account.';
+    return { code: 'APPROVER_NOT_A_PERSON', message: `${sender.login} is not a personal GitHub account.`, hint };
+  }
   const current = await submitChannelDecision(ports, run, request, {
     verdict,
     person: { name: sender.login, through: 'github', via },

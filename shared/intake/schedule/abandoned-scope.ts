@@ -4,7 +4,7 @@ import { environmentsOf } from '../../model/run/run-scope.ts';
 import { scopeOwner } from '../../plan/scope.ts';
 import { isProtected } from '../../policy/policy.ts';
 import type { Repository } from '../../ports/code-host.ts';
-import type { BasePorts, Ports } from '../../runtime/ports.ts';
+import type { Ports } from '../../runtime/ports.ts';
 import { archiveHead, type Head, readHead } from '../../store/ledger/head.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
 import { createRun, type NewRun } from '../../store/runs/create-run.ts';
@@ -31,7 +31,7 @@ interface CleanUpTarget {
  * cost no GitHub request.
  */
 export async function destroyIfAbandoned(
-  ports: BasePorts & Pick<Ports, 'codeHost' | 'objects'>,
+  ports: Ports,
   { repository, policy }: CleanUpTarget,
   address: ScopeAddress,
 ): Promise<CleanUpOutcome> {

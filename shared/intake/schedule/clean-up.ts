@@ -3,7 +3,7 @@ import type { CleanUpMessage } from '../../../events/control-message.ts';
 import type { Code } from '../../errors/codes.ts';
 import { problemOf } from '../../errors/error.ts';
 import type { Repository } from '../../ports/code-host.ts';
-import type { BasePorts, Ports } from '../../runtime/ports.ts';
+import type { Ports } from '../../runtime/ports.ts';
 import { listHeads } from '../../store/ledger/head.ts';
 import { everyRepository } from '../../store/repositories/known-repository.ts';
 import { loadPolicy } from '../../store/repositories/load-policy.ts';
@@ -23,10 +23,7 @@ type Counts = Record<CleanUpOutcome | 'failed', number>;
  * fixed order, one batch per message, so a failing scope cannot block later ones. Failures are logged and retried the next night.
  * Does nothing locally, because git knows no pull requests and only the branches of one clone.
  */
-export async function cleanUp(
-  ports: BasePorts & Pick<Ports, 'codeHost' | 'objects' | 'serves' | 'installation'>,
-  { after }: Pick<CleanUpMessage, 'after'>,
-): Promise<void> {
+export async function cleanUp(ports: Ports, { after }: Pick<CleanUpMessage, 'after'>): Promise<void> {
   if (!ports.codeHost.deliveries) return;
   const until = ports.clock.now() + ports.timing.functionTimeout / 2;
   const counts: Counts = { kept: 0, empty: 0, refused: 0, tended: 0, removing: 0, failed: 0 };
@@ -72,7 +69,7 @@ async function scopesAfter(
 
 /** Returns undefined if either cannot be read; the repository is then skipped until the next night. */
 async function loadRepositoryAndPolicy(
-  ports: Pick<Ports, 'codeHost' | 'table' | 'log' | 'timing' | 'installation'>,
+  ports: Ports,
   known: Repository,
 ): Promise<Parameters<typeof destroyIfAbandoned>[1] | undefined> {
   return logFailure(ports, { repository: known.id }, async () => {
@@ -87,7 +84,7 @@ async function loadRepositoryAndPolicy(
 }
 
 const cleanUpScope = async (
-  ports: BasePorts & Pick<Ports, 'codeHost' | 'objects'>,
+  ports: Ports,
   target: Parameters<typeof destroyIfAbandoned>[1],
   address: ScopeAddress,
 ): Promise<keyof Counts> =>

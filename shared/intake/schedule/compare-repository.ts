@@ -2,7 +2,7 @@ import { hasEnded } from '../../model/phase/phase.ts';
 import { followsBranch, isDashboardRun, type Run } from '../../model/run/run.ts';
 import { mainScope, scopeName, scopeOwner } from '../../plan/scope.ts';
 import type { Repository, RepositoryState } from '../../ports/code-host.ts';
-import type { BasePorts, Ports } from '../../runtime/ports.ts';
+import type { Ports } from '../../runtime/ports.ts';
 import { livePreviews } from '../../store/ledger/head.ts';
 import {
   branchState,
@@ -40,7 +40,7 @@ interface Ref {
 }
 
 interface Comparison {
-  readonly ports: BasePorts & Pick<Ports, 'codeHost'>;
+  readonly ports: Ports;
   readonly repository: Repository;
   readonly handled: ReadonlyMap<string, HandledRef>;
   /** Lists the runs on first use. */
@@ -53,7 +53,7 @@ interface Comparison {
  * @returns the number of events recorded.
  */
 export async function compareRepository(
-  ports: Comparison['ports'],
+  ports: Ports,
   { repository, tip, pushedAt, pulls }: RepositoryState,
 ): Promise<number> {
   let listed: Promise<Run[]> | undefined;
@@ -65,13 +65,8 @@ export async function compareRepository(
     runs: () => (listed ??= recentRuns(ports.table, repository.id)),
   };
   const { defaultBranch } = repository;
-  const main = {
-    scope: mainScope,
-    branch: defaultBranch,
-    commit: tip,
-    state: branchState(repository, tip),
-    changedAt: pushedAt,
-  };
+  const state = branchState(repository, tip);
+  const main = { scope: mainScope, branch: defaultBranch, commit: tip, state, changedAt: pushedAt };
   const recorded = [await compareRef(comparison, { ...main, event: missedPush(repository, tip) })];
   const scopeOf = (pullRequest: number): string => scopeName({ pullRequest, branch: '', defaultBranch });
   // mutation-point: sweep.closed-pull-requests

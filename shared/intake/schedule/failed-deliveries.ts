@@ -32,10 +32,7 @@ const usefulActions: Readonly<Record<string, readonly string[]>> = {
  * @param deadline epoch ms.
  * @returns the number of redeliveries requested.
  */
-export async function redeliverFailedWebhooks(
-  ports: Pick<Ports, 'codeHost' | 'clock' | 'table' | 'ids' | 'log'>,
-  deadline: number,
-): Promise<number> {
+export async function redeliverFailedWebhooks(ports: Ports, deadline: number): Promise<number> {
   const { deliveries } = ports.codeHost;
   if (!deliveries) return 0;
   const now = ports.clock.now();
@@ -45,10 +42,7 @@ export async function redeliverFailedWebhooks(
   for await (const delivery of deliveries.since(Math.max(stored, now - retentionMs))) {
     if (usefulActions[delivery.event ?? '']?.includes(delivery.action ?? '') !== false) useful.push(delivery);
     if (++read < limits.read && ports.clock.now() <= deadline) continue;
-    ports.log.warn('stopped reading webhook deliveries: there are too many', {
-      read,
-      reached: isoTime(delivery.at),
-    });
+    ports.log.warn('stopped reading webhook deliveries: there are too many', { read, reached: isoTime(delivery.at) });
     break;
   }
   const lost = [...Map.groupBy(useful, ({ guid }) => guid).values()].filter(isLost);

@@ -1,13 +1,11 @@
 import { controlHeader } from '../../../events/control-codec.ts';
 import { problemOf } from '../../errors/error.ts';
 import { type HostInventory, type InstalledRepository, maxRepositoriesPerRead } from '../../ports/code-host.ts';
-import type { BasePorts, Ports } from '../../runtime/ports.ts';
+import type { Ports } from '../../runtime/ports.ts';
 import { everyRepository, recordRepository } from '../../store/repositories/known-repository.ts';
 import { isServed } from '../requests/is-served.ts';
 import { compareRepository } from './compare-repository.ts';
 import { redeliverFailedWebhooks } from './failed-deliveries.ts';
-
-type PollPorts = BasePorts & Pick<Ports, 'codeHost' | 'serves'>;
 
 /**
  * Makes up for lost webhooks, since GitHub does not retry them: asks for failed deliveries again, and compares every repository with its runs.
@@ -15,7 +13,7 @@ type PollPorts = BasePorts & Pick<Ports, 'codeHost' | 'serves'>;
  * @param after the last repository id that an earlier message of this sweep compared before it ran out of time.
  */
 export async function recoverMissedEvents(
-  ports: PollPorts,
+  ports: Ports,
   { after }: { readonly after?: string | undefined } = {},
 ): Promise<void> {
   const { inventory } = ports.codeHost;
@@ -33,7 +31,7 @@ export async function recoverMissedEvents(
 
 /** Returns the number of events recorded. A batch or repository that fails does not stop the others. */
 async function compareRepositories(
-  ports: PollPorts,
+  ports: Ports,
   inventory: HostInventory,
   after: string,
   until: number,
@@ -58,7 +56,7 @@ async function compareRepositories(
 }
 
 async function compareBatch(
-  ports: PollPorts,
+  ports: Ports,
   inventory: HostInventory,
   batch: readonly InstalledRepository[],
 ): Promise<number> {

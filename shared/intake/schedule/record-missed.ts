@@ -39,12 +39,8 @@ export async function recordMissedEvent(
   const receivedAt = isoTime(now);
   const sender = { login, type: login.endsWith('[bot]') ? 'Bot' : 'User' };
   const recorded = { status: 'recorded', receivedAt, since: receivedAt, ttl: epochSeconds(now) + ninetyDays };
-  await write(
-    ports,
-    runKey(id),
-    { put: { kind: 'intake', id, source: 'github', deliveryId, repository, sender, ...event, ...recorded } },
-    absent,
-  );
+  const item = { kind: 'intake', id, source: 'github', deliveryId, repository, sender, ...event, ...recorded };
+  await write(ports, runKey(id), { put: item }, absent);
   const pullRequest = 'pullRequest' in event ? { pullRequest: event.pullRequest.number } : {};
   ports.log.info('recorded an event in place of a missed webhook', {
     intake: id,

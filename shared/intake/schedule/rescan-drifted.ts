@@ -11,7 +11,7 @@ import { plansReleasedIn } from './start-scheduled-scans.ts';
 
 /** After a push, rescans only the lines that had drifted or failed to scan, so that their findings reflect the new commit. */
 export async function rescanDrifted(
-  ports: Pick<Ports, 'codeHost' | 'table' | 'queues' | 'clock' | 'ids'>,
+  ports: Ports,
   repository: Repository,
   policy: Policy,
   commit: string,
@@ -19,21 +19,14 @@ export async function rescanDrifted(
   for (const environment of Object.keys(policy.environments)) {
     if (!environmentPolicy(policy, environment).drift.enabled) continue;
     for (const { name, path } of await plansReleasedIn(ports, repository, policy, environment)) {
-      const known = await readDriftStates(
-        ports.table,
-        scopeKey({ repository: repository.id, plan: name, environment, scope: mainScope }),
-      );
+      const address = { repository: repository.id, plan: name, environment, scope: mainScope };
+      const known = await readDriftStates(ports.table, scopeKey(address));
       const lines = [...known.values()]
         .filter((one) => one.drifted !== undefined || one.failed !== undefined)
         .map(({ line }) => line);
       if (lines.length === 0 || !(await planFileAt(ports.codeHost, repository, path, commit))) continue;
-      await startScan(ports, {
-        repository,
-        plan: { name, path },
-        environment,
-        commit,
-        scan: { by: 'push', slot: commit, lines },
-      });
+      const scan = { by: 'push', slot: commit, lines } as const;
+      await startScan(ports, { repository, plan: { name, path }, environment, commit, scan });
     }
   }
 }

@@ -4,7 +4,7 @@ import { planFileAt } from '../../plan/plan-path.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { environmentPolicy } from '../../policy/policy.ts';
 import type { Repository } from '../../ports/code-host.ts';
-import type { BasePorts, Ports } from '../../runtime/ports.ts';
+import type { Ports } from '../../runtime/ports.ts';
 import { readHead } from '../../store/ledger/head.ts';
 import { forgetHandledRef } from '../../store/repositories/handled-refs.ts';
 import { type ScanSchedule, slotAt } from '../../store/scans/schedule.ts';
@@ -20,10 +20,7 @@ import { findPolicy } from '../requests/policy.ts';
  * Starts an environment's scans for one time slot under the current policy, then advances the schedule. Safe to repeat after a crash, because
  * run ids are derived from the slot. Skips slots that were already handled or are more than one interval old.
  */
-export async function startScheduledScans(
-  ports: BasePorts & Pick<Ports, 'codeHost' | 'serves'>,
-  { group, environment, slot }: ScanMessage,
-): Promise<void> {
+export async function startScheduledScans(ports: Ports, { group, environment, slot }: ScanMessage): Promise<void> {
   const item = await readScanSchedule(ports, group, environment);
   if (!item || item.next > slot) return;
   const logFields = { repository: group, environment, slot };
@@ -59,7 +56,7 @@ const hasLapsed = ({ next }: ScanSchedule, now: number): boolean => now - Date.p
 
 /** Starts one scan per plan and returns the plan names. */
 async function start(
-  ports: Pick<Ports, 'codeHost' | 'table' | 'queues' | 'clock' | 'ids'>,
+  ports: Ports,
   repository: Repository,
   policy: Policy,
   environment: string,

@@ -35,15 +35,8 @@ function side(one: Side, other: Side): string {
   return sideMarkup(one, other, { code, mark: (text) => `*${prose(text, 80)}*`, longest: 40 });
 }
 
-export function driftLine({
-  line,
-  label,
-  kind,
-  fields: paths,
-  firstSeen,
-  lastClean,
-  lastRun,
-}: DriftedResource): string {
+export function driftLine(resource: DriftedResource): string {
+  const { line, label, kind, fields: paths, firstSeen, lastClean, lastRun } = resource;
   const listed = capped(
     paths.map(({ path, before, after }) =>
       before === undefined && after === undefined
@@ -71,10 +64,8 @@ export const pendingLines = ({
   const changes = pending?.changes ?? [];
   const removals = changes.filter(isDestructiveChange);
   const isCut = pending?.more === true && removals.length > 0 && removals.length === changes.length;
-  return {
-    destructive: isCut ? omittedDeletionsNote : removals.map(destructiveLine).join(''),
-    others: changes.filter((one) => !isDestructiveChange(one)).map(changeLine),
-  };
+  const others = changes.filter((one) => !isDestructiveChange(one)).map(changeLine);
+  return { destructive: isCut ? omittedDeletionsNote : removals.map(destructiveLine).join(''), others };
 };
 
 export const omittedDeletionsNote = '* ⚠️ The deletions and replacements were omitted for length.\n';

@@ -142,13 +142,8 @@ const namesPerPart = 20;
 const compactRows = (rows: readonly Row[]): RowPart[] =>
   Array.from({ length: Math.ceil(rows.length / namesPerPart) }, (_, at) => {
     const some = rows.slice(at * namesPerPart, (at + 1) * namesPerPart);
-    return {
-      rows: some,
-      ...fixedPart(
-        `\n${some.map(rowName).join(', ')}${some.at(-1) === rows.at(-1) ? '.' : ','}\n`,
-        rank.row['in-sync'],
-      ),
-    };
+    const text = `\n${some.map(rowName).join(', ')}${some.at(-1) === rows.at(-1) ? '.' : ','}\n`;
+    return { rows: some, ...fixedPart(text, rank.row['in-sync']) };
   });
 
 /** Splits a row into its heading with checkboxes, which is never truncated, and its collapsible details. */
@@ -254,11 +249,8 @@ function rescanLine(data: DashboardData): string {
   const names = [...new Set(scanning.toSorted(byName).map(rowName))];
   const now = names.length === 0 ? '' : ` · scanning ${named(names)}`;
   const last = lastRescan ? ` · last requested ${formatUtc(lastRescan.at)}${byText(lastRescan.by)}` : '';
-  return renderCheckbox(
-    { box: 'rescan', plan: '', environment: '', ...rescan },
-    `Rescan all (read-only)${last}${now}`,
-    data,
-  );
+  const label = `Rescan all (read-only)${last}${now}`;
+  return renderCheckbox({ box: 'rescan', plan: '', environment: '', ...rescan }, label, data);
 }
 
 /** The issue cannot be edited while the App has no access, so it shows its own age. The day alone spares an edit after every scan. */

@@ -24,10 +24,8 @@ export function fitParts(
   budget: number,
 ): { readonly text: string; readonly left: readonly Part[] } {
   const placed = new Map<Part, string>();
-  const below = Map.groupBy(
-    parts.filter((part) => part.instead !== undefined),
-    (part) => part.under,
-  );
+  const alternatives = parts.filter((part) => part.instead !== undefined);
+  const below = Map.groupBy(alternatives, (part) => part.under);
   let room = budget;
   for (const part of parts.toSorted((a, b) => a.rank - b.rank)) {
     if (part.under && !placed.has(part.under)) continue;
@@ -40,8 +38,6 @@ export function fitParts(
     placed.set(part, text);
     for (const child of children) placed.set(child, child.instead ?? '');
   }
-  return {
-    text: parts.map((part) => placed.get(part) ?? '').join(''),
-    left: parts.filter((part) => !placed.has(part)),
-  };
+  const left = parts.filter((part) => !placed.has(part));
+  return { text: parts.map((part) => placed.get(part) ?? '').join(''), left };
 }

@@ -1,5 +1,6 @@
 import { type CheckboxMarker, checkboxKey } from '../../model/dashboard/checkbox.ts';
 import { formatCheckboxMarker } from '../../model/dashboard/marker.ts';
+import type { RowCheckboxKind } from '../../model/dashboard/requested-changes.ts';
 import { type Row, rowState } from '../../store/dashboard/row.ts';
 import { code } from '../text/escape.ts';
 import { count } from '../text/labels.ts';
@@ -11,26 +12,13 @@ export function renderRowCheckboxes(row: Row, facts: DashboardData): string[] {
   const { plan, environment, line, pending, drift } = row;
   const names = { plan, environment, ...(line === undefined ? {} : { line }) };
   const isStack = line !== undefined;
-  return [
-    ...(pending?.digest === undefined
-      ? []
-      : [
-          renderCheckbox(
-            { box: 'apply', ...names, run: pending.run, digest: pending.digest },
-            `${applyText(pending)}${isStack ? stackSuffix(drift) : ''}`,
-            facts,
-          ),
-        ]),
-    ...(drift?.digest === undefined
-      ? []
-      : [
-          renderCheckbox(
-            { box: 'repair', ...names, run: drift.run, digest: drift.digest },
-            repairText(drift.counts, isStack),
-            facts,
-          ),
-        ]),
-  ];
+  const boxes: string[] = [];
+  const add = (box: RowCheckboxKind, run: string, digest: string, text: string) =>
+    boxes.push(renderCheckbox({ box, ...names, run, digest }, text, facts));
+  if (pending?.digest !== undefined)
+    add('apply', pending.run, pending.digest, `${applyText(pending)}${isStack ? stackSuffix(drift) : ''}`);
+  if (drift?.digest !== undefined) add('repair', drift.run, drift.digest, repairText(drift.counts, isStack));
+  return boxes;
 }
 
 /** Only the marker is parsed back, so the visible text can change freely. */

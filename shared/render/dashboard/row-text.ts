@@ -53,13 +53,8 @@ export function contextOfRow(
   { plan, environment, line }: Pick<Row, 'plan' | 'environment' | 'line'>,
   { branch, installation, plans }: CommandTarget,
 ): CommandContext {
-  return {
-    environment,
-    branch,
-    installation,
-    line,
-    plan: plans && (plans.find(({ name }) => name === plan)?.path ?? plan),
-  };
+  const path = plans && (plans.find(({ name }) => name === plan)?.path ?? plan);
+  return { environment, branch, installation, line, plan: path };
 }
 
 /** Notes shown under a row's name, such as a failed run or orphans. */

@@ -3,6 +3,7 @@ import { count } from '../text/labels.ts';
 import { shorten } from '../text/shorten.ts';
 import type { ShownReport } from '../text/shown-report.ts';
 import { type Check, checkName, MAX_CHECK_TEXT_BYTES, renderCheck } from './check.ts';
+import { listBlock } from './sections.ts';
 
 const intro = [
   'This is a preview of the changes after the merge. It was planned with read-only credentials and the default branch’s policy.',
@@ -36,10 +37,7 @@ export function renderPlannedLater(
   const rows = lines.map(
     (line) => `- ${code(line.id)}: ${line.refused ? 'refused by policy' : 'planned after merge'} (${prose(line.why)})`,
   );
-  const rest = shorten(
-    [{ head: '\n', items: rows, tail: '', left: (n) => count(n, 'line'), rank: 0 }],
-    MAX_CHECK_TEXT_BYTES,
-  );
+  const rest = shorten([listBlock(rows, 'line')], MAX_CHECK_TEXT_BYTES);
   const left = rest.left.length === 0 ? '' : `\nOmitted for length: ${rest.left.join(', ')}.\n`;
   const status = {
     format: 1,

@@ -104,12 +104,11 @@ function orphanNote(report: RunReport): string[] {
 function alreadyApplied({ done = [] }: RunReport): string[] {
   if (done.length === 0) return [];
   const more = done.length > maxNames ? ` and ${done.length - maxNames} more` : '';
-  return [
-    `- Already applied under an earlier approval: ${done
-      .slice(0, maxNames)
-      .map((label) => code(label))
-      .join(', ')}${more}. This request covers the remaining changes`,
-  ];
+  const text = `- Already applied under an earlier approval: ${done
+    .slice(0, maxNames)
+    .map((label) => code(label))
+    .join(', ')}${more}. This request covers the remaining changes`;
+  return [text];
 }
 
 const decisionCommands = (digest: string, installation: string | undefined): string =>

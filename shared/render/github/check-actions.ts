@@ -12,10 +12,8 @@ import { offersChannel, shortDigest } from '../text/approval-text.ts';
 export function checkActions(report: RunReport): readonly CheckAction[] {
   if (report.status === 'awaiting' && report.approvalRequest) {
     if (!offersChannel(report, 'check')) return [];
-    const names = {
-      digest: shortDigest(report.approvalRequest.digest),
-      requestTag: approvalRequestTag({ run: report.run, q: report.approvalRequest.q ?? 1 }),
-    };
+    const request = { run: report.run, q: report.approvalRequest.q ?? 1 };
+    const names = { digest: shortDigest(report.approvalRequest.digest), requestTag: approvalRequestTag(request) };
     return [
       {
         label: 'Approve',
@@ -30,13 +28,8 @@ export function checkActions(report: RunReport): readonly CheckAction[] {
     ];
   }
   if (linesBlockedByDrift(report).length === 0) return [];
-  return [
-    {
-      label: 'Reconcile',
-      description: 'Revert changes made outside Lockkeeper',
-      identifier: formatButtonId({ verb: 'reconcile' }),
-    },
-  ];
+  const description = 'Revert changes made outside Lockkeeper';
+  return [{ label: 'Reconcile', description, identifier: formatButtonId({ verb: 'reconcile' }) }];
 }
 
 export const linesBlockedByDrift = ({ kind, lines }: RunReport): string[] =>

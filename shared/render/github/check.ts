@@ -18,6 +18,7 @@ import {
   driftSection,
   keptSection,
   linesTable,
+  listBlock,
   notUndoneSection,
   problemsSection,
   valuesNote,
@@ -102,11 +103,8 @@ export function renderInProgress(run: {
     recover: 'Recovering',
     drift: 'Scanning',
   }[run.kind];
-  return {
-    name: checkName(run.plan, run.environment),
-    title: `${doing}…`,
-    summary: `${doing} ${code(run.commit.slice(0, 7))}; run ${code(run.run, 40)}.`,
-  };
+  const summary = `${doing} ${code(run.commit.slice(0, 7))}; run ${code(run.run, 40)}.`;
+  return { name: checkName(run.plan, run.environment), title: `${doing}…`, summary };
 }
 
 export interface StillManaged {
@@ -122,21 +120,11 @@ export interface StillManaged {
 }
 
 /** Renders the check for a commit that has no plan file while its scope still has a ledger. */
-export function renderStillManaged({
-  plan,
-  environment,
-  scope,
-  commit,
-  ofPullRequest,
-  at,
-  lines: managed,
-}: StillManaged): Check {
+export function renderStillManaged(shown: StillManaged): Check {
+  const { plan, environment, scope, commit, ofPullRequest, at, lines: managed } = shown;
   const resources = managed.reduce((sum, line) => sum + line.keys.length, 0);
   const rows = managed.flatMap((line) => line.keys.map((key) => `- ${code(key)} (line ${code(line.id)})`));
-  const rest = shorten(
-    [{ head: '\n', items: rows, tail: '', left: (n) => count(n, 'resource'), rank: 0 }],
-    MAX_CHECK_TEXT_BYTES,
-  );
+  const rest = shorten([listBlock(rows, 'resource')], MAX_CHECK_TEXT_BYTES);
   const status = {
     format: 1,
     status: 'no-plan',
@@ -173,24 +161,18 @@ export function checkName(plan: string, environment: string, kind?: RunKind): st
 
 export function conclusionOf(report: RunReport): CheckConclusion {
   if (isUnapproved(report)) return 'action_required';
-  switch (report.status) {
-    case 'complete':
-      return 'success';
-    case 'awaiting':
-      return 'action_required';
-    case 'expired':
-      return 'timed_out';
-    case 'rejected':
-      return 'failure';
-    case 'partial':
-      return waitsForManualStep(report) ? 'action_required' : 'neutral';
-    case 'cancelled':
-      return 'cancelled';
-    case 'superseded':
-    case 'stale':
-      return 'neutral';
-    case 'failed':
-    case 'fenced-out':
-      return 'failure';
-  }
+  return report.status === 'partial' && waitsForManualStep(report) ? 'action_required' : conclusions[report.status];
 }
+
+const conclusions: Readonly<Record<RunReport['status'], CheckConclusion>> = {
+  complete: 'success',
+  awaiting: 'action_required',
+  expired: 'timed_out',
+  rejected: 'failure',
+  partial: 'neutral',
+  cancelled: 'cancelled',
+  superseded: 'neutral',
+  stale: 'neutral',
+  failed: 'failure',
+  'fenced-out': 'failure',
+};

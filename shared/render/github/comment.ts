@@ -97,10 +97,8 @@ export function omissionNote(
   { run, installation }: Pick<ShownReport, 'run' | 'installation'>,
 ): string {
   if (left.length === 0) return '';
-  const commands = qualifyCommands(
-    `\`lockkeeper receipt ${run.slice(0, 12)}\` and \`lockkeeper log ${run.slice(0, 12)}\``,
-    { installation },
-  );
+  const suggested = `\`lockkeeper receipt ${run.slice(0, 12)}\` and \`lockkeeper log ${run.slice(0, 12)}\``;
+  const commands = qualifyCommands(suggested, { installation });
   return `\nOmitted for length: ${left.join(', ')}. For the full output, run ${message(commands)}.\n`;
 }
 

@@ -28,9 +28,6 @@ export function renderInvalidInQueue(path: string, problem: Problem): QueueCheck
     [{ head: '\n', items, tail: '', left: (n) => `\nOmitted for length: ${count(n, 'error')}.\n`, rank: 0 }],
     MAX_CHECK_TEXT_BYTES,
   );
-  return {
-    title: 'The merged plan file is invalid',
-    summary: `${code(path)} is invalid in this merge group. Update the branch, run ${code(completeCommand('lockkeeper validate', { plan: path }), 1000)}, and queue the pull request again.\n${text}${left.join('')}`,
-    conclusion: 'failure',
-  };
+  const summary = `${code(path)} is invalid in this merge group. Update the branch, run ${code(completeCommand('lockkeeper validate', { plan: path }), 1000)}, and queue the pull request again.\n${text}${left.join('')}`;
+  return { title: 'The merged plan file is invalid', summary, conclusion: 'failure' };
 }

@@ -26,8 +26,6 @@ export function orphansNote({ status, drift }: RunReport): string {
 export function renderInvalidPolicyComment(commit: string, problem: Problem): Comment {
   const marker = `<!-- lockkeeper invalid policy: ${commit} -->`;
   const { summary } = renderInvalidPolicy(problem);
-  return {
-    marker,
-    body: `${marker}\n### ❌ Lockkeeper: commit ${code(commit.slice(0, 7))} was not released, because the policy is invalid.\n\n${summary}\n`,
-  };
+  const body = `${marker}\n### ❌ Lockkeeper: commit ${code(commit.slice(0, 7))} was not released, because the policy is invalid.\n\n${summary}\n`;
+  return { marker, body };
 }

@@ -5,7 +5,7 @@ import { code } from '../text/escape.ts';
 import { count } from '../text/labels.ts';
 import { shorten } from '../text/shorten.ts';
 import type { Check } from './check.ts';
-import { problemText } from './sections.ts';
+import { listBlock, problemText } from './sections.ts';
 
 const MAX_SUMMARY_BYTES = 30_000;
 const name = 'lockkeeper / policy';
@@ -14,18 +14,10 @@ const name = 'lockkeeper / policy';
 export function renderInvalidPolicy(broken: Problem): Check {
   const all = everyProblem(broken);
   const rows = all.map((problem) => `- ${problemText(problem)}`);
-  const { text, left } = shorten(
-    [{ head: '\n', items: rows, tail: '', left: (n) => count(n, 'error'), rank: 0 }],
-    MAX_SUMMARY_BYTES,
-  );
+  const { text, left } = shorten([listBlock(rows, 'error')], MAX_SUMMARY_BYTES);
   const cut = left.length === 0 ? '' : `\nOmitted for length: ${left.join(', ')}.\n`;
-  return {
-    name,
-    title: `${count(all.length, 'error')} in ${policyPath}`,
-    summary: `${code(policyPath)} on the default branch is invalid, so no runs were started. Fix it on that branch, then re-run this check.\n${text}${cut}`,
-    text: '',
-    conclusion: 'failure',
-  };
+  const summary = `${code(policyPath)} on the default branch is invalid, so no runs were started. Fix it on that branch, then re-run this check.\n${text}${cut}`;
+  return { name, title: `${count(all.length, 'error')} in ${policyPath}`, summary, text: '', conclusion: 'failure' };
 }
 
 /** Replaces the failed check when it is re-run after the policy was fixed. */

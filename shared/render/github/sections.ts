@@ -31,6 +31,11 @@ import type { ShownReport } from '../text/shown-report.ts';
 import { sideMarkup } from '../text/side.ts';
 import { valuesHintSentences } from '../text/values-hint.ts';
 
+/** A list that counts its omitted items as `noun`. */
+export function listBlock(items: readonly string[], noun: string, rank = 0, head = '\n'): Block {
+  return { head, items, tail: '', left: (n) => count(n, noun), rank };
+}
+
 /** Lists errors with their hints, run-level errors first. */
 export function problemsSection(report: ShownReport): Block {
   const bad = failedLines(report);
@@ -41,18 +46,9 @@ export function problemsSection(report: ShownReport): Block {
   const ofLines = bad.map(
     (line) => `- ${code(line.id)} ${statusStyles[line.status].word}${line.problem ? `: ${format(line.problem)}` : '.'}`,
   );
-  return {
-    head: '\n',
-    items: [
-      ...ofRun.map((problem) => `- ${format(problem)}`),
-      ...ofLines,
-      ...expiryHints(report).map((hint) => `- ${message(hint)}`),
-    ],
-    tail: '',
-    left: (n) => count(n, 'error', 'errors'),
-    rank: 0,
-    share: 2 / 3,
-  };
+  const hints = expiryHints(report).map((hint) => `- ${message(hint)}`);
+  const items = [...ofRun.map((problem) => `- ${format(problem)}`), ...ofLines, ...hints];
+  return { ...listBlock(items, 'error'), share: 2 / 3 };
 }
 
 /** Lists the updates that a failed run did not roll back. */
@@ -117,23 +113,14 @@ export function driftSection(report: RunReport): Block {
     if (whole !== undefined) return `- ${message(whole)}${where}.`;
     return `- ${code(item.resource.label ?? item.resource.key)} ${driftLabels[item.kind]}${where}: ${message(item.message)}`;
   };
-  return {
-    head: '\n**Drift**\n',
-    items: report.drift.map(row),
-    tail: '',
-    left: (n) => `${count(n, 'drift finding')}`,
-    rank: 3,
-  };
+  return listBlock(report.drift.map(row), 'drift finding', 3, '\n**Drift**\n');
 }
 
 export function warningsSection(report: ShownReport): Block {
-  return {
-    head: '\n**Warnings**\n',
-    items: report.warnings.map((warning) => `- ${problemText(warning, { ...placeOf(report), comments: undefined })}`),
-    tail: '',
-    left: (n) => count(n, 'warning'),
-    rank: 4,
-  };
+  const items = report.warnings.map(
+    (warning) => `- ${problemText(warning, { ...placeOf(report), comments: undefined })}`,
+  );
+  return listBlock(items, 'warning', 4, '\n**Warnings**\n');
 }
 
 /** Renders a collapsible attribute diff for each changed line. */
@@ -145,13 +132,10 @@ export function detailsSection(report: RunReport): Block {
 }
 
 /** Where to read the values that the details leave out. */
-export const valuesNote = (report: ShownReport): Block => ({
-  head: '\n',
-  items: valuesHintSentences(report).map((text) => message(text)),
-  tail: '',
-  left: (n) => count(n, 'hint'),
-  rank: 1,
-});
+export function valuesNote(report: ShownReport): Block {
+  const items = valuesHintSentences(report).map((text) => message(text));
+  return listBlock(items, 'hint', 1);
+}
 
 const hasNotes = ({ notes = {} }: LineReport): boolean => Object.keys(notes).length > 0;
 

@@ -36,12 +36,8 @@ export function approvedCard(
 
 /** The card for a finished or stopped run, with its errors and each resource's result. */
 export function endedCard(report: ShownReport, card: CardContext): ChatMessage {
-  return closed(
-    report,
-    card,
-    outcomeOf(report),
-    report.lines.flatMap((line) => resultRows(line, report)),
-  );
+  const rows = report.lines.flatMap((line) => resultRows(line, report));
+  return closed(report, card, outcomeOf(report), rows);
 }
 
 /** Says that a commit of the default branch started no run. */
@@ -107,11 +103,8 @@ function problems(report: ShownReport): ChatBlock[] {
     ? everyProblem(report.problem).filter((problem) => !bad.some((line) => isProblemOf(line, problem)))
     : [];
   const ofLines = bad.flatMap(({ id, problem }) => (problem ? [`${code(id, 60)} ${problemText(problem)}`] : []));
-  return problemSections([
-    ...own.map((problem) => problemText(problem)),
-    ...ofLines,
-    ...expiryHints(report).map((hint) => message(hint)),
-  ]);
+  const hints = expiryHints(report).map((hint) => message(hint));
+  return problemSections([...own.map((problem) => problemText(problem)), ...ofLines, ...hints]);
 }
 
 function problemSections(all: readonly string[]): ChatBlock[] {

@@ -46,10 +46,8 @@ function listOf(names: readonly string[]): string {
 
 /** A reminder about an open approval request. @param expiresAt epoch ms. */
 export function reminder(id: string, expiresAt: number, mention: string | undefined): ChatMessage {
-  return threadReply(
-    id,
-    `${mention === undefined ? '' : `${mentionGroup(mention)} `}Still waiting for approval. The request expires ${slackDate(expiresAt)}.`,
-  );
+  const text = `${mention === undefined ? '' : `${mentionGroup(mention)} `}Still waiting for approval. The request expires ${slackDate(expiresAt)}.`;
+  return threadReply(id, text);
 }
 
 /** Tells the user why their click was refused. */

@@ -109,12 +109,10 @@ function verdictTexts(report: RunReport, paint: Painter, columns: number): strin
   if (isReapproval(report)) {
     const [before, now] = [shortDigest(stops?.at(-1)?.approved ?? ''), shortDigest(approvalRequest?.digest ?? '')];
     const stop = stops?.at(-1);
-    if (stop?.waited)
-      return wrap(
-        `The dependencies of line ${plain(stop.step)} are applied. Review and approve the next plan, ${now}.`,
-        '',
-        columns,
-      );
+    if (stop?.waited) {
+      const text = `The dependencies of line ${plain(stop.step)} are applied. Review and approve the next plan, ${now}.`;
+      return wrap(text, '', columns);
+    }
     const what =
       done.length > 0 ? `Approved plan ${before} was only partly applied` : `Approved plan ${before} was not applied`;
     return wrap(paint('bad', `${what} because it is out of date. Review the new plan, ${now}.`), '', columns);
@@ -132,12 +130,8 @@ function todoTexts(report: RunReport): string[] {
     const then = acceptsConfirmation(report)
       ? [`  When done${seen}, run: ${plain(manual.confirm ?? `lockkeeper confirm ${id}`)}`]
       : [];
-    return [
-      '',
-      `Manual step for line ${plain(id)}: ${undoing}${plain(manual.title)}`,
-      ...instructionLines(manual).map((row) => `  │ ${row}`),
-      ...then,
-    ];
+    const heading = `Manual step for line ${plain(id)}: ${undoing}${plain(manual.title)}`;
+    return ['', heading, ...instructionLines(manual).map((row) => `  │ ${row}`), ...then];
   });
 }
 

@@ -31,11 +31,8 @@ export function approvalsText({ required = 1, approvedBy = [] }: ReportedApprova
 }
 
 /** The freeze that blocks a fully approved plan, if any. */
-export function blockingFreeze({
-  status,
-  frozen,
-  approvalRequest,
-}: Pick<RunReport, 'status' | 'frozen' | 'approvalRequest'>): RunReport['frozen'] {
+export function blockingFreeze(report: Pick<RunReport, 'status' | 'frozen' | 'approvalRequest'>): RunReport['frozen'] {
+  const { status, frozen, approvalRequest } = report;
   const { required = 1, approvedBy = [] } = approvalRequest ?? {};
   return status === 'awaiting' && approvedBy.length >= required ? frozen : undefined;
 }
@@ -116,18 +113,13 @@ export const orphanNames = ({ drift }: Pick<RunReport, 'drift'>): string[] =>
   drift.filter(({ kind }) => kind === 'orphan').map(({ resource: { key, label = key } }) => label);
 
 /** One sentence per decision, preceded by the dashboard request that started the run, if any. */
-export function decisionTexts({
-  decisions = [],
-  approvalRequest,
-  dashboardRequest,
-}: Pick<RunReport, 'decisions' | 'approvalRequest' | 'dashboardRequest'>): string[] {
+export function decisionTexts(report: Pick<RunReport, 'decisions' | 'approvalRequest' | 'dashboardRequest'>): string[] {
+  const { decisions = [], approvalRequest, dashboardRequest } = report;
   const all = decisions.map((decision) => decisionText(decision, approvalRequest));
   if (!dashboardRequest) return all;
   const box = dashboardRequest.box === 'repair' ? 'Repair' : 'Apply';
-  return [
-    `${dashboardRequest.by} requested ${box} (${shortDigest(dashboardRequest.digest)}) on the dashboard at ${formatUtc(dashboardRequest.at)}`,
-    ...all,
-  ];
+  const requested = `${dashboardRequest.by} requested ${box} (${shortDigest(dashboardRequest.digest)}) on the dashboard at ${formatUtc(dashboardRequest.at)}`;
+  return [requested, ...all];
 }
 
 const differenceLabels: Readonly<Record<PlanDifference['what'], string>> = {

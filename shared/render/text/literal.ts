@@ -33,11 +33,8 @@ export function showLiteral(value: string, longest: number): ShownLiteral {
   const reason = isCut ? 'shortened' : ambiguityOf(escaped);
   const unescaped = shown.replace(/\\(["\\])/g, '$1');
   const needsQuotes = /^"|^$/.test(unescaped) || !text.startsWith(isCut ? unescaped.slice(0, -1) : unescaped);
-  return {
-    quoted: `"${shown}"`,
-    bare: needsQuotes ? `"${shown}"` : unescaped,
-    note: reason ? ` (${reason}, hash ${hashOfValue(text).slice(0, 12)})` : '',
-  };
+  const note = reason ? ` (${reason}, hash ${hashOfValue(text).slice(0, 12)})` : '';
+  return { quoted: `"${shown}"`, bare: needsQuotes ? `"${shown}"` : unescaped, note };
 }
 
 /** Cyrillic and Greek letters, and punctuation, that common fonts draw like ASCII. */

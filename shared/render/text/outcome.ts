@@ -158,10 +158,8 @@ function applyOutcome(report: RunReport): Outcome {
   const unchanged = tally(report, 'unchanged') - before;
   if (applied + before === 0)
     return { glyph: '✅', title: `Nothing to change in ${count(report.lines.length, 'line')}` };
-  return {
-    glyph: '✅',
-    title: `${count(applied + before, 'line')} applied${unchanged > 0 ? `, ${unchanged} unchanged` : ''}`,
-  };
+  const title = `${count(applied + before, 'line')} applied${unchanged > 0 ? `, ${unchanged} unchanged` : ''}`;
+  return { glyph: '✅', title };
 }
 
 function destroyOutcome(report: RunReport): Outcome {
@@ -226,10 +224,8 @@ function recoverOutcome(report: RunReport): Outcome {
   const { dry, lines } = report.recovery;
   const restored = lines.filter(({ does }) => does === 'restore').length;
   if (restored === 0 && report.recovery.head === 'keep') return { glyph: '✅', title: 'Nothing to recover' };
-  return {
-    glyph: dry ? '🔎' : '✅',
-    title: `${dry ? 'Would restore' : 'Restored'} ${count(restored, 'line')}, ${dry ? 'keep' : 'kept'} ${lines.length - restored}`,
-  };
+  const title = `${dry ? 'Would restore' : 'Restored'} ${count(restored, 'line')}, ${dry ? 'keep' : 'kept'} ${lines.length - restored}`;
+  return { glyph: dry ? '🔎' : '✅', title };
 }
 
 /** Names the failed line, the number of failed lines, or the run's error code. */

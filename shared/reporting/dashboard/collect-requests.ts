@@ -2,7 +2,7 @@ import { dashboardMessage } from '../../../events/control-codec.ts';
 import { type CheckboxMarker, checkboxKey, rescanDigest, rescanRun } from '../../model/dashboard/checkbox.ts';
 import { formatCheckboxMarker, parseCheckboxes } from '../../model/dashboard/marker.ts';
 import type { HostIssues, Issue, IssueEdit, Repository } from '../../ports/code-host.ts';
-import type { Ports } from '../../runtime/ports.ts';
+import type { BasePorts, Ports } from '../../runtime/ports.ts';
 import { currentCheckboxNumbers, type DashboardRequest } from '../../store/dashboard/dashboard-request.ts';
 import type { IssueItem } from '../../store/dashboard/issue-item.ts';
 import {
@@ -31,7 +31,7 @@ interface IssueContext {
  * @returns all of the repository's requests and the time of the newest processed edit.
  */
 export async function collectDashboardRequests(
-  ports: Pick<Ports, 'table' | 'queues' | 'clock' | 'ids'>,
+  ports: BasePorts,
   { issues, repository, issue, item }: IssueContext,
 ): Promise<{ readonly requests: readonly DashboardRequest[]; readonly looked?: string }> {
   const edits = await issues.edits(
@@ -96,7 +96,7 @@ const wake = ({ queues }: Pick<Ports, 'queues'>, repository: Repository, id: str
 
 /** Records checked checkboxes whose author is not in the edit history. They start nothing until the author is known. */
 async function recordUnattributed(
-  ports: Pick<Ports, 'table' | 'queues' | 'clock' | 'ids'>,
+  ports: BasePorts,
   { repository, issue }: IssueContext,
   isOurs: (marker: CheckboxMarker) => boolean,
 ): Promise<void> {
@@ -113,7 +113,7 @@ const attributionTimeoutMs = 15 * 60_000;
 
 /** Expires requests whose author is still unknown after the timeout, which clears their checkboxes. `waits` is true if any unattributed request remains. */
 export async function expireUnattributed(
-  ports: Pick<Ports, 'table' | 'queues' | 'clock' | 'ids'>,
+  ports: BasePorts,
   requests: readonly DashboardRequest[],
 ): Promise<{ readonly requests: readonly DashboardRequest[]; readonly waits: boolean }> {
   const now = ports.clock.now();

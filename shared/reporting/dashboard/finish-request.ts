@@ -22,10 +22,8 @@ export async function refuseDashboardRequest(
   problem: Problem,
 ): Promise<void> {
   ports.log.info('dashboard request refused', { repository: request.repository, box: request.box, code: problem.code });
-  await updateDashboardRequest(ports, request, {
-    state: problem.code === 'EXPIRED' ? 'expired' : 'refused',
-    say: requestResultText(ports, request, problem),
-  });
+  const say = requestResultText(ports, request, problem);
+  await updateDashboardRequest(ports, request, { state: problem.code === 'EXPIRED' ? 'expired' : 'refused', say });
 }
 
 const checkboxLabels: Readonly<Record<DashboardRequest['box'], string>> = {
@@ -87,12 +85,10 @@ async function problemOfRun({ table }: Pick<Ports, 'table'>, run: Run): Promise<
   if (problem) return problem;
   const more = `Run \`lockkeeper receipt ${id.slice(0, 12)}\` for details.`;
   const failed = outcome === 'failed' ? firstFailure(await readLinesOfRound(table, run)) : undefined;
-  if (failed)
-    return {
-      ...failed.problem,
-      message: `Line ${failed.line}: ${failed.problem.message}`,
-      details: { line: failed.line },
-    };
+  if (failed) {
+    const message = `Line ${failed.line}: ${failed.problem.message}`;
+    return { ...failed.problem, message, details: { line: failed.line } };
+  }
   return { code: 'INTERNAL', message: `Run ${id.slice(0, 12)} ended with status ${outcome ?? 'unknown'}.`, hint: more };
 }
 

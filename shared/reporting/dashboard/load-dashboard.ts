@@ -89,12 +89,8 @@ async function clearOpenRun(
   ports: Pick<Ports, 'table' | 'ids'>,
   { repository, plan, environment, version: known }: Row,
 ): Promise<void> {
-  await write(
-    ports,
-    rowKey(repository, plan, environment),
-    (version) => ({ set: { version }, remove: ['open'] }),
-    equal('version', known),
-  );
+  const key = rowKey(repository, plan, environment);
+  await write(ports, key, (version) => ({ set: { version }, remove: ['open'] }), equal('version', known));
 }
 
 async function freezesOf(ports: Pick<Ports, 'table' | 'clock'>, { id }: Repository, rows: readonly Row[]) {

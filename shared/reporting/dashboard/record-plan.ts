@@ -3,7 +3,7 @@ import { storeEffects } from '../../model/approval/effects-document.ts';
 import { isDashboardRun, type Run } from '../../model/run/run.ts';
 import type { RunLine } from '../../model/run/run-line.ts';
 import { runScope } from '../../model/run/run-scope.ts';
-import type { Ports } from '../../runtime/ports.ts';
+import type { BasePorts, Ports } from '../../runtime/ports.ts';
 import { type Drift, isOlder, type Pending, type Source } from '../../store/dashboard/row.ts';
 import { type RowAddress, updateRow, withoutUndefined } from '../../store/dashboard/row-store.ts';
 import { readHead } from '../../store/ledger/head.ts';
@@ -12,7 +12,7 @@ import { countByKind, countedAs, stableSource, truncateChanges } from './row-cha
 
 /** Shows a plan that awaits approval as pending changes. For a run started from the dashboard, the row already has them. `lines` must be masked. */
 export async function recordPlanOnDashboard(
-  ports: Pick<Ports, 'objects' | 'table' | 'queues' | 'clock' | 'ids'>,
+  ports: BasePorts & Pick<Ports, 'objects'>,
   run: Run,
   lines: readonly RunLine[],
 ): Promise<void> {
@@ -27,7 +27,7 @@ export async function recordPlanOnDashboard(
 }
 
 async function putPlanned(
-  ports: Pick<Ports, 'objects' | 'table' | 'queues' | 'clock' | 'ids'>,
+  ports: BasePorts & Pick<Ports, 'objects'>,
   run: Run,
   at: RowAddress,
   lines: readonly RunLine[],

@@ -28,12 +28,8 @@ export async function recordRequester(
   requester: DashboardRequester,
 ): Promise<void> {
   const ttl = runTtl(ports.clock.now());
-  await write(
-    ports,
-    requesterKey(run, requester.login.toLowerCase()),
-    { put: { ...requesterCodec.encode(requester), ttl } },
-    absent,
-  );
+  const put = { ...requesterCodec.encode(requester), ttl };
+  await write(ports, requesterKey(run, requester.login.toLowerCase()), { put }, absent);
 }
 
 /** A run's requesters, oldest first. The initiator comes from the run item, because a crash may have prevented their own record. */
@@ -63,10 +59,8 @@ export async function recordRequesterApprovals(
   run: Pick<Run, 'id' | 'request'>,
   request: Pick<ApprovalRequest, 'digest' | 'q'>,
 ): Promise<void> {
-  for (const { login, at, requestKey } of await readRequesters(ports.table, run))
-    await recordDecision(
-      ports,
-      { ...request, run: run.id },
-      { verdict: 'approve', person: { name: login, through: throughDashboard }, at, eventId: requestKey },
-    );
+  for (const { login, at, requestKey } of await readRequesters(ports.table, run)) {
+    const person = { name: login, through: throughDashboard } as const;
+    await recordDecision(ports, { ...request, run: run.id }, { verdict: 'approve', person, at, eventId: requestKey });
+  }
 }

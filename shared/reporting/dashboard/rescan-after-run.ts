@@ -13,7 +13,7 @@ import { affectsDashboard } from './record-run.ts';
  * derives from the run id, so this is idempotent.
  */
 export async function rescanAfterRun(
-  ports: Pick<Ports, 'codeHost' | 'table' | 'queues' | 'clock' | 'ids'>,
+  ports: BasePorts & Pick<Ports, 'codeHost'>,
   run: Run,
   report: RunReport,
 ): Promise<void> {
@@ -39,14 +39,15 @@ export async function rescanFromStoredReport(
 
 /** Starts at most one scan per run to refresh its row. Uses the default branch's tip, or the run's commit if GitHub is unavailable. */
 export async function rescanRow(
-  ports: Pick<Ports, 'codeHost' | 'table' | 'queues' | 'clock' | 'ids'>,
+  ports: BasePorts & Pick<Ports, 'codeHost'>,
   { id, repository, plan, environment, commit, request }: Run,
 ): Promise<void> {
   const person = request.options.dashboardRequest?.by;
   const scan = { by: 'person', slot: id, ...(person === undefined ? {} : { person }) } as const;
+  const source = { name: plan.name, path: plan.path };
   await startScan(ports, {
     repository,
-    plan: { name: plan.name, path: plan.path },
+    plan: source,
     environment,
     commit: (await tipOf(ports, repository)) ?? commit,
     scan,

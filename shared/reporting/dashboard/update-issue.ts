@@ -65,9 +65,7 @@ const maxRequestPollMs = 60 * 60_000;
 
 type UpdateResult = Partial<
   Pick<IssueItem, 'number' | 'looked' | 'problem' | 'wroteAt' | 'hour' | 'writes' | 'off'>
-> & {
-  readonly retry?: 'soon' | 'sweep';
-};
+> & { readonly retry?: 'soon' | 'sweep' };
 
 async function claim(ports: Pick<Ports, 'table' | 'ids' | 'timing'>, item: IssueItem, now: number): Promise<IssueItem> {
   const writing = now + ports.timing.functionTimeout + claimMargin;
@@ -101,10 +99,8 @@ async function publish(
     const off = isoNow(ports.clock);
     if (!isOn && !issue) return { off };
     if (issue && (await isNewer(issues, repository, issue))) {
-      ports.log.warn('skipping the dashboard update: a newer Lockkeeper version wrote the issue', {
-        repository: repository.id,
-        issue: issue.number,
-      });
+      const message = 'skipping the dashboard update: a newer Lockkeeper version wrote the issue';
+      ports.log.warn(message, { repository: repository.id, issue: issue.number });
       return { number: issue.number };
     }
     const { requests, looked } =
@@ -191,11 +187,8 @@ function handleIssuesDisabled(
 ): UpdateResult {
   const { code, message } = problemOf(error);
   if (!(error instanceof LockkeeperError) || code !== 'ISSUES_OFF') throw error;
-  ports.log.warn('cannot write the dashboard issue', {
-    repository: item.repository.id,
-    code,
-    why: ports.redactor.mask(message),
-  });
+  const warning = 'cannot write the dashboard issue';
+  ports.log.warn(warning, { repository: item.repository.id, code, why: ports.redactor.mask(message) });
   const problem = { code, since: item.problem?.since ?? isoNow(ports.clock) };
   return { problem, ...(failedRequest(error).status === 403 && whileAccessIsLost(ports, item)) };
 }
@@ -205,7 +198,7 @@ function handleIssuesDisabled(
  * overwritten a newer body or created a duplicate issue, so it marks the dashboard dirty again.
  */
 async function finish(
-  ports: Pick<Ports, 'table' | 'queues' | 'clock' | 'ids'>,
+  ports: BasePorts,
   claimed: IssueItem,
   mark: string,
   { retry, ...shown }: UpdateResult,
@@ -237,10 +230,7 @@ async function finish(
   await ports.queues.control(dashboardMessage(claimed.repository.id), retry ? pollSeconds : debounceSeconds);
 }
 
-async function releaseClaim(
-  ports: Pick<Ports, 'table' | 'queues' | 'clock' | 'ids'>,
-  claimed: IssueItem,
-): Promise<void> {
+async function releaseClaim(ports: BasePorts, claimed: IssueItem): Promise<void> {
   const freed = await write(
     ports,
     issueKey(claimed.repository.id),
@@ -251,10 +241,7 @@ async function releaseClaim(
 }
 
 /** Forgets the issue number only if a duplicate may have been created. Otherwise the number is kept, since it works even if the label was removed. */
-async function recoverFromLostClaim(
-  ports: Pick<Ports, 'table' | 'queues' | 'clock' | 'ids'>,
-  { repository, number }: IssueItem,
-): Promise<void> {
+async function recoverFromLostClaim(ports: BasePorts, { repository, number }: IssueItem): Promise<void> {
   if (number === undefined) await write(ports, issueKey(repository.id), { remove: ['number'] }, present);
   await markDashboardDirty(ports, repository);
 }

@@ -71,14 +71,8 @@ async function notifyUsers(
   let sent = false;
   if (chat && channel !== undefined) {
     await tryPublish(ports, run, async () => {
-      await postOnce(
-        ports,
-        chat,
-        run,
-        purpose,
-        channel,
-        slackDriftNotice(blockIdOf(run, purpose), findings, newDrift, at),
-      );
+      const blockId = blockIdOf(run, purpose);
+      await postOnce(ports, chat, run, purpose, channel, slackDriftNotice(blockId, findings, newDrift, at));
       sent = true;
     });
     return sent;

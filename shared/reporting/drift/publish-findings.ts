@@ -60,10 +60,8 @@ async function deleteRemovedLines(
   { lines, startedAt }: Findings,
 ): Promise<void> {
   const current = new Set(lines.map(({ id }) => id));
-  await inBatches(
-    [...known.values()].filter(({ line, at }) => !current.has(line) && at <= startedAt),
-    (one) => deleteDriftState(ports, scope, one),
-  );
+  const removed = [...known.values()].filter(({ line, at }) => !current.has(line) && at <= startedAt);
+  await inBatches(removed, (one) => deleteDriftState(ports, scope, one));
 }
 
 /** Marks the fingerprints that are still present as notified, even if a newer scan wrote the state. */

@@ -62,16 +62,8 @@ function stackRecords(line: LineFinding, observedAt: string): DriftRecord[] {
   }
   if (looked === 'yes') return [];
   const evidence = failed ? { evidence: { ...of.evidence, engineCode: failed.problem.code } } : {};
-  return [
-    driftRecord({
-      ...of,
-      address: member,
-      node: null,
-      status: 'not-observed',
-      unobserved: unobservedAs(looked, line),
-      ...evidence,
-    }),
-  ];
+  const unobserved = unobservedAs(looked, line);
+  return [driftRecord({ ...of, address: member, node: null, status: 'not-observed', unobserved, ...evidence })];
 }
 
 /** Lockkeeper still owns an orphan. The owner of an unmanaged resource is unknown. */
@@ -144,13 +136,8 @@ function resourceFields(resource: KnownResource, line: LineFinding): RecordField
   // The keyed fingerprint distinguishes successive changes without revealing their values.
   const which = resource.fingerprint === undefined ? {} : { fingerprint: resource.fingerprint };
   if (drifted === 'missing') return { status: 'missing', ...evidence, ...which };
-  return {
-    status: 'drifted',
-    attributes: (change?.fields ?? []).map((field) => attributeOf(resource.key, field, pending === true)),
-    ...filtered,
-    ...evidence,
-    ...which,
-  };
+  const attributes = (change?.fields ?? []).map((field) => attributeOf(resource.key, field, pending === true));
+  return { status: 'drifted', attributes, ...filtered, ...evidence, ...which };
 }
 
 /** History belongs in `evidence`, because it is not part of the drift itself. */

@@ -28,12 +28,8 @@ export async function inheritCard(
   if (card.passedTo === undefined)
     await write(ports, chatKey(older, cardPurpose), { set: { passedTo: run.id } }, all(present, lacks('passedTo')));
   else if (card.passedTo !== run.id) return;
-  await write(
-    ports,
-    chatKey(run.id, cardPurpose),
-    { put: { ...pendingPost(ports, run, card.channel), ts: card.ts } },
-    absent,
-  );
+  const put = { ...pendingPost(ports, run, card.channel), ts: card.ts };
+  await write(ports, chatKey(run.id, cardPurpose), { put }, absent);
 }
 
 /** Whether the older run still awaits approval for the same effects. */

@@ -90,18 +90,10 @@ async function saveSection(
   origin: Origin | undefined,
   earlier?: SectionItem,
 ): Promise<PlanSection> {
-  const put = {
-    format: 1,
-    section,
-    ...(origin && { origin }),
-    ttl: runTtl(ports.clock.now()),
-  };
-  const result = await write(
-    ports,
-    sectionKey(comment, section.plan),
-    { put },
-    earlier ? equal('writeId', earlier.writeId) : absent,
-  );
+  const ttl = runTtl(ports.clock.now());
+  const put = { format: 1, section, ...(origin && { origin }), ttl };
+  const unchanged = earlier ? equal('writeId', earlier.writeId) : absent;
+  const result = await write(ports, sectionKey(comment, section.plan), { put }, unchanged);
   if (result.won) return section;
   const found = result.found as SectionItem | undefined;
   return found && (!origin || isOvertaken(origin, found.origin))

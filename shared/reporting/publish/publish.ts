@@ -81,11 +81,8 @@ async function showComment(ports: Ports, run: Run, report: RunReport): Promise<b
   const show = async (pullRequest: number | undefined, topic: CommentTopic): Promise<void> => {
     if (pullRequest === undefined) return;
     const section = renderPlanSection(topic, withInstallationName(ports, report));
-    await logRefusal(
-      ports,
-      run,
-      await showSection(ports, placeOf(run, pullRequest, topic), section, originOfReport(run, report)),
-    );
+    const origin = originOfReport(run, report);
+    await logRefusal(ports, run, await showSection(ports, placeOf(run, pullRequest, topic), section, origin));
   };
   return tryPublish(ports, run, async () => {
     if (report.kind === 'prune') return show(run.pullRequest ?? (await pullRequestOfPrune(ports, run)), 'prune');

@@ -90,12 +90,8 @@ export async function noteOnFormerCheck(
     | CheckItem
     | undefined;
   if (item?.origin === undefined || item.origin.run === run.id) return false;
-  const check = {
-    ...checkOfReport(ports, run, report, note),
-    name: checkNameOf(run),
-    commit: run.commit,
-    externalId: run.id,
-  };
+  const content = checkOfReport(ports, run, report, note);
+  const check = { ...content, name: checkNameOf(run), commit: run.commit, externalId: run.id };
   if (id !== item.hostId && check.status === 'completed')
     await ports.codeHost.channels?.upsertCheck(run.repository, check, id, { exact: true });
   return true;

@@ -123,7 +123,7 @@ export async function refreshClickedCard(ports: Ports, run: Run, clicked: ChatMe
 
 /** Posts or updates the card. Returns its location, or undefined if a newer run now owns it. */
 async function upsertCard(
-  ports: Pick<Ports, 'table' | 'queues' | 'clock' | 'ids' | 'timing'>,
+  ports: BasePorts,
   chat: Chat,
   run: Run,
   channel: string,
@@ -176,7 +176,7 @@ async function findNewOwner(
  * over; that run is then asked to render it again. After a crash in between, the next click repairs the card.
  */
 async function recordCardContent(
-  ports: Pick<Ports, 'table' | 'queues' | 'ids'>,
+  ports: BasePorts,
   run: Run,
   change: { readonly set: { readonly shown: string; readonly ts?: string }; readonly remove?: string[] },
 ) {
@@ -190,10 +190,7 @@ async function recordCardContent(
 }
 
 /** Clears the current owner's content hash and wakes that run, forcing it to render the card again. */
-async function refreshNewOwnersCard(
-  ports: Pick<Ports, 'table' | 'queues' | 'ids'>,
-  passed: PostedMessage,
-): Promise<void> {
+async function refreshNewOwnersCard(ports: BasePorts, passed: PostedMessage): Promise<void> {
   const by = await findNewOwner(ports, passed);
   if (!by) return;
   if (by.card.passedTo !== undefined) return refreshNewOwnersCard(ports, by.card);
@@ -206,7 +203,7 @@ async function refreshNewOwnersCard(
 const maxEditRetries = 4;
 
 async function editOrScheduleRetry(
-  ports: Pick<Ports, 'table' | 'queues' | 'ids'>,
+  ports: BasePorts,
   run: Run,
   { tries = 0 }: PostedMessage,
   edit: () => Promise<void>,

@@ -21,12 +21,8 @@ export async function postPlanChangedReply(
   const stop = (await readStaleRecords(ports, run.id)).findLast(({ replanned }) => replanned === digest);
   const purpose = `moved-${q}`;
   if (q === 1 || !stop || (await readPosted(ports, run, purpose))?.ts !== undefined) return;
-  const reply = stalePlanReply(
-    blockIdOf(run, purpose),
-    stop,
-    report,
-    await previousDeciders(ports, run, stop.approved, q - 1),
-  );
+  const deciders = await previousDeciders(ports, run, stop.approved, q - 1);
+  const reply = stalePlanReply(blockIdOf(run, purpose), stop, report, deciders);
   await postOnce(ports, chat, run, purpose, place.channel, reply, place.ts);
 }
 
@@ -70,13 +66,6 @@ export async function postReminder(
   const due = reminders.find(({ part }) => passed >= part);
   if (!due) return;
   const purpose = `${due.purpose}-${q}`;
-  await postOnce(
-    ports,
-    chat,
-    run,
-    purpose,
-    place.channel,
-    reminder(blockIdOf(run, purpose), expiresAt, run.settings.slack?.mention),
-    place.ts,
-  );
+  const reply = reminder(blockIdOf(run, purpose), expiresAt, run.settings.slack?.mention);
+  await postOnce(ports, chat, run, purpose, place.channel, reply, place.ts);
 }

@@ -10,11 +10,8 @@ const maxDelaySeconds = 600;
 export async function sweepOutbox(
   ports: Pick<BasePorts, 'table' | 'queues' | 'clock'>,
 ): Promise<{ readonly unsent?: number }> {
-  const items = (await ports.table.list({
-    index: 'due',
-    partition: unsent,
-    atMost: isoNow(ports.clock),
-  })) as unknown as OutboxItem[];
+  const query = { index: 'due', partition: unsent, atMost: isoNow(ports.clock) } as const;
+  const items = (await ports.table.list(query)) as unknown as OutboxItem[];
   for (const [at, item] of items.entries())
     await queueSend(ports, item, item.repository.id, Math.min(Math.floor(at / sendsPerMinute) * 60, maxDelaySeconds));
   return items.length === 0 ? {} : { unsent: items.length };

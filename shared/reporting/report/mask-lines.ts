@@ -24,11 +24,8 @@ function maskScan(ports: Masking, { looked, resources, deeds, waits, stack }: Sc
 
 function maskStackScan({ redactor }: Masking, { records, head, ...rest }: StackScan): StackScan {
   const safe = records.filter(({ address }) => !redactor.contains(address));
-  return {
-    ...rest,
-    records: safe.map(({ status, ...record }) => ({ status, ...redactor.maskJson(record) })),
-    ...(head ? { head } : {}),
-  };
+  const masked = safe.map(({ status, ...record }) => ({ status, ...redactor.maskJson(record) }));
+  return { ...rest, records: masked, ...(head ? { head } : {}) };
 }
 
 const hasSafeName = ({ redactor }: Masking, { key, address, id }: ScannedResource): boolean =>

@@ -104,12 +104,6 @@ const isFinal = (entry: Entry): boolean =>
 /** @param isRecorded whether an apply has recorded the orphan. Until then, a prune refuses it. */
 export function orphanDrift(line: Pick<LedgerLine, 'line'>, entry: Entry, isRecorded = true): DriftItem {
   const resource = { key: entry.key, label: entry.label, ...(entry.id === undefined ? {} : { id: entry.id }) };
-  return {
-    kind: 'orphan',
-    adapter: entry.adapter,
-    op: entry.op,
-    line: line.line,
-    resource,
-    message: `${entry.label} is no longer in the plan. ${isRecorded ? 'Run' : 'After the apply, run'} \`lockkeeper prune ${shellQuote(line.line)}\` to remove it.`,
-  };
+  const message = `${entry.label} is no longer in the plan. ${isRecorded ? 'Run' : 'After the apply, run'} \`lockkeeper prune ${shellQuote(line.line)}\` to remove it.`;
+  return { kind: 'orphan', adapter: entry.adapter, op: entry.op, line: line.line, resource, message };
 }

@@ -22,12 +22,8 @@ export function collectWarnings(run: Run, lines: readonly FinishedLine[]): Probl
 function bypassWarnings({ request }: Run): Problem[] {
   const { beside } = request.options;
   if (beside === undefined) return [];
-  return [
-    {
-      code: 'STACK_BYPASSED',
-      message: `This run used --local, so its changes are missing from the ledger of installation ${beside}.`,
-    },
-  ];
+  const message = `This run used --local, so its changes are missing from the ledger of installation ${beside}.`;
+  return [{ code: 'STACK_BYPASSED', message }];
 }
 
 function unverifiedHeadWarnings({ approval, commit }: Run): Problem[] {
@@ -39,12 +35,8 @@ function unverifiedHeadWarnings({ approval, commit }: Run): Problem[] {
 function deletedDriftWarnings({ spec, result }: FinishedLine): Problem[] {
   const changed = result.notes?.['changedOutside'];
   if (changed === undefined) return [];
-  return [
-    {
-      code: 'CHANGED_OUTSIDE',
-      message: `Line ${spec.id}: ${changed} was deleted although it had been changed outside Lockkeeper.`,
-    },
-  ];
+  const message = `Line ${spec.id}: ${changed} was deleted although it had been changed outside Lockkeeper.`;
+  return [{ code: 'CHANGED_OUTSIDE', message }];
 }
 
 function toolDifferedWarnings({ run, spec, result }: FinishedLine): Problem[] {

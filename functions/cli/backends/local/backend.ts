@@ -29,10 +29,8 @@ export function createLocalBackend(options: StorageOptions, context: Context): B
         const holder = holderOf(known, plan);
         const isShared =
           holder !== plan.name && (known.stored.find(({ name }) => name === holder)?.paths.length ?? 0) > 1;
-        return use(
-          { store, repository: place.repository },
-          { ...locateScope(place, holder), ...(isShared && { onlyFile: posix.normalize(plan.path) }) },
-        );
+        const located = { ...locateScope(place, holder), ...(isShared && { onlyFile: posix.normalize(plan.path) }) };
+        return use({ store, repository: place.repository }, located);
       });
     },
     async plansInScope(selector) {

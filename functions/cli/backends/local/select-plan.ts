@@ -43,11 +43,8 @@ export async function findKnownPlans(
 ): Promise<KnownPlans> {
   const [cwd, root] = [realpathSync(project.cwd), realpathSync(place.folder)];
   const { plans, problem } = await listedPlans(place);
-  const stored = await storedPlans(store, {
-    repository: place.repository.id,
-    environment: place.environment,
-    scope: place.scope,
-  });
+  const address = { repository: place.repository.id, environment: place.environment, scope: place.scope };
+  const stored = await storedPlans(store, address);
   return {
     cwd,
     root,
@@ -90,10 +87,8 @@ export function selectPlan(known: KnownPlans, given: string): PlanSource {
   if (problem && !(isSameFile(path, defaultPlanPath) && stored.every(({ name }) => name === defaultPlanName))) {
     const applied = planThatApplied(stored, path);
     if (applied) return { name: applied.name, path: given };
-    throw new LockkeeperError({
-      ...problem,
-      hint: `The policy names the ledger of ${given}. Correct it, then run \`lockkeeper validate\`.`,
-    });
+    const hint = `The policy names the ledger of ${given}. Correct it, then run \`lockkeeper validate\`.`;
+    throw new LockkeeperError({ ...problem, hint });
   }
   if (exists) return { name: nameOfUnlisted(known, path), path: given };
   if (given === defaultPlanName && listed.length === 0) return { name: given, path: spelled(cwd, defaultPlanPath) };
@@ -105,11 +100,8 @@ export function selectPlan(known: KnownPlans, given: string): PlanSource {
   if (isUnambiguous || (path === defaultPlanPath && !stored.some(({ active }) => active)))
     return { name: defaultPlanName, path: given };
   const names = [...new Set([...listed, ...stored].map(({ name }) => name))];
-  throw codedError(
-    'PLAN_MISSING',
-    `${quoted(given)} is neither a plan file nor a plan of this scope.${names.length === 0 ? '' : ` Known plans: ${listOf(names)}.`}`,
-    'Pass the file or name of a plan to --plan.',
-  );
+  const message = `${quoted(given)} is neither a plan file nor a plan of this scope.${names.length === 0 ? '' : ` Known plans: ${listOf(names)}.`}`;
+  throw codedError('PLAN_MISSING', message, 'Pass the file or name of a plan to --plan.');
 }
 
 /** A file that the policy does not list is `main`, unless another file is. It is then named after its path, which no listed plan can be. */
@@ -184,10 +176,8 @@ export async function planOptions(
     return { ...(await storePlans(store, known, [plan])), ...(intent === 'forget' && { forget: true }) };
   const receiver = await withFile(store, known, selectReceiver(known, to ?? ''));
   if (receiver.object === undefined) throw noReceiver(receiver.path);
-  return {
-    ...(await storePlans(store, known, [plan, receiver])),
-    moveTo: { plan: receiver, ...(as === undefined ? {} : { line: as }) },
-  };
+  const moveTo = { plan: receiver, ...(as === undefined ? {} : { line: as }) };
+  return { ...(await storePlans(store, known, [plan, receiver])), moveTo };
 }
 
 function selectReceiver(known: KnownPlans, to: string): PlanSource {

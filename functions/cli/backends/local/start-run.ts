@@ -84,11 +84,8 @@ export async function startLocalRun(request: StartRequest, context: LocalContext
       busy,
       ...definedFields({ beside: bypassed }),
     };
-    const warnings = await stateWarnings(
-      store,
-      { ...target, command: intent },
-      { repository: release.repository.id, scope: held, environment },
-    );
+    const where = { repository: release.repository.id, scope: held, environment };
+    const warnings = await stateWarnings(store, { ...target, command: intent }, where);
     const key = store.ids.fresh();
     if (override)
       await recordOverrideForRun(store, scope, key, runIdOf(key, { plan, environment: release.environment }), override);
@@ -102,10 +99,8 @@ export async function startLocalRun(request: StartRequest, context: LocalContext
 
     const paused = await followRun(sessions, id, { ...polling, ...leaseTimeout(request) });
     const outcome = await awaitOutcome(sessions, paused, polling, request, { providerPollMs: localEventPollMs });
-    const notes = [
-      ...(await supersededNotes(sessions.current().store, id, pending)),
-      ...(await planSourceNotes(outcome.report, release, file, cwd)),
-    ];
+    const sourceNotes = await planSourceNotes(outcome.report, release, file, cwd);
+    const notes = [...(await supersededNotes(sessions.current().store, id, pending)), ...sourceNotes];
     const earlier = pending.map(({ run }) => run.id);
     await finishSuperseded(sessions, earlier, polling);
     if (intent === 'destroy' && !request.planGiven && request.plan === defaultPlanPath)
@@ -135,16 +130,10 @@ export async function startLocalScan(request: ScanRequest, context: LocalContext
     const slot = store.ids.fresh();
     const known = await findKnownPlans(store, release, { cwd: context.cwd, stateDir: context.target.stateDir });
     const plan = selectPlan(known, request.plan);
-    const options: RunOptions = {
-      ...(await storePlans(store, known, [plan])),
-      busy: 'fail',
-      scan: { by: 'person', slot, ...(request.line === undefined ? {} : { lines: [request.line] }) },
-    };
-    const id = await createRun(store, slot, {
-      ...(await runSource(store, release, { ...plan, name: holderOf(known, plan) }, file)),
-      intent: 'drift',
-      options,
-    });
+    const scan = { by: 'person', slot, ...(request.line === undefined ? {} : { lines: [request.line] }) } as const;
+    const options: RunOptions = { ...(await storePlans(store, known, [plan])), busy: 'fail', scan };
+    const source = await runSource(store, release, { ...plan, name: holderOf(known, plan) }, file);
+    const id = await createRun(store, slot, { ...source, intent: 'drift', options });
     const run = await followRun(sessions, id, polling);
     return { run, findings: await readFindings(sessions.current().store, run) };
   });

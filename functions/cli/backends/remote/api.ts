@@ -53,23 +53,18 @@ function failure(
     'The request may have been recorded: check `lockkeeper runs` with the same --stack before you repeat it.';
   if (problem) return installationError(problem.code === 'STORE_UNREACHABLE' ? { ...problem, hint } : problem);
   // API Gateway's own text is not shown: after a signature mismatch it can quote the session token.
-  if (statusCode === 403)
-    return codedError(
-      'AWS_ACCESS',
-      `API Gateway refused POST /cli/${route} (403).`,
-      `You need execute-api:Invoke on that route: the ${policyNames[route]} policy in docs/guides/deploy.md. If you have it, log in again and check this machine’s clock.`,
-    );
+  if (statusCode === 403) {
+    const needed = `You need execute-api:Invoke on that route: the ${policyNames[route]} policy in docs/guides/deploy.md. If you have it, log in again and check this machine’s clock.`;
+    return codedError('AWS_ACCESS', `API Gateway refused POST /cli/${route} (403).`, needed);
+  }
   if (statusCode === 404 && route === 'retire')
     return codedError(
       'STACK_UNKNOWN',
       'The installation is older than this command.',
       'Update it (docs/guides/upgrade.md).',
     );
-  return codedError(
-    'STORE_UNREACHABLE',
-    `POST /cli/${route} failed: ${statusCode === 0 ? body : `HTTP ${statusCode}`}.`,
-    hint,
-  );
+  const message = `POST /cli/${route} failed: ${statusCode === 0 ? body : `HTTP ${statusCode}`}.`;
+  return codedError('STORE_UNREACHABLE', message, hint);
 }
 
 /** Wraps a problem that the installation reported. A newer installation may use a code that this CLI does not know. */

@@ -36,10 +36,8 @@ function explain(error: unknown): { message: string; hint: string } | undefined 
   if (!(error instanceof Error)) return undefined;
   const name = exceptionName(error);
   if (/^(CredentialsProviderError|ProviderError|TokenProviderError)$/.test(name)) {
-    return {
-      message: `No AWS credentials found: ${firstLine(error)}`,
-      hint: 'Log in (`aws sso login`), or set AWS_PROFILE or AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.',
-    };
+    const hint = 'Log in (`aws sso login`), or set AWS_PROFILE or AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.';
+    return { message: `No AWS credentials found: ${firstLine(error)}`, hint };
   }
   if (/^Region (is missing|not accepted)/.test(error.message))
     return {
@@ -57,10 +55,8 @@ function explain(error: unknown): { message: string; hint: string } | undefined 
       hint: 'A code works only once. Wait for the next one, then run the command again.',
     };
   if (denied.test(name) || (statusOf(error) === 403 && name !== 'NotFound')) {
-    return {
-      message: `AWS denied access: ${firstLine(error)}`,
-      hint: 'See docs/guides/deploy.md for the IAM permissions that each command needs.',
-    };
+    const permissions = 'See docs/guides/deploy.md for the IAM permissions that each command needs.';
+    return { message: `AWS denied access: ${firstLine(error)}`, hint: permissions };
   }
   const code = 'code' in error ? String(error.code) : '';
   if (networkErrors.has(code))

@@ -99,10 +99,8 @@ export function createRemoteBackend(name: string, context: Context): Backend {
         reporter.progress.show(`Checking that ${release.sha.slice(0, 7)} is pushed to ${remote.remote}`);
         if (needsCommit) await assertPushed(remote, source);
         const bounded = { ...polling, ...leaseTimeout(request) };
-        const { installation, run } = await start(
-          { ...source, intent, ...options, ...(lineCommand && { lineCommand }) },
-          bounded,
-        );
+        const command = { ...source, intent, ...options, ...(lineCommand && { lineCommand }) };
+        const { installation, run } = await start(command, bounded);
         return awaitOutcome(remoteSession(installation), run, bounded, request);
       }),
     scan: ({ line, ...selector }) =>

@@ -67,11 +67,8 @@ export async function findRepository(
   const repository = await knownRepository(table, owner, name);
   if (repository) return repository;
   const message = `The installation has not received any event or command for ${owner}/${name}.`;
-  throw codedError(
-    'NOT_FOUND',
-    message,
-    'Check the --stack name, and that the GitHub App is installed on the repository.',
-  );
+  const hint = 'Check the --stack name, and that the GitHub App is installed on the repository.';
+  throw codedError('NOT_FOUND', message, hint);
 }
 
 /** Waits until the run pauses or finishes. @throws Interrupted */

@@ -62,11 +62,8 @@ export function requireOutputs(
   const missing = Object.keys(variableOfOutput).filter((output) => !outputs[output]);
   if (missing.length === 0) return outputs;
   const message = `CloudFormation stack ${name} is missing the outputs ${missing.join(', ')}. It is not a Lockkeeper installation, or is an older version.`;
-  throw codedError(
-    'STACK_UNKNOWN',
-    message,
-    'Check --stack. To update an older installation, see docs/guides/upgrade.md.',
-  );
+  const hint = 'Check --stack. To update an older installation, see docs/guides/upgrade.md.';
+  throw codedError('STACK_UNKNOWN', message, hint);
 }
 
 export interface CfnStack {

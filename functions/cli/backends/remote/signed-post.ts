@@ -16,12 +16,8 @@ export function signedPost(apiUrl: string, environment: Environment): Post {
     const request = { ...post, protocol, hostname, path, headers: { host, 'content-type': 'application/json' } };
     const { headers } = await signer.sign(request, { signingService: 'execute-api' });
     try {
-      const response = await fetch(url, {
-        ...post,
-        headers,
-        redirect: 'manual',
-        signal: AbortSignal.timeout(timeoutMs),
-      });
+      const init = { ...post, headers, redirect: 'manual', signal: AbortSignal.timeout(timeoutMs) } as const;
+      const response = await fetch(url, init);
       return { statusCode: response.status, body: await response.text() };
     } catch (error) {
       const { cause, name } = error as Error & { cause?: { code?: string } };

@@ -75,10 +75,8 @@ function selectRead({ tool }: StackLine, request: Read | undefined): Read {
   const { reads } = stackTools[tool].drift;
   const read = request ?? reads[0];
   if (read !== undefined && reads.includes(read)) return read;
-  throw new ReadRefused(
-    'read-unsupported',
-    `--read ${request} is not supported for ${tool}. Use ${listed(reads, 'or')}.`,
-  );
+  const message = `--read ${request} is not supported for ${tool}. Use ${listed(reads, 'or')}.`;
+  throw new ReadRefused('read-unsupported', message);
 }
 
 /** @throws LockkeeperError PARAM_INVALID unless the path is a folder inside the repository. */
@@ -88,11 +86,8 @@ function resolveFolder(root: string, { root: { path } }: StackLine): string {
     const [real, top] = [realpathSync(folder), realpathSync(root)];
     if (statSync(real).isDirectory() && `${real}/`.startsWith(`${top}/`)) return folder;
   } catch {}
-  throw codedError(
-    'PARAM_INVALID',
-    `Folder ${quoted(path)} was not found in this repository.`,
-    'Fix the line’s `path` in the plan file.',
-  );
+  const hint = 'Fix the line’s `path` in the plan file.';
+  throw codedError('PARAM_INVALID', `Folder ${quoted(path)} was not found in this repository.`, hint);
 }
 
 /** The tool inherits the user's environment, except LOCKKEEPER_* and the variables that select a workspace or stack. */

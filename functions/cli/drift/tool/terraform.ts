@@ -45,12 +45,8 @@ export async function readTerraform(request: ToolRead): Promise<ToolReadResult> 
   const differing = otherBackendSettings(request);
   if (differing.length > 0) {
     const remedy = `run \`${programOf(request)} init -reconfigure\` in ${request.line.root.path} with the line's backend_config`;
-    return notObserved(
-      request,
-      of,
-      'read-failed',
-      `This root is initialised for another state (different ${differing.join(', ')}): ${remedy}.`,
-    );
+    const detail = `This root is initialised for another state (different ${differing.join(', ')}): ${remedy}.`;
+    return notObserved(request, of, 'read-failed', detail);
   }
   const call: ToolRead['call'] = (args, variables) =>
     request.call(withEarlyVariables(args, varFilesOf(request), tool, used ?? ''), variables);
@@ -148,12 +144,13 @@ const initHint = (request: ToolRead): string =>
  * Returns the variables that select the workspace, or undefined if workspaces cannot be listed. Checks that it exists first, because the tool
  * would create it. A line without a workspace uses `default`, whichever is selected in the folder.
  */
-async function workspaceVariables({
-  call,
-  folder,
-  environment,
-  line: { root, tool },
-}: ToolRead): Promise<Record<string, string> | undefined> {
+async function workspaceVariables(request: ToolRead): Promise<Record<string, string> | undefined> {
+  const {
+    call,
+    folder,
+    environment,
+    line: { root, tool },
+  } = request;
   const variables = terraformEnvironment(root);
   if (root.stack === undefined)
     return {

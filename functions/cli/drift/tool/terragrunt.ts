@@ -28,13 +28,10 @@ export async function readTerragrunt(request: ToolRead): Promise<ToolReadResult>
   );
   const info = hasCache ? await request.call(['info', 'print'], environment) : undefined;
   const unit = info?.end === 'output' ? unitIn(info.bytes.toString('utf8')) : undefined;
-  if (unit === undefined)
-    return notObserved(
-      request,
-      of,
-      'read-failed',
-      `This unit is not initialised: run \`terragrunt init\` in ${line.root.path}.`,
-    );
+  if (unit === undefined) {
+    const detail = `This unit is not initialised: run \`terragrunt init\` in ${line.root.path}.`;
+    return notObserved(request, of, 'read-failed', detail);
+  }
 
   const call: RunTool = async (args, variables) => {
     const end = await request.call(terragruntArgs(args), { ...variables, ...environment });

@@ -40,10 +40,8 @@ export function codeBucket(
     async ensureExists() {
       const found = await exists(s3.send(new HeadBucketCommand(bucket))).catch((error: unknown) => {
         if (statusOf(error) !== 403) throw error;
-        throw setupFailed(
-          `The bucket ${name} belongs to another account, or you may not list it.`,
-          'Check s3:ListBucket, or deploy with lockkeeper/cdk.',
-        );
+        const hint = 'Check s3:ListBucket, or deploy with lockkeeper/cdk.';
+        throw setupFailed(`The bucket ${name} belongs to another account, or you may not list it.`, hint);
       });
       // S3 rejects its default region as a location. New buckets are private and encrypted by default.
       const location =

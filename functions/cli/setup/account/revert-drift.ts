@@ -27,14 +27,8 @@ export async function planDriftRepair(
   const name = { StackName, ChangeSetName: `revert-drift-${crypto.randomUUID()}` };
   const Parameters = parameters.map((ParameterKey) => ({ ParameterKey, UsePreviousValue: true }));
   const template = { UsePreviousTemplate: true, Parameters, Capabilities: ['CAPABILITY_IAM' as const] };
-  await client.send(
-    new CreateChangeSetCommand({
-      ...name,
-      ...template,
-      DeploymentMode: 'REVERT_DRIFT',
-      ClientToken: name.ChangeSetName,
-    }),
-  );
+  const request = { ...name, ...template, DeploymentMode: 'REVERT_DRIFT', ClientToken: name.ChangeSetName } as const;
+  await client.send(new CreateChangeSetCommand(request));
   let page = await waitFor(context, 'the change set', MAX_SECONDS, async () => {
     const found = await client.send(new DescribeChangeSetCommand(name));
     return /_(PENDING|IN_PROGRESS)$/.test(found.Status ?? '') ? undefined : found;

@@ -29,11 +29,8 @@ export async function deploy(session: SetupSession, account: Account, packaged: 
   const settings = current
     ? updatedSettings(session, settingsOf(current))
     : await initialSettings(session, account.probes);
-  const template = renderTemplate(
-    packaged,
-    { ...settings, installation: session.installation, codeBucket: account.bucket.name },
-    session.functionVariables,
-  );
+  const values = { ...settings, installation: session.installation, codeBucket: account.bucket.name };
+  const template = renderTemplate(packaged, values, session.functionVariables);
   if (
     current?.outputs['TemplateHash'] === template.hash &&
     isDeepStrictEqual(settings.parameters, current.parameters)
@@ -77,10 +74,8 @@ async function restoreCode(session: SetupSession, account: Account, { assets }: 
 /** Restores resources that were edited or deleted outside CloudFormation. */
 async function revertDrift(session: SetupSession, account: Account, current: CfnStack): Promise<Deployment> {
   session.reporter.progress.show(`Comparing ${session.installation} with its resources`);
-  const { changes, execute, discard } = await account.planDriftRepair(
-    session.installation,
-    Object.keys(current.parameters),
-  );
+  const parameters = Object.keys(current.parameters);
+  const { changes, execute, discard } = await account.planDriftRepair(session.installation, parameters);
   session.reporter.progress.clear();
   const rows = changes.map((change) => `\n  ${change}`).join('');
   session.reporter.note(
@@ -202,8 +197,6 @@ async function waitForSuccess(session: SetupSession, account: Account): Promise<
     return cfnStack;
   }
   const reason = await failureReason(account, session.installation, cfnStack);
-  throw setupFailed(
-    `The deployment of ${session.installation} failed (${cfnStack?.status ?? 'deleted'}). ${reason}`,
-    'Fix the cause, then run the command again.',
-  );
+  const message = `The deployment of ${session.installation} failed (${cfnStack?.status ?? 'deleted'}). ${reason}`;
+  throw setupFailed(message, 'Fix the cause, then run the command again.');
 }

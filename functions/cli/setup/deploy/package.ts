@@ -43,9 +43,6 @@ export function renderTemplate(
       : value;
   }) as SetupPackage['template'];
   const hash = sha256(JSON.stringify(filled));
-  return {
-    hash,
-    resources: Object.values(filled.Resources),
-    body: JSON.stringify({ ...filled, Outputs: { ...filled.Outputs, TemplateHash: { Value: hash } } }),
-  };
+  const Outputs = { ...filled.Outputs, TemplateHash: { Value: hash } };
+  return { hash, resources: Object.values(filled.Resources), body: JSON.stringify({ ...filled, Outputs }) };
 }

@@ -45,8 +45,6 @@ export function summaryText({ resources, monthlyDollars }: Summary): string {
   const rows = resources.map((row) =>
     `${String(row.count).padStart(4)} ${row.label.padEnd(26)}${row.monthlyDollars ? `$${row.monthlyDollars.toFixed(2)}` : ''}`.trimEnd(),
   );
-  return [
-    ...rows,
-    `About $${monthlyDollars.toFixed(2)} a month at us-east-1 list prices, plus requests, storage and CodeBuild minutes.`,
-  ].join('\n');
+  const total = `About $${monthlyDollars.toFixed(2)} a month at us-east-1 list prices, plus requests, storage and CodeBuild minutes.`;
+  return [...rows, total].join('\n');
 }

@@ -170,10 +170,6 @@ async function isInstalled(key: AppKey, { send }: GithubTarget): Promise<boolean
 }
 
 async function waitForInstallation(session: SetupSession, target: GithubTarget, key: AppKey): Promise<void> {
-  await waitFor(
-    session,
-    'the GitHub App to be installed',
-    browserSeconds(session),
-    async () => (await isInstalled(key, target)) || undefined,
-  );
+  const what = 'the GitHub App to be installed';
+  await waitFor(session, what, browserSeconds(session), async () => (await isInstalled(key, target)) || undefined);
 }

@@ -45,12 +45,8 @@ export async function runManifestFlow<T extends { installUrl: string }>(
   });
   try {
     session.open('Register the GitHub App', `${origin}/?state=${state}`);
-    const { code, response } = await waitFor(
-      session,
-      'the GitHub App to be registered',
-      browserSeconds(session),
-      async () => callback,
-    );
+    const what = 'the GitHub App to be registered';
+    const { code, response } = await waitFor(session, what, browserSeconds(session), async () => callback);
     const app = await exchange(code);
     response.writeHead(303, { ...headers, location: app.installUrl }).end();
     return app;
@@ -83,9 +79,6 @@ function registrationForm(flow: ManifestFlow, redirectUrl: string, state: string
 function respond(response: ServerResponse, status: number, body: string): void {
   const style =
     ':root{color-scheme:light dark}body{font:1rem/1.5 system-ui;max-width:42rem;margin:4rem auto}button{font:inherit;padding:.5rem 1rem}';
-  response
-    .writeHead(status, headers)
-    .end(
-      `<!doctype html><html lang="en"><title>Lockkeeper setup</title><style>${style}</style><h1>Lockkeeper setup</h1>${body}`,
-    );
+  const page = `<!doctype html><html lang="en"><title>Lockkeeper setup</title><style>${style}</style><h1>Lockkeeper setup</h1>${body}`;
+  response.writeHead(status, headers).end(page);
 }

@@ -39,11 +39,8 @@ export async function removeInstallation(session: SetupSession, account: Account
       ? [`To delete the data within 90 days, run ${removeCommand(session, ' --delete-data')}.\n`]
       : []),
   ];
-  return {
-    exit: 0,
-    document: { ...found, deleted, kept },
-    text: () => `${`${section('Deleted:', deleted)}${section('Kept:', kept)}${next.join('')}`.trimEnd()}\n`,
-  };
+  const summary = () => `${`${section('Deleted:', deleted)}${section('Kept:', kept)}${next.join('')}`.trimEnd()}\n`;
+  return { exit: 0, document: { ...found, deleted, kept }, text: summary };
 }
 
 const ownsCode = ({ hasCode, codeUsedBy }: Survey): boolean => hasCode && codeUsedBy.length === 0;

@@ -44,12 +44,10 @@ export async function surveyInstallation(session: SetupSession, account: Account
   const cfnStack = live.find(({ name }) => name === session.installation);
   const found = cfnStack ?? (await account.cfnStacks.lastDeleted(session.installation));
   const candidates = found && (await account.cfnStacks.dataOf(found, !cfnStack));
-  if (cfnStack && !candidates)
-    throw codedError(
-      'STACK_UNKNOWN',
-      `${session.installation} is not a Lockkeeper installation. Nothing was changed.`,
-      'Check --stack.',
-    );
+  if (cfnStack && !candidates) {
+    const message = `${session.installation} is not a Lockkeeper installation. Nothing was changed.`;
+    throw codedError('STACK_UNKNOWN', message, 'Check --stack.');
+  }
   if (!found || !candidates) return undefined;
   const existing = await Promise.all(candidates.map((resource) => account.data.exists(resource)));
   const data = candidates.filter((_, index) => existing[index]);

@@ -134,10 +134,8 @@ function notesOf({ document, shown }: PlanWithRequests): Pair[] {
 
 function decisionPair({ verdict, person, at, ignored, withdrawn }: Decision): Pair {
   const remark = withdrawn ? ' (withdrawn)' : ignored ? ` (does not count: ${ignored})` : '';
-  return {
-    name: verdict === 'approve' ? 'Approved by' : 'Rejected by',
-    value: `${person.name} at ${formatUtc(at)}${remark}`,
-  };
+  const value = `${person.name} at ${formatUtc(at)}${remark}`;
+  return { name: verdict === 'approve' ? 'Approved by' : 'Rejected by', value };
 }
 
 async function previousPlan(view: View, digest: string, report: RunReport): Promise<ApprovalView['previous']> {

@@ -57,11 +57,8 @@ async function summarizeScan(
   const badges = rollUpOrder
     .filter((status) => counts[status] > 0)
     .map((status) => ({ text: `${counts[status]} ${driftBadge(status).text}`, ...styles[status] }));
-  return {
-    ...scan,
-    hasDrift: hasDrift({ counts }),
-    badges: findings.partial ? [...badges, { text: 'partial scan', tone: 'neutral' }] : badges,
-  };
+  const shown: Badge[] = findings.partial ? [...badges, { text: 'partial scan', tone: 'neutral' }] : badges;
+  return { ...scan, hasDrift: hasDrift({ counts }), badges: shown };
 }
 
 async function hasRunSince({ store }: State, scan: Run, fence: number | undefined): Promise<boolean> {
@@ -81,12 +78,8 @@ export async function scanView(state: State, wanted: string): Promise<DriftView>
       ? ['A run has finished since this scan, so the results may be out of date.']
       : []),
   ];
-  return {
-    title: `${run.environment} · ${placeOf(findings).title}`,
-    at: findings.endedAt,
-    warnings,
-    blocks: blocksOf(scanDocument(findings).records),
-  };
+  const title = `${run.environment} · ${placeOf(findings).title}`;
+  return { title, at: findings.endedAt, warnings, blocks: blocksOf(scanDocument(findings).records) };
 }
 
 const bySeverity = (a: { status: Status }, b: { status: Status }): number =>
@@ -102,16 +95,8 @@ export const blocksOf = (all: readonly DriftRecord[]): DriftBlockView[] =>
       return { name, badge: driftBadge(status), read: sorted[0]?.read ?? '', records: sorted };
     });
 
-function recordView({
-  address,
-  status,
-  read,
-  attributes = [],
-  unobserved,
-  attributesUnobserved,
-  fellBackFrom,
-  ownership,
-}: DriftRecord): DriftRecordView {
+function recordView(record: DriftRecord): DriftRecordView {
+  const { address, status, read, attributes = [], unobserved, attributesUnobserved, fellBackFrom, ownership } = record;
   const why = ({ reason, detail }: Unobserved): string => detail ?? reason.replace('-', ' ');
   const notes = [
     unobserved && `Not observed: ${why(unobserved)}`,
@@ -121,13 +106,8 @@ function recordView({
       ? `Ownership: ${ownership.verdict}${ownership.ownedBy ? ` (${ownership.ownedBy})` : ''}`
       : undefined,
   ];
-  return {
-    address,
-    badge: driftBadge(status),
-    read,
-    fields: attributes.map(attributeView),
-    notes: notes.filter((note) => note !== undefined),
-  };
+  const texts = notes.filter((note) => note !== undefined);
+  return { address, badge: driftBadge(status), read, fields: attributes.map(attributeView), notes: texts };
 }
 
 function attributeView({ path, before, after, sensitive }: Attribute): FieldView {

@@ -21,11 +21,8 @@ export function resourceHistories(receipts: readonly Receipt[]): ResourceHistory
   let before: Snapshot = new Map();
   for (const [index, receipt] of receipts.entries()) {
     const after = snapshotOf(receipt);
-    const changes = new Map([
-      ...ledgerChanges(before, after, receipt),
-      ...partialStackChanges(receipt),
-      ...receipt.lines.flatMap((line) => reportedChanges(line, receipt)),
-    ]);
+    const reported = receipt.lines.flatMap((line) => reportedChanges(line, receipt));
+    const changes = new Map([...ledgerChanges(before, after, receipt), ...partialStackChanges(receipt), ...reported]);
     for (const [id, { line, label, ...event }] of changes)
       histories.set(id, {
         id,

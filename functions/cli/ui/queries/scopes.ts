@@ -51,12 +51,8 @@ async function summarizeScope({ store }: State, item: Item, cache: SummaryCache)
       const { run, commit, finishedAt: at, managed, status } = receipt;
       const own = linksOf(receipt);
       const links = own.length > 0 || isCompleteApply(receipt) ? own : await earlierLinks(store, key);
-      return {
-        ...place,
-        since: head.history[0]?.at,
-        badge: statusBadge(status),
-        latest: { run, commit, at, managed, links },
-      };
+      const latest = { run, commit, at, managed, links };
+      return { ...place, since: head.history[0]?.at, badge: statusBadge(status), latest };
     });
   } catch (error) {
     // One damaged scope must not hide the others.

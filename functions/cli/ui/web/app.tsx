@@ -33,10 +33,8 @@ function Page({ page, id }: Route): VNode {
 function App(): VNode {
   const route = useRoute();
   const session = useQuery('session');
-  const settings = useMemo(
-    () => session.data && { ...session.data, clockOffset: session.data.now - Date.now() },
-    [session.data],
-  );
+  const withOffset = () => session.data && { ...session.data, clockOffset: session.data.now - Date.now() };
+  const settings = useMemo(withOffset, [session.data]);
   const [message, announce] = useState<Badge>();
   const main = useRef<HTMLElement>(null);
   const path = `${route.page}/${route.id}`;

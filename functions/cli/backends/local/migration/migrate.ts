@@ -56,10 +56,8 @@ export async function migrate(folder: string, note: (text: string) => void): Pro
     for (const suffix of ['', '-journal', '-wal', '-shm'])
       if (existsSync(draftFile(folder) + suffix)) rmSync(draftFile(folder) + suffix, { force: true });
     const message = `Cannot ${imports ? 'migrate' : 'create'} the state in ${folder}: ${diskFault(cause) ?? (cause as Error).message}`;
-    throw new LockkeeperError(
-      { code: 'STATE_FOLDER', message, hint: 'No state was deleted. Fix the cause and run the command again.' },
-      { cause },
-    );
+    const hint = 'No state was deleted. Fix the cause and run the command again.';
+    throw new LockkeeperError({ code: 'STATE_FOLDER', message, hint }, { cause });
   }
   if (imports) note(`Migrated ${folder} to SQLite. Older versions of Lockkeeper can no longer open it.`);
 }

@@ -24,10 +24,8 @@ export function createStateFolder(cwd: string, stateDir: string, sim: boolean): 
 export function stateFolderError(folder: string, cause: unknown): LockkeeperError {
   const fault = diskFault(cause);
   const message = `Cannot use the state folder ${folder}: ${fault ? `${fault}.` : (cause as Error).message}`;
-  return new LockkeeperError(
-    { code: 'STATE_FOLDER', message, ...(fault && { hint: codes.WRITE_FAILED.hint }) },
-    { cause },
-  );
+  const problem = { code: 'STATE_FOLDER', message, ...(fault && { hint: codes.WRITE_FAILED.hint }) } as const;
+  return new LockkeeperError(problem, { cause });
 }
 
 /** Returns the state folder if it exists. @throws LockkeeperError STATE_FOLDER */

@@ -20,11 +20,8 @@ export function openSecretsFile(folder: string): Vault {
     return openVault(secretsFile(folder));
   } catch {
     const hint = 'Repair it or restore it from a backup. If its keys are lost, move it away and run the command again.';
-    throw codedError(
-      'KEY_INVALID',
-      `${secretsFile(folder)} cannot be read. It must be JSON in UTF-8 or UTF-16, of at most ${formatSize(maxBytes.secretsFile)}.`,
-      hint,
-    );
+    const message = `${secretsFile(folder)} cannot be read. It must be JSON in UTF-8 or UTF-16, of at most ${formatSize(maxBytes.secretsFile)}.`;
+    throw codedError('KEY_INVALID', message, hint);
   }
 }
 
@@ -54,10 +51,8 @@ function readKeys(folder: string): Keys {
   const read = (use: KeyUse): string => {
     const secret = vault.read('secret', keyName(use));
     if (secret !== undefined) return secret;
-    throw codedError(
-      'KEY_CHANGED',
-      `The state folder has state, but its ${use} key is missing from ${secretsFile(folder)}.`,
-    );
+    const message = `The state folder has state, but its ${use} key is missing from ${secretsFile(folder)}.`;
+    throw codedError('KEY_CHANGED', message);
   };
   return keysOf({ fingerprint: read('fingerprint'), sealing: read('sealing') }, randomBytes);
 }

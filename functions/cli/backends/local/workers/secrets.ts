@@ -32,10 +32,6 @@ export function localSecretSource(
     resolve: async (...args) =>
       (await import('./stored-secrets.ts')).storedSecretSource(vault, prefix).resolve(...args),
   };
-  return routeByScheme({
-    env: environmentSource(environment),
-    'aws-sm': stored,
-    ssm: stored,
-    ...localStores(commands),
-  });
+  const sources = { env: environmentSource(environment), 'aws-sm': stored, ssm: stored, ...localStores(commands) };
+  return routeByScheme(sources);
 }

@@ -65,11 +65,8 @@ export function localToolRunner(
     if (!build) return { state: 'unknown' };
     const ms = build.timeoutMinutes * 60_000;
     const exit = typeof build.exitCode === 'number' ? ` (exit code ${build.exitCode})` : '';
-    return {
-      state: states[build.status],
-      timeout: { ms, at: build.startedAt + ms },
-      summary: `The job's process has the status ${build.status}${exit}.`,
-    };
+    const summary = `The job's process has the status ${build.status}${exit}.`;
+    return { state: states[build.status], timeout: { ms, at: build.startedAt + ms }, summary };
   }
 
   return {

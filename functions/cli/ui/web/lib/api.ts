@@ -21,10 +21,8 @@ export function storeToken(): boolean {
 
 async function request<T>(path: string, init: RequestInit = {}): Promise<Result<T>> {
   try {
-    const response = await fetch(path, {
-      ...init,
-      headers: { authorization: `Bearer ${localStorage.getItem('token')}` },
-    });
+    const authorization = `Bearer ${localStorage.getItem('token')}`;
+    const response = await fetch(path, { ...init, headers: { authorization } });
     return response.ok ? { data: await response.json() } : { problem: await response.json() };
   } catch {
     const hint = 'If it has stopped, run `lockkeeper ui` and open the new address.';
