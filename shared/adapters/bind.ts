@@ -45,14 +45,14 @@ export function opBinder(settings: HttpSettings): BindOp {
     validateProviderBlock(op, binding);
     const [credential] = [...op.credentials, ...(op.credentialsFor?.(binding.provider) ?? [])];
     const {
-      clock,
       baseUrls,
       simulatedApis,
       registerSecret = () => {},
       providerFetch,
-      publicFetch: fetchPublic = sharedPublicFetch,
+      publicFetch: guarded,
       ...http
     } = settings;
+    const fetchPublic = settings.fetch ?? guarded ?? sharedPublicFetch;
     const credentialOf = (spec: CredentialSpec) => {
       const value = requireCredential(spec, binding.credentials, binding.line);
       // A provider may quote the token without its scheme.
@@ -60,21 +60,19 @@ export function opBinder(settings: HttpSettings): BindOp {
       return value;
     };
     const { baseUrl, headers, token } =
-      op.connection?.(binding.provider, credentialOf) ??
-      defaultConnection(op, { baseUrls, simulatedApis }, credentialOf);
+      op.connection?.(binding.provider, credentialOf) ?? defaultConnection(op, settings, credentialOf);
     const clientFor = (url: string, authorize: Connection['headers']): ProviderHttp =>
       providerHttp({
         fetch: providerFetch,
         ...http,
         adapter: op.adapter,
-        ...(op.connection ? userDefinedTarget(url, simulatedApis, settings.fetch ?? fetchPublic) : { baseUrl: url }),
+        ...(op.connection ? userDefinedTarget(url, simulatedApis, fetchPublic) : { baseUrl: url }),
         authorize,
         credential,
         guard: binding.guard,
-        clock,
       });
     const api = clientFor(baseUrl, headers);
-    const now = (): number => clock.now();
+    const now = (): number => settings.clock.now();
     return {
       http: token
         ? withAccessToken(api, { request: token, endpoint: clientFor(token.url, {}), registerSecret, now })
@@ -103,28 +101,16 @@ function validateProviderBlock(op: Op, binding: Binding): void {
   });
 }
 
-function defaultConnection(
-  op: Op,
-  where: Pick<HttpSettings, 'baseUrls' | 'simulatedApis'>,
-  credentialOf: (spec: CredentialSpec) => string,
-): Connection {
+function defaultConnection(op: Op, settings: HttpSettings, credentialOf: (spec: CredentialSpec) => string): Connection {
   const [credential] = op.credentials;
-  const headers =
-    credential === undefined
-      ? {}
-      : { authorization: op.authorization?.(credentialOf) ?? `Bearer ${credentialOf(credential)}` };
-  return { baseUrl: op.baseUrl ? baseUrlOf(op.baseUrl, where) : '', headers };
+  const authorization = credential && (op.authorization?.(credentialOf) ?? `Bearer ${credentialOf(credential)}`);
+  const headers = authorization === undefined ? {} : { authorization };
+  return { baseUrl: op.baseUrl ? baseUrlOf(op.baseUrl, settings) : '', headers };
 }
 
 /** Restricts a URL from the plan to public addresses, or maps it into the fake cloud. */
-function userDefinedTarget(
-  baseUrl: string,
-  simulated: string | undefined,
-  fetchPublic: Fetch,
-): { baseUrl: string; fetch?: Fetch } {
-  if (simulated === undefined) return { baseUrl, fetch: fetchPublic };
-  return { baseUrl: simulatedUrl(baseUrl, simulated) };
-}
+const userDefinedTarget = (baseUrl: string, simulated: string | undefined, fetch: Fetch) =>
+  simulated === undefined ? { baseUrl, fetch } : { baseUrl: simulatedUrl(baseUrl, simulated) };
 
 function simulatedUrl(baseUrl: string, simulated: string): string {
   const { host, pathname } = new URL(baseUrl);
@@ -132,21 +118,12 @@ function simulatedUrl(baseUrl: string, simulated: string): string {
 }
 
 /** With the fake cloud, an API without an override maps to the generic fake, so no real service is contacted. */
-function baseUrlOf(
-  baseUrl: NonNullable<Op['baseUrl']>,
-  { baseUrls, simulatedApis }: Pick<HttpSettings, 'baseUrls' | 'simulatedApis'>,
-): string {
+function baseUrlOf(baseUrl: NonNullable<Op['baseUrl']>, { baseUrls, simulatedApis }: HttpSettings): string {
   const override = baseUrls[baseUrl.variable];
   if (override === undefined || override === '')
     return simulatedApis === undefined ? baseUrl.default : simulatedUrl(baseUrl.default, simulatedApis);
-  const url = URL.canParse(override) ? new URL(override) : undefined;
-  if (
-    (url?.protocol === 'http:' || url?.protocol === 'https:') &&
-    url.username === '' &&
-    url.search === '' &&
-    url.hash === ''
-  )
-    return override;
+  const url = URL.parse(override);
+  if (url && /^https?:$/.test(url.protocol) && !url.username && !url.search && !url.hash) return override;
   throw new LockkeeperError({
     code: 'PROVIDER_INVALID',
     message: `${baseUrl.variable} must be an http or https URL without a user, query or fragment, such as ${baseUrl.default}.`,

@@ -79,3 +79,10 @@ export function problemOf(thrown: unknown): Problem {
     };
   return { code: 'INTERNAL', message: error.message, hint: codes.INTERNAL.hint, details: { name: error.name } };
 }
+
+/** The provider's response is not what the request should have given. */
+export const badResponse = (message: string, details?: Details<'PROVIDER_RESPONSE'>): LockkeeperError =>
+  new LockkeeperError({ code: 'PROVIDER_RESPONSE', message, ...(details && { details }) });
+
+/** A bug in Lockkeeper. */
+export const internalError = (message: string): LockkeeperError => new LockkeeperError({ code: 'INTERNAL', message });

@@ -20,11 +20,11 @@ export function lineSchema(parameter: z.ZodType) {
       id: z
         .string()
         .regex(idPattern, 'an id must start with a letter and contain only lower-case letters, digits, `_` and `-`')
-        .meta({ description: 'Unique name of the line, used in references.' }),
-      adapter: z.string().min(1).meta({ description: 'Adapter name, such as `neon`.' }),
-      op: z.string().min(1).meta({ description: 'Operation of the adapter, such as `branch`.' }),
-      environments: environments.optional().meta({ description: 'Environments in which the line runs. Default: all.' }),
-      depends_on: z.array(z.string().min(1)).optional().meta({ description: 'Ids of lines that must finish first.' }),
+        .describe('Unique name of the line, used in references.'),
+      adapter: z.string().min(1).describe('Adapter name, such as `neon`.'),
+      op: z.string().min(1).describe('Operation of the adapter, such as `branch`.'),
+      environments: environments.optional().describe('Environments in which the line runs. Default: all.'),
+      depends_on: z.array(z.string().min(1)).optional().describe('Ids of lines that must finish first.'),
     })
     .catchall(parameter);
 }
@@ -33,24 +33,26 @@ export function lineSchema(parameter: z.ZodType) {
 export function fileSchema(line: z.ZodType, block: z.ZodType) {
   return z.strictObject({
     version: z.literal(1),
-    environments: environments.optional().meta({
-      description: 'Valid environment names. Default: `preview`, `production` and any name that a line uses.',
-    }),
+    environments: environments
+      .optional()
+      .describe('Valid environment names. Default: `preview`, `production` and any name that a line uses.'),
     providers: z
       .record(z.string(), block)
       .optional()
-      .meta({ description: 'Settings for each adapter, such as the project, team or account.' }),
-    rollback: z.enum(['remove', 'restore']).optional().meta({
-      description:
+      .describe('Settings for each adapter, such as the project, team or account.'),
+    rollback: z
+      .enum(['remove', 'restore'])
+      .optional()
+      .describe(
         'How a failed run rolls back. `remove` (default) deletes the resources it created. `restore` first restores the values it updated.',
-    }),
+      ),
     receipts: z
       .unknown()
       .optional()
       .meta({ description: 'Ignored: receipts always go to the bucket.', deprecated: true }),
     changes: z
       .array(line)
-      .meta({ description: 'The lines of the plan. Dependencies determine their order, then position in the file.' }),
+      .describe('The lines of the plan. Dependencies determine their order, then position in the file.'),
   });
 }
 

@@ -2,6 +2,7 @@ import { z } from 'zod';
 import type { CredentialSpec } from '../../http/credential.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import { path } from '../http/path.ts';
+import { get } from '../http/requests.ts';
 
 export const credential: CredentialSpec = {
   variable: 'CLERK_SECRET_KEY',
@@ -16,6 +17,6 @@ const instance = z.object({ id: z.string().min(1) });
 
 /** Returns the id of the key's Clerk instance. A digest of the key would also distinguish instances, but would change every resource's identity on rotation. */
 export async function identity(call: Pick<OpCall, 'http'>): Promise<Record<string, string>> {
-  const { id } = await call.http.send({ method: 'GET', path: path`/instance`, answer: instance });
+  const { id } = await get(call, path`/instance`, instance);
   return { instance: id };
 }

@@ -3,19 +3,16 @@ import { goneOrHidden, orAbsent } from '../../http/absent.ts';
 import { sha256 } from '../../json/sha256.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import type { Op } from '../../model/op/op.ts';
-import type { Applied, LiveResource, Reading, Remembered, ResourceChange } from '../../model/op/resource.ts';
-import { fieldHashes } from '../../model/op/value.ts';
+import type { LiveResource } from '../../model/op/resource.ts';
 import { value } from '../../plan/value-forms.ts';
+import { path } from '../http/path.ts';
 import { refusedWhen } from '../http/refused-create.ts';
+import { deleteAt } from '../http/requests.ts';
+import { createdAs, literalSide } from '../params/created-fields.ts';
+import { plainOutput } from '../params/outputs.ts';
 import { keyText, oneValue } from '../params/param.ts';
 import { baseUrl, credential, identity, provider } from './provider.ts';
-import {
-  createRedirectUrl,
-  deleteRedirectUrl,
-  findRedirectUrl,
-  listRedirectUrls,
-  type RedirectUrl,
-} from './redirect-url.ts';
+import { createRedirectUrl, findRedirectUrl, listRedirectUrls, type RedirectUrl } from './redirect-url.ts';
 
 type Live = { readonly found?: RedirectUrl };
 
@@ -32,60 +29,50 @@ export const redirectAllow: Op<Live> = {
   params: z.strictObject({
     url: value(z.string().min(1)).describe('The URL to allow, exactly as the application sends it.'),
   }),
-  outputs: { id: { available: 'immediate', about: 'ID of the redirect URL.' } },
+  outputs: { id: plainOutput('ID of the redirect URL.') },
   keyParams: ['url'],
   nothingLive: {},
   defaults: (params) => params,
   writesEnvironment: () => undefined,
   identity,
-  read,
-  diff,
-  apply,
-  lookup,
-  destroy: (resource, call) => deleteRedirectUrl(call, resource.id),
+  destroy: ({ id }, call) => deleteAt(call, path`/redirect_urls/${id}`),
   listParams: [],
   list: async (_params, call) => (await listRedirectUrls(call)).map(resourceOf),
   adopt: (keys) => keys.map((key) => ({ id: 'redirect', params: { url: key.slice(keyOf('').length) }, keys: [key] })),
+
+  async read(params, call) {
+    const url = keyText(params, 'url');
+    const found = (await listRedirectUrls(call)).find((one) => one.url === url);
+    if (found === undefined) return { resources: [], outputs: {}, live: {} };
+    return { resources: [resourceOf(found)], outputs: { id: found.id }, live: { found } };
+  },
+
+  diff(params, { live }) {
+    const url = keyText(params, 'url');
+    const base = { key: keyOf(url), label: labelOf(url), hash: sha256(url) };
+    if (live.found !== undefined) return [{ ...base, kind: 'unchanged', fields: [] }];
+    return [{ ...base, kind: 'create', fields: [createdAs('url', oneValue(params, 'url'), literalSide(url))] }];
+  },
+
+  async apply(params, reading, changes, call) {
+    if (!changes.some((change) => change.kind === 'create'))
+      return { done: true, resources: reading.resources, created: [], outputs: reading.outputs };
+    const entry = await create(keyText(params, 'url'), call);
+    return { done: true, resources: [resourceOf(entry)], created: [keyOf(entry.url)], outputs: { id: entry.id } };
+  },
+
+  /** The key selects the instance. In another instance, a missing URL proves nothing, and one with the same text is not ours. */
+  async lookup({ key, id }, call) {
+    const found =
+      id === undefined
+        ? (await orAbsent(listRedirectUrls(call)))?.find((one) => keyOf(one.url) === key)
+        : await findRedirectUrl(call, id);
+    const current = found && id !== undefined ? undefined : await orAbsent(identity(call));
+    if (current && current['instance'] !== call.identity['instance'])
+      throw goneOrHidden(`Clerk instance ${call.identity['instance']}`);
+    return found && { ...resourceOf(found), key };
+  },
 };
-
-async function read(params: Parameters<Op['read']>[0], call: OpCall): Promise<Reading<Live>> {
-  const url = keyText(params, 'url');
-  const found = (await listRedirectUrls(call)).find((one) => one.url === url);
-  if (found === undefined) return { resources: [], outputs: {}, live: {} };
-  return { resources: [resourceOf(found)], outputs: { id: found.id }, live: { found } };
-}
-
-function diff(params: Parameters<Op['diff']>[0], { live }: Reading<Live>): readonly ResourceChange[] {
-  const url = keyText(params, 'url');
-  const base = { key: keyOf(url), label: labelOf(url), hash: sha256(url) };
-  if (live.found !== undefined) return [{ ...base, kind: 'unchanged', fields: [] }];
-  return [
-    {
-      ...base,
-      kind: 'create',
-      fields: [
-        {
-          path: 'url',
-          before: { state: 'absent' },
-          after: { state: 'literal', value: url },
-          ...fieldHashes(undefined, oneValue(params, 'url')),
-        },
-      ],
-    },
-  ];
-}
-
-async function apply(
-  params: Parameters<Op['apply']>[0],
-  reading: Reading<Live>,
-  changes: readonly ResourceChange[],
-  call: OpCall,
-): Promise<Applied> {
-  if (!changes.some((change) => change.kind === 'create'))
-    return { done: true, resources: reading.resources, created: [], outputs: reading.outputs };
-  const entry = await create(keyText(params, 'url'), call);
-  return { done: true, resources: [resourceOf(entry)], created: [keyOf(entry.url)], outputs: { id: entry.id } };
-}
 
 /** Clerk's duplicate error differs between API versions, so after a rejection this checks whether the URL exists. */
 function create(url: string, call: OpCall): Promise<RedirectUrl> {
@@ -94,18 +81,6 @@ function create(url: string, call: OpCall): Promise<RedirectUrl> {
     createRedirectUrl(call, url),
     ({ code }) => code === 'PROVIDER_CONFLICT' || (code === 'PROVIDER_INVALID' && isListed()),
   );
-}
-
-/** The key selects the instance. In another instance, a missing URL proves nothing, and one with the same text is not ours. */
-async function lookup({ key, id }: Remembered, call: OpCall): Promise<LiveResource | undefined> {
-  const found =
-    id === undefined
-      ? (await orAbsent(listRedirectUrls(call)))?.find((one) => keyOf(one.url) === key)
-      : await findRedirectUrl(call, id);
-  const current = found && id !== undefined ? undefined : await orAbsent(identity(call));
-  if (current && current['instance'] !== call.identity['instance'])
-    throw goneOrHidden(`Clerk instance ${call.identity['instance']}`);
-  return found && { ...resourceOf(found), key };
 }
 
 function resourceOf(found: RedirectUrl): LiveResource {

@@ -4,6 +4,7 @@ import { orAbsent } from '../../http/absent.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import { fetchAllPages } from '../http/pages.ts';
 import { path } from '../http/path.ts';
+import { get } from '../http/requests.ts';
 
 const redirectUrl = z.object({ id: z.string().min(1), url: z.string(), created_at: z.number().optional() });
 export type RedirectUrl = z.infer<typeof redirectUrl>;
@@ -21,12 +22,7 @@ export function listRedirectUrls(call: Call): Promise<RedirectUrl[]> {
     (found) => found.id,
     async (cursor) => {
       const offset = Number(cursor ?? 0);
-      const answer = await call.http.send({
-        method: 'GET',
-        path: path`/redirect_urls`,
-        query: { paginated: true, limit: pageSize, offset },
-        answer: listing,
-      });
+      const answer = await get(call, path`/redirect_urls`, listing, { paginated: true, limit: pageSize, offset });
       const items = Array.isArray(answer) ? answer : answer.data;
       const end = offset + items.length;
       return { items, next: Array.isArray(answer) || end < answer.total_count ? String(end) : undefined };
@@ -35,14 +31,9 @@ export function listRedirectUrls(call: Call): Promise<RedirectUrl[]> {
 }
 
 export function findRedirectUrl(call: Call, id: string): Promise<RedirectUrl | undefined> {
-  return orAbsent(call.http.send({ method: 'GET', path: path`/redirect_urls/${id}`, answer: redirectUrl }));
+  return orAbsent(get(call, path`/redirect_urls/${id}`, redirectUrl));
 }
 
 export function createRedirectUrl(call: Call, url: string): Promise<RedirectUrl> {
   return call.http.send({ method: 'POST', path: path`/redirect_urls`, body: { url }, answer: redirectUrl });
-}
-
-/** Succeeds if the URL is already deleted. */
-export async function deleteRedirectUrl(call: Call, id: string): Promise<void> {
-  await orAbsent(call.http.send({ method: 'DELETE', path: path`/redirect_urls/${id}`, answer: z.unknown() }));
 }

@@ -3,13 +3,14 @@ import type { Problem } from '../../errors/error.ts';
 import { orAbsent } from '../../http/absent.ts';
 import type { Params, ReleaseContext } from '../../model/config/plan.ts';
 import type { OpCall } from '../../model/op/call.ts';
-import type { AdoptedLine, Op } from '../../model/op/op.ts';
-import type { Applied, LiveResource, Previous, Reading, Remembered, ResourceChange } from '../../model/op/resource.ts';
+import type { Op } from '../../model/op/op.ts';
+import type { LiveResource } from '../../model/op/resource.ts';
 import type { ResolvedParams } from '../../model/op/value.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { templated } from '../../plan/value-forms.ts';
 import { createdMeanwhile } from '../http/write-errors.ts';
 import {
+  changedAmong,
   diffVariable,
   keepAll,
   type NamedVariable,
@@ -18,7 +19,7 @@ import {
   variableName,
   variableResource,
 } from '../params/named-variable.ts';
-import { keyText, known, manyValues } from '../params/param.ts';
+import { identityFrom, keyText, known, manyValues } from '../params/param.ts';
 import { sharedValueWarnings } from '../params/shared-value.ts';
 import { literalAt } from '../params/value-tree.ts';
 import { labelOf, readTarget, type Variables, type VariableWrite, writeVariables } from './project.ts';
@@ -66,19 +67,83 @@ export const pagesEnv: Op<Variables> = {
   nothingLive: new Map(),
   defaults: (params, context) => ({ ...params, target: targetOf(params, context) }),
   writesEnvironment: (params, _provider, context) => targetOf(params, context),
-  identity: async ({ provider }) => ({ account: String(provider['account']), project: String(provider['project']) }),
+  identity: identityFrom('account', 'project'),
   lockOn: (params) => `pages:${keyText(params, 'target')}:env`,
-  read,
-  diff,
-  apply,
-  lookup,
   destroy: ({ key }, call) => writeIfPresent(call, key, null),
-  capture,
-  captureWritten,
   restore: ({ key }, { secret, form }, call) => writeIfPresent(call, key, writeOf(secret, form?.['secret'] === true)),
-  list,
   listParams: ['target'],
-  adopt,
+
+  async read(params, call) {
+    const { target, variables } = await readTarget(call, keyText(params, 'target'));
+    const planned = plannedIn(params);
+    const shared =
+      target === 'preview' && call.context.scope !== mainScope
+        ? planned.flatMap(({ label, value }) => sharedValueWarnings(label, value))
+        : [];
+    const warnings = [...planned.flatMap(exposureWarnings), ...shared];
+    return { resources: resourcesIn(variables, planned), outputs: {}, live: variables, warnings };
+  },
+
+  diff(params, { live }) {
+    const changes = plannedIn(params).map((variable) => diffVariable(variable, live.get(variable.name)));
+    // Without `unreadable`, the engine does not compare a secret with its last write.
+    return literalAt(params, 'rewrite_secrets') === true
+      ? changes.map(({ unreadable: _unreadable, ...change }) => change)
+      : changes;
+  },
+
+  async apply(params, reading, changes, call) {
+    const changed = changedAmong(plannedIn(params), changes);
+    if (changed.length === 0) return { done: true, resources: reading.resources, created: [], outputs: {} };
+    const config = await readTarget(call, keyText(params, 'target'));
+    const creates = changed.filter(({ name }) => !reading.live.has(name));
+    const taken = creates.find(({ name }) => config.variables.has(name));
+    if (taken) throw createdMeanwhile(taken.label);
+    const writes = changed.map(({ name, value, path, secret }) => [name, writeOf(known(value, path), secret)]);
+    const after = await writeVariables(call, config, Object.fromEntries(writes));
+    const wrangler = config.wranglerHash !== undefined && changed.some(({ secret }) => !secret);
+    const notes = {
+      redeploy: 'the next Pages deployment takes the values',
+      ...(wrangler && {
+        wrangler:
+          'a Wrangler file configures this project, so a deployment can replace `vars`; move them to that file or to `secrets`',
+      }),
+    };
+    const created = creates.map(({ key }) => key);
+    return { done: true, resources: resourcesIn(after, plannedIn(params)), created, outputs: {}, notes };
+  },
+
+  async lookup({ key, id }, call) {
+    const variable = parseKey(key);
+    if (id !== undefined && id !== variable.name) return undefined;
+    const config = await orAbsent(readTarget(call, variable.target));
+    return config && resourcesIn(config.variables, [variable])[0];
+  },
+
+  capture(key, { live }) {
+    const secret = live.get(parseKey(key).name)?.text;
+    return secret === undefined ? undefined : { secret };
+  },
+
+  captureWritten(key, params) {
+    const { value } = plannedIn(params).find((variable) => variable.key === key) ?? {};
+    return value?.kind === 'known' ? { secret: String(value.value), form: { secret: true } } : undefined;
+  },
+
+  async list(params, call) {
+    const { target, variables } = await readTarget(call, keyText(params, 'target'));
+    return [...variables].map(([name, stored]) => variableResource(variableAt(target, name), stored));
+  },
+
+  /** A key does not show the type. `secrets` is the safe place: replacing `keep` with a value there never exposes one. */
+  adopt(keys) {
+    const variables = keys.map(parseKey).filter(({ name }) => variableName.safeParse(name).success);
+    return [...Map.groupBy(variables, ({ target }) => target)].map(([target, group]) => ({
+      id: `pages-${target}`,
+      params: { target, secrets: keepAll(group) },
+      keys: group.map(({ key }) => key),
+    }));
+  },
 };
 
 const targetOf = (params: Params, { environment }: ReleaseContext): string =>
@@ -114,21 +179,6 @@ const resourcesIn = (live: Variables, variables: readonly NamedVariable[]): Live
     return stored ? [variableResource(variable, stored)] : [];
   });
 
-async function read(params: ResolvedParams, call: OpCall): Promise<Reading<Variables>> {
-  const { target, variables } = await readTarget(call, keyText(params, 'target'));
-  const planned = plannedIn(params);
-  const shared =
-    target === 'preview' && call.context.scope !== mainScope
-      ? planned.flatMap(({ label, value }) => sharedValueWarnings(label, value))
-      : [];
-  return {
-    resources: resourcesIn(variables, planned),
-    outputs: {},
-    live: variables,
-    warnings: [...planned.flatMap(exposureWarnings), ...shared],
-  };
-}
-
 function exposureWarnings({ path, label, value, secret }: PlannedVariable): Problem[] {
   if (value.kind !== 'known' && value.kind !== 'pending') return [];
   if (!secret && value.sensitive) {
@@ -140,84 +190,8 @@ function exposureWarnings({ path, label, value, secret }: PlannedVariable): Prob
   return [{ code: 'SECRET_READABLE', message, hint: 'Write `{ secret: env://NAME }`, or move it to `vars`.' }];
 }
 
-function diff(params: ResolvedParams, { live }: Reading<Variables>): ResourceChange[] {
-  const changes = plannedIn(params).map((variable) => diffVariable(variable, live.get(variable.name)));
-  // Without `unreadable`, the engine does not compare a secret with its last write.
-  return literalAt(params, 'rewrite_secrets') === true
-    ? changes.map(({ unreadable: _unreadable, ...change }) => change)
-    : changes;
-}
-
-async function apply(
-  params: ResolvedParams,
-  reading: Reading<Variables>,
-  changes: readonly ResourceChange[],
-  call: OpCall,
-): Promise<Applied> {
-  const changed = plannedIn(params).filter(({ key }) =>
-    changes.some((change) => change.key === key && change.kind !== 'unchanged'),
-  );
-  if (changed.length === 0) return { done: true, resources: reading.resources, created: [], outputs: {} };
-  const config = await readTarget(call, keyText(params, 'target'));
-  const creates = changed.filter(({ name }) => !reading.live.has(name));
-  const taken = creates.find(({ name }) => config.variables.has(name));
-  if (taken) throw createdMeanwhile(taken.label);
-  const after = await writeVariables(
-    call,
-    config,
-    Object.fromEntries(changed.map(({ name, value, path, secret }) => [name, writeOf(known(value, path), secret)])),
-  );
-  const wrangler = config.wranglerHash !== undefined && changed.some(({ secret }) => !secret);
-  const notes = {
-    redeploy: 'the next Pages deployment takes the values',
-    ...(wrangler && {
-      wrangler:
-        'a Wrangler file configures this project, so a deployment can replace `vars`; move them to that file or to `secrets`',
-    }),
-  };
-  return {
-    done: true,
-    resources: resourcesIn(after, plannedIn(params)),
-    created: creates.map(({ key }) => key),
-    outputs: {},
-    notes,
-  };
-}
-
-async function lookup({ key, id }: Remembered, call: OpCall): Promise<LiveResource | undefined> {
-  const variable = parseKey(key);
-  if (id !== undefined && id !== variable.name) return undefined;
-  const config = await orAbsent(readTarget(call, variable.target));
-  return config && resourcesIn(config.variables, [variable])[0];
-}
-
 async function writeIfPresent(call: OpCall, key: string, write: VariableWrite): Promise<void> {
   const { target, name } = parseKey(key);
   const config = await orAbsent(readTarget(call, target));
   if (config?.variables.has(name)) await writeVariables(call, config, { [name]: write });
-}
-
-function capture(key: string, { live }: Reading<Variables>): Previous | undefined {
-  const secret = live.get(parseKey(key).name)?.text;
-  return secret === undefined ? undefined : { secret };
-}
-
-function captureWritten(key: string, params: ResolvedParams): Previous | undefined {
-  const { value } = plannedIn(params).find((variable) => variable.key === key) ?? {};
-  return value?.kind === 'known' ? { secret: String(value.value), form: { secret: true } } : undefined;
-}
-
-async function list(params: ResolvedParams, call: OpCall): Promise<LiveResource[]> {
-  const { target, variables } = await readTarget(call, keyText(params, 'target'));
-  return [...variables].map(([name, stored]) => variableResource(variableAt(target, name), stored));
-}
-
-/** A key does not show the type. `secrets` is the safe place: replacing `keep` with a value there never exposes one. */
-function adopt(keys: readonly string[]): AdoptedLine[] {
-  const variables = keys.map(parseKey).filter(({ name }) => variableName.safeParse(name).success);
-  return [...Map.groupBy(variables, ({ target }) => target)].map(([target, group]) => ({
-    id: `pages-${target}`,
-    params: { target, secrets: keepAll(group) },
-    keys: group.map(({ key }) => key),
-  }));
 }

@@ -2,6 +2,7 @@
 import { z } from 'zod';
 import type { OpCall } from '../../model/op/call.ts';
 import { path } from '../http/path.ts';
+import { get } from '../http/requests.ts';
 import { writeNotShown } from '../http/write-errors.ts';
 import type { StoredValue } from '../params/named-variable.ts';
 
@@ -32,7 +33,7 @@ const projectPath = ({ identity: { account = '', project = '' } }: OpCall): stri
   path`/accounts/${account}/pages/projects/${project}`;
 
 export async function readTarget(call: OpCall, target: string): Promise<TargetConfig> {
-  return configOf(await call.http.send({ method: 'GET', path: projectPath(call), answer: projectResponse }), target);
+  return configOf(await get(call, projectPath(call), projectResponse), target);
 }
 
 function configOf({ result }: z.infer<typeof projectResponse>, target: string): TargetConfig {
@@ -54,10 +55,14 @@ export async function writeVariables(
 ): Promise<Variables> {
   const body = { deployment_configs: { [target]: { env_vars: writes, wrangler_config_hash: wranglerHash } } };
   const idempotent = Object.keys(writes).every((name) => variables.has(name));
-  const after = configOf(
-    await call.http.send({ method: 'PATCH', path: projectPath(call), body, idempotent, answer: projectResponse }),
-    target,
-  ).variables;
+  const sent = await call.http.send({
+    method: 'PATCH',
+    path: projectPath(call),
+    body,
+    idempotent,
+    answer: projectResponse,
+  });
+  const after = configOf(sent, target).variables;
   for (const [name, write] of Object.entries(writes))
     if (!isStored(write, after.get(name))) throw writeNotShown(labelOf(target, name));
   return after;

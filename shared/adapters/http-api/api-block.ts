@@ -5,43 +5,43 @@ import { nonPublicHint, nonPublicHostKind } from '../../http/public-address.ts';
 import { isPlainMap } from '../../json/json-value.ts';
 import type { Params, ProviderBlock } from '../../model/config/plan.ts';
 import type { Connection } from '../../model/op/call.ts';
+import type { Op } from '../../model/op/op.ts';
 import { didYouMean } from '../../text/nearest.ts';
 import { listed, quoted } from '../../text/quoted.ts';
 import { auth, authHeaders, credentialVariables, oauthOf, tokenRequest, withAbsoluteUrls } from './auth.ts';
 import { address, matching, plainHeader, urlVariable } from './block-values.ts';
+import { keepsType } from './keeps-type.ts';
 
 export const apiBlock = z
   .strictObject({
-    base_url: address.meta({ description: 'Base URL for all request paths.' }),
+    base_url: address.describe('Base URL for all request paths.'),
     base_url_env: urlVariable
       .optional()
-      .meta({ description: 'Environment variable that overrides `base_url` when set. The same policy checks apply.' }),
+      .describe('Environment variable that overrides `base_url` when set. The same policy checks apply.'),
     account: z
       .string()
       .min(1)
       .optional()
-      .meta({ description: 'Account or project, if one URL serves several. Part of each resource’s identity.' }),
+      .describe('Account or project, if one URL serves several. Part of each resource’s identity.'),
     auth: auth.optional(),
     headers: z
       .record(plainHeader, z.string())
       .optional()
-      .meta({ description: 'Extra headers for every request. Must not contain secrets.' }),
+      .describe('Extra headers for every request. Must not contain secrets.'),
     encoding: z
       .enum(['json', 'form'])
       .optional()
-      .meta({ description: 'Request body encoding. Responses must be JSON. Default: `json`.' }),
+      .describe('Request body encoding. Responses must be JSON. Default: `json`.'),
     media_type: matching(
       /^application\/[\w.+-]*json(;[\x20-\x7e]+)?$/,
       'expected a JSON media type, such as `application/vnd.api+json`',
     )
       .optional()
-      .meta({
-        description: 'Sent as `Accept`, and as the `Content-Type` of JSON bodies. Default: `application/json`.',
-      }),
+      .describe('Sent as `Accept`, and as the `Content-Type` of JSON bodies. Default: `application/json`.'),
     production: z
       .boolean()
       .optional()
-      .meta({ description: 'Treats every line that uses this API as writing to `production`, in any environment.' }),
+      .describe('Treats every line that uses this API as writing to `production`, in any environment.'),
   })
   .superRefine((block, context) => {
     if (block.auth === undefined || !/^http:/i.test(block.base_url)) return;
@@ -76,12 +76,7 @@ export function providerFor(
 ): ProviderBlock {
   const found = typeof api === 'string' && Object.hasOwn(blocks, api) ? blocks[api] : undefined;
   if (typeof api !== 'string' || !isPlainMap(found)) throw unknownApi(adapter, String(api), Object.keys(blocks));
-  const override = (
-    block: ProviderBlock,
-    name: unknown,
-    key: string,
-    withUrl: (url: string) => object,
-  ): ProviderBlock => {
+  const override = (block: ProviderBlock, name: unknown, key: string, withUrl: (url: string) => object) => {
     const url = typeof name === 'string' ? variableOf(name) : undefined;
     if (url === undefined || url === '') return block;
     const changed = { ...block, ...withUrl(url) };
@@ -158,3 +153,17 @@ export function connection(narrowed: ProviderBlock, credential: (spec: Credentia
     ...(oauth ? { token: tokenRequest(withAbsoluteUrls(oauth, block.base_url), value) } : {}),
   };
 }
+
+/** What all `http` ops share. */
+export const httpOp = {
+  adapter: 'http',
+  credentials: [],
+  credentialsFor,
+  connection,
+  provider,
+  providerFor,
+  keepsType,
+  defaults: (given) => given,
+  writesEnvironment: (_params, block) => writesEnvironment(block),
+  identity: async (call) => identityOf(call.provider),
+} satisfies Partial<Op>;

@@ -42,10 +42,9 @@ export const auth = z
     z.strictObject({ basic: z.strictObject({ user_env: variable, password_env: credentialVariable }) }),
     z.strictObject({ oauth2_client_credentials: oauthClient }),
   ])
-  .meta({
-    description:
-      'Authentication, given as variable names: `{ bearer_env }`, `{ header, value_env, prefix }`, a list of those as `{ headers }`, `{ basic: { user_env, password_env } }` or `{ oauth2_client_credentials: { token_url, client_id_env, client_secret_env } }`. Default: none.',
-  });
+  .describe(
+    'Authentication, given as variable names: `{ bearer_env }`, `{ header, value_env, prefix }`, a list of those as `{ headers }`, `{ basic: { user_env, password_env } }` or `{ oauth2_client_credentials: { token_url, client_id_env, client_secret_env } }`. Default: none.',
+  );
 
 type Auth = z.infer<typeof auth> | undefined;
 type OAuthClient = z.infer<typeof oauthClient>;
@@ -86,25 +85,15 @@ const basic = (user: string, password: string): string => Buffer.from(`${user}:$
 /** Resolves a `token_url` or `audience` that is a path against the API's origin. */
 export function withAbsoluteUrls(client: OAuthClient, baseUrl: string): OAuthClient {
   const absolute = (text: string): string => (isPath(text) ? new URL(baseUrl).origin + text : text);
-  return {
-    ...client,
-    token_url: absolute(client.token_url),
-    ...(client.audience ? { audience: absolute(client.audience) } : {}),
-  };
+  const audience = client.audience ? { audience: absolute(client.audience) } : {};
+  return { ...client, token_url: absolute(client.token_url), ...audience };
 }
 
 /** Builds a client credentials grant (RFC 6749, 4.4). Basic credentials are URL-encoded first (2.3.1). */
-export function tokenRequest(
-  { token_url: url, audience, scope, extra, ...client }: OAuthClient,
-  value: CredentialOf,
-): TokenRequest {
+export function tokenRequest(client: OAuthClient, value: CredentialOf): TokenRequest {
+  const { token_url: url, audience, scope, extra } = client;
   const [id, secret] = [value(client.client_id_env), value(client.client_secret_env)];
-  const form = {
-    ...extra,
-    grant_type: 'client_credentials',
-    ...(audience ? { audience } : {}),
-    ...(scope ? { scope } : {}),
-  };
+  const form = { ...extra, grant_type: 'client_credentials', ...(audience && { audience }), ...(scope && { scope }) };
   if (client.auth_method === 'client_secret_basic')
     return { url, form, basic: basic(encodeURIComponent(id), encodeURIComponent(secret)) };
   return { url, form: { ...form, client_id: id, client_secret: secret } };

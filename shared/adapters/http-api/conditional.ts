@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { LockkeeperError } from '../../errors/error.ts';
+import { badResponse } from '../../errors/error.ts';
 import type { ProviderRequest } from '../../http/request.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import type { SendOptions } from './graphql.ts';
@@ -33,7 +33,7 @@ export async function writeIfMatch(
 ): Promise<boolean> {
   if (!etag) {
     const message = `The response from ${path} has no ETag header, so nothing was written. Remove \`if_match\` if the API does not support it.`;
-    throw new LockkeeperError({ code: 'PROVIDER_RESPONSE', message, details: { path } });
+    throw badResponse(message, { path });
   }
   try {
     await send({ headers: { 'if-match': etag }, idempotent: false });

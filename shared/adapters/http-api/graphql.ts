@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { failedRequest } from '../../errors/details.ts';
-import { LockkeeperError } from '../../errors/error.ts';
+import { badResponse, LockkeeperError } from '../../errors/error.ts';
 import { parseResponse } from '../../http/parse-response.ts';
 import type { ProviderRequest } from '../../http/request.ts';
 import type { OpCall } from '../../model/op/call.ts';
@@ -31,34 +31,20 @@ export async function sendGraphql(
     throw invalid('`find` and `read` run during a plan, so they cannot contain a mutation.');
   const embeddedError = (body: string) => errorIn(body, operation, Math.max(1, dataPath.split('/').length - 1));
   try {
-    return (
-      await call.http.send({
-        method: 'POST',
-        path: '',
-        body: { query, variables: variables ?? {} },
-        ...options,
-        embeddedError,
-        answer: response,
-      })
-    ).data;
+    const request = { method: 'POST', path: '', body: { query, variables: variables ?? {} } } as const;
+    return (await call.http.send({ ...request, ...options, embeddedError, answer: response })).data;
   } catch (thrown) {
     if (!(thrown instanceof LockkeeperError) || thrown.code !== 'PROVIDER_NOT_FOUND' || failedRequest(thrown).embedded)
       throw thrown;
     // A missing endpoint says nothing about the object.
-    throw new LockkeeperError({
-      code: 'PROVIDER_RESPONSE',
-      message: `${thrown.problem.message} Check that \`base_url\` is the GraphQL endpoint.`,
-    });
+    throw badResponse(`${thrown.problem.message} Check that \`base_url\` is the GraphQL endpoint.`);
   }
 }
 
 const unknownEffect = 200;
 
-function errorIn(
-  body: string,
-  { query, errors_path }: Operation,
-  depth: number,
-): { status: number; text: string } | undefined {
+function errorIn(body: string, operation: Operation, depth: number): { status: number; text: string } | undefined {
+  const { query, errors_path } = operation;
   const parsed = parseResponse(body, z.unknown());
   if (!parsed.ok) return undefined;
   const data = valueAt(parsed.value, 'data');

@@ -45,16 +45,10 @@ const invalidPath = (path: string, reason: string): LockkeeperError =>
   });
 
 /** Returns `vars` as strings. They end up in resource keys, so they cannot be secret. @throws LockkeeperError SECRET_IN_IDENTITY; PARAM_INVALID for `keep`. */
-export const variablesOf = (params: ResolvedParams): Readonly<Record<string, string>> => texts(params, 'vars');
-
-function texts(params: ResolvedParams, ...names: readonly string[]): Record<string, string> {
-  return Object.fromEntries(
-    entriesAt(params, ...names).map(([name, tree]) => [
-      name,
-      String(identityValue(tree as Value, [...names, name].join('.'))),
-    ]),
+export const variablesOf = (params: ResolvedParams): Readonly<Record<string, string>> =>
+  Object.fromEntries(
+    entriesAt(params, 'vars').map(([name, tree]) => [name, String(identityValue(tree as Value, `vars.${name}`))]),
   );
-}
 
 /** Unwraps a value that identifies a resource. It must be known and not secret. */
 export function identityValue(value: Value, name: string): Scalar {

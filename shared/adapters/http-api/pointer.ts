@@ -51,14 +51,9 @@ function setAt(node: unknown, [step, ...rest]: readonly string[], value: unknown
 export function deepMerge(one: unknown, other: unknown): unknown {
   if (!isPlainMap(one) || !isPlainMap(other)) return other;
   const names = [...new Set([...Object.keys(one), ...Object.keys(other)])];
-  return Object.fromEntries(
-    names.map((name) => [
-      name,
-      !Object.hasOwn(other, name)
-        ? one[name]
-        : Object.hasOwn(one, name)
-          ? deepMerge(one[name], other[name])
-          : other[name],
-    ]),
-  );
+  const merged = (name: string): unknown => {
+    if (!Object.hasOwn(other, name)) return one[name];
+    return Object.hasOwn(one, name) ? deepMerge(one[name], other[name]) : other[name];
+  };
+  return Object.fromEntries(names.map((name) => [name, merged(name)]));
 }

@@ -9,6 +9,10 @@ import { isField } from './pointer.ts';
 
 export type ParamIssue = readonly [at: readonly string[], message: string];
 
+export function addIssues(context: z.RefinementCtx, issues: readonly ParamIssue[]): void {
+  for (const [at, message] of issues) context.addIssue({ code: 'custom', path: [...at], message });
+}
+
 export const path = z
   .string()
   .regex(/^\/(?!\/)[^\s#]*$/, 'a path must start with a single `/` and contain no whitespace or `#`');
@@ -20,28 +24,26 @@ export const fieldName = z
 export const contentType = z
   .string()
   .regex(/^[a-z]+\/[a-z0-9.+-]+$/i, 'expected a media type, such as `application/merge-patch+json`');
-export const apiName = z.string().min(1).meta({ description: 'Name of an API under `providers.http`.' });
-export const variableName = z
-  .string()
-  .regex(
-    /^[a-z][a-z0-9_]*$/,
-    'a variable name must start with a letter and contain only lowercase letters, digits and `_`',
-  );
-export const variables = z.record(variableName, value(scalar)).meta({
-  description: 'Values for `{name}` placeholders in paths, URL-encoded on use. `{id}` is reserved for the object’s ID.',
-});
+export const apiName = z.string().min(1).describe('Name of an API under `providers.http`.');
+const lowercaseName = (what: string) =>
+  z
+    .string()
+    .regex(
+      /^[a-z][a-z0-9_]*$/,
+      `${what} must start with a letter and contain only lowercase letters, digits and \`_\``,
+    );
+
+export const variableName = lowercaseName('a variable name');
+export const variables = z
+  .record(variableName, value(scalar))
+  .describe('Values for `{name}` placeholders in paths, URL-encoded on use. `{id}` is reserved for the object’s ID.');
 export const statuses = z.array(z.int().min(400).max(599));
 export const body = z.record(z.string(), valueTree);
-export const outputName = z
-  .string()
-  .regex(
-    /^[a-z][a-z0-9_]*$/,
-    'an output name must start with a letter and contain only lowercase letters, digits and `_`',
-  );
+export const outputName = lowercaseName('an output name');
 export const idempotencyKey = z.union([z.literal(true), z.string().regex(/^[A-Za-z][A-Za-z0-9-]*$/)]);
-export const ifMatch = z.boolean().meta({
-  description: 'Sends the ETag of the last read as `If-Match`, so that a concurrent edit is not overwritten.',
-});
+export const ifMatch = z
+  .boolean()
+  .describe('Sends the ETag of the last read as `If-Match`, so that a concurrent edit is not overwritten.');
 
 export const graphql = z
   .strictObject({
@@ -57,7 +59,7 @@ export const graphql = z
     errors_path: fieldName.optional(),
     idempotent: z.boolean().optional(),
   })
-  .meta({ description: 'A GraphQL operation, posted to `base_url`. Replaces the method, path and body.' });
+  .describe('A GraphQL operation, posted to `base_url`. Replaces the method, path and body.');
 
 const restKeys = ['method', 'path', 'url', 'body', 'content_type', 'send_fields', 'link_header'];
 
@@ -71,10 +73,11 @@ export function requestIssues(name: string, request: object | undefined, needsPa
   return needsPath && !('path' in request) ? [[[name], 'set `path` or `graphql`']] : [];
 }
 
-/** Returns an error message for each placeholder that has no value. */
-export function checkPlaceholders(text: string, declared: readonly string[], takesId: boolean): readonly string[] {
-  return placeholdersIn(text).flatMap((name) => {
-    if (name === 'id' && !declared.includes(name)) return takesId ? [] : ['`{id}` is not available in this path'];
-    return declared.includes(name) ? [] : [`${quoted(`{${name}}`)} has no value: add ${quoted(name)} to \`vars\``];
+/** Returns an issue for each placeholder in the path at `at` that has no value in `vars`. */
+export function checkPlaceholders(at: string[], text: string | undefined, vars: object, takesId = false): ParamIssue[] {
+  return placeholdersIn(text ?? '').flatMap((name): ParamIssue[] => {
+    if (Object.hasOwn(vars, name)) return [];
+    if (name === 'id') return takesId ? [] : [[at, '`{id}` is not available in this path']];
+    return [[at, `${quoted(`{${name}}`)} has no value: add ${quoted(name)} to \`vars\``]];
   });
 }

@@ -26,14 +26,8 @@ export async function sendWrite(
   if (graphql) return sendGraphql(call, graphql, body, options);
   const { encoding = 'json', media_type } = apiOf(call.provider);
   const type = contentType ?? (encoding === 'json' ? media_type : undefined);
-  const request = {
-    method: method as ProviderRequest<unknown>['method'],
-    path,
-    body,
-    encoding,
-    ...(type ? { contentType: type } : {}),
-  };
-  return call.http.send({ ...request, ...options, answer: z.unknown() });
+  const request = { method: method as ProviderRequest<unknown>['method'], path, body, encoding };
+  return call.http.send({ ...request, ...(type && { contentType: type }), ...options, answer: z.unknown() });
 }
 
 /** Resolves to undefined if a REST API accepts the write but responds with text, such as `OK`. */

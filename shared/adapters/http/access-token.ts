@@ -58,12 +58,8 @@ export function withAccessToken(api: ProviderHttp, source: TokenSource): Provide
   };
 }
 
-async function requestToken({
-  request: { form, basic },
-  endpoint,
-  registerSecret,
-  now,
-}: TokenSource): Promise<AccessToken> {
+async function requestToken({ request, endpoint, registerSecret, now }: TokenSource): Promise<AccessToken> {
+  const { form, basic } = request;
   if (basic !== undefined) registerSecret(basic);
   const headers = basic === undefined ? {} : { authorization: `Basic ${basic}` };
   const requestedAt = now();
@@ -78,10 +74,8 @@ async function requestToken({
       answer: tokenResponse,
     });
     const lifetimeMs = issued.expires_in * 1000;
-    return {
-      value: issued.access_token,
-      renewAt: requestedAt + lifetimeMs - Math.min(renewalMarginMs, lifetimeMs / 2),
-    };
+    const renewAt = requestedAt + lifetimeMs - Math.min(renewalMarginMs, lifetimeMs / 2);
+    return { value: issued.access_token, renewAt };
   } catch (thrown) {
     throw thrown instanceof LockkeeperError ? tokenError(thrown) : thrown;
   }

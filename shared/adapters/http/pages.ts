@@ -1,4 +1,4 @@
-import { LockkeeperError } from '../../errors/error.ts';
+import { badResponse } from '../../errors/error.ts';
 
 export interface Page<T> {
   readonly items: readonly T[];
@@ -32,8 +32,5 @@ export async function fetchAllPages<T>(
     cursors.add(page.next);
     cursor = page.next;
   }
-  throw new LockkeeperError({
-    code: 'PROVIDER_RESPONSE',
-    message: `The list of ${list} exceeds the limit of ${maxPages} pages.`,
-  });
+  throw badResponse(`The list of ${list} exceeds the limit of ${maxPages} pages.`);
 }

@@ -1,4 +1,4 @@
-import { LockkeeperError } from '../../errors/error.ts';
+import { badResponse, LockkeeperError } from '../../errors/error.ts';
 
 /** For an API that would overwrite silently: a resource to create has appeared since the line was inspected. */
 export const createdMeanwhile = (label: string): LockkeeperError =>
@@ -10,7 +10,4 @@ export const createdMeanwhile = (label: string): LockkeeperError =>
   });
 
 export const writeNotShown = (label: string): LockkeeperError =>
-  new LockkeeperError({
-    code: 'PROVIDER_RESPONSE',
-    message: `The change to ${label} was accepted, but the provider does not show it.`,
-  });
+  badResponse(`The change to ${label} was accepted, but the provider does not show it.`);

@@ -5,6 +5,7 @@ import { orAbsent } from '../../http/absent.ts';
 import type { Params } from '../../model/config/plan.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import { path } from '../http/path.ts';
+import { get } from '../http/requests.ts';
 
 export const provider = z.strictObject({
   project: z.string().min(1).describe('Project key.'),
@@ -28,9 +29,7 @@ export async function checkCritical(call: OpCall): Promise<void> {
   if (isProduction(call.provider) || call.context.environment === 'production') return;
   const { project = '', environment = '' } = call.identity;
   const answer = z.object({ critical: z.boolean().optional() });
-  const found = await orAbsent(
-    call.http.send({ method: 'GET', path: path`/projects/${project}/environments/${environment}`, answer }),
-  );
+  const found = await orAbsent(get(call, path`/projects/${project}/environments/${environment}`, answer));
   if (!found?.critical) return;
   throw new LockkeeperError({
     code: 'POLICY_DENIED',

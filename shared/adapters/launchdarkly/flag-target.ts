@@ -4,20 +4,13 @@ import type { CredentialSpec } from '../../http/credential.ts';
 import { sha256 } from '../../json/sha256.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import type { AdoptedLine, Op } from '../../model/op/op.ts';
-import type {
-  Applied,
-  LiveResource,
-  Outputs,
-  Previous,
-  Reading,
-  Remembered,
-  ResourceChange,
-} from '../../model/op/resource.ts';
+import type { LiveResource, Outputs } from '../../model/op/resource.ts';
 import { fieldHashes, type ResolvedParams, type Side, sideOf, type Value } from '../../model/op/value.ts';
 import { value } from '../../plan/value-forms.ts';
 import { createdMeanwhile } from '../http/write-errors.ts';
 import { keptHash } from '../params/named-variable.ts';
-import { keyText, known, nothingToKeep } from '../params/param.ts';
+import { plainOutput } from '../params/outputs.ts';
+import { identityFrom, keyText, known, nothingToKeep } from '../params/param.ts';
 import { asScalar, collapseTree, valueTree } from '../params/value-tree.ts';
 import { checkCritical, isProduction, provider } from './environment.ts';
 import { type Flag, labelOf, moveTarget, readFlag, servedTo, type Target, type Variation } from './flag.ts';
@@ -49,9 +42,9 @@ export const flagTarget: Op<Live> = {
     variation: valueTree.optional().describe('Name or value of the variation to serve. Default: `true`.'),
   }),
   outputs: {
-    variation_id: { available: 'immediate', about: 'ID of the variation.' },
-    variation_name: { available: 'immediate', about: 'Its name; empty if it has none.' },
-    variation_value: { available: 'immediate', about: 'Its value as JSON text.' },
+    variation_id: plainOutput('ID of the variation.'),
+    variation_name: plainOutput('Its name; empty if it has none.'),
+    variation_value: plainOutput('Its value as JSON text.'),
   },
   keyParams: ['flag', 'key', 'context_kind'],
   keepsType: ({ path, value }) =>
@@ -59,23 +52,82 @@ export const flagTarget: Op<Live> = {
   nothingLive: {},
   defaults: (params, { scope }) => ({ key: scope, context_kind: 'user', variation: true, ...params }),
   writesEnvironment: (_params, block) => (isProduction(block) ? 'production' : undefined),
-  identity: async (call) => ({
-    project: String(call.provider['project']),
-    environment: String(call.provider['environment']),
-  }),
+  identity: identityFrom('project', 'environment'),
   // LaunchDarkly rejects concurrent patches of one flag.
   lockOn: (params) => `flag:${keyText(params, 'flag')}`,
-  read,
-  diff,
-  apply,
-  lookup,
   destroy: ({ key }, call) => moveIfPresent(call, parseKey(key), undefined),
-  capture,
   restore: ({ key }, { secret }, call) => moveIfPresent(call, parseKey(key), secret),
   list: async (params, call) =>
     (await readFlag(call, keyText(params, 'flag'))).targets.map((target) => resourceOf(target, target.variation)),
   listParams: ['flag'],
   adopt: (keys) => keys.map(adoptedLine),
+
+  async read(params, call) {
+    const target = targetOf(params);
+    const wanted = wantedIn(params);
+    await checkCritical(call);
+    const expected = wanted.kind === 'known' && !wanted.sensitive ? String(wanted.value) : undefined;
+    const flag = await readFlag(call, target.flag, expected);
+    const served = servedTo(flag, target);
+    if (!served) return { resources: [], outputs: {}, live: { flag } };
+    const resource = resourceOf(target, served);
+    if (wanted.kind === 'keep')
+      return { resources: [{ ...resource, hash: keptHash, kept: true }], outputs: outputsOf(served), live: { flag } };
+    // Dependent lines are planned and approved with the variation that the apply will serve.
+    const outputs =
+      wanted.kind === 'known' ? outputsOf(chooseVariation(target.flag, flag.variations, wanted.value)) : {};
+    return { resources: [resource], outputs, live: { flag } };
+  },
+
+  diff(params, { live: { flag } }) {
+    const target = targetOf(params);
+    const wanted = wantedIn(params);
+    const served = servedTo(flag, target);
+    const named = { key: keyOf(target), label: labelOf(target) };
+    if (wanted.kind === 'keep') {
+      if (!flag) return [];
+      if (!served) throw nothingToKeep('variation', `${named.label} does not exist`, 'Set a variation.');
+      return [{ ...named, kind: 'unchanged', hash: keptHash, fields: [] }];
+    }
+    const chosen =
+      flag && wanted.kind === 'known' ? chooseVariation(target.flag, flag.variations, wanted.value) : undefined;
+    const base = { ...named, ...(chosen && { hash: sha256(chosen._id) }) };
+    if (served && served === chosen) return [{ ...base, kind: 'unchanged', fields: [] }];
+    const before: Side = { state: served ? 'sensitive' : 'absent' };
+    const hashes = fieldHashes(served && asScalar(served.value), wanted);
+    const field = { path: 'variation', before, after: sideOf(wanted), ...hashes };
+    return [{ ...base, kind: served ? 'update' : 'create', fields: [field] }];
+  },
+
+  async apply(params, reading, [change], call) {
+    if (!change || change.kind === 'unchanged')
+      return { done: true, resources: reading.resources, created: [], outputs: reading.outputs };
+    const target = targetOf(params);
+    const variations = reading.live.flag?.variations ?? [];
+    const chosen = chooseVariation(target.flag, variations, known(wantedIn(params), 'variation'));
+    const flag = await readFlag(call, target.flag);
+    const creates = change.kind === 'create';
+    if (creates && servedTo(flag, target)) throw createdMeanwhile(change.label);
+    // Moving from the inspected variation makes LaunchDarkly refuse the patch if a user has since chosen a third.
+    await moveTarget(call, target, servedTo(reading.live.flag, target)?._id, chosen._id);
+    const notes = flag.on
+      ? {}
+      : { flag: `${target.flag} is off in this environment, so its targets have no effect until you turn it on` };
+    const created = creates ? [change.key] : [];
+    return { done: true, resources: [resourceOf(target, chosen)], created, outputs: outputsOf(chosen), notes };
+  },
+
+  async lookup({ key, id }, call) {
+    const target = parseKey(key);
+    const served = await findServed(call, target);
+    const found = served && resourceOf(target, served);
+    return id === undefined || id === found?.id ? found : undefined;
+  },
+
+  capture(key, { live }) {
+    const served = servedTo(live.flag, parseKey(key));
+    return served && { secret: served._id };
+  },
 };
 
 const targetOf = (params: ResolvedParams): Target => ({
@@ -103,98 +155,12 @@ function parseKey(text: string): Target {
   return { flag, kind, key: key.join(':') };
 }
 
-async function read(params: ResolvedParams, call: OpCall): Promise<Reading<Live>> {
-  const target = targetOf(params);
-  const wanted = wantedIn(params);
-  await checkCritical(call);
-  const flag = await readFlag(
-    call,
-    target.flag,
-    wanted.kind === 'known' && !wanted.sensitive ? String(wanted.value) : undefined,
-  );
-  const served = servedTo(flag, target);
-  if (!served) return { resources: [], outputs: {}, live: { flag } };
-  const resource = resourceOf(target, served);
-  if (wanted.kind === 'keep')
-    return { resources: [{ ...resource, hash: keptHash, kept: true }], outputs: outputsOf(served), live: { flag } };
-  // Dependent lines are planned and approved with the variation that the apply will serve.
-  const outputs = wanted.kind === 'known' ? outputsOf(chooseVariation(target.flag, flag.variations, wanted.value)) : {};
-  return { resources: [resource], outputs, live: { flag } };
-}
-
-function diff(params: ResolvedParams, { live: { flag } }: Reading<Live>): ResourceChange[] {
-  const target = targetOf(params);
-  const wanted = wantedIn(params);
-  const served = servedTo(flag, target);
-  const named = { key: keyOf(target), label: labelOf(target) };
-  if (wanted.kind === 'keep') {
-    if (!flag) return [];
-    if (!served) throw nothingToKeep('variation', `${named.label} does not exist`, 'Set a variation.');
-    return [{ ...named, kind: 'unchanged', hash: keptHash, fields: [] }];
-  }
-  const chosen =
-    flag && wanted.kind === 'known' ? chooseVariation(target.flag, flag.variations, wanted.value) : undefined;
-  const base = { ...named, ...(chosen && { hash: sha256(chosen._id) }) };
-  if (served && served === chosen) return [{ ...base, kind: 'unchanged', fields: [] }];
-  const before: Side = { state: served ? 'sensitive' : 'absent' };
-  const field = {
-    path: 'variation',
-    before,
-    after: sideOf(wanted),
-    ...fieldHashes(served && asScalar(served.value), wanted),
-  };
-  return [{ ...base, kind: served ? 'update' : 'create', fields: [field] }];
-}
-
-async function apply(
-  params: ResolvedParams,
-  reading: Reading<Live>,
-  [change]: readonly ResourceChange[],
-  call: OpCall,
-): Promise<Applied> {
-  if (!change || change.kind === 'unchanged')
-    return { done: true, resources: reading.resources, created: [], outputs: reading.outputs };
-  const target = targetOf(params);
-  const chosen = chooseVariation(
-    target.flag,
-    reading.live.flag?.variations ?? [],
-    known(wantedIn(params), 'variation'),
-  );
-  const flag = await readFlag(call, target.flag);
-  const creates = change.kind === 'create';
-  if (creates && servedTo(flag, target)) throw createdMeanwhile(change.label);
-  // Moving from the inspected variation makes LaunchDarkly refuse the patch if a user has since chosen a third.
-  await moveTarget(call, target, servedTo(reading.live.flag, target)?._id, chosen._id);
-  const notes = flag.on
-    ? {}
-    : { flag: `${target.flag} is off in this environment, so its targets have no effect until you turn it on` };
-  return {
-    done: true,
-    resources: [resourceOf(target, chosen)],
-    created: creates ? [change.key] : [],
-    outputs: outputsOf(chosen),
-    notes,
-  };
-}
-
 const findServed = async (call: OpCall, target: Target): Promise<Variation | undefined> =>
   servedTo(await orAbsent(readFlag(call, target.flag)), target);
-
-async function lookup({ key, id }: Remembered, call: OpCall): Promise<LiveResource | undefined> {
-  const target = parseKey(key);
-  const served = await findServed(call, target);
-  const found = served && resourceOf(target, served);
-  return id === undefined || id === found?.id ? found : undefined;
-}
 
 async function moveIfPresent(call: OpCall, target: Target, to: string | undefined): Promise<void> {
   const served = await findServed(call, target);
   if (served) await moveTarget(call, target, served._id, to);
-}
-
-function capture(key: string, { live }: Reading<Live>): Previous | undefined {
-  const served = servedTo(live.flag, parseKey(key));
-  return served && { secret: served._id };
 }
 
 function adoptedLine(text: string): AdoptedLine {

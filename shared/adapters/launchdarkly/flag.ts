@@ -42,17 +42,8 @@ export const servedTo = (flag: Flag | undefined, { kind, key }: Target): Variati
 export async function readFlag(call: OpCall, flag: string, expected?: string): Promise<Flag> {
   const headers = call.simulated && expected ? { 'x-simulated-variation': encodeURIComponent(expected) } : {};
   const { project = '', environment = '' } = call.identity;
-  return flagOf(
-    await call.http.send({
-      method: 'GET',
-      path: path`/flags/${project}/${flag}`,
-      query: { env: environment },
-      headers,
-      answer: flagResponse,
-    }),
-    flag,
-    environment,
-  );
+  const request = { method: 'GET', path: path`/flags/${project}/${flag}`, query: { env: environment } } as const;
+  return flagOf(await call.http.send({ ...request, headers, answer: flagResponse }), flag, environment);
 }
 
 /** Users are listed in `targets`, and all other kinds in `contextTargets`. */

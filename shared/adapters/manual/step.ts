@@ -1,10 +1,9 @@
 import { z } from 'zod';
 import { isPlainMap } from '../../json/json-value.ts';
-import type { Params } from '../../model/config/plan.ts';
 import type { Step } from '../../model/op/kinds.ts';
 import type { Op } from '../../model/op/op.ts';
-import type { Reading, ResourceChange } from '../../model/op/resource.ts';
-import { fieldHashes, isValue, type ResolvedParams, sideOf, type Value } from '../../model/op/value.ts';
+
+import { isValue, type ResolvedParams, type Value } from '../../model/op/value.ts';
 import { leaves } from '../../plan/resolve.ts';
 import { fromForm, scalar, templateText } from '../../plan/value-forms.ts';
 import { didYouMean } from '../../text/nearest.ts';
@@ -13,6 +12,7 @@ import { credentialsFor, provider } from '../http-api/api-block.ts';
 import { keepsType } from '../http-api/keeps-type.ts';
 import { placeholder, placeholdersIn } from '../http-api/placeholders.ts';
 import { variableName } from '../http-api/request-params.ts';
+import { createdField } from '../params/created-fields.ts';
 import { stateDigest } from '../params/digest.ts';
 import { noResource } from '../params/no-resource.ts';
 import { invalid, oneValue } from '../params/param.ts';
@@ -71,39 +71,33 @@ export const step: Op<undefined> = {
   params,
   keyParams: ['title', 'vars'],
   keepsType,
-  defaults,
   identity: async () => ({}),
-  diff,
   manual: { step: stepOf, seen: verifyStep },
+
+  defaults(given) {
+    const vars = Object.keys((given['vars'] ?? {}) as object);
+    for (const name of texts) {
+      const text = given[name];
+      if (typeof text === 'string') validatePlaceholders(name, text, vars);
+    }
+    const check = given['verify'];
+    if (isPlainMap(check) && typeof check['path'] === 'string')
+      validatePlaceholders('verify.path', check['path'], vars);
+    return given;
+  },
+
+  /** Always returns one change. The engine decides from the ledger whether the step is already done. */
+  diff(given) {
+    const title = renderText(given, 'title') ?? '';
+    const instructions = isKnown(given)
+      ? { hash: stateDigest({ title, instructions: renderText(given, 'instructions') ?? '' }) }
+      : {};
+    // `verify` is not part of the user's task, so the diff omits it.
+    const displayed = leaves(given).filter(({ path }) => !path.startsWith('verify'));
+    const fields = displayed.map(({ path, value }) => createdField(path, value));
+    return [{ key: `step:${title}`, kind: 'create', label: title, ...instructions, fields }];
+  },
 };
-
-function defaults(given: Params): Params {
-  const vars = Object.keys((given['vars'] ?? {}) as object);
-  for (const name of texts) {
-    const text = given[name];
-    if (typeof text === 'string') validatePlaceholders(name, text, vars);
-  }
-  const check = given['verify'];
-  if (isPlainMap(check) && typeof check['path'] === 'string') validatePlaceholders('verify.path', check['path'], vars);
-  return given;
-}
-
-/** Always returns one change. The engine decides from the ledger whether the step is already done. */
-function diff(given: ResolvedParams, _reading: Reading<undefined>): readonly ResourceChange[] {
-  const title = renderText(given, 'title') ?? '';
-  const instructions = isKnown(given)
-    ? { hash: stateDigest({ title, instructions: renderText(given, 'instructions') ?? '' }) }
-    : {};
-  // `verify` is not part of the user's task, so the diff omits it.
-  const displayed = leaves(given).filter(({ path }) => !path.startsWith('verify'));
-  const fields = displayed.map(({ path, value }) => ({
-    path,
-    before: { state: 'absent' } as const,
-    after: sideOf(value),
-    ...fieldHashes(undefined, value),
-  }));
-  return [{ key: `step:${title}`, kind: 'create', label: title, ...instructions, fields }];
-}
 
 const isKnown = (given: ResolvedParams): boolean => leaves(given).every(({ value }) => value.kind === 'known');
 

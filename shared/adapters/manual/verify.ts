@@ -6,6 +6,7 @@ import type { Params, ProviderBlock } from '../../model/config/plan.ts';
 import type { Connection, OpCall } from '../../model/op/call.ts';
 import { isValue, type ResolvedParams, type Value } from '../../model/op/value.ts';
 import { fromForm, scalar, templateText } from '../../plan/value-forms.ts';
+import { get } from '../http/requests.ts';
 import { connection, providerFor } from '../http-api/api-block.ts';
 import { expandPath } from '../http-api/placeholders.ts';
 import { valueAt } from '../http-api/pointer.ts';
@@ -49,7 +50,7 @@ export async function verifyStep(given: ResolvedParams, call: OpCall): Promise<b
   );
   const path = expandPath(known(check['path'] as Value, 'verify.path'), Object.fromEntries(vars));
   const answer = await orGone(
-    call.http.send({ method: 'GET', path, answer: z.unknown() }).then((found) => ({ found })),
+    get(call, path, z.unknown()).then((found) => ({ found })),
     statusesIn(check),
   );
   if (answer === undefined) return false;

@@ -1,22 +1,26 @@
 import { z } from 'zod';
 import { together } from '../../async/together.ts';
-import { LockkeeperError } from '../../errors/error.ts';
+import { internalError, LockkeeperError } from '../../errors/error.ts';
 import { orAbsent } from '../../http/absent.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import type { Op } from '../../model/op/op.ts';
-import type { Applied, LiveResource, Reading, ResourceChange } from '../../model/op/resource.ts';
-import { fieldHashes, type ResolvedParams, type Side, sideOf, type Value } from '../../model/op/value.ts';
+import type { FieldChange, LiveResource, Reading } from '../../model/op/resource.ts';
+import { type ResolvedParams, sideOf, type Value } from '../../model/op/value.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { value } from '../../plan/value-forms.ts';
 import { refusedAsExisting } from '../http/refused-create.ts';
+import { deleteAt } from '../http/requests.ts';
+import { adoptBranches, branchKey, branchNameIn } from '../params/branch-key.ts';
+import { createdAs, literalSide } from '../params/created-fields.ts';
 import { stateDigest } from '../params/digest.ts';
 import { ignoredParent } from '../params/ignored-parent.ts';
-import { invalidParam, keyText, known, oneValue } from '../params/param.ts';
+import { plainOutput, secretOutput } from '../params/outputs.ts';
+import { identityFrom, invalidParam, keyText, known, oneValue } from '../params/param.ts';
 import { connectionOf, resolveSelection, selectionOf, whyUnreachable } from './connection.ts';
 import { isRoot, parentOf, reservedAs, usualParent } from './parent.ts';
 import { checkPassword, reservedBranchWarning, secureBranch } from './password.ts';
 import { baseUrl, credential, type NeonCall, projectOf, provider } from './provider.ts';
-import { createBranch, deleteBranch, findBranch, listBranches } from './requests.ts';
+import { branchPath, createBranch, findBranch, listBranches } from './requests.ts';
 import type { BranchDetails, BranchRecord } from './responses.ts';
 import { fetchLineage, findBranchByName, searchBranches, searchDefaultBranch } from './search.ts';
 
@@ -29,9 +33,6 @@ interface LiveBranch {
   readonly ancestors?: readonly BranchRecord[];
   readonly needsReset?: true;
 }
-
-const keyPrefix = 'branch:';
-const keyOf = (name: string): string => keyPrefix + name;
 
 /**
  * `neon.branch`: a database branch with one read-write endpoint. `parent` applies only on creation, because Neon cannot move a branch. Lines
@@ -59,79 +60,93 @@ export const branch: Op<LiveBranch> = {
       .describe('Existing role for the connection strings. Default: the database owner.'),
   }),
   outputs: {
-    branch_id: { available: 'immediate', about: 'ID of the branch.' },
-    connection_string: {
-      available: 'immediate',
-      sensitive: true,
-      about: "Neon's default connection URI for the database and role.",
-    },
-    pooled_connection_string: {
-      available: 'immediate',
-      sensitive: true,
-      about: 'The URI through the connection pooler, for serverless functions.',
-    },
-    direct_connection_string: {
-      available: 'immediate',
-      sensitive: true,
-      about: 'The URI without the pooler, for migrations.',
-    },
-    host: { available: 'immediate', about: 'Host of the read-write endpoint.' },
-    pooled_host: { available: 'immediate', about: 'Host of the connection pooler.' },
-    database: { available: 'immediate', about: 'The database in the connection strings.' },
-    role: { available: 'immediate', about: 'The role in the connection strings.' },
+    branch_id: plainOutput('ID of the branch.'),
+    connection_string: secretOutput("Neon's default connection URI for the database and role."),
+    pooled_connection_string: secretOutput('The URI through the connection pooler, for serverless functions.'),
+    direct_connection_string: secretOutput('The URI without the pooler, for migrations.'),
+    host: plainOutput('Host of the read-write endpoint.'),
+    pooled_host: plainOutput('Host of the connection pooler.'),
+    database: plainOutput('The database in the connection strings.'),
+    role: plainOutput('The role in the connection strings.'),
   },
   keyParams: ['name'],
   nothingLive: {},
   longestPollMs: 3_600_000,
   defaults: (params, context) => ({ name: `lockkeeper/${context.environment}/${context.scope}`, ...params }),
   writesEnvironment: () => undefined,
-  identity: async (call) => ({ project: String(call.provider['project']) }),
-  read,
-  diff,
-  apply,
+  identity: identityFrom('project'),
   lookup: async (resource, call) => {
     const found =
       resource.id === undefined
-        ? await orAbsent(findBranchByName(call, resource.key.slice(keyPrefix.length)))
+        ? await orAbsent(findBranchByName(call, branchNameIn(resource.key)))
         : await findBranch(call, resource.id);
     return found === undefined ? undefined : { ...resourceOf(found), key: resource.key };
   },
-  destroy,
   listParams: [],
   list: async (_params, call) => (await listBranches(call)).filter((found) => !isRoot(found)).map(resourceOf),
-  adopt: (keys) =>
-    keys.map((key) => ({
-      id: `branch-${key.slice(keyPrefix.length)}`,
-      params: { name: key.slice(keyPrefix.length) },
-      keys: [key],
-    })),
-};
+  adopt: adoptBranches,
 
-async function read(params: Parameters<Op['read']>[0], call: OpCall): Promise<Reading<LiveBranch>> {
-  const name = keyText(params, 'name');
-  const wanted = oneValue(params, 'parent');
-  // A new branch needs its parent, and an existing one its ancestors, so both searches start at once.
-  const [found, branches] = await together([
-    findBranchByName(call, name),
-    searchBranches(call, wanted?.kind === 'known' ? String(wanted.value) : usualParent),
-  ]);
-  if (found && (!call.begun?.has(keyOf(name)) || reservedAs(found))) return readExisting(params, found, branches, call);
-  const parent = await resolveParent(call, branches, wanted);
-  if (found && found.parent_id !== parent?.id) return readExisting(params, found, branches, call);
-  if (parent === undefined) return { resources: [], outputs: {}, live: {} };
-  const selection = selectionOf(params);
-  // A new branch copies its parent's databases and roles, so checking the parent catches typos early.
-  if (selection?.database || selection?.role) await resolveSelection(call, { branch: parent }, selection);
-  return {
-    resources: [],
-    outputs: {},
-    live: {
-      parent,
-      ancestors: await fetchLineage(call, [parent, ...branches], parent.id),
-      ...(found ? { unfinished: found } : {}),
-    },
-  };
-}
+  async read(params, call) {
+    const name = keyText(params, 'name');
+    const wanted = oneValue(params, 'parent');
+    // A new branch needs its parent, and an existing one its ancestors, so both searches start at once.
+    const [found, branches] = await together([
+      findBranchByName(call, name),
+      searchBranches(call, wanted?.kind === 'known' ? String(wanted.value) : usualParent),
+    ]);
+    if (found && (!call.begun?.has(branchKey(name)) || reservedAs(found)))
+      return readExisting(params, found, branches, call);
+    const parent = await resolveParent(call, branches, wanted);
+    if (found && found.parent_id !== parent?.id) return readExisting(params, found, branches, call);
+    if (parent === undefined) return { resources: [], outputs: {}, live: {} };
+    const selection = selectionOf(params);
+    // A new branch copies its parent's databases and roles, so checking the parent catches typos early.
+    if (selection?.database || selection?.role) await resolveSelection(call, { branch: parent }, selection);
+    const ancestors = await fetchLineage(call, [parent, ...branches], parent.id);
+    return { resources: [], outputs: {}, live: { parent, ancestors, ...(found && { unfinished: found }) } };
+  },
+
+  diff(params, { live }) {
+    const name = keyText(params, 'name');
+    const base = { key: branchKey(name), label: labelOf(name) };
+    if (live.branch !== undefined) {
+      const hash = hashOf(name, live.branch.parent_id);
+      if (!live.needsReset) return [{ ...base, kind: 'unchanged', hash, fields: [] }];
+      const password: FieldChange = { path: 'password', before: { state: 'sensitive' }, after: { state: 'sensitive' } };
+      return [{ ...base, kind: 'update', hash, fields: [password] }];
+    }
+    const wanted = oneValue(params, 'parent');
+    const parent = !live.parent && wanted ? sideOf(wanted) : literalSide(live.parent?.name ?? '');
+    const fields = [
+      createdAs('name', oneValue(params, 'name'), literalSide(name)),
+      createdAs('parent', wanted, parent),
+    ];
+    return [{ ...base, kind: 'create', ...(live.parent && { hash: hashOf(name, live.parent.id) }), fields }];
+  },
+
+  async apply(params, { live, resources, outputs }, changes, call) {
+    if (changes.every((change) => change.kind === 'unchanged')) return { done: true, resources, created: [], outputs };
+    const existing = live.branch ?? live.unfinished;
+    const target = existing ? { branch: existing } : await create(keyText(params, 'name'), live.parent, call);
+    const secured = await secureBranch(call, target, live.ancestors ?? [], selectionOf(params) ?? {});
+    if (!('outputs' in secured)) return secured;
+    const resource = resourceOf(target.branch);
+    return { done: true, resources: [resource], created: live.branch ? [] : [resource.key], outputs: secured.outputs };
+  },
+
+  /** Rereads the branch first, in case it has since become protected or the default. */
+  async destroy(resource, call) {
+    const found = await findBranch(call, resource.id);
+    if (found === undefined) return;
+    const reserved = reservedAs(found);
+    if (reserved === undefined) return deleteAt(call, branchPath(call, found.id));
+    throw new LockkeeperError({
+      code: 'PROVIDER_CONFLICT',
+      message: `Lockkeeper will not delete Neon branch \`${found.name}\` in project \`${projectOf(call)}\`, because it is ${reserved}.`,
+      details: { adapter: 'neon', key: resource.key, id: found.id },
+    });
+  },
+};
 
 /** Undefined while the parent's name is pending. @param matches the search results for that name. */
 async function resolveParent(
@@ -179,81 +194,15 @@ async function readConnection(
   return { ...bare, outputs, ...(finding ? { warnings: [finding] } : {}) };
 }
 
-function diff(params: Parameters<Op['diff']>[0], { live }: Reading<LiveBranch>): readonly ResourceChange[] {
-  const name = keyText(params, 'name');
-  const base = { key: keyOf(name), label: labelOf(name) };
-  if (live.branch !== undefined) {
-    const hash = hashOf(name, live.branch.parent_id);
-    if (!live.needsReset) return [{ ...base, kind: 'unchanged', hash, fields: [] }];
-    return [
-      {
-        ...base,
-        kind: 'update',
-        hash,
-        fields: [{ path: 'password', before: { state: 'sensitive' }, after: { state: 'sensitive' } }],
-      },
-    ];
-  }
-  const wanted = oneValue(params, 'parent');
-  const parent: Side =
-    live.parent === undefined && wanted !== undefined
-      ? sideOf(wanted)
-      : { state: 'literal', value: live.parent?.name ?? '' };
-  const fields: ResourceChange['fields'] = [
-    {
-      path: 'name',
-      before: { state: 'absent' },
-      after: { state: 'literal', value: name },
-      ...fieldHashes(undefined, oneValue(params, 'name')),
-    },
-    { path: 'parent', before: { state: 'absent' }, after: parent, ...fieldHashes(undefined, wanted) },
-  ];
-  return [
-    { ...base, kind: 'create', ...(live.parent === undefined ? {} : { hash: hashOf(name, live.parent.id) }), fields },
-  ];
-}
-
-async function apply(
-  params: Parameters<Op['apply']>[0],
-  { live, resources, outputs }: Reading<LiveBranch>,
-  changes: readonly ResourceChange[],
-  call: NeonCall,
-): Promise<Applied> {
-  if (changes.every((change) => change.kind === 'unchanged')) return { done: true, resources, created: [], outputs };
-  const existing = live.branch ?? live.unfinished;
-  const target = existing ? { branch: existing } : await create(keyText(params, 'name'), live.parent, call);
-  const secured = await secureBranch(call, target, live.ancestors ?? [], selectionOf(params) ?? {});
-  if (!('outputs' in secured)) return secured;
-  const resource = resourceOf(target.branch);
-  return { done: true, resources: [resource], created: live.branch ? [] : [resource.key], outputs: secured.outputs };
-}
-
 function create(name: string, parent: BranchRecord | undefined, call: NeonCall): Promise<BranchDetails> {
-  if (parent === undefined)
-    throw new LockkeeperError({
-      code: 'INTERNAL',
-      message: `Cannot create branch \`${name}\`: its parent is not known yet.`,
-    });
+  if (parent === undefined) throw internalError(`Cannot create branch \`${name}\`: its parent is not known yet.`);
   return refusedAsExisting(createBranch(call, name, parent.id));
-}
-
-/** Rereads the branch first, in case it has since become protected or the default. */
-async function destroy(resource: LiveResource, call: NeonCall): Promise<void> {
-  const found = await findBranch(call, resource.id);
-  if (found === undefined) return;
-  const reserved = reservedAs(found);
-  if (reserved === undefined) return deleteBranch(call, found.id);
-  throw new LockkeeperError({
-    code: 'PROVIDER_CONFLICT',
-    message: `Lockkeeper will not delete Neon branch \`${found.name}\` in project \`${projectOf(call)}\`, because it is ${reserved}.`,
-    details: { adapter: 'neon', key: resource.key, id: found.id },
-  });
 }
 
 function resourceOf(found: BranchRecord): LiveResource {
   const createdAt = Date.parse(found.created_at ?? '');
   return {
-    key: keyOf(found.name),
+    key: branchKey(found.name),
     id: found.id,
     hash: hashOf(found.name, found.parent_id),
     label: labelOf(found.name),

@@ -1,6 +1,6 @@
 import { unescape as percentDecoded } from 'node:querystring';
 import { together } from '../../async/together.ts';
-import { LockkeeperError } from '../../errors/error.ts';
+import { badResponse } from '../../errors/error.ts';
 import type { OutputReasons, Outputs } from '../../model/op/resource.ts';
 import type { ResolvedParams } from '../../model/op/value.ts';
 import { invalid, known, oneValue } from '../params/param.ts';
@@ -49,12 +49,7 @@ export async function resolveSelection(
   return database && { database: database.name, role: wanted.role ?? database.owner_name };
 }
 
-function requireAmong(
-  found: readonly { readonly name: string }[],
-  kind: string,
-  wanted: string,
-  branch: BranchRecord,
-): void {
+function requireAmong(found: readonly { name: string }[], kind: string, wanted: string, branch: BranchRecord): void {
   const names = found.map(({ name }) => name);
   if (!names.includes(wanted))
     throw invalid(
@@ -79,17 +74,14 @@ export async function connectionOf(
   const hosts = { branch_id: branch.id, host: endpoint.host, pooled_host: withSuffix(endpoint.host, '-pooler') };
   const selected = await resolveSelection(call, { branch, databases }, wanted);
   if (selected === undefined) return { outputs: hosts };
+  const query = { branch_id: branch.id, endpoint_id: endpoint.id, database_name: selected.database };
   // The URI in a create response is not used: if it had another form, the output would change on the next run.
   const [uri, inherited] = await together([
-    connectionUriOf(call, branch.id, endpoint.id, selected.database, selected.role),
+    connectionUriOf(call, { ...query, role_name: selected.role }),
     Promise.allSettled(ancestors.map(({ id }) => revealPassword(call, id, selected.role))),
   ]);
   const url = URL.parse(uri);
-  if (url === null)
-    throw new LockkeeperError({
-      code: 'PROVIDER_RESPONSE',
-      message: `neon: the connection string of branch \`${branch.name}\` is not a URI.`,
-    });
+  if (url === null) throw badResponse(`neon: the connection string of branch \`${branch.name}\` is not a URI.`);
   const sharedWith: Login['sharedWith'] = () =>
     ancestors[inherited.findLastIndex((result) => unwrap(result) === percentDecoded(url.password))];
   const variant = (suffix: string): string => uri.replace(`@${url.hostname}`, `@${withSuffix(url.hostname, suffix)}`);
@@ -111,18 +103,9 @@ export function whyUnreachable({ name }: BranchRecord, outputs: Outputs): Output
     message: `Neon branch ${name} has no ${outputs['host'] ? 'database' : 'compute endpoint'}.`,
     hint: 'Add one in Neon’s console.',
   };
-  const names = [
-    'connection_string',
-    'pooled_connection_string',
-    'direct_connection_string',
-    'host',
-    'pooled_host',
-    'database',
-    'role',
-  ];
-  return Object.fromEntries(
-    names.filter((output) => !Object.hasOwn(outputs, output)).map((output) => [output, reason]),
-  );
+  const uris = ['connection_string', 'pooled_connection_string', 'direct_connection_string'];
+  const missing = [...uris, 'host', 'pooled_host', 'database', 'role'].filter((one) => !Object.hasOwn(outputs, one));
+  return Object.fromEntries(missing.map((output) => [output, reason]));
 }
 
 function unwrap<T>(result: PromiseSettledResult<T>): T {

@@ -3,6 +3,7 @@ import { orAbsent } from '../../http/absent.ts';
 import { sha256 } from '../../json/sha256.ts';
 import { fetchAllPages, type Page } from '../http/pages.ts';
 import { path } from '../http/path.ts';
+import { get } from '../http/requests.ts';
 import { type NeonCall, projectOf } from './provider.ts';
 import {
   annotatedBranch,
@@ -33,13 +34,11 @@ export interface BranchQuery {
   readonly cursor?: string | undefined;
 }
 
+const projectPath = (call: NeonCall): string => path`/projects/${projectOf(call)}`;
+export const branchPath = (call: NeonCall, id: string): string => projectPath(call) + path`/branches/${id}`;
+
 export async function fetchBranchPage(call: NeonCall, query: BranchQuery): Promise<Page<BranchRecord>> {
-  const page = await call.http.send({
-    method: 'GET',
-    path: path`/projects/${projectOf(call)}/branches`,
-    query: { ...query },
-    answer: branchPage,
-  });
+  const page = await get(call, `${projectPath(call)}/branches`, branchPage, { ...query });
   return { items: page.branches, next: page.pagination?.next || undefined };
 }
 
@@ -52,22 +51,14 @@ export function listBranches(call: NeonCall, query: BranchQuery = {}): Promise<B
 }
 
 export async function findBranch(call: NeonCall, id: string): Promise<BranchRecord | undefined> {
-  return (
-    await orAbsent(
-      call.http.send({ method: 'GET', path: path`/projects/${projectOf(call)}/branches/${id}`, answer: oneBranch }),
-    )
-  )?.branch;
+  return (await orAbsent(get(call, branchPath(call, id), oneBranch)))?.branch;
 }
 
 /** Annotates the branches whose password Lockkeeper resets. It is part of the create request, so no crash can lose it. */
 const resetMark = 'lockkeeper-own-password';
 
 export async function isMarkedForReset(call: NeonCall, { id, name }: BranchRecord): Promise<boolean> {
-  const { annotation } = await call.http.send({
-    method: 'GET',
-    path: path`/projects/${projectOf(call)}/branches/${id}`,
-    answer: annotatedBranch,
-  });
+  const { annotation } = await get(call, branchPath(call, id), annotatedBranch);
   return annotation?.value?.[resetMark] === sha256(name);
 }
 
@@ -78,95 +69,34 @@ export function createBranch(call: NeonCall, name: string, parentId: string): Pr
     endpoints: [{ type: 'read_write' }],
     annotation_value: { [resetMark]: sha256(name) },
   };
-  return call.http.send({
-    method: 'POST',
-    path: path`/projects/${projectOf(call)}/branches`,
-    body,
-    answer: branchDetails,
-  });
+  return call.http.send({ method: 'POST', path: `${projectPath(call)}/branches`, body, answer: branchDetails });
 }
 
-/** Succeeds if the branch is already deleted. */
-export async function deleteBranch(call: NeonCall, id: string): Promise<void> {
-  await orAbsent(
-    call.http.send({ method: 'DELETE', path: path`/projects/${projectOf(call)}/branches/${id}`, answer: z.unknown() }),
-  );
-}
+export const listEndpoints = async (call: NeonCall, id: string): Promise<EndpointRecord[]> =>
+  (await get(call, `${branchPath(call, id)}/endpoints`, endpointList)).endpoints;
 
-export async function listEndpoints(call: NeonCall, id: string): Promise<EndpointRecord[]> {
-  return (
-    await call.http.send({
-      method: 'GET',
-      path: path`/projects/${projectOf(call)}/branches/${id}/endpoints`,
-      answer: endpointList,
-    })
-  ).endpoints;
-}
+export const listDatabases = async (call: NeonCall, id: string): Promise<DatabaseRecord[]> =>
+  (await get(call, `${branchPath(call, id)}/databases`, databaseList)).databases;
 
-export async function listDatabases(call: NeonCall, id: string): Promise<DatabaseRecord[]> {
-  return (
-    await call.http.send({
-      method: 'GET',
-      path: path`/projects/${projectOf(call)}/branches/${id}/databases`,
-      answer: databaseList,
-    })
-  ).databases;
-}
+export const listRoles = async (call: NeonCall, id: string): Promise<{ name: string }[]> =>
+  (await get(call, `${branchPath(call, id)}/roles`, roleList)).roles;
 
-export async function connectionUriOf(
-  call: NeonCall,
-  branchId: string,
-  endpointId: string,
-  database: string,
-  role: string,
-): Promise<string> {
-  const query = { branch_id: branchId, endpoint_id: endpointId, database_name: database, role_name: role };
-  return (
-    await call.http.send({
-      method: 'GET',
-      path: path`/projects/${projectOf(call)}/connection_uri`,
-      query,
-      answer: connectionUri,
-    })
-  ).uri;
-}
+type UriQuery = Readonly<Record<'branch_id' | 'endpoint_id' | 'database_name' | 'role_name', string>>;
 
-export async function listRoles(call: NeonCall, id: string): Promise<{ name: string }[]> {
-  return (
-    await call.http.send({
-      method: 'GET',
-      path: path`/projects/${projectOf(call)}/branches/${id}/roles`,
-      answer: roleList,
-    })
-  ).roles;
-}
+export const connectionUriOf = async (call: NeonCall, query: UriQuery): Promise<string> =>
+  (await get(call, `${projectPath(call)}/connection_uri`, connectionUri, query)).uri;
 
 /** Undefined if the branch has no such role. */
 export async function revealPassword(call: NeonCall, id: string, role: string): Promise<string | undefined> {
-  const answer = call.http.send({
-    method: 'GET',
-    path: path`/projects/${projectOf(call)}/branches/${id}/roles/${role}/reveal_password`,
-    answer: rolePassword,
-  });
-  return (await orAbsent(answer))?.password;
+  const target = branchPath(call, id) + path`/roles/${role}/reveal_password`;
+  return (await orAbsent(get(call, target, rolePassword)))?.password;
 }
 
 export async function resetPassword(call: NeonCall, id: string, role: string): Promise<void> {
-  await call.http.send({
-    method: 'POST',
-    path: path`/projects/${projectOf(call)}/branches/${id}/roles/${role}/reset_password`,
-    answer: z.unknown(),
-  });
+  const target = branchPath(call, id) + path`/roles/${role}/reset_password`;
+  await call.http.send({ method: 'POST', path: target, answer: z.unknown() });
 }
 
 /** The project's newest operations. */
-export async function listOperations(call: NeonCall): Promise<OperationRecord[]> {
-  return (
-    await call.http.send({
-      method: 'GET',
-      path: path`/projects/${projectOf(call)}/operations`,
-      query: { limit: 200 },
-      answer: operationList,
-    })
-  ).operations;
-}
+export const listOperations = async (call: NeonCall): Promise<OperationRecord[]> =>
+  (await get(call, `${projectPath(call)}/operations`, operationList, { limit: 200 })).operations;

@@ -47,13 +47,8 @@ async function readDeploys(call: OpCall, group: string): Promise<Deploys> {
   const { branch, sha, pullRequest } = call.context;
   const query = { ...(group === 'production' ? { production: true } : { branch }), per_page: 100 };
   const headers = call.simulated ? { 'x-simulated-push': `${sha}#${pullRequest ?? ''}` } : {};
-  const listed = await call.http.send({
-    method: 'GET',
-    path: path`/sites/${call.identity['site'] ?? ''}/deploys`,
-    query,
-    headers,
-    answer: z.array(deploy),
-  });
+  const target = path`/sites/${call.identity['site'] ?? ''}/deploys`;
+  const listed = await call.http.send({ method: 'GET', path: target, query, headers, answer: z.array(deploy) });
   // A pull request from a fork can have the same branch name, and must never be built with our values.
   const ours = listed.filter(
     (one) => one.context !== 'deploy-preview' || one.review_id === pullRequest || one.commit_ref === sha,
@@ -111,12 +106,8 @@ async function rebuild(outdated: Deploy, call: OpCall): Promise<void> {
   if (context !== 'production' && !review_id && branch === productionBranch)
     throw notRebuilt(outdated, 'a rebuild of its branch would go to production');
   const where = context === 'production' ? {} : { branch, review_id: review_id ?? undefined };
-  await call.http.send({
-    method: 'POST',
-    path: path`/sites/${id}/builds`,
-    query: { ...where, commit_sha: commit_ref, title: rebuildTitle },
-    answer: z.object({}),
-  });
+  const query = { ...where, commit_sha: commit_ref, title: rebuildTitle };
+  await call.http.send({ method: 'POST', path: path`/sites/${id}/builds`, query, answer: z.object({}) });
 }
 
 const deployError = ({ id }: Deploy, problem: string): LockkeeperError =>
@@ -149,9 +140,6 @@ export async function deployOutputs(group: string, call: OpCall): Promise<Output
   if (current.state !== 'ready') return undefined;
   const { id, name, review_id } = current;
   const url = (prefix: string): string => `https://${prefix}--${name}.netlify.app`;
-  return {
-    deploy_id: id,
-    preview_url: url(id),
-    deploy_preview_url: url(review_id ? `deploy-preview-${review_id}` : id),
-  };
+  const deploy_preview_url = url(review_id ? `deploy-preview-${review_id}` : id);
+  return { deploy_id: id, preview_url: url(id), deploy_preview_url };
 }

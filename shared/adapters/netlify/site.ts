@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import type { OpCall } from '../../model/op/call.ts';
 import { path } from '../http/path.ts';
+import { get } from '../http/requests.ts';
 
 export const provider = z.strictObject({
   site: z.string().min(1).describe('Project ID, or a domain such as `shop.netlify.app`.'),
@@ -22,14 +23,8 @@ export interface Site {
 }
 
 /** The team is looked up each time and is no part of the identity, so a site can move to another one. */
-export async function readSite(
-  call: Pick<OpCall, 'http' | 'provider'> & Partial<Pick<OpCall, 'identity'>>,
-): Promise<Site> {
-  const site = await call.http.send({
-    method: 'GET',
-    path: path`/sites/${call.identity?.['site'] ?? String(call.provider['site'])}`,
-    answer: siteResponse,
-  });
+export async function readSite(call: Omit<OpCall, 'identity'> & Partial<OpCall>): Promise<Site> {
+  const site = await get(call, path`/sites/${call.identity?.['site'] ?? String(call.provider['site'])}`, siteResponse);
   return {
     id: site.id,
     account: String(call.provider['account'] ?? site.account_id ?? site.account_slug ?? ''),

@@ -4,6 +4,7 @@ import { orAbsent } from '../../http/absent.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import type { LiveResource } from '../../model/op/resource.ts';
 import { path } from '../http/path.ts';
+import { deleteAt, get } from '../http/requests.ts';
 import { type StoredValue, variableResource } from '../params/named-variable.ts';
 import { readSite, type Site } from './site.ts';
 import type { Slot } from './slot.ts';
@@ -33,12 +34,7 @@ export type SlotWrite = Slot & { readonly text: string };
 
 /** The list is not paginated. It is read unfiltered, because the context filter rejects branches. */
 const listVariables = (call: OpCall, { account, id }: Site): Promise<Variable[]> =>
-  call.http.send({
-    method: 'GET',
-    path: path`/accounts/${account}/env`,
-    query: { site_id: id },
-    answer: z.array(variable),
-  });
+  get(call, path`/accounts/${account}/env`, z.array(variable), { site_id: id });
 
 export async function readVariables(call: OpCall): Promise<SiteVariables> {
   const site = await readSite(call);
@@ -69,12 +65,8 @@ export function valueIn(
 /** `updated_at` moves with any context's value, so it dates a write but cannot show drift. */
 export function resourceIn(variables: readonly Variable[], slot: Slot): LiveResource | undefined {
   const found = valueIn(variables, slot);
-  return (
-    found && {
-      ...variableResource(slot, found),
-      ...(found.of.updated_at ? { changedAt: Date.parse(found.of.updated_at) } : {}),
-    }
-  );
+  const updated = found?.of.updated_at;
+  return found && { ...variableResource(slot, found), ...(updated && { changedAt: Date.parse(updated) }) };
 }
 
 const valueBody = ({ context, branch, text }: SlotWrite) => ({
@@ -84,19 +76,10 @@ const valueBody = ({ context, branch, text }: SlotWrite) => ({
 });
 
 /** Sends no `scopes`, which the free plan refuses. */
-export function createVariables(
-  call: OpCall,
-  { account, id }: Site,
-  writes: readonly SlotWrite[],
-): Promise<Variable[]> {
+export function createVariables(call: OpCall, site: Site, writes: readonly SlotWrite[]): Promise<Variable[]> {
   const body = writes.map((write) => ({ key: write.name, values: [valueBody(write)] }));
-  return call.http.send({
-    method: 'POST',
-    path: path`/accounts/${account}/env`,
-    query: { site_id: id },
-    body,
-    answer: z.array(variable),
-  });
+  const target = path`/accounts/${site.account}/env`;
+  return call.http.send({ method: 'POST', path: target, query: { site_id: site.id }, body, answer: z.array(variable) });
 }
 
 export const setValue = (call: OpCall, { account, id }: Site, write: SlotWrite): Promise<Variable> =>
@@ -120,8 +103,6 @@ export async function deleteValue(call: OpCall, { site, variables }: SiteVariabl
   if (!found) return;
   const { values, is_secret, scopes } = found.of;
   const stays = values.length > 1 || is_secret || (scopes?.length ?? scopeCount) < scopeCount;
-  const target = stays
-    ? path`/accounts/${site.account}/env/${slot.name}/value/${found.id}`
-    : path`/accounts/${site.account}/env/${slot.name}`;
-  await orAbsent(call.http.send({ method: 'DELETE', path: target, query: { site_id: site.id }, answer: z.unknown() }));
+  const whole = path`/accounts/${site.account}/env/${slot.name}`;
+  await deleteAt(call, stays ? whole + path`/value/${found.id}` : whole, { site_id: site.id });
 }

@@ -3,6 +3,7 @@ import { z } from 'zod';
 import { sha256 } from '../../json/sha256.ts';
 import type { Params } from '../../model/config/plan.ts';
 import type { LiveResource, ResourceChange } from '../../model/op/resource.ts';
+import type { Side } from '../../model/op/value.ts';
 import { fieldHashes, sideOf, type Value } from '../../model/op/value.ts';
 import { scalar, value } from '../../plan/value-forms.ts';
 import { stateDigest } from './digest.ts';
@@ -56,25 +57,19 @@ export function diffVariable(
     return { key, label, kind: 'unchanged', hash: keptHash, fields: [] };
   }
   const text = value.kind === 'known' ? String(value.value) : undefined;
-  const base = {
-    key,
-    label,
-    ...(text !== undefined && { hash: secret ? stateDigest({ secret: text }) : sha256(text) }),
-  };
-  const fields = [
-    {
-      path,
-      before: { state: stored ? 'sensitive' : 'absent' },
-      after: sideOf(value),
-      ...fieldHashes(stored?.text, value),
-    },
-  ] as const;
+  const hash = text !== undefined && { hash: secret ? stateDigest({ secret: text }) : sha256(text) };
+  const base = { key, label, ...hash };
+  const before: Side = { state: stored ? 'sensitive' : 'absent' };
+  const fields = [{ path, before, after: sideOf(value), ...fieldHashes(stored?.text, value) }];
   if (!stored) return { ...base, kind: 'create', fields };
   if (stored.text === undefined) return { ...base, kind: 'update', unreadable: true, fields };
   return stored.text === text && !secret
     ? { ...base, kind: 'unchanged', fields: [] }
     : { ...base, kind: 'update', fields };
 }
+
+export const changedAmong = <V extends NamedVariable>(variables: V[], changes: readonly ResourceChange[]): V[] =>
+  variables.filter(({ key }) => changes.some((change) => change.key === key && change.kind !== 'unchanged'));
 
 /** The map of an adopted line. */
 export const keepAll = (variables: readonly Pick<NamedVariable, 'name'>[]): Params =>

@@ -1,11 +1,8 @@
-import { LockkeeperError } from '../../errors/error.ts';
+import { internalError } from '../../errors/error.ts';
 import type { Op } from '../../model/op/op.ts';
 
 const never = (): never => {
-  throw new LockkeeperError({
-    code: 'INTERNAL',
-    message: 'This op manages no resources, so it cannot be applied directly.',
-  });
+  throw internalError('This op manages no resources, so it cannot be applied directly.');
 };
 
 /** Default implementations for ops that manage no resources. */

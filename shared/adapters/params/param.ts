@@ -1,5 +1,6 @@
-import { LockkeeperError } from '../../errors/error.ts';
+import { internalError, LockkeeperError } from '../../errors/error.ts';
 import type { Scalar } from '../../model/config/plan.ts';
+import type { Op } from '../../model/op/op.ts';
 import { isValue, type ResolvedParams, type Value } from '../../model/op/value.ts';
 
 /** Returns a single-valued parameter, or undefined if it is omitted. */
@@ -42,11 +43,14 @@ export function keyText(params: ResolvedParams, name: string): string {
 /** Returns the value as a string. Safe in `apply`, which the engine calls only when all values are known. */
 export function known(value: Value, name: string): string {
   if (value.kind === 'known') return String(value.value satisfies Scalar);
-  throw new LockkeeperError({
-    code: 'INTERNAL',
-    message: `\`${name}\` was used before its value was known (${value.kind}).`,
-  });
+  throw internalError(`\`${name}\` was used before its value was known (${value.kind}).`);
 }
+
+/** An op's `identity`, for a provider whose settings have no aliases. */
+export const identityFrom =
+  (...keys: readonly string[]): Op['identity'] =>
+  async ({ provider }) =>
+    Object.fromEntries(keys.map((key) => [key, String(provider[key])]));
 
 export const invalid = (message: string): LockkeeperError => new LockkeeperError({ code: 'PARAM_INVALID', message });
 

@@ -9,24 +9,14 @@ const isOutput = (value: Value): boolean =>
 export function sharedValueWarnings(label: string, value: Value): Problem[] {
   if (!isOutput(value)) return [];
   const message = `${label} gets an output of this pull request, but all previews read it, and another pull request cannot set its own.`;
-  return [
-    {
-      code: 'VALUE_SHARED',
-      message,
-      hint: 'Use a value that suits every preview, such as that of a shared staging database.',
-    },
-  ];
+  const hint = 'Use a value that suits every preview, such as that of a shared staging database.';
+  return [{ code: 'VALUE_SHARED', message, hint }];
 }
 
 /** For a branch's new secret that overrides a value for all previews. The provider starts a build on each push, which can be before the write. */
 export function fallbackWarnings(label: string, value: Value): Problem[] {
   if (!isOutput(value) || !('sensitive' in value) || !value.sensitive) return [];
   const message = `${label} overrides a value for all previews. A build that starts before the write, or after a failed run, uses that value instead.`;
-  return [
-    {
-      code: 'VALUE_SHARED',
-      message,
-      hint: 'If builds run migrations, remove the value for all previews at the provider.',
-    },
-  ];
+  const hint = 'If builds run migrations, remove the value for all previews at the provider.';
+  return [{ code: 'VALUE_SHARED', message, hint }];
 }

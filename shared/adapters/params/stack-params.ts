@@ -8,6 +8,7 @@ import type { OutputSpec } from '../../model/op/op.ts';
 import { isValue, type Resolved, type ResolvedParams, type Value } from '../../model/op/value.ts';
 import { leaves } from '../../plan/resolve.ts';
 import { quoted } from '../../text/quoted.ts';
+import { plainOutput } from './outputs.ts';
 import { invalid, invalidParam } from './param.ts';
 import { entriesAt } from './value-tree.ts';
 
@@ -57,12 +58,7 @@ export const exactVersion = (example: string) =>
 /** Returns the outputs that the line exposes. Their sensitivity is unknown until the tool runs. */
 export function declaredOutputs(line: Params, name: z.ZodType<string>, about: string): Record<string, OutputSpec> {
   const names = z.array(name).safeParse(line['outputs'] ?? []);
-  return Object.fromEntries(
-    (names.success ? names.data : []).map((output): [string, OutputSpec] => [
-      output,
-      { available: 'immediate', about },
-    ]),
-  );
+  return Object.fromEntries((names.data ?? []).map((output) => [output, plainOutput(about)]));
 }
 
 /** Collects the tool's input values and marks the secret ones. Omits pending values. @throws LockkeeperError PARAM_INVALID for `keep`. */
@@ -107,9 +103,3 @@ export function mapLeaves(node: Resolved, convert: (leaf: Value) => unknown): un
 
 export const secretsIn = (node: Resolved): string[] =>
   leaves({ node }).flatMap(({ value }) => (value.kind === 'known' && value.sensitive ? [String(value.value)] : []));
-
-/** Returns undefined if the parameter is omitted or pending. */
-export function optionalText(given: ResolvedParams, name: string): string | undefined {
-  const node = given[name];
-  return node !== undefined && isValue(node) && node.kind === 'known' ? String(node.value) : undefined;
-}

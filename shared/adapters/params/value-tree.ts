@@ -53,9 +53,7 @@ export function entriesAt(params: ResolvedParams, ...names: readonly string[]): 
 export function toJsonValue(tree: Resolved, name: string): unknown {
   if (Array.isArray(tree)) return tree.map((item: Resolved) => toJsonValue(item, name));
   if (!isValue(tree))
-    return Object.fromEntries(
-      Object.entries(tree).map(([key, inside]) => [key, toJsonValue(inside as Resolved, name)]),
-    );
+    return Object.fromEntries(Object.entries(tree).map(([key, inside]) => [key, toJsonValue(inside, name)]));
   if (tree.kind === 'keep') throw invalidParam(name, `contains a nested \`keep\`. Only a whole field can be \`keep\`.`);
   if (tree.kind !== 'known') known(tree, name);
   return tree.kind === 'known' ? tree.value : undefined;

@@ -1,15 +1,16 @@
 import { z } from 'zod';
 import { LockkeeperError } from '../../errors/error.ts';
 import { sha256 } from '../../json/sha256.ts';
-import type { OpCall } from '../../model/op/call.ts';
 import type { Op } from '../../model/op/op.ts';
-import type { Applied, LiveResource, Outputs, Reading, Remembered, ResourceChange } from '../../model/op/resource.ts';
+import type { LiveResource, Outputs } from '../../model/op/resource.ts';
 import type { ResolvedParams } from '../../model/op/value.ts';
 import { value } from '../../plan/value-forms.ts';
 import { stillProvisioning } from '../http/provisioning.ts';
 import { refusedIfExists } from '../http/refused-create.ts';
+import { adoptBranches, branchKey, branchNameIn } from '../params/branch-key.ts';
 import { createdFields } from '../params/created-fields.ts';
 import { ignoredParent } from '../params/ignored-parent.ts';
+import { plainOutput } from '../params/outputs.ts';
 import { invalid, keyText, oneValue } from '../params/param.ts';
 import { scopedName } from '../params/scoped-name.ts';
 import { planetscale, slug, slugRule } from './provider.ts';
@@ -29,8 +30,6 @@ interface Live {
   readonly parent?: string | undefined;
 }
 
-const keyPrefix = 'branch:';
-
 /** `planetscale.branch`: a development branch with its parent's schema. A line may name a production branch, which is never deleted. */
 export const planetscaleBranch: Op<Live> = {
   ...planetscale,
@@ -43,49 +42,68 @@ export const planetscaleBranch: Op<Live> = {
       .describe('Name of the parent branch, used only on creation. Default: `main`, or else the default branch.'),
   }),
   outputs: {
-    name: { available: 'immediate', about: 'Name of the branch, for `planetscale.password`.' },
-    branch_id: { available: 'immediate', about: 'ID of the branch.' },
+    name: plainOutput('Name of the branch, for `planetscale.password`.'),
+    branch_id: plainOutput('ID of the branch.'),
   },
   keyParams: ['name'],
   nothingLive: {},
   defaults: (params, context) => ({ name: scopedName(context), ...params }),
-  read,
-  diff,
-  apply,
-  lookup,
-  destroy,
   listParams: [],
   list: async (_params, call) => (await listBranches(call)).filter((one) => !one.production).map(resourceOf),
-  adopt: (keys) =>
-    keys.map((key) => ({
-      id: `branch-${key.slice(keyPrefix.length)}`,
-      params: { name: key.slice(keyPrefix.length) },
-      keys: [key],
-    })),
-};
+  adopt: adoptBranches,
 
-async function read(params: ResolvedParams, call: OpCall): Promise<Reading<Live>> {
-  const name = keyText(params, 'name');
-  if (!slug.safeParse(name).success) throw invalid(`\`name\` is \`${name}\`: ${slugRule}. Omit it to use the default.`);
-  const found = await findBranch(call, name);
-  if (found === undefined)
-    return { resources: [], outputs: {}, live: { parent: parentOf(params, await listBranches(call)) } };
-  if (call.begun?.has(keyPrefix + name) && !found.production)
-    return { resources: [], outputs: {}, live: { unfinished: found } };
-  const resource = resourceOf(found);
-  const parent = oneValue(params, 'parent');
-  const isIgnored =
-    parent?.kind === 'known' &&
-    !parent.sensitive &&
-    found.parent_branch &&
-    found.parent_branch !== String(parent.value);
-  return {
-    resources: [resource],
-    outputs: outputsOf(found),
-    live: {},
-    ...(isIgnored && { warnings: [ignoredParent(resource.label, String(parent.value))] }),
-  };
-}
+  async read(params, call) {
+    const name = keyText(params, 'name');
+    if (!slug.safeParse(name).success)
+      throw invalid(`\`name\` is \`${name}\`: ${slugRule}. Omit it to use the default.`);
+    const found = await findBranch(call, name);
+    if (found === undefined)
+      return { resources: [], outputs: {}, live: { parent: parentOf(params, await listBranches(call)) } };
+    if (call.begun?.has(branchKey(name)) && !found.production)
+      return { resources: [], outputs: {}, live: { unfinished: found } };
+    const resource = resourceOf(found);
+    const parent = oneValue(params, 'parent');
+    const wanted = parent?.kind === 'known' && !parent.sensitive ? String(parent.value) : undefined;
+    const isIgnored = wanted !== undefined && found.parent_branch && found.parent_branch !== wanted;
+    const warnings = isIgnored && { warnings: [ignoredParent(resource.label, wanted)] };
+    return { resources: [resource], outputs: outputsOf(found), live: {}, ...warnings };
+  },
+
+  diff(params, { resources }) {
+    const base = describe(keyText(params, 'name'));
+    if (resources.length > 0) return [{ ...base, kind: 'unchanged', fields: [] }];
+    return [{ ...base, kind: 'create', fields: createdFields(params, ['name', 'parent']) }];
+  },
+
+  async apply(params, { live, resources, outputs }, _changes, call) {
+    if (resources.length > 0) return { done: true, resources, created: [], outputs };
+    const name = keyText(params, 'name');
+    const exists = async () => (await findBranch(call, name)) !== undefined;
+    const branch = live.unfinished ?? (await refusedIfExists(createBranch(call, name, live.parent), exists));
+    const resource = resourceOf(branch);
+    if (!branch.ready) return stillProvisioning(`${resource.label} is not ready`, call.now() - branch.created_at);
+    return { done: true, resources: [resource], created: [resource.key], outputs: outputsOf(branch) };
+  },
+
+  async lookup({ key, id }, call) {
+    const named = await findBranch(call, branchNameIn(key));
+    if (named && (id === undefined || named.id === id)) return { ...resourceOf(named), key };
+    const renamed = (await listRemainingBranches(call)).find((one) => one.id === id);
+    return renamed && { ...resourceOf(renamed), key, moved: true };
+  },
+
+  /** The API deletes by name, so this first checks that the name still belongs to the recorded branch. */
+  async destroy({ key, id }, call) {
+    const found = await findBranch(call, branchNameIn(key));
+    if (found?.id !== id) return;
+    if (!found.production && !found.deletion_protected) return deleteBranch(call, found.name);
+    throw new LockkeeperError({
+      code: 'PROVIDER_CONFLICT',
+      message: `Lockkeeper does not delete ${found.production ? 'production' : 'protected'} branches.`,
+      hint: 'In PlanetScale, make it an unprotected development branch, or rename it to keep it. Then try again.',
+    });
+  },
+};
 
 /** Checked here because PlanetScale reports an unknown parent with the same 404 as an unknown database. */
 function parentOf(params: ResolvedParams, branches: readonly Branch[]): string | undefined {
@@ -100,55 +118,8 @@ function parentOf(params: ResolvedParams, branches: readonly Branch[]): string |
   );
 }
 
-function diff(params: ResolvedParams, { resources }: Reading<Live>): readonly ResourceChange[] {
-  const base = describe(keyText(params, 'name'));
-  return [
-    resources.length > 0
-      ? { ...base, kind: 'unchanged', fields: [] }
-      : { ...base, kind: 'create', fields: createdFields(params, ['name', 'parent']) },
-  ];
-}
-
-async function apply(
-  params: ResolvedParams,
-  { live, resources, outputs }: Reading<Live>,
-  _changes: unknown,
-  call: OpCall,
-): Promise<Applied> {
-  if (resources.length > 0) return { done: true, resources, created: [], outputs };
-  const name = keyText(params, 'name');
-  const branch =
-    live.unfinished ??
-    (await refusedIfExists(
-      createBranch(call, name, live.parent),
-      async () => (await findBranch(call, name)) !== undefined,
-    ));
-  const resource = resourceOf(branch);
-  if (!branch.ready) return stillProvisioning(`${resource.label} is not ready`, call.now() - branch.created_at);
-  return { done: true, resources: [resource], created: [resource.key], outputs: outputsOf(branch) };
-}
-
-async function lookup({ key, id }: Remembered, call: OpCall): Promise<LiveResource | undefined> {
-  const named = await findBranch(call, key.slice(keyPrefix.length));
-  if (named && (id === undefined || named.id === id)) return { ...resourceOf(named), key };
-  const renamed = (await listRemainingBranches(call)).find((one) => one.id === id);
-  return renamed && { ...resourceOf(renamed), key, moved: true };
-}
-
-/** The API deletes by name, so this first checks that the name still belongs to the recorded branch. */
-async function destroy({ key, id }: LiveResource, call: OpCall): Promise<void> {
-  const found = await findBranch(call, key.slice(keyPrefix.length));
-  if (found?.id !== id) return;
-  if (!found.production && !found.deletion_protected) return deleteBranch(call, found.name);
-  throw new LockkeeperError({
-    code: 'PROVIDER_CONFLICT',
-    message: `Lockkeeper does not delete ${found.production ? 'production' : 'protected'} branches.`,
-    hint: 'In PlanetScale, make it an unprotected development branch, or rename it to keep it. Then try again.',
-  });
-}
-
 const describe = (name: string): Pick<LiveResource, 'key' | 'hash' | 'label'> => ({
-  key: keyPrefix + name,
+  key: branchKey(name),
   hash: sha256(name),
   label: `PlanetScale branch ${name}`,
 });

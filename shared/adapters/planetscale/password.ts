@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { LockkeeperError, type Problem } from '../../errors/error.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import type { Op } from '../../model/op/op.ts';
-import type { Applied, LiveResource, Outputs, Reading, Remembered, ResourceChange } from '../../model/op/resource.ts';
+import type { LiveResource, Outputs } from '../../model/op/resource.ts';
 import type { ResolvedParams } from '../../model/op/value.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { value } from '../../plan/value-forms.ts';
@@ -10,6 +10,7 @@ import { stillProvisioning } from '../http/provisioning.ts';
 import { createdMeanwhile } from '../http/write-errors.ts';
 import { createdFields } from '../params/created-fields.ts';
 import { stateDigest } from '../params/digest.ts';
+import { plainOutput, secretOutput } from '../params/outputs.ts';
 import { invalid, invalidParam, keyText, known, oneValue } from '../params/param.ts';
 import { scopedName } from '../params/scoped-name.ts';
 import { planetscale, slug, slugRule } from './provider.ts';
@@ -48,17 +49,12 @@ export const planetscalePassword: Op<Live> = {
       ),
   }),
   outputs: {
-    id: { available: 'immediate', about: 'ID of the password.' },
-    username: { available: 'immediate', about: 'The generated user name.' },
-    host: { available: 'immediate', about: 'Host to connect to.' },
-    role: { available: 'immediate', about: 'The database role.' },
-    password: { available: 'immediate', sensitive: true, once: true, about: 'The plain text.' },
-    connection_string: {
-      available: 'immediate',
-      sensitive: true,
-      once: true,
-      about: 'A `mysql://` URI with the password.',
-    },
+    id: plainOutput('ID of the password.'),
+    username: plainOutput('The generated user name.'),
+    host: plainOutput('Host to connect to.'),
+    role: plainOutput('The database role.'),
+    password: { ...secretOutput('The plain text.'), once: true },
+    connection_string: { ...secretOutput('A `mysql://` URI with the password.'), once: true },
   },
   keyParams: ['branch', 'name', 'role'],
   // It is the end of `connection_string`, so it would otherwise be masked only once that exists.
@@ -70,85 +66,83 @@ export const planetscalePassword: Op<Live> = {
     connection_params: 'ssl={"rejectUnauthorized":true}',
     ...params,
   }),
-  read,
-  diff,
-  apply,
-  lookup,
   destroy: ({ key, id }, call) => deletePassword(call, parseKey(key).branch, id),
-};
 
-async function read(params: ResolvedParams, call: OpCall): Promise<Reading<Live>> {
-  const wanted = wantedOf(params);
-  if (!slug.safeParse(wanted.branch).success) throw invalid(`\`branch\` is \`${wanted.branch}\`: ${slugRule}.`);
-  if (!roles.safeParse(wanted.role).success) throw invalid(`\`role\` must be one of ${roles.options.join(', ')}.`);
-  if (oneValue(params, 'connection_params')?.kind === 'keep')
-    throw invalidParam('connection_params', 'cannot be `keep`: omit it to use the default.');
-  const branch = await findBranch(call, wanted.branch);
-  // While planning, an earlier line may not have created the branch yet.
-  if (branch === undefined) return { resources: [], outputs: {}, live: {} };
-  if (branch.kind === 'postgresql')
-    throw invalid(
-      '`planetscale.password` supports only MySQL (Vitess) databases. Use `http.resource` for a Postgres role.',
-    );
-  const absent = { resources: [], outputs: {}, live: { branch }, warnings: warningsOf(branch, call) };
-  const found = await findByName(call, wanted);
-  if (found === undefined) return absent;
-  const resource = resourceOf(wanted.branch, found);
-  if (found.role !== wanted.role)
-    throw invalid(
-      `${resource.label} has the role ${found.role}, which cannot be changed to ${wanted.role}. Give the line a new \`name\`, apply, then run \`lockkeeper prune\`.`,
-    );
-  return call.begun?.has(resource.key)
-    ? { ...absent, live: { branch, lost: found } }
-    : { ...absent, resources: [resource], outputs: outputsOf(found) };
-}
+  async read(params, call) {
+    const wanted = wantedOf(params);
+    if (!slug.safeParse(wanted.branch).success) throw invalid(`\`branch\` is \`${wanted.branch}\`: ${slugRule}.`);
+    if (!roles.safeParse(wanted.role).success) throw invalid(`\`role\` must be one of ${roles.options.join(', ')}.`);
+    if (oneValue(params, 'connection_params')?.kind === 'keep')
+      throw invalidParam('connection_params', 'cannot be `keep`: omit it to use the default.');
+    const branch = await findBranch(call, wanted.branch);
+    // While planning, an earlier line may not have created the branch yet.
+    if (branch === undefined) return { resources: [], outputs: {}, live: {} };
+    if (branch.kind === 'postgresql')
+      throw invalid(
+        '`planetscale.password` supports only MySQL (Vitess) databases. Use `http.resource` for a Postgres role.',
+      );
+    const absent = { resources: [], outputs: {}, live: { branch }, warnings: warningsOf(branch, call) };
+    const found = await findByName(call, wanted);
+    if (found === undefined) return absent;
+    const resource = resourceOf(wanted.branch, found);
+    if (found.role !== wanted.role)
+      throw invalid(
+        `${resource.label} has the role ${found.role}, which cannot be changed to ${wanted.role}. Give the line a new \`name\`, apply, then run \`lockkeeper prune\`.`,
+      );
+    return call.begun?.has(resource.key)
+      ? { ...absent, live: { branch, lost: found } }
+      : { ...absent, resources: [resource], outputs: outputsOf(found) };
+  },
+
+  diff(params, { resources }) {
+    const unread = createdFields(params, ['connection_params']).map((field) => ({ ...field, updatable: false }));
+    const base = { ...describe(wantedOf(params)), unread };
+    if (resources.length > 0) return [{ ...base, kind: 'unchanged', fields: [] }];
+    return [
+      { ...base, kind: 'create', fields: createdFields(params, ['branch', 'name', 'role', 'connection_params']) },
+    ];
+  },
+
+  async apply(params, { live, resources, outputs }, _changes, call) {
+    if (resources.length > 0) return { done: true, resources, created: [], outputs };
+    const wanted = wantedOf(params);
+    const { branch, ...body } = wanted;
+    if (live.branch === undefined)
+      throw invalid(
+        `\`branch\`: PlanetScale database \`${call.identity['database']}\` has no branch \`${branch}\`. Create it with a \`planetscale.branch\` line.`,
+      );
+    if (!live.branch.ready)
+      return stillProvisioning(`PlanetScale branch ${branch} is not ready`, call.now() - live.branch.created_at);
+    if (live.lost) await deletePassword(call, branch, live.lost.id);
+    else if (await findByName(call, wanted)) throw createdMeanwhile(describe(wanted).label);
+    const created = await createPassword(call, branch, body);
+    const resource = resourceOf(branch, created);
+    const login = `${encodeURIComponent(created.username)}:${encodeURIComponent(created.plain_text)}`;
+    const uri = `mysql://${login}@${created.access_host_url}/${call.identity['database']}${queryOf(params)}`;
+    const secrets = { password: created.plain_text, connection_string: uri };
+    return {
+      done: true,
+      resources: [resource],
+      created: [resource.key],
+      outputs: { ...outputsOf(created), ...secrets },
+    };
+  },
+
+  async lookup({ key, id }, call) {
+    const address = parseKey(key);
+    const found =
+      id === undefined
+        ? await findByName(call, address, listRemainingPasswords)
+        : (await listRemainingPasswords(call, address.branch)).find((one) => one.id === id);
+    return found && { ...resourceOf(address.branch, found), key };
+  },
+};
 
 function warningsOf({ name, production }: Branch, { context }: OpCall): Problem[] {
   if (!production || (context.scope === mainScope && context.environment !== 'preview')) return [];
   const message = `PlanetScale branch ${name} is a production branch, and this preview gets a password for it.`;
-  return [
-    {
-      code: 'PASSWORD_SHARED',
-      message,
-      hint: 'Add a `planetscale.branch` line and use its `name` output as `branch`.',
-    },
-  ];
-}
-
-function diff(params: ResolvedParams, { resources }: Reading<Live>): readonly ResourceChange[] {
-  const unread = createdFields(params, ['connection_params']).map((field) => ({ ...field, updatable: false }));
-  const base = { ...describe(wantedOf(params)), unread };
-  if (resources.length > 0) return [{ ...base, kind: 'unchanged', fields: [] }];
-  return [{ ...base, kind: 'create', fields: createdFields(params, ['branch', 'name', 'role', 'connection_params']) }];
-}
-
-async function apply(
-  params: ResolvedParams,
-  { live, resources, outputs }: Reading<Live>,
-  _changes: unknown,
-  call: OpCall,
-): Promise<Applied> {
-  if (resources.length > 0) return { done: true, resources, created: [], outputs };
-  const wanted = wantedOf(params);
-  const { branch, ...body } = wanted;
-  if (live.branch === undefined)
-    throw invalid(
-      `\`branch\`: PlanetScale database \`${call.identity['database']}\` has no branch \`${branch}\`. Create it with a \`planetscale.branch\` line.`,
-    );
-  if (!live.branch.ready)
-    return stillProvisioning(`PlanetScale branch ${branch} is not ready`, call.now() - live.branch.created_at);
-  if (live.lost) await deletePassword(call, branch, live.lost.id);
-  else if (await findByName(call, wanted)) throw createdMeanwhile(describe(wanted).label);
-  const created = await createPassword(call, branch, body);
-  const resource = resourceOf(branch, created);
-  const login = `${encodeURIComponent(created.username)}:${encodeURIComponent(created.plain_text)}`;
-  const uri = `mysql://${login}@${created.access_host_url}/${call.identity['database']}${queryOf(params)}`;
-  return {
-    done: true,
-    resources: [resource],
-    created: [resource.key],
-    outputs: { ...outputsOf(created), password: created.plain_text, connection_string: uri },
-  };
+  const hint = 'Add a `planetscale.branch` line and use its `name` output as `branch`.';
+  return [{ code: 'PASSWORD_SHARED', message, hint }];
 }
 
 function queryOf(params: ResolvedParams): string {
@@ -157,20 +151,11 @@ function queryOf(params: ResolvedParams): string {
   return query ? `?${query}` : '';
 }
 
-async function lookup({ key, id }: Remembered, call: OpCall): Promise<LiveResource | undefined> {
-  const address = parseKey(key);
-  const found =
-    id === undefined
-      ? await findByName(call, address, listRemainingPasswords)
-      : (await listRemainingPasswords(call, address.branch)).find((one) => one.id === id);
-  return found && { ...resourceOf(address.branch, found), key };
-}
-
 /** @throws LockkeeperError PROVIDER_CONFLICT if several passwords share the name. */
 async function findByName(
   call: OpCall,
   { branch, name }: Address,
-  list: typeof listPasswords = listPasswords,
+  list = listPasswords,
 ): Promise<Password | undefined> {
   const found = (await list(call, branch)).filter((one) => one.name === name);
   if (found.length <= 1) return found[0];

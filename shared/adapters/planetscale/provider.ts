@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import type { CredentialSpec } from '../../http/credential.ts';
 import type { Op } from '../../model/op/op.ts';
+import { identityFrom } from '../params/param.ts';
 
 const createAt = 'https://app.planetscale.com/~/settings/service-tokens';
 const token: CredentialSpec = { variable: 'PLANETSCALE_SERVICE_TOKEN', createAt };
@@ -19,9 +20,6 @@ export const planetscale = {
     organization: slug.describe('Organization name, as in the dashboard URL.'),
     database: slug.describe('Database name.'),
   }),
-  identity: async ({ provider }) => ({
-    organization: String(provider['organization']),
-    database: String(provider['database']),
-  }),
+  identity: identityFrom('organization', 'database'),
   writesEnvironment: () => undefined,
 } satisfies Partial<Op>;

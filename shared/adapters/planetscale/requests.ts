@@ -4,6 +4,7 @@ import type { OpCall } from '../../model/op/call.ts';
 import { fetchAllPages } from '../http/pages.ts';
 import { path } from '../http/path.ts';
 import { timestamp } from '../http/provisioning.ts';
+import { deleteAt, get } from '../http/requests.ts';
 
 const branch = z.object({
   id: z.string().min(1),
@@ -44,20 +45,14 @@ export async function listRemainingBranches(call: OpCall): Promise<Branch[]> {
   const branches = await orAbsent(listBranches(call));
   if (branches) return branches;
   const { organization = '', database = '' } = call.identity;
-  const databases = await orAbsent(
-    listAll(
-      call,
-      'databases',
-      path`/organizations/${organization}/databases`,
-      z.object({ id: z.string(), name: z.string() }),
-    ),
-  );
+  const named = z.object({ id: z.string(), name: z.string() });
+  const databases = await orAbsent(listAll(call, 'databases', path`/organizations/${organization}/databases`, named));
   if (databases?.every(({ name }) => name !== database)) return [];
   throw goneOrHidden(`PlanetScale database ${organization}/${database}`);
 }
 
 export const findBranch = (call: OpCall, name: string): Promise<Branch | undefined> =>
-  orAbsent(call.http.send({ method: 'GET', path: branchPath(call, name), answer: branch }));
+  orAbsent(get(call, branchPath(call, name), branch));
 
 export const createBranch = (call: OpCall, name: string, parent: string | undefined): Promise<Branch> =>
   call.http.send({
@@ -67,7 +62,7 @@ export const createBranch = (call: OpCall, name: string, parent: string | undefi
     answer: branch,
   });
 
-export const deleteBranch = (call: OpCall, name: string): Promise<void> => remove(call, branchPath(call, name));
+export const deleteBranch = (call: OpCall, name: string): Promise<void> => deleteAt(call, branchPath(call, name));
 
 /** Empty if the branch does not exist. */
 export const listPasswords = async (call: OpCall, branchName: string): Promise<Password[]> =>
@@ -89,11 +84,7 @@ export const createPassword = (
   call.http.send({ method: 'POST', path: passwordsPath(call, branchName), body, answer: newPassword });
 
 export const deletePassword = (call: OpCall, branchName: string, id: string): Promise<void> =>
-  remove(call, passwordsPath(call, branchName) + path`/${id}`);
-
-async function remove(call: OpCall, target: string): Promise<void> {
-  await orAbsent(call.http.send({ method: 'DELETE', path: target, answer: z.unknown() }));
-}
+  deleteAt(call, passwordsPath(call, branchName) + path`/${id}`);
 
 function listAll<T extends { id: string }>(
   call: OpCall,
@@ -106,7 +97,7 @@ function listAll<T extends { id: string }>(
     `PlanetScale ${what}`,
     ({ id }) => id,
     async (page) => {
-      const response = await call.http.send({ method: 'GET', path: target, query: { per_page: 100, page }, answer });
+      const response = await get(call, target, answer, { per_page: 100, page });
       return { items: response.data, next: response.next_page?.toString() };
     },
   );

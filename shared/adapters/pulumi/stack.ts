@@ -9,12 +9,11 @@ import {
   declaredOutputs,
   exactVersion,
   invalidName,
-  optionalText,
   repositoryPath,
   stackVariables,
   whenChangedParam,
 } from '../params/stack-params.ts';
-import { valueTree } from '../params/value-tree.ts';
+import { textAt, valueTree } from '../params/value-tree.ts';
 
 const stackName = z
   .string()
@@ -78,7 +77,7 @@ export const stack: Op<undefined> = {
 };
 
 function of(given: ResolvedParams): StackLine {
-  const version = optionalText(given, 'version');
+  const version = textAt(given, 'version');
   return {
     tool: 'pulumi',
     ...(version === undefined ? {} : { version }),

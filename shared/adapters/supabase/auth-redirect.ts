@@ -4,11 +4,12 @@ import { orAbsent } from '../../http/absent.ts';
 import { sha256 } from '../../json/sha256.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import type { Op } from '../../model/op/op.ts';
-import type { Applied, LiveResource, Reading, Remembered, ResourceChange } from '../../model/op/resource.ts';
+import type { LiveResource, Remembered } from '../../model/op/resource.ts';
 import type { ResolvedParams } from '../../model/op/value.ts';
 import { value } from '../../plan/value-forms.ts';
 import { createdMeanwhile } from '../http/write-errors.ts';
 import { createdFields } from '../params/created-fields.ts';
+import { plainOutput } from '../params/outputs.ts';
 import { invalid, keyText, oneValue } from '../params/param.ts';
 import { projectOf, projectRef, supabase } from './provider.ts';
 import { listBranches, readAllowList, writeAllowList } from './requests.ts';
@@ -33,76 +34,62 @@ export const authRedirect: Op<Live> = {
       .optional()
       .describe("Project ref of one of the project's branches. Default: the project itself."),
   }),
-  outputs: { url: { available: 'immediate', about: 'The allowed URL.' } },
+  outputs: { url: plainOutput('The allowed URL.') },
   keyParams: ['url', 'project'],
   nothingLive: {},
   defaults: (params) => params,
   lockOn: (params, call) =>
     `supabase:${oneValue(params, 'project')?.kind === 'known' ? keyText(params, 'project') : projectOf(call)}:auth-uri-allow-list`,
-  read,
-  diff,
-  apply,
-  lookup,
-  destroy,
   listParams: ['project'],
-  list,
   adopt: (keys) => keys.map((key) => ({ id: 'redirect', params: { url: key.slice(keyPrefix.length) }, keys: [key] })),
+
+  async read(params, call) {
+    const live = { providerProject: projectOf(call) };
+    const redirect = redirectOf(params, live);
+    if (!oneUrl.test(redirect.url)) throw invalid(`\`url\`: ${urlRule}.`);
+    // Policy restricts the provider block, so a line must not reach an unrelated project.
+    if (!(await isInProject(redirect, call)))
+      throw invalid(
+        `\`project\`: \`${redirect.project}\` is not a branch of Supabase project \`${projectOf(call)}\`. For another project, change \`providers.supabase.project\`.`,
+      );
+    return contains(await entriesOf(redirect, call), redirect)
+      ? { resources: [resourceOf(redirect)], outputs: { url: redirect.url }, live }
+      : { resources: [], outputs: {}, live };
+  },
+
+  diff(params, { live, resources }) {
+    const { id: _id, ...base } = resourceOf(redirectOf(params, live));
+    if (resources.length > 0) return [{ ...base, kind: 'unchanged', fields: [] }];
+    return [{ ...base, kind: 'create', fields: createdFields(params, ['url']) }];
+  },
+
+  async apply(params, { live, resources, outputs }, _changes, call) {
+    if (resources.length > 0) return { done: true, resources, created: [], outputs };
+    const redirect = redirectOf(params, live);
+    const resource = resourceOf(redirect);
+    if (!(await editList(redirect, 'add', call))) throw createdMeanwhile(resource.label);
+    return { done: true, resources: [resource], created: [resource.key], outputs: { url: redirect.url } };
+  },
+
+  async lookup(resource, call) {
+    const redirect = recalled(resource);
+    if ((resource.id ?? redirect.url) !== redirect.url || !(await orAbsent(isInProject(redirect, call))))
+      return undefined;
+    return contains((await orAbsent(entriesOf(redirect, call))) ?? [], redirect) ? resourceOf(redirect) : undefined;
+  },
+
+  async destroy(resource, call) {
+    const redirect = recalled(resource);
+    if (await orAbsent(isInProject(redirect, call))) await orAbsent(editList(redirect, 'remove', call));
+  },
+
+  /** A branch's other entries are deleted with it, so they are not worth reporting. */
+  async list(params, call) {
+    if (redirectOf(params, { providerProject: projectOf(call) }).project) return [];
+    const urls = (await readAllowList(call, projectOf(call))).map((entry) => entry.trim());
+    return [...new Set(urls)].filter(Boolean).map((url) => resourceOf({ url }));
+  },
 };
-
-async function read(params: ResolvedParams, call: OpCall): Promise<Reading<Live>> {
-  const live = { providerProject: projectOf(call) };
-  const redirect = redirectOf(params, live);
-  if (!oneUrl.test(redirect.url)) throw invalid(`\`url\`: ${urlRule}.`);
-  // Policy restricts the provider block, so a line must not reach an unrelated project.
-  if (!(await isInProject(redirect, call)))
-    throw invalid(
-      `\`project\`: \`${redirect.project}\` is not a branch of Supabase project \`${projectOf(call)}\`. For another project, change \`providers.supabase.project\`.`,
-    );
-  return contains(await entriesOf(redirect, call), redirect)
-    ? { resources: [resourceOf(redirect)], outputs: { url: redirect.url }, live }
-    : { resources: [], outputs: {}, live };
-}
-
-function diff(params: ResolvedParams, { live, resources }: Reading<Live>): readonly ResourceChange[] {
-  const { id: _id, ...base } = resourceOf(redirectOf(params, live));
-  return [
-    resources.length > 0
-      ? { ...base, kind: 'unchanged', fields: [] }
-      : { ...base, kind: 'create', fields: createdFields(params, ['url']) },
-  ];
-}
-
-async function apply(
-  params: ResolvedParams,
-  { live, resources, outputs }: Reading<Live>,
-  _changes: unknown,
-  call: OpCall,
-): Promise<Applied> {
-  if (resources.length > 0) return { done: true, resources, created: [], outputs };
-  const redirect = redirectOf(params, live);
-  const resource = resourceOf(redirect);
-  if (!(await editList(redirect, 'add', call))) throw createdMeanwhile(resource.label);
-  return { done: true, resources: [resource], created: [resource.key], outputs: { url: redirect.url } };
-}
-
-async function lookup(resource: Remembered, call: OpCall): Promise<LiveResource | undefined> {
-  const redirect = recalled(resource);
-  if ((resource.id ?? redirect.url) !== redirect.url || !(await orAbsent(isInProject(redirect, call))))
-    return undefined;
-  return contains((await orAbsent(entriesOf(redirect, call))) ?? [], redirect) ? resourceOf(redirect) : undefined;
-}
-
-async function destroy(resource: LiveResource, call: OpCall): Promise<void> {
-  const redirect = recalled(resource);
-  if (await orAbsent(isInProject(redirect, call))) await orAbsent(editList(redirect, 'remove', call));
-}
-
-/** A branch's other entries are deleted with it, so they are not worth reporting. */
-async function list(params: ResolvedParams, call: OpCall): Promise<LiveResource[]> {
-  if (redirectOf(params, { providerProject: projectOf(call) }).project) return [];
-  const urls = (await readAllowList(call, projectOf(call))).map((entry) => entry.trim());
-  return [...new Set(urls)].filter(Boolean).map((url) => resourceOf({ url }));
-}
 
 /** Returns whether a write was needed. The API has no conditional write and the parent lock excludes only Lockkeeper, so each write is read back. */
 async function editList(redirect: Redirect, edit: 'add' | 'remove', call: OpCall): Promise<boolean> {
@@ -143,12 +130,7 @@ function recalled({ key, recall }: Remembered): Redirect {
 
 function resourceOf({ url, project }: Redirect): LiveResource {
   const resource = { key: keyPrefix + url, id: url, hash: sha256(url), label: `Supabase redirect ${url}` };
-  return project === undefined
-    ? resource
-    : {
-        ...resource,
-        key: `${keyPrefix}${project}:${url}`,
-        label: `${resource.label} in ${project}`,
-        recall: { project },
-      };
+  if (project === undefined) return resource;
+  const label = `${resource.label} in ${project}`;
+  return { ...resource, key: `${keyPrefix}${project}:${url}`, label, recall: { project } };
 }

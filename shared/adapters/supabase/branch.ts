@@ -4,12 +4,15 @@ import { orAbsent } from '../../http/absent.ts';
 import { sha256 } from '../../json/sha256.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import type { Op } from '../../model/op/op.ts';
-import type { Applied, LiveResource, Reading, Remembered, ResourceChange } from '../../model/op/resource.ts';
-import type { ResolvedParams } from '../../model/op/value.ts';
+import type { LiveResource } from '../../model/op/resource.ts';
 import { value } from '../../plan/value-forms.ts';
+import { path } from '../http/path.ts';
 import { stillProvisioning } from '../http/provisioning.ts';
 import { refusedIfExists } from '../http/refused-create.ts';
+import { deleteAt } from '../http/requests.ts';
+import { adoptBranches, branchKey } from '../params/branch-key.ts';
 import { createdFields } from '../params/created-fields.ts';
+import { plainOutput, secretOutput } from '../params/outputs.ts';
 import { invalid, keyText } from '../params/param.ts';
 import { scopedName } from '../params/scoped-name.ts';
 import { notRunning, readOutputs } from './outputs.ts';
@@ -18,7 +21,6 @@ import {
   type Branch,
   createBranch,
   type Database,
-  deleteBranch,
   findDatabase,
   findUnreadyService,
   listBranches,
@@ -30,7 +32,6 @@ interface Live {
   readonly isFirstBranch?: boolean;
 }
 
-const keyPrefix = 'branch:';
 const failedStatuses: readonly string[] = ['INIT_FAILED', 'RESTORE_FAILED', 'GOING_DOWN', 'REMOVED'];
 /** The database is healthy before its migrations start, so it cannot show that they are done (B1). */
 const unmigratedStatuses: ReadonlySet<string | undefined> = new Set(['CREATING_PROJECT', 'RUNNING_MIGRATIONS']);
@@ -44,71 +45,85 @@ export const supabaseBranch: Op<Live> = {
     name: value(z.string().min(1)).optional().describe('Branch name. Default: `lockkeeper-<environment>-<scope>`.'),
   }),
   outputs: {
-    project_ref: { available: 'immediate', about: "The branch's own project ref." },
-    api_url: { available: 'immediate', about: 'URL for Supabase clients.' },
-    db_host: { available: 'immediate', about: 'Host of the database.' },
-    connection_string: {
-      available: 'immediate',
-      sensitive: true,
-      about: 'Direct Postgres URI. It needs IPv6, which GitHub Actions and Vercel lack.',
-    },
-    session_connection_string: {
-      available: 'immediate',
-      sensitive: true,
-      about: 'The URI through the pooler in session mode, for migrations.',
-    },
-    pooled_connection_string: {
-      available: 'immediate',
-      sensitive: true,
-      about: 'The URI through the pooler in transaction mode, for serverless functions.',
-    },
-    publishable_key: {
-      available: 'immediate',
-      sensitive: true,
-      about: 'The default publishable key, or else the `anon` key.',
-    },
-    secret_key: {
-      available: 'immediate',
-      sensitive: true,
-      about: 'The default secret key, or else the `service_role` key.',
-    },
+    project_ref: plainOutput("The branch's own project ref."),
+    api_url: plainOutput('URL for Supabase clients.'),
+    db_host: plainOutput('Host of the database.'),
+    connection_string: secretOutput('Direct Postgres URI. It needs IPv6, which GitHub Actions and Vercel lack.'),
+    session_connection_string: secretOutput('The URI through the pooler in session mode, for migrations.'),
+    pooled_connection_string: secretOutput('The URI through the pooler in transaction mode, for serverless functions.'),
+    publishable_key: secretOutput('The default publishable key, or else the `anon` key.'),
+    secret_key: secretOutput('The default secret key, or else the `service_role` key.'),
   },
   keyParams: ['name'],
   nothingLive: {},
   longestPollMs: 30 * 60_000,
   defaults: (params, context) => ({ name: scopedName(context), ...params }),
-  read,
-  diff,
-  apply,
-  lookup,
-  destroy,
   listParams: [],
   list: async (_params, call) => (await listPreviews(call)).map(resourceOf),
-  adopt: (keys) =>
-    keys.map((key) => ({
-      id: `branch-${key.slice(keyPrefix.length)}`,
-      params: { name: key.slice(keyPrefix.length) },
-      keys: [key],
-    })),
-};
+  adopt: adoptBranches,
 
-async function read(params: ResolvedParams, call: OpCall): Promise<Reading<Live>> {
-  const name = keyText(params, 'name');
-  const branches = await listBranches(call);
-  const found = branches.find((one) => one.name === name);
-  if (found === undefined) return { resources: [], outputs: {}, live: { isFirstBranch: branches.length === 0 } };
-  requirePreview(found, call);
-  const warnings = warningsOf(found);
-  if (call.begun?.has(keyPrefix + name)) return { resources: [], outputs: {}, live: { unfinished: found }, warnings };
-  const database = await findDatabase(call, found.project_ref);
-  const outputs = await readOutputs(call, found.project_ref, database);
-  return {
-    resources: [resourceOf(found)],
-    ...outputs,
-    live: {},
-    warnings: [...warnings, ...readinessWarnings(found, database)],
-  };
-}
+  async read(params, call) {
+    const name = keyText(params, 'name');
+    const branches = await listBranches(call);
+    const found = branches.find((one) => one.name === name);
+    if (found === undefined) return { resources: [], outputs: {}, live: { isFirstBranch: branches.length === 0 } };
+    requirePreview(found, call);
+    const warnings = warningsOf(found);
+    if (call.begun?.has(branchKey(name))) return { resources: [], outputs: {}, live: { unfinished: found }, warnings };
+    const database = await findDatabase(call, found.project_ref);
+    const outputs = await readOutputs(call, found.project_ref, database);
+    const notReady = readinessWarnings(found, database);
+    return { resources: [resourceOf(found)], ...outputs, live: {}, warnings: [...warnings, ...notReady] };
+  },
+
+  diff(params, { resources }) {
+    const base = describe(keyText(params, 'name'));
+    if (resources.length > 0) return [{ ...base, kind: 'unchanged', fields: [] }];
+    return [{ ...base, kind: 'create', fields: createdFields(params, ['name']) }];
+  },
+
+  async apply(params, { live, resources, outputs }, _changes, call) {
+    if (resources.length > 0) return { done: true, resources, created: [], outputs };
+    const branch = live.unfinished ?? (await create(keyText(params, 'name'), live, call));
+    const resource = resourceOf(branch);
+    const database = await findDatabase(call, branch.project_ref);
+    const status = database?.status ?? 'COMING_UP';
+    if (failedStatuses.includes(status))
+      throw new LockkeeperError({
+        code: 'PROVIDER_INVALID',
+        message: `${resource.label} failed to start: its status is ${status}.`,
+      });
+    const ageMs = call.now() - branch.created_at;
+    if (status !== 'ACTIVE_HEALTHY') return stillProvisioning(`${resource.label} has the status ${status}`, ageMs);
+    if (unmigratedStatuses.has(branch.status))
+      return stillProvisioning(`${resource.label} has not finished its migrations (${branch.status})`, ageMs);
+    // After a failed setup a service may never start, and a timeout would delete the branch with its logs.
+    const service = hasFailed(branch) ? undefined : await findUnreadyService(call, branch.project_ref);
+    if (service)
+      return stillProvisioning(`Service ${service.name} of ${resource.label} has the status ${service.status}`, ageMs);
+    const found = await readOutputs(call, branch.project_ref, database);
+    return { done: true, resources: [resource], created: [resource.key], ...found };
+  },
+
+  async lookup({ key, id }, call) {
+    const found = (await orAbsent(listPreviews(call)))
+      ?.map(resourceOf)
+      .find((one) => (id === undefined ? one.key === key : one.id === id));
+    return found && (found.key === key ? found : { ...found, key, moved: true });
+  },
+
+  async destroy({ id }, call) {
+    const found = (await orAbsent(listBranches(call)))?.find((one) => one.project_ref === id);
+    if (found === undefined) return;
+    requirePreview(found, call);
+    if (!found.persistent) return deleteAt(call, path`/branches/${id}`);
+    throw new LockkeeperError({
+      code: 'PROVIDER_CONFLICT',
+      message: 'Lockkeeper does not delete persistent branches.',
+      hint: 'In the Supabase dashboard, switch it back to a preview branch, or rename it to keep it. Then try again.',
+    });
+  },
+};
 
 /** An existing branch is not waited for: it may stay paused, and nothing about it is to be written. */
 function readinessWarnings({ name, status }: Branch, database: Database | undefined): Problem[] {
@@ -131,47 +146,6 @@ function warningsOf(branch: Branch): Problem[] {
   return [{ code: 'EXTERNAL_FAILED', message, hint: 'Read its logs under Branches in the Supabase dashboard.' }];
 }
 
-function diff(params: ResolvedParams, { resources }: Reading<Live>): readonly ResourceChange[] {
-  const base = describe(keyText(params, 'name'));
-  return [
-    resources.length > 0
-      ? { ...base, kind: 'unchanged', fields: [] }
-      : { ...base, kind: 'create', fields: createdFields(params, ['name']) },
-  ];
-}
-
-async function apply(
-  params: ResolvedParams,
-  { live, resources, outputs }: Reading<Live>,
-  _changes: unknown,
-  call: OpCall,
-): Promise<Applied> {
-  if (resources.length > 0) return { done: true, resources, created: [], outputs };
-  const branch = live.unfinished ?? (await create(keyText(params, 'name'), live, call));
-  const resource = resourceOf(branch);
-  const database = await findDatabase(call, branch.project_ref);
-  const status = database?.status ?? 'COMING_UP';
-  if (failedStatuses.includes(status))
-    throw new LockkeeperError({
-      code: 'PROVIDER_INVALID',
-      message: `${resource.label} failed to start: its status is ${status}.`,
-    });
-  const ageMs = call.now() - branch.created_at;
-  if (status !== 'ACTIVE_HEALTHY') return stillProvisioning(`${resource.label} has the status ${status}`, ageMs);
-  if (unmigratedStatuses.has(branch.status))
-    return stillProvisioning(`${resource.label} has not finished its migrations (${branch.status})`, ageMs);
-  // After a failed setup a service may never start, and a timeout would delete the branch with its logs.
-  const service = hasFailed(branch) ? undefined : await findUnreadyService(call, branch.project_ref);
-  if (service)
-    return stillProvisioning(`Service ${service.name} of ${resource.label} has the status ${service.status}`, ageMs);
-  return {
-    done: true,
-    resources: [resource],
-    created: [resource.key],
-    ...(await readOutputs(call, branch.project_ref, database)),
-  };
-}
-
 async function create(name: string, { isFirstBranch }: Live, call: OpCall): Promise<Branch> {
   if (isFirstBranch) await enableBranching(call);
   const branch = await refusedIfExists(createBranch(call, { branch_name: name }), async () =>
@@ -191,25 +165,6 @@ async function enableBranching(call: OpCall): Promise<void> {
   }
 }
 
-async function lookup({ key, id }: Remembered, call: OpCall): Promise<LiveResource | undefined> {
-  const found = (await orAbsent(listPreviews(call)))
-    ?.map(resourceOf)
-    .find((one) => (id === undefined ? one.key === key : one.id === id));
-  return found && (found.key === key ? found : { ...found, key, moved: true });
-}
-
-async function destroy({ id }: LiveResource, call: OpCall): Promise<void> {
-  const found = (await orAbsent(listBranches(call)))?.find((one) => one.project_ref === id);
-  if (found === undefined) return;
-  requirePreview(found, call);
-  if (!found.persistent) return deleteBranch(call, id);
-  throw new LockkeeperError({
-    code: 'PROVIDER_CONFLICT',
-    message: 'Lockkeeper does not delete persistent branches.',
-    hint: 'In the Supabase dashboard, switch it back to a preview branch, or rename it to keep it. Then try again.',
-  });
-}
-
 const isPreview = (branch: Branch, call: OpCall): boolean =>
   !branch.is_default && branch.project_ref !== projectOf(call);
 const listPreviews = async (call: OpCall): Promise<Branch[]> =>
@@ -223,7 +178,7 @@ function requirePreview(branch: Branch, call: OpCall): void {
 }
 
 const describe = (name: string): Pick<LiveResource, 'key' | 'hash' | 'label'> => ({
-  key: keyPrefix + name,
+  key: branchKey(name),
   hash: sha256(name),
   label: `Supabase branch ${name}`,
 });

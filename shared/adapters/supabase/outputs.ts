@@ -3,6 +3,7 @@ import { LockkeeperError } from '../../errors/error.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import type { OutputReasons, Reading } from '../../model/op/resource.ts';
 import { path } from '../http/path.ts';
+import { get } from '../http/requests.ts';
 import { type Database, orRefusal } from './requests.ts';
 
 const apiKeys = z.array(z.object({ name: z.string(), type: z.string().nullish(), api_key: z.string().nullish() }));
@@ -57,7 +58,7 @@ const withheld = (what: string, refusal: unknown): Output => ({
 /** A token that may not reveal keys can still list them, with the secret ones masked (B9). */
 async function readKeys(call: OpCall, ref: string): Promise<Record<string, Output>> {
   const list = (query: { reveal?: true }): Promise<z.infer<typeof apiKeys> | LockkeeperError> =>
-    orRefusal(call.http.send({ method: 'GET', path: path`/projects/${ref}/api-keys`, query, answer: apiKeys }));
+    orRefusal(get(call, path`/projects/${ref}/api-keys`, apiKeys, query));
   const revealed = await list({ reveal: true });
   const listed = Array.isArray(revealed) ? revealed : await list({});
   const keys = Array.isArray(listed) ? listed : [];
@@ -72,9 +73,7 @@ async function readKeys(call: OpCall, ref: string): Promise<Record<string, Outpu
 }
 
 async function readUris(call: OpCall, ref: string, database: Database): Promise<Record<string, Output>> {
-  const pools = await orRefusal(
-    call.http.send({ method: 'GET', path: path`/projects/${ref}/config/database/pooler`, answer: poolers }),
-  );
+  const pools = await orRefusal(get(call, path`/projects/${ref}/config/database/pooler`, poolers));
   const pooler = Array.isArray(pools) ? pools.find((one) => one.database_type === 'PRIMARY') : undefined;
   const pooled = (port?: number): Output =>
     pooler ? uriOf({ ...database, ...pooler, db_port: port ?? pooler.db_port }) : withheld('pooler settings', pools);

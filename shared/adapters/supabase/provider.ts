@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import type { OpCall } from '../../model/op/call.ts';
 import type { Op } from '../../model/op/op.ts';
+import { identityFrom } from '../params/param.ts';
 
 export const projectRef = z
   .string()
@@ -12,7 +13,7 @@ export const supabase = {
   credentials: [{ variable: 'SUPABASE_ACCESS_TOKEN', createAt: 'https://supabase.com/dashboard/account/tokens' }],
   baseUrl: { variable: 'SUPABASE_API_URL', default: 'https://api.supabase.com/v1' },
   provider: z.strictObject({ project: projectRef.describe('Project ref, as in `https://<ref>.supabase.co`.') }),
-  identity: async (call) => ({ project: String(call.provider['project']) }),
+  identity: identityFrom('project'),
   writesEnvironment: () => undefined,
 } satisfies Partial<Op>;
 

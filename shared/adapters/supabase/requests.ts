@@ -1,10 +1,11 @@
 import { z } from 'zod';
 import { failedRequest } from '../../errors/details.ts';
-import { LockkeeperError } from '../../errors/error.ts';
+import { hasCode, type LockkeeperError } from '../../errors/error.ts';
 import { orAbsent } from '../../http/absent.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import { path } from '../http/path.ts';
 import { timestamp } from '../http/provisioning.ts';
+import { get } from '../http/requests.ts';
 import { projectOf } from './provider.ts';
 
 const branch = z.object({
@@ -30,11 +31,7 @@ export type Database = z.infer<typeof database>;
 /** Not paged. Supabase responds with 422 for a project that has never had a branch. */
 export async function listBranches(call: OpCall): Promise<Branch[]> {
   try {
-    return await call.http.send({
-      method: 'GET',
-      path: path`/projects/${projectOf(call)}/branches`,
-      answer: z.array(branch),
-    });
+    return await get(call, path`/projects/${projectOf(call)}/branches`, z.array(branch));
   } catch (error) {
     if (failedRequest(error).status === 422) return [];
     throw error;
@@ -45,19 +42,14 @@ export const createBranch = (call: OpCall, body: { branch_name: string; is_defau
   call.http.send({ method: 'POST', path: path`/projects/${projectOf(call)}/branches`, body, answer: branch });
 
 export const findDatabase = (call: OpCall, ref: string): Promise<Database | undefined> =>
-  orAbsent(call.http.send({ method: 'GET', path: path`/branches/${ref}`, answer: database }));
+  orAbsent(get(call, path`/branches/${ref}`, database));
 
-const health = z.array(z.object({ name: z.string(), status: z.string() }));
+const service = z.object({ name: z.string(), status: z.string() });
 
 /** A service that is not usable yet. Undefined also if the token may not ask. The Data API counts only while starting, because it can be turned off. */
-export async function findUnreadyService(
-  call: OpCall,
-  ref: string,
-): Promise<z.infer<typeof health>[number] | undefined> {
+export async function findUnreadyService(call: OpCall, ref: string): Promise<z.infer<typeof service> | undefined> {
   const query = { services: 'auth,db,pooler,rest' };
-  const services = await orRefusal(
-    call.http.send({ method: 'GET', path: path`/projects/${ref}/health`, query, answer: health }),
-  );
+  const services = await orRefusal(get(call, path`/projects/${ref}/health`, z.array(service), query));
   return Array.isArray(services)
     ? services.find(({ name, status }) => (name === 'rest' ? status === 'COMING_UP' : status !== 'ACTIVE_HEALTHY'))
     : undefined;
@@ -68,17 +60,9 @@ export async function orRefusal<T>(response: Promise<T>): Promise<T | Lockkeeper
   try {
     return await response;
   } catch (error) {
-    if (
-      error instanceof LockkeeperError &&
-      ['PROVIDER_AUTH', 'PROVIDER_NOT_FOUND', 'PROVIDER_INVALID'].includes(error.code)
-    )
-      return error;
+    if (hasCode(error, 'PROVIDER_AUTH', 'PROVIDER_NOT_FOUND', 'PROVIDER_INVALID')) return error as LockkeeperError;
     throw error;
   }
-}
-
-export async function deleteBranch(call: OpCall, ref: string): Promise<void> {
-  await orAbsent(call.http.send({ method: 'DELETE', path: path`/branches/${ref}`, answer: z.unknown() }));
 }
 
 /** The field is required: treating its absence as an empty list would erase the real one. The config's other fields hold secrets and are dropped. */
@@ -86,16 +70,12 @@ const authConfig = z.object({ uri_allow_list: z.string().nullable() });
 
 /** Returns the entries untrimmed, so that writing them back changes nothing. */
 export async function readAllowList(call: OpCall, ref: string): Promise<string[]> {
-  const config = await call.http.send({ method: 'GET', path: path`/projects/${ref}/config/auth`, answer: authConfig });
+  const config = await get(call, path`/projects/${ref}/config/auth`, authConfig);
   return config.uri_allow_list ? config.uri_allow_list.split(',') : [];
 }
 
 /** Sends only this field, because Supabase rejects some settings that it returns, such as hooks on smaller plans. */
 export async function writeAllowList(call: OpCall, ref: string, entries: readonly string[]): Promise<void> {
-  await call.http.send({
-    method: 'PATCH',
-    path: path`/projects/${ref}/config/auth`,
-    body: { uri_allow_list: entries.join(',') },
-    answer: authConfig,
-  });
+  const body = { uri_allow_list: entries.join(',') };
+  await call.http.send({ method: 'PATCH', path: path`/projects/${ref}/config/auth`, body, answer: authConfig });
 }

@@ -8,34 +8,34 @@ import {
   declaredOutputs,
   exactVersion,
   invalidName,
-  optionalText,
   relativeFile,
   repositoryPath,
   stackVariables,
   whenChangedParam,
 } from '../params/stack-params.ts';
-import { valueTree } from '../params/value-tree.ts';
+import { textAt, valueTree } from '../params/value-tree.ts';
 import { backendConfigParam, parseBackendConfig } from './backend-config.ts';
 
-const outputName = z
-  .string()
-  .regex(
-    /^[A-Za-z_][A-Za-z0-9_-]*$/,
-    'an output name must start with a letter or `_` and contain only letters, digits, `_` and `-`',
-  );
+const identifier = (what: string) =>
+  z
+    .string()
+    .regex(
+      /^[A-Za-z_][A-Za-z0-9_-]*$/,
+      `${what} must start with a letter or \`_\` and contain only letters, digits, \`_\` and \`-\``,
+    );
+const outputName = identifier('an output name');
 
 const params = z.strictObject({
-  path: repositoryPath.meta({
-    description: 'Root module directory, relative to the repository root. Use `.` for the root.',
-  }),
+  path: repositoryPath.describe('Root module directory, relative to the repository root. Use `.` for the root.'),
   tool: z
     .enum(['terraform', 'tofu', 'terragrunt'])
     .optional()
-    .meta({ description: 'Tool to run. Terragrunt supports a single unit. Default: `terraform`.' }),
-  version: exactVersion('1.11.4').optional().meta({
-    description:
+    .describe('Tool to run. Terragrunt supports a single unit. Default: `terraform`.'),
+  version: exactVersion('1.11.4')
+    .optional()
+    .describe(
       'Exact tool version. Default: locally, the version on `PATH`; in AWS, the one in a file such as `.terraform-version`, or else a built-in default.',
-  }),
+    ),
   workspace: templated(
     z
       .string()
@@ -45,35 +45,24 @@ const params = z.strictObject({
       ),
   )
     .optional()
-    .meta({
-      description:
-        'Workspace, created by the first apply and deleted on destroy. Part of the stack’s identity. Default: `default`.',
-    }),
-  backend_config: backendConfigParam.optional().meta({
-    description:
+    .describe(
+      'Workspace, created by the first apply and deleted on destroy. Part of the stack’s identity. Default: `default`.',
+    ),
+  backend_config: backendConfigParam
+    .optional()
+    .describe(
       'Completes the backend block: a file relative to `path`, a map of settings, or a list of both. File paths and settings that select the state are part of the stack’s identity.',
-  }),
-  var_files: z
-    .array(relativeFile)
-    .optional()
-    .meta({ description: 'Variable files relative to `path`, loaded in order.' }),
+    ),
+  var_files: z.array(relativeFile).optional().describe('Variable files relative to `path`, loaded in order.'),
   variables: z
-    .record(
-      z
-        .string()
-        .regex(
-          /^[A-Za-z_][A-Za-z0-9_-]*$/,
-          'a variable name must start with a letter or `_` and contain only letters, digits, `_` and `-`',
-        ),
-      valueTree,
-    )
+    .record(identifier('a variable name'), valueTree)
     .optional()
-    .meta({ description: 'Input variables, including lists, maps and objects. They override `var_files`.' }),
+    .describe('Input variables, including lists, maps and objects. They override `var_files`.'),
   when_changed: whenChangedParam,
   outputs: z
     .array(outputName)
     .optional()
-    .meta({ description: 'Root module outputs that other lines may use. Sensitive outputs stay sensitive.' }),
+    .describe('Root module outputs that other lines may use. Sensitive outputs stay sensitive.'),
 });
 
 /** `terraform.root`: one Terraform or OpenTofu root module, using the backend it declares. This op only describes the stack; a tool job runs the tool. */
@@ -95,18 +84,14 @@ export const root: Op<undefined> = {
 };
 
 function of(given: ResolvedParams): StackLine {
-  const [tool, version, workspace] = [
-    optionalText(given, 'tool'),
-    optionalText(given, 'version'),
-    optionalText(given, 'workspace'),
-  ];
+  const [tool, version, workspace] = ['tool', 'version', 'workspace'].map((name) => textAt(given, name));
   const { id, ...backend } = parseBackendConfig(given);
   return {
     tool: tool === 'tofu' || tool === 'terragrunt' ? tool : 'terraform',
     ...backend,
     ...(version === undefined ? {} : { version }),
     root: {
-      path: optionalText(given, 'path') ?? '.',
+      path: textAt(given, 'path') ?? '.',
       ...(workspace === undefined || workspace === 'default' ? {} : { stack: workspace }),
       ...(id === undefined ? {} : { backend: id }),
       varFiles: texts(given, 'var_files'),

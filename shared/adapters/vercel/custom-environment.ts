@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { orAbsent } from '../../http/absent.ts';
 import { path } from '../http/path.ts';
+import { get } from '../http/requests.ts';
 import { invalid } from '../params/param.ts';
 import { projectOf, teamQuery, type VercelCall } from './provider.ts';
 import { isTarget } from './target.ts';
@@ -12,14 +13,8 @@ type Listing = z.infer<typeof listing>;
 const listed = new WeakMap<VercelCall, Listing>();
 
 async function customEnvironments(call: VercelCall): Promise<Listing['environments']> {
-  const found =
-    listed.get(call) ??
-    (await call.http.send({
-      method: 'GET',
-      path: path`/v9/projects/${projectOf(call)}/custom-environments`,
-      query: teamQuery(call),
-      answer: listing,
-    }));
+  const target = path`/v9/projects/${projectOf(call)}/custom-environments`;
+  const found = listed.get(call) ?? (await get(call, target, listing, teamQuery(call)));
   listed.set(call, found);
   return found.environments;
 }

@@ -4,8 +4,10 @@ import type { ReleaseContext } from '../../model/config/plan.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import type { Op } from '../../model/op/op.ts';
 import type { Applied, LiveResource, Reading, ResourceChange } from '../../model/op/resource.ts';
-import { fieldHashes, type ResolvedParams, sideOf, type Value } from '../../model/op/value.ts';
+import type { ResolvedParams } from '../../model/op/value.ts';
+import { createdField, literalValue } from '../params/created-fields.ts';
 import { stateDigest } from '../params/digest.ts';
+import { plainOutput } from '../params/outputs.ts';
 import { keyText } from '../params/param.ts';
 import { startBuild } from './build.ts';
 import { commitBuilds } from './commit-builds.ts';
@@ -23,8 +25,7 @@ import {
   stillBuilding,
 } from './deployment.ts';
 import { checkPromotion } from './preflight.ts';
-import { identity } from './project.ts';
-import { baseUrl, credential, provider } from './provider.ts';
+import { vercelOp } from './project.ts';
 import { customEnvironment, defaultTarget, targetOf } from './target.ts';
 
 type Live = { readonly newest?: Deployment };
@@ -34,23 +35,19 @@ type Live = { readonly newest?: Deployment };
  * an unfinished build is planned as a create. Destroy does nothing, leaving deployments to Vercel's retention policy.
  */
 export const deploy: Op<Live> = {
-  adapter: 'vercel',
+  ...vercelOp,
   name: 'deploy',
   version: 1,
-  credentials: [credential],
-  baseUrl,
-  provider,
   params: z.strictObject({ custom_environment: customEnvironment }),
   outputs: {
-    preview_url: { available: 'immediate', about: 'Unique URL of the deployment.' },
-    deployment_id: { available: 'immediate', about: 'ID of the deployment.' },
+    preview_url: plainOutput('Unique URL of the deployment.'),
+    deployment_id: plainOutput('ID of the deployment.'),
   },
   keyParams: ['custom_environment'],
   nothingLive: {},
   defaults: (params, context) =>
     params['custom_environment'] === undefined ? params : { custom_environment: targetOf(params, context) },
   writesEnvironment: (params, _provider, context) => targetOf(params, context),
-  identity,
   preflight: checkPromotion,
   read: (params, call) => read(targetIn(params, call.context), call),
   diff: (params, reading, context) => diff(targetIn(params, context), reading, context),
@@ -83,22 +80,10 @@ async function read(target: string, call: OpCall): Promise<Reading<Live>> {
 }
 
 function diff(target: string, { live }: Reading<Live>, context: ReleaseContext): readonly ResourceChange[] {
-  const base = {
-    key: keyOf(target, context.sha),
-    label: labelOf(target, context.sha),
-    hash: hashOf(target, context.sha),
-  };
+  const { sha } = context;
+  const base = { key: keyOf(target, sha), label: labelOf(target, sha), hash: hashOf(target, sha) };
   if (live.newest !== undefined && isReady(live.newest)) return [{ ...base, kind: 'unchanged', fields: [] }];
-  const commit: Value = { kind: 'known', value: context.sha, sensitive: false };
-  return [
-    {
-      ...base,
-      kind: 'create',
-      fields: [
-        { path: 'commit', before: { state: 'absent' }, after: sideOf(commit), ...fieldHashes(undefined, commit) },
-      ],
-    },
-  ];
+  return [{ ...base, kind: 'create', fields: [createdField('commit', literalValue(sha))] }];
 }
 
 async function apply(

@@ -4,6 +4,8 @@ import { orAbsent } from '../../http/absent.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import type { Applied, Outputs } from '../../model/op/resource.ts';
 import { path } from '../http/path.ts';
+import { stillProvisioning } from '../http/provisioning.ts';
+import { get } from '../http/requests.ts';
 import { requireCustomEnvironment } from './custom-environment.ts';
 import { projectOf, teamQuery, type VercelCall } from './provider.ts';
 
@@ -45,7 +47,7 @@ const deploymentRecord = z
         startedFor: record.meta?.[startedForKey],
         branch: commitField(record.meta, 'Ref'),
         sha: commitField(record.meta, 'Sha'),
-        branchAlias: branchAliasOf(record.meta ?? {}, record.name, record.alias ?? []),
+        branchAlias: branchAliasOf(record.meta, record.name, record.alias ?? []),
       };
     }
     context.addIssue({ code: 'custom', message: 'a deployment must have an id, a creation time and a state' });
@@ -97,20 +99,11 @@ export async function deploymentsOfBranch(call: VercelCall, branch: string, targ
   return found.filter((one) => (one.branch ?? branch) === branch && !isFailed(one));
 }
 
-async function listDeployments(
-  call: VercelCall,
-  target: string,
-  filter: Readonly<Record<string, string>>,
-): Promise<Deployment[]> {
+async function listDeployments(call: VercelCall, target: string, filter: object): Promise<Deployment[]> {
   const custom = await requireCustomEnvironment(call, target);
-  const query = {
-    ...teamQuery(call),
-    projectId: projectOf(call),
-    ...filter,
-    ...(custom === undefined ? { target } : {}),
-    limit: listLimit,
-  };
-  const { deployments } = await call.http.send({ method: 'GET', path: path`/v7/deployments`, query, answer: listing });
+  const where = { projectId: projectOf(call), ...filter, ...(custom === undefined ? { target } : {}) };
+  const query = { ...teamQuery(call), ...where, limit: listLimit };
+  const { deployments } = await get(call, path`/v7/deployments`, listing, query);
   const sorted = deployments.toSorted((a, b) => b.createdAt - a.createdAt);
   if (custom !== undefined) return sorted.filter((one) => one.customEnvironment === custom);
   const ofTarget = sorted.filter((one) => one.target === target);
@@ -120,14 +113,7 @@ async function listDeployments(
 }
 
 export function findDeployment(call: Pick<OpCall, 'http' | 'provider'>, id: string): Promise<Deployment | undefined> {
-  return orAbsent(
-    call.http.send({
-      method: 'GET',
-      path: path`/v13/deployments/${id}`,
-      query: teamQuery(call),
-      answer: deploymentRecord,
-    }),
-  );
+  return orAbsent(get(call, path`/v13/deployments/${id}`, deploymentRecord, teamQuery(call)));
 }
 
 /** Starts a build. Not safe to resend, because each request creates a deployment. */
@@ -142,29 +128,19 @@ export function createDeployment(call: OpCall, body: Readonly<Record<string, unk
 }
 
 /** Prefers the alias in the deployment metadata, and falls back to the generated `-git-` alias. */
-function branchAliasOf(
-  meta: Readonly<Record<string, unknown>>,
-  project: string | undefined,
-  aliases: readonly string[],
-): string | undefined {
-  const named = meta['branchAlias'];
-  return typeof named === 'string' && named !== ''
-    ? named
-    : aliases.find((alias) => alias.startsWith(`${project}-git-`));
+function branchAliasOf(meta: Meta, project: string | undefined, aliases: readonly string[]): string | undefined {
+  const named = meta?.['branchAlias'];
+  if (typeof named === 'string' && named !== '') return named;
+  return aliases.find((alias) => alias.startsWith(`${project}-git-`));
 }
 
-function commitField(
-  meta: Readonly<Record<string, unknown>> | null | undefined,
-  field: 'Sha' | 'Ref',
-): string | undefined {
+type Meta = Readonly<Record<string, unknown>> | null | undefined;
+
+function commitField(meta: Meta, field: 'Sha' | 'Ref'): string | undefined {
   return ['github', 'gitlab', 'bitbucket']
     .map((host) => meta?.[`${host}Commit${field}`])
     .find((text) => typeof text === 'string');
 }
 
-/** Schedules the next poll. The interval grows from 2 to 15 seconds with the build's age. */
-export const stillBuilding = ({ id, state, createdAt }: Deployment, now: number): Applied => ({
-  done: false,
-  seconds: Math.min(Math.max(Math.round((now - createdAt) / 4_000), 2), 15),
-  why: `Vercel is building deployment ${id} (${state.toLowerCase()})`,
-});
+export const stillBuilding = ({ id, state, createdAt }: Deployment, now: number): Applied =>
+  stillProvisioning(`Vercel is building deployment ${id} (${state.toLowerCase()})`, now - createdAt);

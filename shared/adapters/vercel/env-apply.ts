@@ -1,15 +1,15 @@
 import { withDetails, withoutDetails } from '../../errors/details.ts';
-import { hasCode, LockkeeperError } from '../../errors/error.ts';
+import { badResponse, hasCode, internalError, LockkeeperError } from '../../errors/error.ts';
 import { isBusy, mentionsExisting } from '../../http/classify.ts';
 import { sha256 } from '../../json/sha256.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import { PartlyApplied } from '../../model/op/partly-applied.ts';
 import type { Applied, LiveResource, Reading, ResourceChange } from '../../model/op/resource.ts';
-import type { Value } from '../../model/op/value.ts';
-import { known } from '../params/param.ts';
+import type { ResolvedParams } from '../../model/op/value.ts';
+import { known, manyValues } from '../params/param.ts';
 import { branchHint } from './preflight.ts';
 import { reasonsIn, reasonsOf } from './refusal.ts';
-import { isPublicName } from './sensitive.ts';
+import { isPublicName, sensitiveNames } from './sensitive.ts';
 import { isAt, keyOf, type LiveVariables, parseVariableKey, resourceAt, type VariableRecord } from './variable.ts';
 import {
   createVariables,
@@ -27,14 +27,13 @@ type WrittenVariable = { readonly write: VariableWrite; readonly record: Variabl
  * because `upsert` would recreate a deleted variable without an intent, or fail partway if a variable had gained targets.
  */
 export async function applyVariables(
-  values: readonly [string, Value][],
-  sensitive: ReadonlySet<string>,
+  params: ResolvedParams,
   reading: Reading<LiveVariables>,
   changes: readonly ResourceChange[],
   call: OpCall,
 ): Promise<Applied> {
-  const creates = writesOf('create', values, sensitive, changes);
-  const updates = writesOf('update', values, sensitive, changes);
+  const creates = writesOf('create', params, changes);
+  const updates = writesOf('update', params, changes);
   const written = await update(updates, reading.live, call, await create(creates, call));
   const resources = [
     ...new Map([...reading.resources, ...written.map(resourceOf)].map((resource) => [resource.key, resource])).values(),
@@ -43,12 +42,12 @@ export async function applyVariables(
 }
 
 function writesOf(
-  kind: ResourceChange['kind'],
-  values: readonly [string, Value][],
-  sensitive: ReadonlySet<string>,
+  kind: 'create' | 'update',
+  params: ResolvedParams,
   changes: readonly ResourceChange[],
 ): VariableWrite[] {
-  const byName = new Map(values);
+  const byName = new Map(manyValues(params, 'values'));
+  const sensitive = sensitiveNames(params);
   return changes.flatMap((change) => {
     const place = change.kind === kind ? parseVariableKey(change.key) : undefined;
     const value = place && byName.get(place.name);
@@ -77,10 +76,7 @@ async function create(writes: readonly VariableWrite[], call: OpCall): Promise<W
   }
   if (refused.length > 0) throw rejectionError(refused, written);
   if (written.length === writes.length) return written;
-  throw new LockkeeperError({
-    code: 'PROVIDER_RESPONSE',
-    message: 'vercel: the response lists some variables as neither created nor rejected.',
-  });
+  throw badResponse('vercel: the response lists some variables as neither created nor rejected.');
 }
 
 /** A rejected batch may still have created some variables, so `details.exists` is set only for a batch of one. */
@@ -137,15 +133,11 @@ async function update(
   const written = [...created];
   for (const write of writes) {
     const record = live[write.place.name];
-    if (record === undefined)
-      throw new LockkeeperError({
-        code: 'INTERNAL',
-        message: `vercel: cannot update ${write.place.name} before reading it.`,
-      });
-    written.push({
-      write,
-      record: await patchVariable(record, write, call).catch((error: unknown) => throwWithProgress(error, written)),
-    });
+    if (record === undefined) throw internalError(`vercel: cannot update ${write.place.name} before reading it.`);
+    const updated = await patchVariable(record, write, call).catch((error: unknown) =>
+      throwWithProgress(error, written),
+    );
+    written.push({ write, record: updated });
   }
   return written;
 }
@@ -160,13 +152,8 @@ async function patchVariable(record: VariableRecord, write: VariableWrite, call:
     const updated = await updateVariable(call, record, write.value, write.sensitive ? 'sensitive' : 'encrypted');
     return (await withCustomTarget(call, write.place.target, [updated]))[0] ?? updated;
   } catch (thrown) {
-    if (
-      thrown instanceof LockkeeperError &&
-      isRejection(thrown) &&
-      reasonsOf(thrown).needsSensitive &&
-      canBeSensitive([write])
-    )
-      return patchVariable(record, asSensitive(write), call);
+    const needsSensitive = thrown instanceof LockkeeperError && isRejection(thrown) && reasonsOf(thrown).needsSensitive;
+    if (needsSensitive && canBeSensitive([write])) return patchVariable(record, asSensitive(write), call);
     if (!hasCode(thrown, 'PROVIDER_NOT_FOUND')) throw thrown;
     throw new LockkeeperError(
       {

@@ -1,6 +1,7 @@
 import { sha256 } from '../../json/sha256.ts';
 import type { ResourceChange } from '../../model/op/resource.ts';
 import { fieldHashes, sideOf, type Value } from '../../model/op/value.ts';
+import { createdField } from '../params/created-fields.ts';
 import { keptHash } from '../params/named-variable.ts';
 import { nothingToKeep } from '../params/param.ts';
 import {
@@ -35,11 +36,8 @@ export function diffVariables(
 function keep(place: VariableLocation, record: VariableRecord | undefined): ResourceChange {
   if (record !== undefined)
     return { key: keyOf(place), kind: 'unchanged', label: labelOf(place), hash: keptHash, fields: [] };
-  throw nothingToKeep(
-    `values.${place.name}`,
-    `the variable does not exist for ${place.target}`,
-    'Create it in Vercel, or set a value.',
-  );
+  const missing = `the variable does not exist for ${place.target}`;
+  throw nothingToKeep(`values.${place.name}`, missing, 'Create it in Vercel, or set a value.');
 }
 
 function change(
@@ -51,12 +49,7 @@ function change(
   const hash = value.kind === 'known' ? { hash: sha256(String(value.value)) } : {};
   const base = { key: keyOf(place), label: labelOf(place), ...hash };
   const path = `values.${place.name}`;
-  if (record === undefined)
-    return {
-      ...base,
-      kind: 'create',
-      fields: [{ path, before: { state: 'absent' }, after: sideOf(value), ...fieldHashes(undefined, value) }],
-    };
+  if (record === undefined) return { ...base, kind: 'create', fields: [createdField(path, value)] };
   if (isShared(record)) throw sharedVariableError(place);
   const present = plaintextOf(record);
   const converts = sensitive && record.type !== 'sensitive';

@@ -2,20 +2,22 @@ import { z } from 'zod';
 import { together } from '../../async/together.ts';
 import { orAbsent } from '../../http/absent.ts';
 import type { Params, ReleaseContext } from '../../model/config/plan.ts';
-import type { OpCall } from '../../model/op/call.ts';
 import type { Op } from '../../model/op/op.ts';
-import type { LiveResource, Outputs, Previous, Reading, Remembered } from '../../model/op/resource.ts';
+import type { LiveResource, Remembered } from '../../model/op/resource.ts';
 import type { ResolvedParams } from '../../model/op/value.ts';
 import { value } from '../../plan/value-forms.ts';
+import { path } from '../http/path.ts';
+import { deleteAt } from '../http/requests.ts';
 import { variableMap } from '../params/named-variable.ts';
+import { deployOutput } from '../params/outputs.ts';
 import { invalid, keyText, manyValues } from '../params/param.ts';
 import { fallbackWarnings } from '../params/shared-value.ts';
 import { requireCustomEnvironment } from './custom-environment.ts';
 import { applyVariables } from './env-apply.ts';
 import { diffVariables } from './env-diff.ts';
 import { checkBranches, checkPromotion } from './preflight.ts';
-import { identity } from './project.ts';
-import { baseUrl, credential, provider, type VercelCall } from './provider.ts';
+import { vercelOp } from './project.ts';
+import { projectOf, teamQuery, type VercelCall } from './provider.ts';
 import { deploymentOutputs, redeploy, redeployStatus } from './redeploy.ts';
 import { checkSensitive, exposureWarnings, hiddenParams, sensitiveNames, sensitiveParam } from './sensitive.ts';
 import { branchDefault, customEnvironment, everyBranch, targetOf, targets } from './target.ts';
@@ -34,19 +36,16 @@ import {
   type VariableLocation,
   type VariableRecord,
 } from './variable.ts';
-import { deleteVariable, findVariable, listVariables, updateVariable, withCustomTarget } from './variable-requests.ts';
+import { findVariable, listVariables, updateVariable, withCustomTarget } from './variable-requests.ts';
 
 /**
  * `vercel.env`: environment variables of one target, for one branch or all. After the run's last write, an existing deployment of the commit
  * is rebuilt (P8). Outputs become available when that deployment is ready.
  */
 export const env: Op<LiveVariables> = {
-  adapter: 'vercel',
+  ...vercelOp,
   name: 'env',
   version: 1,
-  credentials: [credential],
-  baseUrl,
-  provider,
   params: z.strictObject({
     target: z
       .union([z.enum(targets), z.string().regex(/\$\{ctx\.[^}]*\}/)])
@@ -60,46 +59,109 @@ export const env: Op<LiveVariables> = {
     values: variableMap.default({}).describe('Variable values by name.'),
   }),
   outputs: {
-    preview_url: { available: 'external', event: 'deploy', about: "URL of the commit's latest deployment." },
-    branch_url: {
-      available: 'external',
-      event: 'deploy',
-      about: 'Stable URL of the branch, suitable for callbacks. Available once a deployment is ready.',
-    },
-    deployment_id: { available: 'external', event: 'deploy', about: "ID of the commit's latest deployment." },
+    preview_url: deployOutput("URL of the commit's latest deployment."),
+    branch_url: deployOutput('Stable URL of the branch, suitable for callbacks. Available once a deployment is ready.'),
+    deployment_id: deployOutput("ID of the commit's latest deployment."),
   },
   keyParams: ['target', 'branch'],
   nothingLive: Object.freeze(Object.create(null)),
-  defaults,
   writesEnvironment: (params, _provider, context) => targetOf(params, context),
   hiddenParams,
-  identity,
   preflight: async (preflight, call) => [
     ...(await checkBranches(preflight, call)),
     ...(await checkPromotion(preflight, call)),
   ],
-  read,
   diff: (params, reading) =>
     diffVariables(placesOf(params), manyValues(params, 'values'), sensitiveNames(params), reading.live),
-  apply: (params, reading, changes, call) =>
-    applyVariables(manyValues(params, 'values'), sensitiveNames(params), reading, changes, call),
+  apply: applyVariables,
   lookup: (resource, call) => orAbsent(lookup(resource, call)),
-  destroy: (resource, call) => deleteVariable(call, resource.id),
-  capture,
-  captureWritten,
-  restore,
-  awaitExternal,
+  destroy: ({ id }, call) => deleteAt(call, path`/v9/projects/${projectOf(call)}/env/${id}`, teamQuery(call)),
   redeploy: { group: groupOf, run: redeploy, status: redeployStatus, outputs: deploymentOutputs },
-  list,
   listParams: ['target', 'branch'],
   adopt: adoptVariables,
-};
 
-function defaults(params: Params, context: ReleaseContext): Params {
-  const target = targetOf(params, context);
-  checkSensitive(params, target);
-  return { values: {}, ...params, target, branch: branchDefault(params, target, context) };
-}
+  defaults(params, context) {
+    const target = targetOf(params, context);
+    checkSensitive(params, target);
+    return { values: {}, ...params, target, branch: branchDefault(params, target, context) };
+  },
+
+  /** Lists the variables, then fetches each value that the list returned encrypted, except `keep` values. */
+  async read(params, call) {
+    const values = manyValues(params, 'values');
+    const placeFor = placesOf(params);
+    const { target } = placeFor('');
+    await requireCustomEnvironment(call, target);
+    const names = values.map(([name]) => name);
+    const listed = names.length === 0 ? [] : await listVariables(call, placeFor(''), names);
+    const records: (VariableRecord | undefined)[] = [];
+    while (records.length < values.length) {
+      const batch = values.slice(records.length, records.length + parallelReads).map(([name, wanted]) => {
+        const found = listed.find((record) => isAt(record, placeFor(name)));
+        return found === undefined || wanted.kind === 'keep' ? found : withPlaintext(found, target, call);
+      });
+      records.push(...(await together(batch)));
+    }
+    const live: Record<string, VariableRecord> = Object.create(null);
+    const resources: LiveResource[] = [];
+    for (const [at, [name, wanted]] of values.entries()) {
+      const record = records[at];
+      if (record === undefined) continue;
+      live[name] = record;
+      resources.push(wanted.kind === 'keep' ? keptAt(record, placeFor(name)) : resourceAt(record, placeFor(name)));
+    }
+    const overrides = (name: string): boolean =>
+      !live[name] && listed.some((record) => isAt(record, { target, branch: everyBranch, name }));
+    const fallbacks = values.flatMap(([name, wanted]) =>
+      overrides(name) ? fallbackWarnings(labelOf(placeFor(name)), wanted) : [],
+    );
+    const warnings = [...exposureWarnings(params), ...fallbacks];
+    return { resources, outputs: {}, live, ...(warnings.length > 0 && { warnings }) };
+  },
+
+  /** Captures a readable value for rollback, along with its type, which a write may change. */
+  capture(key, { live }) {
+    const record = live[parseVariableKey(key)?.name ?? ''];
+    const secret = record && plaintextOf(record);
+    return secret === undefined ? undefined : { secret, form: { type: record?.type ?? 'encrypted' } };
+  },
+
+  captureWritten(key, params) {
+    const written = new Map(manyValues(params, 'values')).get(parseVariableKey(key)?.name ?? '');
+    return written?.kind === 'known' ? { secret: String(written.value) } : undefined;
+  },
+
+  async restore(resource, { secret, form }, call) {
+    const record = await findVariable(call, resource.id);
+    if (record)
+      await orAbsent(updateVariable(call, record, secret, form?.['type'] === 'plain' ? 'plain' : 'encrypted'));
+  },
+
+  async awaitExternal(params, call) {
+    const target = keyText(params, 'target');
+    if (target === 'development')
+      throw invalid(
+        'The development target has no deployments, so its URL and `deployment_id` outputs are unavailable.',
+      );
+    return deploymentOutputs(target, call);
+  },
+
+  /** Lists the target's variables that apply to the line's branch, excluding system variables. */
+  async list(params, call) {
+    const { target, branch } = placesOf(params)('');
+    const filtered = await listVariables(call, { target, branch });
+    // That a branch's list includes the variables for all branches is unverified (V24), so it counts only if it shows one.
+    const isComplete =
+      branch === everyBranch ||
+      filtered.some((record) => isAt(record, { target, branch: everyBranch, name: record.key }));
+    return (isComplete ? filtered : await listVariables(call, { target })).flatMap((record) => {
+      const found = [everyBranch, branch]
+        .map((each) => ({ target, branch: each, name: record.key }))
+        .find((place) => isAt(record, place));
+      return found === undefined || record.type === 'system' ? [] : [resourceAt(record, found)];
+    });
+  },
+};
 
 /** Returns a function that qualifies a variable name with the line's target and branch. */
 function placesOf(params: ResolvedParams): (name: string) => VariableLocation {
@@ -110,45 +172,6 @@ function placesOf(params: ResolvedParams): (name: string) => VariableLocation {
 }
 
 const parallelReads = 5;
-
-/** Lists the variables, then fetches each value that the list returned encrypted, except `keep` values. */
-async function read(params: ResolvedParams, call: VercelCall): Promise<Reading<LiveVariables>> {
-  const values = manyValues(params, 'values');
-  const placeFor = placesOf(params);
-  const { target } = placeFor('');
-  await requireCustomEnvironment(call, target);
-  const listed =
-    values.length === 0
-      ? []
-      : await listVariables(
-          call,
-          placeFor(''),
-          values.map(([name]) => name),
-        );
-  const records: (VariableRecord | undefined)[] = [];
-  while (records.length < values.length) {
-    const batch = values.slice(records.length, records.length + parallelReads).map(([name, wanted]) => {
-      const found = listed.find((record) => isAt(record, placeFor(name)));
-      return found === undefined || wanted.kind === 'keep' ? found : withPlaintext(found, target, call);
-    });
-    records.push(...(await together(batch)));
-  }
-  const live: Record<string, VariableRecord> = Object.create(null);
-  const resources: LiveResource[] = [];
-  for (const [at, [name, wanted]] of values.entries()) {
-    const record = records[at];
-    if (record === undefined) continue;
-    live[name] = record;
-    resources.push(wanted.kind === 'keep' ? keptAt(record, placeFor(name)) : resourceAt(record, placeFor(name)));
-  }
-  const overrides = (name: string): boolean =>
-    !live[name] && listed.some((record) => isAt(record, { target, branch: everyBranch, name }));
-  const fallbacks = values.flatMap(([name, wanted]) =>
-    overrides(name) ? fallbackWarnings(labelOf(placeFor(name)), wanted) : [],
-  );
-  const warnings = [...exposureWarnings(params), ...fallbacks];
-  return { resources, outputs: {}, live, ...(warnings.length > 0 && { warnings }) };
-}
 
 async function withPlaintext(
   record: VariableRecord,
@@ -189,48 +212,8 @@ async function lookup(resource: Remembered, call: VercelCall): Promise<LiveResou
   return resourceAt(record, place);
 }
 
-/** Captures a readable value for rollback, along with its type, which a write may change. */
-function capture(key: string, { live }: Reading<LiveVariables>): Previous | undefined {
-  const record = live[parseVariableKey(key)?.name ?? ''];
-  const secret = record && plaintextOf(record);
-  return secret === undefined ? undefined : { secret, form: { type: record?.type ?? 'encrypted' } };
-}
-
-function captureWritten(key: string, params: ResolvedParams): Previous | undefined {
-  const written = new Map(manyValues(params, 'values')).get(parseVariableKey(key)?.name ?? '');
-  return written?.kind === 'known' ? { secret: String(written.value) } : undefined;
-}
-
-async function restore(resource: LiveResource, { secret, form }: Previous, call: VercelCall): Promise<void> {
-  const record = await findVariable(call, resource.id);
-  if (record) await orAbsent(updateVariable(call, record, secret, form?.['type'] === 'plain' ? 'plain' : 'encrypted'));
-}
-
-/** Lists the target's variables that apply to the line's branch, excluding system variables. */
-async function list(params: ResolvedParams, call: VercelCall): Promise<readonly LiveResource[]> {
-  const { target, branch } = placesOf(params)('');
-  const filtered = await listVariables(call, { target, branch });
-  // That a branch's list includes the variables for all branches is unverified (V24), so it counts only if it shows one.
-  const isComplete =
-    branch === everyBranch ||
-    filtered.some((record) => isAt(record, { target, branch: everyBranch, name: record.key }));
-  return (isComplete ? filtered : await listVariables(call, { target })).flatMap((record) => {
-    const found = [everyBranch, branch]
-      .map((each) => ({ target, branch: each, name: record.key }))
-      .find((place) => isAt(record, place));
-    return found === undefined || record.type === 'system' ? [] : [resourceAt(record, found)];
-  });
-}
-
 /** Returns the redeploy group. The development target has no deployments. */
 function groupOf(params: Params, context: ReleaseContext): string | undefined {
   const target = targetOf(params, context);
   return target === 'development' ? undefined : target;
-}
-
-async function awaitExternal(params: ResolvedParams, call: OpCall): Promise<Outputs | undefined> {
-  const target = keyText(params, 'target');
-  if (target === 'development')
-    throw invalid('The development target has no deployments, so its URL and `deployment_id` outputs are unavailable.');
-  return deploymentOutputs(target, call);
 }

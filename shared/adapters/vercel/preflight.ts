@@ -15,24 +15,16 @@ export const branchHint =
   'Run from a pushed feature branch or name one with `--branch`, set `branch: "*"` on the line to write all previews, or release with `--env production`.';
 
 /** Warns when code goes live without approval, or never goes live. */
-export async function checkPromotion(
-  { lines, promoted, isProtected }: Preflight,
-  call: OpCall,
-): Promise<PreflightFinding[]> {
+export async function checkPromotion(preflight: Preflight, call: OpCall): Promise<PreflightFinding[]> {
+  const { lines, promoted, isProtected } = preflight;
   const line = lines.find(({ writes }) => writes === 'production')?.id;
   if (line === undefined) return [];
   const project = await findProject(call, projectOf(call));
   const addLine = 'a line with `adapter: vercel`, `op: promote` and `environments: [production]`';
   if (!promotesAutomatically(project)) {
     const message = `Vercel project ${project.name} stages production builds and no line promotes them, so this release does not go live.`;
-    return promoted
-      ? []
-      : [
-          {
-            line,
-            warning: { code: 'NOT_PROMOTED', message, hint: `Promote the deployment at Vercel, or add ${addLine}.` },
-          },
-        ];
+    const hint = `Promote the deployment at Vercel, or add ${addLine}.`;
+    return promoted ? [] : [{ line, warning: { code: 'NOT_PROMOTED', message, hint } }];
   }
   if (!project.link || !isProtected('production')) return [];
   const message = `Vercel project ${project.name} promotes ${project.link.productionBranch || 'its production branch'} automatically, so new code goes live before approval.`;
@@ -50,11 +42,8 @@ export async function checkBranches(preflight: Preflight, call: OpCall): Promise
     const records = await listVariables(call, { target: 'preview' });
     const isNew = (name: string): boolean =>
       !records.some((record) => isAt(record, { target: 'preview', branch, name }));
-    findings.push(
-      ...lines
-        .filter(({ params }) => Object.keys(params['values'] as Params).some(isNew))
-        .map(({ id }) => ({ line: id, refusal })),
-    );
+    const refused = lines.filter(({ params }) => Object.keys(params['values'] as Params).some(isNew));
+    findings.push(...refused.map(({ id }) => ({ line: id, refusal })));
   }
   return findings;
 }
@@ -68,12 +57,8 @@ async function branchRefusal(branch: string, { isUnpushed }: Preflight, call: Op
       hint: branchHint,
     };
   }
-  if (
-    branch !== call.context.branch ||
-    !(await isUnpushed()) ||
-    (await deploymentsOfBranch(call, branch, 'preview')).length > 0
-  )
-    return undefined;
+  if (branch !== call.context.branch || !(await isUnpushed())) return undefined;
+  if ((await deploymentsOfBranch(call, branch, 'preview')).length > 0) return undefined;
   return {
     code: 'PARAM_INVALID',
     message: `Branch ${branch} has not been pushed, and Vercel accepts preview variables only for pushed branches.`,

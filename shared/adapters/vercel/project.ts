@@ -1,7 +1,8 @@
 import { z } from 'zod';
 import type { OpCall } from '../../model/op/call.ts';
 import { path } from '../http/path.ts';
-import { teamQuery } from './provider.ts';
+import { get } from '../http/requests.ts';
+import { baseUrl, credential, provider, teamQuery } from './provider.ts';
 
 /** The project's linked repository, with the fields needed to start a build. */
 const repository = z.union([
@@ -35,12 +36,7 @@ export function findProject(
   idOrName: string,
   query: { readonly rollbackInfo?: true } = {},
 ): Promise<ProjectRecord> {
-  return call.http.send({
-    method: 'GET',
-    path: path`/v9/projects/${idOrName}`,
-    query: { ...teamQuery(call), ...query },
-    answer: projectRecord,
-  });
+  return get(call, path`/v9/projects/${idOrName}`, projectRecord, { ...teamQuery(call), ...query });
 }
 
 /** Resolves the project and owner ids, so that the identity is the same whether the plan uses names or ids. */
@@ -48,5 +44,8 @@ export async function identity(call: Pick<OpCall, 'http' | 'provider'>): Promise
   const found = await findProject(call, String(call.provider['project'] ?? ''));
   return { project: found.id, team: found.accountId };
 }
+
+/** What all Vercel ops share. */
+export const vercelOp = { adapter: 'vercel', credentials: [credential], baseUrl, provider, identity };
 
 export const promotesAutomatically = (project: ProjectRecord): boolean => project.autoAssignCustomDomains !== false;

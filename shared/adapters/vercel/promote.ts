@@ -1,11 +1,13 @@
 import { z } from 'zod';
-import { LockkeeperError } from '../../errors/error.ts';
-import type { Params, ReleaseContext } from '../../model/config/plan.ts';
+import { hasCode, problemOf } from '../../errors/error.ts';
+import type { ReleaseContext } from '../../model/config/plan.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import type { Op } from '../../model/op/op.ts';
 import type { Applied, LiveResource, Reading, ResourceChange } from '../../model/op/resource.ts';
-import { fieldHashes, type Side, sideOf, type Value } from '../../model/op/value.ts';
+import type { Side } from '../../model/op/value.ts';
+import { createdField, literalValue } from '../params/created-fields.ts';
 import { stateDigest } from '../params/digest.ts';
+import { plainOutput } from '../params/outputs.ts';
 import { invalid } from '../params/param.ts';
 import { startBuild } from './build.ts';
 import { commitBuilds } from './commit-builds.ts';
@@ -21,9 +23,9 @@ import {
   stillBuilding,
 } from './deployment.ts';
 import { checkPromotion } from './preflight.ts';
-import { findProject, identity, type ProjectRecord, promotesAutomatically } from './project.ts';
+import { findProject, type ProjectRecord, promotesAutomatically, vercelOp } from './project.ts';
 import { disableAutomaticPromotion, liveCommit, requestPromotion, wasPromoted } from './promotion.ts';
-import { baseUrl, credential, projectOf, provider } from './provider.ts';
+import { projectOf } from './provider.ts';
 import { rebuildCanceled } from './redeploy.ts';
 import { type RollingRelease, readRollingRelease } from './rolling-release.ts';
 import { targetsOf } from './variable.ts';
@@ -52,25 +54,20 @@ const resource: LiveResource = { ...production, id: target };
  * It also keeps Vercel's automatic promotion off, because a promotion can switch it back on (V18).
  */
 export const promote: Op<Release | undefined> = {
-  adapter: 'vercel',
+  ...vercelOp,
   name: 'promote',
   version: 1,
-  credentials: [credential],
-  baseUrl,
-  provider,
   params: z.strictObject({}),
   outputs: {
-    preview_url: { available: 'immediate', about: 'Unique URL of the promoted deployment.' },
-    deployment_id: { available: 'immediate', about: 'ID of the promoted deployment.' },
+    preview_url: plainOutput('Unique URL of the promoted deployment.'),
+    deployment_id: plainOutput('ID of the promoted deployment.'),
   },
   keyParams: [],
   nothingLive: undefined,
   promotes: target,
   // Vercel stops a build after 45 minutes.
   longestPollMs: 55 * 60_000,
-  defaults,
   writesEnvironment: () => target,
-  identity,
   preflight: checkPromotion,
   read: (_params, call) => read(call),
   diff: (_params, { live }, context) => [changeOf(live, context)],
@@ -78,15 +75,15 @@ export const promote: Op<Release | undefined> = {
     advance(live ?? (await read(call)).live, call).catch(pollAfterLostResponse),
   lookup: async () => resource,
   destroy: async () => {},
-};
 
-function defaults(params: Params, { environment }: ReleaseContext): Params {
-  if (environment === 'preview')
-    throw invalid(
-      '`vercel.promote` releases to production and cannot run in a preview. Add `environments: [production]` to the line.',
-    );
-  return params;
-}
+  defaults(params, { environment }) {
+    if (environment === 'preview')
+      throw invalid(
+        '`vercel.promote` releases to production and cannot run in a preview. Add `environments: [production]` to the line.',
+      );
+    return params;
+  },
+};
 
 async function read(call: OpCall): Promise<Reading<Release>> {
   const found = await commitBuilds(call, target);
@@ -122,13 +119,8 @@ function changeOf(release: Release | undefined, { sha }: ReleaseContext): Resour
   // Shown but not hashed: the live commit changes while the line polls.
   const before: Side =
     release?.liveCommit === undefined ? { state: 'absent' } : { state: 'literal', value: release.liveCommit };
-  const after: Value = { kind: 'known', value: sha, sensitive: false };
-  return {
-    ...production,
-    label,
-    kind: 'update',
-    fields: [{ path: 'commit', before, after: sideOf(after), ...fieldHashes(undefined, after) }],
-  };
+  const fields = [{ ...createdField('commit', literalValue(sha)), before }];
+  return { ...production, label, kind: 'update', fields };
 }
 
 async function advance(release: Release, call: OpCall): Promise<Applied> {
@@ -169,10 +161,6 @@ async function freshBuild({ builds, candidate }: Release, call: OpCall): Promise
 
 /** The request may have taken effect. Failing would roll back the variables of code that is going live. */
 function pollAfterLostResponse(thrown: unknown): Applied {
-  if (
-    !(thrown instanceof LockkeeperError) ||
-    !['PROVIDER_TRANSIENT', 'PROVIDER_TIMEOUT', 'PROVIDER_RESPONSE'].includes(thrown.code)
-  )
-    throw thrown;
-  return { done: false, seconds: 10, why: thrown.message.replace(/\.$/, '') };
+  if (!hasCode(thrown, 'PROVIDER_TRANSIENT', 'PROVIDER_TIMEOUT', 'PROVIDER_RESPONSE')) throw thrown;
+  return { done: false, seconds: 10, why: problemOf(thrown).message.replace(/\.$/, '') };
 }

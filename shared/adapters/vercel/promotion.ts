@@ -23,13 +23,10 @@ export function wasPromoted(
   rolling: RollingRelease | undefined,
 ): boolean {
   if (!isReady(deployment)) return false;
-  if (
-    rolling &&
-    (rolling.canary === deployment.id || rolling.queued === deployment.id || deployment.substate === 'ROLLING')
-  )
-    return true;
-  if (last?.toDeploymentId === deployment.id && last.jobStatus !== 'skipped') return last.jobStatus === 'succeeded';
-  return deployment.substate === 'PROMOTED' || deployment.substate === 'ROLLING';
+  const { id, substate } = deployment;
+  if (rolling && (rolling.canary === id || rolling.queued === id || substate === 'ROLLING')) return true;
+  if (last?.toDeploymentId === id && last.jobStatus !== 'skipped') return last.jobStatus === 'succeeded';
+  return substate === 'PROMOTED' || substate === 'ROLLING';
 }
 
 /** `queued`: Vercel starts it after the active rolling release. `conflict`: Vercel's reason for not accepting the request now. */
@@ -83,17 +80,11 @@ export async function disableAutomaticPromotion(call: OpCall): Promise<void> {
 }
 
 /** The commit that serves production, for display: that of the last promotion or rollback, unless a later build went live by itself. */
-export async function liveCommit(
-  { lastAliasRequest: last, link }: ProjectRecord,
-  call: OpCall,
-): Promise<string | undefined> {
-  const newest = (await deploymentsOfBranch(call, link?.productionBranch || call.context.branch, 'production')).find(
-    ({ substate }) => substate === 'PROMOTED',
-  );
-  if (
-    last?.jobStatus !== 'succeeded' ||
-    (newest && (newest.id === last.toDeploymentId || newest.createdAt > last.requestedAt))
-  )
-    return newest?.sha;
+export async function liveCommit(project: ProjectRecord, call: OpCall): Promise<string | undefined> {
+  const { lastAliasRequest: last, link } = project;
+  const builds = await deploymentsOfBranch(call, link?.productionBranch || call.context.branch, 'production');
+  const newest = builds.find(({ substate }) => substate === 'PROMOTED');
+  if (last?.jobStatus !== 'succeeded') return newest?.sha;
+  if (newest && (newest.id === last.toDeploymentId || newest.createdAt > last.requestedAt)) return newest.sha;
   return (await findDeployment(call, last.toDeploymentId))?.sha;
 }

@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { orAbsent } from '../../http/absent.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import { path } from '../http/path.ts';
+import { get } from '../http/requests.ts';
 import type { ProjectRecord } from './project.ts';
 import { projectOf, teamQuery } from './provider.ts';
 
@@ -23,14 +24,8 @@ export interface RollingRelease {
 export async function readRollingRelease(project: ProjectRecord, call: OpCall): Promise<RollingRelease | undefined> {
   if (!project.rollingRelease) return undefined;
   const answer = z.object({ rollingRelease: rollout.nullish() });
-  const found = await orAbsent(
-    call.http.send({
-      method: 'GET',
-      path: path`/v1/projects/${projectOf(call)}/rolling-release`,
-      query: teamQuery(call),
-      answer,
-    }),
-  );
+  const target = path`/v1/projects/${projectOf(call)}/rolling-release`;
+  const found = await orAbsent(get(call, target, answer, teamQuery(call)));
   const { state, canaryDeployment, queuedDeploymentId } = found?.rollingRelease ?? {};
   return { canary: canaryDeployment?.id, queued: state === 'ABORTED' ? undefined : (queuedDeploymentId ?? undefined) };
 }

@@ -37,13 +37,8 @@ export function exposureWarnings(params: ResolvedParams): Problem[] {
     }
     if (value.kind !== 'known' || value.ref !== undefined) return [];
     const message = `\`values.${name}\` is a literal, which anyone who can read the plan file can see.`;
-    return [
-      {
-        code: 'SECRET_READABLE',
-        message,
-        hint: 'Write `{ secret: env://NAME }`, or remove the name from `sensitive`.',
-      },
-    ];
+    const hint = 'Write `{ secret: env://NAME }`, or remove the name from `sensitive`.';
+    return [{ code: 'SECRET_READABLE', message, hint }];
   });
 }
 

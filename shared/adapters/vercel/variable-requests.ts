@@ -3,6 +3,7 @@ import { LockkeeperError } from '../../errors/error.ts';
 import { orAbsent } from '../../http/absent.ts';
 import { fetchAllPages } from '../http/pages.ts';
 import { path } from '../http/path.ts';
+import { get } from '../http/requests.ts';
 import { findCustomEnvironment, requireCustomEnvironment } from './custom-environment.ts';
 import { projectOf, teamQuery, type VercelCall } from './provider.ts';
 import { everyBranch, isTarget } from './target.ts';
@@ -47,10 +48,8 @@ interface VariableFilter {
 const maxBranchLength = 250;
 
 /** The filters that Vercel's CLI uses (V24). There is none for names. */
-async function filterQuery(
-  call: VercelCall,
-  { target, branch = everyBranch, unfiltered }: VariableFilter,
-): Promise<Record<string, string | undefined>> {
+async function filterQuery(call: VercelCall, filter: VariableFilter): Promise<Record<string, string | undefined>> {
+  const { target, branch = everyBranch, unfiltered } = filter;
   if (unfiltered) return {};
   if (!isTarget(target)) return { customEnvironmentId: await findCustomEnvironment(call, target) };
   return { target, gitBranch: branch === everyBranch || branch.length > maxBranchLength ? undefined : branch };
@@ -75,12 +74,7 @@ export async function listVariables(
     (record) => record.id,
     async (until) => {
       const query = { ...teamQuery(call), ...filters, until };
-      const page = await call.http.send({
-        method: 'GET',
-        path: path`/v10/projects/${projectOf(call)}/env`,
-        query,
-        answer: listing,
-      });
+      const page = await get(call, path`/v10/projects/${projectOf(call)}/env`, listing, query);
       if (page.hiddenProductionEnvCount) hidden = true;
       return { items: page.envs, next: page.pagination?.next == null ? undefined : String(page.pagination.next) };
     },
@@ -117,14 +111,7 @@ export async function withCustomTarget(
 }
 
 export function findVariable(call: VercelCall, id: string): Promise<VariableRecord | undefined> {
-  return orAbsent(
-    call.http.send({
-      method: 'GET',
-      path: path`/v1/projects/${projectOf(call)}/env/${id}`,
-      query: teamQuery(call),
-      answer: variableRecord,
-    }),
-  );
+  return orAbsent(get(call, path`/v1/projects/${projectOf(call)}/env/${id}`, variableRecord, teamQuery(call)));
 }
 
 /** Creates variables of one target in one request. Existing names are returned in `refused`, not overwritten. */
@@ -168,16 +155,4 @@ export function updateVariable(
     idempotent: true,
     answer: variableRecord,
   });
-}
-
-/** Succeeds if the variable is already deleted. */
-export async function deleteVariable(call: VercelCall, id: string): Promise<void> {
-  await orAbsent(
-    call.http.send({
-      method: 'DELETE',
-      path: path`/v9/projects/${projectOf(call)}/env/${id}`,
-      query: teamQuery(call),
-      answer: z.unknown(),
-    }),
-  );
 }

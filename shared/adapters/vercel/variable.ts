@@ -2,11 +2,10 @@
 import { z } from 'zod';
 import { LockkeeperError } from '../../errors/error.ts';
 import { sha256 } from '../../json/sha256.ts';
-import type { Params } from '../../model/config/plan.ts';
 import type { AdoptedLine } from '../../model/op/op.ts';
 import type { LiveResource } from '../../model/op/resource.ts';
 import { stateDigest } from '../params/digest.ts';
-import { keptHash } from '../params/named-variable.ts';
+import { keepAll, keptHash } from '../params/named-variable.ts';
 import { everyBranch, isTarget } from './target.ts';
 
 const listedVariable = z.object({
@@ -119,14 +118,10 @@ export function adoptVariables(keys: readonly string[]): readonly AdoptedLine[] 
 }
 
 function lineOf({ target, branch }: VariableLocation, group: readonly VariableLocation[]): AdoptedLine {
-  const values: Params = Object.fromEntries(group.map(({ name }) => [name, { keep: true }]));
-  return {
-    id: branch === everyBranch ? `env-${target}` : `env-${target}-${branch}`,
-    params: {
-      [isTarget(target) ? 'target' : 'custom_environment']: target,
-      ...(target === 'preview' ? { branch } : {}),
-      values,
-    },
-    keys: group.map(keyOf),
+  const where = {
+    [isTarget(target) ? 'target' : 'custom_environment']: target,
+    ...(target === 'preview' && { branch }),
   };
+  const id = branch === everyBranch ? `env-${target}` : `env-${target}-${branch}`;
+  return { id, params: { ...where, values: keepAll(group) }, keys: group.map(keyOf) };
 }

@@ -142,15 +142,8 @@ export function findBrokenRule(fields: unknown): BrokenRule | undefined {
 
 const stateStatuses: readonly unknown[] = ['recorded', 'pending', 'not-observed'];
 
-function checkCrossFieldRules({
-  read,
-  status,
-  node,
-  instanceOf,
-  unobserved,
-  attributes,
-  attributesUnobserved,
-}: Fields): BrokenRule | undefined {
+function checkCrossFieldRules(fields: Fields): BrokenRule | undefined {
+  const { read, status, node, instanceOf, unobserved, attributes, attributesUnobserved } = fields;
   if (read === 'state' && !stateStatuses.includes(status))
     return { rule: 'state-read', says: 'a state read must have status recorded, pending or not-observed' };
   if (status === 'not-observed' && unobserved === undefined)

@@ -11,7 +11,6 @@ import {
   unreadable,
 } from '../../json/json-node.ts';
 import type { Json } from '../../json/json-value.ts';
-import { createMasking } from '../format/masking.ts';
 import { unobservedOf } from './chant-live-diff.ts';
 import { buildReading, type DriftReading, type Finding, type ReaderContext } from './parsing/reading.ts';
 
@@ -30,7 +29,7 @@ export function readComponentStatus(document: Json, context: ReaderContext): Dri
     return finding;
   });
   const evidence = { tool: 'chant', command: 'chant components status --live --json' };
-  return buildReading(findings, { engine: 'chant', read: 'live-read', evidence, masking: createMasking() }, context);
+  return buildReading(findings, { engine: 'chant', read: 'live-read', evidence }, context);
 }
 
 const noAttributes = {
@@ -52,10 +51,6 @@ function componentOf(row: JsonNode): Finding {
   if (engineCode !== 'unknown')
     throw unreadable(childNode(row, 'reconciliation'), 'expected reconciled, drifted, stale, unrecorded or unknown');
   const reason = childNode(row, 'unobserved');
-  return {
-    address,
-    status: 'not-observed',
-    unobserved: hasValue(reason) ? unobservedOf(reason).unobserved : notRequested,
-    evidence,
-  };
+  const unobserved = hasValue(reason) ? unobservedOf(reason).unobserved : notRequested;
+  return { address, status: 'not-observed', unobserved, evidence };
 }

@@ -15,9 +15,8 @@ import {
   unreadable,
 } from '../../json/json-node.ts';
 import { type Json, memberOf } from '../../json/json-value.ts';
-import { createMasking } from '../format/masking.ts';
 import type { Unobserved, UnobservedReason } from '../format/record.ts';
-import { attributesOf, type Disclosure, type MarkedDifference } from './parsing/disclose.ts';
+import { attributesOf, attributesOr, type Disclosure, type MarkedDifference } from './parsing/disclose.ts';
 import { buildReading, type DriftReading, type Finding, type ReaderContext } from './parsing/reading.ts';
 
 /**
@@ -29,23 +28,16 @@ export function readLiveDiff(document: Json, context: ReaderContext): DriftReadi
   const root = rootNode(document);
   const findings = new Map<string, Finding>();
   for (const [, lexicon] of membersIn(childNode(root, 'lexicons'))) {
-    const shallow = hasValue(childNode(lexicon, 'resources'))
-      ? resourceFindings(lexicon, context)
-      : new Map<string, Finding>();
-    const merged = hasValue(childNode(lexicon, 'deep'))
-      ? mergeDeepRead(shallow, childNode(lexicon, 'deep'), context)
-      : shallow;
+    const shallow = hasValue(childNode(lexicon, 'resources')) ? resourceFindings(lexicon, context) : new Map();
+    const deep = childNode(lexicon, 'deep');
+    const merged = hasValue(deep) ? mergeDeepRead(shallow, deep, context) : shallow;
     for (const [address, finding] of merged) {
       if (findings.has(address)) throw unreadable(lexicon, 'the same entity name appears in two lexicons');
       findings.set(address, finding);
     }
   }
   const evidence = { tool: 'chant', command: 'chant lifecycle diff --live --json' };
-  return buildReading(
-    [...findings.values()],
-    { engine: 'chant', read: 'live-read', evidence, masking: createMasking() },
-    context,
-  );
+  return buildReading([...findings.values()], { engine: 'chant', read: 'live-read', evidence }, context);
 }
 
 /** If an entity appears in several of a lexicon's lists, the first list below determines its status. */
@@ -123,17 +115,12 @@ function differs(change: JsonNode, before: string, after: string): MarkedDiffere
   };
 }
 
-function drifted(
-  entity: { readonly address: string; readonly resourceType?: string },
-  changes: readonly MarkedDifference[],
-  disclosure: Disclosure,
-): Finding {
+function drifted(entity: ReturnType<typeof entityRow>, changes: MarkedDifference[], disclosure: Disclosure): Finding {
   const attributes = attributesOf(changes, entity.resourceType, disclosure);
-  const noAttributes = { reason: 'cannot-read', detail: 'chant reports drift but names no changed property.' } as const;
   return {
     ...entity,
     status: 'drifted',
-    ...(attributes.length > 0 ? { attributes } : { attributesUnobserved: noAttributes }),
+    ...attributesOr(attributes, 'chant reports drift but names no changed property.'),
   };
 }
 
@@ -152,15 +139,9 @@ function mergeDeepRead(
     );
     const existing = merged.get(entity.address);
     const isPresent = existing === undefined || existing.status === 'in-sync' || existing.status === 'drifted';
-    if (changes.length > 0 && isPresent)
-      merged.set(
-        entity.address,
-        drifted(
-          entity,
-          changes.map((change) => differs(change, 'declared', 'live')),
-          disclosure,
-        ),
-      );
+    if (changes.length === 0 || !isPresent) continue;
+    const differences = changes.map((change) => differs(change, 'declared', 'live'));
+    merged.set(entity.address, drifted(entity, differences, disclosure));
   }
   for (const row of itemsIn(childNode(deep, 'unobserved'))) {
     const { address } = entityRow(row);

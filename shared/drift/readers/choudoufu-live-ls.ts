@@ -10,7 +10,6 @@ import {
   unreadable,
 } from '../../json/json-node.ts';
 import type { Json } from '../../json/json-value.ts';
-import { createMasking } from '../format/masking.ts';
 import { liveAddress, livePlanEvidence, livePlanFindings } from './choudoufu-live-plan.ts';
 import { buildReading, type DriftReading, type Finding, type ReaderContext } from './parsing/reading.ts';
 import { addressIn } from './terraform.ts';
@@ -35,15 +34,9 @@ export function readLiveListing(document: Json, context: ReaderContext, plan?: J
   const notes = hasValue(childNode(root, 'gaps_skipped'))
     ? ['The listing was not compared with the declared instances, so missing resources are not reported.']
     : [];
-  const evidence = livePlanEvidence(
-    plan === undefined ? root : rootNode(plan),
-    plan === undefined ? 'live-ls -json' : 'live-plan -json, live-ls -json',
-  );
-  return buildReading(
-    [...findings.values()],
-    { engine: 'choudoufu', read: 'ownership', evidence, masking: createMasking(), notes },
-    context,
-  );
+  const command = plan === undefined ? 'live-ls -json' : 'live-plan -json, live-ls -json';
+  const evidence = livePlanEvidence(plan === undefined ? root : rootNode(plan), command);
+  return buildReading([...findings.values()], { engine: 'choudoufu', read: 'ownership', evidence, notes }, context);
 }
 
 function listed(root: JsonNode): (readonly [JsonNode, Finding])[] {
@@ -64,27 +57,14 @@ function itemRow(row: JsonNode): (readonly [JsonNode, Finding])[] {
   const address = liveAddress(row, type, ['address'], ['id']);
   if (held)
     return [[row, { address, resourceType: type, status: 'runtime', ownership: { verdict: 'foreign', by: 'label' } }]];
-  return [
-    [
-      row,
-      {
-        address,
-        resourceType: type,
-        status: 'undeclared',
-        ownership: { verdict: 'owned', by: 'marker', markerOnObject: true },
-      },
-    ],
-  ];
+  const ownership = { verdict: 'owned', by: 'marker', markerOnObject: true } as const;
+  return [[row, { address, resourceType: type, status: 'undeclared', ownership }]];
 }
 
 function gapRow(row: JsonNode): readonly [JsonNode, Finding] {
   const engineCode = textOf(childNode(row, 'rung'), tokenPattern, 'a rung');
-  const unobserved = {
-    reason: 'cannot-read',
-    detail: 'The listing finds resources by their ownership marker, and this resource has none.',
-  } as const;
-  return [
-    row,
-    { address: addressIn(childNode(row, 'address')), status: 'not-observed', unobserved, evidence: { engineCode } },
-  ];
+  const detail = 'The listing finds resources by their ownership marker, and this resource has none.';
+  const address = addressIn(childNode(row, 'address'));
+  const unobserved = { reason: 'cannot-read', detail } as const;
+  return [row, { address, status: 'not-observed', unobserved, evidence: { engineCode } }];
 }

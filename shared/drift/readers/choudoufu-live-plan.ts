@@ -13,7 +13,6 @@ import {
   versionPattern,
 } from '../../json/json-node.ts';
 import { type Json, memberOf } from '../../json/json-value.ts';
-import { createMasking } from '../format/masking.ts';
 import type { Ownership, UnobservedReason } from '../format/record.ts';
 import { buildReading, type DriftReading, type Finding, type ReaderContext } from './parsing/reading.ts';
 import { addressIn } from './terraform.ts';
@@ -25,16 +24,9 @@ import { addressIn } from './terraform.ts';
  */
 export function readLivePlan(document: Json, context: ReaderContext): DriftReading {
   const root = rootNode(document);
-  return buildReading(
-    livePlanFindings(root),
-    {
-      engine: 'choudoufu',
-      read: 'ownership',
-      evidence: livePlanEvidence(root, 'live-plan -json'),
-      masking: createMasking(),
-    },
-    context,
-  );
+  const findings = livePlanFindings(root);
+  const evidence = livePlanEvidence(root, 'live-plan -json');
+  return buildReading(findings, { engine: 'choudoufu', read: 'ownership', evidence }, context);
 }
 
 export function livePlanEvidence(root: JsonNode, command: string): { tool: string; version?: string; command: string } {
@@ -79,13 +71,14 @@ function addOnce(findings: Map<string, Finding>, row: JsonNode, finding: Finding
 
 const typeIn = (row: JsonNode): string => textOf(childNode(row, 'type'), /^[A-Za-z][\w:.-]{0,255}$/, 'a resource type');
 
+const objectIn = (row: JsonNode) => ({ address: addressIn(childNode(row, 'addr')), resourceType: typeIn(row) });
 const sources = ['marker', 'derived', 'record', 'cache'] as const;
 
 function boundRow(row: JsonNode): Finding {
   const by = sources.find((one) => one === childNode(row, 'source').value);
   if (by === undefined) throw unreadable(childNode(row, 'source'), `expected one of ${sources.join(', ')}`);
   const ownership: Ownership = { verdict: 'owned', by, markerOnObject: by === 'marker' };
-  return { address: addressIn(childNode(row, 'addr')), resourceType: typeIn(row), status: 'in-sync', ownership };
+  return { ...objectIn(row), status: 'in-sync', ownership };
 }
 
 function unownedRow(row: JsonNode): readonly [JsonNode, Finding] {
@@ -95,25 +88,13 @@ function unownedRow(row: JsonNode): readonly [JsonNode, Finding] {
     holder !== undefined
       ? { verdict: 'foreign', by: 'marker', markerOnObject: true, ownedBy: holder }
       : { verdict: adoptable ? 'adoptable' : 'unknown', by: 'marker', markerOnObject: false, adopt: adoptable };
-  return [
-    row,
-    {
-      address: addressIn(childNode(row, 'addr')),
-      resourceType: typeIn(row),
-      status: 'unclaimed',
-      ownership,
-      evidence: { engineCode: 'UNOWNED' },
-    },
-  ];
+  return [row, { ...objectIn(row), status: 'unclaimed', ownership, evidence: { engineCode: 'UNOWNED' } }];
 }
 
 /** A live object that choudoufu matched by content to a declaration without an identity. */
 function adoptableRow(row: JsonNode): readonly [JsonNode, Finding] {
   const ownership: Ownership = { verdict: 'adoptable', by: 'derived', markerOnObject: false, adopt: true };
-  return [
-    row,
-    { address: addressIn(childNode(row, 'addr')), resourceType: typeIn(row), status: 'unclaimed', ownership },
-  ];
+  return [row, { ...objectIn(row), status: 'unclaimed', ownership }];
 }
 
 /** Maps omission reasons to `not-observed` reasons. Only `ABSENT` means that the resource does not exist. */
@@ -131,34 +112,18 @@ function omission(row: JsonNode, address: string): Finding {
     engineCode === 'UNOWNED'
       ? 'The resource exists, but the live plan does not name its owner.'
       : 'choudoufu omitted this resource. See `evidence.engineCode` for the reason.';
-  return {
-    address,
-    status: 'not-observed',
-    unobserved: { reason: memberOfReasons(engineCode), detail },
-    evidence: { engineCode },
-  };
+  const reason = (Object.hasOwn(reasons, engineCode) ? reasons[engineCode] : undefined) ?? 'read-failed';
+  return { address, status: 'not-observed', unobserved: { reason, detail }, evidence: { engineCode } };
 }
-
-const memberOfReasons = (code: string): UnobservedReason =>
-  (Object.hasOwn(reasons, code) ? reasons[code] : undefined) ?? 'read-failed';
 
 function undeclaredFinding(row: JsonNode, status: 'undeclared' | 'runtime', ownership: Ownership): Finding {
   const type = typeIn(row);
-  return {
-    address: liveAddress(row, type, ['addr'], ['identity', 'live_id', 'id']),
-    resourceType: type,
-    status,
-    ownership,
-  };
+  const address = liveAddress(row, type, ['addr'], ['identity', 'live_id', 'id']);
+  return { address, resourceType: type, status, ownership };
 }
 
 /** Returns the address in a live object's marker, or else `<type>["<identity>"]`. */
-export function liveAddress(
-  row: JsonNode,
-  type: string,
-  addresses: readonly string[],
-  identities: readonly string[],
-): string {
+export function liveAddress(row: JsonNode, type: string, addresses: string[], identities: string[]): string {
   const marked = addresses.map((field) => childNode(row, field)).find((place) => hasValue(place) && place.value !== '');
   if (marked !== undefined) return addressIn(marked);
   const field = identities.find((one) => memberOf(mapIn(row), one) !== undefined) ?? identities[0] ?? '';

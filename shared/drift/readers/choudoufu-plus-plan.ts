@@ -2,7 +2,7 @@ import { childNode, itemsIn, type JsonNode, rootNode, textIn } from '../../json/
 import type { Json } from '../../json/json-value.ts';
 import { createMasking } from '../format/masking.ts';
 import { livePlanEvidence, livePlanFindings } from './choudoufu-live-plan.ts';
-import { attributesOf, type Disclosure } from './parsing/disclose.ts';
+import { attributesOf, attributesOr, type Disclosure } from './parsing/disclose.ts';
 import { buildReading, type DriftReading, type Finding, type ReaderContext } from './parsing/reading.ts';
 import { markChange, objectsIn } from './terraform.ts';
 import { differsIn } from './terraform-plan.ts';
@@ -26,16 +26,8 @@ export function readLivePlanWithPlan(livePlan: Json, plan: Json, context: Reader
       ? driftOf(finding, row.change, row.type, context)
       : finding;
   });
-  return buildReading(
-    findings,
-    {
-      engine: 'choudoufu',
-      read: 'plan',
-      evidence: livePlanEvidence(live, 'live-plan -json, show -json <plan>'),
-      masking,
-    },
-    context,
-  );
+  const evidence = livePlanEvidence(live, 'live-plan -json, show -json <plan>');
+  return buildReading(findings, { engine: 'choudoufu', read: 'plan', evidence, masking }, context);
 }
 
 function updatesOrReplaces(change: JsonNode): boolean {
@@ -46,13 +38,6 @@ function updatesOrReplaces(change: JsonNode): boolean {
 /** The plan goes from live to declared state, so `after` is the expected value. */
 function driftOf(finding: Finding, change: JsonNode, type: string, disclosure: Disclosure): Finding {
   const attributes = attributesOf(differsIn(change, ['after', 'before']), type, disclosure);
-  const noAttributes = {
-    reason: 'cannot-read',
-    detail: 'The plan changes this resource but shows no changed attribute.',
-  } as const;
-  return {
-    ...finding,
-    status: 'drifted',
-    ...(attributes.length > 0 ? { attributes } : { attributesUnobserved: noAttributes }),
-  };
+  const detail = 'The plan changes this resource but shows no changed attribute.';
+  return { ...finding, status: 'drifted', ...attributesOr(attributes, detail) };
 }

@@ -67,21 +67,8 @@ const token = <Name extends string>(name: Name, text: string | undefined): Parti
 
 /** Copies only known fields and the values listed in `show`. Free text is left out, because it can quote a secret. */
 function copyRecord(record: DriftRecord, member: string, context: ReaderContext): DriftRecord {
-  const {
-    engine,
-    address,
-    resourceType,
-    node,
-    instanceOf,
-    observedAt,
-    read,
-    status,
-    unobserved,
-    attributes,
-    attributesUnobserved,
-    ownership,
-    evidence,
-  } = record;
+  const { engine, address, resourceType, node, instanceOf, observedAt, read, status } = record;
+  const { unobserved, attributes, attributesUnobserved, ownership, evidence } = record;
   const isPlaced = member === record.member && node !== null;
   return driftRecord({
     member,

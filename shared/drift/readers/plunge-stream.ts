@@ -20,20 +20,10 @@ export function readPlungeStream(bytes: Uint8Array, context: ReaderContext): Dri
 
 /** Reads `plunge drift --resource <urn> --stream`. Reports `not-reached` if the stream omits the URN and `read-failed` if the stream is invalid. */
 export function readPlungeResource(bytes: Uint8Array, urn: string, context: ReaderContext): DriftRecord {
-  const of = {
-    member: context.member,
-    engine: 'plunge',
-    read: 'refresh',
-    address: urn,
-    observedAt: context.observedAt,
-  } as const;
+  const { member, observedAt, graph } = context;
+  const of = { member, engine: 'plunge', read: 'refresh', address: urn, observedAt } as const;
   const none = (reason: 'not-reached' | 'read-failed'): DriftRecord =>
-    driftRecord({
-      ...of,
-      ...nodeOf({ member: context.member, address: urn }, context.graph),
-      status: 'not-observed',
-      unobserved: { reason },
-    });
+    driftRecord({ ...of, ...nodeOf({ member, address: urn }, graph), status: 'not-observed', unobserved: { reason } });
   try {
     return readPlungeStream(bytes, context).records.find(({ address }) => address === urn) ?? none('not-reached');
   } catch (thrown) {

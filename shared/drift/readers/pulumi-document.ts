@@ -1,11 +1,9 @@
 import {
   childNode,
-  countIn,
   flagIn,
   hasValue,
   itemsIn,
   type JsonNode,
-  membersIn,
   rootNode,
   textOf,
   tokenPattern,
@@ -23,6 +21,7 @@ import {
   markState,
   outputsOf,
   type PulumiResource,
+  refreshCountsIn,
   refreshFailedNote,
   refreshHint,
   resourceAt,
@@ -80,12 +79,8 @@ function parseStep(step: JsonNode, seen: Set<string>, disclosure: Disclosure): R
     hasValue(old) && jsonEquals(outputsOf(old), outputsOf(now)) && !named.some(hasValue)
       ? []
       : differsIn(old, now, named);
-  return {
-    op,
-    resource,
-    custom,
-    shown: differs.length === 0 ? undefined : driftedFinding(resource, differs, disclosure),
-  };
+  const shown = differs.length === 0 ? undefined : driftedFinding(resource, differs, disclosure);
+  return { op, resource, custom, shown };
 }
 
 interface Counts {
@@ -97,10 +92,7 @@ interface Counts {
 function countsIn(root: JsonNode, refreshSteps: readonly RefreshStep[]): Counts {
   const summary = childNode(root, 'changeSummary');
   if (!hasValue(summary) && refreshSteps.length > 0) throw unreadable(summary, 'the refresh summary is missing');
-  const counts = new Map(membersIn(summary).map(([op, count]) => [op, countIn(count)]));
-  for (const op of counts.keys())
-    if (!['same', 'update', 'delete', 'refresh'].includes(op))
-      throw unreadable(summary, 'a refresh summary may only count same, update and delete');
+  const counts = refreshCountsIn(summary);
   return {
     update: counts.get('update') ?? 0,
     delete: counts.get('delete') ?? 0,

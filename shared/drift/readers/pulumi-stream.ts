@@ -1,11 +1,9 @@
 import { type InputLine, inputLines } from '../../json/input-bytes.ts';
 import {
   childNode,
-  countIn,
   flagIn,
   hasValue,
   type JsonNode,
-  membersIn,
   rootNode,
   textOf,
   textOrNone,
@@ -26,6 +24,7 @@ import {
   markState,
   outputsOf,
   type PulumiResource,
+  refreshCountsIn,
   refreshFailedNote,
   refreshHint,
   resourceAt,
@@ -57,11 +56,8 @@ export function readPulumiStream(bytes: Uint8Array, context: ReaderContext): Dri
     throw new UnreadableError('the summary counts more changes than the events contain', { line });
   const notes = [...(failed ? [refreshFailedNote] : []), ...(corrupt ? [corruptNote] : [])];
   const evidence = { tool: 'pulumi', command: 'pulumi refresh --preview-only --json' };
-  return buildReading(
-    [...stream.ended.values(), ...unfinishedFindings(stream)],
-    { engine: 'pulumi', read: 'refresh', evidence, masking, notes },
-    context,
-  );
+  const findings = [...stream.ended.values(), ...unfinishedFindings(stream)];
+  return buildReading(findings, { engine: 'pulumi', read: 'refresh', evidence, masking, notes }, context);
 }
 
 interface Summary {
@@ -151,11 +147,8 @@ function end(
 }
 
 function summaryIn({ summary }: Stream, last: number): Summary {
-  if (summary === undefined)
-    throw new UnreadableError('the stream has no summary, so it is truncated or not from a refresh', {
-      line: last + 1,
-    });
-  return summary;
+  if (summary) return summary;
+  throw new UnreadableError('the stream has no summary, so it is truncated or not from a refresh', { line: last + 1 });
 }
 
 function unfinishedFindings({ begun, ended, complained }: Stream): Finding[] {
@@ -185,13 +178,8 @@ function endOf(resource: PulumiResource, metadata: JsonNode, disclosure: Disclos
 
 function summaryOf(body: JsonNode): Omit<Summary, 'line'> {
   if (!hasValue(body)) throw unreadable(body, 'expected a summary');
-  const counts = new Map<string, number>();
-  for (const [op, count] of membersIn(childNode(body, 'resourceChanges'))) counts.set(op, countIn(count));
-  for (const op of counts.keys())
-    if (!['same', 'update', 'delete', 'refresh'].includes(op))
-      throw unreadable(childNode(body, 'resourceChanges'), 'a refresh summary may only count same, update and delete');
   return {
-    counts,
+    counts: refreshCountsIn(childNode(body, 'resourceChanges')),
     corrupt: flagIn(childNode(body, 'maybeCorrupt')),
     failed: textOrNone(childNode(body, 'result'), tokenPattern, 'a result') === 'failed',
   };

@@ -1,11 +1,22 @@
 /** Parsing shared by the document and stream forms of `pulumi refresh --preview-only --json`. */
 
 import { type AttributePath, differences, parseAttributePath, valueAt } from '../../json/attribute-path.ts';
-import { hasValue, itemsIn, type JsonNode, mapIn, optionalChild, textIn, unreadable } from '../../json/json-node.ts';
+import {
+  countIn,
+  hasValue,
+  itemsIn,
+  type JsonNode,
+  mapIn,
+  membersIn,
+  optionalChild,
+  textIn,
+  unreadable,
+} from '../../json/json-node.ts';
 import { isList, isMap, type Json, type JsonMap, memberOf } from '../../json/json-value.ts';
 import type { Masking } from '../format/masking.ts';
+import type { UnobservedReason } from '../format/record.ts';
 import { urnParts } from '../format/urn.ts';
-import { attributesOf, type Disclosure, type MarkedDifference } from './parsing/disclose.ts';
+import { attributesOf, attributesOr, type Disclosure, type MarkedDifference } from './parsing/disclose.ts';
 import type { Finding } from './parsing/reading.ts';
 
 export const refreshHint =
@@ -25,6 +36,13 @@ export function resourceAt(node: JsonNode): PulumiResource {
   if (parts === undefined || urn.length > 8192 || /\p{Cc}/u.test(urn))
     throw unreadable(node, 'expected a resource URN');
   return { urn, type: parts.type };
+}
+
+/** The number of resources per operation. */
+export function refreshCountsIn(summary: JsonNode): ReadonlyMap<string, number> {
+  const counts = new Map(membersIn(summary).map(([op, count]) => [op, countIn(count)]));
+  if ([...counts.keys()].every((op) => ['same', 'update', 'delete', 'refresh'].includes(op))) return counts;
+  throw unreadable(summary, 'a refresh summary may only count same, update and delete');
 }
 
 /** Pulumi's signature key for special values, and the signature that denotes a secret. */
@@ -74,15 +92,9 @@ export const isCustom = (state: JsonNode): boolean => hasValue(state) && memberO
  */
 export function differsIn(old: JsonNode, now: JsonNode, named: readonly [JsonNode, JsonNode]): MarkedDifference[] {
   const [before, after] = [outputsOf(old), outputsOf(now)];
-  const segmentLists = reportedPaths(named);
-  const found =
-    segmentLists.length > 0
-      ? segmentLists.map((segments) => ({
-          segments,
-          before: valueAt(before, segments),
-          after: valueAt(after, segments),
-        }))
-      : differences(before, after);
+  const paths = reportedPaths(named);
+  const at = (path: AttributePath) => ({ segments: path, before: valueAt(before, path), after: valueAt(after, path) });
+  const found = paths.length > 0 ? paths.map(at) : differences(before, after);
   return found.map((one) =>
     isSecretAt(before, one.segments) || isSecretAt(after, one.segments) ? { ...one, sensitive: true } : one,
   );
@@ -99,38 +111,18 @@ function reportedPaths([detailed, names]: readonly [JsonNode, JsonNode]): Attrib
   return [...new Set(texts)].map((text) => parseAttributePath(text) ?? [text]);
 }
 
-export function driftedFinding(
-  { urn, type }: PulumiResource,
-  differs: readonly MarkedDifference[],
-  disclosure: Disclosure,
-): Finding {
-  const attributes = attributesOf(differs, type, disclosure);
-  const noAttributes = {
-    reason: 'cannot-read',
-    detail: 'Pulumi reports drift but shows no changed value. A secret probably changed.',
-  } as const;
-  const what = attributes.length > 0 ? { attributes } : { attributesUnobserved: noAttributes };
-  return { address: urn, resourceType: type, status: 'drifted', ...what, evidence: { engineCode: 'update' } };
+export function driftedFinding(resource: PulumiResource, differs: MarkedDifference[], disclosure: Disclosure): Finding {
+  const detail = 'Pulumi reports drift but shows no changed value. A secret probably changed.';
+  const what = attributesOr(attributesOf(differs, resource.type, disclosure), detail);
+  return { ...addressOf(resource), status: 'drifted', ...what, evidence: { engineCode: 'update' } };
 }
 
-export const simpleFinding = (
-  { urn, type }: PulumiResource,
-  status: 'in-sync' | 'missing',
-  engineCode: string,
-): Finding => ({
-  address: urn,
-  resourceType: type,
-  status,
-  evidence: { engineCode },
-});
+export function simpleFinding(resource: PulumiResource, status: 'in-sync' | 'missing', engineCode: string): Finding {
+  return { ...addressOf(resource), status, evidence: { engineCode } };
+}
 
-export const unobservedFinding = (
-  { urn, type }: PulumiResource,
-  reason: 'read-failed' | 'not-reached' | 'cannot-read',
-  detail: string,
-): Finding => ({
-  address: urn,
-  resourceType: type,
-  status: 'not-observed',
-  unobserved: { reason, detail },
-});
+export function unobservedFinding(resource: PulumiResource, reason: UnobservedReason, detail: string): Finding {
+  return { ...addressOf(resource), status: 'not-observed', unobserved: { reason, detail } };
+}
+
+const addressOf = ({ urn, type }: PulumiResource) => ({ address: urn, resourceType: type });

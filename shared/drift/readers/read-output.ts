@@ -66,11 +66,9 @@ const documentReaders: Readonly<Record<DocumentKind, DocumentReader>> = {
 function readPair(one: Input, other: Input, context: ReaderContext): DriftReading {
   const documents = new Map<InputKind, Json>();
   for (const input of [one, other]) if ('document' in input) documents.set(input.kind, input.document);
-  const [live, listing, plan] = [
-    documents.get('a choudoufu live plan'),
-    documents.get('a choudoufu listing'),
-    documents.get('a Terraform or OpenTofu plan'),
-  ];
+  const live = documents.get('a choudoufu live plan');
+  const listing = documents.get('a choudoufu listing');
+  const plan = documents.get('a Terraform or OpenTofu plan');
   if (live !== undefined && listing !== undefined) return readLiveListing(listing, context, live);
   if (live !== undefined && plan !== undefined) return readLivePlanWithPlan(live, plan, context);
   throw new UnreadableError(`${one.kind} and ${other.kind} cannot be combined`);

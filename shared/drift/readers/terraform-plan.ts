@@ -18,7 +18,7 @@ import {
 import type { Json } from '../../json/json-value.ts';
 import { createMasking, type Masking } from '../format/masking.ts';
 import type { Engine, Status } from '../format/record.ts';
-import { attributesOf, type Disclosure, type MarkedDifference } from './parsing/disclose.ts';
+import { attributesOf, attributesOr, type Disclosure, type MarkedDifference } from './parsing/disclose.ts';
 import { buildReading, type DriftReading, type Finding, type ReaderContext } from './parsing/reading.ts';
 import { isMarked } from './parsing/sensitive-marks.ts';
 import {
@@ -60,11 +60,8 @@ export function readTerraformPlan(
   const notes = flagIn(childNode(root, 'errored'))
     ? ['The plan failed partway. The remaining resources were not observed.']
     : [];
-  return buildReading(
-    findings,
-    { engine, read: 'plan', evidence, masking, notes },
-    timestamp === undefined ? context : { ...context, observedAt: timestamp },
-  );
+  const observedAt = timestamp ?? context.observedAt;
+  return buildReading(findings, { engine, read: 'plan', evidence, masking, notes }, { ...context, observedAt });
 }
 
 const timeForm = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|[+-]\d\d:\d\d)$/;
@@ -103,12 +100,8 @@ function findingsIn(root: JsonNode, disclosure: Disclosure): Finding[] {
     if (!found.has(finding.address)) found.set(finding.address, finding);
   const values = optionalChild(childNode(root, 'prior_state'), 'values');
   const rest = hasValue(values) ? objectsOfState(values) : [];
-  return [
-    ...found.values(),
-    ...rest
-      .filter(({ address }) => !found.has(address))
-      .map((object) => unplannedFinding(object, root, hasValue(rows))),
-  ];
+  const unplanned = rest.filter(({ address }) => !found.has(address));
+  return [...found.values(), ...unplanned.map((object) => unplannedFinding(object, root, hasValue(rows)))];
 }
 
 const finding = (
@@ -133,18 +126,9 @@ function driftOf(object: TerraformObject, disclosure: Disclosure): Finding {
   if (actions !== 'update')
     throw unreadable(childNode(change, 'actions'), 'expected update or delete for a drifted resource');
   const attributes = attributesOf(differsIn(change), object.type, disclosure);
-  return finding(
-    object,
-    'drifted',
-    'update',
-    attributes.length > 0 ? { attributes } : { attributesUnobserved: noAttributes },
-  );
+  const detail = 'The tool reports drift but shows no changed attribute.';
+  return finding(object, 'drifted', 'update', attributesOr(attributes, detail));
 }
-
-const noAttributes = {
-  reason: 'cannot-read',
-  detail: 'The tool reports drift but shows no changed attribute.',
-} as const;
 
 /** By default, compares the state after the last apply (`before`) with the refreshed state (`after`). */
 export function differsIn(
@@ -200,11 +184,8 @@ function deferredOf(row: JsonNode): Finding[] {
   const object = objectAt(childNode(row, 'resource_change'), 'deposed');
   if (object === undefined) return [];
   const reason = textOf(childNode(row, 'reason'), tokenPattern, 'a reason');
-  const unobserved = {
-    reason: 'not-reached',
-    detail: 'The plan deferred this resource until its dependencies exist.',
-  } as const;
-  return [finding(object, 'not-observed', reason, { unobserved })];
+  const detail = 'The plan deferred this resource until its dependencies exist.';
+  return [finding(object, 'not-observed', reason, { unobserved: { reason: 'not-reached', detail } })];
 }
 
 function unplannedFinding(object: TerraformObject, root: JsonNode, isWholePlan: boolean): Finding {

@@ -11,6 +11,7 @@ import { compareFingerprints, type Fingerprint, fingerprint } from '../../secret
 import { listed } from '../../text/quoted.ts';
 import { isoNow } from '../../time/timestamps.ts';
 import type { ApplyContext, InspectContext } from '../inspect/context.ts';
+import { emptyReading } from '../inspect/context.ts';
 import { effectOf, givenOutputs } from '../inspect/effects.ts';
 import { hideSecrets, secretInKey, shownChanges } from '../inspect/inspect.ts';
 import { findOneTimeEntry } from './manual-step.ts';
@@ -36,9 +37,7 @@ export interface ActionEvaluation {
  */
 export async function evaluateAction(job: InspectContext, action: ActionOp): Promise<ActionEvaluation> {
   const { ports, op, call, params } = job;
-  const [bare] = op.diff(params, { resources: [], outputs: {}, live: op.nothingLive }, call.context) as [
-    ResourceChange,
-  ];
+  const [bare] = op.diff(params, emptyReading(op), call.context) as [ResourceChange];
   const change = hideSecrets(job, bare);
   const identity: Identity = { adapter: op.adapter, account: call.identity, key: change.key };
   const found = await findOneTimeEntry(job, identity);
@@ -46,24 +45,12 @@ export async function evaluateAction(job: InspectContext, action: ActionOp): Pro
   const sent =
     found.entry?.fingerprint !== undefined && compareFingerprints(found.entry.fingerprint, trigger) !== 'different';
   const outputs = (sent && found.entry?.action?.outputs) || {};
-  return {
-    change,
-    identity,
-    ...found,
-    trigger,
-    outputs,
-    undo: undoOf(job, action, outputs, found.entry),
-    is: sent ? 'sent' : 'due',
-  };
+  const undo = undoOf(job, action, outputs, found.entry);
+  return { change, identity, ...found, trigger, outputs, undo, is: sent ? 'sent' : 'due' };
 }
 
 /** Keeps the recorded undo request if the line's own cannot be built for lack of an output. */
-function undoOf(
-  job: InspectContext,
-  action: ActionOp,
-  outputs: Outputs,
-  entry: Entry | undefined,
-): StoredRequest | undefined {
+function undoOf(job: InspectContext, action: ActionOp, outputs: Outputs, entry?: Entry): StoredRequest | undefined {
   const isIncomplete = job.params['undo'] !== undefined && missingOutputs(job, outputs).length > 0;
   return action.undo(job.params, outputs) ?? (isIncomplete ? entry?.action?.undo : undefined);
 }
@@ -104,11 +91,9 @@ export async function applyAction(job: ApplyContext, action: ActionOp): Promise<
       ...actionOutputs(job, evaluation.outputs),
     };
   }
-  if (
-    approved &&
-    (problem || !areEffectsApproved([effectOf(job, evaluation.change, 'run')], approved, givenOutputs(job)))
-  )
-    return 'moved';
+  const isApproved = () =>
+    !approved || areEffectsApproved([effectOf(job, evaluation.change, 'run')], approved, givenOutputs(job));
+  if (approved && (problem || !isApproved())) return 'moved';
   if (problem) return { status: 'blocked', changes: [], outputs: {}, problem };
   refuseSecretUndo(job, evaluation.undo);
   const outputs = withoutSecrets(job, (await action.send(job.params, job.call, idempotencyKey(job, evaluation))) ?? {});
@@ -160,16 +145,11 @@ async function save(
   const action = {
     at: ran.at,
     run: ran.run,
-    ...(undo ? { undo } : {}),
-    ...(Object.keys(outputs).length > 0 ? { outputs } : {}),
+    ...(undo && { undo }),
+    ...(Object.keys(outputs).length > 0 && { outputs }),
   };
-  const updated = buildOneTimeEntry(job, {
-    identity,
-    label: change.label,
-    fingerprint: trigger,
-    before: entry,
-    action,
-  });
+  const { label } = change;
+  const updated = buildOneTimeEntry(job, { identity, label, fingerprint: trigger, before: entry, action });
   await recordOneTimeEntry({ writer: ports, scope, lease, run: run.id }, job.ledger, updated, from);
 }
 

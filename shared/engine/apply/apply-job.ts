@@ -1,3 +1,4 @@
+import type { Problem } from '../../errors/error.ts';
 import type { Scalar } from '../../model/config/plan.ts';
 import { isIntent } from '../../model/ledger/entry.ts';
 import type { Op } from '../../model/op/op.ts';
@@ -8,19 +9,17 @@ import type { JobOutcome, LineResult, RunLine } from '../../model/run/run-line.t
 import { environmentsOf, runScope } from '../../model/run/run-scope.ts';
 import { splitReference } from '../../plan/references.ts';
 import { leaves } from '../../plan/resolve.ts';
-import { untilNextRound } from '../../runtime/backoff.ts';
 import { deadline } from '../../runtime/deadline.ts';
 import { bindLineOp } from '../../runtime/line-call.ts';
-import type { Ports, WorkerPorts } from '../../runtime/ports.ts';
+import type { Ports } from '../../runtime/ports.ts';
 import { pausedUntil, pauseProvider } from '../../runtime/provider-pause.ts';
-import { compareFingerprints } from '../../secrets/fingerprint.ts';
 import { isStale, recordStale } from '../../store/approvals/stale-plans.ts';
 import { enterLease } from '../../store/lease/lease.ts';
 import { lockHolder } from '../../store/lease/parent-lock.ts';
 import { createLedgerLine, readLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { secondsUntil } from '../../time/timestamps.ts';
 import { nothingToAdopt } from '../inspect/adoption.ts';
-import { type ExternalOutputs, pollLineOutputs } from '../inspect/await-external.ts';
+import { type ExternalOutputs, externalFields, pollLineOutputs } from '../inspect/await-external.ts';
 import type { ApplyContext, EvaluatedResource } from '../inspect/context.ts';
 import { isUnselectedLine, unselectedNote, unselectedResult } from '../inspect/dashboard-selection.ts';
 import { nothingToAccept } from '../inspect/drift-acceptance.ts';
@@ -30,6 +29,7 @@ import { recordedOnceOutputs } from '../inspect/once-outputs.ts';
 import { parentOf } from '../inspect/parent.ts';
 import { fingerprintOnceOutputs, storedOnceOutputs } from '../inspect/stored-once.ts';
 import { findUnmanagedAfterApply } from '../inspect/unmanaged.ts';
+import { compareKnown } from '../values/compare-known.ts';
 import { decryptLineOutputs } from '../values/encrypted-outputs.ts';
 import {
   findFailedEvent,
@@ -38,7 +38,8 @@ import {
   readDependencies,
   resolveLine,
 } from '../values/inputs.ts';
-import { emptyResult, leaseLost, planStale } from '../values/job-outcomes.ts';
+import type { LineJob } from '../values/job-outcomes.ts';
+import { blockedBy, emptyResult, leaseLost, planStale } from '../values/job-outcomes.ts';
 import { storeOutputs } from '../values/outputs.ts';
 import type { RunSecrets } from '../values/run-secrets.ts';
 import { withheldOutputs } from '../values/secret-in-identity.ts';
@@ -49,12 +50,7 @@ import { applyStep } from './apply-step.ts';
 import { notingFingerprints, renewEntries } from './renew-entries.ts';
 
 /** Applies one claimed line and returns the job's result. */
-export async function runApplyJob(
-  ports: WorkerPorts,
-  run: Run,
-  line: RunLine,
-  secrets: RunSecrets,
-): Promise<JobOutcome> {
+export const runApplyJob: LineJob = async (ports, run, line, secrets) => {
   // mutation-point: apply.stop-check
   if (run.progress.stopping) return { result: { ...emptyResult, status: 'skipped' } };
   // mutation-point: apply.stale-check
@@ -100,11 +96,11 @@ export async function runApplyJob(
     parent: parentOf(ports, op, params, begun),
   };
   const noResource = op.manual || op.action ? (nothingToAdopt(job, []) ?? nothingToAccept(job)) : undefined;
-  if (noResource) return { result: { ...emptyResult, status: 'blocked', problem: noResource } };
+  if (noResource) return blockedBy(noResource);
   const outcome = await applyByKind(job, secrets);
   if ('result' in outcome && ['applied', 'unchanged'].includes(outcome.result.status)) await renewEntries(job);
   return outcome;
-}
+};
 
 async function applyByKind(job: ApplyContext, secrets: RunSecrets): Promise<JobOutcome> {
   const { manual, action } = job.op;
@@ -169,14 +165,7 @@ export function checkInputsReady(
   needed: readonly LineDependency[],
 ): Pick<LineResult, 'status' | 'problem' | 'waitingFor' | 'waitingOn'> | undefined {
   for (const { path, value } of leaves(params)) {
-    if (value.kind === 'unresolved')
-      return {
-        status: 'blocked',
-        problem: {
-          code: 'SECRET_UNRESOLVED',
-          message: `${path}: ${failures[value.ref] ?? `${value.ref} has no value`}.`,
-        },
-      };
+    if (value.kind === 'unresolved') return { status: 'blocked', problem: unresolvedSecret(path, value.ref, failures) };
     const [first] = pendingIn(value);
     const failed = first === undefined ? undefined : findFailedInput(params, needed);
     if (failed) return { status: failed.code === 'OUTPUT_UNAVAILABLE' ? 'blocked' : 'skipped', problem: failed };
@@ -185,16 +174,17 @@ export function checkInputsReady(
   return undefined;
 }
 
+export const unresolvedSecret = (path: string, ref: string, failures: Readonly<Record<string, string>>): Problem => ({
+  code: 'SECRET_UNRESOLVED',
+  message: `${path}: ${failures[ref] ?? `${ref} has no value`}.`,
+});
+
 async function toJobResult(job: ApplyContext, secrets: RunSecrets, outcome: ApplyOutcome): Promise<JobOutcome> {
-  const { ports, run, line, op } = job;
+  const { ports, line, op } = job;
   if (outcome.outcome === 'later') return deferJob(job, outcome);
   if (outcome.outcome === 'moved') return markStale(job);
-  const changes = shownChanges(outcome.resources);
-  const found = {
-    changes,
-    drift: driftOf(outcome.resources),
-    ...(line.spec.account ? {} : { account: job.call.identity }),
-  };
+  const account = line.spec.account ? {} : { account: job.call.identity };
+  const found = { changes: shownChanges(outcome.resources), drift: driftOf(outcome.resources), ...account };
   if (outcome.outcome === 'refused')
     return { result: { ...found, outputs: {}, status: 'blocked', problem: outcome.problem } };
   if (outcome.outcome === 'failed') {
@@ -211,10 +201,6 @@ async function toJobResult(job: ApplyContext, secrets: RunSecrets, outcome: Appl
   const pollsOutputs = line.spec.dependants.length > 0 && line.spec.redeployedBy === undefined;
   const awaited: ExternalOutputs = pollsOutputs ? await pollLineOutputs(job, given) : { outputs: given };
   const stored = storeOutputs(ports, line.spec, op as Op, awaited.outputs as Outputs);
-  const external = {
-    ...(awaited.failed ? { externalFailed: awaited.failed } : {}),
-    ...(awaited.unasked ? { resumeAt: ports.clock.now() + untilNextRound(run.round) } : {}),
-  };
   const once = { ...recordedOnceOutputs(outcome.resources), ...fingerprintOnceOutputs(job, given) };
   const result: LineResult = {
     ...found,
@@ -227,7 +213,7 @@ async function toJobResult(job: ApplyContext, secrets: RunSecrets, outcome: Appl
       ...ignoredNote(outcome.resources),
       ...unselectedNote(job, outcome.resources),
     },
-    ...external,
+    ...externalFields(job, awaited),
     ...unavailableOutputs(op, line.spec, given, outcome.unavailable),
     ...(outcome.warnings ? { warnings: outcome.warnings } : {}),
     ...(Object.keys(once).length > 0 ? { once } : {}),
@@ -236,22 +222,15 @@ async function toJobResult(job: ApplyContext, secrets: RunSecrets, outcome: Appl
 }
 
 /** For a run that an older version began: recovers once-only outputs from an earlier round, if their fingerprints still match the ledger. */
-function reuseOnceOutputs(
-  { ports, run, line, op }: ApplyContext,
-  secrets: RunSecrets,
-  resources: readonly EvaluatedResource[],
-): Outputs {
+function reuseOnceOutputs(job: ApplyContext, secrets: RunSecrets, resources: readonly EvaluatedResource[]): Outputs {
+  const { ports, run, line } = job;
   const { sealed } = line as RunLine;
   const carried = Object.entries(recordedOnceOutputs(resources));
   if (sealed === undefined || carried.length === 0) return {};
   const outputs = decryptLineOutputs(ports, secrets, { run: run.id, spec: line.spec, sealed });
-  const job = { ports, op, line };
   const now = fingerprintOnceOutputs(job, outputs);
-  return Object.fromEntries(
-    carried.flatMap(([name, of]) =>
-      now[name] && compareFingerprints(now[name], of) === 'same' ? [[name, outputs[name] as Scalar]] : [],
-    ),
-  );
+  const unchanged = carried.filter(([name, of]) => compareKnown(now[name], of) === 'same');
+  return Object.fromEntries(unchanged.map(([name]) => [name, outputs[name] as Scalar]));
 }
 
 /** Skips a line whose changes no longer match the approval, and marks the run for replanning (P7). */
@@ -263,24 +242,17 @@ async function markStale({ ports, run, line }: ApplyContext): Promise<JobOutcome
 /** Requeues the job. Polling has a time limit, and a provider's request to pause is stored so that other jobs respect it too. */
 async function deferJob(job: ApplyContext, outcome: Extract<ApplyOutcome, { outcome: 'later' }>): Promise<JobOutcome> {
   const { ports, line } = job;
-  if (outcome.cause === 'busy')
-    return { later: outcome.seconds, busy: outcome.why, ...(outcome.notes ? { notes: outcome.notes } : {}) };
+  const notes = outcome.notes && { notes: outcome.notes };
+  if (outcome.cause === 'busy') return { later: outcome.seconds, busy: outcome.why, ...notes };
   if (outcome.cause === 'pause') {
     await pauseProvider(ports, line.spec, ports.clock.now() + outcome.seconds * 1000);
     return { later: outcome.seconds };
   }
   const since = (line as RunLine).pollingSince ?? ports.clock.now();
   const longestPoll = job.op.longestPollMs ?? defaultLongestPoll;
-  if (ports.clock.now() - since > longestPoll)
-    return {
-      result: {
-        ...emptyResult,
-        status: 'failed',
-        problem: { code: 'WAIT_TIMEOUT', message: `Timed out after ${longestPoll / 60_000} minutes: ${outcome.why}.` },
-        ...(outcome.notes ? { notes: outcome.notes } : {}),
-      },
-    };
-  return { later: outcome.seconds, pollingSince: since };
+  if (ports.clock.now() - since <= longestPoll) return { later: outcome.seconds, pollingSince: since };
+  const message = `Timed out after ${longestPoll / 60_000} minutes: ${outcome.why}.`;
+  return { result: { ...emptyResult, status: 'failed', problem: { code: 'WAIT_TIMEOUT', message }, ...notes } };
 }
 
 /** How long a line polls a provider that is still provisioning, in ms. */

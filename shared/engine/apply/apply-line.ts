@@ -54,6 +54,16 @@ export type ApplyOutcome =
       readonly notes?: Readonly<Record<string, string>>;
     };
 
+const pollIn = (seconds: number, why: string): ApplyOutcome => ({
+  outcome: 'later',
+  cause: 'provisioning',
+  seconds,
+  why,
+});
+
+/** Keys of the resources that already match the plan and have another owner. */
+type Relied = ReadonlySet<string>;
+
 /**
  * Applies one line (P4): inspect, claim each identity, record intents, call the provider, record the result.
  * A crash between any two steps is recoverable: the next attempt retakes a claim that has no entry, looks up an intent at the provider, and
@@ -78,18 +88,11 @@ export async function applyLine(job: ApplyContext): Promise<ApplyOutcome> {
 /** Once taken, a resource reads as unchanged. The report still shows that the run took it. */
 function withTaken(job: ApplyContext, outcome: ApplyOutcome, earlier: readonly EvaluatedResource[]): ApplyOutcome {
   if (outcome.outcome !== 'applied' && outcome.outcome !== 'unchanged') return outcome;
-  const taken = new Map(
-    earlier.filter(({ verdict }) => verdict.do === 'take').map((resource) => [resource.change.key, resource]),
-  );
-  const resources = outcome.resources.map(
-    (resource) => (!isWrite(resource) && taken.get(resource.change.key)) || resource,
-  );
-  return {
-    ...outcome,
-    resources,
-    notes: { ...outcome.notes, ...sharingNotes(job, resources) },
-    ...(taken.size > 0 && { outcome: 'applied' }),
-  };
+  const takes = earlier.filter(({ verdict }) => verdict.do === 'take');
+  const taken = new Map(takes.map((resource) => [resource.change.key, resource]));
+  const resources = outcome.resources.map((one) => (!isWrite(one) && taken.get(one.change.key)) || one);
+  const notes = { ...outcome.notes, ...sharingNotes(job, resources) };
+  return { ...outcome, resources, notes, ...(taken.size > 0 && { outcome: 'applied' }) };
 }
 
 async function applyInspected(
@@ -104,7 +107,7 @@ async function applyInspected(
     return { outcome: 'moved' };
   if (inspection.refusal) return recordRefusal(job, inspection, inspection.refusal);
   const used = await recordUses(job, inspection.resources);
-  if (used) return 'again' in used ? used : { outcome: 'later', cause: 'provisioning', seconds: 2, why: used.busy };
+  if (used) return 'again' in used ? used : pollIn(2, used.busy);
   await updateAcceptance(job, inspection);
   const ready = await inheritRenamed(job, inspection.resources);
   const claimed = await claimAll(ready, inspection.resources);
@@ -125,11 +128,7 @@ async function updateAcceptance(job: ApplyContext, inspection: Inspection): Prom
 }
 
 /** Deletes the resources to be replaced, inspects the line again, and creates what is missing. */
-async function applyReplacement(
-  job: ApplyContext,
-  inspection: Inspection,
-  ownedElsewhere: ReadonlySet<string>,
-): Promise<ApplyOutcome> {
+async function applyReplacement(job: ApplyContext, inspection: Inspection, relied: Relied): Promise<ApplyOutcome> {
   let removed: ApplyContext;
   try {
     removed = await removeReplaced(job, inspection.resources);
@@ -139,14 +138,8 @@ async function applyReplacement(
   }
   const again = await inspect(removed);
   if (again.refusal) return recordRefusal(removed, again, again.refusal);
-  if (again.resources.some(isReplaced))
-    return {
-      outcome: 'later',
-      cause: 'provisioning',
-      seconds: 2,
-      why: 'the resource being replaced is still being deleted',
-    };
-  return writeAndRecord(removed, again, again.resources.filter(isWrite), ownedElsewhere);
+  if (again.resources.some(isReplaced)) return pollIn(2, 'the resource being replaced is still being deleted');
+  return writeAndRecord(removed, again, again.resources.filter(isWrite), relied);
 }
 
 async function recordRefusal(job: ApplyContext, inspection: Inspection, problem: Problem): Promise<ApplyOutcome> {
@@ -155,13 +148,10 @@ async function recordRefusal(job: ApplyContext, inspection: Inspection, problem:
   return { outcome: 'refused', resources: inspection.resources, problem };
 }
 
-const isWrite = (resource: EvaluatedResource): boolean =>
+export const isWrite = (resource: EvaluatedResource): boolean =>
   resource.verdict.do === 'create' || resource.verdict.do === 'update' || isReplaced(resource);
 const needsClaim = (resource: EvaluatedResource): boolean =>
-  isWrite(resource) ||
-  resource.verdict.do === 'adopt' ||
-  resource.verdict.do === 'own' ||
-  resource.verdict.do === 'refresh';
+  isWrite(resource) || ['adopt', 'own', 'refresh'].includes(resource.verdict.do);
 
 /** Note for a line that was left unchanged because a user accepted its drift. */
 export function acceptedNote({ accepted, resources }: Inspection): Readonly<Record<string, string>> {
@@ -195,14 +185,8 @@ async function claimAll(
   const writing = { run: job.run.id, until: job.attempt.until };
   for (const resource of resources.filter(needsClaim)) {
     job.guard.beforeWrite(job.ports.timing.storeTimeout);
-    const claim = await takeClaim(
-      job.ports,
-      resource.identity,
-      job.scope,
-      job.line.spec.id,
-      idleLines(job),
-      isWrite(resource) ? writing : undefined,
-    );
+    const write = isWrite(resource) ? writing : undefined;
+    const claim = await takeClaim(job.ports, resource.identity, job.scope, job.line.spec.id, idleLines(job), write);
     // mutation-point: use.joined-meanwhile
     if (claim.ours && isWrite(resource) && claim.users?.some((user) => !isUser(resource.ownership.claim, user)))
       throw new LedgerConflict(`another scope started to use ${resource.change.key}`);
@@ -211,43 +195,25 @@ async function claimAll(
       ownedElsewhere.add(resource.change.key);
       continue;
     }
-    const { scope, line } = claim.owner;
-    return {
-      relied: ownedElsewhere,
-      problem: ownedByOther(job.op, resource.change, { scope, line }, { scope: job.scope, line: job.line.spec.id }),
-    };
+    const problem = ownedByOther(job.op, resource.change, claim.owner, { scope: job.scope, line: job.line.spec.id });
+    return { relied: ownedElsewhere, problem };
   }
   return { relied: ownedElsewhere };
 }
 
 /** Records resources that already match the plan but whose ledger entries are missing or outdated. */
-async function recordWithoutWrites(
-  job: ApplyContext,
-  inspection: Inspection,
-  ownedElsewhere: ReadonlySet<string>,
-): Promise<ApplyOutcome> {
-  const observed = inspection.resources.flatMap((resource) => observedEntry(job, resource, ownedElsewhere) ?? []);
+async function recordWithoutWrites(job: ApplyContext, inspection: Inspection, relied: Relied): Promise<ApplyOutcome> {
+  const { resources, reading } = inspection;
+  const observed = resources.flatMap((resource) => observedEntry(job, resource, relied) ?? []);
   if (observed.length > 0) await saveEntries(job, observed);
-  const finished = inspection.resources.some(
-    (resource) => resource.verdict.do === 'own' || isSentUpdate(job, resource),
-  );
+  const finished = resources.some((resource) => resource.verdict.do === 'own' || isSentUpdate(job, resource));
   const outcome = finished ? 'applied' : 'unchanged';
-  return {
-    outcome,
-    resources: inspection.resources,
-    outputs: inspection.reading.outputs,
-    unavailable: inspection.reading.unavailable,
-    warnings: inspection.reading.warnings,
-    notes: acceptedNote(inspection),
-  };
+  const { outputs, unavailable, warnings } = reading;
+  return { outcome, resources, outputs, unavailable, warnings, notes: acceptedNote(inspection) };
 }
 
 /** Builds the entry for a resource that matches the plan and is newly found, left by an interrupted create, or recorded differently. */
-function observedEntry(
-  job: ApplyContext,
-  resource: EvaluatedResource,
-  ownedElsewhere: ReadonlySet<string>,
-): Entry | undefined {
+function observedEntry(job: ApplyContext, resource: EvaluatedResource, ownedElsewhere: Relied): Entry | undefined {
   const { verdict, live, ownership, change } = resource;
   if (!live || ownedElsewhere.has(change.key)) return undefined;
   if (verdict.do === 'adopt') return entryFor(job, resource, live, 'adopted', job.lease.fence);
@@ -280,13 +246,13 @@ async function writeAndRecord(
   } catch (error) {
     if (!(error instanceof LockkeeperError)) throw error;
     const replacedLabels = labelsBeingReplaced(job, writes);
-    if (error instanceof PartlyApplied) await recordPart(begun, inspection, error, ownedElsewhere);
+    if (error instanceof PartlyApplied) await recordPart(begun, inspection, error.written, ownedElsewhere);
     const outcome = await handleFailure(begun, inspection.resources, error.problem);
     return replacedLabels.length > 0 && (outcome.outcome === 'failed' || outcome.outcome === 'later')
       ? { ...outcome, notes: deletedNote(replacedLabels) }
       : outcome;
   }
-  if (!applied.done) return { outcome: 'later', cause: 'provisioning', seconds: applied.seconds, why: applied.why };
+  if (!applied.done) return pollIn(applied.seconds, applied.why);
   registerOutputs(job, applied.outputs);
   await record(begun, inspection, applied, ownedElsewhere);
   return {
@@ -312,16 +278,12 @@ const labelsBeingReplaced = (job: ApplyContext, writes: readonly EvaluatedResour
 function recordPart(
   job: ApplyContext,
   inspection: Inspection,
-  { written }: PartlyApplied,
-  ownedElsewhere: ReadonlySet<string>,
+  written: Done['resources'],
+  relied: Relied,
 ): Promise<void> {
   const resources = inspection.resources.filter(({ change }) => written.some(({ key }) => key === change.key));
-  return record(
-    job,
-    { ...inspection, resources },
-    { done: true, resources: written, created: [], outputs: {} },
-    ownedElsewhere,
-  );
+  const applied: Done = { done: true, resources: written, created: [], outputs: {} };
+  return record(job, { ...inspection, resources }, applied, relied);
 }
 
 /** Warns the user that a failed replacement left resources deleted. */
@@ -329,11 +291,9 @@ const deletedNote = (labels: readonly string[]): Record<string, string> => ({
   deleted: `${labels.join(', ')} (not recreated); run \`lockkeeper apply\` to create ${labels.length === 1 ? 'it' : 'them'}`,
 });
 
-function notesOf(
-  job: ApplyContext,
-  writes: readonly EvaluatedResource[],
-  applied: Extract<Applied, { done: true }>,
-): Record<string, string> {
+type Done = Extract<Applied, { done: true }>;
+
+function notesOf(job: ApplyContext, writes: readonly EvaluatedResource[], applied: Done): Record<string, string> {
   const reconciled = writes.some(({ verdict }) => 'drift' in verdict && verdict.drift?.kind === 'changed');
   const adopted = writes
     .filter(({ verdict }) => verdict.do === 'update' && verdict.adopts)
@@ -348,12 +308,7 @@ function notesOf(
 }
 
 /** Records the provider's response, even when the job's deadline is near. */
-async function record(
-  job: ApplyContext,
-  inspection: Inspection,
-  applied: Extract<Applied, { done: true }>,
-  ownedElsewhere: ReadonlySet<string>,
-): Promise<void> {
+async function record(job: ApplyContext, inspection: Inspection, applied: Done, ownedElsewhere: Relied): Promise<void> {
   // mutation-point: apply.record-resources
   const entries = inspection.resources.flatMap((resource) => {
     const now = applied.resources.find((one) => one.key === resource.change.key) ?? resource.live;
@@ -388,12 +343,8 @@ async function handleFailure(
 ): Promise<ApplyOutcome> {
   const { at = job.ports.clock.now(), busy, exists } = requestOf(problem);
   if (problem.code === 'PROVIDER_AGAIN') {
-    return {
-      outcome: 'later',
-      cause: busy ? 'busy' : 'pause',
-      seconds: secondsUntil(at, job.ports.clock.now()),
-      why: problem.message,
-    };
+    const seconds = secondsUntil(at, job.ports.clock.now());
+    return { outcome: 'later', cause: busy ? 'busy' : 'pause', seconds, why: problem.message };
   }
   const [create, ...others] = resources.filter(({ verdict }) => verdict.do === 'create');
   // mutation-point: apply.drop-refused-intent

@@ -2,11 +2,11 @@ import { areEffectsApproved } from '../../model/approval/effect.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
 import type { ManualOp } from '../../model/op/kinds.ts';
 import type { LineResult } from '../../model/run/run-line.ts';
-import { compareFingerprints } from '../../secrets/fingerprint.ts';
 import { consumeOverride } from '../../store/overrides/override.ts';
 import { isoNow } from '../../time/timestamps.ts';
 import type { ApplyContext } from '../inspect/context.ts';
 import { effectOf, givenOutputs } from '../inspect/effects.ts';
+import { compareKnown } from '../values/compare-known.ts';
 import { evaluateStep, pendingStep, type StepEvaluation, todoOf } from './manual-step.ts';
 import { buildOneTimeEntry, recordOneTimeEntry } from './one-time-entry.ts';
 
@@ -29,12 +29,8 @@ export async function applyStep(job: ApplyContext, manual: ManualOp): Promise<St
   const { kind, notes } =
     evaluation.is === 'recorded' ? await refreshEntry(job, evaluation) : await record(job, evaluation, evaluation.is);
   const { key, label } = evaluation.change;
-  return {
-    status: kind === 'create' ? 'applied' : 'unchanged',
-    changes: [{ key, label, kind, fields: [] }],
-    outputs: {},
-    notes,
-  };
+  const status = kind === 'create' ? 'applied' : 'unchanged';
+  return { status, changes: [{ key, label, kind, fields: [] }], outputs: {}, notes };
 }
 
 /** Does not block: the run ends its round, and the confirmation starts the next one. */
@@ -81,23 +77,11 @@ async function record(
 async function refreshEntry(job: ApplyContext, evaluation: StepEvaluation): Promise<StepRecord> {
   const { entry, from, step, shown } = evaluation;
   const manual = entry?.manual as NonNullable<Entry['manual']>;
-  const same =
-    entry?.fingerprint &&
-    compareFingerprints(entry.fingerprint, shown) === 'same' &&
-    undoOf(job, step.undo) === manual.undo &&
-    !entry.orphan &&
-    !from;
-  if (!same) await save(job, evaluation, manual);
-  await consumeLeftoverConfirmation(job, evaluation);
+  const same = compareKnown(entry?.fingerprint, shown) === 'same' && undoOf(job, step.undo) === manual.undo;
+  if (!same || entry?.orphan || from) await save(job, evaluation, manual);
+  // A duplicate confirmation, or one left behind by a crash.
+  if (evaluation.confirmation) await consumeOverride(job.ports, job.scope, job.run.id, evaluation.confirmation);
   return { kind: 'unchanged', notes: {} };
-}
-
-/** Consumes a duplicate confirmation, or one left behind by a crash. */
-async function consumeLeftoverConfirmation(
-  { ports, scope, run }: ApplyContext,
-  { confirmation }: StepEvaluation,
-): Promise<void> {
-  if (confirmation) await consumeOverride(ports, scope, run.id, confirmation);
 }
 
 async function save(
@@ -108,13 +92,8 @@ async function save(
   const { ports, scope, lease, run, guard } = job;
   const { step, identity, entry, from, shown, change } = evaluation;
   const undo = undoOf(job, step.undo);
-  const manual = {
-    title: step.title,
-    how: completion.how,
-    at: completion.at,
-    ...(completion.by === undefined ? {} : { by: completion.by }),
-    ...(undo === undefined ? {} : { undo }),
-  };
+  const { how, at, by } = completion;
+  const manual = { title: step.title, how, at, ...(by !== undefined && { by }), ...(undo !== undefined && { undo }) };
   const updated = buildOneTimeEntry(job, { identity, label: change.label, fingerprint: shown, before: entry, manual });
   guard.beforeWrite(ports.timing.storeTimeout * (from ? 2 : 1));
   await recordOneTimeEntry({ writer: ports, scope, lease, run: run.id }, job.ledger, updated, from);

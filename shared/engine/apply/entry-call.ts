@@ -16,13 +16,14 @@ export function entryCalls(
 ): LedgerContext['callOf'] {
   return async (entry: Entry) => {
     const op = opOf(ports, entry);
-    const bound = ports.bindOp(op, {
+    const binding = {
       line,
       credentials: secrets.credentials,
       provider: entry.provider,
       context: contextOf(run),
       guard,
-    });
+    };
+    const bound = ports.bindOp(op, binding);
     return { op, call: { ...bound, identity: entry.account } };
   };
 }

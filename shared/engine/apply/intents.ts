@@ -29,6 +29,8 @@ export interface LedgerContext {
   readonly attempt?: Attempt;
 }
 
+export type LedgerUpdateContext = Pick<LedgerContext, 'ports' | 'run' | 'scope' | 'lease' | 'ledger'>;
+
 /**
  * Resolves a line's intents by claiming and looking up each resource (P4). A resource that we created is recorded. For any other resource,
  * only the intent is dropped. If nothing exists, the intent is dropped and then the claim. Returns the updated line.
@@ -71,19 +73,15 @@ async function resolveIntent(context: LedgerContext, intent: Entry): Promise<Led
   return without;
 }
 
-export const toLookupTarget = ({
-  key,
-  id,
-  recall,
-}: Pick<Entry, 'key' | 'recall'> & { readonly id?: string | undefined }): Remembered => ({
-  key,
-  ...(id === undefined ? {} : { id }),
-  ...(recall === undefined ? {} : { recall }),
-});
+type LookupKey = Pick<Entry, 'key' | 'recall'> & { readonly id?: string | undefined };
+
+export function toLookupTarget({ key, id, recall }: LookupKey): Remembered {
+  return { key, ...(id !== undefined && { id }), ...(recall && { recall }) };
+}
 
 /** Replaces or removes one entry. Stores `outcome` in the same write, so that it can still be reported after a crash. */
 export async function replaceEntry(
-  context: Pick<LedgerContext, 'ports' | 'run' | 'scope' | 'lease' | 'ledger'>,
+  context: LedgerUpdateContext,
   entry: Identity,
   next: Entry | undefined,
   outcome?: UndoOutcome,
@@ -91,17 +89,12 @@ export async function replaceEntry(
   const { ports, run, scope, lease, ledger } = context;
   const wanted = identityHash(entry);
   const entries = ledger.entries.flatMap((one) => (identityHash(one) === wanted ? (next ? [next] : []) : [one]));
-  return saveLedgerLine(ports, scope, lease, run.id, ledger, {
-    entries,
-    ...(outcome ? { undoOutcome: { ...outcome, run: run.id } } : {}),
-  });
+  const undone = outcome && { undoOutcome: { ...outcome, run: run.id } };
+  return saveLedgerLine(ports, scope, lease, run.id, ledger, { entries, ...undone });
 }
 
 /** Removes the intent of a create that the provider definitely rejected, then releases its claim. */
-export async function dropIntent(
-  context: Pick<LedgerContext, 'ports' | 'run' | 'scope' | 'lease' | 'ledger'>,
-  { identity }: EvaluatedResource,
-): Promise<void> {
+export async function dropIntent(context: LedgerUpdateContext, { identity }: EvaluatedResource): Promise<void> {
   const { ports, scope } = context;
   const claim = await readClaim(ports, identity);
   const ledger = await replaceEntry(context, identity, undefined);

@@ -14,6 +14,7 @@ import { readLedger, readLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { isUnused, type Override, readOverride } from '../../store/overrides/override.ts';
 import { readRunLine } from '../../store/runs/run-store.ts';
 import type { InspectContext } from '../inspect/context.ts';
+import { emptyReading } from '../inspect/context.ts';
 
 export interface StepEvaluation {
   readonly step: Step;
@@ -47,22 +48,13 @@ export async function evaluateStep(job: InspectContext, manual: ManualOp): Promi
   const { ports, op, call, params, scope, line } = job;
   const step = manual.step(params);
   refuseSecrets(ports, step);
-  const [change] = op.diff(params, { resources: [], outputs: {}, live: op.nothingLive }, call.context) as [
-    ResourceChange,
-  ];
+  const [change] = op.diff(params, emptyReading(op), call.context) as [ResourceChange];
   const identity: Identity = { adapter: op.adapter, account: call.identity, key: change.key };
   const found = await findOneTimeEntry(job, identity);
   const shown = fingerprintOfStep(ports, 'do', step.title, step.instructions);
   const confirmation = await readConfirmation(ports, scope, job.run.id, line.spec.id);
-  const known = {
-    step,
-    change,
-    identity,
-    ...found,
-    shown,
-    observable: manual.seen !== undefined,
-    ...(confirmation ? { confirmation } : {}),
-  };
+  const observable = manual.seen !== undefined;
+  const known = { step, change, identity, ...found, shown, observable, ...(confirmation && { confirmation }) };
   const recorded = isRecorded(ports, found.entry, shown, confirmation) ? found.entry : undefined;
   if (recorded?.manual?.how === 'confirmed') return { ...known, is: 'recorded' };
   if (confirmsText(confirmation, shown)) return { ...known, is: 'confirmed' };
@@ -142,14 +134,8 @@ export function todoOf(
   { step, shown, observable, drift }: StepEvaluation,
 ): Required<Pick<LineResult, 'manual'>> & Pick<LineResult, 'drift'> {
   const { title, instructions } = step;
-  const manual = {
-    title,
-    action: 'do' as const,
-    instructions,
-    observable,
-    confirm: confirmCommand(line.spec.id, run),
-    shown,
-  };
+  const confirm = confirmCommand(line.spec.id, run);
+  const manual = { title, action: 'do' as const, instructions, observable, confirm, shown };
   return { manual, ...(drift ? { drift: [drift] } : {}) };
 }
 

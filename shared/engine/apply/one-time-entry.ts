@@ -57,13 +57,11 @@ export async function recordOneTimeEntry(
   updated: Entry,
   from?: LedgerLine,
 ): Promise<LedgerLine> {
-  const saved = await saveLedgerLine(at.writer, at.scope, at.lease, at.run, line, {
-    entries: upsertEntry(line.entries, from ? { ...updated, takenFrom: from.line } : updated),
-  });
-  if (from)
-    await saveLedgerLine(at.writer, at.scope, at.lease, at.run, from, {
-      entries: from.entries.filter((entry) => !isSame(entry, updated)),
-    });
+  const save = (to: LedgerLine, entries: Entry[]) =>
+    saveLedgerLine(at.writer, at.scope, at.lease, at.run, to, { entries });
+  const saved = await save(line, upsertEntry(line.entries, from ? { ...updated, takenFrom: from.line } : updated));
+  const left = from?.entries.filter((entry) => !isSame(entry, updated)) ?? [];
+  if (from) await save(from, left);
   return saved;
 }
 

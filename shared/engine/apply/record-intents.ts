@@ -22,10 +22,8 @@ export async function recordIntents(
   // Backdate by the allowed clock skew so that our own create never looks older than its intent.
   const begunAt = ports.clock.now() - ports.timing.skew;
   const intents = writes.map((resource): Entry => {
-    const expected =
-      resource.change.hash === undefined
-        ? {}
-        : { expectedFingerprint: fingerprint(ports.keys.fingerprint, resource.change.hash) };
+    const { hash } = resource.change;
+    const expected = hash === undefined ? {} : { expectedFingerprint: fingerprint(ports.keys.fingerprint, hash) };
     const known = resource.ownership.entry;
     // mutation-point: original.capture-before-write
     const original = captureOriginal(job, inspection, resource);
@@ -46,12 +44,8 @@ export async function recordIntents(
       };
     }
     const placeholder = { key: resource.change.key, id: '', hash: '', label: resource.change.label };
-    const {
-      id: _id,
-      fingerprint: _none,
-      cleanAt: _never,
-      ...entry
-    } = entryFor(job, resource, placeholder, 'intent', lease.fence);
+    const intent = entryFor(job, resource, placeholder, 'intent', lease.fence);
+    const { id: _id, fingerprint: _none, cleanAt: _never, ...entry } = intent;
     // Keep the first attempt's start time. Its resource may appear only later, with a creation time earlier than this attempt.
     const since = known !== undefined && isIntent(known) ? known.begunAt : undefined;
     return { ...entry, ...expected, begunAt: since ?? begunAt };
@@ -103,8 +97,9 @@ export async function saveEntries(job: ApplyContext, entries: readonly Entry[]):
   const changed = new Map(entries.map((entry) => [identityHash(entry), entry]));
   const kept = job.ledger.entries.map((entry) => take(changed, identityHash(entry)) ?? entry);
   const { adapter, op, needs } = job.line.spec;
+  const merged = withinSize([...kept, ...changed.values()], maxLineBytes);
   return saveLedgerLine(job.ports, job.scope, job.lease, job.run.id, job.ledger, {
-    entries: withinSize([...kept, ...changed.values()], maxLineBytes),
+    entries: merged,
     adapter,
     op,
     needs,

@@ -61,12 +61,8 @@ async function join(job: ApplyContext, resource: EvaluatedResource): Promise<Led
   const ledger = await saveUse(job, resource);
   const [us, users] = [holderOf(job), claim.users ?? []];
   const taken = { ...us, users: [...users, claim], ...(ownership.entry && { handed: ownership.entry }) };
-  await saveClaim(
-    job.ports,
-    identity,
-    claim,
-    verdict.do === 'take' ? taken : { ...withoutMark(claim), users: [...users, us] },
-  );
+  const next = verdict.do === 'take' ? taken : { ...withoutMark(claim), users: [...users, us] };
+  await saveClaim(job.ports, identity, claim, next);
   return ledger;
 }
 
@@ -96,11 +92,8 @@ async function acceptHandover(job: ApplyContext, resource: EvaluatedResource): P
 }
 
 /** Holds what the line needs to find the resource if it becomes the owner, and none of the owner's values. */
-function useEntry(
-  { ports, op, line, run, lease, ledger, parent }: ApplyContext,
-  { identity }: EvaluatedResource,
-  live: LiveResource,
-): Entry {
+function useEntry(job: ApplyContext, { identity }: EvaluatedResource, live: LiveResource): Entry {
+  const { ports, op, line, run, lease, ledger, parent } = job;
   const before = entryOf(ledger, identity);
   return {
     ...identity,

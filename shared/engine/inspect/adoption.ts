@@ -13,10 +13,8 @@ export const isAdoption = (verdict: Verdict | undefined): boolean =>
   (verdict?.do === 'refuse' && verdict.problem.code === 'ADOPT_REQUIRED');
 
 /** Stores the resources that need adoption before they are shown, so that a later override covers exactly that state. */
-export async function recordShownAdoptions(
-  { ports, scope, run, line }: InspectContext,
-  { refusal, resources }: Inspection,
-): Promise<void> {
+export async function recordShownAdoptions(job: InspectContext, { refusal, resources }: Inspection): Promise<void> {
+  const { ports, scope, run, line } = job;
   if (refusal?.code !== 'ADOPT_REQUIRED') return;
   const found: ObservedResources = resources.flatMap(({ verdict, live, identity }) =>
     isAdoption(verdict) && live
@@ -31,10 +29,8 @@ export async function recordShownAdoptions(
  * Refuses an adopt command for a line with nothing to adopt, instead of applying unrelated changes. Resources that this run adopted in an
  * earlier attempt or round still count.
  */
-export function nothingToAdopt(
-  { run, line, ledger }: InspectContext,
-  resources: readonly EvaluatedResource[],
-): Problem | undefined {
+export function nothingToAdopt(job: InspectContext, resources: readonly EvaluatedResource[]): Problem | undefined {
+  const { run, line, ledger } = job;
   if (!isAdoptRun(run, line.spec.id)) return undefined;
   if (resources.some(({ verdict }) => isAdoption(verdict) || verdict.do === 'adopt')) return undefined;
   const taken = ledger?.entries.some(

@@ -2,6 +2,8 @@ import { type Code, codes } from '../../errors/codes.ts';
 import { isTemporary, LockkeeperError, type Problem } from '../../errors/error.ts';
 import type { Outputs } from '../../model/op/resource.ts';
 import { isPlanning } from '../../model/phase/phase.ts';
+import type { LineResult } from '../../model/run/run-line.ts';
+import { untilNextRound } from '../../runtime/backoff.ts';
 import type { InspectContext } from './context.ts';
 import { registerOutputs } from './inspect.ts';
 
@@ -13,6 +15,15 @@ export interface ExternalOutputs {
   readonly outputs: Outputs;
   readonly failed?: Problem;
   readonly unasked?: true;
+}
+
+/** The fields of a line's result that report on the poll. */
+export function externalFields(
+  job: Pick<InspectContext, 'ports' | 'run'>,
+  awaited: ExternalOutputs,
+): Partial<LineResult> {
+  const resume = awaited.unasked && { resumeAt: job.ports.clock.now() + untilNextRound(job.run.round) };
+  return { ...(awaited.failed && { externalFailed: awaited.failed }), ...resume };
 }
 
 /** Polls once for outputs that depend on an external event. If they are not available, dependent lines wait for the event. */

@@ -57,3 +57,6 @@ export interface ApplyContext extends InspectContext {
   readonly ledger: LedgerLine;
   readonly attempt: Attempt;
 }
+
+/** What an op reads where none of its resources exist. */
+export const emptyReading = (op: Op): Reading<unknown> => ({ resources: [], outputs: {}, live: op.nothingLive });

@@ -45,12 +45,9 @@ export function unselectedNote(
   { run }: Pick<InspectContext, 'run'>,
   resources: readonly EvaluatedResource[],
 ): Readonly<Record<string, string>> {
-  const left = !isDashboardRun(run)
-    ? []
-    : resources.filter(
-        ({ verdict, change }) => verdict.do === 'leave' && !verdict.ignored && change.kind !== 'unchanged',
-      );
-  return left.length === 0
-    ? {}
-    : { left: `not selected on the dashboard: ${left.map(({ change }) => change.label).join(', ')}` };
+  if (!isDashboardRun(run)) return {};
+  const left = resources
+    .filter(({ verdict, change }) => verdict.do === 'leave' && !verdict.ignored && change.kind !== 'unchanged')
+    .map(({ change }) => change.label);
+  return left.length === 0 ? {} : { left: `not selected on the dashboard: ${left.join(', ')}` };
 }

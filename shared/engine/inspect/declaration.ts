@@ -18,6 +18,7 @@ import type { LineSpec } from '../../model/run/run-line.ts';
 import { resolveParams } from '../../plan/resolve.ts';
 import { opOf } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
+import { emptyReading } from './context.ts';
 
 export interface Declaration {
   readonly line: string;
@@ -45,10 +46,8 @@ export function declarationOf(
   const known = { line: line.id, adapter: line.adapter, provider: line.provider, isStack: op.stack !== undefined };
   try {
     // Whatever differs between two different stand-ins comes from an unknown value.
-    const [one, other] = [
-      keysWith(op, line.params, context, 'aaaaaaaa'),
-      keysWith(op, line.params, context, 'bbbbbbbb'),
-    ];
+    const one = keysWith(op, line.params, context, 'aaaaaaaa');
+    const other = keysWith(op, line.params, context, 'bbbbbbbb');
     const patterns = one.flatMap((key, at) => (key === other[at] ? [] : [patternOf(key, other[at] ?? '')]));
     return { ...known, keys: one.filter((key, at) => key === other[at]), patterns };
   } catch {
@@ -60,18 +59,14 @@ export function declarationOf(
 function keysWith(op: Op, params: Params, context: ReleaseContext, standIn: string): string[] {
   const resolve = (name: string, value: PlanValue): [string, Resolved] => {
     const output = op.stack || op.keyParams.includes(name) ? standIn : undefined;
-    return [
-      name,
-      resolveParams({ value }, { output: () => ({ value: output, sensitive: false }), secret: () => standIn })[
-        'value'
-      ] as Resolved,
-    ];
+    const sources = { output: () => ({ value: output, sensitive: false }), secret: () => standIn };
+    return [name, resolveParams({ value }, sources)['value'] as Resolved];
   };
   const resolved = Object.fromEntries(
     Object.entries(params).map(([name, value]) => resolve(name, keepAsPending(value))),
   );
   if (op.stack) return [stackKey(op.stack.of(resolved).root)];
-  return op.diff(resolved, { resources: [], outputs: {}, live: op.nothingLive }, context).map(({ key }) => key);
+  return op.diff(resolved, emptyReading(op), context).map(({ key }) => key);
 }
 
 /** Treats `{ keep: true }` as an unknown value. The keys are computed as if nothing existed, and then there is no value to keep. */

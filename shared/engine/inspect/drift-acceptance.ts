@@ -21,11 +21,8 @@ export const driftSnapshotOf = (
 
 function snapshotOf(ports: InspectContext['ports'], identity: Identity, live: LiveResource): DriftedResource {
   const { id } = storableIdAndLabel(ports, live);
-  return {
-    identity: identityHash(identity),
-    held: fingerprint(ports.keys.fingerprint, live.hash),
-    ...(id === undefined ? {} : { id }),
-  };
+  const held = fingerprint(ports.keys.fingerprint, live.hash);
+  return { identity: identityHash(identity), held, ...(id !== undefined && { id }) };
 }
 
 const foundIn = ({ ports }: InspectContext, resources: readonly EvaluatedResource[]): ObservedResources =>
@@ -35,10 +32,8 @@ const foundIn = ({ ports }: InspectContext, resources: readonly EvaluatedResourc
  * Stores refused drift before it is shown, so that a later acceptance covers exactly that state. An acceptance given before anything was shown
  * is bound to what its run finds, or ended if there is no drift.
  */
-export async function recordShownDrift(
-  job: InspectContext,
-  { resources, refusal, accepted }: Inspection,
-): Promise<void> {
+export async function recordShownDrift(job: InspectContext, inspection: Inspection): Promise<void> {
+  const { resources, refusal, accepted } = inspection;
   const { ports, scope, run, line } = job;
   if (refusal?.code === 'NOTHING_TO_ACCEPT') return endAcceptance(ports, scope, run.id, line.spec.id);
   const refused = resources.filter(({ verdict }) => isRefusedForDrift(verdict));

@@ -53,25 +53,10 @@ export function readOnlyEffectsOf(job: EffectContext, resources: readonly Evalua
   const key = job.ports.keys.fingerprint;
   return sortEffects(
     resources.flatMap(({ change, live, verdict }): Effect[] => {
-      if (
-        !live ||
-        verdict.do === 'create' ||
-        verdict.do === 'update' ||
-        verdict.do === 'replace' ||
-        verdict.do === 'take' ||
-        verdict.do === 'refuse'
-      )
-        return [];
+      if (!live || ['create', 'update', 'replace', 'take', 'refuse'].includes(verdict.do)) return [];
       const action: Action = verdict.do === 'rely' || live.kept ? 'read' : 'no-op';
-      return [
-        {
-          address: addressOf(job.op, job.call, change),
-          action,
-          paths: [],
-          before: fingerprint(key, live.hash),
-          waitsFor: [],
-        },
-      ];
+      const address = addressOf(job.op, job.call, change);
+      return [{ address, action, paths: [], before: fingerprint(key, live.hash), waitsFor: [] }];
     }),
   );
 }

@@ -6,8 +6,9 @@ import type { Op } from '../../model/op/op.ts';
 import type { LiveResource, ResourceChange } from '../../model/op/resource.ts';
 import { adoptionHint, type SuggestedCommands } from '../../model/run/suggested-commands.ts';
 import type { ScannedResource } from '../../model/scan/scanned-line.ts';
-import { compareFingerprints, type Fingerprint } from '../../secrets/fingerprint.ts';
+import type { Fingerprint } from '../../secrets/fingerprint.ts';
 import { startOfSecond } from '../../time/timestamps.ts';
+import { compareKnown } from '../values/compare-known.ts';
 import { buildDriftProblem, type OutsideEdit } from './drift-problem.ts';
 import { ownedByOther } from './ownership-conflict.ts';
 
@@ -94,12 +95,8 @@ function evaluateUnmanaged(evidence: Evidence): Verdict {
   const status = entry?.kept ? 'has never been written by Lockkeeper' : 'is not managed by Lockkeeper';
   const warning = restorable ? '' : ` ${unrestorableWarning(op.adapter)}`;
   const message = `${change.label} already exists at ${op.adapter} and ${status}, but line ${line} would change it.${warning}`;
-  const details = {
-    key: change.key,
-    line,
-    paths: change.fields.map(({ path }) => path),
-    restorable,
-  } satisfies Details<'ADOPT_REQUIRED'>;
+  const paths = change.fields.map(({ path }) => path);
+  const details = { key: change.key, line, paths, restorable } satisfies Details<'ADOPT_REQUIRED'>;
   return { do: 'refuse', problem: { code: 'ADOPT_REQUIRED', message, hint: adoptionHint(ways), details } };
 }
 
@@ -111,20 +108,14 @@ function evaluateManaged(evidence: Evidence, entry: Entry, live: LiveResource): 
   const replaced = entry.id !== undefined && entry.id !== live.id;
   const sameView = entry.kept === live.kept;
   const isKept = live.kept === true && entry.nowKept === true;
-  const recorded =
-    entry.fingerprint && evidence.found && sameView
-      ? compareFingerprints(entry.fingerprint, evidence.found)
-      : 'not-comparable';
+  const recorded = (sameView && compareKnown(entry.fingerprint, evidence.found)) || 'not-comparable';
   const isInterruptedWrite =
     matchesPendingWrite(entry, evidence.found) || isInterruptedHiddenWrite(entry, change, live);
   const asRecorded = isKept || (recorded === 'same' && !entry.expectedFingerprint && entry.nowKept === undefined);
   const upToDate = asRecorded && !entry.orphan && entry.takenFrom === undefined;
   if (change.kind === 'unchanged') return !replaced && upToDate ? { do: 'nothing' } : { do: 'refresh' };
   if (!replaced && isOnlyKept(entry, live)) return evaluateUnmanaged(evidence);
-  const isAsRecorded =
-    entry.fingerprint !== undefined &&
-    evidence.foundAsRecorded !== undefined &&
-    compareFingerprints(entry.fingerprint, evidence.foundAsRecorded) === 'same';
+  const isAsRecorded = compareKnown(entry.fingerprint, evidence.foundAsRecorded) === 'same';
   if (!replaced && ((recorded !== 'different' && !isUnverifiable(evidence)) || isInterruptedWrite || isAsRecorded))
     return { do: 'update' };
   const drift = driftOf(evidence, 'changed', replaced);
@@ -135,9 +126,7 @@ function evaluateManaged(evidence: Evidence, entry: Entry, live: LiveResource): 
 
 /** Whether the entry's fingerprint key is lost, so that a difference from the plan may be an outside change. */
 const isUnverifiable = ({ entry, found }: Evidence): boolean =>
-  entry?.fingerprint !== undefined &&
-  found !== undefined &&
-  compareFingerprints(entry.fingerprint, found) === 'not-comparable';
+  compareKnown(entry?.fingerprint, found) === 'not-comparable';
 
 /** Whether the resource was adopted with `keep` and never written. The first write then counts as an adoption. */
 const isOnlyKept = (entry: Entry, live: LiveResource): boolean =>
@@ -152,10 +141,7 @@ const isOnlyKept = (entry: Entry, live: LiveResource): boolean =>
  * An opaque value offers neither test. It counts as ours, because it was absent when the intent was recorded.
  */
 export function matchesIntent(intent: Entry, live: LiveResource, found: Fingerprint | undefined): boolean {
-  const wasOurs =
-    intent.fingerprint !== undefined &&
-    found !== undefined &&
-    compareFingerprints(intent.fingerprint, found) === 'same';
+  const wasOurs = compareKnown(intent.fingerprint, found) === 'same';
   if (wasOurs || live.opaque || matchesPendingWrite(intent, found)) return true;
   if (live.createdAt === undefined || intent.begunAt === undefined) return false;
   // mutation-point: intent.created-after
@@ -166,12 +152,8 @@ export function matchesIntent(intent: Entry, live: LiveResource, found: Fingerpr
 const maxWriteMs = 120_000;
 
 /** Recognizes our own unrecorded write by its timestamp when the provider hides the value. An outside change in the same time window is indistinguishable. */
-function isInterruptedHiddenWrite(
-  { expectedFingerprint, begunAt }: Entry,
-  { unreadable }: ResourceChange,
-  live: LiveResource,
-): boolean {
-  return unreadable === true && expectedFingerprint !== undefined && isWrittenAround(begunAt, live);
+function isInterruptedHiddenWrite(entry: Entry, { unreadable }: ResourceChange, live: LiveResource): boolean {
+  return unreadable === true && entry.expectedFingerprint !== undefined && isWrittenAround(entry.begunAt, live);
 }
 
 /** Whether a write that began at `begunAt` (epoch ms) can be the resource's last one. */
@@ -183,9 +165,7 @@ export function isWrittenAround(begunAt: number | undefined, { changedAt, opaque
 
 /** Whether live state matches a write that we started but have not recorded. */
 export const matchesPendingWrite = (entry: Entry, found: Fingerprint | undefined): boolean =>
-  entry.expectedFingerprint !== undefined &&
-  found !== undefined &&
-  compareFingerprints(entry.expectedFingerprint, found) === 'same';
+  compareKnown(entry.expectedFingerprint, found) === 'same';
 
 function driftOf(evidence: Evidence, kind: 'changed' | 'missing', replaced = false): DriftItem {
   const { op, line, change, live, entry, reconcile } = evidence;
@@ -197,15 +177,7 @@ function driftOf(evidence: Evidence, kind: 'changed' | 'missing', replaced = fal
     kind === 'missing'
       ? `${change.label} was deleted outside Lockkeeper. Applying creates it again${lost}.`
       : `${change.label} was ${replaced ? 'deleted and recreated' : changed} outside Lockkeeper${reconcile ? '; reconciling restores the planned state' : ''}.`;
-  return {
-    kind,
-    adapter: op.adapter,
-    op: op.name,
-    line,
-    resource,
-    message,
-    ...(replaced ? { replaced: true as const } : {}),
-  };
+  return { kind, adapter: op.adapter, op: op.name, line, resource, message, ...(replaced && { replaced }) };
 }
 
 function changedOutside(evidence: Evidence, entry: Entry, replaced: boolean): Problem {

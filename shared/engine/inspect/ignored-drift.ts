@@ -9,11 +9,7 @@ import type { Evidence, Verdict } from './evaluate-resource.ts';
 type IgnoreContext = Pick<InspectContext, 'ports' | 'line'>;
 
 /** Leaves a resource unchanged if policy ignores all of its drift and the plan still matches the ledger. Used by both applies and scans. */
-export function applyIgnoreRules(
-  job: IgnoreContext,
-  { change, entry }: Pick<Evidence, 'change' | 'entry'>,
-  verdict: Verdict,
-): Verdict {
+export function applyIgnoreRules(job: IgnoreContext, { change, entry }: Evidence, verdict: Verdict): Verdict {
   const drifted = driftKindOf(verdict);
   if (drifted === undefined) return verdict;
   const { all, reasons } = ignoredOf(job, change, drifted);
@@ -33,33 +29,20 @@ export const ignoredOf = (
   drifted: NonNullable<ScannedResource['drifted']>,
 ) => ignoredPaths(line.spec.ignores ?? [], change, drifted);
 
-/**
- * Whether the planned state may differ from the recorded state. Also true if the fingerprints cannot be compared because a value is pending or
- * the key was rotated.
- */
-export function planMayHaveChanged(
-  { ports: { keys } }: Pick<InspectContext, 'ports'>,
-  { hash }: ResourceChange,
-  entry: Entry | undefined,
-): boolean {
+/** Compares the planned state with the recorded state. Undefined if a value is pending or nothing is recorded. */
+function compareWithPlan({ ports }: IgnoreContext, { hash }: ResourceChange, entry: Entry | undefined) {
   const recorded = entry?.wrote ?? entry?.fingerprint;
-  if (hash === undefined || recorded === undefined) return true;
-  return compareFingerprints(recorded, fingerprint(keys.fingerprint, hash)) !== 'same';
+  if (hash === undefined || recorded === undefined) return undefined;
+  return compareFingerprints(recorded, fingerprint(ports.keys.fingerprint, hash));
 }
 
-/** Like {@link planMayHaveChanged}, but false if the fingerprints cannot be compared. */
-export function planHasChanged(
-  { ports: { keys } }: Pick<InspectContext, 'ports'>,
-  { hash }: ResourceChange,
-  entry: Entry | undefined,
-): boolean {
-  const recorded = entry?.wrote ?? entry?.fingerprint;
-  return (
-    hash !== undefined &&
-    recorded !== undefined &&
-    compareFingerprints(recorded, fingerprint(keys.fingerprint, hash)) === 'different'
-  );
-}
+/** Also true if the fingerprints cannot be compared, because a value is pending or the key was rotated. */
+export const planMayHaveChanged = (job: IgnoreContext, change: ResourceChange, entry: Entry | undefined): boolean =>
+  compareWithPlan(job, change, entry) !== 'same';
+
+/** False if the fingerprints cannot be compared. */
+export const planHasChanged = (job: IgnoreContext, change: ResourceChange, entry: Entry | undefined): boolean =>
+  compareWithPlan(job, change, entry) === 'different';
 
 /** Note listing the resources whose drift policy ignores, with the reasons. */
 export function ignoredNote(resources: readonly EvaluatedResource[]): Readonly<Record<string, string>> {
@@ -71,10 +54,7 @@ export function ignoredNote(resources: readonly EvaluatedResource[]): Readonly<R
 }
 
 /** Ignored resources (`key`) and attributes (`key#path`) for the plan document, sorted. */
-export function listIgnoredAddresses(
-  { line }: Pick<InspectContext, 'line'>,
-  resources: readonly EvaluatedResource[],
-): string[] {
+export function listIgnoredAddresses({ line }: IgnoreContext, resources: readonly EvaluatedResource[]): string[] {
   const all = resources.flatMap(({ change }) =>
     ignoreRulesForResource(line.spec.ignores ?? [], change).map(({ path }) =>
       path === undefined ? change.key : `${change.key}#${path}`,

@@ -14,7 +14,7 @@ import { isReadOnly } from '../../model/run/run-kind.ts';
 import type { LineSpec } from '../../model/run/run-line.ts';
 import { suggestCommands } from '../../model/run/suggested-commands.ts';
 import { contextOf } from '../../runtime/line-call.ts';
-import type { Ports, WorkerPorts } from '../../runtime/ports.ts';
+import type { WorkerPorts } from '../../runtime/ports.ts';
 import { type Fingerprint, fingerprint } from '../../secrets/fingerprint.ts';
 import { isoNow } from '../../time/timestamps.ts';
 import { registerOutput } from '../values/encrypted-outputs.ts';
@@ -22,6 +22,7 @@ import { revealListedValues } from '../values/reveal.ts';
 import { secretInIdentity, storableIdAndLabel } from '../values/secret-in-identity.ts';
 import { isAdoption, nothingToAdopt } from './adoption.ts';
 import type { EvaluatedResource, InspectContext, Inspection } from './context.ts';
+import { emptyReading } from './context.ts';
 import { isUnselectedLine, restrictToSelection } from './dashboard-selection.ts';
 import { mayDeclareIdentity } from './declaration.ts';
 import { nothingToAccept } from './drift-acceptance.ts';
@@ -53,11 +54,7 @@ export async function inspect(job: InspectContext): Promise<Inspection> {
   const { ports, op, run, line } = job;
   const found = await readLive(job);
   if ('refusal' in found)
-    return {
-      reading: { resources: [], outputs: {}, live: op.nothingLive },
-      resources: [],
-      ...(isUnselectedLine(run, line) ? {} : found),
-    };
+    return { reading: emptyReading(op), resources: [], ...(isUnselectedLine(run, line) ? {} : found) };
   const { reading, changes } = found;
   const gathered = await together(changes.map((change) => gatherEvidence(job, reading, change)));
   const evidence = gathered.map((one) => one.evidence);
@@ -134,9 +131,7 @@ function recordedIds({ ledger, call }: InspectContext): Map<string, string> {
 
 /** The line's changes if none of its resources existed. */
 const wouldCreate = (job: InspectContext): ResourceChange[] =>
-  job.op
-    .diff(job.params, { resources: [], outputs: {}, live: job.op.nothingLive }, job.call.context)
-    .map((change) => hideSecrets(job, change));
+  job.op.diff(job.params, emptyReading(job.op), job.call.context).map((change) => hideSecrets(job, change));
 
 async function gatherEvidence(
   job: InspectContext,
@@ -147,17 +142,10 @@ async function gatherEvidence(
   const identity: Identity = { adapter: op.adapter, account: call.identity, key: wanted.key };
   const live = reading.resources.find((resource) => resource.key === wanted.key);
   const mayDeclare = (other: LineSpec): boolean => mayDeclareIdentity(ports, contextOf(run), other, identity);
-  const known = await readOwnership(
-    ports,
-    { scope, run: run.id, line: line.spec.id, ledger, predecessor: run.settings.predecessor, mayDeclare },
-    identity,
-  );
-  const compared = compareWithLastWrite(
-    ports,
-    wanted,
-    live,
-    (live?.opaque && known.claim?.handed) || (await lastWriteOf(ports, identity, live, known)),
-  );
+  const query = { scope, run: run.id, line: line.spec.id, ledger, predecessor: run.settings.predecessor, mayDeclare };
+  const known = await readOwnership(ports, query, identity);
+  const lastWrite = (live?.opaque && known.claim?.handed) || (await lastWriteOf(ports, identity, live, known));
+  const compared = compareWithLastWrite(ports, wanted, live, lastWrite);
   const change = wanted.unread ? hideSecrets(job, await withUnreadInputs(job, compared, identity, known)) : compared;
   const found = live && fingerprint(ports.keys.fingerprint, live.hash);
   const evidence: Evidence = {
@@ -204,11 +192,10 @@ export function reconciles(run: Run, line: string): boolean {
 const requiresApproval = ({ settings, kind }: Run): boolean =>
   settings.gated === true || (isReadOnly(kind) && (settings.protects?.length ?? 0) > 0);
 
+type OpContext = Pick<InspectContext, 'ports' | 'op' | 'line'>;
+
 /** Registers sensitive outputs with the redactor before anything is logged or stored. The run's other jobs learn them when this job ends. */
-export function registerOutputs(
-  { ports, op, line }: Pick<InspectContext, 'ports' | 'op' | 'line'>,
-  outputs: Readonly<Record<string, unknown>>,
-): void {
+export function registerOutputs({ ports, op, line }: OpContext, outputs: Readonly<Record<string, unknown>>): void {
   const declared = declaredOutputs(op, line.spec.params);
   for (const [name, value] of Object.entries(outputs)) {
     if (!declared[name]?.sensitive && !declared[name]?.once) continue;
@@ -218,10 +205,7 @@ export function registerOutputs(
 }
 
 /** Marks diff values as sensitive if they contain a known secret or the op hides their parameter. */
-export function hideSecrets(
-  { ports, op, line }: Pick<InspectContext, 'ports' | 'op' | 'line'>,
-  change: ResourceChange,
-): ResourceChange {
+export function hideSecrets({ ports, op, line }: OpContext, change: ResourceChange): ResourceChange {
   const hidden = op.hiddenParams?.(line.spec.params) ?? [];
   const hide = (path: string, side: Side): Side =>
     side.state === 'literal' && (hidden.includes(path) || ports.redactor.contains(String(side.value)))
@@ -242,11 +226,7 @@ export function secretInKey(
   ports: Pick<WorkerPorts, 'redactor'>,
   changes: readonly ResourceChange[],
 ): Problem | undefined {
-  const texts = changes.flatMap(({ key, label, recall }) => [
-    key,
-    label,
-    ...(recall === undefined ? [] : [JSON.stringify(recall)]),
-  ]);
+  const texts = changes.flatMap(({ key, label, recall }) => [key, label, ...(recall ? [JSON.stringify(recall)] : [])]);
   return secretInIdentity(ports, 'The name of a resource', texts);
 }
 
@@ -254,30 +234,15 @@ export function secretInKey(
 export const shownChanges = (
   resources: readonly (Pick<EvaluatedResource, 'change'> & Partial<Pick<EvaluatedResource, 'verdict'>>)[],
 ): ShownChange[] =>
-  resources.map(
-    ({
-      change: {
-        hash: _hash,
-        unreadable: _unreadable,
-        unrestorable: _unrestorable,
-        unread: _unread,
-        takes: _takes,
-        recall: _recall,
-        fields,
-        ...shown
-      },
-      verdict,
-    }) =>
-      verdict?.do === 'leave'
-        ? { ...shown, kind: 'unchanged', fields: [] }
-        : verdict?.do === 'take'
-          ? { ...shown, label: `${shown.label}, from ${verdict.from}`, kind: 'update', as: 'move', fields: [] }
-          : {
-              ...shown,
-              ...(isAdoption(verdict) ? { adopts: true as const } : {}),
-              fields: fields.map(({ path, before, after }) => ({ path, before, after })),
-            },
-  );
+  resources.map(({ change, verdict }) => {
+    const { hash: _hash, unreadable: _unreadable, unrestorable: _unrestorable, ...visible } = change;
+    const { unread: _unread, takes: _takes, recall: _recall, fields: all, ...shown } = visible;
+    if (verdict?.do === 'leave') return { ...shown, kind: 'unchanged', fields: [] };
+    if (verdict?.do === 'take')
+      return { ...shown, label: `${shown.label}, from ${verdict.from}`, kind: 'update', as: 'move', fields: [] };
+    const fields = all.map(({ path, before, after }) => ({ path, before, after }));
+    return { ...shown, ...(isAdoption(verdict) && { adopts: true }), fields };
+  });
 
 /** Builds a resource's ledger entry. `run` and `fence` keep their values from creation, so a rollback deletes only what its own run created. */
 export function entryFor(
@@ -334,13 +299,9 @@ function onceFields(
   const { onceFingerprints: given, onceOutputs } = (createdBy === before?.createdBy && before) || {};
   const replaces = before?.replaces?.run === job.run.id ? before.replaces : undefined;
   const values = inputs ? onceValues(job, before) : [];
-  const written = { ...(inputs ? { onceInputs: inputs } : {}), ...(values.length > 0 ? { onceValues: values } : {}) };
-  return {
-    ...written,
-    ...(given ? { onceFingerprints: given } : {}),
-    ...(onceOutputs && { onceOutputs }),
-    ...(replaces ? { replaces } : {}),
-  };
+  const written = { ...(inputs && { onceInputs: inputs }), ...(values.length > 0 && { onceValues: values }) };
+  const outputs = { ...(given && { onceFingerprints: given }), ...(onceOutputs && { onceOutputs }) };
+  return { ...written, ...outputs, ...(replaces && { replaces }) };
 }
 
 /** Marks a write as needing a redeploy before it is sent, so that a crash cannot lose the redeploy. The redeploy clears the mark (P8). */
@@ -359,7 +320,7 @@ export function redeployMark(
  * `keep`, the last written fingerprint is preserved to recognize our value later.
  */
 function observedState(
-  { keys, clock }: Pick<Ports, 'keys' | 'clock'>,
+  { keys, clock }: WorkerPorts,
   observed: LiveResource,
   before: Entry | undefined,
 ): Partial<Entry> {

@@ -24,13 +24,8 @@ export function withoutOnceOutputs({ op, line }: Pick<InspectContext, 'op' | 'li
 }
 
 /** Fingerprints of the once-only outputs recorded when the resources were created. */
-export const recordedOnceOutputs = (
-  resources: readonly Pick<EvaluatedResource, 'ownership'>[],
-): Readonly<Record<string, Fingerprint>> =>
-  Object.assign({}, ...resources.map(({ ownership }) => ownership.entry?.onceFingerprints ?? {})) as Record<
-    string,
-    Fingerprint
-  >;
+export const recordedOnceOutputs = (resources: readonly EvaluatedResource[]): Readonly<Record<string, Fingerprint>> =>
+  Object.assign({}, ...resources.map(({ ownership }) => ownership.entry?.onceFingerprints));
 
 /** Combines a parameter's literal text and once-only fingerprints into one fingerprint. Undefined if one is missing. They only name a value, so their key does not matter. */
 function fingerprintInput(key: FingerprintKey, parts: readonly OncePart[]): Fingerprint | undefined {
@@ -53,10 +48,7 @@ const onceLeaves = (
   );
 
 /** Fingerprints of the line's once-only inputs by reference; undefined if it has none. */
-export function onceInputs({
-  ports,
-  params,
-}: Pick<InspectContext, 'ports' | 'params'>): Readonly<Record<string, Fingerprint>> | undefined {
+export function onceInputs({ ports, params }: InspectContext): Readonly<Record<string, Fingerprint>> | undefined {
   const known = onceLeaves(params).flatMap(({ ref, parts }) => {
     const input = fingerprintInput(ports.keys.fingerprint, parts);
     return input ? [[ref, input] as const] : [];
@@ -65,10 +57,7 @@ export function onceInputs({
 }
 
 /** Fingerprints of the resolved input values if they are known, or else those recorded earlier. */
-export function onceValues(
-  { ports, params }: Pick<InspectContext, 'ports' | 'params'>,
-  before: Entry | undefined,
-): readonly Fingerprint[] {
+export function onceValues({ ports, params }: InspectContext, before: Entry | undefined): readonly Fingerprint[] {
   const known = onceLeaves(params).flatMap(({ value }) =>
     value.kind === 'known' ? [fingerprint(ports.keys.fingerprint, hashOfValue(value.value))] : [],
   );
@@ -76,11 +65,8 @@ export function onceValues(
 }
 
 /** Masks live values whose fingerprint matches a once-only value written earlier. */
-export function registerOnce(
-  { ports, line, ledger }: Pick<InspectContext, 'ports' | 'line' | 'ledger'>,
-  outputs: Outputs,
-  changes: readonly ResourceChange[],
-): void {
+export function registerOnce(job: InspectContext, outputs: Outputs, changes: readonly ResourceChange[]): void {
+  const { ports, line, ledger } = job;
   const values = (ledger?.entries ?? []).flatMap((entry) => entry.onceValues ?? []);
   if (values.length === 0) return;
   const sides = changes.flatMap(({ fields }) =>

@@ -34,7 +34,7 @@ interface OwnershipQuery {
  * ledger line to detect abandoned claims and renames.
  */
 export async function readOwnership(
-  ports: BasePorts & Pick<WorkerPorts, 'keys' | 'tools' | 'objects'>,
+  ports: BasePorts,
   query: OwnershipQuery,
   identity: Identity,
 ): Promise<OwnershipState> {
@@ -46,17 +46,12 @@ export async function readOwnership(
   if (!claim)
     return entry && isIntent(entry) ? { entry, owner: { by: 'us' } } : { entry: undefined, owner: { by: 'nobody' } };
   const found = await ownershipByClaim(ports, query, identity, claim, entry);
-  return {
-    ...found,
-    claim,
-    ...(found.owner.by === 'us' &&
-      found.entry &&
-      (claim.handed || found.entry.use) && { entry: ownedEntry(found.entry, claim) }),
-  };
+  const held = found.owner.by === 'us' && (claim.handed || found.entry?.use) ? found.entry : undefined;
+  return { ...found, claim, ...(held && { entry: ownedEntry(held, claim) }) };
 }
 
 async function ownershipByClaim(
-  ports: BasePorts & Pick<WorkerPorts, 'keys' | 'tools' | 'objects'>,
+  ports: BasePorts,
   query: OwnershipQuery,
   identity: Identity,
   claim: Claim,
@@ -87,18 +82,14 @@ async function ownershipInScope(
   return { entry: { ...entry, takenFrom: from.line }, owner: { by: 'us' }, inherited: { from, claim } };
 }
 
-async function ownershipInPredecessor(
-  ports: Pick<WorkerPorts, 'table'>,
-  identity: Identity,
-  claim: Claim,
-): Promise<OwnershipState> {
+async function ownershipInPredecessor(ports: BasePorts, identity: Identity, claim: Claim): Promise<OwnershipState> {
   const entry = entryOf(await readLedgerLine(ports.table, claim.scope, claim.line), identity);
   return entry ? { entry, owner: { by: 'us' } } : { entry: undefined, owner: { by: 'nobody' } };
 }
 
 /** Handles a transfer interrupted by a crash. The transfer is unfinished while the old line still has the entry. */
 async function ownershipDuringTransfer(
-  ports: BasePorts & Pick<WorkerPorts, 'keys' | 'tools' | 'objects'>,
+  ports: BasePorts,
   query: OwnershipQuery,
   claim: Claim,
   entry: Entry,

@@ -16,12 +16,7 @@ export interface Attempt {
  * Key of the shared object that contains the line's resources, if the op has one.
  * @throws LockkeeperError SECRET_IN_IDENTITY if the key contains a secret, because it is stored unencrypted.
  */
-export function parentOf(
-  { redactor }: Pick<WorkerPorts, 'redactor'>,
-  op: Op,
-  params: ResolvedParams,
-  call: OpCall,
-): string | undefined {
+export function parentOf({ redactor }: WorkerPorts, op: Op, params: ResolvedParams, call: OpCall): string | undefined {
   const parent = op.lockOn?.(params, call);
   if (parent === undefined || !redactor.contains(parent)) return parent;
   throw new LockkeeperError({

@@ -42,20 +42,13 @@ export function withReplacements(
     if (!live || isAlreadyRecreated(job, ownership.entry)) return resource;
     if (mayReplace(job, resource, live)) {
       if (isKept) return { ...resource, verdict: { do: 'refuse', problem: keptByPlan(job, change) } };
-      return {
-        ...resource,
-        change: { ...(changes.get(change.key) ?? change), kind: 'create', replaces: true },
-        verdict: { do: 'replace' },
-      };
+      const fresh = changes.get(change.key) ?? change;
+      return { ...resource, change: { ...fresh, kind: 'create', replaces: true }, verdict: { do: 'replace' } };
     }
     if (verdict.do === 'refuse') return resource;
-    return {
-      ...resource,
-      verdict: {
-        do: 'refuse',
-        problem: ownership.owner.by === 'other' ? ownedElsewhere(job, change, ownership.owner) : notOurs(job, change),
-      },
-    };
+    const { owner } = ownership;
+    const problem = owner.by === 'other' ? ownedElsewhere(job, change, owner) : notOurs(job, change);
+    return { ...resource, verdict: { do: 'refuse', problem } };
   });
 }
 
@@ -63,11 +56,8 @@ const isAlreadyRecreated = ({ run }: InspectContext, entry: Entry | undefined): 
   entry !== undefined && !isIntent(entry) && entry.replaces?.run === run.id && entry.id !== entry.replaces.id;
 
 /** Whether this line created this exact resource. */
-function mayReplace(
-  job: InspectContext,
-  { ownership: { entry, owner } }: EvaluatedResource,
-  live: LiveResource,
-): boolean {
+function mayReplace(job: InspectContext, resource: EvaluatedResource, live: LiveResource): boolean {
+  const { entry, owner } = resource.ownership;
   if (!entry || owner.by !== 'us') return false;
   if (isIntent(entry)) return pendingReplacement(job, entry)?.id === live.id;
   return entry.createdBy === 'lockkeeper' && entry.id === live.id;
@@ -101,21 +91,13 @@ export async function removeReplaced(
     .flatMap((resource) => (resource.live ? [{ ...resource, live: resource.live }] : []));
   const marked = await updateEntries(job, replaced, (entry, live) => {
     if (pendingReplacement(job, entry) || isIntent(entry)) return entry;
-    return {
-      ...entry,
-      replaces: { run: job.run.id, id: live.id, before: fingerprint(job.ports.keys.fingerprint, live.hash) },
-    };
+    const before = fingerprint(job.ports.keys.fingerprint, live.hash);
+    return { ...entry, replaces: { run: job.run.id, id: live.id, before } };
   });
   for (const { live } of replaced) await job.op.destroy(live, job.call);
   return updateEntries(marked, replaced, (entry) => {
-    const {
-      id: _id,
-      fingerprint: _of,
-      cleanAt: _clean,
-      onceFingerprints: _gone,
-      onceOutputs: _revoked,
-      ...rest
-    } = entry;
+    const { id: _id, fingerprint: _of, cleanAt: _clean, ...unsent } = entry;
+    const { onceFingerprints: _gone, onceOutputs: _revoked, ...rest } = unsent;
     return { ...rest, createdBy: 'intent', run: job.run.id, fence: job.lease.fence, begunAt: job.ports.clock.now() };
   });
 }
@@ -131,8 +113,6 @@ async function updateEntries(
     return live ? next(entry, live) : entry;
   });
   job.guard.beforeWrite(job.ports.timing.storeTimeout);
-  return {
-    ...job,
-    ledger: await saveLedgerLine(job.ports, job.scope, job.lease, job.run.id, job.ledger, { entries }),
-  };
+  const ledger = await saveLedgerLine(job.ports, job.scope, job.lease, job.run.id, job.ledger, { entries });
+  return { ...job, ledger };
 }

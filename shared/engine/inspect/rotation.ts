@@ -65,10 +65,9 @@ export function compareWithLastWrite(
   if (change.unreadable !== true || change.hash === undefined || !live) return change;
   if (!entry?.wrote || !entry.fingerprint || entry.expectedFingerprint || entry.id !== live.id) return change;
   const untouched = compareFingerprints(entry.fingerprint, fingerprint(keys.fingerprint, live.hash)) === 'same';
-  const wanted = compareFingerprints(entry.wrote, fingerprint(keys.fingerprint, change.hash)) === 'same';
-  if (untouched && compareFingerprints(entry.wrote, fingerprint(keys.fingerprint, change.hash)) === 'different')
-    return { ...change, label: `${live.label}, new value` };
-  if (!untouched || !wanted) return change;
+  const wanted = compareFingerprints(entry.wrote, fingerprint(keys.fingerprint, change.hash));
+  if (untouched && wanted === 'different') return { ...change, label: `${live.label}, new value` };
+  if (!untouched || wanted !== 'same') return change;
   return { key: change.key, kind: 'unchanged', label: live.label, hash: change.hash, fields: [] };
 }
 

@@ -51,11 +51,8 @@ export async function withUsers(job: InspectContext, resource: EvaluatedResource
   const blocking = users.filter((user) => user.rank > rank || (verdict.do === 'replace' && user.rank === rank));
   if (blocking.length === 0) return users.length === 0 ? resource : { ...resource, users };
   const message = `Line ${line.spec.id} cannot ${verdict.do === 'replace' ? 'recreate' : 'change'} ${change.label}: it is used by ${holderLabels(blocking, run)}.`;
-  return refused(resource, {
-    code: verdict.do === 'replace' ? 'RESOURCE_IN_USE' : 'OWNED_BY_OTHER_SCOPE',
-    message,
-    hint: ownResourceHint,
-  });
+  const code = verdict.do === 'replace' ? 'RESOURCE_IN_USE' : 'OWNED_BY_OTHER_SCOPE';
+  return refused(resource, { code, message, hint: ownResourceHint });
 }
 
 const ownResourceHint =
@@ -99,27 +96,17 @@ export function sharingNotes(
   { run, scope }: Pick<InspectContext, 'run' | 'scope'>,
   resources: readonly EvaluatedResource[],
 ): Readonly<Record<string, string>> {
-  const note = (
-    name: string,
-    text: (resource: EvaluatedResource) => string | false | undefined,
-  ): Record<string, string> => {
-    const texts = resources.flatMap((resource) => text(resource) || []);
-    return texts.length === 0 ? {} : { [name]: texts.join('; ') };
-  };
-  return {
-    ...note(
-      'takes',
-      ({ verdict, change }) =>
-        verdict.do === 'take' && `${change.label} from ${verdict.from}, which then cannot change or delete it`,
-    ),
-    ...note(
-      'uses',
-      ({ verdict, change, ownership: { claim } }) =>
-        verdict.do === 'rely' &&
-        claim &&
-        claim.scope !== scope &&
-        `${change.label}, owned by ${holderLabel(claim, run)}`,
-    ),
-    ...note('affects', ({ users, change }) => users && `${change.label} is also used by ${holderLabels(users, run)}`),
-  };
+  const takes = resources.flatMap(({ verdict, change }) =>
+    verdict.do === 'take' ? `${change.label} from ${verdict.from}, which then cannot change or delete it` : [],
+  );
+  const uses = resources.flatMap(({ verdict, change, ownership: { claim } }) =>
+    verdict.do === 'rely' && claim && claim.scope !== scope
+      ? `${change.label}, owned by ${holderLabel(claim, run)}`
+      : [],
+  );
+  const affects = resources.flatMap(({ users, change }) =>
+    users ? `${change.label} is also used by ${holderLabels(users, run)}` : [],
+  );
+  const notes = Object.entries({ takes, uses, affects }).filter(([, texts]) => texts.length > 0);
+  return Object.fromEntries(notes.map(([name, texts]) => [name, texts.join('; ')]));
 }

@@ -91,13 +91,7 @@ export function createOnlyWarnings(
       entry.createdBy === 'lockkeeper' && !op.retains?.(live)
         ? `run \`lockkeeper recreate ${id}\`, which deletes it first`
         : 'use a new name';
-    return [
-      {
-        code: 'PARAM_IGNORED',
-        message,
-        hint: `Revert the change, or ${replace}.`,
-        details: { line: id, paths: [...changed, ...dropped] },
-      },
-    ];
+    const details = { line: id, paths: [...changed, ...dropped] };
+    return [{ code: 'PARAM_IGNORED', message, hint: `Revert the change, or ${replace}.`, details }];
   });
 }

@@ -13,7 +13,8 @@ import { enterLease } from '../../store/lease/lease.ts';
 import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { endAcceptance } from '../../store/overrides/acceptance.ts';
 import { pruneFilter } from '../../store/runs/undo.ts';
-import { type LedgerContext, replaceEntry } from '../apply/intents.ts';
+import type { LedgerUpdateContext } from '../apply/intents.ts';
+import { replaceEntry } from '../apply/intents.ts';
 import { asAdopted, releaseHold } from '../remove/release.ts';
 import { entryEffect } from '../remove/removal-effects.ts';
 import { previousUndoOutcome } from '../remove/undo-line.ts';
@@ -31,14 +32,9 @@ export async function planLedgerOnly(ports: WorkerPorts, run: Run, line: RunLine
   const effects = sortEffects(
     entries.map((entry) => ({ ...entryEffect(entry, as), paths: target ? [{ path: `to ${target}` }] : [] })),
   );
+  const suffix = target ? `, to ${target}` : '';
   const changes = entries.map(
-    ({ key, label }): ShownChange => ({
-      key,
-      label: target ? `${label}, to ${target}` : label,
-      kind: 'update',
-      as,
-      fields: [],
-    }),
+    ({ key, label }): ShownChange => ({ key, label: label + suffix, kind: 'update', as, fields: [] }),
   );
   return { result: { ...emptyResult, status: entries.length > 0 ? 'update' : 'unchanged', effects, changes } };
 }
@@ -52,13 +48,8 @@ export async function applyLedgerOnly(ports: WorkerPorts, run: Run, line: RunLin
   if (!ledger) return { result: { ...emptyResult, status: 'destroyed' } };
   if (run.request.options.moveTo && ledger.entries.length > 0) {
     const message = `Line ${line.spec.id} was not moved: its resources do not fit in the target line's record.`;
-    return {
-      result: {
-        ...emptyResult,
-        status: 'destroy_failed',
-        problem: { code: 'LINE_TOO_LARGE', message, hint: 'Choose another line with --as.' },
-      },
-    };
+    const problem = { code: 'LINE_TOO_LARGE', message, hint: 'Choose another line with --as.' } as const;
+    return { result: { ...emptyResult, status: 'destroy_failed', problem } };
   }
   const guard = deadline(ports.clock, line.until, entered.lease.deadline);
   for (const entry of ledger.entries.filter(pruneFilter(run))) {
@@ -70,16 +61,11 @@ export async function applyLedgerOnly(ports: WorkerPorts, run: Run, line: RunLin
 }
 
 /** A remaining user gets the resource as adopted, so that it is never deleted. */
-async function forgetEntry(
-  context: Pick<LedgerContext, 'ports' | 'run' | 'scope' | 'lease' | 'ledger'>,
-  entry: Entry,
-): Promise<LedgerLine> {
+async function forgetEntry(context: LedgerUpdateContext, entry: Entry): Promise<LedgerLine> {
   const hold = isOneTimeEntry(entry) ? undefined : await releaseHold(context, entry, asAdopted);
   const earlier = previousUndoOutcome(context);
-  const ledger = await replaceEntry(context, entry, undefined, {
-    ...earlier,
-    kept: [...earlier.kept, `${entry.label} (forgotten)`],
-  });
+  const kept = [...earlier.kept, `${entry.label} (forgotten)`];
+  const ledger = await replaceEntry(context, entry, undefined, { ...earlier, kept });
   if (hold?.claim && hold.owns && !hold.heir) await dropClaim(context.ports, entry, hold.claim);
   return ledger;
 }

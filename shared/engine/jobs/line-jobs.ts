@@ -1,22 +1,18 @@
 import type { LinePhase } from '../../model/phase/phase.ts';
-import { isCancelled, keepsResources, kindOf, type Run } from '../../model/run/run.ts';
+import { isCancelled, keepsResources, kindOf } from '../../model/run/run.ts';
 import type { RunKind } from '../../model/run/run-kind.ts';
-import type { JobOutcome, RunLine } from '../../model/run/run-line.ts';
 import { opOf } from '../../runtime/line-call.ts';
-import type { WorkerPorts } from '../../runtime/ports.ts';
 import { runApplyJob } from '../apply/apply-job.ts';
 import { redeployLine } from '../redeploy/redeploy-job.ts';
 import { redeployRestored } from '../restore/redeploy.ts';
 import { applyStackLine } from '../stacks/apply.ts';
 import { hasBegunTool } from '../stacks/run.ts';
-import type { RunSecrets } from '../values/run-secrets.ts';
+import type { LineJob } from '../values/job-outcomes.ts';
 import { applyLedgerOnly, planLedgerOnly } from './ledger-only.ts';
 import { runPlanJob } from './plan-job.ts';
 import { planRemovalLine } from './plan-removal.ts';
 import { runScanJob } from './scan-line.ts';
 import { runUndoJob } from './undo-job.ts';
-
-type LineJob = (ports: WorkerPorts, run: Run, line: RunLine, secrets: RunSecrets) => Promise<JobOutcome>;
 
 const applyLine: LineJob = (ports, run, line, secrets) => {
   if (line.spec.redeploy) return redeployLine(ports, run, line, secrets);

@@ -11,7 +11,8 @@ import { bindLineOp } from '../../runtime/line-call.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
 import { enterLease } from '../../store/lease/lease.ts';
 import { maxLineBytes, readLedgerLine } from '../../store/ledger/ledger-line.ts';
-import { acceptedNote, driftOf } from '../apply/apply-line.ts';
+import { unresolvedSecret } from '../apply/apply-job.ts';
+import { acceptedNote, driftOf, isWrite } from '../apply/apply-line.ts';
 import { isAdoption, nothingToAdopt, recordShownAdoptions } from '../inspect/adoption.ts';
 import { type ExternalOutputs, pollLineOutputs } from '../inspect/await-external.ts';
 import type { InspectContext, Inspection } from '../inspect/context.ts';
@@ -32,7 +33,7 @@ import { withPlannedRedeploy } from '../redeploy/promotions.ts';
 import { hasOpenToolJob, planStack, waitingStack } from '../stacks/plan.ts';
 import { readUnselectedStack } from '../stacks/read-only.ts';
 import { findFailedInput, readDependencies, resolveLine } from '../values/inputs.ts';
-import { emptyResult } from '../values/job-outcomes.ts';
+import { blockedBy, emptyResult } from '../values/job-outcomes.ts';
 import { storeOutputs } from '../values/outputs.ts';
 import type { RunSecrets } from '../values/run-secrets.ts';
 import { withheldOutputs } from '../values/secret-in-identity.ts';
@@ -61,65 +62,39 @@ export async function runPlanJob(
 ): Promise<JobOutcome> {
   if (run.progress.stopping && !hasOpenToolJob(line)) return { result: { ...emptyResult, status: 'skipped' } };
   const { deferred, refusal } = line.spec;
-  if (refusal) return { result: { ...emptyResult, status: 'blocked', problem: refusal } };
+  if (refusal) return blockedBy(refusal);
   if (deferred !== undefined) return plannedAfterMerge(deferred);
   // Every job renews the lease, as in an apply. If it was lost, the approval check notices before anything is applied.
   if (isRechecking(run)) await enterLease(ports, runScope(run), run.id);
   const needs = await readDependencies(ports, run, line);
-  if (needs.state === 'dead') return { result: { ...emptyResult, status: 'blocked', problem: needs.problem } };
+  if (needs.state === 'dead') return blockedBy(needs.problem);
   const params = resolveLine(ports, run, line, needs.state === 'ready' ? needs.lines : [], secrets);
   const { op, call } = await bindLineOp(ports, run, line, secrets, readOnlyGuard);
   const pending = leaves(params).filter((leaf) => leaf.value.kind === 'pending');
   const readOnly = isUnselectedLine(run, line);
   const scope = runScope(run);
-  if (readOnly && op.stack)
-    return readUnselectedStack(
-      { ports, run, scope, line, op, call, params, ledger: undefined, parent: undefined, secrets },
-      op.stack,
-    );
+  const unread = { ports, run, scope, line, op, call, params, ledger: undefined, parent: undefined };
+  if (readOnly && op.stack) return readUnselectedStack({ ...unread, secrets }, op.stack);
   if (readOnly && (op.manual || op.action || pending.length > 0)) return { result: unselectedResult };
   const keyPending = pending.find((leaf) => op.keyParams.includes(leaf.path.split('.')[0] as string));
   const missing = leaves(params).find((leaf) => leaf.value.kind === 'unresolved');
-  if (missing?.value.kind === 'unresolved') {
-    const why = secrets.failures[missing.value.ref] ?? `${missing.value.ref} has no value`;
-    return {
-      result: {
-        ...emptyResult,
-        status: 'blocked',
-        problem: { code: 'SECRET_UNRESOLVED', message: `${missing.path}: ${why}.` },
-      },
-    };
-  }
+  if (missing?.value.kind === 'unresolved')
+    return blockedBy(unresolvedSecret(missing.path, missing.value.ref, secrets.failures));
   const failed = findFailedInput(params, needs.state === 'ready' ? needs.lines : []);
-  if (failed) return { result: { ...emptyResult, status: 'blocked', problem: failed } };
+  if (failed) return blockedBy(failed);
+  const refs = pending.flatMap((leaf) => pendingIn(leaf.value));
   if (op.stack && pending[0]) {
-    const refs = pending.flatMap((leaf) => pendingIn(leaf.value));
-    return {
-      result: markUnscannable(run, {
-        ...(await waitingStack({ ports, op, call, params, run, line }, op.stack, refs)),
-        ...waitOf(refs[0] as string),
-      }),
-    };
+    const waiting = await waitingStack(unread, op.stack, refs);
+    return { result: markUnscannable(run, { ...waiting, ...waitOf(refs[0] as string) }) };
   }
   const unready = op.manual || op.action ? pending[0] : keyPending;
-  if (unready)
-    return planWithPendingNames({ ports, op, call, params, line }, run, pendingIn(unready.value)[0] as string);
+  if (unready) return planWithPendingNames(unread, pendingIn(unready.value)[0] as string);
 
   const ledger = await readLedgerLine(ports.table, scope, line.spec.id);
   const begun = withPlannedRedeploy(ports, run, line.spec, needs, withPendingCreates(call, ledger));
-  const job: InspectContext = {
-    ports,
-    run,
-    scope,
-    line,
-    op,
-    call: begun,
-    params,
-    ledger,
-    parent: parentOf(ports, op, params, begun),
-  };
+  const job: InspectContext = { ...unread, call: begun, ledger, parent: parentOf(ports, op, params, begun) };
   const noResource = op.manual || op.action || op.stack ? (nothingToAdopt(job, []) ?? nothingToAccept(job)) : undefined;
-  if (noResource) return { result: { ...emptyResult, status: 'blocked', problem: noResource } };
+  if (noResource) return blockedBy(noResource);
   if (op.manual) return { result: limitSizeIfNeeded(run, line, markUnscannable(run, await planStep(job, op.manual))) };
   if (op.action)
     return { result: limitSizeIfNeeded(run, line, markUnscannable(run, await planAction(job, op.action))) };
@@ -127,12 +102,7 @@ export async function runPlanJob(
   const inspection = await inspect(job);
   if (run.request.options.afterMerge && inspection.refusal?.code === 'OUTPUT_UNAVAILABLE')
     return plannedAfterMerge('it needs a one-time output');
-  return toJobResult(
-    job,
-    inspection,
-    pending.flatMap((leaf) => pendingIn(leaf.value)),
-    await (isReadValid?.() ?? true),
-  );
+  return toJobResult(job, inspection, refs, await (isReadValid?.() ?? true));
 }
 
 const plannedAfterMerge = (why: string): JobOutcome => ({
@@ -140,44 +110,30 @@ const plannedAfterMerge = (why: string): JobOutcome => ({
 });
 
 /** Plans a line whose resource names depend on pending outputs, so live state cannot be read. Approvers see creates with placeholders in the names. */
-function planWithPendingNames(
-  job: Pick<InspectContext, 'ports' | 'op' | 'call' | 'params' | 'line'>,
-  run: Run,
-  ref: string,
-): JobOutcome {
+function planWithPendingNames(job: InspectContext, ref: string): JobOutcome {
+  const { run } = job;
   if (!needsEffects(run)) return { result: { ...emptyResult, status: 'pending', ...waitOf(ref) } };
   const changes = changesWithPendingNames(job);
   const problem = secretInKey(job.ports, changes);
-  if (problem) return { result: { ...emptyResult, status: 'blocked', problem } };
+  if (problem) return blockedBy(problem);
   const shown = {
     changes: shownChanges(changes.map((change) => ({ change }))),
     effects: effectsWithPendingNames(job, changes),
     names: namesWithPlaceholders(job, changes),
   };
-  return {
-    result: limitSize(
-      job.line,
-      markUnscannable(run, { ...emptyResult, ...shown, status: 'pending', ...waitOf(ref) }, ref),
-    ),
-  };
+  const result = markUnscannable(run, { ...emptyResult, ...shown, status: 'pending', ...waitOf(ref) }, ref);
+  return { result: limitSize(job.line, result) };
 }
 
 const limitSizeIfNeeded = (run: Run, line: Pick<RunLine, 'spec'>, result: LineResult): LineResult =>
   needsEffects(run) ? limitSize(line, result) : result;
 
 /** In a scan, reports the line as impossible to check, with its pending work, so that it never appears to be in sync. */
-const markUnscannable = (run: Run, result: LineResult, waits?: string): LineResult =>
-  isScan(run.kind) && !result.problem
-    ? {
-        ...result,
-        scanned: {
-          looked: 'cannot',
-          resources: [],
-          deeds: result.effects ?? [],
-          ...(waits === undefined ? {} : { waits }),
-        },
-      }
-    : result;
+function markUnscannable(run: Run, result: LineResult, waits?: string): LineResult {
+  if (!isScan(run.kind) || result.problem) return result;
+  const pending = { deeds: result.effects ?? [], ...(waits !== undefined && { waits }) };
+  return { ...result, scanned: { looked: 'cannot', resources: [], ...pending } };
+}
 
 /** Blocks a result too large for the line's item, which keeps the approved effects throughout the apply. */
 function limitSize({ spec }: Pick<RunLine, 'spec'>, result: LineResult): LineResult {
@@ -249,14 +205,8 @@ async function toJobResult(
 }
 
 /** Drops findings and refusals that may reflect another run's unfinished writes. Keeps the outputs for dependent lines. */
-function discardScanResult({
-  effects: _effects,
-  unchangedEffects: _unchanged,
-  drift: _drift,
-  problem,
-  status,
-  ...result
-}: LineResult): LineResult {
+function discardScanResult(scanned: LineResult): LineResult {
+  const { effects: _effects, unchangedEffects: _unchanged, drift: _drift, problem, status, ...result } = scanned;
   return { ...result, status: problem ? 'pending' : status, scanned: { looked: 'busy', resources: [] } };
 }
 
@@ -270,11 +220,9 @@ function approvalEffects(
 ): Pick<LineResult, 'effects' | 'unchangedEffects' | 'accepted' | 'ignored'> {
   if (!needsEffects(job.run)) return {};
   const { resources } = inspection;
-  const [unchangedEffects, accepted, ignored] = [
-    readOnlyEffectsOf(job, resources),
-    acceptedDriftOf(job, inspection),
-    listIgnoredAddresses(job, resources),
-  ];
+  const unchangedEffects = readOnlyEffectsOf(job, resources);
+  const accepted = acceptedDriftOf(job, inspection);
+  const ignored = listIgnoredAddresses(job, resources);
   return {
     effects: effectsOf(job, resources),
     ...(unchangedEffects.length > 0 ? { unchangedEffects } : {}),
@@ -284,13 +232,9 @@ function approvalEffects(
 }
 
 /** Includes external outputs only if the line would not write. Otherwise a new event will replace them, and the approval would cover outdated values. */
-async function plannedOutputs(
-  job: InspectContext,
-  { reading, resources, refusal }: Inspection,
-): Promise<ExternalOutputs> {
-  const writes = resources.some(
-    ({ verdict }) => verdict.do === 'create' || verdict.do === 'update' || verdict.do === 'replace',
-  );
+async function plannedOutputs(job: InspectContext, inspection: Inspection): Promise<ExternalOutputs> {
+  const { reading, resources, refusal } = inspection;
+  const writes = resources.some(isWrite);
   return writes || refusal ? { outputs: reading.outputs } : pollLineOutputs(job, reading.outputs);
 }
 

@@ -1,10 +1,9 @@
 import { type Effect, sortEffects } from '../../model/approval/effect.ts';
 import { isJobOpen } from '../../model/iac/tool-record.ts';
 import type { PlannedStatus } from '../../model/run/report.ts';
-import { isRechecking, type Run } from '../../model/run/run.ts';
-import type { JobOutcome, LineResult, RunLine } from '../../model/run/run-line.ts';
+import { isRechecking } from '../../model/run/run.ts';
+import type { LineResult, RunLine } from '../../model/run/run-line.ts';
 import { runScope } from '../../model/run/run-scope.ts';
-import type { WorkerPorts } from '../../runtime/ports.ts';
 import { enterLease } from '../../store/lease/lease.ts';
 import { maxLineBytes, readLedger, readLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { entryCalls } from '../apply/entry-call.ts';
@@ -14,20 +13,15 @@ import { spareLiveResources } from '../restore/promoted.ts';
 import { danglingValues } from '../restore/report.ts';
 import { restoredByUndo } from '../restore/selection.ts';
 import { isStackEntry, planStackRemoval } from '../stacks/undo.ts';
-import { emptyResult } from '../values/job-outcomes.ts';
-import type { RunSecrets } from '../values/run-secrets.ts';
+import type { LineJob } from '../values/job-outcomes.ts';
+import { blockedBy, emptyResult } from '../values/job-outcomes.ts';
 import { readOnlyGuard } from './plan-job.ts';
 import { removalFilter } from './undo-job.ts';
 
 /** Plans the removal of one line for approval, from the ledger and live state. Writes to neither, and needs no claim because it is safe to run twice (P1). */
-export async function planRemovalLine(
-  ports: WorkerPorts,
-  run: Run,
-  line: RunLine,
-  secrets: RunSecrets,
-): Promise<JobOutcome> {
+export const planRemovalLine: LineJob = async (ports, run, line, secrets) => {
   if (run.progress.stopping && !isJobOpen(line.tool)) return { result: { ...emptyResult, status: 'skipped' } };
-  if (line.spec.refusal) return { result: { ...emptyResult, status: 'blocked', problem: line.spec.refusal } };
+  if (line.spec.refusal) return blockedBy(line.spec.refusal);
   const scope = runScope(run);
   // Keep the lease alive while an approved plan is rechecked. If another run took it, the approval check finds out before anything is removed.
   if (isRechecking(run)) await enterLease(ports, scope, run.id);
@@ -35,16 +29,11 @@ export async function planRemovalLine(
   if (!ledger) return { result: { ...emptyResult, status: 'unchanged', effects: [] } };
   const callOf = entryCalls(ports, run, line.spec.id, secrets, readOnlyGuard);
   const { removes: shouldRemove, kept } = await spareLiveResources(ports, run, ledger, removalFilter(run));
-  const stack = await planStackRemoval({ ports, run, scope, ledger, callOf, line, secrets }, shouldRemove);
+  const context = { ports, run, scope, ledger, callOf };
+  const stack = await planStackRemoval({ ...context, line, secrets }, shouldRemove);
   if (stack && !('effects' in stack)) return stack;
-  const removal = await previewRemoval(
-    { ports, run, scope, ledger, callOf },
-    (entry) => shouldRemove(entry) && !isStackEntry(entry),
-  );
-  const restore = await planRestore(
-    { ports, run, scope, ledger, callOf },
-    (entry) => restoredByUndo(run)(entry) && !removalFilter(run)(entry),
-  );
+  const removal = await previewRemoval(context, (entry) => shouldRemove(entry) && !isStackEntry(entry));
+  const restore = await planRestore(context, (entry) => restoredByUndo(run)(entry) && !removalFilter(run)(entry));
   const dangling =
     run.request.options.undo === undefined || run.request.options.restore
       ? []
@@ -52,13 +41,9 @@ export async function planRemovalLine(
   const rest = run.request.options.restore
     ? precededBy(removal, { ...restore, left: [...restore.left, ...kept] })
     : { ...removal, left: [...removal.left, ...dangling] };
-  return {
-    result: limitSize(line, {
-      ...resultOf(stack ? precededBy(rest, stack) : rest),
-      ...(stack?.stack ? { stack: stack.stack } : {}),
-    }),
-  };
-}
+  const result = { ...resultOf(stack ? precededBy(rest, stack) : rest), ...(stack?.stack && { stack: stack.stack }) };
+  return { result: limitSize(line, result) };
+};
 
 /** Stacks and restores go before the line's other removals. */
 const precededBy = (removal: Removal, first: Pick<Removal, 'effects' | 'changes' | 'left'>): Removal => ({
@@ -71,9 +56,9 @@ const precededBy = (removal: Removal, first: Pick<Removal, 'effects' | 'changes'
 function resultOf({ effects, changes, left, edited, manual }: Removal): LineResult {
   const notes = {
     ...(left.length > 0 ? { leaves: left.join(', ') } : {}),
-    ...(edited.length > 0
-      ? { edited: `${edited.join(', ')}: changed outside Lockkeeper, but would still be deleted` }
-      : {}),
+    ...(edited.length > 0 && {
+      edited: `${edited.join(', ')}: changed outside Lockkeeper, but would still be deleted`,
+    }),
   };
   return {
     ...emptyResult,
@@ -87,11 +72,8 @@ function resultOf({ effects, changes, left, edited, manual }: Removal): LineResu
 
 /** The status reflects the most destructive effect. */
 function statusOf(effects: readonly Effect[]): PlannedStatus {
-  const actions = new Set(effects.map(({ action }) => action));
-  if (actions.has('delete')) return 'delete';
-  if (actions.has('update')) return 'update';
-  if (actions.has('run')) return 'run';
-  return actions.has('todo') ? 'todo' : 'unchanged';
+  const byHarm = ['delete', 'update', 'run', 'todo'] as const;
+  return byHarm.find((status) => effects.some(({ action }) => action === status)) ?? 'unchanged';
 }
 
 /** Blocks a result too large for the line's item, which keeps the approved effects throughout the removal. */

@@ -15,6 +15,7 @@ import {
 import type { NamedResource } from '../../model/run/run-line.ts';
 import { leaves } from '../../plan/resolve.ts';
 import type { EvaluatedResource, InspectContext } from '../inspect/context.ts';
+import { emptyReading } from '../inspect/context.ts';
 import { type EffectContext, effectOf } from '../inspect/effects.ts';
 import { hideSecrets } from '../inspect/inspect.ts';
 
@@ -26,11 +27,7 @@ type PendingNameContext = EffectContext & Pick<InspectContext, 'params' | 'line'
  */
 export function changesWithPendingNames({ ports, op, call, params, line }: PendingNameContext): ResourceChange[] {
   const names = leaves(params).flatMap(({ value }) => (value.kind === 'pending' ? [value] : []));
-  const changes = op.diff(
-    withPlaceholders(params, op.keyParams),
-    { resources: [], outputs: {}, live: op.nothingLive },
-    call.context,
-  );
+  const changes = op.diff(withPlaceholders(params, op.keyParams), emptyReading(op), call.context);
   return changes.map(({ hash: _ofMarks, ...change }) => {
     const fields = change.fields.map((field) => restorePendingField(field, names));
     return hideSecrets({ ports, op, line }, { ...change, fields });
@@ -64,14 +61,12 @@ function insertPlaceholders(node: Resolved, inName: boolean): Resolved | undefin
 type Pending = Extract<Value, { readonly kind: 'pending' }>;
 
 /** Renders a pending value with a placeholder for each unknown output. */
-const nameOf = ({ ref, parts }: Pending): string =>
-  parts
-    ? parts
-        .map((part) =>
-          typeof part === 'string' ? part : part.kind === 'known' ? String(part.value) : outputPlaceholder(part.ref),
-        )
-        .join('')
-    : outputPlaceholder(ref);
+function nameOf({ ref, parts }: Pending): string {
+  const texts = parts?.map((part) =>
+    typeof part === 'string' ? part : part.kind === 'known' ? String(part.value) : outputPlaceholder(part.ref),
+  );
+  return texts?.join('') ?? outputPlaceholder(ref);
+}
 
 function membersOf(
   params: ResolvedParams,
@@ -94,9 +89,7 @@ export const namesOf = (resources: readonly EvaluatedResource[]): NamedResource[
   resources.map(({ change, identity, verdict, ownership, live }) => ({
     identity: identityHash(identity),
     label: change.label,
-    ...(verdict.do === 'create' || verdict.do === 'update' || verdict.do === 'replace'
-      ? { writes: true as const }
-      : {}),
+    ...(['create', 'update', 'replace'].includes(verdict.do) ? { writes: true as const } : {}),
     ...(ownership.entry ? { owns: true as const } : {}),
     ...(verdict.do === 'rely' && live?.kept ? { keeps: true as const } : {}),
   }));

@@ -33,12 +33,8 @@ function buildScannedResource(job: InspectContext, resource: EvaluatedResource):
   const { change, live, verdict, ownership } = resource;
   const found = 'drift' in verdict ? verdict.drift : undefined;
   const id = live && storableIdAndLabel(ports, live).id;
-  const named = {
-    key: change.key,
-    label: change.label,
-    ...(id === undefined ? {} : { id }),
-    address: addressOf(op, call, change),
-  };
+  const address = addressOf(op, call, change);
+  const named = { key: change.key, label: change.label, ...(id !== undefined && { id }), address };
   if (verdict.do === 'leave' && verdict.ignored)
     return { ...named, ignored: verdict.ignored, ...(live ? {} : { gone: true as const }) };
   if (found?.accepted || verdict.do === 'leave') {
@@ -74,12 +70,6 @@ function driftFingerprint(
     hashBefore === undefined ? [] : [[path, fingerprint(ports.keys.fingerprint, hashBefore)] as const],
   );
   const whole = live && held.length === 0 ? fingerprint(ports.keys.fingerprint, live.hash) : undefined;
-  const parts = [
-    addressOf(op, call, change),
-    drifted,
-    live === undefined ? null : (storableIdAndLabel(ports, live).id ?? null),
-    held,
-    whole ?? null,
-  ];
-  return sha256(canonicalJson(parts));
+  const id = live && storableIdAndLabel(ports, live).id;
+  return sha256(canonicalJson([addressOf(op, call, change), drifted, id ?? null, held, whole ?? null]));
 }

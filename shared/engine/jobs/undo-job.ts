@@ -27,16 +27,11 @@ import { type EntryFilter, restoredByRollback, restoredByUndo } from '../restore
 import { hasBegunTool } from '../stacks/run.ts';
 import { isStackEntry, keptStacks, undoStacks } from '../stacks/undo.ts';
 import { readDependencies } from '../values/inputs.ts';
+import type { LineJob } from '../values/job-outcomes.ts';
 import { emptyResult, leaseLost, planStale } from '../values/job-outcomes.ts';
-import type { RunSecrets } from '../values/run-secrets.ts';
 
 /** Destroys or rolls back one line using only the ledger. Continues even if the run is stopping (P1). */
-export async function runUndoJob(
-  ports: WorkerPorts,
-  run: Run,
-  line: RunLine,
-  secrets: RunSecrets,
-): Promise<JobOutcome> {
+export const runUndoJob: LineJob = async (ports, run, line, secrets) => {
   const rollingBack = isRollingBack(run);
   // mutation-point: undo.start
   const begun = line.spec.stack !== undefined && !rollingBack && (await hasBegunTool(ports, run, line));
@@ -88,13 +83,10 @@ export async function runUndoJob(
       ? rolledBack({ ...undone, notRestored, kept: [...kept, ...keptStacks(found, taken)] })
       : destroyed({ ...undone, kept }, line.spec.id),
   };
-}
+};
 
 /** A resource that the run both created and updated is removed, not restored. */
-async function selectEntries(
-  ports: Pick<Ports, 'table'>,
-  run: Run,
-): Promise<Pick<RestoreContext, 'removes' | 'restores'>> {
+async function selectEntries(ports: WorkerPorts, run: Run): Promise<Pick<RestoreContext, 'removes' | 'restores'>> {
   const rollingBack = isRollingBack(run);
   const head = rollingBack ? await readHead(ports.table, runScope(run)) : undefined;
   const [removes, updated] = rollingBack
@@ -106,11 +98,7 @@ async function selectEntries(
 type Reverted = UndoResult & RestoreResult;
 
 /** @param blocked if set, the reason why the line's resources must not be deleted. */
-async function restoreThenRemove(
-  job: RestoreContext,
-  only: EntryFilter,
-  blocked: Problem | undefined,
-): Promise<Reverted> {
+async function restoreThenRemove(job: RestoreContext, only: EntryFilter, blocked?: Problem): Promise<Reverted> {
   const restored = await restoreLine(job);
   const context = { ...job, ledger: restored.ledger };
   const problem = restored.problem ?? (context.ledger.entries.some(job.removes) ? blocked : undefined);
@@ -119,12 +107,12 @@ async function restoreThenRemove(
   return { ...restored, ...(await undoLine(context, only, job.mayWrite)) };
 }
 
-const restoreNotes = ({
-  restored,
-  notRestored,
-}: Pick<Reverted, 'restored' | 'notRestored'>): Record<string, string> => ({
-  ...(restored && { restored: restored.join(', ') }),
-  ...(notRestored.length > 0 && { unrestored: notRestored.join(', ') }),
+/** @param removal the note that lists what was removed. */
+const notesOf = (removal: 'undone' | 'destroyed', reverted: Reverted): Record<string, string> => ({
+  ...(reverted.restored && { restored: reverted.restored.join(', ') }),
+  ...(reverted.notRestored.length > 0 && { unrestored: reverted.notRestored.join(', ') }),
+  ...(reverted.destroyed.length > 0 && { [removal]: reverted.destroyed.join(', ') }),
+  ...(reverted.changedOutside.length > 0 && { changedOutside: reverted.changedOutside.join(', ') }),
 });
 
 /** Selects the entries that a destroy or prune removes. */
@@ -144,48 +132,26 @@ async function markStale(ports: Pick<Ports, 'table' | 'clock' | 'ids'>, run: Run
  * Consumes a removed step's confirmation, which would otherwise apply to a future scope with the same name. A retry after a crash finds the
  * line empty and repeats this.
  */
-async function consumeConfirmation(
-  ports: Pick<Ports, 'registry' | 'table' | 'ids'>,
-  run: Run,
-  line: string,
-  { adapter, op }: LedgerLine,
-): Promise<void> {
-  if (!ports.registry.find(adapter, op)?.manual) return;
+async function consumeConfirmation(ports: WorkerPorts, run: Run, line: string, ledger: LedgerLine): Promise<void> {
+  if (!ports.registry.find(ledger.adapter, ledger.op)?.manual) return;
   const confirmation = await readOverride(ports.table, runScope(run), 'confirm', line);
   if (confirmation) await consumeOverride(ports, runScope(run), run.id, confirmation);
 }
 
-function rolledBack({ problem, destroyed: removed, kept, changedOutside, ...values }: Reverted): LineResult {
-  const notes = {
-    ...restoreNotes(values),
-    ...(removed.length > 0 ? { undone: removed.join(', ') } : {}),
-    ...(changedOutside.length > 0 ? { changedOutside: changedOutside.join(', ') } : {}),
-  };
+function rolledBack(reverted: Reverted): LineResult {
+  const { problem, kept } = reverted;
+  const notes = notesOf('undone', reverted);
   if (!problem) return { ...emptyResult, status: 'rolled_back', notes, kept };
   const code = problem.code === 'DEPENDENCY_BLOCKED' ? problem.code : 'ROLLBACK_FAILED';
   return { ...emptyResult, status: 'rollback_failed', notes, kept, problem: { ...problem, code } };
 }
 
-function destroyed(
-  { problem, destroyed: removed, kept, changedOutside, waitsFor, ...values }: Reverted,
-  line: string,
-): LineResult {
-  const notes = {
-    ...restoreNotes(values),
-    ...(removed.length > 0 ? { destroyed: removed.join(', ') } : {}),
-    ...(changedOutside.length > 0 ? { changedOutside: changedOutside.join(', ') } : {}),
-  };
+function destroyed(reverted: Reverted, line: string): LineResult {
+  const { problem, kept, waitsFor } = reverted;
+  const notes = notesOf('destroyed', reverted);
   if (waitsFor) {
-    const pending = pendingStep(line, waitsFor);
-    return {
-      ...emptyResult,
-      status: 'waiting',
-      waitingFor: 'confirmation',
-      notes,
-      kept,
-      manual: waitsFor,
-      problem: pending,
-    };
+    const step = { manual: waitsFor, problem: pendingStep(line, waitsFor) };
+    return { ...emptyResult, status: 'waiting', waitingFor: 'confirmation', notes, kept, ...step };
   }
   if (!problem) return { ...emptyResult, status: 'destroyed', notes, kept };
   if (problem.code === 'DEPENDENCY_BLOCKED') return { ...emptyResult, status: 'skipped', notes, kept, problem };

@@ -28,10 +28,9 @@ export function batchesOf(lines: readonly RedeployNode[]): readonly Batch[] {
   const batches: Batch[] = [];
   const lastOf = new Map<string, string>();
   const writers = lines.filter((line) => line.group !== undefined);
+  const undeployed = () => writers.filter((line) => written.has(line.id) && !deployed.has(line.id));
   const deploy = (group: string) => {
-    const batch = writers
-      .filter((line) => line.group === group && written.has(line.id) && !deployed.has(line.id))
-      .map((line) => line.id);
+    const batch = undeployed().flatMap((line) => (line.group === group ? line.id : []));
     const before = lastOf.get(group);
     const id = batchId(batches.length + 1);
     batches.push({ id, lines: batch, after: before === undefined ? batch : [...batch, before] });
@@ -40,11 +39,7 @@ export function batchesOf(lines: readonly RedeployNode[]): readonly Batch[] {
   };
   for (;;) {
     writeAll(lines, written, deployed);
-    const due = [
-      ...new Set(
-        writers.filter((line) => written.has(line.id) && !deployed.has(line.id)).map((line) => line.group as string),
-      ),
-    ];
+    const due = [...new Set(undeployed().map((line) => line.group as string))];
     if (due.length === 0) return batches;
     for (const group of written.size === lines.length ? due : nextGroups(due, lines, written, deployed)) deploy(group);
   }

@@ -1,4 +1,5 @@
 import { isScan } from '../../model/run/run-kind.ts';
+import type { Registry } from './with-redeploys.ts';
 /** A promotion releases what its run wrote, so it follows those writes even without `depends_on`. */
 
 import type { OpCall } from '../../model/op/call.ts';
@@ -10,11 +11,7 @@ import type { DependencyState } from '../values/inputs.ts';
 import { promotedBy } from './with-redeploys.ts';
 
 /** Makes each promotion depend on the lines that write into its deployment, except those that depend on it. */
-export function orderPromotions(
-  ports: Pick<Ports, 'registry'>,
-  run: Run,
-  lines: readonly PhaseLine[],
-): readonly PhaseLine[] {
+export function orderPromotions(ports: Registry, run: Run, lines: readonly PhaseLine[]): readonly PhaseLine[] {
   const needsOf = new Map(lines.map(({ spec }) => [spec.id, spec.needs]));
   return lines.map((line) => {
     const writers = promotedBy(ports, run, line.spec, lines).map(({ spec }) => spec.id);

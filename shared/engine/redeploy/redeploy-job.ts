@@ -8,19 +8,18 @@ import type { Op } from '../../model/op/op.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { JobOutcome, LineResult, RunLine } from '../../model/run/run-line.ts';
 import { runScope } from '../../model/run/run-scope.ts';
-import { untilNextRound } from '../../runtime/backoff.ts';
 import { type Deadline, deadline } from '../../runtime/deadline.ts';
 import { bindLineOp } from '../../runtime/line-call.ts';
-import type { Ports, WorkerPorts } from '../../runtime/ports.ts';
+import type { WorkerPorts } from '../../runtime/ports.ts';
 import { pausedUntil, pauseProvider } from '../../runtime/provider-pause.ts';
 import { enterLease } from '../../store/lease/lease.ts';
 import { readLedger, saveLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { secondsUntil } from '../../time/timestamps.ts';
-import { type ExternalOutputs, pollExternalOutputs } from '../inspect/await-external.ts';
+import { type ExternalOutputs, externalFields, pollExternalOutputs } from '../inspect/await-external.ts';
 import { registerOutputs } from '../inspect/inspect.ts';
+import type { LineJob } from '../values/job-outcomes.ts';
 import { emptyResult, leaseLost } from '../values/job-outcomes.ts';
 import { storeOutputs } from '../values/outputs.ts';
-import type { RunSecrets } from '../values/run-secrets.ts';
 import { type Due, dueIn, writtenIn } from './due.ts';
 import { redeployFailed } from './redeploy-failed.ts';
 
@@ -40,12 +39,7 @@ interface RedeployContext {
  * The op checks for a newer deployment before starting one, so a crash or lost response never causes a duplicate. A failure is reported
  * without stopping the run, and the marks stay for the next run.
  */
-export async function redeployLine(
-  ports: WorkerPorts,
-  run: Run,
-  line: RunLine,
-  secrets: RunSecrets,
-): Promise<JobOutcome> {
+export const redeployLine: LineJob = async (ports, run, line, secrets) => {
   if (run.progress.stopping) return { result: { ...emptyResult, status: 'skipped' } };
   const scope = runScope(run);
   const entry = await enterLease(ports, scope, run.id);
@@ -54,24 +48,16 @@ export async function redeployLine(
   if (paused !== undefined) return { later: secondsUntil(paused, ports.clock.now()) };
   const guard = deadline(ports.clock, line.until, entry.lease.deadline);
   try {
-    const job = {
-      ports,
-      run,
-      scope,
-      line,
-      guard,
-      lease: entry.lease,
-      ...(await bindLineOp(ports, run, line, secrets, guard)),
-    };
-    return await redeploy(job);
+    const bound = await bindLineOp(ports, run, line, secrets, guard);
+    return await redeploy({ ports, run, scope, line, guard, lease: entry.lease, ...bound });
   } catch (error) {
     if (!(error instanceof LockkeeperError) || error.code === 'STORE_UNREACHABLE') throw error;
     return afterError(ports, line, error);
   }
-}
+};
 
 async function redeploy(job: RedeployContext): Promise<JobOutcome> {
-  const { ports, run, line, op } = job;
+  const { ports, line, op } = job;
   const due = dueIn(line.spec, job.call, await readLedger(ports.table, job.scope));
   const { started, status } = await deploy(job, due);
   const awaited: ExternalOutputs = line.spec.dependants.length > 0 ? await pollDeploymentOutputs(job) : { outputs: {} };
@@ -85,8 +71,7 @@ async function redeploy(job: RedeployContext): Promise<JobOutcome> {
     ...(status === 'unbuilt'
       ? { notes: { redeploy: 'due: this commit has no successful build; the next one takes the values' } }
       : {}),
-    ...(awaited.failed ? { externalFailed: awaited.failed } : {}),
-    ...(awaited.unasked ? { resumeAt: ports.clock.now() + untilNextRound(run.round) } : {}),
+    ...externalFields(job, awaited),
   };
   return { result, secret: stored.secret };
 }
@@ -131,11 +116,7 @@ const retryDelaySeconds = 5;
 const maxRetryMs = 2 * 60_000;
 
 /** Retrying after a lost response is safe, because the next attempt checks for a deployment first. */
-async function afterError(
-  ports: Pick<Ports, 'table' | 'clock' | 'ids'>,
-  line: RunLine,
-  { problem }: LockkeeperError,
-): Promise<JobOutcome> {
+async function afterError(ports: WorkerPorts, line: RunLine, { problem }: LockkeeperError): Promise<JobOutcome> {
   if (problem.code === 'PROVIDER_AGAIN') {
     const until = requestOf(problem).at ?? ports.clock.now() + retryDelaySeconds * 1000;
     await pauseProvider(ports, line.spec, until);

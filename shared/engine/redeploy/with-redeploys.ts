@@ -7,9 +7,11 @@ import type { Ports } from '../../runtime/ports.ts';
 import type { PhaseLine } from '../../store/runs/phase.ts';
 import { type Batch, batchesOf, type RedeployNode } from './batches.ts';
 
+export type Registry = Pick<Ports, 'registry'>;
+
 /** A line's redeploy group; undefined if it needs no redeploy. */
 export const groupOf = (
-  ports: Pick<Ports, 'registry'>,
+  ports: Registry,
   run: Run,
   spec: Pick<LineSpec, 'adapter' | 'op' | 'params'>,
 ): string | undefined => opOf(ports, spec).redeploy?.group(spec.params, contextOf(run));
@@ -35,11 +37,7 @@ export function promotedBy<L extends { readonly spec: LineSpec }>(
  * Groups use the unresolved provider block, so that retries compute the same jobs even if the provider is unavailable. Two names for one
  * project give two groups, and the second redeploy finds the first one's deployment.
  */
-export function withRedeploys(
-  ports: Pick<Ports, 'registry'>,
-  run: Run,
-  lines: readonly PhaseLine[],
-): readonly PhaseLine[] {
+export function withRedeploys(ports: Registry, run: Run, lines: readonly PhaseLine[]): readonly PhaseLine[] {
   const nodes = lines.map((line) => toRedeployNode(ports, run, line, lines));
   const batches = batchesOf(nodes);
   if (batches.length === 0) return lines;
@@ -57,52 +55,23 @@ export function withRedeploys(
   return [...planned, ...redeploys];
 }
 
-function toRedeployNode(
-  ports: Pick<Ports, 'registry'>,
-  run: Run,
-  { spec }: PhaseLine,
-  lines: readonly PhaseLine[],
-): RedeployNode {
+function toRedeployNode(ports: Registry, run: Run, { spec }: PhaseLine, lines: readonly PhaseLine[]): RedeployNode {
   const group = groupOf(ports, run, spec);
   const awaits = outputsIn(spec.params).flatMap(({ line, output }) => {
     const producer = lines.find((one) => one.spec.id === line)?.spec;
     if (!producer || groupOf(ports, run, producer) === undefined) return [];
     return declaredOutputs(opOf(ports, producer), producer.params)[output]?.available === 'external' ? [line] : [];
   });
-  awaits.push(
-    ...promotedBy(ports, run, spec, lines)
-      .map((line) => line.spec.id)
-      .filter((id) => spec.needs.includes(id)),
-  );
-  const block = JSON.stringify([spec.adapter, spec.op, spec.provider, group]);
-  return {
-    id: spec.id,
-    needs: spec.needs,
-    awaits: [...new Set(awaits)],
-    ...(group === undefined ? {} : { group: block }),
-  };
+  const promoted = promotedBy(ports, run, spec, lines).map((line) => line.spec.id);
+  awaits.push(...promoted.filter((id) => spec.needs.includes(id)));
+  const block = group !== undefined && { group: JSON.stringify([spec.adapter, spec.op, spec.provider, group]) };
+  return { id: spec.id, needs: spec.needs, awaits: [...new Set(awaits)], ...block };
 }
 
 /** The job has no `needs`: it deploys whatever the ledger marks as due, even if some lines failed. */
-function redeployOf(
-  ports: Pick<Ports, 'registry'>,
-  run: Run,
-  batch: Batch,
-  { adapter, op, params, provider, account }: LineSpec,
-  order: number,
-): PhaseLine {
-  const redeploy = { group: groupOf(ports, run, { adapter, op, params }) as string, lines: batch.lines };
-  const spec = {
-    id: batch.id,
-    order,
-    adapter,
-    op,
-    params: {},
-    provider,
-    needs: [],
-    dependants: [],
-    redeploy,
-    ...(account ? { account } : {}),
-  };
-  return { spec, after: batch.after };
+function redeployOf(ports: Registry, run: Run, batch: Batch, first: LineSpec, order: number): PhaseLine {
+  const { adapter, op, provider, account } = first;
+  const redeploy = { group: groupOf(ports, run, first) as string, lines: batch.lines };
+  const spec = { id: batch.id, order, adapter, op, params: {}, provider, needs: [], dependants: [], redeploy };
+  return { spec: { ...spec, ...(account && { account }) }, after: batch.after };
 }

@@ -85,10 +85,7 @@ export function whyKept(
   { claim, owns, heir, users, entry }: Hold,
 ): string | undefined {
   if (heir) return `${entry.label} (still used by ${holderLabels(users, run)})`;
-  const isShared =
-    claim &&
-    !owns &&
-    claim.scope !== scope &&
-    (entry.use || claim.handed || isUser(claim, { scope, line: ledger.line }));
+  if (!claim || owns || claim.scope === scope) return undefined;
+  const isShared = entry.use || claim.handed || isUser(claim, { scope, line: ledger.line });
   return isShared ? `${entry.label} (owned by ${holderLabel(claim, run)})` : undefined;
 }

@@ -4,9 +4,10 @@ import type { Effect } from '../../model/approval/effect.ts';
 import { type Entry, isIntent, type LedgerLine } from '../../model/ledger/entry.ts';
 import { hashOfValue } from '../../model/op/value.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
-import { compareFingerprints, type Fingerprint, fingerprint } from '../../secrets/fingerprint.ts';
+import { type Fingerprint, fingerprint } from '../../secrets/fingerprint.ts';
 import type { Holder } from '../../store/lease/claim.ts';
 import { userPaths } from '../../store/lease/uses.ts';
+import { compareKnown } from '../values/compare-known.ts';
 
 /** Selects entries in removal order, which is the reverse of creation order. */
 export const newestFirst = ({ entries }: LedgerLine, only: (entry: Entry) => boolean): Entry[] =>
@@ -14,10 +15,7 @@ export const newestFirst = ({ entries }: LedgerLine, only: (entry: Entry) => boo
 
 /** Whether live state differs from what Lockkeeper wrote. */
 export const differsFromEntry = (entry: Entry, found: Fingerprint): boolean =>
-  !isIntent(entry) &&
-  entry.fingerprint !== undefined &&
-  entry.kept === undefined &&
-  compareFingerprints(entry.fingerprint, found) === 'different';
+  !isIntent(entry) && entry.kept === undefined && compareKnown(entry.fingerprint, found) === 'different';
 
 export const deleteEffect = (entry: Entry, found: Fingerprint): Effect => ({
   ...entryEffect(entry, 'delete'),

@@ -1,4 +1,4 @@
-import { isRetryableError, LockkeeperError, type Problem } from '../../errors/error.ts';
+import { badResponse, isRetryableError, LockkeeperError, type Problem } from '../../errors/error.ts';
 import type { Effect } from '../../model/approval/effect.ts';
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
 import { type PreviousValue, withRecordedValue } from '../../model/ledger/previous-value.ts';
@@ -102,10 +102,7 @@ async function write(
     (now.writeOnly || compareFingerprints(kept.before, fingerprint(ports.keys.fingerprint, now.hash)) !== 'different')
   )
     return record({ ...job, ledger }, intent, previous, now);
-  throw new LockkeeperError({
-    code: 'PROVIDER_RESPONSE',
-    message: `${op.adapter} accepted the previous value but does not show it.`,
-  });
+  throw badResponse(`${op.adapter} accepted the previous value but does not show it.`);
 }
 
 /** The label is saved by the same write, so that a crash cannot drop it from the report. */

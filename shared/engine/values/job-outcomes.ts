@@ -1,6 +1,10 @@
 /** Outcomes that every kind of line job can return. */
 
-import type { JobOutcome } from '../../model/run/run-line.ts';
+import type { Problem } from '../../errors/error.ts';
+import type { Run } from '../../model/run/run.ts';
+import type { JobOutcome, RunLine } from '../../model/run/run-line.ts';
+import type { WorkerPorts } from '../../runtime/ports.ts';
+import type { RunSecrets } from './run-secrets.ts';
 
 export const emptyResult = { changes: [], outputs: {} } as const;
 
@@ -17,3 +21,8 @@ export const leaseLost = (holder = 'unknown'): JobOutcome => ({
 export const planStale = (message: string): JobOutcome => ({
   result: { ...emptyResult, status: 'skipped', planStale: true, problem: { code: 'PLAN_STALE', message } },
 });
+
+export const blockedBy = (problem: Problem): JobOutcome => ({ result: { ...emptyResult, status: 'blocked', problem } });
+
+/** Handles one line of a run. */
+export type LineJob = (ports: WorkerPorts, run: Run, line: RunLine, secrets: RunSecrets) => Promise<JobOutcome>;

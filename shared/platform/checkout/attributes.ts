@@ -19,9 +19,8 @@ export function attributesIn(files: readonly TarFile[]): (path: string) => Attri
   const rules: Rule[] = [];
   for (const { path, body } of files.filter(isAttributesFile).sort((a, b) => a.path.length - b.path.length)) {
     const folder = path.slice(0, -'.gitattributes'.length);
-    for (const [, quoted, bare, rest = ''] of new TextDecoder()
-      .decode(body)
-      .matchAll(/^[ \t]*(?:"([^"\n]+)"|([^\s#!]\S*))[ \t]+(.+)$/gm)) {
+    const text = new TextDecoder().decode(body);
+    for (const [, quoted, bare, rest = ''] of text.matchAll(/^[ \t]*(?:"([^"\n]+)"|([^\s#!]\S*))[ \t]+(.+)$/gm)) {
       const [pattern, settings] = [quoted ?? bare ?? '', rest.trim().split(/\s+/)];
       if (!pattern.startsWith('[attr]')) rules.push({ matches: matcher(folder, pattern), settings });
       else if (folder === '') macros.set(pattern.slice('[attr]'.length), settings);

@@ -85,13 +85,8 @@ async function checkOut(
     await records(git, 'checkout-index', '--stdin', '-z');
   } catch (error) {
     if (filter === noFilter) throw error;
-    return {
-      files: [],
-      gaps: paths.map((path) => ({
-        path,
-        reason: `a file of the git filter ${filter}, which failed. Make \`git checkout\` work for it.`,
-      })),
-    };
+    const reason = `a file of the git filter ${filter}, which failed. Make \`git checkout\` work for it.`;
+    return { files: [], gaps: paths.map((path) => ({ path, reason })) };
   }
   const { files, gaps } = readFiles(tree, paths, budget);
   const written = new Set([...files, ...gaps].map(({ path }) => path));
@@ -111,16 +106,10 @@ export async function submoduleFiles(
     const found = await git
       .line('rev-parse', '--absolute-git-dir', '--verify', '--quiet', `${id}^{commit}`)
       .catch(() => undefined);
-    if (found)
-      return mountedAt(
-        path,
-        await commitFiles({ gitDir: found.slice(0, found.lastIndexOf('\n')), folder }, id, budget),
-      );
+    if (!found) continue;
+    const gitDir = found.slice(0, found.lastIndexOf('\n'));
+    return mountedAt(path, await commitFiles({ gitDir, folder }, id, budget));
   }
-  return onlyGap(
-    submoduleGap(
-      path,
-      `whose commit ${id.slice(0, 7)} is not on this machine. Run \`git submodule update --init --recursive\`.`,
-    ),
-  );
+  const why = `whose commit ${id.slice(0, 7)} is not on this machine. Run \`git submodule update --init --recursive\`.`;
+  return onlyGap(submoduleGap(path, why));
 }

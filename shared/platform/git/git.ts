@@ -43,23 +43,15 @@ export function gitIn(folder: string, { environment, settings = [], input }: Git
     args: readonly string[],
   ): Promise<GitResult> =>
     new Promise((succeed, fail) => {
-      const options = {
-        timeout,
-        maxBuffer,
-        encoding: 'buffer',
-        env: { ...withoutCredentials(process.env), ...environment },
-      } as const;
+      const env = { ...withoutCredentials(process.env), ...environment };
+      const options = { timeout, maxBuffer, encoding: 'buffer', env } as const;
       const child = execFile('git', ['-C', folder, ...settings, ...args], options, (error, bytes, stderr) => {
         if (error === null) return succeed({ yes: true, bytes });
         if (error.code === 1) return succeed({ yes: false, bytes });
         if (tooLong && error.code === 'ERR_CHILD_PROCESS_STDIO_MAXBUFFER')
           return tooLong === 'cut' ? succeed({ yes: true, bytes }) : fail(tooLong());
-        fail(
-          gitFailed(
-            `git ${args.find((arg) => !arg.startsWith('-')) ?? ''} ${error.killed ? 'timed out' : describeFailure(error.code, stderr)}`,
-            error,
-          ),
-        );
+        const why = error.killed ? 'timed out' : describeFailure(error.code, stderr);
+        fail(gitFailed(`git ${args.find((arg) => !arg.startsWith('-')) ?? ''} ${why}`, error));
       });
       // If git ends before it has read everything, its exit status says why.
       child.stdin?.on('error', () => undefined).end(input);
@@ -83,11 +75,7 @@ export const gitFailed = (message: string, cause?: unknown): LockkeeperError =>
 function describeFailure(code: unknown, stderr: Buffer): string {
   if (code === 'ENOENT') return 'failed: git is not installed';
   const [first = ''] = stderr.toString('utf8').trim().split('\n');
-  return `failed: ${
-    foreignText(first)
-      .replace(/^fatal: /, '')
-      .replace(/\.$/, '') || String(code)
-  }`;
+  return `failed: ${foreignText(first).replace(/^fatal: |\.$/g, '') || String(code)}`;
 }
 
 function foldersUp(folder: string): string[] {

@@ -11,11 +11,8 @@ export interface Budget {
 export function readFiles(folder: string, paths: readonly string[], budget: Budget): Checkout {
   const found = paths.map((path) => ({ path, stats: statsOf(join(folder, path)) }));
   const sizeOf = ({ stats }: (typeof found)[number]): number => (typeof stats === 'string' ? 0 : stats.size);
-  return mergeCheckouts(
-    found
-      .sort((a, b) => sizeOf(a) - sizeOf(b))
-      .flatMap(({ path, stats }) => readOne(folder, path, stats, budget) ?? []),
-  );
+  found.sort((a, b) => sizeOf(a) - sizeOf(b));
+  return mergeCheckouts(found.flatMap(({ path, stats }) => readOne(folder, path, stats, budget) ?? []));
 }
 
 function readOne(folder: string, path: string, stats: Stats | string, budget: Budget): Checkout | undefined {
@@ -27,10 +24,8 @@ function readOne(folder: string, path: string, stats: Stats | string, budget: Bu
   if (stats.size > budget.bytes) return onlyGap(sizeGap(path));
   budget.bytes -= stats.size;
   try {
-    return {
-      files: [{ path, body: readFileSync(join(folder, path)), executable: (stats.mode & 0o100) !== 0 }],
-      gaps: [],
-    };
+    const body = readFileSync(join(folder, path));
+    return { files: [{ path, body, executable: (stats.mode & 0o100) !== 0 }], gaps: [] };
   } catch {
     return unreadable(path);
   }

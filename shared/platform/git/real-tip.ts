@@ -6,11 +6,8 @@ import type { Git } from './git.ts';
  * Whether a commit is the current tip of its branch or pull request. The remote is asked, because an old checkout's refs still point at the
  * old commit. A CI job's refs are never believed: a rerun sets them to the commit that it builds.
  */
-export async function isRealTip(
-  git: Git,
-  { commit, branch, pullRequest, applied }: TipQuery,
-  isCiJob: boolean,
-): Promise<boolean> {
+export async function isRealTip(git: Git, query: TipQuery, isCiJob: boolean): Promise<boolean> {
+  const { commit, branch, pullRequest, applied } = query;
   if (!git.inRepository()) return false;
   const isLocalTip = (await tipOf(git, `refs/heads/${branch}`)) === commit;
   const { remotes, remote: usual } = await remoteOf(git);

@@ -41,14 +41,9 @@ export async function workingFiles(folder: string, budget: Budget): Promise<Chec
   for (const entry of index.filter(isSubmodule))
     if (isOwn({ path: `${entry.path}/` }))
       parts.push(await workingSubmodule(clone, entry, declared.get(entry.path)?.name, budget));
+  const reason = 'another git repository that is not a submodule. Add it with `git submodule add`.';
   for (const path of added.filter((one) => one.endsWith('/')))
-    parts.push(
-      onlyGap({
-        path: path.slice(0, -1),
-        folder: true,
-        reason: 'another git repository that is not a submodule. Add it with `git submodule add`.',
-      }),
-    );
+    parts.push(onlyGap({ path: path.slice(0, -1), folder: true, reason }));
   return mergeCheckouts(parts);
 }
 

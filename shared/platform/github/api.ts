@@ -9,7 +9,7 @@ import { type GithubCall, type GithubResponse, type GithubSend, parseGithubRespo
 /** A request relative to a repository, such as `GET /pulls/{number}`. `GET ` reads the repository itself. `/orgs/…` and `/graphql` are absolute. */
 export interface RepositoryCall {
   readonly route: `${'GET' | 'POST' | 'PATCH' | 'DELETE'} /${string}` | 'GET ';
-  readonly parameters?: Readonly<Record<string, unknown>>;
+  readonly parameters: Readonly<Record<string, unknown>>;
   readonly accept?: string;
   /** Marks a read-only POST as safe to retry. */
   readonly repeatable?: true;
@@ -20,20 +20,22 @@ export interface RepositoryCall {
 /** An authenticated GitHub client for one repository. Throws the same errors as `githubSend`. */
 export interface RepositoryApi {
   send(call: RepositoryCall): Promise<GithubResponse>;
-  request<T>(call: RepositoryCall, shape: z.ZodType<T>): Promise<T>;
+  request<T>(route: Route, parameters: RepositoryCall['parameters'], shape: z.ZodType<T>): Promise<T>;
+  /** Sends a GraphQL query, which is safe to retry. */
+  query<T>(parameters: RepositoryCall['parameters'], shape: z.ZodType<T>): Promise<T>;
   /** Yields the items of a paginated list, up to 100 pages of 100. */
-  list<P, T>(call: RepositoryCall, shape: z.ZodType<P>, items: (page: P) => readonly T[]): AsyncGenerator<T>;
+  list<T>(route: Route, parameters: RepositoryCall['parameters'], page: z.ZodType<readonly T[]>): AsyncGenerator<T>;
 }
+
+type Route = RepositoryCall['route'];
 
 const LAST_PAGE = 100;
 
 export function repositoryApi(repository: Repository, send: GithubSend, identity: GithubIdentity): RepositoryApi {
   const { owner, name: repo } = repository;
 
-  const sendAs = async (
-    { route, parameters, accept, repeatable, manualRedirect }: RepositoryCall,
-    renew: boolean,
-  ): Promise<GithubResponse> => {
+  const sendAs = async (request: RepositoryCall, renew: boolean): Promise<GithubResponse> => {
+    const { route, parameters, accept, repeatable, manualRedirect } = request;
     const [method, path] = route.split(' ', 2);
     const fullPath: `/${string}` =
       path?.startsWith('/orgs/') || path === '/graphql' ? (path as '/orgs/') : `/repos/{owner}/{repo}${path}`;
@@ -66,11 +68,12 @@ export function repositoryApi(repository: Repository, send: GithubSend, identity
 
   return {
     send: (call) => sendCall(call),
-    request,
-    async *list(call, shape, items) {
+    request: (route, parameters, shape) => request({ route, parameters }, shape),
+    query: (parameters, shape) => request({ route: 'POST /graphql', parameters, repeatable: true }, shape),
+    async *list(route, parameters, shape) {
       for (let page = 1; page <= LAST_PAGE; page += 1) {
-        const response = await sendCall({ ...call, parameters: { ...call.parameters, per_page: 100, page } });
-        yield* items(parseGithubResponse(response, shape, call.route));
+        const response = await sendCall({ route, parameters: { ...parameters, per_page: 100, page } });
+        yield* parseGithubResponse(response, shape, route);
         if (response.next === undefined) return;
       }
     },

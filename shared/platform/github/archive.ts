@@ -44,25 +44,16 @@ export async function archiveOf(access: GithubAccess, repository: Repository, co
     authorization: (_other, renew) => identity.authorization(repository, renew),
   };
   const until = clock.now() + FETCH_MS;
-  const budget = {
-    bytes: maxUnpackedBytes,
-    files: maxEntries,
-    blobs: 300,
-    submodules: 50,
-    hasTime: () => clock.now() < until,
-  };
-  return packCheckout({
-    ...(await checkoutOf({ ...access, budget, of: (other) => repositoryApi(other, send, own) }, repository, commit)),
-    commit,
-  });
+  const hasTime = () => clock.now() < until;
+  const budget = { bytes: maxUnpackedBytes, files: maxEntries, blobs: 300, submodules: 50, hasTime };
+  const fetching: FetchContext = { ...access, budget, of: (other) => repositoryApi(other, send, own) };
+  return packCheckout({ ...(await checkoutOf(fetching, repository, commit)), commit });
 }
 
 async function checkoutOf(fetching: FetchContext, repository: Repository, commit: string): Promise<Checkout> {
   const { of, send, budget } = fetching;
-  const { blob: blobs = [], commit: submodules = [] } = Object.groupBy(
-    await treeOf(of(repository), commit),
-    ({ type }) => type,
-  );
+  const tree = await treeOf(of(repository), commit);
+  const { blob: blobs = [], commit: submodules = [] } = Object.groupBy(tree, ({ type }) => type);
   const archived = unpacked(await tarballOf(of, send, repository, commit), budget);
   const own = await restoreFiles(of(repository), blobs, archived, budget);
   const declared = submodulesIn(own.files);
@@ -78,10 +69,8 @@ function unpacked(tarball: Uint8Array, budget: Budget): TarFile[] {
     ({ files } = readTar(tarball, Math.max(1, budget.bytes)));
   } catch (cause) {
     if (cause instanceof TarTooLargeError) throw sourceTooLarge();
-    throw new LockkeeperError(
-      { code: 'PROVIDER_TRANSIENT', message: 'GitHub sent a damaged archive of the commit.' },
-      { cause },
-    );
+    const message = 'GitHub sent a damaged archive of the commit.';
+    throw new LockkeeperError({ code: 'PROVIDER_TRANSIENT', message }, { cause });
   }
   if (files.length > budget.files) throw sourceTooLarge();
   budget.files -= files.length;

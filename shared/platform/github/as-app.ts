@@ -26,13 +26,8 @@ export function sendAsApp({ appId, privateKey }: AppKey, send: GithubSend): Send
   const auth = createAppAuth({ appId, privateKey });
   return async (route, parameters) => {
     const { token } = await auth({ type: 'app' }).catch((cause) => {
-      throw new LockkeeperError(
-        {
-          code: 'CODE_HOST',
-          message: 'The private key of the GitHub App is invalid. Store it in PEM format, including line breaks.',
-        },
-        { cause },
-      );
+      const message = 'The private key of the GitHub App is invalid. Store it in PEM format, including line breaks.';
+      throw new LockkeeperError({ code: 'CODE_HOST', message }, { cause });
     });
     // Safe to retry: an extra token or webhook redelivery is harmless.
     return send({ route, parameters, authorization: `bearer ${token}`, idempotent: true });

@@ -6,7 +6,8 @@ import { githubSiteUrl } from './urls.ts';
 
 const written = z.object({ id: z.int(), status: z.string(), conclusion: z.string().nullish() });
 const listed = written.extend({ name: z.string(), external_id: z.string().nullish() });
-const page = z.object({ check_runs: z.array(listed) });
+const page = z.object({ check_runs: z.array(listed) }).transform(({ check_runs }) => check_runs);
+type Listed = z.infer<typeof listed>;
 
 /**
  * Updates the newest check run that is `known` or has this name, commit and external id, or creates one. GitHub accepts a request to reopen a
@@ -26,15 +27,10 @@ export async function upsertCheck(
   const id = Math.max(newest?.id ?? 0, known ?? 0);
   const reopens = id === newest?.id && newest.status === 'completed' && check.status !== 'completed';
   if (id > 0 && !reopens) {
-    const updated = await orAbsent(
-      api.request({ route: 'PATCH /check-runs/{id}', parameters: { id, ...content } }, written),
-    );
+    const updated = await orAbsent(api.request('PATCH /check-runs/{id}', { id, ...content }, written));
     if (updated?.status === check.status && (updated.conclusion ?? undefined) === content['conclusion']) return id;
   }
-  const create = api.request(
-    { route: 'POST /check-runs', parameters: { head_sha: check.commit, ...content } },
-    written,
-  );
+  const create = api.request('POST /check-runs', { head_sha: check.commit, ...content }, written);
   const findCreated = async (): Promise<number | undefined> => {
     const found = await newestCheck(api, check);
     return found && found.id > id ? found.id : undefined;
@@ -42,18 +38,11 @@ export async function upsertCheck(
   return (await createOrFind(create, findCreated)).id;
 }
 
-async function newestCheck(
-  api: RepositoryApi,
-  { commit, name, externalId }: CheckRun,
-  known?: number,
-): Promise<z.infer<typeof listed> | undefined> {
-  let newest: z.infer<typeof listed> | undefined;
+async function newestCheck(api: RepositoryApi, check: CheckRun, known?: number): Promise<Listed | undefined> {
+  const { commit, name, externalId } = check;
+  let newest: Listed | undefined;
   const parameters = { commit, check_name: name, filter: 'all' };
-  for await (const each of api.list(
-    { route: 'GET /commits/{commit}/check-runs', parameters },
-    page,
-    (one) => one.check_runs,
-  )) {
+  for await (const each of api.list('GET /commits/{commit}/check-runs', parameters, page)) {
     if (each.name === name && (each.id === known || each.external_id === externalId) && each.id > (newest?.id ?? 0))
       newest = each;
   }
@@ -64,25 +53,10 @@ async function newestCheck(
  * Always sends `actions`, because GitHub does not document whether omitting them keeps the old buttons.
  * https://docs.github.com/en/rest/checks/runs#create-a-check-run
  */
-function contentOf({
-  name,
-  externalId,
-  status,
-  conclusion,
-  title,
-  summary,
-  text,
-  actions = [],
-}: CheckRun): Record<string, unknown> {
+function contentOf(check: CheckRun): Record<string, unknown> {
+  const { name, externalId, status, conclusion = 'neutral', title, summary, text, actions = [] } = check;
   const output = { title, summary, ...(text === undefined ? {} : { text }) };
-  return {
-    name,
-    external_id: externalId,
-    status,
-    ...(status === 'completed' ? { conclusion: conclusion ?? 'neutral' } : {}),
-    output,
-    actions,
-  };
+  return { name, external_id: externalId, status, ...(status === 'completed' && { conclusion }), output, actions };
 }
 
 export const checkUrl = (apiUrl: string, repository: Repository, id: number): string =>

@@ -5,6 +5,7 @@ import { checkUrl, repositoryUrl, upsertCheck } from './checks.ts';
 import { commentOf, deleteComment, ownComments, upsertComment } from './comments.ts';
 import { listCommits } from './commits.ts';
 import { appDeliveries } from './deliveries.ts';
+import type { Author } from './identity.ts';
 import { type GithubCredentials, githubIdentity } from './identity.ts';
 import { githubInventory } from './inventory.ts';
 import { githubIssues } from './issues.ts';
@@ -28,15 +29,16 @@ export const GITHUB_API_URL = 'https://api.github.com';
  * installed or a response is invalid.
  */
 export function githubCodeHost(options: GithubCodeHostOptions): CodeHost {
+  const { baseUrl, clock, credentials } = options;
   const send = githubSend(options);
-  const identity = githubIdentity(options.credentials, send, options.clock);
+  const identity = githubIdentity(credentials, send, clock);
   const of = (repository: Repository) => repositoryApi(repository, send, identity);
+  const isOwnIn = (repository: Repository) => (author: Author | null) => identity.isOwnAuthor(repository, author);
   return {
     repository: (repository) => repositoryAt(of(repository)),
-    prefetch: (repository, query) => prefetch(of(repository), options.baseUrl, repository, query),
+    prefetch: (repository, query) => prefetch(of(repository), baseUrl, repository, query),
     file: (repository, path, commit) => fileAt(of(repository), path, commit),
-    archive: (repository, commit) =>
-      archiveOf({ send, identity, baseUrl: options.baseUrl, clock: options.clock }, repository, commit),
+    archive: (repository, commit) => archiveOf({ send, identity, baseUrl, clock }, repository, commit),
     pullRequest: (repository, number) => pullRequestAt(of(repository), number),
     pullRequestsAt: (repository, commit) => pullRequestsWithHead(of(repository), commit),
     mergedPullRequest: (repository, commit) => pullRequestMergedAs(of(repository), commit, repository.defaultBranch),
@@ -51,38 +53,19 @@ export function githubCodeHost(options: GithubCodeHostOptions): CodeHost {
     commits: (repository, query) => listCommits(of(repository), query),
     mergeResult: (repository, head) => mergeResultOf(of(repository), repository, head),
     authorsOf: (repository, commit) => authorsOf(of(repository), commit, repository.defaultBranch),
-    issues: githubIssues({
-      of,
-      wrote: (repository, author) => identity.isOwnAuthor(repository, author),
-      apiUrl: options.baseUrl,
-    }),
+    issues: githubIssues({ of, wrote: identity.isOwnAuthor, apiUrl: baseUrl }),
     channels: {
       upsertComment: (repository, pullRequest, marker, body, known, how) =>
-        upsertComment(
-          of(repository),
-          (author) => identity.isOwnAuthor(repository, author),
-          { pullRequest, marker, body },
-          known,
-          how,
-        ),
-      ownComments: (repository, pullRequest) =>
-        ownComments(of(repository), (author) => identity.isOwnAuthor(repository, author), pullRequest),
+        upsertComment(of(repository), isOwnIn(repository), { pullRequest, marker, body }, known, how),
+      ownComments: (repository, pullRequest) => ownComments(of(repository), isOwnIn(repository), pullRequest),
       deleteComment: (repository, id) => deleteComment(of(repository), id),
       upsertCheck: (repository, check, known, how) => upsertCheck(of(repository), check, known, how),
-      checkUrl: (repository, id) => checkUrl(options.baseUrl, repository, id),
-      repositoryUrl: (repository) => repositoryUrl(options.baseUrl, repository),
+      checkUrl: (repository, id) => checkUrl(baseUrl, repository, id),
+      repositoryUrl: (repository) => repositoryUrl(baseUrl, repository),
     },
-    ...('token' in options.credentials
-      ? {}
-      : {
-          deliveries: appDeliveries(options.credentials, send),
-          inventory: githubInventory({
-            key: options.credentials,
-            send,
-            of,
-            apiUrl: options.baseUrl,
-            sleep: (ms) => options.clock.sleep(ms),
-          }),
-        }),
+    ...(!('token' in credentials) && {
+      deliveries: appDeliveries(credentials, send),
+      inventory: githubInventory({ key: credentials, send, of, apiUrl: baseUrl, sleep: (ms) => clock.sleep(ms) }),
+    }),
   };
 }

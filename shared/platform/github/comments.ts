@@ -17,7 +17,7 @@ const dated = commentResponse.extend({
 const written = z.object({ id: z.int() });
 
 export async function commentOf(api: RepositoryApi, id: number): Promise<Comment | undefined> {
-  const found = await orAbsent(api.request({ route: 'GET /issues/comments/{id}', parameters: { id } }, dated));
+  const found = await orAbsent(api.request('GET /issues/comments/{id}', { id }, dated));
   if (!found?.user) return undefined;
   const { user, body, created_at: at, updated_at: updated = at, issue_url: url = '' } = found;
   const issue = /\/issues\/(\d+)$/.exec(url)?.[1];
@@ -37,30 +37,21 @@ export interface CommentText {
 }
 
 type IsOwnAuthor = (author: Author | null) => Promise<boolean>;
+type OwnComment = { id: number; body: string };
 
 /** Skips comments by other authors, who may have quoted a marker. */
 async function* eachOwnComment(
   api: RepositoryApi,
-  isOwnAuthor: IsOwnAuthor,
+  isOwn: IsOwnAuthor,
   pullRequest: number,
-): AsyncGenerator<{ id: number; body: string }> {
-  const listed = api.list(
-    { route: 'GET /issues/{pullRequest}/comments', parameters: { pullRequest } },
-    z.array(commentResponse),
-    (page) => page,
-  );
-  for await (const { id, body, user } of listed) {
-    if (body && (await isOwnAuthor(user))) yield { id, body };
-  }
+): AsyncGenerator<OwnComment> {
+  const listed = api.list('GET /issues/{pullRequest}/comments', { pullRequest }, z.array(commentResponse));
+  for await (const { id, body, user } of listed) if (body && (await isOwn(user))) yield { id, body };
 }
 
-export async function ownComments(
-  api: RepositoryApi,
-  isOwnAuthor: IsOwnAuthor,
-  pullRequest: number,
-): Promise<{ id: number; body: string }[]> {
+export async function ownComments(api: RepositoryApi, isOwn: IsOwnAuthor, pullRequest: number): Promise<OwnComment[]> {
   const comments = [];
-  for await (const comment of eachOwnComment(api, isOwnAuthor, pullRequest)) comments.push(comment);
+  for await (const comment of eachOwnComment(api, isOwn, pullRequest)) comments.push(comment);
   return comments;
 }
 
@@ -73,8 +64,7 @@ export async function upsertComment(
   { exact }: UpsertOptions = {},
 ): Promise<number> {
   const { pullRequest, marker, body } = text;
-  const update = (id: number) =>
-    orAbsent(api.request({ route: 'PATCH /issues/comments/{id}', parameters: { id, body } }, written));
+  const update = (id: number) => orAbsent(api.request('PATCH /issues/comments/{id}', { id, body }, written));
   const find = async (): Promise<number | undefined> => {
     for await (const comment of eachOwnComment(api, isOwnAuthor, pullRequest))
       if (comment.body.includes(marker)) return comment.id;
@@ -84,10 +74,7 @@ export async function upsertComment(
   if (known !== undefined && (await update(known))) return known;
   const found = exact ? undefined : await find();
   if (found !== undefined && (await update(found))) return found;
-  const create = api.request(
-    { route: 'POST /issues/{pullRequest}/comments', parameters: { pullRequest, body } },
-    written,
-  );
+  const create = api.request('POST /issues/{pullRequest}/comments', { pullRequest, body }, written);
   return (await createOrFind(create, find)).id;
 }
 

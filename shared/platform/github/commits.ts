@@ -23,19 +23,15 @@ export function listCommits(api: RepositoryApi, query: CommitQuery): Promise<Lis
 
 async function commitsSince(api: RepositoryApi, commit: string, base: string): Promise<ListedCommit[]> {
   const found: ListedCommit[] = [];
-  const call = { route: 'GET /compare/{base}...{commit}', parameters: { base, commit } } as const;
-  for await (const one of api.list(call, z.object({ commits: commitPage }), ({ commits }) => commits))
+  const page = z.object({ commits: commitPage }).transform(({ commits }) => commits);
+  for await (const one of api.list('GET /compare/{base}...{commit}', { base, commit }, page))
     found.push(listedCommit(one));
   return found.reverse();
 }
 
 async function history(api: RepositoryApi, sha: string, path: string | undefined): Promise<ListedCommit[]> {
   const found: ListedCommit[] = [];
-  for await (const one of api.list(
-    { route: 'GET /commits', parameters: { sha, ...(path === undefined ? {} : { path }) } },
-    commitPage,
-    (page) => page,
-  )) {
+  for await (const one of api.list('GET /commits', { sha, ...(path === undefined ? {} : { path }) }, commitPage)) {
     if (found.push(listedCommit(one)) === maxListedCommits) break;
   }
   return found;

@@ -3,6 +3,7 @@ import type { Code } from '../../errors/codes.ts';
 import type { RequestDetails } from '../../errors/detail-fields.ts';
 import { parseResponse } from '../../http/parse-response.ts';
 import { ResponseTooLarge } from '../../input/read-bytes.ts';
+import { isPlainMap } from '../../json/json-value.ts';
 import { isoTime } from '../../time/timestamps.ts';
 
 export interface FailedCall {
@@ -29,13 +30,8 @@ export function failedCall(cause: unknown, timedOut: boolean, now: number): Fail
   const wait = rateLimitDelay(status, headers, text, now);
   if (wait !== undefined) return { failed: 'limited', status, text, step: { status: 429, retryAfter: wait }, cause };
   const retryAfter = headers['retry-after'];
-  return {
-    failed: 'refused',
-    status,
-    text,
-    step: { status, ...(retryAfter === undefined ? {} : { retryAfter }) },
-    cause,
-  };
+  const step = { status, ...(retryAfter === undefined ? {} : { retryAfter }) };
+  return { failed: 'refused', status, text, step, cause };
 }
 
 /** GraphQL reports a rate limit with status 200 and an error in the body. Undefined for any other response. */
@@ -45,20 +41,13 @@ export function graphqlRateLimit(
   now: number,
 ): FailedCall | undefined {
   const read = parseResponse(Buffer.from(bytes).toString('utf8'), graphqlErrors);
-  const error = read.ok
-    ? read.value.errors.find(
-        ({ type = '', message }) =>
-          type.startsWith('RATE_LIMIT') || (type !== 'NOT_FOUND' && /rate limit/i.test(message)),
-      )
-    : undefined;
-  return (
-    error &&
-    failedCall(
-      Object.assign(new Error(error.message), { response: { status: 429, headers, data: error.message } }),
-      false,
-      now,
-    )
+  if (!read.ok) return undefined;
+  const error = read.value.errors.find(
+    ({ type = '', message }) => type.startsWith('RATE_LIMIT') || (type !== 'NOT_FOUND' && /rate limit/i.test(message)),
   );
+  if (!error) return undefined;
+  const response = { status: 429, headers, data: error.message };
+  return failedCall(Object.assign(new Error(error.message), { response }), false, now);
 }
 
 const graphqlErrors = z.object({ errors: z.array(z.object({ type: z.string().optional(), message: z.string() })) });
@@ -108,26 +97,10 @@ function rateLimitDelay(status: number, headers: Headers, text: string, now: num
 type Headers = Readonly<Record<string, string | undefined>>;
 
 /** Extracts the response from a RequestError. Avoids `instanceof`, because several Octokit versions may be loaded. */
-function responseOf(
-  thrown: unknown,
-): { readonly status: number; readonly headers: Headers; readonly data: unknown } | undefined {
-  if (!(thrown instanceof Error) || !('response' in thrown)) return undefined;
-  const { response } = thrown;
-  if (
-    typeof response !== 'object' ||
-    response === null ||
-    !('status' in response) ||
-    typeof response.status !== 'number'
-  )
-    return undefined;
-  const headers =
-    'headers' in response && typeof response.headers === 'object' && response.headers !== null ? response.headers : {};
-  const texts = Object.entries(headers).flatMap(([name, value]) =>
-    value === undefined ? [] : [[name, String(value)]],
-  );
-  return {
-    status: response.status,
-    headers: Object.fromEntries(texts),
-    data: 'data' in response ? response.data : undefined,
-  };
+function responseOf(thrown: unknown): { status: number; headers: Headers; data: unknown } | undefined {
+  if (!(thrown instanceof Error) || !('response' in thrown) || !isPlainMap(thrown.response)) return undefined;
+  const { status, headers, data } = thrown.response;
+  if (typeof status !== 'number') return undefined;
+  const given = Object.entries(isPlainMap(headers) ? headers : {}).filter(([, value]) => value !== undefined);
+  return { status, headers: Object.fromEntries(given.map(([name, value]) => [name, String(value)])), data };
 }

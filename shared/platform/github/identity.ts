@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { LockkeeperError } from '../../errors/error.ts';
+import { hasCode, LockkeeperError } from '../../errors/error.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import { type AppKey, asApp } from './as-app.ts';
@@ -68,11 +68,8 @@ function appIdentity(key: AppKey, send: GithubSend, clock: Clock): GithubIdentit
     const known = cache.get(keyOf(repository));
     if (known) return known;
     const { owner, name: repo } = repository;
-    const { id: installation, app_slug: slug } = await request(
-      'GET /repos/{owner}/{repo}/installation',
-      { owner, repo },
-      installationResponse,
-    );
+    const route = 'GET /repos/{owner}/{repo}/installation';
+    const { id: installation, app_slug: slug } = await request(route, { owner, repo }, installationResponse);
     const found: CachedInstallation = { installation, slug, earlierToken: tokens.get(installation) };
     cache.set(keyOf(repository), found);
     return found;
@@ -82,16 +79,10 @@ function appIdentity(key: AppKey, send: GithubSend, clock: Clock): GithubIdentit
     const { installation } = await lookUp(repository);
     const token = tokens.get(installation);
     if (token && !renew && clock.now() < token.until) return token.text;
-    const fresh = await request(
-      'POST /app/installations/{installation}/access_tokens',
-      { installation },
-      tokenResponse,
-    );
-    tokens.set(installation, {
-      text: fresh.token,
-      madeAt: clock.now(),
-      until: Date.parse(fresh.expires_at) - MARGIN_MS,
-    });
+    const route = 'POST /app/installations/{installation}/access_tokens';
+    const fresh = await request(route, { installation }, tokenResponse);
+    const until = Date.parse(fresh.expires_at) - MARGIN_MS;
+    tokens.set(installation, { text: fresh.token, madeAt: clock.now(), until });
     return fresh.token;
   };
 
@@ -100,7 +91,7 @@ function appIdentity(key: AppKey, send: GithubSend, clock: Clock): GithubIdentit
     try {
       return await pending;
     } catch (thrown) {
-      if (!isNotFound(thrown)) throw thrown;
+      if (!hasCode(thrown, 'PROVIDER_NOT_FOUND')) throw thrown;
       cache.delete(keyOf(repository));
       throw notInstalled(repository, thrown);
     }
@@ -133,8 +124,7 @@ function tokenIdentity(token: string, send: GithubSend): GithubIdentity {
       const call = { route: 'GET /user', authorization, idempotent: true } as const;
       return parseGithubResponse(await send(call), userResponse, call.route).login;
     } catch (thrown) {
-      if (isNotFound(thrown) || (thrown instanceof LockkeeperError && thrown.code === 'PROVIDER_AUTH'))
-        return undefined;
+      if (hasCode(thrown, 'PROVIDER_NOT_FOUND', 'PROVIDER_AUTH')) return undefined;
       self = undefined;
       throw thrown;
     }
@@ -151,16 +141,8 @@ function tokenIdentity(token: string, send: GithubSend): GithubIdentity {
   };
 }
 
-const isNotFound = (thrown: unknown): boolean =>
-  thrown instanceof LockkeeperError && thrown.code === 'PROVIDER_NOT_FOUND';
-
 function notInstalled({ owner, name }: Repository, cause: unknown): LockkeeperError {
-  return new LockkeeperError(
-    {
-      code: 'CODE_HOST',
-      message: `The GitHub App is not installed in ${owner}/${name}.`,
-      hint: 'Install it there, then redeliver the event.',
-    },
-    { cause },
-  );
+  const message = `The GitHub App is not installed in ${owner}/${name}.`;
+  const hint = 'Install it there, then redeliver the event.';
+  return new LockkeeperError({ code: 'CODE_HOST', message, hint }, { cause });
 }

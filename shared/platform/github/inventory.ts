@@ -73,12 +73,8 @@ export function githubInventory({ key, send, of, apiUrl, sleep }: InventoryOptio
     states: async (repositories) =>
       repositories[0] ? repositoryStates(of(repositories[0].repository), apiUrl, repositories) : [],
     async pusher(repository, branch, commit) {
-      const listed = await orAbsent(
-        of(repository).request(
-          { route: 'GET /activity', parameters: { ref: `refs/heads/${branch}`, per_page: 10 } },
-          activities,
-        ),
-      );
+      const parameters = { ref: `refs/heads/${branch}`, per_page: 10 };
+      const listed = await orAbsent(of(repository).request('GET /activity', parameters, activities));
       return listed?.find(({ after }) => after === commit)?.actor?.login;
     },
   };

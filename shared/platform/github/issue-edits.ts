@@ -25,25 +25,13 @@ const editNode = z.object({
   diff: z.string().nullish(),
   editor: z.object({ __typename: z.string(), login: z.string() }).nullish(),
 });
+const editPage = z.object({
+  pageInfo: z.object({ hasNextPage: z.boolean(), endCursor: z.string().nullish() }),
+  nodes: z.array(editNode.nullable()).nullish(),
+});
+const issue = z.object({ userContentEdits: editPage.nullish() });
 const editsResponse = z.object({
-  data: z
-    .object({
-      repository: z
-        .object({
-          issue: z
-            .object({
-              userContentEdits: z
-                .object({
-                  pageInfo: z.object({ hasNextPage: z.boolean(), endCursor: z.string().nullish() }),
-                  nodes: z.array(editNode.nullable()).nullish(),
-                })
-                .nullish(),
-            })
-            .nullish(),
-        })
-        .nullish(),
-    })
-    .nullish(),
+  data: z.object({ repository: z.object({ issue: issue.nullish() }).nullish() }).nullish(),
   errors: z.array(z.object({ message: z.string(), type: z.string().optional() })).optional(),
 });
 
@@ -67,10 +55,8 @@ export async function issueEdits(
   let after: string | null = null;
   for (let page = 0; page < maxPages; page += 1) {
     const variables = { owner: repository.owner, name: repository.name, number, after };
-    const response: z.infer<typeof editsResponse> = await api.request(
-      { route: 'POST /graphql', parameters: { baseUrl: graphqlBase(apiUrl), query, variables }, repeatable: true },
-      editsResponse,
-    );
+    const parameters: Record<string, unknown> = { baseUrl: graphqlBase(apiUrl), query, variables };
+    const response = await api.query(parameters, editsResponse);
     if (response.errors !== undefined && !response.errors.every(({ type }) => type === 'NOT_FOUND'))
       throw historyError(number, response.errors[0]?.message);
     const edits = response.data?.repository?.issue?.userContentEdits;

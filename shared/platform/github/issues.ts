@@ -32,11 +32,7 @@ export function githubIssues({ of, wrote, apiUrl }: IssuesOptions): HostIssues {
   const findOwnIssues = async (repository: Repository, label: string, marker: RegExp): Promise<Issue[]> => {
     const parameters = { labels: label, state: 'all', sort: 'created', direction: 'asc' };
     const found: Issue[] = [];
-    for await (const one of of(repository).list(
-      { route: 'GET /issues', parameters },
-      z.array(issueResponse),
-      (page) => page,
-    )) {
+    for await (const one of of(repository).list('GET /issues', parameters, z.array(issueResponse))) {
       const [first = ''] = withLineFeeds(one.body ?? '').split('\n', 1);
       if (one.pull_request === undefined && marker.test(first) && (await wrote(repository, one.user)))
         found.push(issueOf(one));
@@ -47,36 +43,21 @@ export function githubIssues({ of, wrote, apiUrl }: IssuesOptions): HostIssues {
   return {
     find: (repository, label, marker) => requireIssuesEnabled(repository, findOwnIssues(repository, label, marker)),
     async create(repository, { title, body, label, marker }) {
-      const create = of(repository).request(
-        { route: 'POST /issues', parameters: { title, body, labels: [label] } },
-        issueResponse,
-      );
+      const create = of(repository).request('POST /issues', { title, body, labels: [label] }, issueResponse);
       const created = create.then(({ number }) => ({ id: number }));
-      const { id } = await requireIssuesEnabled(
-        repository,
-        createOrFind(
-          created,
-          async () => (await findOwnIssues(repository, label, marker)).find(({ open }) => open)?.number,
-        ),
-      );
+      const find = async () => (await findOwnIssues(repository, label, marker)).find(({ open }) => open)?.number;
+      const { id } = await requireIssuesEnabled(repository, createOrFind(created, find));
       const issue = await create.catch(() => undefined);
       return issue ? issueOf(issue) : { number: id, open: true, title, body, updatedAt: '' };
     },
     async read(repository, number) {
-      const found = await orAbsent(
-        requireIssuesEnabled(
-          repository,
-          of(repository).request({ route: 'GET /issues/{number}', parameters: { number } }, issueResponse),
-        ),
-      );
+      const read = of(repository).request('GET /issues/{number}', { number }, issueResponse);
+      const found = await orAbsent(requireIssuesEnabled(repository, read));
       return found && isSameIssue(found, repository, number) ? issueOf(found) : undefined;
     },
     async write(repository, number, { open, ...change }) {
       const state = open === undefined ? {} : { state: open ? 'open' : 'closed' };
-      const written = of(repository).request(
-        { route: 'PATCH /issues/{number}', parameters: { number, ...change, ...state } },
-        issueResponse,
-      );
+      const written = of(repository).request('PATCH /issues/{number}', { number, ...change, ...state }, issueResponse);
       return (await orAbsent(requireIssuesEnabled(repository, written))) !== undefined;
     },
     edits: (repository, number, since) =>
@@ -85,11 +66,8 @@ export function githubIssues({ of, wrote, apiUrl }: IssuesOptions): HostIssues {
 }
 
 /** GitHub redirects a transferred issue to its new repository. */
-const isSameIssue = (
-  { number, repository_url }: IssueResponse,
-  { owner, name }: Repository,
-  requested: number,
-): boolean => number === requested && repository_url.toLowerCase().endsWith(`/repos/${owner}/${name}`.toLowerCase());
+const isSameIssue = (issue: IssueResponse, { owner, name }: Repository, number: number): boolean =>
+  issue.number === number && issue.repository_url.toLowerCase().endsWith(`/repos/${owner}/${name}`.toLowerCase());
 
 const issueOf = ({ number, state, title, body, updated_at }: IssueResponse): Issue => ({
   number,

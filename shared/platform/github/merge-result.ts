@@ -18,15 +18,9 @@ export async function mergeResultOf(api: RepositoryApi, repository: Repository, 
   if (relation === 'behind') return { commit: tip };
   const number = (await pullRequestsWithHead(api, head)).find(({ base }) => base === repository.defaultBranch)?.number;
   if (number === undefined) return 'closed';
-  const { mergeable, merge_commit_sha: commit } = await api.request(
-    { route: 'GET /pulls/{number}', parameters: { number } },
-    pullResponse,
-  );
+  const { mergeable, merge_commit_sha: commit } = await api.request('GET /pulls/{number}', { number }, pullResponse);
   if (mergeable === false) return 'conflict';
   if (mergeable === null || !commit) return 'pending';
-  const { parents } = await api.request(
-    { route: 'GET /commits/{commit}', parameters: { commit, per_page: 1 } },
-    commitResponse,
-  );
+  const { parents } = await api.request('GET /commits/{commit}', { commit, per_page: 1 }, commitResponse);
   return [head, tip].every((wanted) => parents.some(({ sha }) => sha === wanted)) ? { commit } : 'pending';
 }

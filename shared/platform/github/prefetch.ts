@@ -50,9 +50,7 @@ export async function prefetch(
   wanted: PrefetchQuery,
 ): Promise<Prefetched | undefined> {
   const parameters = { baseUrl: graphqlBase(apiUrl), ...prefetchRequest(asked, wanted) };
-  const { data: response } = cleanResponse.safeParse(
-    await api.request({ route: 'POST /graphql', parameters, repeatable: true }, z.unknown()),
-  );
+  const { data: response } = cleanResponse.safeParse(await api.query(parameters, z.unknown()));
   if (!response) return undefined;
   const { databaseId, name, owner, defaultBranchRef: branch, pullRequest, ...commits } = response.data.repository;
   const files = [
@@ -131,10 +129,8 @@ function exactFile(commit: string, path: string, { mode, oid, object }: z.infer<
   return isExact ? [{ commit, path, content }] : [];
 }
 
-function pullRequestOf(
-  { number, state, headRefOid, headRefName, headRepository, baseRefName, author }: z.infer<typeof pullNode>,
-  own: number,
-): PullRequest {
+function pullRequestOf(node: z.infer<typeof pullNode>, own: number): PullRequest {
+  const { number, state, headRefOid, headRefName, headRepository, baseRefName, author } = node;
   return {
     number,
     open: state === 'OPEN',

@@ -20,7 +20,7 @@ const pullResponse = z.object({
 });
 
 export async function pullRequestAt(api: RepositoryApi, number: number): Promise<PullRequest | undefined> {
-  const pull = await orAbsent(api.request({ route: 'GET /pulls/{number}', parameters: { number } }, pullResponse));
+  const pull = await orAbsent(api.request('GET /pulls/{number}', { number }, pullResponse));
   return pull && pullRequestOf(pull);
 }
 
@@ -49,11 +49,7 @@ export async function pullRequestMergedAs(
 async function pullRequestsContaining(api: RepositoryApi, commit: string): Promise<z.infer<typeof pullResponse>[]> {
   const found: z.infer<typeof pullResponse>[] = [];
   try {
-    const listed = api.list(
-      { route: 'GET /commits/{commit}/pulls', parameters: { commit } },
-      z.array(pullResponse),
-      (page) => page,
-    );
+    const listed = api.list('GET /commits/{commit}/pulls', { commit }, z.array(pullResponse));
     for await (const pull of listed) found.push(pull);
   } catch (thrown) {
     if (!isUnknownCommit(thrown)) throw thrown;

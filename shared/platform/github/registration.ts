@@ -35,11 +35,8 @@ export interface RegisteredApp {
 /** Exchanges the one-time code for the new App's credentials. GitHub returns them only once. */
 export async function convertManifest(send: GithubSend, code: string): Promise<RegisteredApp> {
   const route = 'POST /app-manifests/{code}/conversions';
-  const app = parseGithubResponse(
-    await send({ route, displayName: route, parameters: { code }, idempotent: false }),
-    conversion,
-    route,
-  );
+  const response = await send({ route, displayName: route, parameters: { code }, idempotent: false });
+  const app = parseGithubResponse(response, conversion, route);
   return {
     key: { appId: String(app.id), privateKey: app.pem },
     webhookSecret: app.webhook_secret,

@@ -54,12 +54,7 @@ export async function repositoryStates(
 ): Promise<RepositoryState[]> {
   const baseUrl = graphqlBase(apiUrl);
   const read = async (ids: readonly string[], after: string | null = null) => {
-    const call = {
-      route: 'POST /graphql',
-      parameters: { baseUrl, query, variables: { ids, after } },
-      repeatable: true,
-    } as const;
-    const { data, errors } = await api.request(call, statesResponse);
+    const { data, errors } = await api.query({ baseUrl, query, variables: { ids, after } }, statesResponse);
     if (data) return data.nodes;
     throw new LockkeeperError({
       code: 'CODE_HOST',
@@ -87,15 +82,8 @@ export async function repositoryStates(
   return states;
 }
 
-function pullRequestOf({
-  number,
-  headRefOid,
-  headRefName,
-  baseRefName,
-  isCrossRepository,
-  updatedAt,
-  author,
-}: z.infer<typeof pullNode>): OpenPullRequest {
+function pullRequestOf(node: z.infer<typeof pullNode>): OpenPullRequest {
+  const { number, headRefOid, headRefName, baseRefName, isCrossRepository, updatedAt, author } = node;
   const bot = author?.__typename === 'Bot';
   return {
     number,

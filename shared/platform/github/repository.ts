@@ -15,15 +15,10 @@ const repositoryResponse = z.object({
 });
 
 export async function repositoryAt(api: RepositoryApi): Promise<Repository | undefined> {
-  const response = await orAbsent(api.request({ route: 'GET ' }, repositoryResponse));
-  return (
-    response && {
-      id: String(response.id),
-      owner: response.owner.login,
-      name: response.name,
-      defaultBranch: response.default_branch,
-    }
-  );
+  const response = await orAbsent(api.request('GET ', {}, repositoryResponse));
+  if (!response) return undefined;
+  const { id, owner, name, default_branch: defaultBranch } = response;
+  return { id: String(id), owner: owner.login, name, defaultBranch };
 }
 
 /**
@@ -57,7 +52,7 @@ const compareResponse = z.object({
 /** Uses the refs endpoint, because the branches endpoint follows renames. */
 export async function branchTip(api: RepositoryApi, branch: string): Promise<string | undefined> {
   const encoded = branch.split('/').map(encodeURIComponent).join('/');
-  const response = await orAbsent(api.request({ route: `GET /git/ref/heads/${encoded}` }, refResponse));
+  const response = await orAbsent(api.request(`GET /git/ref/heads/${encoded}`, {}, refResponse));
   return response?.object.sha;
 }
 
@@ -87,9 +82,4 @@ export async function mergeBaseOf(api: RepositoryApi, commit: string, base: stri
 
 /** The commit list is unused, so request the smallest page. */
 const compareCommits = (api: RepositoryApi, commit: string, base: string) =>
-  orAbsent(
-    api.request(
-      { route: 'GET /compare/{base}...{commit}', parameters: { base, commit, per_page: 1 } },
-      compareResponse,
-    ),
-  );
+  orAbsent(api.request('GET /compare/{base}...{commit}', { base, commit, per_page: 1 }, compareResponse));

@@ -40,12 +40,8 @@ export async function restoreFiles(
     else parts.push(part);
   }
   const { wanted, skipped } = byPriority(missing, blobs);
-  while (wanted.length > 0)
-    parts.push(
-      ...(await Promise.all(
-        wanted.splice(0, concurrency).map((entry) => fromBlob(api, entry, attributesOf(entry.path), budget)),
-      )),
-    );
+  const fetch = (entry: TreeEntry) => fromBlob(api, entry, attributesOf(entry.path), budget);
+  while (wanted.length > 0) parts.push(...(await Promise.all(wanted.splice(0, concurrency).map(fetch))));
   return mergeCheckouts([...parts, ...skipped.map(notExported)]);
 }
 
@@ -80,15 +76,12 @@ function byPriority(
   const isConfiguration = ({ path }: TreeEntry): boolean =>
     /\.(?:tf|tofu|tfvars|tfbackend|hcl)(?:\.json)?$|(?:^|\/)Pulumi\.[^/]+$/.test(path);
   const folders = [...new Set(all.filter(isConfiguration).map(({ path }) => path.replace(/[^/]+$/, '')))];
-  const {
-    first = [],
-    near = [],
-    far = [],
-  } = Object.groupBy(missing, (entry) => {
+  const groups = Object.groupBy(missing, (entry) => {
     if (isConfiguration(entry) || entry.mode === '120000' || /^\.gitmodules$|-version$/.test(entry.path))
       return 'first';
     return folders.some((folder) => entry.path.startsWith(folder)) ? 'near' : 'far';
   });
+  const { first = [], near = [], far = [] } = groups;
   return { wanted: [...first, ...near, ...far.slice(0, maxUnrelated)], skipped: far.slice(maxUnrelated) };
 }
 

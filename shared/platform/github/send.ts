@@ -134,11 +134,8 @@ export function githubSend(transport: GithubTransport): GithubSend {
       const response = await attempt(call);
       if (!('failed' in response)) return response;
       if (response.failed === 'timed-out' || response.failed === 'unreadable') throw failure(call, response);
-      const next = nextStep(
-        { ...response.step, idempotent: call.idempotent, attempt: count },
-        retries,
-        transport.clock.now(),
-      );
+      const failed = { ...response.step, idempotent: call.idempotent, attempt: count };
+      const next = nextStep(failed, retries, transport.clock.now());
       if (next.step === 'again') throw failure(call, response, next.at);
       if (next.step === 'give-up') throw failure(call, response);
       await transport.clock.sleep(next.ms);

@@ -32,16 +32,9 @@ export async function tarballOf(
     });
   try {
     const displayName = `the files of ${owner}/${name}`;
-    return (
-      await send({
-        route: `GET ${escapeBraces(to as URL)}`,
-        displayName,
-        accept: '*/*',
-        idempotent: true,
-        maxBytes: maxSourceBytes,
-        timeoutMs: DOWNLOAD_MS,
-      })
-    ).bytes;
+    const route = `GET ${escapeBraces(to as URL)}` as const;
+    const limits = { maxBytes: maxSourceBytes, timeoutMs: DOWNLOAD_MS };
+    return (await send({ route, displayName, accept: '*/*', idempotent: true, ...limits })).bytes;
   } catch (thrown) {
     if (thrown instanceof LockkeeperError && thrown.cause instanceof ResponseTooLarge) throw sourceTooLarge();
     throw thrown;

@@ -18,9 +18,9 @@ export type TreeEntry = z.infer<typeof entry>;
 /** Every file, link and submodule of a commit or tree. A listing that GitHub truncates is read folder by folder. */
 export async function treeOf(api: RepositoryApi, sha: string): Promise<TreeEntry[]> {
   const route = 'GET /git/trees/{sha}';
-  const whole = await api.request({ route, parameters: { sha, recursive: 1 } }, treeResponse);
+  const whole = await api.request(route, { sha, recursive: 1 }, treeResponse);
   if (!whole.truncated) return whole.tree.filter(({ type }) => type !== 'tree');
-  const top = await api.request({ route, parameters: { sha } }, treeResponse);
+  const top = await api.request(route, { sha }, treeResponse);
   if (top.truncated) throw sourceTooLarge();
   const found = top.tree.filter(({ type }) => type !== 'tree');
   for (const folder of top.tree.filter(({ type }) => type === 'tree')) {
@@ -33,7 +33,8 @@ export async function treeOf(api: RepositoryApi, sha: string): Promise<TreeEntry
 /** https://docs.github.com/en/rest/git/blobs#get-a-blob */
 export async function blobOf(api: RepositoryApi, sha: string): Promise<Uint8Array> {
   const { content } = await api.request(
-    { route: 'GET /git/blobs/{sha}', parameters: { sha } },
+    'GET /git/blobs/{sha}',
+    { sha },
     z.object({ content: z.string(), encoding: z.literal('base64') }),
   );
   return Buffer.from(content, 'base64');

@@ -35,7 +35,7 @@ export async function mergeParticipants(
   if (!merge.queued) return merge.logins;
   const logins = [...merge.logins];
   const parameters = { state: 'closed', base: branch, sort: 'updated', direction: 'desc' };
-  for await (const other of api.list({ route: 'GET /pulls', parameters }, closedPage, (page) => page)) {
+  for await (const other of api.list('GET /pulls', parameters, closedPage)) {
     if (other.updated_at < merge.at - GROUP_WINDOW_MS) break;
     if (other.number === number || !other.merged_at || Math.abs(other.merged_at - merge.at) > GROUP_WINDOW_MS) continue;
     logins.push(...(await readMerge(api, other.number)).logins);
@@ -45,13 +45,9 @@ export async function mergeParticipants(
 
 /** GitHub does not document whether `merged_by` is the queue's bot or the person who queued, so the timeline is read too. */
 async function readMerge(api: RepositoryApi, number: number): Promise<Merge> {
-  const pull = await api.request({ route: 'GET /pulls/{number}', parameters: { number } }, pullResponse);
+  const pull = await api.request('GET /pulls/{number}', { number }, pullResponse);
   const queuedBy: z.infer<typeof account>[] = [];
-  for await (const { event, actor } of api.list(
-    { route: 'GET /issues/{number}/timeline', parameters: { number } },
-    timelinePage,
-    (page) => page,
-  )) {
+  for await (const { event, actor } of api.list('GET /issues/{number}/timeline', { number }, timelinePage)) {
     if (event === 'added_to_merge_queue') queuedBy.push(actor);
   }
   return {
@@ -75,12 +71,7 @@ const permissionResponse = z.object({
 
 /** Returns undefined for an unknown account. */
 const readCollaborator = (api: RepositoryApi, login: string) =>
-  orAbsent(
-    api.request(
-      { route: 'GET /collaborators/{username}/permission', parameters: { username: login } },
-      permissionResponse,
-    ),
-  );
+  orAbsent(api.request('GET /collaborators/{username}/permission', { username: login }, permissionResponse));
 
 /** False for bots and organizations. */
 export const isPerson = async (api: RepositoryApi, login: string): Promise<boolean> =>
@@ -103,13 +94,8 @@ export async function inTeam(api: RepositoryApi, team: string, login: string): P
   const [org, slug] = team.split('/');
   const parameters = { org, team_slug: slug, username: login };
   try {
-    const response = await orAbsent(
-      api.request(
-        { route: 'GET /orgs/{org}/teams/{team_slug}/memberships/{username}', parameters },
-        membershipResponse,
-      ),
-    );
-    return response?.state === 'active';
+    const route = 'GET /orgs/{org}/teams/{team_slug}/memberships/{username}';
+    return (await orAbsent(api.request(route, parameters, membershipResponse)))?.state === 'active';
   } catch (thrown) {
     if (hasCode(thrown, 'PROVIDER_AUTH') && failedRequest(thrown).status === 403) return 'hidden';
     throw thrown;
@@ -131,9 +117,6 @@ const people = (logins: readonly (string | undefined)[]): string[] => [
 ];
 
 export async function authorsOf(api: RepositoryApi, commit: string, defaultBranch: string): Promise<readonly string[]> {
-  const response = await api.request(
-    { route: 'GET /commits/{commit}', parameters: { commit, per_page: 1 } },
-    commitResponse,
-  );
+  const response = await api.request('GET /commits/{commit}', { commit, per_page: 1 }, commitResponse);
   return people([...commitAuthors(response), ...(await mergeParticipants(api, commit, defaultBranch))]);
 }

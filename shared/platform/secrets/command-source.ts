@@ -39,19 +39,11 @@ const secretClis: Readonly<Partial<Record<Scheme, SecretCli>>> = {
     program: 'gcloud',
     install: 'https://cloud.google.com/sdk/docs/install',
     variables: 'CLOUDSDK_',
-    args: (reference) =>
-      reference.scheme === 'gcp-sm'
-        ? [
-            'secrets',
-            'versions',
-            'access',
-            reference.version,
-            `--secret=${reference.name}`,
-            `--project=${reference.project}`,
-            '--format=json',
-            '--quiet',
-          ]
-        : undefined,
+    args(reference) {
+      if (reference.scheme !== 'gcp-sm') return undefined;
+      const secret = [`--secret=${reference.name}`, `--project=${reference.project}`];
+      return ['secrets', 'versions', 'access', reference.version, ...secret, '--format=json', '--quiet'];
+    },
     decode: (output) => parseJson(output.toString('utf8'), gcpPayload)?.text,
   },
   op: {
@@ -109,12 +101,8 @@ export function commandSource(scheme: 'doppler' | 'op' | 'gcp-sm', options: Comm
     if (given === undefined)
       return { found: false, why: `${program} cannot resolve ${reference.scheme}:// references` };
     if (hung) return { found: false, why: describeFailure({ end: 'timed-out' }) };
-    const ended = await runCommand({
-      program,
-      args: given,
-      environment: Object.fromEntries(childVariables),
-      timeoutMs: options.timeoutMs,
-    });
+    const environment = Object.fromEntries(childVariables);
+    const ended = await runCommand({ program, args: given, environment, timeoutMs: options.timeoutMs });
     if (ended.end === 'timed-out') hung = true;
     if (ended.end !== 'output') return { found: false, why: describeFailure(ended) };
     const value = decode(ended.bytes);

@@ -28,15 +28,8 @@ const maxStderr = 4096;
 const graceMs = 10_000;
 
 /** Runs a command without a shell or stdin. Kills it if it exceeds the time or output limit. */
-export function runCommand({
-  program,
-  args,
-  environment,
-  timeoutMs,
-  mostBytes = defaultMaxBytes,
-  folder,
-  signal,
-}: Command): Promise<CommandOutcome> {
+export function runCommand(command: Command): Promise<CommandOutcome> {
+  const { program, args, environment, timeoutMs, mostBytes = defaultMaxBytes, folder, signal } = command;
   return new Promise((resolve) => {
     const child = spawn(program, args, {
       shell: false,
@@ -91,11 +84,8 @@ export function runCommand({
     });
     child.on('close', (code, signal) => {
       const bytes = Buffer.concat(chunks);
-      end(
-        code === 0
-          ? { end: 'output', bytes }
-          : { end: 'failed', exit: signal ?? `exit ${code}`, bytes, stderr: stderr.slice(0, maxStderr) },
-      );
+      if (code === 0) end({ end: 'output', bytes });
+      else end({ end: 'failed', exit: signal ?? `exit ${code}`, bytes, stderr: stderr.slice(0, maxStderr) });
     });
   });
 }

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import type { Code } from '../../errors/codes.ts';
-import { LockkeeperError } from '../../errors/error.ts';
+import { badResponse, LockkeeperError } from '../../errors/error.ts';
 import { providerHttp } from '../../http/client.ts';
 import { longestWaitMs } from '../../http/retry.ts';
 import type { Clock } from '../../ports/clock.ts';
@@ -73,11 +73,7 @@ export function slackApi(transport: SlackTransport): SlackApi {
     if (!response.ok) throw slackError(method, response.error ?? 'no reason', clock.now());
     const read = answer.safeParse(response);
     if (read.success) return read.data;
-    throw new LockkeeperError({
-      code: 'PROVIDER_RESPONSE',
-      message: `slack: ${method} returned an invalid response.`,
-      details: { host: 'slack', method },
-    });
+    throw badResponse(`slack: ${method} returned an invalid response.`, { host: 'slack', method });
   };
 }
 

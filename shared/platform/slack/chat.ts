@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { LockkeeperError, problemOf } from '../../errors/error.ts';
+import { badResponse, problemOf } from '../../errors/error.ts';
 import type { Chat, ChatMessage } from '../../ports/chat.ts';
 import { epochSeconds } from '../../time/timestamps.ts';
 import { type SlackTransport, slackApi } from './api.ts';
@@ -97,11 +97,7 @@ export function slackChat(transport: SlackTransport): Chat {
         cursor = response.response_metadata?.next_cursor ?? '';
         if (!response.has_more || cursor === '') return undefined;
       }
-      throw new LockkeeperError({
-        code: 'PROVIDER_RESPONSE',
-        message: `slack: ${method} returned too many pages.`,
-        details: { host: 'slack', method },
-      });
+      throw badResponse(`slack: ${method} returned too many pages.`, { host: 'slack', method });
     },
   };
 }

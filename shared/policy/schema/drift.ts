@@ -14,23 +14,24 @@ const scan = patternString(durationPattern, `${durationHint} \`6h\``, '6h').refi
 
 export const ignored = z
   .strictObject({
-    line: z.string().min(1).optional().meta({ description: 'Line id. Default: all lines.' }),
+    line: z.string().min(1).optional().describe('Line id. Default: all lines.'),
     resource: z
       .string()
       .min(1)
       .optional()
-      .meta({ description: 'Resource name as shown in a plan, or its key. Default: all resources.' }),
-    path: z.string().min(1).optional().meta({
-      description:
+      .describe('Resource name as shown in a plan, or its key. Default: all resources.'),
+    path: z
+      .string()
+      .min(1)
+      .optional()
+      .describe(
         'Attribute path, including everything below it. No wildcards. Repairing other drift on the resource also resets this attribute. Default: the whole resource, including its deletion.',
-    }),
+      ),
     reason: patternString(
       /^(?=.*\S).{1,500}$/su,
       'give a reason for ignoring this drift, in at most 500 characters',
       'marketing changes it',
-    ).meta({
-      description: 'Why this drift is ignored.',
-    }),
+    ).describe('Why this drift is ignored.'),
   })
   .meta({ id: 'ignored' });
 
@@ -43,21 +44,29 @@ const attribute = patternString(
 
 export const drift = z
   .strictObject({
-    enabled: z.boolean().optional().meta({ description: 'Enables scheduled scans. Default: `false`.' }),
-    schedule: scan.optional().meta({
-      description: `Scan interval, from \`${minScanInterval}\` to \`${maxScanInterval}\`. Default: \`${defaultScanInterval}\`.`,
-    }),
-    lines: z.array(z.string().min(1)).min(1).optional().meta({
-      description: 'Lines to scan, along with their dependencies. Default: all.',
-    }),
-    notify: z.boolean().optional().meta({ description: 'Sends a notification for new drift. Default: `true`.' }),
-    ignore: z.array(ignored).optional().meta({
-      description:
+    enabled: z.boolean().optional().describe('Enables scheduled scans. Default: `false`.'),
+    schedule: scan
+      .optional()
+      .describe(
+        `Scan interval, from \`${minScanInterval}\` to \`${maxScanInterval}\`. Default: \`${defaultScanInterval}\`.`,
+      ),
+    lines: z
+      .array(z.string().min(1))
+      .min(1)
+      .optional()
+      .describe('Lines to scan, along with their dependencies. Default: all.'),
+    notify: z.boolean().optional().describe('Sends a notification for new drift. Default: `true`.'),
+    ignore: z
+      .array(ignored)
+      .optional()
+      .describe(
         'Drift that plans, applies and scans ignore. Each rule needs a `reason` and at least one of `line`, `resource` and `path`.',
-    }),
-    show: z.array(attribute).optional().meta({
-      description:
+      ),
+    show: z
+      .array(attribute)
+      .optional()
+      .describe(
         'Attributes whose values appear in the terminal, comments, checks, Slack and drift reports, as `<type>#<path>`. Includes everything below the path. `*` is a wildcard, as in `aws_*#tags` or `aws_security_group#ingress[*].cidr_blocks`; `"*"` alone shows every non-sensitive value of a stack. For other lines, use the exact op, as in `vercel.env#values.BANNER`; drift in that value can then be absorbed. Values that are marked sensitive, are known secrets or are named like secrets stay hidden. Default: none, because tools do not mark every secret.',
-    }),
+      ),
   })
   .meta({ id: 'drift' });

@@ -60,84 +60,104 @@ const blockValue: z.ZodType = z
 
 export const environment = z
   .strictObject({
-    protected: z.boolean().optional().meta({
-      description: 'Requires approval before changes are applied. `production` is always protected. Default: `false`.',
-    }),
+    protected: z
+      .boolean()
+      .optional()
+      .describe('Requires approval before changes are applied. `production` is always protected. Default: `false`.'),
     approvers: z
       .array(z.union([person, team]))
       .min(1)
       .optional()
-      .meta({
-        description:
-          'Users and teams who may approve or reject. Default: anyone with `maintain` or `admin` on the repository.',
-      }),
+      .describe(
+        'Users and teams who may approve or reject. Default: anyone with `maintain` or `admin` on the repository.',
+      ),
     required: z
       .int()
       .min(1)
       .max(maxRequired)
       .optional()
-      .meta({
-        description: `Number of approvals required, up to ${maxRequired}. One rejection always ends the run. Default: 1.`,
-      }),
-    approval_channels: z.array(z.enum(approvalChannels)).min(1).optional().meta({
-      description:
+      .describe(`Number of approvals required, up to ${maxRequired}. One rejection always ends the run. Default: 1.`),
+    approval_channels: z
+      .array(z.enum(approvalChannels))
+      .min(1)
+      .optional()
+      .describe(
         'Channels that may approve or reject: any of `aws`, `check`, `comment`, `dashboard`, `slack`. Default: all.',
-    }),
-    allow_self: z.boolean().optional().meta({
-      description: 'Lets the commit’s author and the user who triggered the run approve it. Default: `false`.',
-    }),
-    recheck: z.boolean().optional().meta({
-      description:
+      ),
+    allow_self: z
+      .boolean()
+      .optional()
+      .describe('Lets the commit’s author and the user who triggered the run approve it. Default: `false`.'),
+    recheck: z
+      .boolean()
+      .optional()
+      .describe(
         'Checks every line against the live state again after approval, before any is applied. Default: the value of `ci_only`.',
-    }),
-    ci_only: z.boolean().optional().meta({
-      description:
+      ),
+    ci_only: z
+      .boolean()
+      .optional()
+      .describe(
         'Declares that runs come from CI and are cheap to repeat. Turns on `recheck` by default and does not restrict who may run. Default: `false`.',
-    }),
-    expires: expires.optional().meta({
-      description: `Lifetime of an approval request, up to \`${maxExpires}\`. A run that changes several protected environments makes one request with the shortest lifetime. Default: \`${defaultExpires}\`.`,
-    }),
-    secrets: z.array(secretGlob).optional().meta({
-      description:
+      ),
+    expires: expires
+      .optional()
+      .describe(
+        `Lifetime of an approval request, up to \`${maxExpires}\`. A run that changes several protected environments makes one request with the shortest lifetime. Default: \`${defaultExpires}\`.`,
+      ),
+    secrets: z
+      .array(secretGlob)
+      .optional()
+      .describe(
         'Secret addresses that lines may use. `*` is a wildcard and `[]` allows none. Default: all `env://` names, and AWS secrets and parameters under `lockkeeper/<environment>/`.',
-    }),
-    credentials: z.array(variableGlob).optional().meta({
-      description:
+      ),
+    credentials: z
+      .array(variableGlob)
+      .optional()
+      .describe(
         'Credential variables that lines may use. `*` is a wildcard and `[]` allows none. Default: those of every adapter that `providers` allows.',
-    }),
-    read_credentials: z.record(variable, variable).optional().meta({
-      description:
+      ),
+    read_credentials: z
+      .record(variable, variable)
+      .optional()
+      .describe(
         'Maps a credential variable to the name of a read-only secret in this environment. A pull request’s preview of this environment uses only these. The secret must not be named after a credential variable, because that secret has write access.',
-    }),
+      ),
     providers: z
       .record(z.string().min(1), z.array(z.record(z.string(), blockValue)).min(1))
       .optional()
-      .meta({
-        description:
-          'Allowed provider blocks for each adapter. If set, unlisted adapters are denied. Default: no restriction.',
-      }),
-    http_hosts: z.array(host).optional().meta({
-      description:
+      .describe(
+        'Allowed provider blocks for each adapter. If set, unlisted adapters are denied. Default: no restriction.',
+      ),
+    http_hosts: z
+      .array(host)
+      .optional()
+      .describe(
         'Hosts that `http` lines may call. They must resolve to public addresses. Credentials named in the provider block count as `secrets`. Default: none.',
-    }),
-    slack: slack.optional().meta({
-      description:
+      ),
+    slack: slack
+      .optional()
+      .describe(
         'Where to post approval requests and failed releases in Slack. Default: failed releases go to production’s channel, and requests are not posted.',
-    }),
-    lease_ttl: leaseTtl.optional().meta({
-      description: `How long a run’s lease lasts without renewal, up to \`${maxLease}\`. Must be at least five minutes and nine times the installation’s line timeout. Default: the installation’s setting.`,
-    }),
-    drift: drift.optional().meta({
-      description:
+      ),
+    lease_ttl: leaseTtl
+      .optional()
+      .describe(
+        `How long a run’s lease lasts without renewal, up to \`${maxLease}\`. Must be at least five minutes and nine times the installation’s line timeout. Default: the installation’s setting.`,
+      ),
+    drift: drift
+      .optional()
+      .describe(
         'Drift scans of resources applied from the default branch. Scheduled scans need an installation. Locally, run `lockkeeper drift`.',
-    }),
-    plan_on_pull_request: z.boolean().optional().meta({
-      description:
+      ),
+    plan_on_pull_request: z
+      .boolean()
+      .optional()
+      .describe(
         'Lets a pull request’s preview of this environment call `http` hosts, run `verify` requests and run infrastructure tools with `stacks.plan_role`. It gets no secrets. Default: `false`.',
-    }),
-    stacks: stacks.optional().meta({
-      description:
-        'Enables stack lines such as `terraform.root`, which execute code from the commit. Default: disabled.',
-    }),
+      ),
+    stacks: stacks
+      .optional()
+      .describe('Enables stack lines such as `terraform.root`, which execute code from the commit. Default: disabled.'),
   })
   .meta({ id: 'environment' });

@@ -8,13 +8,14 @@ import { environmentName, patternString } from './fields.ts';
 import { stacks } from './stacks.ts';
 
 const events = z.strictObject({
-  pull_request: z.array(environmentName).optional().meta({
-    description: 'Environments that a pull request applies to. Cannot include `production`. Default: `[preview]`.',
-  }),
+  pull_request: z
+    .array(environmentName)
+    .optional()
+    .describe('Environments that a pull request applies to. Cannot include `production`. Default: `[preview]`.'),
   push: z
     .array(environmentName)
     .optional()
-    .meta({ description: 'Environments that a push to the default branch applies to. Default: `[production]`.' }),
+    .describe('Environments that a push to the default branch applies to. Default: `[production]`.'),
 });
 
 export const planNamePattern = /^[a-z][a-z0-9_-]{0,39}$/;
@@ -25,15 +26,13 @@ const plan = z
       planNamePattern,
       'a plan name must start with a letter and have up to 40 lower-case letters, digits, `_` or `-`, as in `billing`',
       'billing',
-    ).meta({ description: 'Name shown in checks and comments. The plan’s state is stored under it.' }),
+    ).describe('Name shown in checks and comments. The plan’s state is stored under it.'),
     path: patternString(
       /^(?!\/)(?!(?:.*\/)?\.{1,2}\/)(?!.*\/\/)[ -[\]-~\u00a1-\uffff]{1,250}\.ya?ml$/,
       'expected a `.yaml` or `.yml` path relative to the repository root, with `/` separators and no `.` or `..` segments',
       'services/billing/release.plan.yaml',
-    ).meta({ description: 'Path of the plan file, relative to the repository root.' }),
-    events: events
-      .optional()
-      .meta({ description: 'Overrides the top-level `events` for this plan. Omitted events are inherited.' }),
+    ).describe('Path of the plan file, relative to the repository root.'),
+    events: events.optional().describe('Overrides the top-level `events` for this plan. Omitted events are inherited.'),
   })
   .meta({ id: 'plan' });
 
@@ -45,53 +44,50 @@ const dashboard = z
     enabled: z
       .boolean()
       .optional()
-      .meta({ description: 'Enables the dashboard issue. Default: `true` if any environment sets `drift.enabled`.' }),
+      .describe('Enables the dashboard issue. Default: `true` if any environment sets `drift.enabled`.'),
     label: patternString(
       /^(?! )[ -+\--~]{1,50}(?<! )$/,
       'a label must have 1 to 50 characters, with no comma and no leading or trailing space, as in `lockkeeper`',
       defaultLabel,
     )
       .optional()
-      .meta({ description: `Label used to find the issue. Default: \`${defaultLabel}\`.` }),
+      .describe(`Label used to find the issue. Default: \`${defaultLabel}\`.`),
     title: patternString(
       /^(?! )[^\p{Cc}\p{Cf}]{1,200}(?<! )$/u,
       'a title must have 1 to 200 characters, with no leading or trailing space',
       defaultTitle,
     )
       .optional()
-      .meta({ description: `Title of the issue. Default: \`${defaultTitle}\`.` }),
+      .describe(`Title of the issue. Default: \`${defaultTitle}\`.`),
     pictures: patternString(
       /^https:\/\/[a-z0-9](?:[a-z0-9.-]*[a-z0-9])?(?::[1-9]\d{0,4})?(?:\/[A-Za-z0-9._~-]+)*\/?$/,
       'expected a public `https://` URL without a query, as in `https://pictures.example.com/lockkeeper`',
       'https://pictures.example.com/lockkeeper',
     )
       .optional()
-      .meta({ description: 'Public base URL of the header images. Default: a text-only header.' }),
+      .describe('Public base URL of the header images. Default: a text-only header.'),
   })
   .meta({ id: 'dashboard' });
 
 export const policySchema = z.strictObject({
-  version: z.literal(1).meta({ description: 'Format version. Must be `1`.' }),
+  version: z.literal(1).describe('Format version. Must be `1`.'),
   stack: patternString(
     /^[A-Za-z][A-Za-z0-9-]{0,127}$/,
     'a CloudFormation stack name must start with a letter and have up to 128 letters, digits or `-`, as in `lockkeeper`',
     'lockkeeper',
   )
     .optional()
-    .meta({
-      description:
-        'CloudFormation stack name of the installation that manages this repository. If set, the CLI refuses to keep a separate local ledger.',
-    }),
-  plans: z
-    .array(plan)
-    .min(1)
+    .describe(
+      'CloudFormation stack name of the installation that manages this repository. If set, the CLI refuses to keep a separate local ledger.',
+    ),
+  plans: z.array(plan).min(1).optional().describe('Plan files. Default: one plan named `main` at `release.plan.yaml`.'),
+  events: events.optional().describe('Environments that each event applies to. A plan can override this.'),
+  checks: z
+    .literal('always')
     .optional()
-    .meta({ description: 'Plan files. Default: one plan named `main` at `release.plan.yaml`.' }),
-  events: events.optional().meta({ description: 'Environments that each event applies to. A plan can override this.' }),
-  checks: z.literal('always').optional().meta({
-    description:
+    .describe(
       '`always` publishes a check even without a plan file, so that it can be a required check. Default: only with a plan file.',
-  }),
+    ),
   exclude_bots: z
     .union([
       z.boolean(),
@@ -104,17 +100,11 @@ export const policySchema = z.strictObject({
       ),
     ])
     .optional()
-    .meta({
-      description:
-        'Skips pull requests from bots and gives them neutral checks. `true` covers all GitHub Apps. A list names Apps or machine users, as in `[dependabot, renovate]`. Default: `false`.',
-    }),
-  dashboard: dashboard
-    .optional()
-    .meta({ description: 'The GitHub issue that shows applied changes, pending changes and drift.' }),
-  environments: z
-    .record(environmentName, environment)
-    .optional()
-    .meta({ description: 'Settings for each environment, by name.' }),
+    .describe(
+      'Skips pull requests from bots and gives them neutral checks. `true` covers all GitHub Apps. A list names Apps or machine users, as in `[dependabot, renovate]`. Default: `false`.',
+    ),
+  dashboard: dashboard.optional().describe('The GitHub issue that shows applied changes, pending changes and drift.'),
+  environments: z.record(environmentName, environment).optional().describe('Settings for each environment, by name.'),
 });
 
 export type PolicyContent = z.infer<typeof policySchema>;

@@ -33,20 +33,18 @@ const toolVariable = variable.refine(
 
 export const stacks = z
   .strictObject({
-    plan_role: role.optional().meta({
-      description:
-        'IAM role assumed for plans, for up to one hour. Grant only read access and state locking. Default: no AWS access.',
-    }),
-    apply_role: role
+    plan_role: role
       .optional()
-      .meta({ description: 'IAM role assumed for applies, for up to one hour. Default: no AWS access.' }),
+      .describe(
+        'IAM role assumed for plans, for up to one hour. Grant only read access and state locking. Default: no AWS access.',
+      ),
+    apply_role: role.optional().describe('IAM role assumed for applies, for up to one hour. Default: no AWS access.'),
     env: z
       .record(toolVariable, z.string())
       .optional()
-      .meta({
-        description:
-          'Plaintext environment variables for the tool. It receives only these, `secrets` and the role’s credentials.',
-      })
+      .describe(
+        'Plaintext environment variables for the tool. It receives only these, `secrets` and the role’s credentials.',
+      )
       .superRefine((env = {}, context) => {
         for (const name of Object.keys(env).filter(isCredentialName))
           context.addIssue({
@@ -55,12 +53,16 @@ export const stacks = z
             message: 'this variable looks like a secret: put its address under `secrets` instead',
           });
       }),
-    secrets: z.record(toolVariable, secretAddress).optional().meta({
-      description:
+    secrets: z
+      .record(toolVariable, secretAddress)
+      .optional()
+      .describe(
         'Maps the tool’s environment variables to secret addresses, such as `env://NAME`. Values are read when the run is prepared.',
-    }),
-    time_limit: timeLimit.optional().meta({
-      description: `Time limit for one tool run, up to \`${maxTimeLimit}\`. With a role, the tool is interrupted after at most 50 minutes so that it can save its state before the credentials expire. Default: \`${defaultTimeLimit}\`.`,
-    }),
+      ),
+    time_limit: timeLimit
+      .optional()
+      .describe(
+        `Time limit for one tool run, up to \`${maxTimeLimit}\`. With a role, the tool is interrupted after at most 50 minutes so that it can save its state before the credentials expire. Default: \`${defaultTimeLimit}\`.`,
+      ),
   })
   .meta({ id: 'stacks' });

@@ -3,16 +3,16 @@ import { sha256 } from '../../../json/sha256.ts';
 import type { OpCall } from '../../../model/op/call.ts';
 import type { StoredRequest } from '../../../model/op/kinds.ts';
 import type { Op } from '../../../model/op/op.ts';
-import type { Outputs, ResourceChange } from '../../../model/op/resource.ts';
-import { fieldHashes, type ResolvedParams, sideOf, type Value } from '../../../model/op/value.ts';
+import type { Outputs } from '../../../model/op/resource.ts';
+import type { ResolvedParams } from '../../../model/op/value.ts';
 import { leaves } from '../../../plan/resolve.ts';
+import { createdField, literalValue } from '../../params/created-fields.ts';
 import { noResource } from '../../params/no-resource.ts';
 import { invalid } from '../../params/param.ts';
 import { entriesAt, literalAt, numbersAt, partAt, textAt, toJsonValue } from '../../params/value-tree.ts';
-import { connection, credentialsFor, identityOf, provider, writesEnvironment } from '../api-block.ts';
+import { httpOp } from '../api-block.ts';
 import type { SendOptions } from '../graphql.ts';
 import { rootField } from '../graphql-document.ts';
-import { keepsType } from '../keeps-type.ts';
 import { displayPath, expandJson, expandPath, placeholdersIn, variablesOf } from '../placeholders.ts';
 import { outputsFor } from '../resource/params.ts';
 import { orGone, statusOf } from '../status-errors.ts';
@@ -27,22 +27,31 @@ import { actionProvider, pathOfUrl, withImplicitApi } from './url.ts';
  */
 export const action: Op<undefined> = {
   ...noResource,
-  adapter: 'http',
+  ...httpOp,
   name: 'action',
   version: 1,
-  credentialsFor,
-  connection,
-  provider,
   providerFor: actionProvider,
   params,
   outputsFor,
   keyParams: ['vars'],
-  keepsType,
   defaults: (given) => withImplicitApi(validateActionParams(given)),
-  writesEnvironment: (_params, block) => writesEnvironment(block),
-  identity: async (call) => identityOf(call.provider),
-  diff,
   action: { send, undo, sendUndo },
+
+  /** Describes the request as one change. Its hash is the trigger's hash, set once all values are known. */
+  diff(given) {
+    const sent = requestOf(given);
+    const method = methodOf(sent);
+    const { graphql } = graphqlAt(sent);
+    const path = graphql ? `graphql:${rootField(graphql.query)}` : displayPath(pathOf(sent), variablesOf(given));
+    const parts = { body: sent['body'], graphql: sent['graphql'], headers: sent['headers'], trigger: given['trigger'] };
+    const shown = Object.entries(parts).flatMap(([name, part]) => (part === undefined ? [] : leaves({ [name]: part })));
+    const request = literalValue(`${method} ${path}`);
+    const fields = [{ path: 'request', value: request }, ...shown].map((leaf) => createdField(leaf.path, leaf.value));
+    const isKnown = leaves(given).every(({ value }) => value.kind === 'known');
+    const label = `${textAt(given, 'api')}: ${method} ${path}`;
+    const hash = isKnown ? { hash: triggerOf(given, method, path) } : {};
+    return [{ key: `action:${method} ${path}`, kind: 'create', label, ...hash, fields }];
+  },
 };
 
 /** Both forms of a line give the same key, fields and hash, so moving keys into `request` does not send it again. */
@@ -53,34 +62,6 @@ const methodOf = (request: ResolvedParams): string => textAt(request, 'method') 
 function pathOf(request: ResolvedParams): string {
   const address = textAt(request, 'url');
   return address === undefined ? (textAt(request, 'path') ?? '') : pathOfUrl(address);
-}
-
-/** Describes the request as one change. Its hash is the trigger's hash, set once all values are known. */
-function diff(given: ResolvedParams): readonly ResourceChange[] {
-  const sent = requestOf(given);
-  const method = methodOf(sent);
-  const { graphql } = graphqlAt(sent);
-  const path = graphql ? `graphql:${rootField(graphql.query)}` : displayPath(pathOf(sent), variablesOf(given));
-  const parts = { body: sent['body'], graphql: sent['graphql'], headers: sent['headers'], trigger: given['trigger'] };
-  const shown = Object.entries(parts).flatMap(([name, part]) => (part === undefined ? [] : leaves({ [name]: part })));
-  const request: Value = { kind: 'known', value: `${method} ${path}`, sensitive: false };
-  const fields = [{ path: 'request', value: request }, ...shown].map(({ path: at, value }) => ({
-    path: at,
-    before: { state: 'absent' } as const,
-    after: sideOf(value),
-    ...fieldHashes(undefined, value),
-  }));
-  const isKnown = leaves(given).every(({ value }) => value.kind === 'known');
-  const key = `action:${method} ${path}`;
-  return [
-    {
-      key,
-      kind: 'create',
-      label: `${textAt(given, 'api')}: ${method} ${path}`,
-      ...(isKnown ? { hash: triggerOf(given, method, path) } : {}),
-      fields,
-    },
-  ];
 }
 
 function triggerOf(given: ResolvedParams, method: string, path: string): string {

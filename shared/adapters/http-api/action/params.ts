@@ -6,6 +6,7 @@ import { invalid, invalidParam } from '../../params/param.ts';
 import { valueTree } from '../../params/value-tree.ts';
 import { headerName } from '../block-values.ts';
 import {
+  addIssues,
   apiName,
   body,
   checkPlaceholders,
@@ -28,79 +29,66 @@ const requestHeader = headerName.refine(
 );
 
 const undo = z.strictObject({
-  method: z
-    .enum(['POST', 'PUT', 'PATCH', 'DELETE', 'GET'])
-    .optional()
-    .meta({ description: 'HTTP method. Default: `POST`.' }),
+  method: z.enum(['POST', 'PUT', 'PATCH', 'DELETE', 'GET']).optional().describe('HTTP method. Default: `POST`.'),
   path: path.optional(),
   url: url.optional(),
   graphql: graphql.optional(),
-  body: body.optional().meta({ description: 'Request body.' }),
-  headers: z.record(requestHeader, value(scalar)).optional().meta({ description: 'Extra headers for this request.' }),
+  body: body.optional().describe('Request body.'),
+  headers: z.record(requestHeader, value(scalar)).optional().describe('Extra headers for this request.'),
   content_type: contentType.optional(),
 });
 
 const request = undo.extend({
-  idempotency_key: idempotencyKey.optional().meta({
-    description:
+  idempotency_key: idempotencyKey
+    .optional()
+    .describe(
       'Sends an idempotency key so that the API can ignore duplicates. Use `true` for the `Idempotency-Key` header, or give a header name.',
-  }),
+    ),
 });
 
 /** The keys of `request` that may be written on the line instead. */
-const shorthand = request.pick({
-  method: true,
-  path: true,
-  body: true,
-  content_type: true,
-  idempotency_key: true,
-}).shape;
+const shorthand = request.pick({ method: true, path: true, body: true, content_type: true, idempotency_key: true });
 
 const line = z.strictObject({
   api: apiName.optional(),
-  request: request.optional().meta({
-    description: 'The request. A simple one can be written on the line instead, with `method`, `path` and `body`.',
-  }),
-  ...shorthand,
+  request: request
+    .optional()
+    .describe('The request. A simple one can be written on the line instead, with `method`, `path` and `body`.'),
+  ...shorthand.shape,
   vars: variables.optional(),
   trigger: valueTree
     .optional()
-    .meta({ description: 'The request is sent again when these values change. Default: the method, path and body.' }),
+    .describe('The request is sent again when these values change. Default: the method, path and body.'),
   ok_status: statuses
     .optional()
-    .meta({ description: 'Error status codes to treat as success. They skip `expect` and give no outputs.' }),
-  done_status: statuses.optional().meta({ description: 'Same as `ok_status`.' }),
+    .describe('Error status codes to treat as success. They skip `expect` and give no outputs.'),
+  done_status: statuses.optional().describe('Same as `ok_status`.'),
   expect: z
     .record(field, valueTree)
     .optional()
-    .meta({ description: 'Values that the response must have. Otherwise the action fails and is not recorded.' }),
+    .describe('Values that the response must have. Otherwise the action fails and is not recorded.'),
   outputs: z
     .record(outputName, field)
     .optional()
-    .meta({ description: 'Response fields for other lines and for placeholders in `undo`. Stored unencrypted.' }),
-  undo: undo.optional().meta({
-    description: 'Request to send on destroy if the action has run. Stored until then, so it cannot contain secrets.',
-  }),
+    .describe('Response fields for other lines and for placeholders in `undo`. Stored unencrypted.'),
+  undo: undo
+    .optional()
+    .describe('Request to send on destroy if the action has run. Stored until then, so it cannot contain secrets.'),
 });
 
 type Line = z.infer<typeof line>;
 
-export const params = line.superRefine((given, context) => {
-  for (const [at, message] of [...formIssues(given), ...targetIssues(given), ...placeholderIssues(given)])
-    context.addIssue({ code: 'custom', path: [...at], message });
-});
+export const params = line.superRefine((given, context) =>
+  addIssues(context, [...formIssues(given), ...targetIssues(given), ...placeholderIssues(given)]),
+);
 
 function formIssues(given: Line): readonly ParamIssue[] {
   const found = (['request', 'undo'] as const).flatMap((name) =>
     requestIssues(name, given[name], given[name]?.url === undefined),
   );
-  if (given.request)
-    found.push(
-      ...Object.keys(shorthand).flatMap((key): ParamIssue[] =>
-        key in given ? [[[key], 'move this key into `request`']] : [],
-      ),
-    );
-  else if (given.path === undefined) found.push([[], 'set `request` or `path`']);
+  const misplaced = given.request ? Object.keys(shorthand.shape).filter((key) => key in given) : [];
+  for (const key of misplaced) found.push([[key], 'move this key into `request`']);
+  if (!given.request && given.path === undefined) found.push([[], 'set `request` or `path`']);
   for (const [at, one] of [
     [[], given],
     [['request'], given.request],
@@ -123,15 +111,8 @@ function targetIssues({ api, request: sent, undo: undone }: Line): readonly Para
 }
 
 function placeholderIssues({ vars = {}, outputs = {}, ...given }: Line): readonly ParamIssue[] {
-  const check = (
-    at: readonly string[],
-    one: Pick<z.infer<typeof undo>, 'path' | 'url'> | undefined,
-    declared: object,
-  ): ParamIssue[] =>
-    checkPlaceholders(String(one?.path ?? one?.url ?? ''), Object.keys(declared), false).map((message) => [
-      [...at, one?.url ? 'url' : 'path'],
-      message,
-    ]);
+  const check = (at: readonly string[], one: { path?: unknown; url?: unknown } | undefined, declared: object) =>
+    checkPlaceholders([...at, one?.url ? 'url' : 'path'], String(one?.path ?? one?.url ?? ''), declared);
   return [
     ...check([], given, vars),
     ...check(['request'], given.request, vars),
@@ -152,9 +133,5 @@ export function validateActionParams(given: Params): Params {
   return given;
 }
 
-function hasKeep(value: PlanValue): boolean {
-  if (isKeep(value)) return true;
-  return (
-    typeof value === 'object' && value !== null && Object.values(value).some((inside) => hasKeep(inside as PlanValue))
-  );
-}
+const hasKeep = (value: PlanValue): boolean =>
+  isKeep(value) || (typeof value === 'object' && value !== null && Object.values(value).some(hasKeep));

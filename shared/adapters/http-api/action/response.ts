@@ -1,4 +1,4 @@
-import { LockkeeperError } from '../../../errors/error.ts';
+import { badResponse, type LockkeeperError } from '../../../errors/error.ts';
 import type { Outputs } from '../../../model/op/resource.ts';
 import type { ResolvedParams } from '../../../model/op/value.ts';
 import { asScalar, entriesAt, sameJson, textAt, toJsonValue } from '../../params/value-tree.ts';
@@ -30,7 +30,4 @@ export function readResponse(given: ResolvedParams, response: unknown): Outputs 
 }
 
 const rejected = (problem: string): LockkeeperError =>
-  new LockkeeperError({
-    code: 'PROVIDER_RESPONSE',
-    message: `The request was sent, but its response ${problem}. The next apply sends it again.`,
-  });
+  badResponse(`The request was sent, but its response ${problem}. The next apply sends it again.`);

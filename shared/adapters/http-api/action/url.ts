@@ -22,10 +22,9 @@ export const url = z
     (given) => typeof given !== 'string' || given.includes('${lines.') || originOf(given) !== undefined,
     'expected an https URL without a user',
   )
-  .meta({
-    description:
-      'An https URL to call without `api` or credentials. Its host must be in `http_hosts`, and cannot come from an output.',
-  });
+  .describe(
+    'An https URL to call without `api` or credentials. Its host must be in `http_hosts`, and cannot come from an output.',
+  );
 
 export const pathOfUrl = (address: string): string => address.slice(originOf(address)?.length).replace(/^(?!\/)/, '/');
 

@@ -6,6 +6,7 @@ import { quoted } from '../../../text/quoted.ts';
 import { valueTree } from '../../params/value-tree.ts';
 import { valueAt } from '../pointer.ts';
 import {
+  addIssues,
   apiName,
   checkPlaceholders,
   contentType,
@@ -17,19 +18,16 @@ import {
 } from '../request-params.ts';
 
 const parent = z.strictObject({
-  path: path.meta({ description: 'Path for updating the parent object.' }),
-  read_path: path.optional().meta({ description: 'Path for reading the parent object. Default: `path`.' }),
-  method: z.enum(['PATCH', 'PUT', 'POST']).optional().meta({ description: 'HTTP method. Default: `PATCH`.' }),
+  path: path.describe('Path for updating the parent object.'),
+  read_path: path.optional().describe('Path for reading the parent object. Default: `path`.'),
+  method: z.enum(['PATCH', 'PUT', 'POST']).optional().describe('HTTP method. Default: `PATCH`.'),
   send: z
     .union([z.enum(['field', 'parent']), z.array(field.min(1)).min(1)])
     .optional()
-    .meta({
-      description:
-        'Update body: `field` (the collection only), `parent` (the whole object), or a list of fields to send with the collection. Default: `field`.',
-    }),
-  item_path: field
-    .optional()
-    .meta({ description: 'Location of the parent object in the response. Default: the whole response.' }),
+    .describe(
+      'Update body: `field` (the collection only), `parent` (the whole object), or a list of fields to send with the collection. Default: `field`.',
+    ),
+  item_path: field.optional().describe('Location of the parent object in the response. Default: the whole response.'),
   content_type: contentType.optional(),
 });
 
@@ -39,45 +37,30 @@ export const params = z
     vars: variables.optional(),
     parent,
     if_match: ifMatch.optional(),
-    list_path: field.min(1).optional().meta({
-      description: 'Location of the collection in the parent. With `shape: map`, defaults to the parent itself.',
-    }),
-    shape: z.enum(['array', 'delimited', 'map']).optional().meta({ description: 'Collection type. Default: `array`.' }),
-    separator: z
-      .string()
+    list_path: field
       .min(1)
       .optional()
-      .meta({ description: 'Item separator for `shape: delimited`. Default: `,`.' }),
+      .describe('Location of the collection in the parent. With `shape: map`, defaults to the parent itself.'),
+    shape: z.enum(['array', 'delimited', 'map']).optional().describe('Collection type. Default: `array`.'),
+    separator: z.string().min(1).optional().describe('Item separator for `shape: delimited`. Default: `,`.'),
     item: z
       .union([value(scalar), z.record(z.string().min(1), valueTree)])
-      .meta({ description: 'The item’s value, its fields (in a list of objects), or its key (in a map).' }),
-    key_field: z
-      .string()
-      .min(1)
-      .optional()
-      .meta({ description: 'Field that identifies the item in a list of objects.' }),
-    value: valueTree.optional().meta({ description: 'Entry value for `shape: map`.' }),
+      .describe('The item’s value, its fields (in a list of objects), or its key (in a map).'),
+    key_field: z.string().min(1).optional().describe('Field that identifies the item in a list of objects.'),
+    value: valueTree.optional().describe('Entry value for `shape: map`.'),
     destroy: z
       .enum(['delete', 'keep'])
       .optional()
-      .meta({ description: 'Use `keep` to leave the item in place on destroy. Default: `delete`.' }),
+      .describe('Use `keep` to leave the item in place on destroy. Default: `delete`.'),
   })
-  .superRefine((line, context) => {
-    for (const [at, message] of findIssues(line)) context.addIssue({ code: 'custom', path: [...at], message });
-  });
+  .superRefine((line, context) => addIssues(context, findIssues(line)));
 
 type Line = z.infer<typeof params>;
 
 function findIssues(line: Line): readonly ParamIssue[] {
   const { shape = 'array', parent: object, vars = {}, separator, list_path } = line;
-  const declared = Object.keys(vars);
-  const paths = (
-    [
-      ['path', object.path],
-      ['read_path', object.read_path],
-    ] as const
-  ).flatMap(([key, text]) =>
-    checkPlaceholders(text ?? '', declared, false).map((message): ParamIssue => [['parent', key], message]),
+  const paths = (['path', 'read_path'] as const).flatMap((key) =>
+    checkPlaceholders(['parent', key], object[key], vars),
   );
   const found: ParamIssue[] = [...paths, ...itemIssues(line, shape)];
   if (list_path === undefined && shape !== 'map') found.push([['list_path'], 'required unless `shape` is `map`']);
@@ -88,10 +71,8 @@ function findIssues(line: Line): readonly ParamIssue[] {
   return found;
 }
 
-function itemIssues(
-  { item, key_field: key, value: held, separator = ',' }: Line,
-  shape: NonNullable<Line['shape']>,
-): readonly ParamIssue[] {
+function itemIssues(line: Line, shape: NonNullable<Line['shape']>): readonly ParamIssue[] {
+  const { item, key_field: key, value: held, separator = ',' } = line;
   const found: ParamIssue[] = [];
   if (isKeep(item)) return [[['item'], 'this value identifies the item, so it cannot be `keep`']];
   const fields = isFields(item);
@@ -105,11 +86,8 @@ function itemIssues(
   if (shape !== 'map' && held !== undefined)
     found.push([['value'], `\`value\` does not apply to \`shape: ${shape}\`: remove it`]);
   if (isKeep(held)) found.push([['value'], '`keep` would leave nothing to manage: set a value or remove the line']);
-  if (
-    shape === 'delimited' &&
-    (typeof item === 'boolean' ||
-      (typeof item === 'string' && (item.includes(separator) || item !== item.trim() || item === '')))
-  )
+  const isMalformed = typeof item === 'string' && (item.includes(separator) || item !== item.trim() || item === '');
+  if (shape === 'delimited' && (typeof item === 'boolean' || isMalformed))
     found.push([
       ['item'],
       `a delimited item must be non-empty text without ${quoted(separator)} or surrounding whitespace`,

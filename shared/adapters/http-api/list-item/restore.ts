@@ -13,16 +13,10 @@ export const captureItem = ({ fields }: ItemRecall, { held }: Item): Previous =>
 /** Restores the fields that the line manages and removes those it added. Other fields may have been edited since, and stay. */
 export async function restoreItem({ key, recall }: LiveResource, previous: Previous, call: OpCall): Promise<void> {
   const known = recallOf(recall, key);
-  const item: Item = {
-    name: known.name,
-    held: known.key_field === undefined ? (JSON.parse(previous.secret) as unknown) : managedFields(known, previous),
-  };
-  await writeUntil(
-    known,
-    call,
-    (collection) => itemMatches(findItem(collection, known, known.name) ?? item, item, known),
-    { put: item },
-  );
+  const held: unknown = known.key_field === undefined ? JSON.parse(previous.secret) : managedFields(known, previous);
+  const item: Item = { name: known.name, held };
+  const isRestored = (collection: unknown) => itemMatches(findItem(collection, known, known.name) ?? item, item, known);
+  await writeUntil(known, call, isRestored, { put: item });
 }
 
 /** A capture by an older version lists no fields, so all of its fields are restored. */

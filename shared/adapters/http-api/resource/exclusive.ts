@@ -37,10 +37,8 @@ export function withTransfer(
 ): ResourceChange {
   if (!recall.exclusive || !lacksExclusive(recall, found)) return change;
   const { field, value } = recall.exclusive;
-  const taking = {
-    ...change,
-    ...(holder && { takes: { from: holder.id ?? 'another object', what: `${field} \`${value}\`` } }),
-  };
+  const takes = holder && { from: holder.id ?? 'another object', what: `${field} \`${value}\`` };
+  const taking = { ...change, ...(takes && { takes }) };
   if (!found) return taking;
   const moved = fieldChange(field, { kind: 'known', value, sensitive: false }, valueAt(found.item, field));
   return { ...taking, kind: 'update', unrestorable: true, fields: [...change.fields, moved] };
@@ -49,12 +47,9 @@ export function withTransfer(
 export async function transferTo({ exclusive }: ResourceRecall, { id }: LiveObject, call: OpCall): Promise<void> {
   if (!exclusive) return;
   const { path, method, body } = exclusive.transfer;
-  await sendWrite(
-    call,
-    { method, path: pathWith(path, id) },
-    withValueAt(JSON.parse(body), exclusive.field, exclusive.value),
-    { idempotent: true },
-  );
+  const endpoint = { method, path: pathWith(path, id) };
+  const sent = withValueAt(JSON.parse(body), exclusive.field, exclusive.value);
+  await sendWrite(call, endpoint, sent, { idempotent: true });
 }
 
 /** Before an object is removed, passes its value to the first heir. Repeating this does nothing, because the object no longer has the value. */

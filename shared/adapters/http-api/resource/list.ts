@@ -1,4 +1,4 @@
-import { LockkeeperError } from '../../../errors/error.ts';
+import { badResponse, type LockkeeperError } from '../../../errors/error.ts';
 import { canonicalJson } from '../../../json/canonical-json.ts';
 import type { OpCall } from '../../../model/op/call.ts';
 import { fetchAllPages, type Page } from '../../http/pages.ts';
@@ -31,16 +31,10 @@ export function listObjects(find: Find, gone: readonly number[], call: OpCall): 
 async function readPage(find: Find, cursor: string | undefined, call: OpCall): Promise<Page<unknown>> {
   const path = (find.link_header && cursor) || find.path;
   const query = pageParameters(find, cursor);
-  const { body, header } = find.graphql
-    ? {
-        body: await sendGraphql(
-          call,
-          find.graphql,
-          { ...JSON.parse(find.graphql.variables), ...query },
-          { readOnly: true },
-          find.list_path,
-        ),
-      }
+  const { graphql } = find;
+  const variables = graphql && { ...JSON.parse(graphql.variables), ...query };
+  const { body, header } = graphql
+    ? { body: await sendGraphql(call, graphql, variables, { readOnly: true }, find.list_path) }
     : await getWithHeader(call, { path, query }, 'link');
   const items = itemsIn(find, body);
   const more = hasMore(find, cursor, body);
@@ -55,11 +49,8 @@ function itemsIn(find: Find, body: unknown): readonly unknown[] {
   const items = valueAt(body, list_path);
   if (Array.isArray(items)) return items;
   // GraphQL returns null for a missing parent.
-  if (
-    find.graphql &&
-    list_path.split('/').some((_, index, steps) => valueAt(body, steps.slice(0, index + 1).join('/')) === null)
-  )
-    return [];
+  const steps = list_path.split('/');
+  if (find.graphql && steps.some((_, index) => valueAt(body, steps.slice(0, index + 1).join('/')) === null)) return [];
   throw listError(
     find,
     `has no list${list_path === '' ? '' : ` at \`${list_path}\``}. Check \`find.${find.graphql ? 'graphql.data_path' : 'list_path'}\``,
@@ -67,8 +58,4 @@ function itemsIn(find: Find, body: unknown): readonly unknown[] {
 }
 
 const listError = ({ path }: Find, problem: string): LockkeeperError =>
-  new LockkeeperError({
-    code: 'PROVIDER_RESPONSE',
-    message: `The response from ${path} ${problem}.`,
-    details: { path },
-  });
+  badResponse(`The response from ${path} ${problem}.`, { path });

@@ -1,4 +1,4 @@
-import { LockkeeperError } from '../../../errors/error.ts';
+import { badResponse, LockkeeperError } from '../../../errors/error.ts';
 import type { OpCall } from '../../../model/op/call.ts';
 import { getWithHeader } from '../conditional.ts';
 import { hasData, sendGraphql } from '../graphql.ts';
@@ -38,10 +38,8 @@ export async function locateById(recall: ResourceRecall, id: string, call: OpCal
     const found = await readObject(recall, id, call);
     return found?.id === id ? found : undefined;
   }
-  const items = await orGone(
-    listObjects(recall.find as NonNullable<ResourceRecall['find']>, recall.gone, call),
-    recall.gone,
-  );
+  const { find, gone } = recall;
+  const items = await orGone(listObjects(find as NonNullable<typeof find>, gone, call), gone);
   return (items ?? []).map((item) => toLiveObject(recall, item)).find((found) => found.id === id);
 }
 
@@ -59,10 +57,8 @@ async function readObject(
 ): Promise<LiveObject | undefined> {
   const { read = '', read_graphql: query, item_path, gone } = recall;
   if (query) {
-    const data = await orGone(
-      sendGraphql(call, query, jsonWith(query.variables, id), { readOnly: true }, item_path),
-      gone,
-    );
+    const variables = jsonWith(query.variables, id);
+    const data = await orGone(sendGraphql(call, query, variables, { readOnly: true }, item_path), gone);
     if (isHidden(data, query.query, item_path)) return { item: { value: null }, id: undefined, hidden: true };
     const item = data === undefined ? undefined : itemInData(data, item_path);
     return item === undefined ? undefined : toLiveObject(recall, item);
@@ -82,7 +78,7 @@ const isHidden = (data: unknown, query: string, dataPath: string): boolean =>
 export function itemInData(data: unknown, dataPath: string): unknown {
   if (valueAt(data, dataPath.split('/', 2).join('/')) === undefined) {
     const message = `The GraphQL response has no field for \`${dataPath}\`. Start \`data_path\` with the operation's root field, without \`/data\`.`;
-    throw new LockkeeperError({ code: 'PROVIDER_RESPONSE', message });
+    throw badResponse(message);
   }
   const item = valueAt(data, dataPath);
   if (item === undefined || item === null || !hasData(data)) return undefined;
@@ -94,39 +90,25 @@ export function itemIn(recall: Pick<ResourceRecall, 'item_path'>, answer: unknow
   const item = valueAt(answer, recall.item_path);
   if (typeof item === 'object' && item !== null) return item;
   const where = recall.item_path === '' ? '' : ` at \`${recall.item_path}\``;
-  throw new LockkeeperError({
-    code: 'PROVIDER_RESPONSE',
-    message: `The response from ${path} has no object${where}. Check \`item_path\`.`,
-    details: { path },
-  });
+  throw badResponse(`The response from ${path} has no object${where}. Check \`item_path\`.`, { path });
 }
 
 export function toLiveObject({ id_path }: ResourceRecall, item: unknown): LiveObject {
   const id = valueAt(item, id_path ?? '/id');
   if (typeof id === 'string' || typeof id === 'number') return { item, id: String(id) };
   if (id_path === undefined) return { item, id: undefined };
-  throw new LockkeeperError({
-    code: 'PROVIDER_RESPONSE',
-    message: `The object has no id at \`${id_path}\`. Check \`id_path\`.`,
-  });
+  throw badResponse(`The object has no id at \`${id_path}\`. Check \`id_path\`.`);
 }
 
 export function pathWith(path: string, id: string | undefined): string {
   if (!path.includes('{id}')) return path;
   if (id !== undefined) return expandPath(path, { id });
-  throw new LockkeeperError({
-    code: 'PROVIDER_RESPONSE',
-    message: `The object has no id to use in \`${path}\`. Set \`id_path\`.`,
-    details: { path },
-  });
+  throw badResponse(`The object has no id to use in \`${path}\`. Set \`id_path\`.`, { path });
 }
 
 /** Parses JSON text and substitutes `{id}` in its strings. */
 export function jsonWith(json: string, id: string | undefined): unknown {
   if (id !== undefined) return expandJson(JSON.parse(json), { id });
   if (!json.includes('{id}')) return JSON.parse(json);
-  throw new LockkeeperError({
-    code: 'PROVIDER_RESPONSE',
-    message: 'The object has no id to use for `{id}`. Set `id_path`.',
-  });
+  throw badResponse('The object has no id to use for `{id}`. Set `id_path`.');
 }

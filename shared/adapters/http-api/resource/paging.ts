@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { LockkeeperError } from '../../../errors/error.ts';
+import { badResponse } from '../../../errors/error.ts';
 import { listed } from '../../../text/quoted.ts';
 import { valueAt } from '../pointer.ts';
 import { field, fieldName, type ParamIssue } from '../request-params.ts';
@@ -8,26 +8,20 @@ const parameter = z.string().min(1);
 
 /** The paging keys of `find`. They are stored in the ledger as written. */
 export const paging = z.object({
-  next: field
-    .optional()
-    .meta({ description: 'Location of the next page’s cursor in the response. Default: no pagination.' }),
-  next_item: fieldName
-    .optional()
-    .meta({ description: 'Field of a page’s last object that is the next page’s cursor.' }),
-  cursor_param: parameter
-    .optional()
-    .meta({ description: 'Query parameter or GraphQL variable for the cursor. Default: `cursor`.' }),
+  next: field.optional().describe('Location of the next page’s cursor in the response. Default: no pagination.'),
+  next_item: fieldName.optional().describe('Field of a page’s last object that is the next page’s cursor.'),
+  cursor_param: parameter.optional().describe('Query parameter or GraphQL variable for the cursor. Default: `cursor`.'),
   link_header: z
     .boolean()
     .optional()
-    .meta({ description: 'Follows `rel="next"` in the `Link` header. Links must be under `base_url`.' }),
-  page_param: parameter.optional().meta({ description: 'Parameter for the page number.' }),
-  first_page: z.int().min(0).max(1).optional().meta({ description: 'Number of the first page. Default: `1`.' }),
+    .describe('Follows `rel="next"` in the `Link` header. Links must be under `base_url`.'),
+  page_param: parameter.optional().describe('Parameter for the page number.'),
+  first_page: z.int().min(0).max(1).optional().describe('Number of the first page. Default: `1`.'),
   total_pages: fieldName
     .optional()
-    .meta({ description: 'Location of the page count. Default: read until a page has no new objects.' }),
-  offset_param: parameter.optional().meta({ description: 'Parameter for the number of objects to skip.' }),
-  has_more: fieldName.optional().meta({ description: 'Location of a flag that is `false` on the last page.' }),
+    .describe('Location of the page count. Default: read until a page has no new objects.'),
+  offset_param: parameter.optional().describe('Parameter for the number of objects to skip.'),
+  has_more: fieldName.optional().describe('Location of a flag that is `false` on the last page.'),
 });
 
 export type Paging = z.infer<typeof paging>;
@@ -85,7 +79,7 @@ export function nextLink(header: string | undefined, baseUrl: string, path: stri
   const url = URL.parse(target, baseUrl + path);
   if (url?.href.startsWith(`${baseUrl}/`)) return (url.origin + url.pathname + url.search).slice(baseUrl.length);
   const message = `The next-page link from ${path.split('?')[0]} points outside ${baseUrl}, so it was not followed. Check \`base_url\`, or page with \`page_param\` or \`next\`.`;
-  throw new LockkeeperError({ code: 'PROVIDER_RESPONSE', message });
+  throw badResponse(message);
 }
 
 function isNext(parameters: string): boolean {

@@ -7,6 +7,7 @@ import { valueTree } from '../../params/value-tree.ts';
 import { mayMutate } from '../graphql-document.ts';
 import { placeholdersIn } from '../placeholders.ts';
 import {
+  addIssues,
   apiName,
   body,
   checkPlaceholders,
@@ -26,63 +27,61 @@ import {
 import { paging, pagingIssues } from './paging.ts';
 
 const find = z.strictObject({
-  path: path.optional().meta({ description: 'Path that lists the objects.' }),
+  path: path.optional().describe('Path that lists the objects.'),
   graphql: graphql.optional(),
-  list_path: field
-    .optional()
-    .meta({ description: 'Location of the list in the response. Default: the whole response.' }),
-  match: z
-    .record(fieldName, value(scalar))
-    .meta({ description: 'Field values that identify the object. Also sent on create.' }),
+  list_path: field.optional().describe('Location of the list in the response. Default: the whole response.'),
+  match: z.record(fieldName, value(scalar)).describe('Field values that identify the object. Also sent on create.'),
   ...paging.shape,
 });
 
 const sendFields = z
   .boolean()
-  .meta({ description: 'Use `false` to send only `body`, in which `"{fields.NAME}"` is the value of a field.' });
+  .describe('Use `false` to send only `body`, in which `"{fields.NAME}"` is the value of a field.');
 
 const create = z.strictObject({
-  method: z.enum(['POST', 'PUT', 'PATCH']).optional().meta({ description: 'HTTP method. Default: `POST`.' }),
+  method: z.enum(['POST', 'PUT', 'PATCH']).optional().describe('HTTP method. Default: `POST`.'),
   path: path.optional(),
   graphql: graphql.optional(),
   send_fields: sendFields.optional(),
   item_path: field
     .optional()
-    .meta({ description: 'Location of the object in the create response. Default: the line’s `item_path`.' }),
-  body: body.optional().meta({
-    description:
+    .describe('Location of the object in the create response. Default: the line’s `item_path`.'),
+  body: body
+    .optional()
+    .describe(
       'Write-only fields, sent with `match` and `fields` on create. A later change is reported, or sent if `update.body` has the field too.',
-  }),
+    ),
   content_type: contentType.optional(),
-  idempotency_key: idempotencyKey.optional().meta({
-    description:
+  idempotency_key: idempotencyKey
+    .optional()
+    .describe(
       'Sends an idempotency key, which allows the create to be retried. Use `true` for the `Idempotency-Key` header, or give a header name.',
-  }),
+    ),
   locate: z
     .literal(true)
     .optional()
-    .meta({ description: 'Looks the object up after creating it, instead of using the create response.' }),
+    .describe('Looks the object up after creating it, instead of using the create response.'),
 });
 
 const update = z.strictObject({
-  method: z.enum(['PATCH', 'PUT', 'POST']).optional().meta({
-    description:
+  method: z
+    .enum(['PATCH', 'PUT', 'POST'])
+    .optional()
+    .describe(
       '`PATCH` and `POST` send all fields except `keep` fields. `PUT` sends `match` and every field. Default: `PATCH`.',
-  }),
+    ),
   graphql: graphql.optional(),
-  body: body.optional().meta({ description: 'Extra values, sent with every update.' }),
+  body: body.optional().describe('Extra values, sent with every update.'),
   send_fields: sendFields.optional(),
-  path: path.optional().meta({ description: 'Request path. Default: `read.path`.' }),
+  path: path.optional().describe('Request path. Default: `read.path`.'),
   content_type: contentType.optional(),
 });
 
 const remove = z.strictObject({
-  method: z.enum(['DELETE', 'POST']).optional().meta({ description: 'HTTP method. Default: `DELETE`.' }),
+  method: z.enum(['DELETE', 'POST']).optional().describe('HTTP method. Default: `DELETE`.'),
   graphql: graphql.optional(),
-  body: body
-    .optional()
-    .meta({ description: 'Request body. May contain `{id}`, but no secrets, because it is stored until sent.' }),
-  path: path.optional().meta({ description: 'Request path. Default: `read.path`.' }),
+  body: body.optional().describe('Request body. May contain `{id}`, but no secrets, because it is stored until sent.'),
+  path: path.optional().describe('Request path. Default: `read.path`.'),
 });
 
 const output = z.union([
@@ -90,39 +89,34 @@ const output = z.union([
   z.strictObject({
     path: field,
     sensitive: z.boolean().optional(),
-    once: z.boolean().optional().meta({ description: 'The value appears only in the create response.' }),
-    domain: z
-      .string()
-      .min(1)
-      .optional()
-      .meta({ description: 'Domain of a host name, appended if the value has no dot.' }),
+    once: z.boolean().optional().describe('The value appears only in the create response.'),
+    domain: z.string().min(1).optional().describe('Domain of a host name, appended if the value has no dot.'),
   }),
 ]);
 
 const exclusive = z.strictObject({
   field: fieldName,
   value: value(scalar),
-  holder: z
-    .strictObject({ path })
-    .meta({ description: 'Lists the object that has the value, with the paging of `find`.' }),
-  heirs: z.strictObject({ path, match: z.record(fieldName, value(scalar)) }).meta({
-    description:
+  holder: z.strictObject({ path }).describe('Lists the object that has the value, with the paging of `find`.'),
+  heirs: z
+    .strictObject({ path, match: z.record(fieldName, value(scalar)) })
+    .describe(
       'Lists the objects that had the value, newest first. The first match gets it when this object is removed.',
-  }),
+    ),
   transfer: z
     .strictObject({ path, body: body.optional() })
-    .meta({ description: 'Gives the value to the object `{id}`, with the method of `update`.' }),
+    .describe('Gives the value to the object `{id}`, with the method of `update`.'),
 });
 
 const ready = z.strictObject({
-  path: path.optional().meta({ description: 'Path to poll. Default: the object itself.' }),
+  path: path.optional().describe('Path to poll. Default: the object itself.'),
   match: z
     .record(fieldName, templated(scalar))
-    .meta({ description: 'Field values that must all match for the object to be ready.' }),
+    .describe('Field values that must all match for the object to be ready.'),
   failed: z
     .record(fieldName, templated(scalar))
     .optional()
-    .meta({ description: 'Field values, any of which means that creation failed.' }),
+    .describe('Field values, any of which means that creation failed.'),
 });
 
 export const params = z
@@ -133,7 +127,7 @@ export const params = z
     read: z
       .strictObject({ path: path.optional(), graphql: graphql.optional() })
       .optional()
-      .meta({ description: 'Request that reads the object. With `find`, the path may contain `{id}`.' }),
+      .describe('Request that reads the object. With `find`, the path may contain `{id}`.'),
     create,
     update: update.optional(),
     delete: remove.optional(),
@@ -141,45 +135,40 @@ export const params = z
     destroy: z
       .enum(['delete', 'keep'])
       .optional()
-      .meta({ description: 'Use `keep` to leave the object in place on destroy. Default: `delete`.' }),
+      .describe('Use `keep` to leave the object in place on destroy. Default: `delete`.'),
     item_path: field
       .optional()
-      .meta({ description: 'Location of the object in read and create responses. Default: the whole response.' }),
-    id_path: field.optional().meta({ description: 'Location of the ID in the object. Default: `/id`.' }),
+      .describe('Location of the object in read and create responses. Default: the whole response.'),
+    id_path: field.optional().describe('Location of the ID in the object. Default: `/id`.'),
     fields: z
       .record(fieldName, valueTree)
       .optional()
-      .meta({ description: 'Desired field values. Only these fields are compared and restored.' }),
+      .describe('Desired field values. Only these fields are compared and restored.'),
     outputs: z
       .record(outputName, output)
       .optional()
-      .meta({ description: 'Outputs for other lines, each a field or `{ path, sensitive, once }`. `id` is built in.' }),
-    exists_status: statuses.optional().meta({ description: 'Extra status codes that mean the object already exists.' }),
-    gone_status: statuses
+      .describe('Outputs for other lines, each a field or `{ path, sensitive, once }`. `id` is built in.'),
+    exists_status: statuses.optional().describe('Extra status codes that mean the object already exists.'),
+    gone_status: statuses.optional().describe('Status codes besides 404 and 410 that mean the object does not exist.'),
+    taken_status: statuses.optional().describe('Status codes of a read that mean that another account has the name.'),
+    exclusive: exclusive
       .optional()
-      .meta({ description: 'Status codes besides 404 and 410 that mean the object does not exist.' }),
-    taken_status: statuses
+      .describe('A value that a create takes from another object. It is taken only from an object of this line.'),
+    permanent: z
+      .boolean()
       .optional()
-      .meta({ description: 'Status codes of a read that mean that another account has the name.' }),
-    exclusive: exclusive.optional().meta({
-      description: 'A value that a create takes from another object. It is taken only from an object of this line.',
-    }),
-    permanent: z.boolean().optional().meta({
-      description: 'The object cannot be deleted, so a recorded one still exists when `find` stops listing it.',
-    }),
+      .describe('The object cannot be deleted, so a recorded one still exists when `find` stops listing it.'),
     ignore_changes: z
       .array(z.string())
       .optional()
-      .meta({ description: 'Names in `create.body` or its GraphQL variables whose changes do not matter.' }),
+      .describe('Names in `create.body` or its GraphQL variables whose changes do not matter.'),
     sensitive: z
       .array(z.string())
       .optional()
-      .meta({ description: 'Values that reports hide even if they are literals, such as `create.body.value`.' }),
-    ready: ready.optional().meta({ description: 'Polls a new object until it is ready, for up to ten minutes.' }),
+      .describe('Values that reports hide even if they are literals, such as `create.body.value`.'),
+    ready: ready.optional().describe('Polls a new object until it is ready, for up to ten minutes.'),
   })
-  .superRefine((line, context) => {
-    for (const [at, message] of findIssues(line)) context.addIssue({ code: 'custom', path: [...at], message });
-  });
+  .superRefine((line, context) => addIssues(context, findIssues(line)));
 
 type Line = Omit<z.infer<typeof params>, never>;
 
@@ -201,9 +190,7 @@ function exclusiveIssues({ exclusive: given, find, vars = {} }: Line): readonly 
   if (!given) return [];
   if (!find?.path) return [[['exclusive'], '`exclusive` needs `find.path`']];
   return (['holder', 'heirs', 'transfer'] as const).flatMap((name) =>
-    checkPlaceholders(given[name].path, Object.keys(vars), name === 'transfer').map(
-      (message): ParamIssue => [['exclusive', name, 'path'], message],
-    ),
+    checkPlaceholders(['exclusive', name, 'path'], given[name].path, vars, name === 'transfer'),
   );
 }
 
@@ -232,12 +219,8 @@ function requestsIssues(line: Line): readonly ParamIssue[] {
   return found;
 }
 
-function bodyPlaceholderIssues(
-  { find, create, fields = {} }: Line,
-  name: string,
-  json: string,
-  isStored: boolean,
-): readonly ParamIssue[] {
+function bodyPlaceholderIssues(line: Line, name: string, json: string, isStored: boolean): readonly ParamIssue[] {
+  const { find, create, fields = {} } = line;
   if (name === 'create' && !create.graphql && create.send_fields !== false) return [];
   const lacksId = name === 'find' || name === 'create' || (name === 'read' && !find);
   if (lacksId && json.includes('"{id}"')) return [[[name], '`{id}` is not available in this request']];
@@ -264,25 +247,11 @@ function sourceIssues({ find, read, update, delete: removal, destroy }: Line): r
 }
 
 function placeholderIssues(line: Line): readonly ParamIssue[] {
-  const { find, read, create, update, delete: removal, ready, vars = {} } = line;
-  const declared = Object.keys(vars);
-  const own: readonly ParamIssue[] = declared.includes('id')
-    ? [[['vars', 'id'], '`id` is reserved: rename the variable']]
-    : [];
-  const paths: readonly (readonly [string, string | undefined, boolean])[] = [
-    ['find', find?.path, false],
-    ['read', read?.path, true],
-    ['create', create.path, false],
-    ['update', update?.path, true],
-    ['delete', removal?.path, true],
-    ['ready', ready?.path, true],
-  ];
-  return [
-    ...own,
-    ...paths.flatMap(([key, text, takesId]) =>
-      checkPlaceholders(text ?? '', declared, takesId).map((message): ParamIssue => [[key, 'path'], message]),
-    ),
-  ];
+  const { vars = {} } = line;
+  const found = (['find', 'read', 'create', 'update', 'delete', 'ready'] as const).flatMap((key) =>
+    checkPlaceholders([key, 'path'], line[key]?.path, vars, key !== 'find' && key !== 'create'),
+  );
+  return Object.hasOwn(vars, 'id') ? [[['vars', 'id'], '`id` is reserved: rename the variable'], ...found] : found;
 }
 
 function outputIssues({ outputs = {}, ready, create }: Line): readonly ParamIssue[] {

@@ -15,10 +15,8 @@ import { type DesiredField, isKept, type ResourceSpec } from './spec.ts';
  * Captures the managed fields as an update body that restores them. A PUT body includes the identifying fields and omits missing ones. Other
  * methods send missing fields as `null`. Returns undefined if the update is a template in which some managed field cannot be found.
  */
-export function captureFields(
-  { update, match, fields }: ResourceSpec,
-  { item, id, hidden }: LiveObject,
-): Previous | undefined {
+export function captureFields(spec: ResourceSpec, { item, id, hidden }: LiveObject): Previous | undefined {
+  const { update, match, fields } = spec;
   if (update === undefined || hidden) return undefined;
   const { method, path, contentType, graphql, sendsFields } = update;
   const unbound = new Set(sendsFields ? [] : fields.filter(({ tree }) => !isKept(tree)));

@@ -24,9 +24,7 @@ export function unreadInputs({ create, update, fields, ignored }: ResourceSpec):
     )
     .map(([steps, tree]) => {
       const path = `create.${create.graphql ? 'graphql.variables' : 'body'}.${steps.join('.')}`;
-      return {
-        ...fieldChange(path, hasKeep(tree) ? { kind: 'keep' } : tree, undefined),
-        updatable: resent.has(steps.join('.')),
-      };
+      const change = fieldChange(path, hasKeep(tree) ? { kind: 'keep' } : tree, undefined);
+      return { ...change, updatable: resent.has(steps.join('.')) };
     });
 }

@@ -35,6 +35,10 @@ export function attributesOf(
   return [...byPath.values()];
 }
 
+/** The attributes of a drifted resource, or `detail` as the reason why none is known. */
+export const attributesOr = (attributes: Attribute[], detail: string) =>
+  attributes.length > 0 ? { attributes } : { attributesUnobserved: { reason: 'cannot-read', detail } as const };
+
 export function valuesOf(
   { segments, before, after, sensitive }: MarkedDifference,
   type: string | undefined,

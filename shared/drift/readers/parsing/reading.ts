@@ -1,6 +1,7 @@
 import type { FingerprintKey } from '../../../secrets/keys.ts';
 import { driftRecord } from '../../format/drift-record.ts';
 import type { Masking } from '../../format/masking.ts';
+import { createMasking } from '../../format/masking.ts';
 import { type MemberGraph, nodeOf } from '../../format/placement.ts';
 import type { ReadError } from '../../format/read-document.ts';
 import type { DriftFields, DriftRecord, Engine, Evidence, Read } from '../../format/record.ts';
@@ -38,26 +39,17 @@ export interface Source {
   readonly read: Read;
   readonly evidence: Evidence;
   /** Must already contain all of the document's sensitive values. */
-  readonly masking: Masking;
+  readonly masking?: Masking;
   readonly notes?: readonly string[];
 }
 
 /** Turns findings into records: adds the shared fields and graph nodes, and masks sensitive values. */
 export function buildReading(findings: readonly Finding[], source: Source, context: ReaderContext): DriftReading {
-  const { engine, read, evidence, masking, notes = [] } = source;
+  const { engine, read, evidence, masking = createMasking(), notes = [] } = source;
   const records = findings.map(({ evidence: own, observedAt = context.observedAt, ...finding }) => {
     const place = nodeOf({ member: context.member, address: withoutDeposedKey(finding.address) }, context.graph);
-    return driftRecord(
-      masking.mask({
-        member: context.member,
-        engine,
-        read,
-        observedAt,
-        ...place,
-        ...finding,
-        evidence: { ...evidence, ...own },
-      }),
-    );
+    const shared = { member: context.member, engine, read, observedAt };
+    return driftRecord(masking.mask({ ...shared, ...place, ...finding, evidence: { ...evidence, ...own } }));
   });
   return { engine, read, records, notes };
 }

@@ -13,13 +13,8 @@ export async function readDoppler(
     accept: 'application/json',
     authorization: `Bearer ${await session.credential('LOCKKEEPER_DOPPLER_TOKEN')}`,
   };
-  const { value } = await session.json(
-    `https://api.doppler.com/v3/configs/config/secret?${new URLSearchParams({ project, config, name })}`,
-    secret,
-    {
-      headers,
-    },
-  );
+  const url = `https://api.doppler.com/v3/configs/config/secret?${new URLSearchParams({ project, config, name })}`;
+  const { value } = await session.json(url, secret, { headers });
   if (typeof value.computed !== 'string') throw new LookupFailed('the secret does not exist, or is restricted');
   return value.computed;
 }

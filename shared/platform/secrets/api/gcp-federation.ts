@@ -31,16 +31,12 @@ export async function federatedToken(session: Session, config: z.infer<typeof fe
     subject_token_type: awsRequestType,
     subject_token: session.protect(await signedIdentityRequest(session, config.audience)),
   });
+  const grant = z.object({ access_token: z.string().min(1) });
+  const refused =
+    'Google refused the installation’s AWS role: check the pool provider’s account id and attribute condition';
   const { access_token: token } = await session
-    .json('https://sts.googleapis.com/v1/token', z.object({ access_token: z.string().min(1) }), {
-      method: 'POST',
-      body,
-    })
-    .catch(
-      explain({
-        400: 'Google refused the installation’s AWS role: check the pool provider’s account id and attribute condition',
-      }),
-    );
+    .json('https://sts.googleapis.com/v1/token', grant, { method: 'POST', body })
+    .catch(explain({ 400: refused }));
   if (config.service_account_impersonation_url === undefined) return token;
   const headers = { authorization: `Bearer ${session.protect(token)}`, 'content-type': 'application/json' };
   const request = { method: 'POST', headers, body: JSON.stringify({ scope: [cloudScope] }) };
@@ -55,14 +51,8 @@ async function signedIdentityRequest({ aws, now, protect }: Session, audience: s
   if (!aws) throw new LookupFailed('workload identity federation works only in an installation');
   const hostname = `sts.${await aws.region()}.amazonaws.com`;
   const query = { Action: 'GetCallerIdentity', Version: '2011-06-15' };
-  const request = {
-    method: 'POST',
-    protocol: 'https:',
-    hostname,
-    path: '/',
-    query,
-    headers: { host: hostname, 'x-goog-cloud-target-resource': audience },
-  };
+  const target = { host: hostname, 'x-goog-cloud-target-resource': audience };
+  const request = { method: 'POST', protocol: 'https:', hostname, path: '/', query, headers: target };
   // The SDK adds this header, but Google's clients do not send it.
   const omitted = new Set(['x-amz-content-sha256']);
   const signed = await (await aws.signer()).sign(request, {

@@ -36,11 +36,8 @@ async function sendWithRetries(url: string, request: RequestInit): Promise<Store
   for (let attempt = 0; ; attempt += 1) {
     const response = await send(url, request);
     // A lookup changes nothing, so even a 500 is safe to retry.
-    const next = nextStep(
-      { ...response, busy: (response?.status ?? 0) >= 500, idempotent: true, attempt },
-      retryPolicy,
-      systemClock.now(),
-    );
+    const outcome = { ...response, busy: (response?.status ?? 0) >= 500, idempotent: true, attempt };
+    const next = nextStep(outcome, retryPolicy, systemClock.now());
     if (next.step !== 'wait' || request.signal?.aborted) return response;
     await systemClock.sleep(next.ms);
   }
@@ -49,11 +46,8 @@ async function sendWithRetries(url: string, request: RequestInit): Promise<Store
 async function send(url: string, request: RequestInit): Promise<StoreResponse | undefined> {
   try {
     const { status, headers, body } = await fetch(url, { ...request, redirect: 'manual' });
-    return {
-      status,
-      retryAfter: headers.get('retry-after'),
-      text: decodeUtf8(await readBytes(body, maxBytes.secretStoreResponse)),
-    };
+    const text = decodeUtf8(await readBytes(body, maxBytes.secretStoreResponse));
+    return { status, retryAfter: headers.get('retry-after'), text };
   } catch (error) {
     if (error instanceof ResponseTooLarge)
       throw new LookupFailed(`the response is larger than ${formatSize(maxBytes.secretStoreResponse)}`);

@@ -17,13 +17,8 @@ export async function readVault(session: Session, { path, key }: ReferenceTo<'va
   const base = `${await session.server('LOCKKEEPER_VAULT_ADDR')}/v1`;
   const token = await session.credential('LOCKKEEPER_VAULT_TOKEN');
   const namespace = await session.optional('LOCKKEEPER_VAULT_NAMESPACE');
-  const request = {
-    headers: {
-      'x-vault-token': token,
-      'x-vault-request': 'true',
-      ...(namespace ? { 'x-vault-namespace': namespace } : {}),
-    },
-  };
+  const headers = { 'x-vault-token': token, 'x-vault-request': 'true' };
+  const request = { headers: namespace ? { ...headers, 'x-vault-namespace': namespace } : headers };
   const { data: mount } = await session.json(`${base}/sys/internal/ui/mounts/${path}`, mountInfo, request).catch(
     explain({
       403: `the token is invalid or has no access to ${path}, or no engine is mounted there: check the token, the mount name and the namespace`,
