@@ -63,16 +63,19 @@ const prefix = 'lockkeeper';
 function deniedSecrets(
   { secrets, credentials = [] }: Pick<ActiveLine, 'secrets' | 'credentials'>,
   { environment, called, ...lists }: AllowLists,
-): readonly string[] {
+): readonly Denial[] {
   // A credential named in the provider block counts as a secret, unless `credentials` allows it.
   const named = credentials.filter((variable) => !lists.credentials?.some((glob) => matchesGlob(glob, variable)));
-  return [...secrets, ...named.map((variable) => `env://${variable}`)].flatMap((text) => {
+  return [...secrets, ...named.map((variable) => `env://${variable}`)].flatMap((text): Denial[] => {
     const reference = parseReference(text);
     if (reference === undefined) return [describeInvalidReference(text)];
     const ownership = ownershipIn(reference, environment);
     if (ownership === 'forbidden')
       return [
-        `${quoted(text)} is under the reserved prefix ${quoted(`${prefix}/`)} but outside ${quoted(`${prefix}/${environment}/`)}: no policy can allow it`,
+        {
+          why: `${quoted(text)} is under the reserved prefix ${quoted(`${prefix}/`)} but outside ${quoted(`${prefix}/${environment}/`)}: no policy can allow it`,
+          hint: `Store the secret under ${quoted(`${prefix}/${environment}/`)} or outside the reserved prefix, and refer to it there.`,
+        },
       ];
     const allowList = lists.secrets ?? ['env://*'];
     if (allowList.some((glob) => matchesGlob(glob, text)) || (lists.secrets === undefined && ownership === 'own'))
