@@ -64,7 +64,6 @@ export interface HarnessOptions {
   readonly toolPath?: string;
   readonly log?: EmulatorOptions['log'];
   readonly accountConcurrency?: number;
-  readonly folder?: string;
   readonly sim?: Sim;
 }
 
@@ -84,15 +83,13 @@ export async function startHarness(options: HarnessOptions): Promise<Installatio
     template: template as unknown as EmulatorOptions['template'],
     handlers: options.handlers,
     programs: { 'tool-job': { file: options.toolProgram } },
-    ...(options.toolPath === undefined ? {} : { buildPath: options.toolPath }),
+    buildPath: options.toolPath,
     parameters: { Repositories: options.allows ?? 'acme/storefront' },
     environment: { ...providerUrls(sim), ...options.environment },
     secrets: secretsOf(privateKey),
-    schedules: false,
-    ...(options.accountConcurrency === undefined ? {} : { accountConcurrency: options.accountConcurrency }),
+    accountConcurrency: options.accountConcurrency,
     skipWaits: options.timing === undefined,
-    ...(options.folder === undefined ? {} : { folder: options.folder }),
-    ...(options.log ? { log: options.log } : {}),
+    log: options.log,
     ...(options.workerModule ? { isolated: [{ entry: 'line-worker', module: options.workerModule }] } : {}),
   });
   // Loading a module blocks this process, so it must not happen while another function's request is timed.

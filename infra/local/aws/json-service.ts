@@ -4,43 +4,36 @@ import { buffer } from 'node:stream/consumers';
 
 /** An error response that the SDK turns into an exception of the same name. */
 export class ServiceError extends Error {
-  readonly code: string;
-
   constructor(code: string, message: string) {
     super(message);
     this.name = code;
-    this.code = code;
   }
 }
 
 /** One operation: parsed input to output. */
 export type Operation = (input: unknown) => unknown;
 
+/** Operations by their name in the header `x-amz-target`: `secretsmanager.GetSecretValue`. */
+export type Operations = Readonly<Record<string, Operation>>;
+
 /** Handles a request that is not AWS JSON. Returns false if it does not recognize it. */
 export type OtherProtocol = (request: IncomingMessage, response: ServerResponse) => boolean;
 
-/** Serves operations of AWS's JSON protocol, named as in the header `x-amz-target`: `secretsmanager.GetSecretValue`. */
-export function jsonService(operations: Readonly<Record<string, Operation>>, other: OtherProtocol): Server {
+/** Serves operations of AWS's JSON protocol. */
+export function jsonService(operations: Operations, other: OtherProtocol): Server {
   return createServer((request, response) => void (other(request, response) || answer(operations, request, response)));
 }
 
-async function answer(
-  operations: Readonly<Record<string, Operation>>,
-  request: IncomingMessage,
-  response: ServerResponse,
-): Promise<void> {
+async function answer(operations: Operations, request: IncomingMessage, response: ServerResponse): Promise<void> {
   try {
     const target = String(request.headers['x-amz-target'] ?? '');
     const body = (await buffer(request)).toString();
     const operation = Object.hasOwn(operations, target) ? operations[target] : undefined;
-    if (!operation)
-      throw new ServiceError(
-        'UnknownOperationException',
-        `${target || 'a request without a target'} is not supported by the local emulator`,
-      );
+    const unknown = `${target || 'a request without a target'} is not supported by the local emulator`;
+    if (!operation) throw new ServiceError('UnknownOperationException', unknown);
     send(response, 200, operation(body === '' ? {} : JSON.parse(body)));
   } catch (thrown) {
-    const code = thrown instanceof ServiceError ? thrown.code : 'ValidationException';
+    const code = thrown instanceof ServiceError ? thrown.name : 'ValidationException';
     send(response, 400, { __type: code, message: thrown instanceof Error ? thrown.message : String(thrown) });
   }
 }

@@ -78,17 +78,14 @@ export function createBuilds(
   const builds = new Map<string, Running>();
   const tokens = new Map<string, { readonly signature: string; readonly id: string; readonly at: number }>();
   const limits: BuildLimits = { concurrent: Number.POSITIVE_INFINITY, timeoutMinutes: Number.POSITIVE_INFINITY };
-  const inProgress = (): number => [...builds.values()].filter(({ build }) => build.status === 'IN_PROGRESS').length;
+  const active = (): Running[] => [...builds.values()].filter(({ build }) => build.status === 'IN_PROGRESS');
   let stopping = false;
 
-  function begin(
-    project: BuildProject,
-    { variables, timeoutMinutes: requested = project.timeoutMinutes }: BuildStart,
-  ): Build | 'over quota' {
-    if (inProgress() >= limits.concurrent) return 'over quota';
-    const timeoutMinutes = Math.min(requested, limits.timeoutMinutes);
+  function begin(project: BuildProject, request: BuildStart): Build | 'over quota' {
+    if (active().length >= limits.concurrent) return 'over quota';
+    const timeoutMinutes = Math.min(request.timeoutMinutes ?? project.timeoutMinutes, limits.timeoutMinutes);
     const id = `${project.name}:${randomUUID()}`;
-    const own = { ...project.variables, ...variables };
+    const own = { ...project.variables, ...request.variables };
     const build: Build = { id, project: project.name, status: 'IN_PROGRESS', startedAt: now(), timeoutMinutes };
     const process = program(project.entry, {
       ...project.credentials,
@@ -120,19 +117,15 @@ export function createBuilds(
   /** What CodeBuild puts on the account's bus. https://docs.aws.amazon.com/codebuild/latest/userguide/sample-build-notifications.html */
   function completionEvent({ build, variables }: Running) {
     const own = Object.entries(variables).map(([name, value]) => ({ name, value, type: 'PLAINTEXT' }));
+    const buildArn = arn('codebuild', `build/${build.id}`);
     const detail = {
       'build-status': build.status,
       'project-name': build.project,
-      'build-id': arn('codebuild', `build/${build.id}`),
+      'build-id': buildArn,
       'additional-information': { environment: { 'environment-variables': own } },
       version: '1',
     };
-    return {
-      source: 'aws.codebuild',
-      detailType: 'CodeBuild Build State Change',
-      resources: [detail['build-id']],
-      detail,
-    };
+    return { source: 'aws.codebuild', detailType: 'CodeBuild Build State Change', resources: [buildArn], detail };
   }
 
   return {
@@ -156,14 +149,11 @@ export function createBuilds(
       if (found) end(found, 'STOPPED');
       return found?.build;
     },
-    running: inProgress,
-    pids: () =>
-      [...builds.values()].flatMap(({ build, process }) =>
-        build.status === 'IN_PROGRESS' && process.pid !== undefined ? [process.pid] : [],
-      ),
+    running: () => active().length,
+    pids: () => active().flatMap(({ process }) => process.pid ?? []),
     async stop(withinMs) {
       stopping = true;
-      const left = [...builds.values()].filter(({ build }) => build.status === 'IN_PROGRESS');
+      const left = active();
       for (const { process } of left) process.terminate();
       const timer = setTimeout(() => {
         for (const one of left) end(one, 'STOPPED');

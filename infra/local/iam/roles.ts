@@ -1,6 +1,7 @@
 import { sha256 } from '../../../shared/json/sha256.ts';
+import type { DataPlane } from '../data-plane/data-plane.ts';
 import { account } from '../template/endpoints.ts';
-import type { Resource } from '../template/resource.ts';
+import type { TemplateModel } from '../template/template-model.ts';
 import { unsupported } from '../template/unsupported.ts';
 import type { AwsCall } from './call.ts';
 import { denialOf, type Enforcer, type JudgedCall, type Session } from './enforcer.ts';
@@ -21,11 +22,7 @@ export interface Roles {
   grants(): Grant[];
 }
 
-export function createRoles(
-  enforcer: Enforcer,
-  dataPlane: { addSession(session: Session): Promise<void> },
-  find: (reference: string) => Resource | undefined,
-): Roles {
+export function createRoles(enforcer: Enforcer, dataPlane: DataPlane, find: TemplateModel['find']): Roles {
   const sessions = new Map<string, Session>();
 
   function sessionFor(caller: string, roleArn: string): Session {
@@ -33,12 +30,8 @@ export function createRoles(
     if (role?.type !== 'AWS::IAM::Role')
       throw unsupported(caller, `its role ${roleArn} is not a role in this template`);
     const accessKeyId = `ASIA${sha256(caller).slice(0, 16).toUpperCase()}`;
-    return {
-      caller,
-      accessKeyId,
-      arn: `arn:aws:sts::${account}:assumed-role/${role.id}/${caller}`,
-      grants: grantsOf(caller, role.properties),
-    };
+    const arn = `arn:aws:sts::${account}:assumed-role/${role.id}/${caller}`;
+    return { caller, accessKeyId, arn, grants: grantsOf(caller, role.properties) };
   }
 
   return {

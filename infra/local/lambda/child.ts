@@ -16,9 +16,8 @@ process.on('disconnect', () => process.exit());
 async function run(request: ChildRequest): Promise<ChildResponse> {
   try {
     if ('module' in request) {
-      ({ handler } = (await import(
-        isAbsolute(request.module) ? pathToFileURL(request.module).href : request.module
-      )) as { handler: LambdaHandler });
+      const url = isAbsolute(request.module) ? pathToFileURL(request.module).href : request.module;
+      ({ handler } = (await import(url)) as { handler: LambdaHandler });
       return { answer: null };
     }
     advanceClock(request.clockOffsetMs - offsetMs());
