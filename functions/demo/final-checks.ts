@@ -5,8 +5,8 @@ import { latestKey } from '../../shared/store/receipts/chain.ts';
 import type { LatestReceipt } from '../../shared/store/receipts/receipt.ts';
 import { everySink, leaksIn } from './actions/leaks.ts';
 import { productionScope } from './actions/production.ts';
-import { checksOf, commentsOf, leaseOf, ledgerOf, readScopeLease } from './actions/pull-requests.ts';
-import { check } from './context/chapter.ts';
+import { checksOf, commentsOf, leaseOf, ledgerOf, readScopeLease, short } from './actions/pull-requests.ts';
+import { check, checkEqual } from './context/chapter.ts';
 import { type DemoContext, untilIdle } from './context/context.ts';
 import { everyVersion } from './harness/stored.ts';
 
@@ -14,27 +14,21 @@ import { everyVersion } from './harness/stored.ts';
 export async function checkFinalState(context: DemoContext): Promise<string[]> {
   await untilIdle(context);
   const proven: string[] = [];
-  const prove = (holds: boolean, sentence: string, instead?: unknown) => {
-    check(holds, sentence, instead);
+  const prove = (violations: readonly unknown[], sentence: string): void => {
+    checkEqual(violations, [], sentence);
     proven.push(sentence);
   };
-  const depths = await context.harness.emulator.queueDepths();
-  const dead = Object.entries(depths).reduce(
-    (sum, [id, { visible, inFlight }]) => sum + (id.includes('Dead') ? visible + inFlight : 0),
-    0,
-  );
-  prove(dead === 0, 'the dead-letter queues are empty', dead);
+  const depths = Object.entries(await context.harness.emulator.queueDepths());
+  const dead = depths.filter(([id, { visible, inFlight }]) => id.includes('Dead') && visible + inFlight > 0);
+  prove(dead, 'the dead-letter queues are empty');
 
   const runs = await context.harness.runs();
   for (const pull of context.pulls.values()) {
     const lease = await leaseOf(context, pull);
     check(lease === undefined || lease.released, `the lease of pr-${pull.number} is released`, lease);
     const markers = commentsOf(context, pull).map(({ body }) => /^<!-- .* -->/.exec(body)?.[0]);
-    check(
-      markers.length > 0 && new Set(markers).size === markers.length,
-      `#${pull.number} has one comment of each kind`,
-      markers,
-    );
+    const areDistinct = markers.length > 0 && new Set(markers).size === markers.length;
+    check(areDistinct, `#${pull.number} has one comment of each kind`, markers);
     await checkReceiptChain(context, `preview/pr-${pull.number}`);
     const intents = (await ledgerOf(context, pull))
       .flatMap((line) => line.entries)
@@ -51,33 +45,24 @@ export async function checkFinalState(context: DemoContext): Promise<string[]> {
     const stuck = checks
       .filter(({ status, externalId }) => status !== 'completed' && !waits(externalId))
       .map(({ name }) => name);
-    check(
-      checks.length > 0 && stuck.length === 0,
-      `commit ${commit.slice(0, 7)} has check runs, and only those of waiting runs are in progress`,
-      stuck,
-    );
+    const sentence = `commit ${short(commit)} has check runs, and only those of waiting runs are in progress`;
+    check(checks.length > 0 && stuck.length === 0, sentence, stuck);
   }
-  prove(true, 'all leases are released and no write is left unfinished');
-  prove(true, 'each pull request has one comment per environment, and finished runs have completed their checks');
-  prove(true, 'the receipts form an unbroken hash chain');
+  proven.push(
+    'all leases are released and no write is left unfinished',
+    'each pull request has one comment per environment, and finished runs have completed their checks',
+    'the receipts form an unbroken hash chain',
+  );
   const receipts = (await versionsOf(context, 'receipts/')).filter((body) => body.startsWith('{'));
   const unverified = receipts
-    .flatMap((body) => reportOfJson(body).decisions ?? [])
-    .filter(({ verification }) => verification !== 'verified');
-  prove(
-    unverified.length === 0,
-    'every approval in a receipt comes from a verified person other than the author',
-    unverified,
-  );
-  const denied = context.harness.emulator.judged().filter(({ allowed }) => !allowed);
-  if (context.harness.emulator.judged().length > 0)
-    prove(denied.length === 0, 'every AWS call was allowed by the caller’s IAM role', denied);
+    .flatMap((body) => (JSON.parse(body) as Partial<RunReport>).decisions ?? [])
+    .filter(({ standing }) => standing !== 'verified');
+  prove(unverified, 'every approval in a receipt comes from a verified person other than the author');
+  const calls = context.harness.emulator.judged();
+  const denied = calls.filter(({ allowed }) => !allowed);
+  if (calls.length > 0) prove(denied, 'every AWS call was allowed by the caller’s IAM role');
   const leaks = leaksIn(context, await everySink(context));
-  prove(
-    leaks.length === 0,
-    'no secret appears in the table, bucket, GitHub, Slack, queue messages or logs, plain or encoded',
-    leaks,
-  );
+  prove(leaks, 'no secret appears in the table, bucket, GitHub, Slack, queue messages or logs, plain or encoded');
   return proven;
 }
 
@@ -87,10 +72,8 @@ async function checkReceiptChain(context: DemoContext, scope: string): Promise<v
   check(bodies.length > 0, `${scope} has a receipt`);
   for (const [at, body] of bodies.entries()) {
     const wanted = at === 0 ? null : sha256(String(bodies[at - 1]));
-    check(
-      (JSON.parse(body) as LatestReceipt).previous === wanted,
-      `receipt ${at + 1} of ${scope} links to the previous receipt`,
-    );
+    const { previous } = JSON.parse(body) as LatestReceipt;
+    check(previous === wanted, `receipt ${at + 1} of ${scope} links to the previous receipt`);
   }
 }
 

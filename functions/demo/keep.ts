@@ -1,9 +1,8 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { resolve } from '../../infra/simulator/github/commits.ts';
 import { deliveryHeaders } from '../../infra/simulator/github/deliver.ts';
 import { checkoutPlan, productionPlan } from './actions/plans.ts';
-import { ensurePolicy, pushToMain, untilApprovalRequested } from './actions/production.ts';
+import { ensurePolicy, fileOnMain, pushToMain, untilApprovalRequested } from './actions/production.ts';
 import { push, runOf } from './actions/pull-requests.ts';
 import type { DemoContext } from './context/context.ts';
 import { scheduleOf } from './harness/queries.ts';
@@ -28,13 +27,14 @@ const branch = 'playground';
 export async function playground(context: DemoContext, consoleUrl: string): Promise<Kept> {
   const { emulator, sim, webhookUrl, webhookSecret } = context.harness;
   await requestApproval(context);
-  const { pull } = await push(context, branch, 'Playground', { 'release.plan.yaml': checkoutPlan('preview') });
+  const pull = await push(context, branch, 'Playground', { 'release.plan.yaml': checkoutPlan('preview') });
   await runOf(context, pull.sha);
   const hook = sim.control.webhook('pull_request.opened', { number: pull.number });
   const body = JSON.stringify(hook.payload);
   const file = join(context.folder, 'pull_request.opened.json');
   writeFileSync(file, body);
   const names = emulator.functionEnvironment('run-controller');
+  const webhook = signed(webhookUrl, file, deliveryHeaders(hook.event, body, webhookSecret, 'DELIVERY'));
   return {
     console: consoleUrl,
     webhook: webhookUrl,
@@ -49,19 +49,14 @@ export async function playground(context: DemoContext, consoleUrl: string): Prom
     functionsLog: context.log.file,
     messages: context.journal.file,
     pullRequest: pull.number,
-    tries: tries(
-      sim.controlUrl,
-      pull.number,
-      signed(webhookUrl, file, deliveryHeaders(hook.event, body, webhookSecret, 'DELIVERY')),
-    ),
+    tries: tries(sim.controlUrl, pull.number, webhook),
   };
 }
 
 /** Changes one value in the production plan, which only some chapters leave on the default branch. */
 async function requestApproval(context: DemoContext): Promise<void> {
   ensurePolicy(context);
-  const [repository] = context.harness.sim.state().github.repositories;
-  const current = repository && resolve(repository, 'main')?.files['release.plan.yaml'];
+  const current = fileOnMain(context, 'release.plan.yaml');
   const plan = current?.includes('[production]')
     ? current.replace(/CHECKOUT_MODE: .*/, 'CHECKOUT_MODE: one-click')
     : productionPlan('one-click');

@@ -12,6 +12,8 @@ export interface DemoOptions {
   readonly bundles: string | undefined;
 }
 
+const names = chapters.map((chapter) => chapter.name);
+
 export const usage = `npm start -- [options]
 
 Demonstrates releases from pull request to receipt. The real handlers run on a local AWS emulator against simulated
@@ -20,7 +22,7 @@ Neon, Vercel, Clerk and GitHub. No account or network is needed. Exits 0 if ever
   --json            print only a JSON summary (use npm start --silent -- --json to hide npm's own output)
   --keep            keep the emulator running until Ctrl-C, and print its endpoints and example commands
   --chapter <name>  run one chapter and its prerequisites; repeatable
-                    (${chapters.map((chapter) => chapter.name).join(', ')})
+                    (${names.join(', ')})
   --bundles <dir>   use an existing build, such as dist, instead of bundling the sources
   --help            show this help
 `;
@@ -37,16 +39,11 @@ export function readOptions(args: readonly string[]): DemoOptions | { readonly w
         chapter: { type: 'string', multiple: true, default: [] },
       },
     });
-    const unknown = values.chapter.find((name) => !chapters.some((chapter) => chapter.name === name));
-    if (unknown !== undefined)
-      return {
-        wrong: `unknown chapter ${unknown}; choose from: ${chapters.map((chapter) => chapter.name).join(', ')}`,
-      };
+    const unknown = values.chapter.find((name) => !names.includes(name));
+    if (unknown !== undefined) return { wrong: `unknown chapter ${unknown}; choose from: ${names.join(', ')}` };
     const { bundles } = values;
-    const missing =
-      bundles === undefined
-        ? undefined
-        : [...entries, 'tool-job'].map((entry) => bundleOf(bundles, entry)).find((file) => !existsSync(file));
+    const files = bundles === undefined ? [] : [...entries, 'tool-job'].map((entry) => bundleOf(bundles, entry));
+    const missing = files.find((file) => !existsSync(file));
     if (missing !== undefined)
       return { wrong: `${missing} does not exist; run \`npm run build\` and pass --bundles dist` };
     return { bundles, json: values.json, keep: values.keep, help: values.help, chapters: values.chapter };

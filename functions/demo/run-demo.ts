@@ -1,4 +1,3 @@
-import type { Run } from '../../shared/model/run/run.ts';
 import { mark, writesSince } from './actions/pull-requests.ts';
 import type { Chapter, Page } from './context/chapter.ts';
 import { type DemoContext, untilIdle } from './context/context.ts';
@@ -6,7 +5,7 @@ import { checkFinalState } from './final-checks.ts';
 import { prices } from './output/prices.ts';
 import type { Printer } from './output/printer.ts';
 import { between, dollarsOf, type Meter, sum } from './output/requests.ts';
-import type { ChapterResult, DemoResult, Step } from './output/result.ts';
+import type { ChapterResult, DemoResult, RunSummary, Step } from './output/result.ts';
 
 /** Runs the chapters in order until one fails, then checks the final state. */
 export async function play(context: DemoContext, chapters: readonly Chapter[], printer: Printer): Promise<DemoResult> {
@@ -45,44 +44,37 @@ export async function play(context: DemoContext, chapters: readonly Chapter[], p
   };
 }
 
-async function runChapter(
-  context: DemoContext,
-  { name, title, run: runSteps }: Chapter,
-  printer: Printer,
-): Promise<ChapterResult> {
+async function runChapter(context: DemoContext, chapter: Chapter, printer: Printer): Promise<ChapterResult> {
+  const { name, title } = chapter;
   const started = performance.now();
   const [since, before] = [mark(context), await reading(context)];
   const steps: Step[] = [];
-  const runs = new Map<string, { run: Run; note?: string }>();
+  const runs = new Map<string, RunSummary>();
   const page: Page = {
     step(outside, lockkeeper) {
       steps.push({ outside, lockkeeper });
       printer.step(outside, lockkeeper);
     },
     show: printer.show,
-    run: (run, note) => void runs.set(run.id, note === undefined ? { run } : { run, note }),
+    run({ id, kind = 'apply', outcome, phase }, note) {
+      runs.set(id, { id, kind, status: outcome ?? phase, ...(note === undefined ? {} : { note }) });
+    },
   };
   let problem: string | undefined;
   try {
-    await runSteps(context, page);
+    await chapter.run(context, page);
     await untilIdle(context);
   } catch (error) {
     context.log.note(`chapter ${name} failed`, error);
     problem = error instanceof Error ? error.message : String(error);
   }
-  const summaries = [...runs.values()].map(({ run, note }) => ({
-    id: run.id,
-    kind: run.kind ?? 'apply',
-    status: run.outcome ?? run.phase,
-    ...(note === undefined ? {} : { note }),
-  }));
   return {
     name,
     title,
     ok: problem === undefined,
     ...(problem === undefined ? {} : { problem }),
     steps,
-    runs: summaries,
+    runs: [...runs.values()],
     providerWrites: writesSince(context, since).length,
     log: [since, mark(context)],
     aws: between(before, await reading(context)),
@@ -99,16 +91,13 @@ async function ending(context: DemoContext): Promise<{ proven: string[]; problem
   }
 }
 
-async function reading(context: DemoContext): Promise<Meter> {
-  const counts = await context.harness.emulator.counts();
-  const invocations = context.journal.invocations();
-  return {
-    counts,
-    invocations: invocations.length,
-    webhooks: invocations.filter(({ entry }) => ['github-webhook', 'slack-interaction', 'cli-api'].includes(entry))
-      .length,
-    transitions: context.harness.emulator.transitions(),
-  };
+async function reading({ harness: { emulator }, journal }: DemoContext): Promise<Meter> {
+  const counts = await emulator.counts();
+  const invocations = journal.invocations();
+  const webhooks = invocations.filter(({ entry }) =>
+    ['github-webhook', 'slack-interaction', 'cli-api'].includes(entry),
+  );
+  return { counts, invocations: invocations.length, webhooks: webhooks.length, transitions: emulator.transitions() };
 }
 
 const secondsSince = (started: number): number => Math.round((performance.now() - started) / 100) / 10;

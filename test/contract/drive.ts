@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { SendMessageCommand } from '@aws-sdk/client-sqs';
-import { nightlyScheduleOf, scheduleOf } from '../../functions/demo/harness/queries.ts';
+import { scheduleIds, scheduleOf } from '../../functions/demo/harness/queries.ts';
 import { until } from '../../functions/demo/harness/until.ts';
 import { parseEvent } from '../../functions/github-webhook/parse-event.ts';
 import { recordAndQueue } from '../../functions/github-webhook/record.ts';
@@ -96,7 +96,8 @@ async function recovery(harness: EmulatorHarness, pull: Pull): Promise<void> {
 async function night(harness: EmulatorHarness): Promise<void> {
   const { pull } = await openAndRun(harness, 'left', planOf(db('left').replace(' }', ', role: neondb_owner }')));
   harness.sim.control.edit('github.close', { number: pull.number });
-  harness.emulator.fire(nightlyScheduleOf(harness));
+  const [, nightly = ''] = scheduleIds(harness);
+  harness.emulator.fire(nightly);
   await harness.runOf(pull.sha, (run) => run.request.options.cleanUp === true && run.phase === 'done');
 }
 

@@ -9,6 +9,7 @@ import type { DemoContext, Pull } from '../context/context.ts';
 import { press } from '../harness/slack.ts';
 import { slackIds } from './plans.ts';
 import { digestOf } from './production.ts';
+import { sendWebhook } from './pull-requests.ts';
 
 type Login = keyof typeof slackIds;
 
@@ -18,18 +19,9 @@ export async function approveInSlack({ harness }: DemoContext, login: Login): Pr
   check(status === 200, 'the Slack handler accepts a signed click', status);
 }
 
-export async function approveByComment(
-  { harness }: DemoContext,
-  login: Login,
-  { number }: Pull,
-  run: Run,
-): Promise<void> {
-  const hook = harness.sim.control.webhook('issue_comment.created', {
-    number,
-    sender: login,
-    body: `/lockkeeper approve ${digestOf(run).slice(0, 12)}`,
-  });
-  const delivery = await harness.sim.control.deliver(harness.webhookUrl, hook, harness.webhookSecret);
+export async function approveByComment(context: DemoContext, login: Login, { number }: Pull, run: Run): Promise<void> {
+  const body = `/lockkeeper approve ${digestOf(run).slice(0, 12)}`;
+  const delivery = await sendWebhook(context, 'issue_comment.created', { number, sender: login, body });
   check(delivery.status === 202, 'the webhook handler accepts a signed comment', delivery);
 }
 

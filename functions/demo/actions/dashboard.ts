@@ -4,16 +4,17 @@ import { check } from '../context/chapter.ts';
 import { type DemoContext, untilIdle } from '../context/context.ts';
 import { isPausedOrDone } from '../harness/harness.ts';
 import { advanceUntil } from '../harness/until.ts';
+import { repositoryOf, sendWebhook } from './pull-requests.ts';
 
 /** User actions on the dashboard issue. */
 
 /** Waits until the dashboard contains the given text. */
-export function dashboardOf({ harness }: DemoContext, says: string): Promise<Issue> {
+export function dashboardOf(context: DemoContext, says: string): Promise<Issue> {
   let issue: Issue | undefined;
   const what = (): string => `the dashboard to show “${says}”: ${issue?.body ?? 'no dashboard'}`;
-  return advanceUntil(harness.emulator, what, (working) => {
+  return advanceUntil(context.harness.emulator, what, (working) => {
     if (working) return undefined;
-    const issues = (harness.sim.state().github.repositories[0]?.issues ?? []).filter(({ open }) => open);
+    const issues = (repositoryOf(context)?.issues ?? []).filter(({ open }) => open);
     check(issues.length <= 1, 'there is one dashboard', issues.length);
     [issue] = issues;
     return issue?.body.includes(says) ? issue : undefined;
@@ -36,11 +37,9 @@ export async function selectCheckbox(
   line?: string,
 ): Promise<Run> {
   await editCheckbox(context, number, line === undefined ? `<!-- lockkeeper:${box} ` : ` line="${line}"`, author);
-  return newRun(
-    context,
-    'run',
-    ({ request }) => request.options.dashboardRequest?.box === box && request.options.dashboardRequest.line === line,
-  );
+  const isRequested = ({ request: { options } }: Run): boolean =>
+    options.dashboardRequest?.box === box && options.dashboardRequest.line === line;
+  return newRun(context, 'run', isRequested);
 }
 
 /** Selects the rescan checkbox and waits for the scan. */
@@ -50,11 +49,9 @@ export async function rescan(context: DemoContext, number: number, author: strin
 }
 
 async function editCheckbox(context: DemoContext, number: number, box: string, author: string): Promise<void> {
-  const { harness } = context;
   await untilIdle(context);
-  const { from } = harness.sim.control.edit('github.editIssue', { number, author, tick: box });
-  const hook = harness.sim.control.webhook('issues.edited', { number, from, sender: author });
-  const delivery = await harness.sim.control.deliver(harness.webhookUrl, hook, harness.webhookSecret);
+  const { from } = context.harness.sim.control.edit('github.editIssue', { number, author, tick: box });
+  const delivery = await sendWebhook(context, 'issues.edited', { number, from, sender: author });
   check(delivery.status === 202, 'the webhook handler accepts a signed edit', delivery);
 }
 

@@ -21,12 +21,9 @@ export function leaksIn(context: DemoContext, sinks: Sinks): string[] {
 /** The planted credentials, and every database password the fake Neon has now. */
 function secretsOf(context: DemoContext): { name: string; value: string }[] {
   const planted = Object.entries(canaries).map(([name, value]) => ({ name, value }));
-  const roles = context.harness.sim
-    .state()
-    .neon.projects.flatMap((project) => project.branches.flatMap((branch) => branch.roles));
-  const urls = (context.harness.sim.state().vercel.projects[0]?.variables ?? []).filter(
-    (variable) => variable.key === 'DATABASE_URL',
-  );
+  const { neon, vercel } = context.harness.sim.state();
+  const roles = neon.projects.flatMap((project) => project.branches.flatMap((branch) => branch.roles));
+  const urls = (vercel.projects[0]?.variables ?? []).filter((variable) => variable.key === 'DATABASE_URL');
   return [
     ...planted,
     ...roles.map((role) => ({ name: 'a database password', value: role.password })),
@@ -46,17 +43,16 @@ function spellings(value: string): string[] {
 }
 
 /** Collects everything that Lockkeeper stored, published, logged or queued. */
-export async function everySink(context: DemoContext): Promise<Sinks> {
+export async function everySink({ harness, log, journal }: DemoContext): Promise<Sinks> {
+  const github = harness.sim.requests({ provider: 'github' });
   return {
-    'the table': (await everyItem(context.harness)).map((item) =>
+    'the table': (await everyItem(harness)).map((item) =>
       JSON.stringify(item, (_, value) => (value instanceof Set ? [...value] : value)),
     ),
-    'the bucket': (await everyVersion(context.harness)).map(({ body }) => body),
-    'requests to GitHub': context.harness.sim
-      .requests({ provider: 'github' })
-      .map((request) => `${request.path}?${request.query}\n${request.body}`),
-    'requests to Slack': context.harness.sim.requests({ provider: 'slack' }).map(({ body }) => body),
-    'the functions’ log': [readFileSync(context.log.file, 'utf8')],
-    messages: context.journal.invocations().flatMap((one) => one.bodies),
+    'the bucket': (await everyVersion(harness)).map(({ body }) => body),
+    'requests to GitHub': github.map(({ path, query, body }) => `${path}?${query}\n${body}`),
+    'requests to Slack': harness.sim.requests({ provider: 'slack' }).map(({ body }) => body),
+    'the functions’ log': [readFileSync(log.file, 'utf8')],
+    messages: journal.invocations().flatMap((one) => one.bodies),
   };
 }

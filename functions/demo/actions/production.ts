@@ -5,7 +5,7 @@ import { scopeKey } from '../../../shared/table/keys.ts';
 import { check, DemoFailed } from '../context/chapter.ts';
 import { type DemoContext, type Pull, untilIdle } from '../context/context.ts';
 import { approvalPolicy } from './plans.ts';
-import { runOf } from './pull-requests.ts';
+import { type Files, repositoryOf, runOf, sendWebhook, variablesWhere } from './pull-requests.ts';
 
 /** User actions and queries for the production environment. */
 
@@ -17,36 +17,22 @@ export const productionScope = scopeKey({
 });
 
 /** Pushes to the default branch and delivers the webhook. Returns the commit. */
-export async function pushToMain(
-  context: DemoContext,
-  message: string,
-  files: Readonly<Record<string, string>>,
-): Promise<string> {
-  const { sha } = context.harness.sim.control.edit('github.push', { branch: 'main', files: { ...files }, message });
+export async function pushToMain(context: DemoContext, message: string, files: Files): Promise<string> {
+  const { sha } = context.harness.sim.control.edit('github.push', { branch: 'main', files, message });
   await deliverPush(context);
   return sha;
 }
 
 /** Merges a pull request and delivers both webhooks. Returns the merge commit. */
 export async function merge(context: DemoContext, { number }: Pull): Promise<string> {
-  const { control } = context.harness.sim;
-  const { sha } = control.edit('github.merge', { number });
-  await control.deliver(
-    context.harness.webhookUrl,
-    control.webhook('pull_request.closed', { number }),
-    context.harness.webhookSecret,
-  );
+  const { sha } = context.harness.sim.control.edit('github.merge', { number });
+  await sendWebhook(context, 'pull_request.closed', { number });
   await deliverPush(context);
   return sha;
 }
 
-async function deliverPush({ harness }: DemoContext): Promise<void> {
-  const { control } = harness.sim;
-  const delivery = await control.deliver(
-    harness.webhookUrl,
-    control.webhook('push', { branch: 'main' }),
-    harness.webhookSecret,
-  );
+async function deliverPush(context: DemoContext): Promise<void> {
+  const delivery = await sendWebhook(context, 'push', { branch: 'main' });
   check(delivery.status === 202, 'the webhook handler accepts a signed push', delivery);
 }
 
@@ -62,15 +48,17 @@ export function digestOf(run: Run): string {
   return run.approval.request.digest;
 }
 
+/** The text of a file on the default branch. */
+export function fileOnMain(context: DemoContext, path: string): string | undefined {
+  const repository = repositoryOf(context);
+  return repository?.commits[repository.branches['main'] ?? '']?.files[path];
+}
+
 /** Commits the policy that names the approvers, unless the default branch has one. */
-export function ensurePolicy({ harness: { sim } }: DemoContext): void {
-  const [repository] = sim.state().github.repositories;
-  if (repository?.commits[repository.branches['main'] ?? '']?.files['lockkeeper.yaml'] !== undefined) return;
-  sim.control.edit('github.push', {
-    branch: 'main',
-    files: { 'lockkeeper.yaml': approvalPolicy },
-    message: 'Name the approvers',
-  });
+export function ensurePolicy(context: DemoContext): void {
+  if (fileOnMain(context, 'lockkeeper.yaml') !== undefined) return;
+  const files = { 'lockkeeper.yaml': approvalPolicy };
+  context.harness.sim.control.edit('github.push', { branch: 'main', files, message: 'Name the approvers' });
 }
 
 /** Who approved, and how. */
@@ -78,8 +66,4 @@ export const approvalsIn = ({ decisions = [] }: RunReport): string =>
   decisions.map(({ person, through }) => `${person} through ${through}`).join(', ');
 
 export const productionVariables = (context: DemoContext): Record<string, string> =>
-  Object.fromEntries(
-    (context.harness.sim.state().vercel.projects[0]?.variables ?? [])
-      .filter(({ target }) => target.join() === 'production')
-      .map(({ key, value }) => [key, value]),
-  );
+  variablesWhere(context, ({ target }) => target.join() === 'production');

@@ -1,38 +1,49 @@
 import { latestChecks } from '../../../infra/simulator/github/checks.ts';
 import type { Delivery } from '../../../infra/simulator/github/deliver.ts';
-import type { CheckRun, Comment } from '../../../infra/simulator/github/state.ts';
+import type { CheckRun, Comment, Repository } from '../../../infra/simulator/github/state.ts';
+import type { WebhookInput, WebhookKind } from '../../../infra/simulator/github/webhook.ts';
+import type { VercelVariable } from '../../../infra/simulator/vercel/state.ts';
 import type { LoggedWrite } from '../../../infra/simulator/wire/log.ts';
 import type { LedgerLine } from '../../../shared/model/ledger/entry.ts';
 import type { RunReport } from '../../../shared/model/run/report.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
 import { readLease } from '../../../shared/store/lease/lease.ts';
 import { readLedger } from '../../../shared/store/ledger/ledger-line.ts';
-import { check, DemoFailed } from '../context/chapter.ts';
+import { check, checkEqual, DemoFailed } from '../context/chapter.ts';
 import type { DemoContext, Pull } from '../context/context.ts';
 import { isAfterMerge, leasePorts, providerWrites, scopeOf, reportOf as storedReport } from '../harness/queries.ts';
 import { advanceUntil } from '../harness/until.ts';
 
 /** User actions and queries shared by the demo's chapters. */
 
+/** Contents by path. */
+export type Files = Readonly<Record<string, string>>;
+
+export const repositoryOf = ({ harness }: DemoContext): Repository | undefined =>
+  harness.sim.state().github.repositories[0];
+
+/** Builds a webhook from the simulated GitHub's state and delivers it, signed. */
+export function sendWebhook<Kind extends WebhookKind>(
+  { harness: { sim, webhookUrl, webhookSecret } }: DemoContext,
+  kind: Kind,
+  input: WebhookInput[Kind],
+): Promise<Delivery> {
+  return sim.control.deliver(webhookUrl, sim.control.webhook(kind, input), webhookSecret);
+}
+
 /** Pushes a branch, opens a pull request if it has none, and delivers the webhook. */
-export async function push(
-  context: DemoContext,
-  branch: string,
-  title: string,
-  files: Readonly<Record<string, string>>,
-): Promise<{ pull: Pull; delivery: Delivery }> {
+export async function push(context: DemoContext, branch: string, title: string, files: Files): Promise<Pull> {
   const { control } = context.harness.sim;
   const known = context.pulls.get(branch);
-  const { sha } = control.edit('github.push', { branch, files: { ...files }, message: title });
+  const { sha } = control.edit('github.push', { branch, files, message: title });
   const number = known?.number ?? control.edit('github.open', { branch, title }).number;
   const pull = { number, branch, sha, title: known?.title ?? title };
   context.pulls.set(branch, pull);
-  const hook = known
-    ? control.webhook('pull_request.synchronize', { number, before: known.sha })
-    : control.webhook('pull_request.opened', { number });
-  const delivery = await control.deliver(context.harness.webhookUrl, hook, context.harness.webhookSecret);
+  const delivery = known
+    ? await sendWebhook(context, 'pull_request.synchronize', { number, before: known.sha })
+    : await sendWebhook(context, 'pull_request.opened', { number });
   check(delivery.status === 202, 'the webhook handler accepts a signed delivery', delivery);
-  return { pull, delivery };
+  return pull;
 }
 
 export function pullOf(context: DemoContext, branch: string): Pull {
@@ -56,6 +67,13 @@ export const reportOf = (context: DemoContext, run: Run): Promise<RunReport> => 
 export const statuses = (report: RunReport): Record<string, string> =>
   Object.fromEntries(report.lines.map((line) => [line.id, line.status]));
 
+/** Checks that a line failed its run with this code, and returns the message. */
+export function failureOf(report: RunReport, run: Run, line: string, code: string, sentence: string): string {
+  const problem = report.lines.find(({ id }) => id === line)?.problem;
+  check(run.outcome === 'failed' && problem?.code === code, sentence, statuses(report));
+  return problem.message;
+}
+
 export const ledgerOf = (context: DemoContext, pull: Pull): Promise<LedgerLine[]> =>
   readLedger(context.harness.table, scopeOf(pull));
 
@@ -64,15 +82,11 @@ export const readScopeLease = ({ harness }: DemoContext, scope: string) => readL
 export const leaseOf = (context: DemoContext, pull: Pull) => readScopeLease(context, scopeOf(pull));
 
 export const commentsOf = (context: DemoContext, pull: Pull): Comment[] =>
-  (context.harness.sim.state().github.repositories[0]?.comments ?? []).filter(
-    (comment) => comment.issue === pull.number,
-  );
+  (repositoryOf(context)?.comments ?? []).filter((comment) => comment.issue === pull.number);
 
 /** A commit's checks, excluding the merge preview. */
 export const checksOf = (context: DemoContext, sha: string): CheckRun[] =>
-  latestChecks(context.harness.sim.state().github.repositories[0]?.checks).filter(
-    (one) => one.sha === sha && !isAfterMerge(one),
-  );
+  latestChecks(repositoryOf(context)?.checks).filter((one) => one.sha === sha && !isAfterMerge(one));
 
 /** The one comment of a pull request. */
 export function commentOf(context: DemoContext, pull: Pull): string {
@@ -91,12 +105,22 @@ export const writesSince = (context: DemoContext, since: number): LoggedWrite[] 
 export const branchNames = (context: DemoContext): string[] =>
   (context.harness.sim.state().neon.projects[0]?.branches ?? []).map((branch) => branch.name);
 
+export function checkNoWrites(context: DemoContext, since: number, sentence: string): void {
+  checkEqual(writesSince(context, since), [], sentence);
+}
+
+/** The Neon branches of a pull request's preview. */
+export const branchesOf = (context: DemoContext, { number }: Pull): string[] =>
+  branchNames(context).filter((name) => name.endsWith(`/pr-${number}`));
+
+/** The values of the matching Vercel variables, by key. */
+export function variablesWhere(context: DemoContext, which: (one: VercelVariable) => boolean): Record<string, string> {
+  const variables = context.harness.sim.state().vercel.projects[0]?.variables ?? [];
+  return Object.fromEntries(variables.filter(which).map(({ key, value }) => [key, value]));
+}
+
 export const variablesOf = (context: DemoContext, branch: string): Record<string, string> =>
-  Object.fromEntries(
-    (context.harness.sim.state().vercel.projects[0]?.variables ?? [])
-      .filter((one) => one.gitBranch === branch)
-      .map((one) => [one.key, one.value]),
-  );
+  variablesWhere(context, ({ gitBranch }) => gitBranch === branch);
 
 export const redirects = (context: DemoContext): string[] =>
   context.harness.sim.state().clerk.redirects.map((redirect) => redirect.url);

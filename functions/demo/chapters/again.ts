@@ -1,5 +1,5 @@
 import { mark, pullOf } from '../actions/pull-requests.ts';
-import { type Chapter, check } from '../context/chapter.ts';
+import { type Chapter, check, checkEqual } from '../context/chapter.ts';
 import { untilIdle } from '../context/context.ts';
 
 export const again: Chapter = {
@@ -17,11 +17,8 @@ export const again: Chapter = {
     const now = await context.harness.runs();
     check(now.length === runs.length, 'there is no second run', now.length);
     check(now[0]?.version === runs[0]?.version, 'the run is unchanged');
-    check(
-      mark(context) === before,
-      'no external request is made',
-      sim.requests({ since: before }).map((one) => `${one.method} ${one.path}`),
-    );
+    const requests = sim.requests({ since: before }).map((one) => `${one.method} ${one.path}`);
+    checkEqual(requests, [], 'no external request is made');
     page.step(
       `GitHub redelivers pull_request.opened for #${pull.number} with the same delivery id`,
       'Lockkeeper ignores the duplicate: no new run and no provider requests',

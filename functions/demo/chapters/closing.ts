@@ -1,6 +1,15 @@
 import { demo } from '../../../infra/simulator/seed.ts';
-import { branchNames, commentOf, ledgerOf, redirects, reportOf, runOf, variablesOf } from '../actions/pull-requests.ts';
-import { type Chapter, check, type Page } from '../context/chapter.ts';
+import {
+  branchNames,
+  commentOf,
+  ledgerOf,
+  redirects,
+  reportOf,
+  runOf,
+  sendWebhook,
+  variablesOf,
+} from '../actions/pull-requests.ts';
+import { type Chapter, check, checkEqual, type Page } from '../context/chapter.ts';
 import type { DemoContext, Pull } from '../context/context.ts';
 
 export const closing: Chapter = {
@@ -9,24 +18,15 @@ export const closing: Chapter = {
   after: ['opening'],
   async run(context, page) {
     for (const pull of [...context.pulls.values()].reverse()) await close(context, page, pull);
-    check(branchNames(context).join() === 'main', 'only the main Neon branch remains', branchNames(context));
-    check(
-      redirects(context).join() === demo.clerkRedirect,
-      'only the pre-existing Clerk redirect remains (I5)',
-      redirects(context),
-    );
+    checkEqual(branchNames(context), ['main'], 'only the main Neon branch remains');
+    checkEqual(redirects(context), [demo.clerkRedirect], 'only the pre-existing Clerk redirect remains (I5)');
   },
 };
 
 async function close(context: DemoContext, page: Page, pull: Pull): Promise<void> {
-  const { sim, webhookUrl, webhookSecret } = context.harness;
   const managed = (await ledgerOf(context, pull)).flatMap((line) => line.entries);
-  sim.control.edit('github.close', { number: pull.number, merged: true });
-  await sim.control.deliver(
-    webhookUrl,
-    sim.control.webhook('pull_request.closed', { number: pull.number }),
-    webhookSecret,
-  );
+  context.harness.sim.control.edit('github.close', { number: pull.number, merged: true });
+  await sendWebhook(context, 'pull_request.closed', { number: pull.number });
   const run = await runOf(context, pull.sha, (one) => one.kind === 'destroy' && one.phase === 'done');
   page.run(run);
   const report = await reportOf(context, run);
@@ -35,11 +35,7 @@ async function close(context: DemoContext, page: Page, pull: Pull): Promise<void
   check(report.managed === 0, 'nothing is managed any more', report.managed);
   const left = adopted.map((label) => `${label} (existed before Lockkeeper managed it)`);
   check(report.kept.join() === left.join(), 'the report lists adopted resources as kept (I5)', report.kept);
-  check(
-    Object.keys(variablesOf(context, pull.branch)).length === 0,
-    'its variables are gone',
-    variablesOf(context, pull.branch),
-  );
+  checkEqual(variablesOf(context, pull.branch), {}, 'its variables are gone');
   const named = (label: string) => commentOf(context, pull).includes(label.replace(/^.*:\/\//, ''));
   check(adopted.every(named), 'the comment lists the kept resources', commentOf(context, pull));
   page.step(

@@ -1,8 +1,8 @@
-import { SendMessageCommand } from '@aws-sdk/client-sqs';
 import type { LineMessage } from '../../../events/line-message.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
 import { checkoutPlan } from '../actions/plans.ts';
 import {
+  checkNoWrites,
   checksOf,
   mark,
   push,
@@ -14,8 +14,8 @@ import {
   untilHeld,
   writesSince,
 } from '../actions/pull-requests.ts';
-import { type Chapter, check } from '../context/chapter.ts';
-import { type DemoContext, untilIdle } from '../context/context.ts';
+import { type Chapter, check, checkEqual } from '../context/chapter.ts';
+import { type DemoContext, sendLineMessage, untilIdle } from '../context/context.ts';
 import type { Invocation } from '../context/journal.ts';
 import { until } from '../harness/until.ts';
 
@@ -26,12 +26,11 @@ export const deployment: Chapter = {
   async run(context, page) {
     const { sim, webhookUrl, webhookSecret } = context.harness;
     const before = mark(context);
-    const { pull } = await push(context, 'checkout', 'Checkout in debug mode', {
-      'release.plan.yaml': checkoutPlan('debug'),
-    });
+    const files = { 'release.plan.yaml': checkoutPlan('debug') };
+    const pull = await push(context, 'checkout', 'Checkout in debug mode', files);
     const waiting = await runOf(context, pull.sha);
     check(waiting.outcome === 'partial', 'the live value matches the plan', waiting.outcome);
-    check(writesSince(context, before).length === 0, 'nothing is written', writesSince(context, before));
+    checkNoWrites(context, before, 'nothing is written');
     page.step(
       `kim sets “debug” in the plan file and pushes ${short(pull.sha)}`,
       'The plan matches Vercel, so no write is needed; the redirect still waits for the deployment',
@@ -53,14 +52,10 @@ export const deployment: Chapter = {
     const creates = writesSince(context, before).filter((write) => write.provider === 'clerk');
     check(run.outcome === 'complete', 'the run that waited is complete', run.outcome);
     check(statuses(await reportOf(context, run))['login'] === 'applied', 'the line that waited is applied');
-    check(
-      redirects(context).filter((one) => one.startsWith(`https://${url}`)).length === 1,
-      'the redirect is on Clerk’s list',
-      redirects(context),
-    );
-    check(creates.length === 1, 'Clerk receives exactly one write', creates.length);
-    const [shown] = checksOf(context, pull.sha);
-    check(shown?.conclusion === 'success', 'the check run turns green', shown?.conclusion);
+    const listed = redirects(context).filter((one) => one.startsWith(`https://${url}`));
+    check(listed.length === 1, 'the redirect is on Clerk’s list', redirects(context));
+    checkEqual(creates.length, 1, 'Clerk receives exactly one write');
+    checkEqual(checksOf(context, pull.sha)[0]?.conclusion, 'success', 'the check run turns green');
     page.step(
       'Vercel finishes the deployment, and deployment_status is delivered twice',
       'The run resumes once and creates the redirect; the check passes',
@@ -78,9 +73,7 @@ async function deliverTwice(context: DemoContext, run: Run): Promise<Invocation>
   const first = context.journal.invocations().find((one) => isJob(one) && !one.over);
   check(first !== undefined, 'a worker is creating the redirect');
   const earlier = new Set(context.journal.invocations().map(({ id }) => id));
-  await context.linesQueue.client.send(
-    new SendMessageCommand({ QueueUrl: context.linesQueue.url, MessageBody: String(first.bodies[0]) }),
-  );
+  await sendLineMessage(context, String(first.bodies[0]));
   return until('the second delivery', () =>
     context.journal.invocations().find((one) => isJob(one) && !earlier.has(one.id) && one.over),
   );

@@ -1,8 +1,8 @@
 import { dashboardOf, scheduledScan, selectCheckbox } from '../actions/dashboard.ts';
 import { driftPolicy } from '../actions/plans.ts';
-import { productionVariables, pushToMain } from '../actions/production.ts';
-import { mark, reportOf, runOf, short, writesSince } from '../actions/pull-requests.ts';
-import { type Chapter, check } from '../context/chapter.ts';
+import { approvalsIn, productionVariables, pushToMain } from '../actions/production.ts';
+import { checkNoWrites, mark, reportOf, runOf, short, writesSince } from '../actions/pull-requests.ts';
+import { type Chapter, check, checkEqual } from '../context/chapter.ts';
 
 export const drift: Chapter = {
   name: 'drift',
@@ -26,7 +26,7 @@ export const drift: Chapter = {
     page.run(scan);
     const drifted = await dashboardOf(context, '1 drifted');
     check(drifted.body.includes('**Repair** 1 drifted resource'), 'the row has a Repair checkbox', drifted.body);
-    check(writesSince(context, before).length === 0, 'a scan writes nothing', writesSince(context, before));
+    checkNoWrites(context, before, 'a scan writes nothing');
     page.step(
       'A user sets CHECKOUT_MODE to “debug” in production, and the scheduled scan runs',
       `#${drifted.number} shows 1 drifted resource; the scan changes nothing`,
@@ -34,21 +34,14 @@ export const drift: Chapter = {
 
     const repair = await selectCheckbox(context, drifted.number, 'repair', 'robin');
     page.run(repair, 'ticked');
-    const { decisions, dashboardRequest } = await reportOf(context, repair);
+    const report = await reportOf(context, repair);
     check(repair.outcome === 'complete', 'the repair run is complete', repair.progress.problem ?? repair.outcome);
-    check(
-      decisions?.map(({ person, through }) => `${person} by ${through}`).join() === 'robin by tick',
-      'selecting the checkbox counts as approval',
-      decisions,
-    );
-    check(dashboardRequest?.box === 'repair', 'the receipt records the checkbox', dashboardRequest);
+    checkEqual(approvalsIn(report), 'robin through tick', 'selecting the checkbox counts as approval');
+    check(report.ticked?.box === 'repair', 'the receipt records the checkbox', report.ticked);
     check(productionVariables(context)['CHECKOUT_MODE'] === released, 'production has the released value again');
     const writes = writesSince(context, before).map(({ method, path }) => `${method} ${path.split('/')[2]}`);
-    check(
-      writes.join() === 'PATCH projects,POST deployments',
-      'the only writes restore the variable and redeploy the site',
-      writes,
-    );
+    const expected = ['PATCH projects', 'POST deployments'];
+    checkEqual(writes, expected, 'the only writes restore the variable and redeploy the site');
     const after = await dashboardOf(context, '1 in sync');
     check(!after.body.includes('[x]'), 'the checkbox is cleared', after.body);
     page.step(

@@ -8,8 +8,8 @@ import {
   pushToMain,
   untilApprovalRequested,
 } from '../actions/production.ts';
-import { checksOf, mark, push, redirects, reportOf, runOf, short, writesSince } from '../actions/pull-requests.ts';
-import { type Chapter, check } from '../context/chapter.ts';
+import { checkNoWrites, checksOf, mark, push, redirects, reportOf, runOf, short } from '../actions/pull-requests.ts';
+import { type Chapter, check, checkEqual } from '../context/chapter.ts';
 import { untilIdle } from '../context/context.ts';
 
 export const moved: Chapter = {
@@ -18,7 +18,7 @@ export const moved: Chapter = {
   after: ['production'],
   async run(context, page) {
     const { control } = context.harness.sim;
-    const { pull } = await push(context, 'wallet', 'Wallet', { 'release.plan.yaml': walletPlan('classic') });
+    const pull = await push(context, 'wallet', 'Wallet', { 'release.plan.yaml': walletPlan('classic') });
     page.run(await runOf(context, pull.sha));
     await untilIdle(context);
     const first = await merge(context, pull);
@@ -26,10 +26,8 @@ export const moved: Chapter = {
     control.rule({ provider: 'clerk', on: 'POST /redirect_urls', times: 50, fail: { status: 429, retryAfter: 240 } });
     await approveByComment(context, 'alex', pull, running);
     await untilIdle(context);
-    check(
-      context.harness.sim.requests({ provider: 'clerk' }).some(({ status }) => status === 429),
-      'Clerk returns 429',
-    );
+    const isLimited = context.harness.sim.requests({ provider: 'clerk' }).some(({ status }) => status === 429);
+    check(isLimited, 'Clerk returns 429');
     const second = await pushToMain(context, 'Express checkout', { 'release.plan.yaml': walletPlan('express') });
     await runOf(context, second, (run) => run.phase !== 'preparing');
     await untilIdle(context);
@@ -40,18 +38,15 @@ export const moved: Chapter = {
     );
     const applied = await runOf(context, first, (run) => run.phase === 'done');
     page.run(applied, 'approved');
-    check(
-      applied.outcome === 'complete' && redirects(context).includes(walletCallback),
-      'the first run is complete',
-      applied.outcome,
-    );
+    const hasRedirect = redirects(context).includes(walletCallback);
+    check(applied.outcome === 'complete' && hasRedirect, 'the first run is complete', applied.outcome);
     check(approvalsIn(await reportOf(context, applied)) === 'alex through github', 'the receipt records the comment');
 
     const asked = await untilApprovalRequested(context, second);
     const before = mark(context);
     await approveByCli(context, 'robin', asked);
     const again = await untilApprovalRequested(context, second, 2);
-    check(writesSince(context, before).length === 0, 'the approved plan is not applied', writesSince(context, before));
+    checkNoWrites(context, before, 'the approved plan is not applied');
     check(digestOf(again) !== digestOf(asked), 'the new approval request has a new digest');
     page.step(
       `The first run finishes, and robin runs \`lockkeeper approve ${digestOf(asked).slice(0, 12)}\`, signed with an AWS role`,
@@ -61,17 +56,11 @@ export const moved: Chapter = {
     await approveByCli(context, 'robin', again);
     const run = await runOf(context, second, (one) => one.phase === 'done');
     page.run(run, 'approved twice');
-    const { stops = [] } = await reportOf(context, run);
+    const report = await reportOf(context, run);
     check(run.outcome === 'complete', 'the run is complete', run.outcome);
-    check(
-      approvalsIn(await reportOf(context, run)).endsWith('robin through aws'),
-      'the receipt records the signed request',
-    );
-    check(
-      stops.map(({ step, cause }) => `${step}: ${cause}`).join() === 'guard: state',
-      'the receipt records the stale plan',
-      stops,
-    );
+    check(approvalsIn(report).endsWith('robin through aws'), 'the receipt records the signed request');
+    const stops = report.stops?.map(({ step, cause }) => `${step}: ${cause}`);
+    checkEqual(stops, ['guard: state'], 'the receipt records the stale plan');
     check(productionVariables(context)['CHECKOUT_MODE'] === 'express', 'production has the value approved last');
     check(checksOf(context, second).length === 1, 'the commit has one check run', checksOf(context, second).length);
     page.step(

@@ -1,17 +1,17 @@
 import { reachingPlan } from '../actions/plans.ts';
 import {
-  branchNames,
+  branchesOf,
   commentOf,
+  failureOf,
   mark,
   pullOf,
   push,
   reportOf,
   runOf,
-  statuses,
   variablesOf,
   writesSince,
 } from '../actions/pull-requests.ts';
-import { type Chapter, check } from '../context/chapter.ts';
+import { type Chapter, check, checkEqual } from '../context/chapter.ts';
 
 export const neighbour: Chapter = {
   name: 'neighbour',
@@ -21,34 +21,19 @@ export const neighbour: Chapter = {
     const first = pullOf(context, 'checkout');
     const theirs = variablesOf(context, 'checkout')['CHECKOUT_MODE'];
     const before = mark(context);
-    const { pull } = await push(context, 'search', 'Faster search', { 'release.plan.yaml': reachingPlan('checkout') });
+    const pull = await push(context, 'search', 'Faster search', { 'release.plan.yaml': reachingPlan('checkout') });
     const run = await runOf(context, pull.sha);
-    page.run(run, 'OWNED_BY_OTHER_SCOPE');
+    const code = 'OWNED_BY_OTHER_SCOPE';
+    page.run(run, code);
     const report = await reportOf(context, run);
-    const refused = report.lines.find((line) => line.id === 'theirs');
-    check(
-      run.outcome === 'failed' && refused?.problem?.code === 'OWNED_BY_OTHER_SCOPE',
-      'the line is refused with OWNED_BY_OTHER_SCOPE',
-      statuses(report),
-    );
-    check(
-      refused.problem.message.includes(`pr-${first.number}`),
-      'the refusal names the owner',
-      refused.problem.message,
-    );
-    check(commentOf(context, pull).includes('OWNED_BY_OTHER_SCOPE'), 'the comment reports the conflict');
+    const message = failureOf(report, run, 'theirs', code, `the line is refused with ${code}`);
+    check(message.includes(`pr-${first.number}`), 'the refusal names the owner', message);
+    check(commentOf(context, pull).includes(code), 'the comment reports the conflict');
     check(variablesOf(context, 'checkout')['CHECKOUT_MODE'] === theirs, 'the variable keeps its owner’s value');
-    check(
-      !branchNames(context).some((name) => name.endsWith(`/pr-${pull.number}`)),
-      'the new branch is rolled back',
-      branchNames(context),
-    );
+    checkEqual(branchesOf(context, pull), [], 'the new branch is rolled back');
     const writes = writesSince(context, before).map((write) => `${write.method} ${write.provider}`);
-    check(
-      writes.join() === 'POST neon,POST neon,DELETE neon',
-      'the only writes create a branch, reset its password and delete it',
-      writes,
-    );
+    const expected = ['POST neon', 'POST neon', 'DELETE neon'];
+    checkEqual(writes, expected, 'the only writes create a branch, reset its password and delete it');
     page.step(
       `lou opens #${pull.number} “${pull.title}”, whose plan sets CHECKOUT_MODE on the branch checkout`,
       `The line fails with OWNED_BY_OTHER_SCOPE, because pr-${first.number} owns that variable`,

@@ -9,6 +9,7 @@ import {
   untilApprovalRequested,
 } from '../actions/production.ts';
 import {
+  checkNoWrites,
   checksOf,
   commentsOf,
   mark,
@@ -17,9 +18,8 @@ import {
   reportOf,
   runOf,
   short,
-  writesSince,
 } from '../actions/pull-requests.ts';
-import { type Chapter, check } from '../context/chapter.ts';
+import { type Chapter, check, checkEqual } from '../context/chapter.ts';
 import { untilIdle } from '../context/context.ts';
 import { newestCard } from '../harness/slack.ts';
 import { cardLines, commentLines } from '../output/excerpts.ts';
@@ -30,9 +30,8 @@ export const production: Chapter = {
   after: [],
   async run(context, page) {
     ensurePolicy(context);
-    const { pull } = await push(context, 'release', 'Take the checkout live', {
-      'release.plan.yaml': productionPlan('classic'),
-    });
+    const files = { 'release.plan.yaml': productionPlan('classic') };
+    const pull = await push(context, 'release', 'Take the checkout live', files);
     page.run(await runOf(context, pull.sha));
     const before = mark(context);
     const sha = await merge(context, pull);
@@ -41,18 +40,11 @@ export const production: Chapter = {
       `kim merges #${pull.number} into main as ${short(sha)}`,
       'Lockkeeper plans the production changes without applying them',
     );
-    check(
-      writesSince(context, before).length === 0,
-      'nothing is written before approval',
-      writesSince(context, before),
-    );
-    const [shown] = checksOf(context, sha);
+    checkNoWrites(context, before, 'nothing is written before approval');
+    checkEqual(checksOf(context, sha)[0]?.conclusion, 'action_required', 'the check requests approval');
     const digest = digestOf(asked);
-    check(shown?.conclusion === 'action_required', 'the check requests approval', shown?.conclusion);
-    check(
-      (await context.harness.objects.get(`plans/${digest}.json`)) !== undefined,
-      'the plan is stored under its digest',
-    );
+    const stored = await context.harness.objects.get(`plans/${digest}.json`);
+    check(stored !== undefined, 'the plan is stored under its digest');
     const requests = commentsOf(context, pull).filter(({ body }) => body.includes(digest.slice(0, 12)));
     check(requests.length === 1, 'the approval request is posted on the merged pull request', requests.length);
     page.step('The run waits for approval without a lease', `Lockkeeper asks on #${pull.number} and in Slack`);
@@ -64,11 +56,7 @@ export const production: Chapter = {
     const refusal = context.harness.sim.state().slack.whispers.find(({ user }) => user === slackIds.kim)?.text ?? '';
     check(refusal.includes('may not approve'), 'kim is told that an author may not approve', refusal);
     check((await runOf(context, sha, () => true)).phase === 'awaiting', 'the run still waits');
-    check(
-      writesSince(context, before).length === 0,
-      'the author’s approval writes nothing',
-      writesSince(context, before),
-    );
+    checkNoWrites(context, before, 'the author’s approval writes nothing');
     page.step(
       'kim, who wrote the change, presses Approve in Slack',
       `Lockkeeper refuses: “${refusal.replaceAll('\n', ' ')}”`,
@@ -80,17 +68,9 @@ export const production: Chapter = {
     const report = await reportOf(context, run);
     check(run.outcome === 'complete', 'the approved run is complete', report.lines);
     check(approvalsIn(report) === 'robin through slack', 'the receipt says who approved', report.decisions);
-    check(
-      productionVariables(context)['CHECKOUT_MODE'] === 'classic',
-      'production has the approved value',
-      Object.keys(productionVariables(context)),
-    );
+    checkEqual(productionVariables(context)['CHECKOUT_MODE'], 'classic', 'production has the approved value');
     check(redirects(context).includes(shopCallback), 'the redirect exists', redirects(context));
-    check(
-      checksOf(context, sha)[0]?.conclusion === 'success',
-      'the check turns green',
-      checksOf(context, sha)[0]?.conclusion,
-    );
+    checkEqual(checksOf(context, sha)[0]?.conclusion, 'success', 'the check turns green');
     page.step(
       'robin presses Approve in Slack',
       'Lockkeeper verifies that the plan is still current and applies it; the receipt records robin’s approval',

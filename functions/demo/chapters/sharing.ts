@@ -1,7 +1,7 @@
 import { approveByCli } from '../actions/approvals.ts';
 import { withReports } from '../actions/plans.ts';
-import { pushToMain, untilApprovalRequested } from '../actions/production.ts';
-import { branchNames, push, reportOf, runOf } from '../actions/pull-requests.ts';
+import { fileOnMain, pushToMain, untilApprovalRequested } from '../actions/production.ts';
+import { branchNames, push, reportOf, runOf, sendWebhook } from '../actions/pull-requests.ts';
 import { type Chapter, check } from '../context/chapter.ts';
 
 export const sharing: Chapter = {
@@ -9,14 +9,8 @@ export const sharing: Chapter = {
   title: 'Production keeps a database that a pull request created',
   after: ['production'],
   async run(context, page) {
-    const { sim, webhookUrl, webhookSecret } = context.harness;
-    const [repository] = sim.state().github.repositories;
-    const files = {
-      'release.plan.yaml': withReports(
-        repository?.commits[repository.branches['main'] ?? '']?.files['release.plan.yaml'] ?? '',
-      ),
-    };
-    const { pull } = await push(context, 'reports', 'Try a reports database', files);
+    const files = { 'release.plan.yaml': withReports(fileOnMain(context, 'release.plan.yaml') ?? '') };
+    const pull = await push(context, 'reports', 'Try a reports database', files);
     page.run(await runOf(context, pull.sha, ({ scope, phase }) => scope !== 'main' && phase === 'done'));
     check(branchNames(context).includes('reports'), 'the preview creates the database', branchNames(context));
     page.step(
@@ -37,20 +31,13 @@ export const sharing: Chapter = {
     page.run(released, 'approved');
     check(released.outcome === 'complete', 'the approved run is complete', released.outcome);
 
-    sim.control.edit('github.close', { number: pull.number });
-    await sim.control.deliver(
-      webhookUrl,
-      sim.control.webhook('pull_request.closed', { number: pull.number }),
-      webhookSecret,
-    );
+    context.harness.sim.control.edit('github.close', { number: pull.number });
+    await sendWebhook(context, 'pull_request.closed', { number: pull.number });
     const closed = await runOf(context, pull.sha, ({ kind, phase }) => kind === 'destroy' && phase === 'done');
     page.run(closed);
     const { kept } = await reportOf(context, closed);
-    check(
-      closed.outcome === 'complete' && branchNames(context).includes('reports'),
-      'production still has its database (I13)',
-      branchNames(context),
-    );
+    const isKept = closed.outcome === 'complete' && branchNames(context).includes('reports');
+    check(isKept, 'production still has its database (I13)', branchNames(context));
     check(kept.join().includes('owned by main (production)'), 'the report says why it was kept', kept);
     page.step(`alex approves, and #${pull.number} is abandoned and closed`, `Lockkeeper keeps ${kept.join()}`);
   },

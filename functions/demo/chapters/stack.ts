@@ -2,9 +2,9 @@ import { approveInSlack } from '../actions/approvals.ts';
 import { dashboardOf, rescan, selectCheckbox } from '../actions/dashboard.ts';
 import { stackPlan, stackPolicy } from '../actions/plans.ts';
 import { digestOf, productionVariables, pushToMain, untilApprovalRequested } from '../actions/production.ts';
-import { mark, reportOf, runOf, short, statuses, writesSince } from '../actions/pull-requests.ts';
+import { checkNoWrites, mark, reportOf, runOf, short, statuses } from '../actions/pull-requests.ts';
 import { applyByHand, installedTool, shopRoot } from '../actions/stack-tool.ts';
-import { type Chapter, check } from '../context/chapter.ts';
+import { type Chapter, check, checkEqual } from '../context/chapter.ts';
 
 export const stack: Chapter = {
   name: 'stack',
@@ -23,7 +23,7 @@ export const stack: Chapter = {
       'release.plan.yaml': stackPlan(tool, 2),
     });
     const asked = await untilApprovalRequested(context, first);
-    check(writesSince(context, before).length === 0, 'nothing is written before approval');
+    checkNoWrites(context, before, 'nothing is written before approval');
     page.step(
       `kim adds a ${tool} root module and a line for it, and pushes ${short(first)}`,
       `A tool job saves the plan file, and Lockkeeper requests approval of ${digestOf(asked).slice(0, 12)}`,
@@ -32,11 +32,8 @@ export const stack: Chapter = {
     const run = await runOf(context, first, (one) => one.phase === 'done');
     page.run(run, 'approved');
     check(run.outcome === 'complete', 'the approved run is complete', statuses(await reportOf(context, run)));
-    check(
-      productionVariables(context)['ORDERS_QUEUE'] === 'shop-orders',
-      'the output of the stack is a variable of the site',
-      productionVariables(context),
-    );
+    const queue = productionVariables(context)['ORDERS_QUEUE'];
+    checkEqual(queue, 'shop-orders', 'the output of the stack is a variable of the site');
     page.step(
       'alex approves the plan in Slack',
       'Lockkeeper applies the saved plan and copies its output to the Vercel variable ORDERS_QUEUE',
@@ -52,11 +49,8 @@ export const stack: Chapter = {
     );
     const applied = await selectCheckbox(context, number, 'apply', 'robin', 'shop');
     page.run(applied, 'ticked');
-    check(
-      applied.outcome === 'complete',
-      'the run requested from the dashboard is complete',
-      statuses(await reportOf(context, applied)),
-    );
+    const lines = statuses(await reportOf(context, applied));
+    check(applied.outcome === 'complete', 'the run requested from the dashboard is complete', lines);
     await dashboardOf(context, '0 pending');
     page.step(
       'robin selects the stack’s checkbox',

@@ -1,10 +1,12 @@
-import { PurgeQueueCommand, SendMessageCommand } from '@aws-sdk/client-sqs';
+import { PurgeQueueCommand } from '@aws-sdk/client-sqs';
 import type { LineMessage } from '../../../events/line-message.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
 import type { Lease } from '../../../shared/store/lease/lease.ts';
 import { callbackPlan, searchCallback } from '../actions/plans.ts';
 import {
+  branchesOf,
   branchNames,
+  checkNoWrites,
   leaseOf,
   ledgerOf,
   mark,
@@ -16,8 +18,8 @@ import {
   untilHeld,
   writesSince,
 } from '../actions/pull-requests.ts';
-import { type Chapter, check, type Page } from '../context/chapter.ts';
-import { type DemoContext, type Pull, untilIdle } from '../context/context.ts';
+import { type Chapter, check, checkEqual, type Page } from '../context/chapter.ts';
+import { type DemoContext, type Pull, sendLineMessage, untilIdle } from '../context/context.ts';
 import { type Invocation, isAlive } from '../context/journal.ts';
 import { until, untilWaiting } from '../harness/until.ts';
 
@@ -31,30 +33,18 @@ export const takeover: Chapter = {
     const { pull, run } = await nextRun(context, page, dead);
     const creates = (path: string) =>
       writesSince(context, before).filter((write) => write.path.endsWith(path) && write.method === 'POST').length;
-    check(run.outcome === 'complete' && run.progress.tookOver === dead.id, 'the next run takes over and is complete', [
-      run.outcome,
-      run.progress.tookOver,
-    ]);
+    checkEqual([run.outcome, run.progress.tookOver], ['complete', dead.id], 'the next run takes over and is complete');
     check((await reportOf(context, run)).tookOver === dead.id, 'its receipt says whose lease it took over');
-    check(
-      branchNames(context).filter((name) => name.endsWith(`/pr-${pull.number}`)).length === 1,
-      'there is exactly one Neon branch',
-      branchNames(context),
-    );
-    check(
-      creates('/branches') === 1 && creates('/redirect_urls') === 1,
-      'the branch and the redirect were each created once',
-    );
-    check(
-      redirects(context).filter((url) => url === searchCallback).length === 1,
-      'there is exactly one redirect',
-      redirects(context),
-    );
+    check(branchesOf(context, pull).length === 1, 'there is exactly one Neon branch', branchNames(context));
+    const counts = [creates('/branches'), creates('/redirect_urls')];
+    checkEqual(counts, [1, 1], 'the branch and the redirect were each created once');
+    const callbacks = redirects(context).filter((url) => url === searchCallback);
+    check(callbacks.length === 1, 'there is exactly one redirect', redirects(context));
     page.step(
       'The crashed workers left a Neon branch and a Clerk redirect',
       'The new run finds and records both instead of creating duplicates',
     );
-    await redeliverOldMessages(context, page, dead, pull, bodies);
+    await redeliver(context, page, dead, pull, bodies);
   },
 };
 
@@ -68,9 +58,7 @@ async function killTwoWorkers(context: DemoContext, page: Page): Promise<{ dead:
     .then(() => {
       stuck = killed(workerOf(context, 'callback'));
     });
-  const { pull } = await push(context, 'search', 'Search with a login of its own', {
-    'release.plan.yaml': callbackPlan,
-  });
+  const pull = await push(context, 'search', 'Search with a login of its own', { 'release.plan.yaml': callbackPlan });
   const [first, second] = await Promise.all([
     untilHeld(context, 'the request for Neon’s branches').then(() => killedByNeon(context)),
     until('a worker’s last ledger write', () => stuck),
@@ -112,9 +100,7 @@ function killed(worker: Invocation): Invocation {
 async function nextRun(context: DemoContext, page: Page, dead: Run): Promise<{ pull: Pull; run: Run }> {
   const { control } = context.harness.sim;
   control.rule({ provider: 'clerk', on: 'GET /redirect_urls', hold: true });
-  const { pull } = await push(context, 'search', 'Search, next try', {
-    'src/search.js': 'export const fast = true;\n',
-  });
+  const pull = await push(context, 'search', 'Search, next try', { 'src/search.js': 'export const fast = true;\n' });
   const waiting = await runOf(context, pull.sha, (run) => run.timers.leaseRetryAt !== undefined);
   const lease = (await leaseOf(context, pull)) as Lease;
   page.step(
@@ -123,22 +109,16 @@ async function nextRun(context: DemoContext, page: Page, dead: Run): Promise<{ p
   );
   await untilHeld(context, 'the takeover of the lease');
   const taken = await leaseOf(context, pull);
-  check(
-    taken?.holder === waiting.id && taken.fence === lease.fence + 1,
-    'the lease is granted under the next fence',
-    taken,
-  );
+  const isTaken = taken?.holder === waiting.id && taken.fence === lease.fence + 1;
+  check(isTaken, 'the lease is granted under the next fence', taken);
 
   page.step(
     'The demo advances the clock until the lease expires',
     `The new run takes the lease with fence ${taken.fence} and writes that fence to the ledger first`,
   );
   const late = await context.proxy.release();
-  check(
-    late.status === 400 && late.body.includes('ConditionalCheckFailed'),
-    'the late write of the dead worker is refused (I9)',
-    `DynamoDB returned ${late.status}`,
-  );
+  const isRefused = late.status === 400 && late.body.includes('ConditionalCheckFailed');
+  check(isRefused, 'the late write of the dead worker is refused (I9)', `DynamoDB returned ${late.status}`);
   page.step(
     'The dead worker’s delayed write reaches DynamoDB',
     `DynamoDB rejects it, because its fence is ${lease.fence} and the ledger’s is ${taken.fence}`,
@@ -154,24 +134,15 @@ async function nextRun(context: DemoContext, page: Page, dead: Run): Promise<{ p
 }
 
 /** SQS may deliver any message twice, also one that was thought lost. */
-async function redeliverOldMessages(
-  context: DemoContext,
-  page: Page,
-  dead: Run,
-  pull: Pull,
-  bodies: readonly string[],
-): Promise<void> {
+async function redeliver(context: DemoContext, page: Page, dead: Run, pull: Pull, bodies: string[]): Promise<void> {
   const before = mark(context);
   const ledger = JSON.stringify(await ledgerOf(context, pull));
-  for (const body of bodies)
-    await context.linesQueue.client.send(
-      new SendMessageCommand({ QueueUrl: context.linesQueue.url, MessageBody: body }),
-    );
+  for (const body of bodies) await sendLineMessage(context, body);
   const ended = await runOf(context, dead.commit, (run) => run.phase === 'done');
   await untilIdle(context);
   page.run(ended, 'LOCK_LOST');
   check(ended.outcome === 'fenced-out', 'the dead run ends fenced out', ended.outcome);
-  check(writesSince(context, before).length === 0, 'it writes nothing at any provider', writesSince(context, before));
+  checkNoWrites(context, before, 'it writes nothing at any provider');
   check(JSON.stringify(await ledgerOf(context, pull)) === ledger, 'it writes nothing in the ledger');
   page.step(
     'SQS delivers duplicates of the purged messages',

@@ -1,4 +1,5 @@
 import {
+  checkNoWrites,
   checksOf,
   commentOf,
   mark,
@@ -8,7 +9,6 @@ import {
   runOf,
   short,
   statuses,
-  writesSince,
 } from '../actions/pull-requests.ts';
 import { type Chapter, check } from '../context/chapter.ts';
 
@@ -19,29 +19,19 @@ export const unchanged: Chapter = {
   async run(context, page) {
     const old = pullOf(context, 'checkout');
     const before = mark(context);
-    const { pull } = await push(context, 'checkout', 'Rounder buttons', {
-      'src/button.css': 'button { border-radius: 8px }\n',
-    });
+    const files = { 'src/button.css': 'button { border-radius: 8px }\n' };
+    const pull = await push(context, 'checkout', 'Rounder buttons', files);
     const run = await runOf(context, pull.sha);
     page.run(run);
     const lines = statuses(await reportOf(context, run));
-    check(
-      lines['database'] === 'unchanged' && lines['variables'] === 'unchanged' && lines['main_login'] === 'unchanged',
-      'the applied lines are unchanged',
-      lines,
-    );
+    const areUnchanged = ['database', 'variables', 'main_login'].every((id) => lines[id] === 'unchanged');
+    check(areUnchanged, 'the applied lines are unchanged', lines);
     check(lines['login'] === 'waiting', 'the redirect waits for the new deployment', lines);
-    check(
-      writesSince(context, before).length === 0,
-      'nothing is written at any provider',
-      writesSince(context, before),
-    );
+    checkNoWrites(context, before, 'nothing is written at any provider');
     const former = await runOf(context, old.sha);
     check(former.outcome === 'superseded', 'the previous waiting run is superseded', former.outcome);
-    check(
-      checksOf(context, pull.sha).length === 1 && commentOf(context, pull).includes(short(pull.sha)),
-      'the comment and check refer to the new commit',
-    );
+    const isCurrent = checksOf(context, pull.sha).length === 1 && commentOf(context, pull).includes(short(pull.sha));
+    check(isCurrent, 'the comment and check refer to the new commit');
     page.step(
       `kim pushes a stylesheet change as ${short(pull.sha)}, and Vercel starts a build`,
       'Lockkeeper checks every resource and writes nothing; the redirect now waits for this build',

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { Run } from '../../../shared/model/run/run.ts';
 import type { DemoContext } from './context.ts';
 
@@ -30,9 +31,10 @@ export class DemoFailed extends Error {
 /** @throws DemoFailed with the expectation and the actual value. */
 export function check(holds: boolean, sentence: string, instead?: unknown): asserts holds {
   if (holds) return;
-  throw new DemoFailed(
-    instead === undefined
-      ? sentence
-      : `${sentence}; instead: ${typeof instead === 'string' ? instead : JSON.stringify(instead)}`,
-  );
+  const found = typeof instead === 'string' ? instead : JSON.stringify(instead);
+  throw new DemoFailed(instead === undefined ? sentence : `${sentence}; instead: ${found}`);
+}
+
+export function checkEqual<T>(actual: T, expected: NoInfer<T>, sentence: string): void {
+  check(isDeepStrictEqual(actual, expected), sentence, actual);
 }

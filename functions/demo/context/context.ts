@@ -2,11 +2,10 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { SQSClient } from '@aws-sdk/client-sqs';
+import { SendMessageCommand, SQSClient } from '@aws-sdk/client-sqs';
 import { bundleFunctions, entries } from '../../../infra/bundle.ts';
 import type { HandlerLoader } from '../../../infra/local/lambda/runner.ts';
-import { pollerAgent } from '../../../infra/local/wire/request-counts.ts';
-import { type InstallationHarness, startHarness } from '../harness/harness.ts';
+import { type InstallationHarness, observerSettings, startHarness } from '../harness/harness.ts';
 import { divertOutput, type FunctionLog } from '../output/function-log.ts';
 import { type Journal, journaled, openJournal } from './journal.ts';
 import { openTableProxy, type TableProxy } from './table-proxy.ts';
@@ -61,12 +60,7 @@ export async function openDemo(build?: string): Promise<DemoContext> {
     log: log.note,
   });
   proxy.setTarget(String(harness.emulator.environment['AWS_ENDPOINT_URL_DYNAMODB']));
-  const client = new SQSClient({
-    endpoint: String(harness.emulator.environment['AWS_ENDPOINT_URL_SQS']),
-    region: String(harness.emulator.environment['AWS_REGION']),
-    credentials: { accessKeyId: 'local', secretAccessKey: 'local' },
-    customUserAgent: pollerAgent,
-  });
+  const client = new SQSClient(observerSettings(harness.emulator, 'SQS'));
   return {
     harness,
     folder,
@@ -84,6 +78,9 @@ export async function openDemo(build?: string): Promise<DemoContext> {
     },
   };
 }
+
+export const sendLineMessage = ({ linesQueue: { url, client } }: DemoContext, body: string): Promise<unknown> =>
+  client.send(new SendMessageCommand({ QueueUrl: url, MessageBody: body }));
 
 /** Resolves when nothing is running and only delayed messages are queued. */
 export const untilIdle = (context: DemoContext): Promise<void> =>

@@ -1,26 +1,20 @@
 import { appendFileSync, readFileSync } from 'node:fs';
 
-/** The start or end of an invocation. */
-export type Entry =
-  | {
-      readonly at: 'begin';
-      readonly id: string;
-      readonly entry: string;
-      readonly pid: number;
-      readonly bodies: readonly string[];
-    }
-  | { readonly at: 'end'; readonly id: string; readonly handedBack: boolean };
-
-/** `over`: the invocation ended or its process died. */
 export interface Invocation {
   readonly id: string;
   readonly entry: string;
   readonly pid: number;
   readonly bodies: readonly string[];
+  /** The invocation ended or its process died. */
   readonly over: boolean;
   /** The message was returned to the queue. */
   readonly handedBack: boolean;
 }
+
+/** The start or end of an invocation. */
+type Entry =
+  | ({ readonly at: 'begin' } & Omit<Invocation, 'over' | 'handedBack'>)
+  | ({ readonly at: 'end' } & Pick<Invocation, 'id' | 'handedBack'>);
 
 /** An append-only file that records invocations from all processes. */
 export interface Journal {

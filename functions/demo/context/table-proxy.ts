@@ -1,9 +1,10 @@
-import { createServer, type IncomingHttpHeaders } from 'node:http';
+import { createServer, type IncomingHttpHeaders, type IncomingMessage, type ServerResponse } from 'node:http';
 import { buffer } from 'node:stream/consumers';
 import { listenOnLoopback } from '../../../shared/platform/loopback.ts';
 
 export interface ProxyResponse {
   readonly status: number;
+  readonly headers: Record<string, string>;
   readonly body: string;
 }
 
@@ -28,25 +29,19 @@ export async function openTableProxy(): Promise<TableProxy> {
   let barrier: { readonly matches: (body: string) => boolean; readonly arrived: () => void } | undefined;
   let held: ProxiedRequest | undefined;
 
-  const server = createServer((request, response) => {
-    void buffer(request)
-      .then(String)
-      .then(async (body) => {
-        const proxied = { headers: request.headers, body };
-        if (barrier?.matches(body)) {
-          held = proxied;
-          barrier.arrived();
-          barrier = undefined;
-          return;
-        }
-        try {
-          const { status, headers, text } = await pass(endpoint, proxied);
-          response.writeHead(status, headers).end(text);
-        } catch {
-          response.destroy(); // DynamoDB has stopped, so the sender sees a broken connection
-        }
-      });
-  });
+  async function forward(request: IncomingMessage, response: ServerResponse): Promise<void> {
+    const proxied = { headers: request.headers, body: String(await buffer(request)) };
+    if (barrier?.matches(proxied.body)) {
+      held = proxied;
+      barrier.arrived();
+      barrier = undefined;
+      return;
+    }
+    const { status, headers, body } = await pass(endpoint, proxied);
+    response.writeHead(status, headers).end(body);
+  }
+  // If DynamoDB has stopped, the sender sees a broken connection.
+  const server = createServer((request, response) => forward(request, response).catch(() => response.destroy()));
   const { url, close } = await listenOnLoopback(server);
 
   return {
@@ -60,9 +55,9 @@ export async function openTableProxy(): Promise<TableProxy> {
       }),
     async release() {
       if (!held) throw new Error('the proxy is not holding a request');
-      const { status, text } = await pass(endpoint, held);
+      const response = await pass(endpoint, held);
       held = undefined;
-      return { status, body: text };
+      return response;
     },
     close,
   };
@@ -70,14 +65,11 @@ export async function openTableProxy(): Promise<TableProxy> {
 
 const hopByHop = new Set(['host', 'connection', 'content-length', 'transfer-encoding', 'keep-alive', 'expect']);
 
-async function pass(
-  endpoint: string,
-  { headers, body }: ProxiedRequest,
-): Promise<{ status: number; headers: Record<string, string>; text: string }> {
+async function pass(endpoint: string, { headers, body }: ProxiedRequest): Promise<ProxyResponse> {
   const forwarded = Object.entries(headers).flatMap(([name, value]) =>
     typeof value === 'string' && !hopByHop.has(name) ? [[name, value] as const] : [],
   );
   const answer = await fetch(endpoint, { method: 'POST', headers: Object.fromEntries(forwarded), body });
   const kept = [...answer.headers].filter(([name]) => !hopByHop.has(name) && name !== 'content-encoding');
-  return { status: answer.status, headers: Object.fromEntries(kept), text: await answer.text() };
+  return { status: answer.status, headers: Object.fromEntries(kept), body: await answer.text() };
 }

@@ -94,7 +94,7 @@ export async function startHarness(options: HarnessOptions): Promise<Installatio
   });
   // Loading a module blocks this process, so it must not happen while another function's request is timed.
   for (const entry of Object.keys(options.handlers)) await emulator.initialize(entry);
-  const clients = observerClients(emulator.environment);
+  const clients = observerClients(emulator);
   async function stop(): Promise<void> {
     clients.dynamo.destroy();
     clients.s3.destroy();
@@ -133,12 +133,8 @@ export function attachHarness(
         // A run is marked finished before it publishes its report and releases its lease.
         return run && when(run) && !(working && isPausedOrDone(run)) ? run : undefined;
       };
-      return advanceUntil(
-        emulator,
-        () => `the run of ${commit.slice(0, 7)}: ${JSON.stringify(run ?? 'no run')}`,
-        find,
-        withinMs,
-      );
+      const what = (): string => `the run of ${commit.slice(0, 7)}: ${JSON.stringify(run ?? 'no run')}`;
+      return advanceUntil(emulator, what, find, withinMs);
     },
     stop: async () => undefined,
   };
@@ -153,13 +149,18 @@ const providerUrls = (sim: Sim): Record<string, string> => ({
 });
 
 /** The harness's own clients use the pollers' user agent, so that their requests do not count as function cost. */
-function observerClients(environment: Readonly<Record<string, string>>): InstallationHarness['clients'] {
-  const credentials = { accessKeyId: 'local', secretAccessKey: 'local' };
-  const common = { region: String(environment['AWS_REGION']), credentials, customUserAgent: pollerAgent };
-  const dynamo = new DynamoDBClient({ ...common, endpoint: String(environment['AWS_ENDPOINT_URL_DYNAMODB']) });
+export const observerSettings = ({ environment }: Emulator, service: 'DYNAMODB' | 'S3' | 'SQS') => ({
+  endpoint: String(environment[`AWS_ENDPOINT_URL_${service}`]),
+  region: String(environment['AWS_REGION']),
+  credentials: { accessKeyId: 'local', secretAccessKey: 'local' },
+  customUserAgent: pollerAgent,
+});
+
+function observerClients(emulator: Emulator): InstallationHarness['clients'] {
+  const dynamo = new DynamoDBClient(observerSettings(emulator, 'DYNAMODB'));
   return {
     dynamo: DynamoDBDocumentClient.from(dynamo, { marshallOptions: { removeUndefinedValues: true } }),
-    s3: new S3Client({ ...common, endpoint: String(environment['AWS_ENDPOINT_URL_S3']), forcePathStyle: true }),
+    s3: new S3Client({ ...observerSettings(emulator, 'S3'), forcePathStyle: true }),
   };
 }
 

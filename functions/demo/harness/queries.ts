@@ -35,11 +35,9 @@ export async function reportOf(harness: InstallationHarness, run: Run): Promise<
   return reportOfJson(object.body);
 }
 
-const scheduleIds = ({ template: { Resources } }: InstallationHarness): string[] =>
+/** Logical ids of the sweep schedule and the nightly schedule, for `fire`. */
+export const scheduleIds = ({ template: { Resources } }: InstallationHarness): string[] =>
   Object.keys(Resources).filter((id) => Resources[id]?.Type === 'AWS::Scheduler::Schedule');
 
-/** Logical id of the sweep schedule, for `fire`. */
+/** Logical id of the sweep schedule. */
 export const scheduleOf = (harness: InstallationHarness): string => scheduleIds(harness)[0] ?? '';
-
-/** Logical id of the nightly schedule. */
-export const nightlyScheduleOf = (harness: InstallationHarness): string => scheduleIds(harness)[1] ?? '';

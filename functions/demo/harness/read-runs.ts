@@ -12,16 +12,10 @@ export interface RunsOf {
 }
 
 /** Returns matching runs, newest first. Filters on the index before the consistent reads, because tests poll this often. */
-export async function readRuns(
-  table: Table,
-  { list = 'run', repository = demo.repositoryId, commit, scope }: RunsOf = {},
-): Promise<Run[]> {
-  const listed = await table.list({
-    index: 'repo',
-    partition: String(repository),
-    prefix: `${list}#`,
-    newestFirst: true,
-  });
+export async function readRuns(table: Table, of: RunsOf = {}): Promise<Run[]> {
+  const { list = 'run', repository = demo.repositoryId, commit, scope } = of;
+  const partition = String(repository);
+  const listed = await table.list({ index: 'repo', partition, prefix: `${list}#`, newestFirst: true });
   const wanted = listed.filter(
     (item) => (commit === undefined || item['commit'] === commit) && (scope === undefined || item['scope'] === scope),
   );

@@ -18,11 +18,8 @@ export const press = (harness: InstallationHarness, press: Press): Promise<numbe
   deliverTo(harness, signed(pressed(harness.sim.state().slack, press), canaries.SLACK_SIGNING, Date.now()));
 
 export async function deliverTo(harness: InstallationHarness, { headers, body }: SlackRequest): Promise<number> {
-  const answer = await fetch(String(harness.emulator.outputs['SlackInteractionsUrl']), {
-    method: 'POST',
-    headers,
-    body,
-  });
+  const url = String(harness.emulator.outputs['SlackInteractionsUrl']);
+  const answer = await fetch(url, { method: 'POST', headers, body });
   await answer.arrayBuffer();
   return answer.status;
 }

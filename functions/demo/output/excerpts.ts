@@ -18,13 +18,10 @@ function textOf({ type, text, elements = [], fields = [] }: Block): string {
 const linesOf = (text: string): string[] =>
   text.split('\n').filter((line) => line.trim() !== '' && !line.startsWith('```'));
 
-export const cardLines = ({ blocks }: Message): string[] =>
-  linesOf(
-    (blocks as Block[])
-      .map(textOf)
-      .join('\n')
-      .replace(/<[^<>|]+\|([^<>]+)>/g, '$1'),
-  );
+export function cardLines({ blocks }: Message): string[] {
+  const text = (blocks as Block[]).map(textOf).join('\n');
+  return linesOf(text.replace(/<[^<>|]+\|([^<>]+)>/g, '$1'));
+}
 
 export const commentLines = (body: string): string[] =>
   linesOf(

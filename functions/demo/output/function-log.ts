@@ -21,11 +21,10 @@ export function divertOutput(file: string): FunctionLog {
   return {
     file,
     print: (text) => void print(text),
-    note: (message, error) =>
-      appendFileSync(
-        file,
-        `${message}${error === undefined ? '' : ` ${error instanceof Error ? error.stack : String(error)}`}\n`,
-      ),
+    note(message, error) {
+      const cause = error === undefined ? '' : ` ${error instanceof Error ? error.stack : String(error)}`;
+      appendFileSync(file, `${message}${cause}\n`);
+    },
     restore: () => {
       process.stdout.write = original;
     },

@@ -23,10 +23,9 @@ export async function progressBar<T>(
   const draw = () => {
     const gone = performance.now() - started;
     const full = Math.min(width, Math.round((gone / expected) * width));
-    const left = Math.max(0, secondsUntil(expected, gone));
-    print(
-      `${clearLine}      ${paint.cyan('█'.repeat(full))}${paint.dim('░'.repeat(width - full))} ${String(left).padStart(2)} s ${what}`,
-    );
+    const left = Math.max(0, Math.ceil((expected - gone) / 1000));
+    const bar = paint.cyan('█'.repeat(full)) + paint.dim('░'.repeat(width - full));
+    print(`${clearLine}      ${bar} ${String(left).padStart(2)} s ${what}`);
   };
   draw();
   const timer = setInterval(draw, redrawMs);

@@ -70,18 +70,14 @@ export function between(before: Meter, after: Meter): Requests {
 }
 
 function grouped(byOperation: Readonly<Record<string, number>>): Record<Kind, number> {
-  const byKind = Object.fromEntries(Object.keys(prices).flatMap((kind) => (isKind(kind) ? [[kind, 0]] : []))) as Record<
-    Kind,
-    number
-  >;
+  const { asOf: _asOf, region: _region, ...priced } = prices;
+  const byKind = Object.fromEntries(Object.keys(priced).map((kind) => [kind, 0])) as Record<Kind, number>;
   for (const [operation, n] of Object.entries(byOperation)) {
     const kind = kindOf(operation);
     if (kind) byKind[kind] += n;
   }
   return byKind;
 }
-
-const isKind = (name: string): name is Kind => name !== 'asOf' && name !== 'region';
 
 export function sum(all: readonly Requests[]): Requests {
   const byOperation: Record<string, number> = {};

@@ -21,7 +21,7 @@ export const deployment: Chapter = {
   async run(context, page) {
     const { sim, webhookUrl, webhookSecret } = context.harness;
     const before = mark(context);
-    const { pull } = await push(context, 'checkout', 'Checkout in debug mode', {
+    const pull = await push(context, 'checkout', 'Checkout in debug mode', {
       'release.plan.yaml': checkoutPlan('debug'),
     });
     const waiting = await runOf(context, pull.sha);
