@@ -104,17 +104,8 @@ export class Cloud {
   }
 
   #arrive(provider: Provider, method: string, path: string, query: string, body: string): LoggedRequest {
-    this.#arrivals += 1;
-    const entry: LoggedRequest = {
-      at: this.#arrivals,
-      provider,
-      method,
-      path,
-      query,
-      body,
-      status: undefined,
-      performed: false,
-    };
+    const at = ++this.#arrivals;
+    const entry: LoggedRequest = { at, provider, method, path, query, body, status: undefined, performed: false };
     this.log.push(entry);
     return entry;
   }

@@ -44,11 +44,8 @@ export async function startSim(options: SimOptions = {}): Promise<Sim> {
     writes: (query: LogQuery = {}) => writesOf(cloud.log, query),
     requests: (query: LogQuery = {}) => select(cloud.log, query).map((entry) => ({ ...entry })),
   };
-  const endpoint = await listen(
-    controlServer({ ...sim, rules: () => cloud.book.rules }),
-    ports.control ?? 0,
-    '/_control',
-  );
+  const controls = controlServer({ ...sim, rules: () => cloud.book.rules });
+  const endpoint = await listen(controls, ports.control ?? 0, '/_control');
   const stop = async (): Promise<void> => {
     cloud.close();
     await Promise.all([...servers, endpoint].map((server) => server.stop()));

@@ -4,9 +4,12 @@ import { buffer } from 'node:stream/consumers';
 
 /** An error response that the SDK turns into an exception of the same name. */
 export class ServiceError extends Error {
+  readonly code: string;
+
   constructor(code: string, message: string) {
     super(message);
     this.name = code;
+    this.code = code;
   }
 }
 
@@ -33,7 +36,7 @@ async function answer(operations: Operations, request: IncomingMessage, response
     if (!operation) throw new ServiceError('UnknownOperationException', unknown);
     send(response, 200, operation(body === '' ? {} : JSON.parse(body)));
   } catch (thrown) {
-    const code = thrown instanceof ServiceError ? thrown.name : 'ValidationException';
+    const code = thrown instanceof ServiceError ? thrown.code : 'ValidationException';
     send(response, 400, { __type: code, message: thrown instanceof Error ? thrown.message : String(thrown) });
   }
 }

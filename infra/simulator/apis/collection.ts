@@ -79,6 +79,10 @@ export function collection(pattern: string, spec: Collection): Routes<Context> {
   };
 }
 
+/** The objects whose fields have the values in the query, for those of `names` that it has. */
+export const matching = (objects: Json[], query: URLSearchParams, names: readonly string[]): Json[] =>
+  objects.filter((object) => names.every((name) => !query.has(name) || query.get(name) === String(object[name])));
+
 export const bodiesIn = (ctx: Context, path: string): Json[] => objectsIn(ctx, path).map(({ body }) => body);
 
 /** An object that plans edit but do not create, such as an application. It appears when first requested. */
@@ -96,12 +100,8 @@ export function pageAfter(objects: Json[], cursor: string | null, key = 'id'): {
 }
 
 /** A `Link` header to the same list with one query parameter changed. The request's path starts with the real host. */
-export function nextLink(
-  { path, query }: SimRequest,
-  name: string,
-  value: string,
-  attributes = '',
-): Record<string, string> {
+export function nextLink(request: SimRequest, name: string, value: string, attributes = ''): Record<string, string> {
+  const { path, query } = request;
   const next = new URLSearchParams(query);
   next.set(name, value);
   return { link: `<https:/${path}?${next}>; rel="next"${attributes}` };

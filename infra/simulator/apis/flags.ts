@@ -56,10 +56,8 @@ function statsigGate(request: SimRequest, ctx: Context): SimResponse {
     Object.assign(rule.body, bodyOf(request));
     rule.deleted = method === 'DELETE';
   }
-  return ok({
-    message: 'Done.',
-    data: { id: params['gate'], isEnabled: true, rules: bodiesIn(ctx, `${gatePath}/rules`) },
-  });
+  const data = { id: params['gate'], isEnabled: true, rules: bodiesIn(ctx, `${gatePath}/rules`) };
+  return ok({ message: 'Done.', data });
 }
 
 export const statsig: FakeApi = {

@@ -2,7 +2,7 @@ import { sha256 } from '../../../shared/json/sha256.ts';
 import { created, type Json, objectOf, ok, type SimRequest, type SimResponse } from '../kit/message.ts';
 import { mergePatch, objectAt, put } from '../rest/objects.ts';
 import type { Context } from '../rest/state.ts';
-import { bodyOf, collection, existing, type FakeApi, notFound } from './collection.ts';
+import { bodyOf, collection, existing, type FakeApi, matching, notFound } from './collection.ts';
 
 const envelope = (result: unknown): Json => ({ success: true, errors: [], messages: [], result });
 
@@ -16,14 +16,7 @@ export const cloudflare: FakeApi = {
     methods: ['GET', 'PATCH', 'DELETE'],
     build: (body, serial) => ({ ...body, id: String(serial).padStart(32, '0') }),
     show: (record) => envelope({ ...record, ...(record['proxied'] === true && { ttl: 1 }) }),
-    list: (records, { query }) =>
-      ok(
-        envelope(
-          records.filter((record) =>
-            ['type', 'name'].every((name) => !query.has(name) || query.get(name) === record[name]),
-          ),
-        ),
-      ),
+    list: (records, { query }) => ok(envelope(matching(records, query, ['type', 'name']))),
     deleted: ({ id }) => ok({ result: { id } }),
   }),
 };
@@ -87,13 +80,8 @@ export const fly: FakeApi = {
 function railwayGraphql(request: SimRequest, ctx: Context): SimResponse {
   const { query, variables } = bodyOf(request);
   const field = /\{\s*(variables|variableUpsert|variableDelete)\b/.exec(String(query))?.[1];
-  const {
-    projectId,
-    environmentId,
-    serviceId = 'shared',
-    name,
-    value = null,
-  } = objectOf(objectOf(variables)?.['input'] ?? variables) ?? {};
+  const input = objectOf(objectOf(variables)?.['input'] ?? variables) ?? {};
+  const { projectId, environmentId, serviceId = 'shared', name, value = null } = input;
   if (field === undefined || !projectId || !environmentId)
     return ok({ data: null, errors: [{ message: 'Problem processing request' }] });
   const stored = existing(ctx, `${request.path}/${projectId}/${environmentId}/${serviceId}`, { PORT: '8080' });

@@ -24,11 +24,8 @@ export const github: FakeApi = {
 
 function resendList(objects: Json[], { query }: SimRequest): SimResponse {
   const { data, next } = pageAfter(objects, query.get('after'));
-  return ok({
-    object: 'list',
-    has_more: next !== null,
-    data: data.map((object) => omit(object, 'object', 'token', 'signing_secret')),
-  });
+  const shown = data.map((object) => omit(object, 'object', 'token', 'signing_secret'));
+  return ok({ object: 'list', has_more: next !== null, data: shown });
 }
 
 export const resend: FakeApi = {

@@ -25,10 +25,8 @@ export const sentry: FakeApi = {
       created,
       // Sentry lists only the last deploy of each environment, and links to a next page even after the last one.
       list(deploys, request) {
-        const { data, next } = pageAfter(
-          [...new Map(deploys.map((deploy) => [deploy['environment'], deploy])).values()],
-          request.query.get('cursor'),
-        );
+        const latest = new Map(deploys.map((deploy) => [deploy['environment'], deploy]));
+        const { data, next } = pageAfter([...latest.values()], request.query.get('cursor'));
         return { ...ok(data), headers: nextLink(request, 'cursor', next ?? 'end', `; results="${next !== null}"`) };
       },
     }),

@@ -3,7 +3,7 @@ import type { Handler } from '../kit/router.ts';
 import { objectsIn } from '../rest/objects.ts';
 import { restError } from '../rest/routes.ts';
 import type { Context } from '../rest/state.ts';
-import { bodyOf, type Collection, collection, type FakeApi, omit, pageAfter } from './collection.ts';
+import { bodyOf, type Collection, collection, type FakeApi, matching, omit, pageAfter } from './collection.ts';
 
 const typedFields = ['active', 'unit_amount', 'amount_off', 'percent_off', 'duration_in_months'];
 
@@ -24,11 +24,8 @@ const objects = (object: string, defaults: (serial: number) => Json): Collection
   show: (stored) => omit(stored, 'secret'),
   deleted: ({ id }) => ok({ id, object, deleted: true }),
   list(all, { query }) {
-    const matching = all.filter((stored) =>
-      ['active', 'product'].every((name) => !query.has(name) || query.get(name) === String(stored[name])),
-    );
     const keys = query.getAll('lookup_keys[]');
-    const newestFirst = matching
+    const newestFirst = matching(all, query, ['active', 'product'])
       .filter((stored) => keys.length === 0 || keys.includes(String(stored['lookup_key'])))
       .reverse();
     const { data, next } = pageAfter(newestFirst, query.get('starting_after'));
@@ -55,21 +52,16 @@ const prices = collection('/v1/prices', {
   methods: ['GET', 'POST'],
 });
 
+const endpoints = objects('webhook_endpoint', (serial) => ({ status: 'enabled', secret: `whsec_simulated_${serial}` }));
+const products = objects('product', () => ({ active: true }));
+const coupons = objects('coupon', () => ({ valid: true }));
+
 export const stripe: FakeApi = {
   host: /^api\.stripe\.com$/,
   routes: {
-    ...collection(
-      '/v1/webhook_endpoints',
-      objects('webhook_endpoint', (serial) => ({ status: 'enabled', secret: `whsec_simulated_${serial}` })),
-    ),
-    ...collection(
-      '/v1/products',
-      objects('product', () => ({ active: true })),
-    ),
+    ...collection('/v1/webhook_endpoints', endpoints),
+    ...collection('/v1/products', products),
     ...Object.fromEntries(Object.entries(prices).map(([pattern, handler]) => [pattern, withUniqueKey(handler)])),
-    ...collection(
-      '/v1/coupons',
-      objects('coupon', () => ({ valid: true })),
-    ),
+    ...collection('/v1/coupons', coupons),
   },
 };

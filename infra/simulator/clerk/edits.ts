@@ -1,7 +1,6 @@
 import { z } from 'zod';
 import { editsOf, findOrThrow, takeOut } from '../kit/edit.ts';
-import { addRedirect } from './redirects.ts';
-import type { ClerkRedirect, Context } from './state.ts';
+import { addRedirect, type ClerkRedirect, type Context } from './state.ts';
 
 const edit = editsOf<Context>();
 const url = z.string();

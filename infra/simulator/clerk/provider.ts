@@ -1,7 +1,6 @@
 import { type SimulatedProvider, unlessBearer } from '../kit/provider.ts';
 import { clerkEdits } from './edits.ts';
-import { clerkError } from './errors.ts';
-import { clerkRoutes } from './routes.ts';
+import { clerkError, clerkRoutes } from './routes.ts';
 import { type ClerkState, demoClerk, settings } from './state.ts';
 
 export const clerk = {

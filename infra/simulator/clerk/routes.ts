@@ -12,12 +12,11 @@
  * - C7 The list applies to sign-in from native apps. Verified.
  */
 
+import { sha256 } from '../../../shared/json/sha256.ts';
 import { takeOut } from '../kit/edit.ts';
 import { numberOf, ok, type SimRequest, type SimResponse, stringOf } from '../kit/message.ts';
 import type { Routes } from '../kit/router.ts';
-import { clerkError } from './errors.ts';
-import { addRedirect } from './redirects.ts';
-import type { ClerkRedirect, Context } from './state.ts';
+import { addRedirect, type ClerkRedirect, type Context } from './state.ts';
 
 export const clerkRoutes: Routes<Context> = {
   'GET /redirect_urls': list,
@@ -38,14 +37,8 @@ export const clerkRoutes: Routes<Context> = {
     }),
 };
 
-function redirectShape(redirect: ClerkRedirect): unknown {
-  return {
-    object: 'redirect_url',
-    id: redirect.id,
-    url: redirect.url,
-    created_at: redirect.createdAt,
-    updated_at: redirect.updatedAt,
-  };
+function redirectShape({ id, url, createdAt, updatedAt }: ClerkRedirect): unknown {
+  return { object: 'redirect_url', id, url, created_at: createdAt, updated_at: updatedAt };
 }
 
 function list(request: SimRequest, ctx: Context): SimResponse {
@@ -69,4 +62,10 @@ function create(request: SimRequest, ctx: Context): SimResponse {
 function onRedirect(request: SimRequest, ctx: Context, then: (redirect: ClerkRedirect) => SimResponse): SimResponse {
   const found = ctx.state.redirects.find((each) => each.id === request.params['id']);
   return found === undefined ? clerkError(404, 'resource_not_found', 'Resource not found.') : then(found);
+}
+
+/** Clerk's error shape. */
+export function clerkError(status: number, code: string, message: string): SimResponse {
+  const trace = sha256(`${code}${message}`).slice(0, 32);
+  return { status, body: { errors: [{ message, long_message: message, code }], clerk_trace_id: trace } };
 }

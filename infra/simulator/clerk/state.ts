@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import type { SimContext } from '../kit/context.ts';
 import { seededAt } from '../kit/demo.ts';
+import { mixed } from '../kit/ids.ts';
 import { pageSize } from '../kit/settings.ts';
 
 export const settings = z.strictObject({
@@ -38,3 +39,10 @@ export const demoClerk = (): ClerkState => ({
     { id: 'ru_2aBcDeFgHiJkLmNoPqRsTuVwXyZ', url: clerkIds.clerkRedirect, createdAt: seededAt, updatedAt: seededAt },
   ],
 });
+
+export function addRedirect(ctx: Context, url: string): ClerkRedirect {
+  const at = ctx.moment();
+  const redirect = { id: `ru_${mixed(ctx.source, 27)}`, url, createdAt: at, updatedAt: at };
+  ctx.state.redirects.push(redirect);
+  return redirect;
+}

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { editsOf, findOrThrow, takeOut } from '../kit/edit.ts';
-import { type Context, demoPages, type PagesConfig } from './state.ts';
+import { type Context, demoPages, type PagesConfig, type PagesProject } from './state.ts';
 
 const edit = editsOf<Context>();
 const where = z.strictObject({
@@ -8,8 +8,11 @@ const where = z.strictObject({
   target: z.enum(['preview', 'production']).default('preview'),
 });
 
-const configAt = ({ project, target }: z.output<typeof where>, { state }: Context): PagesConfig =>
-  findOrThrow(`Pages project ${project}`, state.projects, ({ name }) => name === project).configs[target];
+const projectIn = ({ state }: Context, project: string): PagesProject =>
+  findOrThrow(`Pages project ${project}`, state.projects, ({ name }) => name === project);
+
+const configAt = ({ project, target }: z.output<typeof where>, ctx: Context): PagesConfig =>
+  projectIn(ctx, project).configs[target];
 
 /** Simulated user actions at Cloudflare. */
 export const cloudflareEdits = {
@@ -22,11 +25,8 @@ export const cloudflareEdits = {
       else env_vars[input.key] = { type: input.secret ? 'secret_text' : 'plain_text', value: input.value };
     },
   ),
-  'cloudflare.deleteProject': edit(where, ({ project }, { state }) => {
-    takeOut(
-      state.projects,
-      findOrThrow(`Pages project ${project}`, state.projects, ({ name }) => name === project),
-    );
+  'cloudflare.deleteProject': edit(where, ({ project }, ctx) => {
+    takeOut(ctx.state.projects, projectIn(ctx, project));
   }),
   /** Configures the project with a Wrangler file. */
   'cloudflare.wrangler': edit(where.extend({ hash: z.string() }), (input, ctx) => {

@@ -10,6 +10,10 @@ export function nodeId(kind: string, id: number | string): string {
   return Buffer.from(`${kind}:${id}`).toString('base64url');
 }
 
+/** An account in GraphQL, which omits the `[bot]` suffix. */
+export const actorOf = (login: string): Json =>
+  login.endsWith('[bot]') ? { __typename: 'Bot', login: login.slice(0, -5) } : { __typename: 'User', login };
+
 /** An account as the API shows it. Names that end in `[bot]` are apps. */
 export function accountShape(api: string, login: string, organization = false): Json {
   const id = accountId(login);

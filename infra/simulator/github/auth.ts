@@ -49,17 +49,14 @@ function claimsOf(token: string): Claims | undefined {
 }
 
 function outOfDate(claims: Claims, now: number): SimResponse | undefined {
+  const refuse = (message: string): SimResponse => githubError(401, message);
   if (claims.exp <= now)
-    return githubError(
-      401,
+    return refuse(
       "'Expiration time' claim ('exp') must be a numeric value representing the future time at which the assertion expires",
     );
   if (claims.exp - claims.iat > maxJwtSeconds || claims.exp - now > maxJwtSeconds)
-    return githubError(401, "'Expiration time' claim ('exp') is too far in the future");
+    return refuse("'Expiration time' claim ('exp') is too far in the future");
   if (claims.iat > now + 60)
-    return githubError(
-      401,
-      "'Issued at' claim ('iat') must be an Integer representing the time that the assertion was issued",
-    );
+    return refuse("'Issued at' claim ('iat') must be an Integer representing the time that the assertion was issued");
   return undefined;
 }

@@ -7,7 +7,7 @@ import { resolve } from './commits.ts';
 import { githubError, invalid, notFound } from './errors.ts';
 import { pageOf } from './pages.ts';
 import { pullsWith } from './pulls.ts';
-import type { CheckAction, CheckRun, Context, Repository } from './state.ts';
+import type { CheckAction, CheckRun, Context, PullRequest, Repository } from './state.ts';
 
 /** The longest summary and text, in UTF-8 bytes. */
 const maxOutputBytes = 65_535;
@@ -67,9 +67,8 @@ export function listChecks(request: SimRequest, ctx: Context, repository: Reposi
   const status = query.get('status');
   const app = query.get('app_id');
   const found = repository.checks
-    .filter(
-      (each) => each.sha === commit.sha && each.name === (name ?? each.name) && each.status === (status ?? each.status),
-    )
+    .filter((each) => each.sha === commit.sha && each.name === (name ?? each.name))
+    .filter((each) => each.status === (status ?? each.status))
     .filter(() => app === null || Number(app) === ctx.state.app.id)
     .toReversed();
   const kept =
@@ -172,28 +171,16 @@ export function checkShape(ctx: Context, repository: Repository, check: CheckRun
     app: appShape(ctx),
     pull_requests: pullsWith(repository, check.sha)
       .filter((pull) => pull.open && pull.head === check.sha && pull.fork === undefined)
-      .map((pull) => minimalPull(ctx, repository, pull.id, pull.number, pull.branch, pull.head, pull.base)),
+      .map((pull) => minimalPull(api, repository, pull)),
   };
 }
 
-function minimalPull(
-  ctx: Context,
-  repository: Repository,
-  id: number,
-  number: number,
-  branch: string,
-  head: string,
-  base: string,
-): Json {
-  const repo = {
-    id: repository.id,
-    url: `${ctx.url}/repos/${repository.owner}/${repository.name}`,
-    name: repository.name,
-  };
+function minimalPull(url: string, repository: Repository, { id, number, branch, head, base }: PullRequest): Json {
+  const repo = { id: repository.id, url, name: repository.name };
   return {
     id,
     number,
-    url: `${repo.url}/pulls/${number}`,
+    url: `${url}/pulls/${number}`,
     head: { ref: branch, sha: head, repo },
     base: { ref: base, sha: repository.branches[base] ?? head, repo },
   };

@@ -4,11 +4,9 @@ import { numeric } from '../kit/ids.ts';
 import { created, type Json, ok, type SimRequest, type SimResponse, stringOf } from '../kit/message.ts';
 import { accountShape, nodeId } from './accounts.ts';
 import { appShape, botOf } from './app-shape.ts';
-import { invalid, notFound } from './errors.ts';
+import { invalid, notFound, refuseLongBody } from './errors.ts';
 import { pageOf } from './pages.ts';
 import type { Comment, Context, Repository } from './state.ts';
-
-const maxBodyLength = 65_536;
 
 export function listComments(request: SimRequest, ctx: Context, repository: Repository): SimResponse {
   const issue = issueOf(request, repository);
@@ -20,11 +18,8 @@ export function listComments(request: SimRequest, ctx: Context, repository: Repo
 export function createComment(request: SimRequest, ctx: Context, repository: Repository): SimResponse {
   const issue = issueOf(request, repository);
   if (issue === undefined) return notFound();
-  const body = stringOf(request.body, 'body');
-  const wrong = validate(body);
-  if (wrong !== undefined || body === undefined) return wrong ?? notFound();
-  const comment = addComment(ctx, repository, issue, body, botOf(ctx));
-  return created(commentShape(ctx, repository, comment));
+  const body = stringOf(request.body, 'body') ?? '';
+  return validate(body) ?? created(commentShape(ctx, repository, addComment(ctx, repository, issue, body, botOf(ctx))));
 }
 
 export function addComment(ctx: Context, repository: Repository, issue: number, body: string, author: string): Comment {
@@ -42,9 +37,9 @@ export function getComment(request: SimRequest, ctx: Context, repository: Reposi
 export function updateComment(request: SimRequest, ctx: Context, repository: Repository): SimResponse {
   const comment = commentOf(request, repository);
   if (comment === undefined) return notFound();
-  const body = stringOf(request.body, 'body');
+  const body = stringOf(request.body, 'body') ?? '';
   const wrong = validate(body);
-  if (wrong !== undefined || body === undefined) return wrong ?? notFound();
+  if (wrong !== undefined) return wrong;
   comment.body = body;
   comment.updatedAt = ctx.moment();
   return ok(commentShape(ctx, repository, comment));
@@ -57,17 +52,8 @@ export function deleteComment(request: SimRequest, _ctx: Context, repository: Re
   return { status: 204 };
 }
 
-function validate(body: string | undefined): SimResponse | undefined {
-  if (body === undefined || body.trim() === '') return invalid('IssueComment', 'body', 'missing_field');
-  if ([...body].length > maxBodyLength)
-    return invalid(
-      'IssueComment',
-      'body',
-      'unprocessable',
-      `Body is too long (maximum is ${maxBodyLength} characters)`,
-    );
-  return undefined;
-}
+const validate = (body: string): SimResponse | undefined =>
+  body.trim() === '' ? invalid('IssueComment', 'body', 'missing_field') : refuseLongBody('IssueComment', body);
 
 function issueOf(request: SimRequest, repository: Repository): number | undefined {
   const number = Number(request.params['number']);

@@ -25,17 +25,19 @@ export function makeCommit(
     else files[path] = text;
   }
   const parents = parent === undefined ? [] : [parent.sha];
-  return {
-    sha:
-      sha ??
-      createHash('sha1')
-        .update(JSON.stringify([parents, message, files, at, ctx.source.salt]))
-        .digest('hex'),
-    message,
-    at,
-    parents,
-    files,
-  };
+  const content = JSON.stringify([parents, message, files, at, ctx.source.salt]);
+  return { sha: sha ?? sha1(content), message, at, parents, files };
+}
+
+export const sha1 = (content: string | Buffer): string => createHash('sha1').update(content).digest('hex');
+
+/** The id of a git object. */
+export const idOf = (type: string, text: string): string => sha1(`${type} ${Buffer.byteLength(text)}\0${text}`);
+
+/** The `head_commit` of a check suite or merge group. */
+export function headCommitShape(sha: string, message: string, at: number): Json {
+  const person = { name: 'Kim', email: 'kim@acme.example' };
+  return { id: sha, tree_id: sha, message, timestamp: iso(at), author: person, committer: person };
 }
 
 /** Everything reachable from a commit, itself included. */
@@ -54,7 +56,7 @@ export function commitShape(api: string, repository: Repository, commit: Commit)
   const url = `${api}/repos/${repository.owner}/${repository.name}`;
   const html = `https://github.com/${repository.owner}/${repository.name}`;
   const person = { name: 'Kim', email: 'kim@acme.example', date: iso(commit.at) };
-  const tree = createHash('sha1').update(JSON.stringify(commit.files)).digest('hex');
+  const tree = sha1(JSON.stringify(commit.files));
   return {
     sha: commit.sha,
     node_id: nodeId('C', commit.sha),

@@ -20,7 +20,6 @@ export function deliveryHeaders(
   body: string | Uint8Array,
   secret: string,
   id: string,
-  installationTarget = 1_204_512,
 ): Record<string, string> {
   return {
     accept: '*/*',
@@ -29,7 +28,7 @@ export function deliveryHeaders(
     'x-github-delivery': id,
     'x-github-event': event,
     'x-github-hook-id': '512340987',
-    'x-github-hook-installation-target-id': String(installationTarget),
+    'x-github-hook-installation-target-id': '1204512',
     'x-github-hook-installation-target-type': 'integration',
     'x-hub-signature-256': sign(body, secret),
   };

@@ -9,10 +9,8 @@ export function recordDelivery(ctx: Context, hook: Webhook, guid: string, status
   const { state, source } = ctx;
   const action = typeof hook.payload['action'] === 'string' ? hook.payload['action'] : null;
   const id = numeric(source, 17_300_000_000);
-  state.deliveries = [
-    ...(state.deliveries ?? []),
-    { id, guid, at: ctx.moment(), redelivery, status, event: hook.event, action },
-  ];
+  state.deliveries ??= [];
+  state.deliveries.push({ id, guid, at: ctx.moment(), redelivery, status, event: hook.event, action });
 }
 
 /** `GET /app/hook/deliveries`: newest first, a cursor leads to the older ones. */

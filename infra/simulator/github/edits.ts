@@ -3,14 +3,16 @@ import { editsOf, findOrThrow, takeOut } from '../kit/edit.ts';
 import { numeric } from '../kit/ids.ts';
 import { addComment } from './comments.ts';
 import { makeCommit, resolve } from './commits.ts';
-import { repositoryEdit, repositoryOf } from './find-repository.ts';
-import { editBody, issuesOf } from './issues.ts';
+import { numbered, pullIn, repositoryEdit, repositoryOf } from './find-repository.ts';
+import { editBody, issuesOf, nextNumber } from './issues.ts';
 import { mergeQueueEdits } from './merge-queue.ts';
 import type { Context, Issue, PullRequest, Repository } from './state.ts';
 
 const edit = editsOf<Context>();
 const repository = z.string().optional();
 const fork = z.strictObject({ owner: z.string(), name: z.string() });
+const files = z.record(z.string(), z.string().nullable()).default({});
+const commitSha = z.string().regex(/^[0-9a-f]{40}$/);
 
 /** Simulated user actions on GitHub. */
 export const githubEdits = {
@@ -22,17 +24,14 @@ export const githubEdits = {
   'github.push': repositoryEdit(
     {
       branch: z.string(),
-      files: z.record(z.string(), z.string().nullable()).default({}),
+      files,
       message: z.string().default('Change the storefront'),
       from: z.string().optional(),
       force: z.boolean().default(false),
       /** Author and committer logins. Default: kim. Null means an email address with no account. */
       author: z.string().nullable().optional(),
       committer: z.string().nullable().optional(),
-      sha: z
-        .string()
-        .regex(/^[0-9a-f]{40}$/)
-        .optional(),
+      sha: commitSha.optional(),
     },
     (input, place, ctx) => {
       const before = place.branches[input.branch];
@@ -45,25 +44,21 @@ export const githubEdits = {
       const commit = { ...made, ...by };
       place.commits[commit.sha] = commit;
       place.branches[input.branch] = commit.sha;
-      moveHeads(ctx, place, input.branch, commit.sha, (pull) => pull.fork === undefined);
+      const own = place.pulls.filter((pull) => pull.fork === undefined);
+      moveHeads(ctx, own, input.branch, commit.sha);
       ctx.announce({ repositoryId: place.id, branch: input.branch, sha: commit.sha });
       return { sha: commit.sha, before };
     },
   ),
   /** Pushes to a fork. The commit is visible only through a pull request, and Vercel does not build it automatically. */
   'github.forkPush': repositoryEdit(
-    {
-      fork,
-      branch: z.string(),
-      files: z.record(z.string(), z.string().nullable()).default({}),
-      message: z.string().default('Propose a change'),
-    },
+    { fork, branch: z.string(), files, message: z.string().default('Propose a change') },
     (input, place, ctx) => {
-      const mine = (pull: PullRequest): boolean => pull.fork?.owner === input.fork.owner;
-      const former = place.pulls.find((pull) => pull.open && pull.branch === input.branch && mine(pull))?.head;
+      const pulls = place.pulls.filter((pull) => pull.fork?.owner === input.fork.owner);
+      const former = pulls.find((pull) => pull.open && pull.branch === input.branch)?.head;
       const commit = makeCommit(ctx, resolve(place, former ?? place.defaultBranch), input.files, input.message);
       place.commits[commit.sha] = commit;
-      moveHeads(ctx, place, input.branch, commit.sha, mine);
+      moveHeads(ctx, pulls, input.branch, commit.sha);
       return { sha: commit.sha, before: former };
     },
   ),
@@ -93,17 +88,12 @@ export const githubEdits = {
       sha: z.string().optional(),
     },
     (input, place, ctx) => {
-      const head = findOrThrow(
-        `commit ${input.sha ?? input.branch}`,
-        Object.values(place.commits),
-        (each) => each.sha === (input.sha ?? place.branches[input.branch]),
-      ).sha;
+      const isHead = (sha: string): boolean => sha === (input.sha ?? place.branches[input.branch]);
+      const head = findOrThrow(`commit ${input.sha ?? input.branch}`, Object.keys(place.commits), isHead);
       const at = ctx.moment();
       const pull: PullRequest = {
         id: numeric(ctx.source, 2_100_000_000),
-        number:
-          Math.max(0, ...place.pulls.map((each) => each.number), ...(place.issues ?? []).map((each) => each.number)) +
-          1,
+        number: nextNumber(place),
         title: input.title ?? `Change ${input.branch}`,
         base: input.base ?? place.defaultBranch,
         branch: input.branch,
@@ -153,13 +143,8 @@ export const githubEdits = {
     place.commits[commit.sha] = commit;
     place.branches[pull.base] = commit.sha;
     const at = ctx.moment();
-    Object.assign(pull, {
-      open: false,
-      merged: true,
-      closedAt: at,
-      updatedAt: at,
-      mergedAs: { commit: commit.sha, base: before?.sha ?? '' },
-    });
+    const mergedAs = { commit: commit.sha, base: before?.sha ?? '' };
+    Object.assign(pull, { open: false, merged: true, closedAt: at, updatedAt: at, mergedAs });
     ctx.announce({ repositoryId: place.id, branch: pull.base, sha: commit.sha });
     return { sha: commit.sha, before: before?.sha };
   }),
@@ -172,15 +157,13 @@ export const githubEdits = {
   }),
   'github.comment': repositoryEdit(
     { number: z.int(), body: z.string(), author: z.string().default('kim') },
-    (input, place, ctx) => {
-      return { id: addComment(ctx, place, pullIn(place, input.number).number, input.body, input.author).id };
-    },
+    ({ number, body, author }, place, ctx) => ({
+      id: addComment(ctx, place, pullIn(place, number).number, body, author).id,
+    }),
   ),
   'github.deleteComment': repositoryEdit({ id: z.int() }, (input, place) => {
-    takeOut(
-      place.comments,
-      findOrThrow(`comment ${input.id}`, place.comments, (each) => each.id === input.id),
-    );
+    const comment = findOrThrow(`comment ${input.id}`, place.comments, (each) => each.id === input.id);
+    takeOut(place.comments, comment);
   }),
   /** Replaces an issue's body, or checks (`tick`) or unchecks (`untick`) a matching checkbox. Uses CRLF, as browsers do. Returns the previous body. */
   'github.editIssue': repositoryEdit(
@@ -195,14 +178,8 @@ export const githubEdits = {
       const issue = issueIn(place, number);
       const from = issue.body;
       const lines = from.replaceAll('\r\n', '\n').split('\n');
-      const ticked =
-        tick === undefined
-          ? -1
-          : findOrThrow(
-              `box with ${tick}`,
-              [...lines.keys()],
-              (at) => (lines[at] ?? '').startsWith('- [ ]') && (lines[at] ?? '').includes(tick),
-            );
+      const isBox = (at: number): boolean => Boolean(lines[at]?.startsWith('- [ ]') && lines[at].includes(tick ?? ''));
+      const ticked = tick === undefined ? -1 : findOrThrow(`box with ${tick}`, [...lines.keys()], isBox);
       const edited = lines.map((line, at) => {
         if (at === ticked) return line.replace('- [ ]', '- [x]');
         return untick !== undefined && line.includes(untick) ? line.replace('- [x]', '- [ ]') : line;
@@ -212,10 +189,7 @@ export const githubEdits = {
     },
   ),
   'github.closeIssue': repositoryEdit({ number: z.int() }, (input, place, ctx) => {
-    Object.assign(issueIn(place, input.number), {
-      open: false,
-      updatedAt: ctx.moment(),
-    });
+    Object.assign(issueIn(place, input.number), { open: false, updatedAt: ctx.moment() });
   }),
   /** Deletes an issue, or moves it to another repository. */
   'github.removeIssue': repositoryEdit({ number: z.int() }, (input, place) => {
@@ -260,32 +234,15 @@ export const githubEdits = {
   }),
 } as const;
 
-function moveHeads(
-  ctx: Context,
-  place: Repository,
-  branch: string,
-  sha: string,
-  mine: (pull: PullRequest) => boolean,
-): void {
-  for (const pull of place.pulls) {
-    if (!pull.open || pull.branch !== branch || !mine(pull)) continue;
+function moveHeads(ctx: Context, pulls: readonly PullRequest[], branch: string, sha: string): void {
+  for (const pull of pulls) {
+    if (!pull.open || pull.branch !== branch) continue;
     pull.head = sha;
     pull.updatedAt = ctx.moment();
   }
 }
 
 function issueIn(place: Repository, number: number): Issue {
-  return findOrThrow(
-    `issue ${number} in ${place.owner}/${place.name}`,
-    issuesOf(place),
-    (each) => each.number === number && !each.gone,
-  );
-}
-
-function pullIn(place: Repository, number: number): PullRequest {
-  return findOrThrow(
-    `pull request ${number} in ${place.owner}/${place.name}`,
-    place.pulls,
-    (each) => each.number === number,
-  );
+  const issues = issuesOf(place).filter(({ gone }) => !gone);
+  return numbered('issue', place, issues, number);
 }

@@ -1,10 +1,17 @@
 import { z } from 'zod';
-import { type Edit, pick } from '../kit/edit.ts';
-import type { Context, Repository } from './state.ts';
+import { type Edit, findOrThrow, pick } from '../kit/edit.ts';
+import type { Context, PullRequest, Repository } from './state.ts';
 
 /** The repository that an edit or a webhook names. @throws NotFoundError */
 export const repositoryOf = ({ state }: Context, wanted: string | undefined): Repository =>
   pick('repository', state.repositories, wanted, ({ id, owner, name }) => [String(id), `${owner}/${name}`]);
+
+/** The issue or pull request with this number. @throws NotFoundError */
+export const numbered = <T extends { number: number }>(what: string, place: Repository, all: T[], number: number): T =>
+  findOrThrow(`${what} ${number} in ${place.owner}/${place.name}`, all, (each) => each.number === number);
+
+export const pullIn = (place: Repository, number: number): PullRequest =>
+  numbered('pull request', place, place.pulls, number);
 
 const inRepository = z.strictObject({ repository: z.string().optional() });
 

@@ -1,5 +1,6 @@
 import { iso } from '../kit/context.ts';
 import { ok, type SimRequest, type SimResponse } from '../kit/message.ts';
+import { actorOf } from './accounts.ts';
 import { githubError } from './errors.ts';
 import { repositoryStates } from './inventory.ts';
 import { issuesOf } from './issues.ts';
@@ -36,7 +37,3 @@ export function graphql(request: SimRequest, ctx: Context): SimResponse {
   const pageInfo = { hasNextPage: end < all.length, endCursor: nodes.length === 0 ? null : String(end) };
   return ok({ data: { repository: { issue: { userContentEdits: { pageInfo, nodes } } } } });
 }
-
-/** GraphQL omits the `[bot]` suffix. */
-const actorOf = (login: string) =>
-  login.endsWith('[bot]') ? { __typename: 'Bot', login: login.slice(0, -5) } : { __typename: 'User', login };

@@ -1,6 +1,6 @@
 import { iso } from '../kit/context.ts';
 import { type Json, ok, type SimRequest, type SimResponse } from '../kit/message.ts';
-import { accountShape, nodeId } from './accounts.ts';
+import { accountShape, actorOf, nodeId } from './accounts.ts';
 import { pageOf } from './pages.ts';
 import { repositoryShape } from './repository-shape.ts';
 import type { Context, PullRequest, Repository } from './state.ts';
@@ -39,28 +39,18 @@ export function repositoryStates(request: SimRequest, { state }: Context): SimRe
   const found = variables.ids.map((id) =>
     state.repositories.find((each) => each.installed && nodeId('R', each.id) === id),
   );
-  const errors = variables.ids.flatMap((id, at) =>
-    found[at]
-      ? []
-      : [
-          {
-            type: 'NOT_FOUND',
-            path: ['nodes', at],
-            message: `Could not resolve to a node with the global id of '${id}'`,
-          },
-        ],
-  );
+  const errors = variables.ids.flatMap((id, at) => {
+    const message = `Could not resolve to a node with the global id of '${id}'`;
+    return found[at] ? [] : [{ type: 'NOT_FOUND', path: ['nodes', at], message }];
+  });
   const nodes = found.map((repository) =>
     repository ? stateShape(repository, Number(variables.after ?? 0), size) : null,
   );
   return ok({ data: { nodes }, ...(errors.length > 0 && { errors }) });
 }
 
-function stateShape(
-  { defaultBranch, branches, commits, pulls, createdAt }: Repository,
-  start: number,
-  size: number,
-): Json {
+function stateShape(repository: Repository, start: number, size: number): Json {
+  const { defaultBranch, branches, commits, pulls, createdAt } = repository;
   const tip = branches[defaultBranch];
   const open = pulls.filter((pull) => pull.open);
   const end = Math.min(start + size, open.length);
@@ -75,7 +65,6 @@ function stateShape(
 }
 
 function pullNode({ number, head, branch, base, fork, updatedAt, author = 'kim' }: PullRequest): Json {
-  const login = fork?.owner ?? author;
   return {
     number,
     headRefOid: head,
@@ -83,6 +72,6 @@ function pullNode({ number, head, branch, base, fork, updatedAt, author = 'kim' 
     baseRefName: base,
     isCrossRepository: fork !== undefined,
     updatedAt: iso(updatedAt),
-    author: { __typename: login.endsWith('[bot]') ? 'Bot' : 'User', login: login.replace(/\[bot\]$/, '') },
+    author: actorOf(fork?.owner ?? author),
   };
 }

@@ -3,11 +3,9 @@ import { numeric } from '../kit/ids.ts';
 import { created, type Json, ok, type SimRequest, type SimResponse, stringOf } from '../kit/message.ts';
 import { accountShape, nodeId } from './accounts.ts';
 import { appShape, botOf } from './app-shape.ts';
-import { githubError, invalid, notFound } from './errors.ts';
+import { githubError, invalid, notFound, refuseLongBody } from './errors.ts';
 import { pageOf } from './pages.ts';
 import type { Context, Issue, Repository } from './state.ts';
-
-const maxBodyLength = 65_536;
 
 /** Pull requests share issue numbers but are stored separately. */
 export const issuesOf = (repository: Repository): Issue[] => (repository.issues ??= []);
@@ -32,22 +30,33 @@ export function getIssue(request: SimRequest, ctx: Context, repository: Reposito
 
 export function createIssue(request: SimRequest, ctx: Context, repository: Repository): SimResponse {
   if (repository.issuesOff) return off(repository);
-  const [title, body = ''] = [stringOf(request.body, 'title'), stringOf(request.body, 'body')];
+  const [title = '', body = ''] = [stringOf(request.body, 'title'), stringOf(request.body, 'body')];
   const wrong = complaint(title, body);
-  if (wrong !== undefined || title === undefined) return wrong ?? notFound();
+  if (wrong !== undefined) return wrong;
   const labels = (request.body as { labels?: string[] }).labels ?? [];
-  return created(issueShape(ctx, repository, openIssue(ctx, repository, { title, body, labels, author: botOf(ctx) })));
+  const at = ctx.moment();
+  const ids = { id: numeric(ctx.source, 2_700_000_000), number: nextNumber(repository) };
+  const issue = {
+    ...ids,
+    title,
+    body,
+    labels,
+    author: botOf(ctx),
+    open: true,
+    createdAt: at,
+    updatedAt: at,
+    edits: [],
+  };
+  issuesOf(repository).push(issue);
+  return created(issueShape(ctx, repository, issue));
 }
 
 export function updateIssue(request: SimRequest, ctx: Context, repository: Repository): SimResponse {
   const issue = issuesOf(repository).find((each) => each.number === Number(request.params['number']) && !each.gone);
   if (repository.issuesOff) return off(repository);
   if (issue === undefined) return notFound();
-  const {
-    title = issue.title,
-    body = issue.body,
-    state,
-  } = request.body as { title?: string; body?: string; state?: string };
+  const given = request.body as { title?: string; body?: string; state?: string };
+  const { title = issue.title, body = issue.body, state } = given;
   const wrong = complaint(title, body);
   if (wrong !== undefined) return wrong;
   issue.title = title;
@@ -57,29 +66,9 @@ export function updateIssue(request: SimRequest, ctx: Context, repository: Repos
   return ok(issueShape(ctx, repository, issue));
 }
 
-export function openIssue(
-  ctx: Context,
-  repository: Repository,
-  { title, body, labels, author }: Pick<Issue, 'title' | 'body' | 'author'> & { labels: readonly string[] },
-): Issue {
-  const at = ctx.moment();
-  const number =
-    Math.max(0, ...repository.pulls.map((each) => each.number), ...issuesOf(repository).map((each) => each.number)) + 1;
-  const issue = {
-    id: numeric(ctx.source, 2_700_000_000),
-    number,
-    title,
-    body,
-    labels: [...labels],
-    author,
-    open: true,
-    createdAt: at,
-    updatedAt: at,
-    edits: [],
-  };
-  issuesOf(repository).push(issue);
-  return issue;
-}
+/** The number of the next issue or pull request. */
+export const nextNumber = ({ pulls, issues = [] }: Repository): number =>
+  Math.max(0, ...[...pulls, ...issues].map(({ number }) => number)) + 1;
 
 /** Updates the body and edit history. The first edit also records the original body. */
 export function editBody(ctx: Context, issue: Issue, body: string, editor: string): void {
@@ -93,12 +82,8 @@ export function editBody(ctx: Context, issue: Issue, body: string, editor: strin
 
 const off = ({ owner, name }: Repository): SimResponse => githubError(410, `Issues are disabled for ${owner}/${name}`);
 
-function complaint(title: string | undefined, body: string): SimResponse | undefined {
-  if (title === undefined || title.trim() === '') return invalid('Issue', 'title', 'missing_field');
-  if ([...body].length > maxBodyLength)
-    return invalid('Issue', 'body', 'unprocessable', `Body is too long (maximum is ${maxBodyLength} characters)`);
-  return undefined;
-}
+const complaint = (title: string, body: string): SimResponse | undefined =>
+  title.trim() === '' ? invalid('Issue', 'title', 'missing_field') : refuseLongBody('Issue', body);
 
 export function issueShape(ctx: Context, repository: Repository, issue: Issue): Json {
   const api = `${ctx.url}/repos/${repository.owner}/${repository.name}`;

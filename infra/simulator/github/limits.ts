@@ -4,9 +4,9 @@
  * https://docs.github.com/en/graphql/overview/rate-limits-and-query-limits-for-the-graphql-api
  */
 
-import { createHash } from 'node:crypto';
 import { ok, type SimRequest, type SimResponse } from '../kit/message.ts';
 import type { Handler, Routes } from '../kit/router.ts';
+import { sha1 } from './commits.ts';
 import { githubError } from './errors.ts';
 import type { Context } from './state.ts';
 
@@ -59,13 +59,8 @@ function limited(handler: Handler<Context>): Handler<Context> {
     const refusal = hourly.used >= max ? exhausted(resource, ctx) : secondaryRefusal(request, ctx, resource);
     const answer = refusal ?? conditional(request, handler(request, ctx));
     if (!refusal && answer.status !== 304) hourly.used += 1;
-    const state = {
-      limit: max,
-      remaining: max - hourly.used,
-      used: hourly.used,
-      reset: hourly.resetAt / 1000,
-      resource,
-    };
+    const { used, resetAt } = hourly;
+    const state = { limit: max, remaining: max - used, used, reset: resetAt / 1000, resource };
     const headers = Object.fromEntries(
       Object.entries(state).map(([name, value]) => [`x-ratelimit-${name}`, String(value)]),
     );
@@ -80,15 +75,10 @@ function exhausted(resource: 'core' | 'graphql', { state }: Context): SimRespons
 }
 
 /** GitHub does not say which requests generate content. Here it is every REST `POST`: a comment, an issue or a check run. */
-function secondaryRefusal(
-  { method, concurrent = 1 }: SimRequest,
-  ctx: Context,
-  resource: 'core' | 'graphql',
-): SimResponse | undefined {
-  const refusal = githubError(
-    403,
-    'You have exceeded a secondary rate limit. Please wait a few minutes before you try again.',
-  );
+function secondaryRefusal(request: SimRequest, ctx: Context, resource: 'core' | 'graphql'): SimResponse | undefined {
+  const { method, concurrent = 1 } = request;
+  const message = 'You have exceeded a secondary rate limit. Please wait a few minutes before you try again.';
+  const refusal = githubError(403, message);
   if (concurrent > maxConcurrent) return refusal;
   const costs: [LimitName, number][] = [[`${resource}Points`, resource === 'core' && method !== 'GET' ? 5 : 1]];
   if (resource === 'core' && method === 'POST') costs.push(['createdInHour', 1], ['createdInMinute', 1]);
@@ -104,8 +94,7 @@ function secondaryRefusal(
 
 function conditional({ method, headers }: SimRequest, answer: SimResponse): SimResponse {
   if (method !== 'GET' || answer.status !== 200) return answer;
-  const hash = createHash('sha1').update(answer.raw ?? JSON.stringify(answer.body));
-  const etag = `W/"${hash.digest('hex')}"`;
+  const etag = `W/"${sha1(answer.raw ?? JSON.stringify(answer.body))}"`;
   return headers['if-none-match'] === etag
     ? { status: 304, headers: { etag } }
     : { ...answer, headers: { ...answer.headers, etag } };

@@ -1,10 +1,8 @@
 import { z } from 'zod';
-import { iso } from '../kit/context.ts';
 import { editsOf, findOrThrow } from '../kit/edit.ts';
 import type { Json, SimRequest, SimResponse } from '../kit/message.ts';
 import { accountShape } from './accounts.ts';
-import { makeCommit, resolve } from './commits.ts';
-import { commonPayload } from './common-payload.ts';
+import { headCommitShape, makeCommit, resolve } from './commits.ts';
 import { notFound } from './errors.ts';
 import { repositoryOf } from './find-repository.ts';
 import { pageOf } from './pages.ts';
@@ -32,12 +30,8 @@ export const mergeQueueEdits = {
       const pull = findOrThrow(`pull request ${number}`, place.pulls, (each) => each.number === number);
       delete pull.queued;
       const base = resolve(place, queueOf(place).at(-1)?.queued.sha ?? pull.base);
-      const commit = makeCommit(
-        ctx,
-        base,
-        { ...place.commits[pull.head]?.files, ...files },
-        `Merge pull request #${number}`,
-      );
+      const merged = { ...place.commits[pull.head]?.files, ...files };
+      const commit = makeCommit(ctx, base, merged, `Merge pull request #${number}`);
       const branch = `gh-readonly-queue/${pull.base}/pr-${number}-${base?.sha}`;
       place.commits[commit.sha] = { ...commit, author: queueBot, committer: 'web-flow' };
       place.branches[branch] = commit.sha;
@@ -69,24 +63,13 @@ export const mergeQueueEdits = {
   }),
 } as const;
 
-export function mergeGroupPayload(ctx: Context, repository: Repository, branch: string, sha: string): Json {
-  const person = { name: 'Kim', email: 'kim@acme.example' };
-  const merge_group = {
-    head_sha: sha,
-    head_ref: `refs/heads/${branch}`,
-    base_sha: repository.branches[repository.defaultBranch],
-    base_ref: `refs/heads/${repository.defaultBranch}`,
-    head_commit: {
-      id: sha,
-      tree_id: sha,
-      message: 'Merge pull request',
-      timestamp: iso(ctx.now),
-      author: person,
-      committer: person,
-    },
-  };
-  return { action: 'checks_requested', merge_group, ...commonPayload(ctx, repository, queueBot) };
-}
+export const mergeGroupShape = (ctx: Context, repository: Repository, branch: string, sha: string): Json => ({
+  head_sha: sha,
+  head_ref: `refs/heads/${branch}`,
+  base_sha: repository.branches[repository.defaultBranch],
+  base_ref: `refs/heads/${repository.defaultBranch}`,
+  head_commit: headCommitShape(sha, 'Merge pull request', ctx.now),
+});
 
 /** A pull request's timeline. A `committed` event has no actor. */
 export function getTimeline(request: SimRequest, ctx: Context, repository: Repository): SimResponse {

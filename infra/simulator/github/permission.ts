@@ -23,9 +23,5 @@ export function getPermission(request: SimRequest, ctx: Context, repository: Rep
   const [pull, push] = [permission !== 'none', permission === 'write' || permission === 'admin'];
   const admin = role === 'admin';
   const permissions = { admin, maintain: admin || role === 'maintain', push, triage: push || role === 'triage', pull };
-  return ok({
-    permission,
-    role_name: role,
-    user: { ...accountShape(ctx.url, login), permissions, role_name: role },
-  });
+  return ok({ permission, role_name: role, user: { ...accountShape(ctx.url, login), permissions, role_name: role } });
 }

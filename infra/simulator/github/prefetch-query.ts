@@ -1,8 +1,9 @@
 /** The GraphQL query for a repository with its default branch, one pull request and files. It is recognized by its operation name. */
 
 import { type Json, objectOf, ok, type SimRequest, type SimResponse } from '../kit/message.ts';
+import { actorOf } from './accounts.ts';
+import { idOf } from './commits.ts';
 import type { Commit, Context, PullRequest, Repository } from './state.ts';
-import { idOf } from './trees.ts';
 
 interface PrefetchQuery {
   readonly query: string;
@@ -75,7 +76,6 @@ export function prefetch({ query, variables }: PrefetchQuery, ctx: Context): Sim
 }
 
 function pullNode(repository: Repository, pull: PullRequest): Json {
-  const login = pull.fork?.owner ?? pull.author ?? 'kim';
   return {
     number: pull.number,
     state: pull.open ? 'OPEN' : pull.merged ? 'MERGED' : 'CLOSED',
@@ -83,7 +83,7 @@ function pullNode(repository: Repository, pull: PullRequest): Json {
     headRefName: pull.branch,
     headRepository: pull.fork === null ? null : { databaseId: pull.fork?.id ?? repository.id },
     baseRefName: pull.base,
-    author: login.endsWith('[bot]') ? { __typename: 'Bot', login: login.slice(0, -5) } : { __typename: 'User', login },
+    author: actorOf(pull.fork?.owner ?? pull.author ?? 'kim'),
   };
 }
 

@@ -2,7 +2,7 @@ import { iso } from '../kit/context.ts';
 import type { Json } from '../kit/message.ts';
 import { accountShape, nodeId } from './accounts.ts';
 import { ancestry } from './commits.ts';
-import { forkShape, repositoryShape } from './repository-shape.ts';
+import { repositoryShape } from './repository-shape.ts';
 import type { PullRequest, Repository } from './state.ts';
 
 /** A pull request as lists show it. */
@@ -87,31 +87,22 @@ export function pullShape(api: string, repository: Repository, pull: PullRequest
 }
 
 function headShape(api: string, repository: Repository, pull: PullRequest): Json {
-  const owner = pull.fork === undefined ? repository.owner : (pull.fork?.owner ?? 'ghost');
+  const { fork } = pull;
+  const owner = fork === undefined ? repository.owner : (fork?.owner ?? 'ghost');
   return {
     label: `${owner}:${pull.branch}`,
     ref: pull.branch,
     sha: pull.head,
-    user: accountShape(api, owner, pull.fork === undefined),
-    repo:
-      pull.fork === null
-        ? null
-        : pull.fork === undefined
-          ? repositoryShape(api, repository)
-          : forkShape(api, repository, pull.fork),
+    user: accountShape(api, owner, fork === undefined),
+    repo: fork === null ? null : repositoryShape(api, repository, fork),
   };
 }
 
 /** Returns the pull requests that merged the commit or, if it is unmerged, the open ones containing it. */
 export function pullsWith(repository: Repository, sha: string): PullRequest[] {
-  return repository.pulls.filter((pull) => {
-    const { mergedAs } = pull;
-    if (mergedAs)
-      return (
-        mergedAs.commit === sha ||
-        (ancestry(repository, pull.head).has(sha) && !ancestry(repository, mergedAs.base).has(sha))
-      );
-    const base = repository.branches[pull.base];
-    return ancestry(repository, pull.head).has(sha) && (base === undefined || !ancestry(repository, base).has(sha));
+  return repository.pulls.filter(({ mergedAs, head, base: branch }) => {
+    if (mergedAs?.commit === sha) return true;
+    const base = mergedAs ? mergedAs.base : repository.branches[branch];
+    return ancestry(repository, head).has(sha) && (base === undefined || !ancestry(repository, base).has(sha));
   });
 }

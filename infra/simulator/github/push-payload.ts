@@ -1,27 +1,28 @@
-import { createHash } from 'node:crypto';
 import { epochSeconds } from '../../../shared/time/timestamps.ts';
 import { iso } from '../kit/context.ts';
 import type { Json } from '../kit/message.ts';
+import { sha1 } from './commits.ts';
 import { commonPayload } from './common-payload.ts';
 import type { Commit, Context, Repository } from './state.ts';
 
 const zeroSha = '0'.repeat(40);
 
 export interface PushDetails {
-  /** `refs/heads/<branch>` or `refs/tags/<tag>`. */
-  readonly ref: string;
-  /** Old and new commits. Omit `before` for a new ref and `after` for a deleted one. */
+  /** Defaults to the default branch. Use `ref` for tags. */
+  readonly branch?: string;
+  readonly ref?: string;
+  /** The old commit. Omit it for a new ref. */
   readonly before?: string;
+  /** Defaults to the branch tip. */
   readonly after?: string;
-  readonly sender: string;
+  readonly deleted?: true;
+  readonly sender?: string;
 }
 
 /** Builds a `push` payload, which uses epoch seconds and has two fields for the default branch. */
-export function pushPayload(
-  ctx: Context,
-  repository: Repository,
-  { ref, before = zeroSha, after = zeroSha, sender }: PushDetails,
-): Json {
+export function pushPayload(push: PushDetails, ctx: Context, repository: Repository): Json {
+  const { branch = repository.defaultBranch, ref = `refs/heads/${branch}`, before = zeroSha, sender = 'kim' } = push;
+  const after = push.deleted ? zeroSha : (push.after ?? repository.branches[branch] ?? zeroSha);
   const html = `https://github.com/${repository.owner}/${repository.name}`;
   const commit = repository.commits[after];
   const head = commit === undefined ? null : commitInPush(html, commit);
@@ -58,7 +59,7 @@ function commitInPush(html: string, commit: Commit): Json {
   const person = { name: 'Kim', email: 'kim@acme.example', username: 'kim' };
   return {
     id: commit.sha,
-    tree_id: createHash('sha1').update(JSON.stringify(commit.files)).digest('hex'),
+    tree_id: sha1(JSON.stringify(commit.files)),
     distinct: true,
     message: commit.message,
     timestamp: iso(commit.at),

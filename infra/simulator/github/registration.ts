@@ -52,12 +52,8 @@ function convert(request: SimRequest, ctx: Context): SimResponse {
   state.webhookSecret = alphanumeric(source, 40);
   for (const repository of state.repositories) repository.installed = false;
   const pem = generateKeyPairSync('rsa', { modulusLength: 2048 }).privateKey.export({ type: 'pkcs1', format: 'pem' });
-  return created({
-    ...appShape(ctx),
-    client_secret: alphanumeric(source, 40),
-    webhook_secret: state.webhookSecret,
-    pem,
-  });
+  const secrets = { client_secret: alphanumeric(source, 40), webhook_secret: state.webhookSecret, pem };
+  return created({ ...appShape(ctx), ...secrets });
 }
 
 function install(_request: SimRequest, { state }: Context): SimResponse {

@@ -42,18 +42,8 @@ const links: Record<string, string> = {
   deployments_url: '/deployments',
 };
 
-/** A repository as embedded in other responses. */
-export function repositoryShape(api: string, repository: Repository): Json {
-  return shape(api, repository, repository, false);
-}
-
 /** Webhook examples include `custom_properties`, which the API spec lacks. */
 export const inWebhook = (shape: Json): Json => ({ ...shape, custom_properties: {} });
-
-/** A fork copies everything but its identity from the parent. */
-export function forkShape(api: string, repository: Repository, fork: Fork): Json {
-  return shape(api, fork, repository, true);
-}
 
 /** A repository as `GET /repos/{owner}/{repo}` shows it. */
 export function fullRepositoryShape(api: string, repository: Repository): Json {
@@ -67,7 +57,9 @@ export function fullRepositoryShape(api: string, repository: Repository): Json {
   };
 }
 
-function shape(api: string, place: Fork, repository: Repository, fork: boolean): Json {
+/** A repository as embedded in other responses. Its `fork` copies everything but its identity. */
+export function repositoryShape(api: string, repository: Repository, fork?: Fork): Json {
+  const place = fork ?? repository;
   const full = `${place.owner}/${place.name}`;
   const url = `${api}/repos/${full}`;
   const html = `https://github.com/${full}`;
@@ -80,7 +72,7 @@ function shape(api: string, place: Fork, repository: Repository, fork: boolean):
     owner: accountShape(api, place.owner, !fork),
     html_url: html,
     description: null,
-    fork,
+    fork: fork !== undefined,
     url,
     ...Object.fromEntries(Object.entries(links).map(([key, path]) => [key, `${url}${path}`])),
     created_at: iso(repository.createdAt),

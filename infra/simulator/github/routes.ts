@@ -115,16 +115,12 @@ export const githubRoutes: Routes<Context> = {
   'POST /app/hook/deliveries/:delivery/attempts': requestRedelivery,
   'POST /app/installations/:installation/access_tokens': createToken,
   'GET /orgs/:org/teams/:team/memberships/:login': getMembership,
-  ...under('/repos/:owner/:repo', (request, ctx) =>
-    ctx.state.repositories.find(
-      (each) =>
-        each.owner.toLowerCase() === request.params['owner']?.toLowerCase() &&
-        each.name.toLowerCase() === request.params['repo']?.toLowerCase(),
-    ),
+  ...under(
+    '/repos/:owner/:repo',
+    ({ owner, name }, params) =>
+      `${owner}/${name}`.toLowerCase() === `${params['owner']}/${params['repo']}`.toLowerCase(),
   ),
-  ...under('/repositories/:id', (request, ctx) =>
-    ctx.state.repositories.find((each) => each.id === Number(request.params['id'])),
-  ),
+  ...under('/repositories/:id', ({ id }, params) => id === Number(params['id'])),
 };
 
 /** Redirects a former repository name to its id: 301 for reads, 307 for writes. */
@@ -145,16 +141,16 @@ function moved(request: SimRequest, ctx: Context): SimResponse {
 }
 
 /** Mounts the repository routes under a base path. */
-function under(base: string, find: (request: SimRequest, ctx: Context) => Repository | undefined): Routes<Context> {
-  const handlers = Object.entries(inRepository).map(([key, handle]): [string, Handler<Context>] => {
-    const [method, rest] = key.split(' ');
-    return [
-      `${method} ${base}${rest}`,
-      (request, ctx) => {
-        const repository = find(request, ctx);
-        return repository === undefined ? moved(request, ctx) : handle(request, ctx, repository);
-      },
-    ];
+function under(
+  base: string,
+  isNamed: (repository: Repository, params: SimRequest['params']) => boolean,
+): Routes<Context> {
+  const handlers = Object.entries(inRepository).map(([key, handle]) => {
+    const handler: Handler<Context> = (request, ctx) => {
+      const repository = ctx.state.repositories.find((each) => isNamed(each, request.params));
+      return repository === undefined ? moved(request, ctx) : handle(request, ctx, repository);
+    };
+    return [key.replace(' ', ` ${base}`), handler];
   });
   return Object.fromEntries(handlers);
 }
@@ -192,11 +188,8 @@ function getCommit(request: SimRequest, ctx: Context, repository: Repository): S
   const ref = request.params['ref'] ?? '';
   const commit = resolve(repository, ref);
   if (commit === undefined) return githubError(422, `No commit found for SHA: ${ref}`);
-  return ok({
-    ...commitShape(ctx.url, repository, commit),
-    stats: { additions: 0, deletions: 0, total: 0 },
-    files: [],
-  });
+  const stats = { additions: 0, deletions: 0, total: 0 };
+  return ok({ ...commitShape(ctx.url, repository, commit), stats, files: [] });
 }
 
 function getBranch(request: SimRequest, ctx: Context, repository: Repository): SimResponse {

@@ -11,13 +11,9 @@ export const codeloadPath = '/codeload/';
 export function getTarball(request: SimRequest, ctx: Context, repository: Repository): SimResponse {
   const commit = resolve(repository, request.params['ref'] ?? '');
   if (commit === undefined) return notFound();
-  const host = ctx.url.replace('127.0.0.1', 'localhost');
-  return {
-    status: 302,
-    headers: {
-      location: `${host}${codeloadPath}${repository.owner}/${repository.name}/legacy.tar.gz/${commit.sha}?token=once-${commit.sha.slice(0, 8)}`,
-    },
-  };
+  const base = `${ctx.url.replace('127.0.0.1', 'localhost')}${codeloadPath}${repository.owner}/${repository.name}`;
+  const location = `${base}/legacy.tar.gz/${commit.sha}?token=once-${commit.sha.slice(0, 8)}`;
+  return { status: 302, headers: { location } };
 }
 
 /** Rejects requests with a GitHub token, to catch credential leaks across hosts. */

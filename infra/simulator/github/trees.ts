@@ -1,13 +1,7 @@
-import { createHash } from 'node:crypto';
 import { ok, type SimRequest, type SimResponse } from '../kit/message.ts';
-import { resolve } from './commits.ts';
+import { idOf, resolve } from './commits.ts';
 import { notFound } from './errors.ts';
 import type { Context, Repository } from './state.ts';
-
-export const idOf = (type: string, text: string): string =>
-  createHash('sha1')
-    .update(`${type} ${Buffer.byteLength(text)}\0${text}`)
-    .digest('hex');
 
 /** A commit's files and folders; without `recursive`, only those at the top. */
 export function getTree(request: SimRequest, ctx: Context, repository: Repository): SimResponse {

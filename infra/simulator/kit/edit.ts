@@ -20,21 +20,13 @@ export class NotFoundError extends Error {
 }
 
 /** Finds an item by id or name. The name is optional if there is only one item. */
-export function pick<T>(
-  what: string,
-  all: readonly T[],
-  wanted: string | undefined,
-  names: (item: T) => readonly string[],
-): T {
+export function pick<T>(what: string, all: T[], wanted: string | undefined, names: (item: T) => string[]): T {
   const found =
     wanted === undefined ? (all.length === 1 ? all[0] : undefined) : all.find((item) => names(item).includes(wanted));
   if (found !== undefined) return found;
   const known = all.map((item) => names(item).at(-1)).join(', ');
-  throw new NotFoundError(
-    wanted === undefined
-      ? `say which ${what}: ${known}`
-      : `there is no ${what} ${wanted}; there is: ${known === '' ? 'none' : known}`,
-  );
+  if (wanted === undefined) throw new NotFoundError(`say which ${what}: ${known}`);
+  throw new NotFoundError(`there is no ${what} ${wanted}; there is: ${known || 'none'}`);
 }
 
 /** Takes an item out of its list and returns it. */
@@ -42,6 +34,9 @@ export function takeOut<T>(all: T[], item: T): T {
   all.splice(all.indexOf(item), 1);
   return item;
 }
+
+export const entryOrThrow = <T>(what: string, all: Readonly<Record<string, T>>, key: string): T =>
+  findOrThrow(`${what} ${key}`, Object.entries(all), ([name]) => name === key)[1];
 
 export function findOrThrow<T>(what: string, all: readonly T[], matches: (item: T) => boolean): T {
   const found = all.find(matches);

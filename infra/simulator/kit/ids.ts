@@ -9,21 +9,17 @@ export interface Source {
   moment: number;
 }
 
+const lowercaseAndDigits = 'abcdefghijklmnopqrstuvwxyz0123456789';
+
 /** `length` lower-case letters and digits, never the same twice in one cloud. */
-export function alphanumeric(source: Source, length: number): string {
-  source.counter += 1;
-  return spell(`${source.salt}:${source.counter}`, 'abcdefghijklmnopqrstuvwxyz0123456789', length);
-}
+export const alphanumeric = (source: Source, length: number): string =>
+  spell(nextSeed(source), lowercaseAndDigits, length);
 
 /** `length` letters of both cases and digits, never the same twice in one cloud. */
-export function mixed(source: Source, length: number): string {
-  source.counter += 1;
-  return spell(
-    `${source.salt}:${source.counter}`,
-    'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789',
-    length,
-  );
-}
+export const mixed = (source: Source, length: number): string =>
+  spell(nextSeed(source), `ABCDEFGHIJKLMNOPQRSTUVWXYZ${lowercaseAndDigits}`, length);
+
+const nextSeed = (source: Source): string => `${source.salt}:${numeric(source, 0)}`;
 
 /** The next whole number above `base`. */
 export function numeric(source: Source, base: number): number {
@@ -39,8 +35,7 @@ export function nextMoment(source: Source, now: number): number {
 
 /** A UUID of version 4's form. */
 export function uuid(source: Source): string {
-  source.counter += 1;
-  const hex = sha256(`${source.salt}:${source.counter}`);
+  const hex = sha256(nextSeed(source));
   return `${hex.slice(0, 8)}-${hex.slice(8, 12)}-4${hex.slice(13, 16)}-a${hex.slice(17, 20)}-${hex.slice(20, 32)}`;
 }
 

@@ -1,6 +1,6 @@
 import { z } from 'zod';
-import { editsOf, findOrThrow, takeOut } from '../kit/edit.ts';
-import { type Context, demoFlags, newFlag } from './state.ts';
+import { editsOf, entryOrThrow, findOrThrow, takeOut } from '../kit/edit.ts';
+import { type Context, demoFlags, type FeatureFlag, newFlag } from './state.ts';
 
 const edit = editsOf<Context>();
 const where = z.strictObject({
@@ -25,26 +25,20 @@ export const launchDarklyEdits = {
   /** Deletes the flag, or only this environment of its project. A deleted project looks like a deleted flag. */
   'launchdarkly.delete': edit(
     where.extend({ environment: z.string().optional() }),
-    ({ project, flag, environment }, { state }) => {
-      const { flags } = state;
-      const found = findOrThrow(`flag ${flag}`, flags, (one) => one.project === project && one.key === flag);
+    ({ project, flag, environment }, ctx) => {
+      const { flags } = ctx.state;
+      const found = flagIn(ctx, project, flag);
       if (environment === undefined) takeOut(flags, found);
       else for (const one of flags) if (one.project === project) delete one.environments[environment];
     },
   ),
   /** `variation` is an index. Null removes the target. */
-  'launchdarkly.target': edit(target, ({ project, flag, environment, kind, key, variation }, { state }) => {
-    const { environments } = findOrThrow(
-      `flag ${flag}`,
-      state.flags,
-      (one) => one.project === project && one.key === flag,
-    );
-    const [, config] = findOrThrow(
-      `environment ${environment}`,
-      Object.entries(environments),
-      ([name]) => name === environment,
-    );
+  'launchdarkly.target': edit(target, ({ project, flag, environment, kind, key, variation }, ctx) => {
+    const config = entryOrThrow('environment', flagIn(ctx, project, flag).environments, environment);
     config.targets = config.targets.filter((one) => one.kind !== kind || one.key !== key);
     if (variation !== null) config.targets.push({ kind, key, variation });
   }),
 } as const;
+
+const flagIn = ({ state }: Context, project: string, flag: string): FeatureFlag =>
+  findOrThrow(`flag ${flag}`, state.flags, (one) => one.project === project && one.key === flag);

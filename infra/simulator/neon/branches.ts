@@ -71,15 +71,8 @@ function begin(
   action: NeonOperation['action'],
   endpointId?: string,
 ): NeonOperation {
-  const at = ctx.now;
-  const operation = {
-    id: uuid(ctx.source),
-    branchId,
-    endpointId,
-    action,
-    createdAt: at,
-    doneAt: at + ctx.state.settings.operationMs,
-  };
+  const doneAt = ctx.now + ctx.state.settings.operationMs;
+  const operation = { id: uuid(ctx.source), branchId, endpointId, action, createdAt: ctx.now, doneAt };
   project.operations.push(operation);
   return operation;
 }

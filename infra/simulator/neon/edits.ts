@@ -18,11 +18,9 @@ export const neonEdits = {
       return { id: grow(ctx, owner, input.name, input.parent, input.endpoint).id };
     },
   ),
-  'neon.rename': edit(z.strictObject({ project, branch, to: z.string() }), (input, ctx) => {
-    const found = branchIn(neonProject(ctx, input.project), input.branch);
-    found.name = input.to;
+  'neon.rename': branchEdit({ to: z.string() }, (found, ctx, { to }) => {
+    found.name = to;
     found.updatedAt = ctx.now;
-    return { id: found.id };
   }),
   'neon.deleteProject': edit(z.strictObject({ project }), (input, ctx) => {
     takeOut(ctx.state.projects, neonProject(ctx, input.project));
@@ -40,56 +38,45 @@ export const neonEdits = {
     dropBranch(ctx, owner, found);
     return { id: grow(ctx, owner, found.name, found.parentId, found.endpoints.length > 0).id };
   }),
-  'neon.rotate': edit(z.strictObject({ project, branch }), (input, ctx) => {
-    const found = branchIn(neonProject(ctx, input.project), input.branch);
+  'neon.rotate': branchEdit({}, (found, ctx) => {
     for (const role of found.roles) role.password = password(ctx);
-    return { id: found.id };
   }),
   /** Adds a database, and its owner if there is no such role. */
-  'neon.database': edit(
-    z.strictObject({ project, branch, name: z.string(), owner: z.string() }),
-    ({ name, owner, ...input }, ctx) => {
-      const found = branchIn(neonProject(ctx, input.project), input.branch);
-      if (!found.roles.some((role) => role.name === owner))
-        found.roles.push({ name: owner, password: password(ctx), createdAt: ctx.now });
-      found.databases.push({ id: numeric(ctx.source, 900_000), name, owner, createdAt: ctx.now });
-      return { id: found.id };
-    },
-  ),
-  'neon.protect': edit(z.strictObject({ project, branch }), (input, ctx) => {
-    const found = branchIn(neonProject(ctx, input.project), input.branch);
+  'neon.database': branchEdit({ name: z.string(), owner: z.string() }, (found, ctx, { name, owner }) => {
+    if (!found.roles.some((role) => role.name === owner))
+      found.roles.push({ name: owner, password: password(ctx), createdAt: ctx.now });
+    found.databases.push({ id: numeric(ctx.source, 900_000), name, owner, createdAt: ctx.now });
+  }),
+  'neon.protect': branchEdit({}, (found) => {
     found.protected = true;
-    return { id: found.id };
   }),
 } as const;
 
-function grow(
-  ctx: Context,
-  owner: NeonProject,
-  name: string,
-  parent: string | undefined,
-  endpoint: boolean,
-): NeonBranch {
-  const from =
-    parent === undefined
-      ? findOrThrow('default branch', owner.branches, (each) => each.isDefault)
-      : branchIn(owner, parent);
-  return createBranch(ctx, owner, {
-    name,
-    parent: from,
-    endpoints: endpoint ? ['read_write'] : [],
-    protected: false,
-    annotation: {},
-  }).branch;
+/** Defines an edit that changes one branch and returns its id. */
+function branchEdit<Shape extends z.ZodRawShape>(
+  shape: Shape,
+  change: (found: NeonBranch, ctx: Context, input: z.output<z.ZodObject<Shape>>) => void,
+) {
+  return edit(z.strictObject({ project, branch, ...shape }), (input, ctx) => {
+    // The compiler cannot resolve the output of a generic shape.
+    const wanted = input as { project?: string; branch: string };
+    const found = branchIn(neonProject(ctx, wanted.project), wanted.branch);
+    change(found, ctx, input as never);
+    return { id: found.id };
+  });
 }
 
-function branchIn(owner: NeonProject, wanted: string): NeonBranch {
-  return findOrThrow(
-    `branch ${wanted} in ${owner.id}`,
-    owner.branches,
-    (each) => each.name === wanted || each.id === wanted,
-  );
+function grow(ctx: Context, owner: NeonProject, name: string, from: string | undefined, endpoint: boolean): NeonBranch {
+  const parent =
+    from === undefined
+      ? findOrThrow('default branch', owner.branches, (each) => each.isDefault)
+      : branchIn(owner, from);
+  const endpoints = endpoint ? (['read_write'] as const) : [];
+  return createBranch(ctx, owner, { name, parent, endpoints, protected: false, annotation: {} }).branch;
 }
+
+const branchIn = (owner: NeonProject, wanted: string): NeonBranch =>
+  findOrThrow(`branch ${wanted} in ${owner.id}`, owner.branches, ({ name, id }) => name === wanted || id === wanted);
 
 const neonProject = ({ state }: Context, wanted: string | undefined): NeonProject =>
   pick('Neon project', state.projects, wanted, (each) => [each.name, each.id]);

@@ -1,7 +1,6 @@
 import { type SimulatedProvider, unlessBearer } from '../kit/provider.ts';
 import { neonEdits } from './edits.ts';
-import { neonError } from './errors.ts';
-import { neonRoutes } from './routes.ts';
+import { neonError, neonRoutes } from './routes.ts';
 import { demoNeon, type NeonState, settings } from './state.ts';
 
 export const neon = {

@@ -22,10 +22,10 @@
  * - N14 A deleted project returns 404. So does a key that is scoped to another project, with its own message. Reported by users, not verified.
  */
 
+import { randomUUID } from 'node:crypto';
 import { created, numberOf, objectOf, ok, type SimRequest, type SimResponse, stringOf } from '../kit/message.ts';
 import type { Handler, Routes } from '../kit/router.ts';
 import { busy, createBranch, dropBranch, resetPassword } from './branches.ts';
-import { locked, missing, neonError } from './errors.ts';
 import { findProject } from './projects.ts';
 import * as shape from './shapes.ts';
 import type { Context, NeonBranch, NeonOperation, NeonProject, NeonRole } from './state.ts';
@@ -215,3 +215,15 @@ function offsetOf(cursor: string | null): number {
   const [, digits] = /^offset:(\d+)$/.exec(Buffer.from(cursor ?? '', 'base64url').toString()) ?? [];
   return digits === undefined ? 0 : Number(digits);
 }
+
+/** Neon's error shape. */
+export function neonError(status: number, code: string, message: string): SimResponse {
+  return { status, body: { request_id: randomUUID(), code, message } };
+}
+
+const missing = (what: string): SimResponse => neonError(404, `${what.toUpperCase()}_NOT_FOUND`, `${what} not found`);
+
+const locked = (): SimResponse => ({
+  ...neonError(423, 'LOCKED', 'the project has running operations that conflict; no new one is scheduled'),
+  locked: true,
+});

@@ -145,17 +145,11 @@ export function connectionDetails(project: NeonProject, branch: NeonBranch, endp
   return branch.databases.flatMap((database) => {
     const role = branch.roles.find((candidate) => candidate.name === database.owner);
     if (role === undefined) return [];
-    return [
-      {
-        connection_uri: connectionUri(project, endpoint, role, database.name),
-        connection_parameters: {
-          database: database.name,
-          password: role.password,
-          role: role.name,
-          host: hostOf(project, endpoint),
-          pooler_host: hostOf(project, endpoint, true),
-        },
-      },
-    ];
+    const { name, password } = role;
+    const hosts = { host: hostOf(project, endpoint), pooler_host: hostOf(project, endpoint, true) };
+    return {
+      connection_uri: connectionUri(project, endpoint, role, database.name),
+      connection_parameters: { database: database.name, password, role: name, ...hosts },
+    };
   });
 }

@@ -10,13 +10,8 @@ export function addDeploy(
   source: Pick<NetlifyDeploy, 'sha' | 'branch' | 'review' | 'title'>,
 ): NetlifyDeploy {
   const { outcome, outcomeMs } = ctx.state.settings;
-  const deploy = {
-    ...source,
-    id: alphanumeric(ctx.source, 24),
-    createdAt: ctx.moment(),
-    endsAt: ctx.now + outcomeMs,
-    outcome,
-  };
+  const ids = { id: alphanumeric(ctx.source, 24), createdAt: ctx.moment() };
+  const deploy = { ...source, ...ids, endsAt: ctx.now + outcomeMs, outcome };
   site.deploys.unshift(deploy);
   return deploy;
 }
@@ -62,12 +57,8 @@ export function startBuild(site: NetlifySite, { query }: SimRequest, ctx: Contex
   const branch = query.get('branch') ?? site.productionBranch;
   const sha = query.get('commit_sha') ?? site.deploys.find((one) => one.branch === branch)?.sha;
   if (sha === undefined) return netlifyError(422, 'The branch has no commit');
-  const deploy = addDeploy(ctx, site, {
-    sha,
-    branch,
-    review: Number(query.get('review_id')) || null,
-    title: query.get('title') ?? '',
-  });
+  const review = Number(query.get('review_id')) || null;
+  const deploy = addDeploy(ctx, site, { sha, branch, review, title: query.get('title') ?? '' });
   if (ctx.state.settings.ignoreCommand) deploy.outcome = 'skipped';
   return ok({ id: alphanumeric(ctx.source, 24), deploy_id: deploy.id, sha, done: false });
 }

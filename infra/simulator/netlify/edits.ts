@@ -32,9 +32,7 @@ export const netlifyEdits = {
   }),
   'netlify.push': edit(
     where.extend({ sha: z.string(), branch: z.string(), review: z.int().nullable().default(null) }),
-    ({ site, ...source }, ctx) => ({
-      id: addDeploy(ctx, siteIn(ctx, site), { ...source, title: 'Push' }).id,
-    }),
+    ({ site, ...source }, ctx) => ({ id: addDeploy(ctx, siteIn(ctx, site), { ...source, title: 'Push' }).id }),
   ),
   /** Ends every running build. */
   'netlify.finish': edit(

@@ -85,23 +85,11 @@ function branchShape(branch: PlanetScaleBranch, ctx: Context): Json {
   const { id, name, kind, production } = branch;
   const ready = isReady(branch, ctx);
   const state = { ready, state: ready ? 'ready' : 'pending', production, deletion_protected: branch.protected };
-  return {
-    id,
-    name,
-    kind,
-    parent_branch: branch.parent,
-    created_at: isoTime(branch.createdAt),
-    ...state,
-  };
+  return { id, name, kind, parent_branch: branch.parent, created_at: isoTime(branch.createdAt), ...state };
 }
 
 function passwordShape({ createdAt, ...password }: PlanetScalePassword): Json {
-  return {
-    ...password,
-    access_host_url: 'aws.connect.psdb.cloud',
-    plain_text: null,
-    created_at: isoTime(createdAt),
-  };
+  return { ...password, access_host_url: 'aws.connect.psdb.cloud', plain_text: null, created_at: isoTime(createdAt) };
 }
 
 function listDatabases(request: SimRequest, ctx: Context): SimResponse {
@@ -109,11 +97,8 @@ function listDatabases(request: SimRequest, ctx: Context): SimResponse {
   const names = new Set(
     ctx.state.branches.flatMap(({ database }) => (database.startsWith(prefix) ? database.slice(prefix.length) : [])),
   );
-  return pageOf(
-    request,
-    ctx,
-    [...names].map((name) => ({ id: `db${name}`, name })),
-  );
+  const databases = [...names].map((name) => ({ id: `db${name}`, name }));
+  return pageOf(request, ctx, databases);
 }
 
 function listBranches(request: SimRequest, ctx: Context): SimResponse {
@@ -142,11 +127,8 @@ function createPassword(branch: PlanetScaleBranch, ctx: Context, { body }: SimRe
   if (!isReady(branch, ctx)) return unprocessable('Branch is not ready');
   const role = stringOf(body, 'role') ?? 'admin';
   if (!['reader', 'writer', 'readwriter', 'admin'].includes(role)) return unprocessable('Role is invalid');
-  const password = addPassword(ctx.source, branch, {
-    name: stringOf(body, 'name') ?? branch.name,
-    role,
-    createdAt: ctx.now,
-  });
+  const name = stringOf(body, 'name') ?? branch.name;
+  const password = addPassword(ctx.source, branch, { name, role, createdAt: ctx.now });
   return created({ ...passwordShape(password), plain_text: `pscale_pw_${mixed(ctx.source, 43)}` });
 }
 

@@ -53,23 +53,10 @@ export const demoPlanetScale = (): PlanetScaleState => ({
   branches: [mainBranch('m41nbr4nch00', `${demoDatabase.organization}/${demoDatabase.database}`)],
 });
 
-export function addBranch(
-  { state, source }: Context,
-  parent: PlanetScaleBranch,
-  name: string,
-  createdAt: number,
-): PlanetScaleBranch {
-  const branch = {
-    ...parent,
-    id: alphanumeric(source, 12),
-    name,
-    parent: parent.name,
-    production: false,
-    protected: false,
-    createdAt,
-    passwords: [],
-  };
-  state.branches.push(branch);
+export function addBranch(ctx: Context, parent: PlanetScaleBranch, name: string, createdAt: number): PlanetScaleBranch {
+  const fresh = mainBranch(alphanumeric(ctx.source, 12), parent.database);
+  const branch = { ...fresh, name, parent: parent.name, kind: parent.kind, production: false, createdAt };
+  ctx.state.branches.push(branch);
   return branch;
 }
 

@@ -14,12 +14,8 @@ const which = { path: path.optional(), in: path.optional(), name: z.string().opt
 
 /** Simulated changes made outside Lockkeeper. */
 export const restEdits = {
-  'rest.put': edit(z.strictObject({ path, body }), (input, ctx) => ({
-    path: put(ctx, input.path, input.body).path,
-  })),
-  'rest.add': edit(z.strictObject({ path, body }), (input, ctx) => ({
-    path: add(ctx, input.path, input.body).path,
-  })),
+  'rest.put': edit(z.strictObject({ path, body }), (input, ctx) => ({ path: put(ctx, input.path, input.body).path })),
+  'rest.add': edit(z.strictObject({ path, body }), (input, ctx) => ({ path: add(ctx, input.path, input.body).path })),
   'rest.set': edit(z.strictObject({ ...which, body }), (input, ctx) => {
     const found = objectOf(ctx, input);
     found.body = mergePatch(found.body, input.body) as Json;
@@ -45,10 +41,7 @@ export const restEdits = {
   }),
 } as const;
 
-function objectOf(
-  ctx: Context,
-  wanted: { path?: string | undefined; in?: string | undefined; name?: string | undefined },
-): RestObject {
+function objectOf(ctx: Context, wanted: z.output<z.ZodObject<typeof which>>): RestObject {
   const what = `object ${wanted.path ?? `${wanted.name} in ${wanted.in}`}`;
   return findOrThrow(what, ctx.state.objects, (each) => {
     if (each.deleted) return false;

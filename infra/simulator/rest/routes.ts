@@ -40,13 +40,12 @@ export const restRoutes: Routes<Context> = {
 };
 
 const isList = (path: string): boolean => /s$/.test(path);
-/** Segments stay encoded, so `a%2Fb` is one segment. */
-const pathOf = ({ path }: SimRequest): string => path;
 const bodyOf = ({ headers, text, body }: SimRequest): Json | undefined =>
   headers['content-type']?.startsWith('application/x-www-form-urlencoded') ? formBody(text) : objectOf(body);
 
 function read(request: SimRequest, ctx: Context): SimResponse {
-  const path = pathOf(request);
+  // Segments stay encoded, so `a%2Fb` is one segment.
+  const { path } = request;
   const found = objectAt(ctx, path);
   if (found) return ok(shape(ctx, found));
   if (!isList(path)) return absent(ctx, path);
@@ -59,7 +58,7 @@ function read(request: SimRequest, ctx: Context): SimResponse {
 }
 
 function create(request: SimRequest, ctx: Context): SimResponse {
-  const path = pathOf(request);
+  const { path } = request;
   const body = request.text === '' ? {} : bodyOf(request);
   if (body === undefined) return restError(400, 'a JSON object or a form is expected');
   const { unique, existsStatus } = ctx.state.settings;
@@ -79,18 +78,16 @@ function create(request: SimRequest, ctx: Context): SimResponse {
 function replace(request: SimRequest, ctx: Context): SimResponse {
   const body = bodyOf(request);
   if (body === undefined) return restError(400, 'a JSON object or a form is expected');
-  const before = objectAt(ctx, pathOf(request));
+  const before = objectAt(ctx, request.path);
   const own = before ? { id: before.body['id'], token: before.body['token'] } : {};
-  return {
-    status: before ? 200 : 201,
-    body: shape(ctx, put(ctx, pathOf(request), { ...body, ...defined(own) }), true),
-  };
+  const stored = put(ctx, request.path, { ...body, ...defined(own) });
+  return { status: before ? 200 : 201, body: shape(ctx, stored, true) };
 }
 
 function merge(request: SimRequest, ctx: Context): SimResponse {
-  const found = objectAt(ctx, pathOf(request));
+  const found = objectAt(ctx, request.path);
   const body = bodyOf(request);
-  if (!found) return absent(ctx, pathOf(request));
+  if (!found) return absent(ctx, request.path);
   if (body === undefined) return restError(400, 'a JSON object or a form is expected');
   ctx.moment();
   found.body = mergePatch(found.body, body) as Json;
@@ -98,8 +95,8 @@ function merge(request: SimRequest, ctx: Context): SimResponse {
 }
 
 function remove(request: SimRequest, ctx: Context): SimResponse {
-  const found = objectAt(ctx, pathOf(request));
-  if (!found) return absent(ctx, pathOf(request));
+  const found = objectAt(ctx, request.path);
+  if (!found) return absent(ctx, request.path);
   found.deleted = true;
   return { status: 204 };
 }

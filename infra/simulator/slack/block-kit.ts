@@ -17,36 +17,21 @@ export function validateBlocks(blocks: unknown): string[] {
 
 function validateBlock(block: Json): string[] {
   const id = within('block_id', block['block_id'], 1, 255, true);
-  switch (block['type']) {
-    case 'section':
-      return [
-        ...id,
-        ...only(block, ['type', 'block_id', 'text']),
-        ...text('text', block['text'], 3000, ['mrkdwn', 'plain_text']),
-      ];
-    case 'context': {
-      const elements = listOf(block['elements']);
-      return [
-        ...id,
-        ...only(block, ['type', 'block_id', 'elements']),
-        ...size('elements', elements, 10),
-        ...elements.flatMap((each) => text('element', each, 3000, ['mrkdwn', 'plain_text'])),
-      ];
-    }
-    case 'actions': {
-      const elements = listOf(block['elements']);
-      const actions = elements.map((each) => objectOf(each)?.['action_id']);
-      return [
-        ...id,
-        ...only(block, ['type', 'block_id', 'elements']),
-        ...size('elements', elements, 25),
-        ...(new Set(actions).size < actions.length ? ['two elements have one action_id'] : []),
-        ...elements.flatMap((each) => validateButton(objectOf(each) ?? {})),
-      ];
-    }
-    default:
-      return [`unsupported type ${String(block['type'])}`];
-  }
+  const type = String(block['type']);
+  if (!['section', 'context', 'actions'].includes(type)) return [`unsupported type ${type}`];
+  const common = [...id, ...only(block, ['type', 'block_id', type === 'section' ? 'text' : 'elements'])];
+  const markup = (name: string, value: unknown): string[] => text(name, value, 3000, ['mrkdwn', 'plain_text']);
+  if (type === 'section') return [...common, ...markup('text', block['text'])];
+  const elements = listOf(block['elements']);
+  if (type === 'context')
+    return [...common, ...size('elements', elements, 10), ...elements.flatMap((each) => markup('element', each))];
+  const actions = elements.map((each) => objectOf(each)?.['action_id']);
+  return [
+    ...common,
+    ...size('elements', elements, 25),
+    ...(new Set(actions).size < actions.length ? ['two elements have one action_id'] : []),
+    ...elements.flatMap((each) => validateButton(objectOf(each) ?? {})),
+  ];
 }
 
 function validateButton(button: Json): string[] {

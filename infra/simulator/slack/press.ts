@@ -1,6 +1,6 @@
 import { createHmac } from 'node:crypto';
 import { epochSeconds } from '../../../shared/time/timestamps.ts';
-import { objectOf } from '../kit/message.ts';
+import { type Json, objectOf } from '../kit/message.ts';
 import type { SlackState } from './state.ts';
 
 export interface SlackRequest {
@@ -31,38 +31,20 @@ export function pressed(
   const message = messages.findLast((each) => (ts === undefined ? buttonsOf(each.blocks).length > 0 : each.ts === ts));
   const found = buttonsOf(message?.blocks ?? []).find((each) => objectOf(each['text'])?.['text'] === button);
   if (!message || !found) throw new Error(`no message of ${channel} has a button ${button}`);
-  return payloadOf({
-    user,
-    team,
-    channel,
-    ts: message.ts,
-    action: { action_id: found['action_id'], value: found['value'] },
-  });
+  const action = { action_id: found['action_id'], value: found['value'] };
+  return payloadOf({ user, team, channel, ts: message.ts, action });
 }
 
 export const buttonsOf = (blocks: readonly unknown[]): Record<string, unknown>[] =>
-  blocks.flatMap((block) =>
-    objectOf(block)?.['type'] === 'actions'
-      ? ((objectOf(block)?.['elements'] as Record<string, unknown>[] | undefined) ?? [])
-      : [],
-  );
+  blocks
+    .map(objectOf)
+    .flatMap((block) => (block?.['type'] === 'actions' ? ((block['elements'] as Json[] | undefined) ?? []) : []));
 
 let clicks = 0;
 
 /** A `block_actions` payload, as docs.slack.dev/reference/interaction-payloads/block_actions-payload has it. */
-export function payloadOf({
-  user,
-  team,
-  channel,
-  ts,
-  action,
-}: {
-  user: string;
-  team: string;
-  channel: string;
-  ts: string;
-  action: Readonly<Record<string, unknown>>;
-}): Pressed {
+export function payloadOf(click: Required<Omit<Press, 'button'>> & { readonly action: Readonly<Json> }): Pressed {
+  const { user, team, channel, ts, action } = click;
   clicks += 1;
   return {
     type: 'block_actions',

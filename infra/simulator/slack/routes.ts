@@ -12,7 +12,7 @@
 
 import { epochSeconds } from '../../../shared/time/timestamps.ts';
 import { type Json, objectOf, ok, type SimRequest, type SimResponse } from '../kit/message.ts';
-import type { Routes } from '../kit/router.ts';
+import type { Handler, Routes } from '../kit/router.ts';
 import { validateBlocks } from './block-kit.ts';
 import type { Channel, Context, Message } from './state.ts';
 
@@ -24,37 +24,35 @@ export function refuseSlack({ headers }: SimRequest): SimResponse | undefined {
 
 export const slackRoutes: Routes<Context> = {
   'POST /auth.test': (_request, { state }) => ok({ ok: true, team_id: state.team, user_id: 'U0BOT', bot_id: 'B0BOT' }),
-  'POST /chat.postMessage': postMessage,
-  'POST /chat.update': updateMessage,
-  'POST /chat.postEphemeral': postEphemeral,
+  'POST /chat.postMessage': write(postMessage),
+  'POST /chat.update': write(updateMessage),
+  'POST /chat.postEphemeral': write(postEphemeral),
   'POST /conversations.history': (request, ctx) => listed(request, ctx, 'history'),
   'POST /conversations.replies': (request, ctx) => listed(request, ctx, 'replies'),
 };
 
-/** Validates a JSON write request. Returns its body and channel, or an error response. */
-function written(request: SimRequest, ctx: Context): { readonly body: Json; readonly channel: Channel } | SimResponse {
-  const body = objectOf(request.body);
-  if (!body || !request.headers['content-type']?.startsWith('application/json'))
-    return slackRefusal('invalid_form_data');
-  const channel = channelOf(ctx, body['channel']);
-  if (!channel) return slackRefusal('channel_not_found');
-  if (channel.archived) return slackRefusal('is_archived');
-  if (!channel.joined) return slackRefusal('not_in_channel');
-  if (typeof body['text'] !== 'string' && body['blocks'] === undefined) return slackRefusal('no_text');
-  if (String(body['text'] ?? '').length > 40_000) return slackRefusal('msg_too_long');
-  const complaints = body['blocks'] === undefined ? [] : validateBlocks(body['blocks']);
-  return complaints.length > 0
-    ? slackRefusal('invalid_blocks', { response_metadata: { messages: complaints } })
-    : { body, channel };
+/** Validates a JSON write request before it is performed. */
+function write(perform: (body: Json, channel: Channel, ctx: Context) => SimResponse): Handler<Context> {
+  return (request, ctx) => {
+    const body = objectOf(request.body);
+    if (!body || !request.headers['content-type']?.startsWith('application/json'))
+      return slackRefusal('invalid_form_data');
+    const channel = channelOf(ctx, body['channel']);
+    if (!channel) return slackRefusal('channel_not_found');
+    if (channel.archived) return slackRefusal('is_archived');
+    if (!channel.joined) return slackRefusal('not_in_channel');
+    if (typeof body['text'] !== 'string' && body['blocks'] === undefined) return slackRefusal('no_text');
+    if (String(body['text'] ?? '').length > 40_000) return slackRefusal('msg_too_long');
+    const messages = body['blocks'] === undefined ? [] : validateBlocks(body['blocks']);
+    if (messages.length > 0) return slackRefusal('invalid_blocks', { response_metadata: { messages } });
+    return perform(body, channel, ctx);
+  };
 }
 
 const channelOf = ({ state }: Context, id: unknown): Channel | undefined =>
   state.channels.find((each) => each.id === id);
 
-function postMessage(request: SimRequest, ctx: Context): SimResponse {
-  const sent = written(request, ctx);
-  if ('status' in sent) return sent;
-  const { body, channel } = sent;
+function postMessage(body: Json, channel: Channel, ctx: Context): SimResponse {
   const thread = body['thread_ts'];
   if (thread !== undefined && !channel.messages.some(({ ts }) => ts === thread))
     return slackRefusal('thread_not_found');
@@ -75,10 +73,7 @@ function stamp(ctx: Context): string {
   return `${epochSeconds(at)}.${String((at % 1000) * 1000).padStart(6, '0')}`;
 }
 
-function updateMessage(request: SimRequest, ctx: Context): SimResponse {
-  const sent = written(request, ctx);
-  if ('status' in sent) return sent;
-  const { body, channel } = sent;
+function updateMessage(body: Json, channel: Channel): SimResponse {
   const message = channel.messages.find(({ ts }) => ts === body['ts']);
   if (!message) return slackRefusal('message_not_found');
   message.text = String(body['text'] ?? '');
@@ -89,10 +84,7 @@ function updateMessage(request: SimRequest, ctx: Context): SimResponse {
 
 const blocksOf = (body: Json): unknown[] => (Array.isArray(body['blocks']) ? body['blocks'] : []);
 
-function postEphemeral(request: SimRequest, ctx: Context): SimResponse {
-  const sent = written(request, ctx);
-  if ('status' in sent) return sent;
-  const { body, channel } = sent;
+function postEphemeral(body: Json, channel: Channel, ctx: Context): SimResponse {
   const user = String(body['user'] ?? '');
   if (!channel.people.includes(user)) return slackRefusal('user_not_in_channel');
   ctx.state.whispers.push({ channel: channel.id, user, text: String(body['text'] ?? '') });

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { editsOf, findOrThrow } from '../kit/edit.ts';
+import { editsOf, entryOrThrow, findOrThrow } from '../kit/edit.ts';
 import { addBranch, type Context, demoSupabaseProject, removeBranch, type SupabaseBranch } from './state.ts';
 
 const edit = editsOf<Context>();
@@ -18,9 +18,7 @@ export const supabaseEdits = {
       persistent: z.boolean().optional(),
       paused: z.boolean().optional(),
     }),
-    ({ branch: name, ...changes }, ctx) => ({
-      ref: Object.assign(branchIn(ctx, name), changes).ref,
-    }),
+    ({ branch: name, ...changes }, ctx) => ({ ref: Object.assign(branchIn(ctx, name), changes).ref }),
   ),
   'supabase.delete': edit(z.strictObject({ branch }), (input, ctx) => {
     removeBranch(ctx.state, branchIn(ctx, input.branch));
@@ -29,12 +27,7 @@ export const supabaseEdits = {
     for (const one of state.branches.filter(({ parent }) => parent === input.project)) removeBranch(state, one);
   }),
   'supabase.redirects': edit(z.strictObject({ project, list: z.string() }), (input, { state }) => {
-    const [, found] = findOrThrow(
-      `project ${input.project}`,
-      Object.entries(state.projects),
-      ([ref]) => ref === input.project,
-    );
-    found.allowList = input.list;
+    entryOrThrow('project', state.projects, input.project).allowList = input.list;
   }),
 } as const;
 

@@ -69,19 +69,15 @@ function onBranch(handle: (branch: SupabaseBranch, ctx: Context) => SimResponse)
   };
 }
 
-function statusOf(
-  { createdAt, paused }: SupabaseBranch,
-  { state, now }: Context,
-): { branch: string; database: string } {
+function statusOf(branch: SupabaseBranch, { state, now }: Context): { branch: string; database: string } {
+  const { createdAt, paused } = branch;
   const { provisionMs, outcome } = state.settings;
   if (now < createdAt + provisionMs / 2) return { branch: 'CREATING_PROJECT', database: 'COMING_UP' };
   if (outcome === 'INIT_FAILED') return { branch: 'CREATING_PROJECT', database: outcome };
   if (now < createdAt + provisionMs * 0.75) return { branch: 'CREATING_PROJECT', database: 'ACTIVE_HEALTHY' };
   if (now < createdAt + provisionMs) return { branch: 'RUNNING_MIGRATIONS', database: 'ACTIVE_HEALTHY' };
-  return {
-    branch: outcome === 'ready' ? 'FUNCTIONS_DEPLOYED' : outcome,
-    database: paused ? 'INACTIVE' : 'ACTIVE_HEALTHY',
-  };
+  const database = paused ? 'INACTIVE' : 'ACTIVE_HEALTHY';
+  return { branch: outcome === 'ready' ? 'FUNCTIONS_DEPLOYED' : outcome, database };
 }
 
 function showHealth({ createdAt }: SupabaseBranch, { state, now }: Context): SimResponse {
@@ -97,13 +93,8 @@ function showHealth({ createdAt }: SupabaseBranch, { state, now }: Context): Sim
 function branchShape(branch: SupabaseBranch, ctx: Context): Json {
   const { id, name, ref, parent, persistent } = branch;
   const at = isoTime(branch.createdAt);
-  const state = {
-    persistent,
-    with_data: false,
-    status: statusOf(branch, ctx).branch,
-    created_at: at,
-    updated_at: at,
-  };
+  const status = statusOf(branch, ctx).branch;
+  const state = { persistent, with_data: false, status, created_at: at, updated_at: at };
   return { id, name, project_ref: ref, parent_project_ref: parent, is_default: ref === parent, ...state };
 }
 
@@ -157,15 +148,11 @@ function updateAuthConfig(request: ProjectRequest): SimResponse {
 function listKeys({ project, ref, query }: ProjectRequest, { state }: Context): SimResponse {
   if (query.has('reveal') && state.settings.scopedToken)
     return supabaseError(403, 'Your account does not have the necessary privileges.');
-  const body = [
-    {
-      name: 'default',
-      type: 'secret',
-      api_key: `sb_secret_${query.get('reveal') === 'true' ? project.secret : '········'}`,
-    },
+  const secret = query.get('reveal') === 'true' ? project.secret : '········';
+  return ok([
+    { name: 'default', type: 'secret', api_key: `sb_secret_${secret}` },
     { name: 'default', type: 'publishable', api_key: `sb_publishable_${ref.toUpperCase()}` },
-  ];
-  return ok(body);
+  ]);
 }
 
 function listPoolers({ ref }: ProjectRequest): SimResponse {

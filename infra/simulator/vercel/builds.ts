@@ -2,12 +2,10 @@ import type { Push } from '../kit/context.ts';
 import { alphanumeric, mixed } from '../kit/ids.ts';
 import type { Context, ReadyState, VercelDeployment, VercelProject } from './state.ts';
 
-export interface BuildInput extends Pick<VercelDeployment, 'meta' | 'customEnvironmentId'> {
-  readonly sha: string;
-  readonly branch: string;
-  readonly target: VercelDeployment['target'];
-  readonly source: VercelDeployment['source'];
-}
+export type BuildInput = Pick<
+  VercelDeployment,
+  'sha' | 'branch' | 'target' | 'source' | 'meta' | 'customEnvironmentId'
+>;
 
 /** Starts a build. The settings decide whether it ends by itself. */
 export function startBuild(ctx: Context, project: VercelProject, input: BuildInput): VercelDeployment {
@@ -36,15 +34,10 @@ const reasons: Partial<Record<ReadyState, string>> = {
 const promotionMs = 1_000;
 
 /** Ends a build now. */
-export function finishBuild(
-  ctx: Context,
-  project: VercelProject,
-  deployment: VercelDeployment,
-  outcome: ReadyState,
-): void {
-  deployment.outcome = outcome;
-  deployment.finishAt = ctx.moment();
-  conclude(project, deployment);
+export function finishBuild(ctx: Context, project: VercelProject, build: VercelDeployment, outcome: ReadyState): void {
+  build.outcome = outcome;
+  build.finishAt = ctx.moment();
+  conclude(project, build);
 }
 
 function conclude(project: VercelProject, deployment: VercelDeployment): void {
@@ -79,11 +72,7 @@ export function buildPush({ repositoryId, branch, sha }: Push, ctx: Context): vo
   if (ctx.state.settings.builds === 'never') return;
   for (const project of ctx.state.projects) {
     if (project.link?.repoId !== repositoryId) continue;
-    startBuild(ctx, project, {
-      sha,
-      branch,
-      target: branch === project.link.productionBranch ? 'production' : null,
-      source: 'git',
-    });
+    const target = branch === project.link.productionBranch ? 'production' : null;
+    startBuild(ctx, project, { sha, branch, target, source: 'git' });
   }
 }

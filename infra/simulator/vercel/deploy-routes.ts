@@ -1,9 +1,8 @@
 import { numberOf, objectOf, ok, type SimRequest, type SimResponse, stringOf } from '../kit/message.ts';
-import { settleBuilds, startBuild } from './builds.ts';
-import { vercelError } from './errors.ts';
+import { type BuildInput, settleBuilds, startBuild } from './builds.ts';
 import { findProject } from './projects.ts';
-import { deploymentShape, listedDeployment } from './shapes.ts';
-import type { Context, VercelDeployment, VercelProject } from './state.ts';
+import { deploymentShape, listedDeployment, paginationShape, vercelError } from './shapes.ts';
+import type { Context, VercelDeployment, VercelLink, VercelProject } from './state.ts';
 
 type Placed = { readonly project: VercelProject; readonly deployment: VercelDeployment };
 
@@ -17,20 +16,13 @@ export function listDeployments(request: SimRequest, ctx: Context): SimResponse 
   const until = numberOf(query, 'until', Number.MAX_SAFE_INTEGER, 0, Number.MAX_SAFE_INTEGER);
   const since = numberOf(query, 'since', -1, 0, Number.MAX_SAFE_INTEGER);
   const found = every(ctx, projects)
-    .filter(
-      ({ deployment }) => deployment.createdAt < until && deployment.createdAt > since && passes(query, deployment),
-    )
+    .filter(({ deployment }) => deployment.createdAt < until && deployment.createdAt > since)
+    .filter(({ deployment }) => passes(query, deployment))
     .toSorted((a, b) => b.deployment.createdAt - a.deployment.createdAt);
   const page = found.slice(0, Math.min(numberOf(query, 'limit', 20, 1, 100), ctx.state.settings.pageSize));
-  const last = page.at(-1);
-  return ok({
-    deployments: page.map(({ project, deployment }) => listedDeployment(project, deployment)),
-    pagination: {
-      count: page.length,
-      next: page.length < found.length && last !== undefined ? last.deployment.createdAt : null,
-      prev: page[0]?.deployment.createdAt ?? null,
-    },
-  });
+  const times = page.map(({ deployment }) => deployment.createdAt);
+  const deployments = page.map(({ project, deployment }) => listedDeployment(project, deployment));
+  return ok({ deployments, pagination: paginationShape(times, found.length) });
 }
 
 export function getDeployment(request: SimRequest, ctx: Context): SimResponse {
@@ -60,32 +52,23 @@ export function createDeployment(request: SimRequest, ctx: Context): SimResponse
   if (git === undefined || branch === undefined || sha === undefined)
     return vercelError(400, 'bad_request', 'Invalid request: `gitSource` needs type, ref and sha.');
   if (project.link === undefined) return vercelError(400, 'bad_request', 'The project has no linked repository.');
-  if (stringOf(git, 'type') !== 'github' || !linked(project, git)) {
+  if (stringOf(git, 'type') !== 'github' || !linked(project.link, git))
     return vercelError(400, 'incorrect_git_source_info', 'The provided git source is not the linked repository.');
-  }
   const named = stringOf(body, 'customEnvironmentSlugOrId');
   const custom = project.customEnvironments?.find((slug) => named === slug || named === `env_${slug}`);
   if (named !== undefined && custom === undefined)
     return vercelError(404, 'not_found', 'Custom environment not found.');
   const environment = custom === undefined ? {} : { customEnvironmentId: `env_${custom}` };
-  return started(ctx, project, {
-    sha,
-    branch,
-    target,
-    source: 'api-trigger-git-deploy',
-    meta: objectOf(body['meta']) ?? {},
-    ...environment,
-  });
+  const meta = objectOf(body['meta']) ?? {};
+  return started(ctx, project, { sha, branch, target, source: 'api-trigger-git-deploy', meta, ...environment });
 }
 
-function linked(project: VercelProject, git: Record<string, unknown>): boolean {
-  const { link } = project;
-  if (link === undefined) return false;
+function linked(link: VercelLink, git: Record<string, unknown>): boolean {
   if (git['repoId'] !== undefined) return String(git['repoId']) === String(link.repoId);
   return git['org'] === link.org && git['repo'] === link.repo;
 }
 
-function started(ctx: Context, project: VercelProject, input: Parameters<typeof startBuild>[2]): SimResponse {
+function started(ctx: Context, project: VercelProject, input: BuildInput): SimResponse {
   return ok(deploymentShape(project, startBuild(ctx, project, input)));
 }
 

@@ -7,7 +7,9 @@ import { addVariable } from './variables.ts';
 const edit = editsOf<Context>();
 const project = z.string().optional();
 const key = z.string();
-const target = z.enum(['production', 'preview', 'development']).default('preview');
+const targets = z.enum(['production', 'preview', 'development']);
+const target = targets.default('preview');
+const types = z.enum(['encrypted', 'sensitive', 'plain']);
 /** Names a variable; without `branch` the first of that name and target. */
 const which = { project, key, target, branch: z.string().optional() };
 const states = z.enum(['READY', 'ERROR', 'CANCELED', 'BLOCKED', 'DELETED']);
@@ -15,28 +17,20 @@ const states = z.enum(['READY', 'ERROR', 'CANCELED', 'BLOCKED', 'DELETED']);
 /** Simulated user actions and build events in Vercel. */
 export const vercelEdits = {
   'vercel.add': edit(
-    z.strictObject({
-      ...which,
-      value: z.string(),
-      type: z.enum(['encrypted', 'sensitive', 'plain']).default('encrypted'),
-    }),
-    (input, ctx) => {
-      const { value, type } = input;
-      const wish = { key: input.key, value, type, target: [input.target], gitBranch: input.branch, comment: undefined };
-      return { id: addVariable(ctx, vercelProject(ctx, input.project), wish).id };
+    z.strictObject({ ...which, value: z.string(), type: types.default('encrypted') }),
+    ({ project: name, key, value, type, target, branch: gitBranch }, ctx) => {
+      const variable = { key, value, type, target: [target], gitBranch, comment: undefined };
+      return { id: addVariable(ctx, vercelProject(ctx, name), variable).id };
     },
   ),
   /** Sets the value and, optionally, the type. */
-  'vercel.set': edit(
-    z.strictObject({ ...which, value: z.string(), type: z.enum(['encrypted', 'sensitive', 'plain']).optional() }),
-    (input, ctx) => {
-      const found = variableIn(vercelProject(ctx, input.project), input);
-      found.value = input.value;
-      found.type = input.type ?? found.type;
-      found.updatedAt = ctx.moment();
-      return { id: found.id };
-    },
-  ),
+  'vercel.set': edit(z.strictObject({ ...which, value: z.string(), type: types.optional() }), (input, ctx) => {
+    const found = variableIn(vercelProject(ctx, input.project), input);
+    found.value = input.value;
+    found.type = input.type ?? found.type;
+    found.updatedAt = ctx.moment();
+    return { id: found.id };
+  }),
   /** Makes a variable write-only without changing its type (V27). */
   'vercel.hide': edit(z.strictObject(which), (input, ctx) => {
     const found = variableIn(vercelProject(ctx, input.project), input);
@@ -64,26 +58,12 @@ export const vercelEdits = {
   }),
   /** Changes the variable's name or targets, keeping its id. Only preview variables keep a branch. */
   'vercel.move': edit(
-    z.strictObject({
-      ...which,
-      to: z.strictObject({
-        key: key.optional(),
-        target: z.array(z.enum(['production', 'preview', 'development'])).optional(),
-      }),
-    }),
+    z.strictObject({ ...which, to: z.strictObject({ key: key.optional(), target: z.array(targets).optional() }) }),
     (input, ctx) => {
-      const owner = vercelProject(ctx, input.project);
-      const found = variableIn(owner, input);
+      const found = variableIn(vercelProject(ctx, input.project), input);
       const { key: name = found.key, target = found.target } = input.to;
       const gitBranch = input.to.target === undefined ? found.gitBranch : undefined;
-      owner.variables.splice(owner.variables.indexOf(found), 1, {
-        ...found,
-        key: name,
-        target,
-        gitBranch,
-        updatedAt: ctx.moment(),
-      });
-      return { id: found.id };
+      return { id: Object.assign(found, { key: name, target, gitBranch, updatedAt: ctx.moment() }).id };
     },
   ),
   /** Changes the project's settings. */
@@ -93,9 +73,7 @@ export const vercelEdits = {
       autoAssignCustomDomains: z.boolean().optional(),
       customEnvironments: z.array(z.string()).optional(),
     }),
-    ({ project: name, ...settings }, ctx) => ({
-      id: Object.assign(vercelProject(ctx, name), settings).id,
-    }),
+    ({ project: name, ...settings }, ctx) => ({ id: Object.assign(vercelProject(ctx, name), settings).id }),
   ),
   /** Adds a build without a push or API request. */
   'vercel.build': edit(
@@ -106,15 +84,11 @@ export const vercelEdits = {
       target: z.enum(['production', 'preview']).default('preview'),
       state: states.optional(),
     }),
-    (input, ctx) => {
-      const wish = {
-        sha: input.sha,
-        branch: input.branch,
-        target: input.target === 'production' ? 'production' : null,
-        source: 'git',
-      } as const;
-      const build = startBuild(ctx, vercelProject(ctx, input.project), wish);
-      if (input.state !== undefined) finishBuild(ctx, vercelProject(ctx, input.project), build, input.state);
+    ({ project: name, sha, branch, target, state }, ctx) => {
+      const owner = vercelProject(ctx, name);
+      const input = { sha, branch, target: target === 'preview' ? null : target };
+      const build = startBuild(ctx, owner, { ...input, source: 'git' });
+      if (state !== undefined) finishBuild(ctx, owner, build, state);
       return { id: build.id, url: build.url };
     },
   ),
@@ -144,27 +118,14 @@ export const vercelEdits = {
   ),
 } as const;
 
-function variableIn(
-  owner: VercelProject,
-  input: { key: string; target: VercelVariable['target'][number]; branch?: string | undefined },
-): VercelVariable {
+function variableIn(owner: VercelProject, input: z.output<z.ZodObject<typeof which>>): VercelVariable {
   const where = `${input.key} for ${input.target}${input.branch === undefined ? '' : ` on ${input.branch}`}`;
-  return findOrThrow(
-    `variable ${where} in ${owner.name}`,
-    owner.variables,
-    (each) =>
-      each.key === input.key &&
-      each.target.includes(input.target) &&
-      (input.branch === undefined || each.gitBranch === input.branch),
-  );
+  const matches = ({ key, target, gitBranch }: VercelVariable): boolean =>
+    key === input.key && target.includes(input.target) && (input.branch === undefined || gitBranch === input.branch);
+  return findOrThrow(`variable ${where} in ${owner.name}`, owner.variables, matches);
 }
 
-function buildIn(
-  ctx: Context,
-  owner: VercelProject,
-  sha: string | undefined,
-  id: string | undefined,
-): VercelDeployment {
+function buildIn(ctx: Context, owner: VercelProject, sha?: string, id?: string): VercelDeployment {
   settleBuilds(ctx, owner);
   const matches = (each: VercelDeployment): boolean =>
     (id === undefined || each.id === id) && (sha === undefined || each.sha === sha);

@@ -1,12 +1,12 @@
 import { takeOut } from '../kit/edit.ts';
 import { type Json, numberOf, objectOf, ok, type SimRequest, type SimResponse, stringOf } from '../kit/message.ts';
-import { vercelError } from './errors.ts';
-import { variableShape } from './shapes.ts';
+import { paginationShape, variableShape, vercelError } from './shapes.ts';
 import type { Context, VercelProject, VercelTarget, VercelVariable } from './state.ts';
 import { type Refusal, type VariableInput, writeVariable } from './variables.ts';
 
 const targets: readonly string[] = ['production', 'preview', 'development'];
 const types: readonly string[] = ['encrypted', 'sensitive', 'plain', 'system'];
+const unknownType = `\`type\` should be one of ${types.join(', ')}`;
 
 export function listVariables(request: SimRequest, ctx: Context, project: VercelProject): SimResponse {
   const { query } = request;
@@ -18,26 +18,18 @@ export function listVariables(request: SimRequest, ctx: Context, project: Vercel
   const hidden = project.variables.filter((each) => isHidden(ctx, each));
   const found = project.variables
     .filter((each) => !hidden.includes(each) && !(settings.listLagMs && each.createdAt + settings.listLagMs > ctx.now))
-    .filter(
-      (each) =>
-        each.createdAt < until && (branch === null || each.gitBranch === undefined || each.gitBranch === branch),
-    )
-    .filter(
-      (each) =>
-        (target === null || each.target.some((one) => one === target)) &&
-        (custom === null || each.customEnvironmentIds?.includes(custom)),
-    )
+    .filter((each) => each.createdAt < until)
+    .filter((each) => branch === null || each.gitBranch === undefined || each.gitBranch === branch)
+    .filter((each) => target === null || each.target.some((one) => one === target))
+    .filter((each) => custom === null || each.customEnvironmentIds?.includes(custom))
     .toSorted((a, b) => b.createdAt - a.createdAt);
   const page = found.slice(0, Math.min(settings.pageSize, numberOf(query, 'limit', 1000, 1, 1000)));
   const shown = query.get('decrypt') === 'true' && settings.decryptLists ? 'plain' : 'encrypted';
+  const times = page.map(({ createdAt }) => createdAt);
   return ok({
     envs: page.map((each) => ({ ...variableShape(each, shown), securityIssues: [] })),
     ...(hidden.length > 0 ? { hiddenProductionEnvCount: hidden.length } : {}),
-    pagination: {
-      count: page.length,
-      next: page.length < found.length ? (page.at(-1)?.createdAt ?? null) : null,
-      prev: page[0]?.createdAt ?? null,
-    },
+    pagination: paginationShape(times, found.length),
   });
 }
 
@@ -62,11 +54,7 @@ export function changeVariable(request: SimRequest, ctx: Context, project: Verce
   const value = stringOf(given, 'value');
   const type = stringOf(given, 'type') ?? found.type;
   if (given === undefined || !types.includes(type))
-    return vercelError(
-      400,
-      'bad_request',
-      'Invalid request: `type` should be one of encrypted, sensitive, plain, system',
-    );
+    return vercelError(400, 'bad_request', `Invalid request: ${unknownType}`);
   if (found.type === 'sensitive' && type !== 'sensitive')
     return vercelError(400, 'bad_request', 'A sensitive variable cannot be given another type.');
   const refused = type === 'sensitive' && found.type === type ? undefined : typeRejection(ctx, found.key, type);
@@ -91,17 +79,9 @@ export function createVariables(request: SimRequest, ctx: Context, project: Verc
     const outcome = write(ctx, project, input, request.query.get('upsert') === 'true');
     if (wishes.length === 1 && 'code' in outcome && outcome.code === 'ENV_CONFLICT')
       return vercelError(403, 'ENV_ALREADY_EXISTS', outcome.message);
+    const { key, target, gitBranch } = input;
     if ('id' in outcome) created.push(variableShape(outcome, 'encrypted'));
-    else
-      failed.push({
-        error: {
-          ...outcome,
-          key: input.key,
-          envVarKey: input.key,
-          target: input.target,
-          ...(input.gitBranch === undefined ? {} : { gitBranch: input.gitBranch }),
-        },
-      });
+    else failed.push({ error: { ...outcome, key, envVarKey: key, target, gitBranch } });
   }
   const [first] = failed;
   if (!many && first !== undefined) return { status: 400, body: first };
@@ -111,12 +91,8 @@ export function createVariables(request: SimRequest, ctx: Context, project: Verc
 function write(ctx: Context, project: VercelProject, input: VariableInput, upsert: boolean): VercelVariable | Refusal {
   const refused = ctx.state.settings.refuseKeys.includes(input.key);
   if (refused) return { code: 'INVALID_ENV_KEY', message: `The name ${input.key} is not accepted.` };
-  return writeVariable(
-    ctx,
-    project,
-    ctx.state.settings.enforceSensitive && !isPublic(input.key) ? { ...input, type: 'sensitive' } : input,
-    upsert,
-  );
+  const isForced = ctx.state.settings.enforceSensitive && !isPublic(input.key);
+  return writeVariable(ctx, project, isForced ? { ...input, type: 'sensitive' } : input, upsert);
 }
 
 /** Returns the parsed variable or an error message. */
@@ -132,14 +108,10 @@ function parseVariable(value: unknown): VariableInput | string {
   if (key === undefined || !/^[A-Za-z_][A-Za-z0-9_]*$/.test(key))
     return '`key` should be a name of letters, digits and underscores';
   if (text === undefined) return '`value` should be string';
-  if (type === undefined || !types.includes(type)) return '`type` should be one of encrypted, sensitive, plain, system';
-  if (
-    !Array.isArray(target) ||
-    target.length + custom.length === 0 ||
-    target.some((each) => !targets.includes(String(each)))
-  ) {
+  if (type === undefined || !types.includes(type)) return unknownType;
+  const isKnown = (each: unknown): boolean => targets.includes(String(each));
+  if (!Array.isArray(target) || target.length + custom.length === 0 || !target.every(isKnown))
     return '`target` should be a list of production, preview, development';
-  }
   if (gitBranch !== undefined && !(target.length === 1 && target[0] === 'preview'))
     return '`gitBranch` needs the target preview alone';
   if (type === 'sensitive' && target.includes('development'))
@@ -179,11 +151,8 @@ function typeRejection({ state }: Context, key: string, type: string): SimRespon
 }
 
 /** Why the whole request is refused because of one variable. */
-function rejection(
-  ctx: Context,
-  project: VercelProject,
-  { key, gitBranch, type }: VariableInput,
-): SimResponse | undefined {
+function rejection(ctx: Context, project: VercelProject, input: VariableInput): SimResponse | undefined {
+  const { key, gitBranch, type } = input;
   const { anyBranch, unpushedBranches } = ctx.state.settings;
   const refused = typeRejection(ctx, key, type);
   if (refused) return refused;

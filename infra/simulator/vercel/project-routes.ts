@@ -1,7 +1,6 @@
 import { objectOf, ok, type SimRequest, type SimResponse } from '../kit/message.ts';
 import { settleBuilds } from './builds.ts';
-import { vercelError } from './errors.ts';
-import { projectShape } from './shapes.ts';
+import { projectShape, vercelError } from './shapes.ts';
 import type { Context, VercelProject } from './state.ts';
 
 export function getProject({ query }: SimRequest, ctx: Context, project: VercelProject): SimResponse {
@@ -39,43 +38,19 @@ export function promote({ params }: SimRequest, ctx: Context, project: VercelPro
   return { status: 201 };
 }
 
-export function getRollingRelease(
-  _request: SimRequest,
-  { now }: Context,
-  { name, rollingRelease }: VercelProject,
-): SimResponse {
+export function getRollingRelease(_request: SimRequest, { now }: Context, project: VercelProject): SimResponse {
+  const { name, rollingRelease } = project;
   const { canary, queued = null } = rollingRelease ?? {};
   if (!canary) return ok({ rollingRelease: null });
   const canaryDeployment = { id: canary, name, url: `${name}-canary.vercel.app`, createdAt: now, readyState: 'READY' };
-  const stages = {
-    advancementType: 'manual-approval',
-    stages: [],
-    activeStage: null,
-    nextStage: null,
-    startedAt: now,
-    updatedAt: now,
-  };
-  const state = {
-    state: 'ACTIVE',
-    substate: null,
-    currentDeployment: null,
-    canaryDeployment,
-    queuedDeploymentId: queued,
-  };
-  return ok({ rollingRelease: { ...state, ...stages } });
+  const state = { state: 'ACTIVE', substate: null, currentDeployment: null, canaryDeployment };
+  const stages = { advancementType: 'manual-approval', stages: [], activeStage: null, nextStage: null };
+  return ok({ rollingRelease: { ...state, queuedDeploymentId: queued, ...stages, startedAt: now, updatedAt: now } });
 }
 
-export function listCustomEnvironments(
-  _request: SimRequest,
-  _ctx: Context,
-  { customEnvironments = [], createdAt }: VercelProject,
-): SimResponse {
-  const environments = customEnvironments.map((slug) => ({
-    id: `env_${slug}`,
-    slug,
-    type: 'preview',
-    createdAt,
-    updatedAt: createdAt,
-  }));
+export function listCustomEnvironments(_request: SimRequest, _ctx: Context, project: VercelProject): SimResponse {
+  const { customEnvironments = [], createdAt } = project;
+  const fields = { type: 'preview', createdAt, updatedAt: createdAt };
+  const environments = customEnvironments.map((slug) => ({ id: `env_${slug}`, slug, ...fields }));
   return ok({ accountLimit: { total: 12 }, environments });
 }

@@ -1,8 +1,8 @@
 import { buildMs, type SimulatedProvider, unlessBearer } from '../kit/provider.ts';
 import { buildPush } from './builds.ts';
 import { vercelEdits } from './edits.ts';
-import { vercelError } from './errors.ts';
 import { vercelRoutes } from './routes.ts';
+import { vercelError } from './shapes.ts';
 import { demoVercel, settings, type VercelState } from './state.ts';
 
 export const vercel = {

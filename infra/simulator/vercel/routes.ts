@@ -48,9 +48,9 @@ import type { SimRequest, SimResponse } from '../kit/message.ts';
 import type { Routes } from '../kit/router.ts';
 import { createDeployment, getDeployment, listDeployments } from './deploy-routes.ts';
 import { changeVariable, createVariables, getVariable, listVariables, removeVariable } from './env-routes.ts';
-import { vercelError } from './errors.ts';
 import { getProject, getRollingRelease, listCustomEnvironments, promote, updateProject } from './project-routes.ts';
 import { findProject } from './projects.ts';
+import { vercelError } from './shapes.ts';
 import type { Context, VercelProject } from './state.ts';
 
 export const vercelRoutes: Routes<Context> = {

@@ -1,4 +1,4 @@
-import type { Json } from '../kit/message.ts';
+import type { Json, SimResponse } from '../kit/message.ts';
 import type { VercelDeployment, VercelProject, VercelVariable } from './state.ts';
 
 const user = { uid: 'w3LbQ9xZpT7vKcY2sHdN4mRf', email: 'kim@acme.example', username: 'kim', githubLogin: 'kim' };
@@ -28,23 +28,21 @@ export function projectShape(project: VercelProject): Json {
     directoryListing: false,
     framework: 'nextjs',
     id: project.id,
-    ...(link === undefined
-      ? {}
-      : {
-          link: {
-            type: 'github',
-            org: link.org,
-            repo: link.repo,
-            repoId: link.repoId,
-            repoOwnerId: 9_919_000,
-            createdAt: project.createdAt,
-            updatedAt: project.createdAt,
-            deployHooks: [],
-            gitCredentialId: 'cred_3f1d8a90c2b74e5d',
-            productionBranch: link.productionBranch,
-            sourceless: true,
-          },
-        }),
+    ...(link && {
+      link: {
+        type: 'github',
+        org: link.org,
+        repo: link.repo,
+        repoId: link.repoId,
+        repoOwnerId: 9_919_000,
+        createdAt: project.createdAt,
+        updatedAt: project.createdAt,
+        deployHooks: [],
+        gitCredentialId: 'cred_3f1d8a90c2b74e5d',
+        productionBranch: link.productionBranch,
+        sourceless: true,
+      },
+    }),
     name: project.name,
     nodeVersion: '24.x',
     resourceConfig: resources,
@@ -52,6 +50,13 @@ export function projectShape(project: VercelProject): Json {
     updatedAt: project.createdAt,
   };
 }
+
+/** @param times when each item of the page was created. */
+export const paginationShape = (times: readonly number[], total: number): Json => ({
+  count: times.length,
+  next: times.length < total ? (times.at(-1) ?? null) : null,
+  prev: times[0] ?? null,
+});
 
 export type Shown = 'plain' | 'encrypted';
 
@@ -78,15 +83,9 @@ export function variableShape(variable: VercelVariable, shown: Shown): Json {
 }
 
 /** Looks like Vercel's ciphertext and says nothing about the value. */
-function cipherText(variable: VercelVariable): string {
-  return Buffer.from(
-    JSON.stringify({
-      v: 'v2',
-      epk: variable.id,
-      iv: variable.updatedAt,
-      c: variable.id.split('').toReversed().join(''),
-    }),
-  ).toString('base64');
+function cipherText({ id, updatedAt }: VercelVariable): string {
+  const envelope = { v: 'v2', epk: id, iv: updatedAt, c: [...id].reverse().join('') };
+  return Buffer.from(JSON.stringify(envelope)).toString('base64');
 }
 
 function meta(project: VercelProject, deployment: VercelDeployment): Json {
@@ -98,16 +97,14 @@ function meta(project: VercelProject, deployment: VercelDeployment): Json {
     githubCommitAuthorName: 'kim',
     githubDeployment: '1',
     branchAlias: branchAlias(project, deployment),
-    ...(project.link === undefined
-      ? {}
-      : {
-          githubOrg: project.link.org,
-          githubRepo: project.link.repo,
-          githubRepoId: String(project.link.repoId),
-          githubCommitOrg: project.link.org,
-          githubCommitRepo: project.link.repo,
-          githubCommitRepoId: String(project.link.repoId),
-        }),
+    ...(project.link && {
+      githubOrg: project.link.org,
+      githubRepo: project.link.repo,
+      githubRepoId: String(project.link.repoId),
+      githubCommitOrg: project.link.org,
+      githubCommitRepo: project.link.repo,
+      githubCommitRepoId: String(project.link.repoId),
+    }),
   };
 }
 
@@ -124,6 +121,9 @@ const origin = ({ source, customEnvironmentId: id }: VercelDeployment): Json => 
 
 const builtAt = (deployment: VercelDeployment): Json =>
   deployment.state === 'READY' ? { ready: deployment.finishAt ?? deployment.createdAt } : {};
+
+const failure = ({ state, errorMessage }: VercelDeployment): Json =>
+  errorMessage === undefined ? {} : { ...(state === 'ERROR' && { errorCode: 'BUILD_FAILED' }), errorMessage };
 
 export function listedDeployment(project: VercelProject, deployment: VercelDeployment): Json {
   const { state } = deployment;
@@ -149,15 +149,13 @@ export function listedDeployment(project: VercelProject, deployment: VercelDeplo
     target: deployment.target,
     aliasAssigned: state === 'READY' ? deployment.createdAt : null,
     aliasError: null,
-    ...(deployment.errorMessage === undefined
-      ? {}
-      : { ...(state === 'ERROR' && { errorCode: 'BUILD_FAILED' }), errorMessage: deployment.errorMessage }),
+    ...failure(deployment),
     isRollbackCandidate: state === 'READY' && deployment.target === 'production',
   };
 }
 
 export function deploymentShape(project: VercelProject, deployment: VercelDeployment): Json {
-  const { state } = deployment;
+  const { state, branch: ref, sha } = deployment;
   return {
     id: deployment.id,
     name: project.name,
@@ -175,20 +173,8 @@ export function deploymentShape(project: VercelProject, deployment: VercelDeploy
     createdIn: 'iad1',
     creator: { uid: user.uid, username: user.username },
     env: [],
-    ...(deployment.errorMessage === undefined
-      ? {}
-      : { ...(state === 'ERROR' && { errorCode: 'BUILD_FAILED' }), errorMessage: deployment.errorMessage }),
-    ...(project.link === undefined
-      ? {}
-      : {
-          gitSource: {
-            type: 'github',
-            repoId: project.link.repoId,
-            ref: deployment.branch,
-            sha: deployment.sha,
-            prId: null,
-          },
-        }),
+    ...failure(deployment),
+    ...(project.link && { gitSource: { type: 'github', repoId: project.link.repoId, ref, sha, prId: null } }),
     inspectorUrl: `https://vercel.com/acme/${project.name}/${deployment.id.slice(4)}`,
     isInConcurrentBuildsQueue: false,
     isInSystemBuildsQueue: false,
@@ -206,4 +192,9 @@ export function deploymentShape(project: VercelProject, deployment: VercelDeploy
     type: 'LAMBDAS',
     version: 2,
   };
+}
+
+/** Vercel's error shape. */
+export function vercelError(status: number, code: string, message: string, more: Json = {}): SimResponse {
+  return { status, body: { error: { code, message, ...more } } };
 }

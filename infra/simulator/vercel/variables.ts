@@ -1,15 +1,7 @@
 import { mixed } from '../kit/ids.ts';
-import type { Context, VercelProject, VercelTarget, VercelVariable } from './state.ts';
+import type { Context, VercelProject, VercelVariable } from './state.ts';
 
-export interface VariableInput {
-  readonly key: string;
-  readonly value: string;
-  readonly type: VercelVariable['type'];
-  readonly target: readonly VercelTarget[];
-  readonly customEnvironmentIds?: readonly string[];
-  readonly gitBranch: string | undefined;
-  readonly comment: string | undefined;
-}
+export type VariableInput = Omit<VercelVariable, 'id' | 'visibility' | 'createdAt' | 'updatedAt'>;
 
 export type Refusal = { readonly code: string; readonly message: string };
 
@@ -39,12 +31,8 @@ export function writeVariable(
   if (present === undefined) return addVariable(ctx, project, input);
   const sameTargets =
     present.target.length === input.target.length && present.target.every((target) => input.target.includes(target));
-  if (!upsert || !sameTargets) {
-    return {
-      code: 'ENV_CONFLICT',
-      message: `Another variable with the name ${input.key} exists for the target ${present.target.join(', ')}.`,
-    };
-  }
+  const message = `Another variable with the name ${input.key} exists for the target ${present.target.join(', ')}.`;
+  if (!upsert || !sameTargets) return { code: 'ENV_CONFLICT', message };
   present.value = input.value;
   present.type = input.type;
   present.comment = input.comment ?? present.comment;
@@ -54,13 +42,7 @@ export function writeVariable(
 
 export function addVariable(ctx: Context, project: VercelProject, input: VariableInput): VercelVariable {
   const at = ctx.moment();
-  const variable = {
-    ...input,
-    target: [...input.target],
-    id: mixed(ctx.source, 16),
-    createdAt: at,
-    updatedAt: at,
-  };
+  const variable = { ...input, target: [...input.target], id: mixed(ctx.source, 16), createdAt: at, updatedAt: at };
   project.variables.push(variable);
   return variable;
 }

@@ -16,15 +16,9 @@ export interface LoggedRequest {
 }
 
 /** A write request, without its body. */
-export interface LoggedWrite {
-  readonly at: number;
-  readonly provider: Provider;
-  readonly method: string;
-  readonly path: string;
+export interface LoggedWrite extends Readonly<Omit<LoggedRequest, 'query' | 'body' | 'locked'>> {
   /** SHA-256 of the body, hexadecimal. */
   readonly bodyHash: string;
-  readonly status: number | undefined;
-  readonly performed: boolean;
 }
 
 export interface LogQuery {
@@ -40,12 +34,8 @@ export function select(log: readonly LoggedRequest[], query: LogQuery): LoggedRe
 
 export function writesOf(log: readonly LoggedRequest[], query: LogQuery): LoggedWrite[] {
   return select(log, query)
-    .filter(
-      (entry) =>
-        entry.method !== 'GET' &&
-        entry.method !== 'HEAD' &&
-        !(entry.provider === 'github' && entry.path.endsWith('/graphql')),
-    )
+    .filter(({ method }) => method !== 'GET' && method !== 'HEAD')
+    .filter(({ provider, path }) => !(provider === 'github' && path.endsWith('/graphql')))
     .map(({ at, provider, method, path, body, status, performed }) => ({
       at,
       provider,
