@@ -1,10 +1,10 @@
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { App, CliCredentialsStackSynthesizer, type IReusableStackSynthesizer } from 'aws-cdk-lib';
+import { CliCredentialsStackSynthesizer, type IReusableStackSynthesizer } from 'aws-cdk-lib';
 import { defaultInstallation, placeholders, type SetupPackage, setupDescription } from './constructs/settings.ts';
 import { awsTiming } from './constructs/timing.ts';
 import { LockkeeperStack } from './lockkeeper-stack.ts';
+import { withTemporaryApp } from './template.ts';
 
 interface AssetManifest {
   readonly files: Readonly<Record<string, { readonly source: { readonly path: string; readonly packaging: string } }>>;
@@ -12,18 +12,11 @@ interface AssetManifest {
 
 /** Synthesizes the production template for the bundles in `directory`, in a form that needs no `cdk bootstrap`. */
 export function synthesizeSetupPackage(directory: string): SetupPackage {
-  const outdir = mkdtempSync(join(tmpdir(), `lockkeeper-template-${process.pid}-`));
-  try {
-    const { codeBucket, ...settings } = placeholders;
-    const app = new App({
-      outdir,
-      analyticsReporting: false,
-      builtinCloudFormationValidation: false,
-      context: { 'aws:cdk:disable-asset-staging': true },
-      defaultStackSynthesizer: new CliCredentialsStackSynthesizer({
-        fileAssetsBucketName: codeBucket,
-      }) as IReusableStackSynthesizer,
-    });
+  const { codeBucket: fileAssetsBucketName, ...settings } = placeholders;
+  const defaultStackSynthesizer = new CliCredentialsStackSynthesizer({
+    fileAssetsBucketName,
+  }) as IReusableStackSynthesizer;
+  return withTemporaryApp({ defaultStackSynthesizer, context: { 'aws:cdk:disable-asset-staging': true } }, (app) => {
     const { artifactId } = new LockkeeperStack(app, defaultInstallation, {
       ...settings,
       timing: awsTiming,
@@ -31,13 +24,9 @@ export function synthesizeSetupPackage(directory: string): SetupPackage {
       description: setupDescription,
     });
     const template = app.synth().getStackArtifact(artifactId).template as SetupPackage['template'];
-    const { files } = JSON.parse(readFileSync(join(outdir, `${artifactId}.assets.json`), 'utf8')) as AssetManifest;
+    const { files } = JSON.parse(readFileSync(join(app.outdir, `${artifactId}.assets.json`), 'utf8')) as AssetManifest;
     const zipped = Object.entries(files).filter(([, { source }]) => source.packaging === 'zip');
-    return {
-      template,
-      assets: Object.fromEntries(zipped.map(([hash, { source }]) => [`${hash}.zip`, basename(source.path)])),
-    };
-  } finally {
-    rmSync(outdir, { recursive: true, force: true });
-  }
+    const assets = Object.fromEntries(zipped.map(([hash, { source }]) => [`${hash}.zip`, basename(source.path)]));
+    return { template, assets };
+  });
 }

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { App, BootstraplessSynthesizer, type IReusableStackSynthesizer } from 'aws-cdk-lib';
+import { App, type AppProps, BootstraplessSynthesizer, type IReusableStackSynthesizer } from 'aws-cdk-lib';
 import { LockkeeperStack, type LockkeeperStackProps } from './lockkeeper-stack.ts';
 
 export interface TemplateResource {
@@ -28,17 +28,18 @@ export interface Template {
  * @throws Error if the timing settings are inconsistent.
  */
 export function synthesizeTemplate(props: Omit<LockkeeperStackProps, 'code'>): Template {
-  const outdir = mkdtempSync(join(tmpdir(), `lockkeeper-template-${process.pid}-`));
-  try {
-    const defaultStackSynthesizer = new BootstraplessSynthesizer() as IReusableStackSynthesizer;
-    const app = new App({
-      outdir,
-      analyticsReporting: false,
-      builtinCloudFormationValidation: false,
-      defaultStackSynthesizer,
-    });
+  const defaultStackSynthesizer = new BootstraplessSynthesizer() as IReusableStackSynthesizer;
+  return withTemporaryApp({ defaultStackSynthesizer }, (app) => {
     const stack = new LockkeeperStack(app, 'Lockkeeper', { ...props, code: 'none' });
     return app.synth().getStackArtifact(stack.artifactId).template as Template;
+  });
+}
+
+/** Calls `use` with an app whose output folder is deleted afterwards. */
+export function withTemporaryApp<T>(props: AppProps, use: (app: App) => T): T {
+  const outdir = mkdtempSync(join(tmpdir(), `lockkeeper-template-${process.pid}-`));
+  try {
+    return use(new App({ outdir, analyticsReporting: false, builtinCloudFormationValidation: false, ...props }));
   } finally {
     rmSync(outdir, { recursive: true, force: true });
   }

@@ -10,7 +10,7 @@ import {
 import { SnsAction } from 'aws-cdk-lib/aws-cloudwatch-actions';
 import { PolicyStatement, ServicePrincipal } from 'aws-cdk-lib/aws-iam';
 import type { IFunction } from 'aws-cdk-lib/aws-lambda';
-import { FilterPattern, type ILogGroup, MetricFilter } from 'aws-cdk-lib/aws-logs';
+import { FilterPattern, type IFilterPattern, type ILogGroup, MetricFilter } from 'aws-cdk-lib/aws-logs';
 import { Topic } from 'aws-cdk-lib/aws-sns';
 import type { IQueue } from 'aws-cdk-lib/aws-sqs';
 import { Construct } from 'constructs';
@@ -49,93 +49,45 @@ export class LockkeeperAlarms extends Construct {
   readonly #action: SnsAction;
   readonly #names: string[] = [];
 
-  constructor(
-    scope: Construct,
-    id: string,
-    { queues, timing, controller, worker, controllerLog, scheduleLog, interactionLog }: AlarmsProps,
-  ) {
+  constructor(scope: Construct, id: string, props: AlarmsProps) {
     super(scope, id);
+    const { queues, timing, controllerLog, scheduleLog } = props;
     this.topic = new Topic(this, 'Topic', { displayName: 'Lockkeeper alarms', enforceSSL: true });
     this.#action = new SnsAction(this.topic);
-    this.#alarm(
-      'dead-control-steps',
-      'A control step failed repeatedly and was dead-lettered',
-      deadLetters(queues.controlDead),
-      0,
-    );
-    this.#alarm('dead-lines', 'A line job failed repeatedly and was dead-lettered', deadLetters(queues.linesDead), 0);
-    this.#alarm(
-      'unread-control-steps',
-      'The control dead-letter queue is not being processed',
-      unread(queues.controlDead),
-      0,
-    );
-    this.#alarm('unread-lines', 'The lines dead-letter queue is not being processed', unread(queues.linesDead), 0);
-    this.#alarm(
-      'broken-glass',
-      'A run used break-glass approval while GitHub was unavailable',
-      this.#brokenGlass(controllerLog),
-      0,
-    );
-    this.#alarm('failed-runs', 'A run failed', this.#failedRuns(controllerLog), 0);
-    this.#alarm('failed-clicks', 'A Slack interaction could not be recorded', this.#failedClicks(interactionLog), 0);
-    const stuck = (timeoutSeconds: number) => ATTEMPTS * visibilityOf(timeoutSeconds);
-    this.#alarm(
-      'oldest-control-step',
-      'A control step has been queued for too long',
-      oldest(queues.control),
-      stuck(controlTimeoutOf(timing)),
-    );
-    this.#alarm(
-      'oldest-line',
-      'A line job has been queued for too long',
-      oldest(queues.lines),
-      stuck(timing.lineTimeoutSeconds),
-    );
-    const approvalAge = this.#oldestRequest(scheduleLog);
-    this.#alarm(
-      'oldest-question',
-      `An approval request has been open for ${PENDING_APPROVAL_HOURS} hours`,
-      approvalAge,
-      PENDING_APPROVAL_HOURS * 3600,
-    );
-    this.#alarm(
-      'overdue-scans',
-      'An environment has had no completed drift scan for three intervals',
-      this.#overdueScans(scheduleLog),
-      0,
-    );
-    this.#alarm(
-      'stopped-schedule',
-      'The scheduled sweep has not run for an hour',
-      approvalAge.with({ statistic: 'SampleCount', period: Duration.hours(1) }),
-      1,
-      belowOrMissing,
-    );
-    this.#alarm(
-      'runaway-control-steps',
-      'The controller has been invoked unusually often for an hour',
-      invocations(controller),
-      RUNAWAY.control,
-      forAnHour,
-    );
-    this.#alarm(
-      'runaway-lines',
-      'The line worker has been invoked unusually often for an hour',
-      invocations(worker),
-      RUNAWAY.lines,
-      forAnHour,
-    );
-    this.topic.addToResourcePolicy(this.#tellsFromHere());
+    const alarm = this.#alarm.bind(this);
+    const { controlDead, linesDead } = queues;
+    alarm('dead-control-steps', 'A control step failed repeatedly and was dead-lettered', deadLetters(controlDead));
+    alarm('dead-lines', 'A line job failed repeatedly and was dead-lettered', deadLetters(linesDead));
+    alarm('unread-control-steps', 'The control dead-letter queue is not being processed', unread(controlDead));
+    alarm('unread-lines', 'The lines dead-letter queue is not being processed', unread(linesDead));
+
+    const brokenGlass = this.#count('BrokenGlass', controllerLog, logged(brokenGlassLine));
+    alarm('broken-glass', 'A run used break-glass approval while GitHub was unavailable', brokenGlass);
+    alarm('failed-runs', 'A run failed', this.#count('FailedRuns', controllerLog, failedRun));
+    const failedClicks = this.#count('FailedClicks', props.interactionLog, logged(clickFailedLine));
+    alarm('failed-clicks', 'A Slack interaction could not be recorded', failedClicks);
+
+    const stuckStep = ATTEMPTS * visibilityOf(controlTimeoutOf(timing));
+    alarm('oldest-control-step', 'A control step has been queued for too long', oldest(queues.control), stuckStep);
+    const stuckLine = ATTEMPTS * visibilityOf(timing.lineTimeoutSeconds);
+    alarm('oldest-line', 'A line job has been queued for too long', oldest(queues.lines), stuckLine);
+
+    const age = this.#sweepMaximum('OldestQuestionSeconds', scheduleLog, logged(sweptLine), '$.oldestQuestionSeconds');
+    const hours = PENDING_APPROVAL_HOURS;
+    alarm('oldest-question', `An approval request has been open for ${hours} hours`, age, hours * 3600);
+    const overdue = this.#sweepMaximum('OverdueScans', scheduleLog, sweptWithScans, '$.scansOverdue');
+    alarm('overdue-scans', 'An environment has had no completed drift scan for three intervals', overdue);
+    const sweeps = age.with({ statistic: 'SampleCount', period: Duration.hours(1) });
+    alarm('stopped-schedule', 'The scheduled sweep has not run for an hour', sweeps, 1, belowOrMissing);
+
+    const runaway = (name: string, who: string, of: IFunction, threshold: number): void =>
+      alarm(name, `${who} has been invoked unusually often for an hour`, invocations(of), threshold, forAnHour);
+    runaway('runaway-control-steps', 'The controller', props.controller, RUNAWAY.control);
+    runaway('runaway-lines', 'The line worker', props.worker, RUNAWAY.lines);
+    this.topic.addToResourcePolicy(this.#mayPublish());
   }
 
-  #alarm(
-    name: string,
-    description: string,
-    metric: IMetric,
-    threshold: number,
-    when: AlarmCondition = aboveThreshold,
-  ): void {
+  #alarm(name: string, description: string, metric: IMetric, threshold = 0, when = aboveThreshold): void {
     this.#names.push(name);
     const alarm = new Alarm(this, name, {
       alarmName: alarmName(name),
@@ -149,7 +101,7 @@ export class LockkeeperAlarms extends Construct {
   }
 
   /** Lets these alarms publish to the topic. Enforcing TLS replaces the default topic policy, which would otherwise allow that. */
-  #tellsFromHere(): PolicyStatement {
+  #mayPublish(): PolicyStatement {
     const arnOf = (name: string): string =>
       Stack.of(this).formatArn({
         service: 'cloudwatch',
@@ -169,66 +121,32 @@ export class LockkeeperAlarms extends Construct {
     });
   }
 
-  #failedRuns(log: ILogGroup): IMetric {
-    const failed = FilterPattern.any(
-      ...['failed', 'fenced-out'].map((status) => FilterPattern.stringValue('$.status', '=', status)),
-    );
-    return this.#counted(
-      'FailedRuns',
-      log,
-      FilterPattern.all(FilterPattern.stringValue('$.message', '=', runEndedLine), failed),
-      '1',
-    ).with({
-      statistic: 'Sum',
-      period: Duration.minutes(5),
-    });
-  }
-
-  #brokenGlass(log: ILogGroup): IMetric {
-    return this.#counted('BrokenGlass', log, FilterPattern.stringValue('$.message', '=', brokenGlassLine), '1').with({
-      statistic: 'Sum',
-      period: Duration.minutes(5),
-    });
-  }
-
-  #failedClicks(log: ILogGroup): IMetric {
-    const failed = FilterPattern.stringValue('$.message', '=', clickFailedLine);
-    return this.#counted('FailedClicks', log, failed, '1').with({ statistic: 'Sum', period: Duration.minutes(5) });
+  /** Counts the matching log lines. */
+  #count(name: string, log: ILogGroup, pattern: IFilterPattern): Metric {
+    return this.#logMetric(name, log, pattern, '1').with({ statistic: 'Sum', period: Duration.minutes(5) });
   }
 
   /** The sweep runs every 15 minutes, so a 30-minute period always has a data point. */
-  #oldestRequest(log: ILogGroup): Metric {
-    const pattern = FilterPattern.stringValue('$.message', '=', sweptLine);
-    return this.#counted('OldestQuestionSeconds', log, pattern, '$.oldestQuestionSeconds').with({
-      statistic: 'Maximum',
-      period: Duration.minutes(30),
-    });
+  #sweepMaximum(name: string, log: ILogGroup, pattern: IFilterPattern, field: string): Metric {
+    return this.#logMetric(name, log, pattern, field).with({ statistic: 'Maximum', period: Duration.minutes(30) });
   }
 
-  /** The sweep logs this count only when drift scans are configured. */
-  #overdueScans(log: ILogGroup): Metric {
-    const pattern = FilterPattern.all(
-      FilterPattern.stringValue('$.message', '=', sweptLine),
-      FilterPattern.numberValue('$.scansOverdue', '>=', 0),
-    );
-    return this.#counted('OverdueScans', log, pattern, '$.scansOverdue').with({
-      statistic: 'Maximum',
-      period: Duration.minutes(30),
-    });
-  }
-
-  /** Creates a log metric. The namespace keeps installations in one account separate. */
-  #counted(
-    metricName: string,
-    logGroup: ILogGroup,
-    filterPattern: ConstructorParameters<typeof MetricFilter>[2]['filterPattern'],
-    metricValue: string,
-  ): Metric {
+  /** The namespace keeps installations in one account separate. */
+  #logMetric(metricName: string, logGroup: ILogGroup, filterPattern: IFilterPattern, metricValue: string): Metric {
     const metricNamespace = `Lockkeeper/${Aws.STACK_NAME}`;
     new MetricFilter(this, metricName, { logGroup, metricNamespace, metricName, filterPattern, metricValue });
     return new Metric({ namespace: metricNamespace, metricName });
   }
 }
+
+const logged = (message: string) => FilterPattern.stringValue('$.message', '=', message);
+const hasStatus = (status: string) => FilterPattern.stringValue('$.status', '=', status);
+const failedRun = FilterPattern.all(
+  logged(runEndedLine),
+  FilterPattern.any(hasStatus('failed'), hasStatus('fenced-out')),
+);
+/** The sweep logs this count only when drift scans are configured. */
+const sweptWithScans = FilterPattern.all(logged(sweptLine), FilterPattern.numberValue('$.scansOverdue', '>=', 0));
 
 /** Failed deliveries a message may go through before its age triggers an alarm. */
 const ATTEMPTS = 3;

@@ -8,16 +8,11 @@ import { foldersInUse, foldersRead, lineFoldersInUse, lineFoldersRead } from './
 import { type LockkeeperToolProjects, stackRoles } from './tool-projects.ts';
 
 /** Permissions are listed explicitly because CDK's built-in grants allow more than is needed. */
-const allow = (actions: string[], ...resources: string[]): PolicyStatement =>
+export const allow = (actions: string[], ...resources: string[]): PolicyStatement =>
   new PolicyStatement({ actions, resources });
 
 /** Allows puts in run partitions only. Inbound events are stored as `RUN#<id>` / `META`. */
-export const putRunItems = (table: Table): PolicyStatement =>
-  new PolicyStatement({
-    actions: ['dynamodb:PutItem'],
-    resources: [table.tableArn],
-    conditions: { 'ForAllValues:StringLike': { 'dynamodb:LeadingKeys': ['RUN#*'] } },
-  });
+export const putRunItems = (table: Table): PolicyStatement => inPartitions(table, ['dynamodb:PutItem'], ['RUN#*']);
 
 /** Allows reading the names that a repository has had, so that the allow-list follows a rename. */
 export const readRepositoryNames = (table: Table): PolicyStatement =>
@@ -25,11 +20,7 @@ export const readRepositoryNames = (table: Table): PolicyStatement =>
 
 /** Allows storing Slack interactions only. */
 export const putClicks = (table: Table): PolicyStatement =>
-  new PolicyStatement({
-    actions: ['dynamodb:PutItem'],
-    resources: [table.tableArn],
-    conditions: { 'ForAllValues:StringLike': { 'dynamodb:LeadingKeys': ['DELIVERY#slack#*'] } },
-  });
+  inPartitions(table, ['dynamodb:PutItem'], ['DELIVERY#slack#*']);
 
 /** Reads and writes commands, decisions and run logs. Ledgers, leases and claims are out of reach. */
 export const recordCliRequests = (table: Table): PolicyStatement[] => [

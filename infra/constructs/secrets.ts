@@ -2,13 +2,17 @@ import { ArnFormat, RemovalPolicy, Stack, Validations } from 'aws-cdk-lib';
 import { CfnSecret } from 'aws-cdk-lib/aws-secretsmanager';
 import { Construct } from 'constructs';
 
-/** 64 hex digits: a 32-byte key for HMAC-SHA256 or AES-256. */
-const hexKey: CfnSecret.GenerateSecretStringProperty = {
+type Generation = CfnSecret.GenerateSecretStringProperty;
+
+/** JSON whose `key` has 64 hex digits: 32 bytes for HMAC-SHA256 or AES-256. */
+const hexKey: Generation = {
   passwordLength: 64,
   excludePunctuation: true,
   excludeUppercase: true,
   excludeCharacters: 'ghijklmnopqrstuvwxyz',
   requireEachIncludedType: false,
+  secretStringTemplate: '{"id":"1"}',
+  generateStringKey: 'key',
 };
 
 const manualRotationReason =
@@ -37,38 +41,17 @@ export class LockkeeperSecrets extends Construct {
 
   constructor(scope: Construct, id: string, prefix: string) {
     super(scope, id);
-    this.webhook = this.secret(
-      'Webhook',
-      `${prefix}/github-webhook`,
-      'Signs GitHub webhooks: paste it into the webhook settings',
-      manualRotationReason,
-      {
-        passwordLength: 48,
-        excludePunctuation: true,
-      },
-    );
-    this.githubApp = this.secret(
-      'GithubApp',
-      `${prefix}/github-app`,
-      'JSON {"appId": "…", "privateKey": "…"} of the GitHub App',
-      manualRotationReason,
-    );
-    this.slack = this.secret(
-      'Slack',
-      `${prefix}/slack`,
-      'JSON {"botToken": "xoxb-…", "signingSecret": "…"} of the Slack app; empty: no Slack',
-      manualRotationReason,
-    );
-    this.fingerprintKey = this.key(
-      'FingerprintKey',
-      `${prefix}/fingerprint-key`,
-      'Key of the fingerprints in ledger and receipts',
-    );
-    this.sealingKey = this.key(
-      'SealingKey',
-      `${prefix}/sealing-key`,
-      'Key that seals secret values beside a run and in receipts',
-    );
+    const secret = (id: string, name: string, description: string, generate?: Generation): CfnSecret =>
+      this.secret(id, `${prefix}/${name}`, description, manualRotationReason, generate);
+    const webhookNote = 'Signs GitHub webhooks: paste it into the webhook settings';
+    this.webhook = secret('Webhook', 'github-webhook', webhookNote, { passwordLength: 48, excludePunctuation: true });
+    this.githubApp = secret('GithubApp', 'github-app', 'JSON {"appId": "…", "privateKey": "…"} of the GitHub App');
+    const slackNote = 'JSON {"botToken": "xoxb-…", "signingSecret": "…"} of the Slack app; empty: no Slack';
+    this.slack = secret('Slack', 'slack', slackNote);
+    const key = (id: string, name: string, description: string): CfnSecret =>
+      this.key(id, `${prefix}/${name}`, description);
+    this.fingerprintKey = key('FingerprintKey', 'fingerprint-key', 'Key of the fingerprints in ledger and receipts');
+    this.sealingKey = key('SealingKey', 'sealing-key', 'Key that seals secret values beside a run and in receipts');
     this.ofPlans = Stack.of(this).formatArn({
       service: 'secretsmanager',
       resource: 'secret',
@@ -84,28 +67,15 @@ export class LockkeeperSecrets extends Construct {
 
   /** Creates a retained key. A failed first deployment deletes it, because its fixed name would block the next attempt. */
   private key(id: string, name: string, description: string): CfnSecret {
-    const secret = this.secret(id, name, description, keyRotationReason, {
-      ...hexKey,
-      secretStringTemplate: '{"id":"1"}',
-      generateStringKey: 'key',
-    });
+    const secret = this.secret(id, name, description, keyRotationReason, hexKey);
     secret.applyRemovalPolicy(RemovalPolicy.RETAIN_ON_UPDATE_OR_DELETE);
     return secret;
   }
 
-  private secret(
-    id: string,
-    name: string,
-    description: string,
-    noRotationReason: string,
-    generateSecretString?: CfnSecret.GenerateSecretStringProperty,
-  ): CfnSecret {
-    const secret = new CfnSecret(this, id, {
-      name,
-      description,
-      ...(generateSecretString === undefined ? {} : { generateSecretString }),
-    });
-    Validations.of(secret).acknowledge({ id: 'AwsSolutions-SMG4', reason: noRotationReason });
+  /** @param reason why it is not rotated automatically. */
+  private secret(id: string, name: string, description: string, reason: string, generate?: Generation): CfnSecret {
+    const secret = new CfnSecret(this, id, { name, description, ...(generate && { generateSecretString: generate }) });
+    Validations.of(secret).acknowledge({ id: 'AwsSolutions-SMG4', reason });
     return secret;
   }
 }

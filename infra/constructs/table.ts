@@ -21,18 +21,15 @@ export class LockkeeperTable extends Construct {
       deletionProtection: true,
       removalPolicy: RemovalPolicy.RETAIN,
     });
-    this.table.addGlobalSecondaryIndex({
-      indexName: 'due',
-      partitionKey: string('status'),
-      sortKey: string('since'),
-      projectionType: ProjectionType.ALL,
-    });
-    this.table.addGlobalSecondaryIndex({
-      indexName: 'repo',
-      partitionKey: string('repo'),
-      sortKey: string('order'),
-      projectionType: ProjectionType.ALL,
-    });
+    const addIndex = (indexName: string, partition: string, sort: string): void =>
+      this.table.addGlobalSecondaryIndex({
+        indexName,
+        partitionKey: string(partition),
+        sortKey: string(sort),
+        projectionType: ProjectionType.ALL,
+      });
+    addIndex('due', 'status', 'since');
+    addIndex('repo', 'repo', 'order');
   }
 }
 

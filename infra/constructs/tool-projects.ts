@@ -52,8 +52,8 @@ export class LockkeeperToolProjects extends Construct {
     super(scope, id);
     const program =
       props.code !== 'none' ? new Asset(this, 'Program', { path: join(bundlesOf(props.code), PROGRAM) }) : undefined;
-    this.plan = project(this, 'plan', props, program);
-    this.apply = project(this, 'apply', props, program);
+    this.plan = project(this, 'plan', props.bucket, program);
+    this.apply = project(this, 'apply', props.bucket, program);
     forwardBuildEvents(this, props.control, [this.plan, this.apply]);
   }
 
@@ -64,42 +64,28 @@ export class LockkeeperToolProjects extends Construct {
 
 type Purpose = 'plan' | 'apply';
 
-function project(
-  scope: Construct,
-  purpose: Purpose,
-  { bucket: { bucket } }: ToolProjectsProps,
-  program: Asset | undefined,
-): CfnProject {
+function project(scope: Construct, purpose: Purpose, { bucket }: LockkeeperBucket, program?: Asset): CfnProject {
   const id = purpose === 'plan' ? 'Plan' : 'Apply';
   const stack = Stack.of(scope);
   const mailboxes = bucket.arnForObjects(`tools/${purpose}/*`);
   const reads = foldersOf[purpose].map((folder) => bucket.arnForObjects(`${folder}/*`));
+  // No ListBucket: mailbox names are unguessable, and listing them would let one job forge another's result.
+  const statements = [
+    new PolicyStatement({ actions: ['s3:GetObject'], resources: [mailboxes, ...reads] }),
+    new PolicyStatement({ actions: ['s3:PutObject'], resources: [mailboxes] }),
+  ];
+  if (program) {
+    const resources = [program.bucket.arnForObjects(program.s3ObjectKey)];
+    statements.push(new PolicyStatement({ actions: ['s3:GetObject', 's3:GetObjectVersion'], resources }));
+  }
   const role = new Role(scope, `${id}Role`, {
     assumedBy: new ServicePrincipal('codebuild.amazonaws.com', {
       conditions: { StringEquals: { 'aws:SourceAccount': stack.account } },
     }),
-    inlinePolicies: {
-      // No ListBucket: mailbox names are unguessable, and listing them would let one job forge another's result.
-      work: new PolicyDocument({
-        statements: [
-          new PolicyStatement({ actions: ['s3:GetObject'], resources: [mailboxes, ...reads] }),
-          new PolicyStatement({ actions: ['s3:PutObject'], resources: [mailboxes] }),
-          ...(program
-            ? [
-                new PolicyStatement({
-                  actions: ['s3:GetObject', 's3:GetObjectVersion'],
-                  resources: [program.bucket.arnForObjects(program.s3ObjectKey)],
-                }),
-              ]
-            : []),
-        ],
-      }),
-    },
+    inlinePolicies: { work: new PolicyDocument({ statements }) },
   });
-  acknowledgeFolders(role, stack.getLogicalId(bucket.node.defaultChild as CfnBucket), [
-    `tools/${purpose}`,
-    ...foldersOf[purpose],
-  ]);
+  const bucketId = stack.getLogicalId(bucket.node.defaultChild as CfnBucket);
+  acknowledgeFolders(role, bucketId, [`tools/${purpose}`, ...foldersOf[purpose]]);
   const buildProject = new CfnProject(scope, id, {
     description: purpose === 'plan' ? 'Plans infrastructure stacks' : 'Applies infrastructure stacks',
     serviceRole: role.roleArn,

@@ -3,19 +3,9 @@ import { type HeaderState, headerStates } from '../../shared/render/dashboard/ta
 
 type Page = 'light' | 'dark';
 
-interface Colours {
-  readonly water: string;
-  readonly wave: string;
-  readonly bank: string;
-  readonly line: string;
-  readonly hull: string;
-  readonly cabin: string;
-  readonly good: string;
-  readonly asks: string;
-  readonly bad: string;
-}
+type Colours = (typeof colours)[Page];
 
-const colours: Readonly<Record<Page, Colours>> = {
+const colours = {
   light: {
     water: '#b6e3ff',
     wave: '#54aeff',

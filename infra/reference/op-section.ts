@@ -16,26 +16,25 @@ interface JsonSchema {
 /** Renders an op's parameters and outputs. */
 export function opSection(op: Op, about: string, withProvider: boolean): string {
   const params = fields(op.params, ['Parameter', 'Required', 'Type', 'Description']);
-  const outputs =
-    Object.keys(op.outputs).length === 0
-      ? op.stack
-        ? 'Outputs are those listed in `outputs`.'
-        : 'No outputs.'
-      : table(
-          ['Output', 'Available', 'Description'],
-          Object.entries(op.outputs).map(([name, { available, event, sensitive, about }]) => [
-            code(name),
-            available === 'immediate' ? 'immediately' : `after the ${event ?? 'external event'}`,
-            sensitive ? `${about} Sensitive.` : about,
-          ]),
-        );
   const provider = withProvider
     ? [block(op) ?? 'No provider block.', credentials(op)]
     : [`${code(`providers.${op.adapter}`)} takes the same keys as for the previous op.`];
-  return [`### ${code(`${op.adapter}.${op.name}`)}`, about, params ?? 'No parameters.', outputs, ...provider].join(
-    '\n\n',
-  );
+  const title = `### ${code(`${op.adapter}.${op.name}`)}`;
+  return [title, about, params ?? 'No parameters.', outputs(op), ...provider].join('\n\n');
 }
+
+function outputs(op: Op): string {
+  const rows = Object.entries(op.outputs).map(([name, { available, event, sensitive, about }]) => [
+    code(name),
+    available === 'immediate' ? 'immediately' : `after the ${event ?? 'external event'}`,
+    sensitive ? `${about} Sensitive.` : about,
+  ]);
+  if (rows.length > 0) return table(['Output', 'Available', 'Description'], rows);
+  return op.stack ? 'Outputs are those listed in `outputs`.' : 'No outputs.';
+}
+
+const jsonSchemaOf = (schema: z.ZodType) =>
+  z.toJSONSchema(schema, { io: 'input', unrepresentable: 'any' }) as JsonSchema;
 
 function credentials({ credentials, baseUrl, stack }: Op): string {
   if (stack) return 'Credentials come from [`stacks`](policy.md#stacks) in the policy, which is required.';
@@ -51,7 +50,7 @@ function credentials({ credentials, baseUrl, stack }: Op): string {
 
 /** Renders a schema's properties, including nested ones. Undefined if there are none. */
 function fields(schema: z.ZodType, head: readonly string[]): string | undefined {
-  const rows = rowsOf(z.toJSONSchema(schema, { io: 'input', unrepresentable: 'any' }) as JsonSchema, '');
+  const rows = rowsOf(jsonSchemaOf(schema), '');
   return rows.length === 0 ? undefined : table(head, rows);
 }
 
@@ -64,10 +63,7 @@ function rowsOf({ properties = {}, required = [] }: JsonSchema, above: string): 
 
 /** Renders the provider block's keys, under `<api>` for adapters with named APIs. */
 function block({ adapter, provider }: Op): string | undefined {
-  const { additionalProperties: each } = z.toJSONSchema(provider, {
-    io: 'input',
-    unrepresentable: 'any',
-  }) as JsonSchema;
+  const { additionalProperties: each } = jsonSchemaOf(provider);
   const head = (of: string) => [`Key of ${code(of)}`, 'Required', 'Type', 'Description'];
   if (typeof each !== 'object') return fields(provider, head(`providers.${adapter}`));
   return table(head(`providers.${adapter}.<api>`), rowsOf(each, ''));

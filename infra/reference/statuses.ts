@@ -60,31 +60,25 @@ const runs: Readonly<Record<RunStatus, string>> = {
   'fenced-out': 'It lost its lease to another run.',
 };
 
-const rows = <Name extends string>(texts: Readonly<Record<Name, string>>, more: (name: Name) => string) =>
-  (Object.keys(texts) as Name[]).map((name) => [code(name), more(name), texts[name]]);
+/** @param shown the text of the middle column. */
+function statusTable<Name extends string>(
+  head: readonly [string, string],
+  texts: Readonly<Record<Name, string>>,
+  shown: (name: Name) => string,
+): string {
+  const rows = (Object.keys(texts) as Name[]).map((name) => [code(name), shown(name), texts[name]]);
+  return table([...head, 'Meaning'], rows);
+}
 
 export const planStatuses = (): string =>
-  table(
-    ['Status', 'Shown as', 'Meaning'],
-    rows(planned, (name) => statusStyles[name].word),
-  );
+  statusTable(['Status', 'Shown as'], planned, (name) => statusStyles[name].word);
 export const lineStatuses = (): string =>
-  table(
-    ['Status', 'Shown as', 'Meaning'],
-    rows(applied, (name) => statusStyles[name].word),
-  );
-export const driftKinds = (): string =>
-  table(
-    ['Kind', 'Shown as', 'Meaning'],
-    rows(drifts, (name) => driftLabels[name]),
-  );
-export const inputStates = (): string =>
-  table(
-    ['State', 'Meaning'],
-    Object.entries(inputs).map(([name, text]) => [code(name), text]),
-  );
+  statusTable(['Status', 'Shown as'], applied, (name) => statusStyles[name].word);
+export const driftKinds = (): string => statusTable(['Kind', 'Shown as'], drifts, (name) => driftLabels[name]);
 export const runStatuses = (): string =>
-  table(
-    ['Run status', 'Exit', 'Meaning'],
-    rows(runs, (name) => String(exitCodeByStatus[name])),
-  );
+  statusTable(['Run status', 'Exit'], runs, (name) => String(exitCodeByStatus[name]));
+
+export function inputStates(): string {
+  const rows = Object.entries(inputs).map(([name, text]) => [code(name), text]);
+  return table(['State', 'Meaning'], rows);
+}

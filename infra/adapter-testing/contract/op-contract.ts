@@ -178,16 +178,9 @@ export function describeOpContract(trial: OpTrial): void {
     it('lookup finds a created resource by id and by key', () =>
       withHarness(trial, async (harness) => {
         for (const made of (await harness.applyAll()).resources) {
-          expect(await op.lookup(remembered(made), harness.call)).toMatchObject({
-            key: made.key,
-            id: made.id,
-            hash: made.hash,
-          });
-          expect(await op.lookup(remembered({ ...made, id: undefined }), harness.call)).toMatchObject({
-            key: made.key,
-            id: made.id,
-            hash: made.hash,
-          });
+          const expected = { key: made.key, id: made.id, hash: made.hash };
+          expect(await op.lookup(remembered(made), harness.call)).toMatchObject(expected);
+          expect(await op.lookup(remembered({ ...made, id: undefined }), harness.call)).toMatchObject(expected);
         }
       }));
 
