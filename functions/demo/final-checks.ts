@@ -55,8 +55,8 @@ export async function checkFinalState(context: DemoContext): Promise<string[]> {
   );
   const receipts = (await versionsOf(context, 'receipts/')).filter((body) => body.startsWith('{'));
   const unverified = receipts
-    .flatMap((body) => (JSON.parse(body) as Partial<RunReport>).decisions ?? [])
-    .filter(({ standing }) => standing !== 'verified');
+    .flatMap((body) => reportOfJson(body).decisions ?? [])
+    .filter(({ verification }) => verification !== 'verified');
   prove(unverified, 'every approval in a receipt comes from a verified person other than the author');
   const calls = context.harness.emulator.judged();
   const denied = calls.filter(({ allowed }) => !allowed);

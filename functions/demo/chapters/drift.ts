@@ -37,7 +37,7 @@ export const drift: Chapter = {
     const report = await reportOf(context, repair);
     check(repair.outcome === 'complete', 'the repair run is complete', repair.progress.problem ?? repair.outcome);
     checkEqual(approvalsIn(report), 'robin through tick', 'selecting the checkbox counts as approval');
-    check(report.ticked?.box === 'repair', 'the receipt records the checkbox', report.ticked);
+    check(report.dashboardRequest?.box === 'repair', 'the receipt records the checkbox', report.dashboardRequest);
     check(productionVariables(context)['CHECKOUT_MODE'] === released, 'production has the released value again');
     const writes = writesSince(context, before).map(({ method, path }) => `${method} ${path.split('/')[2]}`);
     const expected = ['PATCH projects', 'POST deployments'];

@@ -23,7 +23,7 @@ export async function progressBar<T>(
   const draw = () => {
     const gone = performance.now() - started;
     const full = Math.min(width, Math.round((gone / expected) * width));
-    const left = Math.max(0, Math.ceil((expected - gone) / 1000));
+    const left = Math.max(0, secondsUntil(expected, gone));
     const bar = paint.cyan('█'.repeat(full)) + paint.dim('░'.repeat(width - full));
     print(`${clearLine}      ${bar} ${String(left).padStart(2)} s ${what}`);
   };
