@@ -1,5 +1,5 @@
 import { throwProblems } from '../errors/details.ts';
-import { LockkeeperError, type Problem, problemOf } from '../errors/error.ts';
+import { codedError, LockkeeperError, type Problem, problemOf } from '../errors/error.ts';
 import {
   type ActiveLine,
   isText,
@@ -41,11 +41,7 @@ export function activateLines(
   throwProblems(filtered);
 
   const { ids, circles } = orderLines(needs);
-  if (circles[0] !== undefined)
-    throw new LockkeeperError({
-      code: 'REF_CYCLE',
-      message: `dependency cycle between lines: ${formatCycle(circles[0])}`,
-    });
+  if (circles[0]) throw codedError('REF_CYCLE', `dependency cycle between lines: ${formatCycle(circles[0])}`);
 
   const problems: Problem[] = [];
   const ready = new Map<string, ActiveLine>();
@@ -103,11 +99,8 @@ function activeLine(
   { context, registry, variable }: ActivationInput,
 ): ActiveLine {
   const op = registry.find(line.adapter, line.op);
-  if (op === undefined)
-    throw new LockkeeperError({
-      code: 'OP_UNKNOWN',
-      message: `line ${quoted(line.id)}: there is no op ${quoted(`${line.adapter}.${line.op}`)}`,
-    });
+  if (!op)
+    throw codedError('OP_UNKNOWN', `line ${quoted(line.id)}: there is no op ${quoted(`${line.adapter}.${line.op}`)}`);
   const { recipe } = line;
   // Check the written parameters first, so that errors use the names and positions in the plan file.
   if (recipe) interpolateParams(line, index, { params: recipe.schema }, plan, context);
@@ -125,19 +118,8 @@ function activeLine(
     (name) => typeof params[name] === 'string' && !(name in given) && isScoped(name),
   );
   const named = defaultName !== undefined && { defaultName };
-  return {
-    id: line.id,
-    adapter: line.adapter,
-    op: line.op,
-    params,
-    provider,
-    needs,
-    secrets: secretsIn(params),
-    ...own,
-    ...declared,
-    ...origin,
-    ...named,
-  };
+  const active = { id: line.id, adapter: line.adapter, op: line.op, params, provider, needs };
+  return { ...active, secrets: secretsIn(params), ...own, ...declared, ...origin, ...named };
 }
 
 /**
@@ -167,15 +149,7 @@ function interpolateParams(
   throwProblems(problems);
   if (filled.size === 0) return line.params;
   const toValidate = mapTexts(line.params, (text) => (isText(filled.get(text)) ? text : (filled.get(text) ?? text)));
-  throwProblems(
-    shapeProblems({
-      code: 'PARAM_INVALID',
-      schema: op.params,
-      value: toValidate,
-      path: ['changes', index],
-      positionOf: plan.positionOf,
-      opening,
-    }),
-  );
+  const where = { path: ['changes', index], positionOf: plan.positionOf, opening };
+  throwProblems(shapeProblems({ code: 'PARAM_INVALID', schema: op.params, value: toValidate, ...where }));
   return mapTexts(line.params, (text) => filled.get(text) ?? text);
 }

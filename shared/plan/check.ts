@@ -39,11 +39,8 @@ function opOf(line: PlanLine, index: number, plan: Plan, registry: OpRegistry, a
     ? (['OP_UNKNOWN', unknownOp] as const)
     : (['ADAPTER_UNKNOWN', unknownAdapter] as const);
   const at = plan.positionOf(['changes', index, isAdapter ? 'op' : 'adapter']);
-  add(() => ({
-    code,
-    message: `line ${quoted(line.id)}: ${recipeAdvice(line) ?? what(registry, line.adapter, line.op)}`,
-    at,
-  }));
+  const message = () => `line ${quoted(line.id)}: ${recipeAdvice(line) ?? what(registry, line.adapter, line.op)}`;
+  add(() => ({ code, message: message(), at }));
   return undefined;
 }
 
@@ -71,23 +68,14 @@ function unknownAdapter(registry: OpRegistry, adapter: string): string {
 
 function validateParams(line: PlanLine, index: number, op: Op, plan: Plan, add: AddProblem): void {
   const { positionOf } = plan;
-  const input = {
-    code: 'PARAM_INVALID',
-    schema: op.params,
-    value: line.recipe?.params ?? line.params,
-    path: ['changes', index],
-    positionOf,
-  } as const;
-  for (const problem of shapeProblems({ ...input, opening: `line ${quoted(line.id)}: `, extraKeys: lineKeys }))
-    add(() => problem);
-  const literal = op.adapter === 'http' ? literalVariableSecret(input.value, input.path) : undefined;
-  const path = line.recipe && 'value' in line.params ? [...input.path, 'value'] : input.path;
-  if (literal)
-    add(() => ({
-      code: literal.code,
-      message: `line ${quoted(line.id)}: ${literal.message}`,
-      at: positionOf(path, 'value'),
-    }));
+  const opening = `line ${quoted(line.id)}: `;
+  const value = line.recipe?.params ?? line.params;
+  const path = ['changes', index];
+  const input = { code: 'PARAM_INVALID', schema: op.params, value, path, positionOf, opening } as const;
+  for (const problem of shapeProblems({ ...input, extraKeys: lineKeys })) add(() => problem);
+  const literal = op.adapter === 'http' ? literalVariableSecret(value, path) : undefined;
+  const at = line.recipe && 'value' in line.params ? [...path, 'value'] : path;
+  if (literal) add(() => ({ code: literal.code, message: opening + literal.message, at: positionOf(at, 'value') }));
 }
 
 /** Validates each provider block against the schema of every op that uses it. Unused blocks are validated too. */
@@ -116,12 +104,13 @@ function validateProviderBlocks(
     const path = ['providers', op.adapter];
     const opening = `provider block ${quoted(op.adapter)}: `;
     const value = plan.providers[op.adapter] ?? {};
+    const positionOf = blockPositions(op.adapter, plan);
     for (const problem of shapeProblems({
       code: 'PLAN_INVALID',
       schema: op.provider,
       value,
       path,
-      positionOf: blockPositions(op.adapter, plan),
+      positionOf,
       opening,
     })) {
       if (!reported.has(problem.message)) add(() => problem);
@@ -165,11 +154,7 @@ function detectCycles(plan: Plan, add: AddProblem): void {
   for (const circle of circles) {
     const first = lines.get(circle[0] ?? '');
     const message = `dependency cycle between lines: ${formatCycle(circle)}: remove one of these references`;
-    add(() => ({
-      code: 'REF_CYCLE',
-      message,
-      ...(first && { at: first.at }),
-      details: { circle: circle.slice(0, 100) },
-    }));
+    const details = { circle: circle.slice(0, 100) };
+    add(() => ({ code: 'REF_CYCLE', message, ...(first && { at: first.at }), details }));
   }
 }

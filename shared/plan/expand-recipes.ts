@@ -67,15 +67,8 @@ function expandLine(expansion: Expansion, line: PlanLine, path: PlanPath): PlanL
   }
   const { provider, recipe, op } = found;
   const schema = recipeLineSchema(op);
-  const problems = shapeProblems({
-    code: 'PARAM_INVALID',
-    schema,
-    value: line.params,
-    path,
-    positionOf: plan.positionOf,
-    opening,
-    extraKeys: lineKeys,
-  });
+  const where = { path, positionOf: plan.positionOf, opening };
+  const problems = shapeProblems({ code: 'PARAM_INVALID', schema, value: line.params, ...where, extraKeys: lineKeys });
   const invalid = (key: string, message: string): number =>
     problems.push({ code: 'PARAM_INVALID', message: `${opening}${message}`, at: plan.positionOf([...path, key]) });
   // An action is never implied, so editing a recipe cannot turn a managed resource into one.
@@ -91,25 +84,13 @@ function expandLine(expansion: Expansion, line: PlanLine, path: PlanPath): PlanL
     );
   for (const problem of problems) add(() => problem);
   if (problems.length > 0) return line;
-  return {
-    ...line,
-    op: op.kind,
-    recipe: {
-      name,
-      locator: locatorHash(recipe, op),
-      schema,
-      params: expandTemplate(op, api, line.params),
-      fieldParams: fieldParams(op),
-    },
-  };
+  const params = expandTemplate(op, api, line.params);
+  const expanded = { name, locator: locatorHash(recipe, op), schema, params, fieldParams: fieldParams(op) };
+  return { ...line, op: op.kind, recipe: expanded };
 }
 
-function reportMissing(
-  { plan, catalog, add, fileProblems }: Expansion,
-  name: string,
-  path: PlanPath,
-  opening: string,
-): void {
+function reportMissing(expansion: Expansion, name: string, path: PlanPath, opening: string): void {
+  const { plan, catalog, add, fileProblems } = expansion;
   const problems = catalog(providerOf(name))?.problems ?? [];
   for (const problem of problems) fileProblems.add(problem);
   if (problems.length > 0) return;
@@ -123,13 +104,8 @@ function reportMissing(
 }
 
 /** Applies a recipe's defaults to an API block. The plan's own keys win. */
-function bindApi(
-  { plan, add, blocks, bound }: Expansion,
-  api: string,
-  provider: string,
-  recipe: Recipe,
-  path: PlanPath,
-): void {
+function bindApi(expansion: Expansion, api: string, provider: string, recipe: Recipe, path: PlanPath): void {
+  const { plan, add, blocks, bound } = expansion;
   const report = (message: string): void => add(() => ({ code: 'PLAN_INVALID', message, at: plan.positionOf(path) }));
   const [owner, written] = [bound.get(api), blocks.get(api) ?? {}];
   if (owner !== undefined && owner !== provider)

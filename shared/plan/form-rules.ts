@@ -58,13 +58,14 @@ function validateContent(
   path: PlanPath,
   violation: (code: Code, message: string) => Violation[],
 ): readonly Violation[] {
-  if (name === 'keep')
-    return content === true
-      ? []
-      : violation(
-          'PLAN_INVALID',
-          `\`keep\` takes \`true\`, not ${content === false ? '`false`' : describeType(content)}: write ${examples.keep}, or the value itself`,
-        );
+  if (name === 'keep') {
+    if (content === true) return [];
+    const given = content === false ? '`false`' : describeType(content);
+    return violation(
+      'PLAN_INVALID',
+      `\`keep\` takes \`true\`, not ${given}: write ${examples.keep}, or the value itself`,
+    );
+  }
   if (typeof content !== 'string')
     return violation('PLAN_INVALID', `\`${name}\` takes text, not ${describeType(content)}: write ${examples[name]}`);
   if (name === 'secret') {

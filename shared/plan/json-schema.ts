@@ -38,12 +38,8 @@ function withOps(schema: Json, registry: OpRegistry): Json {
     rules.push({ if: is, then: { $ref: `#/$defs/${name}` } });
     blocks[op.adapter] ??= definitionOf(op.provider, definitions);
   }
-  definitions['line'] = {
-    ...line,
-    required: ['id'],
-    anyOf: [{ required: ['adapter', 'op'] }, hasRecipe],
-    allOf: rules,
-  };
+  const anyOf = [{ required: ['adapter', 'op'] }, hasRecipe];
+  definitions['line'] = { ...line, required: ['id'], anyOf, allOf: rules };
   // A recipe may supply `base_url`, and only the parser can look it up.
   const api = (blocks['http'] as Json | undefined)?.['additionalProperties'] as Json | undefined;
   if (api)

@@ -15,6 +15,7 @@ import type { YamlTree } from '../yaml/tree.ts';
 import type { ChooseReading } from '../yaml/unquoted.ts';
 import { shapeProblems } from './form-rules.ts';
 import { planFile } from './plan-file.ts';
+import type { IndexedLine } from './plan-lines.ts';
 import { parseLines, uniqueLines, validateDependencies, validateLineEnvironments } from './plan-lines.ts';
 import { fileSchema } from './schema.ts';
 import { validateValues } from './value-rules.ts';
@@ -50,15 +51,8 @@ const shape = fileSchema(z.unknown(), z.record(z.string(), z.unknown()));
 
 function draftFrom(tree: YamlTree, root: Record<string, unknown>, hash: string): PlanDraft {
   const { add, all } = collectProblems(tree.problems);
-  for (const problem of shapeProblems({
-    code: 'PLAN_INVALID',
-    schema: shape,
-    value: root,
-    path: [],
-    positionOf: tree.positionOf,
-    opening: '',
-  }))
-    add(() => problem);
+  const whole = { value: root, path: [], positionOf: tree.positionOf, opening: '' };
+  for (const problem of shapeProblems({ code: 'PLAN_INVALID', schema: shape, ...whole })) add(() => problem);
   const providers = providerBlocks(root['providers'], tree, add);
   const declared = declaredEnvironments(root['environments']);
   const changes: readonly unknown[] = Array.isArray(root['changes']) ? root['changes'] : [];
@@ -73,24 +67,11 @@ function draftFrom(tree: YamlTree, root: Record<string, unknown>, hash: string):
     ...new Set(declared ?? ['preview', 'production', ...lines.flatMap((line: PlanLine) => line.environments ?? [])]),
   ];
   const rollback = root['rollback'] === 'restore' && ({ rollback: 'restore' } as const);
-  const draft: Plan = {
-    version: 1,
-    ...rollback,
-    environments,
-    providers,
-    lines,
-    hash,
-    positionOf: remapLinePositions(tree.positionOf, indexes),
-  };
-  return {
-    draft,
-    problems: all(),
-    warnings: [
-      ...tree.warnings,
-      ...receiptsWarning(root, tree),
-      ...(declared ? [] : environmentTypoWarnings(placed, tree)),
-    ].toSorted(byPosition),
-  };
+  const positionOf = remapLinePositions(tree.positionOf, indexes);
+  const draft: Plan = { version: 1, ...rollback, environments, providers, lines, hash, positionOf };
+  const typos = declared ? [] : environmentTypoWarnings(placed, tree);
+  const warnings = [...tree.warnings, ...receiptsWarning(root, tree), ...typos].toSorted(byPosition);
+  return { draft, problems: all(), warnings };
 }
 
 /** Validates the values of each provider block. Skips blocks that are not maps. */
@@ -133,10 +114,7 @@ function remapLinePositions(positionOf: PositionOf, indexes: readonly number[]):
  * Warns about an environment that only one line uses and that resembles another name. Without an `environments` list, a typo would define a
  * new environment and the line would never run.
  */
-function environmentTypoWarnings(
-  placed: readonly { readonly line: PlanLine; readonly index: number }[],
-  { positionOf }: YamlTree,
-): Problem[] {
+function environmentTypoWarnings(placed: readonly IndexedLine[], { positionOf }: YamlTree): Problem[] {
   const named = placed.flatMap(({ line, index }) =>
     (line.environments ?? []).map((name, at) => ({ line, index, name, at })),
   );
@@ -151,11 +129,6 @@ function environmentTypoWarnings(
 
 function receiptsWarning(root: Record<string, unknown>, { positionOf }: YamlTree): Problem[] {
   if (!('receipts' in root)) return [];
-  return [
-    {
-      code: 'RECEIPTS_IGNORED',
-      message: '`receipts` is ignored: receipts always go to the bucket',
-      at: positionOf(['receipts'], 'key'),
-    },
-  ];
+  const message = '`receipts` is ignored: receipts always go to the bucket';
+  return [{ code: 'RECEIPTS_IGNORED', message, at: positionOf(['receipts'], 'key') }];
 }

@@ -53,16 +53,12 @@ function parseLine(entry: unknown, index: number, { positionOf }: YamlTree, add:
       ? `line ${quoted(entry['id'])}: `
       : `entry ${index + 1} of \`changes\`: `;
   const typo = isPlainMap(entry) ? misspelledKey(entry) : undefined;
-  const shape: Problem[] =
-    typo === undefined
-      ? shapeProblems({ code: 'PLAN_INVALID', schema, value: entry, path, positionOf, opening })
-      : [
-          {
-            code: 'PLAN_INVALID',
-            message: `${opening}unknown key ${quoted(typo)}${didYouMean(typo, selectorKeys)}`,
-            at: positionOf([...path, typo], 'key'),
-          },
-        ];
+  const misspelled = (key: string): Problem => {
+    const message = `${opening}unknown key ${quoted(key)}${didYouMean(key, selectorKeys)}`;
+    return { code: 'PLAN_INVALID', message, at: positionOf([...path, key], 'key') };
+  };
+  const check = { code: 'PLAN_INVALID', schema, value: entry, path, positionOf, opening } as const;
+  const shape = typo === undefined ? shapeProblems(check) : [misspelled(typo)];
   for (const problem of shape) add(() => problem);
   if (!isPlainMap(entry)) return undefined;
 
@@ -71,15 +67,8 @@ function parseLine(entry: unknown, index: number, { positionOf }: YamlTree, add:
     add(() => ({ code, message: `${opening}${message}`, at: positionOf(at, of) }));
   if (shape.length > 0 && !anyIdSchema.safeParse(entry).success) return undefined;
   const { id, adapter, op, environments, depends_on: dependsOn = [] } = entry as z.infer<typeof schema>;
-  return {
-    id,
-    adapter,
-    op,
-    ...(environments && { environments }),
-    dependsOn,
-    params: params as Params,
-    at: positionOf(path),
-  };
+  const at = positionOf(path);
+  return { id, adapter, op, ...(environments && { environments }), dependsOn, params: params as Params, at };
 }
 
 /** Reports duplicate ids and keeps the first line for each. */

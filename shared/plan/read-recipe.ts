@@ -63,11 +63,8 @@ function checker(positionOf: PositionOf): Checker {
   };
 }
 
-function apiProblems(
-  { api, base_url_example = 'https://api.example.com' }: Recipe,
-  registry: OpRegistry,
-  check: Checker,
-): Problem[] {
+function apiProblems(recipe: Recipe, registry: OpRegistry, check: Checker): Problem[] {
+  const { api, base_url_example = 'https://api.example.com' } = recipe;
   const invalid = [...unsupportedFeatures('api', api, ['api']), ...validateValues(api, ['api'], 'provider')];
   if (invalid.length > 0) return invalid.map(({ path, message }) => check.problem(path, message));
   return check.shape(registry.find('http', 'resource')?.provider, { api: { base_url: base_url_example, ...api } }, []);
@@ -135,9 +132,6 @@ function templateProblems(op: RecipeOp, at: Path, registry: OpRegistry, check: C
   ];
   if (invalid.length > 0) return invalid.map(({ path, message }) => check.problem(path, message));
   const examples = Object.entries(op.params ?? {}).map(([name, param]) => [name, sampleValue(name, param)]);
-  return check.shape(
-    registry.find('http', op.kind)?.params,
-    expandTemplate(op, 'api', Object.fromEntries(examples)),
-    at,
-  );
+  const line = expandTemplate(op, 'api', Object.fromEntries(examples));
+  return check.shape(registry.find('http', op.kind)?.params, line, at);
 }

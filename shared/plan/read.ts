@@ -31,16 +31,9 @@ export function readPlan(
   for (const problem of checkPlan(draft, registry)) add(() => problem);
   const everything = all();
   const inRecipes = [...used].flatMap((provider) => known(provider)?.warnings ?? []);
-  return everything.length === 0
-    ? {
-        plan: draft,
-        problems: everything,
-        warnings: [
-          ...[...warnings, ...passwordWarnings(draft), ...secretAddressWarnings(draft)].toSorted(byPosition),
-          ...inRecipes,
-        ],
-      }
-    : { problems: everything, warnings };
+  if (everything.length > 0) return { problems: everything, warnings };
+  const inPlan = [...warnings, ...passwordWarnings(draft), ...secretAddressWarnings(draft)].toSorted(byPosition);
+  return { plan: draft, problems: everything, warnings: [...inPlan, ...inRecipes] };
 }
 
 /** Reads the unquoted numbers and booleans of a plan as text wherever the op takes text. */
@@ -63,14 +56,7 @@ function scalarReading(registry: OpRegistry, catalog: RecipeCatalog): ChooseRead
     if (!op) return 'parsed';
     const reading = readingBySchema(op.params, path, scalar);
     if (reading !== 'ambiguous') return reading;
-    return op.keepsType?.({
-      path,
-      value: scalar.value,
-      source: scalar.source,
-      line,
-      block: valueAt(root, ['providers', op.adapter]),
-    })
-      ? reading
-      : 'text';
+    const block = valueAt(root, ['providers', op.adapter]);
+    return op.keepsType?.({ path, value: scalar.value, source: scalar.source, line, block }) ? reading : 'text';
   };
 }

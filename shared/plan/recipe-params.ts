@@ -26,12 +26,8 @@ function buildSchema({ kind, destroy, http, params = {} }: RecipeOp): z.ZodType 
   const removal = kind !== 'action' && {
     destroy: z.enum(destroy === 'never' ? ['keep'] : ['delete', 'keep']).optional(),
   };
-  return z.strictObject({
-    ...Object.fromEntries(fields),
-    recipe: z.string(),
-    api: z.string().min(1).optional(),
-    ...removal,
-  });
+  const lineFields = { recipe: z.string(), api: z.string().min(1).optional() };
+  return z.strictObject({ ...Object.fromEntries(fields), ...lineFields, ...removal });
 }
 
 /** Accepts a literal of the parameter's type, and each value form that works everywhere the template uses it. */

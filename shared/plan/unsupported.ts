@@ -61,14 +61,8 @@ export function unsupportedFeatures(kind: keyof typeof features, map: unknown, a
     const match = typeof found === 'string' ? value?.exec(found)?.[0] : undefined;
     if (found === undefined || (value && match === undefined)) return [];
     const message = `${match === undefined ? '' : `${quoted(match)} in `}${quoted(key)} is not supported in this version: ${instead}`;
-    return [
-      {
-        code: kind === 'api' ? 'PLAN_INVALID' : 'PARAM_INVALID',
-        message,
-        path: [...at, ...key.split('.')],
-        of: value ? 'value' : 'key',
-      },
-    ];
+    const code = kind === 'api' ? 'PLAN_INVALID' : 'PARAM_INVALID';
+    return [{ code, message, path: [...at, ...key.split('.')], of: value ? 'value' : 'key' }];
   });
 }
 

@@ -39,23 +39,15 @@ export function validateValues(
     const at = [...path, name];
     const violations = validateValue(value, at, place);
     if (!name.includes('${')) return violations;
-    return [
-      { code: 'CTX_NULL', message: '`${…}` is not supported in keys: use a literal key', path: at, of: 'key' } as const,
-      ...violations,
-    ];
+    const message = '`${…}` is not supported in keys: use a literal key';
+    return [{ code: 'CTX_NULL', message, path: at, of: 'key' } as const, ...violations];
   });
 }
 
 function validateValue(value: unknown, path: PlanPath, place: ValueLocation): readonly Violation[] {
   if (value === null || value === undefined) {
-    return [
-      {
-        code: 'PLAN_INVALID',
-        message: `${describePath(path)} has no value: give it one, or remove it (\`null\`, \`~\` and text that starts with \`#\` need quotes)`,
-        path,
-        of: 'value',
-      },
-    ];
+    const message = `${describePath(path)} has no value: give it one, or remove it (\`null\`, \`~\` and text that starts with \`#\` need quotes)`;
+    return [{ code: 'PLAN_INVALID', message, path, of: 'value' }];
   }
   if (Array.isArray(value)) return value.flatMap((item, index) => validateValue(item, [...path, index], place));
   if (!isPlainMap(value)) return validateLiteral(value as Scalar, path, place);
@@ -67,24 +59,10 @@ function validateLiteral(value: Scalar, path: PlanPath, place: ValueLocation): r
   if (typeof value !== 'string') return violations;
   const display = displayTextPattern.exec(value);
   const pasted = `text that starts with ${quoted(display?.[0].trim() ?? '')} is a placeholder copied from plan output`;
-  return [
-    ...violations,
-    ...(display === null
-      ? []
-      : [
-          {
-            code: 'PLAN_INVALID',
-            message: `${pasted}: write \`{ from: line.output }\` or \`{ secret: env://NAME }\``,
-            path,
-            of: 'value',
-          } as const,
-        ]),
-    ...validatePlaceholders(
-      value,
-      path,
-      place === 'line' ? undefined : { outputs: 'in a provider block', variables: 'in a provider block' },
-    ),
-  ];
+  const message = `${pasted}: write \`{ from: line.output }\` or \`{ secret: env://NAME }\``;
+  if (display) violations.push({ code: 'PLAN_INVALID', message, path, of: 'value' });
+  const limits = place === 'line' ? undefined : { outputs: 'in a provider block', variables: 'in a provider block' };
+  return [...violations, ...validatePlaceholders(value, path, limits)];
 }
 
 /** Uses the nearest key as the value's name, so list items inherit their list's name. */
@@ -97,14 +75,8 @@ function detectLiteralSecret(value: Scalar, path: PlanPath, place: ValueLocation
     place === 'line'
       ? 'store the value as a secret and write `{ secret: env://NAME }`'
       : 'name the variable that holds it instead';
-  return [
-    {
-      code: 'SECRET_LITERAL',
-      message: `${quoted(name)} looks like a secret but has a literal value: ${instead}`,
-      path,
-      of: 'value',
-    },
-  ];
+  const message = `${quoted(name)} looks like a secret but has a literal value: ${instead}`;
+  return [{ code: 'SECRET_LITERAL', message, path, of: 'value' }];
 }
 
 const lastKey = (path: PlanPath): string => String(path.findLast((step) => typeof step === 'string') ?? '');

@@ -118,10 +118,8 @@ const deniedTool = ({ environment, called, stacks }: AllowLists): readonly strin
       ]
     : [];
 
-function deniedBlock(
-  { adapter, provider }: ActiveLine,
-  { environment, called, providers }: AllowLists,
-): readonly string[] {
+function deniedBlock({ adapter, provider }: ActiveLine, lists: AllowLists): readonly string[] {
+  const { environment, called, providers } = lists;
   if (providers === undefined) return [];
   const allowed = Object.hasOwn(providers, adapter) ? (providers[adapter] ?? []) : [];
   if (allowed.some((block) => blockMatches(provider, block))) return [];
@@ -129,11 +127,8 @@ function deniedBlock(
     return [
       `the adapter ${quoted(adapter)} may not be used in ${quoted(environment)}; add it to ${called('providers')}`,
     ];
-  const blocks = listed(
-    allowed.map((block) => JSON.stringify(block)),
-    'or',
-    5,
-  );
+  const texts = allowed.map((block) => JSON.stringify(block));
+  const blocks = listed(texts, 'or', 5);
   return [
     `the provider block of ${quoted(adapter)} may not be used in ${quoted(environment)}: it must match ${blocks}; see ${called('providers')}`,
   ];
@@ -153,13 +148,8 @@ function deniedHost(host: string | undefined, { environment, called, httpHosts }
       'the host cannot be checked before the run: set a literal `base_url` in the provider block and remove `base_url_env`',
     ];
   const kind = blockedHostKind(host);
-  if (kind !== undefined)
-    return [
-      {
-        why: `the host ${quoted(host)} is not a public address (${kind}): no policy can allow it`,
-        hint: nonPublicHint,
-      },
-    ];
+  const why = `the host ${quoted(host)} is not a public address (${kind}): no policy can allow it`;
+  if (kind !== undefined) return [{ why, hint: nonPublicHint }];
   if (httpHosts.includes(host)) return [];
   const allowed = httpHosts.length === 0 ? 'allowed: none' : `allowed: ${listed(httpHosts)}`;
   return [
@@ -192,10 +182,8 @@ function hostsOf({ params, provider }: ActiveLine): readonly (string | undefined
   const host = hostOf(block['base_url']);
   const oauth = isPlainMap(block['auth']) ? block['auth']['oauth2_client_credentials'] : undefined;
   if (!isPlainMap(oauth)) return [host];
-  return [
-    host,
-    oauth['token_url_env'] === undefined ? hostOf(oauth['token_url'], String(block['base_url'])) : undefined,
-  ];
+  const isFixed = oauth['token_url_env'] === undefined;
+  return [host, isFixed ? hostOf(oauth['token_url'], String(block['base_url'])) : undefined];
 }
 
 /** Returns the host in lower case, with any non-default port. */

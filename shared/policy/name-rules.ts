@@ -12,12 +12,8 @@ import { type StringMatch, selectStrings, selectValues } from './select.ts';
 type Root = Readonly<Record<string, unknown>>;
 
 export function validateNames(root: Root, positionOf: PositionOf, add: AddProblem): void {
-  const refuse = (at: StringMatch, message: string) =>
-    add(() => ({
-      code: 'POLICY_INVALID',
-      message: `${quoted(at.path.join('.'))}: ${message}`,
-      at: positionOf(at.path),
-    }));
+  const refuse = ({ path }: StringMatch, message: string) =>
+    add(() => ({ code: 'POLICY_INVALID', message: `${quoted(path.join('.'))}: ${message}`, at: positionOf(path) }));
   const requireUnique = (
     texts: readonly StringMatch[],
     message: (first: string) => string,
@@ -46,19 +42,12 @@ export function validateNames(root: Root, positionOf: PositionOf, add: AddProble
   for (const path of paths)
     if (path.value === policyPath)
       refuse(path, `${quoted(policyPath)} is the policy file: use the path of a plan file`);
+  const lowerCase = (text: string) => text.toLowerCase();
   for (const { path } of selectValues(root, ['environments', '*'])) {
-    const logins = selectStrings(root, [...path, 'approvers', '*', 'github']);
-    requireUnique(
-      logins,
-      (first) => `this user is already listed at ${first}: remove one entry`,
-      (login) => login.toLowerCase(),
-    );
-    const teams = selectStrings(root, [...path, 'approvers', '*', 'team']);
-    requireUnique(
-      teams,
-      (first) => `this team is already listed at ${first}: remove one entry`,
-      (team) => team.toLowerCase(),
-    );
+    for (const [key, kind] of Object.entries({ github: 'user', team: 'team' })) {
+      const names = selectStrings(root, [...path, 'approvers', '*', key]);
+      requireUnique(names, (first) => `this ${kind} is already listed at ${first}: remove one entry`, lowerCase);
+    }
   }
   validateReadCredentials(root, refuse);
   for (const list of eventLists(root)) {
@@ -75,11 +64,8 @@ function validateReadCredentials(root: Root, refuse: (at: StringMatch, message: 
   for (const { value, path } of selectValues(root, ['environments', '*', 'read_credentials'])) {
     const variables = isPlainMap(value) ? Object.keys(value) : [];
     for (const secret of selectStrings(root, [...path, '*'])) {
-      if (variables.includes(secret.value))
-        refuse(
-          secret,
-          `${quoted(secret.value)} is a write credential of this environment: use a separate, read-only secret`,
-        );
+      const message = `${quoted(secret.value)} is a write credential of this environment: use a separate, read-only secret`;
+      if (variables.includes(secret.value)) refuse(secret, message);
     }
   }
 }
@@ -158,11 +144,7 @@ export function environmentWarnings(root: Root, positionOf: PositionOf): readonl
 }
 
 /** Provider rules for an unknown adapter match no line. */
-export function unknownAdapterWarnings(
-  root: Root,
-  positionOf: PositionOf,
-  adapters: readonly string[],
-): readonly Problem[] {
+export function unknownAdapterWarnings(root: Root, positionOf: PositionOf, adapters: readonly string[]): Problem[] {
   return selectValues(root, ['environments', '*', 'providers', '*']).flatMap(({ path }): Problem[] => {
     const name = String(path.at(-1));
     if (adapters.includes(name)) return [];

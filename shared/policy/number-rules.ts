@@ -20,12 +20,7 @@ export function validateNumbers(root: Root, positionOf: PositionOf, add: AddProb
   for (const { path } of selectValues(root, ['environments', '*'])) {
     const [required] = selectValues(root, [...path, 'required']);
     const approverCount = countApprovers(root, path);
-    if (
-      required !== undefined &&
-      approverCount !== undefined &&
-      typeof required.value === 'number' &&
-      required.value > approverCount
-    )
+    if (approverCount !== undefined && typeof required?.value === 'number' && required.value > approverCount)
       refuse(
         required,
         `only ${approverCount === 1 ? 'one approver is' : `${approverCount} approvers are`} listed: use ${approverCount} or less, or add approvers`,

@@ -1,5 +1,6 @@
 /** Policy defaults and queries. */
 
+import { definedFields } from '../json/defined-fields.ts';
 import type {
   ApprovalChannel,
   Approver,
@@ -57,17 +58,8 @@ function eventsOf(settings: PolicyContent['events'], fallback: PlanEvents): Plan
 type EnvironmentContent = NonNullable<PolicyContent['environments']>[string];
 type ApproverContent = NonNullable<EnvironmentContent['approvers']>[number];
 
-function environmentOf({
-  approvers,
-  secrets,
-  credentials,
-  providers,
-  recheck,
-  slack,
-  lease_ttl,
-  stacks,
-  ...settings
-}: EnvironmentContent): EnvironmentPolicy {
+function environmentOf(settings: EnvironmentContent): EnvironmentPolicy {
+  const { approvers, secrets, credentials, providers, recheck, slack, lease_ttl, stacks } = settings;
   return {
     protected: settings.protected ?? false,
     ...(approvers && splitApprovers(approvers)),
@@ -90,20 +82,15 @@ function environmentOf({
   };
 }
 
-function stacksOf({
-  plan_role,
-  apply_role,
-  env = {},
-  secrets = {},
-  time_limit = defaultTimeLimit,
-}: NonNullable<EnvironmentContent['stacks']>): StacksPolicy {
-  return {
-    ...(plan_role !== undefined && { planRole: plan_role }),
-    ...(apply_role !== undefined && { applyRole: apply_role }),
-    env,
-    secrets,
-    timeLimitMs: durationMs(time_limit),
-  };
+function stacksOf(settings: NonNullable<EnvironmentContent['stacks']>): StacksPolicy {
+  const {
+    plan_role: planRole,
+    apply_role: applyRole,
+    env = {},
+    secrets = {},
+    time_limit = defaultTimeLimit,
+  } = settings;
+  return { ...definedFields({ planRole, applyRole }), env, secrets, timeLimitMs: durationMs(time_limit) };
 }
 
 /** A list with only teams yields an empty `approvers`, which disables the fallback to repository maintainers. */
@@ -121,42 +108,16 @@ function splitApprovers(approvers: readonly ApproverContent[]): Pick<Environment
   };
 }
 
-function driftOf({
-  enabled = false,
-  notify = true,
-  schedule = defaultScanInterval,
-  lines,
-  ignore = [],
-  show,
-}: NonNullable<EnvironmentContent['drift']> = {}): DriftPolicy {
-  const ignored = ignore.map(({ reason, ...of }) => ({ ...omitUndefined(of), reason }));
-  return {
-    enabled,
-    scheduleMs: durationMs(schedule),
-    ...(lines && { lines }),
-    notify,
-    ignore: ignored,
-    ...(show && { show }),
-  };
+function driftOf(settings: EnvironmentContent['drift'] = {}): DriftPolicy {
+  const { enabled = false, notify = true, schedule = defaultScanInterval, lines, show } = settings;
+  const ignore = (settings.ignore ?? []).map(({ reason, ...of }) => ({ ...definedFields(of), reason }));
+  return { enabled, scheduleMs: durationMs(schedule), ...(lines && { lines }), notify, ignore, ...(show && { show }) };
 }
 
-const omitUndefined = <T extends object>(of: T): { [K in keyof T]?: NonNullable<T[K]> } =>
-  Object.fromEntries(Object.entries(of).filter(([, value]) => value !== undefined)) as {
-    [K in keyof T]?: NonNullable<T[K]>;
-  };
-
-function dashboardOf({
-  enabled,
-  label = defaultLabel,
-  title = defaultTitle,
-  pictures,
-}: NonNullable<PolicyContent['dashboard']> = {}): DashboardPolicy {
-  return {
-    ...(enabled !== undefined && { enabled }),
-    label,
-    title,
-    ...(pictures !== undefined && { pictures: pictures.replace(/\/$/, '') }),
-  };
+function dashboardOf(settings: PolicyContent['dashboard'] = {}): DashboardPolicy {
+  const { enabled, label = defaultLabel, title = defaultTitle } = settings;
+  const pictures = settings.pictures?.replace(/\/$/, '');
+  return { ...definedFields({ enabled }), label, title, ...definedFields({ pictures }) };
 }
 
 /** Defaults to true if any environment has drift scans enabled. */

@@ -11,12 +11,10 @@ interface Mapping {
   readonly one: string | undefined;
 }
 
+type Root = Readonly<Record<string, unknown>>;
+
 /** Each AWS principal must map to one user across the file, or one caller could count as two approvers. */
-export function validatePrincipals(
-  root: Readonly<Record<string, unknown>>,
-  positionOf: PositionOf,
-  add: AddProblem,
-): void {
+export function validatePrincipals(root: Root, positionOf: PositionOf, add: AddProblem): void {
   const families = new Map<string, Mapping[]>();
   for (const { path } of selectValues(root, ['environments', '*', 'approvers', '*'])) {
     const [arn] = selectStrings(root, [...path, 'aws']);
@@ -47,11 +45,7 @@ function conflictMessage({ arn }: Mapping, other: Mapping, positionOf: PositionO
 }
 
 /** Each Slack member must map to one user across the file. */
-export function validateSlackMembers(
-  root: Readonly<Record<string, unknown>>,
-  positionOf: PositionOf,
-  add: AddProblem,
-): void {
+export function validateSlackMembers(root: Root, positionOf: PositionOf, add: AddProblem): void {
   const first = new Map<string, { readonly login: string; readonly slack: StringMatch }>();
   for (const { path } of selectValues(root, ['environments', '*', 'approvers', '*'])) {
     const [slack] = selectStrings(root, [...path, 'slack']);

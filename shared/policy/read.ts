@@ -62,15 +62,8 @@ export function readPolicy(
   }
 
   const { add, all } = collectProblems(problems);
-  const shape = shapeProblems({
-    code: 'POLICY_INVALID',
-    schema: policySchema,
-    value,
-    path: [],
-    positionOf,
-    opening: '',
-  });
-  for (const problem of shape) add(() => problem);
+  const whole = { value, path: [], positionOf, opening: '' };
+  for (const problem of shapeProblems({ code: 'POLICY_INVALID', schema: policySchema, ...whole })) add(() => problem);
   validateNames(value, positionOf, add);
   validateDriftRules(value, positionOf, add);
   validatePrincipals(value, positionOf, add);
@@ -89,11 +82,8 @@ export function readPolicy(
   ].toSorted(byPosition);
   if (allProblems.length > 0) return { problems: allProblems, warnings: allWarnings };
   const policy = policyOf(policySchema.parse(value));
-  return {
-    policy,
-    problems: [],
-    warnings: [...allWarnings, ...sessionNameWarnings(policy, value, positionOf)].toSorted(byPosition),
-  };
+  const ofSessions = sessionNameWarnings(policy, value, positionOf);
+  return { policy, problems: [], warnings: [...allWarnings, ...ofSessions].toSorted(byPosition) };
 }
 
 /**

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { LockkeeperError } from '../../errors/error.ts';
+import { codedError, LockkeeperError } from '../../errors/error.ts';
 import type { CredentialSpec } from '../../http/credential.ts';
 import { nonPublicHint, nonPublicHostKind } from '../../http/public-address.ts';
 import { isPlainMap } from '../../json/json-value.ts';
@@ -106,10 +106,7 @@ export function apiOf(narrowed: ProviderBlock): ApiBlock {
   const [found, ...others] = Object.values(narrowed);
   const parsed = apiBlock.safeParse(found);
   if (parsed.success && others.length === 0) return parsed.data;
-  throw new LockkeeperError({
-    code: 'PLAN_INVALID',
-    message: 'The line must refer to exactly one valid API in `providers.http`.',
-  });
+  throw codedError('PLAN_INVALID', 'The line must refer to exactly one valid API in `providers.http`.');
 }
 
 /** Returns the normalized base URL, without a trailing slash. */

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { LockkeeperError, type Problem } from '../../errors/error.ts';
+import { codedError, LockkeeperError, type Problem } from '../../errors/error.ts';
 import { orAbsent } from '../../http/absent.ts';
 import { sha256 } from '../../json/sha256.ts';
 import type { OpCall } from '../../model/op/call.ts';
@@ -89,10 +89,7 @@ export const supabaseBranch: Op<Live> = {
     const database = await findDatabase(call, branch.project_ref);
     const status = database?.status ?? 'COMING_UP';
     if (failedStatuses.includes(status))
-      throw new LockkeeperError({
-        code: 'PROVIDER_INVALID',
-        message: `${resource.label} failed to start: its status is ${status}.`,
-      });
+      throw codedError('PROVIDER_INVALID', `${resource.label} failed to start: its status is ${status}.`);
     const ageMs = call.now() - branch.created_at;
     if (status !== 'ACTIVE_HEALTHY') return stillProvisioning(`${resource.label} has the status ${status}`, ageMs);
     if (unmigratedStatuses.has(branch.status))

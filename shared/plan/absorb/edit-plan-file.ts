@@ -71,12 +71,10 @@ function findLeaf(line: string, leaves: readonly Leaf[], { path, label, from, to
   const [found, ...others] = same.some((leaf) => leaf.path === path) ? same.filter((leaf) => leaf.path === path) : same;
   const byHand = `Set the value to ${JSON.stringify(to)} in the plan file by hand.`;
   if (!found) throw cannotAbsorb(line, `${path} of ${label} is not a literal value in the plan file`, byHand);
-  if (others.length > 0)
-    throw cannotAbsorb(
-      line,
-      `${path} of ${label} matches several values in the plan file: ${same.map((leaf) => leaf.path).join(', ')}`,
-      byHand,
-    );
+  if (others.length > 0) {
+    const paths = same.map((leaf) => leaf.path).join(', ');
+    throw cannotAbsorb(line, `${path} of ${label} matches several values in the plan file: ${paths}`, byHand);
+  }
   if (found.shared)
     throw cannotAbsorb(line, `${found.path} is shared with other parts of the plan file through a YAML anchor`, byHand);
   return found;

@@ -44,12 +44,6 @@ export function flowYaml(value: unknown): string {
 /** A parameter's type and constraints, such as "integer, at most 100, default 100". */
 export function describeParam({ type, required, enum: choices, min, max, default: fallback }: RecipeParam): string {
   const bounds = [min !== undefined && `at least ${min}`, max !== undefined && `at most ${max}`];
-  return [
-    choices?.join(' / ') ?? type,
-    ...bounds,
-    required && 'required',
-    fallback !== undefined && `default ${flowYaml(fallback)}`,
-  ]
-    .filter(Boolean)
-    .join(', ');
+  const presence = [required && 'required', fallback !== undefined && `default ${flowYaml(fallback)}`];
+  return [choices?.join(' / ') ?? type, ...bounds, ...presence].filter(Boolean).join(', ');
 }

@@ -1,4 +1,4 @@
-import { LockkeeperError } from '../../errors/error.ts';
+import { codedError, LockkeeperError } from '../../errors/error.ts';
 import { maxSourceBytes, sourceTooLarge } from '../../iac/checkout/source-size.ts';
 import { ResponseTooLarge } from '../../input/read-bytes.ts';
 import type { Repository } from '../../ports/code-host.ts';
@@ -26,10 +26,7 @@ export async function tarballOf(
     first && /\/repositories\/\d+\//.test(first.pathname) ? await repositoryAt(of(repository)) : undefined;
   const to = renamed ? await downloadUrl(of(renamed), commit) : first;
   if (to?.protocol !== 'https:' && !isLoopback(to))
-    throw new LockkeeperError({
-      code: 'CODE_HOST',
-      message: `GitHub did not return a valid download URL for ${owner}/${name}.`,
-    });
+    throw codedError('CODE_HOST', `GitHub did not return a valid download URL for ${owner}/${name}.`);
   try {
     const displayName = `the files of ${owner}/${name}`;
     const route = `GET ${escapeBraces(to as URL)}` as const;
