@@ -46,7 +46,8 @@ async function runScript(text: string, tool = 'script') {
     mask: ['CANARY-token-1'],
     timeoutMs: 60_000,
   };
-  const outcome = await jobs.run(work, scriptResult);
+  const ended = await jobs.advance(work, scriptResult);
+  const outcome = 'outcome' in ended ? ended.outcome : ended;
   expect(jobs.leftBehind()).toEqual([]);
   expect(JSON.stringify(outcome)).not.toContain('CANARY');
   return outcome;

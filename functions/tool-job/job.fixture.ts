@@ -7,6 +7,7 @@ import type { z } from 'zod';
 import { packedFiles } from '../../shared/iac/checkout/tar-file.ts';
 import { encryptObject } from '../../shared/iac/jobs/encrypted-object.ts';
 import { stackResult } from '../../shared/iac/jobs/outcome-codec.ts';
+import { advanceToolJob, type ToolJobProgress, type ToolRecordStore } from '../../shared/iac/jobs/tool-job.ts';
 import { readHello, readOutcome, requestCancel, sendInput } from '../../shared/iac/jobs/worker-mailbox.ts';
 import type {
   EncryptedObjectRef,
@@ -19,6 +20,7 @@ import type {
 } from '../../shared/model/iac/tool-work.ts';
 import { systemClock } from '../../shared/platform/clock.ts';
 import type { Objects } from '../../shared/ports/objects.ts';
+import type { ToolJobState, ToolRunner } from '../../shared/ports/tool-runner.ts';
 import { encryptionKey } from '../../shared/secrets/keys.ts';
 import { memoryObjects } from '../../test/support/ports/memory-objects.ts';
 import { type JobTimings, runJob } from './run-job.ts';
@@ -45,6 +47,8 @@ export interface JobFixture {
     meanwhile?: Parameters<JobFixture['job']>[1],
     pathOptions?: PathOptions,
   ): Promise<JobOutcome<R>>;
+  /** Like `run`, but started, polled and read by the engine's own steps. */
+  advance<R extends JobResult>(work: JobWork, result: z.ZodType<R>): Promise<ToolJobProgress<R>>;
   /** Job folders that were not removed. */
   leftBehind(): string[];
 }
@@ -107,9 +111,54 @@ export function openJobFixture({ times = {} }: JobFixtureOptions = {}): JobFixtu
     return outcome;
   };
 
+  const advance: JobFixture['advance'] = async (work, result) => {
+    let [state, ran] = ['running' as ToolJobState, Promise.resolve()];
+    const tools: ToolRunner = {
+      async start({ token, purpose }) {
+        const place = { token, purpose, bucket: 'bucket', job: 'job' };
+        const [clock, path] = [systemClock, process.env['PATH'] ?? ''];
+        ran = runJob({
+          place,
+          objects,
+          random: randomBytes,
+          clock,
+          path,
+          tmp,
+          times: { lookMs: 20, graceMs: 300_000 },
+        }).then(() => {
+          state = 'succeeded';
+        });
+        return place.job;
+      },
+      state: async () => state,
+      inspect: async () => ({ state }),
+      stop: async () => undefined,
+    };
+    const ports = { tools, objects, keys: { sealing: key }, clock: systemClock, timing: { leaseTtl: 60_000 } };
+    const of = { run: 'a'.repeat(32), round: 1, phase: 'applying' } as const;
+    let store: ToolRecordStore = {
+      found: undefined,
+      of,
+      order: 0,
+      save: async (found) => (store = { ...store, found }),
+      saveAbandoned: () => Promise.reject(new Error('there is no earlier job')),
+    };
+    for (;;) {
+      const progress = await advanceToolJob(ports, store, {
+        purpose: 'apply',
+        timeLimitMs: work.timeoutMs,
+        work: async () => work,
+        result,
+      });
+      if (!('later' in progress)) return ran.then(() => progress);
+      await systemClock.sleep(5);
+    }
+  };
+
   return {
     folder,
     objects,
+    advance,
     source: (files) =>
       put(
         `sources/${++count}`,

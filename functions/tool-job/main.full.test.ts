@@ -7,7 +7,8 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'v
 import { packedFiles } from '../../shared/iac/checkout/tar-file.ts';
 import { encryptObject } from '../../shared/iac/jobs/encrypted-object.ts';
 import { type Mailbox, mailboxKey } from '../../shared/iac/jobs/mailbox.ts';
-import { readHello, readResult, sendInput } from '../../shared/iac/jobs/worker-mailbox.ts';
+import { stackResult } from '../../shared/iac/jobs/outcome-codec.ts';
+import { readHello, readOutcome, sendInput } from '../../shared/iac/jobs/worker-mailbox.ts';
 import type { ToolWork } from '../../shared/model/iac/tool-work.ts';
 import { s3Reads, s3Writes } from '../../shared/platform/aws/aws-clients.ts';
 import { s3Objects } from '../../shared/platform/aws/s3-objects.ts';
@@ -124,7 +125,7 @@ describe('the tool job process', () => {
     expect(await second.ended).toBe(0);
     await sendInput(end, box, hello, work);
     expect(await job.ended).toBe(0);
-    const outcome = await readResult(end, box);
+    const outcome = await readOutcome(end, box, stackResult);
     expect(outcome, JSON.stringify(outcome)).toMatchObject({ did: 'planned', plan: { version: '1.11.4' } });
     expect([job.output(), second.output()]).toEqual(['', '']);
     for (const letter of ['hello', 'input', 'result'] as const) {
@@ -149,7 +150,7 @@ describe('the tool job process', () => {
     await until(() => tool.calls().some(({ call }) => call === 'apply'));
     job.process.kill('SIGTERM');
     expect(await job.ended).toBe(0);
-    expect(await readResult(end, box)).toMatchObject({
+    expect(await readOutcome(end, box, stackResult)).toMatchObject({
       did: 'failed',
       cause: 'stopped',
       done: [],
@@ -168,7 +169,7 @@ describe('the tool job process', () => {
     expect(isAlive(pid)).toBe(false);
     expect(tool.calls().at(-1)?.call).toBe('interrupted');
     await until(() => !existsSync(join(jobs, 'lockkeeper-tool')));
-    expect(await readResult(end, box)).toBeUndefined();
+    expect(await readOutcome(end, box, stackResult)).toBeUndefined();
   });
 
   it('handles 50 MB of output in a 64 MB heap by keeping only the start and end', async () => {
@@ -179,6 +180,6 @@ describe('the tool job process', () => {
     );
     await sendInput(end, box, hello, work);
     expect(await job.ended).toBe(0);
-    expect(await readResult(end, box)).toMatchObject({ did: 'planned' });
+    expect(await readOutcome(end, box, stackResult)).toMatchObject({ did: 'planned' });
   });
 });

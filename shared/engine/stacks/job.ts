@@ -43,7 +43,8 @@ export const driftOptions = (checksDrift: boolean): Pick<StackCommand, 'drift' |
   checksDrift ? { drift: true, refresh: true } : { drift: false };
 
 /** A request for one tool job. `approved`: the job may make only approved changes. */
-export interface StackRequest extends ToolRequest {
+export interface StackRequest extends Omit<ToolRequest, 'result'> {
+  work(): Promise<ToolWork>;
   /** The stack's identity hash. */
   readonly stack: string;
   readonly approved: boolean;

@@ -1,4 +1,5 @@
 import { RetryLater } from '../../errors/retry-later.ts';
+import { stackResult } from '../../iac/jobs/outcome-codec.ts';
 import { type RunnerReport, runnerReport } from '../../iac/jobs/runner-limits.ts';
 import type { ToolJobResult } from '../../iac/jobs/stop-job.ts';
 import { advanceToolJob, type ToolRecordStore } from '../../iac/jobs/tool-job.ts';
@@ -110,7 +111,7 @@ async function advanceWithRetries(
   // Respect the retry delay even if another event, such as the end of a job, wakes the line early.
   if (early > 0) return { later: early };
   const tools = requireToolPorts(job.ports);
-  const { refusal, ...ran } = await advanceToolJob(tools, place, request);
+  const { refusal, ...ran } = await advanceToolJob(tools, place, { ...request, result: stackResult });
   if (refusal && 'later' in ran)
     await logEvent(job.ports, job.run, 'build refused', {
       detail: job.ports.redactor.mask(`${line.spec.id}: ${refusal.message}`),

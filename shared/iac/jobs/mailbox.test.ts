@@ -7,8 +7,9 @@ import type { ToolOutcome } from '../../model/iac/tool-work.ts';
 import { encryptionKey } from '../../secrets/keys.ts';
 import { openJobMailbox } from './job-mailbox.ts';
 import { deriveMessageKey, type Mailbox, mailboxKey, privateKeyOf, publicKeyOf, workerKey } from './mailbox.ts';
+import { stackResult } from './outcome-codec.ts';
 import { createToolToken, parseToolToken } from './tool-token.ts';
-import { closeSlot, readHello, readInput, readResult, requestCancel, sendInput } from './worker-mailbox.ts';
+import { closeSlot, readHello, readInput, readOutcome, requestCancel, sendInput } from './worker-mailbox.ts';
 
 const box: Mailbox = { purpose: 'apply', token: createToolToken('4f1c', 3, () => stackKeys.sealing.nonce()) };
 const outcome: ToolOutcome = {
@@ -46,7 +47,7 @@ describe('the tool job mailbox (P9)', () => {
     const { bucket, worker, own } = await atWork();
     expect(await own.input()).toEqual(applyWork);
     await own.sendOutcome(outcome);
-    expect(await readResult(worker, box)).toEqual(outcome);
+    expect(await readOutcome(worker, box, stackResult)).toEqual(outcome);
     expect(bucket.keys()).toEqual(['hello', 'input', 'result'].map((letter) => `tools/apply/${box.token}/${letter}`));
     const stored = bucket
       .keys()
@@ -114,20 +115,20 @@ describe('the tool job mailbox (P9)', () => {
       key,
       JSON.stringify({ format: 1, sealed: sealed.replace(/.$/, (last) => (last === 'A' ? 'Q' : 'A')) }),
     );
-    expect(await readResult(altered.worker, box)).toBe('unreadable');
+    expect(await readOutcome(altered.worker, box, stackResult)).toBe('unreadable');
     altered.bucket.plant(key, '<html>');
-    expect(await readResult(altered.worker, box)).toBe('unreadable');
+    expect(await readOutcome(altered.worker, box, stackResult)).toBe('unreadable');
 
     const none = await atWork();
     await none.own.input();
     await none.own.sendOutcome({ ...outcome, did: 'done' } as unknown as ToolOutcome);
-    expect(await readResult(none.worker, box)).toBe('unreadable');
+    expect(await readOutcome(none.worker, box, stackResult)).toBe('unreadable');
 
     const moved = await atWork();
     await moved.own.input();
     await moved.own.sendOutcome(outcome);
     const sealing = encryptionKey('another sealing key that is long enough', seed);
-    expect(await readResult({ ...moved.worker, keys: { sealing } }, box)).toBe('unreadable');
+    expect(await readOutcome({ ...moved.worker, keys: { sealing } }, box, stackResult)).toBe('unreadable');
   });
 });
 

@@ -1,17 +1,18 @@
+import type { z } from 'zod';
 import type { LostReason, ToolRecord } from '../../model/iac/tool-record.ts';
-import type { ToolOutcome } from '../../model/iac/tool-work.ts';
+import type { JobOutcome, JobResult, StackResult } from '../../model/iac/tool-work.ts';
 import type { ToolJobState, ToolRunner } from '../../ports/tool-runner.ts';
 import type { Mailbox } from './mailbox.ts';
-import { closeSlot, type MailboxPorts, readHello, readInput, readResult, requestCancel } from './worker-mailbox.ts';
+import { closeSlot, type MailboxPorts, readHello, readInput, readOutcome, requestCancel } from './worker-mailbox.ts';
 
 export interface ToolJobPorts extends MailboxPorts {
   readonly tools: ToolRunner;
 }
 
 /** A finished job's outcome, or the reason why it has none. */
-export type ToolJobResult = { readonly outcome: ToolOutcome } | { readonly lost: LostReason };
+export type ToolJobResult<R = StackResult> = { readonly outcome: JobOutcome<R> } | { readonly lost: LostReason };
 /** `atWork`: the job may still be writing, `forMs` after the first stop request. */
-export type StopProgress = ToolJobResult | { readonly atWork: true; readonly forMs: number };
+export type StopProgress<R> = ToolJobResult<R> | { readonly atWork: true; readonly forMs: number };
 
 /** Time that a cancelled tool gets to exit. Terraform first finishes its current operations. */
 const stopGraceMs = 2 * 60_000;
@@ -33,12 +34,13 @@ const terminalStates: ReadonlySet<ToolJobState> = new Set<ToolJobState>([
  * Without `hello` or `input`, the missing message is closed, so the process exits without running the tool. Otherwise the job is asked to
  * cancel, force-stopped after `stopGraceMs`, and always waited for.
  */
-export async function stopToolJob(
+export async function stopToolJob<R extends JobResult>(
   ports: ToolJobPorts,
   record: ToolRecord,
   now: number,
   stopGraceMs: number,
-): Promise<StopProgress> {
+  result: z.ZodType<R>,
+): Promise<StopProgress<R>> {
   await closeSlot(ports, record, 'hello');
   const process = await readHello(ports, record);
   if (process === undefined || process === 'closed')
@@ -48,7 +50,7 @@ export async function stopToolJob(
   if ((await readInput(ports, record)) !== 'given') return { lost: 'not-begun' };
   // If `hello` has no job id, use the one from the runner. With neither, wait until the job's deadline.
   const job = process.job || record.job;
-  const ended = job === undefined ? lostAfterDeadline(record, now) : await pollJobResult(ports, record, job);
+  const ended = job === undefined ? lostAfterDeadline(record, now) : await pollJobResult(ports, record, job, result);
   if (ended) return ended;
   const forMs = now - (await requestCancel(ports, record, now));
   if (forMs >= stopGraceMs && job !== undefined) await ports.tools.stop(job);
@@ -61,20 +63,21 @@ const mailboxRetentionMs = 24 * 60 * 60_000;
 const mailboxMayHaveExpired = ({ job, started }: ToolRecord, now: number): boolean =>
   job !== undefined && now - started > mailboxRetentionMs;
 
-const lostAfterDeadline = ({ deadline }: ToolRecord, now: number): ToolJobResult | undefined =>
+const lostAfterDeadline = ({ deadline }: ToolRecord, now: number): { readonly lost: 'gone' } | undefined =>
   now > deadline ? { lost: 'gone' } : undefined;
 
 /**
  * Returns the result of a job that received its input, or undefined while it runs. Reads the runner's state first, so that a result written
  * between the two reads is not missed.
  */
-export async function pollJobResult(
+export async function pollJobResult<R extends JobResult>(
   ports: ToolJobPorts,
   mailbox: Mailbox,
   job: string,
-): Promise<ToolJobResult | undefined> {
+  result: z.ZodType<R>,
+): Promise<ToolJobResult<R> | undefined> {
   const state = await ports.tools.state(job);
-  const outcome = await readResult(ports, mailbox);
+  const outcome = await readOutcome(ports, mailbox, result);
   // Untrusted code in the job may have written an unreadable result, so only the runner's state shows whether the tool has stopped.
   if (outcome && outcome !== 'unreadable') return { outcome };
   if (!terminalStates.has(state)) return undefined;

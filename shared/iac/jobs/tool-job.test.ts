@@ -9,6 +9,7 @@ import { memoryObjects } from '../../../test/support/ports/memory-objects.ts';
 import { stackKeys } from '../../../test/support/ports/test-keys.ts';
 import { RetryLater } from '../../errors/retry-later.ts';
 import type { ToolRecord } from '../../model/iac/tool-record.ts';
+import { stackResult } from './outcome-codec.ts';
 import { stopToolJob } from './stop-job.ts';
 
 const { leaseTtl } = jobTiming;
@@ -84,8 +85,10 @@ describe('a tool job (P9)', () => {
     const record = (await harness.ledger()).external as ToolRecord;
     expect(record.job).toBe('job-1');
     const end = { tools: harness.runner.tools, objects: memoryObjects(harness.clock).objects, keys: stackKeys };
-    expect(await stopToolJob(end, record, harness.clock.now() + 3 * 24 * 3_600_000, 1)).toEqual({ lost: 'gone' });
-    expect(await stopToolJob(end, record, harness.clock.now(), 1)).toEqual({ lost: 'not-begun' });
+    expect(await stopToolJob(end, record, harness.clock.now() + 3 * 24 * 3_600_000, 1, stackResult)).toEqual({
+      lost: 'gone',
+    });
+    expect(await stopToolJob(end, record, harness.clock.now(), 1, stackResult)).toEqual({ lost: 'not-begun' });
   });
 
   test('sends no input to a process that has exited', async () => {

@@ -1,7 +1,9 @@
+import type { z } from 'zod';
 import { isJobOpen, type ToolRecord } from '../../model/iac/tool-record.ts';
-import type { ToolWork } from '../../model/iac/tool-work.ts';
+import type { JobResult, JobWork, StackResult } from '../../model/iac/tool-work.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { ToolPurpose } from '../../ports/tool-runner.ts';
+import { stackResult } from './outcome-codec.ts';
 import { jobMargin, type StartRefusal, startRefusal, toolTimeLimit } from './runner-limits.ts';
 import {
   isTerminalJobState,
@@ -14,12 +16,14 @@ import {
 import { createToolToken } from './tool-token.ts';
 import { closeSlot, readHello, readInput, sendInput } from './worker-mailbox.ts';
 
-export interface ToolRequest {
+export interface ToolRequest<R = JobResult> {
   readonly purpose: ToolPurpose;
   /** The policy's time limit for this environment. */
   readonly timeLimitMs: number;
   /** Called only once the job is ready, so that credentials are fresh. If it is called twice, the mailbox keeps the first result. */
-  work(): Promise<ToolWork>;
+  work(): Promise<JobWork>;
+  /** Validates what the job's driver returns. The commit's code runs in the job, so its result is untrusted. */
+  readonly result: z.ZodType<R>;
   /** The run was cancelled: start no job, and stop a running one. */
   readonly ends?: boolean;
 }
@@ -47,7 +51,10 @@ export interface AdvanceJobPorts extends ToolJobPorts {
 }
 
 /** Either the seconds until the next poll (`later`) or the job's result. `record` is absent if no job was started. */
-export type ToolJobProgress = ({ readonly later: number } | (ToolJobResult & { readonly record?: ToolRecord })) & {
+export type ToolJobProgress<R = StackResult> = (
+  | { readonly later: number }
+  | (ToolJobResult<R> & { readonly record?: ToolRecord })
+) & {
   /** Set when the runner first refuses the job, and when the job is given up for that reason. */
   readonly refusal?: StartRefusal;
 };
@@ -61,11 +68,11 @@ const queueMargin = 15 * 60_000;
  * Repeated calls return the same result. For a ledger record, the caller must save `{ ...record, ended }` in the same write as the result.
  * @throws LedgerConflict or RetryLater from the store; LockkeeperError STORE_UNREACHABLE.
  */
-export async function advanceToolJob(
+export async function advanceToolJob<R extends JobResult>(
   ports: AdvanceJobPorts,
   store: ToolRecordStore,
-  request: ToolRequest,
-): Promise<ToolJobProgress> {
+  request: ToolRequest<R>,
+): Promise<ToolJobProgress<R>> {
   const { found } = store;
   // mutation-point: tool-job.reuse-result
   if (found && isSameWork(found, store)) return resume(ports, store, found, request);
@@ -83,11 +90,15 @@ async function stopAbandonedJob(
   store: ToolRecordStore,
   other: ToolRecord,
 ): Promise<ToolRecordStore | { readonly later: number }> {
-  const progress = await stopToolJob(ports, other, ports.clock.now(), stopGraceFor(ports.timing));
+  const progress = await stopToolJob(ports, other, ports.clock.now(), stopGraceFor(ports.timing), stackResult);
   return 'atWork' in progress ? { later: pollDelay(ports, other) } : store.saveAbandoned(other, progress);
 }
 
-async function begin(ports: AdvanceJobPorts, store: ToolRecordStore, request: ToolRequest): Promise<ToolJobProgress> {
+async function begin(
+  ports: AdvanceJobPorts,
+  store: ToolRecordStore,
+  request: ToolRequest,
+): Promise<ToolJobProgress<never>> {
   const { purpose, timeLimitMs } = request;
   const started = ports.clock.now();
   const token = createToolToken(store.of.run, store.order, () => ports.keys.sealing.nonce());
@@ -102,7 +113,7 @@ async function start(
   store: ToolRecordStore,
   record: ToolRecord,
   { timeLimitMs }: ToolRequest,
-): Promise<ToolJobProgress> {
+): Promise<ToolJobProgress<never>> {
   const job = await ports.tools
     .start({ token: record.token, purpose: record.purpose, timeoutMs: timeLimitMs + jobMargin })
     .catch(startRefusal);
@@ -124,38 +135,38 @@ async function restart(
   store: ToolRecordStore,
   record: ToolRecord,
   request: ToolRequest,
-): Promise<ToolJobProgress> {
+): Promise<ToolJobProgress<never>> {
   const { refusal, ...started } = await start(ports, store, record, request);
   if (!refusal || (!refusal.permanent && ports.clock.now() < record.deadline - queueMargin)) return started;
   await closeSlot(ports, record, 'hello');
   return (await readHello(ports, record)) === 'closed' ? { lost: 'not-begun', record, refusal } : started;
 }
 
-async function resume(
+async function resume<R extends JobResult>(
   ports: AdvanceJobPorts,
   store: ToolRecordStore,
   record: ToolRecord,
-  request: ToolRequest,
-): Promise<ToolJobProgress> {
+  request: ToolRequest<R>,
+): Promise<ToolJobProgress<R>> {
   const now = ports.clock.now();
   if (!request.ends && now <= record.deadline) return poll(ports, store, record, request);
-  const progress = await stopToolJob(ports, record, now, stopGraceFor(ports.timing));
+  const progress = await stopToolJob(ports, record, now, stopGraceFor(ports.timing), request.result);
   return 'atWork' in progress ? { later: pollDelay(ports, record) } : { ...progress, record };
 }
 
-async function poll(
+async function poll<R extends JobResult>(
   ports: AdvanceJobPorts,
   store: ToolRecordStore,
   record: ToolRecord,
-  request: ToolRequest,
-): Promise<ToolJobProgress> {
+  request: ToolRequest<R>,
+): Promise<ToolJobProgress<R>> {
   const process = await readHello(ports, record);
   if (process === 'closed') return { lost: 'not-begun', record };
   if (process === undefined) return awaitHello(ports, store, record, request);
   const job = process.job || record.job;
   if (job === undefined) return { later: pollDelay(ports, record) };
   if ((await readInput(ports, record)) === undefined) await sendWork(ports, record, { ...process, job }, request);
-  const ended = await pollJobResult(ports, record, job);
+  const ended = await pollJobResult(ports, record, job, request.result);
   if (ended === undefined) return { later: pollDelay(ports, record) };
   const worked = 'outcome' in ended || (await readInput(ports, record)) === 'given';
   return worked ? { ...ended, record } : { lost: 'not-begun', record };
@@ -178,12 +189,12 @@ async function sendWork(
 }
 
 /** Retries a start whose result is unknown. If the job ended without `hello`, closes that slot and polls again, in case a duplicate start claimed it first. */
-async function awaitHello(
+async function awaitHello<R extends JobResult>(
   ports: AdvanceJobPorts,
   store: ToolRecordStore,
   record: ToolRecord,
-  request: ToolRequest,
-): Promise<ToolJobProgress> {
+  request: ToolRequest<R>,
+): Promise<ToolJobProgress<R>> {
   if (record.job === undefined) return restart(ports, store, record, request);
   if (!isTerminalJobState(await ports.tools.state(record.job))) return { later: pollDelay(ports, record) };
   await closeSlot(ports, record, 'hello');

@@ -1,6 +1,6 @@
 import type { z } from 'zod';
 import { tryParseJson } from '../../json/try-parse.ts';
-import type { JobOutcome, JobResult, JobWork, ToolOutcome } from '../../model/iac/tool-work.ts';
+import type { JobOutcome, JobResult, JobWork } from '../../model/iac/tool-work.ts';
 import type { Objects } from '../../ports/objects.ts';
 import { decrypt, encrypt } from '../../secrets/encryption.ts';
 import type { EncryptionKey } from '../../secrets/keys.ts';
@@ -16,7 +16,7 @@ import {
   result,
   workerKey,
 } from './mailbox.ts';
-import { parseJobOutcome, stackResult } from './outcome-codec.ts';
+import { parseJobOutcome } from './outcome-codec.ts';
 
 /** Dependencies for the worker's side of a mailbox. Workers need only the installation's key. */
 export interface MailboxPorts {
@@ -113,7 +113,3 @@ export async function readOutcome<R extends JobResult>(
   }
   return 'unreadable';
 }
-
-/** {@link readOutcome} for a stack's job. */
-export const readResult = (ports: MailboxPorts, mailbox: Mailbox): Promise<ToolOutcome | 'unreadable' | undefined> =>
-  readOutcome(ports, mailbox, stackResult);

@@ -1,4 +1,5 @@
 import { RetryLater } from '../../errors/retry-later.ts';
+import { stackResult } from '../../iac/jobs/outcome-codec.ts';
 import { stopGraceFor, stopToolJob } from '../../iac/jobs/stop-job.ts';
 import type { ToolRecord } from '../../model/iac/tool-record.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
@@ -46,7 +47,7 @@ async function stopOne(ports: StopJobsPorts, scope: string, fence: number, line:
   if (!tools || !objects || !keys) return 30;
   const record = line.external as ToolRecord;
   const now = clock.now();
-  const ended = await stopToolJob({ tools, objects, keys }, record, now, stopGraceFor(ports.timing));
+  const ended = await stopToolJob({ tools, objects, keys }, record, now, stopGraceFor(ports.timing), stackResult);
   // Back off, because the queue dead-letters a message after a limited number of deliveries.
   if ('atWork' in ended) return Math.min(120, Math.max(5, Math.ceil(ended.forMs / 1000)));
   await storeUnsavedState({ ...ports, objects, keys }, line.line, record, ended);

@@ -1,5 +1,7 @@
 /** Runs that compete for one stack, at the level of leases, ledger and mailboxes. */
+
 import { LockkeeperError } from '../../../shared/errors/error.ts';
+import { stackResult } from '../../../shared/iac/jobs/outcome-codec.ts';
 import { advanceToolJob, type ToolJobProgress } from '../../../shared/iac/jobs/tool-job.ts';
 import type { ToolWork } from '../../../shared/model/iac/tool-work.ts';
 import type { LedgerLine } from '../../../shared/model/ledger/entry.ts';
@@ -132,6 +134,7 @@ export function createToolJobFixture(): ToolJobFixture {
       purpose: 'apply',
       timeLimitMs: applyWork.timeoutMs,
       work: async () => applyWork,
+      result: stackResult,
       ends,
     });
     if ('later' in answer || !answer.record || answer.record.ended !== undefined) return answer;
