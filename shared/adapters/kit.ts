@@ -1,14 +1,15 @@
 /** The public API for adapter authors, published as `lockkeeper/adapter`. */
 
 import type { Code } from '../errors/codes.ts';
-import { LockkeeperError as CheckedError } from '../errors/error.ts';
+import { LockkeeperError as CheckedError, type Problem } from '../errors/error.ts';
+import { sha256 as hexSha256 } from '../json/sha256.ts';
 
 export type { Code } from '../errors/codes.ts';
 export type { Problem } from '../errors/error.ts';
 export { goneOrHidden, orAbsent } from '../http/absent.ts';
 export type { CredentialSpec } from '../http/credential.ts';
 export type { ProviderHttp, ProviderRequest } from '../http/request.ts';
-export { sha256 } from '../json/sha256.ts';
+
 export type { Params, PlanValue, ProviderBlock, ReleaseContext, Scalar } from '../model/config/plan.ts';
 export type { Connection, OpCall } from '../model/op/call.ts';
 export type { AdoptedLine, Op, OutputSpec } from '../model/op/op.ts';
@@ -37,6 +38,9 @@ export { refusedAsExisting } from './http/refused-create.ts';
 export { stateDigest } from './params/digest.ts';
 export { invalid, keyText, known, manyValues, oneValue } from './params/param.ts';
 
+// These two have explicit types, so that the published declarations need no Node.js types.
+export const sha256: (data: string | Uint8Array) => string = hexSha256;
+
 /** An expected failure with an error code. A custom op may give it any details. */
-export const LockkeeperError = CheckedError<Code>;
+export const LockkeeperError: new (problem: Problem, options?: ErrorOptions) => CheckedError = CheckedError<Code>;
 export type LockkeeperError = CheckedError;

@@ -65,6 +65,13 @@ describe('the adapter package', () => {
       JSON.stringify({ compilerOptions: options, files: ['note.ts', 'note.test.ts'] }),
     );
     expect(run('typescript/bin/tsc', '-p', '.')).toBe('');
+    // The adapter itself needs no Node.js types, even if the package's declarations are checked.
+    const withoutNode = { ...options, types: [], skipLibCheck: false };
+    writeFileSync(
+      join(place, 'author', 'tsconfig.json'),
+      JSON.stringify({ compilerOptions: withoutNode, files: ['note.ts'] }),
+    );
+    expect(run('typescript/bin/tsc', '-p', '.')).toBe('');
     writeFileSync(
       join(place, 'author', 'wrong.ts'),
       "import type { Op } from 'lockkeeper/adapter';\nexport const wrong: Op = { adapter: 1 };\n",
