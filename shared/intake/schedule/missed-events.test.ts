@@ -243,7 +243,7 @@ describe('a busy organisation', () => {
     expect(
       harness.logged
         .filter(({ message }) => message === 'checked for missed events')
-        .map(({ fields }) => fields?.['recovered']),
+        .map(({ fields }) => fields?.['untold']),
     ).toEqual([20, 20, 5]);
   });
 });

@@ -26,7 +26,7 @@ export async function recoverMissedEvents(
   const recovered =
     inventory &&
     (await attempt(ports, 'repositories', () => compareRepositories(ports, inventory, after ?? '', until)));
-  ports.log.info('checked for missed events', { redelivered: redelivered ?? 0, recovered: recovered ?? 0 });
+  ports.log.info('checked for missed events', { redelivered: redelivered ?? 0, untold: recovered ?? 0 });
 }
 
 /** Returns the number of events recorded. A batch or repository that fails does not stop the others. */

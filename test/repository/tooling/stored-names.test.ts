@@ -30,6 +30,7 @@ const exceptions: Readonly<Record<string, readonly string[]>> = {
   'functions/schedule/periodic.ts': ['oldestQuestionSeconds'],
   'infra/constructs/schedule.ts': ['tick'],
   'shared/intake/dashboard/dashboard-step.ts': ['tick'],
+  'shared/intake/schedule/missed-events.ts': ['untold'],
   // The simulator's control API, and the demo's result file.
   'functions/demo/actions/dashboard.ts': ['tick'],
   'functions/demo/run-demo.ts': ['untold'],
