@@ -59,14 +59,14 @@ export async function migrate(folder: string, note: (text: string) => void): Pro
     const hint = 'No state was deleted. Fix the cause and run the command again.';
     throw new LockkeeperError({ code: 'STATE_FOLDER', message, hint }, { cause });
   }
-  if (imports) note(`Migrated ${folder} to SQLite. Older versions of Lockkeeper can no longer open it.`);
+  if (imports) note(`Migrated ${folder} to SQLite. Early 0.1.0 can no longer open it.`);
 }
 
 /** Refuses a folder that was partly deleted, or that had an older copy restored over it. */
 function assertOneLedger(folder: string): void {
   const hasDatabase = existsSync(databaseFile(folder));
   if (hasDatabase && hasEmulatorState(folder) && !readJournal(folder).endsWith(fence)) {
-    const message = `${folder} contains two ledgers: state.db, and one from an older version of Lockkeeper.`;
+    const message = `${folder} contains two ledgers: state.db, and one from early 0.1.0.`;
     const hint =
       'To use state.db, move table, queues and bucket out of the folder. To use the older ledger, move out state.db* and before-sqlite.';
     throw codedError('STATE_FOLDER', message, hint);
