@@ -1,5 +1,4 @@
 import { sha256 } from '../../../shared/json/sha256.ts';
-import type { DataPlane } from '../data-plane/data-plane.ts';
 import { account } from '../template/endpoints.ts';
 import type { TemplateModel } from '../template/template-model.ts';
 import { unsupported } from '../template/unsupported.ts';
@@ -22,7 +21,11 @@ export interface Roles {
   grants(): Grant[];
 }
 
-export function createRoles(enforcer: Enforcer, dataPlane: DataPlane, find: TemplateModel['find']): Roles {
+export function createRoles(
+  enforcer: Enforcer,
+  dataPlane: { addSession(session: Session): Promise<void> },
+  find: TemplateModel['find'],
+): Roles {
   const sessions = new Map<string, Session>();
 
   function sessionFor(caller: string, roleArn: string): Session {
