@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { controlMessage } from '../../events/control-message.ts';
 import { actionsOf, idOf, ofType, propertiesOf } from '../../test/support/template/reading.ts';
-import { inputOf } from '../local/events/targets.ts';
+import { transformInput } from '../local/events/input-transformer.ts';
 import { synthesizeTemplate } from '../template.ts';
 import { awsTiming } from './timing.ts';
 
@@ -111,7 +111,7 @@ describe('the CodeBuild projects', () => {
       },
     };
     const [target] = Targets;
-    expect(controlMessage.parse(target && inputOf(target, event))).toEqual({
+    expect(controlMessage.parse(target && transformInput(target.InputTransformer, event))).toEqual({
       format: 7,
       look: 'tool-job',
       variables,

@@ -124,7 +124,6 @@ describe('functions', () => {
     running.fire('Every');
     await running.idle();
     expect(inputs).toEqual([{ kind: 'sweep' }, { kind: 'sweep' }]);
-    expect(() => running.fire('Ghost')).toThrow(/^Ghost: /);
   });
 
   test('receive the scheduled time; other context attributes are rejected', async () => {

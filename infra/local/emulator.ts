@@ -1,25 +1,26 @@
-import { listenOnLoopback } from '../../shared/platform/loopback.ts';
+import { type Listening, listenOnLoopback } from '../../shared/platform/loopback.ts';
 import { buildProgram } from './builds/build-process.ts';
-import { createBuilds } from './builds/builds.ts';
+import { type Builds, createBuilds } from './builds/builds.ts';
 import type { QueueDepth } from './data-plane/queues.ts';
-import { type BusEvent, createBus } from './events/bus.ts';
+import { type Bus, type BusEvent, createBus } from './events/bus.ts';
+import { createSchedules, type Schedules } from './events/schedules.ts';
 import { createTargets, type Targets } from './events/targets.ts';
 import { recordFailedDeliveries } from './failed-deliveries.ts';
 import { createGateway } from './http/gateway.ts';
+import { createRoutes } from './http/routes.ts';
 import type { JudgedCall } from './iam/enforcer.ts';
 import type { Grant } from './iam/grant.ts';
-import { createRoles } from './iam/roles.ts';
+import { createRoles, type Roles } from './iam/roles.ts';
 import { type IdleOptions, nextDue, waitUntilIdle } from './idle.ts';
 import { shareProcessEnvironment } from './lambda/environment.ts';
-import { createFunctionHost, type RunnerFor } from './lambda/function-host.ts';
+import { createFunctionHost, type FunctionHost, type RunnerFor } from './lambda/function-host.ts';
 import { isolated } from './lambda/isolated.ts';
 import { inProcess } from './lambda/runner.ts';
 import type { EmulatorOptions } from './options.ts';
-import type { Parts } from './resources/kind.ts';
 import { kinds, kindsByType } from './resources/kinds.ts';
 import { type Services, startServices } from './services.ts';
-import { createMappings } from './sqs/mappings.ts';
-import { createMachines } from './states/machines.ts';
+import { createMappings, type Mappings } from './sqs/mappings.ts';
+import { createMachines, type Machines } from './states/machines.ts';
 import { type Endpoints, endpointVariables } from './template/endpoints.ts';
 import { templateSchema } from './template/template.ts';
 import { modelOf, type TemplateModel } from './template/template-model.ts';
@@ -42,7 +43,7 @@ export interface Emulator {
   initialize(entry: string): Promise<void>;
   /** Invokes a function by entry name or logical id and returns its result. */
   invoke(entry: string, event: unknown): Promise<unknown>;
-  /** Runs a schedule. Schedules have no timers here. */
+  /** Runs a schedule now. */
   fire(scheduleLogicalId: string): void;
   /** AWS requests since the start or the last reset, by caller, then by `<service>.<operation>`. */
   counts(): Promise<RequestCounts>;
@@ -76,8 +77,16 @@ export interface Emulator {
 /** S3 stays up this long so that an interrupted tool can finish and its job can store the result. */
 const buildGraceMs = 100_000;
 
-interface Running extends Parts {
+interface Running {
   readonly services: Services;
+  readonly front: Listening;
+  readonly functions: FunctionHost;
+  readonly mappings: Mappings;
+  readonly schedules: Schedules;
+  readonly bus: Bus;
+  readonly machines: Machines;
+  readonly builds: Builds;
+  readonly roles: Roles;
   readonly failedReceipts: ReadonlySet<string> | undefined;
   readonly place: Endpoints;
   readonly model: TemplateModel;
@@ -107,18 +116,25 @@ export async function startEmulator(options: EmulatorOptions): Promise<Emulator>
   );
   const failedReceipts = options.skipWaits ? new Set<string>() : undefined;
   const mappings = createMappings(failedReceipts ? recordFailedDeliveries(functions, failedReceipts) : functions, log);
-  const schedules: Parts['schedules'] = new Map();
-  const routes: Parts['routes'] = new Map();
-  let targets: Targets | undefined;
-  const bus = createBus((to, event) => targets?.deliverAll(to, event));
+  const schedules = createSchedules();
+  const routes = createRoutes();
+  const deliver: { targets?: Targets } = {};
+  const bus = createBus({
+    check: (owner, target) => deliver.targets?.check(owner, target),
+    deliverAll: (targets, event) => deliver.targets?.deliverAll(targets, event),
+  });
 
   const machines = createMachines(log);
   const path = options.buildPath ?? process.env['PATH'] ?? '';
-  const program = buildProgram({ programs: options.programs ?? {}, s3: () => place?.s3 ?? '', path });
-  const builds = createBuilds(program, bus, log);
+  const builds = createBuilds(
+    buildProgram({ programs: options.programs ?? {}, s3: () => place?.s3 ?? '', path }),
+    bus,
+    log,
+  );
   const services = await startServices(options, bus, machines, builds);
   const front = await listenOnLoopback(createGateway(routes, functions, log));
   const stop = async () => {
+    schedules.stop();
     mappings.close();
     await functions.stop(options.stopWithinMs ?? 5000);
     await builds.stop(options.stopWithinMs ?? buildGraceMs);
@@ -134,7 +150,8 @@ export async function startEmulator(options: EmulatorOptions): Promise<Emulator>
     const { dataPlane } = services;
     place = { dynamodb: dataPlane.dynamodb, sqs: dataPlane.sqs, ...services.urls, http: front.url };
     model = modelOf(template, kindsByType, place, options.parameters ?? {});
-    targets = createTargets(find, functions, dataPlane);
+    const targets = createTargets(find, functions, dataPlane);
+    deliver.targets = targets;
     const roles = createRoles(services.enforcer, dataPlane, find);
     const parts = { ...services, roles, functions, mappings, schedules, routes, bus, machines, builds, targets, find };
     for (const kind of kinds) {
@@ -143,7 +160,22 @@ export async function startEmulator(options: EmulatorOptions): Promise<Emulator>
     }
     await dataPlane.resetCounts();
     mappings.start(dataPlane.sqs);
-    return emulatorOf({ ...parts, services, failedReceipts, place, model, stop });
+    if (options.schedules !== false) schedules.start();
+    return emulatorOf({
+      services,
+      front,
+      functions,
+      mappings,
+      schedules,
+      bus,
+      machines,
+      builds,
+      roles,
+      failedReceipts,
+      place,
+      model,
+      stop,
+    });
   } catch (error) {
     await stop();
     throw error;
@@ -153,7 +185,7 @@ export async function startEmulator(options: EmulatorOptions): Promise<Emulator>
 function runnersOf({ handlers, isolated: isolations = [] }: EmulatorOptions): RunnerFor {
   return (spec, environment) => {
     const isolation = isolations.find(({ entry }) => entry === spec.entry);
-    if (isolation) return isolated(spec, isolation.module, environment);
+    if (isolation) return isolated(spec, isolation, environment);
     const load = handlers[spec.entry];
     if (!load) throw unsupported(spec.id, `no handler was given for its entry ${spec.entry}`);
     return inProcess(load, environment);
@@ -161,22 +193,17 @@ function runnersOf({ handlers, isolated: isolations = [] }: EmulatorOptions): Ru
 }
 
 function emulatorOf(running: Running): Emulator {
-  const { services, functions, schedules, bus, place, model } = running;
+  const { services, front, functions, schedules, bus, place, model } = running;
   const { dataPlane, counter } = services;
-  let stopped: Promise<void> | undefined;
   return {
     environment: endpointVariables(place),
-    httpUrl: place.http,
+    httpUrl: front.url,
     outputs: model.outputs,
     physical: (logicalId) => model.identity(logicalId).ref,
     functionEnvironment: (entry) => functions.variables(entry),
     initialize: (entry) => functions.initialize(entry),
     invoke: (entry, event) => functions.invoke(entry, event),
-    fire(logicalId) {
-      const fire = schedules.get(logicalId);
-      if (!fire) throw unsupported(logicalId, 'the template has no enabled schedule of this logical id');
-      fire();
-    },
+    fire: (logicalId) => schedules.fire(logicalId),
     counts: async () => sumOf([await dataPlane.counts(), counter.counts()]),
     async resetCounts() {
       counter.reset();
@@ -188,7 +215,11 @@ function emulatorOf(running: Running): Emulator {
     async queueDepths() {
       const depths = await dataPlane.depths();
       const queues = model.resources.filter(({ type }) => type === 'AWS::SQS::Queue');
-      return Object.fromEntries(queues.map(({ id, identity }) => [id, depths[identity.name] as QueueDepth]));
+      return Object.fromEntries(
+        queues.flatMap(({ id, identity }) =>
+          depths[identity.name] ? [[id, depths[identity.name] as QueueDepth]] : [],
+        ),
+      );
     },
     idle: (options) => waitUntilIdle(running, options),
     skipsWaits: running.failedReceipts !== undefined,
@@ -196,6 +227,14 @@ function emulatorOf(running: Running): Emulator {
     pid: (entry) => functions.pids(entry)[0],
     buildPids: () => running.builds.pids(),
     events: () => bus.events(),
-    stop: () => (stopped ??= running.stop()),
+    stop: once(running.stop),
+  };
+}
+
+function once(work: () => Promise<void>): () => Promise<void> {
+  let done: Promise<void> | undefined;
+  return () => {
+    done ??= work();
+    return done;
   };
 }

@@ -1,4 +1,3 @@
-import type { ProgramOptions } from './builds/build-process.ts';
 import type { IsolatedFunction } from './lambda/isolated.ts';
 import type { HandlerLoader } from './lambda/runner.ts';
 import type { LocalLog } from './process/log.ts';
@@ -18,14 +17,16 @@ export interface EmulatorOptions {
   /** Entries that run in processes of their own instead of in this one. */
   readonly isolated?: readonly IsolatedFunction[];
   /** Build scripts, keyed by each project's `lockkeeper:program` metadata. */
-  readonly programs?: ProgramOptions['programs'];
+  readonly programs?: Readonly<Record<string, { readonly file: string; readonly execArgv?: readonly string[] }>>;
   /** `PATH` for builds. Defaults to this process's. */
-  readonly buildPath?: string | undefined;
+  readonly buildPath?: string;
+  /** If false, schedules run only when `fire` is called. */
+  readonly schedules?: boolean;
   /** True: `idle` advances the clock (clock.ts) over delays and visibility time-outs instead of waiting for them. */
   readonly skipWaits?: boolean;
   /** The account's quota of concurrent Lambda executions (default 1,000). */
-  readonly accountConcurrency?: number | undefined;
-  readonly log?: LocalLog | undefined;
+  readonly accountConcurrency?: number;
+  readonly log?: LocalLog;
   /** Milliseconds that `stop` waits for invocations (default 5,000) and then for builds (default 100,000). */
   readonly stopWithinMs?: number;
 }

@@ -64,6 +64,7 @@ export interface HarnessOptions {
   readonly toolPath?: string;
   readonly log?: EmulatorOptions['log'];
   readonly accountConcurrency?: number;
+  readonly folder?: string;
   readonly sim?: Sim;
 }
 
@@ -83,13 +84,15 @@ export async function startHarness(options: HarnessOptions): Promise<Installatio
     template: template as unknown as EmulatorOptions['template'],
     handlers: options.handlers,
     programs: { 'tool-job': { file: options.toolProgram } },
-    buildPath: options.toolPath,
+    ...(options.toolPath === undefined ? {} : { buildPath: options.toolPath }),
     parameters: { Repositories: options.allows ?? 'acme/storefront' },
     environment: { ...providerUrls(sim), ...options.environment },
     secrets: secretsOf(privateKey),
-    accountConcurrency: options.accountConcurrency,
+    schedules: false,
+    ...(options.accountConcurrency === undefined ? {} : { accountConcurrency: options.accountConcurrency }),
     skipWaits: options.timing === undefined,
-    log: options.log,
+    ...(options.folder === undefined ? {} : { folder: options.folder }),
+    ...(options.log ? { log: options.log } : {}),
     ...(options.workerModule ? { isolated: [{ entry: 'line-worker', module: options.workerModule }] } : {}),
   });
   // Loading a module blocks this process, so it must not happen while another function's request is timed.

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import type { Build, Builds } from '../builds/builds.ts';
 import { arn } from '../template/endpoints.ts';
-import { type Operations, ServiceError } from './json-service.ts';
+import { type Operation, ServiceError } from './json-service.ts';
 
 const variable = z.strictObject({
   name: z.string(),
@@ -20,9 +20,9 @@ const stopBuild = z.looseObject({ id: z.string() });
 
 const idPattern = /^[\w-]+:[\w-]+$/;
 
-export function buildOperations(builds: Builds): Operations {
-  return {
-    'CodeBuild_20161006.StartBuild'(given) {
+export function buildOperations(builds: Builds): Record<string, Operation> {
+  const operations: Record<string, Operation> = {
+    StartBuild(given) {
       const { projectName, idempotencyToken, environmentVariablesOverride, timeoutInMinutesOverride } =
         startBuild.parse(given);
       const started = builds.start({
@@ -42,20 +42,23 @@ export function buildOperations(builds: Builds): Operations {
         );
       return { build: shapeOf(started) };
     },
-    'CodeBuild_20161006.BatchGetBuilds'(given) {
+    BatchGetBuilds(given) {
       const { ids } = batchGetBuilds.parse(given);
       const wrong = ids.find((id) => !idPattern.test(id));
       if (wrong !== undefined) throw new ServiceError('InvalidInputException', `Invalid build ID: ${wrong}`);
       const found = ids.flatMap((id) => builds.find(id) ?? []);
       return { builds: found.map(shapeOf), buildsNotFound: ids.filter((id) => builds.find(id) === undefined) };
     },
-    'CodeBuild_20161006.StopBuild'(given) {
+    StopBuild(given) {
       const { id } = stopBuild.parse(given);
       const found = builds.stopBuild(id);
       if (!found) throw new ServiceError('ResourceNotFoundException', `Build cannot be found: ${id}`);
       return { build: shapeOf(found) };
     },
   };
+  return Object.fromEntries(
+    Object.entries(operations).map(([name, operation]) => [`CodeBuild_20161006.${name}`, operation]),
+  );
 }
 
 function contextOf(status: Build['status'], exitCode: Build['exitCode']): { statusCode: string; message: string } {

@@ -16,24 +16,28 @@ export class ServiceError extends Error {
 /** One operation: parsed input to output. */
 export type Operation = (input: unknown) => unknown;
 
-/** Operations by their name in the header `x-amz-target`: `secretsmanager.GetSecretValue`. */
-export type Operations = Readonly<Record<string, Operation>>;
-
 /** Handles a request that is not AWS JSON. Returns false if it does not recognize it. */
 export type OtherProtocol = (request: IncomingMessage, response: ServerResponse) => boolean;
 
-/** Serves operations of AWS's JSON protocol. */
-export function jsonService(operations: Operations, other: OtherProtocol): Server {
+/** Serves operations of AWS's JSON protocol, named as in the header `x-amz-target`: `secretsmanager.GetSecretValue`. */
+export function jsonService(operations: Readonly<Record<string, Operation>>, other: OtherProtocol): Server {
   return createServer((request, response) => void (other(request, response) || answer(operations, request, response)));
 }
 
-async function answer(operations: Operations, request: IncomingMessage, response: ServerResponse): Promise<void> {
+async function answer(
+  operations: Readonly<Record<string, Operation>>,
+  request: IncomingMessage,
+  response: ServerResponse,
+): Promise<void> {
   try {
     const target = String(request.headers['x-amz-target'] ?? '');
     const body = (await buffer(request)).toString();
     const operation = Object.hasOwn(operations, target) ? operations[target] : undefined;
-    const unknown = `${target || 'a request without a target'} is not supported by the local emulator`;
-    if (!operation) throw new ServiceError('UnknownOperationException', unknown);
+    if (!operation)
+      throw new ServiceError(
+        'UnknownOperationException',
+        `${target || 'a request without a target'} is not supported by the local emulator`,
+      );
     send(response, 200, operation(body === '' ? {} : JSON.parse(body)));
   } catch (thrown) {
     const code = thrown instanceof ServiceError ? thrown.code : 'ValidationException';

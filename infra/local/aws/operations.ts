@@ -3,7 +3,7 @@ import { z } from 'zod';
 import type { Bus } from '../events/bus.ts';
 import type { Vault } from '../secrets/vault.ts';
 import { arn } from '../template/endpoints.ts';
-import { type Operations, ServiceError } from './json-service.ts';
+import { type Operation, ServiceError } from './json-service.ts';
 
 const secretPrefix = arn('secretsmanager', 'secret:');
 const secretName = (id: string): string => (id.startsWith(secretPrefix) ? id.slice(secretPrefix.length) : id);
@@ -24,7 +24,7 @@ const putEvents = z.looseObject({
   ),
 });
 
-export function secretOperations(vault: Vault): Operations {
+export function secretOperations(vault: Vault): Record<string, Operation> {
   const store = (name: string, value: string) => {
     vault.write('secret', name, value);
     return { ARN: secretPrefix + name, Name: name, VersionId: randomUUID(), VersionStages: ['AWSCURRENT'] };
@@ -52,19 +52,26 @@ export function secretOperations(vault: Vault): Operations {
   };
 }
 
-export function parameterOperations(vault: Vault): Operations {
+export function parameterOperations(vault: Vault): Record<string, Operation> {
   return {
     'AmazonSSM.GetParameter': (input) => {
       const { Name } = getParameter.parse(input);
       const value = vault.read('parameter', Name);
       if (value === undefined) throw new ServiceError('ParameterNotFound', `There is no parameter ${Name}.`);
-      const ARN = arn('ssm', `parameter/${Name.replace(/^\//, '')}`);
-      return { Parameter: { Name, Value: value, Type: 'String', Version: 1, ARN } };
+      return {
+        Parameter: {
+          Name,
+          Value: value,
+          Type: 'String',
+          Version: 1,
+          ARN: arn('ssm', `parameter/${Name.replace(/^\//, '')}`),
+        },
+      };
     },
   };
 }
 
-export function eventOperations(bus: Bus): Operations {
+export function eventOperations(bus: Bus): Record<string, Operation> {
   return {
     'AWSEvents.PutEvents': (input) => ({
       FailedEntryCount: 0,

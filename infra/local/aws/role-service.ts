@@ -22,17 +22,27 @@ async function answer(request: IncomingMessage, response: ServerResponse): Promi
   const role = form.get('RoleArn') ?? '';
   if (form.get('Action') !== 'AssumeRole')
     return send(response, 400, error('InvalidAction', 'This action is not supported by the local emulator'));
-  if (!ownRole.test(role)) {
-    const denial = `User: arn:aws:iam::${account}:root is not authorized to perform: sts:AssumeRole on resource: ${role}`;
-    return send(response, 403, error('AccessDenied', denial));
-  }
+  if (!ownRole.test(role))
+    return send(
+      response,
+      403,
+      error(
+        'AccessDenied',
+        `User: arn:aws:iam::${account}:root is not authorized to perform: sts:AssumeRole on resource: ${role}`,
+      ),
+    );
   const id = randomUUID().replaceAll('-', '').toUpperCase();
   const until = isoTime(Date.now() + Number(form.get('DurationSeconds') ?? 3600) * 1000);
-  const session = `arn:aws:sts::${account}:assumed-role/${role.split('/').at(-1)}/${form.get('RoleSessionName')}`;
   const made =
     tag('AccessKeyId', `ASIA${id.slice(0, 16)}`) +
     tag('SecretAccessKey', `secret-of-${role}`) +
-    tag('SessionToken', sessionTokenOf(id, session)) +
+    tag(
+      'SessionToken',
+      sessionTokenOf(
+        id,
+        `arn:aws:sts::${account}:assumed-role/${role.split('/').at(-1)}/${form.get('RoleSessionName')}`,
+      ),
+    ) +
     tag('Expiration', until);
   send(response, 200, nested('AssumeRoleResponse', nested('AssumeRoleResult', nested('Credentials', made))));
 }

@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { tryParseJson } from '../../../shared/json/try-parse.ts';
 import type { Machines } from '../states/machines.ts';
 import { isTaskToken, type TaskResult } from '../states/task-tokens.ts';
-import { type Operations, ServiceError } from './json-service.ts';
+import { type Operation, ServiceError } from './json-service.ts';
 
 const startExecution = z.looseObject({
   stateMachineArn: z.string(),
@@ -25,16 +25,9 @@ const taskFailure = z.looseObject({
 /** The subset of valid execution names that Lockkeeper uses. */
 const namePattern = /^[A-Za-z0-9_-]{1,80}$/;
 
-export function stateOperations(machines: Machines): Operations {
-  function complete(token: string, answer: TaskResult): object {
-    if (!isTaskToken(token)) throw new ServiceError('InvalidToken', 'Invalid task token');
-    if (!machines.tokens.complete(token, answer))
-      throw new ServiceError('TaskDoesNotExist', 'No task is waiting for this token');
-    return {};
-  }
-
-  return {
-    'AWSStepFunctions.StartExecution'(given) {
+export function stateOperations(machines: Machines): Record<string, Operation> {
+  const operations: Record<string, Operation> = {
+    StartExecution(given) {
       const { stateMachineArn, name = randomUUID(), input } = startExecution.parse(given);
       if (!namePattern.test(name)) throw new ServiceError('InvalidName', `${name} is not a valid execution name`);
       const started = machines.start(stateMachineArn, name, parsed(input, 'InvalidExecutionInput'));
@@ -43,35 +36,46 @@ export function stateOperations(machines: Machines): Operations {
       if (started === 'exists') throw new ServiceError('ExecutionAlreadyExists', `Execution ${name} already exists`);
       return { executionArn: started.arn, startDate: seconds(started.startedAt) };
     },
-    'AWSStepFunctions.DescribeExecution'(given) {
+    DescribeExecution(given) {
       const { executionArn } = oneExecution.parse(given);
       const found = machines.describe(executionArn);
       if (!found) throw noExecution(executionArn);
-      const { machineArn, input, startedAt, endedAt, output, ...rest } = found;
+      const { machineArn, name, input, startedAt, endedAt, output, ...rest } = found;
       return {
         ...rest,
         executionArn,
         stateMachineArn: machineArn,
+        name,
         input: JSON.stringify(input),
         startDate: seconds(startedAt),
         ...(endedAt === undefined ? {} : { stopDate: seconds(endedAt) }),
         ...(output === undefined ? {} : { output: JSON.stringify(output) }),
       };
     },
-    'AWSStepFunctions.StopExecution'(given) {
+    StopExecution(given) {
       const { executionArn, error, cause } = oneExecution.parse(given);
       if (!machines.stopExecution(executionArn, error, cause)) throw noExecution(executionArn);
       return { stopDate: seconds(machines.describe(executionArn)?.endedAt ?? 0) };
     },
-    'AWSStepFunctions.SendTaskSuccess'(given) {
+    SendTaskSuccess(given) {
       const { taskToken, output } = taskSuccess.parse(given);
       return complete(taskToken, { output: parsed(output, 'InvalidOutput') });
     },
-    'AWSStepFunctions.SendTaskFailure'(given) {
+    SendTaskFailure(given) {
       const { taskToken, error, cause } = taskFailure.parse(given);
       return complete(taskToken, { error, cause });
     },
   };
+
+  function complete(token: string, answer: TaskResult): object {
+    if (!isTaskToken(token)) throw new ServiceError('InvalidToken', 'Invalid task token');
+    if (!machines.tokens.complete(token, answer))
+      throw new ServiceError('TaskDoesNotExist', 'No task is waiting for this token');
+    return {};
+  }
+  return Object.fromEntries(
+    Object.entries(operations).map(([name, operation]) => [`AWSStepFunctions.${name}`, operation]),
+  );
 }
 
 const noExecution = (arn: string): ServiceError =>

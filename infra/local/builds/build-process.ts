@@ -15,8 +15,8 @@ export interface BuildProcess {
 export type BuildProgram = (entry: string, variables: Readonly<Record<string, string>>) => BuildProcess;
 
 export interface ProgramOptions {
-  /** The script of each entry point. */
-  readonly programs: Readonly<Record<string, { readonly file: string }>>;
+  /** Script and Node.js options for each entry point. */
+  readonly programs: Readonly<Record<string, { readonly file: string; readonly execArgv?: readonly string[] }>>;
   /** The S3 endpoint, the only service a build may use. */
   readonly s3: () => string;
   /** `PATH` for builds. */
@@ -31,7 +31,7 @@ export function buildProgram({ programs, s3, path }: ProgramOptions): BuildProgr
   return (entry, variables) => {
     const program = programs[entry];
     if (!program) throw new Error(`no program was given for the builds of ${entry}`);
-    const child = spawn(process.execPath, [program.file], {
+    const child = spawn(process.execPath, [...(program.execArgv ?? []), program.file], {
       detached: true,
       env: { PATH: path, LOCAL_EMULATOR: 'yes', ...credentials, AWS_ENDPOINT_URL_S3: s3(), ...variables },
       stdio: ['ignore', 'ignore', 'pipe'],

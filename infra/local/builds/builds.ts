@@ -78,14 +78,17 @@ export function createBuilds(
   const builds = new Map<string, Running>();
   const tokens = new Map<string, { readonly signature: string; readonly id: string; readonly at: number }>();
   const limits: BuildLimits = { concurrent: Number.POSITIVE_INFINITY, timeoutMinutes: Number.POSITIVE_INFINITY };
-  const active = (): Running[] => [...builds.values()].filter(({ build }) => build.status === 'IN_PROGRESS');
+  const inProgress = (): number => [...builds.values()].filter(({ build }) => build.status === 'IN_PROGRESS').length;
   let stopping = false;
 
-  function begin(project: BuildProject, request: BuildStart): Build | 'over quota' {
-    if (active().length >= limits.concurrent) return 'over quota';
-    const timeoutMinutes = Math.min(request.timeoutMinutes ?? project.timeoutMinutes, limits.timeoutMinutes);
+  function begin(
+    project: BuildProject,
+    { variables, timeoutMinutes: requested = project.timeoutMinutes }: BuildStart,
+  ): Build | 'over quota' {
+    if (inProgress() >= limits.concurrent) return 'over quota';
+    const timeoutMinutes = Math.min(requested, limits.timeoutMinutes);
     const id = `${project.name}:${randomUUID()}`;
-    const own = { ...project.variables, ...request.variables };
+    const own = { ...project.variables, ...variables };
     const build: Build = { id, project: project.name, status: 'IN_PROGRESS', startedAt: now(), timeoutMinutes };
     const process = program(project.entry, {
       ...project.credentials,
@@ -117,15 +120,19 @@ export function createBuilds(
   /** What CodeBuild puts on the account's bus. https://docs.aws.amazon.com/codebuild/latest/userguide/sample-build-notifications.html */
   function completionEvent({ build, variables }: Running) {
     const own = Object.entries(variables).map(([name, value]) => ({ name, value, type: 'PLAINTEXT' }));
-    const buildArn = arn('codebuild', `build/${build.id}`);
     const detail = {
       'build-status': build.status,
       'project-name': build.project,
-      'build-id': buildArn,
+      'build-id': arn('codebuild', `build/${build.id}`),
       'additional-information': { environment: { 'environment-variables': own } },
       version: '1',
     };
-    return { source: 'aws.codebuild', detailType: 'CodeBuild Build State Change', resources: [buildArn], detail };
+    return {
+      source: 'aws.codebuild',
+      detailType: 'CodeBuild Build State Change',
+      resources: [detail['build-id']],
+      detail,
+    };
   }
 
   return {
@@ -149,11 +156,14 @@ export function createBuilds(
       if (found) end(found, 'STOPPED');
       return found?.build;
     },
-    running: () => active().length,
-    pids: () => active().flatMap(({ process }) => process.pid ?? []),
+    running: inProgress,
+    pids: () =>
+      [...builds.values()].flatMap(({ build, process }) =>
+        build.status === 'IN_PROGRESS' && process.pid !== undefined ? [process.pid] : [],
+      ),
     async stop(withinMs) {
       stopping = true;
-      const left = active();
+      const left = [...builds.values()].filter(({ build }) => build.status === 'IN_PROGRESS');
       for (const { process } of left) process.terminate();
       const timer = setTimeout(() => {
         for (const one of left) end(one, 'STOPPED');

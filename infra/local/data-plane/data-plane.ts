@@ -1,6 +1,7 @@
 import { Worker } from 'node:worker_threads';
 import type { JudgedCall, Session } from '../iam/enforcer.ts';
 import { clockOffset } from '../process/clock.ts';
+import { siblingScript } from '../process/program.ts';
 import type { RequestCounts } from '../wire/request-counts.ts';
 import type { QueueDepth } from './queues.ts';
 import type { TableSpec } from './tables.ts';
@@ -36,7 +37,7 @@ export interface DataPlane {
 
 /** Starts the thread; resolves when both endpoints listen. A thread that dies rejects this and every later call. */
 export async function startDataPlane(report: (call: JudgedCall) => void = () => undefined): Promise<DataPlane> {
-  const worker = new Worker(new URL('thread.ts', import.meta.url), {
+  const worker = new Worker(siblingScript(import.meta.url, 'thread.ts', 'data-plane-thread.mjs'), {
     workerData: clockOffset,
     env: {},
     execArgv: ['--disable-warning=ExperimentalWarning'], // fauxqs imports node:sqlite

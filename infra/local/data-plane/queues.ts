@@ -3,7 +3,7 @@ import type { Enforcer } from '../iam/enforcer.ts';
 import { enforceRoles } from '../iam/guard.ts';
 import { account, arn } from '../template/endpoints.ts';
 import type { RequestCounter } from '../wire/request-counts.ts';
-import { type EmulatedQueue, loadEmulator } from './fauxqs-parts.ts';
+import { loadEmulator } from './fauxqs-parts.ts';
 
 /** Message counts of one queue. */
 export interface QueueDepth {
@@ -14,6 +14,7 @@ export interface QueueDepth {
 
 export interface Queues {
   readonly url: string;
+  readonly port: number;
   create(name: string, attributes: Record<string, string>): void;
   send(name: string, body: string): void;
   depths(): Record<string, QueueDepth>;
@@ -33,6 +34,7 @@ export async function startQueues(counter: RequestCounter, enforcer: Enforcer): 
   const listening = await listenOnLoopback(enforceRoles(app.server, enforcer));
   return {
     url: listening.url,
+    port: listening.port,
     create(name, attributes) {
       store.createQueue(name, `${listening.url}/${account}/${name}`, arn('sqs', name), attributes);
     },
@@ -63,7 +65,10 @@ export async function startQueues(counter: RequestCounter, enforcer: Enforcer): 
   };
 }
 
-function depthOf(queue: EmulatedQueue): QueueDepth {
+function depthOf(queue: {
+  processTimers(): void;
+  inspectMessages(): { ready: unknown[]; delayed: unknown[]; inflight: unknown[] };
+}): QueueDepth {
   queue.processTimers(); // fauxqs otherwise updates visibility only on receive
   const { ready, inflight, delayed } = queue.inspectMessages();
   return { visible: ready.length, inFlight: inflight.length, delayed: delayed.length };

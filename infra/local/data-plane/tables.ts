@@ -14,6 +14,7 @@ export interface TableSpec {
 
 export interface Tables {
   readonly url: string;
+  readonly port: number;
   /** Resolves when the table can be used. */
   create(spec: TableSpec): Promise<void>;
   stop(): Promise<void>;
@@ -22,11 +23,18 @@ export interface Tables {
 /** DynamoDB on dynalite, in memory. */
 export async function startTables(counter: RequestCounter, enforcer: Enforcer): Promise<Tables> {
   const server = dynalite({ createTableMs: 0, updateTableMs: 0, deleteTableMs: 0 });
-  const limit = partitionLimit(() => Date.now());
-  throttleWrites(server, limit);
+  throttleWrites(
+    server,
+    partitionLimit(() => Date.now()),
+  );
   server.on('request', (request) => counter.count('dynamodb', request));
   const listening = await listenOnLoopback(enforceRoles(server, enforcer));
-  return { url: listening.url, create: (spec) => createTable(listening, spec), stop: () => listening.close() };
+  return {
+    url: listening.url,
+    port: listening.port,
+    create: (spec) => createTable(listening, spec),
+    stop: () => listening.close(),
+  };
 }
 
 async function createTable({ url }: Listening, spec: TableSpec): Promise<void> {

@@ -34,7 +34,7 @@ export interface Bus {
 const remembered = 10_000;
 
 /** Emulates all event buses in memory. */
-export function createBus(deliverAll: Targets['deliverAll']): Bus {
+export function createBus(targets: Targets): Bus {
   const rules: BusRule[] = [];
   const events: BusEvent[] = [];
   return {
@@ -44,7 +44,7 @@ export function createBus(deliverAll: Targets['deliverAll']): Bus {
       if (events.length > remembered) events.shift();
       const bare = busName.split('/').at(-1);
       for (const rule of rules)
-        if (rule.busName === bare && matches(rule.pattern, event)) deliverAll(rule.targets, event);
+        if (rule.busName === bare && matches(rule.pattern, event)) targets.deliverAll(rule.targets, event);
       return event.id;
     },
     stamped: ({ source, detailType, detail, resources = [] }) => ({

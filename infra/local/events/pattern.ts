@@ -11,12 +11,11 @@ export interface Pattern {
 /** True when every field the pattern names holds one of the values it lists. */
 export function matches(pattern: Pattern, event: unknown): boolean {
   return Object.entries(pattern).every(([field, wanted]) => {
-    const found = fieldOf(event, field);
-    return Array.isArray(wanted)
-      ? [found].flat().some((one) => wanted.includes(one))
-      : matches(wanted as Pattern, found);
+    const found = typeof event === 'object' && event !== null ? (event as Record<string, unknown>)[field] : undefined;
+    if (isValues(wanted)) return (Array.isArray(found) ? found : [found]).some((one) => wanted.includes(one));
+    return matches(wanted, found);
   });
 }
 
-export const fieldOf = (value: unknown, name: string): unknown =>
-  typeof value === 'object' && value !== null ? (value as Record<string, unknown>)[name] : undefined;
+const isValues = (wanted: Pattern[string]): wanted is readonly (string | number | boolean | null)[] =>
+  Array.isArray(wanted);

@@ -4,7 +4,7 @@ import type { FunctionHost } from '../lambda/function-host.ts';
 import type { Resource } from '../template/resource.ts';
 import type { TemplateModel } from '../template/template-model.ts';
 import { unsupported } from '../template/unsupported.ts';
-import { fieldOf } from './pattern.ts';
+import { transformInput } from './input-transformer.ts';
 
 /** A rule or schedule target, with an optional replacement input. */
 export const targetSchema = z.looseObject({
@@ -48,16 +48,7 @@ export function createTargets(find: TemplateModel['find'], functions: FunctionHo
   };
 }
 
-/** @throws SyntaxError if the input is not JSON. */
-export function inputOf(
-  { Input, InputTransformer }: Pick<Target, 'Input' | 'InputTransformer'>,
-  event: unknown,
-): unknown {
-  if (!InputTransformer) return Input === undefined ? event : JSON.parse(Input);
-  // Each `<name>` becomes the JSON at its path, or null.
-  const text = InputTransformer.InputTemplate.replaceAll(/<([\w.-]+)>/g, (all, name: string) => {
-    const path = InputTransformer.InputPathsMap[name];
-    return path === undefined ? all : (JSON.stringify(path.split('.').slice(1).reduce(fieldOf, event)) ?? 'null');
-  });
-  return JSON.parse(text);
+function inputOf({ Input, InputTransformer }: Target, event: unknown): unknown {
+  if (InputTransformer) return transformInput(InputTransformer, event);
+  return Input === undefined ? event : JSON.parse(Input);
 }

@@ -8,24 +8,31 @@ let respond: (event: APIGatewayProxyEventV2) => unknown = () => ({ statusCode: 2
 
 beforeAll(async () => {
   emulator = await startEmulator({
-    template: templateOf(functionNamed('Hook'), {
-      Api: { Type: 'AWS::ApiGatewayV2::Api' },
-      Integration: {
-        Type: 'AWS::ApiGatewayV2::Integration',
-        Properties: {
-          IntegrationType: 'AWS_PROXY',
-          IntegrationUri: { 'Fn::GetAtt': ['Hook', 'Arn'] },
-          PayloadFormatVersion: '2.0',
+    template: {
+      ...templateOf(functionNamed('Hook'), {
+        Url: {
+          Type: 'AWS::Lambda::Url',
+          Properties: { AuthType: 'NONE', TargetFunctionArn: { 'Fn::GetAtt': ['Hook', 'Arn'] } },
         },
-      },
-      Route: {
-        Type: 'AWS::ApiGatewayV2::Route',
-        Properties: {
-          RouteKey: 'POST /hook',
-          Target: { 'Fn::Join': ['', ['integrations/', { Ref: 'Integration' }]] },
+        Api: { Type: 'AWS::ApiGatewayV2::Api' },
+        Integration: {
+          Type: 'AWS::ApiGatewayV2::Integration',
+          Properties: {
+            IntegrationType: 'AWS_PROXY',
+            IntegrationUri: { 'Fn::GetAtt': ['Hook', 'Arn'] },
+            PayloadFormatVersion: '2.0',
+          },
         },
-      },
-    }),
+        Route: {
+          Type: 'AWS::ApiGatewayV2::Route',
+          Properties: {
+            RouteKey: 'POST /hook/{id}',
+            Target: { 'Fn::Join': ['', ['integrations/', { Ref: 'Integration' }]] },
+          },
+        },
+      }),
+      Outputs: { Url: { Value: { 'Fn::GetAtt': ['Url', 'FunctionUrl'] } } },
+    },
     handlers: { hook: async () => async (event: APIGatewayProxyEventV2) => respond(event) },
   });
 });
@@ -41,7 +48,7 @@ async function eventFor(
     got.resolve(event);
     return { statusCode: 204 };
   };
-  await fetch(`${emulator.httpUrl}/hook?a=1&a=2&b=x%20y`, { method: 'POST', body, headers });
+  await fetch(`${emulator.httpUrl}/hook/7?a=1&a=2&b=x%20y`, { method: 'POST', body, headers });
   return got.promise;
 }
 
@@ -50,12 +57,13 @@ describe('the event of a route', () => {
     const event = await eventFor('{}', { 'X-GitHub-Event': 'ping', 'content-type': 'application/json' });
     expect(event).toMatchObject({
       version: '2.0',
-      routeKey: 'POST /hook',
-      rawPath: '/hook',
+      routeKey: 'POST /hook/{id}',
+      rawPath: '/hook/7',
       rawQueryString: 'a=1&a=2&b=x%20y',
       queryStringParameters: { a: '1,2', b: 'x y' },
+      pathParameters: { id: '7' },
       headers: { 'x-github-event': 'ping' },
-      requestContext: { http: { method: 'POST', path: '/hook' } },
+      requestContext: { http: { method: 'POST', path: '/hook/7' } },
     });
   });
 
@@ -72,7 +80,7 @@ describe('the event of a route', () => {
 });
 
 describe("a function's response", () => {
-  const answered = async (answer: unknown, url = `${emulator.httpUrl}/hook`) => {
+  const answered = async (answer: unknown, url = `${emulator.httpUrl}/hook/7`) => {
     respond = () => answer;
     return fetch(url, { method: 'POST' });
   };
@@ -96,11 +104,12 @@ describe("a function's response", () => {
     expect([response.status, await response.json()]).toEqual([200, { ok: true }]);
   });
 
-  test('that throws is 500', async () => {
+  test('that throws is 500 behind a route and 502 behind a function URL', async () => {
     respond = () => {
       throw new Error('no');
     };
-    expect((await fetch(`${emulator.httpUrl}/hook`, { method: 'POST' })).status).toBe(500);
+    expect((await fetch(`${emulator.httpUrl}/hook/7`, { method: 'POST' })).status).toBe(500);
+    expect((await fetch(emulator.outputs['Url'] ?? '')).status).toBe(502);
   });
 });
 

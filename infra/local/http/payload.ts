@@ -4,10 +4,27 @@ import type { IncomingMessage } from 'node:http';
 import { z } from 'zod';
 import { account } from '../template/endpoints.ts';
 
+/** The target function and path details for a request. */
+export interface RouteMatch {
+  readonly functionId: string;
+  readonly routeKey: string;
+  readonly path: string;
+  readonly pathParameters?: Readonly<Record<string, string>>;
+  /** Status returned if the invocation fails: 500 for an HTTP API, 502 for a function URL. */
+  readonly failureStatus: 500 | 502;
+  /** The route has `AWS_IAM` authorization. */
+  readonly iam?: true;
+}
+
 /** An event of payload format 2.0. Text bodies go as they are, anything else as base64: the bytes are never changed. */
-export function eventOf(request: IncomingMessage, url: URL, body: Buffer, userArn?: string): Record<string, unknown> {
-  const routeKey = `${request.method} ${url.pathname}`;
-  const now = new Date();
+export function eventOf(
+  request: IncomingMessage,
+  url: URL,
+  body: Buffer,
+  match: RouteMatch,
+  now: Date,
+  userArn?: string,
+): Record<string, unknown> {
   const { cookie, ...rest } = request.headers;
   const headers = Object.fromEntries(
     Object.entries(rest).map(([name, value]) => [name, Array.isArray(value) ? value.join(',') : (value ?? '')]),
@@ -16,12 +33,13 @@ export function eventOf(request: IncomingMessage, url: URL, body: Buffer, userAr
   const base64 = body.length > 0 && !(isText(headers['content-type']) && isUtf8(body));
   return {
     version: '2.0',
-    routeKey,
-    rawPath: url.pathname,
+    routeKey: match.routeKey,
+    rawPath: match.path,
     rawQueryString: url.search.slice(1),
     ...(cookie === undefined ? {} : { cookies: cookie.split('; ') }),
     headers,
     ...(query ? { queryStringParameters: query } : {}),
+    ...(match.pathParameters ? { pathParameters: match.pathParameters } : {}),
     requestContext: {
       accountId: account,
       apiId: 'local',
@@ -30,13 +48,13 @@ export function eventOf(request: IncomingMessage, url: URL, body: Buffer, userAr
       domainPrefix: '127',
       http: {
         method: request.method,
-        path: url.pathname,
+        path: match.path,
         protocol: 'HTTP/1.1',
         sourceIp: '127.0.0.1',
         userAgent: headers['user-agent'] ?? '',
       },
       requestId: randomUUID(),
-      routeKey,
+      routeKey: match.routeKey,
       stage: '$default',
       time: now.toUTCString(),
       timeEpoch: now.getTime(),

@@ -31,8 +31,7 @@ export interface AwsCall {
 export const apiId = 'a1b2c3d4e5';
 
 type Json = Record<string, unknown>;
-type Permission = Omit<AwsCall, 'caller'>;
-type Reader = (request: SignedRequest, stateMachines: readonly string[]) => Permission[];
+type Reader = (request: SignedRequest, stateMachines: readonly string[]) => Omit<AwsCall, 'caller'>[];
 
 /** Maps a request to IAM permissions. Throws for an unknown operation, so new ones must be added here. */
 export function callsOf(request: SignedRequest, stateMachines: readonly string[] = []): AwsCall[] {
@@ -47,8 +46,13 @@ const readers: Readonly<Record<string, Reader>> = {
     const body = jsonOf(request);
     const index = body['IndexName'] === undefined ? '' : `/index/${String(body['IndexName'])}`;
     const keys = { 'dynamodb:LeadingKeys': [leadingKey(operationOf(request), body)] };
-    const resource = arn('dynamodb', `table/${String(body['TableName'])}${index}`);
-    return [{ action: `dynamodb:${operationOf(request)}`, resource, keys }];
+    return [
+      {
+        action: `dynamodb:${operationOf(request)}`,
+        resource: arn('dynamodb', `table/${String(body['TableName'])}${index}`),
+        keys,
+      },
+    ];
   },
   sqs: (request) => {
     // A batch requires the permission of its single operation.
@@ -80,7 +84,7 @@ const readers: Readonly<Record<string, Reader>> = {
 };
 
 /** A build's id begins with its project's name. */
-function buildCalls(request: SignedRequest): Permission[] {
+function buildCalls(request: SignedRequest): Omit<AwsCall, 'caller'>[] {
   const { projectName, ids, id } = jsonOf(request);
   const projects =
     projectName === undefined ? [ids ?? id].flat().map((one) => String(one).split(':')[0]) : [projectName];
@@ -90,12 +94,12 @@ function buildCalls(request: SignedRequest): Permission[] {
 }
 
 /** STS takes a form. */
-function roleCalls({ body }: SignedRequest): Permission[] {
+function roleCalls({ body }: SignedRequest): Omit<AwsCall, 'caller'>[] {
   const form = new URLSearchParams(body);
   return [plain(`sts:${form.get('Action')}`, form.get('RoleArn') ?? '')];
 }
 
-const plain = (action: string, resource: string): Permission => ({ action, resource, keys: {} });
+const plain = (action: string, resource: string): Omit<AwsCall, 'caller'> => ({ action, resource, keys: {} });
 
 const jsonOf = (request: SignedRequest): Json => JSON.parse(request.body || '{}') as Json;
 
@@ -127,7 +131,7 @@ function partitionAsked(body: Json): string {
 }
 
 /** Path style: `/<bucket>/<key>`. */
-function s3Calls({ method, url, headers, status, caller }: SignedRequest): Permission[] {
+function s3Calls({ method, url, headers, status, caller }: SignedRequest): Omit<AwsCall, 'caller'>[] {
   const { pathname, searchParams } = new URL(url, 'http://s3');
   const [, bucket = '', ...rest] = pathname.split('/');
   const whole = `arn:aws:s3:::${bucket}`;
@@ -137,11 +141,16 @@ function s3Calls({ method, url, headers, status, caller }: SignedRequest): Permi
   const version = searchParams.has('versionId') ? 'Version' : '';
   if (method === 'GET' || method === 'HEAD') {
     // A missing key needs ListBucket to return 404. Tool jobs handle the 403 instead.
-    const list = status === 404 && !caller.endsWith('-job') ? [plain('s3:ListBucket', whole)] : [];
-    return [plain(`s3:GetObject${version}`, object), ...list];
+    return [
+      plain(`s3:GetObject${version}`, object),
+      ...(status === 404 && !caller.endsWith('-job') ? [plain('s3:ListBucket', whole)] : []),
+    ];
   }
   // An If-Match put also requires read permission.
-  const read = headers['if-match'] === undefined ? [] : [plain('s3:GetObject', object)];
-  if (method === 'PUT') return [plain('s3:PutObject', object), ...read];
+  if (method === 'PUT')
+    return [
+      plain('s3:PutObject', object),
+      ...(headers['if-match'] === undefined ? [] : [plain('s3:GetObject', object)]),
+    ];
   throw new Error(`${caller} sends ${method} ${pathname} to S3, of which the emulator knows nothing`);
 }

@@ -21,6 +21,7 @@ beforeAll(async () => {
   emulator = await startEmulator({
     template: synthesizeTemplate({ timing: awsTiming }),
     handlers: {},
+    schedules: false,
   });
   webhook = emulator.functionEnvironment('github-webhook');
   names = emulator.functionEnvironment('run-controller');

@@ -1,6 +1,6 @@
 import { sha256 } from '../../../shared/json/sha256.ts';
 import { account } from '../template/endpoints.ts';
-import type { TemplateModel } from '../template/template-model.ts';
+import type { Resource } from '../template/resource.ts';
 import { unsupported } from '../template/unsupported.ts';
 import type { AwsCall } from './call.ts';
 import { denialOf, type Enforcer, type JudgedCall, type Session } from './enforcer.ts';
@@ -24,7 +24,7 @@ export interface Roles {
 export function createRoles(
   enforcer: Enforcer,
   dataPlane: { addSession(session: Session): Promise<void> },
-  find: TemplateModel['find'],
+  find: (reference: string) => Resource | undefined,
 ): Roles {
   const sessions = new Map<string, Session>();
 
@@ -33,8 +33,12 @@ export function createRoles(
     if (role?.type !== 'AWS::IAM::Role')
       throw unsupported(caller, `its role ${roleArn} is not a role in this template`);
     const accessKeyId = `ASIA${sha256(caller).slice(0, 16).toUpperCase()}`;
-    const arn = `arn:aws:sts::${account}:assumed-role/${role.id}/${caller}`;
-    return { caller, accessKeyId, arn, grants: grantsOf(caller, role.properties) };
+    return {
+      caller,
+      accessKeyId,
+      arn: `arn:aws:sts::${account}:assumed-role/${role.id}/${caller}`,
+      grants: grantsOf(caller, role.properties),
+    };
   }
 
   return {

@@ -16,8 +16,9 @@ process.on('disconnect', () => process.exit());
 async function run(request: ChildRequest): Promise<ChildResponse> {
   try {
     if ('module' in request) {
-      const url = isAbsolute(request.module) ? pathToFileURL(request.module).href : request.module;
-      ({ handler } = (await import(url)) as { handler: LambdaHandler });
+      ({ handler } = (await import(
+        isAbsolute(request.module) ? pathToFileURL(request.module).href : request.module
+      )) as { handler: LambdaHandler });
       return { answer: null };
     }
     advanceClock(request.clockOffsetMs - offsetMs());

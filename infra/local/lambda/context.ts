@@ -17,16 +17,25 @@ export interface FunctionSpec {
 }
 
 /** The serializable part of a Lambda context, which can be sent to a child process. */
-export interface InvocationFacts extends Pick<FunctionSpec, 'name' | 'arn' | 'memoryMb'> {
+export interface InvocationFacts {
   readonly requestId: string;
   /** `_X_AMZN_TRACE_ID`, which the AWS SDK forwards with every request. */
   readonly traceHeader?: string;
   /** Milliseconds since the epoch. */
   readonly deadline: number;
+  readonly name: string;
+  readonly arn: string;
+  readonly memoryMb: number;
 }
 
-export function factsOf({ name, arn, memoryMb, timeoutMs }: FunctionSpec, now: number): InvocationFacts {
-  return { requestId: randomUUID(), deadline: now + timeoutMs, name, arn, memoryMb };
+export function factsOf(spec: FunctionSpec, now: number): InvocationFacts {
+  return {
+    requestId: randomUUID(),
+    deadline: now + spec.timeoutMs,
+    name: spec.name,
+    arn: spec.arn,
+    memoryMb: spec.memoryMb,
+  };
 }
 
 /** The second argument of a handler. */

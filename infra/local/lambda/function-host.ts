@@ -93,8 +93,11 @@ export function createFunctionHost(
     const environment = await initializedEnvironment(name);
     const facts = { ...factsOf(spec, Date.now()), traceHeader };
     const work = environment.run(throughJson(event), facts);
-    const ended = () => Promise.race([work, stopping.promise]).catch(() => undefined);
-    const timedOut = () => new FunctionTimedOut(spec, ended());
+    const timedOut = () =>
+      new FunctionTimedOut(
+        spec,
+        Promise.race([work, stopping.promise]).catch(() => undefined),
+      );
     try {
       return throughJson(await before(facts.deadline, work, timedOut));
     } catch (error) {

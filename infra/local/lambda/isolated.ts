@@ -1,5 +1,6 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import { offsetMs } from '../process/clock.ts';
+import { siblingScript } from '../process/program.ts';
 import type { FunctionSpec, InvocationFacts } from './context.ts';
 import type { Runner } from './runner.ts';
 
@@ -8,6 +9,8 @@ export interface IsolatedFunction {
   readonly entry: string;
   /** Path or URL of the module whose export `handler` is the function. */
   readonly module: string;
+  /** Node options of the processes, for example a loader. */
+  readonly execArgv?: readonly string[];
 }
 
 /** What the parent sends: the module to load, then invocations. */
@@ -26,15 +29,23 @@ interface Child {
 }
 
 /** Runs a function in a pool of child processes, each handling one invocation at a time. */
-export function isolated(spec: FunctionSpec, module: string, environment: Readonly<Record<string, string>>): Runner {
+export function isolated(
+  spec: FunctionSpec,
+  isolation: IsolatedFunction,
+  environment: Readonly<Record<string, string>>,
+): Runner {
   const children = new Set<Child>();
 
   function startChild(): Child {
-    const forked = fork(new URL('child.ts', import.meta.url), {
+    const forked = fork(siblingScript(import.meta.url, 'child.ts', 'lambda-child.mjs'), {
       env: { ...process.env, ...environment },
-      execArgv: [],
+      execArgv: [...(isolation.execArgv ?? [])],
     });
-    const child: Child = { process: forked, initialized: callChild(forked, { module }, spec), reserved: false };
+    const child: Child = {
+      process: forked,
+      initialized: callChild(forked, { module: isolation.module }, spec),
+      reserved: false,
+    };
     forked.on('exit', () => children.delete(child));
     children.add(child);
     return child;

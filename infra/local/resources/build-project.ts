@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { purposeVariable } from '../../../shared/iac/jobs/job-environment.ts';
 import { arn } from '../template/endpoints.ts';
 import { unsupported } from '../template/unsupported.ts';
-import { named } from './identity.ts';
+import { identityOf, physicalName } from './identity.ts';
 import type { ResourceKind } from './kind.ts';
 
 const variable = z.looseObject({ Name: z.string(), Value: z.string(), Type: z.string().default('PLAINTEXT') });
@@ -15,7 +15,10 @@ const properties = z.looseObject({
 /** Runs the program named in the project's metadata. Ignores the image, source and buildspec. */
 export const buildProject: ResourceKind = {
   types: ['AWS::CodeBuild::Project'],
-  identity: named('Name', (name) => ({ Arn: arn('codebuild', `project/${name}`) })),
+  identity(declared) {
+    const name = physicalName(declared, 'Name');
+    return identityOf(name, name, { Arn: arn('codebuild', `project/${name}`) });
+  },
   async create(resource, { builds, roles }) {
     const { Environment, TimeoutInMinutes, ServiceRole } = properties.parse(resource.properties);
     const entry = resource.metadata['lockkeeper:program'];
@@ -25,7 +28,12 @@ export const buildProject: ResourceKind = {
     if (secret) throw unsupported(resource.id, `variable ${secret.Name} is not PLAINTEXT, the only supported type`);
     const variables = Object.fromEntries(Environment.EnvironmentVariables.map(({ Name, Value }) => [Name, Value]));
     const role = await roles.assume(`${variables[purposeVariable] ?? resource.id}-job`, ServiceRole);
-    const { name } = resource.identity;
-    builds.add({ name, entry, variables, credentials: role.variables, timeoutMinutes: TimeoutInMinutes });
+    builds.add({
+      name: resource.identity.name,
+      entry,
+      variables,
+      credentials: role.variables,
+      timeoutMinutes: TimeoutInMinutes,
+    });
   },
 };

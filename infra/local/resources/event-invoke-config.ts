@@ -1,7 +1,7 @@
 import { z } from 'zod';
-import { targetFunctionId } from './function.ts';
 import { identityOf } from './identity.ts';
 import type { ResourceKind } from './kind.ts';
+import { targetFunctionId } from './target-function.ts';
 
 const properties = z.looseObject({ FunctionName: z.string(), MaximumRetryAttempts: z.coerce.number().optional() });
 

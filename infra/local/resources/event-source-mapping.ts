@@ -1,8 +1,9 @@
 import { z } from 'zod';
 import { unsupported } from '../template/unsupported.ts';
-import { entryKey, targetFunctionId } from './function.ts';
+import { entryKey } from './function.ts';
 import { identityOf } from './identity.ts';
 import type { ResourceKind } from './kind.ts';
+import { targetFunctionId } from './target-function.ts';
 
 const properties = z.looseObject({
   EventSourceArn: z.string(),
@@ -27,8 +28,10 @@ export const eventSourceMapping: ResourceKind = {
       throw unsupported(resource.id, `its source ${mapping.EventSourceArn} is not a queue in this template`);
     const functionId = targetFunctionId(resource, mapping.FunctionName, parts);
     const reader = parts.find(mapping.FunctionName);
-    const roleArn = reader?.properties['Role'] as string | undefined;
-    const role = await parts.roles.assume(String(reader?.metadata[entryKey]), roleArn);
+    const role = await parts.roles.assume(
+      String(reader?.metadata[entryKey]),
+      reader?.properties['Role'] as string | undefined,
+    );
     // Lambda refuses to create a mapping whose function cannot poll the queue.
     for (const action of ['sqs:ReceiveMessage', 'sqs:DeleteMessage', 'sqs:GetQueueAttributes']) {
       const refusal = role.refusal(action, mapping.EventSourceArn);
@@ -40,6 +43,7 @@ export const eventSourceMapping: ResourceKind = {
       queueName: source.identity.name,
       queueUrl: source.identity.ref,
       queueArn: mapping.EventSourceArn,
+      fifo: source.identity.name.endsWith('.fifo'),
       batchSize: mapping.BatchSize,
       maximumConcurrency: mapping.ScalingConfig?.MaximumConcurrency ?? unsetConcurrency,
       reportsFailures: mapping.FunctionResponseTypes.includes('ReportBatchItemFailures'),

@@ -1,9 +1,8 @@
 import { z } from 'zod';
 import { arn } from '../template/endpoints.ts';
-import type { Resource } from '../template/resource.ts';
 import { unsupported } from '../template/unsupported.ts';
-import { named } from './identity.ts';
-import type { Parts, ResourceKind } from './kind.ts';
+import { identityOf, physicalName } from './identity.ts';
+import type { ResourceKind } from './kind.ts';
 
 const properties = z.looseObject({
   /** Seconds; Lambda's default is 3. */
@@ -21,14 +20,19 @@ export const entryKey = 'lockkeeper:entry';
 /** Runs the handler for the function's entry name instead of the template's code asset. */
 export const lambdaFunction: ResourceKind = {
   types: ['AWS::Lambda::Function'],
-  identity: named('FunctionName', (name) => ({ Arn: arn('lambda', `function:${name}`) })),
+  identity(declared) {
+    const name = physicalName(declared, 'FunctionName');
+    return identityOf(name, name, { Arn: arn('lambda', `function:${name}`) });
+  },
   async create(resource, { functions, roles, find }) {
     const entry = resource.metadata[entryKey];
     if (typeof entry !== 'string')
       throw unsupported(resource.id, `the function has no ${entryKey} in its metadata, so there is no handler to run`);
-    const declared = properties.parse(resource.properties);
-    const role = await roles.assume(entry, declared.Role);
-    const logGroup = find(declared.LoggingConfig?.LogGroup ?? '')?.identity.attribute('Arn');
+    const { Timeout, MemorySize, RecursiveLoop, Environment, Role, LoggingConfig } = properties.parse(
+      resource.properties,
+    );
+    const role = await roles.assume(entry, Role);
+    const logGroup = find(LoggingConfig?.LogGroup ?? '')?.identity.attribute('Arn');
     // Lambda drops the log silently if these are denied.
     if (logGroup) for (const action of ['logs:CreateLogStream', 'logs:PutLogEvents']) role.refusal(action, logGroup);
     functions.declare({
@@ -36,18 +40,10 @@ export const lambdaFunction: ResourceKind = {
       entry,
       name: resource.identity.name,
       arn: arn('lambda', `function:${resource.identity.name}`),
-      timeoutMs: declared.Timeout * 1000,
-      memoryMb: declared.MemorySize,
-      allowsRecursion: declared.RecursiveLoop === 'Allow',
-      variables: { ...role.variables, ...declared.Environment?.Variables },
+      timeoutMs: Timeout * 1000,
+      memoryMb: MemorySize,
+      allowsRecursion: RecursiveLoop === 'Allow',
+      variables: { ...role.variables, ...Environment?.Variables },
     });
   },
 };
-
-/** Logical id of the function that `reference` (name, ARN or Ref) stands for. */
-export function targetFunctionId(resource: Resource, reference: string, parts: Pick<Parts, 'find'>): string {
-  const target = parts.find(reference);
-  if (target?.type !== 'AWS::Lambda::Function')
-    throw unsupported(resource.id, `its target ${reference} is not a function in this template`);
-  return target.id;
-}

@@ -1,8 +1,8 @@
 import { z } from 'zod';
 import { unsupported } from '../template/unsupported.ts';
-import { targetFunctionId } from './function.ts';
 import { identityOf } from './identity.ts';
 import type { ResourceKind } from './kind.ts';
+import { targetFunctionId } from './target-function.ts';
 
 const route = z.looseObject({
   RouteKey: z.string(),
@@ -41,19 +41,21 @@ export const httpIntegration: ResourceKind = {
   },
 };
 
-/** A route with one method and a fixed path. */
+/** A route: method and path, or `$default`. */
 export const httpRoute: ResourceKind = {
   types: ['AWS::ApiGatewayV2::Route'],
   identity: ({ id }) => identityOf(id, id, { RouteId: id }),
   create(resource, parts) {
     const { RouteKey, Target, AuthorizationType } = route.parse(resource.properties);
-    if (/^ANY |[{$]/.test(RouteKey)) throw unsupported(resource.id, 'only fixed methods and paths are supported');
     if (AuthorizationType !== 'NONE' && AuthorizationType !== 'AWS_IAM')
       throw unsupported(resource.id, `authorization ${AuthorizationType} is not supported`);
     const behind = parts.find(Target.replace(/^integrations\//, ''));
     if (behind?.type !== 'AWS::ApiGatewayV2::Integration')
       throw unsupported(resource.id, `its target ${Target} is not an integration in this template`);
-    const functionId = targetFunctionId(behind, integration.parse(behind.properties).IntegrationUri, parts);
-    parts.routes.set(RouteKey, { functionId, iam: AuthorizationType === 'AWS_IAM' });
+    parts.routes.addRoute(
+      RouteKey,
+      targetFunctionId(behind, integration.parse(behind.properties).IntegrationUri, parts),
+      AuthorizationType,
+    );
   },
 };

@@ -10,11 +10,3 @@ export function physicalName(declared: Declared, property: string): string {
 export function identityOf(name: string, ref: string, attributes: Readonly<Record<string, string>>): Identity {
   return { name, ref, attribute: (wanted) => (Object.hasOwn(attributes, wanted) ? attributes[wanted] : undefined) };
 }
-
-/** The identity of a resource whose Ref is its name. */
-export const named =
-  (property: string, attributesOf: (name: string) => Readonly<Record<string, string>>) =>
-  (declared: Declared): Identity => {
-    const name = physicalName(declared, property);
-    return identityOf(name, name, attributesOf(name));
-  };

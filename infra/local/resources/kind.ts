@@ -1,8 +1,9 @@
 import type { Builds } from '../builds/builds.ts';
 import type { DataPlane } from '../data-plane/data-plane.ts';
 import type { Bus } from '../events/bus.ts';
+import type { Schedules } from '../events/schedules.ts';
 import type { Targets } from '../events/targets.ts';
-import type { Routes } from '../http/gateway.ts';
+import type { Routes } from '../http/routes.ts';
 import type { Roles } from '../iam/roles.ts';
 import type { FunctionHost } from '../lambda/function-host.ts';
 import type { ObjectStore } from '../s3/object-store.ts';
@@ -23,8 +24,7 @@ export interface Parts {
   readonly mappings: Mappings;
   readonly roles: Roles;
   readonly routes: Routes;
-  /** What each enabled schedule does when it fires, by logical id. */
-  readonly schedules: Map<string, () => void>;
+  readonly schedules: Schedules;
   readonly targets: Targets;
   /** The resource whose ARN, name or Ref this is. */
   find(reference: string): Resource | undefined;

@@ -5,9 +5,11 @@ import { eventInvokeConfig } from './event-invoke-config.ts';
 import { eventRule } from './event-rule.ts';
 import { eventSourceMapping } from './event-source-mapping.ts';
 import { lambdaFunction } from './function.ts';
+import { functionUrl } from './function-url.ts';
 import { httpApi, httpIntegration, httpRoute, httpStage } from './http-api.ts';
 import { inert } from './inert.ts';
 import type { ResourceKind } from './kind.ts';
+import { parameter } from './parameter.ts';
 import { queue } from './queue.ts';
 import { role } from './role.ts';
 import { schedule } from './schedule.ts';
@@ -19,6 +21,7 @@ import { table } from './table.ts';
 export const kinds: readonly ResourceKind[] = [
   role,
   secret,
+  parameter,
   bucket,
   table,
   queue,
@@ -27,6 +30,7 @@ export const kinds: readonly ResourceKind[] = [
   buildProject,
   lambdaFunction,
   eventInvokeConfig,
+  functionUrl,
   httpApi,
   httpIntegration,
   httpStage,

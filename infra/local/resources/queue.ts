@@ -1,5 +1,4 @@
 import { account, arn } from '../template/endpoints.ts';
-import { unsupported } from '../template/unsupported.ts';
 import { identityOf, physicalName } from './identity.ts';
 import type { ResourceKind } from './kind.ts';
 
@@ -9,6 +8,8 @@ const attributes = [
   'MessageRetentionPeriod',
   'MaximumMessageSize',
   'ReceiveMessageWaitTimeSeconds',
+  'FifoQueue',
+  'ContentBasedDeduplication',
   'RedrivePolicy',
 ] as const;
 
@@ -16,12 +17,13 @@ const attributes = [
 export const queue: ResourceKind = {
   types: ['AWS::SQS::Queue'],
   identity(declared, place) {
-    const name = physicalName(declared, 'QueueName');
+    const name =
+      physicalName(declared, 'QueueName') +
+      (declared.property('FifoQueue') === true && !declared.property('QueueName') ? '.fifo' : '');
     const url = `${place.sqs}/${account}/${name}`;
     return identityOf(name, url, { Arn: arn('sqs', name), QueueName: name, QueueUrl: url });
   },
   create(resource, { dataPlane }) {
-    if (resource.properties['FifoQueue']) throw unsupported(resource.id, 'only standard queues are supported');
     const given = attributes.filter((name) => resource.properties[name] !== undefined);
     return dataPlane.createQueue(
       resource.identity.name,

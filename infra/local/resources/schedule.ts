@@ -2,10 +2,11 @@ import { z } from 'zod';
 import { type Target, targetSchema } from '../events/targets.ts';
 import { arn } from '../template/endpoints.ts';
 import { unsupported } from '../template/unsupported.ts';
-import { named } from './identity.ts';
+import { identityOf, physicalName } from './identity.ts';
 import type { ResourceKind } from './kind.ts';
 
 const properties = z.looseObject({
+  ScheduleExpression: z.string(),
   State: z.string().default('ENABLED'),
   Target: targetSchema.extend({ RoleArn: z.string().optional() }),
 });
@@ -13,17 +14,21 @@ const properties = z.looseObject({
 /** An EventBridge Scheduler schedule. */
 export const schedule: ResourceKind = {
   types: ['AWS::Scheduler::Schedule'],
-  identity: named('Name', (name) => ({ Arn: arn('scheduler', `schedule/default/${name}`) })),
+  identity(declared) {
+    const name = physicalName(declared, 'Name');
+    return identityOf(name, name, { Arn: arn('scheduler', `schedule/default/${name}`) });
+  },
   async create(resource, { schedules, targets, roles }) {
-    const { State, Target } = properties.parse(resource.properties);
+    const { ScheduleExpression, State, Target } = properties.parse(resource.properties);
     if (State === 'DISABLED') return;
     targets.check(resource.id, Target);
     refuseUnknown(resource.id, Target.Input);
     const role = await roles.assume('scheduler', Target.RoleArn);
     const action = Target.Arn.includes(':sqs:') ? 'sqs:SendMessage' : 'lambda:InvokeFunction';
-    schedules.set(resource.id, () => {
+    const fire = (): void => {
       if (!role.refusal(action, Target.Arn)) targets.deliverAll([timed(Target)], {});
-    });
+    };
+    schedules.add({ id: resource.id, expression: ScheduleExpression, fire });
   },
 };
 

@@ -28,6 +28,11 @@ export function decodeAwsChunked(raw: Buffer): Decoded {
 }
 
 function trailersIn(text: string): Record<string, string> {
-  const fields = [...text.matchAll(/^([^:\r\n]*):(.*)$/gm)];
-  return Object.fromEntries(fields.map(([, name = '', value = '']) => [name.trim().toLowerCase(), value.trim()]));
+  const lines = text.split('\r\n').filter((line) => line.includes(':'));
+  return Object.fromEntries(
+    lines.map((line) => [
+      line.slice(0, line.indexOf(':')).trim().toLowerCase(),
+      line.slice(line.indexOf(':') + 1).trim(),
+    ]),
+  );
 }

@@ -22,7 +22,37 @@ function pageOf(query: URLSearchParams): Page {
   };
 }
 
-/** ListObjectVersions: every version, by key, newest first, with key and version markers. */
+/** ListObjectsV2: current objects in key order, with pagination and common prefixes. */
+export function listObjects(store: ObjectStore, bucket: string, query: URLSearchParams): string {
+  const page = pageOf(query);
+  const delimiter = query.get('delimiter') ?? '';
+  const token = query.get('continuation-token');
+  const after = token === null ? (query.get('start-after') ?? '') : Buffer.from(token, 'base64url').toString();
+
+  const entries = new Map<string, ObjectVersion | undefined>();
+  for (const [key, [newest]] of store.list(bucket, page.prefix)) {
+    if (!newest || newest.deleteMarker) continue;
+    const cut = delimiter === '' ? -1 : key.indexOf(delimiter, page.prefix.length);
+    const name = cut < 0 ? key : key.slice(0, cut + delimiter.length);
+    if (name > after) entries.set(name, cut < 0 ? newest : undefined);
+  }
+  const names = [...entries.keys()];
+  const shown = names.slice(0, page.limit);
+  const truncated = names.length > shown.length;
+  const body = shown.map((name) => {
+    const version = entries.get(name);
+    return version ? contents(version, page) : `<CommonPrefixes>${tag('Prefix', page.key(name))}</CommonPrefixes>`;
+  });
+  const next = truncated ? tag('NextContinuationToken', Buffer.from(shown.at(-1) ?? '').toString('base64url')) : '';
+  const head = `${tag('Name', bucket)}${tag('Prefix', page.key(page.prefix))}${tag('KeyCount', shown.length)}${tag('MaxKeys', page.limit)}`;
+  return document('ListBucketResult', `${head}${tag('IsTruncated', truncated)}${next}${page.encoding}${body.join('')}`);
+}
+
+const contents = (version: ObjectVersion, page: Page): string =>
+  `<Contents>${tag('Key', page.key(version.key))}${tag('LastModified', isoTime(version.at))}${tag('ETag', version.etag)}${tag('Size', version.size)}` +
+  '<StorageClass>STANDARD</StorageClass></Contents>';
+
+/** ListObjectVersions: every version and delete marker, by key, newest first, with key and version markers. */
 export function listVersions(store: ObjectStore, bucket: string, query: URLSearchParams): string {
   const page = pageOf(query);
   const all = store
@@ -45,5 +75,6 @@ export function listVersions(store: ObjectStore, bucket: string, query: URLSearc
 
 function versionEntry(version: ObjectVersion, latest: boolean, page: Page): string {
   const both = `${tag('Key', page.key(version.key))}${tag('VersionId', version.id)}${tag('IsLatest', latest)}${tag('LastModified', isoTime(version.at))}`;
+  if (version.deleteMarker) return `<DeleteMarker>${both}</DeleteMarker>`;
   return `<Version>${both}${tag('ETag', version.etag)}${tag('Size', version.size)}<StorageClass>STANDARD</StorageClass></Version>`;
 }

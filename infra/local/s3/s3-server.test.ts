@@ -1,7 +1,9 @@
 import { Readable } from 'node:stream';
 import {
+  DeleteObjectCommand,
   GetObjectCommand,
   HeadObjectCommand,
+  ListObjectsV2Command,
   ListObjectVersionsCommand,
   type ListObjectVersionsCommandOutput,
   PutObjectCommand,
@@ -72,6 +74,13 @@ describe('preconditions', () => {
   test('If-Match on a missing object returns NoSuchKey', async () => {
     await expect(put('absent', 'x', { IfMatch: '"abc"' })).rejects.toMatchObject({ name: 'NoSuchKey' });
   });
+
+  test('a deleted object can be created again', async () => {
+    await put('a', 'first', { IfNoneMatch: '*' });
+    await client.send(new DeleteObjectCommand({ Bucket, Key: 'a' }));
+    await put('a', 'again', { IfNoneMatch: '*' });
+    expect(await textOf('a')).toBe('again');
+  });
 });
 
 describe('versions', () => {
@@ -83,6 +92,26 @@ describe('versions', () => {
       [first.VersionId, false],
     ]);
     expect(await textOf('a', first.VersionId)).toBe('one');
+  });
+
+  test('a delete leaves a marker: the object is gone and its versions are not', async () => {
+    const { VersionId } = await put('a', 'one');
+    const deleted = await client.send(new DeleteObjectCommand({ Bucket, Key: 'a' }));
+    expect(deleted.DeleteMarker).toBe(true);
+    await expect(textOf('a')).rejects.toMatchObject({ name: 'NoSuchKey' });
+    expect(await textOf('a', VersionId)).toBe('one');
+    expect((await client.send(new ListObjectVersionsCommand({ Bucket }))).DeleteMarkers).toMatchObject([
+      { Key: 'a', IsLatest: true },
+    ]);
+  });
+
+  test('deleting the marker brings the object back; deleting a version removes it for good', async () => {
+    const { VersionId } = await put('a', 'one');
+    const marker = await client.send(new DeleteObjectCommand({ Bucket, Key: 'a' }));
+    await client.send(new DeleteObjectCommand({ Bucket, Key: 'a', VersionId: marker.VersionId }));
+    expect(await textOf('a')).toBe('one');
+    await client.send(new DeleteObjectCommand({ Bucket, Key: 'a', VersionId }));
+    expect(await versionsOf('a')).toEqual([]);
   });
 
   async function* paginate(): AsyncGenerator<string[]> {
@@ -132,8 +161,21 @@ describe('bodies', () => {
   test('keys with spaces, slashes and Unicode are preserved', async () => {
     for (const Key of ['a b/c', 'a%20b/c', 'späte/ß&<']) await put(Key, Key);
     expect(await textOf('a%20b/c')).toBe('a%20b/c');
-    expect((await versionsOf('')).map(({ Key }) => Key)).toEqual(['a b/c', 'a%20b/c', 'späte/ß&<']);
+    const { Contents = [] } = await client.send(new ListObjectsV2Command({ Bucket }));
+    expect(Contents.map(({ Key }) => Key)).toEqual(['a b/c', 'a%20b/c', 'späte/ß&<']);
   });
+});
+
+test('a list is sorted, paginated and grouped by delimiter', async () => {
+  for (const Key of ['r/2', 'r/1', 'r/deep/x', 'r/deep/y', 'other']) await put(Key, 'x');
+  await client.send(new DeleteObjectCommand({ Bucket, Key: 'r/2' }));
+  const first = await client.send(new ListObjectsV2Command({ Bucket, Prefix: 'r/', Delimiter: '/', MaxKeys: 1 }));
+  expect(first.Contents?.map(({ Key }) => Key)).toEqual(['r/1']);
+  const next = await client.send(
+    new ListObjectsV2Command({ Bucket, Prefix: 'r/', Delimiter: '/', ContinuationToken: first.NextContinuationToken }),
+  );
+  expect(next.CommonPrefixes).toEqual([{ Prefix: 'r/deep/' }]);
+  expect(next.IsTruncated).toBe(false);
 });
 
 test('an unsupported operation returns an error', async () => {

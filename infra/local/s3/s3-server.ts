@@ -2,7 +2,7 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import { buffer } from 'node:stream/consumers';
 import type { RequestCounter } from '../wire/request-counts.ts';
 import { document, tag } from '../wire/xml.ts';
-import { listVersions } from './listing.ts';
+import { listObjects, listVersions } from './listing.ts';
 import type { ObjectStore, ObjectVersion } from './object-store.ts';
 import { S3Error } from './s3-error.ts';
 import { uploadOf } from './upload.ts';
@@ -41,15 +41,32 @@ const operations: readonly S3Operation[] = [
     is: (r) => onObject(r) && method(r, 'PUT') && plain(r) && !r.request.headers['x-amz-copy-source'],
     run: putObject,
   },
-  { name: 'GetObject', is: (r) => onObject(r) && method(r, 'GET') && plain(r), run: getObject },
-  // Node.js sends no body in response to HEAD.
-  { name: 'HeadObject', is: (r) => onObject(r) && method(r, 'HEAD') && plain(r), run: getObject },
+  {
+    name: 'GetObject',
+    is: (r) => onObject(r) && method(r, 'GET') && plain(r),
+    run: (store, r) => getObject(store, r, true),
+  },
+  {
+    name: 'HeadObject',
+    is: (r) => onObject(r) && method(r, 'HEAD') && plain(r),
+    run: (store, r) => getObject(store, r, false),
+  },
+  { name: 'DeleteObject', is: (r) => onObject(r) && method(r, 'DELETE') && plain(r), run: deleteObject },
   {
     name: 'ListObjectVersions',
     is: (r) => !onObject(r) && method(r, 'GET') && r.query.has('versions'),
     run: (store, r) => xml(listVersions(store, r.bucket, r.query)),
   },
-  { name: 'HeadBucket', is: (r) => !onObject(r) && method(r, 'HEAD'), run: headBucket },
+  {
+    name: 'ListObjectsV2',
+    is: (r) => !onObject(r) && method(r, 'GET') && r.query.get('list-type') === '2',
+    run: (store, r) => xml(listObjects(store, r.bucket, r.query)),
+  },
+  {
+    name: 'HeadBucket',
+    is: (r) => !onObject(r) && method(r, 'HEAD'),
+    run: headBucket,
+  },
 ];
 
 const xml = (body: string): S3Response => ({ status: 200, headers: { 'content-type': 'application/xml' }, body });
@@ -58,7 +75,7 @@ const xml = (body: string): S3Response => ({ status: 200, headers: { 'content-ty
 export function s3Server(store: ObjectStore, counter: RequestCounter): Server {
   return createServer((request, response) => {
     answer(store, counter, request)
-      .catch(errorResponse)
+      .catch((thrown) => errorResponse(thrown, request.method))
       .then((made) => send(response, made));
   });
 }
@@ -91,13 +108,16 @@ async function answer(store: ObjectStore, counter: RequestCounter, request: Inco
 }
 
 async function putObject(store: ObjectStore, { bucket, key, request }: ObjectRequest): Promise<S3Response> {
-  const upload = uploadOf(await buffer(request), request.headers);
-  const { 'if-match': ifMatch, 'if-none-match': ifNoneMatch } = request.headers;
-  const stored = store.put(bucket, key, upload, { ifAbsent: ifNoneMatch === '*', ifMatch });
+  const { body, headers } = uploadOf(await buffer(request), request.headers);
+  const ifMatch = request.headers['if-match'];
+  const stored = store.put(bucket, key, body, headers, {
+    ifAbsent: request.headers['if-none-match'] === '*',
+    ...(ifMatch === undefined ? {} : { ifMatch }),
+  });
   return { status: 200, headers: { etag: stored.etag, ...versionHeader(store, bucket, stored) } };
 }
 
-function getObject(store: ObjectStore, request: ObjectRequest): S3Response {
+function getObject(store: ObjectStore, request: ObjectRequest, withBody: boolean): S3Response {
   const version = store.find(request.bucket, request.key, versionId(request));
   return {
     status: 200,
@@ -109,7 +129,18 @@ function getObject(store: ObjectStore, request: ObjectRequest): S3Response {
       'last-modified': new Date(version.at).toUTCString(),
       ...versionHeader(store, request.bucket, version),
     },
-    body: version.body,
+    ...(withBody ? { body: version.body } : {}),
+  };
+}
+
+function deleteObject(store: ObjectStore, request: ObjectRequest): S3Response {
+  const { deleteMarker, id } = store.remove(request.bucket, request.key, versionId(request));
+  return {
+    status: 204,
+    headers: {
+      ...(id === undefined ? {} : { 'x-amz-version-id': id }),
+      ...(deleteMarker ? { 'x-amz-delete-marker': 'true' } : {}),
+    },
   };
 }
 
@@ -121,12 +152,18 @@ function headBucket(store: ObjectStore, { bucket }: ObjectRequest): S3Response {
 const versionHeader = (store: ObjectStore, bucket: string, version: ObjectVersion): Record<string, string> =>
   store.isVersioned(bucket) ? { 'x-amz-version-id': version.id } : {};
 
-function errorResponse(thrown: unknown): S3Response {
+function errorResponse(thrown: unknown, method: string | undefined): S3Response {
   const error =
     thrown instanceof S3Error
       ? thrown
       : new S3Error(500, 'InternalError', thrown instanceof Error ? thrown.message : String(thrown));
-  return { ...xml(document('Error', tag('Code', error.code) + tag('Message', error.message))), status: error.status };
+  const headers = { 'content-type': 'application/xml', ...error.headers };
+  if (method === 'HEAD') return { status: error.status, headers };
+  return {
+    status: error.status,
+    headers,
+    body: document('Error', tag('Code', error.code) + tag('Message', error.message)),
+  };
 }
 
 function send(response: ServerResponse, { status, headers = {}, body }: S3Response): void {

@@ -12,11 +12,11 @@ describe('a partial batch response', () => {
     ['an empty list', answer()],
     ['a null list', { batchItemFailures: null }],
   ])('that is %s fails no message', (_, given) => {
-    expect([...failedMessageIds(given, batch)]).toEqual([]);
+    expect([...failedMessageIds(given, batch, false)]).toEqual([]);
   });
 
   test('fails the messages it names', () => {
-    expect([...failedMessageIds(answer('b'), batch)]).toEqual(['b']);
+    expect([...failedMessageIds(answer('b'), batch, false)]).toEqual(['b']);
   });
 
   test.each([
@@ -26,6 +26,10 @@ describe('a partial batch response', () => {
     ['is a text', 'ok'],
     ['has a list of the wrong shape', { batchItemFailures: 'b' }],
   ])('that %s fails the whole batch', (_, given) => {
-    expect([...failedMessageIds(given, batch)]).toEqual(['a', 'b', 'c']);
+    expect([...failedMessageIds(given, batch, false)]).toEqual(['a', 'b', 'c']);
+  });
+
+  test('of a FIFO queue fails everything from the first named message on', () => {
+    expect([...failedMessageIds(answer('b'), batch, true)]).toEqual(['b', 'c']);
   });
 });

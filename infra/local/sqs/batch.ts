@@ -33,12 +33,16 @@ const answerSchema = z
   .looseObject({ batchItemFailures: z.array(z.looseObject({ itemIdentifier: z.string().min(1) })).nullish() })
   .nullish();
 
-/** Reads failed ids from a partial batch response. A malformed response or unknown id fails the whole batch. */
-export function failedMessageIds(response: unknown, messages: readonly Message[]): ReadonlySet<string> {
+/**
+ * Reads failed ids from a partial batch response. A malformed response or unknown id fails the whole batch. In a FIFO batch, messages after
+ * the first failure fail too.
+ */
+export function failedMessageIds(response: unknown, messages: readonly Message[], fifo: boolean): ReadonlySet<string> {
   const ids = messages.map((message) => message.MessageId ?? '');
   const parsed = answerSchema.safeParse(response);
   if (!parsed.success) return new Set(ids);
   const named = (parsed.data?.batchItemFailures ?? []).map((failure) => failure.itemIdentifier);
   if (named.some((id) => !ids.includes(id))) return new Set(ids);
+  if (fifo && named.length > 0) return new Set(ids.slice(ids.findIndex((id) => named.includes(id))));
   return new Set(named);
 }

@@ -13,6 +13,7 @@ export interface Mapping {
   readonly queueName: string;
   readonly queueUrl: string;
   readonly queueArn: string;
+  readonly fifo: boolean;
   /** Messages in one invocation, at most. */
   readonly batchSize: number;
   /** Invocations at a time, at most. */
@@ -79,7 +80,7 @@ async function poll(
   log: LocalLog,
 ): Promise<void> {
   const busy = new Set<Promise<void>>();
-  const maximum = mapping.maximumConcurrency;
+  const maximum = mapping.fifo ? 1 : mapping.maximumConcurrency;
   let allowed = maximum;
   const adjust = (outcome: Outcome): void => {
     allowed =
@@ -119,7 +120,7 @@ async function runBatch(
   let failed: ReadonlySet<string>;
   try {
     const answer = await functions.invoke(mapping.functionId, { Records: recordsOf(messages, mapping.queueArn) });
-    failed = mapping.reportsFailures ? failedMessageIds(answer, messages) : new Set();
+    failed = mapping.reportsFailures ? failedMessageIds(answer, messages, mapping.fifo) : new Set();
   } catch (error) {
     log(`${mapping.functionId}: a batch of ${mapping.queueName} failed`, error);
     // Lambda kills code that has timed out. In this process it runs on, so it keeps its share of the concurrency until it ends.

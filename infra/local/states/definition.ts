@@ -66,8 +66,15 @@ export function runnable(definition: Definition): Definition {
   return { ...definition, ...bounded, States: Object.fromEntries(states) };
 }
 
-function withTimeoutParameter(state: State): State {
-  const { TimeoutSecondsPath: path, TimeoutSeconds = maxTimerSeconds, Parameters = {}, ...task } = state;
-  const own = path === undefined ? { [timeoutField]: TimeoutSeconds } : { [`${timeoutField}.$`]: path };
+function withTimeoutParameter({
+  TimeoutSecondsPath,
+  TimeoutSeconds = maxTimerSeconds,
+  Parameters = {},
+  ...task
+}: State): State {
+  const own =
+    TimeoutSecondsPath === undefined
+      ? { [timeoutField]: TimeoutSeconds }
+      : { [`${timeoutField}.$`]: TimeoutSecondsPath };
   return { ...task, TimeoutSeconds: maxTimerSeconds, Parameters: { ...Parameters, ...own } };
 }

@@ -89,8 +89,10 @@ export function startExecution(
     const { promise, resolve } = Promise.withResolvers<TaskResult>();
     const mine = { parked: false, end: resolve };
     wait = mine;
-    const timeOut = (): void => resolve({ error: 'States.Timeout', cause: '' });
-    const timer = setTimeout(timeOut, Math.min(seconds, maxTimerSeconds) * 1000);
+    const timer = setTimeout(
+      () => resolve({ error: 'States.Timeout', cause: '' }),
+      Math.min(seconds, maxTimerSeconds) * 1000,
+    );
     tokens.wait(awaited, (answer) => {
       wait = undefined;
       resolve(answer);
@@ -108,8 +110,12 @@ export function startExecution(
     }
   }
 
-  const handlerOf = (resource: string) => (given: unknown) => attempt(resource, given) as Promise<never>;
-  const handlers = Object.fromEntries(tasksOf(definition).map(({ state, resource }) => [state, handlerOf(resource)]));
+  const handlers = Object.fromEntries(
+    tasksOf(definition).map(({ state, resource }) => [
+      state,
+      (given: unknown) => attempt(resource, given) as Promise<never>,
+    ]),
+  );
   async function follow(events: RunningMachine['eventLogs']): Promise<void> {
     for await (const event of events) if (event.type === 'StateEntered') entered.push(event.state.name);
   }

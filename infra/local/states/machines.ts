@@ -40,7 +40,10 @@ export interface Machines {
 
 export function createMachines(log: LocalLog, now: () => number = Date.now): Machines {
   const machines = new Map<string, Machine>();
-  const executions = new Map<string, Omit<StartedExecution, keyof Execution> & { running: RunningExecution }>();
+  const executions = new Map<
+    string,
+    { readonly machineArn: string; readonly name: string; readonly input: unknown; readonly running: RunningExecution }
+  >();
   const tokens = createTaskTokens();
   const running = (): RunningExecution[] => [...executions.values()].map((one) => one.running);
 

@@ -10,7 +10,7 @@ export interface Endpoints {
   readonly s3: string;
   /** Secrets Manager, SSM, EventBridge, Step Functions, CodeBuild and STS. */
   readonly aws: string;
-  /** The HTTP API. */
+  /** HTTP API and function URLs. */
   readonly http: string;
 }
 

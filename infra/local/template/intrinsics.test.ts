@@ -5,6 +5,7 @@ const lookup: Lookup = {
   ref: (name) => (name === 'AWS::NoValue' ? noValue : `ref-${name}`),
   attribute: (id, name) => `${id}/${name}`,
   condition: (name) => name === 'Yes',
+  mapping: (...path) => path.join('.'),
   located: (text) => text.replace('elsewhere', 'here'),
 };
 
@@ -15,9 +16,15 @@ describe('resolving intrinsic functions', () => {
     [{ 'Fn::GetAtt': 'Nested.Outputs.Url' }, 'Nested/Outputs.Url'],
     [{ 'Fn::Join': ['-', ['a', { Ref: 'B' }]] }, 'a-ref-B'],
     [{ 'Fn::Join': ['', ['else', 'where']] }, 'here'],
+    [{ 'Fn::Sub': 'x ${A} ${Q.Arn} ${!Literal}' }, 'x ref-A Q/Arn ${Literal}'],
+    [{ 'Fn::Sub': ['${own} ${A}', { own: { Ref: 'B' } }] }, 'ref-B ref-A'],
+    [{ 'Fn::Select': [1, { 'Fn::Split': ['/', 'a/b/c'] }] }, 'b'],
     [{ 'Fn::If': ['Yes', 'then', 'else'] }, 'then'],
     [{ 'Fn::If': ['No', 'then', { Ref: 'Else' }] }, 'ref-Else'],
+    [{ 'Fn::FindInMap': ['Map', { Ref: 'A' }, 'second'] }, 'Map.ref-A.second'],
     [{ 'Fn::Equals': [{ Ref: 'A' }, 'ref-A'] }, true],
+    [{ 'Fn::And': [{ Condition: 'Yes' }, { 'Fn::Not': [{ Condition: 'No' }] }] }, true],
+    [{ 'Fn::Or': [{ Condition: 'No' }, { 'Fn::Equals': ['a', 'b'] }] }, false],
   ])('%j', (value, expected) => {
     expect(resolve(value, lookup)).toEqual(expected);
   });

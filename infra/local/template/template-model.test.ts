@@ -49,7 +49,7 @@ test('a parameter has the value given, else its default', () => {
   const template = {
     ...templateOf(),
     Parameters: { A: { Default: 'a' }, B: { Default: 'b' } },
-    Outputs: { O: { Value: { 'Fn::Join': ['', [{ Ref: 'A' }, { Ref: 'B' }]] } } },
+    Outputs: { O: { Value: { 'Fn::Sub': '${A}${B}' } } },
   };
   expect(model(template, { B: 'given' }).outputs).toEqual({ O: 'agiven' });
 });

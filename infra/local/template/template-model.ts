@@ -36,18 +36,18 @@ export function modelOf(
     if (known) return known;
     const declaration = template.Resources[id];
     if (!declaration) throw unsupported(id, 'referenced but not declared in the template');
-    const property = (name: string) => resolve(declaration.Properties?.[name], lookup);
+    const property = (name: string) =>
+      declaration.Properties && name in declaration.Properties
+        ? resolve(declaration.Properties[name], lookup)
+        : undefined;
     const made = kindOf(id, declaration, kinds).identity({ id, type: declaration.Type, property }, place);
     identities.set(id, made);
     return made;
   }
 
-  const resources = present.map(([id, declaration]): Resource => {
-    const { Type: type, Properties = {}, Metadata: metadata = {} } = declaration;
-    // Ignored resources may use unsupported intrinsics, so they are not resolved.
-    const properties = kindOf(id, declaration, kinds).create ? resolve(Properties, lookup) : {};
-    return { id, identity: identity(id), type, metadata, properties: properties as Resource['properties'] };
-  });
+  const resources = present.map(([id, declaration]) =>
+    resourceOf(id, declaration, kindOf(id, declaration, kinds), identity(id), lookup),
+  );
   const find = (reference: string) => {
     const bare = reference.replace(/:\$LATEST$/, '');
     return resources.find((one) => [one.identity.attribute('Arn'), one.identity.name, one.identity.ref].includes(bare));
@@ -67,6 +67,23 @@ function kindOf(id: string, declaration: Declaration, kinds: ReadonlyMap<string,
   const kind = kinds.get(declaration.Type);
   if (!kind) throw unsupported(id, `the local emulator does not support the resource type ${declaration.Type}`);
   return kind;
+}
+
+function resourceOf(
+  id: string,
+  declaration: Declaration,
+  kind: ResourceType,
+  identity: Identity,
+  lookup: Lookup,
+): Resource {
+  return {
+    id,
+    identity,
+    type: declaration.Type,
+    metadata: declaration.Metadata ?? {},
+    // Ignored resources may use unsupported intrinsics, so they are not resolved.
+    properties: kind.create ? (resolve(declaration.Properties ?? {}, lookup) as Record<string, unknown>) : {},
+  };
 }
 
 function lookupIn(
@@ -103,6 +120,11 @@ function lookupIn(
       const expression = template.Conditions?.[name];
       if (expression === undefined) throw unsupported(name, 'the template does not declare this condition');
       return resolve(expression, lookup) === true;
+    },
+    mapping(map, first, second) {
+      const value = template.Mappings?.[map]?.[first]?.[second];
+      if (value === undefined) throw unsupported(map, `the mapping holds no ${first}.${second}`);
+      return value;
     },
     // CDK puts the URL of an HTTP API together from its id.
     located: (text) => text.replace(/https:\/\/[\w-]+\.execute-api\.[\w.-]+/g, place.http),

@@ -15,6 +15,7 @@ export const templateSchema = z.looseObject({
   Resources: z.record(z.string(), declaration),
   Parameters: z.record(z.string(), z.looseObject({ Default: z.unknown().optional() })).optional(),
   Conditions: z.record(z.string(), z.unknown()).optional(),
+  Mappings: z.record(z.string(), z.record(z.string(), z.record(z.string(), z.unknown()))).optional(),
   Outputs: z.record(z.string(), z.looseObject({ Value: z.unknown(), Condition: z.string().optional() })).optional(),
 });
 
@@ -27,5 +28,6 @@ export interface SynthesizedTemplate {
   readonly Resources: Readonly<Record<string, object>>;
   readonly Parameters?: object | undefined;
   readonly Conditions?: object | undefined;
+  readonly Mappings?: object | undefined;
   readonly Outputs?: object | undefined;
 }

@@ -19,10 +19,17 @@ export interface RequestCounter {
 export function createRequestCounter(): RequestCounter {
   let counts: Record<Caller, Record<string, number>> = { functions: {}, pollers: {} };
   return {
-    count(service, { headers }, operation) {
-      const caller = String(headers['user-agent'] ?? '').includes(pollerAgent) ? 'pollers' : 'functions';
-      const target = String(headers['x-amz-target'] ?? '').split('.');
-      const name = `${service}.${(operation ?? target.at(-1)) || 'Unknown'}`;
+    count(
+      service,
+      request,
+      operation = String(request.headers['x-amz-target'] ?? '')
+        .split('.')
+        .at(-1),
+    ) {
+      const caller: Caller = String(request.headers['user-agent'] ?? '').includes(pollerAgent)
+        ? 'pollers'
+        : 'functions';
+      const name = `${service}.${operation || 'Unknown'}`;
       counts[caller][name] = (counts[caller][name] ?? 0) + 1;
     },
     counts: () => structuredClone(counts),

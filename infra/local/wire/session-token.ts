@@ -7,8 +7,11 @@ export const sessionTokenOf = (id: string, arn: string): string =>
 
 /** The ARN behind a request signed for `service`: its session, or the root user without one. Undefined if it is not signed for it. */
 export function signerOf(headers: IncomingHttpHeaders, service: string): string | undefined {
-  const credential = /^AWS4-HMAC-SHA256 Credential=[^/]+\/\d{8}\/[^/]+\/([^/]+)\/aws4_request/;
-  if (credential.exec(headers.authorization ?? '')?.[1] !== service) return undefined;
+  if (
+    /^AWS4-HMAC-SHA256 Credential=[^/]+\/\d{8}\/[^/]+\/([^/]+)\/aws4_request/.exec(headers.authorization ?? '')?.[1] !==
+    service
+  )
+    return undefined;
   const token = headers['x-amz-security-token'];
   if (token === undefined) return `arn:aws:iam::${account}:root`;
   const [, arn] = /^session-\w+\.([\w-]+)$/.exec(String(token)) ?? [];

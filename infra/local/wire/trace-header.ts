@@ -17,6 +17,9 @@ export interface SqsRequest {
 export async function storeTraceHeader({ headers, body }: SqsRequest): Promise<void> {
   const trace = headers['x-amzn-trace-id'];
   if (!trace || !String(headers['x-amz-target']).startsWith('AmazonSQS.SendMessage')) return;
-  const attribute = { [traceAttribute]: { DataType: 'String', StringValue: trace } };
-  for (const sent of body.Entries ?? [body]) sent.MessageAttributes = { ...sent.MessageAttributes, ...attribute };
+  for (const sent of body.Entries ?? [body])
+    sent.MessageAttributes = {
+      ...sent.MessageAttributes,
+      [traceAttribute]: { DataType: 'String', StringValue: trace },
+    };
 }

@@ -6,6 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { controlHeader } from '../../../../../events/control-codec.ts';
 import { type BuildProgram, buildProgram } from '../../../../../infra/local/builds/build-process.ts';
 import { type BuildStatus, createBuilds } from '../../../../../infra/local/builds/builds.ts';
+import { siblingScript } from '../../../../../infra/local/process/program.ts';
 import {
   bucketVariable,
   cacheFolderVariable,
@@ -88,10 +89,7 @@ export function localToolRunner(
 }
 
 function jobProgram(environment: Context['environment']): BuildProgram {
-  // The job's script is beside this file, in the sources and in the bundle.
-  const file = fileURLToPath(
-    new URL(import.meta.url.endsWith('.ts') ? 'tool-job.ts' : 'tool-job.mjs', import.meta.url),
-  );
+  const file = fileURLToPath(siblingScript(import.meta.url, 'tool-job.ts', 'tool-job.mjs'));
   return buildProgram({ programs: { 'tool-job': { file } }, s3: () => '', path: environment['PATH'] ?? '' });
 }
 
