@@ -1,4 +1,4 @@
-export type AbortReason = 'timed-out' | 'stopped';
+type AbortReason = 'timed-out' | 'stopped';
 
 export interface Cancellation {
   /** Aborts with an {@link AbortReason}. */

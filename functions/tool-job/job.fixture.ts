@@ -56,7 +56,7 @@ export interface JobFixture {
 const key = encryptionKey('k'.repeat(40), randomBytes);
 
 /** Extends or replaces the job's `PATH`. */
-export interface PathOptions {
+interface PathOptions {
   readonly programs?: readonly string[];
   readonly path?: string;
 }

@@ -14,7 +14,7 @@ import type { LockkeeperBucket } from './bucket.ts';
 import { bundlesOf, type CodeSource } from './entry-function.ts';
 
 /** Metadata key under which a project names the program that its builds run. */
-export const PROGRAM_METADATA = 'lockkeeper:program';
+const PROGRAM_METADATA = 'lockkeeper:program';
 const PROGRAM = 'tool-job';
 
 /** The standard AWS image includes Node.js. Each job downloads the tool version that its line specifies. */

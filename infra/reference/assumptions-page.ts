@@ -5,7 +5,7 @@ import { generatedFrom, page, table } from './markdown.ts';
 const root = join(import.meta.dirname, '..', '..');
 
 /** An assumption that the simulator makes about a provider. */
-export interface Assumption {
+interface Assumption {
   /** A letter for the provider, and a number. */
   readonly id: string;
   readonly text: string;

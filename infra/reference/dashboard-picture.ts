@@ -51,7 +51,7 @@ const levels: Readonly<Record<HeaderState, readonly [number, number, number]>> =
 
 const [firstGate, secondGate, bed, width, height] = [330, 550, 150, 880, 160];
 
-export function dashboardPicture(state: HeaderState, page: Page): string {
+function dashboardPicture(state: HeaderState, page: Page): string {
   const of = colours[page];
   const [left, between, right] = levels[state];
   const body = [

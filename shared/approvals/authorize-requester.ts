@@ -53,7 +53,7 @@ export async function checkWriteAccess(
   };
 }
 
-export const notAPerson = (login: string): Problem => ({
+const notAPerson = (login: string): Problem => ({
   code: 'APPROVER_NOT_A_PERSON',
   message: `${login} is not a personal GitHub account.`,
   hint: 'Apps cannot use dashboard checkboxes. Use a personal GitHub account.',

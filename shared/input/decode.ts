@@ -4,7 +4,7 @@
 export const decodeUtf8 = (bytes: Uint8Array): string | undefined => decodeAs('utf-8', bytes);
 
 /** Undefined if the encoding is unknown or the bytes are not valid in it. */
-export function decodeAs(encoding: string, bytes: Uint8Array): string | undefined {
+function decodeAs(encoding: string, bytes: Uint8Array): string | undefined {
   try {
     return new TextDecoder(encoding, { fatal: true }).decode(bytes);
   } catch {

@@ -23,7 +23,7 @@ import type { StateMachineUnderTest } from './state-machine-contract.ts';
 import { withCleanup } from './with-cleanup.ts';
 
 /** Approval check and replan timeout in the short-timeout flow. */
-export const workSeconds = 1;
+const workSeconds = 1;
 
 /** The approval flow and its short-timeout variant. */
 export function flows(controlQueueUrl: string): { readonly patient: string; readonly impatient: string } {

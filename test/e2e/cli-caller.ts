@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { inject } from 'vitest';
 import type { Timing } from '../../infra/constructs/timing.ts';
 
-export interface Ended {
+interface Ended {
   readonly exit: number | null;
   readonly signal: NodeJS.Signals | null;
   readonly stdout: string;

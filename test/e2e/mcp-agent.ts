@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { type CallToolRequestOptions, Client, type ClientOptions } from '@modelcontextprotocol/client';
 import { StdioClientTransport, type StdioServerParameters } from '@modelcontextprotocol/client/stdio';
 
-export interface ToolEnvelope {
+interface ToolEnvelope {
   readonly ok: boolean;
   readonly error?: { readonly code: string; readonly message: string; readonly hint: string };
   readonly [field: string]: unknown;

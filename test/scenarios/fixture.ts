@@ -66,7 +66,7 @@ const people = ['kim', 'robin', 'alex'].map((github) => ({ github, aws: principa
 const defaultPolicy = { version: 1, environments: { production: { approvers: people } } };
 
 /** Renders a list of lines, a map or raw text as a file. A map with `rollback` gets the demo's providers by default. `$large` expands to 60 KB of text. */
-export function fileText(content: Scenario['plan']): string {
+function fileText(content: Scenario['plan']): string {
   return textOf(content).replaceAll('$large', 'x'.repeat(60_000));
 }
 

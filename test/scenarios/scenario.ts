@@ -9,11 +9,7 @@ import { expectation } from './expectation.ts';
 import { moves } from './moves.ts';
 
 /** A list of lines (using the demo's providers), a whole file as a map, raw text, or `none` for no file. */
-export const fileSchema = z.union([
-  z.array(z.record(z.string(), z.unknown())),
-  z.record(z.string(), z.unknown()),
-  z.string(),
-]);
+const fileSchema = z.union([z.array(z.record(z.string(), z.unknown())), z.record(z.string(), z.unknown()), z.string()]);
 
 const fault = z.strictObject({
   /** The port call, such as `table.write` or `provider.fetch`. Defaults to any call. */
@@ -26,7 +22,7 @@ const fault = z.strictObject({
   is: z.enum(['before', 'after', 'lost', 'unsent']),
 });
 
-export const editList = z.array(z.partialRecord(z.enum(editNames), z.record(z.string(), z.unknown())));
+const editList = z.array(z.partialRecord(z.enum(editNames), z.record(z.string(), z.unknown())));
 
 const stepOptions = {
   /** The pull request's branch, or `main`. Defaults to that of the previous step. */

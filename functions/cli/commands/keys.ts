@@ -27,7 +27,7 @@ export async function keysCommand(input: KeysInput, context: Context): Promise<C
   return (await import('../keys/installation.ts')).withInstallationKeys(input.installation, context, use);
 }
 
-export async function manageKeys(store: KeyStore, input: KeysInput): Promise<CommandResult> {
+async function manageKeys(store: KeyStore, input: KeysInput): Promise<CommandResult> {
   const { other: action = 'status' } = input;
   if (action === 'reset' && !input.yes) return previewReset(store, input);
   const done = await act(store, input);

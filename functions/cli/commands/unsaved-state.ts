@@ -18,7 +18,7 @@ export const unsavedStateCommand: CommandHandler<Input<'run' | 'other' | 'output
  *
  * @throws LockkeeperError NOT_FOUND, USAGE, SEAL_UNREADABLE.
  */
-export async function unsavedState(view: View): Promise<CommandResult> {
+async function unsavedState(view: View): Promise<CommandResult> {
   const { store, repository, run: wanted = '', other: line = '', output: file = '' } = view;
   const run = await findRun(store, repository.id, wanted);
   const packed = await readEncrypted(store, await findUnsavedState(store.table, run.id, line));

@@ -4,7 +4,7 @@ import type { AppKey } from '../../../shared/platform/github/as-app.ts';
 import type { Resolution } from '../../../shared/secrets/source.ts';
 import type { CfnStack } from '../backends/remote/outputs.ts';
 
-export interface QueueDepth {
+interface QueueDepth {
   readonly visible: number;
   readonly inFlight: number;
 }

@@ -3,7 +3,7 @@ import { listed, quoted } from '../../../shared/text/quoted.ts';
 import type { DriftInput } from '../model/input.ts';
 import { ReadRefused } from './refused-read.ts';
 
-export type PlanRead = 'live-read' | 'state';
+type PlanRead = 'live-read' | 'state';
 
 export interface ReadRequest {
   readonly read: PlanRead;

@@ -130,7 +130,7 @@ function* readStream({ member, engine, read }: ReadIdentity, records: readonly D
 }
 
 /** Yields the text of `JSON.stringify(document, undefined, 2)` record by record, to avoid a second copy in memory. */
-export function* documentText(document: ReadDocument): Generator<string> {
+function* documentText(document: ReadDocument): Generator<string> {
   const fields = Object.entries(document).filter(([, value]) => value !== undefined);
   for (const [index, [name, value]] of fields.entries()) {
     yield `${index === 0 ? '{' : ','}\n  ${JSON.stringify(name)}: `;

@@ -2,7 +2,7 @@ import { createServer, type IncomingHttpHeaders, type IncomingMessage, type Serv
 import { buffer } from 'node:stream/consumers';
 import { listenOnLoopback } from '../../../shared/platform/loopback.ts';
 
-export interface ProxyResponse {
+interface ProxyResponse {
   readonly status: number;
   readonly headers: Record<string, string>;
   readonly body: string;

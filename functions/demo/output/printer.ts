@@ -66,7 +66,7 @@ export function textPrinter(screen: Screen): Printer {
 }
 
 /** Breaks text between words. */
-export function wrap(text: string, width: number): string[] {
+function wrap(text: string, width: number): string[] {
   const rows: string[] = [];
   for (const word of text.split(' ')) {
     const last = rows.at(-1);

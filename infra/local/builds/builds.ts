@@ -4,7 +4,7 @@ import type { LocalLog } from '../process/log.ts';
 import { arn } from '../template/endpoints.ts';
 import type { BuildProcess, BuildProgram } from './build-process.ts';
 
-export interface BuildProject {
+interface BuildProject {
   readonly name: string;
   /** The program named in the project's metadata. */
   readonly entry: string;
@@ -34,7 +34,7 @@ export interface BuildLimits {
   timeoutMinutes: number;
 }
 
-export interface BuildStart {
+interface BuildStart {
   readonly project: string;
   readonly token?: string;
   readonly variables: Readonly<Record<string, string>>;

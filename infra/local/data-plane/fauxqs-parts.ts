@@ -2,7 +2,7 @@ import type { Server } from 'node:http';
 import { type SqsRequest, storeTraceHeader } from '../wire/trace-header.ts';
 
 /** The part of a fauxqs queue that is used here. */
-export interface EmulatedQueue {
+interface EmulatedQueue {
   enqueue(message: unknown): void;
   processTimers(): void;
   cancelWaiters(): void;
@@ -13,7 +13,7 @@ export interface EmulatedQueue {
   };
 }
 
-export interface QueueStore {
+interface QueueStore {
   createQueue(name: string, url: string, arn: string, attributes: Record<string, string>): EmulatedQueue;
   getQueueByName(name: string): EmulatedQueue | undefined;
   allQueues(): Iterable<EmulatedQueue & { readonly name: string }>;

@@ -16,7 +16,7 @@ export interface BusEvent {
   readonly detail: unknown;
 }
 
-export interface BusRule {
+interface BusRule {
   readonly busName: string;
   readonly pattern: Pattern;
   readonly targets: readonly Target[];

@@ -1,6 +1,6 @@
 import { unsupported } from '../template/unsupported.ts';
 
-export interface ScheduleEntry {
+interface ScheduleEntry {
   readonly id: string;
   /** Only `rate(…)` runs on a timer. `cron(…)` and `at(…)` run when `fire` is called. */
   readonly expression: string;

@@ -7,7 +7,7 @@ import { denialOf, type Enforcer, type JudgedCall, type Session } from './enforc
 import { type Grant, grantsOf } from './grant.ts';
 
 /** A role as one caller uses it. */
-export interface AssumedRole {
+interface AssumedRole {
   /** Variables that make SDK clients act under the role. */
   readonly variables: Readonly<Record<string, string>>;
   /** Judges a call that AWS makes with the role, such as polling a queue. Returns AWS's message if it is denied. */

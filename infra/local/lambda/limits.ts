@@ -8,7 +8,7 @@ export class TooManyRequestsException extends Error {
 }
 
 /** Lambda's refusal to continue a recursive loop. */
-export class RecursiveInvocationException extends Error {
+class RecursiveInvocationException extends Error {
   override readonly name = 'RecursiveInvocationException';
 }
 

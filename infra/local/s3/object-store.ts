@@ -22,7 +22,7 @@ interface Bucket {
   readonly objects: Map<string, ObjectVersion[]>;
 }
 
-export interface Precondition {
+interface Precondition {
   /** Requires that the key is missing or deleted. */
   readonly ifAbsent?: boolean;
   /** Only if the newest version has this ETag. */

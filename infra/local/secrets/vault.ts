@@ -6,7 +6,7 @@ import { maxBytes } from '../../../shared/input/limits.ts';
 import { replaceDurably } from '../../../shared/platform/durable-file.ts';
 import { readFileUpTo } from '../../../shared/platform/read-limited.ts';
 
-export type VaultKind = 'secret' | 'parameter';
+type VaultKind = 'secret' | 'parameter';
 
 /** Values of secrets and parameters, by name. */
 export interface Vault {

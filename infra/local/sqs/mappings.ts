@@ -8,7 +8,7 @@ import { pollerAgent } from '../wire/request-counts.ts';
 import { failedMessageIds, recordsOf } from './batch.ts';
 import { createReceiver, type Receiver } from './receiver.ts';
 
-export interface Mapping {
+interface Mapping {
   readonly functionId: string;
   readonly queueName: string;
   readonly queueUrl: string;

@@ -4,7 +4,7 @@ import { type Definition, maxTimerSeconds, runnable, tasksOf, timeoutField } fro
 import { type Message, messageOf, waitsForToken } from './integrations.ts';
 import type { TaskResult, TaskTokens } from './task-tokens.ts';
 
-export type Status = 'RUNNING' | 'SUCCEEDED' | 'FAILED' | 'ABORTED';
+type Status = 'RUNNING' | 'SUCCEEDED' | 'FAILED' | 'ABORTED';
 
 /** A snapshot of an execution. Times are in epoch ms. */
 export interface Execution {

@@ -4,7 +4,7 @@ import { type Execution, type RunningExecution, startExecution } from './executi
 import type { Message } from './integrations.ts';
 import { createTaskTokens, type TaskTokens } from './task-tokens.ts';
 
-export interface Machine {
+interface Machine {
   /** Logical id. */
   readonly id: string;
   readonly name: string;
@@ -12,7 +12,7 @@ export interface Machine {
   readonly send: (message: Message) => Promise<void>;
 }
 
-export interface StartedExecution extends Execution {
+interface StartedExecution extends Execution {
   readonly machineArn: string;
   readonly name: string;
   readonly input: unknown;

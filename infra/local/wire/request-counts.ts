@@ -1,7 +1,7 @@
 import type { IncomingMessage } from 'node:http';
 
 /** `functions` includes CLI commands. `pollers` are the emulated event source mappings. */
-export type Caller = 'functions' | 'pollers';
+type Caller = 'functions' | 'pollers';
 
 /** Requests by caller, then by `<service>.<operation>`, for example `dynamodb.UpdateItem`. */
 export type RequestCounts = Readonly<Record<Caller, Readonly<Record<string, number>>>>;

@@ -2,7 +2,7 @@ import { sha256Bytes } from '../../../shared/json/sha256.ts';
 import type { Json } from '../kit/message.ts';
 
 /** Derives a stable account id from the login. */
-export function accountId(login: string): number {
+function accountId(login: string): number {
   return 1_000_000 + (sha256Bytes(login).readUInt32BE(0) % 90_000_000);
 }
 

@@ -13,7 +13,7 @@ export const permissions = {
   metadata: 'read',
   pull_requests: 'write',
 };
-export const events = [
+const events = [
   'check_run',
   'check_suite',
   'deployment_status',

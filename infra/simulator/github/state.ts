@@ -75,7 +75,7 @@ export interface Repository {
 }
 
 /** GitHub's own roles, or the name of one that an organization made on top of `write`. */
-export type Role = 'admin' | 'maintain' | 'write' | 'triage' | 'read' | (string & {});
+type Role = 'admin' | 'maintain' | 'write' | 'triage' | 'read' | (string & {});
 
 export interface Commit {
   readonly sha: string;

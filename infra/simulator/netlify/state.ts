@@ -16,7 +16,7 @@ export interface NetlifyVariable {
 }
 
 export const buildOutcomes = ['building', 'ready', 'error', 'skipped'] as const;
-export type BuildOutcome = (typeof buildOutcomes)[number];
+type BuildOutcome = (typeof buildOutcomes)[number];
 
 export interface NetlifyDeploy {
   readonly id: string;

@@ -30,7 +30,7 @@ export interface Message {
   edits: number;
 }
 
-export interface Whisper {
+interface Whisper {
   readonly channel: string;
   readonly user: string;
   readonly text: string;

@@ -11,7 +11,7 @@ const environmentsOf = ({ target, customEnvironmentIds = [] }: VariableInput): s
 ];
 
 /** Finds a variable with the same key and branch and an overlapping target. */
-export function findConflict(project: VercelProject, input: VariableInput): VercelVariable | undefined {
+function findConflict(project: VercelProject, input: VariableInput): VercelVariable | undefined {
   return project.variables.find(
     (each) =>
       each.key === input.key &&

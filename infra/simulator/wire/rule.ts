@@ -16,7 +16,7 @@ const fail = z.strictObject({
 });
 
 /** Kinds of malformed response. */
-export const nonsenses = ['html', 'truncated', 'empty', 'shape', 'null'] as const;
+const nonsenses = ['html', 'truncated', 'empty', 'shape', 'null'] as const;
 export type Nonsense = (typeof nonsenses)[number];
 
 /** What a rule can do to a request, by priority. At most one applies. */

@@ -38,7 +38,7 @@ export interface ProjectFiles {
 }
 
 /** A pattern of variable names, the output that they get, and a name to add if none matches. */
-export type Wiring = readonly [names: RegExp, output: string, fallback?: string];
+type Wiring = readonly [names: RegExp, output: string, fallback?: string];
 
 /** A key of the provider block. Without a detected value it gets a placeholder, or is a comment if it is optional. */
 export interface Setting {
@@ -50,7 +50,7 @@ export interface Setting {
   readonly comment?: string;
 }
 
-export interface RowsInput {
+interface RowsInput {
   /** What indicated the provider, such as `package.json: <package>`. */
   readonly evidence: readonly string[];
   /** Id for a line of environment variables. */

@@ -19,11 +19,11 @@ import { invalid, oneValue } from '../params/param.ts';
 import { connectionOf, providerOf, verify, verifyStep } from './verify.ts';
 
 /** Substitutes placeholders in a single pass. */
-export const interpolate = (text: string, lookUp: (name: string) => string): string =>
+const interpolate = (text: string, lookUp: (name: string) => string): string =>
   text.replace(placeholder, (_whole, name: string) => lookUp(name));
 
 /** @throws LockkeeperError PARAM_INVALID for an undefined placeholder, which is usually a typo. */
-export function validatePlaceholders(param: string, text: string, vars: readonly string[]): void {
+function validatePlaceholders(param: string, text: string, vars: readonly string[]): void {
   const unknown = placeholdersIn(text).find((name) => !vars.includes(name));
   if (unknown === undefined) return;
   const what = `\`${param}\` uses ${quoted(`{${unknown}}`)}, which is not defined in \`vars\`${didYouMean(unknown, vars)}`;

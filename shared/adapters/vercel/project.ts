@@ -40,7 +40,7 @@ export function findProject(
 }
 
 /** Resolves the project and owner ids, so that the identity is the same whether the plan uses names or ids. */
-export async function identity(call: Pick<OpCall, 'http' | 'provider'>): Promise<Record<string, string>> {
+async function identity(call: Pick<OpCall, 'http' | 'provider'>): Promise<Record<string, string>> {
   const found = await findProject(call, String(call.provider['project'] ?? ''));
   return { project: found.id, team: found.accountId };
 }

@@ -58,7 +58,7 @@ export const isShared = (record: VariableRecord): boolean =>
 
 export const targetsOf = ({ target }: VariableRecord): readonly string[] =>
   typeof target === 'string' ? [target] : (target ?? []);
-export const branchOf = (record: VariableRecord): string => record.gitBranch || everyBranch;
+const branchOf = (record: VariableRecord): string => record.gitBranch || everyBranch;
 
 export const sharedVariableError = (place: VariableLocation): LockkeeperError =>
   new LockkeeperError({

@@ -20,7 +20,7 @@ export const streamDefects = {
   restarted: 'a read starts again before it has finished',
 } as const;
 
-export interface StreamDefect {
+interface StreamDefect {
   readonly what: keyof typeof streamDefects;
   /** 1-based line number. */
   readonly line: number;

@@ -16,7 +16,7 @@ export function isSensitiveKey(key: string): boolean {
 }
 
 /** The keys of an attribute's path: `tags["api.token"].list[0]` has `tags`, `api.token`, `list` and `0`. */
-export function keysOf(path: string): string[] {
+function keysOf(path: string): string[] {
   return [...path.matchAll(/\[\s*"((?:[^"\\]|\\.)*)"\s*\]|\[\s*'((?:[^'\\]|\\.)*)'\s*\]|([^.[\]/]+)/g)].map(
     ([, double, single, plain]) => double ?? single ?? plain ?? '',
   );

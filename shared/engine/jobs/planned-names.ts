@@ -42,7 +42,7 @@ export function effectsWithPendingNames(job: PendingNameContext, changes: readon
 }
 
 /** The action of a line's first apply. */
-export const actionOf = ({ manual, action }: Pick<Op, 'manual' | 'action'>): Effect['action'] =>
+const actionOf = ({ manual, action }: Pick<Op, 'manual' | 'action'>): Effect['action'] =>
   manual ? 'todo' : action ? 'run' : 'create';
 
 /** Replaces pending outputs in key parameters with placeholders. Drops `keep` values, which need live state and are not changes. */

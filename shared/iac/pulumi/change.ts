@@ -82,7 +82,7 @@ const disclosed = (
     mask,
   );
 
-export function changeOf(one: ResourceActions, display: DisplayOptions): StackChange {
+function changeOf(one: ResourceActions, display: DisplayOptions): StackChange {
   const { address, actions, previousAddress, step } = one;
   const { key } = display;
   const { before, after, paths } = sidesOf(one);

@@ -1,6 +1,6 @@
 /** The few facts about a root's configuration that are needed before the tool first runs. The tool itself reports syntax errors. */
 
-export interface DeclaredVariable {
+interface DeclaredVariable {
   /** The first word of the type constraint, such as `string`, `list` or `any`. */
   readonly type?: string;
   readonly ephemeral?: boolean;

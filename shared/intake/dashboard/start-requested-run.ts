@@ -25,7 +25,7 @@ const startOf = (
   `tick#${sha256(JSON.stringify([repository, box, plan, environment, digest, run, attempt, ...(line === undefined ? [] : [line])]))}`;
 
 /** Identifies a checkbox's existing or next run. */
-export interface CheckboxRun {
+interface CheckboxRun {
   readonly start: string;
   readonly id: string;
   /** The run, if it exists and is unfinished. */

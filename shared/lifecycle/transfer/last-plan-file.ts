@@ -8,7 +8,7 @@ import { readLatestReceipt, receiptsOf } from '../../store/receipts/chain.ts';
 import type { LatestReceipt } from '../../store/receipts/receipt.ts';
 import { type ScopeAddress, scopePath } from '../../table/keys.ts';
 
-export interface Origin {
+interface Origin {
   readonly path: string;
   /** That file no longer declared the entry when it was last applied. */
   readonly isOrphan: boolean;

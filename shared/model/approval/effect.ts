@@ -78,7 +78,7 @@ export const actionsOf = ({ action, order, does }: Pick<Effect, 'action' | 'orde
   does ?? (action === 'replace' ? (order ?? ['delete', 'create']) : [action]);
 
 /** A resolved output or template, with the fingerprint that an attribute of this value would have. */
-export interface GivenOutput {
+interface GivenOutput {
   readonly text: string;
   readonly fingerprint: Fingerprint;
 }

@@ -49,7 +49,7 @@ export const isKeep = (value: unknown): value is KeepForm => isPlainMap(value) &
 export type Params = { readonly [name: string]: PlanValue };
 
 /** Provider blocks contain only literals, never value forms. */
-export type BlockValue = Scalar | readonly BlockValue[] | { readonly [key: string]: BlockValue };
+type BlockValue = Scalar | readonly BlockValue[] | { readonly [key: string]: BlockValue };
 export type ProviderBlock = { readonly [key: string]: BlockValue };
 
 /** A path into the file, such as `['changes', 3, 'values', 'DATABASE_URL']`. */

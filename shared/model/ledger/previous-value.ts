@@ -65,7 +65,7 @@ export function withRecordedValue(entry: Entry, recorded: RecordedValue): Entry 
 export const withoutRestoreState = ({ previous: _previous, copy: _copy, ...entry }: Entry): Entry => entry;
 
 /** For receipts: they are permanent, and would otherwise collect every rotated secret. */
-export const withoutKeptValues = ({ onceOutputs: _onceOutputs, ...entry }: Entry): Entry => withoutRestoreValues(entry);
+const withoutKeptValues = ({ onceOutputs: _onceOutputs, ...entry }: Entry): Entry => withoutRestoreValues(entry);
 
 function withoutRestoreValues(entry: Entry): Entry {
   if (!entry.previous) return withoutRestoreState(entry);

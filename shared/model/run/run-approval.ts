@@ -47,7 +47,7 @@ export interface ConsumedApproval extends RequestedApproval {
 }
 
 /** The recheck of request `q`. `holds` is set once the fresh plan has matched the approved plan. */
-export interface Recheck {
+interface Recheck {
   readonly q: number;
   readonly round: number;
   readonly fence: number;
@@ -61,7 +61,7 @@ export interface Outage {
 }
 
 /** A Step Functions task token that the run has yet to complete. */
-export interface TaskToken {
+interface TaskToken {
   readonly token: string;
   /** When its state was entered. */
   readonly entered: string;

@@ -60,7 +60,7 @@ export interface LineSpec {
 }
 
 /** How a stack is connected to the other lines of its plan. */
-export interface StackLinks {
+interface StackLinks {
   /** Stacks that its `depends_on` reaches, directly or through other lines. */
   readonly upstream: readonly string[];
   /** It is upstream of another stack. */

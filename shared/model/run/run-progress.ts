@@ -30,7 +30,7 @@ export interface StepClaim {
   readonly until: number;
 }
 
-export interface Cursor {
+interface Cursor {
   readonly at: number;
   readonly phase: LinePhase;
   /** 0 for work without a lease. */

@@ -68,7 +68,7 @@ export interface StackScan {
 }
 
 /** A drift record without the fields common to the whole stack. */
-export type StackRecord = Pick<DriftFields, 'address' | 'status'> &
+type StackRecord = Pick<DriftFields, 'address' | 'status'> &
   Partial<
     Pick<
       DriftFields,

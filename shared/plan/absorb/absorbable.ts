@@ -15,7 +15,7 @@ export interface AbsorbedValue {
 }
 
 /** An outside change that cannot be absorbed, with the reason and an alternative. */
-export interface SkippedEdit {
+interface SkippedEdit {
   readonly label: string;
   readonly path?: string;
   readonly why: string;

@@ -51,7 +51,7 @@ async function ancestryOf(git: Git, commit: string, base: string): Promise<Ances
 }
 
 /** Reads a file at a commit, cut short if it exceeds every limit. Uses `ls-tree` first, because `cat-file` fails the same way for a missing path and a broken repository. */
-export async function fileAt(git: Git, path: string, commit: string): Promise<FileContent> {
+async function fileAt(git: Git, path: string, commit: string): Promise<FileContent> {
   if (commit.startsWith('-')) throw gitFailed(`${commit} is not a commit`);
   // Entries are `<mode> <type> <id>\t<path>`, ended by NUL; a link is a blob of mode 120000.
   const { bytes } = await git

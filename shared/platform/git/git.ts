@@ -6,7 +6,7 @@ import { withoutCredentials } from '../../redact/credentials.ts';
 import { foreignText } from '../../text/foreign-text.ts';
 
 /** `yes` is true for exit code 0 and false for 1. Other exit codes throw. */
-export interface GitResult {
+interface GitResult {
   readonly yes: boolean;
   readonly bytes: Buffer;
 }

@@ -7,7 +7,7 @@ import type { GithubIdentity } from './identity.ts';
 import { type GithubCall, type GithubResponse, type GithubSend, parseGithubResponse } from './send.ts';
 
 /** A request relative to a repository, such as `GET /pulls/{number}`. `GET ` reads the repository itself. `/orgs/…` and `/graphql` are absolute. */
-export interface RepositoryCall {
+interface RepositoryCall {
   readonly route: `${'GET' | 'POST' | 'PATCH' | 'DELETE'} /${string}` | 'GET ';
   readonly parameters: Readonly<Record<string, unknown>>;
   readonly accept?: string;

@@ -68,7 +68,7 @@ export async function prefetch(
 }
 
 /** Paths and commits are passed as variables, never as query text. */
-export function prefetchRequest(
+function prefetchRequest(
   { owner, name }: Repository,
   { pullRequest, atTip, atCommits }: PrefetchQuery,
 ): { query: string; variables: object } {

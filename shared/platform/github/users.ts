@@ -24,11 +24,7 @@ interface Merge {
 }
 
 /** Returns the users who opened, queued or merged the commit's pull request, or any other in the same merge queue group. */
-export async function mergeParticipants(
-  api: RepositoryApi,
-  commit: string,
-  branch: string,
-): Promise<readonly string[]> {
+async function mergeParticipants(api: RepositoryApi, commit: string, branch: string): Promise<readonly string[]> {
   const number = await pullRequestMergedAs(api, commit, branch);
   if (number === undefined) return [];
   const merge = await readMerge(api, number);

@@ -20,7 +20,7 @@ export interface SlackTransport {
 }
 
 /** One method of Slack's Web API. */
-export interface SlackCall<T> {
+interface SlackCall<T> {
   readonly method: string;
   /** Slack's write methods accept JSON, but read methods accept only forms. */
   readonly as: 'json' | 'form';

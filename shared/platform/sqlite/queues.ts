@@ -6,7 +6,7 @@ import type { Database } from './database.ts';
 export type QueueName = 'control' | 'lines' | 'dead';
 
 /** After this many receives a message moves to the dead-letter queue, or is dropped from it. */
-export const maxReceives: Readonly<Record<QueueName, number>> = { control: 10, lines: 5, dead: 100 };
+const maxReceives: Readonly<Record<QueueName, number>> = { control: 10, lines: 5, dead: 100 };
 
 export interface MessageRow {
   readonly queue: QueueName;

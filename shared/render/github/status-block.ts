@@ -10,7 +10,7 @@ import { failedLines } from '../text/outcome.ts';
 export const MAX_STATUS_BLOCK_BYTES = 8 * 1024;
 
 /** One line in a status block. */
-export interface LineState {
+interface LineState {
   readonly id: string;
   readonly status: LineReport['status'];
   readonly code?: string;

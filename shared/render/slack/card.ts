@@ -52,7 +52,7 @@ function confirmationDialog(planned: readonly PlannedChange[]): Button['confirm'
 }
 
 /** Binds a button to one approval request and plan digest. */
-export interface ButtonValue {
+interface ButtonValue {
   readonly repository: string;
   readonly run: string;
   readonly q: number;

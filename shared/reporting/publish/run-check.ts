@@ -27,7 +27,7 @@ export const hasOwnCheck = (run: Run): boolean =>
   hasSeparateCheck(initialKind(run.request.intent)) || isDashboardRun(run);
 
 /** Whether the run's result goes on a check. A prune or dashboard request has one only if it requires approval. */
-export function hasCheck(ports: Pick<Ports, 'codeHost'>, run: Run): boolean {
+function hasCheck(ports: Pick<Ports, 'codeHost'>, run: Run): boolean {
   if (!isPublished(ports, run)) return run.request.options.afterMerge === true;
   if (isDashboardRun(run)) return run.approval.request !== undefined && run.settings.protects?.length !== 0;
   return !hasOwnCheck(run) || run.settings.gated === true;

@@ -4,7 +4,7 @@ import { type CheckboxMarker, checkboxKey } from '../../model/dashboard/checkbox
  * `asked`: not processed yet. `nameless`: the author is unknown. `working`: the request started or approved a run. The other states are final
  * and clear the checkbox.
  */
-export type DashboardRequestState = 'asked' | 'nameless' | 'working' | 'done' | 'refused' | 'expired' | 'withdrawn';
+type DashboardRequestState = 'asked' | 'nameless' | 'working' | 'done' | 'refused' | 'expired' | 'withdrawn';
 
 /** A request made by checking a dashboard checkbox, stored at `DASH#<repository>` / `TICK#<checkbox id>`. */
 export interface DashboardRequest extends CheckboxMarker {

@@ -77,7 +77,7 @@ export interface Drift extends Difference {
 }
 
 /** A planning failure, which leaves the pending changes unknown. */
-export interface FailedPreview extends Source {
+interface FailedPreview extends Source {
   /** The line that failed, if one did. */
   readonly line?: string;
   readonly code: Code;
@@ -86,7 +86,7 @@ export interface FailedPreview extends Source {
 }
 
 /** A failed drift check. The row keeps its earlier drift data. */
-export interface FailedCheck extends Source {
+interface FailedCheck extends Source {
   readonly code: Code;
   /** Number of consecutive failures. `since` is the time of the first (ISO 8601). */
   readonly times: number;
@@ -94,7 +94,7 @@ export interface FailedCheck extends Source {
 }
 
 /** The outcome of the last run that tried to make changes, if it failed. */
-export interface FailedRun {
+interface FailedRun {
   readonly run: string;
   readonly status: RunStatus;
   readonly code?: Code;

@@ -42,7 +42,7 @@ export interface Head {
 
 export const headCodec = codec<Head>({ supersededBy: codec({ hasReceipt: 'told' }) });
 
-export interface FinalizedRun {
+interface FinalizedRun {
   readonly run: string;
   readonly fence: number;
 }

@@ -31,7 +31,7 @@ export async function recordRepository(writer: Writer, repository: Repository): 
 const repositoriesPartition = 'repositories';
 
 /** Lists every repository that has sent an event. A renamed repository appears once per name. */
-export async function knownRepositories(table: Table): Promise<Repository[]> {
+async function knownRepositories(table: Table): Promise<Repository[]> {
   return (await table.list({ index: 'repo', partition: repositoriesPartition, prefix: 'repository#' })).map(
     parseRepository,
   );

@@ -6,7 +6,7 @@ import { type Writer, write } from '../../table/write.ts';
 import { epochSeconds, isoTime } from '../../time/timestamps.ts';
 
 /** How long run items are kept, seconds: 90 days. */
-export const runLifetime = 90 * 24 * 3600;
+const runLifetime = 90 * 24 * 3600;
 
 /** The `ttl` of a run's item that is written at `now`. */
 export const runTtl = (now: number): number => epochSeconds(now) + runLifetime;

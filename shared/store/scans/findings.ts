@@ -62,7 +62,7 @@ export interface Findings {
 }
 
 /** The effects that one dashboard checkbox applies, stored under their digest. */
-export interface CheckboxEffects {
+interface CheckboxEffects {
   /** SHA-256 in hex. */
   readonly digest: string;
   readonly lines: LineEffects;

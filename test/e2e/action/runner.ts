@@ -5,7 +5,7 @@ import { cpSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'yaml';
 
-export const root = join(import.meta.dirname, '..', '..', '..');
+const root = join(import.meta.dirname, '..', '..', '..');
 
 export const manifest = parse(readFileSync(join(root, 'action.yml'), 'utf8')) as {
   readonly inputs: Record<string, { readonly default?: string }>;

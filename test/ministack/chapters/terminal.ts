@@ -20,7 +20,7 @@ changes:
 `;
 
 /** A policy that maps approvers to their AWS principals. */
-export const policyOf = (...people: readonly Person[]): string => `version: 1
+const policyOf = (...people: readonly Person[]): string => `version: 1
 stack: ${installationName}
 environments:
   production:

@@ -86,7 +86,7 @@ export async function follow(
 }
 
 /** A command without its flags and ids, to recognize it when it is suggested again. */
-export const shapeOf = ({ command }: Suggestion): string =>
+const shapeOf = ({ command }: Suggestion): string =>
   command.replaceAll(/ --(env|pr|branch|stack) \S+/g, '').replaceAll(/\b[0-9a-f]{12,}\b/g, '<id>');
 
 function problemsOf({ house }: ScenarioFixture, run: Run | undefined): string {

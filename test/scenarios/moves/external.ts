@@ -8,7 +8,7 @@ import { editNames } from '../edit-names.ts';
 import { makeEdits, pullOf, type ScenarioFixture, setSecret } from '../fixture.ts';
 import { move } from '../move.ts';
 
-export function currentScope(fixture: ScenarioFixture, environment?: string): ScopeAddress {
+function currentScope(fixture: ScenarioFixture, environment?: string): ScopeAddress {
   const { number, branch } = pullOf(fixture);
   const scope = branch === 'main' ? 'main' : `pr-${number}`;
   return {

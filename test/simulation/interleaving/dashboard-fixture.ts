@@ -157,7 +157,7 @@ export function policyOf(kind: Kind, environments: readonly string[]): string {
 }
 
 /** Kim and lee approve every pending request. */
-export async function approvePending(harness: Harness): Promise<void> {
+async function approvePending(harness: Harness): Promise<void> {
   for (const run of runsOf(harness).filter(({ phase }) => phase === 'awaiting'))
     for (const name of ['kim', 'lee']) await approve(harness, run, name);
   await harness.quiet();

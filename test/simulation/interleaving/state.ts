@@ -26,7 +26,7 @@ export interface CheckboxSelection {
   readonly before: { readonly is: 'nothing' | 'active' | 'answered'; readonly by?: string };
 }
 
-export interface CheckboxDeselection {
+interface CheckboxDeselection {
   readonly text: string;
   readonly save: number;
 }
@@ -118,10 +118,7 @@ export const issueOf = ({ house: { harness } }: InterleavingState) =>
   theIssue(harness) as (typeof harness.code.issues.kept)[number];
 
 /** The stored request for this exact marker. */
-export function itemOf(
-  { house: { harness } }: InterleavingState,
-  marker: CheckboxMarker,
-): DashboardRequest | undefined {
+function itemOf({ house: { harness } }: InterleavingState, marker: CheckboxMarker): DashboardRequest | undefined {
   const { pk, sk } = dashboardRequestKey(repository.id, checkboxId(marker));
   return harness.memory.peek(pk, sk) as unknown as DashboardRequest | undefined;
 }

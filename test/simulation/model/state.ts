@@ -40,7 +40,7 @@ export interface History {
 }
 
 /** What a function was called with. */
-export interface Work {
+interface Work {
   readonly message: Queued['message'];
   /** The line first started after its round went stale, or its run was cancelled. */
   readonly late: boolean;

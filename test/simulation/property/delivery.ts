@@ -6,7 +6,7 @@ import type { PropertyState } from './state.ts';
 const visibilityTimeout = 12;
 
 /** Delivers one message. If the function stalls, the message is redelivered after the visibility timeout. */
-export async function deliverOne(stage: PropertyState, message: Queued, twice = false): Promise<void> {
+async function deliverOne(stage: PropertyState, message: Queued, twice = false): Promise<void> {
   const { harness } = stage;
   stage.deliveries += 1;
   const frozen = harness.fates.frozen();

@@ -24,7 +24,7 @@ import {
   runsOf,
 } from './state.ts';
 
-export class PropertyViolation extends Error {
+class PropertyViolation extends Error {
   override readonly name = 'Broken';
 }
 

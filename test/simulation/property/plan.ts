@@ -91,7 +91,7 @@ export function planner(strangers: number): {
   };
 }
 
-export const namesIn = (plan: readonly PlannedLine[]): string[] => plan.flatMap((line) => Object.keys(line.things));
+const namesIn = (plan: readonly PlannedLine[]): string[] => plan.flatMap((line) => Object.keys(line.things));
 
 /** Resources declared with `keep`. */
 export const keptNames = (plan: readonly PlannedLine[]): string[] =>

@@ -65,7 +65,7 @@ export type Observations = Pick<
   readonly plan: readonly unknown[];
 };
 
-export const pullNumber = 7;
+const pullNumber = 7;
 export const otherPull = 8;
 
 export function createPropertyState(story: PropertyScenario): PropertyState {

@@ -45,7 +45,7 @@ import { type ReceivedMessage, retryOrDeadLetter } from '../ports/redelivery.ts'
 import { stackKeys } from '../ports/test-keys.ts';
 
 /** Production timing, scaled down. */
-export const testTiming: Timing = {
+const testTiming: Timing = {
   leaseTtl: 18_000,
   skew: 0,
   functionTimeout: 2_000,
@@ -144,7 +144,7 @@ export const mona = { repository, sender: { login: 'mona', type: 'User' } } as c
 export const maintainer = { name: 'kim', through: 'github' } as const;
 
 /** An inbound event without the fields added when it is recorded. */
-export type NewEvent = WithoutRecordFields<InboundEvent>;
+type NewEvent = WithoutRecordFields<InboundEvent>;
 type WithoutRecordFields<One> = One extends InboundEvent
   ? Omit<One, 'kind' | 'id' | 'source' | 'deliveryId' | 'receivedAt' | 'status' | 'since' | 'writeId' | 'ttl'>
   : never;

@@ -18,7 +18,7 @@ import { type MemoryTable, memoryTable } from '../ports/memory-table.ts';
 import { type MemoryToolRunner, memoryToolRunner } from '../ports/memory-tool-runner.ts';
 import { stackKeys } from '../ports/test-keys.ts';
 
-export const jobScope = 'repo#main#production#main';
+const jobScope = 'repo#main#production#main';
 export const jobTiming = { leaseTtl: 900_000, skew: 30_000, storeTimeout: 5_000 };
 
 export const applyWork: ToolWork = {
@@ -38,7 +38,7 @@ export const applyWork: ToolWork = {
   timeoutMs: 3_600_000,
 };
 
-export interface Wanted {
+interface Wanted {
   readonly round?: number;
   readonly ends?: boolean;
 }

@@ -3,7 +3,7 @@ import { identityHash } from '../../../shared/model/ledger/identity.ts';
 import type { Harness } from '../harness/harness.ts';
 
 /** The owners that have both the claim and an entry, as `scope line`. */
-export function ownersOf(harness: Harness, name: string): string[] {
+function ownersOf(harness: Harness, name: string): string[] {
   const items = harness.memory.items();
   const entries = items
     .filter((item) => item.sk.startsWith('LEDGER#'))

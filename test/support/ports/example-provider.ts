@@ -21,7 +21,7 @@ export const deployment = z.object({ state: z.enum(['none', 'success', 'failure'
 export const build = z.object({ sha: z.string(), values: z.record(z.string(), z.string()) });
 export type Build = z.infer<typeof build>;
 
-export interface ProviderCall {
+interface ProviderCall {
   readonly method: ProviderRequest<unknown>['method'];
   /** `things`, `things/<id>`, `deployments/<sha>` or `builds`. */
   readonly path: string;

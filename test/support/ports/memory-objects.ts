@@ -4,7 +4,7 @@ import type { Objects, PutResult, StoredObject } from '../../../shared/ports/obj
 import { createFaults, type Faults, unanswered } from '../faults/store-faults.ts';
 import { assertEncoded } from '../invariants/stored-names.ts';
 
-export type ObjectsCall = { readonly op: 'get' | 'put' | 'versions'; readonly key: string };
+type ObjectsCall = { readonly op: 'get' | 'put' | 'versions'; readonly key: string };
 
 export interface MemoryObjects {
   readonly objects: Objects;

@@ -7,7 +7,7 @@ import type { Objects } from '../../../shared/ports/objects.ts';
 import type { ToolJobRequest, ToolJobState, ToolPurpose, ToolRunner } from '../../../shared/ports/tool-runner.ts';
 
 /** `dies`: the process crashes. `works`: the tool is called again at the next step. */
-export type FakeTool = (
+type FakeTool = (
   work: ToolWork,
   at: { readonly job: string; readonly token: string; readonly step: number },
 ) => ToolEnd | Promise<ToolEnd>;
@@ -63,7 +63,7 @@ interface Living {
 /** How long a process waits for its work, ms. */
 const longestWait = 300_000;
 
-export const stopped = (work: ToolWork): ToolFailure & { format: 1; toolOutput: string } => ({
+const stopped = (work: ToolWork): ToolFailure & { format: 1; toolOutput: string } => ({
   format: 1,
   toolOutput: '',
   did: 'failed',
@@ -73,7 +73,7 @@ export const stopped = (work: ToolWork): ToolFailure & { format: 1; toolOutput: 
   ...(work.do === 'plan' ? {} : { done: [], notDone: [] }),
 });
 
-export const nothingToDo: FakeTool = (work) =>
+const nothingToDo: FakeTool = (work) =>
   work.do === 'plan'
     ? { format: 1, toolOutput: '', did: 'planned', plan: { changes: [], drift: [], outputs: {}, version: '1.11.4' } }
     : { format: 1, toolOutput: '', did: 'applied', changes: [], differs: [], outputs: {}, resources: [] };

@@ -8,7 +8,6 @@ export const deployedFixture = fixture.extend({
     z.strictObject({ lineage: z.string(), serial: z.int(), resources: z.record(z.string(), z.string()) }),
   ),
 });
-export type DeployedFixture = z.infer<typeof deployedFixture>;
 
 export const policy: string = JSON.stringify({
   version: 1,

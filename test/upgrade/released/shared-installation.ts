@@ -17,9 +17,9 @@ export const sharedFixture = fixture.omit({ pull: true }).extend({
 });
 export type SharedFixture = z.infer<typeof sharedFixture>;
 
-export const second: Repository = { id: '7202', owner: 'acme', name: 'admin', defaultBranch: 'main' };
+const second: Repository = { id: '7202', owner: 'acme', name: 'admin', defaultBranch: 'main' };
 export const secondPull = 100;
-export const providers = { neon: { project: 'calm-river-12345678' } } as const;
+const providers = { neon: { project: 'calm-river-12345678' } } as const;
 
 export interface SharedInstallation extends Pick<SharedFixture, 'commits' | 'pulls'> {
   readonly harness: Harness;

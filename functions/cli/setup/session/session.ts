@@ -25,7 +25,7 @@ export interface SetupSession extends Context {
   readonly functionVariables?: Readonly<Record<string, string>>;
 }
 
-export const resumeHint = 'Run the same command again to continue. Finished steps are skipped.';
+const resumeHint = 'Run the same command again to continue. Finished steps are skipped.';
 
 export const setupFailed = (message: string, hint = resumeHint): LockkeeperError =>
   codedError('STACK_INCOMPLETE', message, hint);

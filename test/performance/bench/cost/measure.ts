@@ -6,7 +6,7 @@ import { prices } from './prices.ts';
 
 /** `gated`: a create in a protected environment, including planning and approval. */
 export const kinds = ['plan', 'create', 'unchanged', 'update', 'destroy', 'gated'] as const;
-export type Kind = (typeof kinds)[number];
+type Kind = (typeof kinds)[number];
 
 /** The average cost per line for a run of a given size. */
 export interface Cost {

@@ -22,7 +22,7 @@ const cost = z.strictObject({
   ...{ invocations: number, provider: number, waited: number, processor: number, dollars: number },
 });
 
-export const record = z.strictObject({
+const record = z.strictObject({
   date: z.iso.date(),
   machine: z.string(),
   node: z.string(),

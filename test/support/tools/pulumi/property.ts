@@ -14,11 +14,11 @@ export const secret = (value: Property): Property => ({
 export const isSecret = (value: unknown): value is { ciphertext: string } =>
   typeof value === 'object' && value !== null && (value as Record<string, unknown>)[wrapKey] === signature;
 
-export const opened = ({ ciphertext }: { ciphertext: string }): Property =>
+const opened = ({ ciphertext }: { ciphertext: string }): Property =>
   JSON.parse(Buffer.from(ciphertext.slice(3), 'hex').toString('utf8')) as Property;
 
 /** Maps every secret inside a value. */
-export function secretsAs(value: Property, made: (secret: { ciphertext: string }) => Property): Property {
+function secretsAs(value: Property, made: (secret: { ciphertext: string }) => Property): Property {
   if (isSecret(value)) return made(value);
   if (Array.isArray(value)) return value.map((one: Property) => secretsAs(one, made));
   if (typeof value !== 'object' || value === null) return value;

@@ -23,7 +23,7 @@ export interface Answer {
   readonly dies?: true;
 }
 
-export type Call =
+type Call =
   | 'version'
   | 'init'
   | 'state pull'

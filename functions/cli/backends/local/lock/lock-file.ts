@@ -7,8 +7,6 @@ import { type Attachment, attach } from './attach.ts';
 import { type HolderEndpoint, openHolderEndpoint } from './holder-endpoint.ts';
 import { type Lock, type LockRecord, placeLock, readLock, releaseLock } from './lock-record.ts';
 
-export type { Attachment } from './attach.ts';
-
 /** This process holds the state folder's lock. */
 export interface Held {
   readonly held: true;
