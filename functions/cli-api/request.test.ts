@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { LockkeeperError } from '../../shared/errors/error.ts';
-import { type Run } from '../../shared/model/run/run.ts';
+import type { Run } from '../../shared/model/run/run.ts';
 import { readDecisions } from '../../shared/store/approvals/decision.ts';
 import { readLog } from '../../shared/store/runs/run-log.ts';
 import { commandKey } from '../../shared/table/keys.ts';

@@ -1,4 +1,4 @@
-import { codedError, LockkeeperError } from '../errors/error.ts';
+import { codedError, type LockkeeperError } from '../errors/error.ts';
 import type { Policy } from '../model/config/policy.ts';
 import type { LedgerLine } from '../model/ledger/entry.ts';
 import type { Run } from '../model/run/run.ts';

@@ -10,7 +10,7 @@ import { createHarness, type Harness, repository } from '../../test/support/harn
 import { approvalRequestOf } from '../../test/support/harness/stored-run.ts';
 import type { Person } from '../model/approval/decision.ts';
 import { type ApprovalChannel, approvalChannels } from '../model/config/policy.ts';
-import { type Run } from '../model/run/run.ts';
+import type { Run } from '../model/run/run.ts';
 import { policyFrom, readPolicy } from '../policy/read.ts';
 import { approvalSection } from '../render/github/approval-sections.ts';
 import { checkActions } from '../render/github/check-actions.ts';

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { handleDeadLine } from '../../../shared/dispatch/dead-letter.ts';
-import { type Run } from '../../../shared/model/run/run.ts';
+import type { Run } from '../../../shared/model/run/run.ts';
 import { renderCheck } from '../../../shared/render/github/check.ts';
 import { renderComment } from '../../../shared/render/github/comment.ts';
 import { openCard } from '../../../shared/render/slack/card.ts';

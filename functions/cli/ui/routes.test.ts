@@ -3,7 +3,7 @@ import { driftRecord } from '../../../shared/drift/format/drift-record.ts';
 import { failedRead, readDocument } from '../../../shared/drift/format/read-document.ts';
 import { driftLine, driftStart, encodeDriftLine } from '../../../shared/drift/format/stream.ts';
 import { LockkeeperError } from '../../../shared/errors/error.ts';
-import { type Run } from '../../../shared/model/run/run.ts';
+import type { Run } from '../../../shared/model/run/run.ts';
 import { latestKey } from '../../../shared/store/receipts/chain.ts';
 import { parseReceipt } from '../../../shared/store/receipts/codec.ts';
 import { scopePath } from '../../../shared/table/keys.ts';

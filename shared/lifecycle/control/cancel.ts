@@ -1,4 +1,4 @@
-import { codedError, LockkeeperError } from '../../errors/error.ts';
+import { codedError, type LockkeeperError } from '../../errors/error.ts';
 import type { Person } from '../../model/approval/decision.ts';
 import { cancellablePhases } from '../../model/phase/phase.ts';
 import { isCancelled, type Run } from '../../model/run/run.ts';

@@ -1,4 +1,4 @@
-import { codedError, LockkeeperError, usageError } from '../../errors/error.ts';
+import { codedError, type LockkeeperError, usageError } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import { hasEnded, isAwaitingApproval, phaseLabels } from '../../model/phase/phase.ts';
 import { isDashboardRun, type Run } from '../../model/run/run.ts';

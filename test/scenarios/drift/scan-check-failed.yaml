@@ -24,4 +24,5 @@ steps:
       found: { env: { failed: 1, drifted: ["env:preview:feat:MODE"], notified: 1 } }
       notices: []
   - schedule: 60
-    expect: { status: complete, findings: { env: { looked: "yes", news: 0 } }, found: { env: { failed: 0, notified: 1 } } }
+    expect:
+      { status: complete, findings: { env: { looked: "yes", news: 0 } }, found: { env: { failed: 0, notified: 1 } } }
