@@ -24,7 +24,10 @@ describe('requesting approval', () => {
     const run = await on.release(7, 'one', gated);
     expect(await on.report(run.id)).toMatchObject({
       status: 'awaiting',
-      question: { digest: digestOf(run), expiresAt: new Date(run.approval.request?.expiresAt ?? 0).toISOString() },
+      approvalRequest: {
+        digest: digestOf(run),
+        expiresAt: new Date(run.approval.request?.expiresAt ?? 0).toISOString(),
+      },
       lines: [
         { id: 'a', status: 'create', changes: [{ kind: 'create' }] },
         { id: 'b', status: 'create', changes: [{ kind: 'create' }] },
