@@ -40,10 +40,14 @@ export function codec<T>(fields: NoInfer<{ readonly [K in keyof T]?: Field<T[K]>
 function converted(value: unknown, conversions: Conversions): unknown {
   if (typeof value !== 'object' || value === null) return value;
   if (Array.isArray(value)) return value.map((element) => converted(element, conversions));
-  return Object.fromEntries(
-    Object.entries(value).map(([key, member]) => {
-      const { name = key, convert } = conversions.get(key) ?? {};
-      return [name, convert ? convert(member as never) : member];
-    }),
-  );
+  const result: Stored = {};
+  for (const key of Object.keys(value)) {
+    const member = (value as Stored)[key];
+    const field = conversions.get(key);
+    if (field) result[field.name] = field.convert ? field.convert(member as never) : member;
+    else if (key !== '__proto__') result[key] = member;
+    // Assigning that key would set the prototype.
+    else Object.defineProperty(result, key, { value: member, enumerable: true });
+  }
+  return result;
 }

@@ -1,8 +1,9 @@
 import type { Stored } from '../../json/codec.ts';
+import { definedFields } from '../../json/defined-fields.ts';
 import type { IdlePhase, WorkingPhase } from '../phase/phase.ts';
 import type { RunStatus } from './report.ts';
 import type { Run, RunParts, RunWithRequest } from './run.ts';
-import { decodeRun, encodeRun, type RunField, type RunFields, runAttribute } from './run-codec.ts';
+import { encodeRun, type RunField, type RunFields, runParts } from './run-codec.ts';
 
 /** Rejects a part's field at the top level, also in a variable, where TypeScript would allow an unknown key. */
 type NoLooseFields = {
@@ -27,10 +28,7 @@ export type Removable = Exclude<RunField, 'approval.request' | `request.${string
 export type Changed<R extends Run> = [R] extends [RunWithRequest] ? RunWithRequest : Run;
 
 export const encodeChange = ({ status, since, ...fields }: RunFields & RunUpdate): Stored =>
-  encodeRun({
-    ...fields,
-    attributes: { ...(status !== undefined && { status }), ...(since !== undefined && { since }) },
-  });
+  encodeRun({ ...fields, attributes: definedFields({ status, since }) });
 
 /** The run as it would be read after the change. Stores nothing. */
 export function changedRun<R extends Run>(
@@ -38,7 +36,18 @@ export function changedRun<R extends Run>(
   change: RunChange<NoInfer<R>>,
   remove: readonly Removable[] = [],
 ): Changed<R> {
-  const item = encodeRun(run);
-  for (const field of remove) delete item[runAttribute(field)];
-  return decodeRun({ ...item, ...encodeChange(change) }) as Changed<R>;
+  const { status, since, ...fields } = change;
+  const next: Stored = { ...run, ...fields, attributes: { ...run.attributes, ...definedFields({ status, since }) } };
+  for (const part of runParts) if (change[part]) next[part] = { ...run[part], ...change[part] };
+  for (const path of remove) {
+    const [part = '', name] = (path === 'since' ? 'attributes.since' : path).split('.');
+    if (name === undefined) delete next[part];
+    else next[part] = without(next[part] as Stored, name);
+  }
+  return next as unknown as Changed<R>;
+}
+
+function without(part: Stored, name: string): Stored {
+  const { [name]: _removed, ...rest } = part;
+  return rest;
 }

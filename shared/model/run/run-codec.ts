@@ -119,19 +119,21 @@ const parts: { readonly [Part in keyof RunParts]: Fields<RunParts[Part]> } = {
   },
 };
 
-const mandatory = 'id phase round version repository plan environment scope commit branch intent options startedAt';
+const mandatory = ['id', 'phase', 'round', 'version', 'intent', 'options', 'startedAt'];
+const target = ['repository', 'plan', 'environment', 'scope', 'commit', 'branch'];
+
+export const runParts = Object.keys(parts) as (keyof RunParts)[];
 
 /** Every field, with the part that holds it. */
 const fields = [[undefined, core] as const, ...Object.entries(parts)].flatMap(([part, members]) =>
-  Object.entries<Field>(members).map(([name, field]) => ({
-    part,
-    name,
-    as: name,
-    ...(field instanceof z.ZodType ? { is: field } : field),
-  })),
+  Object.entries<Field>(members).map(([name, field]) => {
+    const { as = name, is, via } = field instanceof z.ZodType ? { is: field } : field;
+    return { part, name, as, is, via };
+  }),
 );
 const byAttribute = new Map(fields.map((field) => [field.as, field]));
-const byPath = new Map(fields.map((field) => [field.part ? `${field.part}.${field.name}` : field.name, field]));
+const byPath = new Map(fields.map((field) => [`${field.part}.${field.name}`, field]));
+const byPart = Map.groupBy(fields, ({ part }) => part);
 
 /** A field of a part, as in `approval.consumed`. */
 export type RunField = { [Part in keyof RunParts]: `${Part}.${keyof RunParts[Part] & string}` }[keyof RunParts];
@@ -145,23 +147,25 @@ export function parseRun(item: Item): Run {
   return decodeRun(item);
 }
 
-const isValid = (item: Item): boolean =>
-  [...mandatory.split(' '), ...neededIn(item['phase'] as Phase)].every((attribute) => attribute in item) &&
-  Object.entries(item).every(([attribute, value]) => byAttribute.get(attribute)?.is.safeParse(value).success ?? true);
-
-const neededIn = (phase: Phase): string[] =>
-  phase === 'awaiting' || phase === 'guarding'
-    ? ['question']
-    : phase in phaseTraits && isIdle({ phase })
-      ? ['outcome']
-      : [];
+/** Also checks what the phase guarantees. */
+function isValid(item: Item): boolean {
+  const has = (attribute: string): boolean => item[attribute] !== undefined;
+  const isTyped = (attribute: string): boolean =>
+    byAttribute.get(attribute)?.is.safeParse(item[attribute]).success ?? true;
+  if (!mandatory.every(has) || !target.every(has) || !Object.keys(item).every(isTyped)) return false;
+  const phase = item['phase'] as Phase;
+  if (phase === 'awaiting' || phase === 'guarding') return has('question');
+  return !isIdle({ phase }) || has('outcome');
+}
 
 /** Like {@link parseRun}, without validation. For index listings, which one damaged or newer run must not break. */
 export function decodeRun(item: Stored): Run {
-  const run = Object.fromEntries([...Object.keys(parts), 'attributes'].map((part): [string, Stored] => [part, {}]));
-  for (const [attribute, value] of Object.entries(item)) {
-    const { part, name = attribute, via } = byAttribute.get(attribute) ?? { part: 'attributes' };
-    ((part && run[part]) || (run as Stored))[name] = via ? via.decode(value) : value;
+  const attributes: Stored = {};
+  const run: Stored = { request: {}, settings: {}, progress: {}, approval: {}, scan: {}, timers: {}, attributes };
+  for (const attribute of Object.keys(item)) {
+    const [field, value] = [byAttribute.get(attribute), item[attribute]];
+    if (!field) attributes[attribute] = value;
+    else ((field.part ? run[field.part] : run) as Stored)[field.name] = field.via ? field.via.decode(value) : value;
   }
   return run as unknown as Run;
 }
@@ -174,9 +178,13 @@ export type RunFields = Partial<RunCore & Pick<Run, 'phase' | 'outcome' | 'attri
 /** The attributes of a whole run, or of the fields that a write sets. */
 export function encodeRun(run: RunFields): Stored {
   const item: Stored = { ...run.attributes };
-  for (const { part, name, as, via } of fields) {
-    const value = ((part ? (run as Stored)[part] : run) as Stored | undefined)?.[name];
-    if (value !== undefined) item[as] = via ? via.encode(value as never) : value;
+  for (const [part, members] of byPart) {
+    const values = (part ? (run as Stored)[part] : run) as Stored | undefined;
+    if (!values) continue;
+    for (const { name, as, via } of members) {
+      const value = values[name];
+      if (value !== undefined) item[as] = via ? via.encode(value as never) : value;
+    }
   }
   return item;
 }

@@ -35,8 +35,19 @@ const codeNames = [
 ];
 const asKey = new RegExp(`"(${codeNames.join('|')})":`);
 
+const known = new Set(codeNames);
+
+function codeNameIn(value: unknown): string | undefined {
+  if (typeof value !== 'object' || value === null) return undefined;
+  for (const key in value) {
+    const name = known.has(key) ? key : codeNameIn((value as Record<string, unknown>)[key]);
+    if (name !== undefined) return name;
+  }
+  return undefined;
+}
+
 /** @param record a value, or its JSON text. */
 export function assertEncoded(record: unknown, where: string): void {
-  const [, name] = asKey.exec(typeof record === 'string' ? record : JSON.stringify(record)) ?? [];
+  const name = typeof record === 'string' ? asKey.exec(record)?.[1] : codeNameIn(record);
   if (name !== undefined) throw new Error(`${where} has the key ${name}, which its codec should have renamed`);
 }
