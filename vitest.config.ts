@@ -2,8 +2,9 @@ import { readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { defineConfig, type TestProjectInlineConfiguration } from 'vitest/config';
+import { BaseSequencer, type TestSpecification } from 'vitest/node';
 import { needsOwnProcess } from './test/isolation.ts';
-import { type Suite, suiteOf, testFiles } from './test/suites.ts';
+import { filesMatching, longPatterns, type Suite, suiteOf, testFiles } from './test/suites.ts';
 
 const coverage = process.argv.includes('--coverage');
 
@@ -53,11 +54,23 @@ function projectsOf(suite: Suite): TestProjectInlineConfiguration[] {
   ];
 }
 
+const long = new Set(filesMatching(longPatterns).map((file) => join(import.meta.dirname, file)));
+
+/** Keeps Vitest's order, but starts each project with its long files. */
+class LongFirst extends BaseSequencer {
+  override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
+    const isLong = ({ moduleId }: TestSpecification): number => Number(long.has(join(moduleId)));
+    const projects = Map.groupBy(await super.sort(files), ({ project }) => project.name);
+    return [...projects.values()].flatMap((some) => some.sort((a, b) => isLong(b) - isLong(a)));
+  }
+}
+
 export default defineConfig({
   resolve: { alias: published },
   test: {
     environment: 'node',
     pool: 'forks',
+    sequence: { sequencer: LongFirst },
     // End-to-end tests spend part of their time waiting, so two cores have room for three workers.
     maxWorkers: Math.max(3, availableParallelism() - 1),
     testTimeout: hangGuardMs,

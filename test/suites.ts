@@ -38,6 +38,14 @@ export const fullPatterns: readonly string[] = [
   'test/ministack/endpoint.test.ts',
 ];
 
+/** Short files that run for minutes. Without recorded times Vitest starts small files last, leaving a core idle. */
+export const longPatterns: readonly string[] = [
+  'test/scenarios/{first-half,second-half,canaries}.test.ts',
+  'test/simulation/{model/{model,variants},property/{preview,protected},crash/crash,interleaving/interleave}.test.ts',
+  'test/mutation/protocol/protocol.test.ts',
+  'test/{aws/small-account.full,e2e/install.full,e2e/mutants}.test.ts',
+];
+
 /** The files that match, relative to the repository root and with forward slashes. */
 export const filesMatching = (patterns: readonly string[]): string[] =>
   globSync([...patterns], { cwd: root }).map((file) => file.replaceAll('\\', '/'));

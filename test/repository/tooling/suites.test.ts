@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { globSync, readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
-import { filesMatching, fullPatterns, suiteOf } from '../../suites.ts';
+import { filesMatching, fullPatterns, longPatterns, suiteOf } from '../../suites.ts';
 
 const root = join(import.meta.dirname, '../../..');
 const { scripts } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { scripts: Record<string, string> };
@@ -40,6 +40,6 @@ test('a new file runs in npm test unless it is named *.full.test.ts', () => {
   expect(['shared/new.test.ts', 'shared/new.full.test.ts'].map(suiteOf)).toEqual(['quick', 'full']);
 });
 
-test('every pattern of the full suite matches a file', () => {
-  expect(fullPatterns.filter((pattern) => filesMatching([pattern]).length === 0)).toEqual([]);
+test('every pattern of the full suite and of the long files matches a file', () => {
+  expect([...fullPatterns, ...longPatterns].filter((pattern) => filesMatching([pattern]).length === 0)).toEqual([]);
 });
