@@ -83,6 +83,3 @@ export function problemOf(thrown: unknown): Problem {
 /** The provider's response is not what the request should have given. */
 export const badResponse = (message: string, details?: Details<'PROVIDER_RESPONSE'>): LockkeeperError =>
   new LockkeeperError({ code: 'PROVIDER_RESPONSE', message, ...(details && { details }) });
-
-/** A bug in Lockkeeper. */
-export const internalError = (message: string): LockkeeperError => new LockkeeperError({ code: 'INTERNAL', message });

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { together } from '../../async/together.ts';
-import { internalError, LockkeeperError } from '../../errors/error.ts';
+import { codedError, LockkeeperError } from '../../errors/error.ts';
 import { orAbsent } from '../../http/absent.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import type { Op } from '../../model/op/op.ts';
@@ -195,7 +195,8 @@ async function readConnection(
 }
 
 function create(name: string, parent: BranchRecord | undefined, call: NeonCall): Promise<BranchDetails> {
-  if (parent === undefined) throw internalError(`Cannot create branch \`${name}\`: its parent is not known yet.`);
+  if (parent === undefined)
+    throw codedError('INTERNAL', `Cannot create branch \`${name}\`: its parent is not known yet.`);
   return refusedAsExisting(createBranch(call, name, parent.id));
 }
 

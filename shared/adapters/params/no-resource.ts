@@ -1,8 +1,8 @@
-import { internalError } from '../../errors/error.ts';
+import { codedError } from '../../errors/error.ts';
 import type { Op } from '../../model/op/op.ts';
 
 const never = (): never => {
-  throw internalError('This op manages no resources, so it cannot be applied directly.');
+  throw codedError('INTERNAL', 'This op manages no resources, so it cannot be applied directly.');
 };
 
 /** Default implementations for ops that manage no resources. */

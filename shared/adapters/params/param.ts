@@ -1,4 +1,4 @@
-import { internalError, LockkeeperError } from '../../errors/error.ts';
+import { codedError, LockkeeperError } from '../../errors/error.ts';
 import type { Scalar } from '../../model/config/plan.ts';
 import type { Op } from '../../model/op/op.ts';
 import { isValue, type ResolvedParams, type Value } from '../../model/op/value.ts';
@@ -43,7 +43,7 @@ export function keyText(params: ResolvedParams, name: string): string {
 /** Returns the value as a string. Safe in `apply`, which the engine calls only when all values are known. */
 export function known(value: Value, name: string): string {
   if (value.kind === 'known') return String(value.value satisfies Scalar);
-  throw internalError(`\`${name}\` was used before its value was known (${value.kind}).`);
+  throw codedError('INTERNAL', `\`${name}\` was used before its value was known (${value.kind}).`);
 }
 
 /** An op's `identity`, for a provider whose settings have no aliases. */

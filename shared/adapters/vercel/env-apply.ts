@@ -1,5 +1,5 @@
 import { withDetails, withoutDetails } from '../../errors/details.ts';
-import { badResponse, hasCode, internalError, LockkeeperError } from '../../errors/error.ts';
+import { badResponse, codedError, hasCode, LockkeeperError } from '../../errors/error.ts';
 import { isBusy, mentionsExisting } from '../../http/classify.ts';
 import { sha256 } from '../../json/sha256.ts';
 import type { OpCall } from '../../model/op/call.ts';
@@ -133,7 +133,8 @@ async function update(
   const written = [...created];
   for (const write of writes) {
     const record = live[write.place.name];
-    if (record === undefined) throw internalError(`vercel: cannot update ${write.place.name} before reading it.`);
+    if (record === undefined)
+      throw codedError('INTERNAL', `vercel: cannot update ${write.place.name} before reading it.`);
     const updated = await patchVariable(record, write, call).catch((error: unknown) =>
       throwWithProgress(error, written),
     );

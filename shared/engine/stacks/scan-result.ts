@@ -1,5 +1,6 @@
 import { type Attribute, type DriftFields, hasDrifted } from '../../drift/format/record.ts';
 import { canonicalJson } from '../../json/canonical-json.ts';
+import { definedFields } from '../../json/defined-fields.ts';
 import { sha256 } from '../../json/sha256.ts';
 import { type Effect, isWrite, withoutSavedPlan } from '../../model/approval/effect.ts';
 import type { StackChange, StackPlan } from '../../model/iac/tool-work.ts';
@@ -76,7 +77,7 @@ const maxPlainRecords = 500;
 const isPlain = (status: DriftFields['status']): boolean => status === 'in-sync' || status === 'recorded';
 
 const withoutUndefined = <T extends object>(fields: { readonly [K in keyof T]: T[K] | undefined }): T =>
-  Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined)) as T;
+  definedFields(fields) as T;
 
 /** One resource's drift record and planned change. */
 interface ScanInput {

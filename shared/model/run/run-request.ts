@@ -51,7 +51,7 @@ export interface RunOptions {
   readonly plans?: readonly PlanSource[];
   /** Started by `lockkeeper retire`. The repository is gone, so an administrator's command replaces the approval. */
   readonly retires?: true;
-  /** Without this, a prune or recovery only shows a preview. */
+  /** The user has confirmed a prune or recovery. Without it, the run only lists what it would do. */
   readonly confirmed?: true;
   /** Scans only: the trigger and the lines to scan. */
   readonly scan?: ScanOptions;

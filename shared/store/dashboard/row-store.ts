@@ -1,3 +1,4 @@
+import { definedFields } from '../../json/defined-fields.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import { absent, equal } from '../../ports/condition.ts';
 import type { Table } from '../../ports/table.ts';
@@ -95,5 +96,5 @@ export const resetRow: RowPatch = {
 };
 
 export function withoutUndefined(content: RowPatch): RowContent {
-  return Object.fromEntries(Object.entries(content).filter(([, value]) => value !== undefined)) as RowContent;
+  return definedFields(content) as RowContent;
 }
