@@ -133,6 +133,14 @@ describe('a command line', () => {
     expect(refusal(...argv)).toMatchObject({ code: 'USAGE', message });
   });
 
+  it.each([
+    [['apply', '--destroy'], '`lockkeeper destroy`'],
+    [['apply', '--approved-by=kim'], '`lockkeeper approve <digest>`'],
+    [['apply', '--confirm', 'dns'], '`lockkeeper confirm <line>`'],
+  ])('answers %j with %s', (argv, command) => {
+    expect(refusal(...argv)).toMatchObject({ code: 'USAGE', hint: expect.stringContaining(command) });
+  });
+
   it('prints help without arguments', () => {
     expect(parseCommandLine([], '1.2.3')).toEqual({ text: expect.stringContaining('Usage: lockkeeper') });
   });

@@ -129,6 +129,16 @@ function conflictingEnvironments(name: string, flag: string, named: string): Loc
 const pullRequest = (text: string): number | false =>
   text !== 'false' && (parsePullRequest(text) ?? parsePositiveInteger(text));
 
+/** Flags of other tools whose work is a command here. */
+const equivalents: ReadonlyMap<string, string> = new Map([
+  ['--destroy', 'To remove everything that the scope manages, run `lockkeeper destroy`.'],
+  [
+    '--approved-by',
+    'A flag cannot approve. Run the command without it; an approver then runs `lockkeeper approve <digest>`.',
+  ],
+  ['--confirm', 'To confirm a manual step, run `lockkeeper confirm <line>`.'],
+]);
+
 /** Converts a parser error to a one-sentence USAGE error with a spelling suggestion. */
 function commanderError(error: CommanderError, argv: readonly string[], program: Command): LockkeeperError {
   // Commander's message would quote the secret.
@@ -153,6 +163,8 @@ function commanderError(error: CommanderError, argv: readonly string[], program:
   const flags = [program, ...(command ? [command] : [])].flatMap((one) =>
     one.options.map((option) => option.long ?? ''),
   );
+  const equivalent = equivalents.get(word ?? '');
+  if (equivalent) return usageError(`Unknown option '${word}'.`, equivalent);
   const guess =
     word === undefined ? '' : didYouMean(word, word.startsWith('-') ? [...flags, '--help'] : Object.keys(commands));
   const hint = `Run \`lockkeeper ${command ? `${command.name()} ` : ''}--help\`.`;

@@ -2,6 +2,7 @@ import { codes } from '../../../shared/errors/codes.ts';
 import type { Problem } from '../../../shared/errors/error.ts';
 import type { Redactor } from '../../../shared/redact/redactor.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
+import { deniedIn, type EnvironmentSummary } from '../commands/validate.ts';
 import type { CommandResult } from '../model/result.ts';
 import { maskedJson } from '../output/console.ts';
 import { buildEnvelope } from '../output/envelope.ts';
@@ -73,7 +74,8 @@ function titleOf({ step, result, skipped }: StepOutcome): string {
   if (!step) return 'the step’s inputs are invalid.';
   const { plan, command } = step.invocation;
   if (result.exit !== 0) return `${skipped ? 'validate' : command} failed for \`${plan}\`.`;
-  return `\`${plan}\` is valid.${skipped ? ` ${forkNotice.message}` : ''}`;
+  const { environments = [] } = result.document as { environments?: readonly EnvironmentSummary[] };
+  return [`\`${plan}\` is valid.`, ...deniedIn(environments), ...(skipped ? [forkNotice.message] : [])].join(' ');
 }
 
 function outputsOf(

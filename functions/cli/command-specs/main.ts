@@ -21,7 +21,7 @@ export const mainCommands = {
   validate: {
     group,
     summary: 'Check the plan file and lockkeeper.yaml for errors',
-    details: 'Needs no credentials, state or network.',
+    details: 'Warns about what the policy would deny in each environment. Needs no credentials, state or network.',
     examples: ['', '--env production'],
     access: 'read',
     load: async () => (await import('../commands/validate.ts')).validate,

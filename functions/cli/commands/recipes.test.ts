@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { parse } from 'yaml';
+import type { Problem } from '../../../shared/errors/error.ts';
 import type { Selector } from '../model/input.ts';
 import type { Screen } from '../model/result.ts';
 import { recipesCommand } from './recipes.ts';
@@ -61,7 +62,8 @@ describe('lockkeeper validate', () => {
 
   it('warns while a recipe differs from the default branch', () => {
     const folder = folderWith({ 'cdn.yaml': recipe });
-    const warnings = (): unknown => validate(selector, folder).document['warnings'];
+    const warnings = (): unknown =>
+      (validate(selector, folder).document['warnings'] as Problem[]).filter(({ code }) => code !== 'POLICY_DENIED');
     expect(warnings()).toMatchObject([
       { code: 'RECIPE_NOT_MERGED', message: expect.stringContaining('does not have') },
     ]);

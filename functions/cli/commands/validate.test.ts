@@ -47,6 +47,31 @@ describe('lockkeeper validate', () => {
     expect(render(result)).toMatch(/\n1 error in lockkeeper\.yaml\.\n$/);
   });
 
+  it('warns about what the policy would deny, in each environment, and still exits with 0', () => {
+    policy('version: 1\nenvironments:\n  production:\n    providers: { neon: [{ project: other }] }\n');
+    const denial = {
+      code: 'POLICY_DENIED',
+      at: { file: 'release.plan.yaml', line: 4 },
+      details: { line: 'db', environment: 'production' },
+    };
+    const environments = [
+      { name: 'preview', lines: 1 },
+      { name: 'production', lines: 1, denied: 1 },
+    ];
+    expect(run()).toMatchObject({ exit: 0, document: { environments, problems: [], warnings: [denial] } });
+    expect(render(run())).toMatch(/\n! The policy would refuse to run this plan in `production`\.\n$/);
+  });
+
+  it.each([
+    ['{ id: a, adapter: http, op: action, request: { url: "https://hooks.example.com/a" }, trigger: x }', 'the host'],
+    ['{ id: a, adapter: terraform, op: root, path: infra }', 'infrastructure tools'],
+    ['{ id: a, adapter: clerk, op: redirect_allow, url: { secret: "aws-sm://other" } }', 'the secret'],
+  ])('applies the default policy if there is no file: %s', (line, says) => {
+    writeFileSync(join(cwd, 'release.plan.yaml'), `version: 1\nchanges:\n  - ${line}\n`);
+    const denial = { code: 'POLICY_DENIED', message: expect.stringContaining(says) };
+    expect(run()).toMatchObject({ exit: 0, document: { warnings: [denial, denial] } });
+  });
+
   it('reports the errors of both files together', () => {
     policy('version: 2\n');
     writeFileSync(join(cwd, 'release.plan.yaml'), plan.replace('neon, op', 'neom, op'));

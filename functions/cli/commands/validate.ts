@@ -1,14 +1,18 @@
 import { registry } from '../../../shared/adapters/registry.ts';
-import { everyProblem } from '../../../shared/errors/details.ts';
+import { everyProblem, lineOfProblem } from '../../../shared/errors/details.ts';
 import { type Problem, problemOf } from '../../../shared/errors/error.ts';
-import type { Plan } from '../../../shared/model/config/plan.ts';
+import { definedFields } from '../../../shared/json/defined-fields.ts';
+import type { ActiveLine, Plan } from '../../../shared/model/config/plan.ts';
 import type { Policy } from '../../../shared/model/config/policy.ts';
 import { activateLines } from '../../../shared/plan/activate.ts';
 import { readPlan } from '../../../shared/plan/read.ts';
+import { policyDenials } from '../../../shared/policy/denials.ts';
 import { unknownLineWarnings } from '../../../shared/policy/drift-rules.ts';
+import { policyOf } from '../../../shared/policy/policy.ts';
 import { policyPath } from '../../../shared/policy/policy-file.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
 import { count } from '../../../shared/render/text/labels.ts';
+import { listed } from '../../../shared/text/quoted.ts';
 import { readPlanBytes } from '../checkout/plan-file.ts';
 import { readPolicyFile } from '../checkout/policy-file.ts';
 import { proposedRecipes, readRecipeFolder, unmergedWarnings } from '../checkout/recipe-files.ts';
@@ -18,23 +22,37 @@ import type { Selector } from '../model/input.ts';
 import type { CommandResult } from '../model/result.ts';
 import { findingsText } from '../output/problem-text.ts';
 
-interface EnvironmentSummary {
+export interface EnvironmentSummary {
   readonly name: string;
   readonly lines: number;
+  /** How many denials of the policy a run would stop at. Absent if there are none. */
+  readonly denied?: number;
+}
+
+interface ActiveEnvironment {
+  readonly name: string;
+  readonly lines: readonly ActiveLine[];
 }
 
 /**
  * Validates the plan file for `--env`, or for every declared environment. Also validates lockkeeper.yaml and the repository's recipes, because
- * errors in them block runs once merged.
+ * errors in them block runs once merged. What the policy would deny is a warning: runs read the policy of the default
+ * branch, which may differ, and a plan need not be meant for every environment.
  */
 export function validate(input: Selector, { cwd }: Pick<Context, 'cwd'>): CommandResult {
   const read = readPlan(readPlanBytes(cwd, input.plan), input.plan, registry, proposedRecipes(cwd));
   const recipes = readRecipeFolder(cwd);
   const inPlan = read.problems.filter(({ at }) => !recipes.some(({ path }) => path === at?.file));
-  const { environments, problems: planErrors } = read.plan
+  const { active, problems: planErrors } = read.plan
     ? validateEnvironments(read.plan, input)
-    : { environments: [], problems: inPlan };
+    : { active: [], problems: inPlan };
   const policy = readPolicyFile(cwd);
+  const rules = policy ? policy.policy : policyOf();
+  const denials = active.map((environment) => (read.plan && rules ? denialsIn(environment, read.plan, rules) : []));
+  const environments = active.map(({ name, lines }, at): EnvironmentSummary => {
+    const denied = denials[at]?.length;
+    return { name, lines: lines.length, ...(denied ? { denied } : {}) };
+  });
   const others = [...(policy ? [{ path: policyPath, problems: policy.problems }] : []), ...recipes];
   const problems = [...planErrors, ...others.flatMap((file) => file.problems)];
   const warnings = [
@@ -43,6 +61,7 @@ export function validate(input: Selector, { cwd }: Pick<Context, 'cwd'>): Comman
     ...recipes.flatMap((file) => (file.recipe ? unmergedWarnings(cwd, file) : [])),
     ...(policy?.warnings ?? []),
     ...(read.plan && policy?.policy ? unknownPolicyLines(read.plan, policy.policy, environments) : []),
+    ...denials.flat(),
   ];
   const [problem] = problems;
   return {
@@ -66,9 +85,24 @@ export function validate(input: Selector, { cwd }: Pick<Context, 'cwd'>): Comman
       }
       const where = environments.map(({ name, lines }) => `${plain(name)} (${count(lines, 'line')})`).join(', ');
       const valid = [`${plain(input.plan)} is valid: ${where}`, ...others.map(({ path }) => `${path} is valid`)];
-      return findings + valid.map((text) => `${screen.paint('done', '=')} ${text}.\n`).join('');
+      const denied = deniedIn(environments).map((text) => `${screen.paint('bad', '!')} ${plain(text)}\n`);
+      return findings + [...valid.map((text) => `${screen.paint('done', '=')} ${text}.\n`), ...denied].join('');
     },
   };
+}
+
+/** One sentence that names the environments in which the policy would refuse a run, if there are any. */
+export function deniedIn(environments: readonly EnvironmentSummary[]): string[] {
+  const names = environments.flatMap(({ name, denied }) => (denied ? [name] : []));
+  return names.length === 0 ? [] : [`The policy would refuse to run this plan in ${listed(names)}.`];
+}
+
+function denialsIn({ name, lines }: ActiveEnvironment, plan: Plan, policy: Policy): Problem[] {
+  const positions = new Map(plan.lines.map(({ id, at }) => [id, at]));
+  return policyDenials({ registry }, policy, name, lines).map((problem) => ({
+    ...definedFields({ at: positions.get(lineOfProblem(problem) ?? '') }),
+    ...problem,
+  }));
 }
 
 /** Warns about lines that the policy names but the plan lacks. */
@@ -84,19 +118,16 @@ const unknownPolicyLines = ({ lines }: Plan, policy: Policy, environments: reado
 const errorCount = ({ length }: readonly Problem[], file: string): string | undefined =>
   length === 0 ? undefined : `${count(length, 'error')} in ${plain(file)}`;
 
-function validateEnvironments(
-  plan: Plan,
-  input: Selector,
-): { environments: EnvironmentSummary[]; problems: Problem[] } {
-  const environments: EnvironmentSummary[] = [];
+function validateEnvironments(plan: Plan, input: Selector): { active: ActiveEnvironment[]; problems: Problem[] } {
+  const active: ActiveEnvironment[] = [];
   const problems = new Map<string, Problem>();
   for (const name of input.env === undefined ? plan.environments : [input.env]) {
     try {
-      environments.push({ name, lines: activateLines(plan, placeholderRelease(name, input), registry).length });
+      active.push({ name, lines: activateLines(plan, placeholderRelease(name, input), registry) });
     } catch (error) {
       for (const problem of everyProblem(problemOf(error)))
         problems.set(JSON.stringify([problem.code, problem.message, problem.at]), problem);
     }
   }
-  return { environments, problems: [...problems.values()] };
+  return { active, problems: [...problems.values()] };
 }

@@ -39,7 +39,7 @@ export const tools = {
   validate: {
     title: 'Validate the plan file',
     description:
-      'Check the plan, policy and recipe files offline, for every environment unless `env` is given. Returns `problems` with file and line.',
+      'Check the plan, policy and recipe files offline, for every environment unless `env` is given. Returns `problems` with file and line. A POLICY_DENIED among `warnings` would stop a run in that environment.',
     effect: 'reads-files',
     input: optional(selector),
   },

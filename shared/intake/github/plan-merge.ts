@@ -6,7 +6,7 @@ import type { ActiveLine } from '../../model/config/plan.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import { planFileAt } from '../../plan/plan-path.ts';
 import { canPlanBeforeMerge, deferralReason, mergeRuns } from '../../policy/after-merge.ts';
-import { authorizeLines } from '../../policy/authorize-lines.ts';
+import { policyDenials } from '../../policy/denials.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import { type DeferredLine, renderPlannedLater } from '../../render/github/after-merge.ts';
 import { completedCheck, postCheck } from '../../reporting/publish/outbox-check.ts';
@@ -49,7 +49,7 @@ async function showPlannedLater(ports: Ports, run: NewRun, policy: Policy): Prom
   const lines = await linesIfAny(ports, run);
   if (lines.length === 0) return;
   const variables = (line: ActiveLine) => credentialVariables(ports, [line]);
-  const denials = authorizeLines(policy, environment, lines, variables, (line) => isStack(ports, line));
+  const denials = policyDenials(ports, policy, environment, lines);
   const denied = new Map(denials.map((problem) => [lineOfProblem(problem), problem.message]));
   const later = lines.map((line): DeferredLine => {
     const refused = denied.get(line.id);

@@ -6,16 +6,15 @@ import type { Run } from '../../model/run/run.ts';
 import { activateLines } from '../../plan/activate.ts';
 import { planFileAt } from '../../plan/plan-path.ts';
 import { hostNameWarnings } from '../../plan/url-warnings.ts';
-import { authorizeLines } from '../../policy/authorize-lines.ts';
+import { policyDenials } from '../../policy/denials.ts';
 import { unknownLineWarnings } from '../../policy/drift-rules.ts';
 import { isProtected } from '../../policy/policy.ts';
-import { contextOf, isStack, maskProblem } from '../../runtime/line-call.ts';
+import { contextOf, maskProblem } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { fetchPolicyText, parsePolicyText } from '../../store/repositories/load-policy.ts';
 import { closeEarly } from '../finish/close-early.ts';
 import { readPlanWithRecipes, recipesDigest } from './load-recipes.ts';
 import { policyChangeWarnings } from './policy-changed.ts';
-import { credentialVariables } from './store-secrets.ts';
 
 export interface LoadedPlan {
   readonly hash: string;
@@ -46,13 +45,7 @@ export async function loadPlan(
   const { bytes, hash, recipes, rollback, lines, warnings } = await readPlanLines(ports, run);
   const text = await fetchPolicyText(ports, run.repository);
   const policy = parsePolicyText(ports, text);
-  const denied = authorizeLines(
-    policy,
-    run.environment,
-    lines,
-    (line) => credentialVariables(ports, [line]),
-    (line) => isStack(ports, line),
-  );
+  const denied = policyDenials(ports, policy, run.environment, lines);
   if (denied.length > 0) throw combinedError(denied);
   const policyWarnings = unknownLineWarnings(
     policy,

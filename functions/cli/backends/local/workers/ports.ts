@@ -63,7 +63,8 @@ export async function openJobPorts(
     mode: 'local',
     // Scheduled scans and clean-ups belong to an installation.
     serves: () => false,
-    variable: (name) => environment[name],
+    // A plan reads the user's variables, not the simulator's, although it may use the same names.
+    variable: (name) => context.environment[name],
     // `--sim` works on any branch.
     ...(sim ? { simulated: true, codeHost: { ...codeHost, isUnpushed: async () => false } } : {}),
   };
