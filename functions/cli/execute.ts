@@ -1,5 +1,6 @@
 import type { Backend } from './backends/backend.ts';
 import { checkTarget } from './backends/check-target.ts';
+import { withOtherStateHint } from './backends/other-state.ts';
 import { currentCommand } from './backends/remote/current-command.ts';
 import type { CommandSpec } from './command-specs/spec.ts';
 import { type CommandName, commandTable } from './command-table.ts';
@@ -7,6 +8,7 @@ import type { CommandHandler } from './commands/command.ts';
 import type { Context, FrontEndContext } from './model/context.ts';
 import type { Target } from './model/input.ts';
 import type { CommandResult } from './model/result.ts';
+import { markSimulated } from './output/simulated.ts';
 
 export type InputOf<Name extends CommandName> = Target &
   Parameters<Awaited<ReturnType<(typeof commandTable)[Name]['load']>>>[0];
@@ -25,21 +27,30 @@ export async function execute<Name extends CommandName>(
   currentCommand.set(context.environment, context);
   if (access !== 'files') await checkTarget(input, context.cwd, access);
   const handler = (await load()) as CommandHandler<InputOf<Name>, FrontEndContext>;
-  return handler(input, {
-    ...context,
-    backend: selectBackend(name, input, context),
-    execute: execute as FrontEndContext['execute'],
+  let usesState = false;
+  const backend = selectBackend(name, input, context, () => {
+    usesState = true;
   });
+  try {
+    const result = await handler(input, { ...context, backend, execute: execute as FrontEndContext['execute'] });
+    return input.sim && usesState ? markSimulated(result) : result;
+  } catch (error) {
+    throw await withOtherStateHint(error, input, selectBackend(name, { ...input, sim: !input.sim }, context));
+  }
 }
 
 /** Loads the implementation on first use, so that commands such as `validate` do not load the AWS SDK. */
-function selectBackend(command: string, target: Target, context: Context): Backend {
+function selectBackend(command: string, target: Target, context: Context, onUse?: () => void): Backend {
   const create = async (): Promise<Backend> =>
     target.installation === undefined
       ? (await import('./backends/local/backend.ts')).createLocalBackend({ ...target, command }, context)
       : (await import('./backends/remote/backend.ts')).createRemoteBackend(target.installation, context);
   let backend: Promise<Backend> | undefined;
-  const load = (): Promise<Backend> => (backend ??= create());
+  function load(): Promise<Backend> {
+    onUse?.();
+    backend ??= create();
+    return backend;
+  }
   return {
     read: async (use) => (await load()).read(use),
     readScope: async (selector, use) => (await load()).readScope(selector, use),

@@ -21,7 +21,8 @@ export const driftCommands = {
   drift: {
     group,
     summary: 'Detect changes made outside Lockkeeper',
-    details: 'Prints one record per resource and changes nothing. Requires --env if the plan has several environments.',
+    details:
+      'Prints one record per resource and changes nothing. Without --sim, requires --env if the plan has several environments.',
     options: [
       flag('--member <name>', 'plan name from lockkeeper.yaml, or the id of a stack line'),
       flag(
@@ -68,6 +69,18 @@ export const driftCommands = {
     arguments: [line],
     examples: ['web'],
     load: async () => (await import('../commands/run.ts')).applyLineCommand('adopt'),
+  },
+  simulate: {
+    group,
+    summary: 'Edit a simulated provider, to try drift with --sim',
+    details: 'Without arguments, lists the edits and their fields. No real provider is called.',
+    arguments: [
+      { field: 'edit', usage: '[edit]', help: 'what a user does at the provider' },
+      { field: 'fields', usage: '[fields]', help: 'its fields, as a YAML or JSON map' },
+    ],
+    examples: ['', 'vercel.set "{ project: storefront, key: BANNER, value: Sale }"'],
+    access: 'read',
+    load: async () => (await import('../commands/simulate.ts')).simulateCommand,
   },
   'drift ingest': {
     group,

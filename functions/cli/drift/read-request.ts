@@ -34,13 +34,18 @@ export function parseReadRequest(flags: Pick<DriftInput, 'read' | 'resource' | '
   return { read, resource, line };
 }
 
-/** Defaults `env` to the plan's only environment. With several, the user must choose: a clean read of the wrong one would mislead. @throws ReadRefused */
+/**
+ * Defaults `env` to the plan's only environment. With several, the user must choose: a clean read of the wrong one
+ * would mislead. A simulated read vouches for nothing, so it defaults to `preview` like other commands.
+ * @throws ReadRefused
+ */
 export function withEnvironment(
   input: DriftInput,
   environment: Readonly<Record<string, string | undefined>>,
   declared: readonly string[] = [],
 ): DriftInput {
   if (input.env !== undefined || environment['LOCKKEEPER_CTX_ENV']) return input;
+  if (input.sim && declared.includes('preview')) return { ...input, env: 'preview' };
   const [only, ...more] = declared;
   if (more.length > 0)
     throw new ReadRefused(

@@ -23,6 +23,9 @@ export interface Invocation extends SetupFlags {
   readonly other?: string;
   /** For `recipes`: a provider, or `<provider>.<op>`. */
   readonly recipe?: string;
+  /** For `simulate`: the name of an edit, and its fields as YAML. */
+  readonly edit?: string;
+  readonly fields?: string;
   readonly line?: string;
   readonly until?: string;
   readonly reason?: string;

@@ -40,6 +40,7 @@ export function runResult(report: RunReport, flags: HintFlags, facts?: PlanFacts
         ...(commands ? { commands, goesOn: afterFreezeText(flags), ...approverOption(pending, flags) } : {}),
       }) +
       (report.status === 'partial' && !waitsForManualStep(report) ? resumeHint : '') +
+      noLinesHint(report, screen) +
       (report.kind === 'plan' && facts ? factsText(report, facts, screen) : ''),
   };
 }
@@ -61,6 +62,13 @@ function documentOf(report: RunReport, facts: PlanFacts | undefined): CommandRes
 
 /** Local runs receive no webhooks, so the user must resume them. */
 const resumeHint = 'Run the same command again once the event has happened, or use apply with --wait.\n';
+
+/** Explains why a release changed nothing and requested no approval. */
+function noLinesHint({ kind, status, lines, plan, environment }: RunReport, { columns }: Screen): string {
+  if ((kind !== 'plan' && kind !== 'apply') || status !== 'complete' || lines.length > 0) return '';
+  const where = `\`environments: [${plain(environment)}]\``;
+  return wrapLines(`To release something here, add a line with ${where} to ${plain(plan.path)}.\n`, columns);
+}
 
 /** Local runs cannot verify identity, so the policy's approvers are shown but not enforced. */
 function approverOption(

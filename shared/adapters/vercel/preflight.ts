@@ -28,7 +28,9 @@ export async function checkPromotion(preflight: Preflight, call: OpCall): Promis
   }
   if (!project.link || !isProtected('production')) return [];
   const message = `Vercel project ${project.name} promotes ${project.link.productionBranch || 'its production branch'} automatically, so new code goes live before approval.`;
-  const hint = `Turn off "Auto-assign Custom Production Domains" at Vercel${promoted ? '' : ` and add ${addLine}`}.`;
+  const hint = promoted
+    ? 'The promote line turns this off when it is applied, so later commits wait for approval.'
+    : `Turn off "Auto-assign Custom Production Domains" at Vercel and add ${addLine}.`;
   return [{ line, warning: { code: 'GATE_BYPASSED', message, hint } }];
 }
 

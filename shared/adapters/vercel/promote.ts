@@ -24,7 +24,7 @@ import {
 } from './deployment.ts';
 import { checkPromotion } from './preflight.ts';
 import { findProject, type ProjectRecord, promotesAutomatically, vercelOp } from './project.ts';
-import { disableAutomaticPromotion, liveCommit, requestPromotion, wasPromoted } from './promotion.ts';
+import { disableAutomaticPromotion, liveCommit, replacedCommit, requestPromotion, wasPromoted } from './promotion.ts';
 import { projectOf } from './provider.ts';
 import { rebuildCanceled } from './redeploy.ts';
 import { type RollingRelease, readRollingRelease } from './rolling-release.ts';
@@ -38,7 +38,8 @@ interface Release {
   readonly builds: readonly Deployment[];
   readonly candidate: Deployment | undefined;
   readonly done: boolean;
-  readonly liveCommit: string | undefined;
+  /** The commit that the release replaces, or has just replaced. */
+  readonly before: string | undefined;
 }
 
 const target = 'production';
@@ -93,11 +94,12 @@ async function read(call: OpCall): Promise<Reading<Release>> {
   // Fall back to an earlier commit only if Vercel skipped this one, not if a user canceled its build.
   const builds = found.own.some(isSkipped) ? found.builds : found.own;
   const candidate = builds.find((one) => !isCanceled(one));
-  const done =
-    candidate !== undefined &&
-    wasPromoted(candidate, project, rolling) &&
-    !promotesAutomatically(project) &&
-    !call.redeployPlanned;
+  const isPromoted = candidate !== undefined && wasPromoted(candidate, project, rolling) && !call.redeployPlanned;
+  const done = isPromoted && !promotesAutomatically(project);
+  // A result shows the line's last read, which comes after the promotion.
+  const before = done
+    ? undefined
+    : await (isPromoted ? replacedCommit(candidate, project, call) : liveCommit(project, call));
   return {
     resources: [resource],
     outputs: done ? outputsOf(candidate) : {},
@@ -105,7 +107,7 @@ async function read(call: OpCall): Promise<Reading<Release>> {
       rolling?.queued === candidate.id && {
         warnings: [{ code: 'RESOURCE_NOT_READY', message: `${queuedText(candidate)}.` }],
       }),
-    live: { project, rolling, builds, candidate, done, liveCommit: done ? undefined : await liveCommit(project, call) },
+    live: { project, rolling, builds, candidate, done, before },
   };
 }
 
@@ -118,7 +120,7 @@ function changeOf(release: Release | undefined, { sha }: ReleaseContext): Resour
       : production.label;
   // Shown but not hashed: the live commit changes while the line polls.
   const before: Side =
-    release?.liveCommit === undefined ? { state: 'absent' } : { state: 'literal', value: release.liveCommit };
+    release?.before === undefined ? { state: 'absent' } : { state: 'literal', value: release.before };
   const fields = [{ ...createdField('commit', literalValue(sha)), before }];
   return { ...production, label, kind: 'update', fields };
 }

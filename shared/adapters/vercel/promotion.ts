@@ -79,6 +79,16 @@ export async function disableAutomaticPromotion(call: OpCall): Promise<void> {
   });
 }
 
+/** The last commit other than the deployment's that has served production. */
+export async function replacedCommit(
+  deployment: Deployment,
+  { link }: ProjectRecord,
+  call: OpCall,
+): Promise<string | undefined> {
+  const builds = await deploymentsOfBranch(call, link?.productionBranch || call.context.branch, 'production');
+  return builds.find(({ substate, sha }) => substate === 'PROMOTED' && sha !== deployment.sha)?.sha;
+}
+
 /** The commit that serves production, for display: that of the last promotion or rollback, unless a later build went live by itself. */
 export async function liveCommit(project: ProjectRecord, call: OpCall): Promise<string | undefined> {
   const { lastAliasRequest: last, link } = project;

@@ -37,7 +37,7 @@ const everyStatus: Readonly<
     title: 'Waiting for approval: 1 to create',
     buttons: ['Approve', 'Reject'],
   },
-  complete: { conclusion: 'success', title: 'Nothing to change in 0 lines' },
+  complete: { conclusion: 'success', title: 'Nothing to change: no line applies to this environment' },
   partial: { conclusion: 'neutral', title: 'Nothing new applied, not finished' },
   failed: { conclusion: 'failure', title: 'Apply failed, no changes made' },
   rejected: { conclusion: 'failure', title: 'Rejected, no changes made' },

@@ -115,10 +115,15 @@ function pendingLinesText({ lines }: RunReport): string[] {
   return n > 0 ? [`${count(n, 'line')} pending`] : [];
 }
 
+const unchangedTitle = ({ lines }: RunReport): string =>
+  lines.length === 0
+    ? 'Nothing to change: no line applies to this environment'
+    : `Nothing to change in ${count(lines.length, 'line')}`;
+
 function planOutcome(report: RunReport): Outcome {
   if (report.status === 'failed') return { glyph: '❌', title: `Plan failed${cause(report)}` };
   const hasChanges = report.lines.some((line) => line.status !== 'unchanged');
-  if (!hasChanges) return { glyph: '🔎', title: `Nothing to change in ${count(report.lines.length, 'line')}` };
+  if (!hasChanges) return { glyph: '🔎', title: unchangedTitle(report) };
   const left = report.lines.flatMap(({ changes }) => changes).filter(({ kind }) => kind === 'unchanged').length;
   const would = [
     ...countByChangeType(plannedChanges(report)).map(([type, n]) => changeCountLabels[type](n)),
@@ -156,8 +161,7 @@ function applyOutcome(report: RunReport): Outcome {
     };
   const before = report.lines.filter(({ status, earlier }) => status === 'unchanged' && earlier).length;
   const unchanged = tally(report, 'unchanged') - before;
-  if (applied + before === 0)
-    return { glyph: '✅', title: `Nothing to change in ${count(report.lines.length, 'line')}` };
+  if (applied + before === 0) return { glyph: '✅', title: unchangedTitle(report) };
   const title = `${count(applied + before, 'line')} applied${unchanged > 0 ? `, ${unchanged} unchanged` : ''}`;
   return { glyph: '✅', title };
 }

@@ -12,4 +12,5 @@ steps:
     expect:
       writes: [PATCH /v9/projects/*, POST /**/deployments, POST /**/promote/*, PATCH /v9/projects/*]
       status: complete
+      says: [so later commits wait, "!Auto-assign"]
       live: { code: tip, automatic: false }

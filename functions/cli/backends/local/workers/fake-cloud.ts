@@ -4,9 +4,11 @@ import { permissiveSettings } from '../../../../../infra/simulator/registry/sett
 import { type Sim, startSim } from '../../../../../infra/simulator/sim.ts';
 import { providerAdapters } from '../../../../../shared/adapters/registry.ts';
 
+export const cloudFile = (folder: string): string => join(folder, 'cloud.json');
+
 /** Starts the simulated providers, which persist in the state folder. Every project exists and every build succeeds. */
 export async function startFakeCloud(folder: string): Promise<Sim> {
-  const sim = await startSim({ file: join(folder, 'cloud.json') });
+  const sim = await startSim({ file: cloudFile(folder) });
   sim.control.set(permissiveSettings);
   return sim;
 }

@@ -1,0 +1,16 @@
+import type { CommandResult } from '../model/result.ts';
+
+const notice = 'Simulated: no real provider was called.';
+
+/** Marks a result of `--sim`. Only a run's text gets the notice; other output may be parsed, so it goes to stderr. */
+export function markSimulated(result: CommandResult): CommandResult {
+  const marked = { ...result, document: { ...result.document, simulated: true } };
+  if (result.report) return { ...marked, text: (screen) => `${result.text(screen)}${notice}\n` };
+  return {
+    ...marked,
+    diagnostics(screen) {
+      const { error, notes = [] } = result.diagnostics?.(screen) ?? {};
+      return { error, notes: [...notes, notice] };
+    },
+  };
+}
