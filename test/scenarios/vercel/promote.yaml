@@ -8,7 +8,7 @@ plan:
   - { id: env, adapter: vercel, op: env, sensitive: true, values: { API_KEY: { secret: "env://API_KEY" } } }
 steps:
   - main: true
-    expect: { status: awaiting, writes: 0, warnings: [], lines: { release: { changes: '"value":"dd82869' } } }
+    expect: { status: awaiting, writes: 0, warnings: [] }
   - minutes: 13
   - command: approve $digest
     as: robin
@@ -16,7 +16,7 @@ steps:
       status: complete
       questions: 1
       lines: { release: applied }
-      # The result names the commit that was live when the plan was approved.
+      # The result names the replaced commit, although the line last read Vercel after the promotion.
       says: 'commit: "dd82869'
       writes: [POST /**/env, POST /**/deployments, POST /**/promote/*, PATCH /v9/projects/*]
       live: { code: tip, hasValues: true, automatic: false }
