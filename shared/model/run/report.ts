@@ -191,6 +191,14 @@ export interface ChangedLiteral {
   readonly after: Side;
 }
 
+/** Where a reviewer can open a preview. `url` stays the same across pushes if the provider has such an address. */
+export interface PreviewAddress {
+  readonly line: string;
+  readonly url: string;
+  /** The address of this commit's deployment, if it differs. */
+  readonly commitUrl?: string;
+}
+
 /** What a run did or would do. Used as the receipt body and rendered in comments, checks and the terminal. */
 export interface RunReport {
   readonly format: 1;
@@ -210,6 +218,7 @@ export interface RunReport {
   readonly finishedAt: string;
   /** The run-level error, if any. */
   readonly problem?: Problem;
+  readonly previews?: readonly PreviewAddress[];
   readonly lines: readonly LineReport[];
   readonly drift: readonly DriftItem[];
   readonly warnings: readonly Problem[];

@@ -84,6 +84,7 @@ const parts: { readonly [Part in keyof RunParts]: Fields<RunParts[Part]> } = {
     appliedUnder: number,
     transferring: text,
     report: text,
+    previews: z.array(z.object({ line: text, url: text })),
     unpublished: { as: 'untold', is: flag },
   },
   approval: {

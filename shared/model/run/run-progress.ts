@@ -1,6 +1,6 @@
 import type { Problem } from '../../errors/error.ts';
 import type { LinePhase, Phase } from '../phase/phase.ts';
-import type { RunStatus } from './report.ts';
+import type { PreviewAddress, RunStatus } from './report.ts';
 
 /** What the control steps record for each other. */
 export interface RunProgress {
@@ -21,6 +21,8 @@ export interface RunProgress {
   readonly transferring?: string;
   /** Object key of the latest report. */
   readonly report?: string;
+  /** Addresses that appeared after that report was written. */
+  readonly previews?: readonly PreviewAddress[];
   /** Set by 0.1.0 if the run ended during a GitHub outage. The outbox now holds such results. */
   readonly unpublished?: true;
 }
@@ -60,6 +62,6 @@ export interface RunTimers {
   readonly resumeAt?: number;
   /** When the run began to wait for a deployment, by approval request and awaited line. Kept across rounds. */
   readonly deployWaits?: Readonly<Record<string, number>>;
-  /** For a complete run with a pending redeploy: when the sweep stops polling the build. */
+  /** For a run with a pending redeploy or preview address: when the sweep stops polling the build. */
   readonly watchUntil?: number;
 }
