@@ -111,7 +111,7 @@ const plans: readonly BadPolicy[] = [
     plan('{ name: main, file: a.yaml, path: b.yaml }'),
     3,
     19,
-    'valid keys are `name`, `path` and `events`',
+    'valid keys are `name`, `path`, `paths` and `events`',
   ],
   [
     'gives two plans one name',

@@ -9,6 +9,7 @@ import type {
   EnvironmentPolicy,
   PlanEvents,
   Policy,
+  PreviewsPolicy,
   SlackTarget,
   StacksPolicy,
 } from '../model/config/policy.ts';
@@ -40,6 +41,7 @@ export function policyOf(content: PolicyContent = { version: 1 }): Policy {
     plans: (content.plans ?? [defaultPlan]).map((plan) => ({
       name: plan.name,
       path: plan.path,
+      ...(plan.paths && { paths: plan.paths }),
       events: eventsOf(plan.events, defaultEvents),
     })),
     ...(content.checks !== undefined && { checks: content.checks }),
@@ -76,6 +78,7 @@ function environmentOf(settings: EnvironmentContent): EnvironmentPolicy {
     httpHosts: settings.http_hosts ?? [],
     ...(slack && { slack: { channel: slack.channel, ...(slack.mention !== undefined && { mention: slack.mention }) } }),
     ...(lease_ttl !== undefined && { leaseTtlMs: durationMs(lease_ttl) }),
+    ...(settings.previews && { previews: previewsOf(settings.previews) }),
     drift: driftOf(settings.drift),
     planOnPullRequest: settings.plan_on_pull_request ?? false,
     ...(stacks && { stacks: stacksOf(stacks) }),
@@ -106,6 +109,10 @@ function splitApprovers(approvers: readonly ApproverContent[]): Pick<Environment
     })),
     ...(teams.length > 0 && { teams }),
   };
+}
+
+function previewsOf({ label, drafts, idle, max }: NonNullable<EnvironmentContent['previews']>): PreviewsPolicy {
+  return definedFields({ label, drafts, idleMs: idle === undefined ? undefined : durationMs(idle), max });
 }
 
 function driftOf(settings: EnvironmentContent['drift'] = {}): DriftPolicy {

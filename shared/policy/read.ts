@@ -14,6 +14,7 @@ import { environmentWarnings, unknownAdapterWarnings, validateNames } from './na
 import { defaultMinLeaseMs, timeLimitWarnings, validateNumbers } from './number-rules.ts';
 import { policyOf } from './policy.ts';
 import { policyFile, policyPath } from './policy-file.ts';
+import { validatePreviewRules } from './preview-rules.ts';
 import { validatePrincipals, validateSlackMembers } from './principal-rules.ts';
 import { policySchema } from './schema/file.ts';
 import { sessionNameWarnings } from './session-names.ts';
@@ -66,6 +67,7 @@ export function readPolicy(
   for (const problem of shapeProblems({ code: 'POLICY_INVALID', schema: policySchema, ...whole })) add(() => problem);
   validateNames(value, positionOf, add);
   validateDriftRules(value, positionOf, add);
+  validatePreviewRules(value, positionOf, add);
   validatePrincipals(value, positionOf, add);
   validateSlackMembers(value, positionOf, add);
   validateNumbers(value, positionOf, add, leastLeaseMs);

@@ -23,6 +23,8 @@ export interface Policy {
 export interface PolicyPlan {
   readonly name: string;
   readonly path: string;
+  /** Patterns of the files that concern the plan. If absent, every pull request does. */
+  readonly paths?: readonly string[];
   readonly events: PlanEvents;
 }
 
@@ -65,6 +67,7 @@ export interface EnvironmentPolicy {
   readonly slack?: SlackTarget;
   /** Lease duration without renewal. Defaults to the installation's setting. */
   readonly leaseTtlMs?: number;
+  readonly previews?: PreviewsPolicy;
   readonly drift: DriftPolicy;
   /** Whether a pull request's preview may call HTTP hosts, verify manual steps and run tools. */
   readonly planOnPullRequest: boolean;
@@ -101,6 +104,15 @@ export interface SlackTarget {
   readonly channel: string;
   /** A user group's id. */
   readonly mention?: string;
+}
+
+/** Limits on an unprotected environment's pull request previews. An absent field sets no limit. */
+export interface PreviewsPolicy {
+  readonly label?: string;
+  readonly drafts?: boolean;
+  readonly idleMs?: number;
+  /** Counts pull requests, however many plans each has. */
+  readonly max?: number;
 }
 
 /** Scheduled scans of an environment. */

@@ -4,6 +4,7 @@ import { person, slack, team } from './approvers.ts';
 import { drift } from './drift.ts';
 import { durationMs, durationPattern, leasePattern } from './duration.ts';
 import { durationHint, patternString, variable } from './fields.ts';
+import { previews } from './previews.ts';
 import { stacks } from './stacks.ts';
 
 /** Default lifetime of an approval request. */
@@ -144,6 +145,11 @@ export const environment = z
       .optional()
       .describe(
         `How long a run’s lease lasts without renewal, up to \`${maxLease}\`. Must be at least five minutes and nine times the installation’s line timeout. Default: the installation’s setting.`,
+      ),
+    previews: previews
+      .optional()
+      .describe(
+        'Which pull requests get a preview, how many and for how long. Only for unprotected environments. Default: every pull request, until it closes.',
       ),
     drift: drift
       .optional()

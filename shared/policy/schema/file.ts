@@ -5,6 +5,7 @@ import { person, slack, team } from './approvers.ts';
 import { drift, ignored } from './drift.ts';
 import { environment } from './environment.ts';
 import { environmentName, patternString } from './fields.ts';
+import { previews } from './previews.ts';
 import { stacks } from './stacks.ts';
 
 const events = z.strictObject({
@@ -32,6 +33,19 @@ const plan = z
       'expected a `.yaml` or `.yml` path relative to the repository root, with `/` separators and no `.` or `..` segments',
       'services/billing/release.plan.yaml',
     ).describe('Path of the plan file, relative to the repository root.'),
+    paths: z
+      .array(
+        z
+          .string()
+          .min(1)
+          .max(250)
+          .meta({ examples: ['apps/billing'] }),
+      )
+      .min(1)
+      .optional()
+      .describe(
+        'Files and folders that concern the plan, relative to the repository root. A pull request that changes none of them, nor the plan file, gets no preview. `*` and `**` are wildcards, and a leading `!` excludes. Default: every pull request gets one.',
+      ),
     events: events.optional().describe('Overrides the top-level `events` for this plan. Omitted events are inherited.'),
   })
   .meta({ id: 'plan' });
@@ -118,6 +132,7 @@ export const policyParts = {
   approver: person,
   team,
   slack,
+  previews,
   drift,
   ignored,
   stacks,
