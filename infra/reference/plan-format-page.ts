@@ -5,6 +5,7 @@ import { providerAdapters } from '../../shared/adapters/registry.ts';
 import { allOps, type OpRegistry } from '../../shared/model/op/op.ts';
 import { variableNames } from '../../shared/plan/context-variables.ts';
 import { planFile } from '../../shared/plan/plan-file.ts';
+import { overrideDescription } from '../../shared/plan/provider-override.ts';
 import { reservedOps } from '../../shared/plan/reserved-ops.ts';
 import { fileSchema, lineSchema } from '../../shared/plan/schema.ts';
 import { fromForm, keepForm, secretForm, templateText } from '../../shared/plan/value-forms.ts';
@@ -95,7 +96,7 @@ export function planFormatPage(registry: OpRegistry): string {
     '`release.plan.yaml` lists the changes that accompany your code. Each entry under `changes` is a *line*. Check the file with `lockkeeper validate`, which needs no credentials. Editors can use [`release.plan.schema.json`](../release.plan.schema.json).',
     example,
     `## Top-level keys\n\n${keyTable(fileSchema(z.unknown(), z.unknown()), { version: 'Format version: `1`.' })}`,
-    `## Line keys\n\n${keyTable(lineSchema(z.unknown()))}\n\nOther keys are parameters of the op. A line runs after the lines it references or lists in \`depends_on\`. Independent lines run in parallel.`,
+    `## Line keys\n\n${keyTable(lineSchema(z.unknown()).extend({ provider: z.unknown().optional().describe(`${overrideDescription} See [several projects](../guides/monorepos.md).`) }))}\n\nOther keys are parameters of the op. A line runs after the lines it references or lists in \`depends_on\`. Independent lines run in parallel.`,
     `## Values\n\n${valueForms()}`,
     `## Variables in text\n\n${table(
       ['Variable', 'Value'],

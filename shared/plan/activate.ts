@@ -16,6 +16,7 @@ import { didYouMean } from '../text/nearest.ts';
 import { listed, quoted } from '../text/quoted.ts';
 import { shapeProblems } from './form-rules.ts';
 import { formatCycle, orderLines } from './order.ts';
+import { blockOfLine } from './provider-override.ts';
 import { mapTexts, needsOf, referencesIn, secretsIn } from './references.ts';
 import { interpolateText } from './template.ts';
 
@@ -106,7 +107,7 @@ function activeLine(
   if (recipe) interpolateParams(line, index, { params: recipe.schema }, plan, context);
   const given = interpolateParams({ ...line, params: recipe?.params ?? line.params }, index, op, plan, context);
   const params = op.defaults(given, context);
-  const block = (plan.providers[line.adapter] ?? {}) as ProviderBlock;
+  const block = blockOfLine(plan, line) as ProviderBlock;
   const provider = op.providerFor?.(block, params, variable) ?? block;
   const credentials = op.credentialsFor?.(provider).map((credential) => credential.variable) ?? [];
   const own = credentials.length === 0 ? {} : { credentials };

@@ -4,8 +4,8 @@ import { declaredOutputs } from '../model/op/declared-outputs.ts';
 import type { Op, OpRegistry } from '../model/op/op.ts';
 import { didYouMean } from '../text/nearest.ts';
 import { listed, quoted } from '../text/quoted.ts';
-import type { PositionOf } from '../yaml/path.ts';
 import { type AddProblem, collectProblems } from '../yaml/problem-collector.ts';
+import { overrideProblems, sharedBlockProblems } from './check-providers.ts';
 import { shapeProblems } from './form-rules.ts';
 import { formatCycle, orderLines } from './order.ts';
 import { usesRecipe } from './plan-lines.ts';
@@ -72,7 +72,7 @@ function validateParams(line: PlanLine, index: number, op: Op, plan: Plan, add: 
   const value = line.recipe?.params ?? line.params;
   const path = ['changes', index];
   const input = { code: 'PARAM_INVALID', schema: op.params, value, path, positionOf, opening } as const;
-  for (const problem of shapeProblems({ ...input, extraKeys: lineKeys })) add(() => problem);
+  for (const problem of shapeProblems({ ...input, extraKeys: [...lineKeys, 'provider'] })) add(() => problem);
   const literal = op.adapter === 'http' ? literalVariableSecret(value, path) : undefined;
   const at = line.recipe && 'value' in line.params ? [...path, 'value'] : path;
   if (literal) add(() => ({ code: literal.code, message: opening + literal.message, at: positionOf(at, 'value') }));
@@ -100,31 +100,24 @@ function validateProviderBlocks(
     if (any !== undefined) inUse.add(any);
   }
   const reported = new Set<string>();
-  for (const op of inUse) {
-    const path = ['providers', op.adapter];
-    const opening = `provider block ${quoted(op.adapter)}: `;
-    const value = plan.providers[op.adapter] ?? {};
-    const positionOf = blockPositions(op.adapter, plan);
-    for (const problem of shapeProblems({
-      code: 'PLAN_INVALID',
-      schema: op.provider,
-      value,
-      path,
-      positionOf,
-      opening,
-    })) {
-      if (!reported.has(problem.message)) add(() => problem);
-      reported.add(problem.message);
+  const shared = [...inUse].flatMap((op) => sharedBlockProblems(plan, op));
+  for (const problem of shared) {
+    if (!reported.has(problem.message)) add(() => problem);
+    reported.add(problem.message);
+  }
+  // A mistake in a shared block is reported once, not for each line that inherits it.
+  const places = new Set(shared.map(placeOf));
+  for (const [index, line] of plan.lines.entries()) {
+    const op = ops[index];
+    const problems = (op ? overrideProblems(plan, line, index, op) : []).filter((one) => !places.has(placeOf(one)));
+    for (const problem of problems) {
+      places.add(placeOf(problem));
+      add(() => problem);
     }
   }
 }
 
-/** If the block is missing, errors point to the first line that needs it. */
-function blockPositions(adapter: string, plan: Plan): PositionOf {
-  if (Object.hasOwn(plan.providers, adapter)) return plan.positionOf;
-  const index = plan.lines.findIndex((line) => line.adapter === adapter);
-  return () => plan.positionOf(['changes', index, 'adapter']);
-}
+const placeOf = ({ at }: Problem): string => `${at?.line}:${at?.column}`;
 
 function validateOutputs(plan: Plan, ops: readonly (Op | undefined)[], add: AddProblem): void {
   const opOfLine = new Map(plan.lines.map((line, index) => [line.id, ops[index]]));

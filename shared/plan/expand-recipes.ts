@@ -6,6 +6,7 @@ import { quoted } from '../text/quoted.ts';
 import type { AddProblem } from '../yaml/problem-collector.ts';
 import { shapeProblems } from './form-rules.ts';
 import { impliedOp, usesRecipe } from './plan-lines.ts';
+import { apiOfLine } from './provider-override.ts';
 import { findRecipeOp, providerOf, type RecipeCatalog, unknownRecipe } from './recipe-catalog.ts';
 import { recipeLineSchema } from './recipe-params.ts';
 import { exampleProviders, flowYaml } from './recipes/example.ts';
@@ -21,6 +22,8 @@ interface Expansion {
   readonly blocks: Map<string, unknown>;
   /** API name → provider whose defaults it has. */
   readonly bound: Map<string, string>;
+  /** API name → those defaults. */
+  readonly defaults: Map<string, Recipe['api']>;
   /** Errors in recipe files, each listed once however many lines use the file. */
   readonly fileProblems: Set<Problem>;
 }
@@ -28,7 +31,15 @@ interface Expansion {
 /** Sets `recipe` on every valid recipe line and adds the recipes' API defaults to `providers.http`. Reports errors through `add`. */
 export function expandRecipes(plan: Plan, catalog: RecipeCatalog, add: AddProblem): Plan {
   const blocks = new Map<string, unknown>(Object.entries(plan.providers['http'] ?? {}));
-  const expansion: Expansion = { plan, catalog, add, blocks, bound: new Map(), fileProblems: new Set() };
+  const expansion: Expansion = {
+    plan,
+    catalog,
+    add,
+    blocks,
+    bound: new Map(),
+    defaults: new Map(),
+    fileProblems: new Set(),
+  };
   for (const [api, block] of [...blocks]) {
     if (!isPlainMap(block) || !('recipe' in block)) continue;
     const [provider, path] = [nameIn(block), ['providers', 'http', api, 'recipe']];
@@ -47,10 +58,31 @@ export function expandRecipes(plan: Plan, catalog: RecipeCatalog, add: AddProble
   const recipeApis = [...expansion.bound.keys()];
   return {
     ...plan,
-    lines,
+    lines: lines.map((line) => withOverrideDefaults(expansion, line)),
     ...(recipeApis.length > 0 && { recipeApis }),
     providers: { ...plan.providers, ...(hasHttp && { http: Object.fromEntries(blocks) as Params }) },
   };
+}
+
+/** A recipe's defaults apply to a line's override as they do to the plan's block. */
+function withOverrideDefaults({ defaults }: Expansion, line: PlanLine): PlanLine {
+  const api = line.adapter === 'http' && line.provider ? defaults.get(apiOfLine(line) ?? '') : undefined;
+  if (api === undefined || line.provider === undefined) return line;
+  const merged = withDefaults(api, line.provider);
+  return {
+    ...line,
+    provider: Object.fromEntries(Object.keys(line.provider).map((key) => [key, merged[key]])) as Params,
+  };
+}
+
+/** The plan's own keys win. */
+function withDefaults(api: Recipe['api'], own: Readonly<Record<string, unknown>>): Record<string, unknown> {
+  const headers = isPlainMap(own['headers']) && {
+    headers: { ...(api['headers'] as object | undefined), ...own['headers'] },
+  };
+  // A pull request must not be able to remove the need for approval.
+  const production = api['production'] === true && { production: true };
+  return { ...api, ...own, ...headers, ...production };
 }
 
 const nameIn = ({ recipe }: Record<string, unknown>): string =>
@@ -68,7 +100,13 @@ function expandLine(expansion: Expansion, line: PlanLine, path: PlanPath): PlanL
   const { provider, recipe, op } = found;
   const schema = recipeLineSchema(op);
   const where = { path, positionOf: plan.positionOf, opening };
-  const problems = shapeProblems({ code: 'PARAM_INVALID', schema, value: line.params, ...where, extraKeys: lineKeys });
+  const problems = shapeProblems({
+    code: 'PARAM_INVALID',
+    schema,
+    value: line.params,
+    ...where,
+    extraKeys: [...lineKeys, 'provider'],
+  });
   const invalid = (key: string, message: string): number =>
     problems.push({ code: 'PARAM_INVALID', message: `${opening}${message}`, at: plan.positionOf([...path, key]) });
   // An action is never implied, so editing a recipe cannot turn a managed resource into one.
@@ -103,7 +141,7 @@ function reportMissing(expansion: Expansion, name: string, path: PlanPath, openi
   });
 }
 
-/** Applies a recipe's defaults to an API block. The plan's own keys win. */
+/** Applies a recipe's defaults to an API block. */
 function bindApi(expansion: Expansion, api: string, provider: string, recipe: Recipe, path: PlanPath): void {
   const { plan, add, blocks, bound } = expansion;
   const report = (message: string): void => add(() => ({ code: 'PLAN_INVALID', message, at: plan.positionOf(path) }));
@@ -113,17 +151,20 @@ function bindApi(expansion: Expansion, api: string, provider: string, recipe: Re
   if (owner !== undefined || !isPlainMap(written)) return;
   bound.set(api, provider);
   const { recipe: _name, ...own } = written;
-  const headers = isPlainMap(own['headers']) && {
-    headers: { ...(recipe.api['headers'] as object | undefined), ...own['headers'] },
-  };
-  // A pull request must not be able to remove the need for approval.
-  const production = recipe.api['production'] === true && { production: true };
-  const block = { ...recipe.api, ...own, ...headers, ...production };
-  if ('base_url' in block) blocks.set(api, block);
+  expansion.defaults.set(api, recipe.api);
+  const block = withDefaults(recipe.api, own);
+  if ('base_url' in block || hasUrlOnEveryLine(plan, api)) blocks.set(api, block);
   else {
     report(
       `the recipe ${quoted(provider)} needs the URL of your instance: add \`providers: ${flowYaml(exampleProviders(api, recipe).providers)}\``,
     );
     blocks.delete(api);
   }
+}
+
+function hasUrlOnEveryLine({ lines }: Plan, api: string): boolean {
+  const users = lines.filter(
+    (line) => line.adapter === 'http' && (apiOfLine(line) ?? providerOf(nameIn(line.params))) === api,
+  );
+  return users.length > 0 && users.every(({ provider }) => provider?.['base_url'] !== undefined);
 }

@@ -40,6 +40,7 @@ describe('the JSON Schema of the plan file', () => {
       'environments',
       'id',
       'op',
+      'provider',
       'url',
     ]);
     expect(line?.['additionalProperties']).toBe(false);
@@ -48,7 +49,8 @@ describe('the JSON Schema of the plan file', () => {
 
   it('restricts a known adapter’s provider block to its keys', () => {
     expect(schema['properties']?.['providers']?.['properties']?.['neon']).toMatchObject({
-      required: ['project'],
+      properties: { project: { type: 'string' } },
+      required: [],
       additionalProperties: false,
     });
   });

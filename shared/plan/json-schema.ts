@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { allOps, type Op, type OpRegistry } from '../model/op/op.ts';
+import { hasApiBlocks, overrideDescription } from './provider-override.ts';
 import { lineKeys, wholeFile } from './schema.ts';
 
 type Json = Record<string, unknown>;
@@ -36,7 +37,8 @@ function withOps(schema: Json, registry: OpRegistry): Json {
     };
     // biome-ignore lint/suspicious/noThenProperty: `then` is a keyword of JSON Schema; the object is data and never awaited.
     rules.push({ if: is, then: { $ref: `#/$defs/${name}` } });
-    blocks[op.adapter] ??= definitionOf(op.provider, definitions);
+    // Lines may supply any key.
+    blocks[op.adapter] ??= { ...definitionOf(op.provider, definitions), required: [] };
   }
   const anyOf = [{ required: ['adapter', 'op'] }, hasRecipe];
   definitions['line'] = { ...line, required: ['id'], anyOf, allOf: rules };
@@ -52,7 +54,10 @@ function withOps(schema: Json, registry: OpRegistry): Json {
 /** Combines the common line keys with the op's parameters. */
 function opLine(op: Op, lineProperties: Json, definitions: Json): Json {
   const params = definitionOf(op.params, definitions);
-  return { ...params, properties: { ...lineProperties, ...(params['properties'] as Json | undefined) } };
+  const block = definitionOf(op.provider, definitions);
+  const keys = (hasApiBlocks(op.adapter) ? block['additionalProperties'] : block) as Json;
+  const provider = { ...keys, required: [], description: overrideDescription };
+  return { ...params, properties: { ...lineProperties, provider, ...(params['properties'] as Json | undefined) } };
 }
 
 /** Converts a zod schema and moves its shared `$defs` into `definitions`. */

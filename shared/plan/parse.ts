@@ -15,7 +15,7 @@ import type { YamlTree } from '../yaml/tree.ts';
 import type { ChooseReading } from '../yaml/unquoted.ts';
 import { shapeProblems } from './form-rules.ts';
 import { planFile } from './plan-file.ts';
-import type { IndexedLine } from './plan-lines.ts';
+import type { IndexedLine, KeepsProvider } from './plan-lines.ts';
 import { parseLines, uniqueLines, validateDependencies, validateLineEnvironments } from './plan-lines.ts';
 import { fileSchema } from './schema.ts';
 import { validateValues } from './value-rules.ts';
@@ -35,11 +35,16 @@ export interface PlanDraft {
 }
 
 /** `file` is the name used in messages. Never throws: invalid input is reported in `problems`. */
-export function draftPlan(bytes: Uint8Array | string, file: string, choose?: ChooseReading): PlanDraft {
+export function draftPlan(
+  bytes: Uint8Array | string,
+  file: string,
+  choose?: ChooseReading,
+  keepsProvider: KeepsProvider = () => false,
+): PlanDraft {
   const read = readYaml(bytes, file, planFile, choose);
   if ('problems' in read) return { problems: read.problems, warnings: [] };
   const { tree, hash } = read;
-  if (isPlainMap(tree.value)) return draftFrom(tree, tree.value, hash);
+  if (isPlainMap(tree.value)) return draftFrom(tree, tree.value, hash, keepsProvider);
   if (tree.problems.length > 0) return { problems: tree.problems.toSorted(byPosition), warnings: tree.warnings };
   const what =
     tree.value === null ? 'the plan file is empty' : `a plan file must be a map, not ${describeType(tree.value)}`;
@@ -49,14 +54,19 @@ export function draftPlan(bytes: Uint8Array | string, file: string, choose?: Cho
 
 const shape = fileSchema(z.unknown(), z.record(z.string(), z.unknown()));
 
-function draftFrom(tree: YamlTree, root: Record<string, unknown>, hash: string): PlanDraft {
+function draftFrom(
+  tree: YamlTree,
+  root: Record<string, unknown>,
+  hash: string,
+  keepsProvider: KeepsProvider,
+): PlanDraft {
   const { add, all } = collectProblems(tree.problems);
   const whole = { value: root, path: [], positionOf: tree.positionOf, opening: '' };
   for (const problem of shapeProblems({ code: 'PLAN_INVALID', schema: shape, ...whole })) add(() => problem);
   const providers = providerBlocks(root['providers'], tree, add);
   const declared = declaredEnvironments(root['environments']);
   const changes: readonly unknown[] = Array.isArray(root['changes']) ? root['changes'] : [];
-  const placed = parseLines(changes, tree, add);
+  const placed = parseLines(changes, tree, add, keepsProvider);
   const unique = uniqueLines(placed, tree, add);
   validateLineEnvironments(placed, declared, tree, add);
   validateDependencies(placed, idsIn(changes), tree, add);

@@ -7,6 +7,7 @@ import { listed, quoted } from '../text/quoted.ts';
 import type { AddProblem } from '../yaml/problem-collector.ts';
 import type { YamlTree } from '../yaml/tree.ts';
 import { shapeProblems } from './form-rules.ts';
+import type { Violation } from './placeholder-rules.ts';
 import { referencesIn } from './references.ts';
 import { lineKeys, lineSchema } from './schema.ts';
 import { validateValues } from './value-rules.ts';
@@ -17,14 +18,22 @@ export interface IndexedLine {
   readonly index: number;
 }
 
+/** Whether the `provider` key of an entry of `changes` is a parameter of its op, and so not an override. */
+export type KeepsProvider = (entry: unknown) => boolean;
+
 const schema = lineSchema(z.unknown());
 /** Accepts an invalid id, so that the line's other errors can still be reported. */
 const anyIdSchema = schema.extend({ id: z.string().min(1) });
 
 /** Returns the well-formed entries of `changes`, including those with an invalid id. Reports errors through `add`. */
-export function parseLines(changes: readonly unknown[], tree: YamlTree, add: AddProblem): readonly IndexedLine[] {
+export function parseLines(
+  changes: readonly unknown[],
+  tree: YamlTree,
+  add: AddProblem,
+  keepsProvider: KeepsProvider,
+): readonly IndexedLine[] {
   return changes.flatMap((entry, index) => {
-    const line = parseLine(withImpliedKeys(entry), index, tree, add);
+    const line = parseLine(withImpliedKeys(entry), index, tree, add, keepsProvider);
     return line === undefined ? [] : [{ line, index }];
   });
 }
@@ -46,7 +55,13 @@ const selectorKeys = ['adapter', 'recipe'];
 const misspelledKey = (entry: object): string | undefined =>
   'adapter' in entry ? undefined : Object.keys(entry).find((key) => nearest(key, selectorKeys) !== undefined);
 
-function parseLine(entry: unknown, index: number, { positionOf }: YamlTree, add: AddProblem): PlanLine | undefined {
+function parseLine(
+  entry: unknown,
+  index: number,
+  { positionOf }: YamlTree,
+  add: AddProblem,
+  keepsProvider: KeepsProvider,
+): PlanLine | undefined {
   const path: PlanPath = ['changes', index];
   const opening =
     isPlainMap(entry) && typeof entry['id'] === 'string'
@@ -62,13 +77,32 @@ function parseLine(entry: unknown, index: number, { positionOf }: YamlTree, add:
   for (const problem of shape) add(() => problem);
   if (!isPlainMap(entry)) return undefined;
 
-  const params = Object.fromEntries(Object.entries(entry).filter(([name]) => !lineKeys.includes(name)));
-  for (const { code, message, path: at, of } of validateValues(params, path, 'line'))
+  const overrides = 'provider' in entry && !keepsProvider(entry);
+  const ownKeys = overrides ? [...lineKeys, 'provider'] : lineKeys;
+  const params = Object.fromEntries(Object.entries(entry).filter(([name]) => !ownKeys.includes(name)));
+  const inOverride = overrides ? validateOverride(entry['provider'], path) : [];
+  for (const { code, message, path: at, of } of [...validateValues(params, path, 'line'), ...inOverride])
     add(() => ({ code, message: `${opening}${message}`, at: positionOf(at, of) }));
   if (shape.length > 0 && !anyIdSchema.safeParse(entry).success) return undefined;
   const { id, adapter, op, environments, depends_on: dependsOn = [] } = entry as z.infer<typeof schema>;
   const at = positionOf(path);
-  return { id, adapter, op, ...(environments && { environments }), dependsOn, params: params as Params, at };
+  const override = overrides && { provider: (isPlainMap(entry['provider']) ? entry['provider'] : {}) as Params };
+  return {
+    id,
+    adapter,
+    op,
+    ...(environments && { environments }),
+    dependsOn,
+    params: params as Params,
+    ...override,
+    at,
+  };
+}
+
+function validateOverride(provider: unknown, line: PlanPath): readonly Violation[] {
+  if (isPlainMap(provider)) return validateValues({ provider }, line, 'provider');
+  const message = '`provider` takes the keys of the provider block to override, as in `provider: { project: admin }`';
+  return [{ code: 'PLAN_INVALID', message, path: [...line, 'provider'], of: 'value' }];
 }
 
 /** Reports duplicate ids and keeps the first line for each. */

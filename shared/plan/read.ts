@@ -1,4 +1,4 @@
-import type { OpRegistry } from '../model/op/op.ts';
+import type { Op, OpRegistry } from '../model/op/op.ts';
 import { byPosition, collectProblems } from '../yaml/problem-collector.ts';
 import { valueAt } from '../yaml/shape-problems.ts';
 import { MAX_PROBLEMS } from '../yaml/tree.ts';
@@ -6,8 +6,11 @@ import { type ChooseReading, readingBySchema } from '../yaml/unquoted.ts';
 import { checkPlan } from './check.ts';
 import { expandRecipes } from './expand-recipes.ts';
 import { draftPlan, type PlanParseResult } from './parse.ts';
+import type { KeepsProvider } from './plan-lines.ts';
+import { hasApiBlocks, hasProviderParam } from './provider-override.ts';
 import { findRecipeOp, type RecipeCatalog, type RecipeFiles, recipeCatalog } from './recipe-catalog.ts';
 import { recipeLineSchema } from './recipe-params.ts';
+import type { RecipeOp } from './recipes/schema.ts';
 import { unsupportedInPlan } from './unsupported.ts';
 import { passwordWarnings, secretAddressWarnings } from './url-warnings.ts';
 
@@ -24,7 +27,12 @@ export function readPlan(
     used.add(provider);
     return known(provider);
   };
-  const { draft: written, problems, warnings } = draftPlan(bytes, file, scalarReading(registry, catalog));
+  const keepsProvider: KeepsProvider = (line) => {
+    const { recipeOp, op } = opOfEntry(line, registry, catalog);
+    return recipeOp ? Object.hasOwn(recipeOp.params ?? {}, 'provider') : op === undefined || hasProviderParam(op);
+  };
+  const reading = scalarReading(registry, catalog, keepsProvider);
+  const { draft: written, problems, warnings } = draftPlan(bytes, file, reading, keepsProvider);
   if (written === undefined) return { problems, warnings };
   const { add, all } = collectProblems([...problems, ...unsupportedInPlan(written)].slice(0, MAX_PROBLEMS));
   const draft = expandRecipes(written, catalog, add);
@@ -36,8 +44,21 @@ export function readPlan(
   return { plan: draft, problems: everything, warnings: [...inPlan, ...inRecipes] };
 }
 
+/** What an unvalidated entry of `changes` runs. A recipe line has both, since it expands to an `http` op. */
+function opOfEntry(
+  line: unknown,
+  registry: OpRegistry,
+  catalog: RecipeCatalog,
+): { recipeOp?: RecipeOp; op: Op | undefined } {
+  const [adapter, name] = [valueAt(line, ['adapter']), valueAt(line, ['op'])];
+  const recipe = (adapter ?? 'http') === 'http' ? valueAt(line, ['recipe']) : undefined;
+  const found = typeof recipe === 'string' ? findRecipeOp(catalog, recipe) : undefined;
+  if (found) return { recipeOp: found.op, op: registry.find('http', found.op.kind) };
+  return { op: typeof adapter === 'string' && typeof name === 'string' ? registry.find(adapter, name) : undefined };
+}
+
 /** Reads the unquoted numbers and booleans of a plan as text wherever the op takes text. */
-function scalarReading(registry: OpRegistry, catalog: RecipeCatalog): ChooseReading {
+function scalarReading(registry: OpRegistry, catalog: RecipeCatalog, keepsProvider: KeepsProvider): ChooseReading {
   return (scalar, [section, entry = '', ...path], root) => {
     if (section === 'providers') {
       const op = registry.find(String(entry), registry.ops(String(entry))[0] ?? '');
@@ -45,14 +66,13 @@ function scalarReading(registry: OpRegistry, catalog: RecipeCatalog): ChooseRead
     }
     if (section !== 'changes') return 'parsed';
     const line = valueAt(root, [section, entry]);
-    const [adapter, name] = [valueAt(line, ['adapter']), valueAt(line, ['op'])];
-    const recipe = (adapter ?? 'http') === 'http' ? valueAt(line, ['recipe']) : undefined;
-    const found = typeof recipe === 'string' ? findRecipeOp(catalog, recipe) : undefined;
-    if (found)
-      return found.op.params?.[path.join('.')]?.type === 'string'
+    const { recipeOp, op } = opOfEntry(line, registry, catalog);
+    if (op && path[0] === 'provider' && !keepsProvider(line))
+      return readingBySchema(op.provider, [...(hasApiBlocks(op.adapter) ? ['api'] : []), ...path.slice(1)], scalar);
+    if (recipeOp)
+      return recipeOp.params?.[path.join('.')]?.type === 'string'
         ? 'text'
-        : readingBySchema(recipeLineSchema(found.op), path, scalar);
-    const op = typeof adapter === 'string' && typeof name === 'string' ? registry.find(adapter, name) : undefined;
+        : readingBySchema(recipeLineSchema(recipeOp), path, scalar);
     if (!op) return 'parsed';
     const reading = readingBySchema(op.params, path, scalar);
     if (reading !== 'ambiguous') return reading;

@@ -1,5 +1,6 @@
 /** Invariants checked after every step of every scenario. */
 
+import { canonicalJson } from '../../shared/json/canonical-json.ts';
 import { type Entry, isOneTimeEntry } from '../../shared/model/ledger/entry.ts';
 import { identityHash } from '../../shared/model/ledger/identity.ts';
 import type { Run } from '../../shared/model/run/run.ts';
@@ -106,13 +107,16 @@ export function wrongOrphans({ house }: ScenarioFixture, run: Run | undefined): 
     (item) => item.pk === `RUN#${run.id}` && item.sk.startsWith('LINE#'),
   ) as unknown as RunLine[];
   const named = lines.flatMap(
-    ({ spec, result, applied }) => (applied ?? result)?.changes.map(({ key }) => `${spec.id} ${key}`) ?? [],
+    ({ spec, result, applied }) =>
+      (applied ?? result)?.changes.map(({ key }) => `${spec.id} ${key} ${canonicalJson(spec.account ?? {})}`) ?? [],
   );
   const orphans = items
     .filter(isLedger)
     .flatMap((item) =>
       item.pk === scopePartition(runScope(run))
-        ? (item['entries'] as Entry[]).filter(({ orphan }) => orphan).map(({ key }) => `${String(item['line'])} ${key}`)
+        ? (item['entries'] as Entry[])
+            .filter(({ orphan }) => orphan)
+            .map(({ key, account }) => `${String(item['line'])} ${key} ${canonicalJson(account)}`)
         : [],
     );
   return orphans.filter((one) => named.includes(one)).map((one) => `a planned resource became an orphan: ${one}`);

@@ -111,7 +111,9 @@ export function providerResources({ house }: ScenarioFixture) {
       .sort(),
     vercel: Object.fromEntries(
       vercel.projects
-        .flatMap(({ variables }) => variables)
+        .flatMap(({ name, variables }, at) =>
+          variables.map((one) => (at === 0 ? one : { ...one, key: `${name}:${one.key}` })),
+        )
         .filter(({ id }) => !seeded.has(id))
         .map(({ key, target, customEnvironmentIds = [], gitBranch, value }) => [
           `${key}@${[...target, ...customEnvironmentIds].join('+')}${gitBranch === undefined ? '' : `/${gitBranch}`}`,

@@ -138,7 +138,7 @@ async function adopt(input: InitInput, cwd: string, runPlan: RunPlan): Promise<C
   const { environment, drift, lines } = seen.document as Partial<Pick<RunReport, 'environment' | 'drift' | 'lines'>>;
   // The plan failed before reading any resource, so return its error.
   if (environment === undefined || drift === undefined || lines === undefined) return seen;
-  const found = selectResources(findUnmanaged({ drift, lines }), input.adopt ?? []);
+  const found = selectResources(findUnmanaged({ drift, lines }, file.plan.lines), input.adopt ?? []);
   const ids = file.plan.lines.map(({ id }) => id);
   const { taken, left } = buildAdoptionLines(found, registry, { environment, ids });
   const paths = file.plan.lines.map(({ params }) => params['path']);

@@ -1,4 +1,6 @@
 import { LockkeeperError } from '../../../shared/errors/error.ts';
+import { canonicalJson } from '../../../shared/json/canonical-json.ts';
+import type { Params, PlanLine } from '../../../shared/model/config/plan.ts';
 import type { AdoptedLine, OpRegistry } from '../../../shared/model/op/op.ts';
 import type { RunReport } from '../../../shared/model/run/report.ts';
 import { redacted } from '../../../shared/redact/redactor.ts';
@@ -11,18 +13,29 @@ export interface UnmanagedResource {
   readonly key: string;
   readonly id?: string;
   readonly label: string;
+  /** The `provider` of the line that found it. */
+  readonly provider?: Params | undefined;
 }
 
+/** The same key can exist in several projects. */
+const nameOf = (adapter: string, provider: unknown, key: string): string =>
+  canonicalJson([adapter, provider ?? {}, key]);
+
 /** Lists the unmanaged resources in a plan report, without duplicates: several lines can report the same one. */
-export function findUnmanaged({ drift, lines }: Pick<RunReport, 'drift' | 'lines'>): readonly UnmanagedResource[] {
+export function findUnmanaged(
+  { drift, lines }: Pick<RunReport, 'drift' | 'lines'>,
+  planned: readonly PlanLine[],
+): readonly UnmanagedResource[] {
+  const overrides = new Map<string | undefined, Params | undefined>(planned.map(({ id, provider }) => [id, provider]));
   const wanted = new Set(
-    lines.flatMap(({ adapter, changes }) => changes.map(({ key }) => JSON.stringify([adapter, key]))),
+    lines.flatMap(({ id, adapter, changes }) => changes.map(({ key }) => nameOf(adapter, overrides.get(id), key))),
   );
   const found = new Map<string, UnmanagedResource>();
-  for (const { kind, adapter, op, resource } of drift) {
-    const name = JSON.stringify([adapter, resource.key]);
+  for (const { kind, adapter, op, line, resource } of drift) {
+    const provider = overrides.get(line);
+    const name = nameOf(adapter, provider, resource.key);
     if (kind === 'unmanaged' && !wanted.has(name) && !found.has(name))
-      found.set(name, { adapter, op, label: resource.key, ...resource });
+      found.set(name, { adapter, op, label: resource.key, ...resource, provider });
   }
   return [...found.values()];
 }
@@ -60,19 +73,27 @@ export function buildAdoptionLines(
   const used = new Set(place.ids);
   const taken: Adoption[] = [];
   const literal = found.filter(({ key }) => isLiteral(key));
-  for (const group of Map.groupBy(literal, ({ adapter, op }) => JSON.stringify([adapter, op])).values()) {
-    const [{ adapter, op } = { adapter: '', op: '' }] = group;
+  for (const group of Map.groupBy(literal, ({ adapter, op, provider }) => nameOf(adapter, provider, op)).values()) {
+    const { adapter, op, provider } = group[0] as UnmanagedResource;
     for (const adopted of registry.find(adapter, op)?.adopt?.(group.map(({ key }) => key)) ?? []) {
       const id = freeId(adopted, used);
       used.add(id);
       taken.push({
-        line: { id, adapter, op, environments: [place.environment], params: adopted.params },
+        line: {
+          id,
+          adapter,
+          op,
+          environments: [place.environment],
+          params: { ...(provider && { provider }), ...adopted.params },
+        },
         keys: adopted.keys,
       });
     }
   }
-  const covered = new Set(taken.flatMap(({ line, keys }) => keys.map((key) => JSON.stringify([line.adapter, key]))));
-  return { taken, left: found.filter(({ adapter, key }) => !covered.has(JSON.stringify([adapter, key]))) };
+  const covered = new Set(
+    taken.flatMap(({ line, keys }) => keys.map((key) => nameOf(line.adapter, line.params['provider'], key))),
+  );
+  return { taken, left: found.filter(({ adapter, provider, key }) => !covered.has(nameOf(adapter, provider, key))) };
 }
 
 /** A key with `${…}` would be interpolated, and a masked key identifies no resource. */

@@ -41,6 +41,24 @@ export const vercelEdits = {
   'vercel.rollingRelease': edit(z.strictObject({ project, active: z.boolean() }), (input, ctx) => {
     vercelProject(ctx, input.project).rollingRelease = { canary: input.active ? 'dpl_earlier' : undefined };
   }),
+  /** Adds a project with the id `prj_<name>`, in the first project's team and linked to its repository. */
+  'vercel.addProject': edit(
+    z.strictObject({ name: z.string(), autoAssignCustomDomains: z.boolean().default(true) }),
+    (input, ctx) => {
+      const { accountId, link } = ctx.state.projects[0] as VercelProject;
+      const id = `prj_${input.name}`;
+      ctx.state.projects.push({
+        ...input,
+        id,
+        accountId,
+        link,
+        createdAt: ctx.moment(),
+        variables: [],
+        deployments: [],
+      });
+      return { id };
+    },
+  ),
   'vercel.deleteProject': edit(z.strictObject({ project }), (input, ctx) => {
     const { state } = ctx;
     const deleted = takeOut(state.projects, vercelProject(ctx, input.project));

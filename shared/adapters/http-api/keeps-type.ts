@@ -10,6 +10,8 @@ export function keepsType({ path, value, line, block }: UnquotedParam): boolean 
     first === 'body' ||
     (['create', 'update', 'delete', 'request', 'undo'].includes(String(first)) && second === 'body');
   const api = valueAt(line, ['api']);
-  const isForm = typeof api === 'string' && valueAt(block, [api, 'encoding']) === 'form';
+  const isForm =
+    typeof api === 'string' &&
+    (valueAt(line, ['provider', 'encoding']) ?? valueAt(block, [api, 'encoding'])) === 'form';
   return !(inBody && typeof value === 'number' && isForm);
 }

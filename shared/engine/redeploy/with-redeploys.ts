@@ -1,3 +1,4 @@
+import { canonicalJson } from '../../json/canonical-json.ts';
 import { declaredOutputs } from '../../model/op/declared-outputs.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { LineSpec } from '../../model/run/run-line.ts';
@@ -17,7 +18,7 @@ export const groupOf = (
 ): string | undefined => opOf(ports, spec).redeploy?.group(spec.params, contextOf(run));
 
 export const sameProvider = (a: LineSpec, b: LineSpec): boolean =>
-  a.adapter === b.adapter && JSON.stringify(a.provider) === JSON.stringify(b.provider);
+  a.adapter === b.adapter && canonicalJson(a.provider) === canonicalJson(b.provider);
 
 /** Those of `lines` that write into the deployment which `spec` promotes. */
 export function promotedBy<L extends { readonly spec: LineSpec }>(
@@ -64,7 +65,7 @@ function toRedeployNode(ports: Registry, run: Run, { spec }: PhaseLine, lines: r
   });
   const promoted = promotedBy(ports, run, spec, lines).map((line) => line.spec.id);
   awaits.push(...promoted.filter((id) => spec.needs.includes(id)));
-  const block = group !== undefined && { group: JSON.stringify([spec.adapter, spec.op, spec.provider, group]) };
+  const block = group !== undefined && { group: canonicalJson([spec.adapter, spec.op, spec.provider, group]) };
   return { id: spec.id, needs: spec.needs, awaits: [...new Set(awaits)], ...block };
 }
 

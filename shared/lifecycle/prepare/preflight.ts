@@ -1,5 +1,7 @@
-import { sameProvider } from '../../engine/redeploy/with-redeploys.ts';
+import { groupOf, sameProvider } from '../../engine/redeploy/with-redeploys.ts';
 import { LockkeeperError } from '../../errors/error.ts';
+import { canonicalJson } from '../../json/canonical-json.ts';
+import { jsonEquals } from '../../json/json-value.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import type { PreflightFinding } from '../../model/op/op.ts';
 import type { Run } from '../../model/run/run.ts';
@@ -43,8 +45,11 @@ export async function withPreflight(
       return [{ line: spec.id, warning: { code: error.code, message, hint: 'Run `lockkeeper plan` to check them.' } }];
     }
   };
-  const groups = Map.groupBy(checked, ({ adapter, op, provider }) => JSON.stringify([adapter, op, provider]));
-  const found = (await Promise.all([...groups.values()].map(check))).flat();
+  const groups = Map.groupBy(checked, ({ adapter, op, provider }) => canonicalJson([adapter, op, provider]));
+  const found = [
+    ...ungatedPromotions(ports, run, specs),
+    ...(await Promise.all([...groups.values()].map(check))).flat(),
+  ];
   const distinct = found.filter(
     (one) => !one.warning || one === found.find(({ warning }) => warning?.message === one.warning?.message),
   );
@@ -56,6 +61,25 @@ export async function withPreflight(
       ...line,
       spec: { ...line.spec, ...(refusal ? { refusal } : {}), ...(warnings.length > 0 ? { warnings } : {}) },
     };
+  });
+}
+
+/** A promotion follows the lines with an equal provider block, so it would overtake one that names its project in other words. */
+function ungatedPromotions(ports: Pick<Ports, 'registry'>, run: Run, specs: readonly LineSpec[]): PreflightFinding[] {
+  return specs.flatMap((spec): PreflightFinding[] => {
+    const { promotes } = opOf(ports, spec);
+    if (promotes === undefined || spec.account === undefined) return [];
+    const missed = specs.find(
+      (other) =>
+        other.adapter === spec.adapter &&
+        jsonEquals(other.account, spec.account) &&
+        !sameProvider(spec, other) &&
+        groupOf(ports, run, other) === promotes,
+    );
+    if (missed === undefined) return [];
+    const message = `Lines ${spec.id} and ${missed.id} name the same project in different ways, so ${spec.id} would not wait for ${missed.id}.`;
+    const hint = 'Give both lines the same `provider`.';
+    return [{ line: spec.id, refusal: { code: 'PLAN_INVALID', message, hint } }];
   });
 }
 

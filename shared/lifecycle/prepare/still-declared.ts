@@ -4,6 +4,7 @@ import { together } from '../../async/together.ts';
 import { declaresKey, matchesPattern, mayDeclare } from '../../engine/inspect/declaration.ts';
 import { readHold } from '../../engine/remove/release.ts';
 import type { Problem } from '../../errors/error.ts';
+import { jsonEquals } from '../../json/json-value.ts';
 import { type Entry, isOneTimeEntry, type LedgerLine } from '../../model/ledger/entry.ts';
 import { flagsForPlan, moveCommand } from '../../model/run/move-command.ts';
 import { followsBranch, keepsResources, type Run } from '../../model/run/run.ts';
@@ -98,12 +99,14 @@ async function refusalFor(
         `Fix ${plan.path}. \`lockkeeper validate --plan ${shellQuote(plan.path)}\` lists its errors.`,
       );
     }
-    const hasRecordedKey = ledger.some(({ entries }) =>
-      entries.some((one) => !one.orphan && one.adapter === entry.adapter && one.key === entry.key),
+    const hasKey = (one: Entry): boolean => !one.orphan && one.adapter === entry.adapter && one.key === entry.key;
+    const isRecorded = ledger.some(({ entries }) =>
+      entries.some((one) => hasKey(one) && jsonEquals(one.account, entry.account)),
     );
-    for (const declaration of hasRecordedKey ? [] : declared) {
+    for (const declaration of isRecorded ? [] : declared) {
       const where = `line ${declaration.line} of ${plan.path}`;
       const recorded = ledger.find((one) => one.line === declaration.line)?.entries ?? [];
+      if (recorded.some(hasKey)) continue;
       const isExact = declaresKey(declaration, entry);
       if (!isExact && (isDeliberate || !mayDeclare(declaration, recorded, entry))) continue;
       if ((await plans.isSameAccount(declaration, entry)) === false) continue;

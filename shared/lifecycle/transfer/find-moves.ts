@@ -62,13 +62,15 @@ export async function findMoves(search: MoveSearch): Promise<Move[]> {
   const ledger = await readLedger(ports.table, runScope(run));
   const declared = isRemoval(run.request.intent) ? [] : await plans.declared(run.plan.name);
   const held = new Set(
-    ledger.flatMap(({ entries }) => entries.filter(({ use }) => !use).map(({ adapter, key }) => `${adapter} ${key}`)),
+    ledger.flatMap(({ line, entries }) =>
+      entries.filter(({ use }) => !use).map(({ adapter, key }) => `${line} ${adapter} ${key}`),
+    ),
   );
   const recorded = new Set(ledger.filter(({ entries }) => entries.length > 0).map(({ line }) => line));
   const isIncomplete =
     declared !== 'unreadable' &&
     declared.some(
-      ({ line, adapter, keys }) => !recorded.has(line) || keys.some((key) => !held.has(`${adapter} ${key}`)),
+      ({ line, adapter, keys }) => !recorded.has(line) || keys.some((key) => !held.has(`${line} ${adapter} ${key}`)),
     );
   const sources = others.filter((plan) => isIncomplete || followsFile(search, plan));
   const incoming = await inBatches(sources, async (plan) =>

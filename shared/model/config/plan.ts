@@ -75,6 +75,8 @@ export interface PlanLine {
   readonly environments?: readonly string[];
   readonly dependsOn: readonly string[];
   readonly params: Params;
+  /** Keys that override those of the provider block. */
+  readonly provider?: Params;
   /** For a recipe line: the schema of its written parameters, and the op parameters that they expand to. */
   readonly recipe?: RecipeRef & {
     readonly schema: z.ZodType;
@@ -117,7 +119,7 @@ export interface ActiveLine {
   readonly adapter: string;
   readonly op: string;
   readonly params: Params;
-  /** The adapter's provider block, not interpolated. Some ops narrow it to the part this line uses. */
+  /** The provider block with the line's overrides, not interpolated. Some ops narrow it to the part this line uses. */
   readonly provider: Params;
   /** Ids of the lines this one needs: references and `depends_on`, sorted. */
   readonly needs: readonly string[];

@@ -67,6 +67,7 @@ describe('example plans', () => {
         page === 'docs/guides/recipes.md' || // in test/e2e/recipes.full.test.ts
         [
           'README.md',
+          'docs/guides/monorepos.md',
           'docs/guides/neon.md',
           'docs/guides/stack-speed.md',
           'docs/guides/stacks.md',
@@ -77,6 +78,17 @@ describe('example plans', () => {
     );
     expect(plans).toEqual(played);
   });
+
+  it('docs/guides/monorepos.md', () =>
+    playPlan('docs/guides/monorepos.md', plans.find(({ page }) => page.endsWith('/monorepos.md'))?.body ?? '', {
+      world: [{ 'vercel.addProject': { name: 'admin' } }],
+      steps: [
+        {
+          open: 'feat',
+          expect: { vercel: { 'DATABASE_URL@preview/feat': '~neon', 'admin:DATABASE_URL@preview/feat': '~neon' } },
+        },
+      ],
+    }));
 
   it('docs/guides/neon.md', () =>
     playPlan('docs/guides/neon.md', plans.find(({ page }) => page === 'docs/guides/neon.md')?.body ?? '', {
