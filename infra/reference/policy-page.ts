@@ -90,6 +90,7 @@ export function policyPage(): string {
     `### Slack\n\n${keyTable(policyParts.slack)}`,
     `### Stacks\n\n${keyTable(policyParts.stacks)}\n\n[Stack lines](../guides/stacks.md) (\`terraform.root\`, \`pulumi.stack\`) execute code from the commit, so they require this block. The tool receives these settings and none of Lockkeeper's own environment.`,
     `### Previews\n\n${keyTable(policyParts.previews)}\n\nThese keys and a plan's \`paths\` need an installation. See [Previews](../guides/previews.md).`,
+    `### Commands\n\n${keyTable(policyParts.commands)}\n\n[Command lines](../guides/commands.md) execute code from the commit, so they require this block. \`commands: {}\` uses the defaults.`,
     `### Drift\n\n${keyTable(policyParts.drift)}\n\nIgnore rules:\n\n${keyTable(policyParts.ignored)}`,
     `### Secrets\n\n\`env://NAME\` always resolves within the run's environment. \`doppler://\`, \`op://\`, \`vault://\` and \`gcp-sm://\` references must be listed in \`secrets\`, as must \`aws-sm://\` and \`ssm://\` references outside \`lockkeeper/<environment>/\`. \`*\` matches zero or more characters. No entry grants access to Lockkeeper's own secrets or another environment's.`,
     `### Provider blocks\n\nA plan's provider block must contain every key and value of one listed block, recursively. Extra keys are allowed, so \`[{}]\` allows any block. Values are compared literally: list a project by both ID and name if plans use both.`,

@@ -328,6 +328,14 @@ export const codes = {
     'an infrastructure tool failed, was terminated or produced unrecognized output',
     'Fix the cause and run again. Changes that the tool already made stay, and the next run plans from there.',
   ),
+  COMMAND_FAILED: line(
+    'a command or its `setup` failed',
+    'Fix the cause, then push or run again. What the command already changed stays.',
+  ),
+  COMMAND_INTERRUPTED: line(
+    'a command was interrupted, so its outcome is unknown',
+    'Check what it did. Run `lockkeeper confirm <line>` if it finished, or `lockkeeper recreate <line>` to run it again.',
+  ),
   TOOL_DIFFERED: note(
     'an infrastructure tool reported changes that differ from the approved plan',
     'Check the listed resources and run `lockkeeper tool-output <run> <line>`. These changes are not rolled back automatically.',

@@ -17,7 +17,7 @@ import { policyPath } from './policy-file.ts';
 /** `called` formats a list's location in the policy file for error messages. */
 interface AllowLists extends EnvironmentPolicy {
   readonly environment: string;
-  readonly called: (list: 'secrets' | 'credentials' | 'providers' | 'http_hosts' | 'stacks') => string;
+  readonly called: (list: 'secrets' | 'credentials' | 'providers' | 'http_hosts' | 'stacks' | 'commands') => string;
 }
 
 /**
@@ -41,6 +41,7 @@ export function authorizeLines(
       ...deniedBlock(line, lists),
       ...deniedHosts(line, lists),
       ...(isStack(line) ? deniedTool(lists) : []),
+      ...(line.adapter === 'command' ? deniedCommand(lists) : []),
     ].map((denial): CodedProblem<'POLICY_DENIED'> => {
       const { why, ...hint } = typeof denial === 'string' ? { why: denial } : denial;
       const message = `line ${quoted(line.id)}: ${why}`;
@@ -115,6 +116,13 @@ const deniedTool = ({ environment, called, stacks }: AllowLists): readonly strin
   stacks === undefined
     ? [
         `infrastructure tools may not be run in ${quoted(environment)}; set ${called('stacks')} (\`{}\` enables them with defaults)`,
+      ]
+    : [];
+
+const deniedCommand = ({ environment, called, commands }: AllowLists): readonly string[] =>
+  commands === undefined
+    ? [
+        `commands may not be run in ${quoted(environment)}; set ${called('commands')} (\`{}\` enables them with defaults)`,
       ]
     : [];
 

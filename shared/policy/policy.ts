@@ -4,6 +4,7 @@ import { definedFields } from '../json/defined-fields.ts';
 import type {
   ApprovalChannel,
   Approver,
+  CommandsPolicy,
   DashboardPolicy,
   DriftPolicy,
   EnvironmentPolicy,
@@ -82,7 +83,13 @@ function environmentOf(settings: EnvironmentContent): EnvironmentPolicy {
     drift: driftOf(settings.drift),
     planOnPullRequest: settings.plan_on_pull_request ?? false,
     ...(stacks && { stacks: stacksOf(stacks) }),
+    ...(settings.commands && { commands: commandsOf(settings.commands) }),
   };
+}
+
+export function commandsOf(settings: NonNullable<EnvironmentContent['commands']>): CommandsPolicy {
+  const { time_limit = defaultTimeLimit, ...rest } = settings;
+  return { ...definedFields(rest), timeLimitMs: durationMs(time_limit) };
 }
 
 function stacksOf(settings: NonNullable<EnvironmentContent['stacks']>): StacksPolicy {

@@ -4,8 +4,16 @@ export type ToolPurpose = 'plan' | 'apply';
 /** `unknown`: the runner has no record of the job, which counts as ended. */
 export type ToolJobState = 'queued' | 'running' | 'succeeded' | 'failed' | 'stopped' | 'timed-out' | 'unknown';
 
+export const machineSizes = ['small', 'medium', 'large'] as const;
+
+/** Replaces the runner's default container. A local runner ignores it. */
+export interface ToolMachine {
+  readonly image?: string;
+  readonly size?: (typeof machineSizes)[number];
+}
+
 /** Starts one process that receives only its token and reads its instructions from its mailbox (P9). */
-export interface ToolJobRequest {
+export interface ToolJobRequest extends ToolMachine {
   /** Unguessable idempotency token, recorded before the job starts. */
   readonly token: string;
   readonly purpose: ToolPurpose;

@@ -14,6 +14,9 @@ const startBuild = z.strictObject({
   idempotencyToken: z.string().optional(),
   environmentVariablesOverride: z.array(variable).default([]),
   timeoutInMinutesOverride: z.int().min(5).max(2160).optional(),
+  // Checked, but every build is a process on this machine.
+  imageOverride: z.string().min(1).optional(),
+  computeTypeOverride: z.enum(['BUILD_GENERAL1_SMALL', 'BUILD_GENERAL1_MEDIUM', 'BUILD_GENERAL1_LARGE']).optional(),
 });
 const batchGetBuilds = z.looseObject({ ids: z.array(z.string()).min(1).max(100) });
 const stopBuild = z.looseObject({ id: z.string() });

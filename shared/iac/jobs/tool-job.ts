@@ -2,7 +2,7 @@ import type { z } from 'zod';
 import { isJobOpen, type ToolRecord } from '../../model/iac/tool-record.ts';
 import type { JobResult, JobWork, StackResult } from '../../model/iac/tool-work.ts';
 import type { Clock } from '../../ports/clock.ts';
-import type { ToolPurpose } from '../../ports/tool-runner.ts';
+import type { ToolMachine, ToolPurpose } from '../../ports/tool-runner.ts';
 import { stackResult } from './outcome-codec.ts';
 import { jobMargin, type StartRefusal, startRefusal, toolTimeLimit } from './runner-limits.ts';
 import {
@@ -20,6 +20,7 @@ export interface ToolRequest<R = JobResult> {
   readonly purpose: ToolPurpose;
   /** The policy's time limit for this environment. */
   readonly timeLimitMs: number;
+  readonly machine?: ToolMachine;
   /** Called only once the job is ready, so that credentials are fresh. If it is called twice, the mailbox keeps the first result. */
   work(): Promise<JobWork>;
   /** Validates what the job's driver returns. The commit's code runs in the job, so its result is untrusted. */
@@ -112,10 +113,10 @@ async function start(
   ports: AdvanceJobPorts,
   store: ToolRecordStore,
   record: ToolRecord,
-  { timeLimitMs }: ToolRequest,
+  { timeLimitMs, machine }: ToolRequest,
 ): Promise<ToolJobProgress<never>> {
   const job = await ports.tools
-    .start({ token: record.token, purpose: record.purpose, timeoutMs: timeLimitMs + jobMargin })
+    .start({ ...machine, token: record.token, purpose: record.purpose, timeoutMs: timeLimitMs + jobMargin })
     .catch(startRefusal);
   if (typeof job !== 'string') return { later: job.permanent ? 1 : capacityWait(ports), refusal: job };
   // Time spent waiting for capacity is not taken from the tool.

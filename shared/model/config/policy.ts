@@ -1,4 +1,5 @@
 /** The parsed `lockkeeper.yaml` with defaults applied. Query it through the functions in `policy.ts`. */
+import type { ToolMachine } from '../../ports/tool-runner.ts';
 import type { Params } from './plan.ts';
 
 /** The ways to approve or reject a plan on an installation. */
@@ -73,6 +74,15 @@ export interface EnvironmentPolicy {
   readonly planOnPullRequest: boolean;
   /** If absent, infrastructure tools are not allowed. */
   readonly stacks?: StacksPolicy;
+  /** If absent, command lines are not allowed. */
+  readonly commands?: CommandsPolicy;
+}
+
+/** An environment's settings for command lines. */
+export interface CommandsPolicy extends ToolMachine {
+  /** IAM role ARN. Without a role the command has no AWS access. */
+  readonly role?: string;
+  readonly timeLimitMs: number;
 }
 
 /** An environment's settings for Terraform, OpenTofu and Pulumi. */

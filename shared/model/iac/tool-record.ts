@@ -43,6 +43,8 @@ export interface RetryHistory {
   readonly times: number;
   /** How many of them in a row ended because the engine had to accept the state first. */
   readonly judged?: number;
+  /** One of them was a repeatable command whose job gave no result. */
+  readonly crashed?: true;
 }
 
 /** Why a job has no outcome. `not-begun`: it never received input, so no tool ran. `gone`: it received input, and its effects are unknown. */

@@ -3,6 +3,7 @@ import type { ProviderBlock, RecipeRef } from '../config/plan.ts';
 import type { AbandonedJob, ToolRecord } from '../iac/tool-record.ts';
 import type { StoredRequest } from '../op/kinds.ts';
 import type { Outputs, Recall } from '../op/resource.ts';
+import type { CommandEntry } from './command-entry.ts';
 import { type Identity, identityHash } from './identity.ts';
 import type { PreviousValue, WrittenCopy } from './previous-value.ts';
 import type { StackEntry } from './stack-entry.ts';
@@ -98,6 +99,8 @@ export interface Entry {
   };
   /** Set for a stack. Holds everything needed to destroy it without the plan file. */
   readonly stack?: StackEntry;
+  /** Set for a command line, which has no claim. */
+  readonly command?: CommandEntry;
   /** Set for a one-time action, which has no claim. `fingerprint` is then that of its trigger. */
   readonly action?: {
     readonly at: string;
@@ -161,8 +164,8 @@ export interface LedgerLine {
 export const writtenEnvironments = (...lines: readonly Pick<LedgerLine, 'writes' | 'wrote'>[]): string[] =>
   [...new Set(lines.flatMap(({ writes, wrote = [] }) => (writes === undefined ? wrote : [writes, ...wrote])))].sort();
 
-/** Whether the entry is a manual step or one-time action. These have no claim and cannot be looked up or rolled back. */
-export const isOneTimeEntry = (entry: Entry): boolean => entry.manual !== undefined || entry.action !== undefined;
+/** Whether the entry is a manual step, action or command. These have no claim, and no lookup or rollback. */
+export const isOneTimeEntry = (entry: Entry): boolean => (entry.manual ?? entry.action ?? entry.command) !== undefined;
 
 export function entryOf(line: Pick<LedgerLine, 'entries'> | undefined, identity: Identity): Entry | undefined {
   const wanted = identityHash(identity);

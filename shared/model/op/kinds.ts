@@ -1,4 +1,5 @@
 import type { Params, ReleaseContext, Scalar } from '../config/plan.ts';
+import type { CommandText } from '../iac/command-work.ts';
 import type { BackendConfig, StackRoot, StructuredVariables, Tool } from '../iac/tool-work.ts';
 import type { OpCall } from './call.ts';
 import type { Outputs, Remembered } from './resource.ts';
@@ -89,4 +90,20 @@ export interface ActionOp {
   /** The request that a destroy sends; undefined where there is none. @param outputs what `send` returned, if it has run. */
   undo(params: ResolvedParams, outputs?: Outputs): StoredRequest | undefined;
   sendUndo(undo: StoredRequest, call: OpCall, key: string): Promise<void>;
+}
+
+/** An op that runs a program from the commit in a tool job. `diff` must return one change that shows its inputs. */
+export interface CommandOp {
+  /** Reads the parameters that cannot hold references. Variables are in `env` and `setup_env`. */
+  of(params: Params): CommandLine;
+}
+
+export interface CommandLine {
+  readonly path: string;
+  readonly setup?: CommandText;
+  readonly run: CommandText;
+  readonly destroy?: CommandText;
+  readonly repeatable: boolean;
+  /** Patterns relative to `path`. If absent, every new commit runs the command. */
+  readonly watches?: readonly string[];
 }

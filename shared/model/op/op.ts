@@ -3,7 +3,7 @@ import type { Problem } from '../../errors/error.ts';
 import type { CredentialSpec } from '../../http/credential.ts';
 import type { Params, ProviderBlock, ReleaseContext } from '../config/plan.ts';
 import type { Connection, OpCall } from './call.ts';
-import type { ActionOp, ManualOp, RedeployOp, StackOp } from './kinds.ts';
+import type { ActionOp, CommandOp, ManualOp, RedeployOp, StackOp } from './kinds.ts';
 import type { Applied, LiveResource, Outputs, Previous, Reading, Remembered, ResourceChange } from './resource.ts';
 import type { ResolvedParams } from './value.ts';
 
@@ -14,6 +14,8 @@ export interface OutputSpec {
   readonly sensitive?: boolean;
   /** Returned only by the create response and never readable again. Implies `sensitive`. */
   readonly once?: boolean;
+  /** Changes when the resource's data is replaced, so that commands which depend on the line run again. */
+  readonly marksReset?: boolean;
   readonly about: string;
 }
 
@@ -137,6 +139,8 @@ export interface Op<L = unknown> {
   readonly action?: ActionOp;
   /** Set if the op runs a Terraform, OpenTofu or Pulumi stack. */
   readonly stack?: StackOp;
+  /** Set if the op runs a command. */
+  readonly command?: CommandOp;
 }
 
 /** A generated line that adopts the resources in `keys` unchanged. `id` is a suggestion that the caller makes unique. */

@@ -76,8 +76,8 @@ export type ShownChange = Omit<
   readonly fields: readonly ShownField[];
   /** The change overwrites an existing resource that is in no ledger. */
   readonly adopts?: true;
-  /** For a stack resource: the operation on the tool's state, on its own or before an update. */
-  readonly as?: 'import' | 'forget' | 'move';
+  /** For a stack resource: the operation on the tool's state, on its own or before an update. For a command: `run`. */
+  readonly as?: 'import' | 'forget' | 'move' | 'run';
   /** For a replacement: the new resource is created before the old one is deleted. */
   readonly createsFirst?: true;
 };

@@ -3,9 +3,11 @@ import type { Fingerprint } from '../../secrets/fingerprint.ts';
 import type { Effect } from '../approval/effect.ts';
 import type { AcceptedDrift } from '../approval/plan-document.ts';
 import type { FieldParams, Params, ProviderBlock, RecipeRef, Scalar } from '../config/plan.ts';
+import type { CommandsPolicy } from '../config/policy.ts';
 import type { StateFacts } from '../iac/state-facts.ts';
 import type { RetryHistory, ToolRecord } from '../iac/tool-record.ts';
 import type { EncryptedObjectRef } from '../iac/tool-work.ts';
+import type { CommandInputs } from '../ledger/command-entry.ts';
 import type { DriftItem } from '../ledger/drift.ts';
 import type { ShownChange } from '../op/resource.ts';
 import type { LinePhase } from '../phase/phase.ts';
@@ -57,7 +59,15 @@ export interface LineSpec {
   /** Stack lines only. `saved` is the approved plan file. */
   readonly stack?: StackSpec & { readonly saved?: EncryptedArtifact };
   readonly links?: StackLinks;
+  /** Command lines, and removals of them. */
+  readonly command?: CommandSpec;
 }
+
+/** A command line's settings from policy, and the digests of its watched files. */
+export interface CommandSpec extends CommandsPolicy, Pick<CommandInputs, 'watched' | 'files'> {}
+
+/** Whether the line's work, or its removal, may run in a tool job. */
+export const usesToolJob = ({ stack, command }: LineSpec): boolean => (stack ?? command) !== undefined;
 
 /** How a stack is connected to the other lines of its plan. */
 interface StackLinks {
@@ -160,6 +170,12 @@ export interface LineResult {
   /** When the provider allows the next request, epoch ms. */
   readonly resumeAt?: number;
   readonly stack?: StackResult;
+  readonly command?: CommandResult;
+}
+
+interface CommandResult extends Pick<StackResult, 'toolOutput'> {
+  /** The key of the entry that the line continues, if the line was edited since. That entry is no orphan. */
+  readonly formerKey?: string;
 }
 
 export interface NamedResource {
@@ -226,3 +242,9 @@ export interface LineActivity {
   readonly quiet: boolean;
   readonly mark: string;
 }
+
+/** Where the line's tool output and diff are stored, if it has any. */
+export const storedToolOutput = ({ result, applied }: RunLine): Pick<StackResult, 'toolOutput' | 'diff'> | undefined =>
+  [result?.stack, result?.command, applied?.stack, applied?.command].find(
+    (one: Pick<StackResult, 'toolOutput' | 'diff'> | undefined) => one?.toolOutput ?? one?.diff,
+  );

@@ -1,4 +1,5 @@
 import { defaultPlanPath } from '../config/plan.ts';
+import type { CommandText } from '../iac/command-work.ts';
 import type { Run } from './run.ts';
 
 type RunLocation = Pick<Run, 'environment' | 'pullRequest' | 'branch' | 'plan'>;
@@ -50,3 +51,7 @@ export const adoptionHint = ({ adopt }: SuggestedCommands): string =>
 /** Quotes an argument for a POSIX shell if necessary. */
 export const shellQuote = (text: string): string =>
   /^[\w./@:-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
+
+/** Shows a list as the shell command that does the same. */
+export const shownCommand = (text: CommandText): string =>
+  typeof text === 'string' ? text : text.map(shellQuote).join(' ');

@@ -10,7 +10,7 @@ import { retry } from '../../async/retry.ts';
 import { LockkeeperError } from '../../errors/error.ts';
 import { tokenVariable } from '../../iac/jobs/job-environment.ts';
 import type { Clock } from '../../ports/clock.ts';
-import type { ToolJobDetails, ToolJobState, ToolPurpose, ToolRunner } from '../../ports/tool-runner.ts';
+import type { ToolJobDetails, ToolJobRequest, ToolJobState, ToolPurpose, ToolRunner } from '../../ports/tool-runner.ts';
 import { awsRequestError, classifyAwsFailure, exceptionName } from './aws-errors.ts';
 
 export interface CodebuildRunnerOptions {
@@ -22,6 +22,11 @@ export interface CodebuildRunnerOptions {
 
 /** CodeBuild's limits on a build timeout. */
 const [minMinutes, maxMinutes] = [5, 480];
+const computeTypes = {
+  small: 'BUILD_GENERAL1_SMALL',
+  medium: 'BUILD_GENERAL1_MEDIUM',
+  large: 'BUILD_GENERAL1_LARGE',
+} as const;
 const attempts = 3;
 const firstPauseMs = 500;
 const permanentRefusals: ReadonlySet<string> = new Set([
@@ -38,13 +43,16 @@ const permanentRefusals: ReadonlySet<string> = new Set([
 export function codebuildRunner({ client, projects, clock }: CodebuildRunnerOptions): ToolRunner {
   const pause = (attempt: number) => clock.sleep(firstPauseMs * 2 ** (attempt - 1));
 
-  async function start(token: string, project: string, minutes: number): Promise<string> {
+  async function start({ token, purpose, timeoutMs, image, size }: ToolJobRequest): Promise<string> {
+    const project = projects[purpose];
     const command = () =>
       new StartBuildCommand({
         projectName: project,
         idempotencyToken: token,
         environmentVariablesOverride: [{ name: tokenVariable, value: token, type: 'PLAINTEXT' }],
-        timeoutInMinutesOverride: minutes,
+        timeoutInMinutesOverride: Math.min(maxMinutes, Math.max(minMinutes, Math.ceil(timeoutMs / 60_000))),
+        ...(image && { imageOverride: image }),
+        ...(size && { computeTypeOverride: computeTypes[size] }),
       });
     const send = async (): Promise<string> => {
       const { build } = await client.send(command());
@@ -68,8 +76,7 @@ export function codebuildRunner({ client, projects, clock }: CodebuildRunnerOpti
   }
 
   return {
-    start: ({ token, purpose, timeoutMs }) =>
-      start(token, projects[purpose], Math.min(maxMinutes, Math.max(minMinutes, Math.ceil(timeoutMs / 60_000)))),
+    start,
     state: async (job) => stateOf(await find(job)),
     inspect: async (job) => detailsOf(await find(job)),
     async stop(job) {

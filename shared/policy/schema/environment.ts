@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { approvalChannels } from '../../model/config/policy.ts';
 import { person, slack, team } from './approvers.ts';
+import { commands } from './commands.ts';
 import { drift } from './drift.ts';
 import { durationMs, durationPattern, leasePattern } from './duration.ts';
 import { durationHint, patternString, variable } from './fields.ts';
@@ -165,5 +166,8 @@ export const environment = z
     stacks: stacks
       .optional()
       .describe('Enables stack lines such as `terraform.root`, which execute code from the commit. Default: disabled.'),
+    commands: commands
+      .optional()
+      .describe('Enables `command.run` lines, which execute code from the commit. Default: disabled.'),
   })
   .meta({ id: 'environment' });

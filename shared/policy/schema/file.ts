@@ -2,6 +2,7 @@
 
 import { z } from 'zod';
 import { person, slack, team } from './approvers.ts';
+import { commands } from './commands.ts';
 import { drift, ignored } from './drift.ts';
 import { environment } from './environment.ts';
 import { environmentName, patternString } from './fields.ts';
@@ -136,5 +137,6 @@ export const policyParts = {
   drift,
   ignored,
   stacks,
+  commands,
   dashboard,
 } as const;

@@ -13,13 +13,13 @@ const secretAddress = patternString(
   'env://STATE_PASSWORD',
 );
 
-const role = patternString(
+export const role = patternString(
   /^arn:aws[a-z-]*:iam::\d{12}:role\/[\w+=,.@/-]{1,512}$/,
   'expected the ARN of an IAM role, as in `arn:aws:iam::111122223333:role/lockkeeper-stack-plan`',
   'arn:aws:iam::111122223333:role/lockkeeper-stack-plan',
 );
 
-const timeLimit = patternString(durationPattern, `${durationHint} \`1h\``, defaultTimeLimit).refine(
+export const timeLimit = patternString(durationPattern, `${durationHint} \`1h\``, defaultTimeLimit).refine(
   (text) => durationMs(text) <= durationMs(maxTimeLimit),
   `the time limit must be \`${maxTimeLimit}\` or less`,
 );

@@ -104,6 +104,7 @@ export const changeLabel = ({ kind, adopts, as }: Pick<ShownChange, 'kind' | 'ad
 
 /** Operations that change only a tool's state, not the resource. */
 const stateChangeLabels: Readonly<Record<NonNullable<ShownChange['as']>, string>> = {
+  run: 'run',
   import: 'import',
   forget: 'forget (not delete)',
   move: 'move',

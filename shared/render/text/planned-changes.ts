@@ -42,19 +42,21 @@ export function countByChangeType(planned: readonly PlannedChange[]): [ChangeTyp
 export const isDestructive = (type: ChangeType): boolean => type === 'delete' || type === 'replace';
 
 export function lineChanges(line: LineReport): PlannedChange[] {
-  if (line.status === 'todo' || line.status === 'run')
-    return [
-      { type: line.status, line: line.id, label: line.manual?.title ?? `${line.adapter}.${line.op}`, fields: [] },
-    ];
-  return line.changes
+  const changes = line.changes
     .filter(({ kind }) => kind !== 'unchanged')
     .map((change) => ({
       type: changeTypeOf(change),
       line: line.id,
       label: change.label,
       fields: change.fields,
-      ...(change.createsFirst ? { createsFirst: true } : {}),
+      ...(change.createsFirst ? { createsFirst: true as const } : {}),
     }));
+  if (line.status !== 'todo' && line.status !== 'run') return changes;
+  // An approver must see what a command runs.
+  const commands = line.adapter === 'command' ? changes : [];
+  if (line.status === 'run' && commands.length > 0) return commands;
+  const label = line.manual?.title ?? `${line.adapter}.${line.op}`;
+  return [{ type: line.status, line: line.id, label, fields: [] }, ...commands];
 }
 
 export function changeTypeOf({ kind, replaces, adopts, as }: ShownChange): ChangeType {

@@ -57,8 +57,10 @@ function fingerprintsOf({
   return [fingerprint, expectedFingerprint, copy?.of, ...(onceInputs ? Object.values(onceInputs) : [wrote])];
 }
 
-const ciphertextsOf = ({ original, previous, copy, onceOutputs, stack }: Entry): (string | undefined)[] =>
-  [original, previous, previous?.earlier, copy, onceOutputs, stack, stack?.before].map((holder) => holder?.sealed);
+const ciphertextsOf = ({ original, previous, copy, onceOutputs, stack, command }: Entry): (string | undefined)[] =>
+  [original, previous, previous?.earlier, copy, onceOutputs, stack, stack?.before, command?.last, command?.begun].map(
+    (holder) => holder?.sealed,
+  );
 
 export async function listScopes(table: Table, repositories: readonly string[]): Promise<ScopeAddress[]> {
   const heads = await Promise.all([...new Set(repositories)].map((partition) => listHeads(table, partition)));

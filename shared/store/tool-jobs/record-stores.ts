@@ -28,11 +28,13 @@ export interface LeasedLine {
   readonly ledger: LedgerLine;
   /** Identity hash of the stack, because a line may own several. */
   readonly stack?: string;
+  /** Replace the line's entries in the write that records the job. */
+  readonly entries?: LedgerLine['entries'];
 }
 
 /** Stores an apply job's record on the ledger line, conditional on the fence and version (P4). */
 export function ledgerRecordStore(ports: RecordStorePorts & ObjectStorePorts, leased: LeasedLine): ToolRecordStore {
-  const { scope, line, lease, guard, ledger, stack } = leased;
+  const { scope, line, lease, guard, ledger, stack, entries } = leased;
   async function put(change: Parameters<typeof saveLedgerLine>[5]): Promise<ToolRecordStore> {
     await guard.beforeWrite(ports.timing.storeTimeout);
     return ledgerRecordStore(ports, {
@@ -50,7 +52,7 @@ export function ledgerRecordStore(ports: RecordStorePorts & ObjectStorePorts, le
       ...(stack === undefined ? {} : { stack }),
     },
     order: line.spec.order,
-    save: (external) => put({ external }),
+    save: (external) => put({ external, ...(entries && { entries }) }),
     async saveAbandoned(record, ended) {
       await storeUnsavedState(ports, line.spec.id, record, ended);
       const now = ports.clock.now();

@@ -1,0 +1,25 @@
+import type { JobWork } from './tool-work.ts';
+
+/** A list runs without a shell, and a string in `sh`. */
+export type CommandText = string | readonly string[];
+
+/**
+ * The input of a command's job. `environment` is empty, because `setup` must not see what the command gets. The job
+ * reports like a stack's apply without changes, so whoever stops an abandoned job can read its result.
+ */
+export interface CommandWork extends JobWork {
+  readonly tool: 'command';
+  readonly do: 'run';
+  readonly setup?: CommandStep;
+  readonly command: CommandStep;
+  /** What the command must write to the file that `LOCKKEEPER_OUTPUT` names. */
+  readonly outputs: Readonly<Record<string, { readonly sensitive: boolean }>>;
+}
+
+export interface CommandStep {
+  readonly text: CommandText;
+  readonly environment: Readonly<Record<string, string>>;
+}
+
+/** Names the outputs file. With a suffix, it passes a recorded output to `destroy`. */
+export const outputVariable = 'LOCKKEEPER_OUTPUT';

@@ -1,0 +1,85 @@
+import type { Fingerprint } from '../../secrets/fingerprint.ts';
+import type { CommandText } from '../iac/command-work.ts';
+import type { AbandonedJob, LostReason, ToolRecord } from '../iac/tool-record.ts';
+import type { ToolFailureCause } from '../iac/tool-work.ts';
+
+/** What a command ran with. A later run compares it with its own inputs. */
+export interface CommandInputs {
+  readonly commit: string;
+  /** Digest of the line's `path`, commands and outputs. */
+  readonly definition: string;
+  readonly env: Readonly<Record<string, Fingerprint>>;
+  /** Digest of the files that `when_changed` lists. If absent, the commit is compared. */
+  readonly watched?: string;
+  /** A short digest of each of those files, by path. Only for display, and absent if there are too many. */
+  readonly files?: Readonly<Record<string, string>>;
+  /** Digests that tell whether a resource of the line's dependencies was recreated or reset. */
+  readonly resources: Readonly<Record<string, string>>;
+}
+
+/** Everything needed to run a line's `destroy` without the plan file, besides the sealed values. */
+export interface DestroyCommand {
+  readonly path: string;
+  readonly setup?: CommandText;
+  readonly text: CommandText;
+  /** Addresses of the secrets, by parameter path. They are read again, because they may have been rotated. */
+  readonly secrets: Readonly<Record<string, string>>;
+}
+
+export interface CommandAttempt extends CommandInputs {
+  readonly run: string;
+  /** When it started, ISO 8601. */
+  readonly at: string;
+  readonly destroy?: DestroyCommand;
+  /** The outputs, and the variables that `destroy` needs, encrypted with the long-lived key. */
+  readonly sealed?: string;
+}
+
+/** `unknown`: the command was interrupted, or its job gave no result. */
+export type CommandOutcome = 'succeeded' | 'failed' | 'unknown';
+
+/** The ledger's record of a command line. */
+export interface CommandEntry {
+  /** The latest attempt that reached the command. */
+  readonly last?: CommandAttempt & { readonly outcome: CommandOutcome };
+  /** Saved in the same write as its job's record, and replaced by `last` when the job has ended. */
+  readonly begun?: CommandAttempt;
+}
+
+export const commandContext = ({ run }: Pick<CommandAttempt, 'run'>): string => `command ${run}`;
+
+const outcomesByCause: Readonly<Partial<Record<ToolFailureCause | LostReason, CommandOutcome | 'not-run'>>> = {
+  'not-begun': 'not-run',
+  'source-unusable': 'not-run',
+  'init-failed': 'not-run',
+  'tool-missing': 'not-run',
+  'apply-failed': 'failed',
+  'output-missing': 'failed',
+};
+
+/** @param cause why the job did not succeed. */
+export const outcomeOf = (cause: ToolFailureCause | LostReason | undefined): CommandOutcome | 'not-run' =>
+  cause === undefined ? 'succeeded' : (outcomesByCause[cause] ?? 'unknown');
+
+/** Ends the begun attempt. One that never reached the command leaves the earlier record as it was. */
+export function endAttempt({ last, begun }: CommandEntry, outcome: CommandOutcome | 'not-run'): CommandEntry {
+  if (begun && outcome !== 'not-run') return { last: { ...begun, outcome } };
+  return last ? { last } : {};
+}
+
+/** Ends an attempt whose run never collected the result, from what the next lease holder found (P9). */
+export function withAbandonedAttempt(
+  command: CommandEntry,
+  { external, left }: { readonly external?: ToolRecord; readonly left?: AbandonedJob },
+): CommandEntry {
+  if (!command.begun) return command;
+  if (external?.run !== command.begun.run || external.ended === undefined) return endAttempt(command, 'unknown');
+  // A retry that never started says nothing about the job before it.
+  if (left?.token !== external.token) return endAttempt(command, external.after?.crashed ? 'unknown' : 'not-run');
+  if (left.did === 'applied') return endAttempt(command, 'succeeded');
+  return endAttempt(command, left.did === 'failed' ? outcomeOf(left.cause ?? 'gone') : 'unknown');
+}
+
+/** Whether removing the entry may have to run a command. */
+export const hasDestroyCommand = ({ command }: { readonly command?: CommandEntry }): boolean =>
+  (command?.begun?.destroy ?? command?.last?.destroy) !== undefined;
