@@ -1,3 +1,4 @@
+import { commandJob } from './command/job.ts';
 import type { JobDriver } from './driver/driver.ts';
 import { pulumiJob } from './pulumi/job.ts';
 import { terraformJob, terragruntJob } from './terraform/jobs.ts';
@@ -8,4 +9,5 @@ export const drivers: Readonly<Record<string, JobDriver>> = {
   tofu: terraformJob,
   terragrunt: terragruntJob,
   pulumi: pulumiJob,
+  command: commandJob,
 };

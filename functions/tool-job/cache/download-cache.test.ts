@@ -13,8 +13,8 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { sourceTree } from '../../../shared/iac/checkout/tree.ts';
 import { openJobFixture, workOn } from '../job.fixture.ts';
-import { withCachedPackages } from '../pulumi/package-cache.ts';
 import { type CacheEntry, type DownloadCache, openDownloadCache } from './download-cache.ts';
+import { withCachedPackages } from './package-cache.ts';
 import { type CacheStore, folderStore } from './store.ts';
 
 function setUp() {

@@ -12,6 +12,8 @@ export interface ToolCall {
   readonly input?: string;
   /** Receives stdout line by line, with no limit on total size. Lines over 1 MiB are dropped. */
   readonly lines?: (line: string) => void;
+  /** Sends stderr to `lines` too. */
+  readonly mergesErrors?: true;
   /** Lets the command run after a timeout or cancellation, with its own short time limit, to find out what was applied. */
   readonly readsBack?: true;
 }
@@ -77,7 +79,7 @@ export function createProcessRunner({
     () => setTimeout(() => overdue.abort('timed-out'), graceMs + readBackBudgetMs).unref(),
     { once: true },
   );
-  return ({ program, args, environment: own = {}, input, lines, readsBack }) =>
+  return ({ program, args, environment: own = {}, input, lines, mergesErrors, readsBack }) =>
     new Promise((resolve) => {
       const [signal, grace] = readsBack ? [overdue.signal, Math.min(graceMs, readBackGraceMs)] : [ending, graceMs];
       if (signal.aborted) return resolve({ end: signal.reason });
@@ -93,6 +95,7 @@ export function createProcessRunner({
       guard.watch(child.pid);
       if (lines !== undefined) holdOutput(child);
       const splitter = lines === undefined ? undefined : createLineSplitter(lines);
+      const errorSplitter = lines && mergesErrors && createLineSplitter(lines);
       const chunks: Buffer[] = [];
       let [size, stderr] = [0, ''];
       let early: 'too-large' | 'timed-out' | 'stopped' | undefined;
@@ -118,7 +121,8 @@ export function createProcessRunner({
         else endEarly('too-large');
       });
       child.stderr.on('data', (chunk: Buffer) => {
-        if (stderr.length < maxStderr) stderr += chunk.toString('utf8');
+        if (errorSplitter) errorSplitter.take(chunk);
+        else if (stderr.length < maxStderr) stderr += chunk.toString('utf8');
       });
       // A wrapper can die of the interrupt without passing it on to the tool.
       child.on('exit', (_exit, by) =>
@@ -128,6 +132,7 @@ export function createProcessRunner({
       child.on('close', (exit) => {
         if (early !== undefined) signalGroup(child, 'SIGKILL');
         splitter?.end();
+        errorSplitter?.end();
         finish(
           early === undefined
             ? { end: 'exited', exit, stdout: Buffer.concat(chunks), stderr: stderr.slice(0, maxStderr) }

@@ -1,6 +1,6 @@
+import { withCachedPackages } from '../cache/package-cache.ts';
 import { stackJob } from '../stack/stack-job.ts';
 import { pulumiDriver } from './driver.ts';
-import { withCachedPackages } from './package-cache.ts';
 
 export const pulumiJob = stackJob({
   open(job) {

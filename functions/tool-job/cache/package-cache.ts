@@ -1,9 +1,10 @@
 import { join } from 'node:path';
 import { digestFiles, packageFiles } from '../../../shared/iac/checkout/file-sets.ts';
 import type { SourceTree } from '../../../shared/iac/checkout/tree.ts';
-import type { StackContext } from '../stack/driver.ts';
+import type { JobWork } from '../../../shared/model/iac/tool-work.ts';
+import type { DownloadCache } from './download-cache.ts';
 
-/** Download folders under `HOME`. None holds credentials or settings, and `pulumi install` still runs. */
+/** Download folders under `HOME`. None holds credentials or settings, and the install command still runs. */
 const downloadFolders = [
   '.pulumi/plugins',
   '.npm/_cacache',
@@ -19,15 +20,17 @@ const downloadFolders = [
 
 /** Restores plugins and packages before `install`, and saves the missing ones after it. Projects with the same package files share an entry. */
 export async function withCachedPackages(
-  { cache, work, home }: Pick<StackContext, 'cache' | 'work'> & { readonly home: string },
+  { cache, work, home }: { readonly cache?: DownloadCache | undefined; readonly work: JobWork; readonly home: string },
   tree: SourceTree,
   install: () => Promise<void>,
 ): Promise<void> {
   const manifests = packageFiles(tree, work.root.path);
   // A YAML program takes any installed version of a plugin, so a plan and its apply could get different ones.
-  const isYaml = /\b(?:runtime|name)"?:\s*["']?yaml\b/m.test(
-    new TextDecoder().decode(tree.files.get(join(work.root.path, 'Pulumi.yaml'))?.body),
-  );
+  const isYaml =
+    work.tool === 'pulumi' &&
+    /\b(?:runtime|name)"?:\s*["']?yaml\b/m.test(
+      new TextDecoder().decode(tree.files.get(join(work.root.path, 'Pulumi.yaml'))?.body),
+    );
   if (!cache || manifests.length === 0 || isYaml) return install();
   const id = digestFiles(tree, manifests);
   const entries = downloadFolders.map((folder) => ({ label: `~/${folder}`, id, folder: join(home, folder) }));

@@ -1,0 +1,85 @@
+import { join } from 'node:path';
+import { type CommandStep, type CommandWork, outputVariable } from '../../../shared/model/iac/command-work.ts';
+import type { StackResult } from '../../../shared/model/iac/tool-work.ts';
+import { withCachedPackages } from '../cache/package-cache.ts';
+import { pathInSource } from '../checkout/source.ts';
+import { ToolFailed } from '../diagnostics/tool-failed.ts';
+import type { ToolLog } from '../diagnostics/tool-log.ts';
+import type { JobContext, JobDriver } from '../driver/driver.ts';
+import { isSuccess, type RunTool, type ToolExit } from '../process/run-tool.ts';
+import { declaredOutputs, readOutputsFile } from './outputs.ts';
+
+/**
+ * Runs `setup`, then the command. The failure's cause tells the engine how far it got: `init-failed` and `tool-missing`
+ * mean that the command never started, and `timed-out` and `stopped` that it did not run to its end.
+ */
+export const commandJob: JobDriver<CommandWork> = {
+  async run(job): Promise<StackResult> {
+    const { work, source, log } = job;
+    for (const secret of work.mask) addSecret(log, secret);
+    const tree = await job.checkOut();
+    const run = job.runIn(pathInSource(source, source, work.root.path, 'folder'));
+    const { setup } = work;
+    if (setup) await withCachedPackages(job, tree, () => runSetup(job, run, setup));
+
+    const file = join(job.folder, 'outputs');
+    const end = await runStep(log, run, work.command, { [outputVariable]: file });
+    // A command that failed may still have printed a sensitive output.
+    const written = readOutputsFile(file);
+    for (const [name, value] of written instanceof Map ? written : [])
+      if (work.outputs[name]?.sensitive) addSecret(log, value);
+    if (!isSuccess(end)) throw commandFailure(work.command, end);
+    const outputs = declaredOutputs(work.outputs, written, log);
+    return { did: 'applied', changes: [], differs: [], resources: [], outputs };
+  },
+};
+
+/** Programs often print a key one line at a time, with a prefix. */
+function addSecret(log: ToolLog, secret: string): void {
+  for (const part of [secret, ...secret.split(/\r?\n/).filter((line) => line.trim().length >= 16)]) log.addSecret(part);
+}
+
+async function runSetup({ log }: JobContext<CommandWork>, run: RunTool, setup: CommandStep): Promise<void> {
+  const end = await runStep(log, run, setup);
+  if (!isSuccess(end))
+    throw new ToolFailed({
+      cause: 'init-failed',
+      message: `\`setup\` ${endText(setup, end)}, so the command was not run.`,
+    });
+}
+
+function runStep(
+  log: ToolLog,
+  run: RunTool,
+  { text, environment }: CommandStep,
+  more: Readonly<Record<string, string>> = {},
+): Promise<ToolExit> {
+  // With -e, a script of several lines stops at the first that fails.
+  const [program = '', ...args] = typeof text === 'string' ? ['/bin/sh', '-e', '-c', text] : text;
+  log.append(`$ ${typeof text === 'string' ? text.trim() : text.join(' ')}`);
+  return run({
+    program,
+    args,
+    environment: { CI: 'true', ...environment, ...more },
+    lines: log.append,
+    mergesErrors: true,
+  });
+}
+
+/** A shell reports a child that was killed, as for lack of memory, with the status 137. */
+const wasKilled = (end: ToolExit): boolean => end.end === 'exited' && (end.exit === null || end.exit === 137);
+
+function commandFailure(command: CommandStep, end: ToolExit): ToolFailed {
+  const message = `The command ${endText(command, end)}.`;
+  if (end.end === 'missing') return new ToolFailed({ cause: 'tool-missing', message });
+  if (end.end === 'exited' && !wasKilled(end)) return new ToolFailed({ cause: 'apply-failed', message });
+  return new ToolFailed({ cause: end.end === 'timed-out' ? 'timed-out' : 'stopped', message });
+}
+
+function endText({ text }: CommandStep, end: ToolExit): string {
+  if (wasKilled(end)) return 'was killed';
+  if (end.end === 'exited') return `exited with status ${end.exit}`;
+  if (end.end === 'missing')
+    return `could not start: \`${typeof text === 'string' ? '/bin/sh' : text[0]?.slice(0, 200)}\` was not found or is not executable`;
+  return end.end === 'timed-out' ? 'timed out' : 'was stopped';
+}
