@@ -19,6 +19,8 @@ export interface CloudOptions {
   readonly now?: () => number;
   /** Called when a request arrives. The response is added to the exchange later. */
   readonly watch?: (exchange: Exchange) => void;
+  /** Called after each change and before its response, so that a test can keep real servers in step. */
+  readonly changed?: (state: SimState) => void;
   /** Called when a rule makes a request hang, so that a test can trigger its timeout. */
   readonly hung?: (method: string, path: string) => void;
 }
@@ -62,6 +64,7 @@ export class Cloud {
 
   keep(): void {
     if (this.#options.file !== undefined) save(this.#options.file, this.state);
+    this.#options.changed?.(this.state);
   }
 
   /** Stops processing and drops held or delayed requests. */

@@ -8,6 +8,8 @@ export interface BranchInput {
   readonly endpoints: readonly ('read_write' | 'read_only')[];
   readonly protected: boolean;
   readonly annotation: Record<string, string>;
+  readonly schemaOnly?: boolean;
+  readonly expiresAt?: number | undefined;
 }
 
 /** Creates a branch and starts its operations. It inherits databases, roles and, unless the parent is protected, passwords. */
@@ -22,7 +24,8 @@ export function createBranch(
   const branch: NeonBranch = {
     id,
     name: input.name ?? id,
-    parentId: input.parent.id,
+    ...(input.schemaOnly ? { parentId: undefined, schemaFrom: input.parent.id } : { parentId: input.parent.id }),
+    ...(input.expiresAt === undefined ? {} : { expiry: { at: input.expiresAt, afterMs: input.expiresAt - at } }),
     isDefault: false,
     protected: input.protected,
     createdAt: at,
@@ -50,9 +53,34 @@ export function password(ctx: Context): string {
 
 /** Gives a role a new password. It has its own source of ids, so a repeated reset does not change the ids of later resources. */
 export function resetPassword(ctx: Context, project: NeonProject, branch: NeonBranch, role: NeonRole): NeonOperation[] {
-  const own = { ...ctx, source: { salt: branch.id + role.password, counter: 0, moment: 0 } };
+  const own = {
+    ...ctx,
+    source: { salt: branch.id + role.password + (branch.restored?.at ?? ''), counter: 0, moment: 0 },
+  };
   role.password = password(own);
   return [begin(own, project, branch.id, 'apply_config', branch.endpoints[0]?.id)];
+}
+
+/** Replaces a branch's data, databases and roles with the source's. Only a protected source keeps its passwords. */
+export function restoreBranch(
+  ctx: Context,
+  project: NeonProject,
+  branch: NeonBranch,
+  source: NeonBranch,
+): NeonOperation[] {
+  const roles = source.roles.map((role) => {
+    if (!source.protected) return { ...role };
+    return branch.roles.find(({ name }) => name === role.name) ?? { ...role, password: password(ctx) };
+  });
+  branch.roles.splice(0, Infinity, ...roles);
+  branch.databases.splice(0, Infinity, ...source.databases);
+  branch.restored = { at: ctx.moment(), from: source.id };
+  branch.updatedAt = ctx.now;
+  if (branch.expiry) branch.expiry.at = ctx.now + branch.expiry.afterMs;
+  return [
+    begin(ctx, project, branch.id, 'create_branch'),
+    ...branch.endpoints.map((endpoint) => begin(ctx, project, branch.id, 'start_compute', endpoint.id)),
+  ];
 }
 
 /** Deletes a branch and stops its endpoints. */

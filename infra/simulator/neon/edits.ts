@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { editsOf, findOrThrow, pick, takeOut } from '../kit/edit.ts';
 import { numeric } from '../kit/ids.ts';
-import { createBranch, dropBranch, password } from './branches.ts';
+import { createBranch, dropBranch, password, restoreBranch } from './branches.ts';
 import type { Context, NeonBranch, NeonProject } from './state.ts';
 
 const edit = editsOf<Context>();
@@ -37,6 +37,13 @@ export const neonEdits = {
     const found = branchIn(owner, input.branch);
     dropBranch(ctx, owner, found);
     return { id: grow(ctx, owner, found.name, found.parentId, found.endpoints.length > 0).id };
+  }),
+  /** "Reset from parent". */
+  'neon.reset': edit(z.strictObject({ project, branch }), (input, ctx) => {
+    const owner = neonProject(ctx, input.project);
+    const found = branchIn(owner, input.branch);
+    restoreBranch(ctx, owner, found, branchIn(owner, found.parentId ?? 'to reset from'));
+    return { id: found.id };
   }),
   'neon.rotate': branchEdit({}, (found, ctx) => {
     for (const role of found.roles) role.password = password(ctx);

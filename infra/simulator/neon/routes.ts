@@ -20,12 +20,19 @@
  * - N13 Pooled hosts add `-pooler` to the first label. `connection_uri` defaults to the direct host; the adapter accepts either. Host format
  * verified; default not.
  * - N14 A deleted project returns 404. So does a key that is scoped to another project, with its own message. Reported by users, not verified.
+ * - N15 `init_source: schema-only` creates a root branch, which has no `parent_id` and counts towards a small limit.
+ * Verified. It is listed as `parent-schema`, and the limit's code is ROOT_BRANCHES_LIMIT_EXCEEDED. Reported by users.
+ * - N16 `restore` copies the source's data, even into a schema-only branch, and refuses a protected branch or one with
+ * children. Verified. It keeps the id and the hosts, sets `last_reset_at`, and brings back the passwords of a source
+ * that is not protected. Hosts verified; the adapter does not depend on the passwords.
+ * - N17 `expires_at` is at most 30 days ahead, a restore restarts it, and such a branch cannot have children. Verified;
+ * statuses not.
  */
 
 import { randomUUID } from 'node:crypto';
 import { created, numberOf, objectOf, ok, type SimRequest, type SimResponse, stringOf } from '../kit/message.ts';
 import type { Handler, Routes } from '../kit/router.ts';
-import { busy, createBranch, dropBranch, resetPassword } from './branches.ts';
+import { busy, createBranch, dropBranch, resetPassword, restoreBranch } from './branches.ts';
 import { findProject } from './projects.ts';
 import * as shape from './shapes.ts';
 import type { Context, NeonBranch, NeonOperation, NeonProject, NeonRole } from './state.ts';
@@ -44,6 +51,7 @@ export const neonRoutes: Routes<Context> = {
   ),
   [`PATCH ${branches}/:branch`]: onBranch(update),
   [`DELETE ${branches}/:branch`]: onBranch(deleteBranch),
+  [`POST ${branches}/:branch/restore`]: onBranch(restore),
   [`GET ${branches}/:branch/endpoints`]: onBranch((_request, ctx, project, branch) =>
     ok({ endpoints: branch.endpoints.map((each) => shape.endpointShape(ctx, project, branch, each)) }),
   ),
@@ -74,7 +82,10 @@ type OnBranch<Subject> = (subject: Subject, ctx: Context, project: NeonProject, 
 function inProject(then: (request: SimRequest, ctx: Context, project: NeonProject) => SimResponse): Handler<Context> {
   return (request, ctx) => {
     const project = findProject(ctx, request.params['project'] ?? '');
-    return project === undefined ? missing('project') : then(request, ctx, project);
+    if (project === undefined) return missing('project');
+    for (const expired of project.branches.filter(({ expiry }) => expiry && expiry.at <= ctx.now))
+      dropBranch(ctx, project, expired);
+    return then(request, ctx, project);
   };
 }
 
@@ -137,9 +148,20 @@ function create(request: SimRequest, ctx: Context, project: NeonProject): SimRes
   const types = Array.isArray(wanted['endpoints']) ? wanted['endpoints'].map((each) => stringOf(each, 'type')) : [];
   if (types.some((type) => type !== 'read_write' && type !== 'read_only'))
     return neonError(400, '', 'endpoint type must be read_write or read_only');
+  const schemaOnly = stringOf(wanted['branch'], 'init_source') === 'schema-only';
+  const roots = project.branches.filter((each) => each.parentId === undefined);
+  if (schemaOnly && roots.length >= (ctx.state.settings.rootBranches ?? 3))
+    return neonError(422, 'ROOT_BRANCHES_LIMIT_EXCEEDED', 'root branches limit exceeded');
+  if (parent.expiry && !schemaOnly) return neonError(422, '', 'a branch that expires cannot have children');
+  const expiry = stringOf(wanted['branch'], 'expires_at');
+  const expiresAt = expiry === undefined ? undefined : Date.parse(expiry);
+  if (expiresAt !== undefined && !(expiresAt > ctx.now && expiresAt <= ctx.now + 30 * 86_400_000))
+    return neonError(400, '', 'expires_at must be within the next 30 days');
   const { branch, operations: begun } = createBranch(ctx, project, {
     name,
     parent,
+    schemaOnly,
+    expiresAt,
     endpoints: types.map((type) => (type === 'read_only' ? 'read_only' : 'read_write')),
     protected: objectOf(wanted['branch'])?.['protected'] === true,
     annotation: (objectOf(wanted['annotation_value']) ?? {}) as Record<string, string>,
@@ -151,7 +173,7 @@ function create(request: SimRequest, ctx: Context, project: NeonProject): SimRes
     operations: started(ctx, project, begun),
     roles: branch.roles.map((each) => shape.roleShape(branch, each, true)),
     databases: branch.databases.map((each) => shape.databaseShape(branch, each)),
-    ...(writer === undefined ? {} : { connection_uris: shape.connectionDetails(project, branch, writer) }),
+    ...(writer === undefined ? {} : { connection_uris: shape.connectionDetails(ctx, project, branch, writer) }),
   });
 }
 
@@ -168,6 +190,17 @@ function update(request: SimRequest, ctx: Context, project: NeonProject, branch:
   return ok({ branch: shape.branchShape(ctx, project, branch), operations: [] });
 }
 
+function restore(request: SimRequest, ctx: Context, project: NeonProject, branch: NeonBranch): SimResponse {
+  if (busy(ctx, project)) return locked();
+  const source = project.branches.find((each) => each.id === stringOf(request.body, 'source_branch_id'));
+  if (source === undefined) return missing('branch');
+  if (branch.protected) return neonError(422, '', 'cannot restore a protected branch');
+  if (project.branches.some((each) => each.parentId === branch.id))
+    return neonError(422, '', 'the branch has children, so preserve_under_name is required');
+  const begun = restoreBranch(ctx, project, branch, source);
+  return ok({ branch: shape.branchShape(ctx, project, branch), operations: started(ctx, project, begun) });
+}
+
 function deleteBranch(_request: SimRequest, ctx: Context, project: NeonProject, branch: NeonBranch): SimResponse {
   if (busy(ctx, project)) return locked();
   if (branch.isDefault) return neonError(422, '', 'cannot delete the default branch');
@@ -180,7 +213,7 @@ function deleteBranch(_request: SimRequest, ctx: Context, project: NeonProject, 
   });
 }
 
-function uri({ query }: SimRequest, _ctx: Context, project: NeonProject): SimResponse {
+function uri({ query }: SimRequest, ctx: Context, project: NeonProject): SimResponse {
   const branchId = query.get('branch_id');
   const branch = project.branches.find((each) => (branchId === null ? each.isDefault : each.id === branchId));
   if (branch === undefined) return missing('branch');
@@ -193,7 +226,7 @@ function uri({ query }: SimRequest, _ctx: Context, project: NeonProject): SimRes
   if (database === undefined) return missing('database');
   const role = branch.roles.find((each) => each.name === query.get('role_name'));
   if (role === undefined) return missing('role');
-  return ok({ uri: shape.connectionUri(project, endpoint, role, database.name, query.get('pooled') === 'true') });
+  return ok({ uri: shape.connectionUri(ctx, project, endpoint, role, database.name, query.get('pooled') === 'true') });
 }
 
 function operations(request: SimRequest, ctx: Context, project: NeonProject): SimResponse {

@@ -26,7 +26,9 @@ export function branchShape(ctx: Context, project: NeonProject, branch: NeonBran
     data_transfer_bytes: 0,
     created_at: iso(branch.createdAt),
     updated_at: iso(branch.updatedAt),
-    init_source: 'parent-data',
+    init_source: branch.schemaFrom === undefined ? 'parent-data' : 'parent-schema',
+    ...(branch.restored && { last_reset_at: iso(branch.restored.at) }),
+    ...(branch.expiry && { expires_at: iso(branch.expiry.at) }),
   };
 }
 
@@ -131,6 +133,7 @@ function hostOf(project: NeonProject, endpoint: NeonEndpoint, pooled = false): s
 
 /** The connection string of one role to one database over one endpoint, password included. */
 export function connectionUri(
+  ctx: Context,
   project: NeonProject,
   endpoint: NeonEndpoint,
   role: NeonRole,
@@ -138,17 +141,26 @@ export function connectionUri(
   pooled = false,
 ): string {
   const host = hostOf(project, endpoint, pooled);
-  return `postgresql://${encodeURIComponent(role.name)}:${role.password}@${host}/${encodeURIComponent(database)}?sslmode=require`;
+  const { socketFolder } = ctx.state.settings;
+  const branch = project.branches.find(({ endpoints }) => endpoints.includes(endpoint));
+  // PostgreSQL's clients prefer the `host` parameter to the host before the path.
+  const query = socketFolder ? `host=${encodeURIComponent(`${socketFolder}/${branch?.id}`)}` : 'sslmode=require';
+  return `postgresql://${encodeURIComponent(role.name)}:${role.password}@${host}/${encodeURIComponent(database)}?${query}`;
 }
 
-export function connectionDetails(project: NeonProject, branch: NeonBranch, endpoint: NeonEndpoint): Json[] {
+export function connectionDetails(
+  ctx: Context,
+  project: NeonProject,
+  branch: NeonBranch,
+  endpoint: NeonEndpoint,
+): Json[] {
   return branch.databases.flatMap((database) => {
     const role = branch.roles.find((candidate) => candidate.name === database.owner);
     if (role === undefined) return [];
     const { name, password } = role;
     const hosts = { host: hostOf(project, endpoint), pooler_host: hostOf(project, endpoint, true) };
     return {
-      connection_uri: connectionUri(project, endpoint, role, database.name),
+      connection_uri: connectionUri(ctx, project, endpoint, role, database.name),
       connection_parameters: { database: database.name, password, role: name, ...hosts },
     };
   });

@@ -8,6 +8,10 @@ export const settings = z.strictObject({
   /** Duration of operations, during which writes return 423. */
   operationMs: milliseconds,
   unknownProjects,
+  /** The most root branches in a project: 3 on Neon's free plan, which is the default. */
+  rootBranches: z.number().int().positive().optional(),
+  /** Connection strings lead to the Unix socket in `<socketFolder>/<branch id>`, where a test runs PostgreSQL. */
+  socketFolder: z.string().optional(),
 });
 
 /** Simulated Neon state. Times are in epoch ms. */
@@ -31,6 +35,11 @@ export interface NeonBranch {
   readonly id: string;
   name: string;
   readonly parentId: string | undefined;
+  /** For a schema-only branch, which has no parent: where its schema came from. The API does not show this. */
+  readonly schemaFrom?: string;
+  /** The latest restore, and the branch whose data it copied. */
+  restored?: { readonly at: number; readonly from: string };
+  expiry?: { at: number; readonly afterMs: number };
   readonly isDefault: boolean;
   protected: boolean;
   readonly createdAt: number;
