@@ -225,4 +225,6 @@ export const gateMutants: readonly GateMutant[] = [
     edits: [dropCondition('dashboard.clear-dirty', 'dirty')],
     test: 'MUT-37',
   },
+  { name: 'a Neon reset is sent again by each attempt', edits: [skip('neon.reset-once')], test: 'MUT-245' },
+  { name: 'an adopted Neon branch is reset', edits: [skip('neon.reset-only-ours')], test: 'MUT-246' },
 ];

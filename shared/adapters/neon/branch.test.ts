@@ -127,7 +127,7 @@ describe('neon.branch', () => {
 
   it('gives what outputs it can for a branch without an endpoint', async () => {
     const { id } = world.sim.control.edit('neon.create', { name: usual, endpoint: false });
-    expect((await inspect()).reading.outputs).toEqual({ branch_id: id });
+    expect((await inspect()).reading.outputs).toEqual({ branch_id: id, last_reset: 'never' });
   });
 
   it('reports a renamed branch as changed under its recorded key', async () => {

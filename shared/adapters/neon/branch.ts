@@ -1,26 +1,28 @@
 import { z } from 'zod';
 import { together } from '../../async/together.ts';
-import { codedError, LockkeeperError } from '../../errors/error.ts';
+import { codedError, LockkeeperError, type Problem } from '../../errors/error.ts';
 import { orAbsent } from '../../http/absent.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import type { Op } from '../../model/op/op.ts';
 import type { FieldChange, LiveResource, Reading } from '../../model/op/resource.ts';
 import { type ResolvedParams, sideOf, type Value } from '../../model/op/value.ts';
 import { mainScope } from '../../plan/scope.ts';
-import { value } from '../../plan/value-forms.ts';
+import { templated, value } from '../../plan/value-forms.ts';
 import { refusedAsExisting } from '../http/refused-create.ts';
 import { deleteAt } from '../http/requests.ts';
 import { adoptBranches, branchKey, branchNameIn } from '../params/branch-key.ts';
-import { createdAs, literalSide } from '../params/created-fields.ts';
+import { createdAs, createdFields, literalSide } from '../params/created-fields.ts';
 import { stateDigest } from '../params/digest.ts';
 import { ignoredParent } from '../params/ignored-parent.ts';
 import { plainOutput, secretOutput } from '../params/outputs.ts';
 import { identityFrom, invalidParam, keyText, known, oneValue } from '../params/param.ts';
 import { connectionOf, resolveSelection, selectionOf, whyUnreachable } from './connection.ts';
+import { creationOf, creationWarnings } from './creation.ts';
 import { isRoot, parentOf, reservedAs, usualParent } from './parent.ts';
 import { checkPassword, reservedBranchWarning, secureBranch } from './password.ts';
 import { baseUrl, credential, type NeonCall, projectOf, provider } from './provider.ts';
 import { branchPath, createBranch, findBranch, listBranches } from './requests.ts';
+import { checkReset, type DueReset, resetData, resetRecall } from './reset.ts';
 import type { BranchDetails, BranchRecord } from './responses.ts';
 import { fetchLineage, findBranchByName, searchBranches, searchDefaultBranch } from './search.ts';
 
@@ -31,7 +33,9 @@ interface LiveBranch {
   /** Created by an earlier attempt of this line, and not recorded yet. */
   readonly unfinished?: BranchRecord;
   readonly ancestors?: readonly BranchRecord[];
+  /** The password is still inherited. */
   readonly needsReset?: true;
+  readonly dataReset?: DueReset;
 }
 
 /**
@@ -58,6 +62,19 @@ export const branch: Op<LiveBranch> = {
     role: value(z.string().min(1))
       .optional()
       .describe('Existing role for the connection strings. Default: the database owner.'),
+    schema_only: z
+      .boolean()
+      .optional()
+      .describe("Copy the parent's schema without its rows, used only on creation. Default: `false`."),
+    reset_on: templated(z.union([z.number(), z.string().regex(/^(?![\s\S]*\$\{lines\.)/, 'cannot use an output')]))
+      .optional()
+      .describe("Whenever this value changes, the branch's data is replaced with its parent's. That cannot be undone."),
+    expires_in_days: z
+      .int()
+      .min(1)
+      .max(30)
+      .optional()
+      .describe('Neon deletes the branch this long after its creation or last reset. Used only on creation.'),
   }),
   outputs: {
     branch_id: plainOutput('ID of the branch.'),
@@ -68,11 +85,16 @@ export const branch: Op<LiveBranch> = {
     pooled_host: plainOutput('Host of the connection pooler.'),
     database: plainOutput('The database in the connection strings.'),
     role: plainOutput('The role in the connection strings.'),
+    last_reset: plainOutput('Time of the last reset or restore, or `never`. Commands run again when it changes.'),
   },
   keyParams: ['name'],
   nothingLive: {},
   longestPollMs: 3_600_000,
-  defaults: (params, context) => ({ name: `lockkeeper/${context.environment}/${context.scope}`, ...params }),
+  defaults(params, context) {
+    if (params['schema_only'] === true && params['reset_on'] !== undefined)
+      throw invalidParam('reset_on', "cannot be used with `schema_only`: a reset would copy the parent's rows.");
+    return { name: `lockkeeper/${context.environment}/${context.scope}`, ...params };
+  },
   writesEnvironment: () => undefined,
   identity: identityFrom('project'),
   lookup: async (resource, call) => {
@@ -111,6 +133,10 @@ export const branch: Op<LiveBranch> = {
     const base = { key: branchKey(name), label: labelOf(name) };
     if (live.branch !== undefined) {
       const hash = hashOf(name, live.branch.parent_id);
+      if (live.dataReset) {
+        const label = `${base.label}, reset from its parent`;
+        return [{ ...base, label, kind: 'update', hash, unrestorable: true, fields: [live.dataReset.field] }];
+      }
       if (!live.needsReset) return [{ ...base, kind: 'unchanged', hash, fields: [] }];
       const password: FieldChange = { path: 'password', before: { state: 'sensitive' }, after: { state: 'sensitive' } };
       return [{ ...base, kind: 'update', hash, fields: [password] }];
@@ -120,6 +146,7 @@ export const branch: Op<LiveBranch> = {
     const fields = [
       createdAs('name', oneValue(params, 'name'), literalSide(name)),
       createdAs('parent', wanted, parent),
+      ...createdFields(params, ['schema_only', 'expires_in_days']),
     ];
     return [{ ...base, kind: 'create', ...(live.parent && { hash: hashOf(name, live.parent.id) }), fields }];
   },
@@ -127,10 +154,13 @@ export const branch: Op<LiveBranch> = {
   async apply(params, { live, resources, outputs }, changes, call) {
     if (changes.every((change) => change.kind === 'unchanged')) return { done: true, resources, created: [], outputs };
     const existing = live.branch ?? live.unfinished;
-    const target = existing ? { branch: existing } : await create(keyText(params, 'name'), live.parent, call);
+    const resetting = existing && live.dataReset && (await resetData(call, existing, live.dataReset));
+    if (resetting) return resetting;
+    const target = existing ? { branch: existing } : await create(params, live.parent, call);
     const secured = await secureBranch(call, target, live.ancestors ?? [], selectionOf(params) ?? {});
     if (!('outputs' in secured)) return secured;
-    const resource = resourceOf(target.branch);
+    const recall = resetRecall(params, target.branch);
+    const resource = { ...resourceOf(target.branch), ...(recall && { recall }) };
     return { done: true, resources: [resource], created: live.branch ? [] : [resource.key], outputs: secured.outputs };
   },
 
@@ -164,13 +194,38 @@ async function readExisting(
   branches: readonly BranchRecord[],
   call: OpCall,
 ): Promise<Reading<LiveBranch>> {
-  const reading = await readConnection(params, found, branches, call);
+  const { recall, due, warning } = await checkReset(params, found, call);
+  const reading = await (due
+    ? readForReset(found, branches, due, call)
+    : readConnection(params, found, branches, call));
+  const warnings = [
+    ...(reading.warnings ?? []),
+    ...parentWarnings(params, found, branches),
+    ...creationWarnings(params, found),
+    ...(warning ? [warning] : []),
+  ];
+  const resources = reading.resources.map((resource) => ({ ...resource, ...(recall && { recall }) }));
+  return { ...reading, resources, ...(warnings.length > 0 && { warnings }) };
+}
+
+function parentWarnings(params: ResolvedParams, found: BranchRecord, branches: readonly BranchRecord[]): Problem[] {
   const wanted = oneValue(params, 'parent');
-  if (wanted?.kind !== 'known' || wanted.sensitive || isRoot(found)) return reading;
+  if (wanted?.kind !== 'known' || wanted.sensitive || isRoot(found)) return [];
   const parent = String(wanted.value);
   if (found.parent_id === parent || branches.some(({ id, name }) => id === found.parent_id && name === parent))
-    return reading;
-  return { ...reading, warnings: [...(reading.warnings ?? []), ignoredParent(labelOf(found.name), parent)] };
+    return [];
+  return [ignoredParent(labelOf(found.name), parent)];
+}
+
+/** A reset can change the password, so the connection's outputs are not known before it. */
+async function readForReset(
+  found: BranchRecord,
+  branches: readonly BranchRecord[],
+  dataReset: DueReset,
+  call: OpCall,
+): Promise<Reading<LiveBranch>> {
+  const live = { branch: found, ancestors: await fetchLineage(call, branches, found.parent_id), dataReset };
+  return { resources: [resourceOf(found)], outputs: { branch_id: found.id }, live };
 }
 
 async function readConnection(
@@ -194,10 +249,11 @@ async function readConnection(
   return { ...bare, outputs, ...(finding ? { warnings: [finding] } : {}) };
 }
 
-function create(name: string, parent: BranchRecord | undefined, call: NeonCall): Promise<BranchDetails> {
+function create(params: ResolvedParams, parent: BranchRecord | undefined, call: OpCall): Promise<BranchDetails> {
+  const name = keyText(params, 'name');
   if (parent === undefined)
     throw codedError('INTERNAL', `Cannot create branch \`${name}\`: its parent is not known yet.`);
-  return refusedAsExisting(createBranch(call, name, parent.id));
+  return refusedAsExisting(createBranch(call, name, parent.id, creationOf(params, call.now())));
 }
 
 function resourceOf(found: BranchRecord): LiveResource {

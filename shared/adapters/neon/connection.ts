@@ -6,7 +6,7 @@ import type { ResolvedParams } from '../../model/op/value.ts';
 import { invalid, known, oneValue } from '../params/param.ts';
 import type { NeonCall } from './provider.ts';
 import { connectionUriOf, listDatabases, listEndpoints, listRoles, revealPassword } from './requests.ts';
-import type { BranchDetails, BranchRecord } from './responses.ts';
+import { type BranchDetails, type BranchRecord, lastResetOf } from './responses.ts';
 
 /** The database that Neon creates with a project. */
 const defaultDatabase = 'neondb';
@@ -70,8 +70,9 @@ export async function connectionOf(
     details.databases ?? listDatabases(call, branch.id),
   ]);
   const endpoint = endpoints.find(({ type }) => type === 'read_write') ?? endpoints[0];
-  if (endpoint === undefined) return { outputs: { branch_id: branch.id } };
-  const hosts = { branch_id: branch.id, host: endpoint.host, pooled_host: withSuffix(endpoint.host, '-pooler') };
+  const state = { branch_id: branch.id, last_reset: lastResetOf(branch) };
+  if (endpoint === undefined) return { outputs: state };
+  const hosts = { ...state, host: endpoint.host, pooled_host: withSuffix(endpoint.host, '-pooler') };
   const selected = await resolveSelection(call, { branch, databases }, wanted);
   if (selected === undefined) return { outputs: hosts };
   const query = { branch_id: branch.id, endpoint_id: endpoint.id, database_name: selected.database };

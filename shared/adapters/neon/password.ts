@@ -1,15 +1,12 @@
 /** A Neon branch inherits its parent's passwords. An ancestor's password is only compared, never stored or returned. */
 
-import { hasCode, LockkeeperError, type Problem } from '../../errors/error.ts';
-import type { Applied, Outputs } from '../../model/op/resource.ts';
+import { hasCode, type Problem } from '../../errors/error.ts';
+import type { Outputs } from '../../model/op/resource.ts';
 import { connectionOf, type Login, type Selection } from './connection.ts';
+import { unfinishedOperation, type Waiting, waitIfUnconfirmed, waiting } from './operations.ts';
 import type { NeonCall } from './provider.ts';
-import { isMarkedForReset, listOperations, resetPassword } from './requests.ts';
+import { isMarkedForReset, resetPassword } from './requests.ts';
 import type { BranchDetails, BranchRecord } from './responses.ts';
-
-type Waiting = Extract<Applied, { done: false }>;
-
-const waiting = (why: string): Waiting => ({ done: false, seconds: 2, why });
 
 /**
  * Waits for a branch's operations and resets an inherited password. Gives the outputs only once the password is the branch's own.
@@ -32,22 +29,9 @@ export async function secureBranch(
     try {
       await resetPassword(call, branch.id, login.role);
     } catch (error) {
-      if (!(error instanceof LockkeeperError) || !unknownOutcome.has(error.code)) throw error;
-      return { ...waiting(`The password reset is unconfirmed (${error.message.replace(/\.$/, '')})`), seconds: 10 };
+      return waitIfUnconfirmed('password reset', error);
     }
   }
-}
-
-const unknownOutcome: ReadonlySet<string> = new Set(['PROVIDER_TRANSIENT', 'PROVIDER_TIMEOUT', 'PROVIDER_RESPONSE']);
-
-/** A failed operation counts until Neon retries it or starts a newer one on the branch. */
-async function unfinishedOperation(call: NeonCall, branch: BranchRecord): Promise<Waiting | undefined> {
-  const operations = (await listOperations(call)).filter((one) => one.branch_id === branch.id);
-  const found = operations.find(
-    ({ status }, at) =>
-      ['scheduling', 'running', 'cancelling'].includes(status) || (at === 0 && ['failed', 'error'].includes(status)),
-  );
-  return found && waiting(`Operation ${found.action} of Neon branch ${branch.name} has the status ${found.status}`);
 }
 
 /**

@@ -4,6 +4,7 @@ import { sha256 } from '../../json/sha256.ts';
 import { fetchAllPages, type Page } from '../http/pages.ts';
 import { path } from '../http/path.ts';
 import { get } from '../http/requests.ts';
+import type { Creation } from './creation.ts';
 import { type NeonCall, projectOf } from './provider.ts';
 import {
   annotatedBranch,
@@ -16,8 +17,8 @@ import {
   databaseList,
   type EndpointRecord,
   endpointList,
+  hasSchemaSource,
   type OperationRecord,
-  oneBranch,
   operationList,
   roleList,
   rolePassword,
@@ -50,8 +51,19 @@ export function listBranches(call: NeonCall, query: BranchQuery = {}): Promise<B
   );
 }
 
+/** Holds the id of the branch that a schema-only branch was copied from, which Neon does not keep. */
+const sourceMark = 'lockkeeper-schema-source';
+
+/** Neon lists these as root branches. Only an annotation tells Lockkeeper's own from one that may be production. */
+export const mayBeOurSchemaCopy = (found: BranchRecord): boolean =>
+  found.parent_id === undefined && hasSchemaSource(found);
+
 export async function findBranch(call: NeonCall, id: string): Promise<BranchRecord | undefined> {
-  return (await orAbsent(get(call, branchPath(call, id), oneBranch)))?.branch;
+  const { branch, annotation } = (await orAbsent(get(call, branchPath(call, id), annotatedBranch))) ?? {};
+  const source = annotation?.value?.[sourceMark];
+  return branch && mayBeOurSchemaCopy(branch) && typeof source === 'string'
+    ? { ...branch, parent_id: source, schemaOnly: true }
+    : branch;
 }
 
 /** Annotates the branches whose password Lockkeeper resets. It is part of the create request, so no crash can lose it. */
@@ -63,13 +75,31 @@ export async function isMarkedForReset(call: NeonCall, { id, name }: BranchRecor
 }
 
 /** Creates a branch with a read-write endpoint. Not safe to resend, because Neon has no idempotency keys. */
-export function createBranch(call: NeonCall, name: string, parentId: string): Promise<BranchDetails> {
+export async function createBranch(
+  call: NeonCall,
+  name: string,
+  parentId: string,
+  { schemaOnly, expiresAt }: Creation,
+): Promise<BranchDetails> {
   const body = {
-    branch: { name, parent_id: parentId },
+    branch: {
+      name,
+      parent_id: parentId,
+      ...(schemaOnly && { init_source: 'schema-only' }),
+      ...(expiresAt && { expires_at: expiresAt }),
+    },
     endpoints: [{ type: 'read_write' }],
-    annotation_value: { [resetMark]: sha256(name) },
+    annotation_value: { [resetMark]: sha256(name), ...(schemaOnly && { [sourceMark]: parentId }) },
   };
-  return call.http.send({ method: 'POST', path: `${projectPath(call)}/branches`, body, answer: branchDetails });
+  const target = `${projectPath(call)}/branches`;
+  const created = await call.http.send({ method: 'POST', path: target, body, answer: branchDetails });
+  return schemaOnly ? { ...created, branch: { ...created.branch, parent_id: parentId, schemaOnly } } : created;
+}
+
+/** Replaces the branch's data with the source's current data. Neon keeps no backup. */
+export async function restoreBranch(call: NeonCall, id: string, sourceId: string): Promise<void> {
+  const body = { source_branch_id: sourceId };
+  await call.http.send({ method: 'POST', path: `${branchPath(call, id)}/restore`, body, answer: z.unknown() });
 }
 
 export const listEndpoints = async (call: NeonCall, id: string): Promise<EndpointRecord[]> =>

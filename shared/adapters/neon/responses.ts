@@ -11,8 +11,20 @@ const branchRecord = z.object({
   primary: z.boolean().optional(),
   protected: z.boolean().optional(),
   created_at: z.string().optional(),
+  init_source: z.string().nullish(),
+  last_reset_at: z.string().nullish(),
+  expires_at: z.string().nullish(),
 });
-export type BranchRecord = z.infer<typeof branchRecord>;
+export type BranchRecord = z.infer<typeof branchRecord> & {
+  /** A schema-only branch that Lockkeeper created. Neon makes it a root; `parent_id` here is its schema's source. */
+  readonly schemaOnly?: true;
+};
+
+export const lastResetOf = (branch: BranchRecord): string => branch.last_reset_at ?? 'never';
+
+/** Neon takes `schema-only`, and lists the same branch as `parent-schema`. */
+export const hasSchemaSource = ({ init_source: source }: BranchRecord): boolean =>
+  source === 'schema-only' || source === 'parent-schema';
 
 const endpointRecord = z.object({ id: z.string().min(1), host: z.string().min(1), type: z.string() });
 export type EndpointRecord = z.infer<typeof endpointRecord>;
@@ -27,7 +39,7 @@ export const branchPage = z.object({
   branches: z.array(branchRecord),
   pagination: z.object({ next: z.string().nullish() }).nullish(),
 });
-export const oneBranch = z.object({ branch: branchRecord });
+const oneBranch = z.object({ branch: branchRecord });
 export const endpointList = z.object({ endpoints: z.array(endpointRecord) });
 export const databaseList = z.object({ databases: z.array(databaseRecord) });
 export const connectionUri = z.object({ uri: z.string().min(1) });
@@ -44,4 +56,4 @@ export const branchDetails = oneBranch.extend({
   databases: z.array(databaseRecord).min(1).optional().catch(undefined),
   operations: z.array(operationRecord).optional().catch(undefined),
 });
-export type BranchDetails = z.infer<typeof branchDetails>;
+export type BranchDetails = z.infer<typeof branchDetails> & { readonly branch: BranchRecord };

@@ -2,7 +2,7 @@
 
 import { isDefault } from './parent.ts';
 import type { NeonCall } from './provider.ts';
-import { type BranchQuery, fetchBranchPage, findBranch, listBranches } from './requests.ts';
+import { type BranchQuery, fetchBranchPage, findBranch, listBranches, mayBeOurSchemaCopy } from './requests.ts';
 import type { BranchRecord } from './responses.ts';
 
 const firstPageSize = 5;
@@ -25,7 +25,8 @@ export function searchBranches(call: NeonCall, nameOrId: string): Promise<readon
 }
 
 export async function findBranchByName(call: NeonCall, name: string): Promise<BranchRecord | undefined> {
-  return (await searchBranches(call, name)).find((found) => found.name === name);
+  const found = (await searchBranches(call, name)).find((one) => one.name === name);
+  return found && mayBeOurSchemaCopy(found) ? findBranch(call, found.id) : found;
 }
 
 /** Neon has no filter for the default branch, but it is usually the oldest. */

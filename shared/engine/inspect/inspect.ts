@@ -5,7 +5,7 @@ import { canonicalJson } from '../../json/canonical-json.ts';
 import type { Scalar } from '../../model/config/plan.ts';
 import { type Entry, isIntent, type LedgerLine } from '../../model/ledger/entry.ts';
 import { type Identity, identityHash } from '../../model/ledger/identity.ts';
-import type { OpCall } from '../../model/op/call.ts';
+import type { LastWrite, OpCall } from '../../model/op/call.ts';
 import { declaredOutputs } from '../../model/op/declared-outputs.ts';
 import type { LiveResource, Reading, Recall, ResourceChange, ShownChange } from '../../model/op/resource.ts';
 import type { Side } from '../../model/op/value.ts';
@@ -101,8 +101,7 @@ async function readLive(
   const { ports, op, call, params, line } = job;
   try {
     // A read takes several requests. If another scope deletes the resource between them, the second read finds it missing.
-    const read = (): Promise<Reading<unknown>> =>
-      op.read(paramsForRead(params), { ...call, recorded: recordedIds(job) });
+    const read = (): Promise<Reading<unknown>> => op.read(paramsForRead(params), { ...call, ...recordedState(job) });
     const found = await read().catch((error: unknown) =>
       problemOf(error).code === 'PROVIDER_NOT_FOUND' ? read() : Promise.reject(error),
     );
@@ -123,10 +122,17 @@ async function readLive(
   }
 }
 
-function recordedIds({ ledger, call }: InspectContext): Map<string, string> {
+function recordedState({ ledger, call }: InspectContext): Pick<OpCall, 'recorded' | 'lastWrites'> {
   const entries =
     ledger?.entries.filter(({ account }) => canonicalJson(account) === canonicalJson(call.identity)) ?? [];
-  return new Map(entries.flatMap(({ key, id }) => (id === undefined ? [] : [[key, id]])));
+  const lastWrite = ({ recall, expectedFingerprint, begunAt }: Entry): LastWrite => ({
+    recall,
+    updatingSince: expectedFingerprint && begunAt,
+  });
+  return {
+    recorded: new Map(entries.flatMap(({ key, id }) => (id === undefined ? [] : [[key, id]]))),
+    lastWrites: new Map(entries.map((entry) => [entry.key, lastWrite(entry)])),
+  };
 }
 
 /** The line's changes if none of its resources existed. */

@@ -17,6 +17,13 @@ export interface TokenRequest {
   readonly basic?: string;
 }
 
+export interface LastWrite {
+  /** The `recall` of the resource as it was last recorded. */
+  readonly recall?: ProviderBlock | undefined;
+  /** An update began at this time, in epoch ms, and is not recorded as finished. */
+  readonly updatingSince?: number | undefined;
+}
+
 /** Context passed to an op's methods. */
 export interface OpCall {
   readonly http: ProviderHttp;
@@ -29,6 +36,8 @@ export interface OpCall {
   readonly begun?: ReadonlySet<string>;
   /** For `read`: the provider's ids of the resources that this line has recorded, by key. */
   readonly recorded?: ReadonlyMap<string, string>;
+  /** For `read`: what the ledger holds about each of those resources' last write, by key. */
+  readonly lastWrites?: ReadonlyMap<string, LastWrite>;
   /** Set when planning an op that {@link Op.promotes}, if an earlier line writes something that needs a new build. */
   readonly redeployPlanned?: true;
   /** Requests go to the simulator, which may need to be told what a real account would already hold. */

@@ -1,0 +1,40 @@
+/** The parameters of `neon.branch` that only a create can set, other than `parent`. */
+
+import type { Problem } from '../../errors/error.ts';
+import type { ResolvedParams } from '../../model/op/value.ts';
+import { isoTime, startOfSecond } from '../../time/timestamps.ts';
+import { oneValue } from '../params/param.ts';
+import { type BranchRecord, hasSchemaSource } from './responses.ts';
+
+export interface Creation {
+  readonly schemaOnly: boolean;
+  readonly expiresAt: string | undefined;
+}
+
+export function creationOf(params: ResolvedParams, now: number): Creation {
+  const days = oneValue(params, 'expires_in_days');
+  // A minute early, so that 30 days stays within Neon's limit if our clock is ahead.
+  const expiry = days?.kind === 'known' ? startOfSecond(now + Number(days.value) * 86_400_000 - 60_000) : undefined;
+  return { schemaOnly: wantsSchemaOnly(params), expiresAt: expiry === undefined ? undefined : isoTime(expiry) };
+}
+
+function wantsSchemaOnly(params: ResolvedParams): boolean {
+  const wanted = oneValue(params, 'schema_only');
+  return wanted?.kind === 'known' && wanted.value === true;
+}
+
+/** Warns about parameters that the existing branch does not follow. */
+export function creationWarnings(params: ResolvedParams, branch: BranchRecord): Problem[] {
+  const ignored = (param: string, state: string): Problem => ({
+    code: 'PARAM_IGNORED',
+    message: `Neon branch ${branch.name} ${state}, and \`${param}\` applies only on creation.`,
+    hint: 'For a new branch, give the line a new `name`. The existing branch stays until it is pruned.',
+  });
+  const warnings: Problem[] = [];
+  if (wantsSchemaOnly(params) && !hasSchemaSource(branch))
+    warnings.push(ignored('schema_only', 'was created with data'));
+  if (!wantsSchemaOnly(params) && branch.schemaOnly) warnings.push(ignored('schema_only', 'was created without data'));
+  if (oneValue(params, 'expires_in_days') && !branch.expires_at)
+    warnings.push(ignored('expires_in_days', 'does not expire'));
+  return warnings;
+}
