@@ -294,6 +294,10 @@ export const codes = {
     'Give this line a resource of its own, or declare the same values as the owner. Only the owner can change it.',
   ),
   DEPENDENCY_BLOCKED: line('a dependency of this line did not finish', 'Fix the dependency, then run again.'),
+  PRODUCTION_OUTPUT: refused(
+    'a command or `exec` in an unprotected environment would receive a credential that may be production’s',
+    'Give the preview a resource of its own. To share one on purpose, pass its credential as a secret that the policy allows.',
+  ),
   OUTPUT_UNAVAILABLE: line(
     'a line needs an output that the provider withholds, or a one-time output that is not stored',
     'Keep the value in a secret store and reference it with `{ secret }`.',

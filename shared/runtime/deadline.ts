@@ -16,3 +16,10 @@ export function deadline(clock: Clock, ...instants: readonly number[]): Deadline
     },
   };
 }
+
+/** For calls that must not write to a provider. An attempt to do so is a bug in the op. */
+export const readOnlyGuard: WriteGuard = {
+  beforeWrite() {
+    throw new Error('An op tried to write to its provider in a read-only call');
+  },
+};

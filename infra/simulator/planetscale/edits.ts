@@ -9,6 +9,7 @@ const changes = z
     name: z.string(),
     production: z.boolean(),
     protected: z.boolean(),
+    default: z.boolean(),
     kind: z.enum(['mysql', 'postgresql']),
   })
   .partial();

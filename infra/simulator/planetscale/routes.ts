@@ -8,6 +8,7 @@
  * - M5 A duplicate branch, or a password on an unready branch, returns 422. Password names need not be unique. Not verified.
  * - M6 A token without access gets the same 404 as a deleted database (planetscale/cli#492). Access to any database allows listing the
  * organization's. The list's permissions verified; the 404 not.
+ * - M7 Each listed database names its `default_branch`. Verified. That a development branch can be the default is not.
  */
 
 import { isoTime } from '../../../shared/time/timestamps.ts';
@@ -97,7 +98,11 @@ function listDatabases(request: SimRequest, ctx: Context): SimResponse {
   const names = new Set(
     ctx.state.branches.flatMap(({ database }) => (database.startsWith(prefix) ? database.slice(prefix.length) : [])),
   );
-  const databases = [...names].map((name) => ({ id: `db${name}`, name }));
+  const databases = [...names].map((name) => {
+    const branches = ctx.state.branches.filter(({ database }) => database === prefix + name);
+    const chosen = branches.find((one) => one.default) ?? branches.find(({ parent }) => parent === null);
+    return { id: `db${name}`, name, default_branch: chosen?.name ?? null };
+  });
   return pageOf(request, ctx, databases);
 }
 

@@ -21,6 +21,8 @@ export interface PlanetScaleBranch {
   kind: 'mysql' | 'postgresql';
   production: boolean;
   protected: boolean;
+  /** Chosen as the database's default branch, in place of the root. */
+  default?: boolean;
   readonly createdAt: number;
   passwords: PlanetScalePassword[];
 }

@@ -16,6 +16,7 @@ import { stateDigest } from '../params/digest.ts';
 import { ignoredParent } from '../params/ignored-parent.ts';
 import { plainOutput, secretOutput } from '../params/outputs.ts';
 import { identityFrom, invalidParam, keyText, known, oneValue } from '../params/param.ts';
+import { branchAccess } from './access.ts';
 import { connectionOf, resolveSelection, selectionOf, whyUnreachable } from './connection.ts';
 import { creationOf, creationWarnings } from './creation.ts';
 import { isRoot, parentOf, reservedAs, usualParent } from './parent.ts';
@@ -107,6 +108,7 @@ export const branch: Op<LiveBranch> = {
   listParams: [],
   list: async (_params, call) => (await listBranches(call)).filter((found) => !isRoot(found)).map(resourceOf),
   adopt: adoptBranches,
+  access: branchAccess,
 
   async read(params, call) {
     const name = keyText(params, 'name');

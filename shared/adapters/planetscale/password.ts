@@ -8,6 +8,7 @@ import { mainScope } from '../../plan/scope.ts';
 import { value } from '../../plan/value-forms.ts';
 import { stillProvisioning } from '../http/provisioning.ts';
 import { createdMeanwhile } from '../http/write-errors.ts';
+import { branchKey } from '../params/branch-key.ts';
 import { createdFields } from '../params/created-fields.ts';
 import { stateDigest } from '../params/digest.ts';
 import { plainOutput, secretOutput } from '../params/outputs.ts';
@@ -19,6 +20,7 @@ import {
   createPassword,
   deletePassword,
   findBranch,
+  listDatabases,
   listPasswords,
   listRemainingPasswords,
   type Password,
@@ -128,6 +130,16 @@ export const planetscalePassword: Op<Live> = {
     };
   },
 
+  /** Every password of a branch leads to the same data. */
+  async access(params, call) {
+    const branch = await findBranch(call, keyText(params, 'branch'));
+    if (branch === undefined) return undefined;
+    const reserved = await reservedAs(branch, call);
+    if (reserved) return { production: `PlanetScale branch ${branch.name} ${reserved}.`, hint: ownBranchHint };
+    const passwords = await listPasswords(call, branch.name);
+    return { keys: [branchKey(branch.name), ...passwords.map((one) => resourceOf(branch.name, one).key)] };
+  },
+
   async lookup({ key, id }, call) {
     const address = parseKey(key);
     const found =
@@ -141,8 +153,18 @@ export const planetscalePassword: Op<Live> = {
 function warningsOf({ name, production }: Branch, { context }: OpCall): Problem[] {
   if (!production || (context.scope === mainScope && context.environment !== 'preview')) return [];
   const message = `PlanetScale branch ${name} is a production branch, and this preview gets a password for it.`;
-  const hint = 'Add a `planetscale.branch` line and use its `name` output as `branch`.';
-  return [{ code: 'PASSWORD_SHARED', message, hint }];
+  return [{ code: 'PASSWORD_SHARED', message, hint: ownBranchHint }];
+}
+
+const ownBranchHint = 'Add a `planetscale.branch` line and use its `name` output as `branch`.';
+
+async function reservedAs(branch: Branch, call: OpCall): Promise<string | undefined> {
+  if (branch.production) return 'is a production branch';
+  if (branch.deletion_protected) return 'is protected';
+  if (!branch.parent_branch) return 'is a root branch';
+  const database = (await listDatabases(call)).find(({ name }) => name === call.identity['database']);
+  if (!database?.default_branch) return 'may be the default branch: PlanetScale did not say which one is';
+  return database.default_branch === branch.name ? 'is the default branch' : undefined;
 }
 
 function queryOf(params: ResolvedParams): string {

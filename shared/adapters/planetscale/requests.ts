@@ -34,6 +34,12 @@ const branchesPath = ({ identity: { organization = '', database = '' } }: OpCall
 const branchPath = (call: OpCall, name: string): string => branchesPath(call) + path`/${name}`;
 const passwordsPath = (call: OpCall, branchName: string): string => `${branchPath(call, branchName)}/passwords`;
 
+const listedDatabase = z.object({ id: z.string(), name: z.string(), default_branch: z.string().nullish() });
+
+/** Access to any database allows this, whereas reading one database needs a permission of its own. */
+export const listDatabases = (call: OpCall): Promise<z.infer<typeof listedDatabase>[]> =>
+  listAll(call, 'databases', path`/organizations/${call.identity['organization'] ?? ''}/databases`, listedDatabase);
+
 export const listBranches = (call: OpCall): Promise<Branch[]> => listAll(call, 'branches', branchesPath(call), branch);
 
 /**
@@ -45,8 +51,7 @@ export async function listRemainingBranches(call: OpCall): Promise<Branch[]> {
   const branches = await orAbsent(listBranches(call));
   if (branches) return branches;
   const { organization = '', database = '' } = call.identity;
-  const named = z.object({ id: z.string(), name: z.string() });
-  const databases = await orAbsent(listAll(call, 'databases', path`/organizations/${organization}/databases`, named));
+  const databases = await orAbsent(listDatabases(call));
   if (databases?.every(({ name }) => name !== database)) return [];
   throw goneOrHidden(`PlanetScale database ${organization}/${database}`);
 }

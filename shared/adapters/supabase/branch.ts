@@ -102,6 +102,16 @@ export const supabaseBranch: Op<Live> = {
     return { done: true, resources: [resource], created: [resource.key], ...found };
   },
 
+  /** `read` refuses the default branch, but a branch can become the default afterwards. */
+  async access(params, call) {
+    const name = keyText(params, 'name');
+    const found = (await listBranches(call)).find((one) => one.name === name);
+    if (found === undefined) return undefined;
+    const reserved = isPreview(found, call) ? found.persistent && 'persistent' : 'the default branch';
+    const hint = 'Omit `name` to give each preview its own branch.';
+    return reserved ? { production: `Supabase branch ${name} is ${reserved}.`, hint } : {};
+  },
+
   async lookup({ key, id }, call) {
     const found = (await orAbsent(listPreviews(call)))
       ?.map(resourceOf)

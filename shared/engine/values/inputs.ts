@@ -117,7 +117,7 @@ export function findFailedInput(params: ResolvedParams, needed: readonly LineDep
 export function resolveLine(
   ports: Pick<Ports, 'redactor' | 'registry'>,
   run: Run,
-  line: RunLine,
+  line: { readonly spec: Pick<RunLine['spec'], 'id' | 'params'> },
   needed: readonly LineDependency[],
   secrets: RunSecrets,
 ): ResolvedParams {

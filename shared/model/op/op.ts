@@ -2,6 +2,7 @@ import type { z } from 'zod';
 import type { Problem } from '../../errors/error.ts';
 import type { CredentialSpec } from '../../http/credential.ts';
 import type { Params, ProviderBlock, ReleaseContext } from '../config/plan.ts';
+import type { Access } from './access.ts';
 import type { Connection, OpCall } from './call.ts';
 import type { ActionOp, CommandOp, ManualOp, RedeployOp, StackOp } from './kinds.ts';
 import type { Applied, LiveResource, Outputs, Previous, Reading, Remembered, ResourceChange } from './resource.ts';
@@ -104,6 +105,11 @@ export interface Op<L = unknown> {
   ): Promise<Applied>;
   /** Reads one recorded resource by id, or by key for an intent. Undefined if it or its parent was deleted; throws if it may only be hidden. */
   lookup(resource: Remembered, call: OpCall): Promise<LiveResource | undefined>;
+  /**
+   * What the line's sensitive outputs give access to now; undefined if its resource does not exist. Without it, programs in
+   * unprotected environments receive only those of resources that Lockkeeper created. Writes nothing.
+   */
+  access?(params: ResolvedParams, call: OpCall): Promise<Access | undefined>;
   /** Whether the line asked to leave the resource in place, so that a removal only drops it from the ledger. */
   retains?(resource: LiveResource): boolean;
   /** Deletes a resource. Must succeed if it or its parent is already gone. */
