@@ -2,20 +2,21 @@
 
 import { z } from 'zod';
 import { commandRecord } from './command-record.ts';
+import { execRequest } from './exec-request.ts';
 import type { Renamed } from './renamed.ts';
 import { retireCommand } from './retire-command.ts';
 
 /** Each is `POST /cli/<route>`, and a separate IAM resource. */
-export const cliRoutes = ['run', 'decide', 'retire'] as const;
+export const cliRoutes = ['run', 'decide', 'retire', 'exec'] as const;
 export type CliRoute = (typeof cliRoutes)[number];
 
 /** Chosen by the CLI and kept across retries, so that a duplicate is recognised. */
 const requestId = z.string().regex(/^[0-9A-Za-z]{20,64}$/);
 const repositoryPart = z.string().regex(/^[\w.-]{1,100}$/);
+const sender = { requestId, owner: repositoryPart, name: repositoryPart };
 
 export const runRequest = commandRecord
   .pick({
-    intent: true,
     again: true,
     restore: true,
     path: true,
@@ -33,7 +34,7 @@ export const runRequest = commandRecord
     said: true,
     freeze: true,
   })
-  .extend({ requestId, owner: repositoryPart, name: repositoryPart })
+  .extend({ ...sender, intent: commandRecord.shape.intent.exclude(['exec']) })
   .refine(({ intent, freeze }) => (intent === 'freeze') === (freeze !== undefined), {
     path: ['freeze'],
     error: 'is required for the freeze intent and not allowed otherwise',
@@ -64,6 +65,12 @@ export const runRequest = commandRecord
     error: 'requires the apply intent',
   });
 export type RunRequest = Renamed<z.infer<typeof runRequest>, { said: 'lineCommand' }>;
+
+/** It has a route of its own, so that permission to start runs gives no access to values. */
+export const outputsRequest = commandRecord
+  .pick({ path: true, environment: true, branch: true, commit: true, pullRequest: true })
+  .extend({ ...sender, exec: execRequest });
+export type OutputsRequest = z.infer<typeof outputsRequest>;
 
 export const retireRequest = z.strictObject({
   requestId,

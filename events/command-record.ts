@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { execRequest } from './exec-request.ts';
 import { lineCommand } from './line-command.ts';
 import type { Renamed } from './renamed.ts';
 
@@ -20,8 +21,11 @@ const problem = z.strictObject({
  * the controller adds the result (P6). The controller looks up the repository id, policy, commit and user itself.
  */
 export const commandRecord = z.strictObject({
-  /** Format 2 marks a line command or intent that a format 1 reader would mistake for an apply. Format 3 is for `forget` and `move`. */
-  format: z.literal([1, 2, 3]),
+  /**
+   * Format 2 marks a line command or intent that a format 1 reader would mistake for an apply. Format 3 is for `forget`
+   * and `move`, and format 5 for `exec`.
+   */
+  format: z.literal([1, 2, 3, 5]),
   kind: z.literal('command'),
   id: z.string().regex(/^command:[0-9A-Za-z]{20,64}$/),
   intent: z.enum([
@@ -38,6 +42,7 @@ export const commandRecord = z.strictObject({
     'drift',
     'forget',
     'move',
+    'exec',
   ]),
   /** The run that `retry` runs again, `cancel` stops, or `undo` undoes. */
   again: name.optional(),
@@ -67,6 +72,8 @@ export const commandRecord = z.strictObject({
   said: lineCommand.optional(),
   /** For `freeze`: the end time as typed, and the reason. */
   freeze: z.strictObject({ until: z.string().min(1).max(64), reason: z.string().min(1).max(1000) }).optional(),
+  /** For `exec`, which only `POST /cli/exec` records. */
+  exec: execRequest.optional(),
   /** The caller's AWS principal. An older CLI also writes the GitHub login that the policy maps it to. */
   person: z.strictObject({ principal: name, name: name.optional() }),
   receivedAt: instant,

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { RetireRequest, RunRequest } from '../../events/cli-request.ts';
+import type { OutputsRequest, RetireRequest, RunRequest } from '../../events/cli-request.ts';
 import { controlFormat } from '../../events/control-format.ts';
 import { usageError } from '../../shared/errors/error.ts';
 import { runRequestCodec } from '../../shared/model/event/codec.ts';
@@ -30,6 +30,15 @@ export function recordCommand(
   const isHandover = request.intent === 'forget' || request.intent === 'move';
   const format = isHandover ? 3 : request.lineCommand || newerIntents.has(request.intent) ? 2 : 1;
   return record(ports, requestId, { format, repository, ...runRequestCodec.encode(request) }, principal);
+}
+
+export function recordExec(
+  ports: CliApiPorts,
+  { requestId, owner, name, ...request }: OutputsRequest,
+  principal: string,
+): Promise<{ command: string }> {
+  const repository = { id: `${owner}/${name}`.toLowerCase(), owner, name };
+  return record(ports, requestId, { format: 5, repository, intent: 'exec', reconcile: false, ...request }, principal);
 }
 
 export function recordRetirement(

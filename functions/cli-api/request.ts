@@ -1,13 +1,13 @@
 import type { APIGatewayProxyEventV2 } from 'aws-lambda';
 import type { z } from 'zod';
-import { decideRequest, retireRequest, runRequest } from '../../events/cli-request.ts';
+import { decideRequest, outputsRequest, retireRequest, runRequest } from '../../events/cli-request.ts';
 import { codedError, type LockkeeperError, problemOf, usageError } from '../../shared/errors/error.ts';
 import { decodeUtf8 } from '../../shared/input/decode.ts';
 import { formatSize, maxBytes } from '../../shared/input/limits.ts';
 import { isTransientProblem } from '../../shared/intake/requests/transient.ts';
 import { tryParseJson } from '../../shared/json/try-parse.ts';
 import { runRequestCodec } from '../../shared/model/event/codec.ts';
-import { recordCommand, recordRetirement } from './command.ts';
+import { recordCommand, recordExec, recordRetirement } from './command.ts';
 import { handleDecision } from './decision.ts';
 import type { CliApiPorts } from './ports.ts';
 
@@ -54,6 +54,7 @@ function route(ports: CliApiPorts, event: CliApiEvent, caller: string): Promise<
     return recordCommand(ports, runRequestCodec.decode(parseBody(runRequest, event)), caller);
   if (event.routeKey === 'POST /cli/decide') return handleDecision(ports, parseBody(decideRequest, event), caller);
   if (event.routeKey === 'POST /cli/retire') return recordRetirement(ports, parseBody(retireRequest, event), caller);
+  if (event.routeKey === 'POST /cli/exec') return recordExec(ports, parseBody(outputsRequest, event), caller);
   throw invalid('the route is unknown');
 }
 

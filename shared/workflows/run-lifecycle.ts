@@ -10,6 +10,7 @@
  *     external event      settling → waiting → preparing (guarding if approved), in a new round
  */
 
+import type { ExecRequest } from '../../events/exec-request.ts';
 import { together } from '../async/together.ts';
 import { requeueOpenWork } from '../lifecycle/control/open-work.ts';
 import type { StateMachineTask } from '../lifecycle/control/receive-task.ts';
@@ -38,6 +39,8 @@ import { processApprovalRequest } from './approval/process-request.ts';
 import { resumeRecheck } from './approval/recheck.ts';
 import { replan } from './approval/replan.ts';
 import { finishPlanning } from './approval/request-approval.ts';
+import { finalizeExec } from './exec/finalize-exec.ts';
+import { prepareExec } from './exec/prepare-exec.ts';
 import { cleanUpEndedRun, resumeIfDue } from './idle-steps.ts';
 import { recover } from './recover/recover.ts';
 import { prepareApply } from './release/prepare-apply.ts';
@@ -60,7 +63,7 @@ interface Workflow {
 
 const workflows: Readonly<Record<RunKind, Workflow>> = {
   // mutation-point: plan.read-only
-  plan: { prepare: inReadableScope(preparePlan), finalize: finalizePlan },
+  plan: { prepare: inReadableScope(orExec(preparePlan, prepareExec)), finalize: orExec(finalizePlan, finalizeExec) },
   apply: { prepare: inReadableScope(prepareApply), finalize: finalizeRun },
   destroy: { prepare: inReadableScope(afterMoves(prepareDestroy)), finalize: finalizeRun },
   prune: { prepare: inReadableScope(afterMoves(preparePrune)), finalize: finalizeRun },
@@ -104,6 +107,10 @@ function inReadableScope(prepare: Step): Step {
     await verifyScopeReadable(ports, run);
     await prepare(ports, run);
   };
+}
+
+function orExec(plan: Step, exec: (ports: Ports, run: Run, request: ExecRequest) => Promise<void>): Step {
+  return (ports, run) => (run.request.options.exec ? exec(ports, run, run.request.options.exec) : plan(ports, run));
 }
 
 function afterMoves(prepare: Step): Step {

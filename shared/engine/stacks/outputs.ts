@@ -8,6 +8,7 @@ import type { LineResult, LineSpec } from '../../model/run/run-line.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { listed } from '../../text/quoted.ts';
 import { registerOutput } from '../values/encrypted-outputs.ts';
+import { hasConsumers } from '../values/outputs.ts';
 
 /** A stack's outputs prepared for storage, and the names of those that cannot be passed on. */
 export interface StoredStackOutputs {
@@ -51,7 +52,7 @@ export function storeStackOutputs(
   const hasValue = (name: string): boolean => Object.hasOwn(found, name) && found[name]?.value !== null;
   return {
     result: { outputs, ...(structured.length > 0 ? { structured } : {}) },
-    secret: Object.keys(secret).length > 0 && line.dependants.length > 0 ? secret : undefined,
+    secret: Object.keys(secret).length > 0 && hasConsumers(line) ? secret : undefined,
     missing: (line.links?.usedOutputs ?? names).filter((name) => !hasValue(name)),
     tooLarge: names.filter((name) => hasValue(name) && !given.some(([is]) => is === name)),
   };

@@ -12,7 +12,10 @@ export interface StoredOutputs {
   readonly withheld: readonly string[];
 }
 
-/** Prepares outputs for storage. Sensitive outputs become null, and their values are returned separately if the line has dependents. */
+/** Whether another line or `lockkeeper exec` may use the line's outputs. */
+export const hasConsumers = (line: LineSpec): boolean => line.dependants.length > 0 || line.exported === true;
+
+/** Prepares outputs for storage. Sensitive outputs become null, and their values are returned separately if something may use them. */
 export function storeOutputs(ports: Pick<Ports, 'redactor'>, line: LineSpec, op: Op, outputs: Outputs): StoredOutputs {
   const declared = declaredOutputs(op, line.params);
   const isMarked = (name: string) => declared[name]?.sensitive === true || declared[name]?.once === true;
@@ -22,6 +25,6 @@ export function storeOutputs(ports: Pick<Ports, 'redactor'>, line: LineSpec, op:
     Object.entries(outputs).map(([name, value]) => [name, isSensitive(name) ? null : value]),
   );
   const secret = Object.fromEntries(Object.entries(outputs).filter(([name]) => isSensitive(name)));
-  const isNeeded = Object.keys(secret).length > 0 && line.dependants.length > 0;
+  const isNeeded = Object.keys(secret).length > 0 && hasConsumers(line);
   return { outputs: shown, withheld, secret: isNeeded ? secret : undefined };
 }

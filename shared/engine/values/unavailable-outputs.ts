@@ -3,6 +3,7 @@ import { declaredOutputs } from '../../model/op/declared-outputs.ts';
 import type { Op } from '../../model/op/op.ts';
 import type { OutputReasons, Outputs } from '../../model/op/resource.ts';
 import type { LineResult, LineSpec } from '../../model/run/run-line.ts';
+import { hasConsumers } from './outputs.ts';
 
 const unexplained: OutputReasons[string] = {
   message: 'The provider did not return it.',
@@ -16,7 +17,7 @@ export function unavailableOutputs(
   outputs: Outputs,
   reasons: OutputReasons = {},
 ): Pick<LineResult, 'unavailable'> {
-  if (line.dependants.length === 0) return {};
+  if (!hasConsumers(line)) return {};
   const problems = Object.entries(declaredOutputs(op, line.params)).flatMap(
     ([name, { available, once }]): [string, Problem][] => {
       if (available !== 'immediate' || once || Object.hasOwn(outputs, name)) return [];

@@ -25,6 +25,7 @@ import { selectForRemoval } from '../../workflows/release/prepare-removal.ts';
 import { confirmLine } from '../requests/confirm-line.ts';
 import { optionsForLineCommand, recordLineCommand } from '../requests/record-line-command.ts';
 import { identifyCaller, resolveCommandRepository } from './command-caller.ts';
+import { startCommandExec } from './command-exec.ts';
 import { buildCommandRun } from './command-run.ts';
 import { startCommandScan } from './command-scan.ts';
 import { retireRepository, stillReachable } from './retire.ts';
@@ -76,6 +77,7 @@ async function start(ports: Ports, recorded: CommandRecord): Promise<string | un
   const policy = await loadPolicy(ports, repository);
   const command = { ...recorded, person: identifyCaller(policy, recorded) };
   const { intent, lineCommand } = command;
+  if (intent === 'exec') return startCommandExec(ports, { repository, policy, by: actorOf(command.person) }, command);
   if (lineCommand?.verb === 'confirm') return confirmManualStep(ports, repository, policy, command, lineCommand.line);
   if (intent === 'freeze' || intent === 'unfreeze') return changeFreeze(ports, repository, policy, command);
   if (intent === 'drift') return startCommandScan(ports, repository, policy, command);

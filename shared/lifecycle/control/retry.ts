@@ -12,7 +12,7 @@ import { resumeRun } from './resume.ts';
  * @param start an inbound event's id, to deduplicate retries.
  * @param triggeredBy GitHub login of the retrying user.
  * @returns the active run's id.
- * @throws LockkeeperError RUN_NOT_OVER; USAGE for a dashboard request.
+ * @throws LockkeeperError RUN_NOT_OVER; USAGE for a dashboard request or `exec`.
  */
 export async function retryRun(
   ports: Pick<Ports, 'table' | 'queues' | 'clock' | 'ids'>,
@@ -20,6 +20,9 @@ export async function retryRun(
   start: string = ports.ids.fresh(),
   triggeredBy?: string,
 ): Promise<string> {
+  // It would encrypt the current values to the first caller's key, on another user's authority.
+  // mutation-point: exec.no-retry
+  if (run.request.options.exec) throw usageError('A run of exec cannot be retried.', 'Run the exec command again.');
   if (await resumeRun(ports, run)) return run.id;
   if (isDashboardRun(run)) throw dashboardRunNotRetryable();
   if (!hasEnded(run)) throw runNotOver(run);

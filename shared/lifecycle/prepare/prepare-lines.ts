@@ -15,7 +15,7 @@ import type { LineSpec } from '../../model/run/run-line.ts';
 import { environmentsOf, runScope } from '../../model/run/run-scope.ts';
 import type { RunSettings } from '../../model/run/run-settings.ts';
 import { ignoreRulesForLine } from '../../model/scan/ignored.ts';
-import { referencesIn } from '../../plan/references.ts';
+import { referencesIn, splitReference } from '../../plan/references.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { deferralReason } from '../../policy/after-merge.ts';
 import { alwaysProtected, environmentPolicy, environmentsIn, hasDashboard, isProtected } from '../../policy/policy.ts';
@@ -63,6 +63,7 @@ export async function prepareLines(
   const links = stackLinks(ports, loaded.lines);
   const references = loaded.lines.flatMap(({ needs, params }) => (needs.length > 0 ? referencesIn(params) : []));
   const referenced = Map.groupBy(references, ({ line }) => line);
+  const exported = new Set(run.request.options.exec?.variables.map(({ from }) => splitReference(from).line));
   const places = new Set<string>();
   const named = await keepDefaultNames(ports, run, loaded.lines, lease && ledger);
   const lines = named.map((line, order): PhaseLine => {
@@ -77,6 +78,7 @@ export async function prepareLines(
         ?.some(({ output }) => declaredOutputs(opOf(ports, line), line.params)[output]?.once) && {
         givesOnce: true as const,
       }),
+      ...(exported.has(line.id) && { exported: true as const }),
       ...(why === undefined ? {} : { deferred: why }),
       ...(ignores.length > 0 ? { ignores } : {}),
       ...(shows.length > 0 ? { shows } : {}),

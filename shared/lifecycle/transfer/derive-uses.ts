@@ -23,9 +23,9 @@ import { inBatches } from '../../table/in-batches.ts';
 import { derivedUsesKey, type ScopeAddress, scopeAddress, scopeKey, scopePath } from '../../table/keys.ts';
 import { write } from '../../table/write.ts';
 
-/** True too for a run that writes nothing, and so needs no uses. */
+/** True too for a run that writes nothing, and so needs no uses. `exec` must know what protected environments use. */
 export async function hasDerivedUses({ table }: Pick<Ports, 'table'>, run: Run): Promise<boolean> {
-  if (!(appliesPlan(kindOf(run)) || isRemoval(kindOf(run)))) return true;
+  if (!(appliesPlan(kindOf(run)) || isRemoval(kindOf(run)) || run.request.options.exec)) return true;
   return doneIn(await table.get(derivedUsesKey)).has(run.repository.id);
 }
 

@@ -13,9 +13,9 @@ import type { RunOptions } from './run-request.ts';
  * A higher format makes older code refuse a run that it would misread, so the message is retried until newer code takes
  * it. 2: prune and recover (read as apply). 3: undo (read as a full prune) and merge previews (would resolve secrets).
  * 4: scans and dashboard requests (read as a full apply). 5: `undo --restore` (would delete without restoring).
- * 6: `forget` and `move` (would delete).
+ * 6: `forget` and `move` (would delete). 7: `exec` (read as a plan).
  */
-const latestRunFormat = 6;
+const latestRunFormat = 7;
 
 /** The type of a field's stored value; also its stored name and its value's codec, where they are needed. */
 type Field = z.ZodType | { readonly as?: string; readonly is: z.ZodType; readonly via?: ValueCodec };

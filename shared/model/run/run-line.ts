@@ -48,6 +48,8 @@ export interface LineSpec {
   readonly lists?: true;
   /** Lines that wait for this one in the present phase. */
   readonly dependants: readonly string[];
+  /** `lockkeeper exec` asked for one of its outputs. */
+  readonly exported?: true;
   /** Another line refers to one of this line's one-time outputs. */
   readonly givesOnce?: true;
   /** Marks a synthetic line that redeploys after `lines` have written. `group` identifies the deployment target (P8). */

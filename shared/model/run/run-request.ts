@@ -1,3 +1,4 @@
+import type { ExecRequest } from '../../../events/exec-request.ts';
 import type { RequestedChanges } from '../dashboard/requested-changes.ts';
 import type { ScanOptions } from '../scan/scan-options.ts';
 import type { RunIntent } from './run-kind.ts';
@@ -53,6 +54,8 @@ export interface RunOptions {
   readonly retires?: true;
   /** The user has confirmed a prune or recovery. Without it, the run only lists what it would do. */
   readonly confirmed?: true;
+  /** Plans only: read these outputs for `lockkeeper exec`. `principal` is the caller on an installation. */
+  readonly exec?: ExecRequest & { readonly principal?: string };
   /** Scans only: the trigger and the lines to scan. */
   readonly scan?: ScanOptions;
   /** The dashboard request that started the run and limits its changes. */

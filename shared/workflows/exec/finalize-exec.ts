@@ -1,0 +1,74 @@
+import type { ExecRequest } from '../../../events/exec-request.ts';
+import { resolveLine } from '../../engine/values/inputs.ts';
+import { refuseProductionOutputs } from '../../engine/values/production-outputs.ts';
+import { decryptRunSecrets } from '../../engine/values/run-secrets.ts';
+import { codedError, LockkeeperError, type Problem } from '../../errors/error.ts';
+import { endRun } from '../../lifecycle/finish/end-run.ts';
+import { loadMaskedLines } from '../../lifecycle/finish/finalize.ts';
+import type { Value } from '../../model/op/value.ts';
+import type { Run } from '../../model/run/run.ts';
+import type { RunLine } from '../../model/run/run-line.ts';
+import { splitReference } from '../../plan/references.ts';
+import { buildReport, roundStatus } from '../../reporting/report/build-report.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { hasReleasedValues, releaseValues } from '../../store/runs/exec-outputs.ts';
+import { storeReport } from '../../store/runs/reports.ts';
+import { isoNow } from '../../time/timestamps.ts';
+
+/** Releases the requested outputs, encrypted to the caller's key, or ends the run with the reason why not. Publishes nothing. */
+export async function finalizeExec(ports: Ports, run: Run, request: ExecRequest): Promise<void> {
+  const { lines } = await loadMaskedLines(ports, run);
+  const planned = roundStatus(run, lines);
+  // An earlier attempt may have released the values and then deleted the run's secrets.
+  const isDue = planned === 'complete' && !(await hasReleasedValues(ports.table, run.id));
+  const problem = isDue ? await release(ports, run, request, lines).catch(refusalIn) : undefined;
+  const outcome = problem ? ({ status: 'failed', lines: [], problem } as const) : { status: planned, lines };
+  const report = ports.redactor.maskJson(buildReport(run, { ...outcome, managed: 0, finishedAt: isoNow(ports.clock) }));
+  await endRun(ports, run, report, await storeReport(ports, report));
+}
+
+/** The user is waiting, so only a failure of the store repeats the step. */
+function refusalIn(error: unknown): Problem {
+  if (error instanceof LockkeeperError && error.code !== 'STORE_UNREACHABLE') return error.problem;
+  throw error;
+}
+
+async function release(
+  ports: Ports,
+  run: Run,
+  request: ExecRequest,
+  lines: readonly RunLine[],
+): Promise<Problem | undefined> {
+  const secrets = await decryptRunSecrets(ports, run);
+  const params = Object.fromEntries(request.variables.map(({ from }) => [from, { from }]));
+  const resolved = resolveLine(ports, run, { spec: { id: 'exec', params } }, lines, secrets);
+  const values = request.variables.map(({ name, from }) => [name, textOf(from, resolved[from] as Value, lines)]);
+  // mutation-point: exec.refuse-production
+  const refusal = await refuseProductionOutputs({ ports, run, secrets }, params);
+  if (refusal) return refusal;
+  await releaseValues(ports, run, request, Object.fromEntries(values));
+  const outputs = Object.keys(params).join(' ');
+  ports.log.info('outputs released for exec', { run: run.id, by: run.request.triggeredBy, outputs });
+  return undefined;
+}
+
+/** @throws LockkeeperError OUTPUT_UNAVAILABLE */
+function textOf(reference: string, value: Value, lines: readonly RunLine[]): string {
+  const { line: id, output } = splitReference(reference);
+  const result = lines.find(({ spec }) => spec.id === id)?.result;
+  // The plan of a stack with changes gives the values that it would have afterwards.
+  const isCurrent = !result?.stack || result.status === 'unchanged';
+  if (value.kind === 'known' && isCurrent) return String(value.value);
+  const withheld = result?.unavailable?.[output];
+  if (withheld) throw new LockkeeperError(withheld);
+  if (value.kind === 'keep')
+    throw codedError(
+      'OUTPUT_UNAVAILABLE',
+      `${reference} is returned only on creation, and Lockkeeper has no copy for this scope.`,
+      `To delete the resource and create it again, run \`lockkeeper recreate ${id}\`.`,
+    );
+  if (result?.status === 'unchanged')
+    throw codedError('OUTPUT_UNAVAILABLE', `${reference} has no value yet.`, 'Try again after the deployment.');
+  const message = `${reference} has no current value: line ${id} has changes that are not applied.`;
+  throw codedError('OUTPUT_UNAVAILABLE', message, 'Run `lockkeeper apply` first, or select another scope with --pr.');
+}
