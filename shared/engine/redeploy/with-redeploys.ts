@@ -51,7 +51,7 @@ export function withRedeploys(ports: Registry, run: Run, lines: readonly PhaseLi
     return { spec: { ...spec, ...named }, after: [...after, ...awaits] };
   });
   const redeploys = batches.map((batch, at) =>
-    redeployOf(ports, run, batch, specs.get(batch.lines[0] as string) as LineSpec, lines.length + at),
+    redeployOf(ports, run, batch, batch.lines.map((id) => specs.get(id) as LineSpec), lines.length + at),
   );
   return [...planned, ...redeploys];
 }
@@ -70,9 +70,12 @@ function toRedeployNode(ports: Registry, run: Run, { spec }: PhaseLine, lines: r
 }
 
 /** The job has no `needs`: it deploys whatever the ledger marks as due, even if some lines failed. */
-function redeployOf(ports: Registry, run: Run, batch: Batch, first: LineSpec, order: number): PhaseLine {
+function redeployOf(ports: Registry, run: Run, batch: Batch, lines: readonly LineSpec[], order: number): PhaseLine {
+  const first = lines[0] as LineSpec;
+  const set = opOf(ports, first).redeploy?.params?.filter((name) => lines.some(({ params }) => params[name] === true));
+  const params = Object.fromEntries((set ?? []).map((name) => [name, true]));
   const { adapter, op, provider, account } = first;
   const redeploy = { group: groupOf(ports, run, first) as string, lines: batch.lines };
-  const spec = { id: batch.id, order, adapter, op, params: {}, provider, needs: [], dependants: [], redeploy };
+  const spec = { id: batch.id, order, adapter, op, params, provider, needs: [], dependants: [], redeploy };
   return { spec: { ...spec, ...(account && { account }) }, after: batch.after };
 }

@@ -51,12 +51,15 @@ export interface StackLine {
 export interface RedeployOp {
   /** Names the deployment affected by the line's writes, if any, from unresolved parameters. Must not contain secrets. */
   group(params: Params, context: ReleaseContext): string | undefined;
+  /** Boolean parameters that `run` needs. One is set if any line of the redeploy sets it. */
+  readonly params?: readonly string[];
   /**
    * Starts a deployment if the latest one for the run's commit predates the writes, by the provider's clock. Returns true if this or an
    * earlier call requested one after the writes.
    * @param written resources written since the last deployment. Some may no longer exist.
+   * @param params the values of {@link RedeployOp.params}.
    */
-  run(written: readonly Remembered[], group: string, call: OpCall): Promise<boolean>;
+  run(written: readonly Remembered[], group: string, call: OpCall, params?: Params): Promise<boolean>;
   /** The redeploy stays due until this returns `deployed`. Absent: until `run` returns. Writes nothing. */
   status?(written: readonly Remembered[], group: string, call: OpCall): Promise<RedeployStatus>;
   /** The deployment's external outputs. Same contract as `awaitExternal`. */
