@@ -22,7 +22,7 @@ const layers = {
   'shared/adapters': 'definition params http http-api',
   'shared/adapters/http-api': '. resource',
   'shared/drift': 'format readers',
-  'shared/engine': 'values inspect apply remove stacks redeploy restore jobs',
+  'shared/engine': 'values inspect apply remove stacks commands redeploy restore jobs',
   'shared/iac': 'values diff checkout definition * . usage',
   'shared/intake': 'requests schedule',
   'shared/lifecycle': 'control finish prepare transfer',

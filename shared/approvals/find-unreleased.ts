@@ -11,7 +11,7 @@ import { readCurrentReport } from '../store/runs/reports.ts';
 
 type UnreleasedPorts = Pick<Ports, 'codeHost' | 'table' | 'objects' | 'redactor'>;
 
-/** Which files besides the plan file decide what the lines do. A stack can read any file. */
+/** Which files besides the plan file decide what the lines do. A stack or command can read any file. */
 export interface PlanInputs {
   readonly recipes: boolean;
   readonly stacks: boolean;

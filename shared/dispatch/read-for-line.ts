@@ -17,6 +17,7 @@ export async function readForLine(
 ): Promise<Table> {
   if (result) return ports.table;
   const secrets = runSecretsKey(run);
-  if (scope === undefined || phase !== 'applying' || spec.stack || spec.redeploy) return readAhead(ports, [secrets]);
+  if (scope === undefined || phase !== 'applying' || spec.stack || spec.command || spec.redeploy)
+    return readAhead(ports, [secrets]);
   return readWithLease(ports, scope, run, [secrets, providerPauseKey(spec), ledgerKey(scope, spec.id)]);
 }

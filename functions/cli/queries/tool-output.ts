@@ -1,4 +1,5 @@
 import { codedError, usageError } from '../../../shared/errors/error.ts';
+import { storedToolOutput } from '../../../shared/model/run/run-line.ts';
 import { findRun } from '../../../shared/store/runs/find-run.ts';
 import { readRunLine } from '../../../shared/store/runs/run-store.ts';
 import type { CommandResult } from '../model/result.ts';
@@ -14,7 +15,7 @@ export async function toolOutput({ store, repository, run: wanted, other: line }
   if (wanted === undefined || line === undefined) throw usageError('A run id and a line id are required.');
   const run = await findRun(store, repository.id, wanted);
   const found = await readRunLine(store.table, run.id, line);
-  const stored = [found?.result?.stack, found?.applied?.stack].find((stack) => stack?.toolOutput ?? stack?.diff);
+  const stored = found && storedToolOutput(found);
   const [text = '', diff] = await Promise.all(
     [stored?.toolOutput, stored?.diff].map(async (encrypted) =>
       (await readEncrypted(store, encrypted))?.toString('utf8'),
@@ -25,7 +26,7 @@ export async function toolOutput({ store, repository, run: wanted, other: line }
     throw codedError(
       'NOT_FOUND',
       found ? `Run ${id} has no tool output for line ${line}.` : `Run ${id} has no line ${line}.`,
-      `Tool output is kept for 90 days, and only for lines that run a tool such as Terraform. See what the run did with \`lockkeeper log ${id}\`.`,
+      `Tool output is kept for 90 days, and only for lines that run a command or a stack. See what the run did with \`lockkeeper log ${id}\`.`,
     );
   }
   return {

@@ -1,4 +1,5 @@
 /** After a key rotation, an apply moves each line's ledger entries to the current keys, so that the previous keys can be retired. */
+import { commandContext } from '../../model/ledger/command-entry.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
 import { canDecrypt, decrypt, encrypt, encryptionKeyIdOf } from '../../secrets/encryption.ts';
@@ -35,7 +36,7 @@ function reencrypt({ keys: { sealing } }: WorkerPorts, entry: Entry): Entry {
     if (sealed === undefined || encryptionKeyIdOf(sealed) === sealing.id || !canDecrypt(sealing, sealed)) return holder;
     return { ...holder, sealed: encrypt(sealing, decrypt(sealing, sealed, context), context) };
   };
-  const { original, previous, copy, onceOutputs } = entry;
+  const { original, previous, copy, onceOutputs, command } = entry;
   const earlier = previous?.earlier && { earlier: renewed(previous.earlier, previousContext(entry)) };
   return {
     ...entry,
@@ -43,5 +44,6 @@ function reencrypt({ keys: { sealing } }: WorkerPorts, entry: Entry): Entry {
     ...(previous && { previous: { ...renewed(previous, previousContext(entry)), ...earlier } }),
     ...(copy && { copy: renewed(copy, previousContext(entry)) }),
     ...(onceOutputs && { onceOutputs: renewed(onceOutputs, onceOutputsContext(entry)) }),
+    ...(command?.last && { command: { ...command, last: renewed(command.last, commandContext(command.last)) } }),
   };
 }

@@ -13,6 +13,7 @@ import { enterLease } from '../../store/lease/lease.ts';
 import { maxLineBytes, readLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { unresolvedSecret } from '../apply/apply-job.ts';
 import { acceptedNote, driftOf, isWrite } from '../apply/apply-line.ts';
+import { planCommand } from '../commands/plan.ts';
 import { isAdoption, nothingToAdopt, recordShownAdoptions } from '../inspect/adoption.ts';
 import { type ExternalOutputs, pollLineOutputs } from '../inspect/await-external.ts';
 import type { InspectContext, Inspection } from '../inspect/context.ts';
@@ -93,16 +94,35 @@ export async function runPlanJob(
   const ledger = await readLedgerLine(ports.table, scope, line.spec.id);
   const begun = withPlannedRedeploy(ports, run, line.spec, needs, withPendingCreates(call, ledger));
   const job: InspectContext = { ...unread, call: begun, ledger, parent: parentOf(ports, op, params, begun) };
-  const noResource = op.manual || op.action || op.stack ? (nothingToAdopt(job, []) ?? nothingToAccept(job)) : undefined;
+  const noResource =
+    op.manual || op.action || op.stack || op.command ? (nothingToAdopt(job, []) ?? nothingToAccept(job)) : undefined;
   if (noResource) return blockedBy(noResource);
   if (op.manual) return { result: limitSizeIfNeeded(run, line, markUnscannable(run, await planStep(job, op.manual))) };
   if (op.action)
     return { result: limitSizeIfNeeded(run, line, markUnscannable(run, await planAction(job, op.action))) };
+  if (op.command)
+    return commandResult(
+      job,
+      await planCommand({ ...job, needs: needs.state === 'ready' ? needs.lines : [] }),
+      refs[0],
+    );
   if (op.stack) return planStack({ ...job, line, secrets }, op.stack, isReadValid);
   const inspection = await inspect(job);
   if (run.request.options.afterMerge && inspection.refusal?.code === 'OUTPUT_UNAVAILABLE')
     return plannedAfterMerge('it needs a one-time output');
   return toJobResult(job, inspection, refs, await (isReadValid?.() ?? true));
+}
+
+function commandResult({ run, line }: InspectContext, planned: JobOutcome, waits: string | undefined): JobOutcome {
+  if (!('result' in planned)) return planned;
+  if (isUnselectedLine(run, line))
+    return { ...planned, result: { ...unselectedResult, outputs: planned.result.outputs } };
+  const pending = waits !== undefined &&
+    planned.result.status === 'run' && { status: 'pending' as const, ...waitOf(waits) };
+  return {
+    ...planned,
+    result: limitSizeIfNeeded(run, line, markUnscannable(run, { ...planned.result, ...pending }, waits)),
+  };
 }
 
 const plannedAfterMerge = (why: string): JobOutcome => ({

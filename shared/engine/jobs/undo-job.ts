@@ -3,7 +3,7 @@ import { areEffectsApproved, type Effect, type GivenOutputs } from '../../model/
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
 import { isRollingBack } from '../../model/phase/phase.ts';
 import type { Run } from '../../model/run/run.ts';
-import type { JobOutcome, LineResult, RunLine } from '../../model/run/run-line.ts';
+import { type JobOutcome, type LineResult, type RunLine, usesToolJob } from '../../model/run/run-line.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { deadline } from '../../runtime/deadline.ts';
 import type { Ports, WorkerPorts } from '../../runtime/ports.ts';
@@ -18,6 +18,7 @@ import { consumeOverride, readOverride } from '../../store/overrides/override.ts
 import { pruneFilter } from '../../store/runs/undo.ts';
 import { entryCalls } from '../apply/entry-call.ts';
 import { pendingStep } from '../apply/manual-step.ts';
+import { destroyCommand } from '../commands/destroy.ts';
 import { previewRemoval } from '../remove/removal.ts';
 import { previousUndoOutcome, type UndoResult, undoLine } from '../remove/undo-line.ts';
 import { planRestore } from '../restore/evaluate.ts';
@@ -34,7 +35,7 @@ import { emptyResult, leaseLost, planStale } from '../values/job-outcomes.ts';
 export const runUndoJob: LineJob = async (ports, run, line, secrets) => {
   const rollingBack = isRollingBack(run);
   // mutation-point: undo.start
-  const begun = line.spec.stack !== undefined && !rollingBack && (await hasBegunTool(ports, run, line));
+  const begun = usesToolJob(line.spec) && !rollingBack && (await hasBegunTool(ports, run, line));
   if (!rollingBack && !begun && line.spec.approved && (await isStale(ports, run)))
     return { result: { ...emptyResult, status: 'skipped', planStale: true } };
   if (line.spec.refusal) return { result: { ...emptyResult, status: 'destroy_failed', problem: line.spec.refusal } };
@@ -63,9 +64,13 @@ export const runUndoJob: LineJob = async (ports, run, line, secrets) => {
   const context = { ports, run, scope, lease: entry.lease, guard, ledger: found, callOf, attempt };
   const stacks = rollingBack ? { ledger: found } : await undoStacks({ ...context, line, secrets }, taken);
   if (!('ledger' in stacks)) return stacks;
-  const { ledger } = stacks;
   const approved = rollingBack ? undefined : line.spec.approved;
   const mayWrite = approved && ((...effects: Effect[]) => areEffectsApproved(effects, approved, noOutputs));
+  const withStacks = { ...context, ...stacks, line, secrets };
+  const commands = rollingBack ? stacks : await destroyCommand(withStacks, taken, mayWrite ?? (() => true), begun);
+  if (commands === 'stale') return markStale(ports, run, line);
+  if (!('ledger' in commands)) return commands;
+  const { ledger } = commands;
   // mutation-point: undo.check-line-effects
   if (mayWrite && !mayWrite(...(await previewRemoval({ ports, run, scope, ledger, callOf }, only)).effects))
     return markStale(ports, run, line);

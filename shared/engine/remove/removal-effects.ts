@@ -1,6 +1,8 @@
 /** The effects of removing ledger entries, used both to request approval and to check the removal against it. */
 
+import { canonicalJson } from '../../json/canonical-json.ts';
 import type { Effect } from '../../model/approval/effect.ts';
+import type { CommandAttempt } from '../../model/ledger/command-entry.ts';
 import { type Entry, isIntent, type LedgerLine } from '../../model/ledger/entry.ts';
 import { hashOfValue } from '../../model/op/value.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
@@ -35,6 +37,16 @@ export const restoreOriginalEffect = (entry: Entry, found: Fingerprint): Effect 
 export const undoRequestEffect = ({ keys }: Pick<WorkerPorts, 'keys'>, entry: Entry): Effect => ({
   ...entryEffect(entry, 'run'),
   after: fingerprint(keys.fingerprint, hashOfValue(JSON.stringify(entry.action?.undo ?? null))),
+});
+
+/** Covers the `destroy` command, the commit that it runs from, and the attempt whose values it gets. */
+export const destroyCommandEffect = (
+  { keys }: Pick<WorkerPorts, 'keys'>,
+  entry: Entry,
+  { destroy, commit, run, at }: CommandAttempt,
+): Effect => ({
+  ...entryEffect(entry, 'run'),
+  after: fingerprint(keys.fingerprint, hashOfValue(canonicalJson([destroy, commit, run, at]))),
 });
 
 export const entryEffect = ({ adapter, account, key }: Entry, action: Effect['action']): Effect => ({

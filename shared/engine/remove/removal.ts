@@ -1,7 +1,9 @@
 import type { Effect } from '../../model/approval/effect.ts';
+import { withAbandonedAttempt } from '../../model/ledger/command-entry.ts';
 import { type Entry, isIntent, isOneTimeEntry } from '../../model/ledger/entry.ts';
-import type { ShownChange } from '../../model/op/resource.ts';
+import type { ShownChange, ShownField } from '../../model/op/resource.ts';
 import type { LineResult } from '../../model/run/run-line.ts';
+import { shownCommand } from '../../model/run/suggested-commands.ts';
 import { fingerprint } from '../../secrets/fingerprint.ts';
 import { holderLabels } from '../../store/lease/uses.ts';
 import { type LedgerContext, toLookupTarget } from '../apply/intents.ts';
@@ -9,6 +11,7 @@ import { matchesIntent } from '../inspect/evaluate-resource.ts';
 import { readHold, whyKept } from './release.ts';
 import {
   deleteEffect,
+  destroyCommandEffect,
   differsFromEntry,
   entryEffect,
   naming,
@@ -96,6 +99,14 @@ function previewOneTime({ ports, run, ledger }: LedgerReadContext, entry: Entry)
   if (entry.manual?.undo !== undefined) {
     const manual = undoTodo(ports, run, ledger.line, entry.manual.title, entry.manual.undo);
     return { effect: { ...entryEffect(entry, 'todo'), after: manual.shown }, manual };
+  }
+  const { last } = entry.command ? withAbandonedAttempt(entry.command, ledger) : {};
+  if (last?.destroy) {
+    const shown = { destroy: shownCommand(last.destroy.text), commit: last.commit.slice(0, 7) };
+    const fields = Object.entries(shown).map(
+      ([path, value]): ShownField => ({ path, before: { state: 'absent' }, after: { state: 'literal', value } }),
+    );
+    return { effect: destroyCommandEffect(ports, entry, last), change: { ...changeOf(entry, 'delete'), fields } };
   }
   return entry.action?.undo === undefined
     ? {}

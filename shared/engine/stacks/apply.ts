@@ -1,6 +1,3 @@
-import type { Code } from '../../errors/codes.ts';
-import { LockkeeperError } from '../../errors/error.ts';
-import { closeSlot, readInput } from '../../iac/jobs/worker-mailbox.ts';
 import type { StateFacts } from '../../model/iac/state-facts.ts';
 import type { ToolRecord } from '../../model/iac/tool-record.ts';
 import { entryOf } from '../../model/ledger/entry.ts';
@@ -32,7 +29,7 @@ import { buildApplyCommand, isApplied, isApproved, isSavedPlanAvailable } from '
 import { savedPlanOf } from './effects.ts';
 import { begunEntry, withEarlierJob } from './entry.ts';
 import { finishApply, identityFields, markStale, staleMessage, stateLimits } from './finish-apply.ts';
-import { checkStackRunnable, requireToolPorts, stackLabel, stackOwnedByOther, stackRequest } from './job.ts';
+import { checkStackRunnable, stackLabel, stackOwnedByOther, stackRequest } from './job.ts';
 import { isRecordedState, isSettled } from './judge-state.ts';
 import { wantedOutputs } from './outputs.ts';
 import { planStack, resolveStack } from './plan.ts';
@@ -40,7 +37,7 @@ import { readUnselectedStack } from './read-only.ts';
 import { recordNoWrites, type StackApplyContext, saveEntry } from './record.ts';
 import { recordRelease } from './release.ts';
 import { relyingScopes, stackInUse } from './relying-scopes.ts';
-import { hasBegunTool, judgedRecord, runUnderLease, stateToJudge } from './run.ts';
+import { hasBegunTool, judgedRecord, runUnderLease, stateToJudge, withholdInput } from './run.ts';
 import { isAppliedUpstream, isPlannedBeforeUpstream } from './upstream.ts';
 import { isWatched, skipIfUnchanged } from './when-changed.ts';
 
@@ -218,21 +215,8 @@ async function pollApply(job: StackApplyContext): Promise<JobOutcome> {
       ? applyIfAccepted(job, found, ran.record)
       : startApply(job));
   } catch (error) {
-    if (!(error instanceof LockkeeperError) || !roleErrorCodes.has(error.code)) throw error;
-    return roleRefused(job, error);
+    const { problem } = await withholdInput(job.ports, job.ledger.external, error);
+    await recordNoWrites(job, job.ledger.external);
+    return { result: { ...emptyResult, status: 'failed', problem, ...identityFields(job, true) } };
   }
-}
-
-const roleErrorCodes: ReadonlySet<Code> = new Set<Code>(['ROLE_REFUSED', 'PROVIDER_AUTH']);
-
-/** Handles a failure to assume the role. Unless another worker already delivered the job's input, the job cannot have written anything. */
-async function roleRefused(job: StackApplyContext, error: LockkeeperError): Promise<JobOutcome> {
-  const record = job.ledger.external;
-  const end = requireToolPorts(job.ports);
-  if (record) {
-    await closeSlot(end, record, 'input');
-    if ((await readInput(end, record)) !== 'closed') throw error;
-  }
-  await recordNoWrites(job, record);
-  return { result: { ...emptyResult, status: 'failed', problem: error.problem, ...identityFields(job, true) } };
 }

@@ -44,12 +44,13 @@ export const driftOptions = (checksDrift: boolean): Pick<StackCommand, 'drift' |
 
 /** A request for one tool job. `approved`: the job may make only approved changes. */
 export interface StackRequest extends Omit<ToolRequest, 'result'> {
-  work(): Promise<ToolWork>;
   /** The stack's identity hash. */
   readonly stack: string;
   readonly approved: boolean;
   /** The role's credentials set the time limit, so raising the policy's would not help. */
   readonly roleLimited: boolean;
+  /** A job that ends without a result may be run again. */
+  readonly repeatable?: boolean;
 }
 
 export const stackLabel = ({ tool, root }: StackLine): string => `${tool} ${stackKey(root)}`;
@@ -97,7 +98,7 @@ export function stackSpecOf({ id, stack }: LineSpec): StackSpec {
 }
 
 /** Reports that a commit's source files are unavailable to the tool. */
-function sourceProblem({ settings }: StackContext['run'], commit: string): Problem | undefined {
+export function sourceProblem({ settings }: StackContext['run'], commit: string): Problem | undefined {
   const source = settings.sources?.[commit];
   if (source && !('problem' in source)) return undefined;
   const why = source === undefined ? 'they were not stored' : source.problem.message.replace(/\.$/, '');
@@ -163,7 +164,10 @@ async function buildToolWork(
     throw new LockkeeperError(
       sourceProblem(run, commit) ?? { code: 'INTERNAL', message: 'The source files for the stack are missing.' },
     );
-  const secret = { ...secretVariables(job, given), ...(await roleVariables(job, given, purpose)) };
+  const secret = {
+    ...secretVariables(job, given),
+    ...(await assumeRole(job, purpose === 'plan' ? given.planRole : given.applyRole)),
+  };
   const texts = stack.secretVariables.map((name) => String(stack.variables[name]));
   return {
     format: 1,
@@ -202,12 +206,10 @@ export function secretVariables({ secrets }: StackContext, given: StackSpec): Re
 }
 
 /** Assumes the role named in the policy just before the job needs it, and registers the credentials for masking. */
-async function roleVariables(
+export async function assumeRole(
   { ports, run }: StackContext,
-  { planRole, applyRole }: StackSpec,
-  purpose: ToolPurpose,
+  role: string | undefined,
 ): Promise<Record<string, string>> {
-  const role = purpose === 'plan' ? planRole : applyRole;
   if (role === undefined) return {};
   if (!ports.roles)
     throw new LockkeeperError({

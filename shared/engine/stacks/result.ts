@@ -47,7 +47,7 @@ const watchWarnings = ({ watched }: StackSpec): ToolWarning[] =>
     : [];
 
 /** Tool output is stored masked and encrypted, for authorized users only. */
-const storeToolOutput = (
+export const storeToolOutput = (
   ports: WorkerPorts,
   { run, line }: { readonly run: string; readonly line: string },
   toolOutput: string,

@@ -1,8 +1,10 @@
+import { LockkeeperError } from '../../errors/error.ts';
 import { RetryLater } from '../../errors/retry-later.ts';
 import { stackResult } from '../../iac/jobs/outcome-codec.ts';
 import { type RunnerReport, runnerReport } from '../../iac/jobs/runner-limits.ts';
 import type { ToolJobResult } from '../../iac/jobs/stop-job.ts';
 import { advanceToolJob, type ToolRecordStore } from '../../iac/jobs/tool-job.ts';
+import { closeSlot, readInput } from '../../iac/jobs/worker-mailbox.ts';
 import type { StateFacts } from '../../model/iac/state-facts.ts';
 import type { RetryHistory, ToolRecord } from '../../model/iac/tool-record.ts';
 import type { ToolFailure } from '../../model/iac/tool-work.ts';
@@ -86,6 +88,23 @@ export async function hasBegunTool(
   );
 }
 
+/**
+ * Handles a failure to assume the job's role by closing its input, so that it cannot write anything.
+ * @throws the error itself if it is of another kind, or if another worker has already delivered the input.
+ */
+export async function withholdInput(
+  ports: StackContext['ports'],
+  record: ToolRecord | undefined,
+  error: unknown,
+): Promise<LockkeeperError> {
+  if (!(error instanceof LockkeeperError) || (error.code !== 'ROLE_REFUSED' && error.code !== 'PROVIDER_AUTH'))
+    throw error;
+  if (!record) return error;
+  await closeSlot(requireToolPorts(ports), record, 'input');
+  if ((await readInput(requireToolPorts(ports), record)) !== 'closed') throw error;
+  return error;
+}
+
 /** Starts or polls a plan job. It needs no lease, so its record is in the run line. */
 export function runForPlan(job: StackContext, line: RunLine, request: StackRequest): Promise<ToolRunStatus> {
   return advanceWithRetries(job, line, request, {
@@ -123,7 +142,8 @@ async function advanceWithRetries(
   const { record } = ran;
   if (record) await storeUnsavedState({ ...job.ports, objects: tools.objects }, line.spec.id, record, ran);
   const now = job.ports.clock.now();
-  const retried = { since: before?.since ?? now, at: now, times: (before?.times ?? 0) + 1 };
+  const crashed = (before?.crashed || ('lost' in ran && ran.lost === 'gone')) && { crashed: true as const };
+  const retried = { since: before?.since ?? now, at: now, times: (before?.times ?? 0) + 1, ...crashed };
   if (!record || request.ends || refusal?.permanent || !shouldRetry(ran, retried, now, request)) {
     const report = refusal
       ? { summary: refusal.message }
@@ -145,6 +165,7 @@ const untilNextTry = (job: StackContext, before: RetryHistory | undefined): numb
 
 const maxLockWaitMs = 10 * 60_000;
 const maxStarts = 5;
+const maxCrashes = 3;
 
 /** Retries, within limits, if the state is locked, the state changed between the plan and apply of an unapproved job, or the job never started. */
 function shouldRetry(
@@ -153,6 +174,7 @@ function shouldRetry(
   now: number,
   request: StackRequest,
 ): boolean {
+  if ('lost' in ended && ended.lost === 'gone') return request.repeatable === true && times < maxCrashes;
   if ('lost' in ended) return ended.lost === 'not-begun' && times < maxStarts;
   if (lockedOut(ended)) return now - since <= Math.min(maxLockWaitMs, request.timeLimitMs);
   return (

@@ -1,7 +1,7 @@
 import { hashedJitter } from '../../json/sha256.ts';
 import { isPlanning, isRollingBack } from '../../model/phase/phase.ts';
 import { isCancelled, type Run } from '../../model/run/run.ts';
-import type { JobOutcome, RunLine } from '../../model/run/run-line.ts';
+import { type JobOutcome, type RunLine, usesToolJob } from '../../model/run/run-line.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { isStack } from '../../runtime/line-call.ts';
 import type { Ports, WorkerPorts } from '../../runtime/ports.ts';
@@ -26,4 +26,4 @@ export async function deferIfPaused(ports: WorkerPorts, run: Run, line: RunLine)
 
 /** A removal runs a tool if the ledger holds a stack, even if the line now uses another op. */
 export const runsTool = (ports: Pick<Ports, 'registry'>, { spec }: RunLine): boolean =>
-  spec.stack !== undefined || isStack(ports, spec);
+  usesToolJob(spec) || isStack(ports, spec);

@@ -242,6 +242,7 @@ function notUndone(run: Run, ledger: readonly LedgerLine[]): string[] {
         : entry.label,
     ),
     ...sent.map(({ label }) => `${label} (it was sent)`),
+    ...entries.filter(({ command }) => command?.last?.run === id).map(({ label }) => `${label} (it was run)`),
   ];
 }
 

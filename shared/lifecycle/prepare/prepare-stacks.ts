@@ -7,10 +7,11 @@ import type { ActiveLine } from '../../model/config/plan.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
 import type { Run } from '../../model/run/run.ts';
-import type { EncryptedArtifact, LineSpec, StackSpec } from '../../model/run/run-line.ts';
+import { type EncryptedArtifact, type LineSpec, type StackSpec, usesToolJob } from '../../model/run/run-line.ts';
 import type { CommitSource, RunSettings } from '../../model/run/run-settings.ts';
 import { outputsIn } from '../../plan/references.ts';
-import { environmentPolicy, policyOf } from '../../policy/policy.ts';
+import { isSecretAllowed } from '../../policy/authorize-lines.ts';
+import { commandsOf, environmentPolicy, policyOf } from '../../policy/policy.ts';
 import { isStack } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import type { LeasePorts } from '../../store/lease/lease.ts';
@@ -18,6 +19,7 @@ import { listEarlierStacks } from '../../store/lease/state-index.ts';
 import { loadPolicy } from '../../store/repositories/load-policy.ts';
 import type { PhaseLine } from '../../store/runs/phase.ts';
 import { readRunLines } from '../../store/runs/run-store.ts';
+import { attemptsToDestroy, withCommandSettings } from './prepare-commands.ts';
 import { withWatchedFiles } from './watch-stacks.ts';
 
 /** The environment's tool settings from policy. Empty if policy has no `stacks` section, so older stacks can still be destroyed. */
@@ -102,13 +104,13 @@ async function storeSources(
   return { sources: { ...run.settings.sources, ...Object.fromEntries(stored) } };
 }
 
-/** Stores the run's commit if a stack needs it, and adds the digests that `when_changed` compares. */
+/** Stores the run's commit if a stack or command needs it, and adds the digests that `when_changed` compares. */
 export async function withRunSource(
   ports: Ports,
   run: Run,
   lines: readonly PhaseLine[],
 ): Promise<Pick<RunSettings, 'sources'> & { readonly lines: readonly PhaseLine[] }> {
-  if (!lines.some(({ spec }) => spec.stack && spec.deferred === undefined)) return { lines };
+  if (!lines.some(({ spec }) => usesToolJob(spec) && spec.deferred === undefined)) return { lines };
   const { source, archive } = await storeSource(ports, run, run.commit);
   return {
     sources: { ...run.settings.sources, [run.commit]: source },
@@ -135,7 +137,7 @@ async function storeSource(
   }
 }
 
-/** Collects the sources, secret addresses and tool settings for the stacks of a removal, from the ledger and policy. */
+/** Collects the sources, secret addresses and tool settings for the stacks and commands of a removal. */
 export async function stacksOfRemoval(
   ports: Ports,
   run: Run,
@@ -147,18 +149,32 @@ export async function stacksOfRemoval(
   give(lines: readonly PhaseLine[]): Promise<PhaseLine[]>;
 }> {
   const holding = new Set(taken.filter(holdsStack).map(({ line }) => line));
-  if (holding.size === 0) return { sources: {}, tools: [], give: async (lines) => [...lines] };
+  const attempts = taken.flatMap(attemptsToDestroy);
+  const destroying = new Set(taken.filter((line) => attemptsToDestroy(line).length > 0).map(({ line }) => line));
+  if (holding.size + destroying.size === 0) return { sources: {}, tools: [], give: async (lines) => [...lines] };
   // An invalid policy must not keep previews alive, so fall back to the defaults.
-  const known = policy ?? (await loadPolicy(ports, run.repository).catch(() => policyOf()));
+  const read = policy ?? (await loadPolicy(ports, run.repository).catch(() => undefined));
+  const known = read ?? policyOf();
+  const commands = read ? environmentPolicy(read, run.environment).commands : commandsOf({});
+  const addresses = attempts.flatMap(({ destroy }) => Object.values(destroy?.secrets ?? {}));
   const entries = taken.flatMap((line) => line.entries).filter(({ createdBy }) => createdBy !== 'adopted');
   return {
-    sources: await storeSources(
-      ports,
-      run,
-      entries.flatMap(({ stack }) => stack?.commit ?? []),
-    ),
-    tools: stackSecrets(known, run),
-    give: (lines) => withStacks(ports, run, lines, known, ({ id }) => holding.has(id)),
+    sources: await storeSources(ports, run, [
+      ...entries.flatMap(({ stack }) => stack?.commit ?? []),
+      ...attempts.map(({ commit }) => commit),
+    ]),
+    tools: [
+      ...(holding.size > 0 ? stackSecrets(known, run) : []),
+      ...addresses.filter((address) => isSecretAllowed(known, run.environment, address)),
+    ],
+    give: (lines) =>
+      withStacks(
+        ports,
+        run,
+        withCommandSettings(lines, commands, ({ id }) => destroying.has(id)),
+        known,
+        ({ id }) => holding.has(id),
+      ),
   };
 }
 

@@ -6,6 +6,7 @@ import { watchFiles } from '../../iac/usage/watched-files.ts';
 import { resolveParams } from '../../plan/resolve.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import type { PhaseLine } from '../../store/runs/phase.ts';
+import { watchCommandFiles } from './prepare-commands.ts';
 
 /** Secrets and outputs are not known yet. Inside a path they match any name. */
 const wildcards: Parameters<typeof resolveParams>[1] = {
@@ -13,7 +14,7 @@ const wildcards: Parameters<typeof resolveParams>[1] = {
   output: () => ({ value: '*', sensitive: false }),
 };
 
-/** Adds the digest of its files to each stack with `when_changed`. The archive is opened once, and only if there is such a stack. */
+/** Adds the digest of its files to each line with `when_changed`. The archive is opened once, and only if there is one. */
 export function withWatchedFiles(
   { registry }: Pick<Ports, 'registry'>,
   lines: readonly PhaseLine[],
@@ -23,10 +24,12 @@ export function withWatchedFiles(
   return lines.map((line) => {
     const { spec } = line;
     const setting = spec.params['when_changed'];
-    const op = registry.find(spec.adapter, spec.op)?.stack;
-    if (!op || !spec.stack || (setting !== true && !Array.isArray(setting))) return line;
+    const { stack: op, command } = registry.find(spec.adapter, spec.op) ?? {};
+    if (!(op ?? command) || (setting !== true && !Array.isArray(setting))) return line;
     try {
       tree ??= sourceTree(openCheckout(archive));
+      if (command) return { ...line, spec: watchCommandFiles(tree, spec, command.of(spec.params)) };
+      if (!op || !spec.stack) return line;
       const { tool, root, variables, backend } = op.of(resolveParams(spec.params, wildcards));
       const stack = { tool, root, variables, backendConfig: backend?.config ?? [], environment: spec.stack.env };
       const watched = watchFiles(tree, stack, setting === true ? [] : setting.map(String));

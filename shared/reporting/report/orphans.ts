@@ -1,4 +1,5 @@
 import { type Declaration, declarationOf, declaresKey, mayDeclare } from '../../engine/inspect/declaration.ts';
+import { hasDestroyCommand } from '../../model/ledger/command-entry.ts';
 import type { DriftItem } from '../../model/ledger/drift.ts';
 import { type Entry, isOneTimeEntry, type LedgerLine } from '../../model/ledger/entry.ts';
 import { identityHash } from '../../model/ledger/identity.ts';
@@ -68,6 +69,7 @@ function wantedBy({ spec, applied, result }: RunLine): string[] | undefined {
   const account = last.account ?? spec.account ?? {};
   // The ledger records a stack as one entry, not its individual resources.
   const keys = last.stack ? [last.stack.key] : last.changes.map(({ key }) => key);
+  if (last.command?.formerKey !== undefined) keys.push(last.command.formerKey);
   return keys.map((key) => identityHash({ adapter: spec.adapter, account, key }));
 }
 
@@ -99,7 +101,10 @@ export const orphaned = (entry: Entry): Entry[] =>
   (entry.createdBy === 'adopted' && !entry.original) || isFinal(entry) ? [] : [{ ...entry, orphan: true }];
 
 const isFinal = (entry: Entry): boolean =>
-  isOneTimeEntry(entry) && entry.manual?.undo === undefined && entry.action?.undo === undefined;
+  isOneTimeEntry(entry) &&
+  entry.manual?.undo === undefined &&
+  entry.action?.undo === undefined &&
+  !hasDestroyCommand(entry);
 
 /** @param isRecorded whether an apply has recorded the orphan. Until then, a prune refuses it. */
 export function orphanDrift(line: Pick<LedgerLine, 'line'>, entry: Entry, isRecorded = true): DriftItem {

@@ -10,7 +10,7 @@ import { runScope } from '../../model/run/run-scope.ts';
 import type { RunSettings } from '../../model/run/run-settings.ts';
 import { approversOfAll, channelsOf, environmentPolicy, expiresOf, quorumOf, slackOf } from '../../policy/policy.ts';
 import { publishStart } from '../../reporting/publish/publish.ts';
-import { isStack } from '../../runtime/line-call.ts';
+import { isStack, opOf } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
 import { storeHostSnapshot } from '../../store/runs/host-snapshot.ts';
@@ -44,7 +44,8 @@ export async function planForApproval(
   protects: readonly string[],
   requestedEffects?: ReadonlyMap<string, readonly Effect[]>,
 ): Promise<void> {
-  const inputs = { recipes: loaded.recipes !== undefined, stacks: loaded.lines.some((line) => isStack(ports, line)) };
+  const runsCode = loaded.lines.some((line) => isStack(ports, line) || opOf(ports, line).command);
+  const inputs = { recipes: loaded.recipes !== undefined, stacks: runsCode };
   const unreleased = run.approval.unreleased ?? (await findUnreleased(ports, run, inputs));
   await prepareLines(ports, run, loaded, {
     kind: 'apply',

@@ -1,0 +1,70 @@
+import { z } from 'zod';
+import { textParts } from '../../plan/template.ts';
+import { fromForm, scalar, secretForm, templateText } from '../../plan/value-forms.ts';
+import { repositoryPath } from '../params/stack-params.ts';
+
+/** A branch name can hold shell syntax, so nothing is ever substituted into a command. */
+const hasNoValue = (text: string): boolean =>
+  textParts(text).every((part) => part.is !== 'output' && !(part.is === 'placeholder' && part.name.startsWith('ctx.')));
+const noValue = 'values cannot be substituted into a command: set a variable under `env`, and read it as `"$NAME"`';
+
+const word = z
+  .string()
+  .max(8192)
+  .regex(/^[^\0]*$/, 'a command cannot contain a NUL character')
+  .refine(hasNoValue, noValue);
+const notBlank = word.regex(/\S/, 'the command is empty');
+
+const command = z.union([notBlank, z.tuple([notBlank], word)], {
+  error: 'expected a shell command, or a list such as `[npm, run, migrate]`',
+});
+
+const name = z
+  .string()
+  .regex(/^[A-Za-z_][A-Za-z0-9_]*$/, 'a name may contain letters, digits and `_`, and cannot start with a digit');
+
+const variables = z.record(
+  name.refine(
+    (one) => !/^(?:PATH|HOME|TMPDIR|LOCKKEEPER_OUTPUT.*)$/.test(one),
+    'the job sets this variable itself: remove it',
+  ),
+  z.union([scalar, templateText, fromForm, secretForm]),
+);
+
+const watchPattern = z
+  .string()
+  .regex(
+    /^(?![/!])[^\\?[\]{}\p{Cc}]+$/u,
+    'expected a path relative to `path` with only `*` and `**` as wildcards, such as `migrations`',
+  );
+
+export const outputs = z.union([z.array(name), z.record(name, z.strictObject({ sensitive: z.boolean().optional() }))], {
+  error: 'expected a list of names, or a map such as `{ token: { sensitive: true } }`',
+});
+
+export const params = z.strictObject({
+  path: repositoryPath
+    .refine(hasNoValue, 'the path must be literal')
+    .optional()
+    .describe('Folder to run in, relative to the repository root. Default: the root.'),
+  setup: command.optional().describe('Runs first, without `env`, as in `npm ci`.'),
+  setup_env: variables.optional().describe('Variables for `setup` alone, such as a package registry’s token.'),
+  run: command.describe('The command. A list runs without a shell, and a string runs in `sh`.'),
+  env: variables.optional().describe('Variables for `run` and `destroy`. A changed value runs the command again.'),
+  when_changed: z
+    .array(watchPattern, { error: 'expected a list of paths relative to `path`, such as `[migrations]`' })
+    .optional()
+    .describe(
+      'Files and folders, relative to `path`. A commit runs the command only if it changes one. Default: every new commit runs it.',
+    ),
+  repeatable: z
+    .boolean()
+    .optional()
+    .describe('The command is safe to run again after an interruption. Default: `false`, which waits for a person.'),
+  destroy: command.optional().describe('Runs when the line is removed, after `setup`. It must be safe to repeat.'),
+  outputs: outputs
+    .optional()
+    .describe(
+      'Names that the command writes to the file `$LOCKKEEPER_OUTPUT`. As a map, each can set `sensitive: true`.',
+    ),
+});

@@ -1,0 +1,87 @@
+/** Finds, builds and saves a command's ledger entry. */
+
+import { canonicalJson } from '../../json/canonical-json.ts';
+import type { ToolRecord } from '../../model/iac/tool-record.ts';
+import type { CommandEntry, CommandInputs, DestroyCommand } from '../../model/ledger/command-entry.ts';
+import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
+import { compareFingerprints } from '../../secrets/fingerprint.ts';
+import { readLedger, readLedgerLine, saveLedgerLine } from '../../store/ledger/ledger-line.ts';
+import { readRunLine } from '../../store/runs/run-store.ts';
+import type { ApplyContext, InspectContext } from '../inspect/context.ts';
+
+export interface FoundCommand {
+  readonly entry: Entry & { readonly command: CommandEntry };
+  /** The ledger line that holds it: the line's own or, after a rename, a removed one. */
+  readonly holder: LedgerLine;
+}
+
+export const commandOf = (line: LedgerLine | undefined): FoundCommand['entry'] | undefined =>
+  line?.entries.find((entry): entry is FoundCommand['entry'] => entry.command !== undefined);
+
+interface Wanted {
+  readonly key: string;
+  readonly inputs: CommandInputs;
+  readonly destroy: DestroyCommand | undefined;
+}
+
+/**
+ * A line has one command entry, whatever its key, so editing the command leaves no orphan whose `destroy` would remove
+ * what the line still uses. A new line continues a removed line with the same key, inputs or `destroy`.
+ */
+export async function findCommand(job: InspectContext, wanted: Wanted): Promise<FoundCommand | undefined> {
+  const own = commandOf(job.ledger);
+  if (own && job.ledger) return { entry: own, holder: job.ledger };
+  const removed: FoundCommand[] = [];
+  for (const holder of await readLedger(job.ports.table, job.scope)) {
+    const entry = commandOf(holder);
+    if (entry && (await isRemoved(job, holder))) removed.push({ entry, holder });
+  }
+  return removed.find(({ entry }) => entry.key === wanted.key) ?? removed.find(({ entry }) => isAlike(entry, wanted));
+}
+
+const isRemoved = async ({ ports, run }: InspectContext, { line }: LedgerLine): Promise<boolean> =>
+  (await readRunLine(ports.table, run.id, line))?.round !== run.round;
+
+function isAlike({ command }: FoundCommand['entry'], { inputs, destroy }: Wanted): boolean {
+  const attempt = command.begun ?? command.last;
+  if (!attempt || Object.keys(attempt.env).length !== Object.keys(inputs.env).length) return false;
+  const hasSameValues = Object.entries(inputs.env).every(([path, now]) => {
+    const before = attempt.env[path];
+    return before !== undefined && compareFingerprints(before, now) === 'same';
+  });
+  const destroysSame = destroy !== undefined && canonicalJson(attempt.destroy ?? null) === canonicalJson(destroy);
+  return hasSameValues && (attempt.definition === inputs.definition || destroysSame);
+}
+
+/** The line's entries with `entry` as its command. One that records no attempt is dropped. */
+export const withCommand = ({ entries }: LedgerLine, entry: Entry | undefined): Entry[] => [
+  ...entries.filter(({ command }) => command === undefined),
+  ...((entry?.command?.last ?? entry?.command?.begun) && entry ? [entry] : []),
+];
+
+/** Saves the entry if it changed. @param ended a finished job, whose record is closed in the same write. */
+export async function saveCommand(
+  {
+    ports,
+    scope,
+    lease,
+    run,
+    guard,
+    ledger,
+  }: Pick<ApplyContext, 'ports' | 'scope' | 'lease' | 'run' | 'guard' | 'ledger'>,
+  entry: Entry | undefined,
+  ended?: ToolRecord,
+): Promise<LedgerLine> {
+  const entries = withCommand(ledger, entry);
+  const closes = ended && ended.ended === undefined && { external: { ...ended, ended: ports.clock.now() } };
+  if (!closes && canonicalJson(entries) === canonicalJson(ledger.entries)) return ledger;
+  guard.beforeWrite(ports.timing.storeTimeout);
+  return saveLedgerLine(ports, scope, lease, run.id, ledger, { entries, ...closes });
+}
+
+/** After a rename, removes the entry from the old line. `takenFrom` lets a retry finish this after a crash. */
+export async function finishRename(job: ApplyContext, { takenFrom, sequence }: Entry): Promise<void> {
+  const old = takenFrom === undefined ? undefined : await readLedgerLine(job.ports.table, job.scope, takenFrom);
+  if (old && commandOf(old)?.sequence === sequence && (await isRemoved(job, old)))
+    await saveCommand({ ...job, ledger: old }, undefined);
+}

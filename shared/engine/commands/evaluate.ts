@@ -1,0 +1,78 @@
+import { stackResult } from '../../iac/jobs/outcome-codec.ts';
+import { readOutcome } from '../../iac/jobs/worker-mailbox.ts';
+import { definedFields } from '../../json/defined-fields.ts';
+import { isJobOpen } from '../../model/iac/tool-record.ts';
+import {
+  type CommandEntry,
+  type DestroyCommand,
+  endAttempt,
+  withAbandonedAttempt,
+} from '../../model/ledger/command-entry.ts';
+import type { CommandLine, CommandOp } from '../../model/op/kinds.ts';
+import type { ResourceChange } from '../../model/op/resource.ts';
+import type { Override } from '../../store/overrides/override.ts';
+import { confirmsText, readConfirmation } from '../apply/manual-step.ts';
+import { emptyReading } from '../inspect/context.ts';
+import { hideSecrets } from '../inspect/inspect.ts';
+import { requireToolPorts } from '../stacks/job.ts';
+import { type FoundCommand, findCommand } from './entry.ts';
+import { type CommandContext, type CurrentInputs, changedInputs, readInputs } from './inputs.ts';
+import { interruptionStep } from './interrupted.ts';
+import { variablesOf, withOutputs } from './values.ts';
+
+/** The state of a command line, from the ledger alone. */
+export interface CommandEvaluation extends CurrentInputs {
+  readonly command: CommandLine;
+  readonly destroy: DestroyCommand | undefined;
+  readonly change: ResourceChange;
+  readonly found: FoundCommand | undefined;
+  /** The latest attempt that reached the command, including one that its run abandoned or that a person confirmed. */
+  readonly last: CommandEntry['last'];
+  /** Why the command has to run. Empty if it does not. */
+  readonly reasons: readonly string[];
+  /** Nothing may run until a person has checked what `last` did. */
+  readonly isInterrupted: boolean;
+  readonly confirmation?: Override;
+}
+
+export async function evaluateCommand(job: CommandContext): Promise<CommandEvaluation> {
+  const { ports, run, scope, line, op, call, params } = job;
+  const command = (op.command as CommandOp).of(line.spec.params);
+  const change = hideSecrets(job, op.diff(params, emptyReading(op), call.context)[0] as ResourceChange);
+  const current = await readInputs(job, command);
+  const destroy = destroyOf(job, command);
+  const found = await findCommand(job, { key: change.key, inputs: current.inputs, destroy });
+  const known = { ...current, command, destroy, change, found, isInterrupted: false };
+  const last = found && (await lastAttempt(job, found));
+  if (!last) return { ...known, last, reasons: ['it has not run here yet'] };
+
+  const changed = changedInputs(current, last);
+  // A run repeats the command once, not in each of its rounds.
+  if (run.request.options.recreate?.includes(line.spec.id) && last.run !== run.id)
+    return { ...known, last, reasons: ['it was requested', ...changed] };
+  if (last.outcome === 'succeeded') return { ...known, last, reasons: changed };
+  // mutation-point: command.wait-for-person
+  if (last.outcome === 'failed' || command.repeatable)
+    return { ...known, last, reasons: ['its last run did not succeed', ...changed] };
+  const confirmation = await readConfirmation(ports, scope, run.id, line.spec.id);
+  return confirmation && confirmsText(confirmation, interruptionStep(job, last).shown)
+    ? { ...known, last: { ...last, outcome: 'succeeded' }, reasons: changed, confirmation }
+    : { ...known, last, reasons: changed, isInterrupted: true };
+}
+
+async function lastAttempt(job: CommandContext, { entry, holder }: FoundCommand): Promise<CommandEntry['last']> {
+  if (!entry.command.begun) return entry.command.last;
+  // Only a plan sees another run's open job. That job's end changes the ledger, which makes the plan stale.
+  if (isJobOpen(holder.external)) return endAttempt(entry.command, 'failed').last;
+  const { last } = withAbandonedAttempt(entry.command, holder);
+  if (last?.outcome !== 'succeeded' || last.at !== entry.command.begun.at || !holder.external) return last;
+  const outcome = await readOutcome(requireToolPorts(job.ports), holder.external, stackResult);
+  return typeof outcome === 'object' && outcome.did === 'applied' ? withOutputs(job, last, outcome.outputs) : last;
+}
+
+function destroyOf({ params }: CommandContext, { path, setup, destroy }: CommandLine): DestroyCommand | undefined {
+  const secrets = variablesOf(params).flatMap(({ path, secret }) => (secret === undefined ? [] : [[path, secret]]));
+  return destroy === undefined
+    ? undefined
+    : { path, ...definedFields({ setup }), text: destroy, secrets: Object.fromEntries(secrets) };
+}

@@ -1,0 +1,149 @@
+/** Runs a command in a tool job, and describes how it ended. */
+
+import type { Problem } from '../../errors/error.ts';
+import { unwrapObjectKey } from '../../iac/jobs/stored-object.ts';
+import { definedFields } from '../../json/defined-fields.ts';
+import type { CommandText, CommandWork } from '../../model/iac/command-work.ts';
+import { roleTimeLimitMs } from '../../model/iac/role-time-limit.ts';
+import type { ToolRecord } from '../../model/iac/tool-record.ts';
+import type { StackOutput } from '../../model/iac/tool-work.ts';
+import { type CommandOutcome, outcomeOf } from '../../model/ledger/command-entry.ts';
+import { isCancelled } from '../../model/run/run.ts';
+import type { CommandSpec, EncryptedArtifact, LineResult } from '../../model/run/run-line.ts';
+import type { LeasedLine } from '../../store/tool-jobs/record-stores.ts';
+import { deriveCacheKey } from '../stacks/cache-key.ts';
+import { toolOutputAdvice } from '../stacks/diagnostics.ts';
+import { assumeRole, type StackContext, type StackRequest } from '../stacks/job.ts';
+import { storeToolOutput } from '../stacks/result.ts';
+import { runUnderLease, type ToolRunStatus, withholdInput } from '../stacks/run.ts';
+import type { CommandValues } from './values.ts';
+
+export interface CommandRequest {
+  /** Tells this job's record from that of other work in the line. */
+  readonly name: 'run' | 'destroy';
+  readonly commit: string;
+  readonly path: string;
+  readonly setup: CommandText | undefined;
+  readonly text: CommandText;
+  /** By parameter path, such as `env.DATABASE_URL`. */
+  readonly variables: CommandValues;
+  readonly outputs: CommandWork['outputs'];
+  readonly repeatable: boolean;
+}
+
+export interface EndedCommand {
+  readonly outcome: CommandOutcome | 'not-run';
+  readonly record: ToolRecord | undefined;
+  readonly outputs: Readonly<Record<string, StackOutput>>;
+  /** Why it did not succeed. Never quotes the command's output, which not everyone may read. */
+  readonly problem?: Problem;
+  readonly stored: NonNullable<LineResult['command']>;
+}
+
+/** Starts or polls the job (P9). */
+export async function runCommand(
+  job: StackContext & LeasedLine,
+  request: CommandRequest,
+): Promise<{ readonly later: number } | EndedCommand> {
+  const { role, timeLimitMs, image, size } = job.line.spec.command as CommandSpec;
+  const roleLimited = role !== undefined && timeLimitMs >= roleTimeLimitMs;
+  const limit = roleLimited ? roleTimeLimitMs : timeLimitMs;
+  const asked: StackRequest = {
+    purpose: 'apply',
+    stack: `command ${request.name}`,
+    timeLimitMs: limit,
+    roleLimited,
+    machine: definedFields({ image, size }),
+    work: () => buildWork(job, request, role, limit),
+    ends: isCancelled(job.run),
+    approved: true,
+    repeatable: request.repeatable,
+  };
+  try {
+    const ran = await runUnderLease(job, job, asked);
+    return 'later' in ran ? ran : await describe(job, ran);
+  } catch (error) {
+    const record = job.ledger.external;
+    const { problem } = await withholdInput(job.ports, record, error);
+    return { outcome: record?.after?.crashed ? 'unknown' : 'not-run', record, outputs: {}, problem, stored: {} };
+  }
+}
+
+async function buildWork(
+  job: StackContext,
+  { commit, path, setup, text, variables, outputs }: CommandRequest,
+  role: string | undefined,
+  timeoutMs: number,
+): Promise<CommandWork> {
+  const { ports, run } = job;
+  const credentials = await assumeRole(job, role);
+  const under = (param: string): Record<string, string> =>
+    Object.fromEntries(
+      Object.entries(variables).flatMap(([name, { value }]) =>
+        name.startsWith(`${param}.`) ? [[name.slice(param.length + 1), value]] : [],
+      ),
+    );
+  const secrets = Object.values(variables).filter(
+    ({ value, sensitive }) => sensitive || ports.redactor.contains(value),
+  );
+  return {
+    format: 1,
+    tool: 'command',
+    do: 'run',
+    root: { path },
+    source: unwrapObjectKey(ports.keys, run.settings.sources?.[commit] as EncryptedArtifact),
+    variables: {},
+    secretVariables: [],
+    environment: {},
+    // mutation-point: command.setup-environment
+    ...(setup !== undefined && { setup: { text: setup, environment: under('setup_env') } }),
+    command: { text, environment: { ...under('env'), ...credentials } },
+    outputs,
+    mask: [...secrets.map(({ value }) => value), ...Object.values(credentials)],
+    cacheKey: deriveCacheKey(ports.keys.sealing, run, 'apply', ports.clock.now()),
+    timeoutMs,
+  };
+}
+
+type Ended = Exclude<ToolRunStatus, { later: number }>;
+
+async function describe({ ports, run, line }: StackContext & LeasedLine, ran: Ended): Promise<EndedCommand> {
+  const { record } = ran;
+  const found = 'outcome' in ran ? ran.outcome : undefined;
+  const stored = found?.toolOutput
+    ? { toolOutput: await storeToolOutput(ports, { run: run.id, line: line.spec.id }, found.toolOutput) }
+    : {};
+  if (found?.did === 'applied') return { outcome: 'succeeded', record, outputs: found.outputs, stored };
+  const failure = found?.did === 'failed' ? found : undefined;
+  const cause = failure?.cause ?? ('lost' in ran ? ran.lost : 'gone');
+  const reached = outcomeOf(cause);
+  const what = failure?.message ?? (lostTexts[cause] as string);
+  const message = [what, ran.summary, cause === 'timed-out' && limitAdvice(ran)].filter(Boolean).join(' ');
+  const problem: Problem = {
+    code: cause === 'source-unusable' ? 'SOURCE_UNUSABLE' : 'COMMAND_FAILED',
+    message: ports.redactor.mask(message),
+    ...(found?.toolOutput && { hint: toolOutputAdvice(run.id, line.spec.id) }),
+    details: { cause },
+  };
+  return {
+    outcome: reached === 'not-run' && record?.after?.crashed ? 'unknown' : reached,
+    record,
+    outputs: {},
+    problem,
+    stored,
+  };
+}
+
+const lostTexts: Readonly<Record<string, string>> = {
+  'not-begun': 'The command could not be started.',
+  'timed-out': 'The command timed out and was killed.',
+  stopped: 'The command was stopped.',
+  gone: 'The command’s job ended without a result.',
+};
+
+function limitAdvice({ cappedAtMs, roleLimited }: Ended): string {
+  if (cappedAtMs !== undefined) return `CodeBuild limits builds to ${cappedAtMs / 60_000} minutes in this account.`;
+  return roleLimited
+    ? `Under a role the limit is ${roleTimeLimitMs / 60_000} minutes.`
+    : 'The policy’s `commands.time_limit` sets the limit.';
+}

@@ -1,0 +1,99 @@
+/** The values that go into a command and come out of it. */
+
+import type { Problem } from '../../errors/error.ts';
+import type { StackOutput } from '../../model/iac/tool-work.ts';
+import { type CommandAttempt, commandContext } from '../../model/ledger/command-entry.ts';
+import { declaredOutputs } from '../../model/op/declared-outputs.ts';
+import type { ResolvedParams } from '../../model/op/value.ts';
+import type { JobOutcome, LineResult } from '../../model/run/run-line.ts';
+import { leaves } from '../../plan/resolve.ts';
+import type { WorkerPorts } from '../../runtime/ports.ts';
+import { canDecrypt, decrypt, encrypt } from '../../secrets/encryption.ts';
+import type { InspectContext } from '../inspect/context.ts';
+import { recreateCommand } from '../inspect/recreate-advice.ts';
+import { registerOutput } from '../values/encrypted-outputs.ts';
+import { storeOutputs } from '../values/outputs.ts';
+import { withheldOutputs } from '../values/secret-in-identity.ts';
+
+export interface CommandValue {
+  readonly value: string;
+  readonly sensitive: boolean;
+}
+
+/** By parameter path, such as `env.DATABASE_URL`, or by output name. */
+export type CommandValues = Readonly<Record<string, CommandValue>>;
+
+/** The contents of an attempt's `sealed`. */
+interface SealedValues {
+  readonly variables: CommandValues;
+  readonly outputs: CommandValues;
+}
+
+/** The known values of `env` and `setup_env`. `secret` is the address of one that is a whole secret. */
+export const variablesOf = ({
+  env = {},
+  setup_env = {},
+}: ResolvedParams): { path: string; secret: string | undefined; value: CommandValue }[] =>
+  leaves({ env, setup_env }).flatMap(({ path, value }) => {
+    if (value.kind !== 'known') return [];
+    const secret = !value.parts && value.ref?.includes('://') ? value.ref : undefined;
+    return [{ path, secret, value: { value: String(value.value), sensitive: value.sensitive } }];
+  });
+
+export function sealValues<A extends CommandAttempt>({ keys }: WorkerPorts, attempt: A, values: SealedValues): A {
+  const isEmpty = Object.keys({ ...values.variables, ...values.outputs }).length === 0;
+  return isEmpty
+    ? attempt
+    : { ...attempt, sealed: encrypt(keys.sealing, JSON.stringify(values), commandContext(attempt)) };
+}
+
+/** Masks the sensitive values from now on. Undefined if their key is lost. */
+export function openValues(ports: WorkerPorts, attempt: CommandAttempt): SealedValues | undefined {
+  if (attempt.sealed === undefined) return { variables: {}, outputs: {} };
+  if (!canDecrypt(ports.keys.sealing, attempt.sealed)) return undefined;
+  const values = JSON.parse(decrypt(ports.keys.sealing, attempt.sealed, commandContext(attempt))) as SealedValues;
+  for (const [name, { value, sensitive }] of Object.entries({ ...values.variables, ...values.outputs }))
+    if (sensitive) registerOutput(ports, value, `${name} of a command`);
+  return values;
+}
+
+/** Records the declared outputs. One that contains a known secret stays sensitive in runs that do not know it. */
+export function withOutputs<A extends CommandAttempt>(
+  { ports, op, line }: InspectContext,
+  attempt: A,
+  found: Readonly<Record<string, StackOutput>>,
+): A {
+  const outputs = Object.entries(declaredOutputs(op, line.spec.params)).flatMap(([name, spec]) => {
+    if (!Object.hasOwn(found, name)) return [];
+    const value = String(found[name]?.value);
+    const sensitive = spec.sensitive === true || found[name]?.sensitive === true || ports.redactor.contains(value);
+    return [[name, { value, sensitive }] as const];
+  });
+  const variables = openValues(ports, attempt)?.variables ?? {};
+  return sealValues(ports, attempt, { variables, outputs: Object.fromEntries(outputs) });
+}
+
+/** Adds the attempt's outputs to a result. A merge preview plans unreviewed code, so it gets no sensitive one. */
+export function resultWithOutputs(job: InspectContext, attempt: CommandAttempt, result: LineResult): JobOutcome {
+  const { ports, run, line, op } = job;
+  const recorded = openValues(ports, attempt)?.outputs ?? {};
+  // mutation-point: command.merge-preview-outputs
+  const given = Object.entries(recorded).filter(([, one]) => !(one.sensitive && run.request.options.afterMerge));
+  const stored = storeOutputs(ports, line.spec, op, Object.fromEntries(given.map(([name, one]) => [name, one.value])));
+  const lost = Object.keys(declaredOutputs(op, line.spec.params)).filter((name) => !Object.hasOwn(recorded, name));
+  const problemOf = (name: string): Problem => ({
+    code: 'OUTPUT_UNAVAILABLE',
+    message: `The output \`${line.spec.id}.${name}\` is not stored: the command was interrupted, or the sealing key was lost.`,
+    hint: `Run \`${recreateCommand([line.spec.id], run)}\` to run the command again.`,
+  });
+  const notes = { ...result.notes, ...withheldOutputs(stored.withheld) };
+  return {
+    result: {
+      ...result,
+      outputs: stored.outputs,
+      ...(Object.keys(notes).length > 0 && { notes }),
+      ...(lost.length > 0 && { unavailable: Object.fromEntries(lost.map((name) => [name, problemOf(name)])) }),
+    },
+    secret: stored.secret,
+  };
+}

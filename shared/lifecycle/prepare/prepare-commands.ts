@@ -1,0 +1,67 @@
+import type { Problem } from '../../errors/error.ts';
+import { digestFiles, expand } from '../../iac/checkout/file-sets.ts';
+import { matchAcrossFolders } from '../../iac/checkout/possible-paths.ts';
+import { resolvePath, type SourceTree } from '../../iac/checkout/tree.ts';
+import type { CommandsPolicy, Policy } from '../../model/config/policy.ts';
+import type { CommandAttempt } from '../../model/ledger/command-entry.ts';
+import type { LedgerLine } from '../../model/ledger/entry.ts';
+import type { CommandLine } from '../../model/op/kinds.ts';
+import type { Run } from '../../model/run/run.ts';
+import type { LineSpec } from '../../model/run/run-line.ts';
+import { environmentPolicy } from '../../policy/policy.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import type { PhaseLine } from '../../store/runs/phase.ts';
+import { foreignText } from '../../text/foreign-text.ts';
+
+/** Adds the policy's settings to command lines. */
+export function withCommands(
+  { registry }: Pick<Ports, 'registry'>,
+  run: Pick<Run, 'environment'>,
+  lines: readonly PhaseLine[],
+  policy: Policy,
+): PhaseLine[] {
+  const { commands } = environmentPolicy(policy, run.environment);
+  return withCommandSettings(lines, commands, ({ adapter, op }) => registry.find(adapter, op)?.command !== undefined);
+}
+
+export const withCommandSettings = (
+  lines: readonly PhaseLine[],
+  command: CommandsPolicy | undefined,
+  isCommand: (spec: LineSpec) => boolean,
+): PhaseLine[] =>
+  lines.map((line) => (command && isCommand(line.spec) ? { ...line, spec: { ...line.spec, command } } : line));
+
+/** The attempts whose `destroy` command a removal of the line may run. */
+export const attemptsToDestroy = ({ entries }: LedgerLine): CommandAttempt[] =>
+  entries.flatMap(({ command }) => [command?.last, command?.begun]).flatMap((one) => (one?.destroy ? [one] : []));
+
+/** The list of files shares the ledger item with that of the previous run. */
+const maxListBytes = 48 * 1024;
+
+/** Adds the digests of the files under `when_changed`. If they cannot be compared, every new commit runs the command. */
+export function watchCommandFiles(tree: SourceTree, spec: LineSpec, { path, watches = [] }: CommandLine): LineSpec {
+  const root = resolvePath(tree, '.', path) ?? path;
+  const matches = watches.map((pattern) => matchAcrossFolders(tree, root, pattern).flatMap((one) => expand(tree, one)));
+  const paths = [...new Set(matches.flat())].filter((one) => !tree.folders.has(one));
+  const unmatched = watches.find((_pattern, at) => matches[at]?.length === 0);
+  const gap = paths.find((one) => tree.gaps.has(one));
+  if (unmatched !== undefined)
+    return unwatched(
+      spec,
+      `\`${unmatched}\` matches no file. Patterns are relative to ${path === '.' ? 'the repository root' : path}`,
+    );
+  if (gap !== undefined) return unwatched(spec, `the content of ${foreignText(gap.slice(0, 200))} is unavailable`);
+  const isListed = paths.reduce((size, one) => size + Buffer.byteLength(one) + 14, 0) <= maxListBytes;
+  const files = isListed && {
+    files: Object.fromEntries(paths.map((one) => [one, digestFiles(tree, [one]).slice(0, 7)])),
+  };
+  return { ...spec, command: { ...(spec.command as CommandsPolicy), watched: digestFiles(tree, paths), ...files } };
+}
+
+function unwatched(spec: LineSpec, why: string): LineSpec {
+  const warning: Problem = {
+    code: 'TOOL_WARNING',
+    message: `Line ${spec.id}: every new commit runs the command, because \`when_changed\` cannot be checked: ${why}.`,
+  };
+  return { ...spec, warnings: [...(spec.warnings ?? []), warning] };
+}
