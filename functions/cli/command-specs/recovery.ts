@@ -32,7 +32,7 @@ export const recoveryCommands = {
   recreate: {
     group,
     summary: 'Apply, deleting and recreating the resources of one line',
-    details: 'Use it to replace a value that the provider returns only on creation.',
+    details: 'Use it to replace a value that the provider returns only on creation, or to run a command line again.',
     arguments: [line],
     examples: ['api-key'],
     load: async () => (await import('../commands/run.ts')).applyLineCommand('recreate'),

@@ -16,7 +16,6 @@ import { declaredOutputs, readOutputsFile } from './outputs.ts';
 export const commandJob: JobDriver<CommandWork> = {
   async run(job): Promise<StackResult> {
     const { work, source, log } = job;
-    for (const secret of work.mask) addSecret(log, secret);
     const tree = await job.checkOut();
     const run = job.runIn(pathInSource(source, source, work.root.path, 'folder'));
     const { setup } = work;
@@ -27,17 +26,12 @@ export const commandJob: JobDriver<CommandWork> = {
     // A command that failed may still have printed a sensitive output.
     const written = readOutputsFile(file);
     for (const [name, value] of written instanceof Map ? written : [])
-      if (work.outputs[name]?.sensitive) addSecret(log, value);
+      if (work.outputs[name]?.sensitive) log.addSecret(value);
     if (!isSuccess(end)) throw commandFailure(work.command, end);
     const outputs = declaredOutputs(work.outputs, written, log);
     return { did: 'applied', changes: [], differs: [], resources: [], outputs };
   },
 };
-
-/** Programs often print a key one line at a time, with a prefix. */
-function addSecret(log: ToolLog, secret: string): void {
-  for (const part of [secret, ...secret.split(/\r?\n/).filter((line) => line.trim().length >= 16)]) log.addSecret(part);
-}
 
 async function runSetup({ log }: JobContext<CommandWork>, run: RunTool, setup: CommandStep): Promise<void> {
   const end = await runStep(log, run, setup);

@@ -42,6 +42,7 @@ export async function readInputs(job: CommandContext, command: CommandLine): Pro
   const outputs = Object.entries(declaredOutputs(op, line.spec.params)).map(([name, one]) => [name, !!one.sensitive]);
   const env = leaves({ env: params['env'] ?? {} });
   const marks = (await together(job.needs.map((needed) => marksOf(job, needed)))).flat();
+  const { tree, watched, files } = line.spec.command ?? {};
   const inputs = {
     commit: run.commit,
     definition: sha256(canonicalJson([texts, Object.fromEntries(outputs)])),
@@ -50,7 +51,7 @@ export async function readInputs(job: CommandContext, command: CommandLine): Pro
         value.kind === 'known' ? [[path, fingerprint(ports.keys.fingerprint, hashOfValue(value.value))]] : [],
       ),
     ),
-    ...definedFields({ watched: line.spec.command?.watched, files: line.spec.command?.files }),
+    ...definedFields({ tree, watched, files }),
     resources: Object.fromEntries(marks.map(({ name, digest }) => [name, digest])),
   };
   return { inputs, marks, unknown: env.filter(({ value }) => value.kind !== 'known') };
@@ -104,13 +105,17 @@ export function changedInputs({ inputs, marks, unknown }: CurrentInputs, last: C
     return isSame ? [] : [`${path} changed`];
   });
   const renewed = marks.filter(({ name, digest }) => (last.resources[name] ?? digest) !== digest);
-  const hasNewFiles =
-    inputs.commit !== last.commit && (inputs.watched === undefined || inputs.watched !== last.watched);
   return [
     ...(inputs.definition === last.definition ? [] : ['the line changed']),
     // mutation-point: command.recreated-dependency
     ...new Set(renewed.map(({ reason }) => reason)),
     ...changed,
-    ...(hasNewFiles ? [inputs.watched === undefined ? 'the commit is new' : 'watched files changed'] : []),
+    ...changedFiles(inputs, last),
   ];
+}
+
+function changedFiles({ commit, tree, watched }: CommandInputs, last: CommandInputs): string[] {
+  if (watched !== undefined) return watched === last.watched || tree === last.tree ? [] : ['watched files changed'];
+  if (commit !== last.commit) return ['the commit is new'];
+  return tree === last.tree ? [] : ['the working tree changed'];
 }

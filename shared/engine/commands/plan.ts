@@ -57,7 +57,7 @@ export function whyNotRunnable({ ports, run, params }: CommandContext): Problem 
   };
 }
 
-/** Covers the commands, every variable and the commit, which determines all files that the command can read. */
+/** Covers the commands, every variable and all files that the command can read. */
 export function runEffect(job: CommandContext, { change, inputs }: CommandEvaluation): Effect {
   const pinned = (path: string, value: string): FieldChange => ({
     path,
@@ -65,8 +65,12 @@ export function runEffect(job: CommandContext, { change, inputs }: CommandEvalua
     after: { state: 'literal', value },
     hashAfter: hashOfValue(value),
   });
-  // mutation-point: command.approved-commit
-  const fields = [...change.fields, pinned('commit', inputs.commit), pinned('definition', inputs.definition)];
+  // mutation-point: command.approved-files
+  const fields = [
+    ...change.fields,
+    pinned('files', inputs.tree ?? inputs.commit),
+    pinned('definition', inputs.definition),
+  ];
   return effectOf(job, { ...change, fields }, 'run');
 }
 

@@ -38,8 +38,14 @@ export const attemptsToDestroy = ({ entries }: LedgerLine): CommandAttempt[] =>
 /** The list of files shares the ledger item with that of the previous run. */
 const maxListBytes = 48 * 1024;
 
+/** @param whole the digest of all files. */
+export function withCommandFiles(tree: SourceTree, whole: string, line: LineSpec, command: CommandLine): LineSpec {
+  const spec = { ...line, command: { ...(line.command as CommandsPolicy), tree: whole } };
+  return command.watches ? watchFiles(tree, spec, command) : spec;
+}
+
 /** Adds the digests of the files under `when_changed`. If they cannot be compared, every new commit runs the command. */
-export function watchCommandFiles(tree: SourceTree, spec: LineSpec, { path, watches = [] }: CommandLine): LineSpec {
+function watchFiles(tree: SourceTree, spec: LineSpec, { path, watches = [] }: CommandLine): LineSpec {
   const root = resolvePath(tree, '.', path) ?? path;
   const matches = watches.map((pattern) => matchAcrossFolders(tree, root, pattern).flatMap((one) => expand(tree, one)));
   const paths = [...new Set(matches.flat())].filter((one) => !tree.folders.has(one));

@@ -33,6 +33,7 @@ import { resolveAccounts } from './accounts.ts';
 import { keepDefaultNames } from './default-names.ts';
 import type { LoadedPlan } from './load-plan.ts';
 import { withPreflight } from './preflight.ts';
+import { withCommands } from './prepare-commands.ts';
 import { stackLinks, stackSecrets, withRunSource, withStacks } from './prepare-stacks.ts';
 import { credentialVariables, storeReadCredentials, storeRunSecrets, storeScanSecrets } from './store-secrets.ts';
 
@@ -97,7 +98,11 @@ export async function prepareLines(
     return false;
   }
   const configured = await withStacks(ports, run, lease ? withRedeploys(ports, run, checked) : checked, loaded.policy);
-  const { lines: all, ...sources } = await withRunSource(ports, run, configured);
+  const { lines: all, ...sources } = await withRunSource(
+    ports,
+    run,
+    withCommands(ports, run, configured, loaded.policy),
+  );
   const rollback = loaded.rollback && { rollback: loaded.rollback };
   const change: RunUpdate = {
     ...update,

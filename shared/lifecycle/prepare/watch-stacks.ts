@@ -1,12 +1,13 @@
 import { LockkeeperError } from '../../errors/error.ts';
 import { openCheckout } from '../../iac/checkout/checkout.ts';
+import { digestFiles } from '../../iac/checkout/file-sets.ts';
 import { TarError } from '../../iac/checkout/tar-file.ts';
 import { type SourceTree, sourceTree } from '../../iac/checkout/tree.ts';
 import { watchFiles } from '../../iac/usage/watched-files.ts';
 import { resolveParams } from '../../plan/resolve.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import type { PhaseLine } from '../../store/runs/phase.ts';
-import { watchCommandFiles } from './prepare-commands.ts';
+import { withCommandFiles } from './prepare-commands.ts';
 
 /** Secrets and outputs are not known yet. Inside a path they match any name. */
 const wildcards: Parameters<typeof resolveParams>[1] = {
@@ -14,25 +15,29 @@ const wildcards: Parameters<typeof resolveParams>[1] = {
   output: () => ({ value: '*', sensitive: false }),
 };
 
-/** Adds the digest of its files to each line with `when_changed`. The archive is opened once, and only if there is one. */
+/** Adds the digest of its files to each command, and each stack with `when_changed`. Opens the archive at most once. */
 export function withWatchedFiles(
   { registry }: Pick<Ports, 'registry'>,
   lines: readonly PhaseLine[],
   archive: Uint8Array,
 ): PhaseLine[] {
   let tree: SourceTree | undefined;
+  let whole: string | undefined;
   return lines.map((line) => {
     const { spec } = line;
     const setting = spec.params['when_changed'];
     const { stack: op, command } = registry.find(spec.adapter, spec.op) ?? {};
-    if (!(op ?? command) || (setting !== true && !Array.isArray(setting))) return line;
+    if (!command && (!op || (setting !== true && !Array.isArray(setting)))) return line;
     try {
       tree ??= sourceTree(openCheckout(archive));
-      if (command) return { ...line, spec: watchCommandFiles(tree, spec, command.of(spec.params)) };
+      if (command) {
+        whole ??= digestFiles(tree, tree.files.keys());
+        return { ...line, spec: withCommandFiles(tree, whole, spec, command.of(spec.params)) };
+      }
       if (!op || !spec.stack) return line;
       const { tool, root, variables, backend } = op.of(resolveParams(spec.params, wildcards));
       const stack = { tool, root, variables, backendConfig: backend?.config ?? [], environment: spec.stack.env };
-      const watched = watchFiles(tree, stack, setting === true ? [] : setting.map(String));
+      const watched = watchFiles(tree, stack, Array.isArray(setting) ? setting.map(String) : []);
       return { ...line, spec: { ...spec, stack: { ...spec.stack, watched } } };
     } catch (error) {
       // The line is not skipped, so its job reports the invalid archive or parameter.

@@ -6,10 +6,12 @@ import type { ToolFailureCause } from '../iac/tool-work.ts';
 /** What a command ran with. A later run compares it with its own inputs. */
 export interface CommandInputs {
   readonly commit: string;
+  /** Digest of all files. A local run takes them from the working tree, so the commit does not determine them. */
+  readonly tree?: string;
   /** Digest of the line's `path`, commands and outputs. */
   readonly definition: string;
   readonly env: Readonly<Record<string, Fingerprint>>;
-  /** Digest of the files that `when_changed` lists. If absent, the commit is compared. */
+  /** Digest of the files that `when_changed` lists. If absent, `commit` and `tree` are compared. */
   readonly watched?: string;
   /** A short digest of each of those files, by path. Only for display, and absent if there are too many. */
   readonly files?: Readonly<Record<string, string>>;

@@ -1,0 +1,137 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { stackResult } from '../../../shared/iac/jobs/outcome-codec.ts';
+import type { CommandText, CommandWork } from '../../../shared/model/iac/command-work.ts';
+import { openJobFixture } from '../job.fixture.ts';
+
+const url = 'postgres://app:CANARY-password-1@db.example/shop';
+
+async function run(text: CommandText, more: Partial<CommandWork> = {}, stopWhenStarted = false) {
+  const jobs = openJobFixture({ times: { graceMs: 300 } });
+  const started = join(jobs.folder, 'started');
+  const work: CommandWork = {
+    format: 1,
+    tool: 'command',
+    do: 'run',
+    root: { path: 'app' },
+    source: await jobs.source({ 'app/note.txt': 'from the commit\n' }),
+    variables: {},
+    secretVariables: [],
+    environment: {},
+    command: { text, environment: { DATABASE_URL: url, BRANCH: '$(touch injected); `id`', STARTED: started } },
+    outputs: {},
+    mask: [url],
+    timeoutMs: 60_000,
+    ...more,
+  };
+  const outcome = await jobs.run(work, stackResult, async ({ cancel }) => {
+    if (!stopWhenStarted) return;
+    await expect.poll(() => existsSync(started), { timeout: 30_000 }).toBe(true);
+    await cancel();
+  });
+  expect(jobs.leftBehind()).toEqual([]);
+  expect(outcome.toolOutput).not.toContain('CANARY');
+  return outcome;
+}
+
+const printed = ({ toolOutput }: { toolOutput: string }) => toolOutput.split('\n').filter((line) => !line.startsWith('$ '));
+
+test('a string runs in sh, in its folder of the commit, and values stay data', async () => {
+  const outcome = await run('cat note.txt; echo "$BRANCH"; ls');
+  expect(outcome.did).toBe('applied');
+  expect(printed(outcome)).toEqual(['from the commit', '$(touch injected); `id`', 'note.txt']);
+});
+
+test('a list runs without a shell', async () => {
+  expect(printed(await run(['echo', '$BRANCH', '*']))).toEqual(['$BRANCH *']);
+});
+
+test('a script stops at its first failing line', async () => {
+  const outcome = await run('false\necho carried on');
+  expect(outcome).toMatchObject({ cause: 'apply-failed', message: 'The command exited with status 1.' });
+  expect(printed(outcome)).not.toContain('carried on');
+});
+
+test('setup gets only its own variables, and neither gets those of the job [SEC-220]', async () => {
+  const names = 'env | cut -d= -f1 | grep -vxE "PWD|OLDPWD|SHLVL|_" | sort | xargs';
+  const setup = { text: `${names}; echo made > made.txt`, environment: { NPM_TOKEN: 'x' } };
+  expect(printed(await run(`${names}; cat made.txt`, { setup }))).toEqual([
+    'CI HOME NPM_TOKEN PATH TMPDIR',
+    'BRANCH CI DATABASE_URL HOME LOCKKEEPER_OUTPUT PATH STARTED TMPDIR',
+    'made',
+  ]);
+});
+
+test('a failed setup does not reach the command', async () => {
+  const outcome = await run('echo ran', { setup: { text: 'exit 3', environment: {} } });
+  expect(outcome).toMatchObject({ cause: 'init-failed', message: expect.stringContaining('status 3') });
+  expect(printed(outcome)).toEqual([]);
+});
+
+test('the end of a long error output is kept, with secrets masked [SEC-221]', async () => {
+  const outcome = await run('seq 200000 >&2; echo "login ${DATABASE_URL#*app:} refused" >&2; exit 2');
+  expect(printed(outcome).at(-1)).toBe('login [REDACTED] refused');
+});
+
+test('each line of a secret is masked on its own', async () => {
+  const key = 'first line\nCANARY-second-line-of-a-key\n';
+  const command = { text: 'printf %s "$KEY" | sed "s/^/read: /"', environment: { KEY: key } };
+  expect(printed(await run('', { command, mask: [key] })).at(-1)).toContain('[REDACTED]');
+});
+
+test.each([
+  ['a missing program', ['no-such-program'], 'tool-missing'],
+  ['a killed command', 'kill -9 $$', 'stopped'],
+  ['a killed child', 'sh -c "kill -9 \\$\\$"; true', 'stopped'],
+])('%s ends with its own cause', async (_name, text, cause) => {
+  expect(await run(text)).toMatchObject({ did: 'failed', cause });
+});
+
+test('a missing folder is not a failure of the command', async () => {
+  expect(await run('true', { root: { path: 'gone' } })).toMatchObject({ cause: 'source-unusable' });
+});
+
+test('a cancelled command is stopped with its children', async () => {
+  expect(await run('touch "$STARTED"; tail -f /dev/null', {}, true)).toMatchObject({ cause: 'stopped' });
+});
+
+describe('outputs', () => {
+  const outputs = { id: { sensitive: false }, key: { sensitive: true } };
+  const write = (format: string) => run(`printf '${format}' "$MORE" > "$LOCKKEEPER_OUTPUT"`, { outputs });
+
+  test.each([
+    ['lines', 'id=old\\nid=a=b\\n\\nkey=k1234\\nextra=1%s\\n'],
+    ['lines with CRLF and a byte order mark', '\\357\\273\\277id=a=b\\r\\nkey=k1234%s\\r\\n'],
+    ['JSON', ' {"id": "a=b", "key": "k1234%s", "extra": 1}'],
+  ])('are read from %s', async (_name, format) => {
+    const outcome = await write(format);
+    expect(outcome.did === 'applied' && outcome.outputs).toEqual({
+      id: { value: 'a=b', sensitive: false },
+      key: { value: 'k1234', sensitive: true },
+    });
+  });
+
+  test.each([
+    ['id=1%s', 'did not write `key`'],
+    ['id=1\\nkey=2\\nstray%s', 'line 3'],
+    ['{"id": %s', 'not valid JSON'],
+    ['id=1\\nkey=%40000s', 'larger than 32 KB'],
+  ])('%s fails the command', async (format, why) => {
+    expect(await write(format)).toMatchObject({ cause: 'output-missing', message: expect.stringContaining(why) });
+  });
+
+  test('a pipe in place of the file does not hang the job', async () => {
+    expect(await run('mkfifo "$LOCKKEEPER_OUTPUT"', { outputs })).toMatchObject({ cause: 'output-missing' });
+  });
+
+  test('a sensitive one is masked even if the command then fails', async () => {
+    const outcome = await run('printf "key=%s-key" "CANA""RY" | tee "$LOCKKEEPER_OUTPUT"; exit 1', { outputs });
+    expect(printed(outcome)).toEqual(['key=[REDACTED]']);
+  });
+
+  test('one that holds an input secret becomes sensitive', async () => {
+    const outcome = await run('echo "id=$DATABASE_URL?x" > "$LOCKKEEPER_OUTPUT"', { outputs: { id: outputs.id } });
+    expect(outcome).toMatchObject({ outputs: { id: { sensitive: true } } });
+  });
+});
