@@ -56,6 +56,8 @@ const variables: Readonly<Record<string, string>> = {
 /** Generation fails if an op is missing here or no longer exists. */
 const ops: Readonly<Record<string, string>> = {
   ...Object.fromEntries(providerAdapters.flatMap(opSummaries)),
+  'command.run':
+    'A program from the commit, such as a migration, run in a tool job when its inputs change. The policy must enable `commands`. It never runs in a plan, and is never rolled back. See [Commands](../guides/commands.md).',
   'http.action': actionText,
   'http.list_item': listItemText,
   'http.resource': resourceText,

@@ -2,6 +2,7 @@ import { adapters } from '../../adapters.ts';
 import type { Op, OpRegistry } from '../model/op/op.ts';
 import { clerk } from './clerk/adapter.ts';
 import { cloudflare } from './cloudflare/adapter.ts';
+import { run } from './command/run.ts';
 import type { Adapter } from './definition/adapter.ts';
 import { action } from './http-api/action/action.ts';
 import { listItem } from './http-api/list-item/list-item.ts';
@@ -50,6 +51,7 @@ export const registry: OpRegistry = createRegistry([
   listItem,
   action as Op,
   step as Op,
+  run as Op,
   root as Op,
   stack as Op,
   ...adapters,
