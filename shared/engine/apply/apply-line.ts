@@ -21,6 +21,7 @@ import { isReplaced, pendingReplacement, removeReplaced } from '../inspect/repla
 import { rotationNote } from '../inspect/rotation.ts';
 import { sharingNotes } from '../inspect/shared-use.ts';
 import { onceOutputFields } from '../inspect/stored-once.ts';
+import { hasFormerLiterals } from '../inspect/written-literals.ts';
 import { withheldIds } from '../values/secret-in-identity.ts';
 import { inheritEntry } from './inherit.ts';
 import { dropIntent } from './intents.ts';
@@ -219,6 +220,8 @@ function observedEntry(job: ApplyContext, resource: EvaluatedResource, ownedElse
   if (verdict.do === 'adopt') return entryFor(job, resource, live, 'adopted', job.lease.fence);
   if (verdict.do === 'own') return entryFor(job, resource, live, 'lockkeeper', job.lease.fence);
   if (verdict.do === 'nothing' && ownership.entry && hasOutdatedSettings(ownership.entry, job.line.spec, live, change))
+    return entryFor(job, resource, live, ownership.entry.createdBy, job.lease.fence);
+  if (verdict.do === 'nothing' && ownership.entry && hasFormerLiterals(job, ownership.entry))
     return entryFor(job, resource, live, ownership.entry.createdBy, job.lease.fence);
   const inputs = onceInputs(job);
   if (verdict.do === 'nothing' && ownership.entry && inputs && !hasOnceInputs(ownership.entry, inputs))

@@ -48,6 +48,7 @@ import { compareWithLastWrite, lastWriteOf, writtenFingerprints } from './rotati
 import { withOtherOwner, withUsers } from './shared-use.ts';
 import { takesFromOther } from './taken-value.ts';
 import { createOnlyWarnings, sentInputs, withUnreadInputs } from './unread-inputs.ts';
+import { withOwnLiterals, writtenLiterals } from './written-literals.ts';
 
 /** Reads a line's live state and decides what to do with each resource. Writes nothing to the provider or the ledger. */
 export async function inspect(job: InspectContext): Promise<Inspection> {
@@ -65,7 +66,11 @@ export async function inspect(job: InspectContext): Promise<Inspection> {
     ),
   );
   const selected = withReplacements(job, restrictToSelection(job, evaluated, evidence), () => wouldCreate(job));
-  const resources = await together(selected.map((resource) => withUsers(job, resource)));
+  const resources = await together(
+    selected.map((resource) =>
+      withUsers(job, { ...resource, change: hideSecrets(job, withOwnLiterals(job, resource)) }),
+    ),
+  );
   const refused = refusalOf(job, resources);
   // A line outside the run's selection is only read, so it is never refused.
   if (isUnselectedLine(run, line)) return { reading, resources };
@@ -283,6 +288,7 @@ export function entryFor(
     sequence: before?.sequence ?? ports.ids.fresh(),
     ...writtenFingerprints(ports, resource.change, observed, before),
     ...sentInputs(ports, resource),
+    ...writtenLiterals(job, resource),
     ...(updatedBy === undefined ? {} : { updatedBy }),
     ...lookupFields(observed.recall ?? resource.change.recall ?? before?.recall, job.parent),
     ...redeployMark(job, resource),

@@ -50,6 +50,8 @@ export interface Entry {
   readonly wrote?: Fingerprint;
   /** Fingerprints of the last sent inputs that the provider does not return, by path. */
   readonly sent?: Readonly<Record<string, Fingerprint>>;
+  /** Fingerprints of the last written values that were not secret, by path. A diff may show a live value that matches. */
+  readonly literals?: Readonly<Record<string, Fingerprint>>;
   /** The run that last updated the resource. Lets a failed run list the updates that it did not undo. */
   readonly updatedBy?: string;
   /** The value before that run's update. */

@@ -7,6 +7,7 @@ import type { Entry, LedgerLine } from './entry.ts';
 const valueFields = [
   'fingerprint',
   'wrote',
+  'literals',
   'kept',
   'nowKept',
   'cleanAt',
@@ -62,7 +63,13 @@ export function withRecordedValue(entry: Entry, recorded: RecordedValue): Entry 
   };
 }
 
-export const withoutRestoreState = ({ previous: _previous, copy: _copy, ...entry }: Entry): Entry => entry;
+/** Also drops `literals`, which only a diff needs. */
+export const withoutRestoreState = ({
+  previous: _previous,
+  copy: _copy,
+  literals: _literals,
+  ...entry
+}: Entry): Entry => entry;
 
 /** For receipts: they are permanent, and would otherwise collect every rotated secret. */
 const withoutKeptValues = ({ onceOutputs: _onceOutputs, ...entry }: Entry): Entry => withoutRestoreValues(entry);
@@ -76,7 +83,7 @@ function withoutRestoreValues(entry: Entry): Entry {
 /** Drops what a restore needs from entries that would exceed `limit` bytes with it, so that keeping values never fails a release. */
 export function withinSize(entries: readonly Entry[], limit: number): readonly Entry[] {
   const fits = (some: readonly Entry[]): boolean => storedSize(some) <= limit;
-  if (!entries.some(({ previous, copy }) => previous ?? copy) || fits(entries)) return entries;
+  if (!entries.some(({ previous, copy, literals }) => previous ?? copy ?? literals) || fits(entries)) return entries;
   const smaller = entries.map(withoutRestoreValues);
   return fits(smaller) ? smaller : entries.map(withoutRestoreState);
 }
