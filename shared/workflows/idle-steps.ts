@@ -1,6 +1,7 @@
 import { isWaitOver } from '../lifecycle/control/poll-deployment.ts';
 import { resumeRun } from '../lifecycle/control/resume.ts';
 import { releaseAndWake } from '../lifecycle/control/run-lease.ts';
+import { watchAddressesOfWaitingRun } from '../lifecycle/control/watch-address.ts';
 import { watchRedeploy } from '../lifecycle/control/watch-redeploy.ts';
 import { afterWait } from '../lifecycle/finish/end-run.ts';
 import { endWaiting } from '../lifecycle/finish/end-waiting.ts';
@@ -20,6 +21,7 @@ export async function resumeIfDue(ports: Ports, run: Run): Promise<void> {
   if (isResumeDue(ports, run) || (await isWaitOver(ports, run))) return void (await resumeRun(ports, run));
   await afterWait(ports, run);
   await addDeadlineToStoredWait(ports, run);
+  await watchAddressesOfWaitingRun(ports, run);
 }
 
 /** Completes cleanup that a crash may have interrupted after the run ended, or retries a failed destroy that is due. */

@@ -38,7 +38,7 @@ export const mainCommands = {
   plan: {
     group,
     summary: 'Show the changes that apply would make',
-    options: [reconcile, recreate],
+    options: [reconcile, recreate, flag('--unmanaged', 'name the unmanaged resources instead of counting them')],
     examples: ['', '--env production --stack Lockkeeper'],
     load: async () => (await import('../commands/run.ts')).runCommand('plan'),
   },

@@ -32,6 +32,7 @@ export interface Invocation extends SetupFlags {
   readonly adopt?: readonly string[];
   readonly dryRun?: boolean;
   readonly full?: boolean;
+  readonly unmanaged?: boolean;
   readonly restore?: boolean;
   readonly all?: boolean;
   /** For `forget`: only the resources that the plan no longer declares. */

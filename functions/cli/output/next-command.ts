@@ -18,7 +18,7 @@ import type { Envelope } from './envelope.ts';
 
 /** The flags that a suggested command must repeat to act on the same state, and the arguments that fill its placeholders. */
 export type HintFlags = Pick<Invocation, 'sim' | 'stateDir' | 'installation' | 'local'> &
-  Partial<Pick<Invocation, 'env' | 'branch' | 'pr' | 'plan' | 'command' | 'run' | 'line' | 'digest'>>;
+  Partial<Pick<Invocation, 'env' | 'branch' | 'pr' | 'plan' | 'command' | 'run' | 'line' | 'digest' | 'unmanaged'>>;
 
 export interface DecisionCommands {
   readonly approve: string;

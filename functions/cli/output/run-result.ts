@@ -36,6 +36,7 @@ export function runResult(report: RunReport, flags: HintFlags, facts?: PlanFacts
     text: (screen) =>
       renderTerminal(shown, {
         ...screen,
+        listsUnmanaged: flags.unmanaged,
         asTyped: (text) => withFlags(text, flags, report),
         ...(commands ? { commands, goesOn: afterFreezeText(flags), ...approverOption(pending, flags) } : {}),
       }) +
@@ -54,10 +55,10 @@ export const withTimeout = (result: CommandResult, problem: Problem): CommandRes
 });
 
 function documentOf(report: RunReport, facts: PlanFacts | undefined): CommandResult['document'] {
-  const { environment, scope, run, lines, drift, warnings } = report;
+  const { environment, scope, run, previews, lines, drift, warnings } = report;
   const todo = lines.flatMap(({ id, manual }) => (manual ? [{ line: id, ...manual }] : []));
   const subject = report.kind === 'plan' ? { environment, scope, run, ...facts, lines } : { receipt: report };
-  return { ...subject, drift, warnings, ...(todo.length > 0 && { manual: todo }) };
+  return { ...(previews && { previews }), ...subject, drift, warnings, ...(todo.length > 0 && { manual: todo }) };
 }
 
 /** Local runs receive no webhooks, so the user must resume them. */

@@ -3,6 +3,7 @@ import { phaseLabels } from '../../../shared/model/phase/phase.ts';
 import type { RunReport } from '../../../shared/model/run/report.ts';
 import { reportOfJson } from '../../../shared/model/run/report-codec.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
+import { withPreviews } from '../../../shared/plan/preview-address.ts';
 import { validateStoredReport } from '../../../shared/render/text/validate-report.ts';
 import { findActiveFreeze } from '../../../shared/store/freezes/active-freeze.ts';
 import { withApprovalProgress } from '../../../shared/store/runs/reports.ts';
@@ -16,7 +17,7 @@ export async function loadRunReport(
   const { objects } = store;
   const stored = run.progress.report === undefined ? undefined : await objects.get(run.progress.report);
   if (!stored) throw codedError('NOT_FOUND', `Run ${run.id} has no report: it is ${phaseLabels[run.phase]}.`);
-  const report = parseReport(stored.body, run.id);
+  const report = withPreviews(parseReport(stored.body, run.id), run.progress.previews);
   if (!run.approval.request || report.status !== 'awaiting') return report;
   // Read the freeze directly, because the run's copy lags when a freeze starts or ends.
   const { freeze: _recorded, ...approval } = run.approval;

@@ -25,6 +25,18 @@ export const cloudflareEdits = {
       else env_vars[input.key] = { type: input.secret ? 'secret_text' : 'plain_text', value: input.value };
     },
   ),
+  /** Adds a deployment of a commit in the given state. */
+  'cloudflare.deploy': edit(
+    where.extend({
+      sha: z.string(),
+      branch: z.string(),
+      state: z.enum(['building', 'built', 'ready', 'failed', 'skipped']).default('ready'),
+    }),
+    ({ project, ...deployment }, ctx) => {
+      const found = projectIn(ctx, project);
+      found.deployments = [...(found.deployments ?? []), { ...deployment, createdAt: ctx.now }];
+    },
+  ),
   'cloudflare.deleteProject': edit(where, ({ project }, ctx) => {
     takeOut(ctx.state.projects, projectIn(ctx, project));
   }),

@@ -7,6 +7,8 @@
  * - F4 A PATCH without `wrangler_config_hash` clears it. Field verified; the effect is reported by a user and not verified.
  * - F5 The limit is 1,200 requests in five minutes. Verified; error codes and `Retry-After` are not.
  * - F6 A deleted project returns 404 with code 8000007, and a token without access code 10000. Reported by users, not verified.
+ * - F7 Deployments are listed by `env`, with `latest_stage`, `is_skipped`, the commit and `aliases`, which may be null.
+ *   Verified. That the newest come first, 25 to a page, and that only a branch's newest has its alias, is not.
  */
 
 import { z } from 'zod';
@@ -33,6 +35,7 @@ export const cloudflareRoutes = rateLimited<Context>(
   {
     'GET /accounts/:account/pages/projects/:name': onProject(show),
     'PATCH /accounts/:account/pages/projects/:name': onProject(patch),
+    'GET /accounts/:account/pages/projects/:name/deployments': onProject(listDeployments),
   },
   {
     requests: 1_200,
@@ -62,6 +65,34 @@ function show({ name, configs }: PagesProject): SimResponse {
     messages: [],
     result: { name, subdomain: `${name}.pages.dev`, production_branch: 'main', deployment_configs },
   });
+}
+
+const stages = {
+  building: { name: 'build', status: 'active' },
+  built: { name: 'build', status: 'success' },
+  ready: { name: 'deploy', status: 'success' },
+  failed: { name: 'build', status: 'failure' },
+  skipped: { name: 'queued', status: 'idle' },
+} as const;
+
+function listDeployments({ name, deployments = [] }: PagesProject, { query }: SimRequest): SimResponse {
+  const all = deployments.map((one, at) => {
+    const id = `d${String(at + 1).padStart(7, '0')}`;
+    const hasAlias = one === deployments.findLast(({ branch, state }) => branch === one.branch && state === 'ready');
+    const alias = `https://${one.branch.toLowerCase().replace(/[^a-z0-9]/g, '-')}.${name}.pages.dev`;
+    return {
+      id,
+      url: `https://${id}.${name}.pages.dev`,
+      environment: one.target,
+      created_on: new Date(one.createdAt).toISOString(),
+      aliases: hasAlias && one.target === 'preview' ? [alias] : null,
+      is_skipped: one.state === 'skipped',
+      latest_stage: stages[one.state],
+      deployment_trigger: { type: 'github:push', metadata: { branch: one.branch, commit_hash: one.sha } },
+    };
+  });
+  const result = all.filter(({ environment }) => environment === (query.get('env') ?? environment)).reverse();
+  return ok({ success: true, errors: [], messages: [], result: result.slice(0, 25) });
 }
 
 function configShape(config: PagesConfig): unknown {

@@ -7,10 +7,20 @@ export interface PagesConfig {
   wrangler_config_hash?: string | undefined;
 }
 
+export interface PagesDeployment {
+  readonly sha: string;
+  readonly branch: string;
+  readonly target: 'preview' | 'production';
+  readonly state: 'building' | 'built' | 'ready' | 'failed' | 'skipped';
+  readonly createdAt: number;
+}
+
 export interface PagesProject {
   readonly account: string;
   readonly name: string;
   readonly configs: Record<'preview' | 'production', PagesConfig>;
+  /** Oldest first. */
+  deployments?: PagesDeployment[];
 }
 
 export const settings = z.strictObject({ unknownProjects });

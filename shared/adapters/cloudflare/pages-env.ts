@@ -19,9 +19,11 @@ import {
   variableName,
   variableResource,
 } from '../params/named-variable.ts';
+import { deployOutput } from '../params/outputs.ts';
 import { identityFrom, keyText, known, manyValues } from '../params/param.ts';
 import { sharedValueWarnings } from '../params/shared-value.ts';
 import { literalAt } from '../params/value-tree.ts';
+import { deploymentOutputs } from './deployments.ts';
 import { labelOf, readTarget, type Variables, type VariableWrite, writeVariables } from './project.ts';
 
 const paramsSchema = z
@@ -61,7 +63,11 @@ export const pagesEnv: Op<Variables> = {
     project: z.string().min(1).describe('Pages project name.'),
   }),
   params: paramsSchema,
-  outputs: {},
+  outputs: {
+    preview_url: deployOutput("URL of the commit's latest deployment."),
+    branch_url: deployOutput('Stable URL of the branch; otherwise that of the deployment.'),
+    deployment_id: deployOutput("ID of the commit's latest deployment."),
+  },
   keyParams: ['target'],
   hiddenParams: ({ secrets = {} }) => Object.keys(secrets).map((name) => `secrets.${name}`),
   nothingLive: new Map(),
@@ -71,6 +77,7 @@ export const pagesEnv: Op<Variables> = {
   lockOn: (params) => `pages:${keyText(params, 'target')}:env`,
   destroy: ({ key }, call) => writeIfPresent(call, key, null),
   restore: ({ key }, { secret, form }, call) => writeIfPresent(call, key, writeOf(secret, form?.['secret'] === true)),
+  awaitExternal: (params, call) => deploymentOutputs(keyText(params, 'target'), call),
   listParams: ['target'],
 
   async read(params, call) {

@@ -76,7 +76,7 @@ export const env: Op<LiveVariables> = {
   apply: applyVariables,
   lookup: (resource, call) => orAbsent(lookup(resource, call)),
   destroy: ({ id }, call) => deleteAt(call, path`/v9/projects/${projectOf(call)}/env/${id}`, teamQuery(call)),
-  redeploy: { group: groupOf, run: redeploy, status: redeployStatus, outputs: deploymentOutputs },
+  redeploy: { group: groupOf, run: redeploy, status: redeployStatus, outputs: deploymentOutputs, announced: true },
   listParams: ['target', 'branch'],
   adopt: adoptVariables,
 

@@ -19,7 +19,14 @@ import { lockHolder } from '../../store/lease/parent-lock.ts';
 import { createLedgerLine, readLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { secondsUntil } from '../../time/timestamps.ts';
 import { nothingToAdopt } from '../inspect/adoption.ts';
-import { type ExternalOutputs, externalFields, pollLineOutputs } from '../inspect/await-external.ts';
+import {
+  addressFields,
+  type ExternalOutputs,
+  externalFields,
+  givesAddress,
+  onlyOutputs,
+  pollLineOutputs,
+} from '../inspect/await-external.ts';
 import type { ApplyContext, EvaluatedResource } from '../inspect/context.ts';
 import { isUnselectedLine, unselectedNote, unselectedResult } from '../inspect/dashboard-selection.ts';
 import { nothingToAccept } from '../inspect/drift-acceptance.ts';
@@ -197,9 +204,7 @@ async function toJobResult(job: ApplyContext, secrets: RunSecrets, outcome: Appl
     ...(await storedOnceOutputs(job, outcome.resources)),
     ...outcome.outputs,
   };
-  // If the line has a redeploy, deployment outputs come from that redeploy instead (P8).
-  const pollsOutputs = line.spec.dependants.length > 0 && line.spec.redeployedBy === undefined;
-  const awaited: ExternalOutputs = pollsOutputs ? await pollLineOutputs(job, given) : { outputs: given };
+  const awaited = await withExternalOutputs(job, given);
   const stored = storeOutputs(ports, line.spec, op as Op, awaited.outputs as Outputs);
   const once = { ...recordedOnceOutputs(outcome.resources), ...fingerprintOnceOutputs(job, given) };
   const result: LineResult = {
@@ -214,11 +219,19 @@ async function toJobResult(job: ApplyContext, secrets: RunSecrets, outcome: Appl
       ...unselectedNote(job, outcome.resources),
     },
     ...externalFields(job, awaited),
+    ...(!op.redeploy && addressFields(job, awaited.outputs)),
     ...unavailableOutputs(op, line.spec, given, outcome.unavailable),
     ...(outcome.warnings ? { warnings: outcome.warnings } : {}),
     ...(Object.keys(once).length > 0 ? { once } : {}),
   };
   return { result, secret: stored.secret };
+}
+
+/** If the line has a redeploy, deployment outputs come from that redeploy instead (P8). */
+async function withExternalOutputs(job: ApplyContext, outputs: Outputs): Promise<ExternalOutputs> {
+  const { dependants, redeployedBy } = job.line.spec;
+  if (dependants.length > 0 && redeployedBy === undefined) return pollLineOutputs(job, outputs);
+  return !job.op.redeploy && givesAddress(job) ? onlyOutputs(await pollLineOutputs(job, outputs)) : { outputs };
 }
 
 /** For a run that an older version began: recovers once-only outputs from an earlier round, if their fingerprints still match the ledger. */

@@ -3,6 +3,8 @@ import { isTemporary, LockkeeperError, type Problem } from '../../errors/error.t
 import type { Outputs } from '../../model/op/resource.ts';
 import { isPlanning } from '../../model/phase/phase.ts';
 import type { LineResult } from '../../model/run/run-line.ts';
+import { isPreview } from '../../plan/preview-address.ts';
+import { mainScope } from '../../plan/scope.ts';
 import { untilNextRound } from '../../runtime/backoff.ts';
 import type { InspectContext } from './context.ts';
 import { registerOutputs } from './inspect.ts';
@@ -25,6 +27,19 @@ export function externalFields(
   const resume = awaited.unasked && { resumeAt: job.ports.clock.now() + untilNextRound(job.run.round) };
   return { ...(awaited.failed && { externalFailed: awaited.failed }), ...resume };
 }
+
+/** Whether a reviewer expects an address from the line's deployment, even if no other line uses it. */
+export const givesAddress = ({ run, op }: Pick<InspectContext, 'run' | 'op'>): boolean =>
+  isPreview(run) && op.outputs['preview_url']?.available === 'external';
+
+/** Marks a result whose address is still to come. The default branch has no comment to add it to. */
+export function addressFields(job: Pick<InspectContext, 'run' | 'op'>, outputs: Outputs): Partial<LineResult> {
+  if (!givesAddress(job) || job.run.scope === mainScope || outputs['preview_url'] !== undefined) return {};
+  return { addressPending: job.op.redeploy?.announced ? 'event' : 'poll' };
+}
+
+/** For a poll that only looks for the address: its failure must neither fail the run nor start another round. */
+export const onlyOutputs = ({ outputs }: ExternalOutputs): ExternalOutputs => ({ outputs });
 
 /** Polls once for outputs that depend on an external event. If they are not available, dependent lines wait for the event. */
 export async function pollLineOutputs(job: InspectContext, outputs: Outputs): Promise<ExternalOutputs> {

@@ -1,13 +1,13 @@
 import { isRetryableError, LockkeeperError } from '../../errors/error.ts';
 import { canonicalJson } from '../../json/canonical-json.ts';
-import type { DriftItem } from '../../model/ledger/drift.ts';
+import { type DriftItem, maxUnmanagedPerLine } from '../../model/ledger/drift.ts';
 import type { Op } from '../../model/op/op.ts';
 import type { LineSpec } from '../../model/run/run-line.ts';
 import type { ApplyContext, InspectContext, Inspection } from './context.ts';
 import { readOwnership } from './ownership.ts';
 
 /** Per line: how many unmanaged resources to report, and how many candidates to check for an owner. */
-const limits = { reported: 20, asked: 200 } as const;
+const limits = { reported: maxUnmanagedPerLine, asked: 200 } as const;
 
 /**
  * Lists resources near the line's own that it does not declare and no scope owns. They are only reported. A failed listing is ignored, but a

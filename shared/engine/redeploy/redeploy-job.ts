@@ -15,7 +15,14 @@ import { pausedUntil, pauseProvider } from '../../runtime/provider-pause.ts';
 import { enterLease } from '../../store/lease/lease.ts';
 import { readLedger, saveLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { secondsUntil } from '../../time/timestamps.ts';
-import { type ExternalOutputs, externalFields, pollExternalOutputs } from '../inspect/await-external.ts';
+import {
+  addressFields,
+  type ExternalOutputs,
+  externalFields,
+  givesAddress,
+  onlyOutputs,
+  pollExternalOutputs,
+} from '../inspect/await-external.ts';
 import { registerOutputs } from '../inspect/inspect.ts';
 import type { LineJob } from '../values/job-outcomes.ts';
 import { emptyResult, leaseLost } from '../values/job-outcomes.ts';
@@ -60,7 +67,7 @@ async function redeploy(job: RedeployContext): Promise<JobOutcome> {
   const { ports, line, op } = job;
   const due = dueIn(line.spec, job.call, await readLedger(ports.table, job.scope));
   const { started, status } = await deploy(job, due);
-  const awaited: ExternalOutputs = line.spec.dependants.length > 0 ? await pollDeploymentOutputs(job) : { outputs: {} };
+  const awaited = line.spec.dependants.length > 0 ? await pollDeploymentOutputs(job) : await pollAddress(job, status);
   const stored = storeOutputs(ports, line.spec, op, awaited.outputs);
   const result: LineResult = {
     status: started ? 'applied' : 'unchanged',
@@ -72,6 +79,7 @@ async function redeploy(job: RedeployContext): Promise<JobOutcome> {
       ? { notes: { redeploy: 'due: this commit has no successful build; the next one takes the values' } }
       : {}),
     ...externalFields(job, awaited),
+    ...addressFields(job, awaited.outputs),
   };
   return { result, secret: stored.secret };
 }
@@ -110,6 +118,12 @@ async function pollDeploymentOutputs({ ports, line, op, call }: RedeployContext)
   );
   registerOutputs({ ports, line, op }, awaited.outputs);
   return awaited;
+}
+
+/** Saves the request if the status has just shown that no deployment is ready. */
+async function pollAddress(job: RedeployContext, status: RedeployStatus | undefined): Promise<ExternalOutputs> {
+  const mayBeReady = status === undefined || status === 'deployed' || status === 'outdated';
+  return mayBeReady && givesAddress(job) ? onlyOutputs(await pollDeploymentOutputs(job)) : { outputs: {} };
 }
 
 const retryDelaySeconds = 5;

@@ -4,7 +4,8 @@ import { scopeName } from '../../plan/scope.ts';
 import { type EventRun, policyOf, runsFor } from '../../policy/policy.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import type { BasePorts, Ports } from '../../runtime/ports.ts';
-import { noteEvent, readHead } from '../../store/ledger/head.ts';
+import { type Head, noteEvent, readHead } from '../../store/ledger/head.ts';
+import { queueStep } from '../../store/runs/phase.ts';
 import { readRun } from '../../store/runs/run-store.ts';
 import { scopeKey } from '../../table/keys.ts';
 import { policyIfAny } from '../requests/policy.ts';
@@ -32,8 +33,10 @@ export async function handleDeployment(
 
   for (const { number, head } of await ports.codeHost.pullRequestsAt(repository, sha)) {
     const scope = scopeName({ pullRequest: number, branch: head.branch, defaultBranch });
-    for (const key of await scopes(scope, runsFor(policy, { kind: 'pull_request' })))
-      await notifyScope(ports, key, note);
+    for (const key of await scopes(scope, runsFor(policy, { kind: 'pull_request' }))) {
+      const head = await notifyScope(ports, key, note);
+      if (state === 'success') await wakeWatcher(ports, head);
+    }
   }
   const isTip = (await ports.codeHost.branchTip(repository, defaultBranch)) === sha;
   const main = scopeName({ pullRequest: undefined, branch: defaultBranch, defaultBranch });
@@ -48,9 +51,16 @@ async function hasOpenRunOf(ports: Pick<Ports, 'table'>, scope: string, commit: 
   return runs.some((run) => run?.commit === commit);
 }
 
-async function notifyScope(ports: BasePorts, scope: string, note: string): Promise<void> {
+async function notifyScope(ports: BasePorts, scope: string, note: string): Promise<Head | undefined> {
   // mutation-point: deployment.note
-  if (!(await noteEvent(ports, scope, note))) return;
+  if (!(await noteEvent(ports, scope, note))) return undefined;
   const head = await readHead(ports.table, scope);
   for (const run of head?.openRuns ?? []) await resumeById(ports, run);
+  return head;
+}
+
+/** A run that ended before the deployment did can show its address now, instead of at its next poll. */
+async function wakeWatcher(ports: BasePorts, head: Head | undefined): Promise<void> {
+  const run = head?.settled && (await readRun(ports.table, head.settled.run));
+  if (run?.timers.watchUntil !== undefined) await queueStep(ports, run);
 }

@@ -1,6 +1,7 @@
 import { waitFailure } from '../../engine/inspect/await-external.ts';
 import { LockkeeperError } from '../../errors/error.ts';
 import type { WriteGuard } from '../../http/request.ts';
+import type { ResolvedParams } from '../../model/op/value.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { RunLine } from '../../model/run/run-line.ts';
 import { outputsIn } from '../../plan/references.ts';
@@ -40,6 +41,15 @@ export async function readOnlyCall(
   );
 }
 
+/** Resolves a line's parameters from public outputs alone. */
+export function paramsForPoll(line: RunLine, lines: readonly RunLine[]): ResolvedParams {
+  const known = new Map(lines.map(({ spec, result }) => [spec.id, result?.outputs ?? {}]));
+  return resolveParams(line.spec.params, {
+    output: (id, name) => ({ value: known.get(id)?.[name] ?? undefined, sensitive: false }),
+    secret: () => undefined,
+  });
+}
+
 /** Polls the provider once per awaited line. Passing errors are left to the next poll. */
 async function eventHappened(
   ports: Pick<Ports, 'secrets' | 'redactor' | 'registry' | 'bindOp' | 'table'>,
@@ -65,11 +75,7 @@ async function hasDeploymentEnded(
 ): Promise<boolean> {
   const op = opOf(ports, line.spec);
   if (!op.awaitExternal) return false;
-  const known = new Map(lines.map(({ spec, result }) => [spec.id, result?.outputs ?? {}]));
-  const params = resolveParams(line.spec.params, {
-    output: (id, name) => ({ value: known.get(id)?.[name] ?? undefined, sensitive: false }),
-    secret: () => undefined,
-  });
+  const params = paramsForPoll(line, lines);
   let isBound = false;
   try {
     const { call } = await readOnlyCall(ports, run, line);

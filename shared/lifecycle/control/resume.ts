@@ -19,7 +19,9 @@ const perRoundFields: readonly Removable[] = [
   'approval.checkTask',
   'approval.replanTask',
   'approval.outage',
+  'progress.previews',
   'timers.resumeAt',
+  'timers.watchUntil',
 ];
 
 /** Starts the next round of a waiting run or a failed destroy (P2). Returns false if the run cannot be resumed. */

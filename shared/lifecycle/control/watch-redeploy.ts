@@ -7,6 +7,7 @@ import { dueIn, writtenIn } from '../../engine/redeploy/due.ts';
 import { LockkeeperError } from '../../errors/error.ts';
 import type { RedeployStatus } from '../../model/op/kinds.ts';
 import type { Run } from '../../model/run/run.ts';
+import type { RunLine } from '../../model/run/run-line.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readHead } from '../../store/ledger/head.ts';
@@ -14,33 +15,45 @@ import { readLedger } from '../../store/ledger/ledger-line.ts';
 import { readLinesOfRound, saveRun } from '../../store/runs/run-store.ts';
 import { readOnlyCall } from './poll-deployment.ts';
 import { retryRun } from './retry.ts';
+import { keepsWatching, showNewAddresses } from './watch-address.ts';
 
 /** Polls once. Safe to repeat: the retry's id derives from the run's. */
-export async function watchRedeploy(ports: Ports, run: Run): Promise<void> {
-  if (run.timers.watchUntil === undefined) return;
-  const isLatest = (await readHead(ports.table, runScope(run)))?.settled?.run === run.id;
-  const statuses = isLatest ? await statusesOf(ports, run) : [];
+export async function watchRedeploy(ports: Ports, ended: Run): Promise<void> {
+  const { watchUntil } = ended.timers;
+  if (watchUntil === undefined || ended.outcome !== 'complete') return;
+  const isLatest = (await readHead(ports.table, runScope(ended)))?.settled?.run === ended.id;
+  const lines = isLatest ? await readLinesOfRound(ports.table, ended) : [];
+  const statuses = lines.some(({ result }) => result?.buildPending) ? await statusesOf(ports, ended, lines) : [];
   if (statuses.includes('outdated')) {
     // Permission to overwrite drift was given for the first run only.
     await retryRun(
       ports,
-      { ...run, request: { ...run.request, options: { busy: 'wait' } } },
-      `redeploy:${run.id}`,
-      run.request.triggeredBy,
+      { ...ended, request: { ...ended.request, options: { busy: 'wait' } } },
+      `redeploy:${ended.id}`,
+      ended.request.triggeredBy,
     );
-  } else if (statuses.includes('pending')) {
-    if (ports.clock.now() < run.timers.watchUntil) return;
+    return stopWatching(ports, ended);
+  }
+  const run = await showNewAddresses(ports, ended, lines, (line) => statuses[lines.indexOf(line)] === 'pending');
+  if (!run) return;
+  if (statuses.includes('pending')) {
+    if (ports.clock.now() < watchUntil) return;
     ports.log.warn('no build has taken the written values; the redeploy stays due for the next run', { run: run.id });
   }
+  if (!keepsWatching(ports, run, lines)) await stopWatching(ports, run);
+}
+
+async function stopWatching(ports: Ports, run: Run): Promise<void> {
   await saveRun(ports, run, { status: 'complete' }, ['timers.watchUntil', 'since']);
 }
 
+/** One status for each of `lines`. */
 async function statusesOf(
   ports: Pick<Ports, 'secrets' | 'redactor' | 'registry' | 'bindOp' | 'table'>,
   run: Run,
+  lines: readonly RunLine[],
 ): Promise<(RedeployStatus | undefined)[]> {
   const ledger = await readLedger(ports.table, runScope(run));
-  const lines = await readLinesOfRound(ports.table, run);
   return Promise.all(
     lines.map(async (line) => {
       if (!line.spec.redeploy) return undefined;

@@ -24,6 +24,7 @@ import { markDashboardDirty } from '../../store/dashboard/mark-dirty.ts';
 import { addOpenRun, readHead } from '../../store/ledger/head.ts';
 import { deleteRunSecrets } from '../../store/runs/delete-secrets.ts';
 import { deployWaitsOf, firstPollAfter, longestDeployWait } from '../../store/runs/deploy-wait.ts';
+import { queueStep } from '../../store/runs/phase.ts';
 import { logEvent } from '../../store/runs/run-log.ts';
 import { freedStep, readRunLines, saveRunOrRetry } from '../../store/runs/run-store.ts';
 import { isoTime } from '../../time/timestamps.ts';
@@ -79,19 +80,35 @@ export async function endRun(
   await wakeDashboardRequests(ports, run);
   if (isScan(run.kind) && run.scan.onDashboard) await markDashboardDirty(ports, run.repository);
   await rescanAfterRun(ports, run, report);
+  await queueAddressPolls(ports, ended, lines);
+}
+
+/** Seconds after the round. Most builds finish long before the next sweep. */
+const addressPolls = [60, 150, 300, 540];
+
+/** Only speeds up the sweep's polls, for providers whose deployments send no event. */
+async function queueAddressPolls(ports: BasePorts, run: Run, lines: readonly RunLine[]): Promise<void> {
+  if (run.timers.watchUntil === undefined || !lines.some(({ result }) => result?.addressPending === 'poll')) return;
+  for (const seconds of addressPolls) await queueStep(ports, run, seconds);
 }
 
 /** Pauses a run until an external event. Releases the lease and rechecks the head's event notes, since the event may already have arrived (P5). */
-export async function pauseRun(ports: BasePorts, run: Run, report: RunReport, key: string): Promise<void> {
+export async function pauseRun(ports: Ports, run: Run, report: RunReport, key: string): Promise<void> {
   await deleteRunSecrets(ports, run, 'wait');
   await addOpenRun(ports, runScope(run), run.id);
   const lines = await readRunLines(ports.table, run.id);
   const resumeAt = lines.flatMap((line) => line.result?.resumeAt ?? []).sort((a, b) => a - b)[0];
   const deployWaits = deployWaitsOf(run, lines, ports.clock.now());
   const polls = Object.keys(deployWaits).length > 0;
-  // `since` puts the run into the sweep's index, where it stays until it is resumed.
-  const wakeAt = polls ? ports.clock.now() + firstPollAfter : resumeAt;
-  const timers = { ...(resumeAt !== undefined && { resumeAt }), ...(polls && { deployWaits }) };
+  const watches =
+    !polls && resumeAt === undefined && ports.mode !== 'local' && lines.some(({ result }) => result?.addressPending);
+  // `since` puts the run into the sweep's index, where it stays until it is resumed or its watch ends.
+  const wakeAt = polls || watches ? ports.clock.now() + firstPollAfter : resumeAt;
+  const timers = {
+    ...(resumeAt !== undefined && { resumeAt }),
+    ...(polls && { deployWaits }),
+    ...(watches && { watchUntil: ports.clock.now() + longestDeployWait }),
+  };
   const unset = (['resumeAt', 'deployWaits'] as const)
     .filter((name) => !(name in timers))
     .map((name) => `timers.${name}` as const);
@@ -107,6 +124,7 @@ export async function pauseRun(ports: BasePorts, run: Run, report: RunReport, ke
   const waiting = await saveRunOrRetry(ports, run, change, wakeAt === undefined ? ['since', ...unset] : unset);
   await logEvent(ports, run, 'settled', { detail: report.status });
   await afterWait(ports, waiting);
+  await queueAddressPolls(ports, waiting, lines);
 }
 
 /** Repeated on every step of a waiting run, so a crash cannot lose the event. */
@@ -142,7 +160,7 @@ function nextRetryAt(ports: Pick<Ports, 'clock'>, run: Run, report: RunReport): 
   return ports.clock.now() + untilNextRound(run.round);
 }
 
-/** Keeps a complete apply in the sweep's index until a build has picked up its values. */
+/** Keeps a complete apply in the sweep's index until a build has picked up its values and given the preview's address. */
 function redeployWatchFields(
   ports: Pick<Ports, 'mode' | 'clock'>,
   run: Run,
@@ -154,7 +172,8 @@ function redeployWatchFields(
     report.status === 'complete' &&
     !isDashboardRun(run) &&
     run.approval.consumed?.head === undefined;
-  if (!retriable || ports.mode === 'local' || !lines.some(({ result }) => result?.buildPending)) return {};
+  const isPending = lines.some(({ result }) => result?.buildPending || result?.addressPending);
+  if (!retriable || ports.mode === 'local' || !isPending) return {};
   const now = ports.clock.now();
   return {
     status: 'deploying',

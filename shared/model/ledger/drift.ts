@@ -13,3 +13,6 @@ export interface DriftItem {
   readonly accepted?: { readonly until: string; readonly by: string; readonly reason: string };
   readonly message: string;
 }
+
+/** A line reports at most this many unmanaged resources. */
+export const maxUnmanagedPerLine = 20;

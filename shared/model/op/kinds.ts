@@ -49,6 +49,8 @@ export interface StackLine {
 
 /** Redeploys once for the writes of several lines. The ledger tracks which redeploys are due. `run` may be called again for the same writes. */
 export interface RedeployOp {
+  /** The provider tells GitHub when a deployment ends. Otherwise a preview's address is polled for more often. */
+  readonly announced?: true;
   /** Names the deployment affected by the line's writes, if any, from unresolved parameters. Must not contain secrets. */
   group(params: Params, context: ReleaseContext): string | undefined;
   /** Boolean parameters that `run` needs. One is set if any line of the redeploy sets it. */

@@ -169,6 +169,8 @@ export interface LineResult {
   readonly redeployed?: readonly string[];
   /** Redeploys only: the build has not finished. */
   readonly buildPending?: true;
+  /** The preview's deployment was not ready. Its end is announced by an event, or only found by a poll. */
+  readonly addressPending?: 'event' | 'poll';
   /** When the provider allows the next request, epoch ms. */
   readonly resumeAt?: number;
   readonly stack?: StackResult;

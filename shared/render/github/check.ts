@@ -20,7 +20,9 @@ import {
   linesTable,
   listBlock,
   notUndoneSection,
+  previewsSection,
   problemsSection,
+  unmanagedSection,
   valuesNote,
   warningsSection,
 } from './sections.ts';
@@ -52,6 +54,7 @@ export function renderCheck(shown: ShownReport, note = ''): Check {
   const { glyph, title } = outcomeOf(report);
   const top = shorten(
     [
+      previewsSection,
       approval,
       manualStepsSection,
       problemsSection,
@@ -66,7 +69,14 @@ export function renderCheck(shown: ShownReport, note = ''): Check {
   // Approvers need the attribute diff next to the buttons.
   const each = report.status === 'awaiting' || report.kind === 'plan' ? [detailsSection(report)] : [];
   const rest = shorten(
-    [linesTable(report), valuesNote(report), driftSection(report), warningsSection(report), ...each],
+    [
+      linesTable(report),
+      valuesNote(report),
+      driftSection(report),
+      warningsSection(report),
+      ...each,
+      unmanagedSection(report),
+    ],
     MAX_CHECK_TEXT_BYTES,
   );
   const summary = `${note}${note === '' ? '' : '\n'}${glyph} ${prose(title)}. ${count(report.managed, 'resource')} managed in ${code(report.scope, 100)}; run ${code(report.run, 40)}.\n${top.text}`;

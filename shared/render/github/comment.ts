@@ -14,7 +14,9 @@ import {
   keptSection,
   linesTable,
   notUndoneSection,
+  previewsSection,
   problemsSection,
+  unmanagedSection,
   valuesNote,
   warningsSection,
 } from './sections.ts';
@@ -48,6 +50,7 @@ export function renderComment(shown: ShownReport, options: CommentOptions = {}):
   const report = qualifyReport(shown, options.channel !== 'summary');
   const marker = options.marker ?? commentMarker(report.plan.name, report.environment);
   const blocks = [
+    previewsSection,
     () => approvalSection(report, options.channel ?? 'comment'),
     manualStepsSection,
     problemsSection,
@@ -61,6 +64,7 @@ export function renderComment(shown: ShownReport, options: CommentOptions = {}):
     keptSection,
     warningsSection,
     detailsSection,
+    unmanagedSection,
   ].map((section) => section(report));
   const [head, foot] = [
     `${marker}\n${headline(report)}\n${options.note ? `\n${options.note}\n` : ''}`,

@@ -1,4 +1,5 @@
 /** The one comment in which all plans of an environment report on a pull request. */
+import { isLinkable } from '../../plan/preview-address.ts';
 import { code, htmlCode, prose } from '../text/escape.ts';
 import { count } from '../text/labels.ts';
 import { outcomeOf } from '../text/outcome.ts';
@@ -22,6 +23,8 @@ export interface PlanSection {
   readonly glyph: string;
   /** Markdown. */
   readonly title: string;
+  /** The preview's addresses, if it has any. */
+  readonly urls?: readonly string[];
   /** The plan's report at several lengths, longest first. */
   readonly texts: readonly string[];
 }
@@ -49,7 +52,8 @@ export function renderPlanSection(topic: CommentTopic, report: ShownReport, note
       texts.push(renderComment(report, { marker, longest, note }).body);
   }
   const { glyph, title } = outcomeOf(report);
-  return { plan: report.plan.name, commit: report.commit, glyph, title: prose(title), texts };
+  const urls = report.previews && { urls: report.previews.map(({ url }) => url).filter(isLinkable) };
+  return { plan: report.plan.name, commit: report.commit, glyph, title: prose(title), ...urls, texts };
 }
 
 /** Reads a comment that an older version wrote for one plan of this topic and environment. */
@@ -80,7 +84,9 @@ export function renderPlansComment(topic: CommentTopic, environment: string, all
   if (first && all.length === 1) return { marker, body: `${first.plan === 'main' ? '' : head}${first.texts[0]}` };
   const sections = all.toSorted((one, other) => urgencyOf(one) - urgencyOf(other) || (one.plan < other.plan ? -1 : 1));
   const rows = leading(sections.map(rowOf), MAX_COMMENT_LENGTH / 2);
-  const table = `\n| | Plan | Result | Commit |\n|---|---|---|---|\n${rows.join('')}`;
+  const links = leading(sections.flatMap(linksOf), MAX_COMMENT_LENGTH / 10);
+  const previews = links.length === 0 ? '' : `\n**Previews**\n${links.join('')}`;
+  const table = `${previews}\n| | Plan | Result | Commit |\n|---|---|---|---|\n${rows.join('')}`;
   const texts = fittingTexts(sections, MAX_COMMENT_LENGTH - FRAME_LENGTH - table.length);
   const omitted = texts.filter((text) => text === '').length;
   const lists = rows.length < sections.length ? `The table lists ${rows.length} of ${sections.length} plans. ` : '';
@@ -106,6 +112,8 @@ function headline(environment: string, sections: readonly PlanSection[]): string
 
 const rowOf = ({ glyph, plan, title, commit }: PlanSection): string =>
   `| ${glyph} | ${code(plan, 60)} | ${title} | ${code(commit.slice(0, 7))} |\n`;
+
+const linksOf = ({ plan, urls = [] }: PlanSection): string[] => urls.map((url) => `- ${code(plan, 60)}: <${url}>\n`);
 
 function leading(rows: readonly string[], room: number): readonly string[] {
   let left = room;

@@ -4,8 +4,9 @@ import type { Problem } from '../../errors/error.ts';
 import type { DriftItem } from '../../model/ledger/drift.ts';
 import type { Side } from '../../model/op/value.ts';
 import { completeCommands } from '../../model/run/complete-commands.ts';
-import { isSkippedStack, type LineReport, type RunReport } from '../../model/run/report.ts';
+import { isSkippedStack, type LineReport, type PreviewAddress, type RunReport } from '../../model/run/report.ts';
 import { isRemoval } from '../../model/run/run-kind.ts';
+import { isLinkable } from '../../plan/preview-address.ts';
 import { code, htmlCode, message, prose } from '../text/escape.ts';
 import {
   changeLabel,
@@ -29,6 +30,7 @@ import { expiryHints, type Place, placeOf, qualifyCommands } from '../text/quali
 import type { Block } from '../text/shorten.ts';
 import type { ShownReport } from '../text/shown-report.ts';
 import { sideMarkup } from '../text/side.ts';
+import { isUnmanaged, unmanagedText } from '../text/unmanaged.ts';
 import { valuesHintSentences } from '../text/values-hint.ts';
 
 /** A list that counts its omitted items as `noun`. */
@@ -113,8 +115,29 @@ export function driftSection(report: RunReport): Block {
     if (whole !== undefined) return `- ${message(whole)}${where}.`;
     return `- ${code(item.resource.label ?? item.resource.key)} ${driftLabels[item.kind]}${where}: ${message(item.message)}`;
   };
-  return listBlock(report.drift.map(row), 'drift finding', 3, '\n**Drift**\n');
+  const drifted = report.drift.filter((item) => !isUnmanaged(item));
+  return listBlock(drifted.map(row), 'drift finding', 3, '\n**Drift**\n');
 }
+
+/** One counted line, which unfolds to the names. */
+export function unmanagedSection({ drift }: RunReport): Block {
+  const unmanaged = drift.filter(isUnmanaged);
+  const items = unmanaged.map(({ resource }) => `- ${code(resource.label ?? resource.key)}`);
+  const head = `\n<details>\n<summary>${unmanagedText(unmanaged)}</summary>\n\n`;
+  return { ...listBlock(items, 'unmanaged resource', 6, head), tail: '\n\n</details>' };
+}
+
+/** Links to the preview. Several addresses are listed with their lines. */
+export function previewsSection({ previews = [] }: RunReport): Block {
+  const links = previews.flatMap((one) => (isLinkable(one.url) ? [{ line: one.line, text: previewLink(one) }] : []));
+  const items = links.map(({ line, text }) =>
+    links.length === 1 ? `**Preview:** ${text}` : `- ${code(line)}: ${text}`,
+  );
+  return { ...listBlock(items, 'preview link', 0, links.length === 1 ? '\n' : '\n**Previews**\n'), share: 1 / 4 };
+}
+
+const previewLink = ({ url, commitUrl }: PreviewAddress): string =>
+  `<${url}>${isLinkable(commitUrl) ? ` ([this commit](${commitUrl}))` : ''}`;
 
 export function warningsSection(report: ShownReport): Block {
   const items = report.warnings.map(

@@ -10,6 +10,7 @@ import { resourceLabelsOf, shortDigest } from '../text/approval-text.ts';
 import { plain } from '../text/escape.ts';
 import { count, driftLabels, forcesText, formatUtc, type StatusStyle } from '../text/labels.ts';
 import { sideText } from '../text/side.ts';
+import { isUnmanaged, unmanagedText } from '../text/unmanaged.ts';
 import { isToolLine } from '../text/values-hint.ts';
 import type { Painter } from './paint.ts';
 
@@ -88,16 +89,18 @@ export function lineNotes(
   notes: Readonly<Record<string, string>>,
 ): string[] {
   const { accepted = [], drift = [], ignored = [], redeploys, warnings = [] } = planned;
+  const unmanaged = drift.filter(isUnmanaged);
   return [
     ...accepted.map(
       (one) => `  = ${plain(label(resourceOf(one)))}: drift accepted until ${formatUtc(one.until)}${listed(one.paths)}`,
     ),
-    ...drift.map(({ kind, resource, replaced }) => {
-      const what = `${driftLabels[kind]}${replaced ? ' (replaced)' : ''}`;
-      return kind === 'unmanaged'
-        ? `  = ${plain(label(resource))}: ${what}, left unchanged`
-        : `  ! ${plain(label(resource))}: ${what}`;
-    }),
+    ...drift
+      .filter((item) => !isUnmanaged(item))
+      .map(
+        ({ kind, resource, replaced }) =>
+          `  ! ${plain(label(resource))}: ${driftLabels[kind]}${replaced ? ' (replaced)' : ''}`,
+      ),
+    ...(unmanaged.length > 0 ? [`  = ${unmanagedText(unmanaged)}`] : []),
     ...(ignored.length > 0 ? [`  Ignored: ${ignored.map((path) => plain(path)).join(', ')}`] : []),
     ...(redeploys === undefined ? [] : [`  Redeploys after apply: ${plain(redeploys)}`]),
     ...warnings.map((name) =>

@@ -21,6 +21,7 @@ import {
 import { instructionLines } from '../text/manual-steps.ts';
 import { acceptsConfirmation, isProblemOf, outcomeOf, removalOf } from '../text/outcome.ts';
 import { sideText } from '../text/side.ts';
+import { isUnmanaged, unmanagedText } from '../text/unmanaged.ts';
 import { valuesHint } from '../text/values-hint.ts';
 import { wrap } from '../text/wrap.ts';
 import { type ApprovalDisplayOptions, approvalRequestRows } from './approval.ts';
@@ -33,12 +34,21 @@ export interface TerminalOptions extends Partial<ApprovalDisplayOptions> {
   readonly width: number;
   /** The terminal's width, if the output is a TTY. Otherwise the first and last lines are not wrapped. */
   readonly columns?: number;
+  /** Names the unmanaged resources instead of counting them. */
+  readonly listsUnmanaged?: boolean | undefined;
 }
 
 /** Renders a run report for the terminal: each line with its changes, then the outcome. */
 export function renderTerminal(
   report: RunReport,
-  { colour, width, columns = Number.POSITIVE_INFINITY, asTyped = (text) => text, ...approval }: TerminalOptions,
+  {
+    colour,
+    width,
+    columns = Number.POSITIVE_INFINITY,
+    asTyped = (text) => text,
+    listsUnmanaged,
+    ...approval
+  }: TerminalOptions,
 ): string {
   const paint = painter(colour);
   const widest = Math.min(40, Math.max(0, ...report.lines.map((line) => plain(line.id).length)));
@@ -49,6 +59,7 @@ export function renderTerminal(
       columns,
     ),
     ...verdictTexts(report, paint, columns),
+    ...previewRows(report),
     ...(report.lines.length > 0 ? [''] : []),
     ...report.lines.flatMap((line) => lineText(line, report, widest, paint, width)),
     ...hintRows(report, asTyped, width),
@@ -60,6 +71,7 @@ export function renderTerminal(
     ...todoTexts(report),
     ...section('Recovery', recoveryTexts(report).map(asTyped), width),
     ...section('Drift', driftTexts(report), width),
+    ...(listsUnmanaged ? unmanagedList(report, width) : unmanagedCount(report, asTyped)),
     ...section('Not undone (these updates remain in effect)', report.notUndone, width),
     ...section(
       asTyped(`Already applied (run \`${undoCommand(report)}\` to remove the resources that this run created)`),
@@ -212,12 +224,30 @@ function recoveryTexts({ recovery }: RunReport): string[] {
 }
 
 const driftTexts = (report: RunReport): string[] =>
-  report.drift.map((item) => {
-    const [whole, where] = [standaloneDriftMessage(item), item.line === undefined ? '' : ` (line ${item.line})`];
-    return whole === undefined
-      ? `${item.resource.label ?? item.resource.key} ${driftLabels[item.kind]}${where}: ${item.message}`
-      : `${whole}${where}.`;
-  });
+  report.drift
+    .filter((item) => !isUnmanaged(item))
+    .map((item) => {
+      const [whole, where] = [standaloneDriftMessage(item), item.line === undefined ? '' : ` (line ${item.line})`];
+      return whole === undefined
+        ? `${item.resource.label ?? item.resource.key} ${driftLabels[item.kind]}${where}: ${item.message}`
+        : `${whole}${where}.`;
+    });
+
+/** Not wrapped, so that a terminal can link the addresses. */
+const previewRows = ({ previews = [] }: RunReport): string[] =>
+  previews.map(({ line, url }) => `Preview${previews.length > 1 ? ` (${plain(line)})` : ''}: ${plain(url)}`);
+
+function unmanagedCount({ drift }: RunReport, asTyped: ApprovalDisplayOptions['asTyped']): string[] {
+  const unmanaged = drift.filter(isUnmanaged);
+  const command = plain(asTyped('`lockkeeper plan --unmanaged`'));
+  return unmanaged.length === 0 ? [] : ['', `${unmanagedText(unmanaged)}. List: ${command}`];
+}
+
+function unmanagedList({ drift }: RunReport, width: number): string[] {
+  const unmanaged = drift.filter(isUnmanaged);
+  const names = unmanaged.map(({ resource }) => resource.label ?? resource.key);
+  return section(unmanagedText(unmanaged), names, width);
+}
 
 function section(title: string, entries: readonly string[], width: number): string[] {
   return entries.length === 0

@@ -139,6 +139,7 @@ const report = z.looseObject({
   commit: text,
   pullRequest: z.number().optional(),
   problem: problem.optional(),
+  previews: z.array(z.looseObject({ line: text, url: text, commitUrl: text.optional() })).optional(),
   lines: z.array(line),
   drift: z.array(drifted),
   warnings: z.array(problem),

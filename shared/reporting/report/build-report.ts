@@ -10,6 +10,7 @@ import type { LineReport, LineStatus, ManualTodo, RunReport, RunStatus } from '.
 import { hasCrashed, kindOf, type Run } from '../../model/run/run.ts';
 import { appliesPlan, isRemoval } from '../../model/run/run-kind.ts';
 import type { LineResult, LineSpec, RunLine } from '../../model/run/run-line.ts';
+import { previewsIn, withPreviews } from '../../plan/preview-address.ts';
 import { type LineDrift, mergeLineDrift } from './drift-of-lines.ts';
 import { collectWarnings } from './warnings.ts';
 
@@ -155,7 +156,7 @@ export function buildReport(run: Run, input: ReportInput): RunReport {
   const results = merged.map(({ result }) => result);
   const reason = input.problem ?? run.progress.problem ?? run.progress.stopping?.problem;
   const problem = reason?.code === 'CANCELLED' ? { hint: cancelledHint(run, results, input.stays), ...reason } : reason;
-  return {
+  const report: RunReport = {
     format: 1,
     run: run.id,
     kind: kindOf(run),
@@ -192,4 +193,5 @@ export function buildReport(run: Run, input: ReportInput): RunReport {
     ...definedFields({ tookOver: run.progress.tookOver }),
     managed: input.managed,
   };
+  return withPreviews(report, previewsIn(report));
 }

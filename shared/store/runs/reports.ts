@@ -3,6 +3,7 @@ import type { RunReport } from '../../model/run/report.ts';
 import { reportJson, reportOfJson } from '../../model/run/report-codec.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { RunApproval } from '../../model/run/run-approval.ts';
+import { withPreviews } from '../../plan/preview-address.ts';
 import type { Ports } from '../../runtime/ports.ts';
 
 const reportKey = (run: string, round: number): string => `runs/${run}/report-${round}.json`;
@@ -14,11 +15,11 @@ export async function storeReport(ports: Pick<Ports, 'objects'>, report: RunRepo
   return key;
 }
 
-/** Reads the run's latest masked report, with its approval progress. @throws LockkeeperError RECEIPT_CORRUPT if it is missing. */
+/** Reads the run's latest masked report, with its approval progress and later addresses. @throws LockkeeperError RECEIPT_CORRUPT if it is missing. */
 export async function readCurrentReport({ objects }: Pick<Ports, 'objects'>, run: Run): Promise<RunReport> {
   const stored = run.progress.report === undefined ? undefined : await objects.get(run.progress.report);
   if (!stored) throw codedError('RECEIPT_CORRUPT', `The report of run ${run.id} is missing from the bucket.`);
-  return withApprovalProgress(reportOfJson(stored.body), run.approval);
+  return withApprovalProgress(withPreviews(reportOfJson(stored.body), run.progress.previews), run.approval);
 }
 
 /** Adds partial approvals and any blocking freeze to an approval request's report. */

@@ -14,7 +14,7 @@ steps:
         [{ kind: unmanaged, line: env, key: "env:preview:feat:LOOSE" }, { kind: unmanaged, line: cb, key: "~by-hand" }]
       comment: [by-hand.acme.example, LOOSE]
       writes: 4
-      requests: 18
+      requests: 19
       vercel: { LOOSE@preview/feat: theirs }
   - close: true
     expect:

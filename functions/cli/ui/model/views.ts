@@ -111,6 +111,9 @@ export interface LineView {
 export interface RunView extends RunSummary {
   readonly activity: 'running' | 'paused' | 'ended';
   readonly summary: string | undefined;
+  /** The preview's addresses. */
+  readonly links: readonly string[];
+  readonly unmanaged: { readonly summary: string; readonly names: readonly string[] } | undefined;
   readonly lines: readonly LineView[];
   readonly problems: readonly ProblemView[];
   readonly notes: readonly string[];

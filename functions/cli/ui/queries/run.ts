@@ -5,10 +5,12 @@ import type { LineReport, RunReport } from '../../../../shared/model/run/report.
 import type { Run } from '../../../../shared/model/run/run.ts';
 import { isRemoval, type RunKind } from '../../../../shared/model/run/run-kind.ts';
 import type { RunLine } from '../../../../shared/model/run/run-line.ts';
+import { isLinkable } from '../../../../shared/plan/preview-address.ts';
 import { resourceLabelsOf, shortDigest, stopText } from '../../../../shared/render/text/approval-text.ts';
 import { lineStyle, type StatusStyle, statusStyles } from '../../../../shared/render/text/labels.ts';
 import { isProblemOf, outcomeOf } from '../../../../shared/render/text/outcome.ts';
 import { lineChanges } from '../../../../shared/render/text/planned-changes.ts';
+import { isUnmanaged, unmanagedText } from '../../../../shared/render/text/unmanaged.ts';
 import { freezeText } from '../../../../shared/store/freezes/active-freeze.ts';
 import { findRun } from '../../../../shared/store/runs/find-run.ts';
 import { type RunEvent, readLog } from '../../../../shared/store/runs/run-log.ts';
@@ -43,6 +45,8 @@ export async function runView(
     ...runSummary(run),
     activity: isRunning(run) ? 'running' : hasEnded(run) ? 'ended' : 'paused',
     summary: report && outcomeOf(report).title,
+    links: (report?.previews ?? []).map(({ url }) => url).filter(isLinkable),
+    unmanaged: unmanagedView(report?.drift.filter(isUnmanaged) ?? []),
     lines: report
       ? report.lines.map((line) => reportedLine(line, report, byId.get(line.id)))
       : liveLines(run, lines, !isInterrupted),
@@ -58,6 +62,11 @@ export async function runView(
     ...(isInterrupted && interruption(run, flags)),
   };
 }
+
+const unmanagedView = (found: RunReport['drift']): RunView['unmanaged'] =>
+  found.length === 0
+    ? undefined
+    : { summary: unmanagedText(found), names: found.map(({ resource }) => resource.label ?? resource.key) };
 
 const interruption = ({ id }: Run, flags: View['flags']): Pick<RunView, 'badge' | 'notes'> => ({
   badge: { text: 'interrupted', tone: 'warn' },

@@ -1,11 +1,13 @@
 import { problemOf } from '../../../../shared/errors/error.ts';
 import type { RunReport } from '../../../../shared/model/run/report.ts';
+import { isLinkable } from '../../../../shared/plan/preview-address.ts';
 import { mainScope } from '../../../../shared/plan/scope.ts';
 import type { Item } from '../../../../shared/ports/table.ts';
 import { validateStoredReport } from '../../../../shared/render/text/validate-report.ts';
 import { headOf, listEveryHead, listHeads } from '../../../../shared/store/ledger/head.ts';
 import { latestKey } from '../../../../shared/store/receipts/chain.ts';
 import { parseReceipt, tryParseReceipt } from '../../../../shared/store/receipts/codec.ts';
+import { readRun } from '../../../../shared/store/runs/run-store.ts';
 import { inBatches } from '../../../../shared/table/in-batches.ts';
 import { type ScopeAddress, scopePath } from '../../../../shared/table/keys.ts';
 import type { State } from '../../backends/backend.ts';
@@ -44,7 +46,7 @@ async function summarizeScope({ store }: State, item: Item, cache: SummaryCache)
   const place = { ...placeOf(address), isPreview: address.scope !== mainScope };
   try {
     const head = headOf(item);
-    return await cache(`receipt ${head.receipt}`, async () => {
+    const summary = await cache(`receipt ${head.receipt}`, async () => {
       const key = latestKey(scopePath(address));
       const stored = await store.objects.get(key);
       const receipt = validateStoredReport(parseReceipt(stored?.body ?? ''), 'The newest receipt');
@@ -54,12 +56,18 @@ async function summarizeScope({ store }: State, item: Item, cache: SummaryCache)
       const latest = { run, commit, at, managed, links };
       return { ...place, since: head.history[0]?.at, badge: statusBadge(status), latest };
     });
+    const late = place.isPreview ? await laterLinks(store, summary.latest.run) : [];
+    return { ...summary, latest: { ...summary.latest, links: [...new Set([...late, ...summary.latest.links])] } };
   } catch (error) {
     // One damaged scope must not hide the others.
     if (!['RECEIPT_CORRUPT', 'RECEIPT_VERSION'].includes(problemOf(error).code)) throw error;
     return { ...place, since: undefined, badge: { text: 'unreadable', tone: 'bad' } };
   }
 }
+
+/** A deployment that finishes after its run gives its address to the run, not to the receipt. */
+const laterLinks = async ({ table }: State['store'], run: string): Promise<string[]> =>
+  ((await readRun(table, run))?.progress.previews ?? []).map(({ url }) => url).filter(isLinkable);
 
 const isCompleteApply = ({ kind, status }: RunReport): boolean => kind === 'apply' && status === 'complete';
 
@@ -77,8 +85,9 @@ async function earlierLinks({ objects }: State['store'], key: string): Promise<s
 
 const maxLinks = 3;
 
-/** Public outputs that are web addresses, with those named like a preview first. */
-function linksOf({ lines }: RunReport): string[] {
+/** The preview's addresses or else the public outputs that are web addresses, with those named like a preview first. */
+function linksOf({ previews, lines }: RunReport): string[] {
+  if (previews) return previews.map(({ url }) => url).filter(isLinkable);
   const outputs = lines
     .flatMap((line) => Object.entries(line.outputs))
     .sort(([a], [b]) => Number(b.includes('preview')) - Number(a.includes('preview')));

@@ -50,3 +50,14 @@ export function Age({ at }: { at: string }): VNode {
     </time>
   );
 }
+
+export const ExternalLinks = ({ links }: { links: readonly string[] }): VNode => (
+  <>
+    {links.length === 0 && '–'}
+    {links.map((link) => (
+      <a key={link} class="external" href={link} target="_blank" rel="noreferrer">
+        {link.replace(/^https:\/\/|\/$/g, '')}
+      </a>
+    ))}
+  </>
+);

@@ -3,7 +3,18 @@ import type { OverviewView, RunSummary, ScopeSummary, Tone } from '../../model/v
 import { Empty, Loaded, Warnings } from '../components/feedback.tsx';
 import { PageHeader, Panel, Table } from '../components/layout.tsx';
 import { Filtered, Paged } from '../components/lists.tsx';
-import { Age, Commit, capitalize, count, PlanLink, placeText, RunLink, Status, short } from '../components/text.tsx';
+import {
+  Age,
+  Commit,
+  capitalize,
+  count,
+  ExternalLinks,
+  PlanLink,
+  placeText,
+  RunLink,
+  Status,
+  short,
+} from '../components/text.tsx';
 import { type Result, useQuery } from '../lib/api.ts';
 import { receiptsLink } from '../lib/router.ts';
 
@@ -214,17 +225,6 @@ const Previews = ({ previews }: { previews: readonly ScopeSummary[] }): VNode =>
       </Paged>
     )}
   </Panel>
-);
-
-const ExternalLinks = ({ links }: { links: readonly string[] }): VNode => (
-  <>
-    {links.length === 0 && '–'}
-    {links.map((link) => (
-      <a key={link} class="external" href={link} target="_blank" rel="noreferrer">
-        {link.replace(/^https:\/\/|\/$/g, '')}
-      </a>
-    ))}
-  </>
 );
 
 const Preview = ({ pullRequestUrl, latest, since, badge, ...place }: ScopeSummary): VNode => (

@@ -6,7 +6,7 @@ import { Empty, Loaded, Problem, Warnings } from '../components/feedback.tsx';
 import { PageHeader, Pairs, Panel } from '../components/layout.tsx';
 import { Filtered, Paged } from '../components/lists.tsx';
 import { RunMap } from '../components/run-map.tsx';
-import { Age, Commit, capitalize, placeText, Status, short } from '../components/text.tsx';
+import { Age, Commit, capitalize, ExternalLinks, placeText, Status, short } from '../components/text.tsx';
 import { useQuery } from '../lib/api.ts';
 import { useParam, withParam } from '../lib/router.ts';
 
@@ -50,6 +50,13 @@ function Run(view: RunView): VNode {
         </span>
         <span>{view.summary}</span>
       </PageHeader>
+      {view.links.length > 0 && (
+        <Panel title="Preview">
+          <div class="padded">
+            <ExternalLinks links={view.links} />
+          </div>
+        </Panel>
+      )}
       {view.problems.map((problem, at) => (
         <Problem key={at} problem={problem} />
       ))}
@@ -83,6 +90,16 @@ function Run(view: RunView): VNode {
         <Panel title="Lines">
           <Empty title={activity === 'running' ? 'The run is loading its plan' : 'This run has no lines'} />
         </Panel>
+      )}
+      {view.unmanaged && (
+        <details class="unmanaged">
+          <summary>{view.unmanaged.summary}</summary>
+          <ul>
+            {view.unmanaged.names.map((name) => (
+              <li key={name}>{name}</li>
+            ))}
+          </ul>
+        </details>
       )}
       <Timeline {...view} />
     </>
