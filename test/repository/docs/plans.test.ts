@@ -104,8 +104,24 @@ describe('example plans', () => {
       ],
     }));
 
-  it('docs/guides/vercel.md', () =>
-    playPlan('docs/guides/vercel.md', plans.find(({ page }) => page === 'docs/guides/vercel.md')?.body ?? '', {
+  const [vercelVariables, vercelPromotion] = plans.filter(({ page }) => page === 'docs/guides/vercel.md');
+  it('docs/guides/vercel.md, variables', () =>
+    playPlan('docs/guides/vercel.md', vercelVariables?.body ?? '', {
+      steps: [{ open: 'feat', expect: { status: 'complete', vercel: { 'CHECKOUT_MODE@preview/feat': 'express' } } }],
+    }));
+
+  it('docs/guides/http.md', () =>
+    playPlan('docs/guides/http.md', plans.find(({ page }) => page === 'docs/guides/http.md')?.body ?? '', {
+      secrets: { HOOKS_TOKEN: 'hooks-token-4b1e' },
+      policy: { version: 1, environments: { preview: { http_hosts: ['api.hooks.example'] } } },
+      steps: [
+        { open: 'feat', expect: { status: 'complete', writes: ['POST /**/webhooks'] } },
+        { close: true, expect: { status: 'complete', rest: {} } },
+      ],
+    }));
+
+  it('docs/guides/vercel.md, promotion', () =>
+    playPlan('docs/guides/vercel.md', vercelPromotion?.body ?? '', {
       settings: { vercel: { outcome: 'READY' } },
       world: [{ 'vercel.project': { autoAssignCustomDomains: false } }],
       steps: [
