@@ -96,7 +96,9 @@ type Flags = Partial<Invocation> & Pick<Invocation, 'plan' | 'stateDir'> & { rea
 function buildInvocation(name: string, spec: CommandSpec, command: Command): Invocation {
   const { pr, stack: installation, ...flags } = command.optsWithGlobals<Flags>();
   const positional: Partial<Invocation> = Object.fromEntries(
-    command.args.map((value, index) => [spec.arguments?.[index]?.field, value]),
+    (spec.arguments ?? [])
+      .slice(0, command.args.length)
+      .map(({ field }, index) => [field, command.processedArgs[index]]),
   );
   if (flags.full && positional.digest === undefined)
     throw usageError('--full needs the digest of a plan.', 'Find it with `lockkeeper runs`.');

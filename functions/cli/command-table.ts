@@ -1,5 +1,6 @@
 import { approvalCommands } from './command-specs/approval.ts';
 import { driftCommands } from './command-specs/drift.ts';
+import { execCommands } from './command-specs/exec.ts';
 import { inspectionCommands } from './command-specs/inspection.ts';
 import { installationCommands } from './command-specs/installation.ts';
 import { integrationCommands } from './command-specs/integration.ts';
@@ -9,6 +10,7 @@ import { recoveryCommands } from './command-specs/recovery.ts';
 /** Every command and subcommand by its full name, in the order of `--help`. A command's module is loaded only when it runs. */
 export const commandTable = {
   ...mainCommands,
+  ...execCommands,
   ...approvalCommands,
   ...driftCommands,
   ...inspectionCommands,

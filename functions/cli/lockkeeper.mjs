@@ -94,7 +94,7 @@ function build(node) {
 
 /** Runs the bundle in a child process, forwarding signals and the exit code. The IPC channel lets the child notice that this process was killed. */
 function run(node) {
-  for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(name, () => child.kill(name));
+  for (const name of ['SIGINT', 'SIGQUIT', 'SIGTERM', 'SIGHUP']) process.on(name, () => child.kill(name));
   const child = spawn(node, [claimBundle(), ...process.argv.slice(2)], {
     stdio: ['inherit', 'inherit', 'inherit', 'ipc'],
     env: { ...process.env, LOCKKEEPER_LAUNCHER: '1' },

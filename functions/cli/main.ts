@@ -26,7 +26,7 @@ async function main(argv: readonly string[]): Promise<number> {
   redactor.registerEnvironment(process.env);
   const console = createConsole({ stdout, stderr, redactor, colour: !process.env['NO_COLOR'] });
   const debug = process.env['LOCKKEEPER_DEBUG'] === '1';
-  const json = argv.includes('--json');
+  const json = argv.slice(0, argv.includes('--') ? argv.indexOf('--') : undefined).includes('--json');
   const log = (message: string, error?: unknown): void => {
     if (debug) console.note(error === undefined ? message : `${message}: ${traceOf(error)}`);
   };
@@ -78,7 +78,9 @@ async function run(argv: readonly string[], console: Console, context: Context):
   const { invocation, cwd } = resolveProjectFolder(start, parsed.invocation);
   const name = invocation.ingest === undefined ? (invocation.command as CommandName) : 'drift ingest';
   const reporter = { ...console, note: (text: string) => console.note(withFlags(text, invocation)) };
-  const result = await execute(name, invocation, { ...context, cwd, reporter });
+  // Other front ends, such as `mcp` and `ui`, start here too, and must not be able to pass it on.
+  const launcher = name === 'exec' && (await import('./run-program.ts'));
+  const result = await execute(name, invocation, { ...context, cwd, reporter, ...launcher });
   if (result.verbatim && !invocation.json) stdout.write(result.text(console.screen));
   else printResult(console, invocation, result);
   await result.stopped;

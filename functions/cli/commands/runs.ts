@@ -38,6 +38,8 @@ export interface ListedRun {
   /** A prune that only changes the ledger: it forgets resources, or moves them to this plan. */
   readonly forgets?: true;
   readonly movesTo?: string;
+  /** A plan that read outputs for `lockkeeper exec`. */
+  readonly exec?: true;
   /** The plan for which the run last requested approval. */
   readonly digest?: string;
 }
@@ -48,6 +50,7 @@ export const listedRun = ({ id, kind, request, ...run }: Run): ListedRun => ({
   ...definedFields({ undoes: request.options.undo }),
   ...(request.options.forget && { forgets: true }),
   ...(request.options.moveTo && { movesTo: request.options.moveTo.plan.name }),
+  ...(request.options.exec && { exec: true }),
   environment: run.environment,
   scope: run.scope,
   commit: run.commit,
@@ -143,10 +146,10 @@ const minKindWidth = 7;
 /** Formats runs as aligned rows: `2026-01-05 09:00  3f2a9c81e4d0  apply    complete  preview/pr-7     4b7c1e0  9c56cc51b374`. */
 export function runRows(runs: readonly ListedRun[]): string[] {
   const rows = runs.map(
-    ({ run, kind, undoes, forgets, movesTo, environment, scope, commit, phase, status, startedAt, digest }) => [
+    ({ run, kind, undoes, forgets, movesTo, exec, environment, scope, commit, phase, status, startedAt, digest }) => [
       startedAt.slice(0, 16).replace('T', ' '),
       run.slice(0, 12),
-      forgets ? 'forget' : movesTo ? 'move' : undoes === undefined ? kind : 'undo',
+      exec ? 'exec' : forgets ? 'forget' : movesTo ? 'move' : undoes === undefined ? kind : 'undo',
       (phase === 'done' || phase === 'waiting' ? status : undefined) ?? phase,
       `${plain(environment)}/${plain(scope)}`,
       commit.slice(0, 7),

@@ -1,3 +1,4 @@
+import type { Problem } from '../../../shared/errors/error.ts';
 import type { Redactor } from '../../../shared/redact/redactor.ts';
 import type { Input } from './input.ts';
 import type { CommandResult } from './result.ts';
@@ -34,6 +35,18 @@ export interface Context {
   readonly stdin?: () => NodeJS.ReadableStream;
   /** Unmasked output, for a protocol. `failed` resolves when it can no longer be written. */
   readonly stdout?: { write(text: string): unknown; readonly failed: Promise<unknown> };
+  /** Runs a program with additional environment variables. Only the command line supplies it, and only to `exec`. */
+  readonly runProgram?: (
+    file: string,
+    args: readonly string[],
+    variables: Readonly<Record<string, string>>,
+  ) => Promise<ProgramResult>;
+}
+
+/** `problem` is set if the program could not be started. */
+export interface ProgramResult {
+  readonly exit: number;
+  readonly problem?: Problem;
 }
 
 /** For a command that runs other commands. Importing `execute` would form a cycle through the command table. */

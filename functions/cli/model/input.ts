@@ -63,6 +63,10 @@ export interface Invocation extends SetupFlags {
   readonly local: boolean;
   /** From `--stack`: the installation's name, which is that of its CloudFormation stack. */
   readonly installation?: string;
+  /** For `exec`: each `--with` as typed, the program with its arguments, and `--log`. */
+  readonly with?: readonly string[];
+  readonly program?: readonly string[];
+  readonly log?: boolean;
   readonly member?: string;
   readonly read?: Read;
   readonly resource?: string;

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { z } from 'zod';
 import type { LineCommandRequest } from '../../../events/line-command.ts';
-import type { RecordDecision } from '../../../functions/cli/backends/backend.ts';
+import type { RecordDecision, StartRequest } from '../../../functions/cli/backends/backend.ts';
 import {
   holderOf,
   type KnownPlans,
@@ -32,6 +32,7 @@ import { readPlanBytes } from '../../../functions/cli/checkout/plan-file.ts';
 import { parseCommandLine } from '../../../functions/cli/command-line.ts';
 import { absorbInto, absorbResult } from '../../../functions/cli/commands/absorb.ts';
 import { decisionResult, recordOrFindDecision } from '../../../functions/cli/commands/decide.ts';
+import { execCommand } from '../../../functions/cli/commands/exec.ts';
 import { freezeResult, parseFreezeChange } from '../../../functions/cli/commands/freeze.ts';
 import { initialize } from '../../../functions/cli/commands/init.ts';
 import { log } from '../../../functions/cli/commands/log.ts';
@@ -58,7 +59,7 @@ import { runResult } from '../../../functions/cli/output/run-result.ts';
 import { diffPlans, showPlan } from '../../../functions/cli/queries/plans.ts';
 import { toolOutput } from '../../../functions/cli/queries/tool-output.ts';
 import type { View } from '../../../functions/cli/queries/view.ts';
-import { planFacts } from '../../../functions/cli/runs/outcome.ts';
+import { planFacts, type RunOutcome } from '../../../functions/cli/runs/outcome.ts';
 import { isPausedOrDone } from '../../../functions/cli/runs/poll-run.ts';
 import { loadRunReport } from '../../../functions/cli/runs/run-report.ts';
 import { demo } from '../../../infra/simulator/seed.ts';
@@ -72,10 +73,12 @@ import { storedPlans } from '../../../shared/intake/requests/stored-plans.ts';
 import { cancelRun } from '../../../shared/lifecycle/control/cancel.ts';
 import { retryRun } from '../../../shared/lifecycle/control/retry.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
+import type { RunOptions } from '../../../shared/model/run/run-request.ts';
 import { scopeName } from '../../../shared/plan/scope.ts';
 import { loginForPrincipal } from '../../../shared/policy/policy.ts';
 import { policyFrom, readPolicy } from '../../../shared/policy/read.ts';
 import { unmappedPrincipalError } from '../../../shared/policy/unmapped-principal.ts';
+import { createRedactor } from '../../../shared/redact/redactor.ts';
 import { painter } from '../../../shared/render/terminal/paint.ts';
 import { recordDecision } from '../../../shared/store/approvals/decision.ts';
 import { readFreeze } from '../../../shared/store/freezes/freeze.ts';
@@ -173,6 +176,7 @@ async function perform(fixture: ScenarioFixture, invocation: Invocation, step: S
   if (name === 'withdraw') return runWithdraw(fixture, invocation, step);
   if (name === 'cancel' || name === 'undo') return runCancelOrUndo(fixture, { ...invocation, command: name }, step);
   if (name === 'retire') return runRetire(fixture, { repository: '', ...invocation }, step);
+  if (name === 'exec') return runExec(fixture, invocation, step);
   if (name === 'retry') return runRetry(fixture, invocation, step);
   if (name === 'confirm') return runConfirm(fixture, invocation, step);
   if (name === 'freeze' || name === 'unfreeze') return runFreeze(fixture, { ...invocation, command: name }, step);
@@ -324,6 +328,39 @@ async function start(
   );
 }
 
+/** In place of the program, describes the variables that it would receive. */
+async function runExec(fixture: ScenarioFixture, invocation: Invocation, step: Step): Promise<CommandResult> {
+  const where = resolveTarget(fixture, invocation);
+  const request = {
+    intent: 'plan',
+    owner: demo.owner,
+    name: demo.repository,
+    path: invocation.plan,
+    ...where,
+  } as const;
+  async function run({ options }: StartRequest): Promise<RunOutcome> {
+    const more = { ...options, localUser: step.as ?? 'kim' };
+    const { report } = await (fixture.scenario.host === 'machine'
+      ? startLocally(fixture, { ...invocation, command: 'plan' }, where, step, undefined, more)
+      : runRemotely(fixture, { ...request, ...options }, step));
+    return { report: report as RunOutcome['report'] };
+  }
+  let received: string[] = [];
+  const result = await execCommand(invocation, {
+    redactor: createRedactor(),
+    signal: new AbortController().signal,
+    backend: { run, read: (use) => use({ store: storeOf(fixture), repository }) },
+    async runProgram(file, _args, variables) {
+      received = Object.entries(variables).map(([name, value]) => `${file} got ${name}: ${describeValue(value)}\n`);
+      return { exit: 0 };
+    },
+  });
+  return { ...result, text: (screen) => result.text(screen) + received.join('') };
+}
+
+const describeValue = (value: string): string =>
+  URL.parse(value)?.password ? 'a URL with a password' : `${value.length} characters`;
+
 /** Sends a command to the installation, drains the queues and reads the result. */
 async function runRemotely(
   fixture: ScenarioFixture,
@@ -343,6 +380,7 @@ async function startLocally(
   where: ReturnType<typeof resolveTarget>,
   step: Step,
   lineCommand?: LineCommandRequest,
+  more: Pick<RunOptions, 'exec' | 'localUser'> = {},
 ): Promise<CommandResult> {
   const { command: intent, reconcile, local } = invocation;
   const store = storeOf(fixture);
@@ -378,6 +416,7 @@ async function startLocally(
     ...ledgerOptions(invocation),
     ...recreated(invocation),
     ...(local && beside ? { beside } : {}),
+    ...more,
   } as const;
   const id = await createRun(store, begin, {
     intent: intent === 'forget' || intent === 'move' ? 'prune' : intent,

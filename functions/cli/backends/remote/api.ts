@@ -1,5 +1,11 @@
 import { z } from 'zod';
-import type { CliRoute, DecideRequest, RetireRequest, RunRequest } from '../../../../events/cli-request.ts';
+import type {
+  CliRoute,
+  DecideRequest,
+  OutputsRequest,
+  RetireRequest,
+  RunRequest,
+} from '../../../../events/cli-request.ts';
 import { repeatUntil } from '../../../../shared/async/retry.ts';
 import { codes } from '../../../../shared/errors/codes.ts';
 import { codedError, LockkeeperError, type Problem } from '../../../../shared/errors/error.ts';
@@ -12,6 +18,7 @@ export interface InstallationApi {
   run(request: RunRequest): Promise<unknown>;
   decide(request: DecideRequest): Promise<unknown>;
   retire(request: RetireRequest): Promise<unknown>;
+  exec(request: OutputsRequest): Promise<unknown>;
 }
 
 /** One HTTP attempt. Status 0: there was no response, and `body` says why. */
@@ -37,10 +44,16 @@ export function createInstallationApi(post: Post, clock: Pick<Clock, 'sleep'>): 
     run: (request) => send('run', runRequestCodec.encode(request)),
     decide: (request) => send('decide', request),
     retire: (request) => send('retire', request),
+    exec: (request) => send('exec', request),
   };
 }
 
-const policyNames: Readonly<Record<CliRoute, string>> = { run: 'Run', decide: 'Decide', retire: 'Retire' };
+const policyNames: Readonly<Record<CliRoute, string>> = {
+  run: 'Run',
+  decide: 'Decide',
+  retire: 'Retire',
+  exec: 'Exec',
+};
 
 export const isTransient = (status: number): boolean => status === 0 || status === 429 || status >= 500;
 
@@ -57,7 +70,7 @@ function failure(
     const needed = `You need execute-api:Invoke on that route: the ${policyNames[route]} policy in docs/guides/deploy.md. If you have it, log in again and check this machine’s clock.`;
     return codedError('AWS_ACCESS', `API Gateway refused POST /cli/${route} (403).`, needed);
   }
-  if (statusCode === 404 && route === 'retire')
+  if (statusCode === 404 && (route === 'retire' || route === 'exec'))
     return codedError(
       'STACK_UNKNOWN',
       'The installation is older than this command.',

@@ -86,11 +86,11 @@ export function createRemoteBackend(name: string, context: Context): Backend {
     run: (request) =>
       call(async () => {
         const { intent, options, lineCommand, to, as } = request;
-        // A confirmation refers to an existing run, so the current commit need not be pushed.
-        const needsCommit = !worksFromLedger(intent) && lineCommand?.verb !== 'confirm';
+        // A confirmation refers to an existing run, and `exec` to the applied commit, so the current one need not be pushed.
+        const needsCommit = !worksFromLedger(intent) && lineCommand?.verb !== 'confirm' && !options.exec;
         const sha = needsCommit ? await namedCommit(request, context) : undefined;
         const { pullRequest, ...release } = await resolveRelease({ ...request, ...(sha && { sha }) }, environment, cwd);
-        const { remote } = await (intent === 'plan' ? identifyCaller : identifyUser)(name, context);
+        const { remote } = await (intent === 'plan' && !options.exec ? identifyCaller : identifyUser)(name, context);
         const source = {
           ...requestFields(remote, release, planReference(remote.root, cwd, request.plan)),
           ...(to === undefined ? {} : { to: planReference(remote.root, cwd, to) }),

@@ -1,6 +1,6 @@
 import { setTimeout } from 'node:timers/promises';
 import type { z } from 'zod';
-import type { RunRequest } from '../../../../events/cli-request.ts';
+import type { OutputsRequest, RunRequest } from '../../../../events/cli-request.ts';
 import { type CommandRecord, commandRecord } from '../../../../events/command-record.ts';
 import { codedError } from '../../../../shared/errors/error.ts';
 import { commandCodec } from '../../../../shared/model/event/codec.ts';
@@ -11,12 +11,13 @@ import type { PollOptions } from '../../runs/poll-run.ts';
 import { installationError } from './api.ts';
 import type { Installation } from './installation.ts';
 
-export type CommandRequest = Omit<RunRequest, 'requestId'>;
+export type CommandRequest = Omit<RunRequest, 'requestId'> & Partial<Pick<OutputsRequest, 'exec'>>;
 
 /** Sends a command to the installation, which records it under the caller's AWS principal. Returns the command's id. */
-export async function sendCommand({ api, store }: Installation, request: CommandRequest): Promise<string> {
+export async function sendCommand({ api, store }: Installation, { exec, ...request }: CommandRequest): Promise<string> {
   const requestId = store.ids.fresh();
-  await api.run({ ...request, requestId });
+  const { intent: _intent, reconcile: _reconcile, ...scope } = request;
+  await (exec ? api.exec({ ...scope, exec, requestId }) : api.run({ ...request, requestId }));
   return commandIdOf(requestId);
 }
 
