@@ -11,7 +11,7 @@ import { splitReference } from '../../plan/references.ts';
 import { leaves } from '../../plan/resolve.ts';
 import { deadline } from '../../runtime/deadline.ts';
 import { bindLineOp } from '../../runtime/line-call.ts';
-import type { Ports } from '../../runtime/ports.ts';
+import type { Ports, WorkerPorts } from '../../runtime/ports.ts';
 import { pausedUntil, pauseProvider } from '../../runtime/provider-pause.ts';
 import { isStale, recordStale } from '../../store/approvals/stale-plans.ts';
 import { enterLease } from '../../store/lease/lease.ts';
@@ -63,6 +63,17 @@ export const runApplyJob: LineJob = async (ports, run, line, secrets) => {
   // mutation-point: apply.stale-check
   if (run.settings.gated && (await isStale(ports, run)) && !(await hasPendingCreate(ports, run, line)))
     return skipInStaleRound(ports, run, line);
+  return applyReadyLine(ports, run, line, secrets, applyByKind);
+};
+
+/** Resolves the line's inputs and calls `apply` under the lease, unless the line has to wait or be skipped. */
+export async function applyReadyLine(
+  ports: WorkerPorts,
+  run: Run,
+  line: RunLine,
+  secrets: RunSecrets,
+  apply: (job: ApplyContext, secrets: RunSecrets, needs: readonly LineDependency[]) => Promise<JobOutcome>,
+): Promise<JobOutcome> {
   const needs = await readDependencies(ports, run, line);
   if (needs.state === 'dead') return { result: { ...emptyResult, status: 'skipped', problem: needs.problem } };
   const readOnly = isUnselectedLine(run, line);
@@ -102,12 +113,13 @@ export const runApplyJob: LineJob = async (ports, run, line, secrets) => {
     attempt,
     parent: parentOf(ports, op, params, begun),
   };
-  const noResource = op.manual || op.action ? (nothingToAdopt(job, []) ?? nothingToAccept(job)) : undefined;
+  const noResource =
+    op.manual || op.action || op.command ? (nothingToAdopt(job, []) ?? nothingToAccept(job)) : undefined;
   if (noResource) return blockedBy(noResource);
-  const outcome = await applyByKind(job, secrets);
+  const outcome = await apply(job, secrets, needs.lines);
   if ('result' in outcome && ['applied', 'unchanged'].includes(outcome.result.status)) await renewEntries(job);
   return outcome;
-};
+}
 
 async function applyByKind(job: ApplyContext, secrets: RunSecrets): Promise<JobOutcome> {
   const { manual, action } = job.op;
@@ -247,7 +259,7 @@ function reuseOnceOutputs(job: ApplyContext, secrets: RunSecrets, resources: rea
 }
 
 /** Skips a line whose changes no longer match the approval, and marks the run for replanning (P7). */
-async function markStale({ ports, run, line }: ApplyContext): Promise<JobOutcome> {
+export async function markStale({ ports, run, line }: ApplyContext): Promise<JobOutcome> {
   await recordStale(ports, run, line.spec.id, 'drift');
   return planStale(`The changes to line ${line.spec.id} no longer match what was approved.`);
 }

@@ -1,8 +1,10 @@
 import type { LinePhase } from '../../model/phase/phase.ts';
 import { isCancelled, keepsResources, kindOf } from '../../model/run/run.ts';
 import type { RunKind } from '../../model/run/run-kind.ts';
+import { usesToolJob } from '../../model/run/run-line.ts';
 import { opOf } from '../../runtime/line-call.ts';
 import { runApplyJob } from '../apply/apply-job.ts';
+import { applyCommandLine } from '../commands/apply.ts';
 import { redeployLine } from '../redeploy/redeploy-job.ts';
 import { redeployRestored } from '../restore/redeploy.ts';
 import { applyStackLine } from '../stacks/apply.ts';
@@ -16,7 +18,8 @@ import { runUndoJob } from './undo-job.ts';
 
 const applyLine: LineJob = (ports, run, line, secrets) => {
   if (line.spec.redeploy) return redeployLine(ports, run, line, secrets);
-  return (opOf(ports, line.spec).stack ? applyStackLine : runApplyJob)(ports, run, line, secrets);
+  const { stack, command } = opOf(ports, line.spec);
+  return (stack ? applyStackLine : command ? applyCommandLine : runApplyJob)(ports, run, line, secrets);
 };
 
 const undoLine: LineJob = (ports, run, line, secrets) =>
@@ -25,7 +28,7 @@ const undoLine: LineJob = (ports, run, line, secrets) =>
 /** Cancelling stops a removal, unlike a rollback (P1). A tool job that has already started must still be stopped and recorded. */
 const removeLine: LineJob = async (ports, run, line, secrets) => {
   if (!isCancelled(run)) return undoLine(ports, run, line, secrets);
-  if (line.spec.stack && (await hasBegunTool(ports, run, line))) return runUndoJob(ports, run, line, secrets);
+  if (usesToolJob(line.spec) && (await hasBegunTool(ports, run, line))) return runUndoJob(ports, run, line, secrets);
   return { result: { changes: [], outputs: {}, status: 'skipped' } };
 };
 

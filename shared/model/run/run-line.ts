@@ -65,8 +65,8 @@ export interface LineSpec {
   readonly command?: CommandSpec;
 }
 
-/** A command line's settings from policy, and the digests of its watched files. */
-export interface CommandSpec extends CommandsPolicy, Pick<CommandInputs, 'watched' | 'files'> {}
+/** A command line's settings from policy, and the digests of its files. */
+export interface CommandSpec extends CommandsPolicy, Pick<CommandInputs, 'tree' | 'watched' | 'files'> {}
 
 /** Whether the line's work, or its removal, may run in a tool job. */
 export const usesToolJob = ({ stack, command }: LineSpec): boolean => (stack ?? command) !== undefined;

@@ -5,6 +5,7 @@ import type { LineReport, RunReport } from '../../../../shared/model/run/report.
 import type { Run } from '../../../../shared/model/run/run.ts';
 import { isRemoval, type RunKind } from '../../../../shared/model/run/run-kind.ts';
 import type { RunLine } from '../../../../shared/model/run/run-line.ts';
+import { storedToolOutput } from '../../../../shared/model/run/run-line.ts';
 import { isLinkable } from '../../../../shared/plan/preview-address.ts';
 import { resourceLabelsOf, shortDigest, stopText } from '../../../../shared/render/text/approval-text.ts';
 import { lineStyle, type StatusStyle, statusStyles } from '../../../../shared/render/text/labels.ts';
@@ -86,7 +87,7 @@ const dependenciesOf = (line: RunLine, kind: RunKind | undefined): readonly stri
   isRollingBack(line) || isRemoval(kind) ? line.spec.dependants : line.spec.needs;
 
 const hasToolOutput = (line: RunLine | undefined): boolean =>
-  [line?.result, line?.applied].some((result) => result?.stack?.toolOutput ?? result?.stack?.diff);
+  line !== undefined && storedToolOutput(line) !== undefined;
 
 /** Shows only statuses and error codes. Until the round's report is written, one line's text may hold a secret that only another line knows. */
 function liveLines(run: Run, lines: readonly RunLine[], hasWorkers: boolean): LineView[] {

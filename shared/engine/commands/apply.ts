@@ -1,0 +1,190 @@
+import { RetryLater } from '../../errors/retry-later.ts';
+import { definedFields } from '../../json/defined-fields.ts';
+import { areEffectsApproved } from '../../model/approval/effect.ts';
+import { isJobOpen } from '../../model/iac/tool-record.ts';
+import { type CommandAttempt, type CommandEntry, endAttempt } from '../../model/ledger/command-entry.ts';
+import type { Entry } from '../../model/ledger/entry.ts';
+import { declaredOutputs } from '../../model/op/declared-outputs.ts';
+import type { JobOutcome, LineResult, RunLine } from '../../model/run/run-line.ts';
+import { fingerprint } from '../../secrets/fingerprint.ts';
+import { isStale } from '../../store/approvals/stale-plans.ts';
+import { consumeOverride } from '../../store/overrides/override.ts';
+import { stopRecordedJobs } from '../../store/tool-jobs/stop-recorded-jobs.ts';
+import { isoNow } from '../../time/timestamps.ts';
+import { applyReadyLine, markStale, skipInStaleRound } from '../apply/apply-job.ts';
+import { buildOneTimeEntry } from '../apply/one-time-entry.ts';
+import type { ApplyContext } from '../inspect/context.ts';
+import { isUnselectedLine, unselectedResult } from '../inspect/dashboard-selection.ts';
+import { givenOutputs } from '../inspect/effects.ts';
+import { hasBegunTool } from '../stacks/run.ts';
+import { blockedBy, emptyResult, type LineJob } from '../values/job-outcomes.ts';
+import type { RunSecrets } from '../values/run-secrets.ts';
+import { commandOf, finishRename, saveCommand, withCommand } from './entry.ts';
+import { type CommandEvaluation, evaluateCommand } from './evaluate.ts';
+import type { CommandContext } from './inputs.ts';
+import { interruptionProblem, interruptionStep } from './interrupted.ts';
+import { type EndedCommand, runCommand } from './job.ts';
+import { dueCommand, runEffect, unchangedCommand, whyNotRunnable } from './plan.ts';
+import { resultWithOutputs, sealValues, variablesOf, withOutputs } from './values.ts';
+
+interface CommandApplyContext extends ApplyContext, Pick<CommandContext, 'needs'> {
+  readonly line: RunLine;
+  readonly secrets: RunSecrets;
+}
+
+/**
+ * Applies one command line. Its job outlives this function, so each invocation resumes from the ledger (P9). One write
+ * records the attempt and its job, and one write ends both. A job that has started is followed to its end.
+ */
+export const applyCommandLine: LineJob = async (ports, run, line, secrets) => {
+  const begun = await hasBegunTool(ports, run, line);
+  if (!begun && run.progress.stopping) return { result: { ...emptyResult, status: 'skipped' } };
+  if (!begun && run.settings.gated && (await isStale(ports, run))) return skipInStaleRound(ports, run, line);
+  return applyReadyLine(ports, run, line, secrets, async (base, _secrets, needs) => {
+    const job = { ...base, line, secrets, needs };
+    if (!begun && isJobOpen(job.ledger.external)) {
+      await stopRecordedJobs(ports, job.scope, job.lease.fence, [job.ledger]);
+      throw new RetryLater(`an earlier job of line ${line.spec.id} was stopped`, 0);
+    }
+    // Even after the attempt has ended, a repeated delivery must show why it ran, so compare with the one before it.
+    const evaluation = await evaluateCommand(begun ? beforeAttempt(job) : job);
+    return begun ? follow(job, evaluation) : start(job, evaluation);
+  });
+};
+
+function beforeAttempt(job: CommandApplyContext): CommandApplyContext {
+  const entry = commandOf(job.ledger);
+  const earlier = entry && { ...entry, command: endAttempt(entry.command, 'not-run') };
+  return { ...job, ledger: { ...job.ledger, entries: earlier ? [earlier] : [] } };
+}
+
+async function start(base: CommandApplyContext, evaluation: CommandEvaluation): Promise<JobOutcome> {
+  const { last, reasons, isInterrupted, confirmation } = evaluation;
+  const isDue = isInterrupted || reasons.length > 0;
+  if (isUnselectedLine(base.run, base.line))
+    return last && !isDue ? resultWithOutputs(base, last, unselectedResult) : { result: unselectedResult };
+  // The confirmation still counts for this run, so a crash before the next write loses nothing.
+  if (confirmation) await consumeOverride(base.ports, base.scope, base.run.id, confirmation);
+  const job = await recordKnownState(base, evaluation);
+  if (last && isInterrupted) return waitForPerson(job, last, { ...emptyResult });
+  if (last && !isDue) {
+    const notes = confirmation && { notes: { done: `confirmed by ${confirmation.by.name}` } };
+    return resultWithOutputs(job, last, { ...unchangedCommand(evaluation), command: {}, ...notes });
+  }
+  const { approved } = job.line.spec;
+  // mutation-point: command.check-approval
+  if (approved && !areEffectsApproved([runEffect(job, evaluation)], approved, givenOutputs(job))) return markStale(job);
+  const problem = whyNotRunnable(job);
+  if (problem) return blockedBy(problem);
+  const entry = entryOf(job, evaluation, { ...(last && { last }), begun: newAttempt(job, evaluation) });
+  // mutation-point: command.simulated
+  return job.ports.simulated ? simulate(job, evaluation, entry) : follow(job, evaluation, entry);
+}
+
+/** Saves what the evaluation learned without running anything: a rename, a confirmation or an abandoned attempt. */
+async function recordKnownState(job: CommandApplyContext, evaluation: CommandEvaluation): Promise<CommandApplyContext> {
+  const { found, last, inputs, reasons } = evaluation;
+  if (!found) return job;
+  // An unchanged command follows its dependencies' new resources from now on.
+  const current = last && reasons.length === 0 ? { ...last, resources: inputs.resources } : last;
+  const entry = entryOf(job, evaluation, current ? { last: current } : {});
+  const ledger = await saveCommand(job, entry);
+  await finishRename(job, entry);
+  return { ...job, ledger };
+}
+
+function entryOf(job: CommandApplyContext, { found, change, inputs }: CommandEvaluation, command: CommandEntry): Entry {
+  const { op, call, ports, line } = job;
+  const built = buildOneTimeEntry(job, {
+    identity: { adapter: op.adapter, account: call.identity, key: change.key },
+    label: change.label,
+    fingerprint: fingerprint(ports.keys.fingerprint, inputs.definition),
+    before: found?.entry,
+  });
+  if (!found) return { ...built, command };
+  const { orphan: _orphan, ...kept } = found.entry;
+  const moved = found.holder.line !== line.spec.id && { takenFrom: found.holder.line };
+  return {
+    ...kept,
+    key: built.key,
+    id: built.key,
+    label: built.label,
+    ...definedFields({ fingerprint: built.fingerprint }),
+    ...moved,
+    command,
+  };
+}
+
+function newAttempt(
+  { ports, run, params }: CommandApplyContext,
+  { inputs, destroy }: CommandEvaluation,
+): CommandAttempt {
+  const kept = destroy ? variablesOf(params).filter(({ secret }) => secret === undefined) : [];
+  const attempt = { ...inputs, run: run.id, at: isoNow(ports.clock), ...(destroy && { destroy }) };
+  return sealValues(ports, attempt, {
+    variables: Object.fromEntries(kept.map((one) => [one.path, one.value])),
+    outputs: {},
+  });
+}
+
+/** Records the command as if it had run, with made-up outputs, so that the rest of the plan can be tried. */
+function simulate(job: CommandApplyContext, evaluation: CommandEvaluation, entry: Entry): Promise<JobOutcome> {
+  const names = Object.keys(declaredOutputs(job.op, job.line.spec.params));
+  const outputs = Object.fromEntries(names.map((name) => [name, { value: `simulated-${name}`, sensitive: false }]));
+  return finish(job, evaluation, entry, { outcome: 'succeeded', record: undefined, outputs, stored: {} });
+}
+
+/** @param begun the entry to save with the record of a job that has yet to start. */
+async function follow(job: CommandApplyContext, evaluation: CommandEvaluation, begun?: Entry): Promise<JobOutcome> {
+  const { run, op, line, params } = job;
+  const { path, setup, run: text, repeatable } = evaluation.command;
+  const outputs = Object.entries(declaredOutputs(op, line.spec.params));
+  const ended = await runCommand(
+    { ...job, ...(begun && { entries: withCommand(job.ledger, begun) }) },
+    {
+      name: 'run',
+      commit: run.commit,
+      path,
+      setup,
+      text,
+      repeatable,
+      variables: Object.fromEntries(variablesOf(params).map((one) => [one.path, one.value])),
+      outputs: Object.fromEntries(outputs.map(([name, { sensitive }]) => [name, { sensitive: sensitive === true }])),
+    },
+  );
+  return 'later' in ended ? ended : finish(job, evaluation, commandOf(job.ledger), ended);
+}
+
+async function finish(
+  job: CommandApplyContext,
+  evaluation: CommandEvaluation,
+  entry: Entry | undefined,
+  { outcome, record, outputs, problem, stored }: EndedCommand,
+): Promise<JobOutcome> {
+  const { begun, ...earlier } = entry?.command ?? {};
+  const command = endAttempt({ ...earlier, ...(begun && { begun: withOutputs(job, begun, outputs) }) }, outcome);
+  await saveCommand(job, entry && { ...entry, command }, record);
+  const { last } = command;
+  const { notes, ...due } = dueCommand(evaluation);
+  const simulated = job.ports.simulated && { simulated: 'the command was not run' };
+  const shown = { ...due, notes: { ...(begun && notes), ...simulated }, command: stored };
+  if (last && outcome === 'succeeded') return resultWithOutputs(job, last, { ...shown, status: 'applied' });
+  if (outcome === 'not-run' && job.run.progress.stopping && !stored.toolOutput)
+    return { result: { ...emptyResult, status: 'skipped' } };
+  if (last && outcome === 'unknown' && !evaluation.command.repeatable)
+    return waitForPerson(job, last, shown, problem?.message);
+  return { result: { ...shown, status: 'failed', ...(problem && { problem }) } };
+}
+
+/** Waiting keeps the run's other resources for the person to inspect, where a failure would roll them back. */
+function waitForPerson(
+  job: CommandApplyContext,
+  attempt: CommandAttempt,
+  shown: Omit<LineResult, 'status'>,
+  how?: string,
+): JobOutcome {
+  const problem = interruptionProblem(job, how);
+  if (job.run.progress.stopping) return { result: { ...shown, status: 'failed', problem } };
+  const manual = interruptionStep(job, attempt);
+  return { result: { ...shown, status: 'waiting', waitingFor: 'confirmation', problem, manual } };
+}
