@@ -152,7 +152,11 @@ function checkLines({ lines = {} }: Expectation, { report }: Observed): string[]
   });
 }
 
-function checkProviders(fixture: ScenarioFixture, expected: Expectation, { writes, requests }: Observed): string[] {
+function checkProviders(
+  fixture: ScenarioFixture,
+  expected: Expectation,
+  { writes, requests, ran }: Observed,
+): string[] {
   const { neon, vercel, clerk, rest } = expected;
   const sent = writes.map(({ method, path }) => `${method} ${path}`);
   const count =
@@ -164,6 +168,7 @@ function checkProviders(fixture: ScenarioFixture, expected: Expectation, { write
     ...(Array.isArray(expected.writes) ? orderDifferences(expected.writes, writes) : []),
     ...differences(expected.asked, [...new Set(requests.map(({ provider }) => provider))].sort(), 'asked'),
     ...differences(expected.requests, requests.length, 'requests'),
+    ...differences({ ran: expected.ran }, { ran }, ''),
     ...differences({ neon, clerk }, providerResources(fixture), ''),
     ...differences(expected.live, expected.live && liveDeployment(fixture), 'live'),
     ...differences(vercel, providerResources(fixture).vercel, 'vercel'),

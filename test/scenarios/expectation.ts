@@ -80,6 +80,8 @@ export const expectation = z.strictObject({
   report: z.record(z.string(), z.unknown()).optional(),
   /** Provider writes: a count, or each as `METHOD /glob` in order. */
   writes: z.union([z.int(), z.array(z.string())]).optional(),
+  /** The commands that jobs ran in this step, each followed by `NAME=value` for its variables. */
+  ran: z.array(z.string()).optional(),
   /** Providers that received a request, sorted. */
   asked: z.array(z.string()).optional(),
   /** How many requests of any kind went to providers. */

@@ -15,6 +15,7 @@ export interface Baseline {
   /** Number of the last request the cloud had seen. */
   readonly request: number;
   readonly logged: number;
+  readonly commands: number;
 }
 
 export function takeBaseline({ house }: ScenarioFixture): Baseline {
@@ -22,6 +23,7 @@ export function takeBaseline({ house }: ScenarioFixture): Baseline {
     versions: new Map(house.runs().map((run) => [run.id, run.version])),
     request: house.sim.requests().at(-1)?.at ?? 0,
     logged: house.log.length,
+    commands: house.commands.ran().length,
   };
 }
 
@@ -33,6 +35,7 @@ export interface Observed {
   readonly report: RunReport | undefined;
   readonly writes: readonly LoggedRequest[];
   readonly requests: readonly LoggedRequest[];
+  readonly ran: readonly string[];
   readonly ledger: Readonly<Record<string, readonly string[]>>;
   readonly log: string;
   /** The run's number of approval requests, and its `plan.stale` log entries. */
@@ -58,6 +61,7 @@ export async function observeStep(fixture: ScenarioFixture, outcome: Outcome, wa
     run,
     report: run && house.report(run.id),
     requests,
+    ran: house.commands.ran().slice(was.commands),
     writes: requests.filter((request) => !isRead(request) && !request.locked),
     ledger: Object.fromEntries(
       lines.map(({ line, entries }) => [

@@ -1,8 +1,10 @@
 /** External changes to providers, secrets, the bucket and the table. */
+
 import { z } from 'zod';
 import { demo } from '../../../infra/simulator/seed.ts';
 import { latestKey } from '../../../shared/store/receipts/chain.ts';
 import { type ScopeAddress, scopeKey, scopePath } from '../../../shared/table/keys.ts';
+import { commandEnds } from '../../support/ports/fake-commands.ts';
 import { toolFailed } from '../../support/ports/fake-stacks.ts';
 import { editNames } from '../edit-names.ts';
 import { makeEdits, pullOf, type ScenarioFixture, setSecret } from '../fixture.ts';
@@ -81,6 +83,11 @@ export const external = {
       return {};
     },
   ),
+  /** Says how the next command jobs end. */
+  jobs: move(z.array(z.enum(commandEnds)), async ({ house: { commands } }, ends) => {
+    commands.next = [...ends];
+    return {};
+  }),
   /** Replaces the scope's newest receipt, or some of its fields. */
   tamper: move(z.union([z.string(), z.record(z.string(), z.unknown())]), async (fixture, change) => {
     const key = latestKey(scopePath(currentScope(fixture)));

@@ -22,6 +22,7 @@ import { slackChat } from '../../../shared/platform/slack/chat.ts';
 import type { Ports, Timing } from '../../../shared/runtime/ports.ts';
 import { readRunLines } from '../../../shared/store/runs/run-store.ts';
 import type { Invocation } from '../faults/injector.ts';
+import { type FakeCommands, fakeCommands } from '../ports/fake-commands.ts';
 import { type FakeStacks, fakeStacks } from '../ports/fake-stacks.ts';
 import { secretStores } from '../ports/secret-stores.ts';
 import { type ClockedCloud, startTime } from './cloud.ts';
@@ -61,6 +62,7 @@ export interface CloudHarness
   readonly sim: ClockedCloud['sim'];
   /** The fake tool for stack lines. */
   readonly stacks: FakeStacks;
+  readonly commands: FakeCommands;
   /** Keyed by `<environment>/<name>`, `aws-sm://<id>` or `ssm://<name>`. */
   readonly secrets: Map<string, string>;
   /** Everything that was logged, as the functions would have printed it. */
@@ -212,6 +214,7 @@ export function createCloudHarness(cloud: ClockedCloud, options: CloudHarnessOpt
     queues,
     states,
     stacks: fakeStacks(bucket, runner),
+    commands: fakeCommands(runner),
     fates: harness.fates,
     secrets,
     log,

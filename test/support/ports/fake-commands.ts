@@ -1,0 +1,52 @@
+/** Answers command jobs as the real driver does, without running a program. */
+import type { CommandWork } from '../../../shared/model/iac/command-work.ts';
+import type { JobWork, ToolOutcome } from '../../../shared/model/iac/tool-work.ts';
+import { shownCommand } from '../../../shared/model/run/suggested-commands.ts';
+import type { MemoryToolRunner } from './memory-tool-runner.ts';
+
+export const commandEnds = ['succeeds', 'dies', 'apply-failed', 'init-failed', 'timed-out'] as const;
+
+export interface FakeCommands {
+  /** How the next jobs end, in order. Later ones succeed. */
+  next: (typeof commandEnds)[number][];
+  /** Each job that received its work, as its command followed by `NAME=value` for its variables. */
+  ran(): string[];
+}
+
+const isCommand = (work: JobWork): work is CommandWork => work.tool === 'command';
+
+const shown = ({ command: { text, environment } }: CommandWork): string =>
+  [shownCommand(text), ...Object.entries(environment).map(([name, value]) => `${name}=${value}`)].join(' ');
+
+/** Wraps the runner's tool, so call it after `fakeStacks`. A command prints its variables, and numbers its outputs. */
+export function fakeCommands(runner: MemoryToolRunner): FakeCommands {
+  const { tool } = runner;
+  const self: FakeCommands = {
+    next: [],
+    ran: () => runner.began.flatMap(({ work }: { work: JobWork }) => (isCommand(work) ? [shown(work)] : [])),
+  };
+  function answer(work: CommandWork): ToolOutcome | 'dies' {
+    const end = self.next.shift() ?? 'succeeds';
+    const printed = { format: 1, toolOutput: `$ ${shown(work)}\nthe last line` } as const;
+    if (end === 'dies') return end;
+    if (end !== 'succeeds')
+      return { ...printed, did: 'failed', cause: end, message: `The job says ${end}.`, diagnostics: [] };
+    const outputs = Object.entries(work.outputs).map(([name, { sensitive }]) => [
+      name,
+      { value: `${name}-value-${self.ran().length}`, sensitive },
+    ]);
+    return {
+      ...printed,
+      did: 'applied',
+      changes: [],
+      differs: [],
+      resources: [],
+      outputs: Object.fromEntries(outputs),
+    };
+  }
+  runner.tool = (work, at) => {
+    const given: JobWork = work;
+    return isCommand(given) ? answer(given) : tool(work, at);
+  };
+  return self;
+}
