@@ -10,6 +10,7 @@ const resultCodec = codec<LineResult>({
   unchangedEffects: 'seen',
   planStale: 'moved',
   stack: codec({ observed: 'seen', toolOutput: 'words' }),
+  command: codec({ toolOutput: 'words' }),
 });
 
 export const runLineCodec = codec<RunLine>({ spec: specCodec, result: resultCodec, applied: resultCodec });
