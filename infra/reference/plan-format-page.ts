@@ -48,6 +48,8 @@ const variables: Readonly<Record<string, string>> = {
   'ctx.slug':
     'the scope as a DNS label of at most 40 characters, for host names: `pr-<number>`, `main`, or `branch-<simplified name>-<hash of the exact name>`',
   'ctx.git.branch': 'the branch',
+  'ctx.git.base_branch':
+    "the branch that the pull request targets, or else the default branch. A local run takes it from `LOCKKEEPER_CTX_BASE_BRANCH`, or from GitHub's or GitLab's CI",
   'ctx.git.sha': 'the full commit SHA',
   'ctx.git.short_sha': 'its first seven characters',
   'ctx.pr.number': 'the pull request number; an error outside pull requests',

@@ -7,6 +7,7 @@ const variables = {
   'ctx.scope': (context) => context.scope,
   'ctx.slug': (context) => slugOf(context.scope),
   'ctx.git.branch': (context) => context.branch,
+  'ctx.git.base_branch': (context) => context.baseBranch,
   'ctx.git.sha': (context) => context.sha,
   'ctx.git.short_sha': (context) => context.sha.slice(0, 7),
   'ctx.pr.number': (context) => context.pullRequest?.toString(),

@@ -28,7 +28,7 @@ const variableText = z
   .meta({
     id: 'variables',
     description:
-      'Text containing `${ctx.env}`, `${ctx.scope}`, `${ctx.slug}`, `${ctx.git.branch}`, `${ctx.git.sha}`, `${ctx.git.short_sha}` or `${ctx.pr.number}`.',
+      'Text containing `${ctx.env}`, `${ctx.scope}`, `${ctx.slug}`, `${ctx.git.branch}`, `${ctx.git.base_branch}`, `${ctx.git.sha}`, `${ctx.git.short_sha}` or `${ctx.pr.number}`.',
   });
 export const templateText = z.string().regex(templatePattern, { abort: true }).meta({
   id: 'template',

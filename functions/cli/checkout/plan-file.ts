@@ -63,7 +63,8 @@ export function readPlanFile(folder: string, path: string): PlanFile {
 }
 
 export const activeLines = ({ plan }: PlanFile, context: ReleaseContext): readonly ActiveLine[] =>
-  activateLines(plan, context, registry);
+  // The run itself looks up the base branch.
+  activateLines(plan, { baseBranch: 'main', ...context }, registry);
 
 /** Returns the environments that the plan file declares. Ignores a missing or invalid file, because callers can work without one. */
 export function declaredEnvironments(cwd: string, path: string): { declared?: readonly string[] } {

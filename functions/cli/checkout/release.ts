@@ -159,5 +159,5 @@ export function placeholderRelease(
   environment: string,
   { branch = 'branch', sha = '0'.repeat(40), pr = 1 }: Partial<Selector>,
 ): ReleaseContext {
-  return { environment, scope: `pr-${pr}`, branch, sha, pullRequest: pr };
+  return { environment, scope: `pr-${pr}`, branch, sha, pullRequest: pr, baseBranch: 'main' };
 }

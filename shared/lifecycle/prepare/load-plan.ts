@@ -72,7 +72,9 @@ export async function readPlanLines(
   const bytes = await planBytes(ports, run);
   const { plan, problems, warnings } = await readPlanWithRecipes(ports, run.repository, bytes, run.plan.path);
   if (!plan) throw combinedError(problems);
-  const lines = activateLines(plan, contextOf(run), ports.registry, ports.variable);
+  const usesBase = Buffer.from(bytes).includes('ctx.git.base_branch');
+  const context = { ...contextOf(run), ...(usesBase && { baseBranch: await baseBranchOf(ports, run) }) };
+  const lines = activateLines(plan, context, ports.registry, ports.variable);
   refuseLargeLines(lines);
   const recipes = recipesDigest(lines, plan.recipeApis ?? []);
   return {
@@ -81,8 +83,18 @@ export async function readPlanLines(
     recipes,
     rollback: plan.rollback,
     lines,
-    warnings: [...warnings, ...hostNameWarnings(plan, contextOf(run))],
+    warnings: [...warnings, ...hostNameWarnings(plan, context)],
   };
+}
+
+/** The pull request's target, or else the default branch. A local run has no code host to ask, so it reads a variable. */
+async function baseBranchOf(
+  { codeHost, variable }: Pick<Ports, 'codeHost' | 'variable'>,
+  { repository, pullRequest }: PlanLocation,
+): Promise<string> {
+  const pull = pullRequest === undefined ? undefined : await codeHost.pullRequest(repository, pullRequest);
+  const given = ['LOCKKEEPER_CTX_BASE_BRANCH', 'GITHUB_BASE_REF', 'CI_MERGE_REQUEST_TARGET_BRANCH_NAME'];
+  return pull?.base ?? given.map((name) => variable?.(name)).find(Boolean) ?? repository.defaultBranch;
 }
 
 /** Leaves room for the result in the line's table item. */

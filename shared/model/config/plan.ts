@@ -111,6 +111,8 @@ export interface ReleaseContext {
   readonly branch: string;
   readonly sha: string;
   readonly pullRequest: number | undefined;
+  /** Set only while a plan that uses it is read, because it takes a request to the code host. */
+  readonly baseBranch?: string;
 }
 
 /** A line selected for a run, with variables interpolated and op defaults applied. */

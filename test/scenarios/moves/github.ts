@@ -22,10 +22,18 @@ const repositoryOf = ({ house }: ScenarioFixture) => {
 export const code = {
   /** Pushes the plan to a new branch and opens a pull request. */
   open: move(
-    z.union([z.string(), z.strictObject({ branch: z.string(), fork: yes.optional(), author: z.string().optional() })]),
+    z.union([
+      z.string(),
+      z.strictObject({
+        branch: z.string(),
+        fork: yes.optional(),
+        author: z.string().optional(),
+        base: z.string().optional(),
+      }),
+    ]),
     async (fixture, input, step) => {
-      const { branch, fork, author } =
-        typeof input === 'string' ? { branch: input, fork: undefined, author: undefined } : input;
+      const { branch, fork, base, author } =
+        typeof input === 'string' ? { branch: input, fork: undefined, base: undefined, author: undefined } : input;
       const { control } = fixture.house.sim;
       const files = filesOf(fixture, step);
       const outside = { owner: 'stranger', name: demo.repository };
@@ -34,7 +42,7 @@ export const code = {
         : control.edit('github.push', { branch, files });
       const { number } = control.edit(
         'github.open',
-        fork ? { branch, fork: outside, sha: pushed.sha } : { branch, author },
+        fork ? { branch, fork: outside, sha: pushed.sha } : { branch, base, author },
       );
       fixture.on = branch;
       fixture.commits.push(pushed.sha);
