@@ -108,7 +108,11 @@ function createBranch({ ref, body }: ProjectRequest, ctx: Context): SimResponse 
   if (!name) return supabaseError(400, 'branch_name: Required');
   if (ctx.state.branches.some((one) => one.parent === ref && one.name === name))
     return supabaseError(409, 'Failed to insert preview branch');
-  return created(branchShape(addBranch(ctx, ref, name, ctx.now), ctx));
+  const size = stringOf(body, 'desired_instance_size');
+  if (size !== undefined && !/^(pico|nano|micro|small|medium|\d*x?large(_\w+)?)$/.test(size))
+    return supabaseError(400, 'desired_instance_size: Invalid enum value');
+  const branch = Object.assign(addBranch(ctx, ref, name, ctx.now), { size, gitBranch: stringOf(body, 'git_branch') });
+  return created(branchShape(branch, ctx));
 }
 
 function showDatabase(branch: SupabaseBranch, ctx: Context): SimResponse {

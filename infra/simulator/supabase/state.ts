@@ -33,6 +33,8 @@ export interface SupabaseBranch {
   readonly parent: string;
   persistent: boolean;
   paused?: boolean;
+  size?: string | undefined;
+  gitBranch?: string | undefined;
   readonly createdAt: number;
 }
 

@@ -5,7 +5,8 @@ import { sha256 } from '../../json/sha256.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import type { Op } from '../../model/op/op.ts';
 import type { LiveResource } from '../../model/op/resource.ts';
-import { value } from '../../plan/value-forms.ts';
+import type { ResolvedParams } from '../../model/op/value.ts';
+import { templated, value } from '../../plan/value-forms.ts';
 import { path } from '../http/path.ts';
 import { stillProvisioning } from '../http/provisioning.ts';
 import { refusedIfExists } from '../http/refused-create.ts';
@@ -13,7 +14,7 @@ import { deleteAt } from '../http/requests.ts';
 import { adoptBranches, branchKey } from '../params/branch-key.ts';
 import { createdFields } from '../params/created-fields.ts';
 import { plainOutput, secretOutput } from '../params/outputs.ts';
-import { invalid, keyText } from '../params/param.ts';
+import { invalid, keyText, oneValue } from '../params/param.ts';
 import { scopedName } from '../params/scoped-name.ts';
 import { notRunning, readOutputs } from './outputs.ts';
 import { projectOf, supabase } from './provider.ts';
@@ -43,6 +44,12 @@ export const supabaseBranch: Op<Live> = {
   version: 1,
   params: z.strictObject({
     name: value(z.string().min(1)).optional().describe('Branch name. Default: `lockkeeper-<environment>-<scope>`.'),
+    size: templated(z.string().regex(/^[a-z0-9_]+$/, 'expected an instance size, as in `micro`'))
+      .optional()
+      .describe("Compute size, such as `micro` or `small`, used only on creation. Default: Supabase's."),
+    git_branch: templated(z.string().min(1))
+      .optional()
+      .describe("Git branch that Supabase's GitHub integration follows, used only on creation. Default: none."),
   }),
   outputs: {
     project_ref: plainOutput("The branch's own project ref."),
@@ -77,14 +84,15 @@ export const supabaseBranch: Op<Live> = {
   },
 
   diff(params, { resources }) {
-    const base = describe(keyText(params, 'name'));
+    const unread = createdFields(params, ['size', 'git_branch']).map((field) => ({ ...field, updatable: false }));
+    const base = { ...describe(keyText(params, 'name')), unread };
     if (resources.length > 0) return [{ ...base, kind: 'unchanged', fields: [] }];
-    return [{ ...base, kind: 'create', fields: createdFields(params, ['name']) }];
+    return [{ ...base, kind: 'create', fields: createdFields(params, ['name', 'size', 'git_branch']) }];
   },
 
   async apply(params, { live, resources, outputs }, _changes, call) {
     if (resources.length > 0) return { done: true, resources, created: [], outputs };
-    const branch = live.unfinished ?? (await create(keyText(params, 'name'), live, call));
+    const branch = live.unfinished ?? (await create(params, live, call));
     const resource = resourceOf(branch);
     const database = await findDatabase(call, branch.project_ref);
     const status = database?.status ?? 'COMING_UP';
@@ -153,9 +161,12 @@ function warningsOf(branch: Branch): Problem[] {
   return [{ code: 'EXTERNAL_FAILED', message, hint: 'Read its logs under Branches in the Supabase dashboard.' }];
 }
 
-async function create(name: string, { isFirstBranch }: Live, call: OpCall): Promise<Branch> {
+async function create(params: ResolvedParams, { isFirstBranch }: Live, call: OpCall): Promise<Branch> {
+  const name = keyText(params, 'name');
+  const given = (param: string): string | undefined => oneValue(params, param) && keyText(params, param);
+  const body = { branch_name: name, desired_instance_size: given('size'), git_branch: given('git_branch') };
   if (isFirstBranch) await enableBranching(call);
-  const branch = await refusedIfExists(createBranch(call, { branch_name: name }), async () =>
+  const branch = await refusedIfExists(createBranch(call, body), async () =>
     (await listBranches(call)).some((one) => one.name === name),
   );
   requirePreview(branch, call);

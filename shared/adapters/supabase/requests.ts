@@ -38,7 +38,14 @@ export async function listBranches(call: OpCall): Promise<Branch[]> {
   }
 }
 
-export const createBranch = (call: OpCall, body: { branch_name: string; is_default?: true }): Promise<Branch> =>
+interface NewBranch {
+  readonly branch_name: string;
+  readonly is_default?: true;
+  readonly desired_instance_size?: string | undefined;
+  readonly git_branch?: string | undefined;
+}
+
+export const createBranch = (call: OpCall, body: NewBranch): Promise<Branch> =>
   call.http.send({ method: 'POST', path: path`/projects/${projectOf(call)}/branches`, body, answer: branch });
 
 export const findDatabase = (call: OpCall, ref: string): Promise<Database | undefined> =>
