@@ -8,12 +8,23 @@
  * - M5 A duplicate branch, or a password on an unready branch, returns 422. Password names need not be unique. Not verified.
  * - M6 A token without access gets the same 404 as a deleted database (planetscale/cli#492). Access to any database allows listing the
  * organization's. The list's permissions verified; the 404 not.
+ * - M7 Deploy requests are listed by `state` and `branch`, and closed with a PATCH. Verified. A second open one for a
+ * branch returns 422, and one whose branch was deleted stays open with `branch_deleted`. Not verified.
  * - M7 Each listed database names its `default_branch`. Verified. That a development branch can be the default is not.
  */
 
 import { isoTime } from '../../../shared/time/timestamps.ts';
 import { alphanumeric, mixed } from '../kit/ids.ts';
-import { created, type Json, numberOf, ok, type SimRequest, type SimResponse, stringOf } from '../kit/message.ts';
+import {
+  created,
+  type Json,
+  numberOf,
+  objectOf,
+  ok,
+  type SimRequest,
+  type SimResponse,
+  stringOf,
+} from '../kit/message.ts';
 import { rateLimited } from '../kit/rate-limit.ts';
 import type { Handler } from '../kit/router.ts';
 import {
@@ -22,6 +33,7 @@ import {
   type Context,
   mainBranch,
   type PlanetScaleBranch,
+  type PlanetScaleDeployRequest,
   type PlanetScalePassword,
 } from './state.ts';
 
@@ -38,6 +50,7 @@ export const refusePlanetScale = ({ headers }: SimRequest): SimResponse | undefi
 const notFound = planetScaleError(404, 'Not Found', 'not_found');
 const unprocessable = (message: string): SimResponse => planetScaleError(422, message, 'invalid_params');
 const base = '/organizations/:organization/databases/:database/branches';
+const requests = '/organizations/:organization/databases/:database/deploy-requests';
 
 export const planetScaleRoutes = rateLimited<Context>(
   {
@@ -51,6 +64,9 @@ export const planetScaleRoutes = rateLimited<Context>(
     ),
     [`POST ${base}/:branch/passwords`]: onBranch(createPassword),
     [`DELETE ${base}/:branch/passwords/:id`]: onBranch(deletePassword),
+    [`GET ${requests}`]: listDeployRequests,
+    [`POST ${requests}`]: createDeployRequest,
+    [`PATCH ${requests}/:number`]: closeDeployRequest,
   },
   { requests: 600, windowMs: 60_000, refuse: () => planetScaleError(429, 'Too Many Requests', 'rate_limited') },
 );
@@ -141,4 +157,61 @@ function deletePassword(branch: PlanetScaleBranch, _ctx: Context, { params }: Si
   if (!branch.passwords.some(({ id }) => id === params['id'])) return notFound;
   branch.passwords = branch.passwords.filter(({ id }) => id !== params['id']);
   return { status: 204 };
+}
+
+const deployRequestsOf = (branches: readonly PlanetScaleBranch[]): PlanetScaleDeployRequest[] =>
+  branches.flatMap(({ deployRequests = [] }) => deployRequests);
+
+function deployRequestShape(request: PlanetScaleDeployRequest, branches: readonly PlanetScaleBranch[]): Json {
+  const { id, number, branch, state } = request;
+  const into = branches.find(({ deployRequests }) => deployRequests?.includes(request));
+  return {
+    id,
+    number,
+    branch,
+    branch_deleted: !branches.some((one) => one.id === request.branchId),
+    into_branch: into?.name ?? '',
+    state,
+    html_url: `https://app.planetscale.com/${into?.database}/deploy-requests/${number}`,
+    created_at: isoTime(request.createdAt),
+  };
+}
+
+function listDeployRequests(request: SimRequest, ctx: Context): SimResponse {
+  const branches = branchesOf(request, ctx);
+  const shapes = deployRequestsOf(branches)
+    .filter((one) => (['state', 'branch'] as const).every((key) => (request.query.get(key) ?? one[key]) === one[key]))
+    .map((one) => deployRequestShape(one, branches));
+  return branches.length > 0 ? pageOf(request, ctx, shapes) : notFound;
+}
+
+function createDeployRequest(request: SimRequest, ctx: Context): SimResponse {
+  const branches = branchesOf(request, ctx);
+  const [from, into] = ['branch', 'into_branch'].map((key) =>
+    branches.find(({ name }) => name === stringOf(request.body, key)),
+  );
+  if (!from || !into) return notFound;
+  const earlier = deployRequestsOf(branches);
+  if (earlier.some(({ branchId, state }) => branchId === from.id && state === 'open'))
+    return unprocessable('Branch already has an open deploy request');
+  const opened: PlanetScaleDeployRequest = {
+    id: alphanumeric(ctx.source, 12),
+    number: earlier.length + 1,
+    branch: from.name,
+    branchId: from.id,
+    autoDeleteBranch: objectOf(request.body)?.['auto_delete_branch'] === true,
+    state: 'open',
+    createdAt: ctx.now,
+  };
+  into.deployRequests = [...(into.deployRequests ?? []), opened];
+  return created(deployRequestShape(opened, branches));
+}
+
+function closeDeployRequest(request: SimRequest, ctx: Context): SimResponse {
+  const branches = branchesOf(request, ctx);
+  const found = deployRequestsOf(branches).find(({ number }) => String(number) === request.params['number']);
+  if (!found) return notFound;
+  if (found.state !== 'open' || stringOf(request.body, 'state') !== 'closed') return unprocessable('State is invalid');
+  found.state = 'closed';
+  return ok(deployRequestShape(found, branches));
 }

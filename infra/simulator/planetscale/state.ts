@@ -25,6 +25,18 @@ export interface PlanetScaleBranch {
   default?: boolean;
   readonly createdAt: number;
   passwords: PlanetScalePassword[];
+  /** The deploy requests into this branch. */
+  deployRequests?: PlanetScaleDeployRequest[];
+}
+
+export interface PlanetScaleDeployRequest {
+  readonly id: string;
+  readonly number: number;
+  readonly branch: string;
+  readonly branchId: string;
+  readonly autoDeleteBranch: boolean;
+  state: 'open' | 'closed';
+  readonly createdAt: number;
 }
 
 /** The plain text is not kept. */

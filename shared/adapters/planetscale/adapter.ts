@@ -1,6 +1,7 @@
 import type { Adapter } from '../definition/adapter.ts';
 import { previewLine } from '../definition/starter.ts';
 import { planetscaleBranch } from './branch.ts';
+import { planetscaleDeployRequest } from './deploy-request.ts';
 import { planetscalePassword } from './password.ts';
 
 export const planetscale: Adapter = {
@@ -9,6 +10,10 @@ export const planetscale: Adapter = {
   ops: [
     [planetscaleBranch, "A development branch with its parent's schema."],
     [planetscalePassword, 'A password and connection string for a branch.'],
+    [
+      planetscaleDeployRequest,
+      'An open deploy request, which a person reviews and deploys. It stays open after a merge.',
+    ],
   ],
   validatedAgainst: 'its OpenAPI description',
   starter: {

@@ -1,6 +1,8 @@
 import { z } from 'zod';
 import { LockkeeperError } from '../../errors/error.ts';
 import { sha256 } from '../../json/sha256.ts';
+import { keptAfterMerge } from '../../model/ledger/after-merge.ts';
+import type { OpCall } from '../../model/op/call.ts';
 import type { Op } from '../../model/op/op.ts';
 import type { LiveResource, Outputs } from '../../model/op/resource.ts';
 import type { ResolvedParams } from '../../model/op/value.ts';
@@ -40,6 +42,10 @@ export const planetscaleBranch: Op<Live> = {
     parent: value(slug)
       .optional()
       .describe('Name of the parent branch, used only on creation. Default: `main`, or else the default branch.'),
+    keep_after_merge: z
+      .boolean()
+      .optional()
+      .describe('Leave the branch in place if its pull request is merged, for a deploy request. Default: `false`.'),
   }),
   outputs: {
     name: plainOutput('Name of the branch, for `planetscale.password`.'),
@@ -61,7 +67,7 @@ export const planetscaleBranch: Op<Live> = {
       return { resources: [], outputs: {}, live: { parent: parentOf(params, await listBranches(call)) } };
     if (call.begun?.has(branchKey(name)) && !found.production)
       return { resources: [], outputs: {}, live: { unfinished: found } };
-    const resource = resourceOf(found);
+    const resource = { ...resourceOf(found), ...recallOf(params, call) };
     const parent = oneValue(params, 'parent');
     const wanted = parent?.kind === 'known' && !parent.sensitive ? String(parent.value) : undefined;
     const isIgnored = wanted !== undefined && found.parent_branch && found.parent_branch !== wanted;
@@ -80,7 +86,7 @@ export const planetscaleBranch: Op<Live> = {
     const name = keyText(params, 'name');
     const exists = async () => (await findBranch(call, name)) !== undefined;
     const branch = live.unfinished ?? (await refusedIfExists(createBranch(call, name, live.parent), exists));
-    const resource = resourceOf(branch);
+    const resource = { ...resourceOf(branch), ...recallOf(params, call) };
     if (!branch.ready) return stillProvisioning(`${resource.label} is not ready`, call.now() - branch.created_at);
     return { done: true, resources: [resource], created: [resource.key], outputs: outputsOf(branch) };
   },
@@ -104,6 +110,13 @@ export const planetscaleBranch: Op<Live> = {
     });
   },
 };
+
+/** Once recorded, the setting is overwritten when the line drops it. */
+function recallOf(params: ResolvedParams, call: OpCall): Pick<LiveResource, 'recall'> {
+  const wanted = oneValue(params, 'keep_after_merge');
+  const isRecorded = call.lastWrites?.get(branchKey(keyText(params, 'name')))?.recall !== undefined;
+  return wanted || isRecorded ? { recall: keptAfterMerge(wanted?.kind === 'known' && wanted.value === true) } : {};
+}
 
 /** Checked here because PlanetScale reports an unknown parent with the same 404 as an unknown database. */
 function parentOf(params: ResolvedParams, branches: readonly Branch[]): string | undefined {

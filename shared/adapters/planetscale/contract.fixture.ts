@@ -5,6 +5,12 @@ export const contract: ProviderContract = {
   trials: [
     { op: 'branch', provider: demoDatabase, params: { parent: 'main' } },
     { op: 'password', provider: demoDatabase, params: { branch: 'main', name: 'app/pr-7' } },
+    {
+      op: 'deploy_request',
+      provider: demoDatabase,
+      params: { branch: 'schema', into: 'main' },
+      arrange: ({ control }) => control.edit('planetscale.create', { branch: 'schema' }),
+    },
   ],
   deleteParent: ({ control }) => control.edit('planetscale.deleteDatabase', {}),
   settle: ({ control }) => control.set({ planetscale: { provisionMs: 0 } }),

@@ -29,8 +29,22 @@ const password = z.object({
 export type Password = z.infer<typeof password>;
 const newPassword = password.extend({ plain_text: z.string().min(1) });
 
-const branchesPath = ({ identity: { organization = '', database = '' } }: OpCall): string =>
-  path`/organizations/${organization}/databases/${database}/branches`;
+const deployRequest = z.object({
+  id: z.string().min(1),
+  number: z.int(),
+  branch: z.string(),
+  branch_deleted: z.boolean().optional(),
+  into_branch: z.string(),
+  state: z.string(),
+  html_url: z.string(),
+  created_at: timestamp,
+});
+export type DeployRequest = z.infer<typeof deployRequest>;
+
+const databasePath = ({ identity: { organization = '', database = '' } }: OpCall): string =>
+  path`/organizations/${organization}/databases/${database}`;
+const branchesPath = (call: OpCall): string => `${databasePath(call)}/branches`;
+const deployRequestsPath = (call: OpCall): string => `${databasePath(call)}/deploy-requests`;
 const branchPath = (call: OpCall, name: string): string => branchesPath(call) + path`/${name}`;
 const passwordsPath = (call: OpCall, branchName: string): string => `${branchPath(call, branchName)}/passwords`;
 
@@ -91,18 +105,36 @@ export const createPassword = (
 export const deletePassword = (call: OpCall, branchName: string, id: string): Promise<void> =>
   deleteAt(call, passwordsPath(call, branchName) + path`/${id}`);
 
+export async function listOpenDeployRequests(call: OpCall, branchName: string): Promise<DeployRequest[]> {
+  const filter = { state: 'open', branch: branchName };
+  const found = await listAll(call, 'deploy requests', deployRequestsPath(call), deployRequest, filter);
+  return found.filter((one) => one.state === 'open' && !one.branch_deleted);
+}
+
+export const createDeployRequest = (
+  call: OpCall,
+  body: { branch: string; into_branch: string; notes: string; auto_delete_branch: boolean },
+): Promise<DeployRequest> =>
+  call.http.send({ method: 'POST', path: deployRequestsPath(call), body, answer: deployRequest });
+
+export async function closeDeployRequest(call: OpCall, number: number): Promise<void> {
+  const target = `${deployRequestsPath(call)}/${number}`;
+  await call.http.send({ method: 'PATCH', path: target, body: { state: 'closed' }, answer: z.unknown() });
+}
+
 function listAll<T extends { id: string }>(
   call: OpCall,
   what: string,
   target: string,
   item: z.ZodType<T>,
+  filter: Readonly<Record<string, string>> = {},
 ): Promise<T[]> {
   const answer = z.object({ data: z.array(item), next_page: z.number().nullish() });
   return fetchAllPages<T>(
     `PlanetScale ${what}`,
     ({ id }) => id,
     async (page) => {
-      const response = await get(call, target, answer, { per_page: 100, page });
+      const response = await get(call, target, answer, { ...filter, per_page: 100, page });
       return { items: response.data, next: response.next_page?.toString() };
     },
   );

@@ -1,5 +1,6 @@
 import { isRetryableError, LockkeeperError, type Problem } from '../../errors/error.ts';
 import type { Effect } from '../../model/approval/effect.ts';
+import { isKeptAfterMerge } from '../../model/ledger/after-merge.ts';
 import { type Entry, isIntent, isOneTimeEntry, type LedgerLine, type UndoOutcome } from '../../model/ledger/entry.ts';
 import { isRollingBack } from '../../model/phase/phase.ts';
 import type { LineResult } from '../../model/run/run-line.ts';
@@ -182,10 +183,11 @@ async function removeResource(context: UndoContext, hold: Hold, undone: UndoResu
   const found = live && fingerprint(ports.keys.fingerprint, live.hash);
   // mutation-point: undo.check-delete-effect
   if (found && !context.mayWrite(naming(users, deleteEffect(entry, found)))) return { ...undone, planStale: true };
-  if (live && op.retains?.(live))
+  const reason = live && (op.retains?.(live) ? 'destroy: keep' : whyKeptAfterMerge(context, entry));
+  if (reason)
     return removeEntryAndClaim(context, entry, claim, {
       ...undone,
-      kept: [...undone.kept, `${entry.label} (destroy: keep)`],
+      kept: [...undone.kept, `${entry.label} (${reason})`],
     });
   // mutation-point: use.mark-before-delete
   if (live) claim = await markWriting(context, hold);
@@ -199,6 +201,11 @@ async function removeResource(context: UndoContext, hold: Hold, undone: UndoResu
     destroyed: [...undone.destroyed, entry.label],
     changedOutside,
   });
+}
+
+function whyKeptAfterMerge({ run: { settings } }: UndoContext, entry: Entry): string | undefined {
+  if (settings.merged === undefined || !isKeptAfterMerge(entry)) return undefined;
+  return settings.merged === 'yes' ? 'needed after the merge' : 'the pull request may have been merged';
 }
 
 /** Records the drift before the delete, because a retry could no longer detect it. */

@@ -66,6 +66,7 @@ const parts: { readonly [Part in keyof RunParts]: Fields<RunParts[Part]> } = {
     rollback: text,
     sources: z.record(text, z.object({})),
     predecessor: text,
+    merged: text,
     expiresMs: number,
     slack: z.object({ channel: text }),
     approvers: texts,

@@ -17,6 +17,8 @@ export interface RunSettings {
   readonly sources?: Readonly<Record<string, CommitSource>>;
   /** Plans only: the scope whose ledger entries an apply would take over. */
   readonly predecessor?: string;
+  /** Destroys only: the pull request was merged, or may have been. Set if a resource is to outlive a merge. */
+  readonly merged?: 'yes' | 'unknown';
   /** Lifetime of approval requests. */
   readonly expiresMs?: number;
   /** Where to post approval requests. */

@@ -134,6 +134,7 @@ function pullRequestOf(node: z.infer<typeof pullNode>, own: number): PullRequest
   return {
     number,
     open: state === 'OPEN',
+    ...(state === 'MERGED' && { merged: true }),
     head: { sha: headRefOid, branch: headRefName, fork: headRepository?.databaseId !== own },
     base: baseRefName,
     ...(author && { openedBy: { login: authorOf(author).login, bot: author.__typename === 'Bot' } }),

@@ -11,6 +11,7 @@ import { moveSelected } from '../../lifecycle/transfer/between-plans.ts';
 import type { Effect } from '../../model/approval/effect.ts';
 import { ledgerVersions } from '../../model/approval/plan-document.ts';
 import type { Policy } from '../../model/config/policy.ts';
+import { isKeptAfterMerge } from '../../model/ledger/after-merge.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
 import type { HeldLease } from '../../model/ledger/held-lease.ts';
 import { keepsResources, type Run } from '../../model/run/run.ts';
@@ -110,6 +111,19 @@ async function removalLines(
   };
 }
 
+/** Asks the code host only if the answer decides about a resource. A local run has none to ask. */
+async function mergeState(
+  { codeHost }: Pick<Ports, 'codeHost'>,
+  { kind, repository, pullRequest }: Run,
+  selected: readonly LedgerLine[],
+): Promise<Pick<RunSettings, 'merged'>> {
+  const matters = selected.some(({ entries }) => entries.some(isKeptAfterMerge));
+  if (!matters || kind !== 'destroy' || pullRequest === undefined) return {};
+  const pull = codeHost.unverified ? undefined : await codeHost.pullRequest(repository, pullRequest);
+  if (!pull) return { merged: 'unknown' };
+  return pull.merged ? { merged: 'yes' } : {};
+}
+
 /**
  * Queues the removals under the lease. Returns false if another step continues, because time ran out or a `move` waits for the other plan's lease.
  * @param approved the approved effects, if the run needed approval. A line without any deletes nothing.
@@ -130,7 +144,7 @@ export async function startRemoval(
     after,
   }));
   const jobs = withRestoreRedeploys(run, lines, ledger, restoredByUndo(run));
-  const change = { settings: removal.sources };
+  const change = { settings: { ...removal.sources, ...(await mergeState(ports, run, selected)) } };
   const entered = await enterPhase(ports, run, { phase: 'applying', lines: jobs, change, fence });
   const detail = `${selected.flatMap((line) => line.entries).length} resources`;
   if (entered) await logEvent(ports, entered, entered.progress.tookOver ? 'took over' : 'prepared', { detail });
