@@ -227,4 +227,10 @@ export const gateMutants: readonly GateMutant[] = [
   },
   { name: 'a Neon reset is sent again by each attempt', edits: [skip('neon.reset-once')], test: 'MUT-245' },
   { name: 'an adopted Neon branch is reset', edits: [skip('neon.reset-only-ours')], test: 'MUT-246' },
+  {
+    name: 'a written secret is recorded as a literal',
+    edits: [setCondition('literal.not-secret', 'true')],
+    breaks: 'I1',
+    test: 'MUT-255',
+  },
 ];

@@ -22,6 +22,7 @@ export function writtenLiterals(
   if (!job.op.capture) return {};
   const literals = new Map(Object.entries(verdict.do === 'create' ? {} : stillLiterals(job, ownership.entry)));
   for (const { path, after, hashAfter } of verdict.do === 'create' || verdict.do === 'update' ? change.fields : []) {
+    // mutation-point: literal.not-secret
     if (after.state === 'literal' && hashAfter !== undefined)
       literals.set(path, fingerprint(job.ports.keys.fingerprint, hashAfter));
     else literals.delete(path);

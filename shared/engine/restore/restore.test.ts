@@ -88,7 +88,7 @@ it('gives up previous values that do not fit into the ledger item', async () => 
   const entries = (await readLedgerLine(harness.memory.table, scopeOf(7), 'app'))?.entries ?? [];
   expect(withinSize(entries, 10_000)).toEqual(entries);
   expect(JSON.stringify(withinSize(entries, 2000)).length).toBeLessThan(2000);
-  expect(withinSize(entries, 100)).toEqual([{ ...entries[0], previous: undefined }]);
+  expect(withinSize(entries, 100)).toEqual([{ ...entries[0], previous: undefined, literals: undefined }]);
 });
 
 it.each(['restor', 'true', '[restore]'])('refuses `rollback: %s` and names the choices', (value) => {
