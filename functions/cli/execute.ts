@@ -32,7 +32,10 @@ export async function execute<Name extends CommandName>(
     usesState = true;
   });
   try {
-    const result = await handler(input, { ...context, backend, execute: execute as FrontEndContext['execute'] });
+    const done = await handler(input, { ...context, backend, execute: execute as FrontEndContext['execute'] });
+    const result = done.report?.lines.some(({ adapter }) => adapter === 'command')
+      ? await (await import('./queries/failed-commands.ts')).withFailedCommands(done, backend)
+      : done;
     return input.sim && usesState ? markSimulated(result) : result;
   } catch (error) {
     throw await withOtherStateHint(error, input, selectBackend(name, { ...input, sim: !input.sim }, context));

@@ -22,6 +22,8 @@ export interface CommandResult {
   /** Set by commands that report a run, for front ends that render it themselves. */
   readonly report?: RunReport;
   readonly text: (screen: Screen) => string;
+  /** The end of failed commands' output. Only the terminal prints it: others read the Action's log and an agent's chat. */
+  readonly commandOutput?: string;
   /** The text is a constant, such as a script. It holds no secret, and masking a password like `local` would corrupt it. */
   readonly verbatim?: true;
   /** The text in chunks, for output too large to build in memory. */

@@ -16,6 +16,7 @@ export function printResult(
   if (!interactive) printDiagnostics(console, result);
   if (json) console.document(envelopeWithFlags(buildEnvelope(command, result), flags));
   else for (const piece of result.pieces?.(screen) ?? [result.text(screen)]) console.result(piece);
+  if (!json && result.commandOutput) console.result(result.commandOutput);
   if (interactive) printDiagnostics(console, result);
 }
 

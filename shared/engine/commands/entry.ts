@@ -39,8 +39,11 @@ export async function findCommand(job: InspectContext, wanted: Wanted): Promise<
   return removed.find(({ entry }) => entry.key === wanted.key) ?? removed.find(({ entry }) => isAlike(entry, wanted));
 }
 
-const isRemoved = async ({ ports, run }: InspectContext, { line }: LedgerLine): Promise<boolean> =>
-  (await readRunLine(ports.table, run.id, line))?.round !== run.round;
+/** Also true if the id now names a line that is no command. */
+async function isRemoved({ ports, run }: InspectContext, { line }: LedgerLine): Promise<boolean> {
+  const found = await readRunLine(ports.table, run.id, line);
+  return found?.round !== run.round || found.spec.command === undefined;
+}
 
 function isAlike({ command }: FoundCommand['entry'], { inputs, destroy }: Wanted): boolean {
   const attempt = command.begun ?? command.last;
@@ -49,7 +52,9 @@ function isAlike({ command }: FoundCommand['entry'], { inputs, destroy }: Wanted
     const before = attempt.env[path];
     return before !== undefined && compareFingerprints(before, now) === 'same';
   });
-  const destroysSame = destroy !== undefined && canonicalJson(attempt.destroy ?? null) === canonicalJson(destroy);
+  // The folder may have moved along with the rename.
+  const destroysSame =
+    destroy !== undefined && canonicalJson(attempt.destroy?.text ?? null) === canonicalJson(destroy.text);
   return hasSameValues && (attempt.definition === inputs.definition || destroysSame);
 }
 

@@ -57,7 +57,7 @@ const side = z.union([
 const change = z.looseObject({
   kind: z.enum(['create', 'update', 'delete', 'unchanged']),
   label: text,
-  as: z.enum(['import', 'forget', 'move']).optional(),
+  as: z.enum(['import', 'forget', 'move', 'run']).optional(),
   fields: z.array(z.looseObject({ path: text, param: text.optional(), before: side, after: side })),
 });
 
