@@ -143,6 +143,7 @@ describe('the template', () => {
       'POST /cli/run AWS_IAM',
       'POST /cli/decide AWS_IAM',
       'POST /cli/retire AWS_IAM',
+      'POST /cli/exec AWS_IAM',
     ]);
     expect(ofType(template, 'AWS::Lambda::Url')).toEqual([]);
     const stages = ofType(template, 'AWS::ApiGatewayV2::Stage').map(([, { Properties }]) => Properties);
