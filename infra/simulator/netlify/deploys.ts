@@ -1,7 +1,7 @@
 import { iso } from '../kit/context.ts';
 import { alphanumeric } from '../kit/ids.ts';
-import { numberOf, ok, type SimRequest, type SimResponse } from '../kit/message.ts';
-import { netlifyError } from './errors.ts';
+import { created, numberOf, ok, type SimRequest, type SimResponse } from '../kit/message.ts';
+import { netlifyError, notFound } from './errors.ts';
 import type { Context, NetlifyDeploy, NetlifySite } from './state.ts';
 
 export function addDeploy(
@@ -21,14 +21,19 @@ function contextOf(site: NetlifySite, { review, branch }: NetlifyDeploy): string
   return branch === site.productionBranch ? 'production' : 'branch-deploy';
 }
 
+const cancellations: Readonly<Record<string, string>> = {
+  skipped: 'Canceled build due to no content change',
+  canceled: 'Canceled build',
+};
+
 function deployShape(site: NetlifySite, deploy: NetlifyDeploy, now: number): unknown {
   const state = now < deploy.endsAt ? 'building' : deploy.outcome;
   return {
     id: deploy.id,
     site_id: site.id,
     name: site.name,
-    state: state === 'skipped' ? 'error' : state,
-    error_message: state === 'skipped' ? 'Canceled build due to no content change' : null,
+    state: cancellations[state] ? 'error' : state,
+    error_message: cancellations[state] ?? null,
     context: contextOf(site, deploy),
     branch: deploy.branch,
     commit_ref: deploy.sha,
@@ -61,4 +66,13 @@ export function startBuild(site: NetlifySite, { query }: SimRequest, ctx: Contex
   const deploy = addDeploy(ctx, site, { sha, branch, review, title: query.get('title') ?? '' });
   if (ctx.state.settings.ignoreCommand) deploy.outcome = 'skipped';
   return ok({ id: alphanumeric(ctx.source, 24), deploy_id: deploy.id, sha, done: false });
+}
+
+export function cancelDeploy({ params }: SimRequest, ctx: Context): SimResponse {
+  const site = ctx.state.sites.find(({ deploys }) => deploys.some(({ id }) => id === params['id']));
+  const deploy = site?.deploys.find(({ id }) => id === params['id']);
+  if (!site || !deploy) return notFound;
+  if (ctx.now >= deploy.endsAt && deploy.outcome !== 'building') return netlifyError(400, 'The deploy has ended');
+  Object.assign(deploy, { outcome: 'canceled', endsAt: ctx.now });
+  return created(deployShape(site, deploy, ctx.now));
 }

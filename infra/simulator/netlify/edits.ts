@@ -27,6 +27,10 @@ export const netlifyEdits = {
     if (value === null) variable.values.pop();
     variable.secret ||= secret;
   }),
+  /** Adds a site whose id is its name. */
+  'netlify.addSite': edit(z.strictObject({ name: z.string() }), ({ name }, ctx) => {
+    ctx.state.sites.push({ id: name, name, productionBranch: 'main', variables: [], deploys: [] });
+  }),
   'netlify.deleteSite': edit(where, ({ site }, ctx) => {
     takeOut(ctx.state.sites, siteIn(ctx, site));
   }),

@@ -26,7 +26,7 @@ export interface NetlifyDeploy {
   readonly title: string;
   readonly createdAt: number;
   endsAt: number;
-  outcome: BuildOutcome;
+  outcome: BuildOutcome | 'canceled';
 }
 
 export interface NetlifySite {

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { iso } from '../kit/context.ts';
 import { uuid } from '../kit/ids.ts';
-import { created, type SimRequest, type SimResponse } from '../kit/message.ts';
+import { created, ok, type SimRequest, type SimResponse } from '../kit/message.ts';
 import { netlifyError, notFound } from './errors.ts';
 import type { Context, ContextValue, NetlifySite, NetlifyVariable } from './state.ts';
 
@@ -12,19 +12,30 @@ const contextValue = z
     value: z.string().max(5_000),
   })
   .refine(({ context, context_parameter }) => (context === 'branch') === (context_parameter !== undefined));
-const newVariables = z.array(
-  z.object({
-    key: z.string().max(255),
-    scopes: z.array(z.string()).optional(),
-    is_secret: z.boolean().optional(),
-    values: z.array(contextValue),
-  }),
-);
+const wholeVariable = z.object({
+  key: z.string().max(255),
+  scopes: z.array(z.string()).optional(),
+  is_secret: z.boolean().optional(),
+  values: z.array(contextValue),
+});
+
+const secretScopes = ['builds', 'functions', 'runtime'];
+
+/** The free plan's rules for scopes, and the policy for secrets (T4, T10). */
+function refusalOf({ scopes, is_secret, values }: z.output<typeof wholeVariable>): SimResponse | undefined {
+  if (is_secret && (scopes === undefined || scopes.includes('post-processing')))
+    return netlifyError(422, 'A secret cannot have the post-processing scope');
+  if (scopes && !(is_secret ? secretScopes : [...secretScopes, 'post-processing']).every((one) => scopes.includes(one)))
+    return netlifyError(403, 'Upgrade your Netlify account to set specific scopes');
+  return is_secret && values.some(({ context }) => context === 'all')
+    ? netlifyError(422, 'A secret needs explicit deploy contexts')
+    : undefined;
+}
 
 export const variableShape = ({ key, secret, values, updatedAt }: NetlifyVariable): unknown => ({
   key,
   is_secret: secret,
-  scopes: ['builds', 'functions', 'runtime', ...(secret ? [] : ['post-processing'])],
+  scopes: [...secretScopes, ...(secret ? [] : ['post-processing'])],
   values: values.map((one) =>
     secret && one.context !== 'dev' ? { ...one, value: `${'*'.repeat(16)}${one.value.slice(-4)}` } : one,
   ),
@@ -49,15 +60,32 @@ export function putValues(
 }
 
 export function createVariables(site: NetlifySite, request: SimRequest, ctx: Context): SimResponse {
-  const { data } = newVariables.safeParse(request.body);
+  const { data } = z.array(wholeVariable).safeParse(request.body);
   if (!data) return netlifyError(400, 'Invalid request structure');
-  if (data.some(({ scopes }) => scopes))
-    return netlifyError(403, 'Upgrade your Netlify account to set specific scopes');
-  if (data.some(({ is_secret }) => is_secret))
-    return netlifyError(422, 'A secret cannot have the post-processing scope');
+  const [refusal] = data.flatMap((one) => refusalOf(one) ?? []);
+  if (refusal) return refusal;
   if (data.some(({ key }) => site.variables.some((one) => one.key === key)))
     return netlifyError(422, 'A variable with this key already exists');
-  return created(data.map(({ key, values }) => variableShape(putValues(ctx, site, key, values))));
+  return created(data.map((one) => variableShape(putVariable(ctx, site, one))));
+}
+
+const putVariable = (
+  ctx: Context,
+  site: NetlifySite,
+  { key, values, is_secret }: z.output<typeof wholeVariable>,
+): NetlifyVariable => Object.assign(putValues(ctx, site, key, values), { secret: is_secret === true });
+
+/** Values that the request omits are lost. */
+export function replaceVariable(site: NetlifySite, { params: { key }, body }: SimRequest, ctx: Context): SimResponse {
+  const variable = site.variables.find((one) => one.key === key);
+  if (!variable) return notFound;
+  const { data } = wholeVariable.safeParse(body);
+  if (!data || data.key !== key) return netlifyError(400, 'Invalid request structure');
+  if (variable.secret && !data.is_secret) return netlifyError(422, 'A secret cannot be made readable');
+  const refusal = refusalOf(data);
+  if (refusal) return refusal;
+  variable.values = [];
+  return ok(variableShape(putVariable(ctx, site, data)));
 }
 
 export function patchValue(site: NetlifySite, { params: { key = '' }, body }: SimRequest, ctx: Context): SimResponse {

@@ -3,14 +3,16 @@ import { orAbsent } from '../../http/absent.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import type { Op } from '../../model/op/op.ts';
 import { PartlyApplied } from '../../model/op/partly-applied.ts';
-import type { LiveResource } from '../../model/op/resource.ts';
+import type { LiveResource, ResourceChange } from '../../model/op/resource.ts';
 import { createdMeanwhile, writeNotShown } from '../http/write-errors.ts';
-import { changedAmong, diffVariable } from '../params/named-variable.ts';
+import { changedAmong, diffVariable, type PlannedVariable } from '../params/named-variable.ts';
 import { deployOutput } from '../params/outputs.ts';
 import { invalid, known } from '../params/param.ts';
+import { exposureWarnings, hiddenParams } from '../params/sensitive.ts';
 import { fallbackWarnings } from '../params/shared-value.ts';
 import { adopt, defaults, paramsSchema, plannedIn, redeployGroup, slotOf, writesEnvironment } from './params.ts';
 import { deployOutputs, redeploy, redeployStatus } from './redeploy.ts';
+import { needsConversion } from './secrets.ts';
 import { provider, readSite } from './site.ts';
 import { matchesBranch, parseKey, type Slot } from './slot.ts';
 import {
@@ -18,6 +20,7 @@ import {
   deleteValue,
   readUnlessDeleted,
   readVariables,
+  replaceWithSecret,
   resourceIn,
   type SiteVariables,
   type SlotWrite,
@@ -45,13 +48,20 @@ export const netlifyEnv: Op<Live> = {
     deploy_id: deployOutput('ID of the latest deploy.'),
   },
   keyParams: ['context', 'branch'],
+  hiddenParams,
   nothingLive: [],
   defaults,
   writesEnvironment,
   identity: async (call) => ({ site: (await readSite(call)).id }),
   // Scopes share variables: one could otherwise delete a variable while another adds its value.
   lockOn: () => 'site:env',
-  redeploy: { group: redeployGroup, run: redeploy, status: redeployStatus, outputs: deployOutputs },
+  redeploy: {
+    group: redeployGroup,
+    run: redeploy,
+    params: ['cancel_early_build'],
+    status: redeployStatus,
+    outputs: deployOutputs,
+  },
   listParams: ['context', 'branch'],
   adopt,
 
@@ -66,14 +76,15 @@ export const netlifyEnv: Op<Live> = {
     const planned = plannedIn(params);
     const overrides = (slot: Slot): boolean =>
       context === 'branch' && !valueIn(variables, slot) && !!valueIn(variables, { ...slot, context: 'deploy-preview' });
-    const warnings = planned.filter(overrides).flatMap(({ label, value }) => fallbackWarnings(label, value));
+    const fallbacks = planned.filter(overrides).flatMap(({ label, value }) => fallbackWarnings(label, value));
+    const warnings = [...exposureWarnings(params, 'Netlify'), ...fallbacks];
     const resources = planned.flatMap((slot) => resourceIn(variables, slot) ?? []);
     return { resources, outputs: {}, live: variables, ...(warnings.length > 0 && { warnings }) };
   },
 
   diff(params, { live }) {
     return plannedIn(params).map((slot) => {
-      if (!valueIn(live, { ...slot, context: 'all' })) return diffVariable(slot, valueIn(live, slot));
+      if (!valueIn(live, { ...slot, context: 'all' })) return diffSlot(live, slot);
       throw new LockkeeperError({
         code: 'PROVIDER_CONFLICT',
         message: `Netlify variable \`${slot.name}\` has one value for all deploy contexts, so a change could affect production.`,
@@ -135,16 +146,35 @@ export const netlifyEnv: Op<Live> = {
   },
 };
 
+/** The hash ignores `secret`, so that changing `sensitive` does not rewrite a value that is hidden already. */
+function diffSlot(live: Live, slot: Slot & PlannedVariable): ResourceChange {
+  const stored = valueIn(live, slot);
+  const plain = diffVariable({ ...slot, secret: false }, stored);
+  if (!needsConversion(live, slot)) return plain;
+  const { kind, fields } = diffVariable(slot, stored);
+  return { ...plain, kind, fields, label: `${slot.label}, made secret` };
+}
+
 /** New names share one request. Each existing name needs its own. */
-async function writeValues(call: OpCall, live: SiteVariables, writes: readonly SlotWrite[]): Promise<LiveResource[]> {
+async function writeValues(
+  call: OpCall,
+  live: SiteVariables,
+  writes: readonly (SlotWrite & PlannedVariable)[],
+): Promise<LiveResource[]> {
   const { site, variables } = live;
+  const converted = writes.filter((slot) => needsConversion(variables, slot));
   const { fresh = [], existing = [] } = Object.groupBy(writes, ({ name }) =>
     variables.some(({ key }) => key === name) ? 'existing' : 'fresh',
   );
   const created = fresh.length === 0 ? [] : await createVariables(call, site, fresh);
   const written = fresh.map((slot) => requireWritten(created, slot));
   try {
-    for (const slot of existing) written.push(requireWritten([await setValue(call, site, slot)], slot));
+    for (const slot of existing) {
+      const variable = await (converted.includes(slot)
+        ? replaceWithSecret(call, live, slot)
+        : setValue(call, site, slot));
+      written.push(requireWritten([variable], slot));
+    }
   } catch (error) {
     throw error instanceof LockkeeperError && error.code === 'PROVIDER_AGAIN' && written.length > 0
       ? new PartlyApplied(error, written)

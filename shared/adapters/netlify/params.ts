@@ -1,10 +1,11 @@
 import { z } from 'zod';
 import type { Params, ReleaseContext } from '../../model/config/plan.ts';
 import type { AdoptedLine } from '../../model/op/op.ts';
-import type { ResolvedParams } from '../../model/op/value.ts';
+import type { ResolvedParams, Value } from '../../model/op/value.ts';
 import { templated, variablePattern } from '../../plan/value-forms.ts';
 import { keepAll, type PlannedVariable, variableMap, variableName } from '../params/named-variable.ts';
 import { invalid, keyText, manyValues } from '../params/param.ts';
+import { marksAny, sensitiveNames } from '../params/sensitive.ts';
 import { contexts, matchesBranch, parseKey, type Slot, slotAt } from './slot.ts';
 
 export const paramsSchema = z
@@ -18,6 +19,18 @@ export const paramsSchema = z
       .optional()
       .describe('Git branch, or a prefix followed by `*`. Context `branch` only. Default: the current branch.'),
     values: variableMap.default({}).describe('Variable values by name.'),
+    sensitive: z
+      .union([z.boolean(), z.array(z.string())])
+      .optional()
+      .describe(
+        'Variables to store as secrets (unreadable at Netlify): a list of names, or `true` for all that come from a secret or a sensitive output.',
+      ),
+    cancel_early_build: z
+      .boolean()
+      .optional()
+      .describe(
+        'Cancel the builds that started before the write, once the rebuild is requested. Default: they finish.',
+      ),
   })
   .refine(
     ({ context = 'branch', branch }) => branch === undefined || context === 'branch' || variablePattern.test(context),
@@ -32,6 +45,8 @@ const contextOf = (params: Params, { environment }: ReleaseContext): string =>
 
 export function defaults(params: Params, release: ReleaseContext): Params {
   const context = contextOf(params, release);
+  if (marksAny(params) && context === 'dev')
+    throw invalid('Netlify never hides the values of context dev. Remove `sensitive`.');
   if (context === 'branch') return { branch: release.branch, ...params, context };
   if (params['branch'] !== undefined)
     throw invalid(`\`branch\` does not apply to Netlify context ${context}. Remove it, or set \`context: branch\`.`);
@@ -55,8 +70,19 @@ export function redeployGroup(params: Params, release: ReleaseContext): string |
 export const slotOf = (params: ResolvedParams, name = ''): Slot =>
   slotAt(keyText(params, 'context'), params['branch'] ? keyText(params, 'branch') : '*', name);
 
-export const plannedIn = (params: ResolvedParams): (Slot & PlannedVariable)[] =>
-  manyValues(params, 'values').map(([name, value]) => ({ ...slotOf(params, name), path: `values.${name}`, value }));
+/** Netlify fails a build whose repository or output contains a secret's value, so `sensitive: true` skips ordinary settings. */
+const isConfidential = (value: Value): boolean =>
+  value.kind === 'unresolved' || (value.kind !== 'keep' && value.sensitive);
+
+export function plannedIn(params: ResolvedParams): (Slot & PlannedVariable)[] {
+  const secrets = sensitiveNames(params, isConfidential);
+  return manyValues(params, 'values').map(([name, value]) => ({
+    ...slotOf(params, name),
+    path: `values.${name}`,
+    value,
+    secret: secrets.has(name),
+  }));
+}
 
 export function adopt(keys: readonly string[]): AdoptedLine[] {
   const slots = keys.map(parseKey).filter(({ name }) => variableName.safeParse(name).success);

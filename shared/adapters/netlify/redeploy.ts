@@ -5,6 +5,7 @@
 import { z } from 'zod';
 import { LockkeeperError } from '../../errors/error.ts';
 import { orAbsent } from '../../http/absent.ts';
+import type { Params } from '../../model/config/plan.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import type { RedeployStatus } from '../../model/op/kinds.ts';
 import type { Outputs, Remembered } from '../../model/op/resource.ts';
@@ -31,6 +32,7 @@ type Deploy = z.infer<typeof deploy>;
 const rebuildTitle = 'Lockkeeper: rebuild with new variables';
 
 const isFailed = ({ state }: Deploy): boolean => state === 'error' || state === 'rejected';
+const isRunning = (one: Deploy): boolean => one.state !== 'ready' && !isFailed(one) && !isSkipped(one);
 /** Netlify reports a build that the ignore command canceled as an error. */
 const isSkipped = ({ skipped, error_message }: Deploy): boolean =>
   skipped === true || /no content change/i.test(error_message ?? '');
@@ -87,14 +89,33 @@ export async function redeployStatus(
 }
 
 /** @throws LockkeeperError EXTERNAL_FAILED if the outdated deploy cannot be rebuilt. */
-export async function redeploy(written: readonly Remembered[], group: string, call: OpCall): Promise<boolean> {
+export async function redeploy(
+  written: readonly Remembered[],
+  group: string,
+  call: OpCall,
+  params: Params = {},
+): Promise<boolean> {
   const since = await lastWrite(written, call);
   const { all = [], current, hasCommit } = (await orAbsent(readDeploys(call, group))) ?? {};
   if (since === undefined || !hasCommit || !current || isFailed(current)) return false;
-  if (current.created_at > since) return current.title === rebuildTitle;
-  if (all.some((one) => one.created_at > since && one.title === rebuildTitle)) throw rebuildIgnored(current);
-  await rebuild(current, call);
-  return true;
+  const isOutdated = current.created_at <= since;
+  if (isOutdated && all.some((one) => one.created_at > since && one.title === rebuildTitle))
+    throw rebuildIgnored(current);
+  if (isOutdated) await rebuild(current, call);
+  // The rebuild comes first: after a crash, a canceled build without a successor would look like a failed one.
+  if (params['cancel_early_build'] === true)
+    for (const early of all.filter((one) => one.created_at <= since && isRunning(one))) await cancel(early, call);
+  return isOutdated || current.title === rebuildTitle;
+}
+
+/** Netlify may refuse because the build has just ended. */
+async function cancel({ id }: Deploy, call: OpCall): Promise<void> {
+  try {
+    await call.http.send({ method: 'POST', path: path`/deploys/${id}/cancel`, answer: z.unknown() });
+  } catch (error) {
+    const refusals = ['PROVIDER_INVALID', 'PROVIDER_CONFLICT', 'PROVIDER_NOT_FOUND'];
+    if (!(error instanceof LockkeeperError && refusals.includes(error.code))) throw error;
+  }
 }
 
 /** A build request that names no pull request and no other branch goes to production. */

@@ -30,7 +30,7 @@ export interface SiteVariables {
   readonly variables: readonly Variable[];
 }
 
-export type SlotWrite = Slot & { readonly text: string };
+export type SlotWrite = Slot & { readonly text: string; readonly secret?: boolean };
 
 /** The list is not paginated. It is read unfiltered, because the context filter rejects branches. */
 const listVariables = (call: OpCall, { account, id }: Site): Promise<Variable[]> =>
@@ -75,9 +75,15 @@ const valueBody = ({ context, branch, text }: SlotWrite) => ({
   value: text,
 });
 
-/** Sends no `scopes`, which the free plan refuses. */
+/** A secret cannot have the post-processing scope. The free plan accepts this list for secrets, and no `scopes` otherwise. */
+const secretScopes = ['builds', 'functions', 'runtime'];
+
 export function createVariables(call: OpCall, site: Site, writes: readonly SlotWrite[]): Promise<Variable[]> {
-  const body = writes.map((write) => ({ key: write.name, values: [valueBody(write)] }));
+  const body = writes.map((write) => ({
+    key: write.name,
+    ...(write.secret && { is_secret: true, scopes: secretScopes }),
+    values: [valueBody(write)],
+  }));
   const target = path`/accounts/${site.account}/env`;
   return call.http.send({ method: 'POST', path: target, query: { site_id: site.id }, body, answer: z.array(variable) });
 }
@@ -92,10 +98,31 @@ export const setValue = (call: OpCall, { account, id }: Site, write: SlotWrite):
     answer: variable,
   });
 
+/** Replaces all of the variable's values with this one. Keeps its scopes where a secret can have them. */
+export const replaceWithSecret = (
+  call: OpCall,
+  { site, variables }: SiteVariables,
+  write: SlotWrite,
+): Promise<Variable> => {
+  const scopes = variables.find(({ key }) => key === write.name)?.scopes ?? secretScopes;
+  return call.http.send({
+    method: 'PUT',
+    path: path`/accounts/${site.account}/env/${write.name}`,
+    query: { site_id: site.id },
+    body: {
+      key: write.name,
+      is_secret: true,
+      scopes: scopes.filter((scope) => secretScopes.includes(scope)),
+      values: [valueBody(write)],
+    },
+    answer: variable,
+  });
+};
+
 const scopeCount = 4;
 
 /**
- * Deletes a value, and the variable with its last one. A variable that a user made secret or limited to some scopes stays, so that the next
+ * Deletes a value, and the variable with its last one. A variable that is secret or limited to some scopes stays, so that the next
  * value is protected too.
  */
 export async function deleteValue(call: OpCall, { site, variables }: SiteVariables, slot: Slot): Promise<void> {

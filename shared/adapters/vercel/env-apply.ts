@@ -7,9 +7,9 @@ import { PartlyApplied } from '../../model/op/partly-applied.ts';
 import type { Applied, LiveResource, Reading, ResourceChange } from '../../model/op/resource.ts';
 import type { ResolvedParams } from '../../model/op/value.ts';
 import { known, manyValues } from '../params/param.ts';
+import { isPublicName, sensitiveNames } from '../params/sensitive.ts';
 import { branchHint } from './preflight.ts';
 import { reasonsIn, reasonsOf } from './refusal.ts';
-import { isPublicName, sensitiveNames } from './sensitive.ts';
 import { isAt, keyOf, type LiveVariables, parseVariableKey, resourceAt, type VariableRecord } from './variable.ts';
 import {
   createVariables,

@@ -11,6 +11,7 @@ import { deleteAt } from '../http/requests.ts';
 import { variableMap } from '../params/named-variable.ts';
 import { deployOutput } from '../params/outputs.ts';
 import { invalid, keyText, manyValues } from '../params/param.ts';
+import { exposureWarnings, hiddenParams, sensitiveNames } from '../params/sensitive.ts';
 import { fallbackWarnings } from '../params/shared-value.ts';
 import { requireCustomEnvironment } from './custom-environment.ts';
 import { applyVariables } from './env-apply.ts';
@@ -19,7 +20,7 @@ import { checkBranches, checkPromotion } from './preflight.ts';
 import { vercelOp } from './project.ts';
 import { projectOf, teamQuery, type VercelCall } from './provider.ts';
 import { deploymentOutputs, redeploy, redeployStatus } from './redeploy.ts';
-import { checkSensitive, exposureWarnings, hiddenParams, sensitiveNames, sensitiveParam } from './sensitive.ts';
+import { checkSensitive, sensitiveParam } from './sensitive.ts';
 import { branchDefault, customEnvironment, everyBranch, targetOf, targets } from './target.ts';
 import {
   adoptVariables,
@@ -115,7 +116,7 @@ export const env: Op<LiveVariables> = {
     const fallbacks = values.flatMap(([name, wanted]) =>
       overrides(name) ? fallbackWarnings(labelOf(placeFor(name)), wanted) : [],
     );
-    const warnings = [...exposureWarnings(params), ...fallbacks];
+    const warnings = [...exposureWarnings(params, 'Vercel'), ...fallbacks];
     return { resources, outputs: {}, live, ...(warnings.length > 0 && { warnings }) };
   },
 

@@ -1,9 +1,7 @@
 import { z } from 'zod';
-import type { Problem } from '../../errors/error.ts';
-import type { Params, Scalar } from '../../model/config/plan.ts';
-import type { ResolvedParams } from '../../model/op/value.ts';
-import { leaves } from '../../plan/resolve.ts';
-import { invalid, manyValues } from '../params/param.ts';
+import type { Params } from '../../model/config/plan.ts';
+import { invalid } from '../params/param.ts';
+import { marksAny } from '../params/sensitive.ts';
 
 export const sensitiveParam = z
   .union([z.boolean(), z.array(z.string())])
@@ -13,47 +11,7 @@ export const sensitiveParam = z
   );
 
 /** @throws LockkeeperError PARAM_INVALID for a name that the line does not write, and for target development. */
-export function checkSensitive({ sensitive = false, values = {} }: Params, target: string): void {
-  const names: readonly unknown[] = Array.isArray(sensitive) ? sensitive : [];
-  const unknown = names.find((name) => !Object.hasOwn(values as Params, String(name)));
-  if (unknown !== undefined) throw invalid(`\`sensitive\` names ${String(unknown)}, which is not under \`values\`.`);
-  if (target === 'development' && (sensitive === true || names.length > 0))
+export function checkSensitive(params: Params, target: string): void {
+  if (marksAny(params) && target === 'development')
     throw invalid('Vercel has no sensitive variables for target development. Remove `sensitive`.');
 }
-
-const publicPrefix = /^((NEXT_|NUXT_|EXPO_)?PUBLIC|(VUE|REACT|NG)_APP|GATSBY|GRIDSOME|STORYBOOK|VITE|REDWOOD_ENV)_/i;
-
-/** Frameworks send such a variable to browsers, so Vercel refuses to make it sensitive (V26). */
-export const isPublicName = (name: string): boolean => publicPrefix.test(name);
-
-/** Warns about variables that `sensitive` lists by name but cannot keep secret. */
-export function exposureWarnings(params: ResolvedParams): Problem[] {
-  const listed = sensitiveEntries(params);
-  return manyValues(params, 'values').flatMap(([name, value]): Problem[] => {
-    if (!listed.includes(name)) return [];
-    if (isPublicName(name)) {
-      const message = `Vercel variable ${name} has a public prefix, so browsers can read it and it cannot be sensitive.`;
-      return [{ code: 'SECRET_READABLE', message, hint: 'Remove the prefix, or remove the name from `sensitive`.' }];
-    }
-    if (value.kind !== 'known' || value.ref !== undefined) return [];
-    const message = `\`values.${name}\` is a literal, which anyone who can read the plan file can see.`;
-    const hint = 'Write `{ secret: env://NAME }`, or remove the name from `sensitive`.';
-    return [{ code: 'SECRET_READABLE', message, hint }];
-  });
-}
-
-const sensitiveEntries = (params: ResolvedParams): Scalar[] =>
-  leaves({ sensitive: params['sensitive'] ?? [] }).flatMap(({ value }) =>
-    value.kind === 'known' ? [value.value] : [],
-  );
-
-/** The names that the line stores as `sensitive`. */
-export function sensitiveNames(params: ResolvedParams): ReadonlySet<string> {
-  const given = sensitiveEntries(params);
-  const names = manyValues(params, 'values').map(([name]) => name);
-  return new Set(names.filter((name) => !isPublicName(name) && (given.includes(true) || given.includes(name))));
-}
-
-/** `sensitive: true` also covers ordinary settings, which approvers need to see. Only a listed name marks its value as a secret. */
-export const hiddenParams = ({ sensitive }: Params): string[] =>
-  Array.isArray(sensitive) ? sensitive.map((name) => `values.${name}`) : [];

@@ -95,7 +95,7 @@ async function deploy(
   const status = await op.redeploy?.status?.(...args);
   // A retry also calls `run`, to report the build that the interrupted attempt started.
   const runs = status === undefined || status === 'outdated' || (job.run.round === 1 && line.attempt > 1);
-  const started = runs && (await op.redeploy?.run(...args)) === true;
+  const started = runs && (await op.redeploy?.run(...args, line.spec.params)) === true;
   if (status === undefined || status === 'deployed') await clearMarks(job, due);
   return { started, status };
 }

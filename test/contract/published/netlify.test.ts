@@ -54,12 +54,15 @@ async function connect() {
 it("every request and response matches Netlify's OpenAPI description", async () => {
   const { sim, exchanges, call } = await connect();
   sim.control.edit('netlify.set', { key: 'OLD', context: 'production', value: 'theirs' });
+  sim.control.edit('netlify.set', { key: 'HIDE', branch: context.branch, value: 'readable' });
   sim.control.edit('netlify.push', { sha: context.sha, branch: context.branch, review: 7 });
-  const params = resolve(op.defaults({ values: { NEW: 1, OLD: 2 } }, context));
+  const params = resolve(
+    op.defaults({ values: { NEW: 1, OLD: 2, HIDE: 3, SECRET: 4 }, sensitive: ['HIDE', 'SECRET'] }, context),
+  );
   const reading = await op.read(params, call);
   await op.apply(params, reading, op.diff(params, reading, context), call);
   const { resources } = await op.read(params, call);
-  await op.redeploy?.run(resources, 'branch', call);
+  await op.redeploy?.run(resources, 'branch', call, { cancel_early_build: true });
   for (const resource of resources) await op.destroy(resource, call);
 
   const validator = openapiValidator(description());
