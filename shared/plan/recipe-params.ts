@@ -19,8 +19,12 @@ export function recipeLineSchema(op: RecipeOp): z.ZodType {
 
 function buildSchema({ kind, destroy, http, params = {} }: RecipeOp): z.ZodType {
   const uses = Map.groupBy(paramUses(http), ({ name }) => name);
+  const query = [...uses.values()].flat().find(({ path }) => path.join('.') === 'url_query');
+  const advice =
+    query &&
+    `put a secret for the URL under \`${query.name}\`, as in \`${query.name}: { token: { secret: env://NAME } }\``;
   const fields = Object.entries(params).map(([name, param]) => {
-    const schema = paramSchema(param, uses.get(name) ?? []);
+    const schema = paramSchema(param, uses.get(name) ?? [], advice);
     return [name, param.required ? schema : schema.optional()];
   });
   const removal = kind !== 'action' && {
@@ -30,15 +34,19 @@ function buildSchema({ kind, destroy, http, params = {} }: RecipeOp): z.ZodType 
   return z.strictObject({ ...Object.fromEntries(fields), ...lineFields, ...removal });
 }
 
-/** Accepts a literal of the parameter's type, and each value form that works everywhere the template uses it. */
-export function paramSchema(param: RecipeParam, uses: readonly ParamUse[]): z.ZodType {
+/** Accepts a literal of the parameter's type, and each value form that works everywhere the template uses it. @param advice what to write instead of a secret. */
+export function paramSchema(
+  param: RecipeParam,
+  uses: readonly ParamUse[],
+  advice = 'use a literal or `{ from: line.output }`',
+): z.ZodType {
   const literal = literalSchema(param);
   // Secrets and interpolation always give text, and an output is never a list or a map.
   const forms = { string: value(literal), secret: value(literal), list: z.union([literal, keepForm]), map: literal };
   const schema: z.ZodType = forms[param.type as keyof typeof forms] ?? z.union([literal, fromForm, keepForm]);
   return schema
     .superRefine((given, context) => {
-      const message = formProblem(given, param, uses);
+      const message = formProblem(given, param, uses, advice);
       if (message !== undefined) context.addIssue({ code: 'custom', message });
     })
     .meta(param.description === undefined ? {} : { description: param.description });
@@ -63,7 +71,12 @@ const isIdentifying = ({ as, path }: ParamUse): boolean =>
   as === 'path' || /^(item$|(vars|find|read)\.)/.test(path.join('.'));
 const isWholeField = ({ path }: ParamUse): boolean => path.length === 2 && path[0] === 'fields';
 
-function formProblem(given: unknown, { type }: RecipeParam, uses: readonly ParamUse[]): string | undefined {
+function formProblem(
+  given: unknown,
+  { type }: RecipeParam,
+  uses: readonly ParamUse[],
+  advice: string,
+): string | undefined {
   if (isKeep(given))
     return uses.every(isWholeField)
       ? undefined
@@ -74,9 +87,8 @@ function formProblem(given: unknown, { type }: RecipeParam, uses: readonly Param
     return 'must be a map: put the reference under one of its keys';
   if (given === '' && uses.some(isIdentifying)) return 'this value identifies the resource, so it cannot be empty';
   if (!isSecret(given)) return undefined;
-  if (uses.some(isIdentifying))
-    return 'this value identifies the resource, so it cannot be a secret: use a literal or `{ from: line.output }`';
+  if (uses.some(isIdentifying)) return `this value identifies the resource, so it cannot be a secret: ${advice}`;
   return uses.some(({ as }) => as === 'text')
-    ? 'this value is joined with other text, so it cannot be a secret: use a literal or `{ from: line.output }`'
+    ? `this value is joined with other text, so it cannot be a secret: ${advice}`
     : undefined;
 }

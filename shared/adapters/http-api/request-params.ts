@@ -37,6 +37,10 @@ export const variableName = lowercaseName('a variable name');
 export const variables = z
   .record(variableName, value(scalar))
   .describe('Values for `{name}` placeholders in paths, URL-encoded on use. `{id}` is reserved for the object’s ID.');
+export const queryValues = z.record(
+  z.string().regex(/^[\w.-]+$/, 'a query parameter’s name must contain only letters, digits, `_`, `.` and `-`'),
+  value(scalar),
+);
 export const statuses = z.array(z.int().min(400).max(599));
 export const body = z.record(z.string(), valueTree);
 export const outputName = lowercaseName('an output name');
@@ -61,7 +65,7 @@ export const graphql = z
   })
   .describe('A GraphQL operation, posted to `base_url`. Replaces the method, path and body.');
 
-const restKeys = ['method', 'path', 'url', 'body', 'content_type', 'send_fields', 'link_header'];
+const restKeys = ['method', 'path', 'url', 'query', 'body', 'content_type', 'send_fields', 'link_header'];
 
 /** Checks that a request is either REST or GraphQL. */
 export function requestIssues(name: string, request: object | undefined, needsPath: boolean): readonly ParamIssue[] {

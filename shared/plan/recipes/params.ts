@@ -19,6 +19,11 @@ export const optionalText = (description: string, fallback?: string, choices?: s
 export const previewUrl = (description: string, path = ''): RecipeParam =>
   requiredText(description, `https://\${ctx.slug}.example.com${path}`, '^[a-z][a-z0-9+.-]*:/\\S+$');
 
+export const urlQuery: RecipeParam = {
+  type: 'map',
+  description: 'Query parameters to add to the URL. They can be secrets, such as a protection bypass.',
+};
+
 export const previewOrigin: RecipeParam = requiredText(
   'Scheme and host, without a path.',
   'https://${ctx.slug}.example.com',

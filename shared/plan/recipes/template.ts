@@ -46,7 +46,9 @@ export function expandTemplate(op: RecipeOp, api: string, given: Params): Params
       Object.hasOwn(given, name) ? given[name] : param.default,
     ]),
   );
-  const filled = fill(op.http, values) as Params;
+  const { url_field, ...rest } = fill(op.http, values) as Params;
+  // A line that gives no query expands as it did before its recipe took one, which keeps its approvals valid.
+  const filled: Params = url_field !== undefined && 'url_query' in rest ? { ...rest, url_field } : rest;
   const inPaths = paramUses(op.http).filter(({ name, as }) => as === 'path' && values.get(name) !== undefined);
   const vars = {
     ...Object.fromEntries(inPaths.map(({ name }) => [name, values.get(name)])),

@@ -205,3 +205,13 @@ test.each([
 ])('validation refuses %j', (line, message) => {
   expect(() => activate(line)).toThrow(message);
 });
+
+test('an action appends its query, encoded, and keeps it out of its key', async () => {
+  const request = { path: '/seeds?v=1', query: { tag: 'a&b c' } };
+  const line = connect(() => Response.json({}), { op: 'action', request });
+
+  await line.op.action?.send(line.params, line.call, 'key');
+
+  expect(line.state.requests).toEqual(['POST /seeds?v=1&tag=a%26b%20c']);
+  expect(line.planned()?.key).toBe('action:POST /seeds?v=1');
+});

@@ -4,11 +4,11 @@ import type { OpCall } from '../../../model/op/call.ts';
 import type { StoredRequest } from '../../../model/op/kinds.ts';
 import type { Op } from '../../../model/op/op.ts';
 import type { Outputs } from '../../../model/op/resource.ts';
-import type { ResolvedParams } from '../../../model/op/value.ts';
+import type { ResolvedParams, Value } from '../../../model/op/value.ts';
 import { leaves } from '../../../plan/resolve.ts';
 import { createdField, literalValue } from '../../params/created-fields.ts';
 import { noResource } from '../../params/no-resource.ts';
-import { invalid } from '../../params/param.ts';
+import { invalid, manyValues } from '../../params/param.ts';
 import { entriesAt, literalAt, numbersAt, partAt, textAt, toJsonValue } from '../../params/value-tree.ts';
 import { httpOp } from '../api-block.ts';
 import type { SendOptions } from '../graphql.ts';
@@ -43,7 +43,13 @@ export const action: Op<undefined> = {
     const method = methodOf(sent);
     const { graphql } = graphqlAt(sent);
     const path = graphql ? `graphql:${rootField(graphql.query)}` : displayPath(pathOf(sent), variablesOf(given));
-    const parts = { body: sent['body'], graphql: sent['graphql'], headers: sent['headers'], trigger: given['trigger'] };
+    const parts = {
+      query: sent['query'],
+      body: sent['body'],
+      graphql: sent['graphql'],
+      headers: sent['headers'],
+      trigger: given['trigger'],
+    };
     const shown = Object.entries(parts).flatMap(([name, part]) => (part === undefined ? [] : leaves({ [name]: part })));
     const request = literalValue(`${method} ${path}`);
     const fields = [{ path: 'request', value: request }, ...shown].map((leaf) => createdField(leaf.path, leaf.value));
@@ -66,12 +72,30 @@ function pathOf(request: ResolvedParams): string {
 
 function triggerOf(given: ResolvedParams, method: string, path: string): string {
   const trigger = partAt(given, 'trigger');
+  // A secret in a query is a credential, and rotating it must not repeat the request.
+  const query = queryPairs(requestOf(given), (value) => value.kind === 'known' && !value.sensitive);
   const inputs =
     trigger === undefined
-      ? { method, path, body: bodyOf(requestOf(given)) ?? null, ...graphqlAt(requestOf(given)) }
+      ? {
+          method,
+          path,
+          body: bodyOf(requestOf(given)) ?? null,
+          ...graphqlAt(requestOf(given)),
+          ...(query.length > 0 && { query }),
+        }
       : { trigger: toJsonValue(trigger, 'trigger') };
   return sha256(canonicalJson(inputs));
 }
+
+/** `name=value` for each of the request's query parameters, encoded and sorted. */
+const queryPairs = (request: ResolvedParams, isWanted: (value: Value) => boolean = () => true): string[] =>
+  manyValues(request, 'query')
+    .filter(([, value]) => isWanted(value))
+    .map(([name]) => `${name}=${encodeURIComponent((textAt(request, 'query', name) ?? '').toWellFormed())}`)
+    .sort();
+
+const withQuery = (path: string, pairs: readonly string[]): string =>
+  pairs.length === 0 ? path : `${path}${path.includes('?') ? '&' : '?'}${pairs.join('&')}`;
 
 function bodyOf(request: ResolvedParams): unknown {
   const body = bodyAt(request);
@@ -87,7 +111,7 @@ function endpointOf(request: ResolvedParams, values: Readonly<Record<string, str
   });
   return {
     method: methodOf(request),
-    path: request['graphql'] ? '' : expandPath(pathOf(request), values),
+    path: request['graphql'] ? '' : withQuery(expandPath(pathOf(request), values), queryPairs(request)),
     ...graphqlAt(request),
     ...(contentType === undefined ? {} : { contentType }),
     ...(headers.length === 0 ? {} : { headers: Object.fromEntries(headers) }),

@@ -17,6 +17,7 @@ import {
   outputName,
   type ParamIssue,
   path,
+  queryValues,
   requestIssues,
   statuses,
   variables,
@@ -32,6 +33,9 @@ const undo = z.strictObject({
   method: z.enum(['POST', 'PUT', 'PATCH', 'DELETE', 'GET']).optional().describe('HTTP method. Default: `POST`.'),
   path: path.optional(),
   url: url.optional(),
+  query: queryValues
+    .optional()
+    .describe('Query parameters. They can be secrets, except in `undo`, and do not identify the action.'),
   graphql: graphql.optional(),
   body: body.optional().describe('Request body.'),
   headers: z.record(requestHeader, value(scalar)).optional().describe('Extra headers for this request.'),
@@ -58,7 +62,9 @@ const line = z.strictObject({
   vars: variables.optional(),
   trigger: valueTree
     .optional()
-    .describe('The request is sent again when these values change. Default: the method, path and body.'),
+    .describe(
+      'The request is sent again when these values change. Default: the method, path, body and any query values that are not secret.',
+    ),
   ok_status: statuses
     .optional()
     .describe('Error status codes to treat as success. They skip `expect` and give no outputs.'),

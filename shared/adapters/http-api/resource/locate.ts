@@ -8,6 +8,7 @@ import { valueAt } from '../pointer.ts';
 import { orGone } from '../status-errors.ts';
 import { listObjects } from './list.ts';
 import { isMatch, type ResourceRecall } from './recall.ts';
+import { splitQuery } from './url-query.ts';
 
 /** An object returned by the API. `id` is undefined if it has no `/id` and the line sets no `id_path`. */
 export interface LiveObject {
@@ -21,7 +22,9 @@ export interface LiveObject {
 /** Finds the line's object. @throws LockkeeperError PARAM_INVALID if several objects match; PROVIDER_NOT_FOUND if the list endpoint does not exist. */
 export async function locate(recall: ResourceRecall, call: OpCall): Promise<LiveObject | undefined> {
   if (recall.find === undefined) return readObject(recall, undefined, call);
-  const hits = (await listObjects(recall.find, recall.gone, call)).filter((item) => isMatch(recall, item));
+  const hits = (await listObjects(recall.find, recall.gone, call)).filter((item) =>
+    isMatch(recall, splitQuery(recall.url_query, item)),
+  );
   if (hits.length > 1) {
     const message = `${hits.length} objects at ${recall.find.path} match ${Object.keys(recall.find.match).join(', ')}. Narrow \`find.match\` to select one.`;
     throw new LockkeeperError({ code: 'PARAM_INVALID', message, details: { path: recall.find.path } });
@@ -93,7 +96,8 @@ export function itemIn(recall: Pick<ResourceRecall, 'item_path'>, answer: unknow
   throw badResponse(`The response from ${path} has no object${where}. Check \`item_path\`.`, { path });
 }
 
-export function toLiveObject({ id_path }: ResourceRecall, item: unknown): LiveObject {
+export function toLiveObject({ id_path, url_query }: ResourceRecall, returned: unknown): LiveObject {
+  const item = splitQuery(url_query, returned);
   const id = valueAt(item, id_path ?? '/id');
   if (typeof id === 'string' || typeof id === 'number') return { item, id: String(id) };
   if (id_path === undefined) return { item, id: undefined };

@@ -20,11 +20,13 @@ import {
   outputName,
   type ParamIssue,
   path,
+  queryValues,
   requestIssues,
   statuses,
   variables,
 } from '../request-params.ts';
 import { paging, pagingIssues } from './paging.ts';
+import { hasParameter } from './url-query.ts';
 
 const find = z.strictObject({
   path: path.optional().describe('Path that lists the objects.'),
@@ -144,6 +146,14 @@ export const params = z
       .record(fieldName, valueTree)
       .optional()
       .describe('Desired field values. Only these fields are compared and restored.'),
+    url_query: queryValues
+      .optional()
+      .describe(
+        'Query parameters to add to the URL in `url_field`. They can be secrets, and do not identify the object.',
+      ),
+    url_field: fieldName
+      .optional()
+      .describe('The one of `fields` or `find.match` that `url_query` extends. Default: `url`.'),
     outputs: z
       .record(outputName, output)
       .optional()
@@ -183,7 +193,20 @@ function findIssues(line: Line): readonly ParamIssue[] {
     ...fieldIssues(line),
     ...exclusiveIssues(line),
     ...permanentIssues(line),
+    ...urlQueryIssues(line),
   ];
+}
+
+function urlQueryIssues({ url_query, url_field = 'url', find, fields, create, update }: Line): readonly ParamIssue[] {
+  if (!url_query) return [];
+  const url = new Map(Object.entries({ ...find?.match, ...fields })).get(url_field);
+  const refuse = (message: string): ParamIssue[] => [[['url_query'], message]];
+  if (url === undefined) return refuse('set `url_field` to the one of `fields` or `find.match` that holds the URL');
+  if (!update) return refuse('add `update`, so that a changed value can be written');
+  if ([create, update].some((request) => request.graphql || request.send_fields === false))
+    return refuse('this does not work with GraphQL or `send_fields: false`');
+  const twice = Object.keys(url_query).find((name) => typeof url === 'string' && hasParameter(url, name));
+  return twice === undefined ? [] : refuse(`the URL already has the parameter \`${twice}\`: remove it there`);
 }
 
 function exclusiveIssues({ exclusive: given, find, vars = {} }: Line): readonly ParamIssue[] {

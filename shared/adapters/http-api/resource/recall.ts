@@ -32,6 +32,7 @@ const recallSchema = z.strictObject({
   item_path: z.string(),
   id_path: z.string().optional(),
   fields: z.array(z.string()),
+  url_query: z.strictObject({ field: z.string(), names: z.array(z.string()) }).optional(),
   remove: z
     .strictObject({
       method: z.enum(['DELETE', 'POST']),

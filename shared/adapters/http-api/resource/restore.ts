@@ -10,6 +10,7 @@ import { type LiveObject, pathWith } from './locate.ts';
 import { recallOf } from './recall.ts';
 import { providerId, writeObject } from './requests.ts';
 import { type DesiredField, isKept, type ResourceSpec } from './spec.ts';
+import { joinQuery } from './url-query.ts';
 
 /**
  * Captures the managed fields as an update body that restores them. A PUT body includes the identifying fields and omits missing ones. Other
@@ -35,7 +36,7 @@ export function captureFields(spec: ResourceSpec, { item, id, hidden }: LiveObje
   // A GraphQL capture has no method, so that an older version refuses it.
   const target = graphql ? { query: graphql.query, errors_path: graphql.errors_path ?? '' } : { method, path };
   return {
-    secret: JSON.stringify(deepMerge(sendsFields ? body : {}, template)),
+    secret: JSON.stringify(joinQuery(spec.recall.url_query, deepMerge(sendsFields ? body : {}, template), item)),
     form: { ...target, ...(contentType === undefined ? {} : { contentType }) },
   };
 }

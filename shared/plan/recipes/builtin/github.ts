@@ -1,4 +1,4 @@
-import { optionalText, previewUrl, requiredText } from '../params.ts';
+import { optionalText, previewUrl, requiredText, urlQuery } from '../params.ts';
 import type { Recipe } from '../schema.ts';
 
 const hooks = '/repos/{owner}/{repo}/hooks';
@@ -21,6 +21,7 @@ export const github: Recipe = {
         owner: requiredText('User or organization.', 'shop'),
         repo: requiredText('Repository name.', 'storefront'),
         url: previewUrl('Payload URL. Identifies the webhook.', '/hooks/github'),
+        query: urlQuery,
         events: { type: 'list', default: ['push'], description: 'Event names, in alphabetical order.' },
         active: { type: 'boolean', default: true, description: 'Set to false to pause deliveries.' },
         content_type: optionalText('Payload format.', 'json', ['json', 'form']),
@@ -32,6 +33,8 @@ export const github: Recipe = {
         read: { path: `${hooks}/{id}` },
         create: { path: hooks, body: { config } },
         update: { body: { config } },
+        url_query: { param: 'query' },
+        url_field: '/config/url',
         fields: {
           events: { param: 'events' },
           active: { param: 'active' },

@@ -1,4 +1,4 @@
-import { optionalText, previewUrl, requiredText } from '../params.ts';
+import { optionalText, previewUrl, requiredText, urlQuery } from '../params.ts';
 import type { Recipe } from '../schema.ts';
 
 const list = { list_path: '/data', has_more: '/has_more', next_item: '/id', cursor_param: 'after' };
@@ -28,6 +28,7 @@ export const resend: Recipe = {
       summary: 'Creates a webhook.',
       params: {
         endpoint: previewUrl('Receiving URL. Identifies the webhook.', '/hooks/resend'),
+        query: urlQuery,
         events: { type: 'list', required: true, example: ['email.bounced'], description: 'Event types to send.' },
       },
       http: {
@@ -35,6 +36,8 @@ export const resend: Recipe = {
         read: { path: '/webhooks/{id}' },
         create: { path: '/webhooks' },
         update: { method: 'PATCH' },
+        url_query: { param: 'query' },
+        url_field: 'endpoint',
         fields: { events: { param: 'events' } },
         outputs: { signing_secret: { path: '/signing_secret', sensitive: true } },
       },

@@ -1,4 +1,4 @@
-import { optionalText, requiredText } from '../params.ts';
+import { optionalText, requiredText, urlQuery } from '../params.ts';
 import type { Recipe } from '../schema.ts';
 
 /** Request members that have the name of their parameter. */
@@ -28,6 +28,7 @@ export const stripe: Recipe = {
           '^https?://\\S*[^/]$',
         ),
         path: { ...optionalText('Appended to `url`.', '/api/webhooks/stripe'), pattern: '^(/\\S*)?$' },
+        query: urlQuery,
         enabled_events: {
           type: 'list',
           default: ['*'],
@@ -44,6 +45,7 @@ export const stripe: Recipe = {
           match: { '/metadata/lockkeeper_name': { param: 'name' } },
         },
         fields: { url: { join: [{ param: 'url' }, { param: 'path' }] }, ...passed('enabled_events', 'description') },
+        url_query: { param: 'query' },
         create: { path: '/webhook_endpoints', body: passed('api_version') },
         update: { method: 'POST', path: '/webhook_endpoints/{id}' },
         delete: { path: '/webhook_endpoints/{id}' },

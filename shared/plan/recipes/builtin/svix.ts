@@ -1,4 +1,4 @@
-import { optionalText, previewUrl, requiredText } from '../params.ts';
+import { optionalText, previewUrl, requiredText, urlQuery } from '../params.ts';
 import type { Recipe } from '../schema.ts';
 
 const endpoints = '/api/v1/app/{app_id}/endpoint';
@@ -15,6 +15,7 @@ export const svix: Recipe = {
         app_id: requiredText('ID or UID of the application.', 'shop'),
         uid: requiredText('Identifies the endpoint.', '${ctx.slug}', '^[\\w.-]{1,256}$'),
         url: previewUrl('Receiving URL.', '/hooks/svix'),
+        query: urlQuery,
         description: optionalText('Shown in the dashboard.', ''),
         event_types: { type: 'list', description: 'Event types to send. Omit for all.' },
         disabled: { type: 'boolean', default: false, description: 'Pauses deliveries.' },
@@ -24,6 +25,7 @@ export const svix: Recipe = {
         read: { path: `${endpoints}/{uid}` },
         create: { path: endpoints, body: { uid: { param: 'uid' }, secret: { param: 'secret' } } },
         update: { method: 'PATCH' },
+        url_query: { param: 'query' },
         fields: {
           url: { param: 'url' },
           description: { param: 'description' },
