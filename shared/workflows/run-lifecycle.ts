@@ -61,9 +61,12 @@ interface Workflow {
   readonly finalize: Step;
 }
 
+const preparePlanOrExec = orExec(preparePlan, prepareExec);
+const finalizePlanOrExec = orExec(finalizePlan, finalizeExec);
+
 const workflows: Readonly<Record<RunKind, Workflow>> = {
   // mutation-point: plan.read-only
-  plan: { prepare: inReadableScope(orExec(preparePlan, prepareExec)), finalize: orExec(finalizePlan, finalizeExec) },
+  plan: { prepare: inReadableScope(preparePlanOrExec), finalize: finalizePlanOrExec },
   apply: { prepare: inReadableScope(prepareApply), finalize: finalizeRun },
   destroy: { prepare: inReadableScope(afterMoves(prepareDestroy)), finalize: finalizeRun },
   prune: { prepare: inReadableScope(afterMoves(preparePrune)), finalize: finalizeRun },

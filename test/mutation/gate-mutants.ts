@@ -233,4 +233,38 @@ export const gateMutants: readonly GateMutant[] = [
     breaks: 'I1',
     test: 'MUT-255',
   },
+  {
+    name: 'a preview’s program gets what its op calls production',
+    edits: [setValue('production-output.ask-op', '{}')],
+    test: 'SEC-230',
+  },
+  {
+    name: 'a preview’s program gets what a protected environment holds',
+    edits: [setValue('production-output.protected-holder', 'undefined')],
+    test: 'SEC-231',
+  },
+  {
+    name: 'a refused output passes through another line',
+    edits: [setValue('production-output.follow-inputs', 'false')],
+    test: 'SEC-232',
+  },
+  {
+    name: 'a command starts with production’s outputs',
+    edits: [setValue('command.production-outputs', '{ sources: [] }')],
+    test: 'MUT-230',
+  },
+  {
+    name: 'a destroy command runs on what production has taken',
+    edits: [setValue('command.recheck-sources', 'undefined')],
+    test: 'MUT-230',
+  },
+  {
+    name: 'exec works in a protected environment',
+    edits: [setCondition('exec.unprotected-only', 'true')],
+    test: 'SEC-233',
+  },
+  { name: 'exec is not logged', edits: [skip('exec.log-first')], test: 'SEC-235' },
+  { name: 'exec needs no push access', edits: [skip('exec.push-access')], test: 'SEC-236' },
+  { name: 'a run of exec can be retried', edits: [skip('exec.no-retry')], test: 'SEC-237' },
+  { name: 'any front end can run exec', edits: [skip('exec.terminal-only')], test: 'SEC-238' },
 ];

@@ -2,7 +2,12 @@ import { RetryLater } from '../../errors/retry-later.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import { areEffectsApproved } from '../../model/approval/effect.ts';
 import { isJobOpen } from '../../model/iac/tool-record.ts';
-import { type CommandAttempt, type CommandEntry, endAttempt } from '../../model/ledger/command-entry.ts';
+import {
+  type CommandAttempt,
+  type CommandEntry,
+  type CredentialSource,
+  endAttempt,
+} from '../../model/ledger/command-entry.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
 import { declaredOutputs } from '../../model/op/declared-outputs.ts';
 import type { JobOutcome, LineResult, RunLine } from '../../model/run/run-line.ts';
@@ -18,18 +23,16 @@ import { isUnselectedLine, unselectedResult } from '../inspect/dashboard-selecti
 import { givenOutputs } from '../inspect/effects.ts';
 import { hasBegunTool } from '../stacks/run.ts';
 import { blockedBy, emptyResult, type LineJob } from '../values/job-outcomes.ts';
-import type { RunSecrets } from '../values/run-secrets.ts';
 import { commandOf, finishRename, saveCommand, withCommand } from './entry.ts';
 import { type CommandEvaluation, evaluateCommand } from './evaluate.ts';
 import type { CommandContext } from './inputs.ts';
 import { interruptionProblem, interruptionStep } from './interrupted.ts';
 import { type EndedCommand, runCommand } from './job.ts';
-import { dueCommand, runEffect, unchangedCommand, whyNotRunnable } from './plan.ts';
+import { checkRunnable, dueCommand, runEffect, unchangedCommand } from './plan.ts';
 import { resultWithOutputs, sealValues, variablesOf, withOutputs } from './values.ts';
 
-interface CommandApplyContext extends ApplyContext, Pick<CommandContext, 'needs'> {
+interface CommandApplyContext extends ApplyContext, Pick<CommandContext, 'needs' | 'secrets'> {
   readonly line: RunLine;
-  readonly secrets: RunSecrets;
 }
 
 /**
@@ -74,9 +77,9 @@ async function start(base: CommandApplyContext, evaluation: CommandEvaluation): 
   const { approved } = job.line.spec;
   // mutation-point: command.check-approval
   if (approved && !areEffectsApproved([runEffect(job, evaluation)], approved, givenOutputs(job))) return markStale(job);
-  const problem = whyNotRunnable(job);
+  const { problem, sources } = await checkRunnable(job);
   if (problem) return blockedBy(problem);
-  const entry = entryOf(job, evaluation, { ...(last && { last }), begun: newAttempt(job, evaluation) });
+  const entry = entryOf(job, evaluation, { ...(last && { last }), begun: newAttempt(job, evaluation, sources) });
   // mutation-point: command.simulated
   return job.ports.simulated ? simulate(job, evaluation, entry) : follow(job, evaluation, entry);
 }
@@ -118,9 +121,10 @@ function entryOf(job: CommandApplyContext, { found, change, inputs }: CommandEva
 function newAttempt(
   { ports, run, params }: CommandApplyContext,
   { inputs, destroy }: CommandEvaluation,
+  sources: readonly CredentialSource[],
 ): CommandAttempt {
   const kept = destroy ? variablesOf(params).filter(({ secret }) => secret === undefined) : [];
-  const attempt = { ...inputs, run: run.id, at: isoNow(ports.clock), ...(destroy && { destroy }) };
+  const attempt = { ...inputs, run: run.id, at: isoNow(ports.clock), ...(destroy && { destroy, sources }) };
   return sealValues(ports, attempt, {
     variables: Object.fromEntries(kept.map((one) => [one.path, one.value])),
     outputs: {},

@@ -15,6 +15,7 @@ import { sourceProblem } from '../stacks/job.ts';
 import { forgetCommand } from '../stacks/state-problem.ts';
 import type { StackUndoContext } from '../stacks/undo.ts';
 import { emptyResult } from '../values/job-outcomes.ts';
+import { recheckSources } from '../values/production-outputs.ts';
 import { commandOf, saveCommand, withCommand } from './entry.ts';
 import { runCommand } from './job.ts';
 import { type CommandValues, openValues } from './values.ts';
@@ -42,7 +43,12 @@ export async function destroyCommand(
   if (!last?.destroy) return { ledger };
   // mutation-point: command.check-destroy-approval
   if (!begun && !mayWrite(destroyCommandEffect(ports, entry, last))) return 'stale';
-  if (ports.simulated) return removeEntry(job, `${entry.label} (simulated: its destroy command was not run)`);
+  // Production may have taken the database since. Failing would only keep a closed preview alive.
+  // mutation-point: command.recheck-sources
+  const production = begun ? undefined : await recheckSources(job, last.sources ?? []);
+  if (production) return removeEntry(job, { kept: `${entry.label}: its destroy command was not run. ${production}` });
+  if (ports.simulated)
+    return removeEntry(job, { destroyed: `${entry.label} (simulated: its destroy command was not run)` });
   const variables = variablesFor(job, last, last.destroy);
   if (!('values' in variables)) return failed(job, variables);
 
@@ -63,7 +69,7 @@ export async function destroyCommand(
   );
   if ('later' in ended) return ended;
   if (!ended.problem)
-    return removeEntry(job, entry.label, ended.record && { ...ended.record, ended: ports.clock.now() });
+    return removeEntry(job, { destroyed: entry.label }, ended.record && { ...ended.record, ended: ports.clock.now() });
   await saveCommand(job, entry, ended.record);
   if (ended.outcome === 'not-run' && job.run.progress.stopping)
     return { result: { ...emptyResult, status: 'skipped' } };
@@ -111,7 +117,7 @@ function failed({ run, ledger }: StackUndoContext, cause: Problem, command: Line
 /** One write removes the entry, stores the outcome and closes the job's record. */
 async function removeEntry(
   job: StackUndoContext,
-  label: string,
+  outcome: { readonly destroyed?: string; readonly kept?: string },
   external?: LedgerLine['external'],
 ): Promise<{ readonly ledger: LedgerLine }> {
   const { ports, scope, lease, run, ledger, guard } = job;
@@ -120,7 +126,12 @@ async function removeEntry(
   return {
     ledger: await saveLedgerLine(ports, scope, lease, run.id, ledger, {
       entries: withCommand(ledger, undefined),
-      undoOutcome: { ...earlier, destroyed: [...earlier.destroyed, label], run: run.id },
+      undoOutcome: {
+        ...earlier,
+        destroyed: earlier.destroyed.concat(outcome.destroyed ?? []),
+        kept: earlier.kept.concat(outcome.kept ?? []),
+        run: run.id,
+      },
       ...(external && { external }),
     }),
   };

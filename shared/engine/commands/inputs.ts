@@ -17,9 +17,11 @@ import { compareFingerprints, fingerprint } from '../../secrets/fingerprint.ts';
 import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
 import type { InspectContext } from '../inspect/context.ts';
 import type { LineDependency } from '../values/inputs.ts';
+import type { RunSecrets } from '../values/run-secrets.ts';
 
 export interface CommandContext extends InspectContext {
   readonly needs: readonly LineDependency[];
+  readonly secrets: RunSecrets;
 }
 
 /** One fact about a dependency's resource. A different digest under the same name means that its data is new. */

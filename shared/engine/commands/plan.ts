@@ -1,6 +1,7 @@
 /** Shows a command and builds its effects. Nothing here starts a job. */
 
 import type { Problem } from '../../errors/error.ts';
+import { definedFields } from '../../json/defined-fields.ts';
 import type { Effect } from '../../model/approval/effect.ts';
 import type { CommandInputs } from '../../model/ledger/command-entry.ts';
 import type { FieldChange, ShownChange, ShownField } from '../../model/op/resource.ts';
@@ -14,6 +15,7 @@ import { shownChanges } from '../inspect/inspect.ts';
 import { recreateCommand } from '../inspect/recreate-advice.ts';
 import { sourceProblem } from '../stacks/job.ts';
 import { blockedBy, emptyResult } from '../values/job-outcomes.ts';
+import { type CheckedOutputs, checkProductionOutputs } from '../values/production-outputs.ts';
 import { type CommandEvaluation, evaluateCommand } from './evaluate.ts';
 import type { CommandContext } from './inputs.ts';
 import { interruptionStep } from './interrupted.ts';
@@ -30,7 +32,7 @@ export async function planCommand(job: CommandContext): Promise<JobOutcome> {
     const unchanged = approvable('unchangedEffects', [effectOf(job, bare, 'no-op')]);
     return resultWithOutputs(job, last, { ...unchangedCommand(evaluation), ...unchanged });
   }
-  const problem = reasons.length > 0 ? whyNotRunnable(job) : undefined;
+  const { problem } = reasons.length > 0 ? await checkRunnable(job) : {};
   if (problem) return blockedBy(problem);
   const runs = reasons.length > 0 ? [runEffect(job, evaluation)] : [];
   if (!last || !isInterrupted)
@@ -46,7 +48,14 @@ export async function planCommand(job: CommandContext): Promise<JobOutcome> {
   };
 }
 
-export function whyNotRunnable({ ports, run, params }: CommandContext): Problem | undefined {
+/** Finds why a command that is due cannot start. */
+export async function checkRunnable(job: CommandContext): Promise<CheckedOutputs> {
+  // mutation-point: command.production-outputs
+  const checked = await checkProductionOutputs(job, job.line.spec.params);
+  return { ...definedFields({ problem: whyUnavailable(job) }), ...checked };
+}
+
+function whyUnavailable({ ports, run, params }: CommandContext): Problem | undefined {
   const lost = leaves(params).find(({ value }) => value.kind === 'keep');
   if (lost?.value.kind !== 'keep') return ports.simulated ? undefined : sourceProblem(run, run.commit);
   const producers = (lost.value.once ?? []).flatMap((part) => (typeof part === 'string' ? [] : part.ref.split('.', 1)));

@@ -1,4 +1,3 @@
-import type { WriteGuard } from '../../http/request.ts';
 import { pendingIn } from '../../model/op/value.ts';
 import type { PlannedStatus } from '../../model/run/report.ts';
 import { isRechecking, needsEffects, type Run } from '../../model/run/run.ts';
@@ -7,6 +6,7 @@ import type { JobOutcome, LineResult, RunLine } from '../../model/run/run-line.t
 import { runScope } from '../../model/run/run-scope.ts';
 import { splitReference } from '../../plan/references.ts';
 import { leaves } from '../../plan/resolve.ts';
+import { readOnlyGuard } from '../../runtime/deadline.ts';
 import { bindLineOp } from '../../runtime/line-call.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
 import { enterLease } from '../../store/lease/lease.ts';
@@ -42,13 +42,6 @@ import { unavailableOutputs } from '../values/unavailable-outputs.ts';
 import { planAction, planStep } from './plan-one-time.ts';
 import { changesWithPendingNames, effectsWithPendingNames, namesOf, namesWithPlaceholders } from './planned-names.ts';
 import { buildScannedLine, withDriftAsUpdates } from './scan-result.ts';
-
-/** Planning must not write to a provider. An attempt to do so is a bug in the op. */
-export const readOnlyGuard: WriteGuard = {
-  beforeWrite() {
-    throw new Error('An op tried to write to its provider during planning');
-  },
-};
 
 /** Called after a scan's reads. False if a concurrent run may have invalidated them. */
 export type ReadValidityCheck = () => Promise<boolean>;
@@ -103,7 +96,7 @@ export async function runPlanJob(
   if (op.command)
     return commandResult(
       job,
-      await planCommand({ ...job, needs: needs.state === 'ready' ? needs.lines : [] }),
+      await planCommand({ ...job, secrets, needs: needs.state === 'ready' ? needs.lines : [] }),
       refs[0],
     );
   if (op.stack) return planStack({ ...job, line, secrets }, op.stack, isReadValid);

@@ -4,6 +4,7 @@ import type { PlannedStatus } from '../../model/run/report.ts';
 import { isRechecking } from '../../model/run/run.ts';
 import type { LineResult, RunLine } from '../../model/run/run-line.ts';
 import { runScope } from '../../model/run/run-scope.ts';
+import { readOnlyGuard } from '../../runtime/deadline.ts';
 import { enterLease } from '../../store/lease/lease.ts';
 import { maxLineBytes, readLedger, readLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { entryCalls } from '../apply/entry-call.ts';
@@ -15,7 +16,6 @@ import { restoredByUndo } from '../restore/selection.ts';
 import { isStackEntry, planStackRemoval } from '../stacks/undo.ts';
 import type { LineJob } from '../values/job-outcomes.ts';
 import { blockedBy, emptyResult } from '../values/job-outcomes.ts';
-import { readOnlyGuard } from './plan-job.ts';
 import { removalFilter } from './undo-job.ts';
 
 /** Plans the removal of one line for approval, from the ledger and live state. Writes to neither, and needs no claim because it is safe to run twice (P1). */

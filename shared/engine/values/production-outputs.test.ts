@@ -1,10 +1,12 @@
 import { beforeEach, expect, test } from 'vitest';
-import { answer, runAwaitingApproval } from '../../../test/support/harness/approvals.ts';
+import { answer, putPolicy, runAwaitingApproval } from '../../../test/support/harness/approvals.ts';
 import { createHarness, type Harness, repository, scopeOf } from '../../../test/support/harness/harness.ts';
 import { exampleRegistry } from '../../../test/support/ports/example-op.ts';
+import { fakeCommands } from '../../../test/support/ports/fake-commands.ts';
+import { registry } from '../../adapters/registry.ts';
 import { codedError, type Problem } from '../../errors/error.ts';
 import { sha256 } from '../../json/sha256.ts';
-import type { Op } from '../../model/op/op.ts';
+import type { Op, OpRegistry } from '../../model/op/op.ts';
 import { always } from '../../ports/condition.ts';
 import { createOneTimeKey } from '../../secrets/one-time-key.ts';
 import { derivedUsesKey } from '../../table/keys.ts';
@@ -15,7 +17,8 @@ let op: Op;
 
 beforeEach(() => {
   op = { ...(exampleRegistry.find('example', 'things') as Op) };
-  harness = createHarness('installation', { registry: { ...exampleRegistry, find: () => op } });
+  const find: OpRegistry['find'] = (adapter, name) => (adapter === 'example' ? op : registry.find(adapter, name));
+  harness = createHarness('installation', { registry: { ...exampleRegistry, find } });
 });
 
 /** Asks for an output of pull request 1 as `exec` does, and returns the refusal. */
@@ -62,6 +65,19 @@ test('an adopted resource is refused unless its op can tell, and so is one whose
   expect(await ask('db.token')).toMatchObject({ code: 'PROVIDER_TRANSIENT' });
   op.access = async () => ({});
   expect(await ask('db.token')).toBeUndefined();
+});
+
+test('a command neither starts nor runs its destroy with a refused output [MUT-230]', async () => {
+  const commands = fakeCommands(harness.runner);
+  putPolicy(harness, JSON.stringify({ version: 1, environments: { preview: { commands: {} } } }));
+  const env = { TOKEN: { from: 'db.token' } };
+  const lines = [db, { id: 'seed', adapter: 'command', op: 'run', run: ['seed'], destroy: ['wipe'], env }];
+  op.access = async () => ({});
+  await harness.release(1, 'mine', lines);
+  op.access = async () => ({ production: 'It is protected.' });
+  expect((await harness.release(1, 'next', lines)).progress.problem).toMatchObject(refused('It is protected.'));
+  expect((await harness.close(1, 'next')).outcome).toBe('complete');
+  expect(commands.ran()).toEqual([expect.stringMatching(/^seed TOKEN=token-of/)]);
 });
 
 test('a line that writes to production is refused', async () => {

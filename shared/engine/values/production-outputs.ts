@@ -1,14 +1,17 @@
 /**
- * A preview must not be able to migrate production. In an unprotected environment, no program receives a credential of a production
- * resource, directly or through other lines. Providers and claims are read anew each time, so an unchanged line is checked like a new one.
+ * A preview must not be able to migrate production. In an unprotected environment, no program receives a credential of
+ * a production resource, directly or through other lines. Providers and claims are read anew each time, so an unchanged
+ * line is checked like a new one.
  */
 
 import type { Problem } from '../../errors/error.ts';
 import type { Params } from '../../model/config/plan.ts';
-import { entryOf, type LedgerLine } from '../../model/ledger/entry.ts';
-import type { Identity } from '../../model/ledger/identity.ts';
+import type { CredentialSource } from '../../model/ledger/command-entry.ts';
 import type { Access } from '../../model/op/access.ts';
+import type { OpCall } from '../../model/op/call.ts';
 import { declaredOutputs } from '../../model/op/declared-outputs.ts';
+import type { Op } from '../../model/op/op.ts';
+import type { ResolvedParams } from '../../model/op/value.ts';
 import { isPlanning } from '../../model/phase/phase.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { RunLine } from '../../model/run/run-line.ts';
@@ -19,12 +22,10 @@ import { hasUrlPassword } from '../../redact/url-passwords.ts';
 import { readOnlyGuard } from '../../runtime/deadline.ts';
 import { bindLineOp, opOf } from '../../runtime/line-call.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
-import { type Holder, readClaim } from '../../store/lease/claim.ts';
-import { holderLabel, ownedEntry, ownRank, rankOf } from '../../store/lease/uses.ts';
-import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
+import { readHolding } from '../../store/lease/protected-holder.ts';
+import { ownRank } from '../../store/lease/uses.ts';
 import { readRunLine } from '../../store/runs/run-store.ts';
 import { inBatches } from '../../table/in-batches.ts';
-import { scopeAddress } from '../../table/keys.ts';
 import { readDependencies, resolveLine } from './inputs.ts';
 import type { RunSecrets } from './run-secrets.ts';
 
@@ -37,39 +38,66 @@ interface Check {
 /** Why a line's credentials are refused. */
 type Finding = Pick<Access, 'hint'> & { readonly production: string };
 
+/** Without a `problem`, `sources` lists the resources that were checked. */
+export interface CheckedOutputs {
+  readonly problem?: Problem;
+  readonly sources: readonly CredentialSource[];
+}
+
+const isProtectedRun = ({ environment, settings }: Run): boolean =>
+  environment === alwaysProtected || settings.protectedEnvironments?.includes(environment) === true;
+
 /**
- * Returns PRODUCTION_OUTPUT if `params` refer to an output that a program must not receive. The lines that they refer to must have their
- * results. While planning, it leaves to the apply what cannot be known yet.
+ * Finds PRODUCTION_OUTPUT if `params` refer to an output that a program must not receive. The lines that they refer to
+ * must have their results. While planning, it leaves to the apply what cannot be known yet.
  * @throws LockkeeperError if a provider cannot be asked, so that no value is released then either.
  */
-export async function refuseProductionOutputs(check: Check, params: Params): Promise<Problem | undefined> {
+export async function checkProductionOutputs(check: Check, params: Params): Promise<CheckedOutputs> {
   const { ports, run } = check;
-  if (run.environment === alwaysProtected || run.settings.protectedEnvironments?.includes(run.environment))
-    return undefined;
+  const sources: CredentialSource[] = [];
+  if (isProtectedRun(run)) return { sources };
   const queue = outputsIn(params).map((used) => ({ ...used, given: `${used.line}.${used.output}` }));
-  const [checked, followed] = [new Set<string>(), new Set<string>()];
+  const followed = new Set<string>();
   for (const { line: id, output, given } of queue) {
     const line = await readRunLine(ports.table, run.id, id);
-    const reference = `${id}.${output}`;
-    if (!line?.result) return refusal(run, given, reference, { production: `Line ${id} has no result to check.` });
-    const isSecret = isSensitive(ports, line, output);
-    if (isSecret && !checked.has(id)) {
-      checked.add(id);
-      const finding = await findProduction(check, line);
-      if (finding) return refusal(run, given, reference, finding);
+    const refuse = (finding: Finding) => ({ problem: refusal(run, given, `${id}.${output}`, finding), sources });
+    if (!line?.result) return refuse({ production: `Line ${id} has no result to check.` });
+    const op = opOf(ports, line.spec);
+    const isSecret = isSensitive(op, line, output);
+    // The outputs of a line without a resource come from its inputs, and from what policy gives it.
+    const hasResource = !(op.manual || op.action || op.command) && line.spec.deferred === undefined;
+    if (isSecret && hasResource && !sources.some((source) => source.line === id)) {
+      const found = await checkLine(check, line);
+      if ('production' in found) return refuse(found);
+      sources.push(found);
     }
     // An output that the plan file defines can repeat any input of its line, in any encoding.
     // mutation-point: production-output.follow-inputs
-    const mayRepeatInputs = isSecret || !Object.hasOwn(opOf(ports, line.spec).outputs, output);
+    const mayRepeatInputs = isSecret || !Object.hasOwn(op.outputs, output);
     if (!mayRepeatInputs || followed.has(id)) continue;
     followed.add(id);
     queue.push(...outputsIn(line.spec.params).map((used) => ({ ...used, given })));
   }
+  return { sources };
+}
+
+/** For values that were stored earlier: why one of their resources may be production's by now. */
+export async function recheckSources(check: Check, sources: readonly CredentialSource[]): Promise<string | undefined> {
+  const { ports, run, secrets } = check;
+  for (const source of isProtectedRun(run) ? [] : sources) {
+    const spec = { ...source, id: source.line, order: 0, needs: [], dependants: [] };
+    const { op, call } = await bindLineOp(ports, run, { spec }, secrets, readOnlyGuard);
+    const access = await op.access?.(resolveLine(ports, run, { spec }, [], secrets), call);
+    // A renamed resource still accepts its credentials.
+    if (op.access && !access) return `The resource of line ${source.line} was deleted or renamed.`;
+    const finding = await findProduction(check, source, access ?? {});
+    if (finding) return finding.production;
+  }
   return undefined;
 }
 
-function isSensitive(ports: WorkerPorts, { spec, result }: RunLine, output: string): boolean {
-  const declared = declaredOutputs(opOf(ports, spec), spec.params)[output];
+function isSensitive(op: Op, { spec, result }: RunLine, output: string): boolean {
+  const declared = declaredOutputs(op, spec.params)[output];
   const shown = result?.outputs[output];
   return Boolean(declared?.sensitive || declared?.once) || shown === null || hasUrlPassword(String(shown));
 }
@@ -83,13 +111,11 @@ function refusal(run: Run, given: string, source: string, { production, hint }: 
   };
 }
 
-async function findProduction(check: Check, line: RunLine): Promise<Finding | undefined> {
+async function checkLine(check: Check, line: RunLine): Promise<Finding | CredentialSource> {
   const { ports, run, secrets } = check;
   const { spec, result } = line;
   if (ownRank(run, spec) > 0) return { production: `Line ${spec.id} writes to a protected environment.` };
   const { op, call } = await bindLineOp(ports, run, line, secrets, readOnlyGuard);
-  // These manage no resource: their outputs come from their inputs and from what policy gives them.
-  if (op.manual || op.action || op.command) return undefined;
   const needs = await readDependencies(ports, run, line);
   const params = resolveLine(ports, run, line, needs.state === 'ready' ? needs.lines : [], secrets);
   const isNamed = leaves(params).every(
@@ -97,48 +123,37 @@ async function findProduction(check: Check, line: RunLine): Promise<Finding | un
   );
   // mutation-point: production-output.ask-op
   const access = isNamed ? await op.access?.(params, call) : undefined;
-  if (access?.production) return { ...access, production: access.production };
-  const identityOf = (key: string): Identity => ({ adapter: op.adapter, account: call.identity, key });
-  const own = (result?.stack ? [result.stack.key] : (result?.changes ?? []).map(({ key }) => key)).map(identityOf);
-  const held = await inBatches([...own, ...(access?.keys ?? []).map(identityOf)], (one) => readHolders(check, one));
-  // mutation-point: production-output.protected-holder
-  const reason = held.find(({ refused }) => refused)?.refused;
-  if (reason) return { production: `The resource of line ${spec.id} ${reason}.` };
   const isNew = isPlanning(run) && (result?.status === 'create' || result?.status === 'pending');
-  const isCreated = own.length > 0 && held.slice(0, own.length).every(({ created }) => created);
-  if (access || isNew || isCreated) return undefined;
-  return {
-    production: `Lockkeeper did not create the resource of line ${spec.id}, and cannot tell whether production uses it.`,
-  };
+  const source = sourceOf(check, line, call, op.access ? params : {});
+  return (await findProduction(check, source, access ?? (isNew ? {} : undefined))) ?? source;
 }
 
-/** `refused` completes a sentence about the resource. `created`: Lockkeeper created it, instead of adopting it. */
-async function readHolders(
-  { ports, run }: Check,
-  identity: Identity,
-): Promise<{ refused?: string | undefined; created?: boolean }> {
-  const claim = await readClaim(ports, identity);
-  if (!claim) return {};
-  const holders = await inBatches([claim, ...(claim.users ?? [])], async (holder: Holder) => {
-    const ledger = await readLedgerLine(ports.table, holder.scope, holder.line);
-    return { holder, ledger, entry: entryOf(ledger, identity) };
+function sourceOf({ ports }: Check, { spec, result }: RunLine, call: OpCall, params: ResolvedParams): CredentialSource {
+  const { id: line, adapter, op, provider } = spec;
+  const hidden = opOf(ports, spec).hiddenParams?.(spec.params) ?? [];
+  const plain = leaves(params).flatMap(({ path, value }) => {
+    if (value.kind !== 'known' || value.sensitive || path.includes('.') || hidden.includes(path)) return [];
+    return ports.redactor.contains(String(value.value)) ? [] : [[path, value.value]];
   });
-  const owned = ownedEntry(holders[0]?.entry, claim);
-  const [refused] = holders
-    // A user without an entry is gone, except that a derived use of a stack never has one (P10).
-    .filter(({ holder, entry }) => holder === claim || entry || owned?.stack)
-    .flatMap(({ holder, ledger }) => {
-      const protection = protectionOf(run, holder, ledger);
-      return protection
-        ? `${holder === claim ? 'belongs to' : 'is used by'} ${holderLabel(holder, run)}, which ${protection}`
-        : [];
-    });
-  return { refused, created: owned !== undefined && owned.createdBy !== 'adopted' };
+  const keys = result?.stack ? [result.stack.key] : (result?.changes ?? []).map(({ key }) => key);
+  return { line, adapter, op, provider, account: call.identity, keys, params: Object.fromEntries(plain) };
 }
 
-function protectionOf(run: Run, { scope }: Holder, ledger: LedgerLine | undefined): string | undefined {
-  if (rankOf(scope, ledger, run) > 0) return 'is protected';
-  const { repository, environment } = scopeAddress(scope);
-  // Only that repository's policy could tell, and it may have changed since the line last ran.
-  return repository === run.repository.id || environment === 'preview' ? undefined : 'may be protected';
+/** @param access undefined if the op cannot tell. Only a resource that Lockkeeper created passes then. */
+async function findProduction(
+  { ports, run }: Check,
+  { line, adapter, account, keys }: CredentialSource,
+  access: Access | undefined,
+): Promise<Finding | undefined> {
+  if (access?.production) return { ...access, production: access.production };
+  const held = await inBatches([...keys, ...(access?.keys ?? [])], (key) =>
+    readHolding(ports.table, run, { adapter, account, key }),
+  );
+  // mutation-point: production-output.protected-holder
+  const protection = held.find((one) => one.protection)?.protection;
+  if (protection) return { production: `The resource of line ${line} ${protection}.` };
+  if (access || (held.length > 0 && held.every(({ isCreated }) => isCreated))) return undefined;
+  return {
+    production: `Lockkeeper did not create the resource of line ${line}, and cannot tell whether production uses it.`,
+  };
 }

@@ -13,12 +13,11 @@ import type { RunUpdate } from '../../model/run/run-change.ts';
 import { isScan, type RunKind } from '../../model/run/run-kind.ts';
 import type { LineSpec } from '../../model/run/run-line.ts';
 import { environmentsOf, runScope } from '../../model/run/run-scope.ts';
-import type { RunSettings } from '../../model/run/run-settings.ts';
 import { ignoreRulesForLine } from '../../model/scan/ignored.ts';
 import { referencesIn, splitReference } from '../../plan/references.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { deferralReason } from '../../policy/after-merge.ts';
-import { alwaysProtected, environmentPolicy, environmentsIn, hasDashboard, isProtected } from '../../policy/policy.ts';
+import { environmentPolicy, hasDashboard, isProtected } from '../../policy/policy.ts';
 import { count } from '../../render/text/labels.ts';
 import { recordOpenRun } from '../../reporting/dashboard/record-run.ts';
 import { contextOf, isStack, opOf } from '../../runtime/line-call.ts';
@@ -35,6 +34,7 @@ import type { LoadedPlan } from './load-plan.ts';
 import { withPreflight } from './preflight.ts';
 import { withCommands } from './prepare-commands.ts';
 import { stackLinks, stackSecrets, withRunSource, withStacks } from './prepare-stacks.ts';
+import { protectedByPolicy } from './protected-by-policy.ts';
 import { credentialVariables, storeReadCredentials, storeRunSecrets, storeScanSecrets } from './store-secrets.ts';
 
 /** What the workflow has found out, to be saved with the lines. */
@@ -120,11 +120,6 @@ export async function prepareLines(
       detail: count(lines.length, 'line'),
     });
   return entered !== undefined;
-}
-
-function protectedByPolicy(policy: Policy): RunSettings {
-  const names = environmentsIn(policy).filter((name) => name !== alwaysProtected && isProtected(policy, name));
-  return names.length === 0 ? {} : { protectedEnvironments: names };
 }
 
 /** Only runs of the default branch appear on the dashboard. */

@@ -20,6 +20,7 @@ import { loadPolicy } from '../../store/repositories/load-policy.ts';
 import type { PhaseLine } from '../../store/runs/phase.ts';
 import { readRunLines } from '../../store/runs/run-store.ts';
 import { attemptsToDestroy, withCommandSettings } from './prepare-commands.ts';
+import { protectedByPolicy } from './protected-by-policy.ts';
 import { withWatchedFiles } from './watch-stacks.ts';
 
 /** The environment's tool settings from policy. Empty if policy has no `stacks` section, so older stacks can still be destroyed. */
@@ -144,7 +145,7 @@ export async function stacksOfRemoval(
   taken: readonly LedgerLine[],
   policy?: Policy,
 ): Promise<{
-  readonly sources: Pick<RunSettings, 'sources'>;
+  readonly sources: Pick<RunSettings, 'sources' | 'protectedEnvironments'>;
   readonly tools: readonly string[];
   give(lines: readonly PhaseLine[]): Promise<PhaseLine[]>;
 }> {
@@ -159,10 +160,14 @@ export async function stacksOfRemoval(
   const addresses = attempts.flatMap(({ destroy }) => Object.values(destroy?.secrets ?? {}));
   const entries = taken.flatMap((line) => line.entries).filter(({ createdBy }) => createdBy !== 'adopted');
   return {
-    sources: await storeSources(ports, run, [
-      ...entries.flatMap(({ stack }) => stack?.commit ?? []),
-      ...attempts.map(({ commit }) => commit),
-    ]),
+    sources: {
+      ...(await storeSources(ports, run, [
+        ...entries.flatMap(({ stack }) => stack?.commit ?? []),
+        ...attempts.map(({ commit }) => commit),
+      ])),
+      // A `destroy` command gets no credential of what these environments use.
+      ...(destroying.size > 0 && protectedByPolicy(known)),
+    },
     tools: [
       ...(holding.size > 0 ? stackSecrets(known, run) : []),
       ...addresses.filter((address) => isSecretAllowed(known, run.environment, address)),

@@ -50,7 +50,10 @@ export async function storeRemovalSecrets(
   ];
   const policy = references.length === 0 ? policyOf() : await loadPolicy(ports, run.repository).catch(() => policyOf());
   const allowed = references.filter((reference) => isSecretAllowed(policy, run.environment, reference));
-  return resolveAndStore(ports, run, [...allowed, ...tools], entries);
+  const sources = entries.flatMap(({ command }) =>
+    [command?.last, command?.begun].flatMap((one) => one?.sources ?? []),
+  );
+  return resolveAndStore(ports, run, [...allowed, ...tools], [...entries, ...sources]);
 }
 
 /** For a merge preview: no secrets, and only the read-only credentials that policy names. */

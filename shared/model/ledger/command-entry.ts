@@ -1,4 +1,5 @@
 import type { Fingerprint } from '../../secrets/fingerprint.ts';
+import type { ProviderBlock, Scalar } from '../config/plan.ts';
 import type { CommandText } from '../iac/command-work.ts';
 import type { AbandonedJob, LostReason, ToolRecord } from '../iac/tool-record.ts';
 import type { ToolFailureCause } from '../iac/tool-work.ts';
@@ -28,11 +29,25 @@ export interface DestroyCommand {
   readonly secrets: Readonly<Record<string, string>>;
 }
 
+/** A line whose credentials a command received, with what it takes to ask again whether they are production's. */
+export interface CredentialSource {
+  readonly line: string;
+  readonly adapter: string;
+  readonly op: string;
+  readonly provider: ProviderBlock;
+  readonly account: Readonly<Record<string, string>>;
+  readonly keys: readonly string[];
+  /** For the op's `access`: the line's top-level parameters that hold no secret. */
+  readonly params: Readonly<Record<string, Scalar>>;
+}
+
 export interface CommandAttempt extends CommandInputs {
   readonly run: string;
   /** When it started, ISO 8601. */
   readonly at: string;
   readonly destroy?: DestroyCommand;
+  /** With `destroy`, in an unprotected environment: checked again before it gets the stored values. */
+  readonly sources?: readonly CredentialSource[];
   /** The outputs, and the variables that `destroy` needs, encrypted with the long-lived key. */
   readonly sealed?: string;
 }

@@ -1,6 +1,6 @@
 import type { ExecRequest } from '../../../events/exec-request.ts';
 import { resolveLine } from '../../engine/values/inputs.ts';
-import { refuseProductionOutputs } from '../../engine/values/production-outputs.ts';
+import { checkProductionOutputs } from '../../engine/values/production-outputs.ts';
 import { decryptRunSecrets } from '../../engine/values/run-secrets.ts';
 import { codedError, LockkeeperError, type Problem } from '../../errors/error.ts';
 import { endRun } from '../../lifecycle/finish/end-run.ts';
@@ -43,9 +43,8 @@ async function release(
   const params = Object.fromEntries(request.variables.map(({ from }) => [from, { from }]));
   const resolved = resolveLine(ports, run, { spec: { id: 'exec', params } }, lines, secrets);
   const values = request.variables.map(({ name, from }) => [name, textOf(from, resolved[from] as Value, lines)]);
-  // mutation-point: exec.refuse-production
-  const refusal = await refuseProductionOutputs({ ports, run, secrets }, params);
-  if (refusal) return refusal;
+  const { problem } = await checkProductionOutputs({ ports, run, secrets }, params);
+  if (problem) return problem;
   await releaseValues(ports, run, request, Object.fromEntries(values));
   const outputs = Object.keys(params).join(' ');
   ports.log.info('outputs released for exec', { run: run.id, by: run.request.triggeredBy, outputs });

@@ -28,8 +28,15 @@ import { account, arn, region } from '../../../infra/local/template/endpoints.ts
 import { demo } from '../../../infra/simulator/seed.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
 import type { RequestedApproval } from '../../../shared/model/run/run-approval.ts';
+import { createOneTimeKey } from '../../../shared/secrets/one-time-key.ts';
 import { openRequestOf } from '../../../shared/store/approvals/find-request.ts';
 import { knownRepository } from '../../../shared/store/repositories/known-repository.ts';
+import {
+  type ExecLogEntry,
+  type ExecValues,
+  readExecLog,
+  readValues,
+} from '../../../shared/store/runs/exec-outputs.ts';
 import { readLog } from '../../../shared/store/runs/run-log.ts';
 import { scopeKey, scopePath } from '../../../shared/table/keys.ts';
 import { chain, deliverPull, openAndRun, openPull, planOf } from '../../e2e/harness/actions.ts';
@@ -41,7 +48,7 @@ import { openRecorder, type Recorder } from './recorder.ts';
  * Evaluates `--stack` commands against the user policies in docs/guides/deploy.md. The CloudFormation call is added manually because it is not
  * emulated. GetCallerIdentity needs no permission.
  */
-const people = ['reader', 'operator', 'approver', 'administrator'] as const;
+const people = ['reader', 'operator', 'approver', 'developer', 'administrator'] as const;
 const installationName = 'Lockkeeper';
 
 let harness: EmulatorHarness;
@@ -49,6 +56,7 @@ let recorder: Recorder;
 let grants: Grant[];
 let calls: AwsCall[];
 let decidedRun: Run;
+let received: { values: ExecValues; log: ExecLogEntry[] };
 /** `show` with a digest that no plan has. */
 let showMissing: () => Promise<unknown>;
 
@@ -60,6 +68,7 @@ beforeAll(async () => {
   await looks();
   await asks();
   await decides();
+  await execs();
   await retires();
   const described = {
     action: 'cloudformation:DescribeStacks',
@@ -107,11 +116,12 @@ describe('user access to AWS through --stack', () => {
     ).toEqual([]);
   });
 
-  it('needs no table, queue or bucket write, and a separate right to run, to decide and to retire [SEC-90]', () => {
+  it('needs no table, queue or bucket write, and a separate right to run, decide, exec and retire [SEC-90]', () => {
     const writes = grants.filter(({ action }) => !/:(Get|List|Query|Describe)\w*$/.test(action));
     expect(writes.map(({ entry, action, resource }) => `${entry} ${action} ${resource.split(apiId)[1]}`)).toEqual([
       'operator execute-api:Invoke /*/POST/cli/run',
       'approver execute-api:Invoke /*/POST/cli/decide',
+      'developer execute-api:Invoke /*/POST/cli/exec',
       'administrator execute-api:Invoke /*/POST/cli/retire',
     ]);
   });
@@ -121,7 +131,12 @@ describe('user access to AWS through --stack', () => {
     expect(events).toEqual(expect.arrayContaining(['decided approve by robin', 'withdrawn by robin']));
   });
 
-  it.each(['run', 'decide', 'retire'])('is refused on /cli/%s without a signature', async (route) => {
+  it('gives a developer an output through exec, and logs it under the signer', () => {
+    expect(URL.parse(received.values['URL'] ?? '')?.password).toMatch(/.{8}/);
+    expect(received.log).toMatchObject([{ user: 'robin', principal: expect.stringContaining('developer') }]);
+  });
+
+  it.each(['run', 'decide', 'retire', 'exec'])('is refused on /cli/%s without a signature', async (route) => {
     const response = await fetch(`${harness.emulator.outputs['CliApiUrl']}/${route}`, { method: 'POST', body: '{}' });
     expect([response.status, await response.json()]).toEqual([403, { message: 'Forbidden' }]);
   });
@@ -254,6 +269,25 @@ async function decides(): Promise<void> {
   decidedRun = await sendWithdrawal(installation, run.repository.id, question.digest, 'robin');
 }
 
+async function execs(): Promise<void> {
+  const preview = { approvers: [{ github: 'robin', aws: roleOf('developer') }] };
+  harness.sim.control.edit('github.push', {
+    branch: 'main',
+    files: { 'lockkeeper.yaml': JSON.stringify({ version: 1, environments: { preview } }) },
+  });
+  const { pull, run } = await openAndRun(harness, 'used', planOf('  - { id: db, adapter: neon, op: branch }\n'));
+  const installation = await installationFor('developer');
+  const { store } = installation;
+  const key = createOneTimeKey();
+  const command = await sendCommand(installation, {
+    ...{ owner: demo.owner, name: demo.repository, path: run.plan.path, environment: 'preview' },
+    ...{ branch: run.branch, commit: run.commit, pullRequest: pull.number, intent: 'plan', reconcile: false },
+    exec: { variables: [{ name: 'URL', from: 'db.connection_string' }], program: 'psql', publicKey: key.publicKey },
+  });
+  const { id } = await pollRun(remoteSession(installation), await waitForRunId(store, command, patience), patience);
+  received = { values: await readValues(store.table, id, key), log: await readExecLog(store.table, run.repository.id) };
+}
+
 async function retires(): Promise<void> {
   const installation = await installationFor('administrator');
   harness.sim.control.edit('github.install', { installed: false });
@@ -296,6 +330,7 @@ const headings = {
   reader: ['Look'],
   operator: ['Look', 'Run'],
   approver: ['Look', 'Decide'],
+  developer: ['Look', 'Exec'],
   administrator: ['Look', 'Retire'],
 } as const;
 
