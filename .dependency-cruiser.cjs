@@ -32,7 +32,8 @@ const layers = {
   'shared/platform': '. aws checkout',
   'shared/render': 'text',
   'shared/reporting': 'report publish dashboard drift',
-  'shared/store': 'ledger runs tool-jobs lease receipts repositories approvals overrides freezes dashboard scans',
+  'shared/store':
+    'ledger runs tool-jobs lease receipts repositories approvals overrides freezes previews dashboard scans',
   'shared/workflows': 'release approval',
   infra: 'constructs simulator local * . cdk',
   'infra/adapter-testing': 'contract memory',

@@ -13,14 +13,28 @@ const commonFields = {
   sender: z.object({ login: name, type: name }),
 };
 
+export const pullRequestActions = [
+  'opened',
+  'reopened',
+  'synchronize',
+  'closed',
+  'edited',
+  'labeled',
+  'unlabeled',
+  'ready_for_review',
+  'converted_to_draft',
+] as const;
+
 export const pullRequestPayload = z.object({
-  action: z.enum(['opened', 'reopened', 'synchronize', 'closed', 'edited']),
+  action: z.enum(pullRequestActions),
   pull_request: z.object({
     number: id,
     /** `repo` is null when the fork was deleted. */
     head: z.object({ sha, ref: name, repo: z.nullable(z.object({ id })) }),
     base: z.object({ repo: z.object({ id }) }),
   }),
+  /** For `labeled` and `unlabeled`. GitHub may leave it out if the label was deleted. */
+  label: z.nullish(z.object({ name })),
   /** For `edited`: `base` is present if the base branch changed. */
   changes: z.optional(z.object({ base: z.optional(z.unknown()) })),
   ...commonFields,

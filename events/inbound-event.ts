@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { pullRequestActions } from './github.ts';
 import { lineCommand } from './line-command.ts';
 import type { Renamed } from './renamed.ts';
 
@@ -39,9 +40,11 @@ const common = {
 /** `edited` (format 6) means the base branch changed. */
 const pullRequestEvent = z.strictObject({
   ...common,
-  format: z.literal([1, 6]),
+  format: z.literal([1, 6, 11]),
   event: z.literal('pull_request'),
-  action: z.enum(['opened', 'reopened', 'synchronize', 'closed', 'edited']),
+  action: z.enum(pullRequestActions),
+  /** The label that was added or removed. */
+  label: names.optional(),
   pullRequest: z.strictObject({ number, headSha: commitSha, headBranch: names, fork: z.boolean() }),
 });
 
@@ -161,7 +164,7 @@ const mergeGroupEvent = z.strictObject({
  * Each event uses the oldest format that can express it. Older code rejects a newer format, so the message is retried until newer code handles
  * it. Formats: 1 pull request, deployment; 2 push, re-run, retry comment; 3 line command, prune; 4 decision; 5 withdraw, cancel, undo; 6 base
  * branch change; 7 dashboard issue; 8 merge group; 9 forget, move, retry of a named run; 10 a comment that gets only a reply, or has
- * `--plan` or `--env`.
+ * `--plan` or `--env`; 11 a change of a pull request's labels or draft state.
  */
 export const inboundEvent = z.discriminatedUnion('event', [
   pullRequestEvent,

@@ -10,6 +10,7 @@ import {
   issueCommentPayload,
   issuesPayload,
   mergeGroupPayload,
+  pullRequestActions,
   pullRequestPayload,
   pushPayload,
 } from '../../events/github.ts';
@@ -42,7 +43,7 @@ const parseWith =
 /** All other events and actions are acknowledged and ignored. */
 const parsers: Readonly<Record<string, EventParser>> = {
   pull_request: {
-    actions: ['opened', 'reopened', 'synchronize', 'closed', 'edited'],
+    actions: pullRequestActions,
     read: parseWith(pullRequestPayload, fromPullRequest),
   },
   deployment_status: { actions: ['created'], read: parseWith(deploymentStatusPayload, fromDeployment) },
@@ -69,12 +70,14 @@ export function parseEvent(event: string, payload: Readonly<Record<string, unkno
 export const inboundEventId = (deliveryId: string): string => sha256(`github:${deliveryId}`).slice(0, 32);
 
 function fromPullRequest(payload: z.infer<typeof pullRequestPayload>): ParsedEventOf<'pull_request'> | 'nothing' {
-  const { action, pull_request: pull, changes, ...common } = payload;
+  const { action, pull_request: pull, changes, label, ...common } = payload;
   const { number, head, base } = pull;
   const fork = head.repo === null || head.repo.id !== base.repo.id;
   const pullRequest = { number, headSha: head.sha, headBranch: head.ref, fork };
   const what = { event: 'pull_request', ...repositoryAndSender(common), pullRequest } as const;
-  if (action !== 'edited') return { format: 1, ...what, action };
+  if (['opened', 'reopened', 'synchronize', 'closed'].includes(action)) return { format: 1, ...what, action };
+  if (action !== 'edited')
+    return fork ? 'nothing' : { format: 11, ...what, action, ...(label && { label: label.name }) };
   // A change of base branch is the only edit that affects what a merge would do.
   return changes?.base === undefined ? 'nothing' : { format: 6, ...what, action };
 }

@@ -31,6 +31,7 @@ export function createCodeHost(environment: Environment): CodeHost {
     defaultTip: async (...args) => (await host()).defaultTip(...args),
     branchTip: async (...args) => (await host()).branchTip(...args),
     mergeBase: async (...args) => (await host()).mergeBase(...args),
+    changedFiles: async (...args) => (await host()).changedFiles?.(...args),
     ancestry: async (...args) => (await host()).ancestry(...args),
     comment: async (...args) => (await host()).comment(...args),
     permission: async (...args) => (await host()).permission(...args),
@@ -57,6 +58,7 @@ export function createCodeHost(environment: Environment): CodeHost {
     inventory: {
       repositories: async (...args) => inventoryOf(await host()).repositories(...args),
       states: async (...args) => inventoryOf(await host()).states(...args),
+      pullRequests: async (...args) => inventoryOf(await host()).pullRequests(...args),
       pusher: async (...args) => inventoryOf(await host()).pusher(...args),
     },
     deliveries: {

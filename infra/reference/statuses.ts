@@ -57,6 +57,7 @@ const runs: Readonly<Record<RunStatus, string>> = {
   expired: 'Not approved in time. Nothing was applied.',
   superseded: 'A later run replaced it, or the pull request closed.',
   stale: 'A newer commit is applied already.',
+  skipped: 'The policy gives the pull request no [preview](../guides/previews.md), or not yet.',
   'fenced-out': 'It lost its lease to another run.',
 };
 

@@ -14,6 +14,9 @@ export interface PullRequest {
   readonly head: { readonly sha: string; readonly branch: string; readonly fork: boolean };
   /** The target branch, if it was fetched. */
   readonly base?: string;
+  readonly draft?: true;
+  /** Absent if it has none. Prefetches and repository states leave out labels and `draft`. */
+  readonly labels?: readonly string[];
   /** Absent if the account was deleted or the host has no accounts. */
   readonly openedBy?: { readonly login: string; readonly bot: boolean };
 }
@@ -121,6 +124,8 @@ export interface CodeHost {
   comment(repository: Repository, id: number): Promise<Comment | undefined>;
   /** The best common ancestor of two commits, if the code host can find one. */
   mergeBase(repository: Repository, commit: string, base: string): Promise<string | undefined>;
+  /** The paths that a commit changes since it left a branch, or undefined if they are not all known. */
+  changedFiles?(repository: Repository, commit: string, base: string): Promise<readonly string[] | undefined>;
   ancestry(repository: Repository, commit: string, base: string): Promise<Ancestry>;
   /** A user's current permission; `none` for an unknown user. */
   permission(repository: Repository, login: string): Promise<Permission>;
@@ -298,6 +303,8 @@ export interface HostInventory {
   repositories(onError: (error: unknown) => void): Promise<readonly InstalledRepository[]>;
   /** Reads up to {@link maxRepositoriesPerRead} repositories of one owner. Leaves out those that are empty or can no longer be read. */
   states(repositories: readonly InstalledRepository[]): Promise<readonly RepositoryState[]>;
+  /** A repository's open pull requests, with their labels. */
+  pullRequests(repository: Repository): Promise<readonly PullRequest[]>;
   /** The login that recently moved a branch to this commit, if the code host knows it. */
   pusher(repository: Repository, branch: string, commit: string): Promise<string | undefined>;
 }

@@ -92,7 +92,7 @@ export const scenarioSchema = z.strictObject({
   /** A sentence about behaviour. */
   name: z.string().min(10),
   /** The invariants and protocol rules that it shows, such as `I2` or `P4`. */
-  rules: z.array(z.string().regex(/^(I\d+|P\d)$/)).default([]),
+  rules: z.array(z.string().regex(/^(I\d+|P\d+)$/)).default([]),
   /** `machine` is a local run, with no webhooks and a plan file from the working tree. */
   host: z.enum(['installation', 'machine']).default('installation'),
   plan: fileSchema.default([]),

@@ -18,6 +18,7 @@ const ofRuns: Readonly<Record<RunStatus, string>> = {
   cancelled: 'decisions/cancelled-while-awaiting.yaml',
   superseded: 'events/superseded.yaml',
   stale: 'events/older-commit-of-a-branch.yaml',
+  skipped: 'previews/label.yaml',
   'fenced-out': 'leases/taken-over-mid-write.yaml',
 };
 

@@ -20,6 +20,7 @@ import { approvalSections } from '../output/approval-list.ts';
 import { freezeRows } from '../output/freeze-list.ts';
 import type { HintFlags } from '../output/next-command.ts';
 import { showPlan } from '../queries/plans.ts';
+import { previewRows, previewStatus } from '../queries/previews.ts';
 import { lockOf } from '../runs/outcome.ts';
 import { listActiveRuns } from '../runs/poll-run.ts';
 import { type CommandContext, type CommandHandler, readCommand } from './command.ts';
@@ -83,6 +84,7 @@ export async function show(
   const pendingHere = pending.filter(({ run }) => inScope(run));
   const approvalRequests = await listApprovals(store, pendingHere);
   const { environment } = located;
+  const previewState = await previewStatus(store, located);
   return {
     exit: 0,
     document: {
@@ -94,6 +96,7 @@ export async function show(
       openRuns: all,
       approvalRequests,
       frozen: frozen ?? null,
+      ...(previewState && { previewState }),
       destroyed: head?.tombstone?.at ?? null,
     },
     text: (screen) =>
@@ -102,6 +105,7 @@ export async function show(
           `${count(managed.length, 'resource')} managed in ${plain(environment)}, scope ${plain(located.scope)}`,
           ...(resources.length > 0 ? ['', ...managedTexts(resources, screen)] : []),
           '',
+          ...previewRows(previewState),
           ...approvalSections(approvalRequests, screen, flags),
           ...freezeRows(frozen ? [frozen] : [], screen),
           ...waits,

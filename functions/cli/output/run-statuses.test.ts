@@ -18,6 +18,7 @@ const statuses: Readonly<Record<RunStatus, readonly [exit: number, conclusion: C
   cancelled: [1, 'cancelled', '⛔ Cancelled'],
   superseded: [0, 'neutral', '⏭️ Superseded'],
   stale: [0, 'neutral', '⏭️ Newer commit already applied'],
+  skipped: [0, 'neutral', '⏭️ No preview'],
   'fenced-out': [3, 'failure', '❌ Lease lost'],
 };
 

@@ -1,5 +1,5 @@
-import type { SimRequest, SimResponse } from '../kit/message.ts';
-import { ancestry, commitShape, resolve } from './commits.ts';
+import type { Json, SimRequest, SimResponse } from '../kit/message.ts';
+import { ancestry, commitShape, idOf, resolve } from './commits.ts';
 import { notFound } from './errors.ts';
 import { pageOf } from './pages.ts';
 import type { Commit, Context, Repository } from './state.ts';
@@ -34,8 +34,35 @@ export function compare(request: SimRequest, ctx: Context, repository: Repositor
     behind_by: behind,
     total_commits: ahead.length,
     commits: items.map((commit) => commitShape(api, repository, commit)),
-    files: [],
+    files: Number(request.query.get('page') ?? 1) === 1 ? diffOf(html, merge, head).slice(0, maxFiles) : [],
   }));
+}
+
+const maxFiles = 300;
+
+/** The changed files by name. A file that disappears while its content appears elsewhere was renamed. */
+function diffOf(html: string, { files: before }: Commit, { files: after }: Commit): Json[] {
+  const removed = new Set(Object.keys(before).filter((path) => after[path] === undefined));
+  const entry = (filename: string, status: string, text = ''): Json => ({
+    sha: idOf('blob', text),
+    filename,
+    status,
+    additions: 1,
+    deletions: 0,
+    changes: 1,
+    blob_url: html,
+    raw_url: html,
+    contents_url: html,
+  });
+  const written = Object.entries(after).flatMap(([path, text]): Json[] => {
+    if (before[path] !== undefined) return before[path] === text ? [] : [entry(path, 'modified', text)];
+    const former = [...removed].find((one) => before[one] === text);
+    if (former === undefined) return [entry(path, 'added', text)];
+    removed.delete(former);
+    return [{ ...entry(path, 'renamed', text), previous_filename: former }];
+  });
+  const all = [...written, ...[...removed].map((path) => entry(path, 'removed', before[path]))];
+  return all.sort((a, b) => (String(a['filename']) < String(b['filename']) ? -1 : 1));
 }
 
 /** A commit's history, newest first. With `path`, only the commits that differ from every parent in that file or folder. */

@@ -84,6 +84,8 @@ export const githubEdits = {
       base: z.string().optional(),
       title: z.string().optional(),
       author: z.string().optional(),
+      labels: z.array(z.string()).optional(),
+      draft: z.boolean().optional(),
       fork: fork.optional(),
       sha: z.string().optional(),
     },
@@ -101,6 +103,8 @@ export const githubEdits = {
         open: true,
         merged: false,
         author: input.author,
+        ...(input.labels && { labels: input.labels }),
+        ...(input.draft && { draft: true }),
         fork: input.fork === undefined ? undefined : { id: numeric(ctx.source, 810_000_000), ...input.fork },
         createdAt: at,
         updatedAt: at,
@@ -108,6 +112,19 @@ export const githubEdits = {
       };
       place.pulls.push(pull);
       return { number: pull.number, sha: head };
+    },
+  ),
+  /** Replaces a pull request's labels, draft state or base branch. */
+  'github.editPull': repositoryEdit(
+    {
+      number: z.int(),
+      labels: z.array(z.string()).optional(),
+      draft: z.boolean().optional(),
+      base: z.string().optional(),
+    },
+    ({ number, labels, draft, base }, place, ctx) => {
+      const changes = { ...(labels && { labels }), ...(draft !== undefined && { draft }), ...(base && { base }) };
+      Object.assign(pullIn(place, number), changes, { updatedAt: ctx.moment() });
     },
   ),
   /** Backdates a pull request or a delivery's attempts. */

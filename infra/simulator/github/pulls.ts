@@ -5,6 +5,16 @@ import { ancestry } from './commits.ts';
 import { repositoryShape } from './repository-shape.ts';
 import type { PullRequest, Repository } from './state.ts';
 
+export const labelShape = (api: string, { id, owner, name: repository }: Repository, name: string): Json => ({
+  id,
+  node_id: nodeId('LA', name),
+  url: `${api}/repos/${owner}/${repository}/labels/${encodeURIComponent(name)}`,
+  name,
+  description: '',
+  color: 'ededed',
+  default: false,
+});
+
 /** A pull request as lists show it. */
 export function simplePullShape(api: string, repository: Repository, pull: PullRequest): Json {
   const repo = `${api}/repos/${repository.owner}/${repository.name}`;
@@ -35,9 +45,9 @@ export function simplePullShape(api: string, repository: Repository, pull: PullR
     assignees: [],
     requested_reviewers: [],
     requested_teams: [],
-    labels: [],
+    labels: (pull.labels ?? []).map((name) => labelShape(api, repository, name)),
     milestone: null,
-    draft: false,
+    draft: pull.draft ?? false,
     commits_url: `${url}/commits`,
     review_comments_url: `${url}/comments`,
     review_comment_url: `${repo}/pulls/comments{/number}`,

@@ -38,6 +38,8 @@
  * - G22 A manifest code is exchanged once for the new App's key and webhook secret, and the App can update its webhook. Not verified against the spec.
  * - G23 A commit's history, an installation's repositories and a repository's activity are paged lists. A history with `path` has only the
  *   commits that change it. Not verified against the spec.
+ * - G24 A comparison's first page lists up to 300 files, changed since the merge base, and does not say if there are
+ *   more. A renamed file has `previous_filename`. Docs. Not verified.
  */
 
 import { ok, type SimRequest, type SimResponse } from '../kit/message.ts';

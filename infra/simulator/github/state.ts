@@ -93,9 +93,11 @@ export interface PullRequest {
   readonly id: number;
   readonly number: number;
   readonly title: string;
-  readonly base: string;
+  base: string;
   readonly branch: string;
   head: string;
+  labels?: readonly string[];
+  draft?: boolean;
   open: boolean;
   merged: boolean;
   /** Who opened it and who merged it; kim by default. */

@@ -8,7 +8,7 @@ import { numbered, pullIn, repositoryOf } from './find-repository.ts';
 import { checkSuiteShape, clickedCheckShape, commentPayload } from './interaction-payloads.ts';
 import { issueShape, issuesOf } from './issues.ts';
 import { mergeGroupShape, queueBot } from './merge-queue.ts';
-import { pullShape } from './pulls.ts';
+import { labelShape, pullShape } from './pulls.ts';
 import { type PushDetails, pushPayload } from './push-payload.ts';
 import { inWebhook, repositoryShape } from './repository-shape.ts';
 import type { Context, Repository } from './state.ts';
@@ -36,6 +36,12 @@ export interface WebhookInput {
   'pull_request.opened': OfPull;
   'pull_request.reopened': OfPull;
   'pull_request.closed': OfPull;
+  'pull_request.labeled': OfPull & { readonly label: string };
+  'pull_request.unlabeled': OfPull & { readonly label: string };
+  'pull_request.ready_for_review': OfPull;
+  'pull_request.converted_to_draft': OfPull;
+  /** `from`: the base branch the pull request had. */
+  'pull_request.edited': OfPull & { readonly from: string };
   /** `before`: the head the pull request had. */
   'pull_request.synchronize': OfPull & { readonly before: string };
   deployment_status: InRepository & {
@@ -72,6 +78,14 @@ const builders: { [Kind in WebhookKind]: Builder<Kind> } = {
   'pull_request.opened': pullPayload,
   'pull_request.reopened': pullPayload,
   'pull_request.closed': pullPayload,
+  'pull_request.labeled': labelPayload,
+  'pull_request.unlabeled': labelPayload,
+  'pull_request.ready_for_review': pullPayload,
+  'pull_request.converted_to_draft': pullPayload,
+  'pull_request.edited': (input, ctx, repository) => ({
+    ...pullPayload(input, ctx, repository),
+    changes: { base: { ref: { from: input.from }, sha: { from: repository.branches[input.from] ?? '' } } },
+  }),
   'pull_request.synchronize': (input, ctx, repository) => ({
     ...pullPayload(input, ctx, repository),
     before: input.before,
@@ -113,6 +127,10 @@ function pullPayload({ number }: OfPull, ctx: Context, repository: Repository): 
     return { ...rest, repo: repo === null ? null : inWebhook(repo) };
   };
   return { number, pull_request: { ...pull, head: side(head), base: side(base) } };
+}
+
+function labelPayload(input: WebhookInput['pull_request.labeled'], ctx: Context, repository: Repository): Json {
+  return { ...pullPayload(input, ctx, repository), label: labelShape(ctx.url, repository, input.label) };
 }
 
 function issuePayload({ number, from }: WebhookInput['issues.edited'], ctx: Context, repository: Repository): Json {

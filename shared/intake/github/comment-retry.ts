@@ -2,9 +2,12 @@ import { usageError } from '../../errors/error.ts';
 import { retryRun } from '../../lifecycle/control/retry.ts';
 import { hasEnded, isWaitingForEvent, phaseLabels } from '../../model/phase/phase.ts';
 import type { Run } from '../../model/run/run.ts';
+import { runScope } from '../../model/run/run-scope.ts';
 import type { Ports } from '../../runtime/ports.ts';
+import { createRun } from '../../store/runs/create-run.ts';
 import type { CommentRequest } from './comment-request.ts';
 import { closedError, findTarget, replyOf, runsOf, selectScopes, startOf } from './comment-scopes.ts';
+import { keepPreviews } from './preview-events.ts';
 import { newestPerScope } from './rerun.ts';
 
 /**
@@ -19,14 +22,25 @@ export async function handleRetryComment(ports: Ports, request: CommentRequest):
   const candidates = pull.open ? own : newestPerScope(own).filter((run) => run.kind === 'destroy' && hasFailed(run));
   if (tip !== undefined) candidates.push(...(await runsOf(ports, request, tip)));
   else if (!pull.open && candidates.length === 0) throw closedError();
-  const runs = selectScopes(request, target, candidates);
+  // The runs of a preview that has been idle for long may be too old to be listed.
+  const unlisted = (await keepPreviews(ports, repository, pull, Date.parse(event.receivedAt))).filter(
+    (preview) => !candidates.some((run) => runScope(run) === runScope(preview)),
+  );
+  const selected = new Set(selectScopes(request, target, [...candidates, ...unlisted]));
+  const previews = unlisted.filter((preview) => selected.has(preview));
+  for (const preview of previews) {
+    const asked = { intent: 'follow', triggeredBy: event.sender.login, options: { busy: 'wait' } } as const;
+    await createRun(ports, startOf(request, preview), { ...preview, ...asked });
+  }
+  const runs = candidates.filter((run) => selected.has(run));
   const newest = newestPerScope(runs);
   const preferences = [
-    newest.filter(hasFailed),
+    newest.filter((run) => hasFailed(run) || hasExpired(run)),
     pull.open ? newestPerScope(runs.filter(hasEnded)) : [],
     newest.filter(isWaitingForEvent),
   ];
   const chosen = preferences.find((some) => some.length > 0);
+  if (!chosen && previews.length > 0) return undefined;
   if (!chosen) throw nothingToRetry(newest);
   const started = [];
   for (const run of chosen)
@@ -34,7 +48,8 @@ export async function handleRetryComment(ports: Ports, request: CommentRequest):
   return replyOf(request, target, started);
 }
 
-const hasFailed = (run: Run): boolean => hasEnded(run) && run.outcome !== 'complete';
+const hasFailed = (run: Run): boolean => hasEnded(run) && run.outcome !== 'complete' && run.outcome !== 'skipped';
+const hasExpired = (run: Run): boolean => hasEnded(run) && run.settings.previewState?.state === 'expired';
 
 function nothingToRetry(runs: readonly Run[]): Error {
   const states = runs.map(

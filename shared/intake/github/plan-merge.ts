@@ -7,8 +7,10 @@ import type { Policy } from '../../model/config/policy.ts';
 import { planFileAt } from '../../plan/plan-path.ts';
 import { canPlanBeforeMerge, deferralReason, mergeRuns } from '../../policy/after-merge.ts';
 import { policyDenials } from '../../policy/denials.ts';
+import { concernsPlan } from '../../policy/previews.ts';
 import type { Repository } from '../../ports/code-host.ts';
-import { type DeferredLine, renderPlannedLater } from '../../render/github/after-merge.ts';
+import { afterMergeName, type DeferredLine, renderPlannedLater } from '../../render/github/after-merge.ts';
+import { renderUnconcerned } from '../../render/github/neutral-checks.ts';
 import { completedCheck, postCheck } from '../../reporting/publish/outbox-check.ts';
 import { isStack } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
@@ -31,6 +33,13 @@ export async function planMerge(
   policy: Policy,
   commit: string,
 ): Promise<void> {
+  let changed: Promise<readonly string[] | undefined> | undefined;
+  const isConcerned = async (name: string): Promise<boolean> => {
+    const plan = policy.plans.find((one) => one.name === name);
+    if (!plan?.paths) return true;
+    changed ??= ports.codeHost.changedFiles?.(repository, commit, repository.defaultBranch);
+    return concernsPlan(plan, await changed);
+  };
   for (const each of mergeRuns(policy, repository.defaultBranch)) {
     const run: NewRun = {
       ...buildDefaultBranchRun(trigger, repository, each, commit),
@@ -39,7 +48,10 @@ export async function planMerge(
     };
     if (await trigger.exists?.(run)) continue;
     if (!canPlanBeforeMerge(policy, each.environment)) await showPlannedLater(ports, run, policy);
-    else if (await planFileAt(ports.codeHost, repository, each.path, commit))
+    else if (!(await isConcerned(each.plan))) {
+      const check = renderUnconcerned(afterMergeName(each.plan, each.environment));
+      await postCheck(ports, repository, completedCheck(check, commit, externalId(commit)));
+    } else if (await planFileAt(ports.codeHost, repository, each.path, commit))
       await createRun(ports, `${trigger.start}#after-merge`, run);
   }
 }

@@ -1,6 +1,7 @@
 import type { InboundEvent } from '../../../events/inbound-event.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { prefetchForStep, type StepReads } from '../../store/repositories/prefetch.ts';
+import { changesEligibility } from './preview-events.ts';
 
 /** The ports for processing an event. The frequent events read everything at their start, in one request. */
 export async function portsForEvent(ports: Ports, event: InboundEvent): Promise<Ports> {
@@ -13,5 +14,6 @@ function readsOf(event: InboundEvent): Omit<StepReads, 'repository'> | undefined
   if (event.event === 'deployment_status') return {};
   if (event.event !== 'pull_request') return undefined;
   const { number, headSha, fork } = event.pullRequest;
-  return fork ? {} : { pullRequest: number, commit: event.action === 'closed' ? undefined : headSha };
+  const needsPlans = event.action !== 'closed' && !changesEligibility(event);
+  return fork ? {} : { pullRequest: number, commit: needsPlans ? headSha : undefined };
 }

@@ -22,6 +22,7 @@ import { listScopeAddresses } from '../requests/scopes.ts';
 import { planOfScope } from '../requests/stored-plans.ts';
 import { type RunTrigger, triggerOf } from '../requests/trigger.ts';
 import { planMerge } from './plan-merge.ts';
+import { changesEligibility, checkEligibility, checkPathsAgain } from './preview-events.ts';
 import { showExcludedBot, showFork, showNothingToDo, showStillManaged } from './skipped-checks.ts';
 
 interface PullRequestCommit {
@@ -43,7 +44,8 @@ export async function handlePullRequest(
   const scope = scopeOf(repository, at);
   // The sweep's event is outdated if the pull request has changed again.
   if (isRecovered(event) && (pull?.head.sha !== headSha || pull.open === (event.action === 'closed'))) return;
-  const cleanUp = async (trigger: RunTrigger) => void (await startCleanupRuns(ports, trigger, repository, at));
+  const cleanUp = async (trigger: RunTrigger) =>
+    void (await startCleanupRuns(ports, automatic(trigger), repository, at));
   if (event.action === 'closed') return handleState(ports, event, { repository, scope, state: closedState }, cleanUp);
   if (!pull)
     return ports.log.warn('pull request not found on GitHub', {
@@ -51,13 +53,19 @@ export async function handlePullRequest(
       repository: repository.id,
       pullRequest: number,
     });
-  if (event.action === 'edited') return previewMerge(ports, triggerOf(event), repository, pull, headSha);
-  const start = (trigger: RunTrigger) => startPullRequestRuns(ports, trigger, repository, pull, headSha);
+  if (changesEligibility(event)) return checkEligibility(ports, event, repository, pull);
+  if (event.action === 'edited') {
+    await checkPathsAgain(ports, event, repository, pull);
+    return previewMerge(ports, triggerOf(event), repository, pull, headSha);
+  }
+  const start = (trigger: RunTrigger) => startPullRequestRuns(ports, automatic(trigger), repository, pull, headSha);
   const isCurrentHead = pull.open && pull.head.sha === headSha;
   await (isCurrentHead
     ? handleState(ports, event, { repository, scope, state: pullRequestState(repository, pull) }, start)
     : start(triggerOf(event)));
 }
+
+const automatic = (trigger: RunTrigger): RunTrigger => ({ ...trigger, automatic: true });
 
 /** Refreshes only the merge preview, for example after the base branch changed. */
 export async function previewMerge(
@@ -148,7 +156,7 @@ async function startCleanupRuns(
 }
 
 export function buildPullRequestRun(
-  { by }: RunTrigger,
+  { by, automatic }: RunTrigger,
   repository: Repository,
   at: PullRequestCommit,
   { plan, path, environment }: EventRun,
@@ -163,6 +171,7 @@ export function buildPullRequestRun(
     branch: at.branch,
     pullRequest: at.number,
     triggeredBy: by,
+    ...(automatic && { automatic }),
     options: { busy: 'wait' },
   };
 }

@@ -57,7 +57,9 @@ export async function listEventRuns(
   const listed = await recentRuns(ports.table, repository.id);
   const ids = listed.filter((run) => followsBranch(run) && !isDashboardRun(run) && matches(run)).map(({ id }) => id);
   const runs = await Promise.all(ids.map((id) => readRun(ports.table, id)));
-  return runs.filter((run): run is Run => run !== undefined && matches(run));
+  // A preview check that found nothing to do must not hide the run before it.
+  const isVoid = (run: Run): boolean => run.request.options.previewCheck === true && run.outcome === 'superseded';
+  return runs.filter((run): run is Run => run !== undefined && matches(run) && !isVoid(run));
 }
 
 /** Keeps the newest run of each plan, environment and scope. `runs` must be sorted newest first. */

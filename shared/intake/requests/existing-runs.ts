@@ -1,4 +1,5 @@
 import { hasEnded } from '../../model/phase/phase.ts';
+import { isWithheld } from '../../model/run/preview-state.ts';
 import { followsBranch, isDashboardRun, type Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import type { Table } from '../../ports/table.ts';
@@ -17,6 +18,8 @@ export const effectiveRuns = (runs: readonly Run[], place: Place): Run[] =>
     (run) =>
       ['follow', 'apply', 'destroy'].includes(run.request.intent) &&
       !isDashboardRun(run) &&
+      // A preview check may yet find that it has nothing to do.
+      !(run.request.options.previewCheck && run.kind === undefined) &&
       run.outcome !== 'superseded' &&
       run.outcome !== 'stale',
   );
@@ -35,7 +38,14 @@ export async function hasRun(table: Table, runs: readonly Run[], wanted: NewRun)
   if (!newest) return hasOlderRun(table, wanted);
   // What a person applied or destroyed after the commit's run stays.
   const decisive = followsBranch(newest) || newest.commit === commit ? newest : effective.find(followsBranch);
-  return decisive?.commit === commit && !(followsBranch(decisive) && decisive.kind === 'destroy');
+  return decisive?.commit === commit && !wasClosed(decisive);
+}
+
+/** A destroy for which the policy gave the reason leaves the commit handled. */
+function wasClosed(run: Run): boolean {
+  const { previewState: preview } = run.settings;
+  const isByPolicy = isWithheld(preview) && !(preview.state === 'skipped' && preview.reason === 'closed');
+  return followsBranch(run) && run.kind === 'destroy' && !isByPolicy;
 }
 
 /** For a run that has expired or is too old to be listed. */

@@ -3,6 +3,7 @@ import { sha256 } from '../../json/sha256.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import { mergeRuns } from '../../policy/after-merge.ts';
 import { runsFor } from '../../policy/policy.ts';
+import { limitsPreviews } from '../../policy/previews.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { closedState, readHandledRef, updateHandledRef } from '../../store/repositories/handled-refs.ts';
@@ -42,5 +43,12 @@ export async function handleState(
     runs && (async (run) => (state === closedState ? hasDestroy(runs, run) : hasRun(ports.table, runs, run)));
   const policy = await start(exists ? { ...trigger, exists } : trigger);
   const handled = { state, rules: pullRequestRules(policy, repository), recovered: runs !== undefined };
-  await updateHandledRef(ports, repository.id, scope, handled, recovered ? ['noticed'] : ['noticed', 'compared']);
+  const limited = policy !== undefined && limitsPreviews(policy);
+  await updateHandledRef(
+    ports,
+    repository.id,
+    scope,
+    { ...handled, limited },
+    recovered ? ['noticed'] : ['noticed', 'compared'],
+  );
 }

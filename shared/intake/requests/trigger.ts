@@ -8,6 +8,8 @@ import type { NewRun } from '../../store/runs/create-run.ts';
 export interface RunTrigger {
   readonly start: string;
   readonly by: string;
+  /** A pull request's own event, as opposed to a re-run. */
+  readonly automatic?: true;
   /** Present if only missing runs are to be started. */
   readonly exists?: (run: NewRun) => Promise<boolean>;
 }

@@ -91,7 +91,7 @@ const cleanUpScope = async (
   (await logFailure(ports, { ...address }, () => destroyIfAbandoned(ports, target, address))) ?? 'failed';
 
 /** Logs and swallows errors so that the clean-up continues. */
-async function logFailure<T>(
+export async function logFailure<T>(
   ports: Pick<Ports, 'log'>,
   about: Record<string, string>,
   action: () => Promise<T>,

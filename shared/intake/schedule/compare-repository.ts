@@ -19,6 +19,7 @@ import { effectiveRuns, hasDestroy, hasRun } from '../requests/existing-runs.ts'
 import { pullRequestRules } from '../requests/handled-state.ts';
 import { findPolicy } from '../requests/policy.ts';
 import { type MissedEvent, missedPullRequest, missedPush, recordMissedEvent } from './record-missed.ts';
+import { tendPreviews } from './tend-previews.ts';
 
 /** Older pull requests are ignored, so that a new installation does not apply all of them. */
 const maxIdleMs = 3 * 24 * 3_600_000;
@@ -48,8 +49,8 @@ interface Comparison {
 }
 
 /**
- * Compares a repository on GitHub with what was handled, and records an event for each difference. If nothing changed, this costs two table
- * queries and no GitHub request.
+ * Compares a repository on GitHub with what was handled, and records an event for each difference. If nothing changed, this costs three table
+ * queries and no GitHub request, unless the policy limits previews.
  * @returns the number of events recorded.
  */
 export async function compareRepository(
@@ -89,6 +90,8 @@ export async function compareRepository(
       await compareRef(comparison, { ...ref, event: missedPullRequest(pull), author: openedBy?.login }, rules),
     );
   }
+  const last = handled.get(mainScope);
+  await tendPreviews(ports, { repository, tip, pushedAt, pulls }, last?.state !== state || last.limited === true);
   return recorded.filter(Boolean).length;
 }
 

@@ -23,7 +23,8 @@ export async function retryRun(
   // It would encrypt the current values to the first caller's key, on another user's authority.
   // mutation-point: exec.no-retry
   if (run.request.options.exec) throw usageError('A run of exec cannot be retried.', 'Run the exec command again.');
-  if (await resumeRun(ports, run)) return run.id;
+  // Whoever retries an expired preview wants it back, even if its removal failed.
+  if (run.settings.previewState?.state !== 'expired' && (await resumeRun(ports, run))) return run.id;
   if (isDashboardRun(run)) throw dashboardRunNotRetryable();
   if (!hasEnded(run)) throw runNotOver(run);
   const { request, repository, plan, environment, scope, commit, branch, pullRequest } = run;
@@ -31,7 +32,7 @@ export async function retryRun(
   const { recreate: _said, ...options } = run.request.options;
   const { name, path, object } = plan;
   // Overrides apply only to the run they started.
-  const { adopt: _lift, accept: _acceptance, ...kept } = options;
+  const { adopt: _lift, accept: _acceptance, previewCheck: _check, ...kept } = options;
   return createRun(ports, start, {
     intent: request.intent,
     repository,

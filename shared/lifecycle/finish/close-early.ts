@@ -27,7 +27,9 @@ export async function closeEarly(
 ): Promise<void> {
   const reason: Problem | undefined =
     problem ??
-    (status === 'complete' ? undefined : { code: status === 'stale' ? 'STALE' : 'SUPERSEDED', message: why });
+    (status === 'complete' || status === 'skipped'
+      ? undefined
+      : { code: status === 'stale' ? 'STALE' : 'SUPERSEDED', message: why });
   if (run.settings.gated && !isUnreadable(problem?.code) && (await hasApplied(ports, run)))
     return finalizeAs(ports, run, status, reason ? { problem: reason } : {});
   const report = buildReport(run, {

@@ -28,6 +28,7 @@ import { queueStep } from '../../store/runs/phase.ts';
 import { logEvent } from '../../store/runs/run-log.ts';
 import { freedStep, readRunLines, saveRunOrRetry } from '../../store/runs/run-store.ts';
 import { isoTime } from '../../time/timestamps.ts';
+import { startQueuedPreviews } from '../control/preview-check.ts';
 import { resumeRun } from '../control/resume.ts';
 import { releaseAndWake } from '../control/run-lease.ts';
 import { completeAllTasks, completeObsoleteTasks } from '../control/task-tokens.ts';
@@ -80,6 +81,7 @@ export async function endRun(
   await wakeDashboardRequests(ports, run);
   if (isScan(run.kind) && run.scan.onDashboard) await markDashboardDirty(ports, run.repository);
   await rescanAfterRun(ports, run, report);
+  await startQueuedPreviews(ports, run, report);
   await queueAddressPolls(ports, ended, lines);
 }
 

@@ -9,6 +9,7 @@ export const exitCodeByStatus: Readonly<Record<RunStatus, number>> = {
   cancelled: 1,
   superseded: 0,
   stale: 0,
+  skipped: 0,
   failed: 1,
   'fenced-out': 3,
 };

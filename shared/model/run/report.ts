@@ -8,6 +8,7 @@ import type { RequestedChanges } from '../dashboard/requested-changes.ts';
 import type { DriftItem } from '../ledger/drift.ts';
 import type { ShownChange } from '../op/resource.ts';
 import type { Side } from '../op/value.ts';
+import type { PreviewState } from './preview-state.ts';
 import type { RunKind } from './run-kind.ts';
 
 /** The outcome of a round. After `partial`, an external event starts the next round. */
@@ -21,6 +22,7 @@ export type RunStatus =
   | 'cancelled'
   | 'superseded'
   | 'stale'
+  | 'skipped'
   | 'fenced-out';
 
 export type PlannedStatus =
@@ -219,6 +221,8 @@ export interface RunReport {
   /** The run-level error, if any. */
   readonly problem?: Problem;
   readonly previews?: readonly PreviewAddress[];
+  /** Only if the policy limits the pull request's preview. */
+  readonly previewState?: PreviewState;
   readonly lines: readonly LineReport[];
   readonly drift: readonly DriftItem[];
   readonly warnings: readonly Problem[];

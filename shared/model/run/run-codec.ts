@@ -13,7 +13,7 @@ import type { RunOptions } from './run-request.ts';
  * A higher format makes older code refuse a run that it would misread, so the message is retried until newer code takes
  * it. 2: prune and recover (read as apply). 3: undo (read as a full prune) and merge previews (would resolve secrets).
  * 4: scans and dashboard requests (read as a full apply). 5: `undo --restore` (would delete without restoring).
- * 6: `forget` and `move` (would delete). 7: `exec` (read as a plan).
+ * 6: `forget` and `move` (would delete). 7: `exec` (read as a plan) and preview checks (would apply).
  */
 const latestRunFormat = 7;
 
@@ -57,6 +57,7 @@ const parts: { readonly [Part in keyof RunParts]: Fields<RunParts[Part]> } = {
     triggeredBy: text,
     retryOf: text,
     leaseFirst: flag,
+    automatic: flag,
   },
   settings: {
     gated: flag,
@@ -66,6 +67,7 @@ const parts: { readonly [Part in keyof RunParts]: Fields<RunParts[Part]> } = {
     rollback: text,
     sources: z.record(text, z.object({})),
     predecessor: text,
+    previewState: z.object({ state: text }),
     merged: text,
     expiresMs: number,
     slack: z.object({ channel: text }),

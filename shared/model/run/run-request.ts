@@ -14,6 +14,8 @@ export interface RunRequest {
   readonly retryOf?: string;
   /** The run may take a free lease before it reads its pull request. Older code ignores this and reads twice. */
   readonly leaseFirst?: true;
+  /** Started by a pull request's webhook or the sweep, so it brings an expired preview back only for a new commit. */
+  readonly automatic?: true;
 }
 
 /** A plan of the policy. `object` is the bucket key of an uncommitted plan file. */
@@ -34,6 +36,8 @@ export interface RunOptions {
   readonly recreate?: readonly string[];
   /** Started by the nightly clean-up. The run may only destroy. */
   readonly cleanUp?: true;
+  /** The run acts only if the policy's rules for previews now give another result (P13). */
+  readonly previewCheck?: true;
   /** Previews the effect of merging a pull request, with read-only credentials and no secrets. */
   readonly afterMerge?: true;
   /** Prune only: remove the resources this run created instead of orphans. */

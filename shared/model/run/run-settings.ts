@@ -1,5 +1,6 @@
 import type { Problem } from '../../errors/error.ts';
 import type { ApprovalChannel, SlackTarget } from '../config/policy.ts';
+import type { PreviewState } from './preview-state.ts';
 import type { EncryptedArtifact } from './run-line.ts';
 
 /** What policy, the plan file and the ledger said when the round was prepared. Empty until then. */
@@ -19,6 +20,8 @@ export interface RunSettings {
   readonly predecessor?: string;
   /** Destroys only: the pull request was merged, or may have been. Set if a resource is to outlive a merge. */
   readonly merged?: 'yes' | 'unknown';
+  /** Only if the policy limits the pull request's preview. */
+  readonly previewState?: PreviewState;
   /** Lifetime of approval requests. */
   readonly expiresMs?: number;
   /** Where to post approval requests. */

@@ -1,6 +1,7 @@
 import type { CodeHost, Repository } from '../../ports/code-host.ts';
 import { repositoryApi } from './api.ts';
 import { archiveOf } from './archive.ts';
+import { changedFiles } from './changed-files.ts';
 import { checkUrl, repositoryUrl, upsertCheck } from './checks.ts';
 import { commentOf, deleteComment, ownComments, upsertComment } from './comments.ts';
 import { listCommits } from './commits.ts';
@@ -45,6 +46,7 @@ export function githubCodeHost(options: GithubCodeHostOptions): CodeHost {
     branchTip: (repository, branch) => branchTip(of(repository), branch),
     defaultTip: (repository) => defaultTip(of(repository), repository),
     mergeBase: (repository, commit, base) => mergeBaseOf(of(repository), commit, base),
+    changedFiles: (repository, commit, base) => changedFiles(of(repository), commit, base),
     ancestry: (repository, commit, base) => ancestryOf(of(repository), commit, base),
     comment: (repository, id) => commentOf(of(repository), id),
     permission: (repository, login) => permissionOf(of(repository), login),

@@ -5,6 +5,7 @@ import { orAbsent } from '../../http/absent.ts';
 import type { HostInventory, InstalledRepository, Repository } from '../../ports/code-host.ts';
 import type { RepositoryApi } from './api.ts';
 import { type AppKey, sendAsApp } from './as-app.ts';
+import { openPullRequests } from './pull-requests.ts';
 import { repositoryStates } from './repository-states.ts';
 import { type GithubResponse, type GithubSend, parseGithubResponse } from './send.ts';
 
@@ -72,6 +73,7 @@ export function githubInventory({ key, send, of, apiUrl, sleep }: InventoryOptio
     },
     states: async (repositories) =>
       repositories[0] ? repositoryStates(of(repositories[0].repository), apiUrl, repositories) : [],
+    pullRequests: (repository) => openPullRequests(of(repository)),
     async pusher(repository, branch, commit) {
       const parameters = { ref: `refs/heads/${branch}`, per_page: 10 };
       const listed = await orAbsent(of(repository).request('GET /activity', parameters, activities));

@@ -15,6 +15,8 @@ const pullResponse = z.object({
   base: z.object({ ref: z.string().min(1), repo: repositoryId }),
   /** Null for a deleted account. */
   user: z.object({ login: z.string().min(1), type: z.string().optional() }).nullish(),
+  draft: z.boolean().optional(),
+  labels: z.array(z.object({ name: z.string() })).optional(),
   merged_at: z.string().nullish(),
   merge_commit_sha: z.string().nullish(),
 });
@@ -22,6 +24,13 @@ const pullResponse = z.object({
 export async function pullRequestAt(api: RepositoryApi, number: number): Promise<PullRequest | undefined> {
   const pull = await orAbsent(api.request('GET /pulls/{number}', { number }, pullResponse));
   return pull && pullRequestOf(pull);
+}
+
+export async function openPullRequests(api: RepositoryApi): Promise<PullRequest[]> {
+  const found: PullRequest[] = [];
+  for await (const pull of api.list('GET /pulls', { state: 'open' }, z.array(pullResponse)))
+    found.push(pullRequestOf(pull));
+  return found;
 }
 
 /** Open pull requests whose head is the commit. */
@@ -57,13 +66,16 @@ async function pullRequestsContaining(api: RepositoryApi, commit: string): Promi
   return found;
 }
 
-function pullRequestOf({ number, state, head, base, user, merged_at }: z.infer<typeof pullResponse>): PullRequest {
+function pullRequestOf(pull: z.infer<typeof pullResponse>): PullRequest {
+  const { number, state, head, base, user, merged_at, draft, labels = [] } = pull;
   return {
     number,
     open: state === 'open',
     ...(merged_at && { merged: true }),
     head: { sha: head.sha, branch: head.ref, fork: head.repo === null || head.repo.id !== base.repo.id },
     base: base.ref,
+    ...(draft && { draft }),
+    ...(labels.length > 0 && { labels: labels.map(({ name }) => name) }),
     ...(user && { openedBy: { login: user.login, bot: user.type === 'Bot' } }),
   };
 }

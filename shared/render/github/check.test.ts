@@ -45,6 +45,11 @@ const everyStatus: Readonly<
   cancelled: { conclusion: 'cancelled', title: 'Cancelled, no changes made' },
   superseded: { conclusion: 'neutral', title: 'Superseded, no changes made' },
   stale: { conclusion: 'neutral', title: 'Newer commit already applied, no changes made' },
+  skipped: {
+    changes: { previewState: { state: 'skipped', reason: 'draft' } },
+    conclusion: 'neutral',
+    title: 'No preview: draft pull request',
+  },
   'fenced-out': { conclusion: 'failure', title: 'Lease lost, another run took over' },
 };
 

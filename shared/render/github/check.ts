@@ -1,4 +1,5 @@
 import { type CommandContext, completeCommand } from '../../model/run/complete-commands.ts';
+import { isWithheld } from '../../model/run/preview-state.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import { hasSeparateCheck, type RunKind } from '../../model/run/run-kind.ts';
 import type { CheckAction, CheckConclusion } from '../../ports/code-host.ts';
@@ -12,6 +13,7 @@ import type { ShownReport } from '../text/shown-report.ts';
 import { approvalSection, decisionsSection, replanSection } from './approval-sections.ts';
 import { checkActions } from './check-actions.ts';
 import { omissionNote } from './comment.ts';
+import { previewNote } from './preview-note.ts';
 import {
   alreadyAppliedSection,
   detailsSection,
@@ -79,7 +81,7 @@ export function renderCheck(shown: ShownReport, note = ''): Check {
     ],
     MAX_CHECK_TEXT_BYTES,
   );
-  const summary = `${note}${note === '' ? '' : '\n'}${glyph} ${prose(title)}. ${count(report.managed, 'resource')} managed in ${code(report.scope, 100)}; run ${code(report.run, 40)}.\n${top.text}`;
+  const summary = `${note}${note === '' ? '' : '\n'}${glyph} ${prose(title)}. ${count(report.managed, 'resource')} managed in ${code(report.scope, 100)}; run ${code(report.run, 40)}.\n${top.text}${previewNote(report.previewState)}`;
   const left = [...top.left, ...rest.left];
   return {
     name: checkName(report.plan.name, report.environment, report.kind),
@@ -170,6 +172,10 @@ export function checkName(plan: string, environment: string, kind?: RunKind): st
 }
 
 export function conclusionOf(report: RunReport): CheckConclusion {
+  const { previewState } = report;
+  // A failed removal is retried, and says nothing about the commit.
+  if (isWithheld(previewState))
+    return previewState.state === 'expired' && previewState.incomplete ? 'failure' : 'neutral';
   if (isUnapproved(report)) return 'action_required';
   return report.status === 'partial' && waitsForManualStep(report) ? 'action_required' : conclusions[report.status];
 }
@@ -183,6 +189,7 @@ const conclusions: Readonly<Record<RunReport['status'], CheckConclusion>> = {
   cancelled: 'cancelled',
   superseded: 'neutral',
   stale: 'neutral',
+  skipped: 'neutral',
   failed: 'failure',
   'fenced-out': 'failure',
 };

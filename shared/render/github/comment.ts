@@ -7,6 +7,7 @@ import { qualifyCommands, qualifyReport } from '../text/qualify-commands.ts';
 import { shorten } from '../text/shorten.ts';
 import type { ShownReport } from '../text/shown-report.ts';
 import { approvalSection, decisionsSection, type GitHubChannel, replanSection } from './approval-sections.ts';
+import { previewNote } from './preview-note.ts';
 import {
   alreadyAppliedSection,
   detailsSection,
@@ -68,7 +69,7 @@ export function renderComment(shown: ShownReport, options: CommentOptions = {}):
   ].map((section) => section(report));
   const [head, foot] = [
     `${marker}\n${headline(report)}\n${options.note ? `\n${options.note}\n` : ''}`,
-    `\n${footer(report)}\n`,
+    `${previewNote(report.previewState, options.channel === 'summary' ? 'cli' : 'github')}\n${footer(report)}\n`,
   ];
   const { text, left } = shorten(
     blocks,

@@ -1,4 +1,5 @@
 /** Neutral checks for commits that start no run. */
+import { previewText } from '../text/preview-state.ts';
 import { type Check, checkName } from './check.ts';
 
 export const renderNothingToDo = (): Check => ({
@@ -25,6 +26,15 @@ export const renderExcludedBot = (name: string): Check => ({
   title: 'Opened by a bot: nothing is planned or applied',
   summary:
     '`exclude_bots` in `lockkeeper.yaml` excludes the author of this pull request. To get a preview, review the change and open your own pull request with it.',
+  text: '',
+  conclusion: 'neutral',
+});
+
+/** The merge preview of a plan whose `paths` the pull request does not change. */
+export const renderUnconcerned = (name: string): Check => ({
+  name,
+  title: 'Not planned: none of the plan’s paths changed',
+  summary: previewText({ state: 'skipped', reason: 'paths' }, 'github'),
   text: '',
   conclusion: 'neutral',
 });

@@ -20,6 +20,7 @@ import {
 } from '../text/labels.ts';
 import { instructionLines } from '../text/manual-steps.ts';
 import { acceptsConfirmation, isProblemOf, outcomeOf, removalOf } from '../text/outcome.ts';
+import { previewText } from '../text/preview-state.ts';
 import { sideText } from '../text/side.ts';
 import { isUnmanaged, unmanagedText } from '../text/unmanaged.ts';
 import { valuesHint } from '../text/values-hint.ts';
@@ -85,11 +86,17 @@ export function renderTerminal(
       ...(at === 0 ? [''] : []),
       ...problemRows(problem, '  ', width, `${paint('bad', '!')} `),
     ]),
+    ...previewStateRows(report, width),
     ...approvalRequestRows(report, { ...approval, asTyped }, width),
     '',
     ...wrap(`${outcomeOf(report).title}. ${managedText(report)}${plain(report.run)}.`, '  ', columns),
   ];
   return `${text.join('\n')}\n`;
+}
+
+function previewStateRows({ previewState }: RunReport, width: number): string[] {
+  const text = previewState ? plain(previewText(previewState, 'cli')) : '';
+  return text === '' ? [] : ['', ...wrap(text, '', width)];
 }
 
 /** Each command has a row of its own, so that it can be copied. */

@@ -1,10 +1,12 @@
 import type { Problem } from '../../errors/error.ts';
+import { isWithheld } from '../../model/run/preview-state.ts';
 import type { LineReport, RunReport } from '../../model/run/report.ts';
 import { isReadOnly, isRemoval } from '../../model/run/run-kind.ts';
 import { blockingFreeze } from './approval-text.ts';
 import { plain } from './escape.ts';
 import { count, deletedResources, statusStyles } from './labels.ts';
 import { type ChangeType, countByChangeType, lineChanges, plannedChanges } from './planned-changes.ts';
+import { withheldTitle } from './preview-state.ts';
 
 /** A one-line summary of a run. `title` has at most ten words and no user text except line ids. */
 export interface Outcome {
@@ -30,6 +32,12 @@ export function outcomeOf(report: RunReport): Outcome {
   if (status === 'expired')
     return { glyph: '⏭️', title: `${ofKind(report, expiryTitle(report))}, ${appliedSummary(report)}` };
   if (isUnapproved(report)) return { glyph: '⛔', title: `Refused without approval, ${appliedSummary(report)}` };
+  if (isWithheld(report.previewState) && (status === 'skipped' || status === 'complete'))
+    return {
+      glyph: report.previewState.state === 'queued' ? '⏳' : '⏭️',
+      title: withheldTitle(report.previewState, report),
+    };
+  if (status === 'skipped') return { glyph: '⏭️', title: 'No preview' };
   const byKind = {
     plan: planOutcome,
     apply: applyOutcome,

@@ -27,6 +27,7 @@ const statuses: Readonly<Record<RunStatus, true>> = {
   cancelled: true,
   superseded: true,
   stale: true,
+  skipped: true,
   'fenced-out': true,
 };
 
@@ -127,6 +128,14 @@ const recovery = z.looseObject({
   ),
 });
 
+const previewState = z.union([
+  z.looseObject({ state: z.literal('active'), expiresAt: timestamp.optional() }),
+  z.looseObject({ state: z.literal('skipped'), reason: z.literal('label'), label: text }),
+  z.looseObject({ state: z.literal('skipped'), reason: z.enum(['draft', 'paths', 'closed']) }),
+  z.looseObject({ state: z.literal('queued'), max: z.number() }),
+  z.looseObject({ state: z.literal('expired'), idleSince: timestamp }),
+]);
+
 const report = z.looseObject({
   run: text,
   kind: oneOf(kinds),
@@ -140,6 +149,7 @@ const report = z.looseObject({
   pullRequest: z.number().optional(),
   problem: problem.optional(),
   previews: z.array(z.looseObject({ line: text, url: text, commitUrl: text.optional() })).optional(),
+  previewState: previewState.optional(),
   lines: z.array(line),
   drift: z.array(drifted),
   warnings: z.array(problem),

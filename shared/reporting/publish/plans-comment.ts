@@ -53,6 +53,13 @@ export const commentRead = (place: CommentPlace): Extract<Read, { prefix: string
   prefix: '',
 });
 
+export const readSection = async (
+  { table }: Pick<OutboxPorts, 'table'>,
+  at: CommentPlace,
+  plan: string,
+): Promise<Pick<SectionItem, 'section' | 'origin'> | undefined> =>
+  (await table.get(sectionKey(keyOf(at), plan))) as SectionItem | undefined;
+
 /** Shows a plan's result, unless a later one is there. Returns why GitHub refused the write, which will be repeated. */
 export async function showSection(
   ports: OutboxPorts,

@@ -1,4 +1,5 @@
 import { isAwaitingApproval, isIdle } from '../../model/phase/phase.ts';
+import { isSkippedForPaths } from '../../model/run/preview-state.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import { isDashboardRun, type Run } from '../../model/run/run.ts';
 import { appliesPlan } from '../../model/run/run-kind.ts';
@@ -17,7 +18,7 @@ import type { Read } from '../../table/read-ahead.ts';
 import { commentOnMergedPullRequest } from './merged-comment.ts';
 import { originOfProgress, originOfReport } from './origin.ts';
 import type { OutboxPorts } from './outbox.ts';
-import { commentRead, showSection } from './plans-comment.ts';
+import { commentRead, readSection, showSection } from './plans-comment.ts';
 import { logRefusal, tryPublish, withInstallationName } from './published.ts';
 import {
   hasOwnCheck,
@@ -61,7 +62,7 @@ export const readsOfPublish = (ports: Pick<Ports, 'codeHost'>, run: Run): Read[]
 const hasNothingToReport = (report: RunReport): boolean =>
   report.status === 'superseded' ||
   report.status === 'stale' ||
-  (report.status === 'complete' && report.kind === 'destroy' && report.lines.length === 0);
+  (report.status === 'complete' && report.kind === 'destroy' && report.lines.length === 0 && !report.previewState);
 
 /** Whether this run, or the run it retries, started the check and no other run has taken it over. */
 const ownsCheck = (run: Run, writer: string | undefined): boolean =>
@@ -80,6 +81,9 @@ const placeOf = ({ repository, environment }: Run, pullRequest: number, topic: C
 async function showComment(ports: Ports, run: Run, report: RunReport): Promise<boolean> {
   const show = async (pullRequest: number | undefined, topic: CommentTopic): Promise<void> => {
     if (pullRequest === undefined) return;
+    // A plan that a pull request does not concern only corrects what it said before.
+    const isUnconcerned = report.status === 'skipped' && isSkippedForPaths(report.previewState);
+    if (isUnconcerned && !(await readSection(ports, placeOf(run, pullRequest, topic), run.plan.name))) return;
     const section = renderPlanSection(topic, withInstallationName(ports, report));
     const origin = originOfReport(run, report);
     await logRefusal(ports, run, await showSection(ports, placeOf(run, pullRequest, topic), section, origin));

@@ -143,6 +143,13 @@ function dashboardRequestFields({ request }: Run): Pick<RunReport, 'dashboardReq
   return { dashboardRequest: { box, digest, by, at } };
 }
 
+function previewStateFields(run: Run, { managed }: ReportInput): Pick<RunReport, 'previewState'> {
+  const { previewState, protects = [] } = run.settings;
+  if (previewState?.state !== 'active') return definedFields({ previewState });
+  // Nothing expires in an empty or protected scope.
+  return { previewState: managed === 0 || protects.length > 0 ? { state: 'active' } : previewState };
+}
+
 const driftOf = (line: RunLine, result: LineResult | undefined): LineDrift => ({
   line,
   drift: result?.drift ?? [],
@@ -190,6 +197,7 @@ export function buildReport(run: Run, input: ReportInput): RunReport {
     ...(run.request.options.forget && { forgets: true }),
     ...(run.request.options.moveTo && { movesTo: run.request.options.moveTo.plan.name }),
     ...dashboardRequestFields(run),
+    ...previewStateFields(run, input),
     ...definedFields({ tookOver: run.progress.tookOver }),
     managed: input.managed,
   };

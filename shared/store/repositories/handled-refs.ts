@@ -13,6 +13,8 @@ export interface HandledRef {
   readonly state?: string;
   /** Fingerprint of the policy's rules for pull requests at that time. */
   readonly rules?: string;
+  /** That policy had `previews` or `paths`. */
+  readonly limited?: boolean;
   /** The sweep handled this state, so its webhook may still arrive. */
   readonly recovered?: boolean;
   /** The code host's time of the last change that the sweep has compared with the runs, epoch ms. */

@@ -43,7 +43,7 @@ export async function createRun(
 
 /** The lowest format that older versions either handle correctly or refuse. See `run-codec.ts`. */
 function formatOf({ intent, options }: NewRun): number {
-  if (options.exec) return 7;
+  if (options.exec || options.previewCheck) return 7;
   if (options.forget || options.moveTo) return 6;
   if (options.restore) return 5;
   const ofOptions = options.dashboardRequest ? 4 : options.afterMerge || options.undo !== undefined ? 3 : 1;

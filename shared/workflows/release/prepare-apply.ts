@@ -29,6 +29,7 @@ import {
   scopePartition,
 } from '../../table/keys.ts';
 import { readAhead } from '../../table/read-ahead.ts';
+import { type AdmittedRun, admitPreview } from './admit-preview.ts';
 import { takeLeaseEarly } from './early-lease.ts';
 import { prepareForApproval } from './plan-for-approval.ts';
 import { prepareDestroy } from './prepare-destroy.ts';
@@ -44,6 +45,11 @@ export async function prepareApply(base: Ports, run: Run): Promise<void> {
   if (early.is === 'superseded' || early.is === 'stale') return closeEarly(ports, run, early.is, early.why);
   if (early.is === 'destroy') return prepareDestroy(ports, run);
   if (isDashboardRun(run)) return prepareRequestedRun(ports, run);
+  const admitted = await admitPreview(ports, run);
+  if (admitted) await loadAndApply(ports, admitted, earlyFence);
+}
+
+async function loadAndApply(ports: Ports, { run, holdsLease }: AdmittedRun, earlyFence?: number): Promise<void> {
   const loaded = await loadPlanOrEndRun(ports, run);
   if (!loaded) return;
   const isCurrent = async (): Promise<boolean> =>
@@ -56,18 +62,28 @@ export async function prepareApply(base: Ports, run: Run): Promise<void> {
     isCurrent,
   );
   if (moved && (await acceptsOptions(ports, moved.run, loaded)))
-    await chooseGate(ports, moved.run, { ...loaded, warnings: [...loaded.warnings, ...moved.warnings] }, earlyFence);
+    await chooseGate(
+      ports,
+      { run: moved.run, holdsLease },
+      { ...loaded, warnings: [...loaded.warnings, ...moved.warnings] },
+      earlyFence,
+    );
 }
 
 /** @param earlyFence the fence under which the commit was found to be current, if the run took the lease first. */
-async function chooseGate(ports: Ports, run: Run, loaded: LoadedPlan, earlyFence?: number): Promise<void> {
+async function chooseGate(
+  ports: Ports,
+  { run, holdsLease }: AdmittedRun,
+  loaded: LoadedPlan,
+  earlyFence?: number,
+): Promise<void> {
   // A run that once required approval still does, even if policy has been relaxed.
   const protects = [
     ...new Set([...(run.settings.protects ?? []), ...protectedEnvironments(ports, run, loaded)]),
   ].sort();
   // The policy may have changed since the event.
   const needsOtherLease = protects.length > 0 || withLeaseTtl(run, loaded.policy).settings.leaseTtlMs !== undefined;
-  if (earlyFence !== undefined && needsOtherLease) await releaseAndWake(ports, run);
+  if (earlyFence === undefined ? holdsLease && protects.length > 0 : needsOtherLease) await releaseAndWake(ports, run);
   if (protects.length === 0) return applyWithoutApproval(ports, run, loaded, earlyFence);
   // Do not request approval, or supersede other runs, for a commit that the approval check would refuse.
   const outdated = await checkScopeHistory(ports, run, await readHead(ports.table, runScope(run)));

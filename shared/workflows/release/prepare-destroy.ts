@@ -7,21 +7,42 @@ import { verifyLedgerComplete } from '../../lifecycle/prepare/verify-ledger.ts';
 import { followsBranch, type Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import type { Ports } from '../../runtime/ports.ts';
+import type { GrantedLease } from '../../store/lease/lease.ts';
 import { dropNotes, type Head, readHead, saveHead } from '../../store/ledger/head.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
+import { forgetPreview, listPreviews } from '../../store/previews/preview-record.ts';
 import { queueStep } from '../../store/runs/phase.ts';
-import { freeStep, setRunKind } from '../../store/runs/run-store.ts';
+import { freeStep, saveRunOrRetry, setRunKind } from '../../store/runs/run-store.ts';
 import { isoNow } from '../../time/timestamps.ts';
 import { prepareRemovalForApproval, startRemoval } from './prepare-removal.ts';
 
 /** A destroy uses only the ledger and writes a tombstone before its first delete (P5). Protected resources require approval. */
 export async function prepareDestroy(ports: Ports, initial: Run): Promise<void> {
-  const scope = runScope(initial);
-  if (!(await readHead(ports.table, scope)))
+  if (!(await readHead(ports.table, runScope(initial))))
     return closeEarly(ports, { ...initial, kind: 'destroy' }, 'complete', 'There is nothing to remove.');
   const held = await takeLease(ports, initial);
   if (!held) return;
   if ((await checkBranchState(ports, initial)).is !== 'destroy') return restartPrepare(ports, initial);
+  await destroyUnderLease(ports, await forgetClosedPreview(ports, initial), held);
+}
+
+/** Takes a closed pull request out of the queue for a place, and lets a reopened one start afresh (P13). */
+async function forgetClosedPreview(ports: Ports, initial: Run): Promise<Run> {
+  const { repository, scope, environment, plan, pullRequest, settings } = initial;
+  if (pullRequest === undefined || !followsBranch(initial) || ports.mode === 'local') return initial;
+  const records = await listPreviews(ports.table, repository.id, scope, environment);
+  const known = records.find(({ target }) => target.plan.name === plan.name);
+  const run =
+    known && (known.preview.state === 'queued' || settings.previewState)
+      ? await saveRunOrRetry(ports, initial, { settings: { previewState: { state: 'skipped', reason: 'closed' } } })
+      : initial;
+  if (known) await forgetPreview(ports, known);
+  return run;
+}
+
+/** Starts the destroy of a scope that has a head. The caller has confirmed under the lease that it is due. */
+export async function destroyUnderLease(ports: Ports, initial: Run, held: GrantedLease): Promise<void> {
+  const scope = runScope(initial);
   await verifyLedgerComplete(ports, initial);
   const ledger = await readLedger(ports.table, scope);
   const gate = await removalGate(ports, initial, ledger);

@@ -1,9 +1,11 @@
 /** User actions on GitHub, with their webhooks. */
+
 import { z } from 'zod';
 import { queueBot } from '../../../infra/simulator/github/merge-queue.ts';
 import { demo } from '../../../infra/simulator/seed.ts';
 import { filesOf, type Outcome, pullOf, type ScenarioFixture, sendWebhook } from '../fixture.ts';
 import { move } from '../move.ts';
+import type { Step } from '../scenario.ts';
 
 const yes = z.literal(true);
 const pressing = z.strictObject({
@@ -29,11 +31,12 @@ export const code = {
         fork: yes.optional(),
         author: z.string().optional(),
         base: z.string().optional(),
+        labels: z.array(z.string()).optional(),
+        draft: yes.optional(),
       }),
     ]),
     async (fixture, input, step) => {
-      const { branch, fork, base, author } =
-        typeof input === 'string' ? { branch: input, fork: undefined, base: undefined, author: undefined } : input;
+      const { branch, fork, ...more } = typeof input === 'string' ? { branch: input, fork: undefined } : input;
       const { control } = fixture.house.sim;
       const files = filesOf(fixture, step);
       const outside = { owner: 'stranger', name: demo.repository };
@@ -42,7 +45,7 @@ export const code = {
         : control.edit('github.push', { branch, files });
       const { number } = control.edit(
         'github.open',
-        fork ? { branch, fork: outside, sha: pushed.sha } : { branch, base, author },
+        fork ? { branch, fork: outside, sha: pushed.sha } : { branch, ...more },
       );
       fixture.on = branch;
       fixture.commits.push(pushed.sha);
@@ -74,6 +77,24 @@ export const code = {
     const { number } = pullOf(fixture);
     control.edit('github.reopen', { number });
     return sendWebhook(fixture, step, control.webhook('pull_request.reopened', { number, ...sender(step.as) }));
+  }),
+  label: move(z.string(), (fixture, label, step) => changeLabel(fixture, step, 'labeled', label)),
+  unlabel: move(z.string(), (fixture, label, step) => changeLabel(fixture, step, 'unlabeled', label)),
+  /** Converts the pull request to a draft, or with `false` marks it as ready for review. */
+  draft: move(z.boolean(), async (fixture, draft, step) => {
+    const { control } = fixture.house.sim;
+    const { number } = pullOf(fixture);
+    control.edit('github.editPull', { number, draft });
+    const kind = draft ? 'pull_request.converted_to_draft' : 'pull_request.ready_for_review';
+    return sendWebhook(fixture, step, control.webhook(kind, { number, ...sender(step.as) }));
+  }),
+  /** Changes the pull request's base branch. */
+  base: move(z.string(), async (fixture, base, step) => {
+    const { control } = fixture.house.sim;
+    const { number } = pullOf(fixture);
+    const from = repositoryOf(fixture).pulls.find((pull) => pull.number === number)?.base ?? '';
+    control.edit('github.editPull', { number, base });
+    return sendWebhook(fixture, step, control.webhook('pull_request.edited', { number, from, ...sender(step.as) }));
   }),
   /** Squash-merges the pull request and sends the closed and push events. */
   merge: move(yes, async (fixture, _input, step) => {
@@ -199,6 +220,20 @@ export const code = {
     return sendWebhook(fixture, step, fixture.last.hook, fixture.last.delivery);
   }),
 } as const;
+
+function changeLabel(
+  fixture: ScenarioFixture,
+  step: Step,
+  action: 'labeled' | 'unlabeled',
+  label: string,
+): Promise<Outcome> {
+  const { control } = fixture.house.sim;
+  const { number } = pullOf(fixture);
+  const { labels = [] } = repositoryOf(fixture).pulls.find((pull) => pull.number === number) ?? {};
+  const others = labels.filter((name) => name !== label);
+  control.edit('github.editPull', { number, labels: action === 'labeled' ? [...others, label] : others });
+  return sendWebhook(fixture, step, control.webhook(`pull_request.${action}`, { number, label, ...sender(step.as) }));
+}
 
 async function quietly(fixture: ScenarioFixture): Promise<Outcome> {
   await fixture.house.quiet();

@@ -161,6 +161,7 @@ export function fakeCodeHost(now: () => number = () => 0): FakeCodeHost {
             pulls,
           }));
         },
+        pullRequests: async () => [...fake.pulls.values()].filter(({ open }) => open),
         pusher: async () => 'mona',
       },
       deliveries: {

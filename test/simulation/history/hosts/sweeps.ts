@@ -1,7 +1,7 @@
 /** What the sweep sees of the simulated GitHub, and what must hold after two sweeps. */
 import type { Repository as HostedRepository } from '../../../../infra/simulator/github/state.ts';
 import type { Run } from '../../../../shared/model/run/run.ts';
-import type { HostInventory } from '../../../../shared/ports/code-host.ts';
+import type { HostInventory, PullRequest } from '../../../../shared/ports/code-host.ts';
 
 const listed = ({ id, owner, name, defaultBranch }: HostedRepository) => ({
   id: String(id),
@@ -9,6 +9,11 @@ const listed = ({ id, owner, name, defaultBranch }: HostedRepository) => ({
   name,
   defaultBranch,
 });
+
+const openPulls = ({ pulls }: HostedRepository): PullRequest[] =>
+  pulls.flatMap(({ number, open, head, branch, base, labels = [], draft }) =>
+    open ? [{ number, open, base, head: { sha: head, branch, fork: false }, labels, ...(draft && { draft }) }] : [],
+  );
 
 /** Reads the simulator's state directly, since the history's client is not an App. Every change looks new, so it takes both sweeps. */
 export const directInventory = (hosted: () => readonly HostedRepository[], now: () => number): HostInventory => ({
@@ -18,10 +23,9 @@ export const directInventory = (hosted: () => readonly HostedRepository[], now: 
       repository: listed(one),
       tip: one.branches[one.defaultBranch] as string,
       pushedAt: now(),
-      pulls: one.pulls.flatMap(({ number, open, head, branch, base }) =>
-        open ? [{ number, open, base, head: { sha: head, branch, fork: false }, updatedAt: now() }] : [],
-      ),
+      pulls: openPulls(one).map((pull) => ({ ...pull, updatedAt: now() })),
     })),
+  pullRequests: async ({ id }) => hosted().flatMap((one) => (String(one.id) === id ? openPulls(one) : [])),
   pusher: async () => 'kim',
 });
 

@@ -1,0 +1,95 @@
+import { together } from '../../async/together.ts';
+import { problemOf } from '../../errors/error.ts';
+import { definedFields } from '../../json/defined-fields.ts';
+import { closeEarly } from '../../lifecycle/finish/close-early.ts';
+import { checkBranchState } from '../../lifecycle/prepare/check-commit.ts';
+import { takeLease, withLeaseTtl } from '../../lifecycle/prepare/take-lease.ts';
+import type { Policy } from '../../model/config/policy.ts';
+import { followsBranch, type Run } from '../../model/run/run.ts';
+import { runAddress } from '../../model/run/run-scope.ts';
+import { environmentPolicy } from '../../policy/policy.ts';
+import type { PullRequest } from '../../ports/code-host.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import type { GrantedLease } from '../../store/lease/lease.ts';
+import { ensureHead } from '../../store/ledger/head.ts';
+import { readPreviewContents } from '../../store/previews/preview-contents.ts';
+import { forgetPreview, listPreviews, savePreview } from '../../store/previews/preview-record.ts';
+import { loadPolicy } from '../../store/repositories/load-policy.ts';
+import { saveRunOrRetry } from '../../store/runs/run-store.ts';
+import { decidePreview } from './decide-preview.ts';
+import { destroyUnderLease, prepareDestroy } from './prepare-destroy.ts';
+
+/** A run that goes on to apply. */
+export interface AdmittedRun {
+  readonly run: Run;
+  readonly holdsLease: boolean;
+}
+
+/**
+ * Applies the policy's `previews` and `paths` to a pull request's run, before its plan is loaded (P13). Returns
+ * undefined if the run was ended, waits for the lease or has become a removal.
+ */
+export async function admitPreview(ports: Ports, run: Run): Promise<AdmittedRun | undefined> {
+  const unlimited = { run, holdsLease: false };
+  if (run.pullRequest === undefined || !followsBranch(run) || ports.mode === 'local') return unlimited;
+  const { previewCheck } = run.request.options;
+  const [policy, records] = await together([
+    policyIfValid(ports, run),
+    listPreviews(ports.table, run.repository.id, run.scope, run.environment),
+  ]);
+  // Loading the plan reports an invalid policy.
+  if (!policy) return previewCheck ? endUnchanged(ports, run) : unlimited;
+  if (!previewCheck && records.length === 0 && !isLimited(policy, run)) return unlimited;
+  const held = await takeLease(ports, withLeaseTtl(run, policy));
+  if (!held) return undefined;
+  const pull = await ports.codeHost.pullRequest(run.repository, run.pullRequest);
+  const verdict = await checkBranchState({ codeHost: { ...ports.codeHost, pullRequest: async () => pull } }, run);
+  if (verdict.is === 'superseded') return void (await closeEarly(ports, run, verdict.is, verdict.why));
+  if (verdict.is === 'destroy' || !pull) return void (await prepareDestroy(ports, run));
+  return admitUnderLease(ports, run, policy, pull, held);
+}
+
+async function admitUnderLease(
+  ports: Ports,
+  initial: Run,
+  policy: Policy,
+  pull: PullRequest,
+  held: GrantedLease,
+): Promise<AdmittedRun | undefined> {
+  const [siblings, contents] = await together([
+    listPreviews(ports.table, initial.repository.id, initial.scope, initial.environment),
+    readPreviewContents(ports.table, policy, initial),
+  ]);
+  const known = siblings.find(({ target }) => target.plan.name === initial.plan.name);
+  const decision = await decidePreview(ports, { run: initial, policy, pull, contents, known, siblings });
+  if (decision === 'obsolete' && known) await forgetPreview(ports, known);
+  if (typeof decision === 'string') return endUnchanged(ports, initial);
+  const { preview } = decision;
+  // Closing the pull request starts a run only in a scope with a head, and that run leaves the queue.
+  if (preview.state === 'queued') await ensureHead(ports, runAddress(initial), held.lease);
+  await savePreview(ports, known, decision);
+  const progress = definedFields({ tookOver: held.tookOver });
+  const run = await saveRunOrRetry(ports, initial, { settings: { previewState: preview }, progress });
+  if (preview.state === 'active') return { run, holdsLease: true };
+  await (contents.exists || run.kind === 'destroy'
+    ? destroyUnderLease(ports, run, held)
+    : closeEarly(ports, run, 'skipped', 'The pull request gets no preview.'));
+  return undefined;
+}
+
+const isLimited = (policy: Policy, { environment, plan }: Run): boolean =>
+  environmentPolicy(policy, environment).previews !== undefined ||
+  policy.plans.some(({ name, paths }) => name === plan.name && paths !== undefined);
+
+/** A superseded run leaves the check and the comment as they are. */
+const endUnchanged = async (ports: Ports, run: Run): Promise<undefined> =>
+  void (await closeEarly(ports, run, 'superseded', 'The preview stays as it is.'));
+
+async function policyIfValid(ports: Ports, { repository }: Run): Promise<Policy | undefined> {
+  try {
+    return await loadPolicy(ports, repository);
+  } catch (error) {
+    if (problemOf(error).code !== 'POLICY_INVALID') throw error;
+    return undefined;
+  }
+}

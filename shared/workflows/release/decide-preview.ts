@@ -1,0 +1,121 @@
+/** Decides whether a pull request gets its preview (P13). Call it under the scope's lease. */
+import { isDeepStrictEqual } from 'node:util';
+import { definedFields } from '../../json/defined-fields.ts';
+import type { Policy, PolicyPlan } from '../../model/config/policy.ts';
+import { isSkippedForPaths, isWithheld, type WithheldPreview } from '../../model/run/preview-state.ts';
+import type { Run } from '../../model/run/run.ts';
+import { planFileAt } from '../../plan/plan-path.ts';
+import { isExcludedBot } from '../../policy/policy.ts';
+import { concernsPlan, exclusionOf, exclusionRules, pathRules, previewLimits } from '../../policy/previews.ts';
+import type { PullRequest } from '../../ports/code-host.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { takePlace } from '../../store/previews/places.ts';
+import type { PreviewContents } from '../../store/previews/preview-contents.ts';
+import { expiryOf, isIdle, type PreviewRecord, previewTarget } from '../../store/previews/preview-record.ts';
+import { readRun } from '../../store/runs/run-store.ts';
+import { isoTime } from '../../time/timestamps.ts';
+
+export interface PreviewFacts {
+  readonly run: Run;
+  readonly policy: Policy;
+  readonly pull: PullRequest;
+  readonly contents: PreviewContents;
+  readonly known: PreviewRecord | undefined;
+  /** The records of all the pull request's plans in this environment. */
+  readonly siblings: readonly PreviewRecord[];
+}
+
+/** Only a preview check ends as `unchanged`, or as `obsolete` if a push would start no run in its scope. */
+export type PreviewDecision = PreviewRecord | 'unchanged' | 'obsolete';
+
+export async function decidePreview(ports: Ports, facts: PreviewFacts): Promise<PreviewDecision> {
+  const { run, known, contents } = facts;
+  // A check that has decided, and is repeated after a crash or a wait, goes on like any other run.
+  const isCheck = run.request.options.previewCheck === true && known?.run !== run.id && run.kind !== 'apply';
+  if (!isCheck) return recordOf(ports, facts, await whyWithheld(ports, facts));
+  if (known ? known.preview.state === 'active' : contents.exists) {
+    const withheld = contents.isProtected ? undefined : await whyRemoved(ports, facts);
+    return withheld ? recordOf(ports, facts, withheld) : 'unchanged';
+  }
+  if (!contents.exists && !(await startsOnPush(ports, facts))) return 'obsolete';
+  const record = recordOf(ports, facts, await whyWithheld(ports, facts));
+  const decided = ({ preview, rules, target }: PreviewRecord): unknown[] => [preview, rules, target.commit];
+  return known && !contents.exists && isDeepStrictEqual(decided(known), decided(record)) ? 'unchanged' : record;
+}
+
+const planOf = ({ policy, run }: PreviewFacts): PolicyPlan | undefined =>
+  policy.plans.find(({ name }) => name === run.plan.name);
+
+/** Nobody asked for the run: a webhook may be late or repeated, and the sweep knows of no activity. */
+const isAutomatic = ({ request }: Run): boolean => request.automatic === true || request.options.previewCheck === true;
+
+async function startsOnPush({ codeHost }: Ports, facts: PreviewFacts): Promise<boolean> {
+  const { run, policy, pull } = facts;
+  if (!planOf(facts)?.events.pullRequest.includes(run.environment) || isExcludedBot(policy, pull)) return false;
+  return (await planFileAt(codeHost, run.repository, run.plan.path, run.commit)) !== undefined;
+}
+
+/** Returns undefined if the commit is to be applied. The pull request then has a place. */
+async function whyWithheld(ports: Ports, facts: PreviewFacts): Promise<WithheldPreview | undefined> {
+  const { run, policy, pull, contents } = facts;
+  const rules = previewLimits(policy, run.environment);
+  const isKept = contents.isProtected || (run.settings.protects ?? []).length > 0;
+  const withheld = isKept
+    ? undefined
+    : (exclusionOf(rules, pull) ?? stillExpired(facts) ?? (await unconcerned(ports, facts)));
+  if (withheld || rules.max === undefined) return withheld;
+  return (await takePlace(ports, run, rules.max, contents.exists)) ? undefined : { state: 'queued', max: rules.max };
+}
+
+/** A plan without a record, such as a renamed one, shares the expiry of the others. */
+function stillExpired({ run, known, siblings }: PreviewFacts): WithheldPreview | undefined {
+  // mutation-point: preview.stays-expired
+  if (!isAutomatic(run)) return undefined;
+  const atCommit = (known ? [known] : siblings).filter(({ target }) => target.commit === run.commit);
+  return atCommit.map(({ preview }) => preview).find((preview) => preview.state === 'expired');
+}
+
+async function unconcerned({ codeHost }: Ports, facts: PreviewFacts): Promise<WithheldPreview | undefined> {
+  const { run, pull } = facts;
+  const plan = planOf(facts);
+  if (!plan?.paths) return undefined;
+  const files = await codeHost.changedFiles?.(run.repository, run.commit, pull.base ?? run.repository.defaultBranch);
+  return concernsPlan(plan, files) ? undefined : { state: 'skipped', reason: 'paths' };
+}
+
+/** Why a check removes an active preview. Changed `paths` wait for the next push. */
+async function whyRemoved(ports: Ports, facts: PreviewFacts): Promise<WithheldPreview | undefined> {
+  const { run, policy, pull, known, contents } = facts;
+  const rules = previewLimits(policy, run.environment);
+  const excluded = exclusionOf(rules, pull);
+  if (excluded || !known || !contents.exists) return excluded;
+  // mutation-point: preview.idle-under-lease
+  if (!isIdle(known, run.commit, rules.idleMs, ports.clock.now())) return undefined;
+  const last = known.run === undefined ? undefined : await readRun(ports.table, known.run);
+  const isIncomplete = last?.commit === run.commit && last.outcome !== 'complete';
+  return { state: 'expired', idleSince: isoTime(known.activeAt), ...(isIncomplete && { incomplete: true }) };
+}
+
+function recordOf({ clock }: Ports, facts: PreviewFacts, withheld: WithheldPreview | undefined): PreviewRecord {
+  const { run, policy, pull, known, contents } = facts;
+  const now = clock.now();
+  const limits = previewLimits(policy, run.environment);
+  const common = {
+    target: previewTarget({ ...run, pullRequest: pull.number }),
+    run: run.id,
+    rules: isSkippedForPaths(withheld) ? pathRules(planOf(facts), pull) : exclusionRules(limits),
+  };
+  if (withheld) {
+    const removed = contents.exists || known?.removed;
+    return { ...common, preview: withheld, activeAt: now, ...(removed && { removed: true }) };
+  }
+  const wasActive = known !== undefined && !isWithheld(known.preview);
+  const isRepeat = wasActive && isAutomatic(run) && run.round === 1 && known.target.commit === run.commit;
+  const activeAt = isRepeat ? known.activeAt : now;
+  const idleMs = contents.isProtected ? undefined : limits.idleMs;
+  const expiresAt = idleMs === undefined ? undefined : expiryOf(known, activeAt, idleMs, now);
+  // The notice stays until a run starts on a preview that exists again.
+  const fresh = !wasActive || known.run === run.id || !contents.exists ? known?.removed : undefined;
+  const preview = { state: 'active', ...definedFields({ expiresAt, fresh }) } as const;
+  return { ...common, preview, activeAt, ...definedFields({ idleMs, removed: fresh }) };
+}
