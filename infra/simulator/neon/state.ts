@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import { z } from 'zod';
 import type { SimContext } from '../kit/context.ts';
 import { seededAt } from '../kit/demo.ts';
@@ -10,7 +11,7 @@ export const settings = z.strictObject({
   unknownProjects,
   /** The most root branches in a project: 3 on Neon's free plan, which is the default. */
   rootBranches: z.number().int().positive().optional(),
-  /** Connection strings lead to the Unix socket in `<socketFolder>/<branch id>`, where a test runs PostgreSQL. */
+  /** Connection strings lead to the Unix socket in `<socketFolder>/<serverOf(branch id)>`, where a test runs PostgreSQL. */
   socketFolder: z.string().optional(),
 });
 
@@ -80,6 +81,9 @@ export interface NeonOperation {
   /** Started through the API and not polled yet: it counts as running even if it takes no time. */
   unpolled?: boolean;
 }
+
+/** Not the id itself, because Lockkeeper would then mask the id as a part of the connection string. */
+export const serverOf = (branchId: string): string => createHash('sha256').update(branchId).digest('hex').slice(0, 12);
 
 export const neonIds = {
   neonProject: 'calm-river-12345678',

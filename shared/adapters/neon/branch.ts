@@ -86,7 +86,10 @@ export const branch: Op<LiveBranch> = {
     pooled_host: plainOutput('Host of the connection pooler.'),
     database: plainOutput('The database in the connection strings.'),
     role: plainOutput('The role in the connection strings.'),
-    last_reset: plainOutput('Time of the last reset or restore, or `never`. Commands run again when it changes.'),
+    last_reset: {
+      ...plainOutput('Time of the last reset or restore, or `never`. Commands run again when it changes.'),
+      marksReset: true,
+    },
   },
   keyParams: ['name'],
   nothingLive: {},

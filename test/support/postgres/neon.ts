@@ -1,6 +1,6 @@
 /** The simulator, with a PostgreSQL server for each Neon branch. Its connection strings really connect. */
 import pg from 'pg';
-import type { NeonBranch } from '../../../infra/simulator/neon/state.ts';
+import { type NeonBranch, serverOf } from '../../../infra/simulator/neon/state.ts';
 import { type Sim, type SimOptions, startSim } from '../../../infra/simulator/sim.ts';
 import { isInstalled } from '../installed-tools.ts';
 import { openServers, type Servers } from './server.ts';
@@ -26,7 +26,7 @@ export async function startPostgresSim(options: SimOptions = {}): Promise<Postgr
       const branches = neon.projects.flatMap((project) => project.branches);
       for (const id of served.keys()) {
         if (branches.some((branch) => branch.id === id)) continue;
-        servers.remove(id);
+        servers.remove(serverOf(id));
         served.delete(id);
       }
       for (const branch of branches) {
@@ -42,7 +42,7 @@ export async function startPostgresSim(options: SimOptions = {}): Promise<Postgr
       const branch = [...served.values()].find((one) => one.name === name);
       if (!branch) throw new Error(`there is no Neon branch ${name}`);
       const [role, database] = [branch.roles[0], branch.databases[0]];
-      return `postgresql://${role?.name}:${role?.password}@neon/${database?.name}?host=${servers.folder}/${branch.id}`;
+      return `postgresql://${role?.name}:${role?.password}@neon/${database?.name}?host=${servers.folder}/${serverOf(branch.id)}`;
     },
     stop: () => sim.stop().finally(servers.close),
   };
@@ -50,22 +50,23 @@ export async function startPostgresSim(options: SimOptions = {}): Promise<Postgr
 
 /** Brings a branch's server from the state `served` to the state `branch`. */
 function update(servers: Servers, branch: NeonBranch, served: NeonBranch | undefined): void {
+  const server = serverOf(branch.id);
   const before = served?.restored?.at === branch.restored?.at ? served : undefined;
-  if (served && !before) servers.remove(branch.id);
-  if (!before) servers.start(branch.id);
+  if (served && !before) servers.remove(server);
+  if (!before) servers.start(server);
   for (const { name, password } of branch.roles) {
     const known = before?.roles.find((role) => role.name === name);
     if (known?.password === password) continue;
     const role = `ROLE ${pg.escapeIdentifier(name)} LOGIN PASSWORD ${pg.escapeLiteral(password)}`;
-    servers.execute(branch.id, 'postgres', `${known ? 'ALTER' : 'CREATE'} ${role}`);
+    servers.execute(server, 'postgres', `${known ? 'ALTER' : 'CREATE'} ${role}`);
   }
   const source = before ? undefined : (branch.restored?.from ?? branch.parentId ?? branch.schemaFrom);
   for (const { name, owner } of branch.databases) {
     if (before?.databases.some((database) => database.name === name)) continue;
     const create = `CREATE DATABASE ${pg.escapeIdentifier(name)} OWNER ${pg.escapeIdentifier(owner)}`;
-    servers.execute(branch.id, 'postgres', create);
+    servers.execute(server, 'postgres', create);
     const what = branch.schemaFrom && !branch.restored ? 'schema' : 'all';
-    if (source) servers.execute(branch.id, name, servers.dump(source, name, what));
+    if (source) servers.execute(server, name, servers.dump(serverOf(source), name, what));
   }
 }
 
