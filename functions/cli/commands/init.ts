@@ -1,13 +1,12 @@
-import { existsSync, rmSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { registry } from '../../../shared/adapters/registry.ts';
-import { LockkeeperError, type Problem, usageError } from '../../../shared/errors/error.ts';
+import { type Problem, usageError } from '../../../shared/errors/error.ts';
 import type { LineReport, RunReport } from '../../../shared/model/run/report.ts';
 import { readPlan } from '../../../shared/plan/read.ts';
-import { createFile, replaceFile, writeError, writing } from '../../../shared/platform/write-file.ts';
+import { replaceFile, writing } from '../../../shared/platform/write-file.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
 import { count } from '../../../shared/render/text/labels.ts';
-import { wrapLines } from '../../../shared/render/text/wrap.ts';
 import { checkTarget } from '../backends/check-target.ts';
 import { type PlanFile, readPlanBytes, readPlanFile } from '../checkout/plan-file.ts';
 import { mergedRecipes } from '../checkout/recipe-files.ts';
@@ -18,16 +17,14 @@ import {
   selectResources,
   type UnmanagedResource,
 } from '../init/adoptable.ts';
-import { type Detected, detect } from '../init/detect.ts';
+import { createPlanFile } from '../init/create-files.ts';
 import { addIgnore, missingIgnore } from '../init/git-ignore.ts';
 import { appendLines } from '../init/insert.ts';
 import { flowText } from '../init/line-text.ts';
-import { linkSchema } from '../init/schema-link.ts';
-import { type StackLines, stackLines, stacksWithoutLines } from '../init/stack-lines.ts';
-import { exampleTitles, type StarterPlan, starterPlan } from '../init/starter.ts';
+import { stacksWithoutLines } from '../init/stack-lines.ts';
 import type { Context } from '../model/context.ts';
 import type { Input } from '../model/input.ts';
-import type { CommandResult, Screen } from '../model/result.ts';
+import type { CommandResult } from '../model/result.ts';
 import { withFlags } from '../output/next-command.ts';
 import { findingsText } from '../output/problem-text.ts';
 import type { CommandHandler } from './command.ts';
@@ -61,75 +58,6 @@ export async function initialize(
   const paragraph = input.dryRun ? `+ .gitignore: ${ignore}` : `Added ${ignore} to .gitignore.`;
   const document = { ...result.document, ignored: ignore };
   return { ...result, document, text: (screen) => `${result.text(screen)}${paragraph}\n` };
-}
-
-function createPlanFile(input: InitInput, cwd: string): CommandResult {
-  if ((input.adopt ?? []).length > 0)
-    throw usageError(
-      `Cannot adopt resources: ${input.plan} does not exist.`,
-      'Run `lockkeeper init` without --adopt first.',
-    );
-  const detected = detect(cwd);
-  const roots = stackLines(cwd, detected.found.length > 0);
-  const unread = (detected.notes ?? []).map((message): Problem => ({ code: 'INIT_INCOMPLETE', message }));
-  const stacks = { ...roots, warnings: [...unread, ...roots.warnings] };
-  const schema = linkSchema(cwd, input.plan);
-  const generated = starterPlan(detected, stacks.rows);
-  const starter = { ...generated, text: `${schema.modeline}\n${generated.text}` };
-  const [problem] = readPlan(starter.text, input.plan, registry).problems;
-  if (problem) throw new LockkeeperError(problem);
-  if (!input.dryRun)
-    createAll(cwd, [[input.plan, starter.text], ...(schema.copy ? [[schema.path, schema.copy] as const] : [])]);
-  const schemaNote = schema.copy
-    ? `${input.dryRun ? 'Would create' : 'Created'} ${schema.path} for editors. Commit it with the plan file.\n`
-    : '';
-  const { found, unsupported } = detected;
-  const { todo, assumed, text } = starter;
-  return {
-    exit: 0,
-    document: {
-      created: !input.dryRun,
-      path: input.plan,
-      schema: schema.path,
-      detected: { found, unsupported, todo, assumed, ...(stacks.lines.length === 0 ? {} : { stacks: stacks.lines }) },
-      added: [],
-      warnings: stacks.warnings,
-      ...(input.dryRun ? { dryRun: true, text } : {}),
-    },
-    text: (screen) => createdText(input, detected, starter, stacks, screen) + schemaNote,
-  };
-}
-
-const nextWithStacks =
-  'Next: allow stacks in lockkeeper.yaml (at least `version: 1` and `environments: { production: { stacks: {} } }`) and commit it to the default branch. Then run `lockkeeper plan --env production`.';
-
-function createdText(
-  { plan, dryRun }: InitInput,
-  { found, unsupported }: Detected,
-  { text, todo, assumed }: StarterPlan,
-  stacks: StackLines,
-  { paint, columns }: Screen,
-): string {
-  const roots = stacks.lines.map(
-    ({ id, adapter, params }) =>
-      `${paint('done', '=')} ${id}: ${params['tool'] ?? adapter} in ${plain(String(params['path']))}`,
-  );
-  const notes = stacks.warnings.map(({ message }) => `${paint('open', '?')} ${message}`);
-  const listOf = (evidence: readonly string[]): string => evidence.map((one) => plain(one)).join(', ');
-  const seen = found.map(({ name, evidence }) => `${paint('done', '=')} ${name}: ${listOf(evidence)}`);
-  const others = unsupported.map((one) => `${paint('open', '?')} ${one.name}: ${listOf(one.evidence)}. ${one.pointer}`);
-  const guess = assumed ? [`${paint('open', '?')} No provider detected. Using ${exampleTitles} as examples.`] : [];
-  const fill = todo.map(
-    ({ path, placeholder, hint }) => `${paint('open', '?')} Fill in ${path} (${placeholder}). ${hint}`,
-  );
-  const next =
-    roots.length > 0
-      ? nextWithStacks
-      : `Next: ${todo.length > 0 ? 'fill in the placeholders, then ' : ''}run \`lockkeeper validate\`. Try the plan against simulated providers with \`lockkeeper apply --sim\`.`;
-  const summary = dryRun ? `Would create ${plan}:\n\n${text}` : `${paint('done', '+')} Created ${plan}.`;
-  const paragraph = (rows: readonly string[]): string => wrapLines(rows.join('\n'), columns);
-  // Do not wrap the file's content.
-  return `${[paragraph([...seen, ...roots, ...others, ...guess]), dryRun ? summary : paragraph([summary]), paragraph([...notes, ...fill, next])].filter((part) => part !== '').join('\n')}\n`;
 }
 
 async function adopt(input: InitInput, cwd: string, runPlan: RunPlan): Promise<CommandResult> {
@@ -207,18 +135,6 @@ function assertLinesAdded(cwd: string, { path, plan }: PlanFile, bytes: Buffer, 
   const message = `Adding the lines ${names} would make ${path} invalid${problems[0] ? `: ${problems[0].message}` : ''}.`;
   const hint = `Nothing was written. Select fewer resources with --adopt, or add these manually: ${taken.map(({ line }) => flowText(line)).join(' ')}`;
   throw usageError(message, hint);
-}
-
-/** Creates all of the files or none, so that `init` can be repeated. */
-function createAll(cwd: string, files: readonly (readonly [name: string, text: string])[]): void {
-  for (const [index, [name, text]] of files.entries()) {
-    try {
-      createFile(resolve(cwd, name), text);
-    } catch (error) {
-      for (const [created] of files.slice(0, index)) rmSync(resolve(cwd, created));
-      throw writeError(name, error);
-    }
-  }
 }
 
 /** Replaces the file atomically, unless it was edited during planning. */

@@ -1,10 +1,10 @@
-import { readdirSync } from 'node:fs';
-import type { ProjectFiles, Starter } from '../../../shared/adapters/definition/starter.ts';
+import type { Starter } from '../../../shared/adapters/definition/starter.ts';
 import { providerAdapters } from '../../../shared/adapters/registry.ts';
-import { orUndefined } from '../../../shared/errors/or-undefined.ts';
-import { isPlainMap } from '../../../shared/json/json-value.ts';
-import { tryParseObject } from '../../../shared/json/try-parse.ts';
-import { scanProject } from './project-files.ts';
+import { findApps, withDependencies } from './apps.ts';
+import { findMigrations, type Migration } from './migrations.ts';
+import { folderNames, type ProjectFolder, readProject, variablesOf } from './project-folders.ts';
+import { type RecipeHint, recipeHints } from './recipe-hints.ts';
+import type { RepositoryFiles } from './repository-files.ts';
 
 /** The providers that `init` can detect. `id` is the adapter's name. */
 export const starters = providerAdapters.flatMap(({ name, title, starter }) =>
@@ -16,85 +16,106 @@ interface Finding {
   readonly evidence: readonly string[];
 }
 
+/** Ids from the providers' own CLI configuration files, by `<adapter>.<key>`. */
+export type Ids = ReadonlyMap<string, string>;
+
+/** A folder that a host deploys. */
+export interface App {
+  readonly name: string;
+  /** From the repository root. */
+  readonly path: string;
+  /** The hosts that its own folder indicates. */
+  readonly hosts: readonly string[];
+  readonly ids: Ids;
+  /** From its `.env` files, the project's, and those of the packages that it uses. */
+  readonly variables: readonly string[];
+  /** The migrations in it and in those packages. */
+  readonly migrations: readonly Migration[];
+  readonly usesDatabase: boolean;
+}
+
 /** The providers detected in a repository. Contains no variable values. */
 export interface Detected {
   readonly found: readonly (Finding & { readonly id: string })[];
   /** Providers without a built-in adapter. */
   readonly unsupported: readonly (Finding & { readonly pointer: string })[];
-  /** Ids from the providers' own CLI configuration files, by `<adapter>.<key>`. */
-  readonly ids: ReadonlyMap<string, string>;
-  /** Variable names from files such as `.env.example`, which are safe to show. */
-  readonly variables: readonly string[];
-  /** Files that could not be read. */
-  readonly notes?: readonly string[];
+  readonly recipes: readonly RecipeHint[];
+  /** Those of the folder that `init` runs in, completed by those of its packages. */
+  readonly ids: Ids;
+  readonly apps: readonly App[];
+  readonly migrations: readonly Migration[];
+  /** Files that could not be parsed. */
+  readonly notes: readonly string[];
 }
 
 const pointer =
   'No built-in adapter supports this provider. Use `http.resource` or `http.list_item` for its JSON API, or write an adapter.';
 
-/** Detects providers from the files in `folder`. Never returns a value that could be a secret. */
-export function detect(folder: string): Detected {
-  const scan = scanProject(folder);
-  const read = (path: string): string | undefined => scan.read(path);
-  const invalid: string[] = [];
-  function json(path: string): Readonly<Record<string, unknown>> {
-    const text = read(path);
-    const value = text ? tryParseObject(text) : {};
-    if (!value)
-      invalid.push(
-        `${path} is not a valid JSON object, so it was not read. Check that the plan lacks nothing from it.`,
-      );
-    return value ?? {};
-  }
-  const packages = packagesIn(json('package.json'));
-  const dotenv = namesOf(folder).filter((name) => /^\.env(\.[\w.-]+)?$/.test(name));
-  const evidence = ({ packages: pattern, files, variables }: Starter): string[] => [
-    ...packages.filter((name) => pattern.test(name)).map((name) => `package.json: ${name}`),
-    ...files.filter((path) => read(path) !== undefined),
-    ...dotenv.flatMap((path) =>
-      variables.filter((name) => definesVariable(read(path), name)).map((name) => `${path}: ${name}`),
-    ),
-  ];
-  const project = { read, json };
-  const findings = starters
-    .map((starter) => ({ starter, evidence: evidence(starter), product: starter.unsupported?.(project) }))
-    .filter((one) => one.evidence.length > 0);
+/** Detects providers, apps and migration tools. Never returns a value that could be a secret. */
+export function detect(files: RepositoryFiles): Detected {
+  const project = readProject(files);
+  const { folders } = project;
+  const migrations = findMigrations(project, starters);
+  const findings = starters.flatMap((starter) =>
+    [...Map.groupBy(folders, (folder) => starter.unsupported?.(folder))]
+      .map(([product, group]) => ({ starter, product, evidence: group.flatMap((one) => evidenceIn(one, starter)) }))
+      .filter(({ evidence }) => evidence.length > 0),
+  );
   return {
     found: findings.flatMap(({ starter: { id, title }, evidence, product }) =>
       product ? [] : { id, name: title, evidence },
     ),
     unsupported: findings.flatMap(({ evidence, product }) => (product ? { name: product, evidence, pointer } : [])),
-    ids: idsIn(project),
-    variables: dotenv
-      .filter((path) => /\.(example|sample|template)$/.test(path))
-      .flatMap((path) => exampleNames(read(path))),
-    notes: [...scan.notes(), ...invalid],
+    recipes: recipeHints(folders),
+    ids: new Map(folders.toReversed().flatMap((folder) => [...idsIn(folder)])),
+    apps: describeApps(folders, migrations),
+    migrations,
+    notes: project.notes(),
   };
 }
 
-const namesOf = (folder: string): string[] => orUndefined(() => readdirSync(folder).sort()) ?? [];
+const evidenceIn = ({ packages, dotenv, read, shown }: ProjectFolder, starter: Starter): string[] => [
+  ...packages.filter((name) => starter.packages.test(name)).map((name) => `${shown('package.json')}: ${name}`),
+  ...starter.files.filter((path) => read(path) !== undefined).map(shown),
+  ...[...dotenv].flatMap(([path, names]) =>
+    starter.variables.filter((name) => names.includes(name)).map((name) => `${shown(path)}: ${name}`),
+  ),
+];
 
-function packagesIn({ dependencies, devDependencies }: Readonly<Record<string, unknown>>): string[] {
-  return [dependencies, devDependencies].flatMap((names) => (isPlainMap(names) ? Object.keys(names) : [])).sort();
+/** The hosts that have files or a link for this folder. Their packages prove nothing, since libraries use them too. */
+const hostsOf = (folder: ProjectFolder): string[] =>
+  starters
+    .filter(({ host, unsupported }) => host && !unsupported?.(folder))
+    .filter(({ files, ids }) => files.some((path) => folder.read(path) !== undefined) || hasAny(ids?.(folder)))
+    .map(({ id }) => id);
+
+const hasAny = (ids: object = {}): boolean => Object.values(ids).some((value) => value !== undefined);
+
+function describeApps(folders: readonly [ProjectFolder, ...ProjectFolder[]], all: readonly Migration[]): App[] {
+  const apps = findApps(folders, (folder) => hostsOf(folder).length > 0);
+  const names = folderNames(apps);
+  return apps.map((app, index) => {
+    const own = apps.length === 1 ? folders : withDependencies(app, folders);
+    const visible = [...new Set([app, folders[0], ...own])];
+    const migrations = all.filter(({ folder }) => visible.includes(folder));
+    const databases = starters.filter(({ wirings }) => wirings);
+    return {
+      name: names[index] ?? '',
+      path: app.path,
+      hosts: hostsOf(app),
+      ids: idsIn(app),
+      variables: [...new Set(visible.flatMap(variablesOf))],
+      migrations,
+      usesDatabase: own.some((folder) => databases.some((starter) => evidenceIn(folder, starter).length > 0)),
+    };
+  });
 }
 
 /** Accepts only well-formed ids. The user fills in the rest. */
-function idsIn(project: ProjectFiles): ReadonlyMap<string, string> {
+function idsIn(folder: ProjectFolder): Ids {
   const ids = new Map<string, string>();
-  for (const starter of starters)
-    for (const [key, value] of Object.entries(starter.ids?.(project) ?? {}))
+  for (const starter of starters.filter(({ unsupported }) => !unsupported?.(folder)))
+    for (const [key, value] of Object.entries(starter.ids?.(folder) ?? {}))
       if (typeof value === 'string' && /^[\w-]{3,80}$/.test(value)) ids.set(`${starter.id}.${key}`, value);
   return ids;
-}
-
-/** Tests for a known name instead of listing names, because a line of a multi-line secret can look like a variable. */
-const definesVariable = (text: string | undefined, name: string): boolean =>
-  new RegExp(`^\\s*(?:export\\s+)?${name}\\s*=`, 'm').test(text ?? '');
-
-/** Lists the variable names in an example file, skipping quoted multi-line values. */
-function exampleNames(text = ''): string[] {
-  const names = text
-    .replace(/=\s*(["'`])[\s\S]*?\1/g, '=')
-    .matchAll(/^[ \t]*(?:export[ \t]+)?([A-Z][A-Z0-9_]{1,60})[ \t]*=(?!=)/gm);
-  return [...new Set([...names].map(([, name = '']) => name))];
 }

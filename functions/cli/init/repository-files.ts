@@ -1,4 +1,4 @@
-import { type Dirent, readdirSync } from 'node:fs';
+import { type Dirent, existsSync, readdirSync } from 'node:fs';
 import { join, posix, relative } from 'node:path';
 import ignore, { type Ignore } from 'ignore';
 import { orUndefined } from '../../../shared/errors/or-undefined.ts';
@@ -11,6 +11,7 @@ export interface RepositoryFiles extends ProjectScan {
   readonly start: string;
   /** The file names of that folder and each one below it. */
   readonly folders: ReadonlyMap<string, readonly string[]>;
+  exists(path: string): boolean;
   /** For a file whose values are copied, and which must therefore be read exactly. */
   readExactly(path: string, limit: number): ProjectFile;
 }
@@ -42,7 +43,8 @@ export function repositoryFiles(cwd: string): RepositoryFiles {
     }
   }
   visit(start, []);
-  return { start, folders, read, notes, readExactly: (path, limit) => readProjectFile(join(top, path), limit) };
+  const exists = (path: string): boolean => existsSync(join(top, path));
+  return { start, folders, read, notes, exists, readExactly: (path, limit) => readProjectFile(join(top, path), limit) };
 }
 
 const entriesOf = (folder: string): Dirent[] =>

@@ -69,7 +69,7 @@ describe('init discovers', () => {
       'live-b': { path: 'live/b', tool: 'terragrunt' },
     });
     expect(plan.match(/environments: \[production\]/g)).toHaveLength(6);
-    for (const part of ['root-01-dns: It declares no backend', 'env/eu.tfvars', 'stacks: {}'])
+    for (const part of ['root-01-dns: It declares no backend', 'env/eu.tfvars', 'Created lockkeeper.yaml'])
       expect(text).toContain(part);
     expect(text + plan).not.toMatch(/CANARY|Neon|--sim/);
   });

@@ -5,7 +5,7 @@ import { readPlan } from '../../../shared/plan/read.ts';
 import { atlantisProjects } from './atlantis.ts';
 import { type FoundStack, findRoots } from './find-roots.ts';
 import { blockLines, flowText, type NewLine } from './line-text.ts';
-import { repositoryFiles } from './repository-files.ts';
+import { type RepositoryFiles, repositoryFiles } from './repository-files.ts';
 
 export interface StackLines {
   readonly lines: readonly NewLine[];
@@ -14,18 +14,15 @@ export interface StackLines {
   readonly warnings: readonly Problem[];
 }
 
-/** Ids of the starter plan's other lines. */
-const reserved = ['db', 'env', 'sign-in'];
-
 /**
  * Lines for the stacks in and below a folder. They run in production only: a root has one state, and a preview would apply unmerged code to it.
  *
- * @param hasOtherLines whether the plan also gets lines for providers.
+ * @param reserved the ids of the plan's other lines.
  * @throws LockkeeperError USAGE for an `atlantis.yaml` that is not valid.
  */
-export function stackLines(cwd: string, hasOtherLines: boolean): StackLines {
-  const { stacks, notes } = stacksIn(cwd);
-  const taken = new Set(hasOtherLines ? reserved : []);
+export function stackLines(files: RepositoryFiles, reserved: readonly string[]): StackLines {
+  const { stacks, notes } = stacksIn(files);
+  const taken = new Set(reserved);
   const accepted = new Map<string, { readonly stack: FoundStack; readonly id: string }>();
   for (const stack of stacks) {
     const id = freeId(stack.name, taken);
@@ -54,8 +51,7 @@ export function stackLines(cwd: string, hasOtherLines: boolean): StackLines {
 }
 
 /** A list of Atlantis projects is taken as complete: a root that is not on it may have been left out on purpose. */
-function stacksIn(cwd: string): { readonly stacks: FoundStack[]; readonly notes: string[] } {
-  const files = repositoryFiles(cwd);
+function stacksIn(files: RepositoryFiles): { readonly stacks: FoundStack[]; readonly notes: string[] } {
   const found = findRoots(files);
   const { stacks, notes } = atlantisProjects(files);
   if (stacks.length === 0) return { stacks: withoutCycles(found), notes: [...files.notes(), ...notes] };

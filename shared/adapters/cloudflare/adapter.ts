@@ -21,17 +21,20 @@ export const cloudflare: Adapter = {
       const { account_id, name } = wranglerSettings(project);
       return { account: account_id, project: name };
     },
-    host: {},
+    host: { appKey: 'project' },
     order: 60,
     settings: [
       { key: 'account', hint: '`wrangler whoami` shows the account ID.' },
       { key: 'project', hint: '`wrangler pages project list` shows the project name.' },
     ],
-    rows: () => [
+    rows: ({ apps }) => [
       '  # All previews of a Pages project share these variables, so do not use values that differ by pull request.',
-      ...previewLine('pages', pagesEnv),
-      '    # vars: { LOG_LEVEL: debug }',
-      '    # secrets: { NAME: { secret: env://NAME } }',
+      ...apps.flatMap(({ id, keys }) => [
+        ...previewLine(id.replace(/^(cloudflare-)?env/, 'pages'), pagesEnv),
+        ...keys.filter((row) => !row.includes('depends_on')),
+        '    # vars: { LOG_LEVEL: debug }',
+        '    # secrets: { NAME: { secret: env://NAME } }',
+      ]),
     ],
   },
 };

@@ -16,8 +16,13 @@ export interface Starter {
   ids?(project: ProjectFiles): Readonly<Record<string, unknown>>;
   /** Part of the plan if no provider is detected. */
   readonly isExample?: true;
-  /** Set if the provider runs previews. `stableUrl` is the output that has the same URL for every push. */
-  readonly host?: { readonly stableUrl?: string };
+  /**
+   * Set if the provider runs previews. `appKey` is the setting that selects an app, and `stableUrl` the output that
+   * has the same URL for every push.
+   */
+  readonly host?: { readonly appKey: string; readonly stableUrl?: string };
+  /** Set if its line creates a PostgreSQL database. `output` is the connection string for migrations. */
+  readonly database?: { readonly output: string; tool?(project: ProjectFiles): MigrationTool | undefined };
   /** The application needs this provider's keys as variables, so the plan gets a host even if none is detected. */
   readonly needsHost?: true;
   /** The application's variables that get outputs of this provider's lines. The first match wins. */
@@ -30,11 +35,34 @@ export interface Starter {
   readonly todo?: readonly Todo[];
 }
 
+/** The files of one folder, such as an app. */
 export interface ProjectFiles {
+  /** The folder, from the repository root. */
+  readonly path: string;
+  /** The repository root. */
+  top(): ProjectFiles;
+  hasFolder(path: string): boolean;
   /** Undefined if there is no such file. */
   read(path: string): string | undefined;
   /** Empty if the file is missing or invalid. */
   json(path: string): Readonly<Record<string, unknown>>;
+}
+
+/** How a folder applies its migrations. Paths are relative to that folder. */
+export interface MigrationTool {
+  readonly name: string;
+  /** The file that indicated the tool. */
+  readonly evidence: string;
+  /** A package.json script, or a package's executable with its arguments. */
+  readonly run: { readonly script: string } | { readonly executable: readonly string[]; readonly needsShell?: true };
+  /** The variables from which it reads a connection string, and the one among them that must not be pooled. */
+  readonly variables: readonly string[];
+  readonly direct?: string | undefined;
+  /** The folder that holds the migrations. */
+  readonly migrations?: string;
+  readonly skipsInstallScripts?: boolean;
+  /** Why no line may run it. */
+  readonly refusal?: string | undefined;
 }
 
 /** A pattern of variable names, the output that they get, and a name to add if none matches. */
@@ -53,10 +81,17 @@ export interface Setting {
 interface RowsInput {
   /** What indicated the provider, such as `package.json: <package>`. */
   readonly evidence: readonly string[];
-  /** Id for a line of environment variables. */
-  readonly envId: string;
-  /** The output of line `env` that has the same URL for every push. */
-  readonly stableUrl: string | undefined;
+  /** For a host: the apps that it deploys. */
+  readonly apps: readonly AppLine[];
+  /** For each app's line, the output that has the same URL for every push. */
+  readonly stableUrls: readonly (readonly [line: string, output: string])[];
+}
+
+/** The line that sets an app's environment variables. */
+export interface AppLine {
+  readonly id: string;
+  /** Rows such as `provider` and `depends_on`. */
+  readonly keys: readonly string[];
   /** The `values` of a preview, wired to the database line if there is one. */
   readonly values: readonly string[];
 }

@@ -20,10 +20,12 @@ export const neon: Adapter = {
     ids: ({ json }) => ({ project: json('.neon')['projectId'] }),
     isExample: true,
     wirings: [
-      [/^DATABASE_URL$/, 'db.connection_string', 'DATABASE_URL'],
+      [/^(NEON_|NETLIFY_)?DATABASE_URL$/, 'db.connection_string', 'DATABASE_URL'],
       [directUrl, 'db.direct_connection_string'],
+      [/^(NEON|NETLIFY)_DATABASE_URL_UNPOOLED$/, 'db.direct_connection_string'],
       [pooledUrl, 'db.pooled_connection_string'],
     ],
+    database: { output: 'db.direct_connection_string' },
     order: 10,
     settings: [
       {

@@ -13,13 +13,12 @@ export const netlify: Adapter = {
     variables: ['NETLIFY_AUTH_TOKEN', 'NETLIFY_SITE_ID'],
     tooling: /^NETLIFY_/,
     ids: ({ json }) => ({ site: json('.netlify/state.json')['siteId'] }),
-    host: { stableUrl: 'deploy_preview_url' },
+    host: { appKey: 'site', stableUrl: 'deploy_preview_url' },
     order: 50,
     settings: [{ key: 'site', hint: 'Use the project ID. If you run `netlify link` first, init detects it.' }],
-    rows: ({ envId, values }) => [
+    rows: ({ apps }) => [
       "  # Values for the pull request's branch. Other deploy contexts keep theirs.",
-      ...previewLine(envId, netlifyEnv),
-      ...values,
+      ...apps.flatMap(({ id, keys, values }) => [...previewLine(id, netlifyEnv), ...keys, ...values]),
     ],
   },
 };

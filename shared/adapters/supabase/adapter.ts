@@ -1,18 +1,31 @@
 import type { Adapter } from '../definition/adapter.ts';
-import { directUrl, pooledUrl, previewLine } from '../definition/starter.ts';
+import { directUrl, type MigrationTool, type ProjectFiles, pooledUrl, previewLine } from '../definition/starter.ts';
 import { authRedirect } from './auth-redirect.ts';
 import { supabaseBranch } from './branch.ts';
 
 /** Written by `supabase link`. The `project_id` in config.toml is only a local name. */
 const link = 'supabase/.temp/project-ref';
 
-const redirectRows = (stableUrl: string): string[] => [
+const redirectRows = ([line, output]: readonly [string, string]): string[] => [
   '',
   '  # Lets users sign in at the stable URL of the preview.',
-  ...previewLine('auth-redirect', authRedirect),
+  ...previewLine(line === 'env' ? 'auth-redirect' : `auth-redirect-${line.replace(/^env-/, '')}`, authRedirect),
   '    project: { from: supabase.project_ref }',
-  `    url: "\${lines.env.${stableUrl}}/**"`,
+  `    url: "\${lines.${line}.${output}}/**"`,
 ];
+
+/** Without `--db-url`, the CLI would push to the linked project, which is production. */
+function migrationTool({ hasFolder }: ProjectFiles): MigrationTool | undefined {
+  const migrations = 'supabase/migrations';
+  if (!hasFolder(migrations)) return undefined;
+  return {
+    name: 'Supabase CLI',
+    evidence: migrations,
+    run: { executable: ['supabase', 'db', 'push', '--yes', '--db-url', '"$DATABASE_URL"'], needsShell: true },
+    variables: ['DATABASE_URL'],
+    migrations,
+  };
+}
 
 export const supabase: Adapter = {
   name: 'supabase',
@@ -44,12 +57,13 @@ export const supabase: Adapter = {
       // The direct host needs IPv6, which GitHub Actions and Vercel lack.
       [directUrl, 'supabase.session_connection_string'],
     ],
+    database: { output: 'supabase.session_connection_string', tool: migrationTool },
     order: 30,
     settings: [{ key: 'project', hint: 'Use the project ref. If you run `supabase link` first, init detects it.' }],
-    rows: ({ stableUrl }) => [
+    rows: ({ stableUrls }) => [
       '  # One Supabase branch per pull request, deleted when it closes. Branches need a paid plan.',
       ...previewLine('supabase', supabaseBranch),
-      ...(stableUrl ? redirectRows(stableUrl) : []),
+      ...stableUrls.flatMap(redirectRows),
     ],
   },
 };

@@ -1,8 +1,18 @@
+import { isPlainMap } from '../../json/json-value.ts';
 import type { Adapter } from '../definition/adapter.ts';
-import { previewLine } from '../definition/starter.ts';
+import { type ProjectFiles, previewLine } from '../definition/starter.ts';
 import { deploy } from './deploy.ts';
 import { env } from './env.ts';
 import { promote } from './promote.ts';
+
+/** `vercel link` writes a file for one folder, and with `--repo` one that lists the repository's projects. */
+function linkedProject({ json, top, path }: ProjectFiles): Record<string, unknown> {
+  const own = json('.vercel/project.json');
+  if (own['projectId'] !== undefined) return { project: own['projectId'], team: own['orgId'] };
+  const { projects, orgId } = top().json('.vercel/repo.json');
+  const found = [projects].flat().find((one) => isPlainMap(one) && one['directory'] === path);
+  return isPlainMap(found) ? { project: found['id'], team: found['orgId'] ?? orgId } : {};
+}
 
 export const vercel: Adapter = {
   name: 'vercel',
@@ -24,15 +34,12 @@ export const vercel: Adapter = {
   validatedAgainst: 'the schemas of `@vercel/sdk`',
   starter: {
     packages: /^@vercel\/|^vercel$/,
-    files: ['vercel.json', 'vercel.ts', '.vercelignore', '.vercel/project.json'],
+    files: ['vercel.json', 'vercel.ts', '.vercelignore', '.vercel/project.json', '.vercel/repo.json'],
     variables: ['VERCEL_TOKEN', 'VERCEL_PROJECT_ID', 'VERCEL_ORG_ID', 'VERCEL_OIDC_TOKEN'],
-    tooling: /^VERCEL_/,
-    ids({ json }) {
-      const { projectId, orgId } = json('.vercel/project.json');
-      return { project: projectId, team: orgId };
-    },
+    tooling: /^VERCEL(_|$)/,
+    ids: linkedProject,
     isExample: true,
-    host: { stableUrl: 'branch_url' },
+    host: { appKey: 'project', stableUrl: 'branch_url' },
     order: 20,
     settings: [
       {
@@ -42,14 +49,18 @@ export const vercel: Adapter = {
       },
       { key: 'team', optional: true, hint: "team id or slug; defaults to the token's team" },
     ],
-    rows: ({ envId, values }) => [
+    rows: ({ apps }) => [
       '  # Environment variables for each preview. Secrets are referenced here and resolved when a run starts.',
-      ...previewLine(envId, env),
-      '    sensitive: true # Vercel never shows these values again, except public ones such as NEXT_PUBLIC_*; a list of names limits it to those',
-      ...values,
-      '',
-      '  # Vercel releases the production branch without waiting for approval. To gate the code too, turn off',
-      '  # "Auto-assign Custom Production Domains" at Vercel and uncomment this line.',
+      '  # With `sensitive`, Vercel never shows them again, except public ones such as NEXT_PUBLIC_*.',
+      ...apps.flatMap(({ id, keys, values }) => [
+        ...previewLine(id, env),
+        ...keys,
+        '    sensitive: true',
+        ...values,
+        '',
+      ]),
+      '  # Vercel releases the production branch without waiting for approval. To gate the code too, uncomment',
+      '  # this line. It turns off "Auto-assign Custom Production Domains" at Vercel.',
       '  # - { id: release, adapter: vercel, op: promote, environments: [production] }',
     ],
   },

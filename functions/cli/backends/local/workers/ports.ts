@@ -3,12 +3,15 @@ import { codedError } from '../../../../../shared/errors/error.ts';
 import { directFetch } from '../../../../../shared/http/node-request.ts';
 import { gitCodeHost } from '../../../../../shared/platform/git/code-host.ts';
 import { simulatedSource } from '../../../../../shared/platform/secrets/simulated-source.ts';
+import { policyPath } from '../../../../../shared/policy/policy-file.ts';
+import type { CodeHost } from '../../../../../shared/ports/code-host.ts';
 import type { Roles } from '../../../../../shared/ports/roles.ts';
 import { withoutCredentials } from '../../../../../shared/redact/credentials.ts';
 import { createRedactor } from '../../../../../shared/redact/redactor.ts';
 import type { Ports } from '../../../../../shared/runtime/ports.ts';
 import { createOpBinder } from '../../../../runtime/settings.ts';
 import { inCi } from '../../../checkout/ci-variables.ts';
+import { policyInWorkingTree } from '../../../checkout/listed-plans.ts';
 import type { Context } from '../../../model/context.ts';
 import { createLocalLog, type LocalStore } from '../state/store.ts';
 import { loadKeys, openSecretsFile } from './key-file.ts';
@@ -57,7 +60,7 @@ export async function openJobPorts(
     keys,
     tools,
     machine,
-    codeHost,
+    codeHost: sim ? simulatedCodeHost(codeHost, gitFolder) : codeHost,
     roles: localRoles,
     bus: { publish: async () => undefined },
     mode: 'local',
@@ -65,8 +68,7 @@ export async function openJobPorts(
     serves: () => false,
     // A plan reads the user's variables, not the simulator's, although it may use the same names.
     variable: (name) => context.environment[name],
-    // `--sim` works on any branch.
-    ...(sim ? { simulated: true, codeHost: { ...codeHost, isUnpushed: async () => false } } : {}),
+    ...(sim ? { simulated: true } : {}),
   };
   return {
     create() {
@@ -87,6 +89,15 @@ export async function openJobPorts(
     },
   };
 }
+
+/** `--sim` works on any branch, and with a first policy, such as that of `init`, before it is merged. */
+const simulatedCodeHost = (codeHost: CodeHost, gitFolder: string): CodeHost => ({
+  ...codeHost,
+  isUnpushed: async () => false,
+  file: async (repository, path, commit) =>
+    (await codeHost.file(repository, path, commit)) ??
+    (path === policyPath ? policyInWorkingTree(gitFolder) : undefined),
+});
 
 async function startSimulation(folder: string): Promise<{ variables: Record<string, string>; stop(): Promise<void> }> {
   const { fakeVariables, startFakeCloud } = await import('./fake-cloud.ts');

@@ -1,0 +1,166 @@
+import { rmSync } from 'node:fs';
+import { join, relative, resolve } from 'node:path';
+import { registry } from '../../../shared/adapters/registry.ts';
+import { LockkeeperError, type Problem, usageError } from '../../../shared/errors/error.ts';
+import type { Plan } from '../../../shared/model/config/plan.ts';
+import { readPlan } from '../../../shared/plan/read.ts';
+import { createFile, writeError } from '../../../shared/platform/write-file.ts';
+import { policyPath } from '../../../shared/policy/policy-file.ts';
+import { plain } from '../../../shared/render/text/escape.ts';
+import { wrapLines } from '../../../shared/render/text/wrap.ts';
+import { repositoryRoot } from '../checkout/project-folder.ts';
+import type { Input } from '../model/input.ts';
+import type { CommandResult, Screen } from '../model/result.ts';
+import { type Detected, detect } from './detect.ts';
+import { repositoryFiles } from './repository-files.ts';
+import { linkSchema } from './schema-link.ts';
+import { type StackLines, stackLines } from './stack-lines.ts';
+import { exampleTitles, type StarterPlan, starterPlan } from './starter.ts';
+import { starterPolicy } from './starter-policy.ts';
+
+/** A path from the working directory, and the file's content. */
+type NewFile = readonly [name: string, text: string];
+
+interface Generated {
+  readonly detected: Detected;
+  readonly stacks: StackLines;
+  readonly starter: StarterPlan;
+  readonly plan: NewFile;
+  readonly policy: NewFile | undefined;
+  readonly warnings: readonly Problem[];
+}
+
+/** Creates a plan file from the repository's files, and the policy that it needs. @throws LockkeeperError USAGE */
+export function createPlanFile(input: Input<never, 'adopt' | 'dryRun'>, cwd: string): CommandResult {
+  const { dryRun = false } = input;
+  if ((input.adopt ?? []).length > 0)
+    throw usageError(
+      `Cannot adopt resources: ${input.plan} does not exist.`,
+      'Run `lockkeeper init` without --adopt first.',
+    );
+  const schema = linkSchema(cwd, input.plan);
+  const generated = generate(cwd, input.plan, schema.modeline);
+  const { plan, policy, warnings } = generated;
+  if (!dryRun)
+    createAll(cwd, [plan, ...(policy ? [policy] : []), ...(schema.copy ? [[schema.path, schema.copy] as const] : [])]);
+  const schemaNote = schema.copy
+    ? `${dryRun ? 'Would create' : 'Created'} ${schema.path} for editors. Commit it with the plan file.\n`
+    : '';
+  return {
+    exit: 0,
+    document: {
+      created: !dryRun,
+      path: input.plan,
+      schema: schema.path,
+      ...(policy && { policy: policy[0] }),
+      detected: detectedDocument(generated),
+      added: [],
+      warnings,
+      ...(dryRun && { dryRun, text: plan[1], ...(policy && { policyText: policy[1] }) }),
+    },
+    text: (screen) => createdText(generated, dryRun, screen) + schemaNote,
+  };
+}
+
+function generate(cwd: string, path: string, modeline: string): Generated {
+  const files = repositoryFiles(cwd);
+  const detected = detect(files);
+  // This includes the lines that the user may uncomment.
+  const otherLines = detected.found.length > 0 ? starterPlan(detected).text : '';
+  const stacks = stackLines(files, otherLines.match(/(?<=- (\{ )?id: )[\w-]+/g) ?? []);
+  const starter = starterPlan(detected, stacks.rows);
+  const text = `${modeline}\n${starter.text}`;
+  const { plan, problems } = readPlan(text, path, registry);
+  if (problems[0]) throw new LockkeeperError(problems[0]);
+  const root = repositoryRoot(cwd);
+  const policy = starterPolicy(root, relative(root, resolve(cwd, path)).replaceAll('\\', '/'), plan as Plan);
+  const notes = [...detected.notes, ...starter.notes, ...policy.notes];
+  return {
+    detected,
+    stacks,
+    starter,
+    plan: [path, text],
+    policy: policy.text === undefined ? undefined : [relative(cwd, join(root, policyPath)), policy.text],
+    warnings: [...stacks.warnings, ...notes.map((message): Problem => ({ code: 'INIT_INCOMPLETE', message }))],
+  };
+}
+
+function detectedDocument({ detected, starter, stacks }: Generated): CommandResult['document'] {
+  const { found, unsupported, recipes, apps, migrations } = detected;
+  return {
+    found,
+    unsupported,
+    recipes,
+    apps: apps.map(({ path }) => path),
+    migrations: migrations.map(({ tool, folder }) => ({ name: tool.name, path: folder.path })),
+    todo: starter.todo,
+    assumed: starter.assumed,
+    ...(stacks.lines.length > 0 && { stacks: stacks.lines }),
+  };
+}
+
+/** Names the first few, since every package of a large workspace can be evidence. */
+const listOf = (evidence: readonly string[]): string =>
+  [...evidence.slice(0, 4), ...(evidence.length > 4 ? [`and ${evidence.length - 4} more`] : [])].join(', ');
+
+function foundRows({ detected: { found, apps, migrations }, stacks }: Generated): string[] {
+  return [
+    ...found.map(({ name, evidence }) => `${name}: ${listOf(evidence)}`),
+    ...migrations.map(({ tool, folder }) => `${tool.name}: ${folder.shown(tool.evidence)}`),
+    ...(apps.length > 1 ? [`Apps: ${apps.map(({ path }) => path).join(', ')}`] : []),
+    ...stacks.lines.map(({ id, adapter, params }) => `${id}: ${params['tool'] ?? adapter} in ${params['path']}`),
+  ];
+}
+
+const otherRows = ({ detected: { unsupported, recipes }, starter }: Generated): string[] => [
+  ...unsupported.map(({ name, evidence, pointer }) => `${name}: ${listOf(evidence)}. ${pointer}`),
+  ...recipes.map(
+    ({ id, name, evidence }) => `${name}: ${listOf(evidence)}. For lines to add, run \`lockkeeper recipes ${id}\`.`,
+  ),
+  ...(starter.assumed ? [`No provider detected. Using ${exampleTitles} as examples.`] : []),
+];
+
+function nextStep({ stacks, starter, policy }: Generated): string {
+  const commit = `commit ${policyPath} to the default branch`;
+  if (stacks.lines.length > 0) return `Next: ${commit}. Then run \`lockkeeper plan --env production\`.`;
+  return [
+    `Next: ${starter.todo.length > 0 ? 'fill in the placeholders, then ' : ''}run \`lockkeeper validate\`.`,
+    'Try the plan against simulated providers with `lockkeeper apply --sim`.',
+    ...(policy ? [`Before a real run, ${commit}.`] : []),
+    'The plan creates previews and leaves production alone.',
+  ].join(' ');
+}
+
+function createdText(generated: Generated, dryRun: boolean, { paint, columns }: Screen): string {
+  const { plan, policy, warnings, starter } = generated;
+  const paragraph = (rows: readonly string[]): string => wrapLines(rows.join('\n'), columns);
+  const open = (row: string): string => `${paint('open', '?')} ${plain(row, row.length)}`;
+  const parts = [
+    paragraph([
+      ...foundRows(generated).map((row) => `${paint('done', '=')} ${plain(row, row.length)}`),
+      ...otherRows(generated).map(open),
+    ]),
+    // Do not wrap a file's content.
+    ...[plan, ...(policy ? [policy] : [])].map(([name, text]) =>
+      dryRun ? `Would create ${name}:\n\n${text}` : paragraph([`${paint('done', '+')} Created ${name}.`]),
+    ),
+    paragraph([
+      ...warnings.map(({ message }) => open(message)),
+      ...starter.todo.map(({ path, placeholder, hint }) => open(`Fill in ${path} (${placeholder}). ${hint}`)),
+      nextStep(generated),
+    ]),
+  ];
+  return `${parts.filter((part) => part !== '').join('\n')}\n`;
+}
+
+/** Creates all of the files or none, so that `init` can be repeated. */
+function createAll(cwd: string, files: readonly NewFile[]): void {
+  for (const [index, [name, text]] of files.entries()) {
+    try {
+      createFile(resolve(cwd, name), text);
+    } catch (error) {
+      for (const [created] of files.slice(0, index)) rmSync(resolve(cwd, created));
+      throw writeError(name, error);
+    }
+  }
+}

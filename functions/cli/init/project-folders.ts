@@ -1,0 +1,88 @@
+import { posix } from 'node:path';
+import type { ProjectFiles } from '../../../shared/adapters/definition/starter.ts';
+import { isPlainMap } from '../../../shared/json/json-value.ts';
+import { tryParseObject } from '../../../shared/json/try-parse.ts';
+import { dotenvNames, isDotenvFile } from './dotenv-names.ts';
+import type { RepositoryFiles } from './repository-files.ts';
+
+/** The folder that `init` runs in, or a package below it. It holds names from `.env` files, but no values. */
+export interface ProjectFolder extends ProjectFiles {
+  readonly manifest: Readonly<Record<string, unknown>>;
+  /** Its dependencies, including those for development. */
+  readonly packages: readonly string[];
+  /** Variable names by `.env` file. */
+  readonly dotenv: ReadonlyMap<string, readonly string[]>;
+  /** A path in this folder, as seen from where `init` runs. */
+  shown(path: string): string;
+  hasFile(path: string): boolean;
+}
+
+export interface Project {
+  /** The folder that `init` runs in comes first. */
+  readonly folders: readonly [ProjectFolder, ...ProjectFolder[]];
+  /** Any folder of the repository. */
+  open(path: string): ProjectFolder;
+  /** The JSON files that could not be parsed so far. */
+  notes(): string[];
+}
+
+const maxDepth = 3;
+/** Folders whose packages are not released. */
+const unreleased = /^(\..*|examples?|samples?|templates?|(__)?(fixtures|tests?)(__)?|e2e|vendor|dist|build)$/;
+
+export function readProject(files: RepositoryFiles): Project {
+  const notes = new Set<string>();
+  function open(path: string): ProjectFolder {
+    const shown = (file: string): string => posix.join(posix.relative(files.start, path), file);
+    const read = (file: string): string | undefined => files.read(path, file);
+    function json(file: string): Readonly<Record<string, unknown>> {
+      const text = read(file);
+      const value = text ? tryParseObject(text) : {};
+      if (!value)
+        notes.add(
+          `${shown(file)} is not a valid JSON object, so it was not read. Check that the plan lacks nothing from it.`,
+        );
+      return value ?? {};
+    }
+    const manifest = json('package.json');
+    const dotenvFiles = (files.folders.get(path) ?? []).filter(isDotenvFile);
+    return {
+      path,
+      read,
+      json,
+      shown,
+      manifest,
+      top: () => open('.'),
+      hasFile: (file) => files.exists(posix.join(path, file)),
+      hasFolder: (folder) => files.folders.has(posix.join(path, folder, '.')),
+      packages: [manifest['dependencies'], manifest['devDependencies']]
+        .flatMap((names) => (isPlainMap(names) ? Object.keys(names) : []))
+        .sort(),
+      dotenv: new Map(dotenvFiles.map((file) => [file, dotenvNames(file, read(file) ?? '')])),
+    };
+  }
+  const below = [...files.folders].filter(([path, names]) => {
+    const parts = posix.relative(files.start, path).split('/');
+    const isPackage = path !== files.start && names.includes('package.json');
+    return isPackage && parts.length <= maxDepth && !parts.some((part) => unreleased.test(part));
+  });
+  return { folders: [open(files.start), ...below.map(([path]) => open(path))], open, notes: () => [...notes] };
+}
+
+export const variablesOf = ({ dotenv }: ProjectFolder): string[] => [...dotenv.values()].flat();
+
+/** Id suffixes that tell these folders apart: their names, or their whole paths if two names are equal. */
+export function folderNames(folders: readonly Pick<ProjectFolder, 'path'>[]): string[] {
+  const slug = (text: string): string =>
+    text
+      .toLowerCase()
+      .replace(/[^a-z0-9]+/g, '-')
+      .slice(-40)
+      .replace(/^-|-$/g, '') || 'root';
+  const paths = folders.map(({ path }) => path);
+  const choices = [paths.map((path) => slug(posix.basename(path))), paths.map(slug)];
+  return (
+    choices.find((names) => new Set(names).size === names.length) ??
+    paths.map((path, index) => `${slug(path)}-${index + 1}`)
+  );
+}
