@@ -27,9 +27,11 @@ changes:
   - id: database
     adapter: neon
     op: branch
+    environments: [preview]
   - id: variables
     adapter: vercel
     op: env
+    environments: [preview]
     values:
       DATABASE_URL: { from: database.connection_string }
       STRIPE_KEY: { secret: env://STRIPE_KEY }
