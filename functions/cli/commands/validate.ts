@@ -1,4 +1,5 @@
 import { registry } from '../../../shared/adapters/registry.ts';
+import { sharedSettingWarnings } from '../../../shared/engine/inspect/shared-settings.ts';
 import { everyProblem, lineOfProblem } from '../../../shared/errors/details.ts';
 import { type Problem, problemOf } from '../../../shared/errors/error.ts';
 import { definedFields } from '../../../shared/json/defined-fields.ts';
@@ -62,6 +63,7 @@ export function validate(input: Selector, { cwd }: Pick<Context, 'cwd'>): Comman
     ...(policy?.warnings ?? []),
     ...(read.plan && policy?.policy ? unknownPolicyLines(read.plan, policy.policy, environments) : []),
     ...denials.flat(),
+    ...(read.plan ? previewWarnings(read.plan, active, input) : []),
   ];
   const [problem] = problems;
   return {
@@ -103,6 +105,11 @@ function denialsIn({ name, lines }: ActiveEnvironment, plan: Plan, policy: Polic
     ...definedFields({ at: positions.get(lineOfProblem(problem) ?? '') }),
     ...problem,
   }));
+}
+
+function previewWarnings(plan: Plan, active: readonly ActiveEnvironment[], input: Selector): Problem[] {
+  const lines = active.find(({ name }) => name === 'preview')?.lines;
+  return lines ? sharedSettingWarnings({ registry }, plan, lines, placeholderRelease('preview', input)) : [];
 }
 
 /** Warns about lines that the policy names but the plan lacks. */

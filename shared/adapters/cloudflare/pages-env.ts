@@ -21,7 +21,7 @@ import {
 } from '../params/named-variable.ts';
 import { deployOutput } from '../params/outputs.ts';
 import { identityFrom, keyText, known, manyValues } from '../params/param.ts';
-import { sharedValueWarnings } from '../params/shared-value.ts';
+import { replacedValueWarnings } from '../params/shared-value.ts';
 import { literalAt } from '../params/value-tree.ts';
 import { deploymentOutputs } from './deployments.ts';
 import { labelOf, readTarget, type Variables, type VariableWrite, writeVariables } from './project.ts';
@@ -79,15 +79,14 @@ export const pagesEnv: Op<Variables> = {
   restore: ({ key }, { secret, form }, call) => writeIfPresent(call, key, writeOf(secret, form?.['secret'] === true)),
   awaitExternal: (params, call) => deploymentOutputs(keyText(params, 'target'), call),
   listParams: ['target'],
+  sharedSettingHint:
+    'Pages has no values per branch. Use one that suits every preview, such as that of a staging database.',
 
   async read(params, call) {
     const { target, variables } = await readTarget(call, keyText(params, 'target'));
     const planned = plannedIn(params);
-    const shared =
-      target === 'preview' && call.context.scope !== mainScope
-        ? planned.flatMap(({ label, value }) => sharedValueWarnings(label, value))
-        : [];
-    const warnings = [...planned.flatMap(exposureWarnings), ...shared];
+    const replaced = planned.filter(({ key }) => call.lastWrites?.get(key)?.updatedByThisRun);
+    const warnings = [...planned.flatMap(exposureWarnings), ...earlyBuildWarnings(target, replaced, call)];
     return { resources: resourcesIn(variables, planned), outputs: {}, live: variables, warnings };
   },
 
@@ -116,8 +115,12 @@ export const pagesEnv: Op<Variables> = {
           'a Wrangler file configures this project, so a deployment can replace `vars`; move them to that file or to `secrets`',
       }),
     };
+    const replaced = changed.filter(({ name }) => reading.live.has(name));
+    const warnings = earlyBuildWarnings(config.target, replaced, call).filter(
+      ({ message }) => !reading.warnings?.some((one) => one.message === message),
+    );
     const created = creates.map(({ key }) => key);
-    return { done: true, resources: resourcesIn(after, plannedIn(params)), created, outputs: {}, notes };
+    return { done: true, resources: resourcesIn(after, plannedIn(params)), created, outputs: {}, notes, warnings };
   },
 
   async lookup({ key, id }, call) {
@@ -185,6 +188,11 @@ const resourcesIn = (live: Variables, variables: readonly NamedVariable[]): Live
     const stored = live.get(variable.name);
     return stored ? [variableResource(variable, stored)] : [];
   });
+
+const earlyBuildWarnings = (target: string, replaced: readonly PlannedVariable[], { context }: OpCall): Problem[] =>
+  target === 'preview' && context.scope !== mainScope
+    ? replaced.flatMap((one) => replacedValueWarnings(one, context))
+    : [];
 
 function exposureWarnings({ path, label, value, secret }: PlannedVariable): Problem[] {
   if (value.kind !== 'known' && value.kind !== 'pending') return [];

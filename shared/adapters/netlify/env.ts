@@ -9,7 +9,7 @@ import { changedAmong, diffVariable, type PlannedVariable } from '../params/name
 import { deployOutput } from '../params/outputs.ts';
 import { invalid, known } from '../params/param.ts';
 import { exposureWarnings, hiddenParams } from '../params/sensitive.ts';
-import { fallbackWarnings } from '../params/shared-value.ts';
+import { type Fallback, fallbackWarnings } from '../params/shared-value.ts';
 import { adopt, defaults, paramsSchema, plannedIn, redeployGroup, slotOf, writesEnvironment } from './params.ts';
 import { deployOutputs, redeploy, redeployStatus } from './redeploy.ts';
 import { needsConversion } from './secrets.ts';
@@ -64,6 +64,7 @@ export const netlifyEnv: Op<Live> = {
   },
   listParams: ['context', 'branch'],
   adopt,
+  sharedSettingHint: 'Remove `context` and `branch`, so that each pull request’s branch gets its own value.',
 
   async read(params, call) {
     const { site, variables } = await readVariables(call);
@@ -74,9 +75,9 @@ export const netlifyEnv: Op<Live> = {
         `Branch \`${branch}\` covers the Netlify site's production branch. Use another branch, or \`context: production\`.`,
       );
     const planned = plannedIn(params);
-    const overrides = (slot: Slot): boolean =>
-      context === 'branch' && !valueIn(variables, slot) && !!valueIn(variables, { ...slot, context: 'deploy-preview' });
-    const fallbacks = planned.filter(overrides).flatMap(({ label, value }) => fallbackWarnings(label, value));
+    const fallbacks = planned.flatMap((slot) =>
+      fallbackWarnings(slot, valueIn(variables, slot) !== undefined, fallbackOf(variables, slot), call),
+    );
     const warnings = [...exposureWarnings(params, 'Netlify'), ...fallbacks];
     const resources = planned.flatMap((slot) => resourceIn(variables, slot) ?? []);
     return { resources, outputs: {}, live: variables, ...(warnings.length > 0 && { warnings }) };
@@ -145,6 +146,17 @@ export const netlifyEnv: Op<Live> = {
     return variables.flatMap(({ key }) => resourceIn(variables, slotOf(params, key)) ?? []);
   },
 };
+
+/** A branch without a value of its own gets that of Deploy Previews or branch deploys. */
+function fallbackOf(live: Live, slot: Slot): Fallback | undefined {
+  const inContext = (context: string) => valueIn(live, { ...slot, context });
+  const shared = slot.context === 'branch' ? (inContext('deploy-preview') ?? inContext('branch-deploy')) : undefined;
+  if (shared === undefined || shared.text === '') return undefined;
+  return {
+    text: shared.text,
+    isProduction: shared.text !== undefined && shared.text === inContext('production')?.text,
+  };
+}
 
 /** The hash ignores `secret`, so that changing `sensitive` does not rewrite a value that is hidden already. */
 function diffSlot(live: Live, slot: Slot & PlannedVariable): ResourceChange {

@@ -28,12 +28,14 @@ import {
   isCiphertext,
   isShared,
   keptAt,
+  keyOf,
   type LiveVariables,
   labelOf,
   parseVariableKey,
   plaintextOf,
   resourceAt,
   sharedVariableError,
+  targetsOf,
   type VariableLocation,
   type VariableRecord,
 } from './variable.ts';
@@ -80,6 +82,8 @@ export const env: Op<LiveVariables> = {
   redeploy: { group: groupOf, run: redeploy, status: redeployStatus, outputs: deploymentOutputs, announced: true },
   listParams: ['target', 'branch'],
   adopt: adoptVariables,
+  sharedSettingHint:
+    'Remove `branch`, `target` and `custom_environment`, so that each pull request’s branch gets its own value.',
 
   defaults(params, context) {
     const target = targetOf(params, context);
@@ -111,11 +115,14 @@ export const env: Op<LiveVariables> = {
       live[name] = record;
       resources.push(wanted.kind === 'keep' ? keptAt(record, placeFor(name)) : resourceAt(record, placeFor(name)));
     }
-    const overrides = (name: string): boolean =>
-      !live[name] && listed.some((record) => isAt(record, { target, branch: everyBranch, name }));
-    const fallbacks = values.flatMap(([name, wanted]) =>
-      overrides(name) ? fallbackWarnings(labelOf(placeFor(name)), wanted) : [],
-    );
+    const fallbacks = values.flatMap(([name, value]) => {
+      const place = placeFor(name);
+      const shared = listed.find(
+        (record) => place.branch !== everyBranch && isAt(record, { ...place, branch: everyBranch }),
+      );
+      const fallback = shared && { text: plaintextOf(shared), isProduction: targetsOf(shared).includes('production') };
+      return fallbackWarnings({ key: keyOf(place), label: labelOf(place), value }, name in live, fallback, call);
+    });
     const warnings = [...exposureWarnings(params, 'Vercel'), ...fallbacks];
     return { resources, outputs: {}, live, ...(warnings.length > 0 && { warnings }) };
   },

@@ -263,7 +263,9 @@ async function writeAndRecord(
     resources: inspection.resources,
     outputs: { ...inspection.reading.outputs, ...applied.outputs },
     unavailable: { ...inspection.reading.unavailable, ...applied.unavailable },
-    warnings: inspection.reading.warnings,
+    warnings: applied.warnings
+      ? [...(inspection.reading.warnings ?? []), ...applied.warnings]
+      : inspection.reading.warnings,
     notes: {
       ...notesOf(job, writes, applied),
       ...rotationNote(job.ports, writes),

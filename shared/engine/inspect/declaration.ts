@@ -70,7 +70,7 @@ function keysWith(op: Op, params: Params, context: ReleaseContext, standIn: stri
 }
 
 /** Treats `{ keep: true }` as an unknown value. The keys are computed as if nothing existed, and then there is no value to keep. */
-function keepAsPending(value: PlanValue): PlanValue {
+export function keepAsPending(value: PlanValue): PlanValue {
   if (isKeep(value)) return { from: 'kept.value' };
   if (Array.isArray(value)) return value.map(keepAsPending);
   if (typeof value !== 'object' || isFrom(value)) return value;

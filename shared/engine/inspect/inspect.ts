@@ -127,12 +127,14 @@ async function readLive(
   }
 }
 
-function recordedState({ ledger, call }: InspectContext): Pick<OpCall, 'recorded' | 'lastWrites'> {
+function recordedState({ ledger, call, run }: InspectContext): Pick<OpCall, 'recorded' | 'lastWrites'> {
   const entries =
     ledger?.entries.filter(({ account }) => canonicalJson(account) === canonicalJson(call.identity)) ?? [];
-  const lastWrite = ({ recall, expectedFingerprint, begunAt }: Entry): LastWrite => ({
+  const lastWrite = ({ recall, expectedFingerprint, begunAt, ...entry }: Entry): LastWrite => ({
     recall,
     updatingSince: expectedFingerprint && begunAt,
+    createdByThisRun: entry.run === run.id && entry.createdBy === 'lockkeeper',
+    updatedByThisRun: entry.updatedBy === run.id,
   });
   return {
     recorded: new Map(entries.flatMap(({ key, id }) => (id === undefined ? [] : [[key, id]]))),

@@ -1,3 +1,4 @@
+import { sharedSettingWarnings } from '../../engine/inspect/shared-settings.ts';
 import { combinedError } from '../../errors/details.ts';
 import { codedError, type Problem, problemOf } from '../../errors/error.ts';
 import type { ActiveLine } from '../../model/config/plan.ts';
@@ -83,7 +84,7 @@ export async function readPlanLines(
     recipes,
     rollback: plan.rollback,
     lines,
-    warnings: [...warnings, ...hostNameWarnings(plan, context)],
+    warnings: [...warnings, ...hostNameWarnings(plan, context), ...sharedSettingWarnings(ports, plan, lines, context)],
   };
 }
 

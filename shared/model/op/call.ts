@@ -22,6 +22,9 @@ export interface LastWrite {
   readonly recall?: ProviderBlock | undefined;
   /** An update began at this time, in epoch ms, and is not recorded as finished. */
   readonly updatingSince?: number | undefined;
+  /** These let an op repeat a warning about a write in the run's later rounds. */
+  readonly createdByThisRun?: boolean;
+  readonly updatedByThisRun?: boolean;
 }
 
 /** Context passed to an op's methods. */

@@ -139,6 +139,8 @@ export interface Op<L = unknown> {
   readonly listParams?: readonly string[];
   /** Generates lines that adopt these resources unchanged. Omits keys that no line can manage. Pure. */
   adopt?(keys: readonly string[]): readonly AdoptedLine[];
+  /** What to do when a line gives a value of one preview to a resource that all previews share. */
+  readonly sharedSettingHint?: string;
   /** Set if the op is a manual step. */
   readonly manual?: ManualOp;
   /** Set if the op is a one-time action. */

@@ -112,6 +112,8 @@ export type Applied =
       readonly outputs: Outputs;
       readonly unavailable?: OutputReasons;
       readonly notes?: Readonly<Record<string, string>>;
+      /** Shown after those of the reading. */
+      readonly warnings?: readonly Problem[];
     }
   | { readonly done: false; readonly seconds: number; readonly why: string };
 

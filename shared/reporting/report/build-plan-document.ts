@@ -107,5 +107,6 @@ const outsideDigest: ReadonlySet<string> = new Set([
   'VALUE_AMBIGUOUS',
   'PASSWORD_IN_URL',
   'HOST_NAME_INVALID',
+  'VALUE_SHARED',
   'PLAN_LEFT_BEHIND',
 ]);

@@ -11,7 +11,7 @@ plan:
     planetscale: { organization: acme, database: storefront }
     vercel: { project: storefront }
   changes:
-    - { id: db, adapter: planetscale, op: branch, name: feat }
+    - { id: db, adapter: planetscale, op: branch, name: "${ctx.slug}" }
     - { id: login, adapter: planetscale, op: password, branch: { from: db.name } }
     - id: pages
       adapter: cloudflare
@@ -24,11 +24,10 @@ steps:
     expect:
       status: complete
       warnings:
+        - { code: VALUE_SHARED, says: "`vars.B` and `vars.C`" }
         - { code: SECRET_READABLE, says: variable A }
         - { code: SECRET_READABLE, says: variable B }
         - { code: SECRET_READABLE, says: "`secrets.D` is a literal" }
-        - { code: VALUE_SHARED, says: variable B }
-        - { code: VALUE_SHARED, says: variable C }
         - { code: SECRET_READABLE, says: "`values.F` is a literal" }
       lines:
         login: { changes: '"connection_params","before":{"state":"absent"},"after":{"state":"sensitive"}' }

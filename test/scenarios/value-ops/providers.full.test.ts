@@ -129,14 +129,6 @@ describe('cloudflare.pages_env', () => {
     expect(op.stored(await play(op, [...steps, { ...closed, on: 'same' }]))).toEqual([]);
   });
 
-  it('warns when a pull request gives all previews one of its outputs', () =>
-    check(op, [{ open: 'feat', expect: { warnings: [{ code: 'VALUE_SHARED', says: 'all previews read it' }] } }], {
-      plan: planOf(
-        { id: 'flag', adapter: 'launchdarkly', op: 'flag_target', flag: 'new-checkout' },
-        { ...op.line(0), vars: { ID: { from: 'flag.variation_id' } } },
-      ),
-    }));
-
   it('replaces an invisible edit with rewrite_secrets', async () => {
     const rewrite = {
       push: true,
