@@ -22,7 +22,10 @@ const openCli: OpenHost = async (...given) => (await import('./hosts/cli.ts')).o
 
 export const variants: Readonly<Record<VariantName, Variant>> = {
   installation: {
-    profile: { kinds: [...providerKinds, ['root'], ['root', 'database', 'variables']], length: 9 },
+    profile: {
+      kinds: [...providerKinds, ['root'], ['root', 'database', 'variables'], ['command', 'variables']],
+      length: 9,
+    },
     open: async (...given) => (await import('./hosts/installation.ts')).openInstallation(...given),
   },
   cli: { profile: { kinds: providerKinds, length: 8 }, open: openCli },

@@ -1,7 +1,8 @@
-/** Makes the in-memory infrastructure tool read its root: the state that the backend names, `prevent_destroy` and a missing module. */
+/** Makes the in-memory infrastructure tool read its root: the state that the backend names, `prevent_destroy` and a missing module. It also deploys and removes the commands' apps. */
 
-import { readTar } from '../../../../shared/iac/checkout/tar-file.ts';
+import { readTar, type TarFile } from '../../../../shared/iac/checkout/tar-file.ts';
 import { decryptObject } from '../../../../shared/iac/jobs/encrypted-object.ts';
+import type { CommandWork } from '../../../../shared/model/iac/command-work.ts';
 import type { ToolOutcome, ToolWork } from '../../../../shared/model/iac/tool-work.ts';
 import { stackKey } from '../../../../shared/model/iac/tool-work.ts';
 import type { Harness } from '../../../support/harness/harness.ts';
@@ -37,8 +38,23 @@ export function installFakeTool({ bucket, runner }: Pick<Harness, 'bucket' | 'ru
     ...toolFailed(cause),
   });
 
+  const apps = new Map<string, Resource>();
+
+  function runCommand({ command: { text, environment } }: CommandWork, files: readonly TarFile[]): ToolOutcome {
+    const [verb, name] = text;
+    const file = files.find(({ path }) => path === `${name}.txt`);
+    const [repository, value = ''] = Buffer.from(file?.body ?? [])
+      .toString()
+      .split(' ');
+    const key = `app ${repository} ${name} ${environment['PLACE']}`;
+    if (verb === 'remove') apps.delete(key);
+    else apps.set(key, { id: apps.get(key)?.id ?? `app-${++created}`, value });
+    return { format: 1, toolOutput: '', did: 'applied', changes: [], differs: [], outputs: {}, resources: [] };
+  }
+
   stacks.instead = (work: ToolWork) => {
     const { files } = readTar(decryptObject(bucket.bodies(work.source.object).at(-1) ?? '', work.source));
+    if ((work.tool as string) === 'command') return runCommand(work as unknown as CommandWork, files);
     const root = files.find(({ path }) => path === `${work.root.path}/main.tf`);
     if (!root) return failed('source-unusable');
     const code = Buffer.from(root.body).toString();
@@ -56,6 +72,6 @@ export function installFakeTool({ bucket, runner }: Pick<Harness, 'bucket' | 'ru
     );
     for (const key of ids.keys()) if (!live.some((one) => one.key === key)) ids.delete(key);
     for (const { key } of live) if (!ids.has(key)) ids.set(key, `thing-${++created}`);
-    return live.map(({ key, value }) => [key, { id: ids.get(key) ?? '', value }]);
+    return [...live.map(({ key, value }): [string, Resource] => [key, { id: ids.get(key) ?? '', value }]), ...apps];
   };
 }

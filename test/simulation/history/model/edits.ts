@@ -56,6 +56,7 @@ function changeOf(random: Random, line: Line, tree: Tree): Partial<Line> | undef
   if (line.kind === 'database')
     return line.name === undefined ? undefined : { name: random.one(['reports', 'orders']) };
   const value = { value: random.one(values) };
+  if (line.kind === 'command') return value;
   if (line.kind === 'root')
     return line.broken
       ? { broken: false }
@@ -167,6 +168,8 @@ const isValid = (tree: Tree): boolean =>
   areUnique(tree.map(({ path }) => path)) &&
   areUnique(linesOf(tree).map(({ id }) => id)) &&
   areUnique(linesOf(tree).flatMap(({ path }) => path ?? [])) &&
+  // Lockkeeper cannot know what a command makes, so two plans cannot share it.
+  areUnique(linesOf(tree).flatMap(({ kind, name = '' }) => (kind === 'command' ? name : []))) &&
   tree.every(
     ({ lines }) =>
       areUnique(lines.map(({ kind, name }) => `${kind} ${name}`)) && areUnique(lines.map(({ id }) => suffixOf(id))),

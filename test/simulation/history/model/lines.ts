@@ -19,7 +19,7 @@ export interface Line {
   readonly broken?: boolean;
 }
 
-export type LineKindName = 'database' | 'password' | 'variables' | 'root';
+export type LineKindName = 'database' | 'password' | 'variables' | 'root' | 'command';
 
 /** Where a plan is applied. `scope` is `main`, `pr-<number>` or `branch-<name>`. */
 export interface Place {
@@ -177,6 +177,25 @@ export const lineKinds: Readonly<Record<LineKindName, LineKind>> = {
         value,
         guarded,
       },
+    ],
+  },
+  /** Deploys the value in its watched file to an app per branch, which its `destroy` deletes. */
+  command: {
+    generate(random) {
+      const name = random.one(['api', 'worker']);
+      return { id: `${name}-app`, name, value: random.one(values) };
+    },
+    render: ({ name }) => ({
+      adapter: 'command',
+      op: 'run',
+      run: ['deploy', name],
+      destroy: ['remove', name],
+      env: { PLACE: '${ctx.env} ${ctx.git.branch}' },
+      when_changed: [`${name}.txt`],
+    }),
+    files: ({ name, value }, { folder }) => ({ [`${name}.txt`]: `${folder.split('/').at(-1)} ${value}` }),
+    declares: ({ id, name, value = '' }, { repository, environment, branch }) => [
+      { key: `app ${repository} ${name} ${environment} ${branch}`, line: id, value },
     ],
   },
 };

@@ -24,12 +24,13 @@ const providers = {
 /** @param released the environments that a push to the default branch applies to. Only `production` is protected. */
 export function filesOf(tree: Tree, released: readonly string[], backend: Backend): Record<string, string> {
   const approvers = ['kim', 'robin'].map((github) => ({ github, aws: principalOf(github) }));
+  const tools = { stacks: {}, commands: {} };
   const policy = {
     version: 1,
     plans: tree.map(({ name, path }) => ({ name, path })),
     events: { push: released },
     dashboard: { enabled: false },
-    environments: { preview: { stacks: {} }, staging: { stacks: {} }, production: { stacks: {}, approvers } },
+    environments: { preview: tools, staging: tools, production: { ...tools, approvers } },
   };
   const files: Record<string, string> = { 'lockkeeper.yaml': JSON.stringify(policy), '.gitignore': '.lockkeeper\n' };
   for (const { path, lines } of tree) {
