@@ -1,6 +1,7 @@
 import type { CrashScenario } from '../scenario.ts';
 import { approval } from './approval.ts';
 import { cancel } from './cancel.ts';
+import { command, commandDestroy } from './command.ts';
 import { plan, taken } from './foreign-resources.ts';
 import { ownershipTransfer } from './ownership-transfer.ts';
 import { parents } from './parents.ts';
@@ -38,4 +39,6 @@ export const scenarios: readonly CrashScenario[] = [
   handover,
   takeFromPreview,
   movedLine,
+  command,
+  commandDestroy,
 ];

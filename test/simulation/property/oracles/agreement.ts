@@ -15,10 +15,13 @@ export function inconsistencies(stage: Observations): string[] {
   const owned = items
     .filter((item) => item.sk.startsWith('LEDGER#'))
     .flatMap((item) =>
-      withoutUses(items, item).map((entry) => ({
-        entry,
-        owner: `${item.pk.slice('SCOPE#'.length)} ${String(item['line'])}`,
-      })),
+      // A command has no resource that could be claimed.
+      withoutUses(items, item)
+        .filter(({ command }) => command === undefined)
+        .map((entry) => ({
+          entry,
+          owner: `${item.pk.slice('SCOPE#'.length)} ${String(item['line'])}`,
+        })),
     );
   const unclaimed = owned.filter(
     ({ entry, owner }) => claims.get(`CLAIM#${identityHash(entry)}`) !== owner && entry.takenFrom === undefined,
