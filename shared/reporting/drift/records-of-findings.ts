@@ -25,7 +25,7 @@ export function recordsOfFindings({ plan, endedAt, lines, beside }: FindingsInpu
   return [
     ...lines.flatMap((line) => (line.stack ? stackRecords(line, endedAt) : [])),
     ...lines.flatMap((line) =>
-      (line.stack ? [] : lineRecords(line)).map(([address, recordFields]) =>
+      (line.stack || hasNoLiveState(line) ? [] : lineRecords(line)).map(([address, recordFields]) =>
         record(address, `${line.adapter}.${line.op}`, recordFields),
       ),
     ),
@@ -37,6 +37,9 @@ export function recordsOfFindings({ plan, endedAt, lines, beside }: FindingsInpu
     }),
   ];
 }
+
+/** A command cannot drift, so it must not make a scan look incomplete. */
+const hasNoLiveState = ({ adapter, looked }: LineFinding): boolean => adapter === 'command' && looked === 'cannot';
 
 /** Returns the tool's records, or one `not-observed` record if the stack could not be scanned. */
 function stackRecords(line: LineFinding, observedAt: string): DriftRecord[] {

@@ -27,7 +27,7 @@ function mergedResult(line: RunLine): LineResult {
   const untouched = 'unrestored' in notes && !reverted;
   // A line reads as unchanged when an earlier attempt or round made its changes.
   const wrote = before.status === 'applied' || (before.status === 'unchanged' && reverted);
-  const undone = now.status === 'rolled_back' && wrote && before.stack === undefined && !untouched;
+  const undone = now.status === 'rolled_back' && wrote && (before.stack ?? before.command) === undefined && !untouched;
   return { ...before, status: undone ? 'rolled_back' : before.status, notes, ...left };
 }
 
