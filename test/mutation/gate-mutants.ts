@@ -13,6 +13,45 @@ export interface GateMutant {
 
 export const gateMutants: readonly GateMutant[] = [
   {
+    name: 'a command runs under --sim',
+    edits: [replace('command.simulated', '$_.simulated', 'false')],
+    test: 'MUT-220',
+  },
+  {
+    name: 'a recreated database is not migrated',
+    edits: [setValue('command.recreated-dependency', '[]')],
+    test: 'MUT-221',
+  },
+  {
+    name: 'an interrupted command is repeated',
+    edits: [setCondition('command.wait-for-person', 'true')],
+    breaks: 'P9',
+    test: 'MUT-222',
+  },
+  {
+    name: 'a command is not compared with its approval',
+    edits: [skip('command.check-approval')],
+    breaks: 'P7, I7',
+    test: 'MUT-223',
+  },
+  {
+    name: 'an approval does not cover a command’s files',
+    edits: [setValue('command.approved-files', '[]')],
+    breaks: 'I7',
+    test: 'MUT-223',
+  },
+  {
+    name: 'setup gets the command’s variables',
+    edits: [replace('command.setup-environment', "'setup_env'", "'env'")],
+    test: 'MUT-224',
+  },
+  {
+    name: 'a merge preview gets a command’s sensitive outputs',
+    edits: [replace('command.merge-preview-outputs', '$_.afterMerge', 'false')],
+    breaks: 'I1',
+    test: 'MUT-225',
+  },
+  {
     name: 'the approval check skips the state digest',
     edits: [skip('approval.state-digest')],
     breaks: 'P7, I12',

@@ -13,9 +13,10 @@ const word = z
   .max(8192)
   .regex(/^[^\0]*$/, 'a command cannot contain a NUL character')
   .refine(hasNoValue, noValue);
-const notBlank = word.regex(/\S/, 'the command is empty');
+const empty = 'the command is empty';
+const words = z.array(word).refine(([program = '']) => program.trim() !== '', empty);
 
-const command = z.union([notBlank, z.tuple([notBlank], word)], {
+const command = z.union([word.regex(/\S/, empty), words], {
   error: 'expected a shell command, or a list such as `[npm, run, migrate]`',
 });
 
@@ -52,7 +53,7 @@ export const params = z.strictObject({
   run: command.describe('The command. A list runs without a shell, and a string runs in `sh`.'),
   env: variables.optional().describe('Variables for `run` and `destroy`. A changed value runs the command again.'),
   when_changed: z
-    .array(watchPattern, { error: 'expected a list of paths relative to `path`, such as `[migrations]`' })
+    .array(watchPattern)
     .optional()
     .describe(
       'Files and folders, relative to `path`. A commit runs the command only if it changes one. Default: every new commit runs it.',

@@ -41,7 +41,6 @@ export async function destroyCommand(
   }
   const { last } = withAbandonedAttempt(entry.command, ledger);
   if (!last?.destroy) return { ledger };
-  // mutation-point: command.check-destroy-approval
   if (!begun && !mayWrite(destroyCommandEffect(ports, entry, last))) return 'stale';
   // Production may have taken the database since. Failing would only keep a closed preview alive.
   // mutation-point: command.recheck-sources

@@ -106,10 +106,10 @@ export function changedInputs({ inputs, marks, unknown }: CurrentInputs, last: C
     const isSame = before && (kind === 'keep' || (now && compareFingerprints(before, now) === 'same'));
     return isSame ? [] : [`${path} changed`];
   });
+  // mutation-point: command.recreated-dependency
   const renewed = marks.filter(({ name, digest }) => (last.resources[name] ?? digest) !== digest);
   return [
     ...(inputs.definition === last.definition ? [] : ['the line changed']),
-    // mutation-point: command.recreated-dependency
     ...new Set(renewed.map(({ reason }) => reason)),
     ...changed,
     ...changedFiles(inputs, last),

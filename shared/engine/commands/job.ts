@@ -86,6 +86,8 @@ async function buildWork(
   const secrets = Object.values(variables).filter(
     ({ value, sensitive }) => sensitive || ports.redactor.contains(value),
   );
+  // mutation-point: command.setup-environment
+  const setupEnvironment = under('setup_env');
   return {
     format: 1,
     tool: 'command',
@@ -95,8 +97,7 @@ async function buildWork(
     variables: {},
     secretVariables: [],
     environment: {},
-    // mutation-point: command.setup-environment
-    ...(setup !== undefined && { setup: { text: setup, environment: under('setup_env') } }),
+    ...(setup !== undefined && { setup: { text: setup, environment: setupEnvironment } }),
     command: { text, environment: { ...under('env'), ...credentials } },
     outputs,
     mask: [...secrets.map(({ value }) => value), ...Object.values(credentials)],

@@ -43,6 +43,14 @@ describe('a tool job in CodeBuild', () => {
     ]);
   });
 
+  it('runs on the image and size that the policy names', async () => {
+    await (await runnerOn(() => started)).start({ ...request, image: 'node:24', size: 'large' });
+    expect(endpoint.requests[0]?.input).toMatchObject({
+      imageOverride: 'node:24',
+      computeTypeOverride: 'BUILD_GENERAL1_LARGE',
+    });
+  });
+
   it("has its timeout clamped to CodeBuild's limits", async () => {
     const runner = await runnerOn(() => started);
     for (const timeoutMs of [1, 301_000, 99 * 3_600_000]) await runner.start({ ...request, timeoutMs });

@@ -1,0 +1,43 @@
+name: A production command runs only after an approval that shows it and its changed files
+rules: [I7]
+secrets: { production/DATABASE_URL: CANARY-production-url }
+policy:
+  version: 1
+  environments:
+    preview: { commands: {} }
+    production: { commands: {}, slack: { channel: C0RELEASES }, approvers: [{ github: robin, aws: "arn:aws:iam::111122223333:user/robin" }, { github: kim, aws: "arn:aws:iam::111122223333:user/kim" }] }
+plan:
+  - id: migrate
+    adapter: command
+    op: run
+    run: [npm, run, migrate]
+    env: { DATABASE_URL: { secret: env://DATABASE_URL } }
+    when_changed: [migrations]
+steps:
+  - main: true
+    files: { migrations/001.sql: one }
+    expect:
+      status: awaiting
+      lines: { migrate: run }
+      ran: []
+      check: { says: [npm run migrate, migrations/001.sql, env.DATABASE_URL] }
+      card: npm run migrate
+  - command: approve $digest
+    as: robin
+    expect: { status: complete, ran: [npm run migrate DATABASE_URL=CANARY-production-url] }
+  - main: true
+    expect: { status: complete, ran: [] }
+  - main: true
+    files: { migrations/002.sql: two }
+    expect: { status: awaiting, check: { says: [migrations/002.sql, "!001.sql"] } }
+  - secrets: { production/DATABASE_URL: CANARY-another-url }
+  - command: approve $digest
+    as: robin
+    expect: { status: awaiting, ran: [], questions: 2 }
+  - jobs: [dies]
+  - command: approve $digest
+    as: robin
+    expect: { status: partial, ran: [npm run migrate DATABASE_URL=CANARY-another-url] }
+  - command: confirm migrate --env production
+    as: robin
+    expect: { status: complete, ran: [] }
