@@ -27,6 +27,7 @@ export interface NewRepository {
   git(...args: string[]): void;
   commit(): void;
   lockkeeper(...args: string[]): Promise<Typed>;
+  lockkeeperIn(folder: string, ...args: string[]): Promise<Typed>;
 }
 
 const screen: Screen = { paint: painter(false), colour: false, width: 100, columns: 100 };
@@ -54,6 +55,7 @@ export function newRepository(): NewRepository {
       git('commit', '--allow-empty', '--message', 'change');
     },
     lockkeeper: (...args) => type(root, args),
+    lockkeeperIn: (folder, ...args) => type(join(root, folder), args),
   };
 }
 

@@ -5,9 +5,14 @@ import { maxBytes } from '../../../shared/input/limits.ts';
 import { readFileUpTo } from '../../../shared/platform/read-limited.ts';
 import { misspelledPolicyPath, policyPath } from '../../../shared/policy/policy-file.ts';
 import { type PolicyParseResult, readPolicy } from '../../../shared/policy/read.ts';
+import { repositoryRoot } from './project-folder.ts';
 
-/** Parses lockkeeper.yaml in the working tree, if there is one. Runs use the copy on the default branch instead. Never throws. */
-export function readPolicyFile(folder: string): PolicyParseResult | undefined {
+/**
+ * Parses lockkeeper.yaml in the root of the working tree, if there is one. Runs use the copy on the default branch
+ * instead. Never throws.
+ */
+export function readPolicyFile(cwd: string): PolicyParseResult | undefined {
+  const folder = repositoryRoot(cwd);
   const file = contentsOf(folder, policyPath);
   if (file instanceof Uint8Array) return readPolicy(file, policyPath, { adapters: registry.adapters(), types });
   if (file !== undefined) return invalid(`${policyPath} cannot be read: ${file.message}`);

@@ -254,6 +254,19 @@ describe('the policy', () => {
     });
   });
 
+  it('goes to the repository root, where commands in a subfolder find it', async () => {
+    const { write, lockkeeperIn, root } = newRepository();
+    write(Object.fromEntries(Object.entries(prisma).map(([path, text]) => [`apps/web/${path}`, text])));
+    await lockkeeperIn('apps/web', 'init');
+    const policy = parse(readFileSync(join(root, 'lockkeeper.yaml'), 'utf8'));
+    expect(policy.plans).toEqual([{ name: 'web', path: 'apps/web/release.plan.yaml' }]);
+    expect((await lockkeeperIn('apps/web', 'validate')).document).toMatchObject({
+      policy: 'lockkeeper.yaml',
+      problems: [],
+      warnings: [],
+    });
+  });
+
   it('is only printed with --dry-run', async () => {
     const { write, lockkeeper, root } = newRepository();
     write(prisma);
