@@ -25,8 +25,11 @@ import { type Observed, observeStep, takeBaseline } from './observed.ts';
 import { type Meanwhile, moveOf, type Scenario, type Step } from './scenario.ts';
 
 /** @throws Error with the first failing step's differences and run report. */
-export async function play(cloud: ClockedCloud, scenario: Scenario): Promise<void> {
-  const fixture = createFixture(cloud, scenario);
+export const play = (cloud: ClockedCloud, scenario: Scenario): Promise<void> => playOn(createFixture(cloud, scenario));
+
+/** Like {@link play}, for a test that inspects the fixture afterwards. */
+export async function playOn(fixture: ScenarioFixture): Promise<void> {
+  const { scenario } = fixture;
   const leaks = leakScan(fixture);
   const messages = watchMessages(fixture);
   let last: Observed | undefined;

@@ -74,8 +74,10 @@ export const planetScaleRoutes = rateLimited<Context>(
 function branchesOf({ params }: SimRequest, { state, source }: Context): PlanetScaleBranch[] {
   const { branches, settings } = state;
   const database = `${params['organization']}/${params['database']}`;
-  if (settings.unknownProjects === 'make' && !branches.some((one) => one.database === database))
-    branches.push(mainBranch(alphanumeric(source, 12), database));
+  if (settings.unknownProjects === 'make' && !branches.some((one) => one.database === database)) {
+    const main = mainBranch(alphanumeric(source, 12), database);
+    branches.push(main, { ...mainBranch(alphanumeric(source, 12), database), name: 'staging', parent: main.name });
+  }
   return branches.filter((one) => one.database === database);
 }
 

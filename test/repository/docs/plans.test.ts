@@ -53,6 +53,7 @@ describe('example plans', () => {
         PLANETSCALE_SERVICE_TOKEN_ID: 'planetscale-id',
         PLANETSCALE_SERVICE_TOKEN: 'planetscale-token',
       },
+      world: [{ 'planetscale.create': { branch: 'staging' } }],
       steps: [{ open: 'feat', expect: { status: 'complete', lines: { db: 'applied' } } }, usual.at(-1)],
     }),
   );

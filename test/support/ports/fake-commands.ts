@@ -11,6 +11,8 @@ export interface FakeCommands {
   next: (typeof commandEnds)[number][];
   /** Each job that received its work, as its command followed by `NAME=value` for its variables. */
   ran(): string[];
+  /** The work that those jobs received. */
+  works(): CommandWork[];
 }
 
 const isCommand = (work: JobWork): work is CommandWork => work.tool === 'command';
@@ -23,7 +25,8 @@ export function fakeCommands(runner: MemoryToolRunner): FakeCommands {
   const { tool } = runner;
   const self: FakeCommands = {
     next: [],
-    ran: () => runner.began.flatMap(({ work }: { work: JobWork }) => (isCommand(work) ? [shown(work)] : [])),
+    ran: () => self.works().map(shown),
+    works: () => runner.began.map(({ work }): JobWork => work).filter(isCommand),
   };
   function answer(work: CommandWork): ToolOutcome | 'dies' {
     const end = self.next.shift() ?? 'succeeds';

@@ -1,0 +1,4 @@
+version: 1
+environments:
+  production:
+    approvers: [{ github: your-github-login }]
