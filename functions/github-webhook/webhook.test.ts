@@ -361,7 +361,7 @@ describe('an ignored or rejected delivery', () => {
     [400, 'no body at all', { body: '' }],
     [400, 'a form instead of JSON', { body: 'payload=%7B%7D' }],
     [204, 'an event that is not handled before the allow-list', { event: 'watch', repositories: notAllowed }],
-    [204, 'an action that is not handled', { body: pullRequest.replace('"opened"', '"labeled"') }],
+    [204, 'an action that is not handled', { body: pullRequest.replace('"opened"', '"assigned"') }],
     [
       204,
       'an edited title',

@@ -306,4 +306,40 @@ export const gateMutants: readonly GateMutant[] = [
   { name: 'exec needs no push access', edits: [skip('exec.push-access')], test: 'SEC-236' },
   { name: 'a run of exec can be retried', edits: [skip('exec.no-retry')], test: 'SEC-237' },
   { name: 'any front end can run exec', edits: [skip('exec.terminal-only')], test: 'SEC-238' },
+  {
+    name: 'a place for a preview is taken unconditionally',
+    edits: [setValue('preview.places-condition', "{ is: 'always' }")],
+    breaks: 'P13',
+    test: 'MUT-250',
+  },
+  {
+    name: 'previews from before the limit are not counted',
+    edits: [setValue('preview.count-existing', '[]')],
+    breaks: 'P13',
+    test: 'MUT-251',
+  },
+  {
+    name: 'expiry is not checked again under the lease',
+    edits: [skip('preview.idle-under-lease')],
+    breaks: 'P13',
+    test: 'MUT-252',
+  },
+  {
+    name: 'any event brings an expired preview back',
+    edits: [setCondition('preview.stays-expired', 'true')],
+    breaks: 'P13',
+    test: 'MUT-253',
+  },
+  {
+    name: 'a plan is skipped when the changed files are unknown',
+    edits: [replace('preview.unknown-files', 'true', '!$0.paths')],
+    breaks: 'P13',
+    test: 'MUT-254',
+  },
+  {
+    name: 'the rules for previews apply to protected resources',
+    edits: [setValue('preview.protected', '[]')],
+    breaks: 'P13',
+    test: 'SEC-250',
+  },
 ];

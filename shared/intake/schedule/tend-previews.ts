@@ -129,11 +129,12 @@ async function tendActive(ports: Ports, open: OpenPreview): Promise<boolean> {
   // A preview from before a new label or draft rule stays until its next push.
   const isExcluded = exclusionOf(limits, pull) !== undefined && known?.rules === exclusionRules(limits);
   const isDue = known !== undefined && isIdle(known, target.commit, limits.idleMs, now);
-  if (known && !isExcluded && !isDue && isUpToDate(known, nextRecord(open, undefined, now))) return false;
+  if (known && !isExcluded && !isDue && isUpToDate(known, nextRecord(open, undefined, limits.idleMs, now)))
+    return false;
   const { head, exists, isProtected } = await readPreviewContents(ports.table, policy, target);
-  if (isProtected || !(exists || isExcluded)) return false;
-  if (isExcluded || isDue) return true;
-  const next = nextRecord(open, head, now);
+  if (!isProtected && (isExcluded || (isDue && exists))) return true;
+  const next = nextRecord(open, head, isProtected ? undefined : limits.idleMs, now);
+  if (!exists || (known && isUpToDate(known, next))) return false;
   // The comment comes first: a preview is removed only at a date that it has shown.
   if (!isDeepStrictEqual([next.preview, next.warned], [known?.preview ?? { state: 'active' }, known?.warned]))
     await announceExpiry(ports, next);
@@ -144,9 +145,14 @@ async function tendActive(ports: Ports, open: OpenPreview): Promise<boolean> {
 const isUpToDate = ({ version: _version, ...known }: StoredPreview, next: PreviewRecord): boolean =>
   isDeepStrictEqual(known, next);
 
-function nextRecord({ policy, pull, target, known }: OpenPreview, head: Head | undefined, now: number): PreviewRecord {
+/** @param idleMs undefined if the preview does not expire. */
+function nextRecord(
+  { policy, pull, target, known }: OpenPreview,
+  head: Head | undefined,
+  idleMs: number | undefined,
+  now: number,
+): PreviewRecord {
   const limits = previewLimits(policy, target.environment);
-  const { idleMs } = limits;
   const applied = head?.history.at(-1);
   const last = known
     ? { commit: known.target.commit, at: known.activeAt }

@@ -230,6 +230,17 @@ describe('reading a repository', () => {
     });
   });
 
+  it('lists the changed files, unless GitHub may have cut the list off', async () => {
+    const changed = (count: number) => {
+      const files = Object.fromEntries(Array.from({ length: count }, (_, at) => [`many/${at}`, String(at)]));
+      const { sha } = sim.control.edit('github.push', { branch: `with-${count}`, files });
+      return host.changedFiles?.(repository, sha, 'release/1');
+    };
+    sim.control.edit('github.push', { branch: 'release/1', files: { 'only-in-base': 'x' } });
+    expect(await changed(299)).toHaveLength(299);
+    expect(await changed(300)).toBeUndefined();
+  });
+
   it('compares commit ancestry', async () => {
     const { sha } = openPullRequest();
     const other = sim.control.edit('github.push', { branch: 'other', files: { b: '' } }).sha;

@@ -13,6 +13,10 @@ test('generated histories break no rule on an installation', async () => {
   expect((await searchHistories('installation', seedsFrom(1, 8)))['shared']).toBeGreaterThan(0);
 });
 
+test('generated histories break no rule while the policy limits previews', async () => {
+  expect((await searchHistories('previews', seedsFrom(1, 3)))['withhold complete']).toBeGreaterThan(0);
+});
+
 test('a seed always gives the same history and trace', async () => {
   const [first, second] = [
     await play('installation', historyOf('installation', 3)),

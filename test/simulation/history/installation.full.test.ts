@@ -20,3 +20,8 @@ test('generated histories break no rule on an installation, and reach the situat
 test.each(foundOn('installation'))('$file breaks no rule', async (history) => {
   expect(traceText(await play('installation', history))).toMatch(/No rule was broken\.$/);
 });
+
+test('generated histories break no rule while the policy limits previews', async () => {
+  const seen = await searchHistories('previews', seedsFrom(101, 20));
+  expect(Object.keys(seen)).toEqual(expect.arrayContaining(['withhold complete', 'apply skipped']));
+});

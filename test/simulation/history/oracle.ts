@@ -145,6 +145,10 @@ export function createOracle(repositories: readonly Repository[], initial: Resou
   function release(actor: Actor, scope: Scope): void {
     if (actor.does === 'read' || actor.does === 'move') return;
     const declared = declaredAtTip(scope);
+    if (actor.does === 'withhold' && !scope.branch.removable)
+      throw new Violation('deleted-in-use', `${describe(actor, scope)} removes a preview that the policy allows`);
+    // The policy removes the previews of all plans, in any order.
+    if (actor.does === 'withhold') scope.holds.clear();
     const removes = actor.does === 'destroy' || actor.does === 'undo' || actor.does === 'forget';
     for (const [key, hold] of scope.holds) {
       const lines = declared.filter((one) => matches(one, key));

@@ -38,10 +38,10 @@ const commandsIn = (text: string): string[][] =>
 const flagOf = (words: readonly string[], flag: string): string | undefined =>
   words.includes(flag) ? words[words.indexOf(flag) + 1] : undefined;
 
-export async function playHistory({ released, steps }: History, open: OpenHost): Promise<Outcome> {
+export async function playHistory({ released, previews, steps }: History, open: OpenHost): Promise<Outcome> {
   const repositories = repositoryNames
     .filter((name) => steps.some((step) => step.repository === name))
-    .map((name) => createRepository(name, released));
+    .map((name) => createRepository(name, released, previews));
   const trace: string[] = [];
   /** The latest result of each plan in each scope, oldest first, and the open approval requests by run. */
   const latest = new Map<string, Result>();
@@ -151,6 +151,7 @@ export async function playHistory({ released, steps }: History, open: OpenHost):
       return command(repository, branch, [...action.command, '--env', environment, ...where, '--plan', plan]);
     }
     if (action.player === 'night') return host.night();
+    if (action.player === 'idle') return host.idle?.();
     if (action.player === 'redeliver') return host.redeliver(pick);
     if (action.player === 'approve' || action.player === 'reject')
       return decide(choose([...requests.values()]), action.player);

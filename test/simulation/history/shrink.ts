@@ -12,11 +12,12 @@ function simplerSteps(step: Step): Step[] {
   ];
 }
 
-function* simplerHistories({ released, steps }: History): Iterable<History> {
-  for (let index = steps.length - 1; index >= 0; index -= 1) yield { released, steps: steps.toSpliced(index, 1) };
-  if (released.length > 1) for (const environment of released) yield { released: [environment], steps };
+function* simplerHistories(history: History): Iterable<History> {
+  const { released, steps } = history;
+  for (let index = steps.length - 1; index >= 0; index -= 1) yield { ...history, steps: steps.toSpliced(index, 1) };
+  if (released.length > 1) for (const environment of released) yield { ...history, released: [environment] };
   for (const [index, step] of steps.entries())
-    for (const simpler of simplerSteps(step)) yield { released, steps: steps.with(index, simpler) };
+    for (const simpler of simplerSteps(step)) yield { ...history, steps: steps.with(index, simpler) };
 }
 
 export async function shrink(history: History, fails: (history: History) => Promise<boolean>): Promise<History> {

@@ -7,7 +7,7 @@ export interface Variant {
   readonly open: OpenHost;
 }
 
-export type VariantName = 'installation' | 'cli' | 'tofu';
+export type VariantName = 'installation' | 'previews' | 'cli' | 'tofu';
 
 const providerKinds: Profile['kinds'] = [
   ['database'],
@@ -27,6 +27,11 @@ export const variants: Readonly<Record<VariantName, Variant>> = {
       length: 9,
     },
     open: async (...given) => (await import('./hosts/installation.ts')).openInstallation(...given),
+  },
+  /** An installation whose policy requires a label, expires previews and limits their number. */
+  previews: {
+    profile: { kinds: providerKinds, length: 14, previews: true },
+    open: (...given) => variants.installation.open(...given),
   },
   cli: { profile: { kinds: providerKinds, length: 8 }, open: openCli },
   /** The CLI with real OpenTofu. */

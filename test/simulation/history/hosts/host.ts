@@ -20,8 +20,11 @@ export interface Actor {
   readonly environment: string;
   readonly scope: string;
   readonly plan: string;
-  /** `close` is the removal of a closed pull request or deleted branch; `destroy` is the command. */
-  readonly does: 'apply' | 'close' | 'destroy' | 'prune' | 'undo' | 'forget' | 'move' | 'read';
+  /**
+   * `close` is the removal of a closed pull request or deleted branch; `destroy` is the command. `withhold` is the
+   * removal of a preview that the policy no longer allows.
+   */
+  readonly does: 'apply' | 'close' | 'withhold' | 'destroy' | 'prune' | 'undo' | 'forget' | 'move' | 'read';
   /** The line that a `forget` is limited to. */
   readonly only?: string | undefined;
   readonly recreates: readonly string[];
@@ -59,6 +62,8 @@ export interface Host {
   redeliver(pick: number): void;
   /** Queues the clean-up of closed pull requests and deleted branches. */
   night(): Promise<void>;
+  /** Only on a host with a sweep: finishes its work, lets the idle period of previews pass and queues a sweep. */
+  idle?(): Promise<void>;
   /** Only on a host with webhooks: loses those that `act` causes. */
   losing?(act: () => Promise<void>): Promise<void>;
   /** If a webhook was lost, runs two sweeps and checks that every branch has its run. */

@@ -26,12 +26,13 @@ import { manualClock } from '../../../support/ports/manual-clock.ts';
 import type { ReceivedMessage } from '../../../support/ports/redelivery.ts';
 import type { Random } from '../../interleaving/random.ts';
 import type { RepositoryEvent } from '../model/moves.ts';
-import type { Commit, Repository } from '../model/repository.ts';
+import { type Commit, previewLabel, type Repository } from '../model/repository.ts';
 import { filesOf, principalOf } from '../model/tree.ts';
 import { directCloud } from './direct-cloud.ts';
 import { installFakeTool, stateFolder } from './fake-tool.ts';
 import { cachedGitHub } from './github.ts';
 import type { Actor, Host, Resources, Watcher } from './host.ts';
+import { overLimit, untended, withPreviewRules } from './previews.ts';
 import { sendCommandLine } from './remote-command.ts';
 import { prepareProviders, providerResources } from './resources.ts';
 import { directInventory, unconverged } from './sweeps.ts';
@@ -124,7 +125,8 @@ export async function openInstallation(repositories: readonly Repository[], watc
     if (known) return known;
     const parents = commit.parent ? [shaOf(repository, commit.parent)] : [];
     const sha = createHash('sha1').update(String(shas.size)).digest('hex');
-    const files = filesOf(commit.tree, repository.released, { folder: `${stateFolder}/${repository.name}` });
+    const backend = { folder: `${stateFolder}/${repository.name}` };
+    const files = withPreviewRules(filesOf(commit.tree, repository.released, backend), repository.previews);
     hostedOf(repository).commits[sha] = { sha, message: 'Change the plan', at: clock.now(), parents, files };
     shas.set(commit, sha);
     commits.set(sha, commit);
@@ -147,8 +149,12 @@ export async function openInstallation(repositories: readonly Repository[], watc
       pull.head = shaOf(repository, branch.tip);
       announce(control.webhook('pull_request.synchronize', { ...which, before }));
     } else if (event === 'opened') {
-      control.edit('github.open', { repository: which.repository, branch: branch.name });
+      control.edit('github.open', { repository: which.repository, branch: branch.name, labels: [previewLabel] });
       announce(control.webhook('pull_request.opened', which));
+    } else if (event === 'relabelled') {
+      control.edit('github.editPull', { ...which, labels: branch.unlabelled ? [] : [previewLabel] });
+      const kind = branch.unlabelled ? 'pull_request.unlabeled' : 'pull_request.labeled';
+      announce(control.webhook(kind, { ...which, label: previewLabel }));
     } else if (event === 'reopened') {
       control.edit('github.reopen', which);
       announce(control.webhook('pull_request.reopened', which));
@@ -202,6 +208,13 @@ export async function openInstallation(repositories: readonly Repository[], watc
     for (const { level, message, fields } of harness.logged.slice(seenLogs))
       if (level === 'error') watcher.refused({ code: 'INTERNAL', message: `${message} ${JSON.stringify(fields)}` });
     seenLogs = harness.logged.length;
+    checkPreviews(overLimit);
+  }
+
+  function checkPreviews(check: typeof overLimit): void {
+    for (const [{ previews }, place] of hosted)
+      for (const message of previews ? check(place, memory.items(), previews) : [])
+        watcher.refused({ code: 'INTERNAL', message });
   }
 
   function report(run: Run | undefined): void {
@@ -285,19 +298,25 @@ export async function openInstallation(repositories: readonly Repository[], watc
     async night() {
       await handlers.schedule('night');
     },
+    async idle() {
+      await host.work(Number.POSITIVE_INFINITY, shuffle);
+      clock.advance(5 * 3_600_000);
+      await handlers.schedule('tick');
+    },
     async losing(act) {
       const before = waiting.length;
       await act();
       lost += waiting.splice(before).length;
     },
     async converge(random) {
-      if (lost === 0) return;
+      if (lost === 0 && !repositories.some(({ previews }) => previews)) return;
       lost = 0;
       for (let sweeps = 0; sweeps < 2; sweeps += 1) {
         clock.advance(15 * 60_000);
         await handlers.schedule('tick');
         await host.work(Number.POSITIVE_INFINITY, random);
       }
+      checkPreviews(untended);
       const runs = memory
         .items()
         .filter(({ item }) => item === 'run')
@@ -312,11 +331,13 @@ export async function openInstallation(repositories: readonly Repository[], watc
   return host;
 }
 
-function purposeOf({ request, kind }: Run): Actor['does'] {
+function purposeOf({ request, kind, settings: { previewState } }: Run): Actor['does'] {
   const { forget, moveTo, undo, confirmed } = request.options as RunOptions & {
     readonly forget?: unknown;
     readonly moveTo?: unknown;
   };
+  const isClosed = previewState?.state === 'skipped' && previewState.reason === 'closed';
+  if (kind === 'destroy' && previewState && !isClosed) return 'withhold';
   if (kind === 'destroy') return request.intent === 'destroy' ? 'destroy' : 'close';
   if (kind !== 'prune') return kind === 'apply' || kind === undefined ? 'apply' : 'read';
   if (undo) return 'undo';

@@ -44,7 +44,8 @@ export function unconverged({ id, name, branches, pulls, commits }: HostedReposi
     (commits[branches['main'] ?? '']?.files['lockkeeper.yaml'] ?? '').match(/[\s"']release\.plan\.yaml/) !== null &&
     !runsIn(scope).some((run) => run.commit === commit);
   const isLeft = (scope: string): boolean =>
-    runsIn(scope).findLast(({ kind }) => kind === 'apply' || kind === 'destroy')?.kind === 'apply';
+    runsIn(scope).findLast(({ kind, outcome }) => (kind === 'apply' && outcome !== 'skipped') || kind === 'destroy')
+      ?.kind === 'apply';
   const scopes = pulls
     .filter(({ number, open, head }) => (open ? lacksRun(`pr-${number}`, head) : isLeft(`pr-${number}`)))
     .map(({ number }) => `pr-${number}`);

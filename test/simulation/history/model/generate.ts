@@ -3,12 +3,13 @@ import { type Random, randomOf } from '../../interleaving/random.ts';
 import { applyEdits, type Edit, type EditName, edits } from './edits.ts';
 import type { LineKindName } from './lines.ts';
 import { type MoveName, moves, performStep, type Step, weighted } from './moves.ts';
-import { createRepository, type Repository, repositoryNames } from './repository.ts';
+import { createRepository, type PreviewRules, type Repository, repositoryNames } from './repository.ts';
 import type { Tree } from './tree.ts';
 
 export interface History {
   /** The environments that a push to the default branch applies to. */
   readonly released: readonly string[];
+  readonly previews?: PreviewRules;
   readonly steps: readonly Step[];
 }
 
@@ -17,27 +18,32 @@ export interface Profile {
   readonly kinds: readonly (readonly LineKindName[])[];
   /** The most steps. */
   readonly length: number;
+  /** The policy limits previews, in a single repository. */
+  readonly previews?: true;
   /** Moves, edits and kinds of line to leave out. `lost` delivers every webhook. */
   readonly without?: readonly string[];
 }
 
-export function generateHistory(seed: number, { kinds: choices, length, without = [] }: Profile): History {
+export function generateHistory(seed: number, profile: Profile): History {
+  const { kinds: choices, length, without = [] } = profile;
+  const previews: PreviewRules | undefined = profile.previews && { max: 1 + (seed % 3 === 0 ? 1 : 0), idle: '4h' };
   const random = randomOf(seed);
   const released = random.one([['production'], ['production'], ['production'], ['staging'], ['staging', 'production']]);
   const repositories = repositoryNames
-    .slice(0, random.chance(0.25) ? 2 : 1)
+    .slice(0, random.chance(0.25) && !previews ? 2 : 1)
     .map((name) => createRepository(name, released));
   const kinds = random.one(choices.filter((list) => !list.some((kind) => without.includes(kind))));
   const disorder = random.one([0, 0.3, 0.7]);
   const allowed = <Name extends string>(table: Readonly<Record<Name, unknown>>): Name[] =>
     (Object.keys(table) as Name[]).filter((name) => !without.includes(name));
+  const allowedMoves = allowed(moves).filter((name) => previews || !moves[name].previews);
   // A source of its own, so that a seed has the same moves with and without losses.
   const losses = randomOf(seed + 1_000_003);
   const loss = without.includes('lost') ? 0 : losses.one([0, 0, 0.3]);
   const steps: Step[] = [];
   for (let left = length - random.below(length / 2); left > 0; ) {
     const repository = random.one(repositories);
-    const move: MoveName = steps.length === 0 ? random.one(['push', 'open']) : weighted(random, moves, allowed(moves));
+    const move: MoveName = steps.length === 0 ? random.one(['push', 'open']) : weighted(random, moves, allowedMoves);
     const branch = branchFor(random, repository, move);
     if (branch === undefined) continue;
     const { tip } = repository.branches.find(({ name }) => name === branch) ?? repository.main;
@@ -58,7 +64,7 @@ export function generateHistory(seed: number, { kinds: choices, length, without 
     if (!without.includes('advice') && random.chance(0.4))
       steps.push({ move: 'advice', repository: repository.name, branch: 'main', pick: random.below(4) });
   }
-  return { released, steps };
+  return { released, ...(previews && { previews }), steps };
 }
 
 function branchFor(random: Random, { name, branches }: Repository, move: MoveName): string | undefined {

@@ -29,7 +29,7 @@ export interface Step {
 
 /** A change that the code host reports. `moved` means that the branch points to another commit. */
 export interface RepositoryEvent {
-  readonly event: 'moved' | 'opened' | 'closed' | 'merged' | 'reopened' | 'deleted';
+  readonly event: 'moved' | 'opened' | 'closed' | 'merged' | 'reopened' | 'deleted' | 'relabelled';
   readonly branch: Branch;
 }
 
@@ -42,7 +42,7 @@ export type Action =
       readonly environment: string;
       readonly plan: string;
     }
-  | { readonly player: 'advice' | 'approve' | 'reject' | 'undo' | 'night' | 'redeliver' };
+  | { readonly player: 'advice' | 'approve' | 'reject' | 'undo' | 'night' | 'redeliver' | 'idle' };
 
 interface Move {
   readonly weight: number;
@@ -50,6 +50,8 @@ interface Move {
   readonly on: readonly (Branch['state'] | 'new')[];
   /** Whether it carries edits. */
   readonly edits?: true;
+  /** Only in histories whose policy limits previews. */
+  readonly previews?: true;
   perform(repository: Repository, branch: Branch, step: Step): Action[];
 }
 
@@ -156,10 +158,31 @@ export const moves: Readonly<Record<MoveName, Move>> = {
   night: byPlayer(0.7, 'night'),
   /** Delivers an earlier webhook again. */
   redeliver: byPlayer(1, 'redeliver'),
+  /** Removes the label that a preview needs, or adds it again. */
+  relabel: {
+    weight: 9,
+    on: ['open'],
+    previews: true,
+    perform(_, branch) {
+      Object.assign(branch, { unlabelled: !branch.unlabelled, removable: true });
+      return [{ event: 'relabelled', branch }];
+    },
+  },
+  /** Nobody does anything for the idle period, and then a sweep starts. */
+  idle: {
+    weight: 4,
+    on: ['default'],
+    previews: true,
+    perform({ branches }) {
+      for (const branch of branches) branch.removable = true;
+      return [{ player: 'idle' }];
+    },
+  },
 };
 
 export type MoveName =
   | ('push' | 'open' | 'draft' | 'openDraft' | 'merge' | 'close' | 'reopen' | 'revert' | 'rewind' | 'rebase')
+  | ('relabel' | 'idle')
   | (
       | 'apply'
       | 'prune'

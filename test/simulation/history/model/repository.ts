@@ -19,20 +19,37 @@ export interface Branch {
   /** A `draft` has a preview but no pull request yet. */
   state: 'default' | 'draft' | 'open' | 'closed' | 'merged' | 'deleted';
   pullRequest?: number;
+  /** Its pull request lacks the label that a preview needs. */
+  unlabelled?: boolean;
+  /** It has been without the label, or idle for too long, so the policy may remove its preview. */
+  removable?: true;
 }
+
+/** The policy's `previews`. They also require {@link previewLabel}, which a pull request has when it opens. */
+export interface PreviewRules {
+  readonly max: number;
+  readonly idle: '4h';
+}
+
+export const previewLabel = 'preview';
 
 export interface Repository {
   readonly name: RepositoryName;
   /** The environments that a push to `main` applies to. */
   readonly released: readonly string[];
+  readonly previews?: PreviewRules | undefined;
   readonly main: Branch;
   /** Includes `main`. */
   readonly branches: Branch[];
 }
 
-export function createRepository(name: RepositoryName, released: readonly string[]): Repository {
+export function createRepository(
+  name: RepositoryName,
+  released: readonly string[],
+  previews?: PreviewRules,
+): Repository {
   const main: Branch = { name: 'main', tip: { parent: undefined, tree: firstTree, edits: [] }, state: 'default' };
-  return { name, released, main, branches: [main] };
+  return { name, released, previews, main, branches: [main] };
 }
 
 export const commitOn = (parent: Commit, edits: readonly Edit[], earlier: readonly Edit[] = []): Commit => ({
