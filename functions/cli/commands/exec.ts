@@ -49,7 +49,14 @@ export async function execCommand(input: ExecInput, context: ExecContext): Promi
 /** stdout belongs to the program, so an error goes to stderr. */
 function failure({ exit, problem }: Pick<CommandResult, 'exit' | 'problem'>): CommandResult {
   const error = problem ?? { code: 'CANCELLED', message: 'The run was stopped before it had read the outputs.' };
-  return { exit: exit || 1, problem: error, document: {}, text: () => '', diagnostics: () => ({ error, notes: [] }) };
+  return {
+    exit: exit || 1,
+    problem: error,
+    document: {},
+    text: () => '',
+    pieces: () => [],
+    diagnostics: () => ({ error, notes: [] }),
+  };
 }
 
 function misused(message: string): never {

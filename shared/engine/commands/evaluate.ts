@@ -46,7 +46,12 @@ export async function evaluateCommand(job: CommandContext): Promise<CommandEvalu
   const last = found && (await lastAttempt(job, found));
   if (!last) return { ...known, last, reasons: ['it has not run here yet'] };
 
-  const changed = changedInputs(current, last);
+  // `exec` reads what the command last returned, which an edited file does not outdate.
+  const { commit, tree, watched } = current.inputs;
+  const changed = changedInputs(
+    current,
+    run.request.options.exec ? { ...last, commit, ...definedFields({ tree, watched }) } : last,
+  );
   // A run repeats the command once, not in each of its rounds.
   if (run.request.options.recreate?.includes(line.spec.id) && last.run !== run.id)
     return { ...known, last, reasons: ['it was requested', ...changed] };

@@ -55,8 +55,8 @@ async function release(
 function textOf(reference: string, value: Value, lines: readonly RunLine[]): string {
   const { line: id, output } = splitReference(reference);
   const result = lines.find(({ spec }) => spec.id === id)?.result;
-  // The plan of a stack with changes gives the values that it would have afterwards.
-  const isCurrent = !result?.stack || result.status === 'unchanged';
+  // With changes to apply, the values are planned ones, or come from inputs that the plan file no longer shows.
+  const isCurrent = result?.status === 'unchanged';
   if (value.kind === 'known' && isCurrent) return String(value.value);
   const withheld = result?.unavailable?.[output];
   if (withheld) throw new LockkeeperError(withheld);
@@ -66,7 +66,7 @@ function textOf(reference: string, value: Value, lines: readonly RunLine[]): str
       `${reference} is returned only on creation, and Lockkeeper has no copy for this scope.`,
       `To delete the resource and create it again, run \`lockkeeper recreate ${id}\`.`,
     );
-  if (result?.status === 'unchanged')
+  if (isCurrent)
     throw codedError('OUTPUT_UNAVAILABLE', `${reference} has no value yet.`, 'Try again after the deployment.');
   const message = `${reference} has no current value: line ${id} has changes that are not applied.`;
   throw codedError('OUTPUT_UNAVAILABLE', message, 'Run `lockkeeper apply` first, or select another scope with --pr.');

@@ -297,7 +297,7 @@ async function retires(): Promise<void> {
     await sendRetirement(installation, `${demo.owner}/${demo.repository}`, 'destroy'),
     patience,
   );
-  expect(started.map(({ outcome }) => outcome)).toEqual(['complete']);
+  expect(started.map(({ outcome }) => outcome)).toEqual(['complete', 'complete']);
 }
 
 interface Statement {

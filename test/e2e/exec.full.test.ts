@@ -1,0 +1,109 @@
+/** `lockkeeper exec` as a process with a real program, locally and against the emulated installation. */
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
+import { beforeAll, expect, it, onTestFinished } from 'vitest';
+import { roleOf } from '../../functions/demo/actions/plans.ts';
+import { tag } from '../../infra/local/wire/xml.ts';
+import { demo } from '../../infra/simulator/seed.ts';
+import { listenOnLoopback } from '../../shared/platform/loopback.ts';
+import { signedIn } from '../contract/signed-in.ts';
+import { type Caller, caller, generousTiming } from './cli-caller.ts';
+import { type CliPackage, packCli } from './cli-package.ts';
+import { db, openAndRun, planOf } from './harness/actions.ts';
+import { type EmulatorHarness, openEmulatorHarness } from './harness/harness.ts';
+import { expectNoSecretAnywhere } from './harness/invariants.ts';
+
+let cli: CliPackage;
+beforeAll(async () => {
+  cli = await packCli(generousTiming);
+});
+
+function newCaller(): Caller {
+  const me = caller(cli.launcher);
+  onTestFinished(me.remove);
+  return me;
+}
+
+const withUrl = ['exec', '--with', 'URL=db.connection_string'];
+
+it('passes arguments, signals and the exit code through, and leaves the state folder free meanwhile', async () => {
+  const me = newCaller();
+  me.plan(planOf(db('feat')));
+  await me.run('apply', '--sim');
+  const script = `
+    for (const name of ['SIGINT', 'SIGHUP']) process.on(name, () => console.error('got', name));
+    process.on('SIGTERM', () => process.exit(7));
+    console.log(new URL(process.env.URL).protocol, process.argv.slice(1).join('|'));
+    console.error('ready');
+    require('node:net').createServer().listen(0, '127.0.0.1');`;
+  const running = me.start(...withUrl, '--sim', '--', process.execPath, '-e', script, '--', '--json', '$URL; x');
+  await running.says(/ready/);
+  expect(await me.run('apply', '--sim')).toMatchObject({ exit: 0, stderr: expect.not.stringContaining('workers') });
+  for (const name of ['SIGINT', 'SIGHUP'] as const) {
+    running.child.kill(name);
+    await running.says(new RegExp(`got ${name}`));
+  }
+  running.child.kill('SIGTERM');
+  expect(await running.ended).toMatchObject({
+    exit: 7,
+    stdout: 'postgresql: --json|$URL; x\n',
+    stderr: expect.not.stringMatching(/Stopping|postgresql:/),
+  });
+  expect(await me.run(...withUrl, '--sim', '--', 'sh', '-c', 'kill -9 $$')).toMatchObject({ exit: 137 });
+  expect(await me.run(...withUrl, '--sim', '--', 'no-such-program')).toMatchObject({ exit: 127, stdout: '' });
+  expect(await me.run(...withUrl, '--sim', '--env', 'production', '--', 'true')).toMatchObject({ exit: 2, stdout: '' });
+});
+
+/** A clone whose remote has the policy. A loopback server answers what the emulator lacks: the stack and the caller. */
+async function developerOf(harness: EmulatorHarness, policy: string): Promise<Caller> {
+  const outputs = Object.entries(harness.emulator.outputs).map(
+    ([key, value]) => `<member>${tag('OutputKey', key)}${tag('OutputValue', value)}</member>`,
+  );
+  const results = {
+    DescribeStacks: `<Stacks><member><Outputs>${outputs.join('')}</Outputs></member></Stacks>`,
+    GetCallerIdentity: tag('Arn', `${roleOf('robin').replace('iam', 'sts').replace('role/', 'assumed-role/')}/laptop`),
+  };
+  const server = await listenOnLoopback(
+    createServer(async (request, response) => {
+      const action = new URLSearchParams(await text(request)).get('Action') as keyof typeof results;
+      response.end(`<${action}Response><${action}Result>${results[action]}</${action}Result></${action}Response>`);
+    }),
+  );
+  onTestFinished(() => server.close());
+  const me = newCaller();
+  const endpoints = { AWS_ENDPOINT_URL: server.url, AWS_ENDPOINT_URL_STS: server.url };
+  Object.assign(me.environment, await signedIn(harness, 'robin'), endpoints, { AWS_EC2_METADATA_DISABLED: 'true' });
+  const commit = ['-c', 'user.name=A', '-c', 'user.email=a@example.test', 'commit', '--allow-empty', '-m'];
+  const origin = join(me.folder, '.git', demo.owner, `${demo.repository}.git`);
+  writeFileSync(join(me.folder, 'lockkeeper.yaml'), policy);
+  me.git('add', '.');
+  me.git(...commit, 'policy');
+  mkdirSync(origin, { recursive: true });
+  me.git('clone', '--quiet', '--bare', '.', origin);
+  me.git('remote', 'add', 'origin', `file://${origin}`);
+  me.git(...commit, 'not pushed');
+  return me;
+}
+
+it('gets a pull request’s connection string from an installation, which keeps no readable copy', async () => {
+  const harness = await openEmulatorHarness();
+  onTestFinished(() => harness.stop());
+  const preview = { approvers: [{ github: 'robin', aws: roleOf('robin') }] };
+  const policy = JSON.stringify({ version: 1, environments: { preview } });
+  harness.sim.control.edit('github.push', { branch: 'main', files: { 'lockkeeper.yaml': policy } });
+  const { pull } = await openAndRun(harness, 'feat', planOf(db('feat')));
+  const me = await developerOf(harness, policy);
+  const target = ['--pr', String(pull.number), '--stack', 'Lockkeeper'];
+  const { exit, stdout, stderr } = await me.run(...withUrl, ...target, '--', 'sh', '-c', 'echo "$URL"');
+  expect(exit, stderr).toBe(0);
+  const branch = harness.sim.state().neon.projects[0]?.branches.find(({ name }) => name === 'feat');
+  const { password } = new URL(stdout);
+  expect(password).toBe(branch?.roles[0]?.password);
+  expect(stderr).not.toContain(password);
+  await expectNoSecretAnywhere(harness);
+  expect((await me.json('exec', '--log', ...target)).document).toMatchObject({
+    entries: [{ user: 'robin', scope: `pr-${pull.number}`, commit: pull.sha, program: 'sh' }],
+  });
+});
