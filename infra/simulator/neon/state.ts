@@ -1,5 +1,5 @@
-import { createHash } from 'node:crypto';
 import { z } from 'zod';
+import { sha256 } from '../../../shared/json/sha256.ts';
 import type { SimContext } from '../kit/context.ts';
 import { seededAt } from '../kit/demo.ts';
 import { milliseconds, pageSize, unknownProjects } from '../kit/settings.ts';
@@ -83,7 +83,7 @@ export interface NeonOperation {
 }
 
 /** Not the id itself, because Lockkeeper would then mask the id as a part of the connection string. */
-export const serverOf = (branchId: string): string => createHash('sha256').update(branchId).digest('hex').slice(0, 12);
+export const serverOf = (branchId: string): string => sha256(branchId).slice(0, 12);
 
 export const neonIds = {
   neonProject: 'calm-river-12345678',

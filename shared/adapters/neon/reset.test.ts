@@ -36,7 +36,7 @@ describe('reset_on', () => {
     expect(restores()).toBe(1);
   });
 
-  it('[MUT-246] never resets a branch that someone else created', async () => {
+  it('[MUT-246] never resets a branch that someone else created [SEC-245]', async () => {
     await attempt({ reset_on: 2 }, world.sim.control.edit('neon.create', { name: 'feat' }).id);
     expect(restores()).toBe(0);
   });
@@ -53,7 +53,7 @@ describe('schema_only', () => {
     expect(created()).toMatchObject({ parentId: undefined, schemaFrom: demo.neonRootBranch });
   });
 
-  it('does not make a root branch deletable that someone else created', async () => {
+  it('does not make a root branch deletable that someone else created [SEC-246]', async () => {
     const body = { branch: { name: 'feat', init_source: 'schema-only' } };
     const path = `/projects/${demo.neonProject}/branches`;
     await call.http.send({ method: 'POST', path, body, answer: z.unknown() });
