@@ -34,6 +34,7 @@ const strict = {
   'line-message': lineMessage,
   'intake-pull-request': inboundEvent,
   'intake-pull-request-edited': inboundEvent,
+  'intake-pull-request-labeled': inboundEvent,
   'intake-deployment-status': inboundEvent,
   'intake-push': inboundEvent,
   'intake-issues': inboundEvent,

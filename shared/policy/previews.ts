@@ -26,8 +26,9 @@ export function exclusionOf(rules: PreviewsPolicy, { labels = [], draft }: PullR
 
 /** @param files every path that the pull request changes, or undefined if they are not all known. */
 export function concernsPlan({ path, paths }: PolicyPlan, files: readonly string[] | undefined): boolean {
+  if (!paths) return true;
   // mutation-point: preview.unknown-files
-  if (!paths || !files) return true;
+  if (!files) return true;
   return files.some((file) => matchesPaths([...paths, ...planSpellings(path)], file));
 }
 

@@ -332,7 +332,7 @@ export const gateMutants: readonly GateMutant[] = [
   },
   {
     name: 'a plan is skipped when the changed files are unknown',
-    edits: [replace('preview.unknown-files', 'true', '!$0.paths')],
+    edits: [replace('preview.unknown-files', 'true', 'false')],
     breaks: 'P13',
     test: 'MUT-254',
   },

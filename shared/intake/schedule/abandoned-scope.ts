@@ -63,7 +63,7 @@ export async function destroyIfAbandoned(
 }
 
 /** The sweep retries failed destroys. A second destroy would duplicate every notification. */
-export async function isDestroyRetryScheduled(ports: Pick<Ports, 'table'>, { tombstone }: Head): Promise<boolean> {
+async function isDestroyRetryScheduled(ports: Pick<Ports, 'table'>, { tombstone }: Head): Promise<boolean> {
   const run = tombstone && (await readRun(ports.table, tombstone.run));
   return run?.phase === 'done' && run.timers.resumeAt !== undefined;
 }

@@ -4,6 +4,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { definedFields } from '../../json/defined-fields.ts';
 import { startPreviewCheck } from '../../lifecycle/control/preview-check.ts';
 import type { Policy } from '../../model/config/policy.ts';
+import { hasEnded } from '../../model/phase/phase.ts';
 import { isSkippedForPaths, isWithheld } from '../../model/run/preview-state.ts';
 import { runAddress } from '../../model/run/run-scope.ts';
 import { scopeName } from '../../plan/scope.ts';
@@ -26,10 +27,10 @@ import {
   savePreview,
 } from '../../store/previews/preview-record.ts';
 import { prefetchForStep } from '../../store/repositories/prefetch.ts';
+import { readRun } from '../../store/runs/run-store.ts';
 import { scopeKey } from '../../table/keys.ts';
 import { findPolicy } from '../requests/policy.ts';
 import { planOfScope } from '../requests/stored-plans.ts';
-import { isDestroyRetryScheduled } from './abandoned-scope.ts';
 import { logFailure } from './clean-up.ts';
 
 /** A younger record may belong to a pull request that was opened after GitHub listed them. */
@@ -118,7 +119,10 @@ async function isOutdated(ports: Ports, { policy, pull, target }: OpenPreview, k
   } else if (isSkippedForPaths(preview) ? rules !== pathRules(plan, pull) : preview.state === 'skipped') return true;
   if (!removed) return false;
   const { head, exists } = await readPreviewContents(ports.table, policy, target);
-  return exists && !(head && (await isDestroyRetryScheduled(ports, head)));
+  if (!head || !exists) return false;
+  // The removal may be waiting for a manual step, or for the sweep to repeat it.
+  const removal = head.tombstone && (await readRun(ports.table, head.tombstone.run));
+  return !removal || (hasEnded(removal) && removal.timers.resumeAt === undefined);
 }
 
 /** Keeps the announced expiry up to date. Returns whether the preview is to be removed. */

@@ -24,7 +24,8 @@ export async function retryRun(
   // mutation-point: exec.no-retry
   if (run.request.options.exec) throw usageError('A run of exec cannot be retried.', 'Run the exec command again.');
   // Whoever retries an expired preview wants it back, even if its removal failed.
-  if (run.settings.previewState?.state !== 'expired' && (await resumeRun(ports, run))) return run.id;
+  const hasExpired = hasEnded(run) && run.settings.previewState?.state === 'expired';
+  if (!hasExpired && (await resumeRun(ports, run))) return run.id;
   if (isDashboardRun(run)) throw dashboardRunNotRetryable();
   if (!hasEnded(run)) throw runNotOver(run);
   const { request, repository, plan, environment, scope, commit, branch, pullRequest } = run;

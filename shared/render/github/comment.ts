@@ -1,3 +1,4 @@
+import { isWithheld } from '../../model/run/preview-state.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import { code, message, prose } from '../text/escape.ts';
 import { count } from '../text/labels.ts';
@@ -67,9 +68,12 @@ export function renderComment(shown: ShownReport, options: CommentOptions = {}):
     detailsSection,
     unmanagedSection,
   ].map((section) => section(report));
+  // The state is the main news only if there is no preview.
+  const state = previewNote(report.previewState, options.channel === 'summary' ? 'cli' : 'github');
+  const [above, below] = isWithheld(report.previewState) ? [state, ''] : ['', state];
   const [head, foot] = [
-    `${marker}\n${headline(report)}\n${options.note ? `\n${options.note}\n` : ''}`,
-    `${previewNote(report.previewState, options.channel === 'summary' ? 'cli' : 'github')}\n${footer(report)}\n`,
+    `${marker}\n${headline(report)}\n${above}${options.note ? `\n${options.note}\n` : ''}`,
+    `${below}\n${footer(report)}\n`,
   ];
   const { text, left } = shorten(
     blocks,
