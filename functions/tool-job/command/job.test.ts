@@ -27,7 +27,7 @@ async function run(text: CommandText, more: Partial<CommandWork> = {}, stopWhenS
   };
   const outcome = await jobs.run(work, stackResult, async ({ cancel }) => {
     if (!stopWhenStarted) return;
-    await expect.poll(() => existsSync(started), { timeout: 30_000 }).toBe(true);
+    await expect.poll(() => existsSync(started)).toBe(true);
     await cancel();
   });
   expect(jobs.leftBehind()).toEqual([]);
@@ -35,7 +35,8 @@ async function run(text: CommandText, more: Partial<CommandWork> = {}, stopWhenS
   return outcome;
 }
 
-const printed = ({ toolOutput }: { toolOutput: string }) => toolOutput.split('\n').filter((line) => !line.startsWith('$ '));
+const printed = ({ toolOutput }: { toolOutput: string }) =>
+  toolOutput.split('\n').filter((line) => !line.startsWith('$ '));
 
 test('a string runs in sh, in its folder of the commit, and values stay data', async () => {
   const outcome = await run('cat note.txt; echo "$BRANCH"; ls');

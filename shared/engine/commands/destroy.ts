@@ -3,7 +3,12 @@ import { RetryLater } from '../../errors/retry-later.ts';
 import type { Effect } from '../../model/approval/effect.ts';
 import { outputVariable } from '../../model/iac/command-work.ts';
 import { isJobOpen } from '../../model/iac/tool-record.ts';
-import { type CommandAttempt, type DestroyCommand, withAbandonedAttempt } from '../../model/ledger/command-entry.ts';
+import {
+  type CommandAttempt,
+  type DestroyCommand,
+  endAttempt,
+  withAbandonedAttempt,
+} from '../../model/ledger/command-entry.ts';
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
 import type { JobOutcome, LineResult } from '../../model/run/run-line.ts';
 import { saveLedgerLine } from '../../store/ledger/ledger-line.ts';
@@ -21,8 +26,7 @@ import { runCommand } from './job.ts';
 import { type CommandValues, openValues } from './values.ts';
 
 /**
- * Runs the line's `destroy` command, at the commit and with the values of its last run, and removes its entry. The entry
- * is first marked as failed, so that an apply after a partial destroy runs the command again.
+ * Runs the line's `destroy` command, at the commit and with the values of its last run, and removes its entry.
  * @param begun whether this round has already started the job.
  * @returns the ledger line if nothing is left to run; otherwise the job's result.
  */
@@ -52,7 +56,7 @@ export async function destroyCommand(
   if (!('values' in variables)) return failed(job, variables);
 
   const { path, setup, text } = last.destroy;
-  const marked = withCommand(ledger, { ...entry, command: { last: { ...last, outcome: 'failed' } } });
+  const marked = withCommand(ledger, { ...entry, command: { last, destroying: job.run.id } });
   const ended = await runCommand(
     { ...job, ...(!begun && { entries: marked }) },
     {
@@ -69,7 +73,7 @@ export async function destroyCommand(
   if ('later' in ended) return ended;
   if (!ended.problem)
     return removeEntry(job, { destroyed: entry.label }, ended.record && { ...ended.record, ended: ports.clock.now() });
-  await saveCommand(job, entry, ended.record);
+  await saveCommand(job, { ...entry, command: endAttempt(entry.command, ended.outcome) }, ended.record);
   if (ended.outcome === 'not-run' && job.run.progress.stopping)
     return { result: { ...emptyResult, status: 'skipped' } };
   return failed(job, ended.problem, ended.stored);

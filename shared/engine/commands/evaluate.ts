@@ -66,11 +66,12 @@ export async function evaluateCommand(job: CommandContext): Promise<CommandEvalu
 }
 
 async function lastAttempt(job: CommandContext, { entry, holder }: FoundCommand): Promise<CommandEntry['last']> {
-  if (!entry.command.begun) return entry.command.last;
+  const { begun, destroying } = entry.command;
+  if (!begun && destroying === undefined) return entry.command.last;
   // Only a plan sees another run's open job. That job's end changes the ledger, which makes the plan stale.
   if (isJobOpen(holder.external)) return endAttempt(entry.command, 'failed').last;
   const { last } = withAbandonedAttempt(entry.command, holder);
-  if (last?.outcome !== 'succeeded' || last.at !== entry.command.begun.at || !holder.external) return last;
+  if (last?.outcome !== 'succeeded' || last.at !== begun?.at || !holder.external) return last;
   const outcome = await readOutcome(requireToolPorts(job.ports), holder.external, stackResult);
   return typeof outcome === 'object' && outcome.did === 'applied' ? withOutputs(job, last, outcome.outputs) : last;
 }

@@ -61,6 +61,8 @@ export interface CommandEntry {
   readonly last?: CommandAttempt & { readonly outcome: CommandOutcome };
   /** Saved in the same write as its job's record, and replaced by `last` when the job has ended. */
   readonly begun?: CommandAttempt;
+  /** The run whose job runs the `destroy` command. Saved and ended like `begun`. */
+  readonly destroying?: string;
 }
 
 export const commandContext = ({ run }: Pick<CommandAttempt, 'run'>): string => `command ${run}`;
@@ -78,10 +80,17 @@ const outcomesByCause: Readonly<Partial<Record<ToolFailureCause | LostReason, Co
 export const outcomeOf = (cause: ToolFailureCause | LostReason | undefined): CommandOutcome | 'not-run' =>
   cause === undefined ? 'succeeded' : (outcomesByCause[cause] ?? 'unknown');
 
-/** Ends the begun attempt. One that never reached the command leaves the earlier record as it was. */
-export function endAttempt({ last, begun }: CommandEntry, outcome: CommandOutcome | 'not-run'): CommandEntry {
+/**
+ * Ends the begun attempt or destroy. One that never reached its command leaves the earlier record as it was. After a
+ * destroy, an entry that remains is due again.
+ */
+export function endAttempt(
+  { last, begun, destroying }: CommandEntry,
+  outcome: CommandOutcome | 'not-run',
+): CommandEntry {
   if (begun && outcome !== 'not-run') return { last: { ...begun, outcome } };
-  return last ? { last } : {};
+  if (!last) return {};
+  return { last: destroying !== undefined && outcome !== 'not-run' ? { ...last, outcome: 'failed' } : last };
 }
 
 /** Ends an attempt whose run never collected the result, from what the next lease holder found (P9). */
@@ -89,8 +98,9 @@ export function withAbandonedAttempt(
   command: CommandEntry,
   { external, left }: { readonly external?: ToolRecord; readonly left?: AbandonedJob },
 ): CommandEntry {
-  if (!command.begun) return command;
-  if (external?.run !== command.begun.run || external.ended === undefined) return endAttempt(command, 'unknown');
+  const run = command.begun?.run ?? command.destroying;
+  if (run === undefined) return command;
+  if (external?.run !== run || external.ended === undefined) return endAttempt(command, 'unknown');
   // A retry that never started says nothing about the job before it.
   if (left?.token !== external.token) return endAttempt(command, external.after?.crashed ? 'unknown' : 'not-run');
   if (left.did === 'applied') return endAttempt(command, 'succeeded');

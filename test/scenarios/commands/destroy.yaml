@@ -18,7 +18,12 @@ plan:
 steps:
   - open: feat
     expect: { lines: { app: { outputs: { id: id-value-1, key: null } } }, comment: "!key-value-1" }
-  - secrets: { DEPLOY_TOKEN: CANARY-second-token }
+  - jobs: [init-failed]
+  - close: true
+    except: { replay: the failed removal is tried again }
+    expect: { status: failed }
+  - reopen: true
+    expect: { status: complete, ran: [] }
   - jobs: [apply-failed]
   - close: true
     except: { replay: the failed removal is tried again }
@@ -29,5 +34,5 @@ steps:
   - close: true
     expect:
       status: complete
-      ran: [./remove APP=shop-pr-1 LOCKKEEPER_OUTPUT_ID=id-value-3 LOCKKEEPER_OUTPUT_KEY=key-value-3 TOKEN=CANARY-third-token]
+      ran: [./remove APP=shop-pr-1 LOCKKEEPER_OUTPUT_ID=id-value-4 LOCKKEEPER_OUTPUT_KEY=key-value-4 TOKEN=CANARY-third-token]
       ledger: {}
