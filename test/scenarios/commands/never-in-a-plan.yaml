@@ -22,4 +22,4 @@ steps:
     expect: { ran: [], lines: { token: unchanged, smoke: run } }
   - command: drift --env production
     on: main
-    expect: { ran: [], kind: drift, says: "!observed" }
+    expect: { ran: [], kind: drift, says: '"records": []' }
