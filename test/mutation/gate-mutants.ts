@@ -342,4 +342,14 @@ export const gateMutants: readonly GateMutant[] = [
     breaks: 'P13',
     test: 'SEC-250',
   },
+  {
+    name: 'a real run uses the policy in the working tree',
+    edits: [replace('sim.working-policy', '$target ? $_ : $_', 'true')],
+    test: 'MUT-260',
+  },
+  {
+    name: 'init writes a migration that ignores its connection string',
+    edits: [setCondition('init.migration-variable', 'true')],
+    test: 'MUT-261',
+  },
 ];

@@ -44,6 +44,8 @@ const withEach = (register: (title: string, body: Body) => void) => {
 
 export const test = withEach((title, body) => void registered.push({ title, suite, body }));
 
+export const it = test;
+
 export const describe = withEach((_title, body) => {
   const parent = suite;
   suite = { parent, before: [], after: [] };
@@ -54,6 +56,9 @@ export const describe = withEach((_title, body) => {
 
 export const beforeEach = (body: Body): void => void suite.before.push(body);
 export const afterEach = (body: Body): void => void suite.after.push(body);
+
+const cleanUps: Body[] = [];
+export const onTestFinished = (body: Body): void => void cleanUps.push(body);
 
 /** Lists a suite and its parents, outermost first. */
 const listAncestors = (item: Suite | undefined): readonly Suite[] =>
@@ -74,6 +79,7 @@ async function run(item: RegisteredTest): Promise<string[]> {
   };
   for (const body of [...suites.flatMap(({ before }) => before), item.body]) if (!(await passes(body))) break;
   for (const body of suites.toReversed().flatMap(({ after }) => after)) await passes(body);
+  for (const body of cleanUps.splice(0).reverse()) await passes(body);
   return failures;
 }
 

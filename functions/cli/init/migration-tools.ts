@@ -32,6 +32,7 @@ const isUrlName = (name: string): boolean => /URL|URI|DSN|CONN(ECTION)?_?STR/.te
 /** Why a tool might not use the connection string that it is given, and so migrate another database. */
 function refusalOf(code: string, dialect: string | undefined, variables: readonly string[]): string | undefined {
   if (dialect !== undefined && !/^(postgres(ql)?|pg)$/.test(dialect)) return 'its database is not PostgreSQL';
+  // mutation-point: init.migration-variable
   if (variables.length > 0) return undefined;
   return /postgres(ql)?:\/\//.test(code)
     ? 'its configuration contains a fixed connection string'

@@ -154,7 +154,7 @@ describe('migrations', () => {
     ['names no variable', { 'drizzle.config.ts': '({ dbCredentials: { host: process.env.DB_HOST } })' }],
     ['may reset a database', { 'package.json': manifest(neon, { scripts: { migrate: 'tool reset' } }) }],
     ['no PostgreSQL branch', { ...prisma, 'package.json': manifest('prisma vercel') }],
-  ])('get no line that could reach another database: %s', async (reason, files) => {
+  ])('get no line that could reach another database: %s [MUT-261]', async (reason, files) => {
     const { lines, said, read } = await init(files);
     expect(said).toMatch(new RegExp(`No migration line was written for .*${reason}`));
     expect([lines['migrate'], read('lockkeeper.yaml')]).toEqual([undefined, undefined]);
@@ -281,7 +281,7 @@ describe('the policy', () => {
     expect((await lockkeeper('apply', '--sim')).problem?.code).toBe('POLICY_DENIED');
   });
 
-  it('in the working tree allows nothing to a real run', async () => {
+  it('in the working tree allows nothing to a real run [MUT-260]', async () => {
     const { git, lockkeeper } = await init(prisma);
     git('add', 'prisma');
     git('commit', '--message', 'change');

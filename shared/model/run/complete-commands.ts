@@ -34,7 +34,7 @@ const scopeCommands = verbs(
 const scopeCommandsIfBare = verbs('receipt show');
 const installationCommands = verbs('doctor secrets setup');
 /** These use no state. Any command that is not listed in this file gets the flags that select the state. */
-const offlineCommands = verbs('completion init recipes schema validate');
+const offlineCommands = verbs('completion init recipes schema simulate validate');
 
 /** Matches a command in backticks, and captures it without them. */
 export const commandSpan = /`(lockkeeper [a-z][^`]*)`/g;

@@ -68,6 +68,7 @@ describe('example plans', () => {
         page === 'docs/guides/recipes.md' || // in test/e2e/recipes.full.test.ts
         [
           'README.md',
+          'docs/tutorial.md',
           'docs/guides/monorepos.md',
           'docs/guides/neon.md',
           'docs/guides/stack-speed.md',

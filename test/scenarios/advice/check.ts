@@ -52,7 +52,7 @@ function isKnown(word: string, { run, typed }: Message): boolean {
   );
 }
 
-const stateless: readonly string[] = ['completion', 'init', 'recipes', 'schema', 'validate'];
+const stateless: readonly string[] = ['completion', 'init', 'recipes', 'schema', 'simulate', 'validate'];
 const unscoped: readonly string[] = [
   ...stateless,
   'doctor',

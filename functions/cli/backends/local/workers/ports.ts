@@ -60,6 +60,7 @@ export async function openJobPorts(
     keys,
     tools,
     machine,
+    // mutation-point: sim.working-policy
     codeHost: sim ? simulatedCodeHost(codeHost, gitFolder) : codeHost,
     roles: localRoles,
     bus: { publish: async () => undefined },
