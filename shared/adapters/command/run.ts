@@ -43,7 +43,7 @@ export const run: Op<undefined> = {
       {
         key: `command:${path}:${sha256(canonicalJson([text, sources])).slice(0, 12)}`,
         kind: 'create',
-        label: `Command ${shortened(text)}${path === '.' ? '' : ` in ${path}`}`,
+        label: `command ${shortened(text)}${path === '.' ? '' : ` in ${path}`}`,
         fields: [...folder, ...commands, ...setupEnv, ...env].map((one) => createdField(one.path, one.value)),
       },
     ];

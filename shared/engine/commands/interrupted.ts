@@ -19,8 +19,7 @@ export function interruptionStep(job: InspectContext, attempt: CommandAttempt): 
     instructions: [
       `The command of commit ${attempt.commit.slice(0, 7)} was interrupted in run ${attempt.run.slice(0, 12)}.`,
       'It may have done all of its work, some or none. Check what it did.',
-      'If it finished, confirm this step. To run it again instead:',
-      recreateCommand([line.spec.id], run),
+      'If it finished, confirm this step. To run it again, use "recreate" in place of "confirm".',
     ].join('\n'),
     observable: false,
     confirm: confirmCommand(line.spec.id, run),

@@ -21,7 +21,7 @@ steps:
     expect:
       status: failed
       lines: { db: rolled_back, migrate: { status: failed, code: COMMAND_FAILED, says: lockkeeper tool-output } }
-      notUndone: [Command npm run migrate (it was run)]
+      notUndone: [command npm run migrate (it was run)]
       comment: [tool-output, "!the last line"]
   - command: tool-output $run migrate
     expect: { exit: 0, says: ["DATABASE_URL=[REDACTED]", the last line] }

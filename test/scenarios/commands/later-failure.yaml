@@ -10,6 +10,6 @@ plan:
 steps:
   - open: feat
     chaos: [{ provider: neon, on: POST /projects/*/branches, fail: { status: 400 } }]
-    expect: { status: failed, lines: { migrate: applied }, ran: [./migrate], notUndone: [Command ./migrate (it was run)] }
+    expect: { status: failed, lines: { migrate: applied }, ran: [./migrate], notUndone: [command ./migrate (it was run)] }
   - push: true
     expect: { status: complete, ran: [] }
