@@ -189,6 +189,6 @@ function waitForPerson(
 ): JobOutcome {
   const problem = interruptionProblem(job, how);
   if (job.run.progress.stopping) return { result: { ...shown, status: 'failed', problem } };
-  const manual = interruptionStep(job, attempt);
+  const manual = interruptionStep(job, attempt, how);
   return { result: { ...shown, status: 'waiting', waitingFor: 'confirmation', problem, manual } };
 }

@@ -11,14 +11,18 @@ import { recreateCommand } from '../inspect/recreate-advice.ts';
 type Step = NonNullable<LineResult['manual']>;
 
 /** A confirmation is bound to the attempt, so it cannot cover a later interruption. */
-export function interruptionStep(job: InspectContext, attempt: CommandAttempt): Step {
+export function interruptionStep(
+  job: InspectContext,
+  attempt: CommandAttempt,
+  how = 'The command was interrupted.',
+): Step {
   const { ports, run, line } = job;
   return {
     title: 'Check an interrupted command',
     action: 'do',
     instructions: [
-      `The command of commit ${attempt.commit.slice(0, 7)} was interrupted in run ${attempt.run.slice(0, 12)}.`,
-      'It may have done all of its work, some or none. Check what it did.',
+      `${how} (Run ${attempt.run.slice(0, 12)}, commit ${attempt.commit.slice(0, 7)}.)`,
+      'Its outcome is unknown: it may have done all of its work, some or none. Check what it did.',
       'If it finished, confirm this step. To run it again, use "recreate" in place of "confirm".',
     ].join('\n'),
     observable: false,

@@ -24,7 +24,7 @@ steps:
       status: partial
       lines: { db: applied, migrate: { status: waiting, code: COMMAND_INTERRUPTED, says: outcome is unknown }, seed: waiting }
       ran: ["~migrate"]
-      comment: [/lockkeeper confirm migrate, recreate migrate]
+      comment: [/lockkeeper confirm migrate, outcome is unknown, ended without a result, recreate]
   - push: true
     expect: { status: partial, ran: [] }
   - comment: /lockkeeper confirm migrate
