@@ -1,6 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { registry } from '../adapters/registry.ts';
 import type { ActiveLine } from '../model/config/plan.ts';
+import { authorizeLines } from '../policy/authorize-lines.ts';
+import { policyFrom } from '../policy/read.ts';
 import { activateLines } from './activate.ts';
 import type { PlanParseResult } from './parse.ts';
 import { readPlan } from './read.ts';
@@ -49,6 +51,13 @@ describe('`provider` on a line', () => {
       { project: 'web', team: 'acme' },
     ]);
     expect(lines[0]?.params).toEqual(lines[1]?.params);
+  });
+
+  it('is checked by the policy as part of the block [SEC-240]', () => {
+    const policy = policyFrom('version: 1\nenvironments: { preview: { providers: { vercel: [{ project: web }] } } }');
+    const lines = active('vercel: { project: web }', env, `${env}, provider: { project: billing }`);
+
+    expect(authorizeLines(policy, 'preview', lines, () => [])).toMatchObject([{ details: { line: 'l1' } }]);
   });
 
   it('completes a partial block, or stands in for a missing one', () => {

@@ -352,4 +352,10 @@ export const gateMutants: readonly GateMutant[] = [
     edits: [setCondition('init.migration-variable', 'true')],
     test: 'MUT-261',
   },
+  {
+    name: 'a preview hides production’s Netlify value',
+    edits: [setCondition('netlify.convert-own-only', 'true')],
+    test: 'SEC-242',
+  },
+  { name: 'a webhook’s URL is read with its secret', edits: [setValue('url-query.split', '$1')], test: 'SEC-241' },
 ];

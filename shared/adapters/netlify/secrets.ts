@@ -12,6 +12,7 @@ export function needsConversion(variables: readonly Variable[], slot: Slot & Pla
   const variable = variables.find(({ key }) => key === slot.name);
   if (!slot.secret || slot.value.kind === 'keep' || !variable || variable.is_secret) return false;
   const own = valueIn(variables, slot);
+  // mutation-point: netlify.convert-own-only
   if (variable.values.every(({ id }) => id === own?.id)) return true;
   throw new LockkeeperError({
     code: 'PROVIDER_CONFLICT',

@@ -97,6 +97,7 @@ export function itemIn(recall: Pick<ResourceRecall, 'item_path'>, answer: unknow
 }
 
 export function toLiveObject({ id_path, url_query }: ResourceRecall, returned: unknown): LiveObject {
+  // mutation-point: url-query.split
   const item = splitQuery(url_query, returned);
   const id = valueAt(item, id_path ?? '/id');
   if (typeof id === 'string' || typeof id === 'number') return { item, id: String(id) };
