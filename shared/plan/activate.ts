@@ -119,8 +119,12 @@ function activeLine(
     (name) => typeof params[name] === 'string' && !(name in given) && isScoped(name),
   );
   const named = defaultName !== undefined && { defaultName };
+  const shown = Object.entries(line.provider ?? {}).filter(
+    (entry): entry is [string, string] => typeof entry[1] === 'string',
+  );
+  const override = shown.length > 0 && { override: Object.fromEntries(shown) };
   const active = { id: line.id, adapter: line.adapter, op: line.op, params, provider, needs };
-  return { ...active, secrets: secretsIn(params), ...own, ...declared, ...origin, ...named };
+  return { ...active, secrets: secretsIn(params), ...own, ...declared, ...origin, ...named, ...override };
 }
 
 /**

@@ -221,6 +221,7 @@ function specOf(
     needs,
     dependants: [],
     ...(recipe && { recipe }),
+    ...(line.override && { override: line.override }),
     ...(defaultName && { defaultName }),
   };
   return {

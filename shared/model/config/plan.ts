@@ -131,6 +131,8 @@ export interface ActiveLine {
   readonly secrets: readonly string[];
   /** Names of the credential variables that the provider block refers to. */
   readonly credentials?: readonly string[];
+  /** For display: the single values of the line's own `provider`, such as its project. */
+  readonly override?: Readonly<Record<string, string>>;
   readonly recipe?: RecipeRef;
   readonly fieldParams?: FieldParams;
   /** The parameter, usually `name`, that identifies the resource and was left to the op's default. */

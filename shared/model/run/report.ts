@@ -93,6 +93,8 @@ export interface LineReport {
   readonly op: string;
   /** The line's recipe, as `<provider>.<op>`. */
   readonly recipe?: string;
+  /** The single values of the line's own `provider`, such as its project. */
+  readonly provider?: Readonly<Record<string, string>>;
   readonly status: LineStatus;
   /** Plans only: the source of each value, by dotted path. */
   readonly inputs?: Readonly<Record<string, InputState>>;

@@ -24,6 +24,8 @@ export interface LineSpec {
   readonly op: string;
   readonly params: Params;
   readonly recipe?: RecipeRef;
+  /** For display: the single values of the line's own `provider`. */
+  readonly override?: Readonly<Record<string, string>>;
   readonly fieldParams?: FieldParams;
   /** The parameter, usually `name`, that identifies the resource and was left to the op's default. */
   readonly defaultName?: string;

@@ -78,7 +78,10 @@ function appliedSymbol({ changes }: LineReport): StatusStyle['symbol'] {
 }
 
 /** A line's recipe or op, and a field's parameter or path: the names that the plan file uses. */
-export const lineType = ({ adapter, op, recipe }: LineReport): string => recipe ?? `${adapter}.${op}`;
+export function lineType({ adapter, op, recipe, provider = {} }: LineReport): string {
+  const keys = Object.entries(provider).map(([key, value]) => `${key}: ${value}`);
+  return `${recipe ?? `${adapter}.${op}`}${keys.length === 0 ? '' : ` (${keys.sort().join(', ')})`}`;
+}
 export const fieldName = ({ path, param }: ShownField): string => param ?? path;
 
 export const isReplaced = ({ changes }: Pick<LineReport, 'changes'>): boolean =>

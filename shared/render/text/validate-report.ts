@@ -67,6 +67,7 @@ const line = z.looseObject({
   adapter: text,
   op: text,
   recipe: text.optional(),
+  provider: z.record(text, text).optional(),
   status: oneOf(statusStyles),
   changes: z.array(change),
   outputs: z.record(text, scalar.nullable()),

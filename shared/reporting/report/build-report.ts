@@ -43,6 +43,7 @@ function lineReport(line: RunLine, redeploys: readonly RunLine[], { inputs: all,
   return {
     ...base,
     ...(spec.recipe && { recipe: spec.recipe.name, changes: withParamNames(spec, changes) }),
+    ...(spec.override && { provider: spec.override }),
     ...(inputs ? { inputs } : {}),
     ...(problem ? { problem } : {}),
     ...definedFields({ waitingFor, waitingOn }),

@@ -9,6 +9,7 @@ steps:
   - open: feat
     expect:
       status: complete
+      comment: "vercel.env (project: admin)"
       vercel: { MODE@preview/feat: shop, admin:MODE@preview/feat: staff }
       writes: [POST /**/env, POST /**/env, POST /**/deployments, POST /**/deployments]
   - push: true
