@@ -7,6 +7,9 @@ plan:
 settings: { vercel: { builds: never } }
 steps:
   - open: feat
+    chaos: [{ provider: neon, on: POST /projects/*/branches, drop: true }]
+    expect: { status: failed, writes: [POST /**/branches, DELETE /**/branches/*] }
+  - push: true
     fault: { of: provider.fetch, line: db, after: 2, is: after }
     expect: { status: complete, warnings: [], writes: [POST /**/branches, POST /**/reset_password, POST /**/env] }
   - push: true

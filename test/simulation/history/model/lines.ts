@@ -93,7 +93,7 @@ export const lineKinds: Readonly<Record<LineKindName, LineKind>> = {
       const name = orLegacy(random, ['reports', 'orders']);
       return random.chance(0.35) ? { id: 'db' } : { id: name, name };
     },
-    render: ({ name }) => ({ adapter: 'neon', op: 'branch', name }),
+    render: ({ name }) => ({ adapter: 'neon', op: 'branch', name, ...(!name && { reset_on: '${ctx.git.sha}' }) }),
     declares: (line, place) => named(line, place, '/'),
   },
   /** Its connection string is a one-time output. */
