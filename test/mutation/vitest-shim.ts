@@ -44,7 +44,7 @@ const withEach = (register: (title: string, body: Body) => void) => {
 
 export const test = withEach((title, body) => void registered.push({ title, suite, body }));
 
-export const it = test;
+export const it = withEach(test);
 
 export const describe = withEach((_title, body) => {
   const parent = suite;

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { LockkeeperError } from '../../errors/error.ts';
 import { sha256 } from '../../json/sha256.ts';
-import { keptAfterMerge } from '../../model/ledger/after-merge.ts';
+import { keptAfterMerge } from '../../model/op/after-merge.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import type { Op } from '../../model/op/op.ts';
 import type { LiveResource, Outputs } from '../../model/op/resource.ts';

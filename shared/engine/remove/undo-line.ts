@@ -1,7 +1,7 @@
 import { isRetryableError, LockkeeperError, type Problem } from '../../errors/error.ts';
 import type { Effect } from '../../model/approval/effect.ts';
-import { isKeptAfterMerge } from '../../model/ledger/after-merge.ts';
 import { type Entry, isIntent, isOneTimeEntry, type LedgerLine, type UndoOutcome } from '../../model/ledger/entry.ts';
+import { isKeptAfterMerge } from '../../model/op/after-merge.ts';
 import { isRollingBack } from '../../model/phase/phase.ts';
 import type { LineResult } from '../../model/run/run-line.ts';
 import { fingerprint } from '../../secrets/fingerprint.ts';

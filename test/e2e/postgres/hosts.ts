@@ -25,7 +25,7 @@ import { stored } from '../production.ts';
 export type Files = Readonly<Record<string, string | null>>;
 
 /** A run, once it has ended or asks for approval. */
-export interface Result {
+interface Result {
   readonly status: string;
   /** Each line's status, by id. */
   readonly lines: Readonly<Record<string, string>>;
