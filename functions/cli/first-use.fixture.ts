@@ -13,7 +13,7 @@ import { execute } from './execute.ts';
 import type { Invocation } from './model/input.ts';
 import type { CommandResult, Screen } from './model/result.ts';
 
-export interface Typed {
+interface Typed {
   readonly exit: number;
   /** What a terminal of 100 columns shows, without progress. */
   readonly text: string;

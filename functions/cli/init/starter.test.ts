@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { type NewRepository, newRepository } from '../first-use.fixture.ts';
 
@@ -41,7 +41,7 @@ async function init(files: Files, ...flags: string[]): Promise<Initialized> {
 }
 
 describe('variables', () => {
-  it('come from real .env files, without their values (I1)', async () => {
+  test('come from real .env files, without their values (I1) [SEC-261]', async () => {
     const { lines, said, read } = await init({
       'package.json': manifest(neon),
       '.env': '\uFEFFexport DIRECT_URL="postgres://canary"\r\nPGHOST=canary\r\nPEM="a\r\nCANARY_X=b"\r\n',
@@ -53,14 +53,14 @@ describe('variables', () => {
     expect(read('lockkeeper.yaml')).toBeUndefined();
   });
 
-  it('are reported as unchanged if no host was found', async () => {
+  test('are reported as unchanged if no host was found', async () => {
     const { said } = await init({ '.neon': '{}' });
     expect(said).toContain("No line passes the preview's database to your app");
   });
 });
 
 describe('migrations', () => {
-  it('get a line and a policy, which apply with --sim before they are committed', async () => {
+  test('get a line and a policy, which apply with --sim before they are committed', async () => {
     const { lines, read, lockkeeper, git } = await init(prisma);
     expect(lines['migrate']).toEqual({
       id: 'migrate',
@@ -81,7 +81,7 @@ describe('migrations', () => {
     expect(exit, text).toBe(0);
   });
 
-  it("use the names that Prisma reads, in the app too, and leave the shadow database's alone", async () => {
+  test("use the names that Prisma reads, in the app too, and leave the shadow database's alone", async () => {
     const urls =
       'url = env("SHOP")\ndirectUrl = env("SHOP_RAW")\n// env("OLD_URL")\nshadowDatabaseUrl = env("TMP_URL")';
     const { lines } = await init({ ...prisma, 'prisma/schema.prisma': schema(urls) });
@@ -89,7 +89,7 @@ describe('migrations', () => {
     expect(lines['env']?.['values']).toMatchObject({ SHOP: { from: 'db.connection_string' }, SHOP_RAW: direct });
   });
 
-  it.each<[string, Files, object]>([
+  test.each<[string, Files, object]>([
     [
       'prisma.config.ts',
       {
@@ -148,7 +148,7 @@ describe('migrations', () => {
     expect((await init(files)).lines['migrate']).toMatchObject(line);
   });
 
-  it.each<[string, Files]>([
+  test.each<[string, Files]>([
     ['a fixed connection string', { ...prisma, 'prisma/schema.prisma': schema('url = "postgres://canary"') }],
     ['not PostgreSQL', { ...prisma, 'prisma/schema.prisma': 'datasource db { provider = "sqlite"\nurl = env("A") }' }],
     ['names no variable', { 'drizzle.config.ts': '({ dbCredentials: { host: process.env.DB_HOST } })' }],
@@ -177,7 +177,7 @@ describe('several apps', () => {
     'packages/db/prisma/migrations/1/migration.sql': '',
   };
 
-  it('get a line each, with their own project and variables, and apply with --sim', async () => {
+  test('get a line each, with their own project and variables, and apply with --sim', async () => {
     const { lines, read, said, commit, lockkeeper } = await init(workspace);
     const url = { from: 'db.connection_string' };
     expect(Object.keys(lines)).toEqual(['db', 'migrate', 'env-admin', 'env-docs', 'env-web']);
@@ -195,7 +195,7 @@ describe('several apps', () => {
     expect(exit, text).toBe(0);
   });
 
-  it('take their projects from a linked repository, and a redirect each from Supabase', async () => {
+  test('take their projects from a linked repository, and a redirect each from Supabase', async () => {
     const projects = ['a/web', 'b/web'].map((directory) => ({ id: `prj_${directory[0]}`, directory }));
     const { lines, read } = await init({
       '.vercel/repo.json': JSON.stringify({ orgId: 'team_shop', projects }),
@@ -207,12 +207,12 @@ describe('several apps', () => {
     expect(lines['auth-redirect-b-web']?.['url']).toContain('lines.env-b-web.branch_url');
   });
 
-  it('keep their ids beside a stack of the same name', async () => {
+  test('keep their ids beside a stack of the same name', async () => {
     const { lines } = await init({ ...workspace, 'env/web/main.tf': 'terraform {\n  backend "s3" {}\n}\n' });
     expect([lines['env-web']?.['adapter'], lines['env-web-2']?.['path']]).toEqual(['vercel', 'env/web']);
   });
 
-  it('each use their own host', async () => {
+  test('each use their own host', async () => {
     const { lines } = await init({
       'shop/package.json': manifest(neon),
       'shop/vercel.json': '{}',
@@ -224,13 +224,13 @@ describe('several apps', () => {
 });
 
 describe('the policy', () => {
-  it.each(['lockkeeper.yaml', 'lockkeeper.yml'])('in %s is kept, and what it lacks is named', async (file) => {
+  test.each(['lockkeeper.yaml', 'lockkeeper.yml'])('in %s is kept, and what it lacks is named', async (file) => {
     const { read, said } = await init({ ...prisma, [file]: 'version: 1 # ours\n' });
     expect([read('lockkeeper.yaml'), read('lockkeeper.yml')].filter(Boolean)).toEqual(['version: 1 # ours\n']);
     expect(said).toContain('add `commands: {}` under `environments.preview`');
   });
 
-  it('is not mentioned if it allows the plan', async () => {
+  test('is not mentioned if it allows the plan', async () => {
     const { said } = await init({
       ...prisma,
       'lockkeeper.yaml': 'version: 1\nenvironments: { preview: { commands: {} } }',
@@ -238,7 +238,7 @@ describe('the policy', () => {
     expect(said).not.toContain('policy');
   });
 
-  it('allows stacks, and lists a plan that is not the default one beside that one', async () => {
+  test('allows stacks, and lists a plan that is not the default one beside that one', async () => {
     const { read } = await init(
       { 'net/main.tf': 'terraform {\n  backend "s3" {}\n}\n', 'release.plan.yaml': 'version: 1\nchanges: []\n' },
       '--plan',
@@ -254,7 +254,7 @@ describe('the policy', () => {
     });
   });
 
-  it('goes to the repository root, where commands in a subfolder find it', async () => {
+  test('goes to the repository root, where commands in a subfolder find it', async () => {
     const { write, lockkeeperIn, root } = newRepository();
     write(Object.fromEntries(Object.entries(prisma).map(([path, text]) => [`apps/web/${path}`, text])));
     await lockkeeperIn('apps/web', 'init');
@@ -267,21 +267,21 @@ describe('the policy', () => {
     });
   });
 
-  it('is only printed with --dry-run', async () => {
+  test('is only printed with --dry-run', async () => {
     const { write, lockkeeper, root } = newRepository();
     write(prisma);
     expect((await lockkeeper('init', '--dry-run')).text).toMatch(/Would create lockkeeper.yaml:.*commands: \{\}/s);
     expect(existsSync(join(root, 'lockkeeper.yaml'))).toBe(false);
   });
 
-  it('on the default branch wins over the working tree, also with --sim', async () => {
+  test('on the default branch wins over the working tree, also with --sim', async () => {
     const { write, commit, lockkeeper } = await init({ ...prisma, 'lockkeeper.yaml': 'version: 1\n' });
     commit();
     write({ 'lockkeeper.yaml': 'version: 1\nenvironments: { preview: { commands: {} } }' });
     expect((await lockkeeper('apply', '--sim')).problem?.code).toBe('POLICY_DENIED');
   });
 
-  it('in the working tree allows nothing to a real run [MUT-260]', async () => {
+  test('in the working tree allows nothing to a real run [SEC-260] [MUT-260]', async () => {
     const { git, lockkeeper } = await init(prisma);
     git('add', 'prisma');
     git('commit', '--message', 'change');
@@ -289,7 +289,7 @@ describe('the policy', () => {
   });
 });
 
-it('names the recipes for the services that the project uses', async () => {
+test('names the recipes for the services that the project uses', async () => {
   const { said } = await init({ 'package.json': manifest('stripe @libsql/client render-props'), 'fly.toml': '' });
   expect(said).toContain('Stripe: package.json: stripe. For lines to add, run `lockkeeper recipes stripe`.');
   expect([...said.matchAll(/recipes (\w+)/g)].map(([, name]) => name)).toEqual(['fly', 'stripe', 'turso']);
