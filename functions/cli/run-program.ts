@@ -10,8 +10,8 @@ const forwarded = ['SIGINT', 'SIGQUIT', 'SIGTERM', 'SIGHUP', 'SIGUSR1', 'SIGUSR2
 const fromKeyboard: readonly string[] = ['SIGINT', 'SIGQUIT'];
 
 /**
- * Runs a program without a shell, on this process's streams and in its working directory. From then on signals belong to the program: Ctrl-C
- * in `psql` cancels a query and must not end Lockkeeper. Exit codes are those of a shell.
+ * Runs a program without a shell, on this process's streams and in its working directory. From then on signals belong
+ * to the program: Ctrl-C in `psql` cancels a query and must not end Lockkeeper. Exit codes are those of a shell.
  */
 export function runProgram(
   file: string,

@@ -1,4 +1,7 @@
-/** Encryption to a key pair that one process makes for one message: X25519, HKDF-SHA256, then the AES-256-GCM of `encryption.ts`. */
+/**
+ * Encryption to a key pair that one process makes for one message: X25519, HKDF-SHA256, then the AES-256-GCM of
+ * `encryption.ts`.
+ */
 
 import {
   createPublicKey,
@@ -21,7 +24,10 @@ export interface EncryptedMessage {
 export interface OneTimeKey {
   /** In base64url. */
   readonly publicKey: string;
-  /** @throws LockkeeperError SEAL_UNREADABLE if the message was modified, or made for another key or other associated data. */
+  /**
+   * @throws LockkeeperError SEAL_UNREADABLE if the message was modified, or made for another key or other associated
+   * data.
+   */
   decrypt(message: EncryptedMessage, associatedData: string): string;
 }
 
@@ -35,7 +41,10 @@ export function createOneTimeKey(): OneTimeKey {
   };
 }
 
-/** The sender's key is dropped, so no key of the installation can decrypt the result. @throws LockkeeperError USAGE for an invalid key. */
+/**
+ * The sender's key is dropped, so no key of the installation can decrypt the result.
+ * @throws LockkeeperError USAGE for an invalid key.
+ */
 export function encryptTo(recipient: string, plaintext: string, associatedData: string): EncryptedMessage {
   const { publicKey: sender, privateKey } = freshPair();
   const key = agree(privateKey, recipient, `${sender} ${recipient}`);

@@ -21,7 +21,10 @@ type ExecContext = Pick<Context, 'redactor' | 'signal' | 'runProgram'> & {
   readonly backend: Pick<Backend, 'run' | 'read'>;
 };
 
-/** Runs a program with outputs in its environment. The values are decrypted only here, and never become part of the result. */
+/**
+ * Runs a program with outputs in its environment. The values are decrypted only here, and never become part of the
+ * result.
+ */
 export async function execCommand(input: ExecInput, context: ExecContext): Promise<CommandResult> {
   const { backend, redactor, runProgram } = context;
   const [file, ...args] = input.program ?? [];

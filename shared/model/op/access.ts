@@ -1,4 +1,7 @@
-/** What a line's sensitive outputs give access to. Empty for an ordinary resource, such as a preview's own database branch. */
+/**
+ * What a line's sensitive outputs give access to. Empty for an ordinary resource, such as a preview's own database
+ * branch.
+ */
 export interface Access {
   /** Set if the provider treats it as production. A sentence, such as `Neon branch main is the default branch.` */
   readonly production?: string;

@@ -1,4 +1,7 @@
-/** What a run of `lockkeeper exec` leaves in the table: a permanent log entry, and for a short time the encrypted values. */
+/**
+ * What a run of `lockkeeper exec` leaves in the table: a permanent log entry, and for a short time the encrypted
+ * values.
+ */
 
 import type { ExecRequest } from '../../../events/exec-request.ts';
 import { codedError } from '../../errors/error.ts';

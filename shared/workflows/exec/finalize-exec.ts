@@ -15,7 +15,10 @@ import { hasReleasedValues, releaseValues } from '../../store/runs/exec-outputs.
 import { storeReport } from '../../store/runs/reports.ts';
 import { isoNow } from '../../time/timestamps.ts';
 
-/** Releases the requested outputs, encrypted to the caller's key, or ends the run with the reason why not. Publishes nothing. */
+/**
+ * Releases the requested outputs, encrypted to the caller's key, or ends the run with the reason why not. Publishes
+ * nothing.
+ */
 export async function finalizeExec(ports: Ports, run: Run, request: ExecRequest): Promise<void> {
   const { lines } = await loadMaskedLines(ports, run);
   const planned = roundStatus(run, lines);

@@ -86,7 +86,7 @@ export function createRemoteBackend(name: string, context: Context): Backend {
     run: (request) =>
       call(async () => {
         const { intent, options, lineCommand, to, as } = request;
-        // A confirmation refers to an existing run, and `exec` to the applied commit, so the current one need not be pushed.
+        // A confirmation refers to an existing run and `exec` to the applied commit, so neither needs a push.
         const needsCommit = !worksFromLedger(intent) && lineCommand?.verb !== 'confirm' && !options.exec;
         const sha = needsCommit ? await namedCommit(request, context) : undefined;
         const { pullRequest, ...release } = await resolveRelease({ ...request, ...(sha && { sha }) }, environment, cwd);
