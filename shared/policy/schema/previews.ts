@@ -25,7 +25,8 @@ export const previews = z
       )
       .optional()
       .describe(
-        `Removes a preview after this long without a push or retry, from \`${minIdle}\` to \`${maxIdle}\`. Default: never.`,
+        `Removes a preview after this long without a push or retry, from \`${minIdle}\` to \`${maxIdle}\`. ` +
+          'Default: never.',
       ),
     max: z
       .int()

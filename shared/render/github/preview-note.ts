@@ -13,7 +13,7 @@ export const previewNote = (preview: PreviewState | undefined, reader: PreviewRe
 export const expiryWarning = (expiresAt: string): string =>
   paragraph(`⚠️ **Expires soon.** ${message(expiryText(expiresAt, 'github'))}`);
 
-/** Replaces the note in a plan's comment. A warning goes below the marker and the headline, any other note above the footer. */
+/** Replaces the note in a plan's comment. `top` is below the marker and the headline, `bottom` above the footer. */
 export function withPreviewNote(body: string, note: string, place: 'top' | 'bottom'): string {
   const without = body.replace(new RegExp(`\\n.* ${marker}\\n`), '');
   return place === 'top'

@@ -34,7 +34,10 @@ export function previewText(preview: PreviewState, reader: PreviewReader): strin
         ...(preview.expiresAt === undefined ? [] : [expiryText(preview.expiresAt, reader)]),
       ].join(' ');
     case 'queued':
-      return `The policy allows ${count(preview.max, 'preview')} at a time. This one starts by itself when a place is free, in order of arrival.`;
+      return [
+        `The policy allows ${count(preview.max, 'preview')} at a time.`,
+        'This one starts by itself when a place is free, in order of arrival.',
+      ].join(' ');
     case 'expired':
       return [
         `This preview had been idle since ${formatUtc(preview.idleSince)}.`,

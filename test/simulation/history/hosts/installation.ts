@@ -300,7 +300,7 @@ export async function openInstallation(repositories: readonly Repository[], watc
     },
     async idle() {
       await host.work(Number.POSITIVE_INFINITY, shuffle);
-      clock.advance(5 * 3_600_000);
+      clock.advance(21 * 3_600_000);
       await handlers.schedule('tick');
     },
     async losing(act) {

@@ -26,7 +26,7 @@ export interface Profile {
 
 export function generateHistory(seed: number, profile: Profile): History {
   const { kinds: choices, length, without = [] } = profile;
-  const previews: PreviewRules | undefined = profile.previews && { max: 1 + (seed % 3 === 0 ? 1 : 0), idle: '4h' };
+  const previews: PreviewRules | undefined = profile.previews && { max: 1 + (seed % 3 === 0 ? 1 : 0), idle: '20h' };
   const random = randomOf(seed);
   const released = random.one([['production'], ['production'], ['production'], ['staging'], ['staging', 'production']]);
   const repositories = repositoryNames

@@ -28,7 +28,8 @@ export interface Branch {
 /** The policy's `previews`. They also require {@link previewLabel}, which a pull request has when it opens. */
 export interface PreviewRules {
   readonly max: number;
-  readonly idle: '4h';
+  /** Longer than all the sweeps of a history take, so that only the move `idle` expires a preview. */
+  readonly idle: '20h';
 }
 
 export const previewLabel = 'preview';
