@@ -22,6 +22,7 @@ import {
   findBranch,
   listDatabases,
   listPasswords,
+  listRemainingBranches,
   listRemainingPasswords,
   type Password,
 } from './requests.ts';
@@ -132,7 +133,7 @@ export const planetscalePassword: Op<Live> = {
 
   /** Every password of a branch leads to the same data. */
   async access(params, call) {
-    const branch = await findBranch(call, keyText(params, 'branch'));
+    const branch = (await findBranch(call, keyText(params, 'branch'))) ?? (await findRenamedBranch(call));
     if (branch === undefined) return undefined;
     const reserved = await reservedAs(branch, call);
     if (reserved) return { production: `PlanetScale branch ${branch.name} ${reserved}.`, hint: ownBranchHint };
@@ -157,6 +158,14 @@ function warningsOf({ name, production }: Branch, { context }: OpCall): Problem[
 }
 
 const ownBranchHint = 'Add a `planetscale.branch` line and use its `name` output as `branch`.';
+
+/** A password keeps working when its branch is renamed, and only its id then leads to that branch. */
+async function findRenamedBranch(call: OpCall): Promise<Branch | undefined> {
+  const ids = [...(call.recorded?.values() ?? [])];
+  for (const branch of ids.length === 0 ? [] : await listRemainingBranches(call))
+    if ((await listPasswords(call, branch.name)).some(({ id }) => ids.includes(id))) return branch;
+  return undefined;
+}
 
 async function reservedAs(branch: Branch, call: OpCall): Promise<string | undefined> {
   if (branch.production) return 'is a production branch';

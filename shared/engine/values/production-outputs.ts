@@ -15,6 +15,7 @@ import type { ResolvedParams } from '../../model/op/value.ts';
 import { isPlanning } from '../../model/phase/phase.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { RunLine } from '../../model/run/run-line.ts';
+import { runScope } from '../../model/run/run-scope.ts';
 import { outputsIn } from '../../plan/references.ts';
 import { leaves } from '../../plan/resolve.ts';
 import { alwaysProtected } from '../../policy/policy.ts';
@@ -24,6 +25,7 @@ import { bindLineOp, opOf } from '../../runtime/line-call.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
 import { readHolding } from '../../store/lease/protected-holder.ts';
 import { ownRank } from '../../store/lease/uses.ts';
+import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { readRunLine } from '../../store/runs/run-store.ts';
 import { inBatches } from '../../table/in-batches.ts';
 import { readDependencies, resolveLine } from './inputs.ts';
@@ -87,9 +89,14 @@ export async function recheckSources(check: Check, sources: readonly CredentialS
   for (const source of isProtectedRun(run) ? [] : sources) {
     const spec = { ...source, id: source.line, order: 0, needs: [], dependants: [] };
     const { op, call } = await bindLineOp(ports, run, { spec }, secrets, readOnlyGuard);
-    const access = await op.access?.(resolveLine(ports, run, { spec }, [], secrets), call);
-    // A renamed resource still accepts its credentials.
-    if (op.access && !access) return `The resource of line ${source.line} was deleted or renamed.`;
+    const recorded = new Map(Object.entries(source.ids));
+    const access = await op.access?.(resolveLine(ports, run, { spec }, [], secrets), { ...call, recorded });
+    if (op.access && !access) {
+      // A deleted resource opens nothing, but a renamed one still accepts its credentials.
+      const found = await inBatches([...recorded], ([key, id]) => op.lookup({ key, id }, call));
+      if (found.some(Boolean)) return `The resource of line ${source.line} was renamed.`;
+      continue;
+    }
     const finding = await findProduction(check, source, access ?? {});
     if (finding) return finding.production;
   }
@@ -124,11 +131,16 @@ async function checkLine(check: Check, line: RunLine): Promise<Finding | Credent
   // mutation-point: production-output.ask-op
   const access = isNamed ? await op.access?.(params, call) : undefined;
   const isNew = isPlanning(run) && (result?.status === 'create' || result?.status === 'pending');
-  const source = sourceOf(check, line, call, op.access ? params : {});
+  const source = await sourceOf(check, line, call, op.access ? params : {});
   return (await findProduction(check, source, access ?? (isNew ? {} : undefined))) ?? source;
 }
 
-function sourceOf({ ports }: Check, { spec, result }: RunLine, call: OpCall, params: ResolvedParams): CredentialSource {
+async function sourceOf(
+  { ports, run }: Check,
+  { spec, result }: RunLine,
+  call: OpCall,
+  params: ResolvedParams,
+): Promise<CredentialSource> {
   const { id: line, adapter, op, provider } = spec;
   const hidden = opOf(ports, spec).hiddenParams?.(spec.params) ?? [];
   const plain = leaves(params).flatMap(({ path, value }) => {
@@ -136,7 +148,18 @@ function sourceOf({ ports }: Check, { spec, result }: RunLine, call: OpCall, par
     return ports.redactor.contains(String(value.value)) ? [] : [[path, value.value]];
   });
   const keys = result?.stack ? [result.stack.key] : (result?.changes ?? []).map(({ key }) => key);
-  return { line, adapter, op, provider, account: call.identity, keys, params: Object.fromEntries(plain) };
+  const ledger = await readLedgerLine(ports.table, runScope(run), line);
+  const ids = (ledger?.entries ?? []).flatMap(({ key, id }) => (id && keys.includes(key) ? [[key, id]] : []));
+  return {
+    line,
+    adapter,
+    op,
+    provider,
+    account: call.identity,
+    keys,
+    ids: Object.fromEntries(ids),
+    params: Object.fromEntries(plain),
+  };
 }
 
 /** @param access undefined if the op cannot tell. Only a resource that Lockkeeper created passes then. */

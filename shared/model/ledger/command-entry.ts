@@ -37,6 +37,8 @@ export interface CredentialSource {
   readonly provider: ProviderBlock;
   readonly account: Readonly<Record<string, string>>;
   readonly keys: readonly string[];
+  /** The provider's ids by key, which find a renamed resource. */
+  readonly ids: Readonly<Record<string, string>>;
   /** For the op's `access`: the line's top-level parameters that hold no secret. */
   readonly params: Readonly<Record<string, Scalar>>;
 }

@@ -28,7 +28,7 @@ const verbs = (names: string): ReadonlySet<string> => new Set(names.split(' '));
 
 /** These act on one plan, environment and scope. */
 const scopeCommands = verbs(
-  'absorb accept adopt apply confirm destroy drift forget move plan prune reconcile recover recreate',
+  'absorb accept adopt apply confirm destroy drift exec forget move plan prune reconcile recover recreate',
 );
 /** These do so unless they name a run or a digest. */
 const scopeCommandsIfBare = verbs('receipt show');
@@ -50,6 +50,9 @@ export const completeCommands = (text: string, context: CommandContext): string 
 
 /** Fills in placeholders and adds the missing flags. Idempotent. A command about another scope or plan must name it itself. */
 export function completeCommand(written: string, context: CommandContext): string {
+  // What follows `--` belongs to the program of `exec`.
+  const [, own, program] = /^(lockkeeper exec.*?)( -- .*)$/.exec(written) ?? [];
+  if (own) return completeCommand(own, context) + program;
   const command = fillPlaceholders(written, context);
   const [, verb = '', argument = '--'] = command.split(' ');
   // A flag's name inside a quoted value is not a flag.

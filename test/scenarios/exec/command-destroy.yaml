@@ -39,5 +39,5 @@ steps:
     expect:
       status: complete
       ran: ["~wipe-own"]
-      kept: ["~Neon branch orders", "~line moved was deleted or renamed", "~line orders belongs to pr-1 (production)"]
+      kept: ["~Neon branch orders", "~line moved was renamed", "~line orders belongs to pr-1 (production)"]
       says: was not run
