@@ -15,17 +15,17 @@ export function applyChange(key: Key, before: Item | undefined, change: Change):
     item[name] = new Set([...setOf(name, item[name]), ...members]);
   for (const [name, members] of Object.entries(change.drop ?? {}))
     item[name] = new Set([...setOf(name, item[name])].filter((member) => !members.includes(member)));
-  return stored({ ...item, ...key });
+  return stored(Object.assign(item, key));
 }
 
 function stored(item: Item): Item {
-  const kept: Record<string, unknown> = {};
-  for (const name in item) {
-    const value = item[name];
-    if (value !== undefined && !(value instanceof Set && value.size === 0)) kept[name] = value;
-  }
-  return kept as Item;
+  for (const name in item)
+    if (isAbsent(item[name]))
+      return Object.fromEntries(Object.entries(item).filter(([, one]) => !isAbsent(one))) as Item;
+  return item;
 }
+
+const isAbsent = (value: unknown): boolean => value === undefined || (value instanceof Set && value.size === 0);
 
 function setOf(name: string, value: unknown): Set<string> {
   if (value === undefined) return new Set();

@@ -35,12 +35,12 @@ export function snapshot({ house }: ScenarioFixture): Snapshot {
   const objects = rest.objects.flatMap(({ body, deleted }) =>
     typeof body['id'] === 'string' && !deleted ? [[body['id'], JSON.stringify(body)] as const] : [],
   );
-  const items = house.memory.items();
+  const items = house.memory.items(isLedger);
   const entries = entriesIn(items);
   return {
     resources: new Map([...resources.map((resource) => [resource.id, JSON.stringify(resource)] as const), ...objects]),
     managed: new Set(entries.flatMap(({ id }) => id ?? [])),
-    ledger: JSON.stringify(items.filter(isLedger).map(({ pk, sk, entries }) => [pk, sk, entries])),
+    ledger: JSON.stringify(items.map(({ pk, sk, entries }) => [pk, sk, entries])),
   };
 }
 

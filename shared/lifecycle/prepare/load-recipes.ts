@@ -2,11 +2,13 @@ import { LockkeeperError } from '../../errors/error.ts';
 import { canonicalJson } from '../../json/canonical-json.ts';
 import { sha256 } from '../../json/sha256.ts';
 import type { ActiveLine } from '../../model/config/plan.ts';
+import type { OpRegistry } from '../../model/op/op.ts';
 import type { PlanParseResult } from '../../plan/parse.ts';
 import { readPlan } from '../../plan/read.ts';
 import { recipePath } from '../../plan/recipes/schema.ts';
 import type { CodeHost, Repository } from '../../ports/code-host.ts';
 import type { Ports } from '../../runtime/ports.ts';
+import { recentReads } from '../../yaml/recent-reads.ts';
 
 /** Each provider costs a request to the code host. */
 const maxProviders = 50;
@@ -18,8 +20,7 @@ export async function readPlanWithRecipes(
   bytes: Uint8Array | string,
   path: string,
 ): Promise<PlanParseResult> {
-  const providers = new Set<string>();
-  const withBuiltins = readPlan(bytes, path, registry, (provider) => void providers.add(provider));
+  const { withBuiltins, providers } = readWithBuiltins(bytes, path, registry);
   if (providers.size === 0) return withBuiltins;
   if (providers.size > maxProviders)
     throw new LockkeeperError({
@@ -28,6 +29,23 @@ export async function readPlanWithRecipes(
     });
   const files = await fetchRecipes(codeHost, repository, [...providers]);
   return files.size === 0 ? withBuiltins : readPlan(bytes, path, registry, (provider) => files.get(provider));
+}
+
+interface FirstRead {
+  readonly withBuiltins: PlanParseResult;
+  /** The providers whose recipes the plan uses. */
+  readonly providers: ReadonlySet<string>;
+}
+
+const recentPlans = new WeakMap<OpRegistry, ReturnType<typeof recentReads<FirstRead>>>();
+
+function readWithBuiltins(bytes: Uint8Array | string, path: string, registry: OpRegistry): FirstRead {
+  const recent = recentPlans.get(registry) ?? recentReads<FirstRead>();
+  recentPlans.set(registry, recent);
+  return recent(bytes, path, () => {
+    const providers = new Set<string>();
+    return { withBuiltins: readPlan(bytes, path, registry, (provider) => void providers.add(provider)), providers };
+  });
 }
 
 async function fetchRecipes(

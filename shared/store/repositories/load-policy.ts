@@ -5,6 +5,7 @@ import { misspelledPolicyPath, policyFile, policyPath } from '../../policy/polic
 import { policyFrom } from '../../policy/read.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import type { Ports } from '../../runtime/ports.ts';
+import { recentReads } from '../../yaml/recent-reads.ts';
 import { fileText } from '../../yaml/text.ts';
 
 /**
@@ -19,11 +20,12 @@ export async function loadPolicy(ports: PolicyPorts, repository: Repository): Pr
 type PolicyPorts = Pick<Ports, 'codeHost'> & Partial<Pick<Ports, 'timing'>>;
 
 /** @throws LockkeeperError POLICY_INVALID. */
-export const parsePolicyText = ({ timing }: Pick<PolicyPorts, 'timing'>, text: string | undefined): Policy =>
-  policyFrom(
-    text,
-    timing ? { leastLeaseMs: timing.leastLeaseTtl ?? Math.min(defaultMinLeaseMs, timing.leaseTtl) } : {},
-  );
+export function parsePolicyText({ timing }: Pick<PolicyPorts, 'timing'>, text: string | undefined): Policy {
+  const limits = timing ? { leastLeaseMs: timing.leastLeaseTtl ?? Math.min(defaultMinLeaseMs, timing.leaseTtl) } : {};
+  return recentPolicies(text ?? '', JSON.stringify([text === undefined, limits]), () => policyFrom(text, limits));
+}
+
+const recentPolicies = recentReads<Policy>();
 
 /** Returns undefined if the default branch has no policy file. */
 export async function fetchPolicyText({ codeHost }: PolicyPorts, repository: Repository): Promise<string | undefined> {

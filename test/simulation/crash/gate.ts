@@ -108,7 +108,7 @@ export function openGate(): Gate {
             if (typeof found !== 'function') return found;
             return (...given: unknown[]) =>
               through(
-                { worker: number, port, method, about: textOf(given) },
+                callOf(number, port, method, given),
                 () => found.apply(whole, given),
                 () => lost(method),
               );
@@ -135,6 +135,20 @@ async function twice(call: Call, effect: () => unknown): Promise<unknown> {
     .then(effect)
     .catch(() => undefined);
   return first;
+}
+
+/** Most calls are never asked what they are about, so that text is made on demand. */
+function callOf(worker: number, port: string, method: string, given: readonly unknown[]): Call {
+  let about: string | undefined;
+  return {
+    worker,
+    port,
+    method,
+    get about() {
+      about ??= textOf(given);
+      return about;
+    },
+  };
 }
 
 /** Serializes sets as arrays and omits response schemas. */

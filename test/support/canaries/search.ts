@@ -24,12 +24,32 @@ export function openSearch(tally: Tally = new Map()): Search {
       const fresh = texts.filter((text) => !clean.has(text));
       for (const text of fresh) tally.set(sink, (tally.get(sink) ?? 0) + Buffer.byteLength(text));
       const joined = fresh.join('\n');
-      const found = new Set([...wanted].flatMap(([spelling, name]) => (joined.includes(spelling) ? [name] : [])));
+      const mayHold = filterOf(joined);
+      const found = new Set(
+        [...wanted].flatMap(([spelling, name]) => (mayHold(spelling) && joined.includes(spelling) ? [name] : [])),
+      );
       if (found.size === 0) for (const text of fresh) clean.add(text);
       return [...found].map((name) => `${name} is in the ${sink}`);
     },
   };
 }
+
+/** One pass notes every four characters of the text. A spelling with four that were not seen needs no search. */
+function filterOf(text: string): (spelling: string) => boolean {
+  const seen = new Uint8Array(1 << 16);
+  for (let at = 0; at + 4 <= text.length; at += 1) seen[hashAt(text, at)] = 1;
+  return (spelling) => {
+    for (let at = 0; at + 4 <= spelling.length; at += 1) if (!seen[hashAt(spelling, at)]) return false;
+    return true;
+  };
+}
+
+const hashAt = (text: string, at: number): number =>
+  (text.charCodeAt(at) * 29_791 +
+    text.charCodeAt(at + 1) * 961 +
+    text.charCodeAt(at + 2) * 31 +
+    text.charCodeAt(at + 3)) &
+  0xffff;
 
 export const tallyText = (tally: Tally): string =>
   [...tally]

@@ -13,7 +13,7 @@ interface Link {
 export function brokenReceipts({ harness: { bucket } }: { readonly harness: Harness }): string[] {
   const receipts = bucket.keys().filter((key) => key.startsWith('receipts/'));
   const unread = receipts.flatMap((key) =>
-    bucket.bodies(key).flatMap((body) => (linkOf(body) ? [] : [`I6: ${key} is no receipt`])),
+    bucket.bodies(key).flatMap((body) => (linkOf(body).isReceipt ? [] : [`I6: ${key} is no receipt`])),
   );
   return [
     ...unread,
@@ -21,20 +21,24 @@ export function brokenReceipts({ harness: { bucket } }: { readonly harness: Harn
   ];
 }
 
-function linkOf(body: string): Link | undefined {
-  const parsed = JSON.parse(body) as Link;
-  return parsed.format === 1 && typeof parsed.run === 'string' && Array.isArray(parsed.ledger) ? parsed : undefined;
+/** Sweeps check the same receipts after every step, so each text is parsed and hashed once. */
+const known = new Map<string, Link & { readonly isReceipt: boolean; readonly digest: string }>();
+
+function linkOf(body: string): NonNullable<ReturnType<typeof known.get>> {
+  const found = known.get(body);
+  if (found) return found;
+  if (known.size >= 500) known.clear();
+  const { format, run, ledger, fence, previous } = JSON.parse(body) as Link;
+  const isReceipt = format === 1 && typeof run === 'string' && Array.isArray(ledger);
+  const link = { fence, previous, isReceipt, digest: createHash('sha256').update(body).digest('hex') };
+  known.set(body, link);
+  return link;
 }
 
 function gapsIn(key: string, bodies: readonly string[]): string[] {
-  const links = bodies.map((body) => JSON.parse(body) as Link);
+  const links = bodies.map(linkOf);
   return links.flatMap((link, at) => {
-    const before =
-      at === 0
-        ? null
-        : createHash('sha256')
-            .update(bodies[at - 1] as string)
-            .digest('hex');
+    const before = links[at - 1]?.digest ?? null;
     return [
       ...(link.previous === before ? [] : [`I6: version ${at} of ${key} does not name the one before it`]),
       ...(at > 0 && Number(link.fence) < Number(links[at - 1]?.fence)

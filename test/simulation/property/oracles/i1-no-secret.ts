@@ -19,8 +19,17 @@ const wanted = spelled.filter((one) => !spelled.some((other) => other !== one &&
 /** The position of any of the values in the text, or -1. */
 export const indexOfSecret = (text: string, values: readonly string[] = wanted): number =>
   Math.max(...values.map((secret) => text.indexOf(secret)));
-const asText = (value: unknown): string =>
-  JSON.stringify(value, (_key, field: unknown) => (field instanceof Set ? [...field] : field)) ?? '';
+
+/** A replacer makes `JSON.stringify` several times slower. Without one a set becomes `{}`, so only such texts need it. */
+function asText(value: unknown): string {
+  const text = JSON.stringify(value) ?? '';
+  return text.includes('{}') && hasSet(value)
+    ? JSON.stringify(value, (_key, field: unknown) => (field instanceof Set ? [...field] : field))
+    : text;
+}
+
+const hasSet = (value: unknown): boolean =>
+  typeof value === 'object' && value !== null && (value instanceof Set || Object.values(value).some(hasSet));
 
 /** Caches records that were already searched, since they never change. */
 const clean = new WeakSet<object>();
@@ -57,10 +66,9 @@ function inBodies(bucket: Pick<MemoryObjects, 'keys' | 'bodies'>): string[] {
   cleanBodies.set(bucket, known);
   return bucket.keys().flatMap((key) =>
     bucket.bodies(key).flatMap((body) => {
-      const text = `object ${key}: ${body}`;
-      if (known.has(text)) return [];
-      const found = inText(text);
-      if (found.length === 0) known.add(text);
+      if (known.has(key) && known.has(body)) return [];
+      const found = inText(`object ${key}: ${body}`);
+      if (found.length === 0) known.add(key).add(body);
       return found;
     }),
   );
