@@ -3,6 +3,9 @@
 /** These start emulators, which replace `process.env` and `Date`. */
 const folders = /^(infra\/local|test\/(contract|e2e|ministack))\//;
 
+/** Those among them that talk only to the provider simulator. */
+const simulatorOnly = /^test\/contract\/((http|published|recipes)\/|(database-ops|missing-parents|ops|provider-traffic)\.)/;
+
 const processState = new RegExp(
   [
     String.raw`vi\.(mock|doMock|hoisted|stub\w+|use\w+Timers|setSystemTime|resetModules)|spyOn\((process|console|Date|Math|globalThis)\b`,
@@ -15,4 +18,4 @@ const processState = new RegExp(
 
 /** Whether a test file changes something that the next file in the same process would see. */
 export const needsOwnProcess = (file: string, source: string): boolean =>
-  folders.test(file) || processState.test(source);
+  (folders.test(file) && !simulatorOnly.test(file)) || processState.test(source);

@@ -43,15 +43,14 @@ describe('.ci/run', () => {
     const { status, asked, last } = ci();
     const stages = [
       ['ci', 'start', 'tools'],
-      ['ci'],
       ['test'],
-      ['run test:full'],
       [
         'cold-start',
         'run bench -- --check',
         'run knip',
         'run lint',
         'run synth',
+        'run test:full',
         'run test:live on MiniStack',
         'run test:ministack',
         'run types',
