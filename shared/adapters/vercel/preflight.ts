@@ -17,10 +17,11 @@ export const branchHint =
 /** Warns when code goes live without approval, or never goes live. */
 export async function checkPromotion(preflight: Preflight, call: OpCall): Promise<PreflightFinding[]> {
   const { lines, promoted, isProtected } = preflight;
-  const line = lines.find(({ writes }) => writes === 'production')?.id;
+  const { id: line, override } = lines.find(({ writes }) => writes === 'production') ?? {};
   if (line === undefined) return [];
   const project = await findProject(call, projectOf(call));
-  const addLine = 'a line with `adapter: vercel`, `op: promote` and `environments: [production]`';
+  const provider = override ? `, the \`provider\` of line ${line}` : '';
+  const addLine = `a line with \`adapter: vercel\`, \`op: promote\`${provider} and \`environments: [production]\``;
   if (!promotesAutomatically(project)) {
     const message = `Vercel project ${project.name} stages production builds and no line promotes them, so this release does not go live.`;
     const hint = `Promote the deployment at Vercel, or add ${addLine}.`;

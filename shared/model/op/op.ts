@@ -22,7 +22,12 @@ export interface OutputSpec {
 
 /** The lines of one op and provider block, before references are resolved, and facts about their run. */
 export interface Preflight {
-  readonly lines: readonly { readonly id: string; readonly params: Params; readonly writes?: string }[];
+  readonly lines: readonly {
+    readonly id: string;
+    readonly params: Params;
+    readonly writes?: string;
+    readonly override?: Params;
+  }[];
   /** A line of the run promotes this provider block's deployment. */
   readonly promoted: boolean;
   readonly isProtected: (environment: string) => boolean;
