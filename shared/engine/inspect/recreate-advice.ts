@@ -1,11 +1,12 @@
 import { isText, type Params } from '../../model/config/plan.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
 import type { Run } from '../../model/run/run.ts';
-import { scopeFlagsOf, shellQuote } from '../../model/run/suggested-commands.ts';
+import { scopeFlagsOf } from '../../model/run/suggested-commands.ts';
 import { outputsIn } from '../../plan/references.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
 import { readLinesOfRound } from '../../store/runs/run-store.ts';
 import { listed } from '../../text/quoted.ts';
+import { shellQuote } from '../../text/shell-quote.ts';
 import type { InspectContext } from './context.ts';
 import { holdsOnceOutputs } from './stored-once.ts';
 

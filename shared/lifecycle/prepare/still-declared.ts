@@ -10,7 +10,6 @@ import { flagsForPlan, moveCommand } from '../../model/run/move-command.ts';
 import { followsBranch, keepsResources, type Run } from '../../model/run/run.ts';
 import type { PlanSource } from '../../model/run/run-request.ts';
 import { runScope } from '../../model/run/run-scope.ts';
-import { shellQuote } from '../../model/run/suggested-commands.ts';
 import { orphaned } from '../../reporting/report/orphans.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readHead } from '../../store/ledger/head.ts';
@@ -18,6 +17,7 @@ import { readLedger } from '../../store/ledger/ledger-line.ts';
 import type { PhaseLine } from '../../store/runs/phase.ts';
 import { inBatches } from '../../table/in-batches.ts';
 import { scopeKey } from '../../table/keys.ts';
+import { shellQuote } from '../../text/shell-quote.ts';
 import { currentCommit, type Declared, plansOfRun, type ScopePlans, scopePlans } from './scope-plans.ts';
 
 /**

@@ -9,7 +9,6 @@ import type { Run } from '../../model/run/run.ts';
 import { isRemoval } from '../../model/run/run-kind.ts';
 import type { PlanSource } from '../../model/run/run-request.ts';
 import { runScope } from '../../model/run/run-scope.ts';
-import { shellQuote } from '../../model/run/suggested-commands.ts';
 import { planWithPath } from '../../plan/plan-path.ts';
 import { count } from '../../render/text/labels.ts';
 import type { Ports } from '../../runtime/ports.ts';
@@ -17,6 +16,7 @@ import { listHeads } from '../../store/ledger/head.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
 import { inBatches } from '../../table/in-batches.ts';
 import { type ScopeAddress, scopeKey } from '../../table/keys.ts';
+import { shellQuote } from '../../text/shell-quote.ts';
 import type { ScopePlans } from '../prepare/scope-plans.ts';
 import { type OriginOf, originsInOwnLedger, originsInSharedLedger } from './last-plan-file.ts';
 

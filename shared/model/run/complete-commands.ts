@@ -1,8 +1,8 @@
 /** Messages name a command briefly, as in `lockkeeper prune db` or `lockkeeper retry <run>`. This makes it runnable for a reader on any branch. */
 
+import { shellQuote } from '../../text/shell-quote.ts';
 import { defaultPlanPath } from '../config/plan.ts';
 import type { Run } from './run.ts';
-import { shellQuote } from './suggested-commands.ts';
 
 /** What a message is about. Unknown parts are left as the message wrote them. */
 export interface CommandContext {

@@ -1,6 +1,7 @@
+import { shellQuote } from '../../text/shell-quote.ts';
 import { defaultPlanPath } from '../config/plan.ts';
 import type { Run } from './run.ts';
-import { scopeFlagsOf, shellQuote } from './suggested-commands.ts';
+import { scopeFlagsOf } from './suggested-commands.ts';
 
 /** A line of a plan, by the plan's name. */
 export interface PlanLineRef {

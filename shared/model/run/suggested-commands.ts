@@ -1,5 +1,5 @@
+import { shellQuote } from '../../text/shell-quote.ts';
 import { defaultPlanPath } from '../config/plan.ts';
-import type { CommandText } from '../iac/command-work.ts';
 import type { Run } from './run.ts';
 
 type RunLocation = Pick<Run, 'environment' | 'pullRequest' | 'branch' | 'plan'>;
@@ -47,11 +47,3 @@ export const driftHint = ({ reconcile, absorb, accept, plan }: SuggestedCommands
 /** Lists the options for an existing resource that Lockkeeper does not manage. */
 export const adoptionHint = ({ adopt }: SuggestedCommands): string =>
   `To adopt and overwrite the resource: \`${adopt}\`. To leave it unchanged, set its value to \`{ keep: true }\`. Or point the line at a different resource.`;
-
-/** Quotes an argument for a POSIX shell if necessary. */
-export const shellQuote = (text: string): string =>
-  /^[\w./@:-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
-
-/** Shows a list as the shell command that does the same. */
-export const shownCommand = (text: CommandText): string =>
-  typeof text === 'string' ? text : text.map(shellQuote).join(' ');

@@ -1,6 +1,6 @@
 import { type CommandContext, completeCommand } from '../../model/run/complete-commands.ts';
-import { shellQuote } from '../../model/run/suggested-commands.ts';
 import { type DriftedResource, type Row, rowState } from '../../store/dashboard/row.ts';
+import { shellQuote } from '../../text/shell-quote.ts';
 import { code } from '../text/escape.ts';
 import { count, formatUtc } from '../text/labels.ts';
 import type { CommandTarget } from './dashboard-data.ts';

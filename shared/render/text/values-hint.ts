@@ -1,7 +1,7 @@
 import { defaultToolOf } from '../../iac/stack-tools.ts';
 import type { ShownChange } from '../../model/op/resource.ts';
 import type { RunReport } from '../../model/run/report.ts';
-import { shellQuote } from '../../model/run/suggested-commands.ts';
+import { shellQuote } from '../../text/shell-quote.ts';
 import { shortDigest } from './approval-text.ts';
 import { qualifyCommands } from './qualify-commands.ts';
 import type { ShownReport } from './shown-report.ts';

@@ -5,9 +5,9 @@ import { type Entry, isOneTimeEntry, type LedgerLine } from '../../model/ledger/
 import { identityHash } from '../../model/ledger/identity.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { RunLine } from '../../model/run/run-line.ts';
-import { shellQuote } from '../../model/run/suggested-commands.ts';
 import { contextOf } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
+import { shellQuote } from '../../text/shell-quote.ts';
 
 export interface Orphans {
   /** New content of the ledger lines that change, by line. */

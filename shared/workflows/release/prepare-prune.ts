@@ -7,7 +7,6 @@ import { verifyLedgerComplete } from '../../lifecycle/prepare/verify-ledger.ts';
 import { isOrphan, type LedgerLine } from '../../model/ledger/entry.ts';
 import { keepsResources, type Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
-import { shellQuote } from '../../model/run/suggested-commands.ts';
 import { idPattern } from '../../plan/schema.ts';
 import { publish } from '../../reporting/publish/publish.ts';
 import { buildReport } from '../../reporting/report/build-report.ts';
@@ -19,6 +18,7 @@ import { countManagedResources } from '../../store/ledger/managed.ts';
 import { storeReport } from '../../store/runs/reports.ts';
 import { setRunKind } from '../../store/runs/run-store.ts';
 import { listed, quoted } from '../../text/quoted.ts';
+import { shellQuote } from '../../text/shell-quote.ts';
 import { isoNow } from '../../time/timestamps.ts';
 import { prepareRemovalForApproval, selectForRemoval, startRemoval } from './prepare-removal.ts';
 

@@ -1,7 +1,7 @@
 /** Answers command jobs as the real driver does, without running a program. */
 import type { CommandWork } from '../../../shared/model/iac/command-work.ts';
 import type { JobWork, ToolOutcome } from '../../../shared/model/iac/tool-work.ts';
-import { shownCommand } from '../../../shared/model/run/suggested-commands.ts';
+import { shownCommand } from '../../../shared/text/shell-quote.ts';
 import type { MemoryToolRunner } from './memory-tool-runner.ts';
 
 export const commandEnds = ['succeeds', 'dies', 'apply-failed', 'init-failed', 'timed-out'] as const;

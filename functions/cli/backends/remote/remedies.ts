@@ -1,5 +1,5 @@
 import { defaultInstallation, defaultSecretsPrefix, setupDescription } from '../../../../infra/constructs/settings.ts';
-import { shellQuote } from '../../../../shared/model/run/suggested-commands.ts';
+import { shellQuote } from '../../../../shared/text/shell-quote.ts';
 import { type CfnStack, prefixOf } from './outputs.ts';
 
 /** Sentences that say how to change a stack with the tool that made it. Deploying with another tool can replace its secrets. */

@@ -1,5 +1,5 @@
 import { type LockkeeperError, usageError } from '../../../../shared/errors/error.ts';
-import { shellQuote } from '../../../../shared/model/run/suggested-commands.ts';
+import { shellQuote } from '../../../../shared/text/shell-quote.ts';
 import { cdkCommand, isDeployedBySetup } from '../../backends/remote/remedies.ts';
 import type { CommandResult } from '../../model/result.ts';
 import { confirm } from '../../output/prompt.ts';
