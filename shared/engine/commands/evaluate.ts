@@ -17,7 +17,7 @@ import { hideSecrets } from '../inspect/inspect.ts';
 import { requireToolPorts } from '../stacks/job.ts';
 import { type FoundCommand, findCommand } from './entry.ts';
 import { type CommandContext, type CurrentInputs, changedInputs, readInputs } from './inputs.ts';
-import { interruptionStep } from './interrupted.ts';
+import { hasOutputs, interruptionStep } from './interrupted.ts';
 import { variablesOf, withOutputs } from './values.ts';
 
 /** The state of a command line, from the ledger alone. */
@@ -60,9 +60,10 @@ export async function evaluateCommand(job: CommandContext): Promise<CommandEvalu
   if (last.outcome === 'failed' || command.repeatable)
     return { ...known, last, reasons: ['its last run did not succeed', ...changed] };
   const confirmation = await readConfirmation(ports, scope, run.id, line.spec.id);
+  const reasons = hasOutputs(job) ? ['its outputs were lost', ...changed] : changed;
   return confirmation && confirmsText(confirmation, interruptionStep(job, last).shown)
-    ? { ...known, last: { ...last, outcome: 'succeeded' }, reasons: changed, confirmation }
-    : { ...known, last, reasons: changed, isInterrupted: true };
+    ? { ...known, last: { ...last, outcome: hasOutputs(job) ? 'failed' : 'succeeded' }, reasons, confirmation }
+    : { ...known, last, reasons, isInterrupted: true };
 }
 
 async function lastAttempt(job: CommandContext, { entry, holder }: FoundCommand): Promise<CommandEntry['last']> {

@@ -2,6 +2,7 @@
 
 import type { Problem } from '../../errors/error.ts';
 import type { CommandAttempt } from '../../model/ledger/command-entry.ts';
+import { declaredOutputs } from '../../model/op/declared-outputs.ts';
 import type { LineResult } from '../../model/run/run-line.ts';
 import { confirmCommand } from '../../model/run/suggested-commands.ts';
 import { fingerprintOfStep } from '../apply/manual-step.ts';
@@ -9,6 +10,10 @@ import type { InspectContext } from '../inspect/context.ts';
 import { recreateCommand } from '../inspect/recreate-advice.ts';
 
 type Step = NonNullable<LineResult['manual']>;
+
+/** An interrupted command recorded no outputs. If it has any, a confirmation cannot skip it, and lets it run again. */
+export const hasOutputs = ({ op, line }: InspectContext): boolean =>
+  Object.keys(declaredOutputs(op, line.spec.params)).length > 0;
 
 /** A confirmation is bound to the attempt, so it cannot cover a later interruption. */
 export function interruptionStep(
@@ -23,19 +28,28 @@ export function interruptionStep(
     instructions: [
       `${how} (Run ${attempt.run.slice(0, 12)}, commit ${attempt.commit.slice(0, 7)}.)`,
       'Its outcome is unknown: it may have done all of its work, some or none. Check what it did.',
-      'If it finished, confirm this step. To run it again, use "recreate" in place of "confirm".',
+      hasOutputs(job)
+        ? 'Its outputs are lost, so it has to run again. Confirm this step when that is safe.'
+        : 'If it finished, confirm this step. To run it again, use "recreate" in place of "confirm".',
     ].join('\n'),
     observable: false,
     confirm: confirmCommand(line.spec.id, run),
-    shown: fingerprintOfStep(ports, 'do', attempt.run, attempt.at),
+    shown: fingerprintOfStep(ports, 'do', attempt.run, `${attempt.at} ${hasOutputs(job)}`),
   };
 }
 
 /** @param how what happened to the job, if this run saw it. */
-export const interruptionProblem = ({ run, line: { spec } }: InspectContext, how?: string): Problem => ({
-  code: 'COMMAND_INTERRUPTED',
-  message: `${how ?? 'The command was interrupted.'} Its outcome is unknown, so Lockkeeper does not repeat it.`,
-  hint: run.progress.stopping
-    ? `Check what it did. Run \`${recreateCommand([spec.id], run)}\` to run it again. Otherwise the next apply asks whether it finished.`
-    : `Check what it did. Run \`${confirmCommand(spec.id, run)}\` if it finished, or \`${recreateCommand([spec.id], run)}\` to run it again.`,
-});
+export function interruptionProblem(job: InspectContext, how = 'The command was interrupted.'): Problem {
+  const { run, line } = job;
+  const [confirm, recreate] = [confirmCommand(line.spec.id, run), recreateCommand([line.spec.id], run)];
+  const next = run.progress.stopping
+    ? `Run \`${recreate}\` to run it again. Otherwise the next apply waits for a confirmation.`
+    : hasOutputs(job)
+      ? `Its outputs are lost. When it is safe to run again, run \`${confirm}\`.`
+      : `Run \`${confirm}\` if it finished, or \`${recreate}\` to run it again.`;
+  return {
+    code: 'COMMAND_INTERRUPTED',
+    message: `${how} Its outcome is unknown, so Lockkeeper does not repeat it.`,
+    hint: `Check what it did. ${next}`,
+  };
+}

@@ -83,7 +83,7 @@ export function resultWithOutputs(job: InspectContext, attempt: CommandAttempt, 
   const lost = Object.keys(declaredOutputs(op, line.spec.params)).filter((name) => !Object.hasOwn(recorded, name));
   const problemOf = (name: string): Problem => ({
     code: 'OUTPUT_UNAVAILABLE',
-    message: `The output \`${line.spec.id}.${name}\` is not stored: the command was interrupted, or the sealing key was lost.`,
+    message: `The output \`${line.spec.id}.${name}\` is not stored: its run ended before it was recorded, or the sealing key was lost.`,
     hint: `Run \`${recreateCommand([line.spec.id], run)}\` to run the command again.`,
   });
   const notes = { ...result.notes, ...withheldOutputs(stored.withheld) };

@@ -97,7 +97,7 @@ test('an approval covers the files that the command runs from [SEC-224] [MUT-223
   expect([(await answer(harness, again)).outcome, commands.ran()]).toEqual(['complete', ['./seed']]);
 });
 
-test('setup gets neither the variables nor the role of the command [SEC-220] [MUT-224]', async () => {
+test('setup gets neither the variables nor the role of the command [SEC-226] [MUT-224]', async () => {
   const credentials = {
     AWS_ACCESS_KEY_ID: 'id',
     AWS_SECRET_ACCESS_KEY: 'CANARY-role',
@@ -191,7 +191,7 @@ test('rotating the keys runs nothing, and frees the old keys', async () => {
   ]);
 });
 
-test('no secret or sensitive output is stored or logged in plain text (I1) [SEC-221]', async () => {
+test('no secret or sensitive output is stored or logged in plain text (I1) [SEC-227]', async () => {
   const { harness, commands } = createCommandHarness();
   harness.secrets.set('DATABASE_URL', 'CANARY-url');
   const plan = [

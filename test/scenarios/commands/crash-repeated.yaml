@@ -12,10 +12,8 @@ steps:
   - open: feat
     expect: { status: partial, ran: [./token] }
   - comment: /lockkeeper recreate token
-    expect: { status: partial, ran: [./token] }
+    expect: { status: partial, ran: [./token], comment: ["has to run again", "!If it finished"] }
   - comment: /lockkeeper confirm token
-    expect: { status: failed, lines: { env: { code: OUTPUT_UNAVAILABLE, says: recreate token } }, ran: [] }
-  - comment: /lockkeeper recreate token
     expect: { status: complete, vercel: { ID@preview/feat: id-value-3 } }
   - jobs: [dies]
   - open: other
