@@ -127,7 +127,7 @@ for (const {
 
 it('every resource op has a contract test', () => {
   const known = allOps(registry)
-    .filter((op) => !op.manual && !op.action && !op.stack && !op.promotes && !adapters.includes(op))
+    .filter((op) => !op.manual && !op.action && !op.stack && !op.command && !op.promotes && !adapters.includes(op))
     .map((op) => `${op.adapter}.${op.name}`);
   expect([...new Set(candidates.map(({ adapter, op }) => `${adapter}.${op}`))].sort()).toEqual(known.sort());
 });

@@ -23,7 +23,7 @@ const exempt: readonly string[] = Object.values({
     'INIT_INCOMPLETE',
     'RECIPE_NOT_MERGED',
   ],
-  'needs a real tool or state backend': ['STATE_NOT_KEPT', 'STATE_NOT_LOCKED', 'WORKSPACE_KEPT', 'TOOL_WARNING'],
+  'needs a real tool or state backend': ['STATE_NOT_KEPT', 'STATE_NOT_LOCKED', 'WORKSPACE_KEPT'],
   'needs --sim': ['STACK_NOT_SIMULATED'],
   'needs input that no step produces': [
     'SOURCE_TOO_LARGE',

@@ -141,7 +141,7 @@ describe('the run codec', () => {
   );
 
   it('reports a newer format before it looks at the fields', () => {
-    expect(() => parseRun({ ...created, format: 7, phase: 'promoting' })).toThrow(/has format 7/);
+    expect(() => parseRun({ ...created, format: 99, phase: 'promoting' })).toThrow(/has format 99/);
   });
 
   it('writes only the changed attributes, and leaves the rest of each part', () => {

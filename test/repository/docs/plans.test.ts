@@ -69,6 +69,7 @@ describe('example plans', () => {
         [
           'README.md',
           'docs/tutorial.md',
+          'docs/guides/commands.md',
           'docs/guides/monorepos.md',
           'docs/guides/neon.md',
           'docs/guides/stack-speed.md',
@@ -79,6 +80,26 @@ describe('example plans', () => {
         [resourceExample, listItemExample, actionExample].some((one) => one.includes(body)),
     );
     expect(plans).toEqual(played);
+  });
+
+  it('docs/guides/commands.md', () => {
+    const blockOf = (kind: string) =>
+      fences.find(({ page, info }) => page.endsWith('/commands.md') && info === kind)?.body;
+    return playPlan('docs/guides/commands.md', blockOf('yaml') ?? '', {
+      policy: blockOf('yaml policy'),
+      steps: [
+        {
+          open: 'feat',
+          files: { 'apps/web/migrations/001.sql': '' },
+          expect: {
+            ran: ['~npm run migrate DATABASE_URL=postgres'],
+            vercel: { 'DATABASE_URL@preview/feat': '~pooler' },
+          },
+        },
+        { push: true, expect: { ran: [] } },
+        usual.at(-1),
+      ],
+    });
   });
 
   it('docs/guides/monorepos.md', () =>
