@@ -6,6 +6,7 @@ import { LockkeeperError } from '../../../shared/errors/error.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
 import { latestKey } from '../../../shared/store/receipts/chain.ts';
 import { parseReceipt } from '../../../shared/store/receipts/codec.ts';
+import { saveRun } from '../../../shared/store/runs/run-store.ts';
 import { scopePath } from '../../../shared/table/keys.ts';
 import { answer, runAwaitingApproval } from '../../../test/support/harness/approvals.ts';
 import { createHarness, type Harness, repository } from '../../../test/support/harness/harness.ts';
@@ -45,6 +46,14 @@ test('the overview lists a preview until it is destroyed', async () => {
   expect((await ui.get('run', { run: id })).lines.find(({ line }) => line === 'b')?.needs).toEqual(['a']);
   expect((await ui.get('overview')).scopes).toEqual([]);
   expect(await ui.get('scopes')).toMatchObject([{ ...preview, destroyed: true }]);
+});
+
+test('an address that appears after the run is shown in the overview and on the run', async () => {
+  const run = await harness.release(7, 'one', planOf('1'));
+  expect((await ui.get('overview')).scopes).toMatchObject([{ latest: { links: [] } }]);
+  await saveRun(harness.world(), run, { progress: { previews: [{ line: 'a', url: 'https://pr-7.example' }] } });
+  expect((await ui.get('overview')).scopes).toMatchObject([{ latest: { links: ['https://pr-7.example'] } }]);
+  expect((await ui.get('run', { run: run.id })).links).toEqual(['https://pr-7.example']);
 });
 
 test('a preview links only to web addresses, and keeps them after a failed run', async () => {
