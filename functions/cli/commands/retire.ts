@@ -1,6 +1,7 @@
 import { typedRepositoryPattern } from '../../../events/retire-command.ts';
 import { usageError } from '../../../shared/errors/error.ts';
 import { defaultPlanPath } from '../../../shared/model/config/plan.ts';
+import { hasDestroyCommand } from '../../../shared/model/ledger/command-entry.ts';
 import type { Entry } from '../../../shared/model/ledger/entry.ts';
 import type { RunReport } from '../../../shared/model/run/report.ts';
 import { planSpellings } from '../../../shared/plan/plan-path.ts';
@@ -44,9 +45,10 @@ const fates = {
   forget: 'forget',
 } as const;
 
-function fateOf({ createdBy, stack, manual }: Entry): keyof typeof fates {
+function fateOf(entry: Entry): keyof typeof fates {
+  const { createdBy, stack, manual } = entry;
   if (createdBy === 'adopted') return 'keep';
-  return stack ? 'stack' : manual?.undo ? 'manual' : 'delete';
+  return stack || hasDestroyCommand(entry) ? 'stack' : manual?.undo ? 'manual' : 'delete';
 }
 
 export async function retireResult(
@@ -104,7 +106,8 @@ function nextSteps(
   if (forget)
     return [...caveats, `To stop managing them and leave them at the provider: ${command('--forget --yes')}.`];
   const isStuck = remaining.some(({ action }) => action === 'stack' || action === 'manual');
-  const stuck = 'Remove stacks and undo manual steps by hand. What they depend on is kept too. ';
+  const stuck =
+    'Remove stacks and what commands made, and undo manual steps, by hand. What they depend on is kept too. ';
   const instead = `${isStuck ? stuck : ''}To forget what is left instead: ${command('--forget')}.`;
   return [...caveats, `To destroy them: ${command('--yes')}.`, instead];
 }

@@ -3,28 +3,32 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { stackResult } from '../../../shared/iac/jobs/outcome-codec.ts';
 import type { CommandText, CommandWork } from '../../../shared/model/iac/command-work.ts';
-import { openJobFixture } from '../job.fixture.ts';
+import { type JobFixture, openJobFixture } from '../job.fixture.ts';
 
 const url = 'postgres://app:CANARY-password-1@db.example/shop';
+
+const workIn = async (jobs: JobFixture, text: CommandText): Promise<CommandWork> => ({
+  format: 1,
+  tool: 'command',
+  do: 'run',
+  root: { path: 'app' },
+  source: await jobs.source({ 'app/note.txt': 'from the commit\n' }),
+  variables: {},
+  secretVariables: [],
+  environment: {},
+  command: {
+    text,
+    environment: { DATABASE_URL: url, BRANCH: '$(touch injected); `id`', STARTED: join(jobs.folder, 'started') },
+  },
+  outputs: {},
+  mask: [url],
+  timeoutMs: 60_000,
+});
 
 async function run(text: CommandText, more: Partial<CommandWork> = {}, stopWhenStarted = false) {
   const jobs = openJobFixture({ times: { graceMs: 300 } });
   const started = join(jobs.folder, 'started');
-  const work: CommandWork = {
-    format: 1,
-    tool: 'command',
-    do: 'run',
-    root: { path: 'app' },
-    source: await jobs.source({ 'app/note.txt': 'from the commit\n' }),
-    variables: {},
-    secretVariables: [],
-    environment: {},
-    command: { text, environment: { DATABASE_URL: url, BRANCH: '$(touch injected); `id`', STARTED: started } },
-    outputs: {},
-    mask: [url],
-    timeoutMs: 60_000,
-    ...more,
-  };
+  const work = { ...(await workIn(jobs, text)), ...more };
   const outcome = await jobs.run(work, stackResult, async ({ cancel }) => {
     if (!stopWhenStarted) return;
     await expect.poll(() => existsSync(started)).toBe(true);
@@ -95,6 +99,19 @@ test('a missing folder is not a failure of the command', async () => {
 
 test('a cancelled command is stopped with its children', async () => {
   expect(await run('touch "$STARTED"; tail -f /dev/null', {}, true)).toMatchObject({ cause: 'stopped' });
+});
+
+test('the downloads of setup are cached for the next job, but nothing that the command wrote', async () => {
+  const jobs = openJobFixture();
+  const folder = '"$HOME/.npm/_cacache"';
+  const work = {
+    ...(await workIn(jobs, `touch ${folder}/by-command`)),
+    source: await jobs.source({ 'app/package.json': '{}' }),
+    setup: { text: `mkdir -p ${folder}; ls ${folder}; touch ${folder}/by-setup`, environment: {} },
+    cacheKey: 'k'.repeat(44),
+  };
+  expect(printed(await jobs.run(work, stackResult))).toEqual([]);
+  expect(printed(await jobs.run(work, stackResult))).toEqual(['Restored ~/.npm/_cacache from the cache.', 'by-setup']);
 });
 
 describe('outputs', () => {
