@@ -8,6 +8,7 @@ export function prepareProviders(control: Control): void {
   control.set({ vercel: { anyBranch: true, builds: 'never' }, planetscale: { provisionMs: 0 } });
   control.edit('neon.create', { name: 'legacy' });
   control.edit('vercel.add', { key: 'LEGACY', value: 'one' });
+  control.edit('vercel.addProject', { name: 'admin' });
 }
 
 export function providerResources({ neon, vercel, planetscale }: SimState): Map<string, Resource> {
@@ -19,8 +20,8 @@ export function providerResources({ neon, vercel, planetscale }: SimState): Map<
     for (const { id, name, endpoints } of branches) add(`database ${name}`, id, endpoints[0]?.id ?? '');
   for (const { passwords } of planetscale.branches)
     for (const { id, name, username } of passwords) add(`password ${name}`, id, username);
-  for (const { variables } of vercel.projects)
+  for (const { name, variables } of vercel.projects)
     for (const { id, key, target, gitBranch = '*', value } of variables)
-      add(`variable ${key} ${target.join()} ${gitBranch}`, id, value);
+      add(`variable ${key} ${target.join()} ${gitBranch}${name === 'admin' ? ' at admin' : ''}`, id, value);
   return found;
 }

@@ -1,6 +1,6 @@
 /** What a commit changes. An edit that does not fit a tree leaves it alone, so edits can be merged and shrunk freely. To add one, add a row to `edits`. */
 import type { Random } from '../../interleaving/random.ts';
-import { isProducer, type Line, type LineKindName, lineKinds, states, suffixOf, values } from './lines.ts';
+import { isForAdmin, isProducer, type Line, type LineKindName, lineKinds, states, suffixOf, values } from './lines.ts';
 import type { Plan, Tree } from './tree.ts';
 
 interface EditInputs {
@@ -62,7 +62,8 @@ function changeOf(random: Random, line: Line, tree: Tree): Partial<Line> | undef
       ? { broken: false }
       : random.one([value, value, { guarded: !line.guarded }, { state: random.one(states) }]);
   const from = linesOf(tree).flatMap((other) => (isProducer(other) && random.chance(0.7) ? [other.id] : []));
-  return line.kind === 'variables' ? random.one([value, { extra: !line.extra }, { from }]) : undefined;
+  const admin = isForAdmin(line.shared, value.value);
+  return line.kind === 'variables' ? random.one([{ ...value, admin }, { extra: !line.extra }, { from }]) : undefined;
 }
 
 export const edits: { readonly [Name in EditName]: EditKind<EditInputs[Name]> } = {
@@ -172,7 +173,8 @@ const isValid = (tree: Tree): boolean =>
   areUnique(linesOf(tree).flatMap(({ kind, name = '' }) => (kind === 'command' ? name : []))) &&
   tree.every(
     ({ lines }) =>
-      areUnique(lines.map(({ kind, name }) => `${kind} ${name}`)) && areUnique(lines.map(({ id }) => suffixOf(id))),
+      areUnique(lines.map(({ kind, name, admin = false }) => `${kind} ${name} ${admin}`)) &&
+      areUnique(lines.map(({ id }) => suffixOf(id))),
   );
 
 /** A line cannot refer to one in another plan. */

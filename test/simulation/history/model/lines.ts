@@ -12,6 +12,8 @@ export interface Line {
   /** Variables: ids of the lines whose connection strings they hold, and whether there is one more literal. */
   readonly from?: readonly string[];
   readonly extra?: boolean;
+  /** Variables: the line overrides its provider block with a second project. */
+  readonly admin?: boolean;
   /** Roots: the folder, the state that its backend names, `prevent_destroy`, and a module that cannot be found. */
   readonly path?: string;
   readonly state?: string;
@@ -57,6 +59,9 @@ interface LineKind {
 
 export const values: readonly string[] = ['one', 'two', 'three'];
 export const states: readonly string[] = ['net', 'queue', 'spare'];
+
+/** A changed value can move a line to the other project. Shared lines stay, so that scopes still meet often. */
+export const isForAdmin = (shared: boolean | undefined, value: string): boolean => !shared && value === 'three';
 
 export const isProducer = ({ kind }: Line): boolean => kind === 'database' || kind === 'password';
 
@@ -106,17 +111,22 @@ export const lineKinds: Readonly<Record<LineKindName, LineKind>> = {
     generate(random, neighbours) {
       const name = orLegacy(random, ['mode', 'site']);
       const from = neighbours.filter((line) => isProducer(line) && random.chance(0.6)).map(({ id }) => id);
+      const value = random.one(values);
+      const shared = name === 'legacy' || random.chance(0.35);
+      const admin = isForAdmin(shared, value);
       return {
-        id: `${name}-vars`,
+        id: `${name}-${admin ? 'admin' : 'vars'}`,
         name,
-        value: random.one(values),
-        shared: name === 'legacy' || random.chance(0.35),
+        value,
+        admin,
+        shared,
         from,
       };
     },
     render: (line) => ({
       adapter: 'vercel',
       op: 'env',
+      ...(line.admin && { provider: { project: 'admin' } }),
       ...(line.shared && { target: 'preview', branch: '*' }),
       values: Object.fromEntries([
         ...literalsOf(line),
@@ -124,11 +134,12 @@ export const lineKinds: Readonly<Record<LineKindName, LineKind>> = {
       ]),
     }),
     declares(line, place, neighbours) {
-      const where = line.shared
+      const target = line.shared
         ? 'preview *'
         : place.environment === 'production'
           ? 'production *'
           : `preview ${place.branch}`;
+      const where = line.admin ? `${target} at admin` : target;
       const references = neighbours
         .filter(({ id }) => line.from?.includes(id))
         .flatMap((producer) => lineKinds[producer.kind].declares(producer, place, neighbours))
