@@ -73,7 +73,7 @@ describe('webhook responses', () => {
     [
       '204 for an action that starts nothing, before its shape is looked at',
       204,
-      () => post(JSON.stringify({ action: 'labeled' })),
+      () => post(JSON.stringify({ action: 'assigned' })),
     ],
     [
       '400 for a handled event of another shape, before the allow-list',

@@ -7,7 +7,7 @@ export interface PagesConfig {
   wrangler_config_hash?: string | undefined;
 }
 
-export interface PagesDeployment {
+interface PagesDeployment {
   readonly sha: string;
   readonly branch: string;
   readonly target: 'preview' | 'production';
