@@ -23,12 +23,13 @@ import { isUnselectedLine, unselectedResult } from '../inspect/dashboard-selecti
 import { givenOutputs } from '../inspect/effects.ts';
 import { hasBegunTool } from '../stacks/run.ts';
 import { blockedBy, emptyResult, type LineJob } from '../values/job-outcomes.ts';
+import { dueCommand, runEffect, unchangedCommand } from './change.ts';
 import { commandOf, finishRename, saveCommand, withCommand } from './entry.ts';
 import { type CommandEvaluation, evaluateCommand } from './evaluate.ts';
 import type { CommandContext } from './inputs.ts';
 import { interruptionProblem, interruptionStep } from './interrupted.ts';
 import { type EndedCommand, runCommand } from './job.ts';
-import { checkRunnable, dueCommand, runEffect, unchangedCommand } from './plan.ts';
+import { checkRunnable } from './plan.ts';
 import { resultWithOutputs, sealValues, variablesOf, withOutputs } from './values.ts';
 
 interface CommandApplyContext extends ApplyContext, Pick<CommandContext, 'needs' | 'secrets'> {
@@ -169,7 +170,7 @@ async function finish(
   const command = endAttempt({ ...earlier, ...(begun && { begun: withOutputs(job, begun, outputs) }) }, outcome);
   await saveCommand(job, entry && { ...entry, command }, record);
   const { last } = command;
-  const { notes, ...due } = dueCommand(evaluation);
+  const { notes, ...due } = dueCommand(job, evaluation);
   const simulated = job.ports.simulated && { simulated: 'the command was not run' };
   const shown = { ...due, notes: { ...(begun && notes), ...simulated }, command: stored };
   if (last && outcome === 'succeeded') return resultWithOutputs(job, last, { ...shown, status: 'applied' });

@@ -30,6 +30,8 @@ steps:
   - main: true
     files: { migrations/002.sql: two }
     expect: { status: awaiting, check: { says: [migrations/002.sql, "!001.sql"] } }
+  - command: show $digest
+    expect: { says: [file migrations/002.sql, "!001.sql"] }
   - secrets: { production/DATABASE_URL: CANARY-another-url }
   - command: approve $digest
     as: robin
@@ -38,6 +40,14 @@ steps:
   - command: approve $digest
     as: robin
     expect: { status: partial, ran: [npm run migrate DATABASE_URL=CANARY-another-url] }
+  - main: true
+    expect: { status: awaiting, ran: [], check: { says: [outcome is unknown, Once the plan is approved] } }
+  - command: approve $digest
+    as: robin
+    expect: { status: partial, ran: [] }
   - command: confirm migrate --env production
     as: robin
     expect: { status: complete, ran: [] }
+  - command: confirm migrate --env production
+    as: robin
+    expect: { code: USAGE, says: No run is waiting }

@@ -1,0 +1,88 @@
+/** A due command as one change. Reports and approvals list the same fields. */
+
+import type { Effect } from '../../model/approval/effect.ts';
+import type { CommandInputs } from '../../model/ledger/command-entry.ts';
+import type { FieldChange, ShownChange } from '../../model/op/resource.ts';
+import { hashOfValue, type Side } from '../../model/op/value.ts';
+import { needsEffects } from '../../model/run/run.ts';
+import type { LineResult } from '../../model/run/run-line.ts';
+import { foreignText } from '../../text/foreign-text.ts';
+import { effectOf } from '../inspect/effects.ts';
+import { shownChanges } from '../inspect/inspect.ts';
+import { compareKnown } from '../values/compare-known.ts';
+import { emptyResult } from '../values/job-outcomes.ts';
+import type { CommandEvaluation } from './evaluate.ts';
+import type { CommandContext } from './inputs.ts';
+
+const maxShownFiles = 20;
+
+/** Covers the commands, every variable and all files that the command can read. */
+export function runEffect(job: CommandContext, evaluation: CommandEvaluation): Effect {
+  return effectOf(job, { ...evaluation.change, fields: fieldsOf(evaluation, true) }, 'run');
+}
+
+/** Shows why the command runs, and what differs from its last run. An approver also sees what stays the same. */
+export function dueCommand({ run }: CommandContext, evaluation: CommandEvaluation): Omit<LineResult, 'status'> {
+  const { inputs, last, reasons } = evaluation;
+  const fields = fieldsOf(evaluation, needsEffects(run));
+  const [change] = shownChanges([{ change: { ...evaluation.change, fields } }]) as [ShownChange];
+  const more = changedFiles(inputs, last).length - maxShownFiles;
+  return {
+    ...emptyResult,
+    changes: [{ ...change, as: 'run' }],
+    notes: {
+      because: reasons.join('; '),
+      ...(more > 0 && { files: `${more} more changed` }),
+      ...(inputs.watched !== undefined && !inputs.files && { files: 'too many are watched to list the changed ones' }),
+    },
+    command: formerKeyOf(evaluation),
+  };
+}
+
+export function unchangedCommand(evaluation: CommandEvaluation): LineResult {
+  const { key, label } = evaluation.change;
+  const changes = [{ key, label, kind: 'unchanged' as const, fields: [] }];
+  return { ...emptyResult, status: 'unchanged', changes, command: formerKeyOf(evaluation) };
+}
+
+const formerKeyOf = ({ found, change }: CommandEvaluation): NonNullable<LineResult['command']> =>
+  found && found.entry.key !== change.key ? { formerKey: found.entry.key } : {};
+
+function fieldsOf({ change, inputs, last }: CommandEvaluation, forApproval: boolean): FieldChange[] {
+  const params = change.fields.flatMap((field) => {
+    if (!last) return [field];
+    if (isSame(field.path, inputs, last)) return forApproval ? [{ ...field, before: field.after }] : [];
+    const isNew = field.path.startsWith('env.') && !last.env[field.path];
+    // The ledger keeps no earlier values.
+    return [isNew ? field : { ...field, before: { state: 'unshown' as const } }];
+  });
+  // mutation-point: command.approved-files
+  const all = forApproval ? [digestField('all files', last && digestOf(last), digestOf(inputs))] : [];
+  return [...params, ...changedFiles(inputs, last).slice(0, maxShownFiles), ...all];
+}
+
+const digestOf = ({ tree, commit }: CommandInputs): string => tree ?? commit;
+
+/** `setup_env` is no input, so its earlier values are unknown. */
+const isSame = (path: string, now: CommandInputs, last: CommandInputs): boolean =>
+  path.startsWith('env.')
+    ? compareKnown(last.env[path], now.env[path]) === 'same'
+    : !path.startsWith('setup_env.') && now.definition === last.definition;
+
+function changedFiles({ files }: CommandInputs, last: CommandInputs | undefined): FieldChange[] {
+  if (!files) return [];
+  const [before, now] = [new Map(Object.entries(last?.files ?? {})), new Map(Object.entries(files))];
+  // The newest migration usually sorts last, and is the one to review.
+  return [...new Set([...before.keys(), ...now.keys()])]
+    .filter((path) => before.get(path) !== now.get(path))
+    .sort()
+    .reverse()
+    .map((path) => digestField(`file ${foreignText(path)}`, before.get(path), now.get(path)));
+}
+
+/** Only the new side is approved, so a run's own earlier attempt does not make its approval stale. */
+function digestField(path: string, before: string | undefined, after: string | undefined): FieldChange {
+  const sideOf = (digest?: string): Side =>
+    digest === undefined ? { state: 'absent' } : { state: 'literal', value: digest.slice(0, 7) };
+  return { path, before: sideOf(before), after: sideOf(after), ...(after && { hashAfter: hashOfValue(after) }) };
+}
