@@ -5,6 +5,7 @@ import { toolChecks } from './provider-checks.ts';
 
 it('the provider table has every built-in adapter', () => {
   const known = [
+    'command',
     'http',
     'manual',
     ...Object.keys(toolChecks),

@@ -137,7 +137,9 @@ export function environmentWarnings(root: Root, positionOf: PositionOf): readonl
       (key) => value[key] !== undefined && !(key === 'approvers' && onlyMapsPrincipals(value)),
     );
     if (unusedKey === undefined) continue;
-    const message = `${quoted(unusedKey)} has no effect because ${quoted(name)} is not protected: add \`protected: true\``;
+    const isMapping = unusedKey === 'approvers' && onlyMapsPrincipals({ ...value, protected: false });
+    const mapping = isMapping ? ', or `protected: false` if it only identifies AWS callers' : '';
+    const message = `${quoted(unusedKey)} has no effect because ${quoted(name)} is not protected: add \`protected: true\`${mapping}`;
     warnings.push({ code: 'POLICY_DOUBTFUL', message, at: positionOf([...path, unusedKey], 'key') });
   }
   return warnings;

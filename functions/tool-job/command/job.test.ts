@@ -79,6 +79,11 @@ test('the end of a long error output is kept, with secrets masked [SEC-221]', as
   expect(printed(outcome).at(-1)).toBe('login [REDACTED] refused');
 });
 
+test('a line that is too long to keep is marked', async () => {
+  const outcome = await run('head -c 2000000 /dev/zero | tr "\\0" x >&2; echo >&2; echo next >&2');
+  expect(printed(outcome)).toEqual([expect.stringContaining('was left out'), 'next']);
+});
+
 test('each line of a secret is masked on its own', async () => {
   const key = 'first line\nCANARY-second-line-of-a-key\n';
   const command = { text: 'printf %s "$KEY" | sed "s/^/read: /"', environment: { KEY: key } };

@@ -1,7 +1,10 @@
 const maxLineBytes = 1024 * 1024;
 
-/** Splits a byte stream into lines. Drops lines longer than 1 MiB to bound memory use. */
-export function createLineSplitter(take: (line: string) => void): { take(chunk: Buffer): void; end(): void } {
+/** Splits a byte stream into lines. Drops lines longer than 1 MiB to bound memory use, and passes `instead` in their place. */
+export function createLineSplitter(
+  take: (line: string) => void,
+  instead?: string,
+): { take(chunk: Buffer): void; end(): void } {
   let parts: Buffer[] = [];
   let size = 0;
 
@@ -13,6 +16,7 @@ export function createLineSplitter(take: (line: string) => void): { take(chunk: 
 
   function flush(): void {
     if (size > 0 && size <= maxLineBytes) take(Buffer.concat(parts).toString('utf8'));
+    else if (size > 0 && instead !== undefined) take(instead);
     parts = [];
     size = 0;
   }

@@ -12,7 +12,7 @@ export interface ToolCall {
   readonly input?: string;
   /** Receives stdout line by line, with no limit on total size. Lines over 1 MiB are dropped. */
   readonly lines?: (line: string) => void;
-  /** Sends stderr to `lines` too. */
+  /** For a log: sends stderr to `lines` too, and marks where a line was dropped. */
   readonly mergesErrors?: true;
   /** Lets the command run after a timeout or cancellation, with its own short time limit, to find out what was applied. */
   readonly readsBack?: true;
@@ -94,8 +94,9 @@ export function createProcessRunner({
       child.stdin.end(input);
       guard.watch(child.pid);
       if (lines !== undefined) holdOutput(child);
-      const splitter = lines === undefined ? undefined : createLineSplitter(lines);
-      const errorSplitter = lines && mergesErrors && createLineSplitter(lines);
+      const dropped = mergesErrors && '… a line of more than 1 MiB was left out …';
+      const splitter = lines === undefined ? undefined : createLineSplitter(lines, dropped);
+      const errorSplitter = lines && mergesErrors && createLineSplitter(lines, dropped);
       const chunks: Buffer[] = [];
       let [size, stderr] = [0, ''];
       let early: 'too-large' | 'timed-out' | 'stopped' | undefined;

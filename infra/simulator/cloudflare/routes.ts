@@ -12,7 +12,7 @@
  */
 
 import { z } from 'zod';
-import { secondsUntil } from '../../../shared/time/timestamps.ts';
+import { isoTime, secondsUntil } from '../../../shared/time/timestamps.ts';
 import { ok, type SimRequest, type SimResponse } from '../kit/message.ts';
 import { rateLimited } from '../kit/rate-limit.ts';
 import { type Context, newProject, type PagesConfig, type PagesProject } from './state.ts';
@@ -84,7 +84,7 @@ function listDeployments({ name, deployments = [] }: PagesProject, { query }: Si
       id,
       url: `https://${id}.${name}.pages.dev`,
       environment: one.target,
-      created_on: new Date(one.createdAt).toISOString(),
+      created_on: isoTime(one.createdAt),
       aliases: hasAlias && one.target === 'preview' ? [alias] : null,
       is_skipped: one.state === 'skipped',
       latest_stage: stages[one.state],

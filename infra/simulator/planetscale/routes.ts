@@ -10,7 +10,7 @@
  * organization's. The list's permissions verified; the 404 not.
  * - M7 Deploy requests are listed by `state` and `branch`, and closed with a PATCH. Verified. A second open one for a
  * branch returns 422, and one whose branch was deleted stays open with `branch_deleted`. Not verified.
- * - M7 Each listed database names its `default_branch`. Verified. That a development branch can be the default is not.
+ * - M8 Each listed database names its `default_branch`. Verified. That a development branch can be the default is not.
  */
 
 import { isoTime } from '../../../shared/time/timestamps.ts';

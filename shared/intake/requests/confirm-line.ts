@@ -52,6 +52,11 @@ export async function findStep(ports: BasePorts, scope: string, line: string): P
   const ledger = await readLedgerLine(ports.table, scope, line);
   const done = ledger?.entries.find((entry) => entry.manual)?.manual;
   if (done && head?.settled) return { run: head.settled.run, done };
+  if (ledger?.entries.some(({ command }) => command))
+    throw usageError(
+      `No run is waiting for a confirmation of the command in line ${line}.`,
+      'Run `lockkeeper apply` to see its state.',
+    );
   if (ledger && ledger.entries.length > 0) throw notManual(line, ledger);
   const hint = 'Run `lockkeeper apply` to see the manual step, then confirm it.';
   throw usageError(`No run in this scope is waiting for confirmation of line ${line}.`, hint);
@@ -65,7 +70,7 @@ const notManual = (
   usageError(
     `Line ${line} is not a manual step: it uses ${adapter}.${op}.`,
     on === undefined
-      ? 'Only `manual.step` lines can be confirmed.'
+      ? 'Only a `manual.step` line or an interrupted command can be confirmed.'
       : `It is waiting for line ${on}. Run \`lockkeeper confirm ${on}\`.`,
   );
 

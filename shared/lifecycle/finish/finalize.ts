@@ -224,7 +224,8 @@ function keptChanges(run: Run, ledger: readonly LedgerLine[]): string[] {
   if (!appliesPlan(run.kind) || (run.progress.ending === undefined && !isCancelled(run))) return [];
   const entries = ledger.flatMap((line) => line.entries);
   const written = entries.filter(
-    (entry) => (entry.run === run.id && entry.createdBy === 'lockkeeper') || entry.updatedBy === run.id,
+    (entry) =>
+      (entry.run === run.id && entry.createdBy === 'lockkeeper' && !entry.command) || entry.updatedBy === run.id,
   );
   return written.map(({ label }) => label);
 }
