@@ -43,6 +43,7 @@ describe('.ci/run', () => {
     const { status, asked, last } = ci();
     const stages = [
       ['ci', 'start', 'tools'],
+      ['ci'],
       ['test'],
       [
         'cold-start',
