@@ -18,11 +18,11 @@ import { plainOutput, secretOutput } from '../params/outputs.ts';
 import { identityFrom, invalidParam, keyText, known, oneValue } from '../params/param.ts';
 import { branchAccess } from './access.ts';
 import { connectionOf, resolveSelection, selectionOf, whyUnreachable } from './connection.ts';
-import { creationOf, creationWarnings } from './creation.ts';
+import { creationOf, creationWarnings, withLimitHint } from './creation.ts';
 import { isRoot, parentOf, reservedAs, usualParent } from './parent.ts';
 import { checkPassword, reservedBranchWarning, secureBranch } from './password.ts';
 import { baseUrl, credential, type NeonCall, projectOf, provider } from './provider.ts';
-import { branchPath, createBranch, findBranch, listBranches } from './requests.ts';
+import { branchPath, createBranch, findBranch, isMarkedForReset, listBranches } from './requests.ts';
 import { checkReset, type DueReset, resetData, resetRecall } from './reset.ts';
 import type { BranchDetails, BranchRecord } from './responses.ts';
 import { fetchLineage, findBranchByName, searchBranches, searchDefaultBranch } from './search.ts';
@@ -206,12 +206,15 @@ async function readExisting(
   const warnings = [
     ...(reading.warnings ?? []),
     ...parentWarnings(params, found, branches),
-    ...creationWarnings(params, found),
+    ...(await creationWarnings(params, found, () => isOwnBranch(found, call))),
     ...(warning ? [warning] : []),
   ];
   const resources = reading.resources.map((resource) => ({ ...resource, ...(recall && { recall }) }));
   return { ...reading, resources, ...(warnings.length > 0 && { warnings }) };
 }
+
+const isOwnBranch = async (found: BranchRecord, call: OpCall): Promise<boolean> =>
+  call.recorded?.get(branchKey(found.name)) === found.id && !reservedAs(found) && isMarkedForReset(call, found);
 
 function parentWarnings(params: ResolvedParams, found: BranchRecord, branches: readonly BranchRecord[]): Problem[] {
   const wanted = oneValue(params, 'parent');
@@ -258,7 +261,10 @@ function create(params: ResolvedParams, parent: BranchRecord | undefined, call: 
   const name = keyText(params, 'name');
   if (parent === undefined)
     throw codedError('INTERNAL', `Cannot create branch \`${name}\`: its parent is not known yet.`);
-  return refusedAsExisting(createBranch(call, name, parent.id, creationOf(params, call.now())));
+  const creation = creationOf(params, call.now());
+  return refusedAsExisting(createBranch(call, name, parent.id, creation)).catch((error: unknown) => {
+    throw withLimitHint(error, creation);
+  });
 }
 
 function resourceOf(found: BranchRecord): LiveResource {

@@ -1,6 +1,6 @@
 /** The parameters of `neon.branch` that only a create can set, other than `parent`. */
 
-import type { Problem } from '../../errors/error.ts';
+import { LockkeeperError, type Problem } from '../../errors/error.ts';
 import type { ResolvedParams } from '../../model/op/value.ts';
 import { isoTime, startOfSecond } from '../../time/timestamps.ts';
 import { oneValue } from '../params/param.ts';
@@ -23,12 +23,25 @@ function wantsSchemaOnly(params: ResolvedParams): boolean {
   return wanted?.kind === 'known' && wanted.value === true;
 }
 
-/** Warns about parameters that the existing branch does not follow. */
-export function creationWarnings(params: ResolvedParams, branch: BranchRecord): Problem[] {
+/** Neon rejects a schema-only branch over the project's limit like any invalid request. */
+export function withLimitHint(error: unknown, { schemaOnly }: Creation): unknown {
+  if (!schemaOnly || !(error instanceof LockkeeperError) || error.code !== 'PROVIDER_INVALID') return error;
+  const hint = [
+    'Neon counts each schema-only branch as a root branch. If the project has reached their limit, close a pull',
+    'request and run again. To make previews wait instead, set `previews.max` in lockkeeper.yaml below the limit.',
+  ].join(' ');
+  return new LockkeeperError({ ...error.problem, hint }, { cause: error });
+}
+
+/** Warns about parameters that the existing branch does not follow. @param isOurs whether the line created it. */
+export async function creationWarnings(
+  params: ResolvedParams,
+  branch: BranchRecord,
+  isOurs: () => Promise<boolean>,
+): Promise<Problem[]> {
   const ignored = (param: string, state: string): Problem => ({
     code: 'PARAM_IGNORED',
     message: `Neon branch ${branch.name} ${state}, and \`${param}\` applies only on creation.`,
-    hint: 'For a new branch, give the line a new `name`. The existing branch stays until it is pruned.',
   });
   const warnings: Problem[] = [];
   if (wantsSchemaOnly(params) && !hasSchemaSource(branch))
@@ -36,5 +49,9 @@ export function creationWarnings(params: ResolvedParams, branch: BranchRecord): 
   if (!wantsSchemaOnly(params) && branch.schemaOnly) warnings.push(ignored('schema_only', 'was created without data'));
   if (oneValue(params, 'expires_in_days') && !branch.expires_at)
     warnings.push(ignored('expires_in_days', 'does not expire'));
-  return warnings;
+  if (warnings.length === 0) return [];
+  const hint = (await isOurs())
+    ? 'To delete the branch with its data and create it again, run `lockkeeper recreate <line>`.'
+    : 'For a new branch, give the line a new `name`. The existing branch stays.';
+  return warnings.map((warning) => ({ ...warning, hint }));
 }

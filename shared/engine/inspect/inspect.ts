@@ -1,5 +1,5 @@
 import { together } from '../../async/together.ts';
-import { detailsOf } from '../../errors/details.ts';
+import { detailsOf, withDetails } from '../../errors/details.ts';
 import { LockkeeperError, type Problem, problemOf } from '../../errors/error.ts';
 import { canonicalJson } from '../../json/canonical-json.ts';
 import type { Scalar } from '../../model/config/plan.ts';
@@ -9,6 +9,7 @@ import type { LastWrite, OpCall } from '../../model/op/call.ts';
 import { declaredOutputs } from '../../model/op/declared-outputs.ts';
 import type { LiveResource, Reading, Recall, ResourceChange, ShownChange } from '../../model/op/resource.ts';
 import type { Side } from '../../model/op/value.ts';
+import { hasPlaceholder } from '../../model/run/complete-commands.ts';
 import type { Run } from '../../model/run/run.ts';
 import { isReadOnly } from '../../model/run/run-kind.ts';
 import type { LineSpec } from '../../model/run/run-line.ts';
@@ -81,7 +82,11 @@ export async function inspect(job: InspectContext): Promise<Inspection> {
     takesFromOther(job, resources) ??
     secretInKey(ports, changes);
   const refusal = own ?? (overrides.accepted ? undefined : (nothingToAdopt(job, resources) ?? nothingToAccept(job)));
-  const warnings = [...(reading.warnings ?? []), ...createOnlyWarnings(job, resources)];
+  // An op does not know its line's id, which a suggested command may need.
+  const ofOp = (reading.warnings ?? []).map((warning) =>
+    hasPlaceholder(warning.hint ?? '') ? withDetails(warning, { line: job.line.spec.id }) : warning,
+  );
+  const warnings = [...ofOp, ...createOnlyWarnings(job, resources)];
   return {
     reading: warnings.length > 0 ? { ...reading, warnings } : reading,
     resources,
