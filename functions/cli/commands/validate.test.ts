@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -87,6 +88,15 @@ describe('lockkeeper validate', () => {
     expect(result.exit).toBe(0);
     expect(result.document).toMatchObject({ warnings: [{ code: 'POLICY_DOUBTFUL', at: { line: 4 } }] });
     expect(render(result)).toContain(says);
+  });
+
+  it('warns about a pattern in `paths` that matches no file', () => {
+    execFileSync('git', ['init', '--quiet', cwd]);
+    mkdirSync(join(cwd, 'web'));
+    writeFileSync(join(cwd, 'web', 'a.ts'), '');
+    policy('version: 1\nplans: [{ name: web, path: release.plan.yaml, paths: [web, wbe, "!**/*.md"] }]\n');
+    const warnings = [{ code: 'POLICY_DOUBTFUL', message: '`wbe` in the `paths` of plan `web` matches no file' }];
+    expect(run()).toMatchObject({ exit: 0, document: { warnings } });
   });
 
   it('warns about unknown attributes and lines', () => {

@@ -18,6 +18,7 @@ import { readPlanBytes } from '../checkout/plan-file.ts';
 import { readPolicyFile } from '../checkout/policy-file.ts';
 import { proposedRecipes, readRecipeFolder, unmergedWarnings } from '../checkout/recipe-files.ts';
 import { placeholderRelease } from '../checkout/release.ts';
+import { unmatchedPathWarnings } from '../checkout/unmatched-paths.ts';
 import type { Context } from '../model/context.ts';
 import type { Selector } from '../model/input.ts';
 import type { CommandResult } from '../model/result.ts';
@@ -61,6 +62,7 @@ export function validate(input: Selector, { cwd }: Pick<Context, 'cwd'>): Comman
     ...recipes.flatMap((file) => file.warnings ?? []),
     ...recipes.flatMap((file) => (file.recipe ? unmergedWarnings(cwd, file) : [])),
     ...(policy?.warnings ?? []),
+    ...(policy?.policy ? unmatchedPathWarnings(cwd, policy.policy) : []),
     ...(read.plan && policy?.policy ? unknownPolicyLines(read.plan, policy.policy, environments) : []),
     ...denials.flat(),
     ...(read.plan ? previewWarnings(read.plan, active, input) : []),

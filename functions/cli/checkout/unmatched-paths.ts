@@ -1,0 +1,31 @@
+import { spawnSync } from 'node:child_process';
+import type { Problem } from '../../../shared/errors/error.ts';
+import type { Policy } from '../../../shared/model/config/policy.ts';
+import { matchesPaths } from '../../../shared/policy/path-patterns.ts';
+import { withoutCredentials } from '../../../shared/redact/credentials.ts';
+import { quoted } from '../../../shared/text/quoted.ts';
+import { repositoryRoot } from './project-folder.ts';
+
+/** Warns about each pattern in a plan's `paths` that selects no file. Silent if git cannot list the files. */
+export function unmatchedPathWarnings(cwd: string, { plans }: Policy): Problem[] {
+  const patterns = plans.flatMap(({ name, paths = [] }) =>
+    paths.filter((pattern) => !pattern.startsWith('!')).map((pattern) => ({ name, pattern })),
+  );
+  const files = patterns.length > 0 ? listFiles(repositoryRoot(cwd)) : undefined;
+  if (!files) return [];
+  return patterns
+    .filter(({ pattern }) => !files.some((file) => matchesPaths([pattern], file)))
+    .map(({ name, pattern }) => ({
+      code: 'POLICY_DOUBTFUL',
+      message: `${quoted(pattern)} in the \`paths\` of plan ${quoted(name)} matches no file`,
+      hint: 'Check its spelling in lockkeeper.yaml. Paths start at the repository root.',
+    }));
+}
+
+/** Includes files that are not committed yet, or are outside a sparse checkout. */
+function listFiles(root: string): string[] | undefined {
+  const list = ['-C', root, 'ls-files', '-z', '--cached', '--others', '--exclude-standard'];
+  const options = { timeout: 30_000, maxBuffer: 64 * 1024 * 1024, env: withoutCredentials(process.env) };
+  const { status, stdout } = spawnSync('git', list, { ...options, encoding: 'utf8' });
+  return status === 0 ? stdout.split('\0').filter(Boolean) : undefined;
+}
