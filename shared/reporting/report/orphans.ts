@@ -44,7 +44,7 @@ export function findOrphans(
     const next = line.entries.flatMap((entry): Entry[] => {
       const { orphan: _orphan, ...declared } = entry;
       if (moved?.has(identityHash(entry))) return [declared];
-      return undeclared.has(identityHash(entry)) && !isAwaited(entry) ? orphaned(entry) : [entry];
+      return undeclared.has(identityHash(entry)) && !isAwaited(entry) ? orphaned(withAccount(entry, lines)) : [entry];
     });
     const marked = new Set(line.entries.filter((entry) => entry.orphan).map(identityHash));
     drift.push(
@@ -53,6 +53,19 @@ export function findOrphans(
     if (JSON.stringify(next) !== JSON.stringify(line.entries)) entries.set(line.line, next);
   }
   return { entries, drift };
+}
+
+/** Adds the project to the label, if the plan has a resource with the same label in another project. */
+function withAccount(entry: Entry, lines: readonly RunLine[]): Entry {
+  const namesakes = lines.flatMap(({ spec, applied, result }) => {
+    const last = applied ?? result;
+    const isNamesake = spec.adapter === entry.adapter && last?.changes.some(({ label }) => label === entry.label);
+    return isNamesake ? [last?.account ?? spec.account ?? {}] : [];
+  });
+  const names = Object.entries(entry.account)
+    .filter(([key, id]) => namesakes.some((account) => account[key] !== id))
+    .map(([key, id]) => `${key} ${typeof entry.provider[key] === 'string' ? entry.provider[key] : id}`);
+  return names.length === 0 ? entry : { ...entry, label: `${entry.label} in ${names.join(', ')}` };
 }
 
 function unfinishedLines(ports: Pick<Ports, 'registry'>, run: Run, lines: readonly RunLine[]): Declaration[] {
