@@ -1,7 +1,7 @@
 /** Which pull requests get a preview, and for how long. */
 import { sha256 } from '../json/sha256.ts';
 import type { Policy, PolicyPlan, PreviewsPolicy } from '../model/config/policy.ts';
-import type { WithheldPreview } from '../model/run/preview-state.ts';
+import type { SkippedPreview } from '../model/run/preview-state.ts';
 import { planSpellings } from '../plan/plan-path.ts';
 import type { PullRequest } from '../ports/code-host.ts';
 import { matchesPaths } from './path-patterns.ts';
@@ -17,12 +17,17 @@ export const limitsPreviews = ({ plans, environments }: Policy): boolean =>
 export const isRequiredLabel = ({ label }: PreviewsPolicy, name: string): boolean =>
   label?.toLowerCase() === name.toLowerCase();
 
-/** Why `label` or `drafts` denies the pull request a preview, if one does. */
-export function exclusionOf(rules: PreviewsPolicy, { labels = [], draft }: PullRequest): WithheldPreview | undefined {
+/** Each of `label` and `drafts` that denies the pull request a preview. */
+export function exclusionsOf(rules: PreviewsPolicy, { labels = [], draft }: PullRequest): SkippedPreview[] {
+  const found: SkippedPreview[] = [];
   if (rules.label !== undefined && !labels.some((name) => isRequiredLabel(rules, name)))
-    return { state: 'skipped', reason: 'label', label: rules.label };
-  return rules.drafts === false && draft ? { state: 'skipped', reason: 'draft' } : undefined;
+    found.push({ state: 'skipped', reason: 'label', label: rules.label });
+  if (rules.drafts === false && draft) found.push({ state: 'skipped', reason: 'draft' });
+  return found;
 }
+
+export const exclusionOf = (rules: PreviewsPolicy, pull: PullRequest): SkippedPreview | undefined =>
+  exclusionsOf(rules, pull)[0];
 
 /** @param files every path that the pull request changes, or undefined if they are not all known. */
 export function concernsPlan({ path, paths }: PolicyPlan, files: readonly string[] | undefined): boolean {
@@ -38,9 +43,9 @@ const fingerprint = (...parts: unknown[]): string => sha256(JSON.stringify(parts
 export const exclusionRules = ({ label, drafts = true }: PreviewsPolicy): string =>
   fingerprint(label?.toLowerCase(), drafts);
 
-/** Changes when {@link concernsPlan} could decide otherwise for the same commit. */
-export const pathRules = (plan: PolicyPlan | undefined, { base }: PullRequest): string =>
-  fingerprint(plan?.path, plan?.paths, base);
+/** Changes when {@link concernsPlan} could decide otherwise for the same commit. Undefined without `paths`. */
+export const pathRules = (plan: PolicyPlan | undefined, { base }: PullRequest): string | undefined =>
+  plan?.paths && fingerprint(plan.path, plan.paths, base);
 
 const dayMs = 24 * 3_600_000;
 

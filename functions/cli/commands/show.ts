@@ -84,7 +84,7 @@ export async function show(
   const pendingHere = pending.filter(({ run }) => inScope(run));
   const approvalRequests = await listApprovals(store, pendingHere);
   const { environment } = located;
-  const previewState = await previewStatus(store, located);
+  const previewState = await previewStatus(store, located, resources.length > 0);
   return {
     exit: 0,
     document: {

@@ -9,13 +9,15 @@ import type { Store } from '../model/session.ts';
 /** `position` counts from 1, among the pull requests that wait for a place. */
 export type PreviewStatus = PreviewState & { readonly position?: number };
 
-/** Undefined unless the policy limits the scope's preview. */
+/** Undefined unless the policy limits the scope's preview. A preview that was destroyed or rolled back has none. */
 export async function previewStatus(
   { table }: Store,
   { repository, plan, environment, scope }: LocatedScope,
+  hasResources: boolean,
 ): Promise<PreviewStatus | undefined> {
   const records = await listPreviews(table, repository.id, scope, environment);
   const preview = records.find(({ target }) => target.plan.name === plan)?.preview;
+  if (preview?.state === 'active' && !hasResources) return undefined;
   if (preview?.state !== 'queued') return preview;
   const places = await readPlaces(table, repository.id, environment);
   const position = waitingScopes(await readOccupancy(table, repository.id, environment, places)).indexOf(scope) + 1;

@@ -1,8 +1,10 @@
+import { together } from '../../async/together.ts';
 import { usageError } from '../../errors/error.ts';
 import { retryRun } from '../../lifecycle/control/retry.ts';
 import { hasEnded, isWaitingForEvent, phaseLabels } from '../../model/phase/phase.ts';
-import type { Run } from '../../model/run/run.ts';
-import { runScope } from '../../model/run/run-scope.ts';
+import type { Run, RunTarget } from '../../model/run/run.ts';
+import { runAddress, runScope } from '../../model/run/run-scope.ts';
+import { formerPlans } from '../../reporting/publish/former-plans.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { createRun } from '../../store/runs/create-run.ts';
 import type { CommentRequest } from './comment-request.ts';
@@ -26,7 +28,10 @@ export async function handleRetryComment(ports: Ports, request: CommentRequest):
   const unlisted = (await keepPreviews(ports, repository, pull, Date.parse(event.receivedAt))).filter(
     (preview) => !candidates.some((run) => runScope(run) === runScope(preview)),
   );
-  const selected = new Set(selectScopes(request, target, [...candidates, ...unlisted]));
+  const all = [...candidates, ...unlisted];
+  const selected = new Set(
+    selectScopes(request, target, pull.open ? await withoutFormerPlans(ports, request, all) : all),
+  );
   const previews = unlisted.filter((preview) => selected.has(preview));
   for (const preview of previews) {
     const asked = { intent: 'follow', triggeredBy: event.sender.login, options: { busy: 'wait' } } as const;
@@ -46,6 +51,18 @@ export async function handleRetryComment(ports: Ports, request: CommentRequest):
   for (const run of chosen)
     started.push({ id: await retryRun(ports, { ...run, repository }, startOf(request, run), event.sender.login), run });
   return replyOf(request, target, started);
+}
+
+/** A renamed plan has runs at the same commit under both names. */
+async function withoutFormerPlans<T extends RunTarget>(
+  ports: Ports,
+  { repository }: CommentRequest,
+  targets: readonly T[],
+): Promise<readonly T[]> {
+  if (new Set(targets.map(({ plan }) => plan.name)).size < 2) return targets;
+  const isFormer = formerPlans(ports, repository);
+  const former = await together(targets.map((one) => isFormer(runAddress(one))));
+  return former.includes(false) ? targets.filter((_, at) => !former[at]) : targets;
 }
 
 const hasFailed = (run: Run): boolean => hasEnded(run) && run.outcome !== 'complete' && run.outcome !== 'skipped';

@@ -1,5 +1,5 @@
 import { lineOfProblem } from '../../errors/details.ts';
-import { problemOf } from '../../errors/error.ts';
+import { type Problem, problemOf } from '../../errors/error.ts';
 import { readPlanLines } from '../../lifecycle/prepare/load-plan.ts';
 import { credentialVariables } from '../../lifecycle/prepare/store-secrets.ts';
 import type { ActiveLine } from '../../model/config/plan.ts';
@@ -10,9 +10,10 @@ import { policyDenials } from '../../policy/denials.ts';
 import { concernsPlan } from '../../policy/previews.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import { afterMergeName, type DeferredLine, renderPlannedLater } from '../../render/github/after-merge.ts';
+import { renderInvalidAfterMerge } from '../../render/github/merge-group.ts';
 import { renderUnconcerned } from '../../render/github/neutral-checks.ts';
 import { completedCheck, postCheck } from '../../reporting/publish/outbox-check.ts';
-import { isStack } from '../../runtime/line-call.ts';
+import { isStack, maskProblem } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { createRun, type NewRun } from '../../store/runs/create-run.ts';
 import { isTransientProblem } from '../requests/transient.ts';
@@ -47,22 +48,27 @@ export async function planMerge(
       options: { busy: 'wait', afterMerge: true },
     };
     if (await trigger.exists?.(run)) continue;
-    if (!canPlanBeforeMerge(policy, each.environment)) await showPlannedLater(ports, run, policy);
-    else if (!(await isConcerned(each.plan))) {
+    if (!(await isConcerned(each.plan))) {
       const check = renderUnconcerned(afterMergeName(each.plan, each.environment));
       await postCheck(ports, repository, completedCheck(check, commit, externalId(commit)));
-    } else if (await planFileAt(ports.codeHost, repository, each.path, commit))
+    } else if (!canPlanBeforeMerge(policy, each.environment)) await showPlannedLater(ports, run, policy);
+    else if (await planFileAt(ports.codeHost, repository, each.path, commit))
       await createRun(ports, `${trigger.start}#after-merge`, run);
   }
 }
 
 async function showPlannedLater(ports: Ports, run: NewRun, policy: Policy): Promise<void> {
   const { repository, plan, environment, commit } = run;
-  const lines = await linesIfAny(ports, run);
+  const { lines, problem } = await linesOrProblem(ports, run);
+  if (problem) {
+    const name = afterMergeName(plan.name, environment);
+    const check = { ...renderInvalidAfterMerge(plan.path, environment, problem), name };
+    return postCheck(ports, repository, completedCheck(check, commit, externalId(commit)));
+  }
   if (lines.length === 0) return;
   const variables = (line: ActiveLine) => credentialVariables(ports, [line]);
   const denials = policyDenials(ports, policy, environment, lines);
-  const denied = new Map(denials.map((problem) => [lineOfProblem(problem), problem.message]));
+  const denied = new Map(denials.map((denial) => [lineOfProblem(denial), denial.message]));
   const later = lines.map((line): DeferredLine => {
     const refused = denied.get(line.id);
     const why =
@@ -75,12 +81,14 @@ async function showPlannedLater(ports: Ports, run: NewRun, policy: Policy): Prom
   await postCheck(ports, repository, completedCheck(check, commit, externalId(commit)));
 }
 
-/** Returns no lines for a missing or invalid plan file. The pull request's own check reports the error. */
-async function linesIfAny(ports: Ports, run: NewRun): Promise<readonly ActiveLine[]> {
+/** Returns no lines if the plan file is missing or is not meant for the environment. */
+async function linesOrProblem(ports: Ports, run: NewRun): Promise<{ lines: readonly ActiveLine[]; problem?: Problem }> {
   try {
-    return (await readPlanLines(ports, run)).lines;
+    return { lines: (await readPlanLines(ports, run)).lines };
   } catch (error) {
-    if (isTransientProblem(problemOf(error))) throw error;
-    return [];
+    const problem = problemOf(error);
+    if (isTransientProblem(problem)) throw error;
+    const isAbsent = problem.code === 'PLAN_MISSING' || problem.code === 'ENV_UNKNOWN';
+    return { lines: [], ...(!isAbsent && { problem: maskProblem(ports, problem) }) };
   }
 }

@@ -3,12 +3,19 @@
 import { isDeepStrictEqual } from 'node:util';
 import { definedFields } from '../../json/defined-fields.ts';
 import { startPreviewCheck } from '../../lifecycle/control/preview-check.ts';
-import type { Policy } from '../../model/config/policy.ts';
+import type { Policy, PolicyPlan } from '../../model/config/policy.ts';
 import { hasEnded } from '../../model/phase/phase.ts';
-import { isSkippedForPaths, isWithheld } from '../../model/run/preview-state.ts';
+import { isSkippedForPaths, isWithheld, type SkippedPreview } from '../../model/run/preview-state.ts';
 import { runAddress } from '../../model/run/run-scope.ts';
 import { scopeName } from '../../plan/scope.ts';
-import { exclusionOf, exclusionRules, pathRules, previewLimits, warningMs } from '../../policy/previews.ts';
+import {
+  exclusionOf,
+  exclusionRules,
+  exclusionsOf,
+  pathRules,
+  previewLimits,
+  warningMs,
+} from '../../policy/previews.ts';
 import type { PullRequest, Repository, RepositoryState } from '../../ports/code-host.ts';
 import { announceExpiry } from '../../reporting/publish/announce-expiry.ts';
 import type { Ports } from '../../runtime/ports.ts';
@@ -26,6 +33,7 @@ import {
   type StoredPreview,
   savePreview,
 } from '../../store/previews/preview-record.ts';
+import { unconcerned } from '../../store/previews/unconcerned.ts';
 import { prefetchForStep } from '../../store/repositories/prefetch.ts';
 import { readRun } from '../../store/runs/run-store.ts';
 import { scopeKey } from '../../table/keys.ts';
@@ -38,6 +46,8 @@ const minRecordAgeMs = 10 * 60_000;
 
 interface OpenPreview {
   readonly policy: Policy;
+  /** Undefined if the policy no longer lists it. */
+  readonly plan: PolicyPlan | undefined;
   readonly pull: PullRequest;
   /** At the pull request's head. */
   readonly target: PreviewTarget;
@@ -75,7 +85,7 @@ export async function tendPreviews(ports: Ports, state: RepositoryState, mayBeLi
         const listed = policy.plans.find(({ name }) => name === address.plan);
         const { name, path } = listed ?? known?.target.plan ?? (await planOfScope(ports, policy.plans, address));
         const target = { repository, plan: { name, path }, environment, scope: address.scope, ...headOf(pull) };
-        const preview = { policy, pull, target, known };
+        const preview = { policy, plan: listed, pull, target, known };
         if (await (isWithheld(known?.preview) ? isOutdated(ports, preview, known) : tendActive(ports, preview)))
           await startCheck(ports, target);
       });
@@ -110,13 +120,13 @@ async function openPullRequests(
 }
 
 /** Whether the reason to withhold a preview has changed, or its removal was left unfinished. */
-async function isOutdated(ports: Ports, { policy, pull, target }: OpenPreview, known: PreviewRecord): Promise<boolean> {
-  const { preview, rules, removed } = known;
+async function isOutdated(ports: Ports, open: OpenPreview, known: PreviewRecord): Promise<boolean> {
+  const { policy, plan, pull, target } = open;
+  const { preview, paths, removed } = known;
   const excluded = exclusionOf(previewLimits(policy, target.environment), pull);
-  const plan = policy.plans.find(({ name }) => name === target.plan.name);
-  if (excluded) {
-    if (!isDeepStrictEqual(excluded, preview)) return true;
-  } else if (isSkippedForPaths(preview) ? rules !== pathRules(plan, pull) : preview.state === 'skipped') return true;
+  const isSkipped = preview.state === 'skipped';
+  if (isSkipped && paths !== pathRules(plan, pull)) return true;
+  if (!isSkippedForPaths(preview) && (excluded ? !isDeepStrictEqual(excluded, preview) : isSkipped)) return true;
   if (!removed) return false;
   const { head, exists } = await readPreviewContents(ports.table, policy, target);
   if (!head || !exists) return false;
@@ -133,11 +143,11 @@ async function tendActive(ports: Ports, open: OpenPreview): Promise<boolean> {
   // A preview from before a new label or draft rule stays until its next push.
   const isExcluded = exclusionOf(limits, pull) !== undefined && known?.rules === exclusionRules(limits);
   const isDue = known !== undefined && isIdle(known, target.commit, limits.idleMs, now);
-  if (known && !isExcluded && !isDue && isUpToDate(known, nextRecord(open, undefined, limits.idleMs, now)))
-    return false;
+  const threats = { idleMs: limits.idleMs, unmet: await unmetRules(ports, open) };
+  if (known && !isExcluded && !isDue && isUpToDate(known, nextRecord(open, undefined, threats, now))) return false;
   const { head, exists, isProtected } = await readPreviewContents(ports.table, policy, target);
   if (!isProtected && (isExcluded || (isDue && exists))) return true;
-  const next = nextRecord(open, head, isProtected ? undefined : limits.idleMs, now);
+  const next = nextRecord(open, head, isProtected ? { unmet: [] } : threats, now);
   if (!exists || (known && isUpToDate(known, next))) return false;
   // The comment comes first: a preview is removed only at a date that it has shown.
   if (!isDeepStrictEqual([next.preview, next.warned], [known?.preview ?? { state: 'active' }, known?.warned]))
@@ -146,14 +156,22 @@ async function tendActive(ports: Ports, open: OpenPreview): Promise<boolean> {
   return false;
 }
 
+/** The rules for which a push or retry would remove the preview. Compares with `paths` only after a change. */
+async function unmetRules(ports: Ports, { policy, plan, pull, target, known }: OpenPreview): Promise<SkippedPreview[]> {
+  const isCompared = known?.paths === pathRules(plan, pull) && known?.target.commit === target.commit;
+  const announced = known?.preview.state === 'active' ? known.preview.unmet : undefined;
+  const paths = isCompared ? announced?.find(isSkippedForPaths) : await unconcerned(ports, plan, target, pull);
+  return [...exclusionsOf(previewLimits(policy, target.environment), pull), ...(paths ? [paths] : [])];
+}
+
 const isUpToDate = ({ version: _version, ...known }: StoredPreview, next: PreviewRecord): boolean =>
   isDeepStrictEqual(known, next);
 
-/** @param idleMs undefined if the preview does not expire. */
+/** `idleMs` is undefined if the preview does not expire. */
 function nextRecord(
-  { policy, pull, target, known }: OpenPreview,
+  { policy, plan, pull, target, known }: OpenPreview,
   head: Head | undefined,
-  idleMs: number | undefined,
+  { idleMs, unmet }: { readonly idleMs?: number | undefined; readonly unmet: readonly SkippedPreview[] },
   now: number,
 ): PreviewRecord {
   const limits = previewLimits(policy, target.environment);
@@ -167,11 +185,16 @@ function nextRecord(
   const isSoon = idleMs !== undefined && Date.parse(expiresAt ?? '') - warningMs(idleMs) <= now;
   return {
     target,
-    preview: { state: 'active', ...definedFields({ expiresAt, fresh: known?.removed }) },
+    preview: {
+      state: 'active',
+      ...definedFields({ expiresAt, fresh: known?.removed }),
+      ...(unmet.length > 0 && { unmet }),
+    },
     activeAt,
     ...definedFields({
       run: known?.run ?? head?.settled?.run,
       rules: exclusionOf(limits, pull) ? known?.rules : exclusionRules(limits),
+      paths: pathRules(plan, pull),
       removed: known?.removed,
       idleMs,
     }),

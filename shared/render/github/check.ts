@@ -173,9 +173,11 @@ export function checkName(plan: string, environment: string, kind?: RunKind): st
 
 export function conclusionOf(report: RunReport): CheckConclusion {
   const { previewState } = report;
-  // A failed removal is retried, and says nothing about the commit.
-  if (isWithheld(previewState))
-    return previewState.state === 'expired' && previewState.incomplete ? 'failure' : 'neutral';
+  if (isWithheld(previewState)) {
+    // A failed removal is retried, and says nothing about the commit.
+    const isRefused = report.kind === 'destroy' ? previewState.planError !== undefined : report.status === 'failed';
+    return isRefused || (previewState.state === 'expired' && previewState.incomplete) ? 'failure' : 'neutral';
+  }
   if (isUnapproved(report)) return 'action_required';
   return report.status === 'partial' && waitsForManualStep(report) ? 'action_required' : conclusions[report.status];
 }

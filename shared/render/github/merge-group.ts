@@ -22,12 +22,23 @@ export const renderMissingInQueue = (path: string): QueueCheck => ({
   conclusion: 'neutral',
 });
 
-export function renderInvalidInQueue(path: string, problem: Problem): QueueCheck {
+function errorList(path: string, problem: Problem): string {
   const items = everyProblem(problem).map((each) => `- ${problemText(each, { plan: path })}`);
   const { text, left } = shorten(
     [{ head: '\n', items, tail: '', left: (n) => `\nOmitted for length: ${count(n, 'error')}.\n`, rank: 0 }],
     MAX_CHECK_TEXT_BYTES,
   );
-  const summary = `${code(path)} is invalid in this merge group. Update the branch, run ${code(completeCommand('lockkeeper validate', { plan: path }), 1000)}, and queue the pull request again.\n${text}${left.join('')}`;
+  return `${text}${left.join('')}`;
+}
+
+/** The merge preview of a plan file that the release after the merge would refuse. */
+export const renderInvalidAfterMerge = (path: string, environment: string, problem: Problem): QueueCheck => ({
+  title: `The plan file is invalid: ${problem.code}`,
+  summary: `After the merge, the release to ${code(environment, 100)} would fail.\n${errorList(path, problem)}`,
+  conclusion: 'failure',
+});
+
+export function renderInvalidInQueue(path: string, problem: Problem): QueueCheck {
+  const summary = `${code(path)} is invalid in this merge group. Update the branch, run ${code(completeCommand('lockkeeper validate', { plan: path }), 1000)}, and queue the pull request again.\n${errorList(path, problem)}`;
   return { title: 'The merged plan file is invalid', summary, conclusion: 'failure' };
 }

@@ -25,7 +25,7 @@ export interface PlanSection {
   readonly title: string;
   /** The preview's addresses, if it has any. */
   readonly urls?: readonly string[];
-  /** The plan's report at several lengths, longest first. */
+  /** The plan's report at several lengths, longest first. Empty once a former plan has left the comment. */
   readonly texts: readonly string[];
 }
 
@@ -107,7 +107,8 @@ function headline(environment: string, sections: readonly PlanSection[]): string
     const n = sections.filter((section) => section.glyph === glyph).length;
     return n === 0 ? [] : [`, ${n} ${label}`];
   });
-  return `### ${sections[0]?.glyph} Lockkeeper, ${code(environment, 60)}: ${count(sections.length, 'plan')}${counts.join('')}.`;
+  const glyph = (sections.find((section) => section.glyph !== '⏭️') ?? sections[0])?.glyph;
+  return `### ${glyph} Lockkeeper, ${code(environment, 60)}: ${count(sections.length, 'plan')}${counts.join('')}.`;
 }
 
 const rowOf = ({ glyph, plan, title, commit }: PlanSection): string =>

@@ -1,17 +1,17 @@
 /** The paragraph about a preview's state. In a comment it is marked, so that the sweep can replace it. */
-import type { PreviewState } from '../../model/run/preview-state.ts';
+import type { ActivePreview, PreviewState } from '../../model/run/preview-state.ts';
 import { message } from '../text/escape.ts';
-import { expiryText, type PreviewReader, previewText } from '../text/preview-state.ts';
+import { type PreviewReader, previewText, removalText } from '../text/preview-state.ts';
 
 const marker = '<!-- lockkeeper preview -->';
 
-const paragraph = (markdown: string): string => (markdown === '' ? '' : `\n${markdown} ${marker}\n`);
+const paragraph = (text: string, lead = ''): string => (text === '' ? '' : `\n${lead}${message(text)} ${marker}\n`);
 
 export const previewNote = (preview: PreviewState | undefined, reader: PreviewReader = 'github'): string =>
-  paragraph(preview ? message(previewText(preview, reader)) : '');
+  paragraph(preview ? previewText(preview, reader) : '');
 
-export const expiryWarning = (expiresAt: string): string =>
-  paragraph(`⚠️ **Expires soon.** ${message(expiryText(expiresAt, 'github'))}`);
+export const expiryWarning = (preview: ActivePreview): string =>
+  paragraph(removalText(preview, 'github'), '⚠️ **Expires soon.** ');
 
 /** Replaces the note in a plan's comment. `top` is below the marker and the headline, `bottom` above the footer. */
 export function withPreviewNote(body: string, note: string, place: 'top' | 'bottom'): string {

@@ -40,3 +40,9 @@ it('lists the addresses of several plans above their table', () => {
     '2 plans.\n\n**Previews**\n- `admin`: <https://admin.example>\n- `web`: <https://web.example>\n\n| | Plan',
   );
 });
+
+it('does not head the comment as skipped if another plan was applied', () => {
+  const skipped = reportWith({}, { plan: { name: 'admin', path: 'admin' }, status: 'skipped' });
+  const sections = [skipped, base].map((report) => renderPlanSection('result', report));
+  expect(renderPlansComment('result', 'preview', sections).body).toContain('### ✅ Lockkeeper, `preview`: 2 plans.');
+});

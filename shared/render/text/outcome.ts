@@ -34,7 +34,7 @@ export function outcomeOf(report: RunReport): Outcome {
   if (isUnapproved(report)) return { glyph: '⛔', title: `Refused without approval, ${appliedSummary(report)}` };
   if (isWithheld(report.previewState) && (status === 'skipped' || status === 'complete'))
     return {
-      glyph: report.previewState.state === 'queued' ? '⏳' : '⏭️',
+      glyph: report.previewState.planError ? '❌' : report.previewState.state === 'queued' ? '⏳' : '⏭️',
       title: withheldTitle(report.previewState, report),
     };
   if (status === 'skipped') return { glyph: '⏭️', title: 'No preview' };

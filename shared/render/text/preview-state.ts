@@ -1,4 +1,4 @@
-import type { PreviewState, WithheldPreview } from '../../model/run/preview-state.ts';
+import type { ActivePreview, PreviewState, SkippedPreview, WithheldPreview } from '../../model/run/preview-state.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import { quoted } from '../../text/quoted.ts';
 import { formatUtc } from '../../time/timestamps.ts';
@@ -12,7 +12,10 @@ const causes = {
 } as const;
 
 /** The title of a run that withheld or removed a preview. */
-export function withheldTitle(preview: WithheldPreview, { lines }: Pick<RunReport, 'lines'>): string {
+export const withheldTitle = (preview: WithheldPreview, report: Pick<RunReport, 'lines'>): string =>
+  `${stateTitle(preview, report)}${preview.planError ? `; plan refused: ${preview.planError.code}` : ''}`;
+
+function stateTitle(preview: WithheldPreview, { lines }: Pick<RunReport, 'lines'>): string {
   if (preview.state === 'queued') return 'Waiting for a free place';
   if (preview.state === 'expired') return 'Preview expired';
   return `${lines.length === 0 ? 'No preview' : 'Preview removed'}: ${causes[preview.reason]}`;
@@ -27,12 +30,20 @@ export type PreviewReader = keyof typeof activities;
 
 /** Explains a preview's state and how to change it. Empty if there is nothing to say. Escape it for display. */
 export function previewText(preview: PreviewState, reader: PreviewReader): string {
+  const text = stateText(preview, reader);
+  if (preview.state === 'active' || !preview.planError) return text;
+  return `${text} First fix the plan: ${preview.planError.message}`;
+}
+
+function stateText(preview: PreviewState, reader: PreviewReader): string {
   switch (preview.state) {
     case 'active':
       return [
         ...(preview.fresh ? ['This preview was created again, so its data is fresh: earlier changes are gone.'] : []),
-        ...(preview.expiresAt === undefined ? [] : [expiryText(preview.expiresAt, reader)]),
-      ].join(' ');
+        removalText(preview, reader),
+      ]
+        .join(' ')
+        .trim();
     case 'queued':
       return [
         `The policy allows ${count(preview.max, 'preview')} at a time.`,
@@ -49,14 +60,26 @@ export function previewText(preview: PreviewState, reader: PreviewReader): strin
   }
 }
 
-export const expiryText = (expiresAt: string, reader: PreviewReader): string =>
-  `This preview and its data will be removed after ${formatUtc(expiresAt)}. To keep it, ${activities[reader]}.`;
+/** What would remove an active preview, and how to keep it. Empty if nothing would. */
+export function removalText({ expiresAt, unmet = [] }: ActivePreview, reader: PreviewReader): string {
+  const expiry = expiresAt && `This preview and its data will be removed after ${formatUtc(expiresAt)}.`;
+  if (unmet.length === 0) return expiry ? `${expiry} To keep it, ${activities[reader]}.` : '';
+  const first = `To keep it, first ${unmet.map(remedyOf).join(', then ')}.`;
+  if (!expiry) return `The policy has changed, so a push or retry now removes this preview and its data. ${first}`;
+  const warning = 'The policy has changed, so a push or retry now removes it at once.';
+  return `${expiry} ${warning} ${first} Only then ${activities[reader]}.`;
+}
 
-function skippedText(preview: Extract<PreviewState, { state: 'skipped' }>): string {
-  if (preview.reason === 'label') return `To get a preview, add the label ${quoted(preview.label)}.`;
-  return {
-    draft: 'To get a preview, mark the pull request as ready for review.',
-    paths: 'The pull request changes neither the plan file nor any of the plan’s `paths` in `lockkeeper.yaml`.',
-    closed: 'To get a preview, reopen the pull request.',
-  }[preview.reason];
+function remedyOf(preview: SkippedPreview): string {
+  if (preview.reason === 'label') return `add the label ${quoted(preview.label)}`;
+  return preview.reason === 'draft'
+    ? 'mark the pull request as ready for review'
+    : 'push a change to one of the plan’s `paths`';
+}
+
+function skippedText(preview: SkippedPreview): string {
+  if (preview.reason === 'closed') return 'A pull request has a preview only while it is open.';
+  return preview.reason === 'paths'
+    ? 'The pull request changes neither the plan file nor any of the plan’s `paths` in `lockkeeper.yaml`.'
+    : `To get a preview, ${remedyOf(preview)}.`;
 }

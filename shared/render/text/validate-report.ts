@@ -150,7 +150,7 @@ const report = z.looseObject({
   pullRequest: z.number().optional(),
   problem: problem.optional(),
   previews: z.array(z.looseObject({ line: text, url: text, commitUrl: text.optional() })).optional(),
-  previewState: previewState.optional(),
+  previewState: previewState.and(z.looseObject({ planError: problem.optional() })).optional(),
   lines: z.array(line),
   drift: z.array(drifted),
   warnings: z.array(problem),

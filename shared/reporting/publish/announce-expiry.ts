@@ -11,8 +11,8 @@ import { readSection, showSection } from './plans-comment.ts';
 export async function announceExpiry(ports: OutboxPorts, { target, preview, warned }: PreviewRecord): Promise<void> {
   const { repository, pullRequest, environment, plan, commit } = target;
   const place = { repository, pullRequest, environment, topic: 'result' } as const;
-  const expiresAt = preview.state === 'active' ? preview.expiresAt : undefined;
-  const note = warned && expiresAt !== undefined ? expiryWarning(expiresAt) : previewNote(preview);
+  const active = preview.state === 'active' ? preview : undefined;
+  const note = warned && active ? expiryWarning(active) : previewNote(preview);
   const stored = await readSection(ports, place, plan.name);
   const headline = `### ✅ Lockkeeper, ${code(environment, 60)}: Preview of ${code(plan.path)}.`;
   const texts = [`${commentMarker(plan.name, environment)}\n${headline}\n`];
@@ -22,7 +22,7 @@ export async function announceExpiry(ports: OutboxPorts, { target, preview, warn
   const amended = {
     ...section,
     title,
-    texts: section.texts.map((text) => withPreviewNote(text, note, warned ? 'top' : 'bottom')),
+    texts: section.texts.map((text) => withPreviewNote(text, note, warned || active?.unmet ? 'top' : 'bottom')),
   };
   await showSection(ports, place, amended, stored?.origin ?? { run: '', startedAt: never, progress: 0, at: never });
 }

@@ -60,12 +60,16 @@ export const readSection = async (
 ): Promise<Pick<SectionItem, 'section' | 'origin'> | undefined> =>
   (await table.get(sectionKey(keyOf(at), plan))) as SectionItem | undefined;
 
-/** Shows a plan's result, unless a later one is there. Returns why GitHub refused the write, which will be repeated. */
+/**
+ * Shows a plan's result, unless a later one is there. Returns why GitHub refused the write, which will be repeated.
+ * @param isFormer whether a plan has left the policy and manages nothing here. Its section is then dropped.
+ */
 export async function showSection(
   ports: OutboxPorts,
   at: CommentPlace,
   section: PlanSection,
   origin: Origin,
+  isFormer: (plan: string) => Promise<boolean> = async () => false,
 ): Promise<Problem | undefined> {
   const { repository, ...place } = at;
   const key = keyOf(at);
@@ -74,15 +78,25 @@ export async function showSection(
   const stored = sectionItems(items);
   const earlier = stored.find((one) => one.section.plan === section.plan);
   if (isOvertaken(origin, earlier?.origin)) return undefined;
+  const wasDropped = earlier !== undefined && !isShown(earlier.section);
+  if (wasDropped && (await isFormer(section.plan))) return undefined;
+  // Only a section that has missed a whole run of this plan is in doubt, so most results need no policy.
+  const { startedAt } = (!wasDropped && earlier?.origin) || origin;
+  const others: PlanSection[] = [];
+  for (const one of stored.filter((each) => each !== earlier)) {
+    const isDue = isShown(one.section) && (one.origin?.at ?? '') < startedAt && (await isFormer(one.section.plan));
+    others.push(isDue ? await saveSection(ports, key, { ...one.section, texts: [] }, one.origin, one) : one.section);
+  }
   const request = { type: 'plans' as const, repository, place, latest: section.commit };
   const [own, claimed] = await together([
     saveSection(ports, key, section, origin, earlier),
     claimWith(ports, key, known, request),
   ]);
   if (!claimed) return void (await deferWith(ports, key, known, request));
-  const sections = [own, ...stored.filter((one) => one !== earlier).map((one) => one.section)];
-  return sendClaimed(ports, claimed, (item) => sendSections(ports, item, sections));
+  return sendClaimed(ports, claimed, (item) => sendSections(ports, item, [own, ...others]));
 }
+
+const isShown = ({ texts }: PlanSection): boolean => texts.length > 0;
 
 export async function sendPlansComment(ports: OutboxPorts, item: PlansItem): Promise<Partial<PlansItem>> {
   const sections = sectionItems(await ports.table.query(item.pk, sectionPrefix)).map(({ section }) => section);
@@ -120,14 +134,16 @@ async function sendSections(
     item.hostId === undefined
       ? await takeOverComments(ports, host, item, stored)
       : { sections: stored, id: item.hostId, obsolete: [] };
-  const { marker, body } = renderPlansComment(place.topic, place.environment, found.sections);
+  const shown = found.sections.filter(isShown);
+  if (shown.length === 0) return {};
+  const { marker, body } = renderPlansComment(place.topic, place.environment, shown);
   const sent = sha256(body);
   if (sent === item.sent && !item.unsure) return {};
   const hostId = await host.upsertComment(repository, place.pullRequest, marker, body, found.id, {
     exact: item.hostId === undefined,
   });
   for (const id of found.obsolete) await host.deleteComment(repository, id);
-  if (found.sections.length === 1) return { hostId, sent };
+  if (shown.length === 1) return { hostId, sent };
   // The pause doubles, so the first results appear at once and thirty plans still take only a few writes.
   const writes = (item.burst?.commit === latest ? item.burst.writes : 0) + 1;
   return {

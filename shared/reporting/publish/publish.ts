@@ -4,6 +4,7 @@ import type { RunReport } from '../../model/run/report.ts';
 import { isDashboardRun, type Run } from '../../model/run/run.ts';
 import { appliesPlan } from '../../model/run/run-kind.ts';
 import type { RunLine } from '../../model/run/run-line.ts';
+import { runAddress } from '../../model/run/run-scope.ts';
 import { MAX_CHECK_TEXT_BYTES, renderInProgress } from '../../render/github/check.ts';
 import { type CommentTopic, renderPlanSection } from '../../render/github/plans-comment.ts';
 import { prose } from '../../render/text/escape.ts';
@@ -15,6 +16,7 @@ import { readCurrentReport } from '../../store/runs/reports.ts';
 import { readRun } from '../../store/runs/run-store.ts';
 import { markUnpublished } from '../../store/runs/unpublished.ts';
 import type { Read } from '../../table/read-ahead.ts';
+import { formerPlans } from './former-plans.ts';
 import { commentOnMergedPullRequest } from './merged-comment.ts';
 import { originOfProgress, originOfReport } from './origin.ts';
 import type { OutboxPorts } from './outbox.ts';
@@ -86,7 +88,10 @@ async function showComment(ports: Ports, run: Run, report: RunReport): Promise<b
     if (isUnconcerned && !(await readSection(ports, placeOf(run, pullRequest, topic), run.plan.name))) return;
     const section = renderPlanSection(topic, withInstallationName(ports, report));
     const origin = originOfReport(run, report);
-    await logRefusal(ports, run, await showSection(ports, placeOf(run, pullRequest, topic), section, origin));
+    const former = formerPlans(ports, run.repository);
+    const isFormer = async (plan: string): Promise<boolean> =>
+      topic === 'result' && former({ ...runAddress(run), plan });
+    await logRefusal(ports, run, await showSection(ports, placeOf(run, pullRequest, topic), section, origin, isFormer));
   };
   return tryPublish(ports, run, async () => {
     if (report.kind === 'prune') return show(run.pullRequest ?? (await pullRequestOfPrune(ports, run)), 'prune');

@@ -26,8 +26,10 @@ export interface PreviewRecord {
   /** The idle period from which the announced expiry was computed. */
   readonly idleMs?: number;
   readonly warned?: true;
-  /** Fingerprint of the `paths` that skipped the preview, or else of the `label` and `drafts` that it last met. */
+  /** Fingerprint of the `label` and `drafts` that it last met, or that skipped it. */
   readonly rules?: string;
+  /** Fingerprint of the `paths` that the commit was last compared with. */
+  readonly paths?: string;
   /** Its resources were removed while the pull request was open. */
   readonly removed?: true;
 }

@@ -1,14 +1,17 @@
 import { together } from '../../async/together.ts';
-import { problemOf } from '../../errors/error.ts';
+import { type Problem, problemOf } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import { closeEarly } from '../../lifecycle/finish/close-early.ts';
 import { checkBranchState } from '../../lifecycle/prepare/check-commit.ts';
+import { endsTheRun, loadPlan } from '../../lifecycle/prepare/load-plan.ts';
 import { takeLease, withLeaseTtl } from '../../lifecycle/prepare/take-lease.ts';
 import type { Policy } from '../../model/config/policy.ts';
+import { isSkippedForPaths, isWithheld } from '../../model/run/preview-state.ts';
 import { followsBranch, type Run } from '../../model/run/run.ts';
 import { runAddress } from '../../model/run/run-scope.ts';
 import { environmentPolicy } from '../../policy/policy.ts';
 import type { PullRequest } from '../../ports/code-host.ts';
+import { maskProblem } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import type { GrantedLease } from '../../store/lease/lease.ts';
 import { ensureHead } from '../../store/ledger/head.ts';
@@ -65,16 +68,36 @@ async function admitUnderLease(
   if (decision === 'obsolete' && known) await forgetPreview(ports, known);
   if (typeof decision === 'string') return endUnchanged(ports, initial);
   const { preview } = decision;
+  // A pull request that touches none of the paths has not changed the plan file either.
+  const problem = isWithheld(preview) && !isSkippedForPaths(preview) ? await planProblem(ports, initial) : undefined;
+  const removes = contents.exists || initial.kind === 'destroy';
+  const planError = removes && problem && { planError: { code: problem.code, message: problem.message } };
   // Closing the pull request starts a run only in a scope with a head, and that run leaves the queue.
   if (preview.state === 'queued') await ensureHead(ports, runAddress(initial), held.lease);
   await savePreview(ports, known, decision);
   const progress = definedFields({ tookOver: held.tookOver });
-  const run = await saveRunOrRetry(ports, initial, { settings: { previewState: preview }, progress });
+  const run = await saveRunOrRetry(ports, initial, {
+    settings: { previewState: { ...preview, ...planError } },
+    progress,
+  });
   if (preview.state === 'active') return { run, holdsLease: true };
-  await (contents.exists || run.kind === 'destroy'
+  await (removes
     ? destroyUnderLease(ports, run, held)
-    : closeEarly(ports, run, 'skipped', 'The pull request gets no preview.'));
+    : closeEarly(ports, run, problem ? 'failed' : 'skipped', 'The pull request gets no preview.', problem));
   return undefined;
+}
+
+/** Why an apply would refuse the commit's plan. Without a preview, the check must still keep it from being merged. */
+async function planProblem(ports: Ports, run: Run): Promise<Problem | undefined> {
+  try {
+    await loadPlan(ports, run);
+    return undefined;
+  } catch (error) {
+    const problem = problemOf(error);
+    if (!endsTheRun(problem)) throw error;
+    // Deleting the plan file fails no check.
+    return problem.code === 'PLAN_MISSING' ? undefined : maskProblem(ports, problem);
+  }
 }
 
 const isLimited = (policy: Policy, { environment, plan }: Run): boolean =>

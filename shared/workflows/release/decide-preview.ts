@@ -2,16 +2,17 @@
 import { isDeepStrictEqual } from 'node:util';
 import { definedFields } from '../../json/defined-fields.ts';
 import type { Policy, PolicyPlan } from '../../model/config/policy.ts';
-import { isSkippedForPaths, isWithheld, type WithheldPreview } from '../../model/run/preview-state.ts';
+import { isWithheld, type WithheldPreview } from '../../model/run/preview-state.ts';
 import type { Run } from '../../model/run/run.ts';
 import { planFileAt } from '../../plan/plan-path.ts';
 import { isExcludedBot } from '../../policy/policy.ts';
-import { concernsPlan, exclusionOf, exclusionRules, pathRules, previewLimits } from '../../policy/previews.ts';
+import { exclusionOf, exclusionRules, exclusionsOf, pathRules, previewLimits } from '../../policy/previews.ts';
 import type { PullRequest } from '../../ports/code-host.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { takePlace } from '../../store/previews/places.ts';
 import type { PreviewContents } from '../../store/previews/preview-contents.ts';
 import { expiryOf, isIdle, type PreviewRecord, previewTarget } from '../../store/previews/preview-record.ts';
+import { unconcerned } from '../../store/previews/unconcerned.ts';
 import { readRun } from '../../store/runs/run-store.ts';
 import { isoTime } from '../../time/timestamps.ts';
 
@@ -33,13 +34,19 @@ export async function decidePreview(ports: Ports, facts: PreviewFacts): Promise<
   // A check that has decided, and is repeated after a crash or a wait, goes on like any other run.
   const isCheck = run.request.options.previewCheck === true && known?.run !== run.id && run.kind !== 'apply';
   if (!isCheck) return recordOf(ports, facts, await whyWithheld(ports, facts));
+  if (!contents.exists && !planOf(facts)) return 'obsolete';
   if (known ? known.preview.state === 'active' : contents.exists) {
     const withheld = contents.isProtected ? undefined : await whyRemoved(ports, facts);
     return withheld ? recordOf(ports, facts, withheld) : 'unchanged';
   }
   if (!contents.exists && !(await startsOnPush(ports, facts))) return 'obsolete';
   const record = recordOf(ports, facts, await whyWithheld(ports, facts));
-  const decided = ({ preview, rules, target }: PreviewRecord): unknown[] => [preview, rules, target.commit];
+  const decided = ({ preview, rules, paths, target }: PreviewRecord): unknown[] => [
+    preview,
+    rules,
+    paths,
+    target.commit,
+  ];
   return known && !contents.exists && isDeepStrictEqual(decided(known), decided(record)) ? 'unchanged' : record;
 }
 
@@ -57,14 +64,20 @@ async function startsOnPush({ codeHost }: Ports, facts: PreviewFacts): Promise<b
 
 /** Returns undefined if the commit is to be applied. The pull request then has a place. */
 async function whyWithheld(ports: Ports, facts: PreviewFacts): Promise<WithheldPreview | undefined> {
-  const { run, policy, pull, contents } = facts;
+  const { run, policy, contents } = facts;
   const rules = previewLimits(policy, run.environment);
   const isKept = contents.isProtected || (run.settings.protects ?? []).length > 0;
-  const withheld = isKept
-    ? undefined
-    : (exclusionOf(rules, pull) ?? stillExpired(facts) ?? (await unconcerned(ports, facts)));
+  const withheld = isKept ? undefined : await brokenRule(ports, facts);
   if (withheld || rules.max === undefined) return withheld;
   return (await takePlace(ports, run, rules.max, contents.exists)) ? undefined : { state: 'queued', max: rules.max };
+}
+
+/** `paths` come before `label` and `drafts`: meeting those would not give the pull request a preview. */
+async function brokenRule(ports: Ports, facts: PreviewFacts): Promise<WithheldPreview | undefined> {
+  const { run, policy, pull } = facts;
+  const excluded = exclusionOf(previewLimits(policy, run.environment), pull);
+  const expired = excluded ? undefined : stillExpired(facts);
+  return expired ?? (await unconcerned(ports, planOf(facts), run, pull)) ?? excluded;
 }
 
 /** A plan without a record, such as a renamed one, shares the expiry of the others. */
@@ -75,22 +88,19 @@ function stillExpired({ run, known, siblings }: PreviewFacts): WithheldPreview |
   return atCommit.map(({ preview }) => preview).find((preview) => preview.state === 'expired');
 }
 
-async function unconcerned({ codeHost }: Ports, facts: PreviewFacts): Promise<WithheldPreview | undefined> {
-  const { run, pull } = facts;
-  const plan = planOf(facts);
-  if (!plan?.paths) return undefined;
-  const files = await codeHost.changedFiles?.(run.repository, run.commit, pull.base ?? run.repository.defaultBranch);
-  return concernsPlan(plan, files) ? undefined : { state: 'skipped', reason: 'paths' };
-}
-
 /** Why a check removes an active preview. Changed `paths` wait for the next push. */
 async function whyRemoved(ports: Ports, facts: PreviewFacts): Promise<WithheldPreview | undefined> {
   const { run, policy, pull, known, contents } = facts;
   const rules = previewLimits(policy, run.environment);
-  const excluded = exclusionOf(rules, pull);
-  if (excluded || !known || !contents.exists) return excluded;
+  const exclusions = exclusionsOf(rules, pull);
+  if (!known || !contents.exists) return exclusions[0];
+  // Whoever meets two new rules one after the other, as the comment asks, keeps the preview.
+  const announced = (known.preview.state === 'active' && known.preview.unmet) || [];
+  const excluded = exclusions.find((one) => !announced.some((unmet) => isDeepStrictEqual(one, unmet)));
+  if (excluded) return excluded;
   // mutation-point: preview.idle-under-lease
   if (!isIdle(known, run.commit, rules.idleMs, ports.clock.now())) return undefined;
+  if (exclusions[0]) return exclusions[0];
   const last = known.run === undefined ? undefined : await readRun(ports.table, known.run);
   const isIncomplete = last?.commit === run.commit && last.outcome !== 'complete';
   return { state: 'expired', idleSince: isoTime(known.activeAt), ...(isIncomplete && { incomplete: true }) };
@@ -103,7 +113,8 @@ function recordOf({ clock }: Ports, facts: PreviewFacts, withheld: WithheldPrevi
   const common = {
     target: previewTarget({ ...run, pullRequest: pull.number }),
     run: run.id,
-    rules: isSkippedForPaths(withheld) ? pathRules(planOf(facts), pull) : exclusionRules(limits),
+    rules: exclusionRules(limits),
+    ...definedFields({ paths: pathRules(planOf(facts), pull) }),
   };
   if (withheld) {
     const removed = contents.exists || known?.removed;

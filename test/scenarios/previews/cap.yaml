@@ -26,7 +26,7 @@ steps:
   - { close: true, on: one, expect: { neon: [pr-2], check: success } }
   - { reopen: true, on: one, expect: { runs: [skipped] } }
   # A preview that cannot start does not hold up the others.
-  - { push: true, on: four, plan: "version: 1\nchanges: nonsense", expect: { runs: [skipped] } }
+  - { push: true, on: four, plan: "version: 1\nchanges: nonsense", expect: { runs: [failed] } }
   - { close: true, on: two, expect: { runs: [complete, failed, complete], neon: [pr-5] } }
   - policy: { version: 1, environments: { preview: { previews: { max: 2 } } } }
   - schedule: 15

@@ -1,4 +1,4 @@
-name: Previews, a draft has no preview, even with an invalid plan
+name: Previews, a draft has no preview, but its plan is validated
 rules: [P13]
 plan:
   - { id: db, adapter: neon, op: branch, name: "${ctx.scope}" }
@@ -12,7 +12,7 @@ steps:
     expect: { kind: destroy, neon: [], check: neutral, comment: "Preview removed: draft pull request" }
   - push: true
     plan: "version: 1\nchanges: nonsense"
-    expect: { runs: [skipped], check: neutral }
+    expect: { runs: [failed], check: failure, comment: [PLAN_INVALID, ready for review] }
   - draft: false
     expect: { runs: [failed], check: failure }
   - schedule: 15

@@ -6,7 +6,7 @@ policy: { version: 1, environments: { preview: { previews: { idle: 1d } } } }
 steps:
   - open: feat
   - push: true
-    plan: "version: 1\nchanges: nonsense"
+    chaos: [{ provider: neon, on: GET /projects/*/branches, fail: { status: 403 }, times: 1 }]
     expect: { check: failure }
   - schedule: 1441
     expect: { neon: [], check: { conclusion: failure, title: Preview expired }, comment: "had not succeeded" }
