@@ -104,9 +104,16 @@ test('lines are listed without a run until policy allows planning them (I1, I4)'
   expect(checkOf(made)?.text).toMatch(/`a` .*create/);
 });
 
-test('a missing or invalid plan file gets no after-merge preview', async () => {
+test('an invalid plan file fails the after-merge preview, which may be its only check', async () => {
   const { made } = harness({});
   await opened(made, [{ id: 'a', things: { x: { from: 'nowhere.id' } } }]);
+  expect(checkOf(made)).toMatchObject({ conclusion: 'failure', summary: expect.stringContaining('nowhere') });
+});
+
+test('a missing plan file gets no after-merge preview', async () => {
+  const { made } = harness({});
+  putPolicy(made, '{ version: 1, events: { pull_request: [] }, plans: [{ name: api, path: api.plan.yaml }] }');
+  await opened(made, []);
   expect([...made.code.checks.keys()]).toEqual([]);
 });
 
