@@ -3,7 +3,7 @@ import type { Problem } from '../../errors/error.ts';
 /** What the policy's `previews` and a plan's `paths` decided for a pull request. Times are ISO 8601. */
 export type PreviewState = ActivePreview | WithheldPreview;
 
-interface ActivePreview {
+export interface ActivePreview {
   readonly state: 'active';
   /** When it is removed, unless there is activity first. */
   readonly expiresAt?: string;
