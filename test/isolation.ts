@@ -4,7 +4,8 @@
 const folders = /^(infra\/local|test\/(contract|e2e|ministack))\//;
 
 /** Those among them that talk only to the provider simulator. */
-const simulatorOnly = /^test\/contract\/((http|published|recipes)\/|(database-ops|missing-parents|ops|provider-traffic)\.)/;
+const simulatorOnly =
+  /^test\/contract\/((http|published|recipes)\/|(database-ops|missing-parents|ops|provider-traffic)\.)/;
 
 const processState = new RegExp(
   [

@@ -77,7 +77,14 @@ describe('exec on an installation', () => {
     await exec(usual);
     const variables = [{ name: 'TOKEN', from: 'db.token' }];
     expect(await execLog()).toMatchObject([
-      { user: 'ada', principal: principalOf('ada'), scope: 'pr-7', commit: commitOf('one'), program: 'psql', variables },
+      {
+        user: 'ada',
+        principal: principalOf('ada'),
+        scope: 'pr-7',
+        commit: commitOf('one'),
+        program: 'psql',
+        variables,
+      },
     ]);
     const writes = harness.memory.writes.filter(({ key }) => key.sk === 'EXEC');
     expect(writes.map(({ key }) => key.pk.split('#')[0])).toEqual(['EXEC', 'RUN']);
@@ -128,19 +135,30 @@ describe('exec on an installation', () => {
     expect(await execLog()).toEqual([]);
   });
 
-  test.each(['before', 'after', 'lost'] as const)('gives the value and logs once after a %s fault at any write', async (fate) => {
-    const restore = harness.keep();
-    let first = 0;
-    await exec(usual, { fault: () => void (first = harness.fates.calls.length) });
-    const writes = harness.fates.calls.slice(first).flatMap(({ name }, at) => (/write|put/.test(name) ? [at] : []));
-    expect(writes.length).toBeGreaterThan(10);
-    for (const at of writes) {
-      restore();
-      started = [];
-      const problem = await exec(usual, { fault: () => harness.fates.plan(at, fate) });
-      expect([problem, started, (await execLog()).length], harness.fates.met()).toEqual([undefined, [{ TOKEN: token }], 1]);
-    }
-  });
+  test.each(['before', 'after', 'lost'] as const)(
+    'gives the value and logs once after a %s fault at any write',
+    async (fate) => {
+      const restore = harness.keep();
+      let first = 0;
+      await exec(usual, {
+        fault() {
+          first = harness.fates.calls.length;
+        },
+      });
+      const writes = harness.fates.calls.slice(first).flatMap(({ name }, at) => (/write|put/.test(name) ? [at] : []));
+      expect(writes.length).toBeGreaterThan(10);
+      for (const at of writes) {
+        restore();
+        started = [];
+        const problem = await exec(usual, { fault: () => harness.fates.plan(at, fate) });
+        expect([problem, started, (await execLog()).length], harness.fates.met()).toEqual([
+          undefined,
+          [{ TOKEN: token }],
+          1,
+        ]);
+      }
+    },
+  );
 });
 
 test.each([

@@ -1,6 +1,15 @@
 import { iso } from '../kit/context.ts';
 import type { Json } from '../kit/message.ts';
-import { type Context, type NeonBranch, type NeonDatabase, type NeonEndpoint, type NeonOperation, type NeonProject, type NeonRole, serverOf } from './state.ts';
+import {
+  type Context,
+  type NeonBranch,
+  type NeonDatabase,
+  type NeonEndpoint,
+  type NeonOperation,
+  type NeonProject,
+  type NeonRole,
+  serverOf,
+} from './state.ts';
 
 export function branchShape(ctx: Context, project: NeonProject, branch: NeonBranch): Json {
   const ready = branch.readyAt <= ctx.now;
@@ -144,7 +153,9 @@ export function connectionUri(
   const { socketFolder } = ctx.state.settings;
   const branch = project.branches.find(({ endpoints }) => endpoints.includes(endpoint));
   // PostgreSQL's clients prefer the `host` parameter to the host before the path.
-  const query = socketFolder ? `host=${encodeURIComponent(`${socketFolder}/${serverOf(branch?.id ?? '')}`)}` : 'sslmode=require';
+  const query = socketFolder
+    ? `host=${encodeURIComponent(`${socketFolder}/${serverOf(branch?.id ?? '')}`)}`
+    : 'sslmode=require';
   return `postgresql://${encodeURIComponent(role.name)}:${role.password}@${host}/${encodeURIComponent(database)}?${query}`;
 }
 

@@ -51,7 +51,13 @@ export function withRedeploys(ports: Registry, run: Run, lines: readonly PhaseLi
     return { spec: { ...spec, ...named }, after: [...after, ...awaits] };
   });
   const redeploys = batches.map((batch, at) =>
-    redeployOf(ports, run, batch, batch.lines.map((id) => specs.get(id) as LineSpec), lines.length + at),
+    redeployOf(
+      ports,
+      run,
+      batch,
+      batch.lines.map((id) => specs.get(id) as LineSpec),
+      lines.length + at,
+    ),
   );
   return [...planned, ...redeploys];
 }

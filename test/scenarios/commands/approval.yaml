@@ -5,7 +5,16 @@ policy:
   version: 1
   environments:
     preview: { commands: {} }
-    production: { commands: {}, slack: { channel: C0RELEASES }, approvers: [{ github: robin, aws: "arn:aws:iam::111122223333:user/robin" }, { github: kim, aws: "arn:aws:iam::111122223333:user/kim" }] }
+    production:
+      {
+        commands: {},
+        slack: { channel: C0RELEASES },
+        approvers:
+          [
+            { github: robin, aws: "arn:aws:iam::111122223333:user/robin" },
+            { github: kim, aws: "arn:aws:iam::111122223333:user/kim" },
+          ],
+      }
 plan:
   - id: migrate
     adapter: command

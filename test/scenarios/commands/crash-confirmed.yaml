@@ -4,7 +4,15 @@ policy:
   version: 1
   environments:
     preview: { commands: {} }
-    production: { commands: {}, approvers: [{ github: robin, aws: "arn:aws:iam::111122223333:user/robin" }, { github: kim, aws: "arn:aws:iam::111122223333:user/kim" }] }
+    production:
+      {
+        commands: {},
+        approvers:
+          [
+            { github: robin, aws: "arn:aws:iam::111122223333:user/robin" },
+            { github: kim, aws: "arn:aws:iam::111122223333:user/kim" },
+          ],
+      }
 plan:
   - &db { id: db, adapter: neon, op: branch }
   - &migrate
@@ -22,7 +30,12 @@ steps:
     files: { migrations/001.sql: one }
     expect:
       status: partial
-      lines: { db: applied, migrate: { status: waiting, code: COMMAND_INTERRUPTED, says: outcome is unknown }, seed: waiting }
+      lines:
+        {
+          db: applied,
+          migrate: { status: waiting, code: COMMAND_INTERRUPTED, says: outcome is unknown },
+          seed: waiting,
+        }
       ran: ["~migrate"]
       comment: [/lockkeeper confirm migrate, outcome is unknown, ended without a result, recreate]
   - push: true

@@ -3,7 +3,15 @@ policy:
   version: 1
   environments:
     preview: { commands: {} }
-    production: { commands: {}, approvers: [{ github: robin, aws: "arn:aws:iam::111122223333:user/robin" }, { github: kim, aws: "arn:aws:iam::111122223333:user/kim" }] }
+    production:
+      {
+        commands: {},
+        approvers:
+          [
+            { github: robin, aws: "arn:aws:iam::111122223333:user/robin" },
+            { github: kim, aws: "arn:aws:iam::111122223333:user/kim" },
+          ],
+      }
 plan:
   - &token { id: token, adapter: command, op: run, run: ./token, when_changed: [], outputs: [id] }
   - &env { id: env, adapter: vercel, op: env, values: { ID: { from: token.id } } }

@@ -4,7 +4,15 @@ policy:
   version: 1
   environments:
     preview: { commands: {} }
-    production: { commands: {}, approvers: [{ github: robin, aws: "arn:aws:iam::111122223333:user/robin" }, { github: kim, aws: "arn:aws:iam::111122223333:user/kim" }] }
+    production:
+      {
+        commands: {},
+        approvers:
+          [
+            { github: robin, aws: "arn:aws:iam::111122223333:user/robin" },
+            { github: kim, aws: "arn:aws:iam::111122223333:user/kim" },
+          ],
+      }
 plan:
   - &app
     id: app
@@ -29,7 +37,11 @@ steps:
     as: robin
     expect: { status: complete, kind: destroy, ran: ["~./remove APP=shop-main"] }
   - open: feat
-  - policy: { version: 1, environments: { production: { approvers: [{ github: kim, aws: "arn:aws:iam::111122223333:user/kim" }] } } }
+  - policy:
+      {
+        version: 1,
+        environments: { production: { approvers: [{ github: kim, aws: "arn:aws:iam::111122223333:user/kim" }] } },
+      }
   - close: true
     on: feat
     expect: { status: failed, ran: [], lines: { app: { says: environments.preview.commands } } }

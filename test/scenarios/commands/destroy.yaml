@@ -4,7 +4,15 @@ policy:
   version: 1
   environments:
     preview: { commands: {} }
-    production: { commands: {}, approvers: [{ github: robin, aws: "arn:aws:iam::111122223333:user/robin" }, { github: kim, aws: "arn:aws:iam::111122223333:user/kim" }] }
+    production:
+      {
+        commands: {},
+        approvers:
+          [
+            { github: robin, aws: "arn:aws:iam::111122223333:user/robin" },
+            { github: kim, aws: "arn:aws:iam::111122223333:user/kim" },
+          ],
+      }
 plan:
   - &app
     id: app
@@ -34,5 +42,8 @@ steps:
   - close: true
     expect:
       status: complete
-      ran: [./remove APP=shop-pr-1 LOCKKEEPER_OUTPUT_ID=id-value-4 LOCKKEEPER_OUTPUT_KEY=key-value-4 TOKEN=CANARY-third-token]
+      ran:
+        [
+          ./remove APP=shop-pr-1 LOCKKEEPER_OUTPUT_ID=id-value-4 LOCKKEEPER_OUTPUT_KEY=key-value-4 TOKEN=CANARY-third-token,
+        ]
       ledger: {}

@@ -3,7 +3,15 @@ policy:
   version: 1
   environments:
     preview: { commands: {} }
-    production: { commands: {}, approvers: [{ github: robin, aws: "arn:aws:iam::111122223333:user/robin" }, { github: kim, aws: "arn:aws:iam::111122223333:user/kim" }] }
+    production:
+      {
+        commands: {},
+        approvers:
+          [
+            { github: robin, aws: "arn:aws:iam::111122223333:user/robin" },
+            { github: kim, aws: "arn:aws:iam::111122223333:user/kim" },
+          ],
+      }
 plan:
   - { id: smoke, adapter: command, op: run, run: ./smoke }
   - { id: typo, adapter: command, op: run, run: ./typo, when_changed: [migratoins], depends_on: [smoke] }

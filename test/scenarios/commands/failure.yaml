@@ -3,7 +3,15 @@ policy:
   version: 1
   environments:
     preview: { commands: {} }
-    production: { commands: {}, approvers: [{ github: robin, aws: "arn:aws:iam::111122223333:user/robin" }, { github: kim, aws: "arn:aws:iam::111122223333:user/kim" }] }
+    production:
+      {
+        commands: {},
+        approvers:
+          [
+            { github: robin, aws: "arn:aws:iam::111122223333:user/robin" },
+            { github: kim, aws: "arn:aws:iam::111122223333:user/kim" },
+          ],
+      }
 plan:
   - &db { id: db, adapter: neon, op: branch }
   - &migrate

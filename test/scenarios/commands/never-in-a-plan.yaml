@@ -4,17 +4,42 @@ policy:
   version: 1
   environments:
     preview: { commands: {} }
-    production: { commands: {}, plan_on_pull_request: true, approvers: [{ github: robin, aws: "arn:aws:iam::111122223333:user/robin" }, { github: kim, aws: "arn:aws:iam::111122223333:user/kim" }] }
+    production:
+      {
+        commands: {},
+        plan_on_pull_request: true,
+        approvers:
+          [
+            { github: robin, aws: "arn:aws:iam::111122223333:user/robin" },
+            { github: kim, aws: "arn:aws:iam::111122223333:user/kim" },
+          ],
+      }
 plan:
-  - { id: token, adapter: command, op: run, run: ./token, when_changed: [], environments: [production], outputs: { key: { sensitive: true } } }
-  - { id: smoke, adapter: command, op: run, run: ./smoke, environments: [production], env: { KEY: { from: token.key } } }
+  - {
+      id: token,
+      adapter: command,
+      op: run,
+      run: ./token,
+      when_changed: [],
+      environments: [production],
+      outputs: { key: { sensitive: true } },
+    }
+  - {
+      id: smoke,
+      adapter: command,
+      op: run,
+      run: ./smoke,
+      environments: [production],
+      env: { KEY: { from: token.key } },
+    }
 steps:
   - main: true
   - command: approve $digest
     as: robin
     expect: { status: complete, ran: [./token, ./smoke KEY=key-value-1] }
   - open: feat
-    expect: { ran: [], environment: production, lines: { token: unchanged, smoke: { status: pending, waitingOn: token } } }
+    expect:
+      { ran: [], environment: production, lines: { token: unchanged, smoke: { status: pending, waitingOn: token } } }
   - merge: true
     expect: { status: awaiting, ran: [], lines: { smoke: run } }
   - command: plan --env production

@@ -3,7 +3,15 @@ policy:
   version: 1
   environments:
     preview: { commands: {} }
-    production: { commands: {}, approvers: [{ github: robin, aws: "arn:aws:iam::111122223333:user/robin" }, { github: kim, aws: "arn:aws:iam::111122223333:user/kim" }] }
+    production:
+      {
+        commands: {},
+        approvers:
+          [
+            { github: robin, aws: "arn:aws:iam::111122223333:user/robin" },
+            { github: kim, aws: "arn:aws:iam::111122223333:user/kim" },
+          ],
+      }
 plan:
   - &db { id: db, adapter: neon, op: branch }
   - &migrate
@@ -24,7 +32,15 @@ steps:
   - push: true
     files: { migrations/002.sql: two }
     expect:
-      lines: { migrate: { status: applied, notes: { because: watched files changed }, changes: [file migrations/002.sql, "!001.sql"] } }
+      lines:
+        {
+          migrate:
+            {
+              status: applied,
+              notes: { because: watched files changed },
+              changes: [file migrations/002.sql, "!001.sql"],
+            },
+        }
       ran: ["~npm run migrate"]
   - push: true
     files: { migrations/002.sql: null }

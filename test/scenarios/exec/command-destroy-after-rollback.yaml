@@ -8,7 +8,14 @@ plan:
     planetscale: { organization: acme, database: storefront }
   changes:
     - { id: db, adapter: neon, op: branch, name: feat }
-    - &app { id: app, adapter: command, op: run, run: [create], destroy: [remove], env: { URL: { from: db.connection_string } } }
+    - &app {
+        id: app,
+        adapter: command,
+        op: run,
+        run: [create],
+        destroy: [remove],
+        env: { URL: { from: db.connection_string } },
+      }
 world: [{ planetscale.create: { branch: dev } }]
 steps:
   - jobs: [apply-failed]

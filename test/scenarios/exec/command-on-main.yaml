@@ -23,7 +23,14 @@ steps:
   - push: true
     plan:
       - *db
-      - { id: migrate, adapter: command, op: run, setup: [install], run: [migrate], setup_env: { A: "x${lines.db.connection_string}" } }
+      - {
+          id: migrate,
+          adapter: command,
+          op: run,
+          setup: [install],
+          run: [migrate],
+          setup_env: { A: "x${lines.db.connection_string}" },
+        }
     expect: { lines: { migrate: { code: PRODUCTION_OUTPUT } }, ran: [] }
   - command: apply --env production
   - command: approve $digest

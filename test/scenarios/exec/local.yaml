@@ -7,7 +7,14 @@ plan:
   providers: { neon: { project: calm-river-12345678 } }
   changes:
     - { id: db, adapter: neon, op: branch }
-    - { id: seed, adapter: command, op: run, run: [seed], outputs: { login: { sensitive: true } }, environments: [preview] }
+    - {
+        id: seed,
+        adapter: command,
+        op: run,
+        run: [seed],
+        outputs: { login: { sensitive: true } },
+        environments: [preview],
+      }
 steps:
   - command: exec --with URL=db.connection_string -- psql
     expect: { code: OUTPUT_UNAVAILABLE, writes: 0 }

@@ -19,7 +19,14 @@ plan:
       path: infra/first
       variables: { a: "${lines.live.connection_string}&x=1" }
       outputs: [a]
-    - { id: second, adapter: terraform, op: root, path: infra/second, variables: { a: { from: first.a } }, outputs: [a] }
+    - {
+        id: second,
+        adapter: terraform,
+        op: root,
+        path: infra/second,
+        variables: { a: { from: first.a } },
+        outputs: [a],
+      }
     - id: own
       adapter: terraform
       op: root

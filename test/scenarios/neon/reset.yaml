@@ -13,7 +13,8 @@ steps:
   - command: plan
     expect: { lines: { db: { status: update, changes: reset_on }, env: pending }, says: reset from its parent }
   - command: apply
-    expect: &once { status: complete, warnings: [], writes: [POST /**/restore, POST /**/reset_password, PATCH /**/env/*] }
+    expect:
+      &once { status: complete, warnings: [], writes: [POST /**/restore, POST /**/reset_password, PATCH /**/env/*] }
   - command: apply
     expect: { status: complete, writes: [] }
   - push: true

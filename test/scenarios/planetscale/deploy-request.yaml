@@ -8,7 +8,14 @@ plan:
   changes:
     - { id: db, adapter: planetscale, op: branch, environments: [preview], keep_after_merge: true }
     - { id: login, adapter: planetscale, op: password, environments: [preview], branch: { from: db.name } }
-    - { id: request, adapter: planetscale, op: deploy_request, environments: [preview], branch: { from: db.name }, into: main }
+    - {
+        id: request,
+        adapter: planetscale,
+        op: deploy_request,
+        environments: [preview],
+        branch: { from: db.name },
+        into: main,
+      }
 steps:
   # A rollback removes both, also after a lost response.
   - open: feat

@@ -8,7 +8,12 @@ plan:
 steps:
   - open: feat
   - push: true
-    plan: { version: 1, providers: *providers, changes: [{ id: db, adapter: planetscale, op: branch, environments: [preview] }] }
+    plan:
+      {
+        version: 1,
+        providers: *providers,
+        changes: [{ id: db, adapter: planetscale, op: branch, environments: [preview] }],
+      }
     expect: { status: complete, writes: [] }
   - merge: true
     expect: { writes: [DELETE /**/branches/*] }

@@ -11,7 +11,13 @@ steps:
         preview: { previews: { max: 1 } }
         production: { approvers: [{ github: kim, aws: "arn:aws:iam::111122223333:user/kim" }] }
   - open: two
-    expect: { runs: [skipped], neon: [pr-1], comment: "starts by itself", check: { conclusion: neutral, title: Waiting for a free place } }
+    expect:
+      {
+        runs: [skipped],
+        neon: [pr-1],
+        comment: "starts by itself",
+        check: { conclusion: neutral, title: Waiting for a free place },
+      }
   - open: three
   - open: four
   - open: five

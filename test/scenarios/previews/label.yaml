@@ -20,7 +20,13 @@ steps:
   - label: Preview
     expect: { runs: [superseded], requests: 0, comment: "1 line applied" }
   - unlabel: Preview
-    expect: { kind: destroy, status: complete, neon: [], check: { conclusion: neutral, title: "Preview removed: label missing" } }
+    expect:
+      {
+        kind: destroy,
+        status: complete,
+        neon: [],
+        check: { conclusion: neutral, title: "Preview removed: label missing" },
+      }
   - schedule: 15
     expect: { runs: [] }
   - label: preview

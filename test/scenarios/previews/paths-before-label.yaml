@@ -11,7 +11,8 @@ steps:
   - main: true
   - open: feat
     files: { api/a.ts: a }
-    expect: { runs: [skipped], comment: "!Lockkeeper", check: { conclusion: neutral, title: "none of the plan’s paths" } }
+    expect:
+      { runs: [skipped], comment: "!Lockkeeper", check: { conclusion: neutral, title: "none of the plan’s paths" } }
   - { schedule: 15, expect: { runs: [] } }
   - { push: true, files: { web/a.ts: a }, expect: { runs: [skipped], comment: "add the label `preview`" } }
   - { schedule: 15, expect: { runs: [] } }

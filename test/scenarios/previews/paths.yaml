@@ -10,7 +10,13 @@ steps:
   - { main: true, files: { apps/web/a.ts: a, apps/web/b.ts: b, apps/api/c.ts: c } }
   - open: feat
     files: { apps/api/c.ts: changed, apps/web/README.md: new }
-    expect: { runs: [skipped], requests: 0, comment: "!Lockkeeper", check: { conclusion: neutral, title: "none of the plan’s paths" } }
+    expect:
+      {
+        runs: [skipped],
+        requests: 0,
+        comment: "!Lockkeeper",
+        check: { conclusion: neutral, title: "none of the plan’s paths" },
+      }
   # The default branch moving on is not part of the pull request.
   - { main: true, files: { apps/web/b.ts: newer } }
   - { push: true, on: feat, expect: { runs: [skipped] } }

@@ -10,7 +10,8 @@ policy:
 steps:
   - open: { branch: one, labels: [preview] }
   - open: { branch: two, labels: [preview] }
-  - policy: { version: 1, events: { push: [] }, plans: [{ name: shop, path: release.plan.yaml }], environments: *limits }
+  - policy:
+      { version: 1, events: { push: [] }, plans: [{ name: shop, path: release.plan.yaml }], environments: *limits }
   - { schedule: 15, expect: { comment: ["`shop`", Waiting for a free place, "!`web`"] } }
   - { comment: /lockkeeper retry, on: one, expect: { runs: [complete], neon: [pr-1], comment: ["`shop`", "!`web`"] } }
   - { unlabel: preview, expect: { neon: [pr-2], comment: ["`shop`", "!`web`"] } }

@@ -30,7 +30,8 @@ steps:
       live: { code: tip, hasValues: true }
   - main: true
     plan: { version: 1, changes: [*web, *release, *admin] }
-    expect: { status: awaiting, warnings: [{ code: NOT_PROMOTED, says: project admin, hint: the `provider` of line admin }] }
+    expect:
+      { status: awaiting, warnings: [{ code: NOT_PROMOTED, says: project admin, hint: the `provider` of line admin }] }
   - main: true
     plan:
       version: 1

@@ -7,4 +7,4 @@ steps:
     fault: { of: table.write, after: 1, is: after }
   - schedule: 15
     twice: true
-    expect: { comment: ['**Preview:** <https://'], writes: 0 }
+    expect: { comment: ["**Preview:** <https://"], writes: 0 }

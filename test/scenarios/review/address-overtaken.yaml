@@ -5,4 +5,4 @@ steps:
   - close: true
   - edit: [{ vercel.finish: { sha: $sha } }]
   - schedule: 15
-    expect: { comment: ['!Preview'], requests: 0 }
+    expect: { comment: ["!Preview"], requests: 0 }

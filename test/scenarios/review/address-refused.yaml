@@ -8,7 +8,7 @@ plan:
 steps:
   - open: feat
     chaos: [{ provider: cloudflare, on: GET /**/deployments, fail: { status: 403 } }]
-    expect: { status: complete, round: 1, lines: { pages: { status: applied, code: null } }, comment: ['!Preview'] }
+    expect: { status: complete, round: 1, lines: { pages: { status: applied, code: null } }, comment: ["!Preview"] }
   - minutes: 121
   - schedule: 15
   - schedule: 15

@@ -14,14 +14,14 @@ steps:
     expect: { status: partial }
   - edit: [{ cloudflare.deploy: { sha: $sha, branch: feat, state: built } }]
   - schedule: 15
-    expect: { comment: ['!Preview'] }
+    expect: { comment: ["!Preview"] }
   - edit: [{ cloudflare.deploy: { sha: $sha, branch: feat } }]
   - schedule: 15
     expect:
-      comment: '**Preview:** <https://feat.storefront.pages.dev> ([this commit](https://d0000002.storefront.pages.dev))'
+      comment: "**Preview:** <https://feat.storefront.pages.dev> ([this commit](https://d0000002.storefront.pages.dev))"
   - edit: [{ vercel.finish: { sha: $sha } }]
   - schedule: 15
-    expect: { comment: ["**Previews**\n- `web`: <https://", '- `pages`: <https://feat.storefront.pages.dev>'] }
+    expect: { comment: ["**Previews**\n- `web`: <https://", "- `pages`: <https://feat.storefront.pages.dev>"] }
   - schedule: 15
     expect: { requests: 0 }
   - comment: /lockkeeper confirm look

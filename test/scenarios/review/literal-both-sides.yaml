@@ -22,4 +22,4 @@ steps:
         - { id: n, adapter: netlify, op: env, values: { MODE: netlify-two } }
         - { id: c, adapter: cloudflare, op: pages_env, vars: { MODE: pages-two } }
     expect:
-      comment: ['`vercel-one` | `vercel-two`', '`netlify-one` | `netlify-two`', '`pages-one` | `pages-two`']
+      comment: ["`vercel-one` | `vercel-two`", "`netlify-one` | `netlify-two`", "`pages-one` | `pages-two`"]

@@ -21,14 +21,32 @@ steps:
       version: 1
       providers: *providers
       changes:
-        - { id: hook, adapter: http, op: resource, api: hooks, find: *find, read: *read, create: { path: /webhooks },
-            update: { method: PATCH }, fields: { retries: 5, events: [deploy], key: { secret: env://HOOKS_SIGNING } } }
-    expect: { comment: ['| `3` | `5` |'] }
+        - {
+            id: hook,
+            adapter: http,
+            op: resource,
+            api: hooks,
+            find: *find,
+            read: *read,
+            create: { path: /webhooks },
+            update: { method: PATCH },
+            fields: { retries: 5, events: [deploy], key: { secret: env://HOOKS_SIGNING } },
+          }
+    expect: { comment: ["| `3` | `5` |"] }
   - push: true
     plan:
       version: 1
       providers: *providers
       changes:
-        - { id: hook, adapter: http, op: resource, api: hooks, find: *find, read: *read, create: { path: /webhooks },
-            update: { method: PATCH }, fields: { retries: 5, events: [rollback], key: none } }
-    expect: { comment: ['| `["deploy"]` | `["rollback"]` |', '| *(sensitive)* | `none` |'] }
+        - {
+            id: hook,
+            adapter: http,
+            op: resource,
+            api: hooks,
+            find: *find,
+            read: *read,
+            create: { path: /webhooks },
+            update: { method: PATCH },
+            fields: { retries: 5, events: [rollback], key: none },
+          }
+    expect: { comment: ['| `["deploy"]` | `["rollback"]` |', "| *(sensitive)* | `none` |"] }

@@ -9,5 +9,10 @@ steps:
   - open: feat
     expect: { status: complete, warnings: [], lines: { db: { changes: [micro, feat] } } }
   - push: true
-    plan: { version: 1, providers: *providers, changes: [{ id: db, adapter: supabase, op: branch, size: small, git_branch: feat }] }
+    plan:
+      {
+        version: 1,
+        providers: *providers,
+        changes: [{ id: db, adapter: supabase, op: branch, size: small, git_branch: feat }],
+      }
     expect: { status: complete, writes: [], warnings: [{ code: PARAM_IGNORED, says: [size, "!git_branch"] }] }

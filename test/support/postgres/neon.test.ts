@@ -22,7 +22,8 @@ describe.skipIf(lacksPostgres('the tests of Neon branches on real databases'))('
     };
   }
   const people = (uri: string): Promise<unknown[]> => query(uri, 'SELECT name FROM people');
-  const onMain = (uri: string): string => Object.assign(new URL(uri), { search: new URL(sim.urlOf('main')).search }).href;
+  const onMain = (uri: string): string =>
+    Object.assign(new URL(uri), { search: new URL(sim.urlOf('main')).search }).href;
 
   it('is a copy of its parent, passwords included, until it is changed, reset or deleted', async () => {
     const { path, uri } = await create({ name: 'copy' });
