@@ -51,7 +51,7 @@ const formerKeyOf = ({ found, change }: CommandEvaluation): NonNullable<LineResu
 function fieldsOf({ change, inputs, last }: CommandEvaluation, forApproval: boolean): FieldChange[] {
   const params = change.fields.flatMap((field) => {
     if (!last) return [field];
-    if (isSame(field.path, inputs, last)) return forApproval ? [{ ...field, before: field.after }] : [];
+    if (isSame(field.path, inputs, last)) return forApproval ? [{ ...field, before: { state: 'kept' as const } }] : [];
     const isNew = field.path.startsWith('env.') && !last.env[field.path];
     // The ledger keeps no earlier values.
     return [isNew ? field : { ...field, before: { state: 'unshown' as const } }];

@@ -139,7 +139,7 @@ const fieldOf = (change: ShownChange | undefined, path: string): ShownField | un
 /** Shows the old and new values if approvers saw them. Otherwise only says that the attribute changes. */
 export function pathText({ waitsFor }: Pick<PathEffect, 'waitsFor'>, field: ShownField | undefined): string {
   const isShown = field?.before.state === 'literal' || field?.after.state === 'literal';
-  if (field && (isShown || field.before.state === 'absent'))
+  if (field && (isShown || field.before.state === 'absent' || field.before.state === 'kept'))
     return `${sideText(field.before, field.after)} → ${sideText(field.after, field.before)}`;
   return waitsFor === undefined ? 'changed' : `changed to the value of ${plain(waitsFor)}`;
 }

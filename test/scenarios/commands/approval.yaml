@@ -40,7 +40,7 @@ steps:
     files: { migrations/002.sql: two }
     expect: { status: awaiting, check: { says: [migrations/002.sql, "!001.sql"] } }
   - command: show $digest
-    expect: { says: [file migrations/002.sql, "!001.sql"] }
+    expect: { says: [file migrations/002.sql, "!001.sql", "env.DATABASE_URL: (unchanged)"] }
   - secrets: { production/DATABASE_URL: CANARY-another-url }
   - command: approve $digest
     as: robin
