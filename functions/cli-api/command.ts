@@ -21,12 +21,18 @@ const newerIntents: ReadonlySet<RunRequest['intent']> = new Set([
   'drift',
 ]);
 
+const repositoryOf = (owner: string, name: string): { id: string; owner: string; name: string } => ({
+  id: `${owner}/${name}`.toLowerCase(),
+  owner,
+  name,
+});
+
 export function recordCommand(
   ports: CliApiPorts,
   { requestId, owner, name, ...request }: RunRequest,
   principal: string,
 ): Promise<{ command: string }> {
-  const repository = { id: `${owner}/${name}`.toLowerCase(), owner, name };
+  const repository = repositoryOf(owner, name);
   const isHandover = request.intent === 'forget' || request.intent === 'move';
   const format = isHandover ? 3 : request.lineCommand || newerIntents.has(request.intent) ? 2 : 1;
   return record(ports, requestId, { format, repository, ...runRequestCodec.encode(request) }, principal);
@@ -37,7 +43,7 @@ export function recordExec(
   { requestId, owner, name, ...request }: OutputsRequest,
   principal: string,
 ): Promise<{ command: string }> {
-  const repository = { id: `${owner}/${name}`.toLowerCase(), owner, name };
+  const repository = repositoryOf(owner, name);
   return record(ports, requestId, { format: 5, repository, intent: 'exec', reconcile: false, ...request }, principal);
 }
 

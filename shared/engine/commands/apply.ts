@@ -1,7 +1,5 @@
-import { RetryLater } from '../../errors/retry-later.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import { areEffectsApproved } from '../../model/approval/effect.ts';
-import { isJobOpen } from '../../model/iac/tool-record.ts';
 import {
   type CommandAttempt,
   type CommandEntry,
@@ -14,7 +12,6 @@ import type { JobOutcome, LineResult, RunLine } from '../../model/run/run-line.t
 import { fingerprint } from '../../secrets/fingerprint.ts';
 import { isStale } from '../../store/approvals/stale-plans.ts';
 import { consumeOverride } from '../../store/overrides/override.ts';
-import { stopRecordedJobs } from '../../store/tool-jobs/stop-recorded-jobs.ts';
 import { isoNow } from '../../time/timestamps.ts';
 import { applyReadyLine, markStale, skipInStaleRound } from '../apply/apply-job.ts';
 import { buildOneTimeEntry } from '../apply/one-time-entry.ts';
@@ -28,7 +25,7 @@ import { commandOf, finishRename, saveCommand, withCommand } from './entry.ts';
 import { type CommandEvaluation, evaluateCommand } from './evaluate.ts';
 import type { CommandContext } from './inputs.ts';
 import { interruptionProblem, interruptionStep } from './interrupted.ts';
-import { type EndedCommand, runCommand } from './job.ts';
+import { type EndedCommand, runCommand, stopEarlierJob } from './job.ts';
 import { checkRunnable } from './plan.ts';
 import { resultWithOutputs, sealValues, variablesOf, withOutputs } from './values.ts';
 
@@ -46,10 +43,7 @@ export const applyCommandLine: LineJob = async (ports, run, line, secrets) => {
   if (!begun && run.settings.gated && (await isStale(ports, run))) return skipInStaleRound(ports, run, line);
   return applyReadyLine(ports, run, line, secrets, async (base, _secrets, needs) => {
     const job = { ...base, line, secrets, needs };
-    if (!begun && isJobOpen(job.ledger.external)) {
-      await stopRecordedJobs(ports, job.scope, job.lease.fence, [job.ledger]);
-      throw new RetryLater(`an earlier job of line ${line.spec.id} was stopped`, 0);
-    }
+    if (!begun) await stopEarlierJob(job);
     // Even after the attempt has ended, a repeated delivery must show why it ran, so compare with the one before it.
     const evaluation = await evaluateCommand(begun ? beforeAttempt(job) : job);
     return begun ? follow(job, evaluation) : start(job, evaluation);

@@ -1,8 +1,6 @@
 import type { Problem } from '../../errors/error.ts';
-import { RetryLater } from '../../errors/retry-later.ts';
 import type { Effect } from '../../model/approval/effect.ts';
 import { outputVariable } from '../../model/iac/command-work.ts';
-import { isJobOpen } from '../../model/iac/tool-record.ts';
 import {
   type CommandAttempt,
   type DestroyCommand,
@@ -12,7 +10,6 @@ import {
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
 import type { JobOutcome, LineResult } from '../../model/run/run-line.ts';
 import { saveLedgerLine } from '../../store/ledger/ledger-line.ts';
-import { stopRecordedJobs } from '../../store/tool-jobs/stop-recorded-jobs.ts';
 import { unresolvedSecret } from '../apply/apply-job.ts';
 import { destroyCommandEffect } from '../remove/removal-effects.ts';
 import { previousUndoOutcome } from '../remove/undo-line.ts';
@@ -22,7 +19,7 @@ import type { StackUndoContext } from '../stacks/undo.ts';
 import { emptyResult } from '../values/job-outcomes.ts';
 import { recheckSources } from '../values/production-outputs.ts';
 import { commandOf, saveCommand, withCommand } from './entry.ts';
-import { runCommand } from './job.ts';
+import { runCommand, stopEarlierJob } from './job.ts';
 import { type CommandValues, openValues } from './values.ts';
 
 /**
@@ -36,13 +33,10 @@ export async function destroyCommand(
   mayWrite: (effect: Effect) => boolean,
   begun: boolean,
 ): Promise<{ readonly ledger: LedgerLine } | JobOutcome | 'stale'> {
-  const { ports, scope, lease, ledger } = job;
+  const { ports, ledger } = job;
   const entry = commandOf(ledger);
   if (!entry || !only(entry)) return { ledger };
-  if (!begun && isJobOpen(ledger.external)) {
-    await stopRecordedJobs(ports, scope, lease.fence, [ledger]);
-    throw new RetryLater(`an earlier job of line ${ledger.line} was stopped`, 0);
-  }
+  if (!begun) await stopEarlierJob(job);
   const { last } = withAbandonedAttempt(entry.command, ledger);
   if (!last?.destroy) return { ledger };
   if (!begun && !mayWrite(destroyCommandEffect(ports, entry, last))) return 'stale';

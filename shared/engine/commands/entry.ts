@@ -4,10 +4,10 @@ import { canonicalJson } from '../../json/canonical-json.ts';
 import type { ToolRecord } from '../../model/iac/tool-record.ts';
 import type { CommandEntry, CommandInputs, DestroyCommand } from '../../model/ledger/command-entry.ts';
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
-import { compareFingerprints } from '../../secrets/fingerprint.ts';
 import { readLedger, readLedgerLine, saveLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { readRunLine } from '../../store/runs/run-store.ts';
 import type { ApplyContext, InspectContext } from '../inspect/context.ts';
+import { compareKnown } from '../values/compare-known.ts';
 
 export interface FoundCommand {
   readonly entry: Entry & { readonly command: CommandEntry };
@@ -48,10 +48,9 @@ async function isRemoved({ ports, run }: InspectContext, { line }: LedgerLine): 
 function isAlike({ command }: FoundCommand['entry'], { inputs, destroy }: Wanted): boolean {
   const attempt = command.begun ?? command.last;
   if (!attempt || Object.keys(attempt.env).length !== Object.keys(inputs.env).length) return false;
-  const hasSameValues = Object.entries(inputs.env).every(([path, now]) => {
-    const before = attempt.env[path];
-    return before !== undefined && compareFingerprints(before, now) === 'same';
-  });
+  const hasSameValues = Object.entries(inputs.env).every(
+    ([path, now]) => compareKnown(attempt.env[path], now) === 'same',
+  );
   // The folder may have moved along with the rename.
   const destroysSame =
     destroy !== undefined && canonicalJson(attempt.destroy?.text ?? null) === canonicalJson(destroy.text);

@@ -1,16 +1,18 @@
 /** Runs a command in a tool job, and describes how it ended. */
 
 import type { Problem } from '../../errors/error.ts';
+import { RetryLater } from '../../errors/retry-later.ts';
 import { unwrapObjectKey } from '../../iac/jobs/stored-object.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import type { CommandText, CommandWork } from '../../model/iac/command-work.ts';
-import { roleTimeLimitMs } from '../../model/iac/role-time-limit.ts';
-import type { ToolRecord } from '../../model/iac/tool-record.ts';
+import { limitUnderRole, roleTimeLimitMs } from '../../model/iac/role-time-limit.ts';
+import { isJobOpen, type ToolRecord } from '../../model/iac/tool-record.ts';
 import type { StackOutput } from '../../model/iac/tool-work.ts';
 import { type CommandOutcome, outcomeOf } from '../../model/ledger/command-entry.ts';
 import { isCancelled } from '../../model/run/run.ts';
 import type { CommandSpec, EncryptedArtifact, LineResult } from '../../model/run/run-line.ts';
 import type { LeasedLine } from '../../store/tool-jobs/record-stores.ts';
+import { stopRecordedJobs } from '../../store/tool-jobs/stop-recorded-jobs.ts';
 import { deriveCacheKey } from '../stacks/cache-key.ts';
 import { toolOutputAdvice } from '../stacks/diagnostics.ts';
 import { assumeRole, type StackContext, type StackRequest } from '../stacks/job.ts';
@@ -40,21 +42,31 @@ export interface EndedCommand {
   readonly stored: NonNullable<LineResult['command']>;
 }
 
+/** Stops a job that an earlier run left open. @throws RetryLater if there was one, so the ledger is read again. */
+export async function stopEarlierJob({
+  ports,
+  scope,
+  lease,
+  ledger,
+}: Pick<StackContext & LeasedLine, 'ports' | 'scope' | 'lease' | 'ledger'>): Promise<void> {
+  if (!isJobOpen(ledger.external)) return;
+  await stopRecordedJobs(ports, scope, lease.fence, [ledger]);
+  throw new RetryLater(`an earlier job of line ${ledger.line} was stopped`, 0);
+}
+
 /** Starts or polls the job (P9). */
 export async function runCommand(
   job: StackContext & LeasedLine,
   request: CommandRequest,
 ): Promise<{ readonly later: number } | EndedCommand> {
   const { role, timeLimitMs, image, size } = job.line.spec.command as CommandSpec;
-  const roleLimited = role !== undefined && timeLimitMs >= roleTimeLimitMs;
-  const limit = roleLimited ? roleTimeLimitMs : timeLimitMs;
+  const limit = limitUnderRole(role, timeLimitMs);
   const asked: StackRequest = {
     purpose: 'apply',
     stack: `command ${request.name}`,
-    timeLimitMs: limit,
-    roleLimited,
+    ...limit,
     machine: definedFields({ image, size }),
-    work: () => buildWork(job, request, role, limit),
+    work: () => buildWork(job, request, role, limit.timeLimitMs),
     ends: isCancelled(job.run),
     approved: true,
     repeatable: request.repeatable,

@@ -1,7 +1,7 @@
 import { LockkeeperError, type Problem } from '../../errors/error.ts';
 import { unwrapObjectKey } from '../../iac/jobs/stored-object.ts';
 import type { AdvanceJobPorts, ToolRequest } from '../../iac/jobs/tool-job.ts';
-import { roleTimeLimitMs } from '../../model/iac/role-time-limit.ts';
+import { limitUnderRole } from '../../model/iac/role-time-limit.ts';
 import { stackKey, type ToolWork } from '../../model/iac/tool-work.ts';
 import { type Identity, identityHash } from '../../model/ledger/identity.ts';
 import type { StackLine } from '../../model/op/kinds.ts';
@@ -148,8 +148,7 @@ function timeLimitOf(
   { planRole, applyRole, timeLimitMs }: StackSpec,
   purpose: ToolPurpose,
 ): Pick<StackRequest, 'timeLimitMs' | 'roleLimited'> {
-  const roleLimited = (purpose === 'plan' ? planRole : applyRole) !== undefined && timeLimitMs >= roleTimeLimitMs;
-  return { timeLimitMs: roleLimited ? roleTimeLimitMs : timeLimitMs, roleLimited };
+  return limitUnderRole(purpose === 'plan' ? planRole : applyRole, timeLimitMs);
 }
 
 async function buildToolWork(
