@@ -9,7 +9,10 @@ import { valueAt } from '../yaml/shape-problems.ts';
 import { shapeProblems } from './form-rules.ts';
 import { apiOfLine, blockOfLine, hasApiBlocks } from './provider-override.ts';
 
-/** Errors in the plan's block for an op. A block that every line overrides may be incomplete, so only their merged blocks are checked. */
+/**
+ * Validates the plan's `providers` entry for one op. An entry that every line overrides with its own `provider` is
+ * skipped: it may be incomplete, and the merged settings are validated for each line.
+ */
 export function sharedBlockProblems(plan: Plan, op: Op): Problem[] {
   const lines = plan.lines.filter(({ adapter }) => adapter === op.adapter);
   const isAlwaysOverridden = (users: readonly PlanLine[]): boolean =>

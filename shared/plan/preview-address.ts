@@ -23,7 +23,7 @@ export function addressOfLine(line: string, outputs: LineReport['outputs']): Pre
     : { line, url, ...(isLinkable(commitUrl) && commitUrl !== url && { commitUrl }) };
 }
 
-/** Adds addresses to a report in the order of its lines. Lines of one project give the same one, which is listed once. */
+/** Adds preview URLs to a report, in the order of the plan's lines. A URL that several lines share is listed once. */
 export function withPreviews<R extends RunReport>(report: R, more: readonly PreviewAddress[] = []): R {
   if (more.length === 0) return report;
   const ofLine = Map.groupBy([...(report.previews ?? []), ...more], ({ line }) => line);

@@ -38,7 +38,7 @@ export const attemptsToDestroy = ({ entries }: LedgerLine): CommandAttempt[] =>
 /** The list of files shares the ledger item with that of the previous run. */
 const maxListBytes = 48 * 1024;
 
-/** @param whole the digest of all files. */
+/** Adds the file digests that decide whether a command runs again. @param whole the digest of the whole commit. */
 export function withCommandFiles(tree: SourceTree, whole: string, line: LineSpec, command: CommandLine): LineSpec {
   const spec = { ...line, command: { ...(line.command as CommandsPolicy), tree: whole } };
   return command.watches ? watchFiles(tree, spec, command) : spec;

@@ -21,5 +21,8 @@ export interface CommandStep {
   readonly environment: Readonly<Record<string, string>>;
 }
 
-/** Names the outputs file. With a suffix, it passes a recorded output to `destroy`. */
+/**
+ * The environment variable with the path of the file that a command writes its outputs to. `destroy` receives each
+ * recorded output as `LOCKKEEPER_OUTPUT_<NAME>`.
+ */
 export const outputVariable = 'LOCKKEEPER_OUTPUT';

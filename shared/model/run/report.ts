@@ -195,7 +195,7 @@ export interface ChangedLiteral {
   readonly after: Side;
 }
 
-/** Where a reviewer can open a preview. `url` stays the same across pushes if the provider has such an address. */
+/** A preview's URL. `url` is the branch's stable URL if the provider offers one. */
 export interface PreviewAddress {
   readonly line: string;
   readonly url: string;

@@ -11,7 +11,7 @@ const causes = {
   closed: 'pull request closed',
 } as const;
 
-/** The title of a run that withheld or removed a preview. */
+/** The report's title when a pull request gets no preview: it was skipped, queued, expired or removed. */
 export const withheldTitle = (preview: WithheldPreview, report: Pick<RunReport, 'lines'>): string =>
   `${stateTitle(preview, report)}${preview.planError ? `; plan refused: ${preview.planError.code}` : ''}`;
 

@@ -34,7 +34,7 @@ export interface Places {
 
 /** The confirmed entries, with the previews that were created while there was no limit. */
 export interface Occupancy extends Pick<Places, 'taken' | 'queue'> {
-  /** The environment's records. */
+  /** The stored state of the environment's previews. */
   readonly records: readonly StoredPreview[];
 }
 

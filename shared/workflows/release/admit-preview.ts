@@ -22,7 +22,7 @@ import { saveRunOrRetry } from '../../store/runs/run-store.ts';
 import { decidePreview } from './decide-preview.ts';
 import { destroyUnderLease, prepareDestroy } from './prepare-destroy.ts';
 
-/** A run that goes on to apply. */
+/** A run that the policy's preview rules let through, and whether checking them took the lease. */
 export interface AdmittedRun {
   readonly run: Run;
   readonly holdsLease: boolean;
