@@ -74,7 +74,7 @@ const xml = (body: string): S3Response => ({ status: 200, headers: { 'content-ty
 /** A versioned S3 endpoint, path style, for the operations above. Signatures are not checked. */
 export function s3Server(store: ObjectStore, counter: RequestCounter): Server {
   return createServer((request, response) => {
-    answer(store, counter, request)
+    void answer(store, counter, request)
       .catch((thrown) => errorResponse(thrown, request.method))
       .then((made) => send(response, made));
   });

@@ -53,8 +53,8 @@ export function runUnderLease(job: StackContext, at: LeasedLine, request: StackR
   return advanceWithRetries(job, at.line, request, {
     place: isOver ? { ...place, found: undefined, of: { ...place.of, ...(before ? { after: before } : {}) } } : place,
     before,
-    again(record, retried) {
-      at.guard.beforeWrite(ports.timing.storeTimeout);
+    async again(record, retried) {
+      await at.guard.beforeWrite(ports.timing.storeTimeout);
       const external = { ...record, ended: ports.clock.now(), again: retried };
       return saveLedgerLine(ports, at.scope, at.lease, run.id, at.ledger, { external });
     },
