@@ -13,6 +13,7 @@ import { latestChecks } from '../../infra/simulator/github/checks.ts';
 import { decryptObject } from '../../shared/iac/jobs/encrypted-object.ts';
 import { secretsManager } from '../../shared/platform/aws/aws-clients.ts';
 import { listenOnLoopback } from '../../shared/platform/loopback.ts';
+import { isInstalled } from '../support/installed-tools.ts';
 import { commitFiles, git, scratchFolder, writeFiles } from '../support/tools/git/repository.ts';
 import { localBackend } from './differential/layouts.ts';
 import { openTrial } from './differential/trial.ts';
@@ -21,7 +22,6 @@ import { openEmulatorHarness } from './harness/harness.ts';
 import { roleOf } from './harness/stack-lines.ts';
 
 const terraform = spawnSync('sh', ['-c', 'command -v terraform'], { encoding: 'utf8' }).stdout.trim();
-if (!terraform && process.env['LOCKKEEPER_REQUIRE_TOOLS']) throw new Error('This test needs terraform. See .ci/tools.');
 
 const id = (digit: number): string => `${String(digit).repeat(8)}-0000-0000-0000-000000000000`;
 const keyless = {
@@ -57,7 +57,7 @@ async function servePrivateModule(base: string, token: string): Promise<string> 
   return url;
 }
 
-describe.skipIf(!terraform)('with real Terraform', () => {
+describe.skipIf(!isInstalled('terraform'))('with real Terraform', () => {
   it('a merge preview fetches a private module with its read-only token, and signs in as the plan role', async () => {
     const base = scratchFolder();
     const url = await servePrivateModule(base, 'CANARY-read-modules');

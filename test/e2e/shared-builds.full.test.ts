@@ -1,15 +1,15 @@
 /** Real Terraform in shared builds, on the emulator with its IAM roles enforced. */
-import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { everyItem, everyVersion } from '../../functions/demo/harness/stored.ts';
+import { isInstalled } from '../support/installed-tools.ts';
 import { scratchFolder } from '../support/tools/git/repository.ts';
 import { deliverPull, linesOf, planOf } from './harness/actions.ts';
 import { openEmulatorHarness } from './harness/harness.ts';
 import { allowStacks, approve } from './harness/stack-lines.ts';
 
-const isSkipped = !process.env['LOCKKEEPER_REQUIRE_TOOLS'] && spawnSync('terraform', ['version']).status !== 0;
+const isSkipped = !isInstalled('terraform');
 const roots = ['a', 'b', 'c', 'd', 'e'];
 
 test.skipIf(isSkipped)('five roots are planned in two builds and applied in two others', async () => {

@@ -1,9 +1,21 @@
+/** What `.ci/tools` installs. A test skips without it, unless LOCKKEEPER_REQUIRE_TOOLS is set, as it is in CI. */
 import { spawnSync } from 'node:child_process';
 
-/** Whether a program that `.ci/tools` installs is on the path. @throws Error if it is not and LOCKKEEPER_REQUIRE_TOOLS is set. */
-export function isInstalled(program: string): boolean {
-  const found = spawnSync(program, ['--version']).status === 0;
-  if (!found && process.env['LOCKKEEPER_REQUIRE_TOOLS'])
-    throw new Error(`${program} is not on the PATH. Install it with .ci/tools.`);
+function required(found: boolean, problem: string): boolean {
+  if (!found && process.env['LOCKKEEPER_REQUIRE_TOOLS']) throw new Error(`${problem} Install it with .ci/tools.`);
   return found;
 }
+
+const starts = new Map<string, boolean>();
+
+/** Whether the program is on the path, and starts. @throws Error if not and LOCKKEEPER_REQUIRE_TOOLS is set. */
+export function isInstalled(program: string): boolean {
+  const env = { ...process.env, CHECKPOINT_DISABLE: '1' };
+  const found = starts.get(program) ?? spawnSync(program, ['--version'], { env }).status === 0;
+  starts.set(program, found);
+  return required(found, `${program} is not on the PATH.`);
+}
+
+/** Whether PROVIDER_MIRROR names a folder of Terraform providers. @throws Error if not and LOCKKEEPER_REQUIRE_TOOLS is set. */
+export const hasProviderMirror = (): boolean =>
+  required(Boolean(process.env['PROVIDER_MIRROR']), 'PROVIDER_MIRROR names no provider mirror.');

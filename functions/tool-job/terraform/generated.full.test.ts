@@ -1,16 +1,15 @@
 /** Real tools on roots that are generated, excluded, or that name their own folder. */
-import { execFileSync, spawnSync } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { EncryptedObjectRef, StackPlan, ToolOutcome, ToolWork } from '../../../shared/model/iac/tool-work.ts';
+import { isInstalled } from '../../../test/support/installed-tools.ts';
 import { openJobFixture, workOn } from '../job.fixture.ts';
 import { inTurn } from '../stack/fixed-archives.ts';
 import { stackFolderName } from '../stack/stack-folder.ts';
 
-const isMissing = ['terraform', 'terragrunt'].some(
-  (tool) => spawnSync('sh', ['-c', `command -v ${tool}`]).status !== 0,
-);
+const isMissing = !['terraform', 'terragrunt'].every(isInstalled);
 const include = 'include "root" { path = find_in_parent_folders("root.hcl") }\n';
 const module =
   'variable "v" { default = 0 }\nresource "terraform_data" "a" { input = var.v }\noutput "v" { value = var.v }';

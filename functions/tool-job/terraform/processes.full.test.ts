@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { stateId } from '../../../shared/model/iac/state-facts.ts';
 import type { ToolWork } from '../../../shared/model/iac/tool-work.ts';
+import { isInstalled } from '../../../test/support/installed-tools.ts';
 import { openJobFixture, workOn } from '../job.fixture.ts';
 
 const pathOf = (tool: string) => spawnSync('sh', ['-c', `command -v ${tool}`], { encoding: 'utf8' }).stdout.trim();
@@ -46,7 +47,7 @@ output "key" {
 `;
 
 describe.each(['terraform', 'tofu'] as const)('%s', (tool) => {
-  const withTool = it.skipIf(pathOf(tool) === '');
+  const withTool = it.skipIf(!isInstalled(tool));
 
   withTool('an unchanged root is planned but not applied, with the results that `show` gives', async () => {
     const { job, saved } = openRoot(tool);

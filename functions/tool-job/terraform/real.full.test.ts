@@ -4,16 +4,11 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { compareChanges } from '../../../shared/iac/values/compare-changes.ts';
 import type { StackPlan, Tool, ToolFailure, ToolOutcome, ToolWork } from '../../../shared/model/iac/tool-work.ts';
+import { isInstalled } from '../../../test/support/installed-tools.ts';
 import { type JobFixture, openJobFixture, workOn } from '../job.fixture.ts';
 
 /** The tests run with each installed tool. recorded.full.test.ts covers cases that real tools cannot produce. */
-const there = (['terraform', 'tofu'] as const).filter((tool) => {
-  try {
-    return execFileSync(tool, ['version', '-json'], { stdio: ['ignore', 'pipe', 'ignore'] }).length > 0;
-  } catch {
-    return false;
-  }
-});
+const there = (['terraform', 'tofu'] as const).filter(isInstalled);
 console.log(
   there.length === 0
     ? 'Neither terraform nor tofu is on this machine: the recorded tool alone is run.'

@@ -1,5 +1,5 @@
 /** Real tools in situations that the differential test cannot compare with a run by hand. */
-import { execFileSync, spawnSync } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -11,14 +11,13 @@ import { zipSync } from 'fflate';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { sha256 } from '../../../shared/json/sha256.ts';
 import type { StackPlan, Tool, ToolOutcome, ToolWork } from '../../../shared/model/iac/tool-work.ts';
+import { hasProviderMirror, isInstalled } from '../../../test/support/installed-tools.ts';
 import { openJobFixture, workOn } from '../job.fixture.ts';
 
 const quiet = { PATH: process.env['PATH'] ?? '', CHECKPOINT_DISABLE: '1' };
 const mirror = process.env['PROVIDER_MIRROR'];
-const missing = ['terraform', 'tofu', 'terragrunt'].filter(
-  (tool) => spawnSync(tool, ['--version'], { env: quiet }).status !== 0,
-);
-if (mirror === undefined) missing.push('PROVIDER_MIRROR');
+const missing = ['terraform', 'tofu', 'terragrunt'].filter((tool) => !isInstalled(tool));
+if (!hasProviderMirror()) missing.push('PROVIDER_MIRROR');
 if (missing.length > 0) console.log(`Skipping the tests of real roots that need ${missing.join(', ')}.`);
 
 function openRoot(tool: Tool) {
@@ -198,7 +197,7 @@ for (const tool of ['terraform', 'tofu'] as const) {
       expectApplied(outcome, { outputs: { all: { value: '["line",{"x":0.1},3,"d"]' } } });
     });
 
-    it.skipIf(mirror === undefined)(
+    it.skipIf(!mirror)(
       'accepts a lock file made on a Mac, and restores an archive written outside the checkout',
       async () => {
         const { folder, files, job, plan, apply, providersFrom } = openRoot(tool);

@@ -1,15 +1,12 @@
 /** What real tools must not be allowed to do to a state: write to an unexpected one, ignore files, apply mocks or print old secrets. */
-import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { stateId } from '../../../shared/model/iac/state-facts.ts';
 import type { Tool, ToolOutcome, ToolWork } from '../../../shared/model/iac/tool-work.ts';
+import { isInstalled } from '../../../test/support/installed-tools.ts';
 import { openJobFixture, workOn } from '../job.fixture.ts';
 
-const quiet = { PATH: process.env['PATH'] ?? '', CHECKPOINT_DISABLE: '1' };
-const isMissing = ['terraform', 'tofu', 'terragrunt'].some(
-  (tool) => spawnSync(tool, ['--version'], { env: quiet }).status !== 0,
-);
+const isMissing = !['terraform', 'tofu', 'terragrunt'].every(isInstalled);
 
 function openRoot(tool: Tool) {
   const fixture = openJobFixture();

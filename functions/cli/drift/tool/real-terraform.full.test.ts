@@ -8,6 +8,7 @@ import { stackTools } from '../../../../shared/iac/stack-tools.ts';
 import { versionFault } from '../../../../shared/iac/values/version.ts';
 import type { StackLine } from '../../../../shared/model/op/kinds.ts';
 import { runCommand } from '../../../../shared/platform/secrets/run-command.ts';
+import { isInstalled } from '../../../../test/support/installed-tools.ts';
 import { readTerraform } from './terraform.ts';
 import { fakeToolRead } from './tool-read.fixture.ts';
 
@@ -17,7 +18,7 @@ const environment = {
   CHECKPOINT_DISABLE: '1',
   TF_CLI_CONFIG_FILE: '/dev/null',
 };
-const installedTools = (['terraform', 'tofu'] as const).flatMap((tool) => {
+const installedTools = (['terraform', 'tofu'] as const).filter(isInstalled).flatMap((tool) => {
   try {
     const output = execFileSync(tool, ['version', '-json'], {
       env: environment,
