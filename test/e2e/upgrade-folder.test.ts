@@ -1,8 +1,10 @@
-import { execFileSync, spawnSync } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { localTiming } from '../../infra/constructs/timing.ts';
+import { isInstalled } from '../support/installed-tools.ts';
+import { acceptingPlansOf } from '../upgrade/released/recorded-terraform.ts';
 import { startStateBackend } from '../upgrade/released/state-backend.ts';
 import { caller } from './cli-caller.ts';
 import { packCli } from './cli-package.ts';
@@ -48,16 +50,11 @@ describe('a state folder written by 0d2bb3fc', { timeout: 600_000 }, () => {
     });
   });
 
-  it('applies the saved Terraform plan of its pending approval', async ({ skip }) => {
-    const version = spawnSync('terraform', ['version'], {
-      encoding: 'utf8',
-      env: { ...process.env, CHECKPOINT_DISABLE: '1' },
-    }).stdout;
-    skip(!version?.includes('Terraform v1.11.4'), 'only Terraform 1.11.4 can apply the recorded plan');
+  it.runIf(isInstalled('terraform'))('applies the saved Terraform plan of its pending approval', async () => {
     const { me, recorded } = await upgraded();
     const backend = await startStateBackend(me.folder);
     onTestFinished(backend.stop);
-    me.environment['PATH'] = backend.PATH;
+    me.environment['PATH'] = acceptingPlansOf('1.11.4', backend.PATH, me.folder);
     const { digest, run } = recorded.terraformPending;
     expect(await me.json('approve', digest)).toMatchObject({
       exit: 0,
