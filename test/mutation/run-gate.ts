@@ -19,11 +19,15 @@ async function runTest(graph: number, tag: string): Promise<string | undefined> 
   return runTaggedTests(tag);
 }
 
+/** Mutants that one test catches share its baseline. */
+const baselines = new Map<string, string | undefined>();
+
 const [only] = process.argv.slice(2);
 const results: Record<string, GateResult> = {};
 for (const [graph, { name, test }] of gateMutants.entries()) {
   if (only !== undefined && only !== name) continue;
-  results[name] = { mutated: await runTest(graph, test), baseline: await runTest(baselineGraph, test) };
+  if (!baselines.has(test)) baselines.set(test, await runTest(baselineGraph, test));
+  results[name] = { mutated: await runTest(graph, test), baseline: baselines.get(test) };
 }
 if (Object.keys(results).length === 0) throw new Error(`Unknown mutant: ${only}`);
 console.log(JSON.stringify(results));

@@ -83,11 +83,13 @@ async function run(item: RegisteredTest): Promise<string[]> {
   return failures;
 }
 
-/** Runs every test with the tag and returns the first failure, if any. @throws Error if no test has the tag. */
+/** Runs the tests with the tag until one fails, and returns that failure. @throws Error if no test has the tag. */
 export async function runTaggedTests(tag: string): Promise<string | undefined> {
   const tagged = registered.filter((item) => item.title.includes(`[${tag}]`));
   if (tagged.length === 0) throw new Error(`No test title contains [${tag}].`);
-  const failures: string[] = [];
-  for (const item of tagged) failures.push(...(await run(item)));
-  return failures[0];
+  for (const item of tagged) {
+    const [failure] = await run(item);
+    if (failure !== undefined) return failure;
+  }
+  return undefined;
 }
