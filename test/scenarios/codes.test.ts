@@ -1,9 +1,7 @@
-import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { codes } from '../../shared/errors/codes.ts';
 import { codesIn } from './codes-expected.ts';
-import { scenarioFiles } from './run-files.ts';
-import { readScenario } from './scenario.ts';
+import { scenarioFiles, scenarioIn } from './run-files.ts';
 
 /** Codes that no scenario expects, by reason. They are tested next to the code that raises them. */
 const exempt: readonly string[] = Object.values({
@@ -49,10 +47,10 @@ const exempt: readonly string[] = Object.values({
   'indicates a bug': ['INTERNAL'],
 }).flat();
 
-const expected = new Set(scenarioFiles().flatMap((file) => codesIn(readScenario(join(import.meta.dirname, file)))));
+const expected = new Set(scenarioFiles().flatMap((file) => codesIn(scenarioIn(file))));
 
 it('has at least 150 uniquely named scenarios, grouped by area', () => {
-  const names = scenarioFiles().map((file) => readScenario(join(import.meta.dirname, file)).name);
+  const names = scenarioFiles().map((file) => scenarioIn(file).name);
   expect(names.length).toBeGreaterThanOrEqual(150);
   expect(names.length - new Set(names).size).toBe(0);
   expect(scenarioFiles().filter((file) => file.split('/').length !== 2)).toEqual([]);

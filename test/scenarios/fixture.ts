@@ -126,7 +126,7 @@ export function requestedDigests({ house }: ScenarioFixture): string[] {
   return asked.toSorted((a, b) => place(a) - place(b)).map((item) => String(item['digest']));
 }
 
-/** Secrets of every shape: any plan may use them, and `canaries.test.ts` makes each scenario do so. */
+/** Secrets of every shape: any plan may use them, and `canaries.full.test.ts` makes each scenario do so. */
 const shapes = canaries.map(({ name, value }) => [name, value] as const);
 
 const everywhere = ['preview', 'staging', 'production'];

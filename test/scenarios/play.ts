@@ -3,7 +3,6 @@
 import { covers } from '../../infra/simulator/wire/glob.ts';
 import { LockkeeperError } from '../../shared/errors/error.ts';
 import { retryRun } from '../../shared/lifecycle/control/retry.ts';
-import type { Tally } from '../support/canaries/search.ts';
 import type { ClockedCloud } from '../support/harness/cloud.ts';
 import type { TableCall } from '../support/ports/memory-table.ts';
 import { wrongAdvice } from './advice/check.ts';
@@ -29,40 +28,40 @@ export const play = (cloud: ClockedCloud, scenario: Scenario): Promise<void> => 
 
 /** Like {@link play}, for a test that inspects the fixture afterwards. */
 export async function playOn(fixture: ScenarioFixture): Promise<void> {
-  const { scenario } = fixture;
   const leaks = leakScan(fixture);
-  const messages = watchMessages(fixture);
-  let last: Observed | undefined;
-  for (const [index, step] of scenario.steps.entries()) {
-    const sent = fixture.house.queues.sent.length;
-    const { seen, wrong } = await playStep(fixture, step);
-    const shown = messages(seen.outcome);
-    const advice = step.except?.advice ? [] : shown.flatMap((message) => wrongAdvice(fixture, message));
-    const problems = [...wrong, ...advice, ...(await invariants(fixture, step, sent)), ...leaks(step)];
+  const checked = checkedSteps(fixture);
+  for (const [index, step] of fixture.scenario.steps.entries()) {
+    const { seen, wrong } = await checked.play(step);
+    const problems = [...wrong, ...leaks(step)];
     if (problems.length > 0) throw new Error(failureText(index, step, problems, seen, fixture));
-    if (seen.run) last = seen;
   }
-  if (scenario.steps.some((step) => step.except?.again)) return;
-  const problems = await checkSecondApply(fixture, last);
+  const problems = await checked.finish();
   if (problems.length > 0)
     throw new Error(`A second apply was not a no-op:\n  ${problems.join('\n  ')}\n${logTail(fixture)}`);
 }
 
-/** Runs a scenario only to search for leaks. Ignores expectations and stops at the first step that throws. */
-export async function playForLeaks(
-  cloud: ClockedCloud,
-  scenario: Scenario,
-  tally: Tally,
-): Promise<{ leaks: string[]; fixture: ScenarioFixture }> {
-  const fixture = createFixture(cloud, scenario);
-  const scan = leakScan(fixture, tally);
-  const leaks: string[] = [];
-  for (const [index, step] of scenario.steps.entries()) {
-    const made = await playStep(fixture, step).catch(() => undefined);
-    leaks.push(...scan(step).map((leak) => `step ${index + 1}: ${leak}`));
-    if (!made) break;
-  }
-  return { leaks, fixture };
+/** Plays a scenario's steps with every check but the search for leaks. */
+export interface CheckedSteps {
+  play(step: Step): Promise<{ seen: Observed; wrong: readonly string[] }>;
+  /** The check that follows the last step. */
+  finish(): Promise<readonly string[]>;
+}
+
+export function checkedSteps(fixture: ScenarioFixture): CheckedSteps {
+  const messages = watchMessages(fixture);
+  let last: Observed | undefined;
+  return {
+    async play(step) {
+      const sent = fixture.house.queues.sent.length;
+      const { seen, wrong } = await playStep(fixture, step);
+      const shown = messages(seen.outcome);
+      const advice = step.except?.advice ? [] : shown.flatMap((message) => wrongAdvice(fixture, message));
+      if (seen.run) last = seen;
+      return { seen, wrong: [...wrong, ...advice, ...(await invariants(fixture, step, sent))] };
+    },
+    finish: async () =>
+      fixture.scenario.steps.some((step) => step.except?.again) ? [] : checkSecondApply(fixture, last),
+  };
 }
 
 export async function playStep(

@@ -3,28 +3,37 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, it } from 'vitest';
 import { type ClockedCloud, openCloud } from '../support/harness/cloud.ts';
 import { play } from './play.ts';
-import { readScenario } from './scenario.ts';
+import { readScenario, type Scenario } from './scenario.ts';
 
 /** Sorted paths, relative to the scenarios folder. */
 export const scenarioFiles = (): string[] =>
   globSync('**/*.yaml', { cwd: import.meta.dirname, exclude: ['decisions/table.yaml'] }).sort();
 
-/** Registers the even or odd scenarios, so that two workers can share them. */
-export function playHalf(half: 0 | 1): void {
+const parsed = new Map<string, Scenario>();
+
+/** The scenario at one of those paths. Test files that share a process share it too, so do not change it. */
+export function scenarioIn(file: string): Scenario {
+  const scenario = parsed.get(file) ?? readScenario(join(import.meta.dirname, file));
+  parsed.set(file, scenario);
+  return scenario;
+}
+
+export const areaOf = (file: string): string => file.split('/')[0] ?? '';
+
+export const titleOf = ({ name, rules }: Scenario): string =>
+  rules.length > 0 ? `${name} (${rules.join(', ')})` : name;
+
+/** Registers a test for each scenario. */
+export function testScenarios(files: readonly string[]): void {
   let cloud: ClockedCloud;
   beforeAll(async () => {
     cloud = await openCloud();
   });
   afterAll(() => cloud.stop());
 
-  const mine = scenarioFiles().filter((_, index) => index % 2 === half);
-  for (const [area, files] of Map.groupBy(mine, (file) => file.split('/')[0] ?? '')) {
-    describe(area, () => {
-      for (const file of files) {
-        const scenario = readScenario(join(import.meta.dirname, file));
-        const cited = scenario.rules.length > 0 ? ` (${scenario.rules.join(', ')})` : '';
-        it(`${scenario.name}${cited}`, () => play(cloud, scenario));
-      }
+  for (const file of files)
+    describe(file, () => {
+      const scenario = scenarioIn(file);
+      it(titleOf(scenario), () => play(cloud, scenario));
     });
-  }
 }

@@ -1,11 +1,9 @@
-import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { registry } from '../../shared/adapters/registry.ts';
 import type { RunStatus } from '../../shared/model/run/report.ts';
 import { statusStyles } from '../../shared/render/text/labels.ts';
 import type { Expectation } from './expectation.ts';
-import { scenarioFiles } from './run-files.ts';
-import { readScenario } from './scenario.ts';
+import { scenarioFiles, scenarioIn } from './run-files.ts';
 
 /** One scenario per run status. The type makes the list exhaustive. */
 const ofRuns: Readonly<Record<RunStatus, string>> = {
@@ -23,7 +21,7 @@ const ofRuns: Readonly<Record<RunStatus, string>> = {
 };
 
 const expectationsOf = (file: string): Expectation[] =>
-  readScenario(join(import.meta.dirname, file))
+  scenarioIn(file)
     .steps.flatMap((step) => [step, ...(step.meanwhile?.do ?? [])])
     .flatMap(({ expect: expected }) => expected ?? []);
 

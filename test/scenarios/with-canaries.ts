@@ -7,12 +7,18 @@ type Line = Record<string, unknown>;
 
 const values = Object.fromEntries(canaries.map(({ name }) => [name, { secret: `env://${name}` }]));
 
+/** A scenario with canaries, and steps to play after it that only look for leaks. */
+export interface CanaryScenario {
+  readonly scenario: Scenario;
+  readonly after: readonly Step[];
+}
+
 /**
- * Makes every `vercel.env` line write all canaries, and makes Vercel's errors quote some of them in varying encodings. Appends a push where
- * every Vercel read fails. Returns undefined if there is no such line.
+ * Makes every `vercel.env` line write all canaries, and makes Vercel's errors quote some of them in varying encodings. Afterwards comes a push
+ * where every Vercel read fails. Returns undefined if there is no such line.
  * @param number the scenario's index, which selects the first quoted canaries.
  */
-export function withCanaries(scenario: Scenario, number: number): Scenario | undefined {
+export function withCanaries(scenario: Scenario, number: number): CanaryScenario | undefined {
   const plan =
     addCanaries(scenario.plan) ?? scenario.steps.map((step) => step.plan && addCanaries(step.plan)).find(Boolean);
   if (plan === undefined) return undefined;
@@ -37,9 +43,8 @@ export function withCanaries(scenario: Scenario, number: number): Scenario | und
   // A run of another plan file does not know these secrets, so it cannot mask them.
   const isAlone = scenario.steps.every(({ files }) => files === undefined);
   return {
-    ...scenario,
-    plan: addCanaries(scenario.plan) ?? scenario.plan,
-    steps: (isAlone ? [...steps, last] : steps) as Scenario['steps'],
+    scenario: { ...scenario, plan: addCanaries(scenario.plan) ?? scenario.plan, steps: steps as Scenario['steps'] },
+    after: isAlone ? [last] : [],
   };
 }
 

@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test } from 'vitest';
 import { parse } from 'yaml';
-import { playForLeaks } from '../../scenarios/play.ts';
+import { playForLeaks } from '../../scenarios/play-for-leaks.ts';
 import { scenarioSchema } from '../../scenarios/scenario.ts';
 import { openCloud } from '../../support/harness/cloud.ts';
 import { commandsOf, exampleOf, expectTranscripts } from './transcript.ts';

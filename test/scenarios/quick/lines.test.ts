@@ -1,0 +1,4 @@
+import { testScenarios } from '../run-files.ts';
+import { quickGroups } from './list.ts';
+
+testScenarios(quickGroups.lines);

@@ -1,3 +1,0 @@
-import { playHalf } from './run-files.ts';
-
-playHalf(1);
