@@ -11,12 +11,16 @@ export type Suite = 'quick' | 'full';
 export const fullPatterns: readonly string[] = [
   // Fault sweeps.
   'test/simulation/crash/{crash,fair-queue,liveness,pairs,seeds}.test.ts',
-  'test/scenarios/canaries.test.ts',
   '{functions/cli/state-copy/copy-state,shared/store/sides/ownership}.test.ts',
-  // Every second scenario. `npm test` plays the others.
-  'test/scenarios/second-half.test.ts',
+  'shared/{engine/inspect/once-outputs,workflows/recover/recover,workflows/approval/tests/freeze-race}.test.ts',
+  // Days of simulated time.
+  'shared/{runtime/wait-limits,intake/schedule/clean-up}.test.ts',
+  // Each op through many releases. The op contract and the scenarios of `npm test` cover each once.
+  'test/scenarios/{value-ops/{lifecycle,netlify,url-query,early-build},parents/gone-or-hidden}.test.ts',
+  'test/repository/docs/workflow-examples.test.ts',
   // Models and generated inputs.
-  'test/simulation/model/{model,variants}.test.ts',
+  'test/simulation/model/{model,variants,review-once}.test.ts',
+  '{test/simulation/history/gates,shared/intake/tests/order}.test.ts',
   'test/simulation/{property,interleaving}/**/*.test.ts',
   // Large plans and bursts.
   'test/{aws/throttling,scenarios/busy/previews}.test.ts',
@@ -32,10 +36,12 @@ export const fullPatterns: readonly string[] = [
   'functions/cli/{backends/check-target,backends/local/backend,drift/tool/read-stack}.test.ts',
   'functions/cli/{backends/find-pull-request,clean-up/review-scope,init/create-workflow}.test.ts',
   'functions/cli/{plugins/load,plugins/protection,commands/state-copy}.test.ts',
+  'functions/cli/{first-use,checkout/release,init/starter,backends/local/{draft-rules,lock/lock-file}}.test.ts',
   'functions/tool-job/checkout/same-as-git.test.ts',
   'shared/platform/git/code-host.test.ts',
   // The emulators' own tests.
   'infra/local/**/*.test.ts',
+  'test/support/postgres/neon.test.ts',
   // Checks of the project's own tooling.
   'test/repository/tooling/{ci,dependency-rules,suites}.test.ts',
   'test/ministack/endpoint.test.ts',
@@ -43,7 +49,8 @@ export const fullPatterns: readonly string[] = [
 
 /** Short files that run for minutes. Without recorded times Vitest starts small files last, leaving a core idle. */
 export const longPatterns: readonly string[] = [
-  'test/scenarios/{first-half,second-half,canaries}.test.ts',
+  'test/scenarios/{quick/!(list),others.full,canaries.full}.test.ts',
+  'test/e2e/cli.test.ts',
   'test/simulation/{model/{model,variants},property/{preview,protected},crash/crash,interleaving/interleave}.test.ts',
   'test/mutation/protocol/protocol.test.ts',
   'test/{aws/small-account.full,e2e/install.full,e2e/mutants,e2e/kubernetes/differential.full}.test.ts',

@@ -4,6 +4,7 @@ import { decodeRun } from '../../../shared/model/run/run-codec.ts';
 import { policyPath } from '../../../shared/policy/policy-file.ts';
 import { type FakeCommands, fakeCommands } from '../ports/fake-commands.ts';
 import type { Queued } from '../ports/memory-queues.ts';
+import { wake, writeDecision } from './approvals.ts';
 import { commandLine, withCommand } from './commands.ts';
 import { commitOf, createHarness, type Harness, type HarnessOptions, planOf, planPath } from './harness.ts';
 
@@ -102,4 +103,17 @@ export function createChain(policy: object = chainPolicy(), parts: HarnessOption
     awaiting: (environment = 'production') => chain.runs(environment).findLast(({ phase }) => phase === 'awaiting'),
   };
   return chain;
+}
+
+/** Decides on the run that awaits approval, and lets it go on. */
+export async function decide(
+  chain: Chain,
+  verdict: 'approve' | 'reject' = 'approve',
+  run = chain.awaiting(),
+): Promise<Run> {
+  if (!run) throw new Error('no run awaits approval');
+  await writeDecision(chain.harness, run, verdict);
+  await wake(chain.harness, run);
+  await chain.settle();
+  return chain.harness.run(run.id);
 }
