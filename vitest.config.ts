@@ -3,13 +3,18 @@ import { availableParallelism } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { defineConfig, type TestProjectInlineConfiguration } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
-import { needsOwnProcess } from './test/isolation.ts';
+import { ciReporter } from './test/ci-reporter.ts';
+import { type Isolation, isolationOf } from './test/isolation.ts';
 import { filesMatching, longPatterns, type Suite, suiteOf, testFiles } from './test/suites.ts';
 
 const coverage = process.argv.includes('--coverage');
+const quick = process.argv.includes('--project=quick:*');
 
 // Child processes share a compile cache to start faster. It is off for coverage, which cached code makes less precise.
 if (!coverage) process.env['NODE_COMPILE_CACHE'] ??= join(import.meta.dirname, 'node_modules', '.cache', 'node');
+
+// esbuild is written in Go, and builds a quarter faster with less garbage collection.
+process.env['GOGC'] ??= '400';
 
 // Local commands ask `gh` for their pull request. No test may reach the developer's own.
 process.env['PATH'] = [join(import.meta.dirname, 'test/support/signed-out'), process.env['PATH']].join(delimiter);
@@ -30,35 +35,32 @@ const published = [
 /** Ends a test that hangs. It must never be reached by a passing test, even on a slow, loaded machine. */
 const hangGuardMs = 1_200_000;
 
-const isolated = new Set(
-  testFiles.filter((file) => needsOwnProcess(file, readFileSync(join(import.meta.dirname, file), 'utf8'))),
+const filesByIsolation = Map.groupBy(testFiles, (file) =>
+  isolationOf(file, readFileSync(join(import.meta.dirname, file), 'utf8')),
 );
 
-/** Node.js loads the sources faster than Vite does, and simulations produce mostly short-lived objects, which a large young generation suits. */
-const sharedProcess = {
-  isolate: false,
-  experimental: { viteModuleRunner: coverage, nodeLoader: false },
-  execArgv: ['--min-semi-space-size=32', '--max-semi-space-size=64'],
+/** Node.js loads and runs the sources faster than Vite does, but coverage needs Vite. */
+const native = { experimental: { viteModuleRunner: coverage, nodeLoader: false } };
+
+/** Simulations produce mostly short-lived objects, which a large young generation suits. */
+const reused = { ...native, isolate: false, execArgv: ['--min-semi-space-size=32', '--max-semi-space-size=64'] };
+
+const settings: Readonly<Record<Isolation, TestProjectInlineConfiguration['test']>> = {
+  shared: reused,
+  emulators: { ...reused, setupFiles: ['test/restore-process.ts'] },
+  isolated: native,
+  mocked: {},
 };
 
-/** Files in `shared` reuse a process and the modules it has loaded. Each file in `isolated` gets a new process. */
-function projectsOf(suite: Suite): TestProjectInlineConfiguration[] {
-  const files = testFiles.filter((file) => suiteOf(file) === suite);
-  return [
-    {
-      extends: true,
-      test: {
-        name: `${suite}:isolated`,
-        include: files.filter((file) => isolated.has(file)),
-        globalSetup: ['test/e2e/built.ts'],
-      },
+const projectsOf = (suite: Suite): TestProjectInlineConfiguration[] =>
+  [...filesByIsolation].map(([isolation, files]) => ({
+    extends: true,
+    test: {
+      name: `${suite}:${isolation}`,
+      include: files.filter((file) => suiteOf(file) === suite),
+      ...settings[isolation],
     },
-    {
-      extends: true,
-      test: { name: `${suite}:shared`, include: files.filter((file) => !isolated.has(file)), ...sharedProcess },
-    },
-  ];
-}
+  }));
 
 const long = new Set(filesMatching(longPatterns).map((file) => join(import.meta.dirname, file)));
 
@@ -77,8 +79,11 @@ export default defineConfig({
     environment: 'node',
     pool: 'forks',
     sequence: { sequencer: LongFirst },
-    // End-to-end tests spend part of their time waiting, so two cores have room for three workers.
-    maxWorkers: Math.max(3, availableParallelism() - 1),
+    // Each worker has to load and warm up the product, and end-to-end tests start processes of their own.
+    maxWorkers: Math.max(2, availableParallelism() - 1),
+    globalSetup: ['test/e2e/built.ts'],
+    // `npm test` prints its failures and totals.
+    reporters: [quick ? 'minimal' : 'default', ciReporter()],
     testTimeout: hangGuardMs,
     hookTimeout: hangGuardMs,
     expect: { poll: { timeout: hangGuardMs / 2, interval: 20 } },

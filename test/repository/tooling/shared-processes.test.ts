@@ -1,17 +1,19 @@
 import { expect, test } from 'vitest';
-import { needsOwnProcess } from '../../isolation.ts';
+import { isolationOf } from '../../isolation.ts';
 
 test.each([
-  "vi.stubEnv('A', 'b');",
-  'vi.useFakeTimers({ now: 0 });',
-  "vi.mock('./clock.ts');",
-  "process.env['A'] = 'b';",
-  "delete process.env['A'];",
-  "process.chdir('/');",
-  'globalThis.fetch = fake;',
-  "import { openStage } from '../test/e2e/stage.ts';",
-])('a file with %s gets its own process', (line) => {
-  expect(needsOwnProcess('shared/a.test.ts', line)).toBe(true);
+  ["vi.stubEnv('A', 'b');", 'isolated'],
+  ['vi.useFakeTimers({ now: 0 });', 'isolated'],
+  ["vi.mock('./clock.ts');", 'mocked'],
+  ["import { note } from 'lockkeeper/adapter/example';", 'mocked'],
+  ["process.env['A'] = 'b';", 'isolated'],
+  ["delete process.env['A'];", 'isolated'],
+  ["process.chdir('/');", 'isolated'],
+  ['globalThis.fetch = fake;', 'isolated'],
+  ["import { openStage } from '../test/e2e/stage.ts';", 'emulators'],
+  ["import { openStage } from '../test/e2e/stage.ts';\nvi.stubEnv('A', 'b');", 'isolated'],
+])('a file with %s stays out of the shared process', (line, isolation) => {
+  expect(isolationOf('shared/a.test.ts', line)).toBe(isolation);
 });
 
 test.each([
@@ -19,5 +21,5 @@ test.each([
   "expect(process.env['A'] === 'b');",
   "({ PATH: process.env['PATH'] });",
 ])('a file with %s shares a process', (line) => {
-  expect(needsOwnProcess('shared/a.test.ts', line)).toBe(false);
+  expect(isolationOf('shared/a.test.ts', line)).toBe('shared');
 });
