@@ -10,6 +10,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { runtimePackages } from '../functions/cli/action/install.ts';
 import manifest from '../package.json' with { type: 'json' };
 import { readFunctionArchive } from '../shared/platform/aws/function-archive.ts';
+import { packedBuild } from '../test/support/package.ts';
 import { buildInto } from './build.ts';
 
 interface Component {
@@ -22,7 +23,7 @@ interface Component {
 }
 
 const root = join(import.meta.dirname, '..');
-const dist = mkdtempSync(join(tmpdir(), 'lockkeeper-dependencies-'));
+const dist = packedBuild ?? mkdtempSync(join(tmpdir(), 'lockkeeper-dependencies-'));
 const text = (...path: string[]): string => readFileSync(join(...path), 'utf8');
 const inDist = (pattern: string): string[] => globSync(pattern, { cwd: dist });
 const sorted = (names: Iterable<string>): string[] => [...new Set(names)].sort();
@@ -33,10 +34,12 @@ const lock: Record<string, { version: string; dependencies?: object }> = JSON.pa
 let components: Component[];
 
 beforeAll(async () => {
-  await buildInto(dist, { strict: true, exports: true });
+  if (!packedBuild) await buildInto(dist, { strict: true, exports: true });
   ({ components } = JSON.parse(text(dist, 'sbom.cdx.json')));
 });
-afterAll(() => rmSync(dist, { recursive: true, force: true }));
+afterAll(() => {
+  if (!packedBuild) rmSync(dist, { recursive: true, force: true });
+});
 
 async function importedPackages(options: BuildOptions): Promise<string[]> {
   const { metafile } = await build({
@@ -59,7 +62,8 @@ test('the SBOM is valid CycloneDX', async () => {
   expect(await validator.validate(sbom.replace('"library"', '"libary"'))).not.toBeNull();
   expect(components.filter(({ version, licenses }) => !version || licenses.length === 0)).toEqual([]);
   expect(sorted(components.map(({ purl }) => purl))).toHaveLength(components.length);
-  expect(sbom).not.toContain(dist);
+  // A package is built in a `dist.<pid>` folder of its checkout.
+  for (const folder of [dist, join(root, 'dist')]) expect(sbom).not.toContain(folder);
 });
 
 test('the SBOM lists every package that a source map names, with its version and bundle', () => {

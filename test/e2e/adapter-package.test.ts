@@ -17,6 +17,7 @@ import { build } from 'esbuild';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { buildAdapterKit } from '../../infra/adapter-kit.ts';
 import { bundleCli } from '../../infra/bundle.ts';
+import { packedBuild } from '../support/package.ts';
 
 const root = join(import.meta.dirname, '..', '..');
 const page = readFileSync(join(root, 'docs/guides/adapters.md'), 'utf8');
@@ -30,7 +31,9 @@ beforeAll(async () => {
   const modules = join(place, 'author', 'node_modules');
   mkdirSync(join(modules, 'lockkeeper'), { recursive: true });
   cpSync(join(root, 'package.json'), join(modules, 'lockkeeper', 'package.json'));
-  await buildAdapterKit(root, join(modules, 'lockkeeper', 'dist', 'adapter'));
+  const kit = join(modules, 'lockkeeper', 'dist', 'adapter');
+  if (packedBuild) cpSync(join(packedBuild, 'adapter'), kit, { recursive: true });
+  else await buildAdapterKit(root, kit);
   for (const name of ['zod', 'vitest', 'typescript', '@types'])
     symlinkSync(join(root, 'node_modules', name), join(modules, name));
   writeFileSync(

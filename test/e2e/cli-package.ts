@@ -1,6 +1,6 @@
 /** The command line as it is installed: launcher and bundle in a folder without the sources. */
 import { createHash } from 'node:crypto';
-import { cpSync, existsSync, mkdirSync, readFileSync, renameSync, rmSync, symlinkSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, readFileSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Plugin } from 'esbuild';
 import { inject } from 'vitest';
@@ -24,7 +24,9 @@ export async function packCli(timing: Timing): Promise<CliPackage> {
     for (const file of ['package.json', 'functions/cli/lockkeeper.mjs', 'functions/cli/node-version.mjs'])
       cpSync(join(root, file), join(made, file));
     symlinkSync(join(root, 'node_modules'), join(made, 'node_modules'));
-    await bundleCli(root, join(made, 'dist'), 'silent', [withLocalTiming(timing)]);
+    const bundle = await builtOnce('cli', (dist) => bundleCli(root, dist, 'silent', [withTimingFromFile]));
+    cpSync(bundle, join(made, 'dist'), { recursive: true });
+    writeFileSync(join(made, 'dist', 'cli', 'timing.json'), JSON.stringify(timing));
   });
   return {
     launcher: join(folder, 'functions', 'cli', 'lockkeeper.mjs'),
@@ -32,14 +34,17 @@ export async function packCli(timing: Timing): Promise<CliPackage> {
   };
 }
 
-const withLocalTiming = (timing: Timing): Plugin => ({
+/** Reads the timings from a file beside the bundle, so that one build serves them all. */
+const withTimingFromFile: Plugin = {
   name: 'local-timing',
   setup: (build) =>
     build.onLoad({ filter: /constructs.timing\.ts$/ }, ({ path }) => ({
       loader: 'ts',
-      contents: `${readFileSync(path, 'utf8')}Object.assign(localTiming, ${JSON.stringify(timing)});`,
+      contents: `${readFileSync(path, 'utf8')}
+        import { readFileSync } from 'node:fs';
+        Object.assign(localTiming, JSON.parse(readFileSync(new URL('timing.json', import.meta.url), 'utf8')));`,
     })),
-});
+};
 
 /** Builds a folder atomically. If two processes race, the first result is kept. */
 async function builtOnce(name: string, make: (folder: string) => Promise<unknown>): Promise<string> {

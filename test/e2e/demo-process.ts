@@ -8,6 +8,7 @@ import type { Kept } from '../../functions/demo/keep.ts';
 import type { DemoResult } from '../../functions/demo/output/result.ts';
 import type { SimState } from '../../infra/simulator/registry/state.ts';
 import type { LoggedRequest } from '../../infra/simulator/wire/log.ts';
+import { packedBuild } from '../support/package.ts';
 
 /** Runs `npm start -- --json --keep` as a child process and reads its state through its endpoints. */
 export interface DemoProcess {
@@ -27,6 +28,9 @@ export interface StoredVersion {
 
 const program = new URL('../../functions/demo/start.ts', import.meta.url).pathname;
 
+/** `.ci/run` has already run a demo that builds its own bundles. */
+export const bundles: readonly string[] = packedBuild ? ['--bundles', packedBuild] : [];
+
 /** The prefix that runs a command on one of this process's cores. Empty without `taskset`. */
 function onOneCore(): string[] {
   const { stdout } = spawnSync('taskset', ['-cp', String(process.pid)], { encoding: 'utf8' });
@@ -36,7 +40,7 @@ function onOneCore(): string[] {
 
 /** Runs as on a slow machine's first start: on one core, and without a compile cache. */
 export async function startDemo(...flags: string[]): Promise<DemoProcess> {
-  const [command = '', ...args] = [...onOneCore(), process.execPath, program, '--json', '--keep', ...flags];
+  const [command = '', ...args] = [...onOneCore(), process.execPath, program, '--json', '--keep', ...bundles, ...flags];
   const env = { ...process.env, NODE_DISABLE_COMPILE_CACHE: '1' };
   const child = spawn(command, args, { env, stdio: ['ignore', 'pipe', 'pipe'] });
   let [out, err] = ['', ''];

@@ -14,6 +14,7 @@ import type { LoggedRequest } from '../../infra/simulator/wire/log.ts';
 import { uiClient } from '../support/ui/client.ts';
 import {
   bucketOf,
+  bundles,
   cloudOf,
   type DemoProcess,
   depthsOf,
@@ -389,7 +390,7 @@ describe('npm start', () => {
   const start = (...flags: string[]) => spawnSync(process.execPath, [program, ...flags], { encoding: 'utf8' });
 
   it('prints plain text if stdout is not a terminal', () => {
-    const { status, stdout, stderr } = start('--chapter', 'again');
+    const { status, stdout, stderr } = start('--chapter', 'again', ...bundles);
     expect({ status, stderr }).toEqual({ status: 0, stderr: '' });
     expect(stdout).toMatch(/1\/2 {2}A pull request opens\n {4}• .+\n {4}→ .+/);
     expect(stdout).toMatch(/total .+\n/);

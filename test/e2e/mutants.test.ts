@@ -15,7 +15,7 @@ describe('mutants', () => {
   it.each(demoMutants)('$name: fails the demo in chapter $chapter', async ({ edits, chapter, code }) => {
     const folder = mkdtempSync(join(tmpdir(), 'lockkeeper-mutant-'));
     onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
-    await bundleFunctions(root, folder, 'error', [replaceSources(mutate(edits))]);
+    await bundleFunctions(root, folder, 'error', [replaceSources(mutate(edits)), unpolished]);
 
     const args = [join(root, 'functions/demo/start.ts'), '--json', '--chapter', chapter, '--bundles', folder];
     const demo = promisify(execFile)(process.execPath, args, { env: { ...process.env, TMPDIR: folder } });
@@ -32,3 +32,10 @@ const replaceSources = (sources: ReadonlyMap<string, string>): Plugin => ({
       return contents === undefined ? undefined : { contents, loader: 'ts' };
     }),
 });
+
+/** Each bundle runs once, so minifying and mapping it would only double the time to build. */
+const unpolished: Plugin = {
+  name: 'unpolished',
+  setup: ({ initialOptions }) =>
+    void Object.assign(initialOptions, { sourcemap: false, minifySyntax: false, minifyWhitespace: false }),
+};

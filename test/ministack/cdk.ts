@@ -1,7 +1,7 @@
 /** Runs the CDK CLI against the endpoint. */
 
 import { spawn } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { compileCacheVariables } from '../../infra/local/process/compile-cache.ts';
 import type { Template } from '../../infra/template.ts';
@@ -24,8 +24,9 @@ export interface CdkOptions {
   readonly note: (text: string) => void;
 }
 
+/** Runs outside the checkout, where the CDK would first build an app that it does not need. */
 export const bootstrap = (options: CdkOptions): Promise<void> =>
-  cdk(options, ['bootstrap', `aws://${account}/${region}`]);
+  cdk(options, ['bootstrap', `aws://${account}/${region}`], options.folder);
 
 /** Builds, synthesizes and deploys the CloudFormation stack as `cdk.json` says, for one repository. */
 export async function deploy(options: CdkOptions, repositories: string): Promise<Deployed> {
@@ -46,17 +47,23 @@ export async function deploy(options: CdkOptions, repositories: string): Promise
   return { outputs: byStack[installationName] ?? {}, template };
 }
 
-export const destroy = (options: CdkOptions): Promise<void> => cdk(options, ['destroy', '--force']);
+/** After a deployment it reads that one's assembly, instead of building it again. */
+export function destroy(options: CdkOptions): Promise<void> {
+  const assembly = join(options.folder, 'cdk.out');
+  if (!existsSync(join(assembly, 'manifest.json'))) return cdk(options, ['destroy', '--force']);
+  return cdk(options, ['destroy', '--force', '--app', assembly], options.folder);
+}
 
 /** @throws Error with the end of the CDK's output if it fails. */
-function cdk({ endpoint, folder, note }: CdkOptions, args: readonly string[]): Promise<void> {
+function cdk({ endpoint, folder, note }: CdkOptions, args: readonly string[], cwd = root): Promise<void> {
   const flags = ['--output', join(folder, 'cdk.out'), '--no-notices', '--no-color', '--progress', 'events'];
   const child = spawn(process.execPath, [join(root, 'node_modules', 'aws-cdk', 'bin', 'cdk'), ...args, ...flags], {
-    cwd: root,
+    cwd,
     env: {
       PATH: `${bin}:${process.env['PATH']}`,
       HOME: process.env['HOME'],
       CI: 'true',
+      GOGC: process.env['GOGC'],
       ...compileCacheVariables(),
       CDK_DISABLE_CLI_TELEMETRY: 'true',
       ...variablesOf(endpoint),

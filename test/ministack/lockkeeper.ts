@@ -4,7 +4,8 @@ import { type Agent, connectAgent } from '../e2e/mcp-agent.ts';
 import { type Endpoint, variablesOf } from './endpoint.ts';
 
 const root = join(import.meta.dirname, '..', '..');
-const main = join(root, 'functions', 'cli', 'main.ts');
+/** The launcher finds the build that `cdk deploy` made, which starts three times as fast as the sources. */
+const main = join(root, 'functions', 'cli', 'lockkeeper.mjs');
 
 export interface ProcessResult {
   readonly exit: number | null;
@@ -32,21 +33,17 @@ const shellOf = (endpoint: Endpoint): NodeJS.ProcessEnv => ({
   ...variablesOf(endpoint),
 });
 
-/** Starts `lockkeeper ui` through the launcher, because only a build has the console's assets. */
+/** Starts `lockkeeper ui`. */
 export function startConsole(
   endpoint: Endpoint,
   installation: string,
   more: Readonly<Record<string, string>>,
   cwd: string,
 ): ChildProcessWithoutNullStreams {
-  return spawn(
-    process.execPath,
-    [join(root, 'functions/cli/lockkeeper.mjs'), 'ui', '--stack', installation, '--json'],
-    {
-      cwd,
-      env: { ...shellOf(endpoint), ...more },
-    },
-  );
+  return spawn(process.execPath, [main, 'ui', '--stack', installation, '--json'], {
+    cwd,
+    env: { ...shellOf(endpoint), ...more },
+  });
 }
 
 /** Runs the CLI as a child process against the endpoint. */

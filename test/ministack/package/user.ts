@@ -5,6 +5,7 @@ import { globSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { promisify } from 'node:util';
+import { packedTarball } from '../../support/package.ts';
 import { type Endpoint, variablesOf } from '../endpoint.ts';
 
 export const root = join(import.meta.dirname, '../../..');
@@ -12,7 +13,7 @@ export const root = join(import.meta.dirname, '../../..');
 /** Packs this checkout and installs the tarball in `folder`, without development dependencies. Checks its size. */
 export async function installPackage(folder: string): Promise<void> {
   const npm = (cwd: string, ...args: string[]) => promisify(execFile)('npm', args, { cwd });
-  await npm(root, 'pack', '--pack-destination', folder);
+  if (!packedTarball) await npm(root, 'pack', '--pack-destination', folder);
   writeFileSync(join(folder, 'package.json'), '{"private":true,"type":"module"}');
   // The optional dependency is Node.js, which is already on the PATH.
   await npm(
@@ -23,7 +24,7 @@ export async function installPackage(folder: string): Promise<void> {
     '--prefer-offline',
     '--no-audit',
     '--omit=optional',
-    ...globSync(join(folder, '*.tgz')),
+    ...globSync(packedTarball ?? join(folder, '*.tgz')),
   );
   const { stdout } = await promisify(execFile)('du', ['-sk', join(folder, 'node_modules')]);
   const megabytes = (Number.parseInt(stdout, 10) * 1024) / 1e6;

@@ -44,8 +44,8 @@ function stopWithOwner(): void {
 function start(program: string, flags: Record<string, string | number>): ChildProcess {
   const log = openSync(join(folder, `${program}.log`), 'w');
   const args = Object.entries(flags).map(([name, value]) => `--${name}=${value}`);
-  // A larger heap means less garbage collection.
-  const env = { PATH: process.env['PATH'], GOGC: '400', ETCD_UNSUPPORTED_ARCH: process.arch };
+  // A larger heap means less garbage collection, and one thread means no idle spinning.
+  const env = { PATH: process.env['PATH'], GOGC: '400', GOMAXPROCS: '1', ETCD_UNSUPPORTED_ARCH: process.arch };
   const child = spawn(program, args, { cwd: folder, env, stdio: ['ignore', log, log] });
   children.add(child);
   return child.on('error', (error) => publish('failure', error.message));
