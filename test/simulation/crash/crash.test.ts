@@ -2,12 +2,22 @@ import { describe, expect, test } from 'vitest';
 import { type InvariantCoverage, invariants } from './coverage.ts';
 import { faults, idsOf, runById, runScenario } from './enumerate.ts';
 import { nameOf } from './gate.ts';
+import type { CrashScenario } from './scenario.ts';
 import { scenarios } from './scenarios/all.ts';
 
 /** Sampling interval. `npm run test:crash` runs every id. */
-const every = 239;
+const every = 719;
 
 const judged: InvariantCoverage[] = [];
+
+const listed = new Map<CrashScenario, Promise<string[]>>();
+
+/** Listing a scenario's ids plays it, so that is done once. */
+function idsIn(story: CrashScenario): Promise<string[]> {
+  const ids = listed.get(story) ?? idsOf(story);
+  listed.set(story, ids);
+  return ids;
+}
 
 describe.each(scenarios.map((story) => [story.name, story] as const))('%s', (_name, story) => {
   test(`${story.about} I1 to I13 hold without faults`, async () => {
@@ -19,8 +29,11 @@ describe.each(scenarios.map((story) => [story.name, story] as const))('%s', (_na
 
   test('I1 to I13 hold with a fault at any port call', async () => {
     const broken: string[] = [];
-    for (const [at, id] of (await idsOf(story)).entries()) {
-      if (at % every !== 0) continue;
+    const ids = await idsIn(story);
+    // Each scenario starts elsewhere, and the first call would show the least.
+    const offset = ((scenarios.indexOf(story) + 1) * 239) % Math.min(every, ids.length);
+    for (const [at, id] of ids.entries()) {
+      if (at % every !== offset) continue;
       for (const sentence of (await runById(id)).broken) broken.push(`${id}: ${sentence}`);
     }
     expect(broken).toEqual([]);
@@ -32,7 +45,7 @@ test('every invariant is exercised by a scenario', () => {
 });
 
 test('lists over 3,000 unique ids covering every port and fault', async () => {
-  const ids = (await Promise.all(scenarios.map(idsOf))).flat();
+  const ids = (await Promise.all(scenarios.map(idsIn))).flat();
   expect(new Set(ids).size).toBe(ids.length);
   expect(ids.length).toBeGreaterThan(3_000);
   const ports = new Set(ids.map((id) => /\/\d+-(\w+)\./.exec(id)?.[1]));

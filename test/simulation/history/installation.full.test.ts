@@ -1,10 +1,12 @@
 import { expect, test } from 'vitest';
+import { searchSize } from '../../support/search-size.ts';
 import { foundOn } from './found.ts';
 import { play, searchHistories, seedsFrom, traceText } from './search.ts';
 
 test('generated histories break no rule on an installation, and reach the situations that the rules are about', async () => {
-  // Seed 234 reaches the rarest situation.
-  const seen = await searchHistories('installation', [...seedsFrom(101, 120), 234]);
+  // The last two seeds reach the rarest situations.
+  const seeds = [...seedsFrom(101, searchSize({ short: 40, long: 120 })), 160, 234];
+  const seen = await searchHistories('installation', seeds);
   const situations = [
     'shared',
     'deleted by exception',
@@ -22,7 +24,7 @@ test.each(foundOn('installation'))('$file breaks no rule', async (history) => {
 });
 
 test('generated histories break no rule while the policy limits previews', async () => {
-  const seen = await searchHistories('previews', seedsFrom(101, 20));
+  const seen = await searchHistories('previews', seedsFrom(101, searchSize({ short: 10, long: 20 })));
   expect(Object.keys(seen)).toEqual(expect.arrayContaining(['withhold complete', 'apply skipped']));
 });
 

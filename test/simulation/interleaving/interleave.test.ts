@@ -1,13 +1,14 @@
 import { spawn } from 'node:child_process';
 import { describe, expect, test } from 'vitest';
 import { dashboardMutants } from '../../mutation/dashboard-mutants.ts';
+import { searchSize } from '../../support/search-size.ts';
 import { play } from './interleave.ts';
 
 const root = new URL('../../../', import.meta.url);
 
 /** All of them are played by `node test/simulation/interleaving/run.ts`. */
-const here = 150;
-const long = 300_000;
+const here = searchSize({ short: 50, long: 500 });
+const long = 1_200_000;
 
 test(`in ${here} interleavings, each dashboard request ends once and the issue matches the table (I4, I7, I10, I11)`, {
   timeout: long,

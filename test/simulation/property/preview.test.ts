@@ -4,8 +4,8 @@ import { loadCounterexamples } from './found.ts';
 import { playScenario } from './play.ts';
 import { runScenarios } from './run-scenarios.ts';
 
-/** Allows for 600 scenarios on a busy machine. */
-const long = 900_000;
+/** Allows for the long search on a busy machine. */
+const long = 3_600_000;
 
 describe('a pull request under random faults', () => {
   test.each([...loadCounterexamples('preview').map((one) => [one.file, one.broke, one.story] as const)])(
@@ -18,7 +18,7 @@ describe('a pull request under random faults', () => {
   test('I1 to I6 and I8 to I11 hold, and the release converges and can be destroyed', {
     timeout: long,
   }, async () => {
-    const { tally, stories } = await runScenarios(previewScenario, 0.6);
+    const { tally, stories } = await runScenarios(previewScenario, 0.5);
     if (stories < 200) return; // too few for shares to mean anything
     expect(tally.share('lost response')).toBeGreaterThanOrEqual(0.2);
     expect(tally.share('edit')).toBeGreaterThanOrEqual(0.2);

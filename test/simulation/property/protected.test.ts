@@ -4,8 +4,8 @@ import { loadCounterexamples } from './found.ts';
 import { playScenario } from './play.ts';
 import { runScenarios } from './run-scenarios.ts';
 
-/** Allows for 400 scenarios on a busy machine. */
-const long = 900_000;
+/** Allows for the long search on a busy machine. */
+const long = 3_600_000;
 
 describe('a protected environment under random faults', () => {
   test.each([...loadCounterexamples('protected').map((one) => [one.file, one.broke, one.story] as const)])(
@@ -18,7 +18,7 @@ describe('a protected environment under random faults', () => {
   test('only approved changes are written, one request is open at a time (I7, I12), and I1 to I6 and I9 to I11 hold', {
     timeout: long,
   }, async () => {
-    const { tally, stories } = await runScenarios(protectedScenario, 0.4);
+    const { tally, stories } = await runScenarios(protectedScenario, 0.5);
     if (stories < 200) return; // too few for shares to mean anything
     expect(tally.share('lost response')).toBeGreaterThanOrEqual(0.2);
     expect(tally.share('edit')).toBeGreaterThanOrEqual(0.2);

@@ -1,4 +1,5 @@
 import fc from 'fast-check';
+import { searchSize } from '../../support/search-size.ts';
 import { saveCounterexample } from './found.ts';
 import { playScenario } from './play.ts';
 import type { PropertyScenario } from './scenario.ts';
@@ -6,7 +7,7 @@ import { createPropertyState } from './state.ts';
 import { type Tally, tally } from './tally.ts';
 
 /** Total for preview and protected scenarios. */
-const runs = Number(process.env['LOCKKEEPER_PROPERTY_RUNS'] ?? 1000);
+const runs = Number(process.env['LOCKKEEPER_PROPERTY_RUNS'] ?? searchSize({ short: 400, long: 4000 }));
 /** Fixed by default, so that failures come from code changes. Accepts a number or `random`. */
 const given = process.env['LOCKKEEPER_PROPERTY_SEED'] ?? '5';
 
