@@ -13,10 +13,15 @@ concurrency:
   cancel-in-progress: true
 
 jobs:
-  ci:
+  part:
+    name: ${{ matrix.part }}
+    strategy:
+      fail-fast: false
+      matrix:
+        part: [quick, 'full:1/3', 'full:2/3', 'full:3/3', deployed]
     # The image has git, Python, Chromium and a Node.js that runs npm. `npm ci` installs Node.js 24.
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: 60
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
@@ -26,4 +31,15 @@ jobs:
           micromamba-version: 2.9.0-0
           init-shell: none
           generate-run-shell: false
-      - run: .ci/run
+      - run: .ci/run ${{ matrix.part }}
+
+  # The one check to require. GitHub counts a skipped job as passed, so this one runs after a failure too.
+  ci:
+    needs: part
+    if: always()
+    runs-on: ubuntu-24.04
+    timeout-minutes: 5
+    steps:
+      - run: test "$RESULT" = success
+        env:
+          RESULT: ${{ needs.part.result }}

@@ -26,8 +26,8 @@ describe.runIf(isInstalled('actionlint') && isInstalled('shellcheck'))('actionli
     expect(lint(body)).toEqual({ status: 0, stdout: '' });
   });
 
-  it('accepts the project’s own workflow, which pins each action to a commit', () => {
-    const workflow = textOf('.github/workflows/ci.yml');
+  it.each(['ci.yml', 'long.yml'])('accepts the project’s own %s, which pins each action to a commit', (name) => {
+    const workflow = textOf(`.github/workflows/${name}`);
     expect(lint(workflow)).toEqual({ status: 0, stdout: '' });
     expect(workflow).not.toMatch(/uses: (?!\S+@[0-9a-f]{40} )/);
   });

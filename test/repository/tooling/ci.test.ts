@@ -3,6 +3,7 @@ import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSy
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
+import { parse } from 'yaml';
 
 const root = join(import.meta.dirname, '../../..');
 const readme = '# x\n\n```\nnpm ci && npm start\n```\n\n```\nnpm ci && npm test\n```\n';
@@ -11,65 +12,151 @@ afterEach(() => {
   for (const folder of folders.splice(0)) rmSync(folder, { recursive: true });
 });
 
-/** Runs `.ci/run` with a fake npm that records its calls, prints `summary` for tests and fails the step `failing`. */
-function ci({ failing = 'nothing', summary = ' Tests  56 passed (56)', text = readme } = {}): {
-  status: number | null;
-  asked: string[];
-  last: string;
-} {
+function scratch(): string {
   const folder = mkdtempSync(join(tmpdir(), 'lockkeeper-ci-'));
   folders.push(folder);
-  for (const name of ['.ci', 'bin', 'test/ministack']) mkdirSync(join(folder, name), { recursive: true });
+  return folder;
+}
+
+/**
+ * Runs `.ci/run` with a fake npm that records its calls, prints `summary` for tests and fails the step `failing`.
+ * `tests` is a command that it runs as `npm test`. `began` is the run's age in seconds when it starts.
+ */
+function ci({
+  failing = 'nothing',
+  summary = ' Tests  56 passed (56)',
+  text = readme,
+  part = '',
+  tests = '',
+  began = 0,
+} = {}) {
+  const folder = scratch();
+  for (const name of ['.ci', 'bin', 'dist', 'test/ministack']) mkdirSync(join(folder, name), { recursive: true });
   copyFileSync(join(root, '.ci/run'), join(folder, '.ci/run'));
   writeFileSync(join(folder, 'README.md'), text);
+  writeFileSync(join(folder, 'asked'), '');
   const script = (path: string, body: string): void =>
     writeFileSync(join(folder, path), `#!/bin/sh\n${body}\n`, { mode: 0o755 });
-  const summaries = `case "$*" in test) echo ' Test Files  9 passed (9)'; echo '${summary}';; *:full) echo ' Tests  100 passed | 1 skipped (101)';; esac`;
+  const quick = tests || `echo ' Test Files  9 passed (9)'; echo '${summary}'`;
+  const summaries = `case "$*" in test) ${quick};; *:full*) echo ' Tests  100 passed (100)';; esac`;
   script('bin/npm', `echo "$* CI=$CI" >>"${folder}/asked"\n${summaries}\n[ "$*" != "${failing}" ]`);
   script('.ci/tools', 'npm tools');
   script('test/ministack/ministack.sh', '"$@" on MiniStack');
-  const { status, stdout } = spawnSync(join(folder, '.ci/run'), {
+  const { status, stdout, stderr } = spawnSync(join(folder, '.ci/run'), part ? [part] : [], {
     cwd: tmpdir(),
     encoding: 'utf8',
-    env: { HOME: folder, PATH: `${folder}/bin:${process.env['PATH']}` },
+    env: { HOME: folder, PATH: `${folder}/bin:${process.env['PATH']}`, SECONDS: String(began) },
   });
-  const asked = readFileSync(join(folder, 'asked'), 'utf8').trim().split('\n');
-  return { status, asked, last: stdout.trimEnd().split('\n').at(-1) ?? '' };
+  const calls = readFileSync(join(folder, 'asked'), 'utf8').replace(/^pack .* (?=CI=)/m, 'pack ');
+  return { status, stdout, stderr, asked: calls.split('\n').slice(0, -1), last: stdout.trimEnd().split('\n').at(-1) };
 }
 
 describe('.ci/run', () => {
   it("runs the README's two commands and every other check, from any folder, and counts tests and steps", () => {
-    const { status, asked, last } = ci();
+    const { status, asked, last, stdout } = ci();
     const stages = [
-      ['ci', 'run knip', 'run lint', 'run types', 'start', 'tools'],
+      ['ci', 'tools'],
+      ['run knip', 'run lint', 'run types', 'start'],
       ['test'],
+      ['pack'],
       ['run bench -- --check', 'run synth', 'run test:full', 'run test:live on MiniStack', 'run test:ministack'],
     ];
     expect([...stages.map(({ length }) => asked.splice(0, length).sort()), ...asked]).toEqual(
       stages.map((commands) => commands.map((command) => `${command} CI=true`)),
     );
-    expect({ status, last }).toEqual({ status: 0, last: '170 passed, 0 failed' });
+    expect({ status, last }).toEqual({ status: 0, last: '171 passed, 0 failed' });
+    expect(stdout).not.toContain('Warning');
   });
 
   it.each(['run test:full', 'run lint', 'run synth'])(
     'goes on after a failure of %s and ends with a failing status',
     (failing) => {
       const { status, last } = ci({ failing });
-      expect({ status, last }).toEqual({ status: 1, last: '169 passed, 1 failed' });
+      expect({ status, last }).toEqual({ status: 1, last: '170 passed, 1 failed' });
     },
   );
 
   it('counts failing tests and their step', () => {
     const { status, last } = ci({ failing: 'test', summary: ' Tests  2 failed | 54 passed (56)' });
-    expect({ status, last }).toEqual({ status: 1, last: '167 passed, 3 failed' });
+    expect({ status, last }).toEqual({ status: 1, last: '168 passed, 3 failed' });
   });
 
   it('fails when a suite fails before it counts anything', () => {
     const { status, last } = ci({ failing: 'test', summary: 'no such file' });
-    expect({ status, last }).toEqual({ status: 1, last: '113 passed, 1 failed' });
+    expect({ status, last }).toEqual({ status: 1, last: '114 passed, 1 failed' });
   });
 
   it('fails when the README no longer names a command as it is run here', () => {
-    expect(ci({ text: '# x\n\n`npm install && npm start`\n' }).last).toBe('169 passed, 1 failed');
+    expect(ci({ text: '# x\n\n`npm install && npm start`\n' }).last).toBe('170 passed, 1 failed');
+  });
+
+  it('fails for each way in which Vitest skips a test, names those tests, and lists the file with its time', () => {
+    const project = scratch();
+    writeFileSync(
+      join(project, 'vitest.config.mjs'),
+      `import { ciReporter } from '${join(root, 'test/ci-reporter.ts')}';
+      export default { test: { globals: true, reporters: ['minimal', ciReporter()] } };`,
+    );
+    writeFileSync(
+      join(project, 'some.test.mjs'),
+      `it('runs', () => {});
+      describe.skipIf(true)('without a tool', () => { it('one', () => {}); });
+      it('two', ({ skip }) => skip());
+      it.todo('three');`,
+    );
+    const vitest = `'${process.execPath}' '${join(root, 'node_modules/vitest/vitest.mjs')}'`;
+    const { status, last, stdout } = ci({ tests: `${vitest} run --root '${project}'` });
+    expect({ status, last }).toEqual({ status: 1, last: '116 passed, 3 failed' });
+    expect(stdout).toContain(
+      'Skipped tests count as failed: 3\nsome.test.mjs > without a tool > one\nsome.test.mjs > two\nsome.test.mjs > three\n',
+    );
+    expect(stdout).toMatch(/The slowest test files\n +\d+ s {2}some\.test\.mjs\n/);
+  });
+
+  it('prints the fifteen slowest files, slowest first', () => {
+    const { stdout } = ci({ tests: 'for n in $(seq 20); do echo "$n.5 f$n" >>"$LOCKKEEPER_TEST_RECORDS/times"; done' });
+    expect(stdout.match(/\d+ s {2}f\d+/g)).toEqual(Array.from({ length: 15 }, (_, at) => `${20 - at} s  f${20 - at}`));
+  });
+
+  it('warns after an hour, and still passes', () => {
+    const { status, last, stdout } = ci({ began: 3601 });
+    expect(stdout).toContain('Warning: this run took over 60 minutes.');
+    expect({ status, last }).toEqual({ status: 0, last: '171 passed, 0 failed' });
+  });
+
+  it.each(['nightly', 'full:0/3', 'full:1', 'quick:1/2'])('refuses the part %s and lists the others', (part) => {
+    const { status, asked, stderr } = ci({ part });
+    expect({ status, asked }).toEqual({ status: 2, asked: [] });
+    expect(stderr).toMatch(new RegExp(`^There is no part ${part}\\.\\nUsage: .*quick, full, deployed`, 's'));
+  });
+});
+
+describe('the GitHub workflows', () => {
+  const workflow = (name: string) => parse(readFileSync(join(root, '.github/workflows', name), 'utf8'));
+  const partsOf = (name: string): string[] => {
+    const { strategy, steps } = workflow(name).jobs.part;
+    expect(steps.at(-1)).toEqual({ run: '.ci/run ${{ matrix.part }}' });
+    return strategy.matrix.part;
+  };
+  const checksOf = (part: string): string[] => {
+    const { status, asked } = ci({ part });
+    expect({ status, installs: asked.includes('ci CI=true') }).toEqual({ status: 0, installs: true });
+    return asked.map((call) => call.replace(' CI=true', '')).filter((call) => !['ci', 'tools', 'pack'].includes(call));
+  };
+
+  it('run each check of a whole run once, with the slow suite in shares', () => {
+    const parts = partsOf('ci.yml');
+    const { length } = parts.filter((part) => part.startsWith('full'));
+    const shares = Array.from({ length }, (_, at) => `run test:full -- --shard=${at + 1}/${length}`);
+    const whole = checksOf('').flatMap((call) => (call === 'run test:full' ? shares : call));
+    expect(parts.flatMap(checksOf).sort()).toEqual(whole.sort());
+  });
+
+  it('run the long commands on a schedule', () => {
+    const long = ['test:crash', 'test:history', 'test:load', 'test:searches'];
+    expect(workflow('long.yml').on.schedule).toHaveLength(1);
+    expect(partsOf('long.yml').flatMap(checksOf)).toEqual(long.map((script) => `run ${script}`));
+    const { scripts } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
+    expect(Object.keys(scripts)).toEqual(expect.arrayContaining(long));
   });
 });
