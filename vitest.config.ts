@@ -5,6 +5,7 @@ import { defineConfig, type TestProjectInlineConfiguration } from 'vitest/config
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 import { ciReporter } from './test/ci-reporter.ts';
 import { type Isolation, isolationOf } from './test/isolation.ts';
+import { QuietReporter } from './test/quiet-reporter.ts';
 import { filesMatching, longPatterns, type Suite, suiteOf, testFiles } from './test/suites.ts';
 
 const coverage = process.argv.includes('--coverage');
@@ -82,8 +83,8 @@ export default defineConfig({
     // Each worker has to load and warm up the product, and end-to-end tests start processes of their own.
     maxWorkers: Math.max(2, availableParallelism() - 1),
     globalSetup: ['test/e2e/built.ts'],
-    // `npm test` prints its failures and totals.
-    reporters: [quick ? 'minimal' : 'default', ciReporter()],
+    reporters: [quick ? new QuietReporter() : 'default', ciReporter()],
+    silent: quick && 'passed-only',
     testTimeout: hangGuardMs,
     hookTimeout: hangGuardMs,
     expect: { poll: { timeout: hangGuardMs / 2, interval: 20 } },
