@@ -3,14 +3,21 @@
 /**
  * - `shared`: changes nothing in its process.
  * - `emulators`: starts emulators or commands. These files reuse processes of their own, which `restore-process.ts` resets.
- * - `isolated`: changes something that the next file would see, so it gets a new process.
+ * - `isolated`: changes something that the next file would see, or starts very many programs, so it gets a new process.
  * - `mocked`: the same, loaded by Vite, which replaces modules. All others are loaded by Node.js, which is faster.
  */
 export type Isolation = 'shared' | 'emulators' | 'isolated' | 'mocked';
 
-/** Module mocks, and modules that need Vite to resolve `lockkeeper/adapter`. */
-const replacesModules =
-  /vi\.(mock|doMock|hoisted|resetModules)|from '(lockkeeper\/|[^']*\/adapter-testing\/(kit|memory\/))/;
+const replacesModules = new RegExp(
+  [
+    String.raw`vi\.(mock|doMock|hoisted|resetModules)`,
+    // A spy on a module's export, and a harness that sets one.
+    String.raw`^import \* as (\w+) [^]*spyOn\(\1,|from '(\.|[^']*/postgres)/hosts\.ts'`,
+    // Modules that need Vite to resolve `lockkeeper/adapter`.
+    "from '(lockkeeper/|[^']*/adapter-testing/(kit|memory/))",
+  ].join('|'),
+  'm',
+);
 
 const processState = new RegExp(
   [
@@ -30,8 +37,18 @@ const simulatorOnly =
 const emulatorHarness =
   /from '[^']*\/(e2e\/|demo\/harness\/harness|local\/(emulator|process\/clock)\.ts|contract\/(endpoints|buckets|dynalite))/;
 
+/** These start git or a tool thousands of times. Each start copies the parent's page tables, which grow in a reused process. */
+const startsManyPrograms = new RegExp(
+  [
+    '^test/e2e/(runners/|action/on-runners)',
+    '^test/simulation/history/(cli|postgres|tofu)',
+    '^functions/cli/(plugins/(load|protection)|backends/(find-pull-request|local/select-plan)|clean-up/review-scope)',
+    String.raw`^functions/tool-job/(terraform|kubernetes/(helm|manifests))/\w+\.full`,
+  ].join('|'),
+);
+
 export function isolationOf(file: string, source: string): Isolation {
   if (replacesModules.test(source)) return 'mocked';
-  if (processState.test(source)) return 'isolated';
+  if (processState.test(source) || startsManyPrograms.test(file)) return 'isolated';
   return (folders.test(file) && !simulatorOnly.test(file)) || emulatorHarness.test(source) ? 'emulators' : 'shared';
 }

@@ -6,6 +6,7 @@ test.each([
   ['vi.useFakeTimers({ now: 0 });', 'isolated'],
   ["vi.mock('./clock.ts');", 'mocked'],
   ["import { note } from 'lockkeeper/adapter/example';", 'mocked'],
+  ["import * as clock from './clock.ts';\nvi.spyOn(clock, 'now');", 'mocked'],
   ["process.env['A'] = 'b';", 'isolated'],
   ["delete process.env['A'];", 'isolated'],
   ["process.chdir('/');", 'isolated'],
@@ -22,4 +23,8 @@ test.each([
   "({ PATH: process.env['PATH'] });",
 ])('a file with %s shares a process', (line) => {
   expect(isolationOf('shared/a.test.ts', line)).toBe('shared');
+});
+
+test('a file that starts git for every step gets a small process of its own', () => {
+  expect(isolationOf('test/e2e/runners/new.full.test.ts', '')).toBe('isolated');
 });
