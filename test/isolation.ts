@@ -12,7 +12,7 @@ const replacesModules = new RegExp(
   [
     String.raw`vi\.(mock|doMock|hoisted|resetModules)`,
     // A spy on a module's export, and a harness that sets one.
-    String.raw`^import \* as (\w+) [^]*spyOn\(\1,|from '(\.|[^']*/postgres)/hosts\.ts'`,
+    String.raw`^import \* as (?<module>\w+) [^]*spyOn\(\k<module>,|from '(\.|[^']*/postgres)/hosts\.ts'`,
     // Modules that need Vite to resolve `lockkeeper/adapter`.
     "from '(lockkeeper/|[^']*/adapter-testing/(kit|memory/))",
   ].join('|'),
