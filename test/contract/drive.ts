@@ -355,8 +355,11 @@ async function outsideTheRules(harness: EmulatorHarness): Promise<void> {
     harness.sim.state().github.repositories[0]?.comments.filter(({ issue }) => issue === pull.number) ?? [];
   if (comment !== undefined) harness.sim.control.edit('github.deleteComment', { id: comment.id });
   const again = await pushAndRun(harness, changed.pull, chain('pages').replace('preview', 'again'));
-  for (const provider of ['neon', 'vercel', 'clerk', 'github'] as const)
-    harness.sim.control.rule({ provider, on: 'GET /**', fail: { status: 500 }, times: 1 });
+  for (const provider of ['neon', 'vercel', 'clerk', 'github'] as const) {
+    // An earlier run still polls Vercel for its deployment, and could take the failure.
+    const on = provider === 'vercel' ? 'GET /v9/projects/*' : 'GET /**';
+    harness.sim.control.rule({ provider, on, fail: { status: 500 }, times: 1 });
+  }
   const failed = await pushAndRun(harness, again.pull, chain('pages'), { 'notes.md': 'fails' });
   harness.sim.control.clear();
   await closeAndRun(harness, failed.pull);
