@@ -21,10 +21,11 @@ const secrets = new Map<string, { readonly value: string; until: number }>();
 /** The webhook secret, cached and registered with the invocation's redactor. */
 async function loadSecret(environment: Environment, redactor: Redactor): Promise<string> {
   const id = requireVariable(environment, 'WEBHOOK_SECRET_ID');
-  let secret = secrets.get(id);
+  const cacheKey = JSON.stringify([id, environment['AWS_ENDPOINT_URL_SECRETS_MANAGER']]);
+  let secret = secrets.get(cacheKey);
   if (!secret || secret.until <= systemClock.now()) {
     secret = { value: await readSecret(secretsManager(environment), id), until: systemClock.now() + SECRET_TTL_MS };
-    secrets.set(id, secret);
+    secrets.set(cacheKey, secret);
   }
   redactor.register(secret.value, id);
   return secret.value;

@@ -77,6 +77,9 @@ export interface Emulator {
 /** S3 stays up this long so that an interrupted tool can finish and its job can store the result. */
 const buildGraceMs = 100_000;
 
+/** How many emulators this process has started. */
+let started = 0;
+
 interface Running {
   readonly services: Services;
   readonly front: Listening;
@@ -102,14 +105,16 @@ export async function startEmulator(options: EmulatorOptions): Promise<Emulator>
   const log = options.log ?? (() => undefined);
   const releaseEnvironment = shareProcessEnvironment();
 
+  const number = ++started;
   let place: Endpoints | undefined;
   let model: TemplateModel | undefined;
   const find = (reference: string) => model?.find(reference);
   const functions = createFunctionHost(
     runnersOf(options),
-    // Functions cache secrets by endpoint and may share modules here. A path of its own makes each read them under its own role.
+    // Functions cache secrets by endpoint and may share modules here. A path of its own makes each read them under its own role,
+    // also if an earlier emulator of this process had the same port.
     ({ entry }) =>
-      place ? { ...endpointVariables(place), AWS_ENDPOINT_URL_SECRETS_MANAGER: `${place.aws}/${entry}` } : {},
+      place ? { ...endpointVariables(place), AWS_ENDPOINT_URL_SECRETS_MANAGER: `${place.aws}/${number}/${entry}` } : {},
     options.environment ?? {},
     log,
     options.accountConcurrency,
