@@ -8,7 +8,7 @@ import { controlServer } from './control-endpoint.ts';
 import { type Provider, providers } from './registry/providers.ts';
 import type { SimState } from './registry/state.ts';
 import { type LoggedRequest, type LoggedWrite, type LogQuery, select, writesOf } from './wire/log.ts';
-import { listen, serve } from './wire/server.ts';
+import { listen, serve, type WireRequest, type WireResponse } from './wire/server.ts';
 
 export interface SimOptions extends CloudOptions {
   /** Fixed ports; any free one where none is given. */
@@ -27,6 +27,8 @@ export interface Sim {
   writes(query?: LogQuery): LoggedWrite[];
   /** Every request with its body, in the order of arrival. */
   requests(query?: LogQuery): LoggedRequest[];
+  /** Answers a request without a socket. Undefined, with nothing done, for an unknown address or while a fault rule is set. */
+  answer(request: WireRequest): Promise<WireResponse | undefined>;
   stop(): Promise<void>;
 }
 
@@ -50,5 +52,8 @@ export async function startSim(options: SimOptions = {}): Promise<Sim> {
     cloud.close();
     await Promise.all([...servers, endpoint].map((server) => server.stop()));
   };
-  return { ...sim, controlUrl: endpoint.url, stop };
+  const byOrigin = new Map(servers.map((server) => [new URL(server.url).origin, server]));
+  const answer: Sim['answer'] = async (request) =>
+    cloud.book.rules.length === 0 ? byOrigin.get(request.url.origin)?.answer(request) : undefined;
+  return { ...sim, controlUrl: endpoint.url, answer, stop };
 }

@@ -7,7 +7,7 @@ import { readScenario } from './scenario.ts';
 const scenario = readScenario(join(import.meta.dirname, 'review/address-crash.yaml'));
 
 it.each(['after', 'lost'] as const)('a later address reaches the comment whichever write fails (%s)', async (is) => {
-  const cloud = await openCloud();
+  const cloud = await openCloud('direct');
   onTestFinished(() => cloud.stop());
   let after = 0;
   const sweep = async (): Promise<never> => {

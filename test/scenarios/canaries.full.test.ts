@@ -15,7 +15,7 @@ const tally: Tally = new Map();
 let [played, carried, quoting, replayed] = [0, 0, 0, 0];
 
 beforeAll(async () => {
-  cloud = await openCloud();
+  cloud = await openCloud('direct');
 });
 afterAll(async () => {
   await cloud.stop();

@@ -17,7 +17,7 @@ describe.each(['supabase', 'planetscale'] as const)('a %s preview', (provider) =
     ['table.write', 'db'],
     ['table.write', 'login'],
   ])('survives a crash after every %s of line %s (P4)', async (of, line) => {
-    const cloud = await openCloud();
+    const cloud = await openCloud('direct');
     onTestFinished(() => cloud.stop());
     let after = 0;
     const sweep = async (): Promise<never> => {

@@ -3,4 +3,6 @@ import { quickFiles } from './quick/list.ts';
 import { scenarioFiles, scenarioIn, testScenarios } from './run-files.ts';
 import { withCanaries } from './with-canaries.ts';
 
-testScenarios(scenarioFiles().filter((file) => !quickFiles.includes(file) && !withCanaries(scenarioIn(file), 0)));
+const others = scenarioFiles().filter((file) => !quickFiles.includes(file) && !withCanaries(scenarioIn(file), 0));
+
+testScenarios(others, 'direct');

@@ -9,7 +9,7 @@ const scenario = readScenario(join(import.meta.dirname, 'vercel/promote-crash.ya
 it.each(['provider.fetch', 'table.write'] as const)(
   'a Vercel promotion survives a crash after every %s of its line (P4)',
   async (of) => {
-    const cloud = await openCloud();
+    const cloud = await openCloud('direct');
     onTestFinished(() => cloud.stop());
     let after = 0;
     const sweep = async (): Promise<never> => {

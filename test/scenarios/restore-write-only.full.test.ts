@@ -7,7 +7,7 @@ import { readScenario } from './scenario.ts';
 
 let cloud: ClockedCloud;
 beforeAll(async () => {
-  cloud = await openCloud();
+  cloud = await openCloud('direct');
 });
 afterAll(() => cloud.stop());
 

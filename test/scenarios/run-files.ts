@@ -1,7 +1,7 @@
 import { globSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, it } from 'vitest';
-import { type ClockedCloud, openCloud } from '../support/harness/cloud.ts';
+import { type ClockedCloud, openCloud, type Transport } from '../support/harness/cloud.ts';
 import { play } from './play.ts';
 import { readScenario, type Scenario } from './scenario.ts';
 
@@ -24,10 +24,10 @@ export const titleOf = ({ name, rules }: Scenario): string =>
   rules.length > 0 ? `${name} (${rules.join(', ')})` : name;
 
 /** Registers a test for each scenario. */
-export function testScenarios(files: readonly string[]): void {
+export function testScenarios(files: readonly string[], transport?: Transport): void {
   let cloud: ClockedCloud;
   beforeAll(async () => {
-    cloud = await openCloud();
+    cloud = await openCloud(transport);
   });
   afterAll(() => cloud.stop());
 

@@ -34,29 +34,61 @@ export interface Backend {
   error(status: number, message: string, code?: string): SimResponse;
 }
 
+/** A request as it arrived. Header names are in lower case. */
+export interface WireRequest {
+  readonly method: string;
+  readonly url: URL;
+  readonly headers: SimRequest['headers'];
+  readonly text: string;
+}
+
+/** A response as it is sent. */
+export interface WireResponse {
+  readonly status: number;
+  readonly headers: Readonly<Record<string, string>>;
+  readonly content: string | Buffer;
+}
+
 export interface Listening {
   readonly url: string;
   stop(): Promise<void>;
 }
 
+export interface Served extends Listening {
+  /** Answers without a socket. Undefined if the request gets no response. */
+  answer(request: WireRequest): Promise<WireResponse | undefined>;
+}
+
+/** What becomes of a request's connection. */
+type Ending = SimResponse | 'dropped' | 'left open';
+
 /** Serves one provider on a port of 127.0.0.1 (0: any free one). */
-export async function serve(backend: Backend, port: number): Promise<Listening> {
+export async function serve(backend: Backend, port: number): Promise<Served> {
   let open = 0;
-  const server = createServer((message, response) => {
-    open += 1;
+  const broke = (error: unknown): SimResponse =>
+    backend.error(500, `the fake cloud broke: ${error instanceof Error ? error.message : String(error)}`);
+
+  const server = createServer(async (message, response) => {
+    const concurrent = ++open;
     response.once('close', () => {
       open -= 1;
     });
-    exchange(backend, message, response, open).catch((error: unknown) => {
+    try {
+      const ending = await exchange(backend, await read(message), concurrent);
+      if (ending === 'dropped') response.socket?.destroy();
+      else if (ending !== 'left open') respond(response, ending);
+    } catch (error) {
       // Ignore client disconnects. Other errors are simulator bugs and must be reported.
-      if (message.destroyed && !message.complete) return;
-      respond(
-        response,
-        backend.error(500, `the fake cloud broke: ${error instanceof Error ? error.message : String(error)}`),
-      );
-    });
+      if (!message.destroyed || message.complete) respond(response, broke(error));
+    }
   });
-  return listen(server, port, backend.prefix);
+
+  async function answer(request: WireRequest): Promise<WireResponse | undefined> {
+    const ending = await exchange(backend, request, open + 1).catch(broke);
+    return typeof ending === 'string' ? undefined : onWire(ending);
+  }
+
+  return { ...(await listen(server, port, backend.prefix)), answer };
 }
 
 export async function listen(server: Server, port: number, prefix: string): Promise<Listening> {
@@ -76,58 +108,52 @@ export async function listen(server: Server, port: number, prefix: string): Prom
   };
 }
 
-async function exchange(
-  backend: Backend,
-  message: IncomingMessage,
-  response: ServerResponse,
-  concurrent: number,
-): Promise<void> {
-  const request = { ...(await read(backend, message)), concurrent };
+async function exchange(backend: Backend, arrived: WireRequest, concurrent: number): Promise<Ending> {
+  const request = { ...requestOf(backend, arrived), concurrent };
   const entry = backend.arrive(request.method, request.path, request.query.toString(), request.text);
   const shown: Exchange = { provider: backend.provider, request };
   backend.show(shown);
-  const answerWith = (answer: SimResponse): void => {
+  const logged = (answer: SimResponse): SimResponse => {
+    entry.status = answer.status;
+    return answer;
+  };
+  const answerWith = (answer: SimResponse): SimResponse => {
     shown.answer = answer;
-    send(response, entry, answer);
+    return logged(answer);
   };
   const refusal = backend.refuse(request);
   if (refusal !== undefined) return answerWith(refusal);
   const { latencyMs, rule } = backend.meet(request);
   if (latencyMs > 0) await pause(latencyMs);
-  if (rule?.hang) return backend.hangs(request);
+  if (rule?.hang) {
+    backend.hangs(request);
+    return 'left open';
+  }
   const goes = !rule?.hold || (await backend.hold());
-  if (!goes || !backend.open()) return void response.socket?.destroy();
-  if (rule?.reset) return void response.socket?.destroy();
+  if (!goes || !backend.open() || rule?.reset) return 'dropped';
   if (rule?.fail) return answerWith(failure(backend, rule.fail));
   // Process the request even if the client has disconnected, as real providers do.
-  const answer = backend.perform(request);
-  entry.status = answer.status;
+  const answer = logged(backend.perform(request));
   entry.performed = answer.status < 400;
   if (answer.locked) entry.locked = true;
   if (rule?.kill !== undefined) process.kill(rule.kill, 'SIGKILL');
-  if (rule?.kill !== undefined || rule?.drop) return void response.socket?.destroy();
-  if (rule?.nonsense !== undefined) return send(response, entry, corruptResponse(answer, rule.nonsense));
-  answerWith(answer);
+  if (rule?.kill !== undefined || rule?.drop) return 'dropped';
+  return rule?.nonsense === undefined ? answerWith(answer) : logged(corruptResponse(answer, rule.nonsense));
 }
 
-async function read(backend: Backend, message: IncomingMessage): Promise<SimRequest> {
+async function read(message: IncomingMessage): Promise<WireRequest> {
   const text = (await buffer(message)).toString('utf8');
-  const url = new URL(message.url ?? '/', 'http://sim');
   const headers: Record<string, string | undefined> = {};
   for (const [name, value] of Object.entries(message.headers))
     headers[name] = Array.isArray(value) ? value.join(', ') : value;
+  return { method: message.method ?? 'GET', url: new URL(message.url ?? '/', 'http://sim'), headers, text };
+}
+
+function requestOf(backend: Backend, { method, url, headers, text }: WireRequest): SimRequest {
   // GitHub also responds under Enterprise Server's base path.
   const prefix = backend.provider === 'github' ? '/api/v3' : backend.prefix;
   const path = url.pathname.startsWith(`${prefix}/`) ? url.pathname.slice(prefix.length) : url.pathname;
-  return {
-    method: message.method ?? 'GET',
-    path,
-    query: url.searchParams,
-    headers,
-    text,
-    body: tryParseJson(text),
-    params: {},
-  };
+  return { method, path, query: url.searchParams, headers, text, body: tryParseJson(text), params: {} };
 }
 
 function failure(backend: Backend, fail: NonNullable<Rule['fail']>): SimResponse {
@@ -137,20 +163,19 @@ function failure(backend: Backend, fail: NonNullable<Rule['fail']>): SimResponse
     : { ...answer, headers: { ...answer.headers, 'retry-after': String(fail.retryAfter) } };
 }
 
-function send(response: ServerResponse, entry: LoggedRequest, answer: SimResponse): void {
-  entry.status = answer.status;
-  respond(response, answer);
+/** 204 and 304 have no body. */
+function onWire({ status, headers, raw, body, type }: SimResponse): WireResponse {
+  if (status === 204 || status === 304) return { status, headers: { ...headers }, content: '' };
+  const content = raw ?? (body === undefined ? '' : JSON.stringify(body));
+  const described = {
+    'content-type': type ?? 'application/json; charset=utf-8',
+    'content-length': String(Buffer.byteLength(content)),
+  };
+  return { status, headers: { ...headers, ...described }, content };
 }
 
-/** Sends the response, without a body for 204 and 304. */
 export function respond(response: ServerResponse, answer: SimResponse): void {
   if (response.destroyed) return;
-  const empty = answer.status === 204 || answer.status === 304;
-  const text = empty ? '' : (answer.raw ?? (answer.body === undefined ? '' : JSON.stringify(answer.body)));
-  const headers: Record<string, string> = { ...answer.headers };
-  if (!empty) {
-    headers['content-type'] = answer.type ?? 'application/json; charset=utf-8';
-    headers['content-length'] = String(Buffer.byteLength(text));
-  }
-  response.writeHead(answer.status, headers).end(text);
+  const { status, headers, content } = onWire(answer);
+  response.writeHead(status, headers).end(content);
 }

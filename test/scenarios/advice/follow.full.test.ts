@@ -6,15 +6,15 @@ import { codes } from '../../../shared/errors/codes.ts';
 import { type ClockedCloud, openCloud } from '../../support/harness/cloud.ts';
 import { createFixture, type ScenarioFixture } from '../fixture.ts';
 import { playStep } from '../play.ts';
-import { scenarioFiles } from '../run-files.ts';
-import { readScenario, type Scenario } from '../scenario.ts';
+import { scenarioFiles, scenarioIn } from '../run-files.ts';
+import type { Scenario } from '../scenario.ts';
 import { canFollow, follow, noRemedy } from './follow.ts';
 import { type Message, watchMessages } from './messages.ts';
 import type { Suggestion } from './suggestions.ts';
 
 let cloud: ClockedCloud;
 beforeAll(async () => {
-  cloud = await openCloud();
+  cloud = await openCloud('direct');
 });
 afterAll(() => cloud.stop());
 
@@ -73,7 +73,7 @@ function selectFiles(): string[] {
 }
 
 it.each(selectFiles())('the advice in %s makes progress without loss', async (file) => {
-  const scenario = readScenario(join(folder, file));
+  const scenario = scenarioIn(file);
   const wanted: string[] = [];
   for await (const printed of printedBy(scenario)) {
     const kind = kindOf(printed);

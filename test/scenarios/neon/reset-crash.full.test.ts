@@ -6,7 +6,7 @@ import { type Step, scenarioSchema } from '../scenario.ts';
 
 let cloud: ClockedCloud;
 beforeAll(async () => {
-  cloud = await openCloud();
+  cloud = await openCloud('direct');
 });
 afterAll(() => cloud.stop());
 

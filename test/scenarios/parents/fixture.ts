@@ -205,7 +205,7 @@ export const http_hosts = ['api.hooks.example', 'api.cloudflare.com', 'api.githu
 export function usePlayer(): (child: Child, steps: readonly object[], more?: object) => Promise<void> {
   let cloud: ClockedCloud;
   beforeAll(async () => {
-    cloud = await openCloud();
+    cloud = await openCloud('direct');
   });
   afterAll(() => cloud.stop());
   const approvers = ['kim', 'robin'].map((github) => ({ github, aws: principalOf(github) }));

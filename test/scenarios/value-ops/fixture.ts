@@ -92,7 +92,7 @@ export const closed = { close: true, expect: { status: 'complete', managed: 0 } 
 export function usePlayer(): (op: ValueOp, steps: readonly object[], more?: object) => Promise<SimState> {
   let cloud: ClockedCloud;
   beforeAll(async () => {
-    cloud = await openCloud();
+    cloud = await openCloud('direct');
   });
   afterAll(() => cloud.stop());
   return async ({ name, world, line }, steps, more) => {

@@ -3,6 +3,7 @@ import { generateKeyPairSync } from 'node:crypto';
 import { vi } from 'vitest';
 import { type Sim, startSim } from '../../../infra/simulator/sim.ts';
 import { type ManualClock, manualClock } from '../ports/manual-clock.ts';
+import { directFetch } from './direct-fetch.ts';
 
 export interface ClockedCloud {
   readonly sim: Sim;
@@ -26,8 +27,11 @@ interface Pending {
   readonly end: () => void;
 }
 
+/** How `fetch` reaches the simulator. `direct` is for the slow suite's long files: it never has two requests open at once. */
+export type Transport = 'sockets' | 'direct';
+
 /** Starts a cloud. Rejects when no port is free. */
-export async function openCloud(): Promise<ClockedCloud> {
+export async function openCloud(transport: Transport = 'sockets'): Promise<ClockedCloud> {
   const clock = followedByDate(manualClock(startTime));
   const ends = new WeakMap<AbortSignal, () => void>();
   const pending = new Set<Pending>();
@@ -51,11 +55,12 @@ export async function openCloud(): Promise<ClockedCloud> {
     const end = init.signal ? ends.get(init.signal) : undefined;
     const one: Pending = { url: new URL(String(input)), method: init.method ?? 'GET', end: end ?? (() => undefined) };
     pending.add(one);
-    return fetch(input, init).finally(() => pending.delete(one));
+    return (direct ?? fetch)(input, init).finally(() => pending.delete(one));
   };
 
   vi.useFakeTimers({ toFake: ['Date'], now: clock.now() });
   const sim = await startSim({ now: clock.now, hung });
+  const direct = transport === 'direct' ? directFetch(sim) : undefined;
   const { privateKey } = generateKeyPairSync('rsa', {
     modulusLength: 2048,
     privateKeyEncoding: { type: 'pkcs8', format: 'pem' },
