@@ -13,18 +13,23 @@ const after = [
 sweepFaults(
   'wherever one fault falls (I8, I13, P4)',
   {
-    async 'two lines exchange resources: none is deleted or orphaned, and a close removes them all'(harness) {
-      await harness.release(7, 'two', after);
-      await runUntilIdle(harness);
-      expect(harness.provider.writes.filter(({ method }) => method === 'DELETE')).toEqual([]);
-      expect(
-        harness.memory.items().flatMap(({ sk, entries }) => (sk.startsWith('LEDGER#') ? entries : [])),
-      ).not.toContainEqual(expect.objectContaining({ orphan: true }));
-      if (!mayFail(harness)) expect(harness.provider.names()).toEqual(['x=2', 'y=2', 'z=1']);
-      await harness.close(7, 'two');
-      await runUntilIdle(harness);
-      if (!mayFail(harness)) expect(harness.provider.names()).toEqual([]);
-    },
+    'two lines exchange resources: none is deleted or orphaned, and a close removes them all': [
+      async (harness) => {
+        await harness.release(7, 'two', after);
+        await runUntilIdle(harness);
+        expect(harness.provider.writes.filter(({ method }) => method === 'DELETE')).toEqual([]);
+        expect(
+          harness.memory.items().flatMap(({ sk, entries }) => (sk.startsWith('LEDGER#') ? entries : [])),
+        ).not.toContainEqual(expect.objectContaining({ orphan: true }));
+        if (!mayFail(harness)) expect(harness.provider.names()).toEqual(['x=2', 'y=2', 'z=1']);
+        return 'exchanged';
+      },
+      async (harness) => {
+        await harness.close(7, 'two');
+        await runUntilIdle(harness);
+        if (!mayFail(harness)) expect(harness.provider.names()).toEqual([]);
+      },
+    ],
   },
   { first: (harness) => harness.release(7, 'one', before).then(() => undefined) },
 );

@@ -30,16 +30,20 @@ async function expectSecondPreview(harness: Harness): Promise<void> {
 sweepFaults(
   'with a fault at any call, passes the place to the first in line',
   {
-    async 'removing the label'(harness) {
-      await setLabel(harness, 1, 'unlabeled');
-      await expectSecondPreview(harness);
-    },
-    async expiry(harness) {
-      harness.clock.advance(30 * 24 * 3_600_000);
-      // A failed sweep is replaced by the next one.
-      await sweepAll(harness).catch(() => undefined);
-      await expectSecondPreview(harness);
-    },
+    'removing the label': [
+      async (harness) => {
+        await setLabel(harness, 1, 'unlabeled');
+        await expectSecondPreview(harness);
+      },
+    ],
+    expiry: [
+      async (harness) => {
+        harness.clock.advance(30 * 24 * 3_600_000);
+        // A failed sweep is replaced by the next one.
+        await sweepAll(harness).catch(() => undefined);
+        await expectSecondPreview(harness);
+      },
+    ],
   },
   { first: fillQueue },
 );
@@ -47,16 +51,18 @@ sweepFaults(
 sweepFaults(
   'with a fault at any call, keeps the order of arrival',
   {
-    async 'joining the queue'(harness) {
-      for (const number of [2, 3]) {
-        await openPreview(harness, number, labelled);
-        await runUntilIdle(harness);
-      }
-      expect([...harness.code.checks.values()].map(({ status }) => status)).not.toContain('in_progress');
-      editPull(harness, 1, { open: false });
-      await harness.event('closed', 1, 'pr1');
-      await expectSecondPreview(harness);
-    },
+    'joining the queue': [
+      async (harness) => {
+        for (const number of [2, 3]) {
+          await openPreview(harness, number, labelled);
+          await runUntilIdle(harness);
+        }
+        expect([...harness.code.checks.values()].map(({ status }) => status)).not.toContain('in_progress');
+        editPull(harness, 1, { open: false });
+        await harness.event('closed', 1, 'pr1');
+        await expectSecondPreview(harness);
+      },
+    ],
   },
   {
     async first(harness) {

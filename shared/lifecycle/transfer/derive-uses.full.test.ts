@@ -29,14 +29,19 @@ async function relyUnrecorded(harness: Harness, user: number): Promise<void> {
 sweepFaults(
   'wherever one fault falls (I8, I13)',
   {
-    async 'a use that only a receipt shows is derived before its resource is destroyed'(harness) {
-      await harness.close(1, 'one');
-      await runUntilIdle(harness);
-      expect(harness.provider.names()).toEqual(['x=1', 'y=1']);
-      await harness.close(8, 'two');
-      await runUntilIdle(harness);
-      if (!mayFail(harness)) expect(harness.provider.names()).toEqual([]);
-    },
+    'a use that only a receipt shows is derived before its resource is destroyed': [
+      async (harness) => {
+        await harness.close(1, 'one');
+        await runUntilIdle(harness);
+        expect(harness.provider.names()).toEqual(['x=1', 'y=1']);
+        return 'kept';
+      },
+      async (harness) => {
+        await harness.close(8, 'two');
+        await runUntilIdle(harness);
+        if (!mayFail(harness)) expect(harness.provider.names()).toEqual([]);
+      },
+    ],
   },
   { first: (harness) => relyUnrecorded(harness, 8) },
 );

@@ -44,15 +44,19 @@ async function approved(harness: Harness, options: Partial<RunOptions>): Promise
 sweepFaults(
   'wherever one fault falls (I7, I11, I13)',
   {
-    async 'a protected move waits for approval, and transfers each resource once'(harness) {
-      const kept = await approved(harness, { moveTo: { plan: data, line: 'b' } });
-      expect(kept).toEqual(['thing x (moved to line b of plan data)', 'thing y (moved to line b of plan data)']);
-      expect(await keysIn(harness, 'data')).toEqual(['b thing:x', 'b thing:y']);
-      await runUntilIdle(harness);
-    },
-    async 'a protected forget waits for approval, and reports each resource once'(harness) {
-      expect(await approved(harness, { forget: true })).toEqual(['thing x (forgotten)', 'thing y (forgotten)']);
-    },
+    'a protected move waits for approval, and transfers each resource once': [
+      async (harness) => {
+        const kept = await approved(harness, { moveTo: { plan: data, line: 'b' } });
+        expect(kept).toEqual(['thing x (moved to line b of plan data)', 'thing y (moved to line b of plan data)']);
+        expect(await keysIn(harness, 'data')).toEqual(['b thing:x', 'b thing:y']);
+        await runUntilIdle(harness);
+      },
+    ],
+    'a protected forget waits for approval, and reports each resource once': [
+      async (harness) => {
+        expect(await approved(harness, { forget: true })).toEqual(['thing x (forgotten)', 'thing y (forgotten)']);
+      },
+    ],
   },
   {
     async first(harness) {

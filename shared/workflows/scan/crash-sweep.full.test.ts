@@ -15,28 +15,30 @@ const drifted = (harness: Harness) =>
 sweepFaults(
   'with one fault at each call',
   {
-    'A scan that the schedule starts': async (harness) => {
-      const wrote = harness.provider.writes.length;
-      await fire(harness);
-      await runUntilIdle(harness);
-      // After any fault, the next poll finds the slot either due or done.
-      harness.clock.advance(quarter);
-      await fire(harness);
-      await runUntilIdle(harness);
-      expect(scans(harness)).toHaveLength(1);
-      for (const later of [hour, quarter]) {
-        harness.clock.advance(later);
+    'A scan that the schedule starts': [
+      async (harness) => {
+        const wrote = harness.provider.writes.length;
         await fire(harness);
         await runUntilIdle(harness);
-      }
-      const all = scans(harness);
-      expect(all.map(({ phase }) => phase)).toEqual(['done', 'done']);
-      if (!mayFail(harness)) expect(all.map(({ outcome }) => outcome)).toEqual(['complete', 'complete']);
-      expect(drifted(harness)).toEqual([['thing:a']]);
-      expect(new Set(announced(harness)).size).toBe(1);
-      expect(itemsOf(harness, 'DRIFT#a')).toMatchObject([{ told: [expect.any(String)] }]);
-      expect(harness.provider.writes).toHaveLength(wrote);
-    },
+        // After any fault, the next poll finds the slot either due or done.
+        harness.clock.advance(quarter);
+        await fire(harness);
+        await runUntilIdle(harness);
+        expect(scans(harness)).toHaveLength(1);
+        for (const later of [hour, quarter]) {
+          harness.clock.advance(later);
+          await fire(harness);
+          await runUntilIdle(harness);
+        }
+        const all = scans(harness);
+        expect(all.map(({ phase }) => phase)).toEqual(['done', 'done']);
+        if (!mayFail(harness)) expect(all.map(({ outcome }) => outcome)).toEqual(['complete', 'complete']);
+        expect(drifted(harness)).toEqual([['thing:a']]);
+        expect(new Set(announced(harness)).size).toBe(1);
+        expect(itemsOf(harness, 'DRIFT#a')).toMatchObject([{ told: [expect.any(String)] }]);
+        expect(harness.provider.writes).toHaveLength(wrote);
+      },
+    ],
   },
   { first },
 );

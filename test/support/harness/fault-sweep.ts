@@ -46,8 +46,9 @@ interface Checkpoint {
 }
 
 /**
- * Runs each scenario without faults, then with each fault at each call. A multi-step scenario resumes from the affected step, and stops early
- * when it reaches a state that was already checked.
+ * Runs each scenario without faults, then with each fault at each call. A list of steps resumes from a snapshot before the affected step, and
+ * stops early when it reaches a state that was already checked. A function gets a new harness for each fault, so it may change what
+ * `Harness.keep` does not cover.
  */
 export function sweepFaults(
   what: string,
@@ -55,7 +56,7 @@ export function sweepFaults(
   parts: SweepOptions = {},
 ): void {
   describe.each(Object.entries(scenarios))(`%s, ${what}`, async (name, scenario) => {
-    const baseline = await runOnce(Array.isArray(scenario) ? scenario : [scenario as Part], parts);
+    const baseline = await runOnce(scenario, parts);
 
     test.each(['before', 'after', 'lost', 'unsent'] as const)('%s', { timeout: slowest }, async (fate: PortFault) => {
       const broken: string[] = [];
@@ -80,9 +81,10 @@ interface PlayedScenario {
 }
 
 async function runOnce(
-  scenario: readonly Part[],
+  given: Part | readonly Part[],
   { first, mode = 'installation', ...parts }: SweepOptions,
 ): Promise<PlayedScenario> {
+  const scenario = [given].flat();
   const begun = async (): Promise<Harness> => {
     const harness = createHarness(mode, parts);
     await first?.(harness);
@@ -101,6 +103,7 @@ async function runOnce(
     places.push({ back: harness.keep(), calls: harness.fates.calls.length - skipped, run });
   }
   const calls = harness.fates.calls.slice(skipped);
+  if (typeof given !== 'function') await expectRepeatable(harness, scenario, places[0] as Checkpoint);
 
   /** Whether this state was already checked at least as strictly. */
   function isSeen(number: number): boolean {
@@ -115,8 +118,7 @@ async function runOnce(
     async tell(at, fate) {
       const from = places.findLastIndex((place) => place.calls <= at);
       const place = places[from] as Checkpoint;
-      // A single-step scenario may change state that snapshots do not cover, so it gets a new harness.
-      if (scenario.length === 1) harness = await begun();
+      if (typeof given === 'function') harness = await begun();
       else place.back();
       harness.fates.plan(at - place.calls, fate);
       try {
@@ -131,6 +133,16 @@ async function runOnce(
       }
     },
   };
+}
+
+/** Otherwise something outlives the snapshot, and a fault would not fall on the call that it was planned for. */
+async function expectRepeatable(harness: Harness, scenario: readonly Part[], start: Checkpoint): Promise<void> {
+  const names = (): string[] => harness.fates.calls.map(({ name }) => name);
+  const first = names();
+  start.back();
+  let run = start.run;
+  for (const part of scenario) run = String(await part(harness, run));
+  expect(names(), 'the calls after a return to the snapshot').toEqual(first);
 }
 
 /** Identifies a step's end by its state, provider writes and failed functions. Slack is not covered. */
