@@ -39,9 +39,12 @@ const known = new Set(codeNames);
 
 function codeNameIn(value: unknown): string | undefined {
   if (typeof value !== 'object' || value === null) return undefined;
-  for (const key in value) {
-    const name = known.has(key) ? key : codeNameIn((value as Record<string, unknown>)[key]);
-    if (name !== undefined) return name;
+  // This sees every write. `for … in` would be ten times slower once it had met an array.
+  const name = Array.isArray(value) ? undefined : Object.keys(value).find((key) => known.has(key));
+  if (name !== undefined) return name;
+  for (const member of Array.isArray(value) ? value : Object.values(value)) {
+    const inner = codeNameIn(member);
+    if (inner !== undefined) return inner;
   }
   return undefined;
 }

@@ -3,6 +3,7 @@ import { LockkeeperError } from '../../../shared/errors/error.ts';
 import type { ProviderHttp, ProviderRequest } from '../../../shared/http/request.ts';
 import type { Clock } from '../../../shared/ports/clock.ts';
 import { createFaults, type Faults } from '../faults/store-faults.ts';
+import { copyOf } from './copy.ts';
 
 /** A resource at the example provider. `busy`: polls remaining until it is ready. */
 export const thing = z.object({
@@ -116,7 +117,7 @@ export function exampleProvider(
     calls.push(call);
     return through(call, () => {
       if (method !== 'GET') writes.push(call);
-      return request.answer.parse(structuredClone(answer(request)));
+      return request.answer.parse(copyOf(answer(request)));
     });
   }
 

@@ -22,7 +22,7 @@ export type TableCall =
 
 export interface MemoryTable {
   readonly table: Table;
-  /** Copies of every item, or of those that a caller asks for, in key order. */
+  /** Every item, or those that a caller asks for, in key order. A later write leaves them as they are. Callers must not mutate them. */
   items(which?: (item: Item) => boolean): Item[];
   /** A copy of one item, without a call being counted. */
   peek(pk: string, sk: string): Item | undefined;
@@ -32,7 +32,7 @@ export interface MemoryTable {
   readonly writes: (WriteCall & { readonly applied: boolean })[];
   /** How many items all reads together have returned. */
   itemsRead(): number;
-  /** The items without copying or sorting. Callers must not mutate them. */
+  /** Like `items`, without sorting. */
   each(): readonly Item[];
   /** Takes a snapshot and returns a reusable restore function. */
   keep(): () => void;
@@ -91,7 +91,7 @@ export function memoryTable(): MemoryTable {
 
   return {
     table,
-    items: (which) => (which ? stored.all().filter(which) : stored.all()).map(copyOf),
+    items: (which) => (which ? stored.all().filter(which) : stored.all()),
     peek: (pk, sk) => copyOf(stored.get({ pk, sk })),
     calls,
     writes,
