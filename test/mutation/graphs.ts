@@ -3,7 +3,7 @@
  * Packages and modules that depend on no mutated file are shared between graphs.
  */
 import { existsSync, readFileSync } from 'node:fs';
-import { registerHooks, stripTypeScriptTypes } from 'node:module';
+import { type ResolveFnOutput, registerHooks, stripTypeScriptTypes } from 'node:module';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import type { Edit } from './edits.ts';
 import { applyEdit } from './mutate.ts';
@@ -76,15 +76,21 @@ export function createGraphLoader(
     return found;
   }
 
+  /** By importer without its graph, and specifier. Every graph resolves the same imports. */
+  const resolved = new Map<string, ResolveFnOutput>();
+
   registerHooks({
     resolve(specifier, context, nextResolve) {
       const query = graphQuery(context.parentURL);
       const shim = query !== '' && Object.hasOwn(shims, specifier) ? `${root}${shims[specifier]}${query}` : undefined;
       if (shim !== undefined && context.parentURL !== shim) return { url: shim, shortCircuit: true };
-      const found = nextResolve(specifier, context);
+      if (query === '') return nextResolve(specifier, context);
+      const key = `${context.parentURL?.slice(0, -query.length)} ${specifier}`;
+      const found = resolved.get(key) ?? { ...nextResolve(specifier, context), shortCircuit: true };
+      resolved.set(key, found);
       const isProjectFile =
         found.url.startsWith(root) && found.url.endsWith('.ts') && !found.url.includes('/node_modules/');
-      return query !== '' && isProjectFile && listPrivateModules(graphIndex(query)).has(found.url)
+      return isProjectFile && listPrivateModules(graphIndex(query)).has(found.url)
         ? { ...found, url: found.url + query }
         : found;
     },

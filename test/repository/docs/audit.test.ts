@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
 import { busEvents } from '../../../events/bus-events.ts';
 import { columns } from '../../../functions/cli/audit/columns.ts';
-import { type BusEvent, eventsOf, faultsOfEvent } from '../../support/harness/bus-events.ts';
+import { eventsOf } from '../../support/harness/bus-events.ts';
+import { type BusEvent, faultsOfEvent } from '../../support/harness/event-schema.ts';
 import { gatedReleases } from '../../support/harness/gated-releases.ts';
 import { textOf } from './fences.ts';
 
