@@ -4,7 +4,7 @@ import { delimiter, join } from 'node:path';
 import { defineConfig, type TestProjectInlineConfiguration } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 import { ciReporter } from './test/ci-reporter.ts';
-import { type Isolation, isolationOf } from './test/isolation.ts';
+import { type Isolation, isolationOf, isolations } from './test/isolation.ts';
 import { QuietReporter } from './test/quiet-reporter.ts';
 import { filesMatching, longPatterns, type Suite, suiteOf, testFiles } from './test/suites.ts';
 
@@ -16,6 +16,9 @@ if (!coverage) process.env['NODE_COMPILE_CACHE'] ??= join(import.meta.dirname, '
 
 // esbuild is written in Go, and builds a quarter faster with less garbage collection.
 process.env['GOGC'] ??= '400';
+
+// Each start of a program copies the parent's page tables. With glibc's heap in huge pages, they are small.
+process.env['GLIBC_TUNABLES'] ??= 'glibc.malloc.hugetlb=1:glibc.malloc.arena_max=1:glibc.malloc.top_pad=16777216';
 
 // Local commands ask `gh` for their pull request. No test may reach the developer's own.
 process.env['PATH'] = [join(import.meta.dirname, 'test/support/signed-out'), process.env['PATH']].join(delimiter);
@@ -51,6 +54,7 @@ const settings: Readonly<Record<Isolation, TestProjectInlineConfiguration['test'
   emulators: { ...reused, setupFiles: ['test/restore-process.ts'] },
   isolated: native,
   mocked: {},
+  cluster: native,
 };
 
 const projectsOf = (suite: Suite): TestProjectInlineConfiguration[] =>
@@ -65,12 +69,14 @@ const projectsOf = (suite: Suite): TestProjectInlineConfiguration[] =>
 
 const long = new Set(filesMatching(longPatterns).map((file) => join(import.meta.dirname, file)));
 
-/** Keeps Vitest's order, but starts each project with its long files. */
+/** Runs the projects in the order of `isolations`, and starts each with its long files. */
 class LongFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const isLong = ({ moduleId }: TestSpecification): number => Number(long.has(join(moduleId)));
     const projects = Map.groupBy(await super.sort(files), ({ project }) => project.name);
-    return [...projects.values()].flatMap((some) => some.sort((a, b) => isLong(b) - isLong(a)));
+    return isolations
+      .flatMap((isolation) => [`quick:${isolation}`, `full:${isolation}`])
+      .flatMap((name) => projects.get(name)?.sort((a, b) => isLong(b) - isLong(a)) ?? []);
   }
 }
 

@@ -5,8 +5,14 @@
  * - `emulators`: starts emulators or commands. These files reuse processes of their own, which `restore-process.ts` resets.
  * - `isolated`: changes something that the next file would see, or starts very many programs, so it gets a new process.
  * - `mocked`: the same, loaded by Vite, which replaces modules. All others are loaded by Node.js, which is faster.
+ * - `cluster`: like `isolated`, for the files that use Kubernetes. They run last, because an idle cluster is not free.
+ *
+ * A run takes them in this order.
  */
-export type Isolation = 'shared' | 'emulators' | 'isolated' | 'mocked';
+export const isolations = ['emulators', 'isolated', 'shared', 'mocked', 'cluster'] as const;
+export type Isolation = (typeof isolations)[number];
+
+const usesCluster = /\bhasCluster\(\)/;
 
 const replacesModules = new RegExp(
   [
@@ -43,12 +49,13 @@ const startsManyPrograms = new RegExp(
     '^test/e2e/(runners/|action/on-runners)',
     '^test/simulation/history/(cli|postgres|tofu)',
     '^functions/cli/(plugins/(load|protection)|backends/(find-pull-request|local/select-plan)|clean-up/review-scope)',
-    String.raw`^functions/tool-job/(terraform|kubernetes/(helm|manifests))/\w+\.full`,
+    String.raw`^functions/tool-job/terraform/\w+\.full`,
   ].join('|'),
 );
 
 export function isolationOf(file: string, source: string): Isolation {
   if (replacesModules.test(source)) return 'mocked';
+  if (usesCluster.test(source)) return 'cluster';
   if (processState.test(source) || startsManyPrograms.test(file)) return 'isolated';
   return (folders.test(file) && !simulatorOnly.test(file)) || emulatorHarness.test(source) ? 'emulators' : 'shared';
 }

@@ -94,6 +94,15 @@ const movableClock = (database: string): string => `
 const main = join(import.meta.dirname, '../../../functions/cli/main.ts');
 const shell = { PATH: process.env['PATH'], GIT_CONFIG_GLOBAL: '/dev/null', GIT_CONFIG_NOSYSTEM: '1' };
 
+/** Runs git commands and returns their output. One shell starts them all, which is much cheaper than starting each from this large process. */
+function git(cwd: string, ...commands: readonly (readonly string[])[]): string {
+  const quoted = (word: string): string => `'${word.replaceAll("'", `'\\''`)}'`;
+  const script = commands.map(
+    (args) => `git -c user.name=a -c user.email=a@example.test ${args.map(quoted).join(' ')}`,
+  );
+  return execFileSync('sh', ['-ec', script.join('\n')], { cwd, env: shell, encoding: 'utf8', stdio: 'pipe' }).trim();
+}
+
 /** One server for a file, and a `test` that skips if PostgreSQL or one of `more` is missing. */
 export function onStateServer(...more: readonly string[]): {
   test: ReturnType<typeof test.runIf>;
@@ -119,36 +128,41 @@ export async function startRunners(server: StateServer, through = (url: string) 
     await sim.stop();
     rmSync(root, { recursive: true, force: true, maxRetries: 3 });
   });
-  const git = (cwd: string, ...args: string[]): string =>
-    execFileSync('git', ['-c', 'user.name=a', '-c', 'user.email=a@example.test', ...args], {
-      cwd,
-      env: shell,
-      encoding: 'utf8',
-      stdio: 'pipe',
-    }).trim();
   const origin = join(root, 'shop');
-  git(root, 'init', '--template=', '--initial-branch=main', origin);
-  git(origin, 'config', 'uploadpack.allowAnySHA1InWant', 'true');
+  git(
+    root,
+    ['init', '--template=', '--initial-branch=main', origin],
+    ['-C', origin, 'config', 'uploadpack.allowAnySHA1InWant', 'true'],
+  );
   const branches = new Set<string>();
 
   function push(branch: string, files: Readonly<Record<string, string>>, amend?: 'amend'): string {
-    if (branches.size > 0) git(origin, 'checkout', ...(branches.has(branch) ? [branch] : ['-b', branch, 'main']));
+    if (branches.size > 0) git(origin, ['checkout', ...(branches.has(branch) ? [branch] : ['-b', branch, 'main'])]);
     branches.add(branch);
     for (const [path, text] of Object.entries(files)) {
       mkdirSync(dirname(join(origin, path)), { recursive: true });
       writeFileSync(join(origin, path), text);
     }
-    git(origin, 'add', '--all');
-    git(origin, 'commit', '--allow-empty', '--message', `Change ${branch}`, ...(amend ? ['--amend'] : []));
-    return git(origin, 'rev-parse', 'HEAD');
+    const commit = [
+      'commit',
+      '--quiet',
+      '--allow-empty',
+      '--message',
+      `Change ${branch}`,
+      ...(amend ? ['--amend'] : []),
+    ];
+    return git(origin, ['add', '--all'], commit, ['rev-parse', 'HEAD']);
   }
 
   function clone({ on = 'main', commit }: JobOptions = {}): string {
     const folder = mkdtempSync(join(root, 'job-'));
-    git(folder, 'init', '--template=', '--initial-branch=main');
-    git(folder, 'remote', 'add', 'origin', `file://${origin}`);
-    git(folder, 'fetch', '--depth=1', 'origin', commit ?? on);
-    git(folder, 'checkout', '--detach', 'FETCH_HEAD');
+    git(
+      folder,
+      ['init', '--template=', '--initial-branch=main'],
+      ['remote', 'add', 'origin', `file://${origin}`],
+      ['fetch', '--depth=1', 'origin', commit ?? on],
+      ['checkout', '--detach', 'FETCH_HEAD'],
+    );
     return folder;
   }
 
