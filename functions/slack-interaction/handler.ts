@@ -22,14 +22,15 @@ const secrets = new Map<
 /** The signing secret, cached and registered with the invocation's redactor. */
 async function loadSigningSecret(environment: Environment, redactor: Redactor): Promise<string | undefined> {
   const id = requireVariable(environment, 'SLACK_SECRET_ID');
-  let secret = secrets.get(id);
+  const cacheKey = JSON.stringify([id, environment['AWS_ENDPOINT_URL_SECRETS_MANAGER']]);
+  let secret = secrets.get(cacheKey);
   if (!secret || secret.until <= systemClock.now()) {
     const read = await secretText(secretsManager(environment), id);
     secret = {
       value: read.found ? slackSecretOf(id, read.value) : undefined,
       until: systemClock.now() + SECRET_TTL_MS[read.found ? 'there' : 'absent'],
     };
-    secrets.set(id, secret);
+    secrets.set(cacheKey, secret);
   }
   if (!secret.value) return undefined;
   redactor.register(secret.value.botToken, id);

@@ -92,7 +92,9 @@ describe('functions', () => {
       TTL: '18',
       AWS_REGION: 'us-east-1',
       ...running.environment,
-      AWS_ENDPOINT_URL_SECRETS_MANAGER: `${running.environment['AWS_ENDPOINT_URL_SECRETS_MANAGER']}/a`,
+      AWS_ENDPOINT_URL_SECRETS_MANAGER: expect.stringMatching(
+        `^${running.environment['AWS_ENDPOINT_URL_SECRETS_MANAGER']}/\\d+/a$`,
+      ),
     });
     expect(await running.invoke('b', {})).toBe('b');
     expect(process.env['MINE']).toBeUndefined();
