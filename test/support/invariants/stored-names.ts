@@ -39,12 +39,11 @@ const known = new Set(codeNames);
 
 function codeNameIn(value: unknown): string | undefined {
   if (typeof value !== 'object' || value === null) return undefined;
-  // This sees every write. `for … in` would be ten times slower once it had met an array.
-  const name = Array.isArray(value) ? undefined : Object.keys(value).find((key) => known.has(key));
-  if (name !== undefined) return name;
-  for (const member of Array.isArray(value) ? value : Object.values(value)) {
-    const inner = codeNameIn(member);
-    if (inner !== undefined) return inner;
+  // This sees every write, and listing an array's keys is slow.
+  if (Array.isArray(value)) return value.map(codeNameIn).find((name) => name !== undefined);
+  for (const key of Object.keys(value)) {
+    const name = known.has(key) ? key : codeNameIn((value as Record<string, unknown>)[key]);
+    if (name !== undefined) return name;
   }
   return undefined;
 }
