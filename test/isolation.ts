@@ -17,8 +17,8 @@ const usesCluster = /\bhasCluster\(\)/;
 const replacesModules = new RegExp(
   [
     String.raw`vi\.(mock|doMock|hoisted|resetModules)`,
-    // A spy on a module's export, and a harness that sets one.
-    String.raw`^import \* as (?<module>\w+) [^]*spyOn\(\k<module>,|from '(\.|[^']*/postgres)/hosts\.ts'`,
+    // A spy on a module's export.
+    String.raw`^import \* as (?<module>\w+) [^]*spyOn\(\k<module>,`,
     // Modules that need Vite to resolve `lockkeeper/adapter`.
     "from '(lockkeeper/|[^']*/adapter-testing/(kit|memory/))",
   ].join('|'),

@@ -1,14 +1,12 @@
 /** `lockkeeper keys` as a process, on a state folder and on the emulated installation. */
-import { once } from 'node:events';
 import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
-import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { PutSecretValueCommand, SecretsManagerClient } from '@aws-sdk/client-secrets-manager';
 import { beforeAll, expect, it, onTestFinished } from 'vitest';
 import { type Caller, caller, generousTiming } from './cli-caller.ts';
 import { type CliPackage, packCli } from './cli-package.ts';
 import { db, env, linesOf, openAndRun, planOf, pushAndRun } from './harness/actions.ts';
+import { serveStack } from './harness/cloudformation.ts';
 import { type EmulatorHarness, openEmulatorHarness } from './harness/harness.ts';
 import { cloud, planOf as localPlan } from './production.ts';
 
@@ -56,20 +54,11 @@ it('rotates and retires the keys of a state folder, and continues after their lo
   expect([await codeOf('reconcile', 'vars'), await codeOf('apply')]).toEqual([undefined, undefined]);
 });
 
-/** The emulator has no CloudFormation, so a loopback server describes its stack. Every other AWS request also stays on loopback. */
+/** Every AWS request stays on loopback. */
 async function operatorOf({ emulator }: EmulatorHarness): Promise<Caller> {
-  const members = Object.entries(emulator.outputs).map(
-    ([key, value]) => `<member><OutputKey>${key}</OutputKey><OutputValue>${value}</OutputValue></member>`,
-  );
-  const body = `<DescribeStacksResponse><DescribeStacksResult><Stacks><member><Outputs>${members.join('')}</Outputs></member></Stacks></DescribeStacksResult></DescribeStacksResponse>`;
-  const server = createServer((_request, response) => response.end(body)).listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  onTestFinished(() => void server.close());
   const me = newCaller();
   const account = { AWS_ACCESS_KEY_ID: 'local', AWS_SECRET_ACCESS_KEY: 'local', AWS_EC2_METADATA_DISABLED: 'true' };
-  Object.assign(me.environment, account, emulator.environment, {
-    AWS_ENDPOINT_URL: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
-  });
+  Object.assign(me.environment, account, emulator.environment, { AWS_ENDPOINT_URL: await serveStack(emulator) });
   return me;
 }
 

@@ -2,7 +2,6 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
-import * as outputs from '../../functions/cli/backends/remote/outputs.ts';
 import { cloned } from '../../functions/cli/checkout/clone.fixture.ts';
 import { parseCommandLine } from '../../functions/cli/command-line.ts';
 import { execute } from '../../functions/cli/execute.ts';
@@ -12,6 +11,7 @@ import { everyItem, everyVersion } from '../../functions/demo/harness/stored.ts'
 import { until } from '../../functions/demo/harness/until.ts';
 import { recordedTool } from '../support/tools/terraform/play.ts';
 import { deliverPull, linesOf } from './harness/actions.ts';
+import { withStack } from './harness/cloudformation.ts';
 import { type EmulatorHarness, openEmulatorHarness } from './harness/harness.ts';
 import {
   advanceUntilStopped,
@@ -58,20 +58,16 @@ const rolesOf = (calls: ReturnType<typeof tool.calls>): string[] =>
       `${call} as ${environment['AWS_SECRET_ACCESS_KEY']?.replace('secret-of-', '').split('/').at(-1)}`,
   );
 
-/** `show <digest> --full --stack` from a clone. The emulator has no CloudFormation, so its outputs are supplied here. */
+/** `show <digest> --full --stack` from a clone. */
 async function showFull(digest: string): Promise<unknown> {
   const clone = cloned({ 'README.md': '' });
   onTestFinished(clone.remove);
-  vi.spyOn(outputs, 'outputsOf').mockResolvedValueOnce(harness.emulator.outputs as Record<string, string>);
   const { invocation } = parseCommandLine(['show', digest, '--full', '--stack', 'Lockkeeper'], '1') as {
     invocation: Invocation;
   };
   const reporter: Reporter = { note: vi.fn(), progress: { show: vi.fn(), clear: vi.fn() } };
-  const answer = await execute('show', invocation, {
-    reporter,
-    cwd: clone.folder,
-    environment: harness.emulator.environment,
-  } as Context);
+  const context = { reporter, cwd: clone.folder, environment: harness.emulator.environment } as Context;
+  const answer = await withStack(harness.emulator, () => execute('show', invocation, context));
   return answer.document['diffs'];
 }
 

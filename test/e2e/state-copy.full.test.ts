@@ -1,8 +1,5 @@
 /** `lockkeeper state copy` between a folder, PostgreSQL and the emulated installation, with real Terraform. */
-import { once } from 'node:events';
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
-import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseEnv } from 'node:util';
@@ -36,6 +33,7 @@ import {
   pushAndRun,
   untilLeaseReleased,
 } from './harness/actions.ts';
+import { serveStack } from './harness/cloudformation.ts';
 import { type EmulatorHarness, openEmulatorHarness } from './harness/harness.ts';
 
 const stateKey = 'canary-state-key-of-forty-characters-0001';
@@ -57,21 +55,11 @@ variable "token" { sensitive = true }
 resource "terraform_data" "net" { input = var.token }
 `;
 
-/** The emulator has no CloudFormation, so a loopback server describes its stack. */
 async function administratorOf(harness: EmulatorHarness, recorder?: Recorder): Promise<Record<string, string>> {
-  const members = Object.entries(harness.emulator.outputs).map(
-    ([key, value]) => `<member><OutputKey>${key}</OutputKey><OutputValue>${value}</OutputValue></member>`,
-  );
-  const stack = `<Stacks><member><Outputs>${members.join('')}</Outputs></member></Stacks>`;
-  const body = `<DescribeStacksResponse><DescribeStacksResult>${stack}</DescribeStacksResult></DescribeStacksResponse>`;
-  const server = createServer((_request, response) => response.end(body)).listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  onTestFinished(() => void server.close());
-  const endpoint = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
   const variables = {
     ...(await signedIn(harness, 'robin')),
     ...recorder?.variablesOf('administrator'),
-    AWS_ENDPOINT_URL: endpoint,
+    AWS_ENDPOINT_URL: await serveStack(harness.emulator),
     AWS_EC2_METADATA_DISABLED: 'true',
   };
   // The clients of CloudFormation and Secrets Manager take their endpoints from the process.

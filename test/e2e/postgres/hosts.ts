@@ -2,7 +2,6 @@
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { onTestFinished, vi } from 'vitest';
-import * as outputs from '../../../functions/cli/backends/remote/outputs.ts';
 import { cloned } from '../../../functions/cli/checkout/clone.fixture.ts';
 import { parseCommandLine } from '../../../functions/cli/command-line.ts';
 import type { InputOf } from '../../../functions/cli/execute.ts';
@@ -18,6 +17,7 @@ import type { Sim } from '../../../infra/simulator/sim.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
 import { caller, generousTiming } from '../cli-caller.ts';
 import { packCli } from '../cli-package.ts';
+import { withStack } from '../harness/cloudformation.ts';
 import { openEmulatorHarness } from '../harness/harness.ts';
 import { stored } from '../production.ts';
 
@@ -157,12 +157,11 @@ export async function installationHost(sim: Sim, main: Files, preview: Record<st
     async follow(args) {
       const clone = cloned({ 'README.md': '' });
       onTestFinished(clone.remove);
-      // The emulator has no CloudFormation to read the stack's outputs from.
-      vi.spyOn(outputs, 'outputsOf').mockResolvedValueOnce(harness.emulator.outputs as Record<string, string>);
       const { invocation } = parseCommandLine(args, '1') as { invocation: InputOf<'tool-output'> };
       const reporter: Reporter = { note: vi.fn(), progress: { show: vi.fn(), clear: vi.fn() } };
       const context = { reporter, cwd: clone.folder, environment: harness.emulator.environment } as Context;
-      return JSON.stringify((await execute('tool-output', invocation, context)).document);
+      const { document } = await withStack(harness.emulator, () => execute('tool-output', invocation, context));
+      return JSON.stringify(document);
     },
     async traces() {
       const objects = (await everyVersion(harness)).map(({ body }) => body);

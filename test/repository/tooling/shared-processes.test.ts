@@ -11,6 +11,7 @@ test.each([
   ["delete process.env['A'];", 'isolated'],
   ["process.chdir('/');", 'isolated'],
   ['globalThis.fetch = fake;', 'isolated'],
+  ["describe.skipIf(!hasCluster())('a', () => {});", 'cluster'],
   ["import { openStage } from '../test/e2e/stage.ts';", 'emulators'],
   ["import { openStage } from '../test/e2e/stage.ts';\nvi.stubEnv('A', 'b');", 'isolated'],
 ])('a file with %s stays out of the shared process', (line, isolation) => {
