@@ -9,6 +9,7 @@ import { QuietReporter } from './test/quiet-reporter.ts';
 import { filesMatching, longPatterns, type Suite, suiteOf, testFiles } from './test/suites.ts';
 
 const coverage = process.argv.includes('--coverage');
+const once = process.argv.includes('run');
 const quick = process.argv.includes('--project=quick:*');
 
 // Child processes share a compile cache to start faster. It is off for coverage, which cached code makes less precise.
@@ -44,14 +45,17 @@ const filesByIsolation = Map.groupBy(testFiles, (file) =>
 );
 
 /** Node.js loads and runs the sources faster than Vite does, but coverage needs Vite. */
-const native = { experimental: { viteModuleRunner: coverage, nodeLoader: false } };
+const native = {
+  experimental: { viteModuleRunner: coverage, nodeLoader: false },
+  setupFiles: once && !coverage ? ['test/resolve-sources.ts'] : [],
+};
 
 /** Simulations produce mostly short-lived objects, which a large young generation suits. */
 const reused = { ...native, isolate: false, execArgv: ['--min-semi-space-size=32', '--max-semi-space-size=64'] };
 
 const settings: Readonly<Record<Isolation, TestProjectInlineConfiguration['test']>> = {
   shared: reused,
-  emulators: { ...reused, setupFiles: ['test/restore-process.ts'] },
+  emulators: { ...reused, setupFiles: [...native.setupFiles, 'test/restore-process.ts'] },
   isolated: native,
   mocked: {},
   cluster: native,
