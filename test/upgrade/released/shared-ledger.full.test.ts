@@ -1,14 +1,14 @@
 import { execFileSync } from 'node:child_process';
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it, type TestContext } from 'vitest';
 import { localTiming } from '../../../infra/constructs/timing.ts';
 import type { SimState } from '../../../infra/simulator/registry/state.ts';
 import { caller } from '../../e2e/cli-caller.ts';
 import { packCli } from '../../e2e/cli-package.ts';
 
 /** The recorded repository on its pull request's branch, ten minutes after the release last wrote to it. */
-async function upgraded() {
+async function upgraded({ onTestFinished }: TestContext) {
   const me = caller((await packCli(localTiming)).main);
   onTestFinished(me.remove);
   rmSync(join(me.folder, '.git'), { recursive: true });
@@ -61,12 +61,13 @@ const orphan = 'retired/pr-3';
 const sorted = (...lists: (readonly string[])[]): string[] => lists.flat().sort();
 const everything = sorted(production, previews.shop.live, previews.billing.live, [orphan]);
 
-describe('a state folder in which 5683c354 kept two plans in one ledger', { timeout: 600_000 }, () => {
-  it.each([
+// The commands mostly wait, so the tests overlap.
+describe.concurrent('a state folder in which 5683c354 kept two plans in one ledger', { timeout: 600_000 }, () => {
+  it.for([
     ['shop', 'billing'],
     ['billing', 'shop'],
-  ] as const)('destroys only %s as its first command, and then %s', async (first, second) => {
-    const { inPreview, live } = await upgraded();
+  ] as const)('destroys only %s as its first command, and then %s', async ([first, second], test) => {
+    const { inPreview, live } = await upgraded(test);
     expect(live()).toEqual(everything);
     await inPreview(first, 'destroy');
     expect(live().filter((name) => name !== orphan)).toEqual(
@@ -76,14 +77,14 @@ describe('a state folder in which 5683c354 kept two plans in one ledger', { time
     expect(live()).toEqual(sorted(production, previews.shop.left, previews.billing.left));
   });
 
-  it('prunes only the real orphan', async () => {
-    const { inPreview, live } = await upgraded();
+  it('prunes only the real orphan', async (test) => {
+    const { inPreview, live } = await upgraded(test);
     for (const plan of ['billing', 'shop']) await inPreview(plan, 'prune', '--all');
     expect(live()).toEqual(everything.filter((name) => name !== orphan));
   });
 
-  it('applies both plans without a write, and still manages every resource', async () => {
-    const { inPreview, live } = await upgraded();
+  it('applies both plans without a write, and still manages every resource', async (test) => {
+    const { inPreview, live } = await upgraded(test);
     for (const plan of ['shop', 'billing']) {
       const { receipt } = (await inPreview(plan, 'apply')) as { receipt: { lines: { status: string }[] } };
       expect(new Set(receipt.lines.map(({ status }) => status))).toEqual(new Set(['unchanged']));
@@ -93,21 +94,21 @@ describe('a state folder in which 5683c354 kept two plans in one ledger', { time
     expect(live()).toEqual(sorted(production, previews.shop.left, previews.billing.left));
   });
 
-  it('splits the ledger if one of the plans is called `main`', async () => {
-    const { me, read, inPreview, live } = await upgraded();
+  it('splits the ledger if one of the plans is called `main`', async (test) => {
+    const { me, read, inPreview, live } = await upgraded(test);
     writeFileSync(join(me.folder, 'lockkeeper.yaml'), read('lockkeeper.yaml').replace('name: shop', 'name: main'));
     await inPreview('shop', 'destroy');
     expect(live()).toEqual(sorted(production, previews.shop.left, previews.billing.live));
   });
 
-  it('plans without a change or a false orphan as its first command', async () => {
-    const { inPreview } = await upgraded();
+  it('plans without a change or a false orphan as its first command', async (test) => {
+    const { inPreview } = await upgraded(test);
     const planned = JSON.stringify(await inPreview('billing', 'plan'));
     expect(planned).not.toMatch(/"status":"(create|update|blocked)"|shop\/pr-3|SHOP_URL/);
   });
 
-  it('asks again for the pending approval when the other plan’s destroy has changed their ledger', async () => {
-    const { me, recorded, succeeds, live } = await upgraded();
+  it('asks again for the pending approval when the other plan’s destroy has changed their ledger', async (test) => {
+    const { me, recorded, succeeds, live } = await upgraded(test);
     me.git('checkout', '--quiet', 'main');
     const { document } = await me.json(
       'destroy',
@@ -128,8 +129,8 @@ describe('a state folder in which 5683c354 kept two plans in one ledger', { time
     expect(live()).toEqual(sorted(previews.shop.live, previews.billing.live, [orphan]));
   });
 
-  it('applies the pending approval, then destroys one plan’s production and leaves the other’s', async () => {
-    const { me, recorded, succeeds, live } = await upgraded();
+  it('applies the pending approval, then destroys one plan’s production and leaves the other’s', async (test) => {
+    const { me, recorded, succeeds, live } = await upgraded(test);
     me.git('checkout', '--quiet', 'main');
     expect(await succeeds('approve', recorded.pending.digest)).toMatchObject({
       receipt: { run: recorded.pending.run, status: 'complete' },
