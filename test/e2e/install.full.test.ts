@@ -16,7 +16,7 @@ import { delimiter, join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { demo } from '../../infra/simulator/seed.ts';
-import { packedTarball } from '../support/package.ts';
+import { packedTarball, tarballIn } from '../support/package.ts';
 import { caller } from './cli-caller.ts';
 
 const root = join(import.meta.dirname, '..', '..');
@@ -102,15 +102,7 @@ test('the prepare script builds nothing in a checkout', async () => {
 test('a tarball installed globally runs apply --sim outside the checkout', async () => {
   if (!packedTarball) await run(clone, 'npm', 'pack', '--pack-destination', folder);
   const prefix = join(folder, 'global');
-  await run(
-    folder,
-    'npm',
-    'install',
-    '--global',
-    '--prefix',
-    prefix,
-    ...globSync(packedTarball ?? join(folder, '*.tgz')),
-  );
+  await run(folder, 'npm', 'install', '--global', '--prefix', prefix, packedTarball ?? tarballIn(folder));
   await expectWorkingPackage(join(prefix, 'lib/node_modules/lockkeeper'), join(prefix, 'bin/lockkeeper'));
 });
 

@@ -52,9 +52,9 @@ describe('a state folder written by 0d2bb3fc', { timeout: 600_000 }, () => {
 
   it.runIf(isInstalled('terraform'))('applies the saved Terraform plan of its pending approval', async () => {
     const { me, recorded } = await upgraded();
-    const backend = await startStateBackend(me.folder);
+    const backend = await startStateBackend(me.folder, acceptingPlansOf('1.11.4'));
     onTestFinished(backend.stop);
-    me.environment['PATH'] = acceptingPlansOf('1.11.4', backend.PATH, me.folder);
+    me.environment['PATH'] = backend.PATH;
     const { digest, run } = recorded.terraformPending;
     expect(await me.json('approve', digest)).toMatchObject({
       exit: 0,

@@ -17,5 +17,11 @@ export function isInstalled(program: string): boolean {
 }
 
 /** Whether PROVIDER_MIRROR names a folder of Terraform providers. @throws Error if not and LOCKKEEPER_REQUIRE_TOOLS is set. */
-export const hasProviderMirror = (): boolean =>
+const hasProviderMirror = (): boolean =>
   required(Boolean(process.env['PROVIDER_MIRROR']), 'PROVIDER_MIRROR names no provider mirror.');
+
+/** What a test of real Terraform roots with providers needs, and does not find. */
+export const missingForRoots = (): string[] => [
+  ...['terraform', 'tofu', 'terragrunt'].filter((tool) => !isInstalled(tool)),
+  ...(hasProviderMirror() ? [] : ['PROVIDER_MIRROR']),
+];

@@ -5,8 +5,15 @@
 import { globSync } from 'node:fs';
 import { join } from 'node:path';
 
-const folder = process.env['LOCKKEEPER_TEST_PACKAGE'] || undefined;
+/** @throws Error if `npm pack` left none. */
+export function tarballIn(folder: string): string {
+  const [name] = globSync('*.tgz', { cwd: folder });
+  if (name === undefined) throw new Error(`${folder} has no packed tarball.`);
+  return join(folder, name);
+}
 
-export const packedTarball: string | undefined = folder && globSync(join(folder, '*.tgz'))[0];
+const packed = process.env['LOCKKEEPER_TEST_PACKAGE'] || undefined;
 
-export const packedBuild: string | undefined = folder && join(folder, 'dist');
+export const packedTarball: string | undefined = packed && tarballIn(packed);
+
+export const packedBuild: string | undefined = packed && join(packed, 'dist');

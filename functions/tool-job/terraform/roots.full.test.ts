@@ -11,13 +11,12 @@ import { zipSync } from 'fflate';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { sha256 } from '../../../shared/json/sha256.ts';
 import type { StackPlan, Tool, ToolOutcome, ToolWork } from '../../../shared/model/iac/tool-work.ts';
-import { hasProviderMirror, isInstalled } from '../../../test/support/installed-tools.ts';
+import { missingForRoots } from '../../../test/support/installed-tools.ts';
 import { openJobFixture, workOn } from '../job.fixture.ts';
 
 const quiet = { PATH: process.env['PATH'] ?? '', CHECKPOINT_DISABLE: '1' };
 const mirror = process.env['PROVIDER_MIRROR'];
-const missing = ['terraform', 'tofu', 'terragrunt'].filter((tool) => !isInstalled(tool));
-if (!hasProviderMirror()) missing.push('PROVIDER_MIRROR');
+const missing = missingForRoots();
 if (missing.length > 0) console.log(`Skipping the tests of real roots that need ${missing.join(', ')}.`);
 
 function openRoot(tool: Tool) {

@@ -2,15 +2,14 @@
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it } from 'vitest';
-import { hasProviderMirror, isInstalled } from '../../support/installed-tools.ts';
+import { missingForRoots } from '../../support/installed-tools.ts';
 import { commitFiles, git, scratchFolder } from '../../support/tools/git/repository.ts';
 import { approvedLayouts, driftLayouts, failingLayouts, targetedLayout, unprotectedLayouts } from './layouts.ts';
 import { startMiniStack, zipProvider } from './services.ts';
 import { openTrial, resourcesIn, type Snapshot } from './trial.ts';
 
 const mirror = process.env['PROVIDER_MIRROR'] ?? '';
-const missing = ['terraform', 'tofu', 'terragrunt'].filter((tool) => !isInstalled(tool));
-if (!hasProviderMirror()) missing.push('PROVIDER_MIRROR');
+const missing = missingForRoots();
 if (missing.length > 0) process.stderr.write(`Skipped the differential test: it needs ${missing.join(', ')}.\n`);
 
 const statesIn = (snapshot: Snapshot): string[] => Object.keys(snapshot).filter((name) => name.endsWith('.tfstate'));

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { type ChildProcess, type ChildProcessWithoutNullStreams, execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { globSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { promisify } from 'node:util';
-import { packedTarball } from '../../support/package.ts';
+import { packedTarball, tarballIn } from '../../support/package.ts';
 import { type Endpoint, variablesOf } from '../endpoint.ts';
 
 export const root = join(import.meta.dirname, '../../..');
@@ -24,7 +24,7 @@ export async function installPackage(folder: string): Promise<void> {
     '--prefer-offline',
     '--no-audit',
     '--omit=optional',
-    ...globSync(packedTarball ?? join(folder, '*.tgz')),
+    packedTarball ?? tarballIn(folder),
   );
   const { stdout } = await promisify(execFile)('du', ['-sk', join(folder, 'node_modules')]);
   const megabytes = (Number.parseInt(stdout, 10) * 1024) / 1e6;

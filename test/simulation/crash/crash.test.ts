@@ -7,6 +7,8 @@ import { scenarios } from './scenarios/all.ts';
 
 /** Sampling interval. `npm run test:crash` runs every id. */
 const every = 719;
+/** Each scenario's sample starts this much later than the previous one's. Otherwise all would hit the same first call. */
+const stagger = 239;
 
 const judged: InvariantCoverage[] = [];
 
@@ -30,8 +32,7 @@ describe.each(scenarios.map((story) => [story.name, story] as const))('%s', (_na
   test('I1 to I13 hold with a fault at any port call', async () => {
     const broken: string[] = [];
     const ids = await idsIn(story);
-    // Each scenario starts elsewhere, and the first call would show the least.
-    const offset = ((scenarios.indexOf(story) + 1) * 239) % Math.min(every, ids.length);
+    const offset = ((scenarios.indexOf(story) + 1) * stagger) % Math.min(every, ids.length);
     for (const [at, id] of ids.entries()) {
       if (at % every !== offset) continue;
       for (const sentence of (await runById(id)).broken) broken.push(`${id}: ${sentence}`);

@@ -5,7 +5,7 @@ import { play, searchHistories, seedsFrom, traceText } from './search.ts';
 
 test('generated histories break no rule on an installation, and reach the situations that the rules are about', async () => {
   // The last two seeds reach the rarest situations.
-  const seeds = [...seedsFrom(101, searchSize({ short: 40, long: 120 })), 160, 234];
+  const seeds = [...new Set([...seedsFrom(101, searchSize({ short: 40, long: 120 })), 160, 234])];
   const seen = await searchHistories('installation', seeds);
   const situations = [
     'shared',

@@ -8,7 +8,7 @@ const root = new URL('../../../', import.meta.url);
 
 /** All of them are played by `node test/simulation/interleaving/run.ts`. */
 const here = searchSize({ short: 50, long: 500 });
-const long = 1_200_000;
+const long = searchSize({ short: 300_000, long: 1_200_000 });
 
 test(`in ${here} interleavings, each dashboard request ends once and the issue matches the table (I4, I7, I10, I11)`, {
   timeout: long,

@@ -1,11 +1,12 @@
 import { describe, expect, test } from 'vitest';
+import { searchSize } from '../../support/search-size.ts';
 import { protectedScenario } from './arbitrary.ts';
 import { loadCounterexamples } from './found.ts';
 import { playScenario } from './play.ts';
 import { runScenarios } from './run-scenarios.ts';
 
-/** Allows for the long search on a busy machine. */
-const long = 3_600_000;
+/** Allows for a busy machine. */
+const long = searchSize({ short: 900_000, long: 3_600_000 });
 
 describe('a protected environment under random faults', () => {
   test.each([...loadCounterexamples('protected').map((one) => [one.file, one.broke, one.story] as const)])(

@@ -44,7 +44,7 @@ function stopWithOwner(): void {
 function start(program: string, flags: Record<string, string | number>): ChildProcess {
   const log = openSync(join(folder, `${program}.log`), 'w');
   const args = Object.entries(flags).map(([name, value]) => `--${name}=${value}`);
-  // A larger heap means less garbage collection, and one thread means no idle spinning.
+  // A larger heap means less garbage collection, and one thread each leaves a core to the tests.
   const env = { PATH: process.env['PATH'], GOGC: '400', GOMAXPROCS: '1', ETCD_UNSUPPORTED_ARCH: process.arch };
   const child = spawn(program, args, { cwd: folder, env, stdio: ['ignore', log, log] });
   children.add(child);

@@ -9,8 +9,9 @@ import { buffer } from 'node:stream/consumers';
 /**
  * Serves `<folder>/terraform.tfstate` as Terraform's HTTP backend. A saved plan contains its backend's configuration, so the address comes
  * from a wrapper on the returned `PATH` instead. That lets a recorded plan apply on any machine.
+ * @param first shell commands that the wrapper runs before Terraform.
  */
-export async function startStateBackend(folder: string): Promise<{ readonly PATH: string; stop(): void }> {
+export async function startStateBackend(folder: string, first = ''): Promise<{ readonly PATH: string; stop(): void }> {
   const file = join(folder, 'terraform.tfstate');
   const server = createServer(async (request, response) => {
     if (request.method === 'POST') writeFileSync(file, await buffer(request));
@@ -22,7 +23,7 @@ export async function startStateBackend(folder: string): Promise<{ readonly PATH
   const terraform = execFileSync('sh', ['-c', 'command -v terraform'], { encoding: 'utf8' }).trim();
   const bin = join(folder, 'bin');
   mkdirSync(bin, { recursive: true });
-  writeFileSync(join(bin, 'terraform'), `#!/bin/sh\nTF_HTTP_ADDRESS=${address} exec '${terraform}' "$@"\n`, {
+  writeFileSync(join(bin, 'terraform'), `#!/bin/sh\n${first}\nTF_HTTP_ADDRESS=${address} exec '${terraform}' "$@"\n`, {
     mode: 0o755,
   });
   return { PATH: `${bin}:${process.env['PATH']}`, stop: () => void server.close() };
