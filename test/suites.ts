@@ -30,7 +30,7 @@ export const fullPatterns: readonly string[] = [
   'test/performance/bench/dearer.test.ts',
   // Real processes and emulators. `npm test` covers the same features in memory, and one release end to end.
   'test/e2e/!(cli).test.ts',
-  'test/contract/{iam/iam,iam/people,published/published}.test.ts',
+  'test/contract/iam/people.test.ts',
   // Real git repositories and local workers.
   'functions/cli/checkout/{absorb-branch,named-commit,pushed}.test.ts',
   'functions/cli/{backends/check-target,backends/local/backend,drift/tool/read-stack}.test.ts',
@@ -53,7 +53,7 @@ export const longPatterns: readonly string[] = [
   'test/e2e/cli.test.ts',
   'test/simulation/{model/{model,variants},property/{preview,protected},crash/crash,interleaving/interleave}.test.ts',
   'test/mutation/protocol/protocol.test.ts',
-  'test/{aws/small-account.full,e2e/install.full,e2e/mutants,e2e/kubernetes/differential.full}.test.ts',
+  'test/{aws/small-account.full,contract/workload.full,e2e/install.full,e2e/mutants,e2e/kubernetes/differential.full}.test.ts',
 ];
 
 /** The files that match, relative to the repository root and with forward slashes. */
