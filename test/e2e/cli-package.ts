@@ -46,9 +46,19 @@ const withTimingFromFile: Plugin = {
     })),
 };
 
-/** Builds a folder atomically. If two processes race, the first result is kept. */
-async function builtOnce(name: string, make: (folder: string) => Promise<unknown>): Promise<string> {
+type Make = (folder: string) => Promise<unknown>;
+
+const builds = new Map<string, Promise<string>>();
+
+function builtOnce(name: string, make: Make): Promise<string> {
   const folder = join(inject('built'), name);
+  const built = builds.get(folder) ?? buildAtomically(folder, make);
+  builds.set(folder, built);
+  return built;
+}
+
+/** If two processes race, the first result is kept. */
+async function buildAtomically(folder: string, make: Make): Promise<string> {
   if (existsSync(folder)) return folder;
   const made = `${folder}.${process.pid}`;
   await make(made);

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { inject } from 'vitest';
 import { awsTiming } from '../../../infra/constructs/timing.ts';
+import { frugalGo } from '../../support/tools/frugal-go.ts';
 import { cloneOf, commitFiles } from '../../support/tools/git/repository.ts';
 import { packCli } from '../cli-package.ts';
 import { type Layouts, libraries, localBackend, unrelated } from './layouts.ts';
@@ -25,8 +26,6 @@ export interface Trial {
   reset(): void;
 }
 
-let cli: ReturnType<typeof packCli> | undefined;
-
 export function openTrial(base: string, tool: string, layouts: Layouts, mirror: string): Trial {
   const live = join(base, 'live');
   for (const folder of [live, join(base, 'tmp')]) mkdirSync(folder);
@@ -36,6 +35,7 @@ export function openTrial(base: string, tool: string, layouts: Layouts, mirror: 
     TG_TF_PATH: tool,
     CHECKPOINT_DISABLE: '1',
     AWS_EC2_METADATA_DISABLED: 'true',
+    ...frugalGo,
   };
   const env = {
     ...settings,
@@ -65,10 +65,9 @@ export function openTrial(base: string, tool: string, layouts: Layouts, mirror: 
       }
     },
     async lockkeeper(exit, ...args) {
-      cli ??= packCli(awsTiming);
       const ended: { code?: number; stdout: string; stderr: string } = await run(
         process.execPath,
-        [(await cli).main, ...args],
+        [(await packCli(awsTiming)).main, ...args],
         { cwd: clone, env },
       ).catch((error) => error);
       if ((ended.code === undefined ? 0 : ended.code) !== exit)

@@ -1,14 +1,20 @@
 /** The demo's harness, with the handlers loaded from source and their logs captured. */
 
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import {
   type HarnessOptions,
   type InstallationHarness,
   startHarness,
 } from '../../../functions/demo/harness/harness.ts';
+import { packedBuild } from '../../support/package.ts';
 import { captureLogs, type Logs } from './logs.ts';
 
 const sourceOf = (file: string): string => fileURLToPath(new URL(`../../../functions/${file}`, import.meta.url));
+
+/** For a process of its own. A bundle starts in a third of the time, if CI has packed one. */
+const programOf = (entry: string, file: string): string =>
+  packedBuild ? join(packedBuild, 'functions', entry, 'index.mjs') : sourceOf(`${entry}/${file}`);
 
 /** Loads each entry point from source. */
 export const handlers: HarnessOptions['handlers'] = {
@@ -37,8 +43,8 @@ export async function openEmulatorHarness(options: EmulatorHarnessOptions = {}):
   const logs = options.captureStdout === false ? undefined : captureLogs();
   const harness = await startHarness({
     handlers,
-    toolProgram: sourceOf('tool-job/main.ts'),
-    ...(options.isolatedWorker ? { workerModule: sourceOf('line-worker/handler.ts') } : {}),
+    toolProgram: programOf('tool-job', 'main.ts'),
+    ...(options.isolatedWorker ? { workerModule: programOf('line-worker', 'handler.ts') } : {}),
     ...(logs ? { log: logs.note } : {}),
     ...options,
   });
