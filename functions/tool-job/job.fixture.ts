@@ -25,7 +25,6 @@ import type { Objects } from '../../shared/ports/objects.ts';
 import type { ToolJobState, ToolRunner } from '../../shared/ports/tool-runner.ts';
 import { encryptionKey } from '../../shared/secrets/keys.ts';
 import { memoryObjects } from '../../test/support/ports/memory-objects.ts';
-import { frugalGo } from '../../test/support/tools/frugal-go.ts';
 import { type JobTimings, runJob } from './run-job.ts';
 
 /** Acts as the worker for real tool jobs, with a bucket and a folder for state. */
@@ -190,7 +189,7 @@ export const workOn = (source: EncryptedObjectRef, more: Partial<ToolWork> = {})
   source,
   variables: {},
   secretVariables: [],
-  environment: frugalGo,
+  environment: {},
   mask: [],
   lock: true,
   drift: true,
