@@ -59,7 +59,7 @@ export interface Served extends Listening {
   answer(request: WireRequest): Promise<WireResponse | undefined>;
 }
 
-/** What becomes of a request's connection. */
+/** A request gets a response, has its connection closed, or is never answered. */
 type Ending = SimResponse | 'dropped' | 'left open';
 
 /** Serves one provider on a port of 127.0.0.1 (0: any free one). */

@@ -12,7 +12,7 @@ import { captureLogs, type Logs } from './logs.ts';
 
 const sourceOf = (file: string): string => fileURLToPath(new URL(`../../../functions/${file}`, import.meta.url));
 
-/** For a process of its own. A bundle starts in a third of the time, if CI has packed one. */
+/** The file to start as a child process: the bundle if CI has packed one, which starts faster, or else the source. */
 const programOf = (entry: string, file: string): string =>
   packedBuild ? join(packedBuild, 'functions', entry, 'index.mjs') : sourceOf(`${entry}/${file}`);
 

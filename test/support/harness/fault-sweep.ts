@@ -135,7 +135,7 @@ async function runOnce(
   };
 }
 
-/** Otherwise something outlives the snapshot, and a fault would not fall on the call that it was planned for. */
+/** Expects the same calls after restoring the snapshot. If they differ, the snapshot misses some state, and faults would hit the wrong calls. */
 async function expectRepeatable(harness: Harness, scenario: readonly Part[], start: Checkpoint): Promise<void> {
   const names = (): string[] => harness.fates.calls.map(({ name }) => name);
   const first = names();
