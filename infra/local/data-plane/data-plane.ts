@@ -1,11 +1,9 @@
-import { Worker } from 'node:worker_threads';
+import { MessageChannel } from 'node:worker_threads';
 import type { JudgedCall, Session } from '../iam/enforcer.ts';
-import { clockOffset } from '../process/clock.ts';
-import { compileCacheVariables } from '../process/compile-cache.ts';
-import { siblingScript } from '../process/program.ts';
 import type { RequestCounts } from '../wire/request-counts.ts';
 import type { QueueDepth } from './queues.ts';
 import type { TableSpec } from './tables.ts';
+import { returnThread, takeThread } from './threads.ts';
 
 export interface Request {
   readonly id: number;
@@ -36,13 +34,11 @@ export interface DataPlane {
   stop(): Promise<void>;
 }
 
-/** Starts the thread; resolves when both endpoints listen. A thread that dies rejects this and every later call. */
+/** Starts empty services; resolves when both endpoints listen. A thread that dies rejects this and every later call. */
 export async function startDataPlane(report: (call: JudgedCall) => void = () => undefined): Promise<DataPlane> {
-  const worker = new Worker(siblingScript(import.meta.url, 'thread.ts', 'data-plane-thread.mjs'), {
-    workerData: clockOffset,
-    env: compileCacheVariables(),
-    execArgv: ['--disable-warning=ExperimentalWarning'], // fauxqs imports node:sqlite
-  });
+  const thread = takeThread();
+  const { port1: port, port2: threadsPort } = new MessageChannel();
+  thread.postMessage(threadsPort, [threadsPort]);
   const waiting = new Map<number, PromiseWithResolvers<unknown>>();
   let last = 0;
   let death: Error | undefined;
@@ -58,7 +54,7 @@ export async function startDataPlane(report: (call: JudgedCall) => void = () => 
     for (const reply of waiting.values()) reply.reject(death);
     waiting.clear();
   };
-  worker.on('message', (message: Reply | JudgedCall) => {
+  port.on('message', (message: Reply | JudgedCall) => {
     if ('allowed' in message) return report(message);
     const { id, value, error } = message;
     const reply = waiting.get(id);
@@ -66,15 +62,27 @@ export async function startDataPlane(report: (call: JudgedCall) => void = () => 
     if (error === undefined) reply?.resolve(value);
     else reply?.reject(error);
   });
-  worker.on('error', (error) => die(error instanceof Error ? error : new Error(String(error))));
-  worker.on('exit', (code) => die(new Error(`the data plane has ended with code ${code}`)));
+  const failed = (error: unknown): void => die(error instanceof Error ? error : new Error(String(error)));
+  const exited = (code: number): void => die(new Error(`the data plane has ended with code ${code}`));
+  thread.on('error', failed).on('exit', exited);
 
   const call = <T>(name: Request['call'], ...args: unknown[]): Promise<T> => {
     last += 1;
     const reply = expect(last);
-    worker.postMessage({ id: last, call: name, args } satisfies Request);
+    port.postMessage({ id: last, call: name, args } satisfies Request);
     return reply as Promise<T>;
   };
+  async function stop(): Promise<void> {
+    if (death) return;
+    const hasClosed = await call('stop').then(
+      () => true,
+      () => false,
+    );
+    die(new Error('the data plane has stopped'));
+    port.close();
+    thread.off('error', failed).off('exit', exited);
+    await (hasClosed ? returnThread(thread) : thread.terminate());
+  }
   const endpoints = (await expect(0)) as { dynamodb: string; sqs: string };
   return {
     ...endpoints,
@@ -87,9 +95,6 @@ export async function startDataPlane(report: (call: JudgedCall) => void = () => 
     endPolls: () => call<void>('endPolls').catch(() => undefined),
     counts: () => call('counts'),
     resetCounts: () => call('resetCounts'),
-    async stop() {
-      await call('stop').catch(() => undefined); // the thread may already have exited
-      await worker.terminate();
-    },
+    stop,
   };
 }
