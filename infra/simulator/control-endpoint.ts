@@ -14,7 +14,7 @@ import type { RuleInput } from './wire/rule.ts';
 import type { ActiveRule } from './wire/rulebook.ts';
 import { respond } from './wire/server.ts';
 
-type Controlled = Omit<Sim, 'controlUrl' | 'answer' | 'stop'> & { rules(): readonly ActiveRule[] };
+type Controlled = Omit<Sim, 'controlUrl' | 'stateOf' | 'answer' | 'stop'> & { rules(): readonly ActiveRule[] };
 
 /** The help text returned by `GET /_control`. */
 const commands = {

@@ -23,6 +23,8 @@ export interface Sim {
   readonly control: Control;
   /** A copy of everything the cloud holds. */
   state(): SimState;
+  /** A copy of one part of that, which is much cheaper. */
+  stateOf<Part extends keyof SimState>(part: Part): SimState[Part];
   /** Write requests in arrival order. */
   writes(query?: LogQuery): LoggedWrite[];
   /** Every request with its body, in the order of arrival. */
@@ -52,8 +54,9 @@ export async function startSim(options: SimOptions = {}): Promise<Sim> {
     cloud.close();
     await Promise.all([...servers, endpoint].map((server) => server.stop()));
   };
+  const stateOf: Sim['stateOf'] = (part) => structuredClone(cloud.state[part]);
   const byOrigin = new Map(servers.map((server) => [new URL(server.url).origin, server]));
   const answer: Sim['answer'] = async (request) =>
     cloud.book.rules.length === 0 ? byOrigin.get(request.url.origin)?.answer(request) : undefined;
-  return { ...sim, controlUrl: endpoint.url, answer, stop };
+  return { ...sim, controlUrl: endpoint.url, stateOf, answer, stop };
 }

@@ -219,7 +219,7 @@ function checkScans(
 
 function checkCheckRuns({ house }: ScenarioFixture, { checks = {} }: Expectation): string[] {
   return Object.entries(checks).flatMap(([name, wanted]) => {
-    const found = house.sim.state().github.repositories[0]?.checks.filter((check) => check.name === name);
+    const found = house.sim.stateOf('github').repositories[0]?.checks.filter((check) => check.name === name);
     return differences(
       wanted,
       found?.map(({ conclusion, status }) => conclusion ?? status),

@@ -8,7 +8,7 @@ import type { ScenarioFixture } from './fixture.ts';
 
 /** The newest issue that the App has opened. */
 export function dashboardIssueOf({ house }: ScenarioFixture): { readonly number: number; readonly body: string } {
-  const [repository] = house.sim.state().github.repositories;
+  const [repository] = house.sim.stateOf('github').repositories;
   const issue = (repository?.issues ?? []).findLast(({ author, gone }) => author.endsWith('[bot]') && !gone);
   if (!issue) throw new Error('there is no dashboard issue');
   return { number: issue.number, body: issue.body.replaceAll('\r\n', '\n') };
@@ -35,7 +35,7 @@ export const countChecked = (fixture: ScenarioFixture): number =>
 
 export function dashboardComments(fixture: ScenarioFixture): string {
   const { number } = dashboardIssueOf(fixture);
-  const [repository] = fixture.house.sim.state().github.repositories;
+  const [repository] = fixture.house.sim.stateOf('github').repositories;
   return (repository?.comments ?? []).flatMap(({ issue, body }) => (issue === number ? [body] : [])).join('\n');
 }
 

@@ -179,14 +179,14 @@ export async function sendWebhook(
   fixture.last = { hook, delivery: answer.delivery };
   await drainQueues(fixture, step);
   rememberButtons(fixture);
-  const { slack } = fixture.house.sim.state();
+  const slack = fixture.house.sim.stateOf('slack');
   if (slack.channels.some(({ messages }) => messages.length > 0)) fixture.cardAtFirst ??= slack;
   return { http: answer.status };
 }
 
 /** Saves each check's first buttons, to simulate clicks on a stale page. */
 function rememberButtons({ house, buttons }: ScenarioFixture): void {
-  for (const { id, actions = [] } of house.sim.state().github.repositories.flatMap(({ checks }) => checks)) {
+  for (const { id, actions = [] } of house.sim.stateOf('github').repositories.flatMap(({ checks }) => checks)) {
     if (actions.length > 0 && !buttons.has(id)) buttons.set(id, actions);
   }
 }

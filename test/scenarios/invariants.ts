@@ -27,7 +27,10 @@ export interface Snapshot {
 }
 
 export function snapshot({ house }: ScenarioFixture): Snapshot {
-  const { neon, vercel, clerk, rest } = house.sim.state();
+  const neon = house.sim.stateOf('neon');
+  const vercel = house.sim.stateOf('vercel');
+  const clerk = house.sim.stateOf('clerk');
+  const rest = house.sim.stateOf('rest');
   const branches = neon.projects.flatMap((project) =>
     project.branches.map(({ updatedAt: _, readyAt: __, ...branch }) => branch),
   );

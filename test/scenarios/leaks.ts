@@ -38,7 +38,7 @@ export function leakScan(fixture: ScenarioFixture, tally?: Tally): (step?: Pick<
 
   /** Adds passwords and secrets created since the last search. */
   function learnMore(): void {
-    for (const project of house.sim.state().neon.projects)
+    for (const project of house.sim.stateOf('neon').projects)
       for (const branch of project.branches)
         for (const role of branch.roles) learn(`a password of ${branch.name}`, role.password);
     for (const [name, value] of house.secrets) learn(name, value);
@@ -69,7 +69,7 @@ export function leakScan(fixture: ScenarioFixture, tally?: Tally): (step?: Pick<
       'state machine': take(house.machineInputs, 'machine'),
       log: take(house.log, 'log'),
       terminal: take(fixture.printed, 'printed'),
-      Slack: [JSON.stringify(house.sim.state().slack)],
+      Slack: [JSON.stringify(house.sim.stateOf('slack'))],
       GitHub: github.map(({ path, query, body }) => `${path}?${query}\n${body}`),
     };
   }

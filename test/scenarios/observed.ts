@@ -108,7 +108,10 @@ export const runStatus = (run: Run | undefined): string | undefined =>
 
 /** Excludes seeded resources. */
 export function providerResources({ house }: ScenarioFixture) {
-  const { neon, vercel, clerk, rest } = house.sim.state();
+  const neon = house.sim.stateOf('neon');
+  const vercel = house.sim.stateOf('vercel');
+  const clerk = house.sim.stateOf('clerk');
+  const rest = house.sim.stateOf('rest');
   const seeded = new Set(['kQ8sLw2mZx4Tn6Vb']);
   return {
     neon: neon.projects
@@ -142,7 +145,7 @@ function objectOf(path: string, { id, token: _token, ...body }: Record<string, u
 
 /** The latest comment and check for the run or current pull request. A pushed commit uses the most recently merged pull request. */
 export function githubOutput({ house, pulls, on }: ScenarioFixture, run: Run | undefined) {
-  const [repository] = house.sim.state().github.repositories;
+  const [repository] = house.sim.stateOf('github').repositories;
   // Comments and button clicks can get a reply without starting a run.
   const current =
     run && !hasMergeCheck(run.request.options)
@@ -168,7 +171,7 @@ export const textOfLine = ({ problem }: LineReport): string => `${problem?.messa
 
 /** The newest card, the number of cards, thread replies and the last ephemeral message. */
 export function slackOutput({ house }: ScenarioFixture) {
-  const { channels, whispers } = house.sim.state().slack;
+  const { channels, whispers } = house.sim.stateOf('slack');
   const messages = channels.flatMap((channel) => channel.messages);
   const cards = messages.filter(({ thread }) => thread === undefined);
   const replies = messages.filter(({ thread }) => thread !== undefined);

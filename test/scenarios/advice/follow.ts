@@ -122,7 +122,7 @@ async function perform(
 /** The code with which a command or a comment was refused before it started a run. */
 function refusalOf({ house }: ScenarioFixture, { outcome, runs }: Observed): string | undefined {
   if (outcome.http === undefined) return outcome.answer ? undefined : outcome.problem?.code;
-  const reply = house.sim.state().github.repositories[0]?.comments.at(-1);
+  const reply = house.sim.stateOf('github').repositories[0]?.comments.at(-1);
   return reply?.author.endsWith('[bot]') && runs.length === 0
     ? /was not accepted.*?\*\*(\w+)\*\*/s.exec(reply.body)?.[1]
     : undefined;

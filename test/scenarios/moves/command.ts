@@ -239,7 +239,7 @@ async function runShow(fixture: ScenarioFixture, invocation: Invocation): Promis
 function runValidate({ plan, house }: ScenarioFixture, invocation: Invocation): CommandResult {
   const folder = mkdtempSync(join(tmpdir(), 'lockkeeper-scenario-'));
   try {
-    const [repository] = house.sim.state().github.repositories;
+    const [repository] = house.sim.stateOf('github').repositories;
     const policy = repository?.commits[repository.branches['main'] ?? '']?.files['lockkeeper.yaml'];
     if (plan !== 'none') writeFileSync(join(folder, planPath), plan);
     if (policy !== undefined) writeFileSync(join(folder, 'lockkeeper.yaml'), policy);
@@ -282,7 +282,7 @@ function resolveTarget(fixture: ScenarioFixture, { env, pr, branch, sha }: Invoc
     [...fixture.pulls.values()].find((one) => one.number === pr && one !== fixture.pulls.get('queue')) ??
     fixture.pulls.get(fixture.on);
   const number = pr ?? (branch === undefined && pull?.number ? pull.number : undefined);
-  const state = fixture.house.sim.state().github.repositories[0];
+  const state = fixture.house.sim.stateOf('github').repositories[0];
   const on = branch ?? pull?.branch ?? 'main';
   return {
     environment: env ?? 'preview',
@@ -301,7 +301,7 @@ async function personOf(fixture: ScenarioFixture, step: Step, needed: boolean): 
 
 /** `lockkeeper.yaml` of the default branch, as last fetched by the user's clone. */
 function fetchedPolicy({ house }: ScenarioFixture): string | undefined {
-  const [place] = house.sim.state().github.repositories;
+  const [place] = house.sim.stateOf('github').repositories;
   return place?.commits[place.branches['main'] ?? '']?.files['lockkeeper.yaml'];
 }
 
@@ -464,7 +464,8 @@ async function inWorkingTree<T>(
   try {
     const plans = listedPlans(fixture).map(({ name, path }) => ({ name, path }));
     const committed =
-      fixture.house.sim.state().github.repositories[0]?.commits[resolveTarget(fixture, invocation).commit]?.files ?? {};
+      fixture.house.sim.stateOf('github').repositories[0]?.commits[resolveTarget(fixture, invocation).commit]?.files ??
+      {};
     const files: Record<string, string | undefined> = {
       ...committed,
       [planPath]: fixture.plan === 'none' ? undefined : fixture.plan,

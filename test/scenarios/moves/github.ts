@@ -17,7 +17,7 @@ const pressing = z.strictObject({
 const sender = (as: string | undefined) => (as === undefined ? {} : { sender: as });
 
 const repositoryOf = ({ house }: ScenarioFixture) => {
-  const [repository] = house.sim.state().github.repositories;
+  const [repository] = house.sim.stateOf('github').repositories;
   if (!repository) throw new Error('the fake GitHub has no repository');
   return repository;
 };

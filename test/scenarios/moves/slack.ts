@@ -18,7 +18,9 @@ export const slack = {
     const wanted = typeof input === 'string' ? { button: input } : input;
     const press = { user: accounts[step.as ?? ''] ?? 'U0STRANGER', button: wanted.button };
     const state =
-      'first' in wanted ? (fixture.cardAtFirst ?? fixture.house.sim.state().slack) : fixture.house.sim.state().slack;
+      'first' in wanted
+        ? (fixture.cardAtFirst ?? fixture.house.sim.stateOf('slack'))
+        : fixture.house.sim.stateOf('slack');
     return sendClick(fixture, step, signed(pressed(state, press), signingSecret, fixture.house.clock.now()));
   }),
   /** Redelivers the last click. */
