@@ -1,5 +1,5 @@
 import type { APIGatewayProxyEventV2 } from 'aws-lambda';
-import { type Environment, secretsManager } from '../../shared/platform/aws/aws-clients.ts';
+import { type Environment, secretCacheKey, secretsManager } from '../../shared/platform/aws/aws-clients.ts';
 import { systemClock } from '../../shared/platform/clock.ts';
 import { readSecret } from '../../shared/platform/secrets/secrets-manager.ts';
 import type { Redactor } from '../../shared/redact/redactor.ts';
@@ -21,7 +21,7 @@ const secrets = new Map<string, { readonly value: string; until: number }>();
 /** The webhook secret, cached and registered with the invocation's redactor. */
 async function loadSecret(environment: Environment, redactor: Redactor): Promise<string> {
   const id = requireVariable(environment, 'WEBHOOK_SECRET_ID');
-  const cacheKey = JSON.stringify([id, environment['AWS_ENDPOINT_URL_SECRETS_MANAGER']]);
+  const cacheKey = secretCacheKey(environment, id);
   let secret = secrets.get(cacheKey);
   if (!secret || secret.until <= systemClock.now()) {
     secret = { value: await readSecret(secretsManager(environment), id), until: systemClock.now() + SECRET_TTL_MS };

@@ -1,5 +1,5 @@
 import { codedError } from '../../shared/errors/error.ts';
-import { type Environment, secretsManager } from '../../shared/platform/aws/aws-clients.ts';
+import { type Environment, secretCacheKey, secretsManager } from '../../shared/platform/aws/aws-clients.ts';
 import { systemClock } from '../../shared/platform/clock.ts';
 import { secretText } from '../../shared/platform/secrets/secrets-manager.ts';
 import { type SlackSecret, slackSecretOf } from '../../shared/platform/slack/secret.ts';
@@ -22,7 +22,7 @@ export function createChat(
 }
 
 async function loadSecret(environment: Environment, secretId: string): Promise<SlackSecret> {
-  const cacheKey = JSON.stringify([secretId, environment['AWS_ENDPOINT_URL_SECRETS_MANAGER']]);
+  const cacheKey = secretCacheKey(environment, secretId);
   const cached = secrets.get(cacheKey);
   if (cached && cached.until > systemClock.now()) return cached.secret;
   const read = await secretText(secretsManager(environment), secretId);

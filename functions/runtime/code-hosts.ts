@@ -1,6 +1,6 @@
 import { codedError } from '../../shared/errors/error.ts';
 import { tryParseObject } from '../../shared/json/try-parse.ts';
-import { type Environment, secretsManager } from '../../shared/platform/aws/aws-clients.ts';
+import { type Environment, secretCacheKey, secretsManager } from '../../shared/platform/aws/aws-clients.ts';
 import { systemClock } from '../../shared/platform/clock.ts';
 import { checkUrl, repositoryUrl } from '../../shared/platform/github/checks.ts';
 import { GITHUB_API_URL, githubCodeHost } from '../../shared/platform/github/code-host.ts';
@@ -83,7 +83,7 @@ const apiUrlOf = (environment: Environment): string => environment['GITHUB_API_U
 async function getConnection(environment: Environment): Promise<CodeHost> {
   const secretId = environment['GITHUB_APP_SECRET_ID'] ?? '';
   const baseUrl = apiUrlOf(environment);
-  const cacheKey = JSON.stringify([secretId, baseUrl, environment['AWS_ENDPOINT_URL_SECRETS_MANAGER']]);
+  const cacheKey = secretCacheKey(environment, secretId, baseUrl);
   let cached = hosts.get(cacheKey);
   if (!cached || cached.until <= systemClock.now()) {
     cached = {

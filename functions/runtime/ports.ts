@@ -9,6 +9,7 @@ import {
   parameterStore,
   s3Reads,
   s3Writes,
+  secretCacheKey,
   secretsManager,
   sfn,
   sqs,
@@ -149,7 +150,7 @@ function loadKeys(environment: Environment): Promise<Keys> {
     fingerprint: requireVariable(environment, 'FINGERPRINT_KEY_SECRET_ID'),
     sealing: requireVariable(environment, 'SEALING_KEY_SECRET_ID'),
   };
-  const cacheKey = JSON.stringify([ids, environment['AWS_ENDPOINT_URL_SECRETS_MANAGER']]);
+  const cacheKey = secretCacheKey(environment, ids);
   const cached = keys.get(cacheKey) ?? reloadableKeys(() => readKeys(secretsManager(environment), ids));
   keys.set(cacheKey, cached);
   cached.catch(() => keys.delete(cacheKey));

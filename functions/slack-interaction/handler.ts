@@ -1,5 +1,5 @@
 import type { APIGatewayProxyEventV2 } from 'aws-lambda';
-import { type Environment, secretsManager } from '../../shared/platform/aws/aws-clients.ts';
+import { type Environment, secretCacheKey, secretsManager } from '../../shared/platform/aws/aws-clients.ts';
 import { systemClock } from '../../shared/platform/clock.ts';
 import { secretText } from '../../shared/platform/secrets/secrets-manager.ts';
 import { slackSecretOf } from '../../shared/platform/slack/secret.ts';
@@ -22,7 +22,7 @@ const secrets = new Map<
 /** The signing secret, cached and registered with the invocation's redactor. */
 async function loadSigningSecret(environment: Environment, redactor: Redactor): Promise<string | undefined> {
   const id = requireVariable(environment, 'SLACK_SECRET_ID');
-  const cacheKey = JSON.stringify([id, environment['AWS_ENDPOINT_URL_SECRETS_MANAGER']]);
+  const cacheKey = secretCacheKey(environment, id);
   let secret = secrets.get(cacheKey);
   if (!secret || secret.until <= systemClock.now()) {
     const read = await secretText(secretsManager(environment), id);

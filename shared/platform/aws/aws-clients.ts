@@ -144,3 +144,7 @@ export const codebuild = (environment: Environment): CodeBuildClient =>
 
 export const sts = (environment: Environment): STSClient =>
   client('sts', 'STS', environment, (settings) => new STSClient(settings));
+
+/** The key for a process's cache of secrets. It includes the endpoint, because emulators that share a process use the same secret ids. */
+export const secretCacheKey = (environment: Environment, ...names: readonly unknown[]): string =>
+  JSON.stringify([...names, environment['AWS_ENDPOINT_URL_SECRETS_MANAGER']]);
