@@ -42,24 +42,43 @@ function partOfText(text: string): Part {
 const ofTexts = new Map<string, Part>();
 
 function knownText(text: string): Part {
-  const known = ofTexts.get(text) ?? partOfText(text);
-  ofTexts.set(text, known);
-  return known;
+  const known = ofTexts.get(text);
+  if (known) return known;
+  const part = partOfText(text);
+  ofTexts.set(text, part);
+  return part;
 }
 
 /** Returns a value's fixed text and appends its marks to `found`. */
 function fixedOf(value: unknown, found: Mark[]): string {
-  if (typeof value === 'string') {
-    const part = knownText(value);
-    found.push(...part.marks);
-    return part.fixed;
-  }
+  if (typeof value === 'string') return fixedIn(knownText(value), found);
   if (typeof value === 'number' && value > firstTime) {
     found.push({ time: value });
     return '<·>';
   }
   if (typeof value !== 'object' || value === null) return String(value);
   if (value instanceof Set) return fixedOf([...value].sort(), found);
+  return Object.isFrozen(value) ? fixedIn(knownMembers(value), found) : fixedOfMembers(value, found);
+}
+
+function fixedIn(part: Part, found: Mark[]): string {
+  for (const mark of part.marks) found.push(mark);
+  return part.fixed;
+}
+
+/** A new version of an item shares most of its frozen values with the last one. */
+const ofMembers = new WeakMap<object, Part>();
+
+function knownMembers(value: object): Part {
+  const known = ofMembers.get(value);
+  if (known) return known;
+  const found: Mark[] = [];
+  const part = { fixed: fixedOfMembers(value, found), marks: found };
+  ofMembers.set(value, part);
+  return part;
+}
+
+function fixedOfMembers(value: object, found: Mark[]): string {
   if (Array.isArray(value)) return `[${value.map((one) => fixedOf(one, found)).join()}]`;
   let text = '{';
   for (const [name, one] of Object.entries(value)) {
@@ -80,9 +99,11 @@ const ofObjects = new WeakMap<object, Part>();
 const ofBodies = new Map<string, Part>();
 
 function partOfObject(value: object): Part {
-  const known = ofObjects.get(value) ?? partOf(value);
-  ofObjects.set(value, known);
-  return known;
+  const known = ofObjects.get(value);
+  if (known) return known;
+  const part = partOf(value);
+  ofObjects.set(value, part);
+  return part;
 }
 
 function partOfBody(key: string, body: string): Part {

@@ -52,6 +52,8 @@ interface Node {
 
 interface Search {
   readonly stage: ModelState;
+  /** See {@link settingText}. */
+  readonly setting: string;
   /** The budgets with which each state has been expanded. */
   readonly known: Map<string, Budget[]>;
   states: number;
@@ -69,6 +71,7 @@ export async function explore(setting: Setting, bounds: Bounds): Promise<Explore
   const before = worlds.size;
   const search: Search = {
     stage: createModelState(setting, checkWrite),
+    setting: hashOf(settingText(setting)),
     known: new Map(),
     states: 0,
     worlds,
@@ -201,7 +204,7 @@ async function visit(search: Search, from: Node | undefined, says: string, left:
   const broken = [...stage.broken, ...(from?.kept ? checkTransition(stage, from.kept.seen, seen) : [])];
   if (broken.length > 0) return tell(broken);
 
-  const world = hashOf(`${settingText(stage.setting)}${canonical(stage.harness)}${pastText(stage.past)}`);
+  const world = hashOf(`${search.setting}${canonical(stage.harness)}${pastText(stage.past)}`);
   const lefts = known.get(world) ?? [];
   if (lefts.some((before) => allows(before, left))) return;
   known.set(world, [...lefts, left]);

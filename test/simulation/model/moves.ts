@@ -5,7 +5,6 @@ import { LockkeeperError } from '../../../shared/errors/error.ts';
 import { cancelRun } from '../../../shared/lifecycle/control/cancel.ts';
 import type { Decision } from '../../../shared/model/approval/decision.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
-import { decodeRun } from '../../../shared/model/run/run-codec.ts';
 import type { Item } from '../../../shared/ports/table.ts';
 import type { ApprovalRequest } from '../../../shared/store/approvals/approval-request.ts';
 import { recordDecision, withdrawDecision } from '../../../shared/store/approvals/decision.ts';
@@ -32,7 +31,7 @@ export interface Move {
 
 const itemsOf = ({ harness }: ModelState): readonly Item[] => harness.memory.each();
 const runsIn = (stage: ModelState): Run[] =>
-  itemsOf(stage).flatMap((item) => (item['item'] === 'run' ? [decodeRun(item)] : []));
+  itemsOf(stage).flatMap((item) => (item['item'] === 'run' ? [storedRun(item)] : []));
 const questionsIn = (stage: ModelState): (ApprovalRequest & { pk: string })[] =>
   itemsOf(stage).flatMap((item) =>
     item.sk.startsWith('QUESTION#') ? [item as unknown as ApprovalRequest & { pk: string }] : [],

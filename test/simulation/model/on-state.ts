@@ -2,10 +2,10 @@
 
 import type { PlanStale } from '../../../shared/model/run/report.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
-import { decodeRun } from '../../../shared/model/run/run-codec.ts';
 import type { RunLine } from '../../../shared/model/run/run-line.ts';
 import type { Item } from '../../../shared/ports/table.ts';
 import type { ApprovalRequest } from '../../../shared/store/approvals/approval-request.ts';
+import { storedRun } from '../../support/harness/stored-run.ts';
 import { enough } from './on-write.ts';
 import { type ModelState, quiet, runOfCommit } from './state.ts';
 import { expiredAtWindow, isHeldByWindow } from './windows.ts';
@@ -23,7 +23,7 @@ export function takeSnapshot({ harness }: ModelState): Snapshot {
   const questions: ApprovalRequest[] = [];
   const stops = new Map<string, PlanStale>();
   for (const item of harness.memory.each() as readonly Item[]) {
-    if (item['item'] === 'run') runs.set(item['id'] as string, decodeRun(item));
+    if (item['item'] === 'run') runs.set(item['id'] as string, storedRun(item));
     else if (item.sk.startsWith('QUESTION#')) questions.push(item as unknown as ApprovalRequest);
     else if (item.sk.startsWith('STALE#')) {
       const key = `${item.pk.slice('RUN#'.length)} ${String(item['round'])}`;

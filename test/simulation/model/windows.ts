@@ -1,10 +1,10 @@
 /** Release windows and hotfixes in the model: their moves and invariants. Independent of the code under test. */
 
 import type { Run } from '../../../shared/model/run/run.ts';
-import { decodeRun } from '../../../shared/model/run/run-codec.ts';
 import { queueStep } from '../../../shared/store/runs/phase.ts';
 import { saveRun } from '../../../shared/store/runs/run-store.ts';
 import { throughAws } from '../../support/harness/approvals.ts';
+import { storedRun } from '../../support/harness/stored-run.ts';
 import type { Move } from './moves.ts';
 import type { ModelState, Sent } from './state.ts';
 
@@ -21,7 +21,7 @@ export const modelWindows = [{ allow: 'Thu 00:00-06:00', zone: 'UTC' }];
 const [closing, opening] = [Date.UTC(2026, 0, 1, 6), Date.UTC(2026, 0, 8)];
 
 const runsIn = ({ harness }: ModelState): Run[] =>
-  harness.memory.each().flatMap((item) => (item['item'] === 'run' ? [decodeRun(item)] : []));
+  harness.memory.each().flatMap((item) => (item['item'] === 'run' ? [storedRun(item)] : []));
 const hasStarted = ({ phase, progress }: Run): boolean =>
   ['applying', 'rolling-back', 'settling', 'waiting'].includes(phase) || progress.appliedUnder !== undefined;
 const historyOf = ({ past }: ModelState): WindowHistory => past.window ?? { exempt: [] };

@@ -1,9 +1,9 @@
 /** The state of a running scenario: harness, current plan, decisions and outside changes. */
 
 import type { Run } from '../../../shared/model/run/run.ts';
-import { decodeRun } from '../../../shared/model/run/run-codec.ts';
 import { recordDecision } from '../../../shared/store/approvals/decision.ts';
 import { commitOf, type Harness, maintainer } from '../../support/harness/harness.ts';
+import { storedRun } from '../../support/harness/stored-run.ts';
 import { createObservedHarness, entriesIn, type ObservedHarness } from './observed-harness.ts';
 import { changesOf, type PlannedLine, planner, secrets, strangerName, strangerValue } from './plan.ts';
 import type { PropertyScenario } from './scenario.ts';
@@ -158,7 +158,7 @@ export const awaitingRun = ({ harness }: PropertyState): Run | undefined =>
   runsOf(harness).find((run) => run.phase === 'awaiting');
 
 export const runsOf = (harness: Pick<Harness, 'memory'>): Run[] =>
-  harness.memory.items((item) => item['item'] === 'run').map(decodeRun);
+  harness.memory.items((item) => item['item'] === 'run').map(storedRun);
 
 const isOlder = (one: Run, other: Run): boolean =>
   one.request.startedAt === other.request.startedAt

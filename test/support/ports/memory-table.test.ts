@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { absent, always, present } from '../../../shared/ports/condition.ts';
+import type { Item } from '../../../shared/ports/table.ts';
 import { ResponseLost } from '../../../shared/ports/table.ts';
 import { memoryTable, written } from './memory-table.ts';
 
@@ -51,4 +52,17 @@ test('items handed out and taken in are copies', async () => {
   if (readSet instanceof Set) readSet.add('c');
   expect(readSet).toEqual(new Set(['a', 'c']));
   expect(memory.peek('P', 'S')?.['open']).toEqual(new Set(['a']));
+});
+
+test('neither the writer nor a reader can change a stored value', async () => {
+  const memory = memoryTable();
+  const entries = [{ key: 'a' }];
+  await memory.table.write(key, { set: { entries } }, always);
+  entries.push({ key: 'b' });
+  for (const item of [await memory.table.get(key), memory.peek('P', 'S'), ...memory.items()]) {
+    const [entry] = (item as Item)['entries'] as object[];
+    expect(() => Object.assign(entry as object, { key: 'c' })).toThrow(TypeError);
+    expect(() => Object.assign(item as Item, { more: 1 })).toThrow(TypeError);
+  }
+  expect(memory.peek('P', 'S')).toEqual({ ...key, entries: [{ key: 'a' }] });
 });

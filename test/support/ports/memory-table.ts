@@ -5,7 +5,7 @@ import { evaluateCondition } from '../../../shared/table/evaluate-condition.ts';
 import { indexes } from '../../../shared/table/indexes.ts';
 import { createFaults, type Faults } from '../faults/store-faults.ts';
 import { assertEncoded } from '../invariants/stored-names.ts';
-import { copyOf } from './copy.ts';
+import { copyOf, frozenCopyOf } from './copy.ts';
 import { byBytes, storedItems } from './stored-items.ts';
 
 export interface WriteCall {
@@ -22,9 +22,9 @@ export type TableCall =
 
 export interface MemoryTable {
   readonly table: Table;
-  /** Every item, or those that a caller asks for, in key order. A later write leaves them as they are. Callers must not mutate them. */
+  /** Every item, or those that a caller asks for, in key order. They are frozen, and a later write leaves them as they are. */
   items(which?: (item: Item) => boolean): Item[];
-  /** A copy of one item, without a call being counted. */
+  /** One item, without a call being counted. */
   peek(pk: string, sk: string): Item | undefined;
   /** Every call, in order: for budgets. */
   readonly calls: TableCall[];
@@ -45,7 +45,7 @@ export const written =
   (call: TableCall): boolean =>
     call.op === 'write' && call.key.pk.startsWith(pk) && call.key.sk.startsWith(sk);
 
-/** An in-memory table with DynamoDB's conditions, sets and indexes, plus fault injection. */
+/** An in-memory table with DynamoDB's conditions, sets and indexes, plus fault injection. Changing an item that it returned throws. */
 export function memoryTable(): MemoryTable {
   const stored = storedItems();
   const calls: TableCall[] = [];
@@ -64,14 +64,14 @@ export function memoryTable(): MemoryTable {
     writes.push({ ...made, applied });
     if (!applied) return { applied: false };
     const after = applyChange(made.key, before, made.change);
-    if (after) stored.set(made.key, after);
+    if (after) stored.set(made.key, frozen(after));
     else stored.delete(made.key);
-    return before ? { applied: true, before: copyOf(before) } : { applied: true };
+    return before ? { applied: true, before: handOut(before) } : { applied: true };
   }
 
   function read(found: readonly Item[]): Item[] {
     itemsRead += found.length;
-    return found.map(copyOf);
+    return found.map(handOut);
   }
 
   const table: Table = {
@@ -84,7 +84,12 @@ export function memoryTable(): MemoryTable {
     list: (query) => call({ op: 'list', query: { ...query } }, () => read(listed(stored.all(), query))),
     write: (key, change, when) => {
       assertEncoded(change, key.sk);
-      const made: WriteCall = copyOf({ op: 'write', key: { pk: key.pk, sk: key.sk }, change, when });
+      const made: WriteCall = {
+        op: 'write',
+        key: { pk: key.pk, sk: key.sk },
+        change: frozenCopyOf(change),
+        when: copyOf(when),
+      };
       return call(made, () => write(made));
     },
   };
@@ -92,7 +97,10 @@ export function memoryTable(): MemoryTable {
   return {
     table,
     items: (which) => (which ? stored.all().filter(which) : stored.all()),
-    peek: (pk, sk) => copyOf(stored.get({ pk, sk })),
+    peek(pk, sk) {
+      const item = stored.get({ pk, sk });
+      return item && handOut(item);
+    },
     calls,
     writes,
     itemsRead: () => itemsRead,
@@ -109,6 +117,18 @@ export function memoryTable(): MemoryTable {
     },
     faults,
   };
+}
+
+/** A set cannot be frozen, so readers get a copy of these items. They share all others. */
+const withSets = new WeakSet<Item>();
+
+function frozen(item: Item): Item {
+  if (Object.values(item).some((value) => value instanceof Set)) withSets.add(item);
+  return Object.freeze(item);
+}
+
+function handOut(item: Item): Item {
+  return withSets.has(item) ? frozenCopyOf({ ...item }) : item;
 }
 
 function listed(items: readonly Item[], query: IndexQuery): Item[] {

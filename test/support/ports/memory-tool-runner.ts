@@ -7,6 +7,7 @@ import type { ToolFailure, ToolOutcome, ToolWork } from '../../../shared/model/i
 import type { Clock } from '../../../shared/ports/clock.ts';
 import type { Objects } from '../../../shared/ports/objects.ts';
 import type { ToolJobRequest, ToolJobState, ToolPurpose, ToolRunner } from '../../../shared/ports/tool-runner.ts';
+import { copyOf } from './copy.ts';
 import { type BuildMachine, endBuild, type MemoryBuild, newBuild, stepBuild } from './memory-builds.ts';
 
 /** `dies`: the process crashes. `works`: the tool is called again at the next step. */
@@ -256,9 +257,9 @@ export function memoryToolRunner(objects: Objects, clock: Pick<Clock, 'now'>): M
     },
     keep() {
       const kept = { living: living.map((one) => ({ ...one })), began: began.length, count, random };
-      const keptBuilds = structuredClone(builds);
+      const keptBuilds = copyOf(builds);
       return () => {
-        builds = structuredClone(keptBuilds);
+        builds = copyOf(keptBuilds);
         living = kept.living.map((one) => ({ ...one }));
         began.length = kept.began;
         ({ count, random } = kept);

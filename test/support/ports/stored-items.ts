@@ -69,7 +69,11 @@ export function storedItems(): StoredItems {
         found.push(items.get(order[at] as string) as Item);
       return found;
     },
-    each: () => [...partitions.values()].flatMap(({ items }) => [...items.values()]),
+    each() {
+      const found: Item[] = [];
+      for (const { items } of partitions.values()) for (const item of items.values()) found.push(item);
+      return found;
+    },
     keep() {
       own.clear();
       const kept = [...partitions];
