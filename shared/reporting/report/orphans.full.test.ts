@@ -75,9 +75,11 @@ describe('a renamed line takes over its resources (P4)', () => {
   });
 
   test.each(['1', '2'])('with one owner after a crash at any step (value %s)', async (value) => {
+    const harness = await withOld();
+    const back = harness.keep();
     for (const fate of ['before', 'after', 'lost', 'unsent'] as const) {
       for (let step = 0; ; step += 1) {
-        const harness = await withOld();
+        back();
         harness.pull(7, 'two', renamed(value));
         const id = await harness.event('synchronize', 7, 'two');
         const from = harness.fates.calls.length;

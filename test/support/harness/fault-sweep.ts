@@ -45,6 +45,30 @@ interface Checkpoint {
   readonly run: string;
 }
 
+/** How a step ended. */
+interface End {
+  readonly state: string;
+  /** See {@link mayFail}. */
+  readonly lenient: boolean;
+}
+
+/** A step after certain earlier ones. Scenarios that begin with the same functions share these, so a fault there is injected once. */
+interface SharedStep {
+  /** By fault and call. */
+  readonly ends: Map<string, End>;
+  readonly next: Map<Part, SharedStep>;
+}
+
+function sharedSteps(first: SharedStep['next'], scenario: readonly Part[]): SharedStep[] {
+  let next = first;
+  return scenario.map((part) => {
+    const step = next.get(part) ?? { ends: new Map(), next: new Map() };
+    next.set(part, step);
+    ({ next } = step);
+    return step;
+  });
+}
+
 /**
  * Runs each scenario without faults, then with each fault at each call. A list of steps resumes from a snapshot before the affected step, and
  * stops early when it reaches a state that was already checked. A function gets a new harness for each fault, so it may change what
@@ -55,8 +79,9 @@ export function sweepFaults(
   scenarios: Readonly<Record<string, Part | readonly Part[]>>,
   parts: SweepOptions = {},
 ): void {
+  const beginnings: SharedStep['next'] = new Map();
   describe.each(Object.entries(scenarios))(`%s, ${what}`, async (name, scenario) => {
-    const baseline = await runOnce(scenario, parts);
+    const baseline = await runOnce(scenario, sharedSteps(beginnings, [scenario].flat()), parts);
 
     test.each(['before', 'after', 'lost', 'unsent'] as const)('%s', { timeout: slowest }, async (fate: PortFault) => {
       const broken: string[] = [];
@@ -82,6 +107,7 @@ interface PlayedScenario {
 
 async function runOnce(
   given: Part | readonly Part[],
+  steps: readonly SharedStep[],
   { first, mode = 'installation', ...parts }: SweepOptions,
 ): Promise<PlayedScenario> {
   const scenario = [given].flat();
@@ -94,23 +120,22 @@ async function runOnce(
   const skipped = harness.fates.calls.length;
   const places: Checkpoint[] = [{ back: harness.keep(), calls: 0, run: '' }];
   /** The end states already explored, per step. */
-  const seen = scenario.map(() => new Set<string>());
+  const seen = scenario.map(() => new Map<string, End>());
   for (const [number, part] of scenario.entries()) {
     const run = await part(harness, places[number]?.run ?? '');
     if (number === scenario.length - 1) break;
     if (typeof run !== 'string') throw new Error(`part ${number + 1} of a story ends it, undisturbed`);
-    seen[number]?.add(endOf(harness, false));
+    const end = endOf(harness);
+    seen[number]?.set(end.state, end);
     places.push({ back: harness.keep(), calls: harness.fates.calls.length - skipped, run });
   }
   const calls = harness.fates.calls.slice(skipped);
   if (typeof given !== 'function') await expectRepeatable(harness, scenario, places[0] as Checkpoint);
 
   /** Whether this state was already checked at least as strictly. */
-  function isSeen(number: number): boolean {
-    const ends = seen[number] as Set<string>;
-    if (ends.has(endOf(harness, false)) || ends.has(endOf(harness, mayFail(harness)))) return true;
-    ends.add(endOf(harness, mayFail(harness)));
-    return false;
+  function isSeen(number: number, { state, lenient }: End): boolean {
+    const known = seen[number]?.get(state);
+    return known !== undefined && (lenient || !known.lenient);
   }
 
   return {
@@ -118,6 +143,9 @@ async function runOnce(
     async tell(at, fate) {
       const from = places.findLastIndex((place) => place.calls <= at);
       const place = places[from] as Checkpoint;
+      const { ends } = steps[from] as SharedStep;
+      const known = ends.get(`${fate} ${at}`);
+      if (known && isSeen(from, known)) return;
       if (typeof given === 'function') harness = await begun();
       else place.back();
       harness.fates.plan(at - place.calls, fate);
@@ -125,7 +153,11 @@ async function runOnce(
         let run: unknown = place.run;
         for (let number = from; number < scenario.length && typeof run === 'string'; number += 1) {
           run = await (scenario[number] as Part)(harness, run);
-          if (number < scenario.length - 1 && isSeen(number)) break;
+          if (number === scenario.length - 1) break;
+          const end = endOf(harness);
+          if (number === from) ends.set(`${fate} ${at}`, end);
+          if (isSeen(number, end)) break;
+          seen[number]?.set(end.state, end);
         }
       } catch (error) {
         if (only) console.log(harness.logged, error, harness.memory.items());
@@ -146,9 +178,9 @@ async function expectRepeatable(harness: Harness, scenario: readonly Part[], sta
 }
 
 /** Identifies a step's end by its state, provider writes and failed functions. Slack is not covered. */
-function endOf(harness: Harness, lenient: boolean): string {
+function endOf(harness: Harness): End {
   if (harness.slack.calls.length > 0) throw new Error('a story in parts posts no card');
   const died = harness.logged.filter(({ message }) => / died$/.test(message)).length;
   const sent = harness.provider.writes.map(({ method, name }) => `${method} ${name}`);
-  return `${canonical(harness)} ${sent.join()} ${died} ${lenient}`;
+  return { state: `${canonical(harness)} ${sent.join()} ${died}`, lenient: mayFail(harness) };
 }

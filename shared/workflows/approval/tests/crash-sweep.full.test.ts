@@ -88,6 +88,8 @@ const asks =
     return (await parked(harness, id, 1)) && id;
   };
 
+const firstAsks = asks('one', chain);
+
 /** Approves and applies the run. */
 const approved: Part = async (harness, id) => {
   await answered(harness, await harness.run(id), 'approve');
@@ -96,7 +98,7 @@ const approved: Part = async (harness, id) => {
 
 /** An approved first release. */
 const applied: readonly Part[] = [
-  asks('one', chain),
+  firstAsks,
   async (harness, id) => {
     if (!(await approved(harness, id))) return undefined;
     harness.clock.advance(1000);
@@ -120,7 +122,7 @@ const moved: Part = async (harness, id) => {
 
 sweepFaults('wherever one fault falls (I7, I11, I12)', {
   'asked, approved, guarded and applied once': [
-    asks('one', chain),
+    firstAsks,
     async (harness, id) => {
       expect(written(harness)).toEqual([]);
       if (!(await approved(harness, id))) return;
@@ -130,7 +132,7 @@ sweepFaults('wherever one fault falls (I7, I11, I12)', {
   ],
 
   'asked, rejected: nothing is written': [
-    asks('one', chain),
+    firstAsks,
     async (harness, id) => {
       await answered(harness, await harness.run(id), 'reject', false);
       await ends(harness, id, 'rejected');
@@ -191,7 +193,7 @@ sweepFaults('wherever one fault falls (I7, I11, I12)', {
   ],
 
   'asked, and superseded by a newer run, which is approved': [
-    asks('one', chain),
+    firstAsks,
     async (harness, older) => {
       harness.clock.advance(1000);
       const id = await started(harness, 'two', next);
