@@ -7,6 +7,7 @@ import { ciReporter } from './test/ci-reporter.ts';
 import { type Isolation, isolationOf, isolations } from './test/isolation.ts';
 import { QuietReporter } from './test/quiet-reporter.ts';
 import { filesMatching, longPatterns, type Suite, suiteOf, testFiles } from './test/suites.ts';
+import { largeYoungGeneration } from './test/support/young-generation.ts';
 
 const coverage = process.argv.includes('--coverage');
 const once = process.argv.includes('run');
@@ -50,8 +51,7 @@ const native = {
   setupFiles: once && !coverage ? ['test/resolve-sources.ts'] : [],
 };
 
-/** Simulations produce mostly short-lived objects, which a large young generation suits. */
-const reused = { ...native, isolate: false, execArgv: ['--min-semi-space-size=32', '--max-semi-space-size=64'] };
+const reused = { ...native, isolate: false, execArgv: [...largeYoungGeneration] };
 
 const settings: Readonly<Record<Isolation, TestProjectInlineConfiguration['test']>> = {
   shared: reused,

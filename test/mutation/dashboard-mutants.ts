@@ -6,7 +6,7 @@ export interface DashboardMutant {
   readonly edits: readonly Edit[];
   /** The oracle must report one of these codes. */
   readonly codes: readonly string[];
-  /** Skips ahead to save time when only a late seed catches the mutant. */
+  /** Where the search starts, if only a late seed catches the mutant. It goes on from there until one does. */
   readonly firstSeed?: number;
 }
 
@@ -25,6 +25,7 @@ export const dashboardMutants: readonly DashboardMutant[] = [
     name: 'only the last of two requesters counts',
     edits: [replace('dashboard.all-requesters', '$target ? $_ : $_', 'false')],
     codes: ['lost-request'],
+    firstSeed: 27,
   },
   {
     name: 'Lockkeeper’s own edit counts as a user’s',
@@ -35,11 +36,13 @@ export const dashboardMutants: readonly DashboardMutant[] = [
     name: 'requesters are not authorized',
     edits: [skip('dashboard.authorize'), setCondition('dashboard.reauthorize', 'true')],
     codes: ['unauthorized'],
+    firstSeed: 74,
   },
   {
     name: 'effects are not compared with the request',
     edits: [setValue('effects.compare', 'true')],
     codes: ['unapproved-effect'],
+    firstSeed: 94,
   },
   {
     name: 'every delivery of a request starts a run',
@@ -55,16 +58,18 @@ export const dashboardMutants: readonly DashboardMutant[] = [
     name: 'a checkbox on an outdated page starts a run',
     edits: [skip('dashboard.late-request')],
     codes: ['late-request'],
-    firstSeed: 250,
+    firstSeed: 385,
   },
   {
     name: 'an older row replaces a newer one',
     edits: [setValue('dashboard.row-order', '() => false')],
     codes: ['row-regressed'],
+    firstSeed: 41,
   },
   {
     name: 'the dirty flag is cleared before the body is written',
     edits: [replace('dashboard.claim', '{ set: $_ }', "{ ...$$, remove: ['dirty', 'status', 'since'] }")],
     codes: ['stale-body', 'lost-request'],
+    firstSeed: 21,
   },
 ];

@@ -1,15 +1,11 @@
-import { execFile } from 'node:child_process';
-import { join } from 'node:path';
-import { promisify } from 'node:util';
 import { beforeAll, expect, test } from 'vitest';
+import { runScript } from '../support/run-script.ts';
 import { gateMutants } from './gate-mutants.ts';
 import type { GateResult } from './run-gate.ts';
 
 let results: Readonly<Record<string, GateResult>>;
 beforeAll(async () => {
-  const args = ['--disable-warning=ExperimentalWarning', join(import.meta.dirname, 'run-gate.ts')];
-  const { stdout } = await promisify(execFile)(process.execPath, args, { maxBuffer: 2 ** 26 });
-  results = JSON.parse(stdout) as typeof results;
+  results = await runScript('test/mutation/run-gate.ts');
 }, 600_000);
 
 test.each(gateMutants.map((mutant) => [mutant.name, mutant.test]))(

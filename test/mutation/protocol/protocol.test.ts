@@ -1,8 +1,7 @@
-import { execFile } from 'node:child_process';
-import { join } from 'node:path';
 import { isDeepStrictEqual, promisify } from 'node:util';
 import { beforeAll, expect, test } from 'vitest';
 import { variants } from '../../simulation/model/variants.ts';
+import { runScript } from '../../support/run-script.ts';
 import { gateMutants } from '../gate-mutants.ts';
 import { coreMutants, protocolMutants } from './protocol.ts';
 import { simulate } from './simulate.ts';
@@ -16,9 +15,7 @@ const delegated = protocolMutants.flatMap(({ caughtBy, ...mutant }) =>
 
 let violations: Record<string, readonly string[]>;
 beforeAll(async () => {
-  const args = ['--disable-warning=ExperimentalWarning', join(import.meta.dirname, 'run.ts')];
-  const { stdout } = await promisify(execFile)(process.execPath, args, { maxBuffer: 2 ** 26 });
-  violations = JSON.parse(stdout) as typeof violations;
+  violations = await runScript('test/mutation/protocol/run.ts');
 }, 600_000);
 
 test('all 58 core safeguards have a mutant', () => {

@@ -1,10 +1,8 @@
-import { spawn } from 'node:child_process';
-import { describe, expect, test } from 'vitest';
+import { beforeAll, describe, expect, test } from 'vitest';
 import { dashboardMutants } from '../../mutation/dashboard-mutants.ts';
+import { runScript } from '../../support/run-script.ts';
 import { searchSize } from '../../support/search-size.ts';
 import { play } from './interleave.ts';
-
-const root = new URL('../../../', import.meta.url);
 
 /** All of them are played by `node test/simulation/interleaving/run.ts`. */
 const here = searchSize({ short: 50, long: 500 });
@@ -31,34 +29,18 @@ test('a checkbox that is cleared and selected again within one second is not los
   expect((await play(3409)).broken).toEqual([]);
 });
 
-/** Runs interleavings against a mutant in a child process, until the first violation. */
-async function saidOf(mutant: string, from: number): Promise<string> {
-  const child = spawn(
-    process.execPath,
-    ['--import', './test/mutation/register.ts', 'test/simulation/interleaving/run.ts', '--from', String(from)],
-    {
-      cwd: root,
-      env: { ...process.env, LOCKKEEPER_MUTANT: mutant },
-      stdio: ['ignore', 'pipe', 'ignore'],
-    },
-  );
-  const parts: Buffer[] = [];
-  child.stdout.on('data', (part: Buffer) => void parts.push(part));
-  await new Promise((resolve) => child.on('close', resolve));
-  return Buffer.concat(parts).toString();
-}
-
 describe('mutants are caught', () => {
-  test.each(dashboardMutants.map(({ name, codes, firstSeed = 0 }) => [name, codes, firstSeed] as const))(
-    '%s',
-    { timeout: long },
-    async (name, codes, from) => {
-      const said = await saidOf(name, from);
-      expect(
-        codes.filter((code) => said.includes(`[${code}]`)),
-        said,
-      ).not.toEqual([]);
-      expect(said).toMatch(/node \S+ --seed \d+/);
-    },
-  );
+  let found: Readonly<Record<string, string>>;
+  beforeAll(async () => {
+    found = await runScript('test/simulation/interleaving/run-mutants.ts');
+  });
+
+  test.each(dashboardMutants.map(({ name, codes }) => [name, codes] as const))('%s', (name, codes) => {
+    const said = found[name] ?? '';
+    expect(
+      codes.filter((code) => said.includes(`[${code}]`)),
+      said,
+    ).not.toEqual([]);
+    expect(said).toMatch(/node \S+ --seed \d+/);
+  });
 });

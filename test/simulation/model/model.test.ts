@@ -1,20 +1,15 @@
-import { execFile } from 'node:child_process';
-import { promisify } from 'node:util';
 import { beforeAll, expect, test } from 'vitest';
+import { runScript } from '../../support/run-script.ts';
 import type { Explored } from './explore.ts';
 import { settings } from './settings.ts';
 import { formatTrace } from './trace.ts';
 
-const root = new URL('../../../', import.meta.url);
 const slowest = 600_000;
 
 let seen: { readonly worlds: number; readonly seconds: number; readonly explored: readonly Explored[] };
 
 beforeAll(async () => {
-  // A larger young generation suits the many short-lived objects.
-  const given = ['--max-semi-space-size=64', 'test/simulation/model/run-settings.ts'];
-  const { stdout } = await promisify(execFile)(process.execPath, given, { cwd: root, maxBuffer: 64 * 1024 * 1024 });
-  seen = JSON.parse(stdout) as typeof seen;
+  seen = await runScript('test/simulation/model/run-settings.ts');
 }, slowest);
 
 test.each(settings.map(({ name }) => name))(
