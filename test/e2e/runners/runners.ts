@@ -11,11 +11,13 @@ import type { CommandName } from '../../../functions/cli/command-table.ts';
 import { execute } from '../../../functions/cli/execute.ts';
 import type { Invocation } from '../../../functions/cli/model/input.ts';
 import type { CommandResult } from '../../../functions/cli/model/result.ts';
+import { localTiming } from '../../../infra/constructs/timing.ts';
 import { demo } from '../../../infra/simulator/seed.ts';
 import { type Sim, startSim } from '../../../infra/simulator/sim.ts';
 import { createRedactor } from '../../../shared/redact/redactor.ts';
 import { isInstalled } from '../../support/installed-tools.ts';
 import { type StateServer, startStateServer } from '../../support/postgres/state-server.ts';
+import { packCli } from '../cli-package.ts';
 
 type Variables = Readonly<Record<string, string | undefined>>;
 
@@ -91,7 +93,6 @@ const movableClock = (database: string): string => `
   GRANT USAGE ON SCHEMA moved TO PUBLIC;
   ALTER DATABASE ${database} SET search_path = moved, pg_catalog`;
 
-const main = join(import.meta.dirname, '../../../functions/cli/main.ts');
 const shell = { PATH: process.env['PATH'], GIT_CONFIG_GLOBAL: '/dev/null', GIT_CONFIG_NOSYSTEM: '1' };
 
 /** Runs git commands and returns their output. One shell starts them all, which is much cheaper than starting each from this large process. */
@@ -120,7 +121,7 @@ export function onStateServer(...more: readonly string[]): {
 /** @param through changes the URL that the runners use. */
 export async function startRunners(server: StateServer, through = (url: string) => url): Promise<Runners> {
   const root = mkdtempSync(join(tmpdir(), 'lockkeeper-runners-'));
-  const [sim, url] = await Promise.all([startSim(), server.createDatabase()]);
+  const [sim, url, { main }] = await Promise.all([startSim(), server.createDatabase(), packCli(localTiming)]);
   await server.sql(movableClock(new URL(url).pathname.slice(1)), url);
   const children: ChildProcess[] = [];
   onTestFinished(async () => {
