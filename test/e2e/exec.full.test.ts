@@ -12,6 +12,7 @@ import { signedIn } from '../contract/signed-in.ts';
 import { type Caller, caller, generousTiming } from './cli-caller.ts';
 import { type CliPackage, packCli } from './cli-package.ts';
 import { db, openAndRun, planOf } from './harness/actions.ts';
+import { describedStack } from './harness/cloudformation.ts';
 import { type EmulatorHarness, openEmulatorHarness } from './harness/harness.ts';
 import { expectNoSecretAnywhere } from './harness/invariants.ts';
 
@@ -58,11 +59,8 @@ it('passes arguments, signals and the exit code through, and leaves the state fo
 
 /** A clone whose remote has the policy. A loopback server answers what the emulator lacks: the stack and the caller. */
 async function developerOf(harness: EmulatorHarness, policy: string): Promise<Caller> {
-  const outputs = Object.entries(harness.emulator.outputs).map(
-    ([key, value]) => `<member>${tag('OutputKey', key)}${tag('OutputValue', value)}</member>`,
-  );
   const results = {
-    DescribeStacks: `<Stacks><member><Outputs>${outputs.join('')}</Outputs></member></Stacks>`,
+    DescribeStacks: describedStack(harness.emulator),
     GetCallerIdentity: tag('Arn', `${roleOf('robin').replace('iam', 'sts').replace('role/', 'assumed-role/')}/laptop`),
   };
   const server = await listenOnLoopback(

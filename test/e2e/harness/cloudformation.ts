@@ -6,12 +6,17 @@ import { withVariables } from '../../../infra/local/lambda/environment.ts';
 import { tag } from '../../../infra/local/wire/xml.ts';
 import { listenOnLoopback } from '../../../shared/platform/loopback.ts';
 
-/** Answers every request with the stack until the test ends. Returns the address. */
-export async function serveStack({ outputs }: Emulator): Promise<string> {
+/** The content of a `DescribeStacks` result. */
+export function describedStack({ outputs }: Emulator): string {
   const members = Object.entries(outputs).map(
     ([key, value]) => `<member>${tag('OutputKey', key)}${tag('OutputValue', value)}</member>`,
   );
-  const stacks = `<Stacks><member><Outputs>${members.join('')}</Outputs></member></Stacks>`;
+  return `<Stacks><member><Outputs>${members.join('')}</Outputs></member></Stacks>`;
+}
+
+/** Answers every request with the stack until the test ends. Returns the address. */
+export async function serveStack(emulator: Emulator): Promise<string> {
+  const stacks = describedStack(emulator);
   const body = `<DescribeStacksResponse><DescribeStacksResult>${stacks}</DescribeStacksResult></DescribeStacksResponse>`;
   const server = await listenOnLoopback(createServer((_request, response) => response.end(body)));
   onTestFinished(() => server.close());

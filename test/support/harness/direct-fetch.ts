@@ -1,6 +1,7 @@
 /** A `fetch` that reaches the provider simulator without a socket. HTTP takes about a quarter of a scenario's time. */
 import { setImmediate } from 'node:timers/promises';
 import type { Sim } from '../../../infra/simulator/sim.ts';
+import { directResponse } from '../ports/direct-response.ts';
 
 const redirects = [301, 302, 307];
 
@@ -18,19 +19,7 @@ export function directFetch(sim: Sim): typeof fetch {
     if (!answer) return fetch(input, init);
     const { status, headers: given, content } = answer;
     if (redirects.includes(status) && redirect !== 'manual') return send(new URL(given['location'] ?? '', url), init);
-    const bytes = Buffer.from(content);
-    // Only what the clients read of a response. A real one costs more than the request's work.
-    return {
-      status,
-      url: url.href,
-      headers: new Headers(given),
-      body: chunksOf(bytes),
-      text: async () => bytes.toString(),
-    };
+    return directResponse(url, status, given, content);
   }
   return send as typeof fetch;
-}
-
-async function* chunksOf(bytes: Buffer): AsyncIterable<Buffer> {
-  yield bytes;
 }

@@ -2,6 +2,7 @@
 import { Cloud } from '../../../../infra/simulator/cloud.ts';
 import type { SimRequest } from '../../../../infra/simulator/kit/message.ts';
 import { providers } from '../../../../infra/simulator/registry/providers.ts';
+import { directResponse } from '../../../support/ports/direct-response.ts';
 
 export interface DirectCloud {
   readonly cloud: Cloud;
@@ -35,21 +36,10 @@ export function directCloud(now: () => number): DirectCloud {
       params: {},
     };
     const answer = backend.refuse(request) ?? backend.perform(request);
-    const bytes = Buffer.from(answer.raw ?? JSON.stringify(answer.body) ?? '');
-    // Only what the clients read of a response. A real one costs more than the request's work.
-    return {
-      status: answer.status,
-      url: url.href,
-      headers: new Headers({ ...answer.headers, 'content-type': answer.type ?? 'application/json; charset=utf-8' }),
-      body: chunksOf(bytes),
-      text: async () => bytes.toString(),
-    };
+    const given = { ...answer.headers, 'content-type': answer.type ?? 'application/json; charset=utf-8' };
+    return directResponse(url, answer.status, given, answer.raw ?? JSON.stringify(answer.body) ?? '');
   }
 
   const { signal } = new AbortController();
   return { cloud, fetch: send as typeof fetch, deadline: () => signal };
-}
-
-async function* chunksOf(bytes: Buffer): AsyncIterable<Buffer> {
-  yield bytes;
 }
