@@ -5,6 +5,7 @@ import { describe, expect, it } from 'vitest';
 import { compareChanges } from '../../../shared/iac/values/compare-changes.ts';
 import type { StackPlan, Tool, ToolFailure, ToolOutcome, ToolWork } from '../../../shared/model/iac/tool-work.ts';
 import { isInstalled } from '../../../test/support/installed-tools.ts';
+import { frugalGo } from '../../../test/support/tools/frugal-go.ts';
 import { type JobFixture, openJobFixture, workOn } from '../job.fixture.ts';
 
 /** The tests run with each installed tool. recorded.full.test.ts covers cases that real tools cannot produce. */
@@ -26,7 +27,11 @@ function stackOf(tool: Tool, options: Parameters<typeof openJobFixture>[0] = {})
     more: Partial<ToolWork> = {},
     files: Readonly<Record<string, string>> = {},
   ): Promise<ToolWork> =>
-    workOn(await fixture.source({ 'stack/main.tf': backend + main, ...files }), { tool, ...more });
+    workOn(await fixture.source({ 'stack/main.tf': backend + main, ...files }), {
+      tool,
+      environment: frugalGo,
+      ...more,
+    });
 
   async function plan(
     main: string,
