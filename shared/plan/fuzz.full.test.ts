@@ -1,11 +1,14 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { damaged } from '../../test/simulation/property/damaged.ts';
+import { searchSize } from '../../test/support/search-size.ts';
 import { codes } from '../errors/codes.ts';
 import { activateLines } from './activate.ts';
 import { readPlan } from './read.ts';
 import { leaves, resolveParams } from './resolve.ts';
 import { sampleRegistry } from './sample-registry.fixture.ts';
+
+const manyRuns = searchSize({ short: 500, long: 2000 });
 
 const sample = `version: 1
 environments: [preview, production]
@@ -58,7 +61,7 @@ describe('the plan parser', () => {
 
   it('never throws for arbitrary YAML punctuation', () => {
     const yaml = fc.string({ unit: fc.constantFrom(...'-?:,[]{}#&*!|>\'"%@`<>=~ \n\t\\$ab01.ø'), maxLength: 120 });
-    fc.assert(fc.property(yaml, expectValidResult), { numRuns: 2000 });
+    fc.assert(fc.property(yaml, expectValidResult), { numRuns: manyRuns });
     fc.assert(
       fc.property(yaml, (text) =>
         expectValidResult(`version: 1\nchanges:\n  - id: a\n    adapter: neon\n    op: branch\n    name: ${text}`),
@@ -93,7 +96,7 @@ describe('the plan parser', () => {
     ];
     fc.assert(
       fc.property(damaged(sample, patches), (text) => expectValidResult(text)),
-      { numRuns: 2000 },
+      { numRuns: manyRuns },
     );
   });
 
@@ -138,7 +141,7 @@ describe('the plan parser', () => {
         const found = leaves(resolved).find(({ path }) => path === 'values.A')?.value;
         expect(found).toMatchObject({ kind: 'known', value: meant(text, of), sensitive: web?.needs.length === 1 });
       }),
-      { numRuns: 2000 },
+      { numRuns: manyRuns },
     );
   });
 

@@ -1,8 +1,11 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { damaged } from '../../test/simulation/property/damaged.ts';
+import { searchSize } from '../../test/support/search-size.ts';
 import { isProtected, runsFor } from './policy.ts';
 import { readPolicy } from './read.ts';
+
+const manyRuns = searchSize({ short: 500, long: 2000 });
 
 const sample = `version: 1
 stack: releases
@@ -86,7 +89,7 @@ describe('the policy parser', () => {
     ];
     fc.assert(
       fc.property(damaged(sample, patches), (text) => expectValidResult(text)),
-      { numRuns: 2000 },
+      { numRuns: manyRuns },
     );
   });
 
