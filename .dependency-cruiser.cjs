@@ -156,6 +156,8 @@ module.exports = {
   options: {
     parser: 'swc',
     tsPreCompilationDeps: true,
+    // No rule asks for cycles between files, whose search takes a third of the time.
+    skipAnalysisNotInRules: true,
     doNotFollow: { path: 'node_modules' },
     exclude: { path: '^(dist|cdk\\.out|coverage)/' },
     enhancedResolveOptions: {
