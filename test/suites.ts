@@ -17,10 +17,12 @@ export const fullPatterns: readonly string[] = [
   'shared/{runtime/wait-limits,intake/schedule/clean-up}.test.ts',
   // Each op through many releases. The op contract and the scenarios of `npm test` cover each once.
   'test/scenarios/{value-ops/{lifecycle,netlify,url-query,early-build},parents/gone-or-hidden}.test.ts',
-  'test/repository/docs/workflow-examples.test.ts',
+  'test/repository/docs/{plans,workflow-examples}.test.ts',
+  // Long suites of one feature, which the scenarios of `npm test` also cover.
+  'shared/{engine/tests/{stack,cluster-identity},iac/jobs/tool-job}.test.ts',
   // Models and generated inputs.
   'test/simulation/model/{model,variants,review-once}.test.ts',
-  '{test/simulation/history/gates,shared/intake/tests/order}.test.ts',
+  '{test/simulation/history/{gates,history},shared/intake/tests/order}.test.ts',
   'test/simulation/{property,interleaving}/**/*.test.ts',
   // Large plans and bursts.
   'test/{aws/throttling,scenarios/busy/previews}.test.ts',
