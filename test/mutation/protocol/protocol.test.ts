@@ -1,4 +1,4 @@
-import { isDeepStrictEqual, promisify } from 'node:util';
+import { isDeepStrictEqual } from 'node:util';
 import { beforeAll, expect, test } from 'vitest';
 import { variants } from '../../simulation/model/variants.ts';
 import { runScript } from '../../support/run-script.ts';
