@@ -40,6 +40,6 @@ async function repaired(harness: Harness): Promise<void> {
 
 sweepFaults(
   'ticked and repaired once, wherever one fault falls (I7, I10, I11)',
-  { 'a tick of drift': repaired },
+  { 'a tick of drift': [repaired] },
   { first },
 );

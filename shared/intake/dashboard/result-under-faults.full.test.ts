@@ -83,6 +83,6 @@ async function answered(harness: Harness): Promise<void> {
 }
 sweepFaults(
   'answered once, wherever one fault falls (I7, I10, I11)',
-  { 'a request for changes that await approval': answered },
+  { 'a request for changes that await approval': [answered] },
   { first, mode: 'installation' },
 );

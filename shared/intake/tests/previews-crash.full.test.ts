@@ -58,6 +58,9 @@ sweepFaults(
           await runUntilIdle(harness);
         }
         expect([...harness.code.checks.values()].map(({ status }) => status)).not.toContain('in_progress');
+        return '';
+      },
+      async (harness) => {
         editPull(harness, 1, { open: false });
         await harness.event('closed', 1, 'pr1');
         await expectSecondPreview(harness);

@@ -27,21 +27,27 @@ async function hoursPass(harness: Harness, hours: number): Promise<void> {
 sweepFaults(
   'wherever one fault falls (P2)',
   {
-    async 'people are reminded at half and at nine tenths of the time, each once, and the last answer still counts'(
-      harness,
-    ) {
-      await hoursPass(harness, 12.5);
-      expect(threadReplies(harness)).toEqual([expect.stringContaining('Still waiting for approval')]);
-      await hoursPass(harness, 9.3);
-      expect(threadReplies(harness)).toHaveLength(2);
-      const run = onlyRun(harness);
-      expect(run.phase).toBe('awaiting');
-      await writeDecision(harness, run, 'approve', robin);
-      await wake(harness, run);
-      await harness.quiet();
-      for (let times = 0; times < 3 && onlyRun(harness).phase !== 'done'; times += 1) await harness.sweep();
-      expect(threadReplies(harness)).toHaveLength(2);
-    },
+    'people are reminded at half and at nine tenths of the time, each once, and the last answer still counts': [
+      async (harness) => {
+        await hoursPass(harness, 12.5);
+        expect(threadReplies(harness)).toEqual([expect.stringContaining('Still waiting for approval')]);
+        return '';
+      },
+      async (harness) => {
+        await hoursPass(harness, 9.3);
+        expect(threadReplies(harness)).toHaveLength(2);
+        return '';
+      },
+      async (harness) => {
+        const run = onlyRun(harness);
+        expect(run.phase).toBe('awaiting');
+        await writeDecision(harness, run, 'approve', robin);
+        await wake(harness, run);
+        await harness.quiet();
+        for (let times = 0; times < 3 && onlyRun(harness).phase !== 'done'; times += 1) await harness.sweep();
+        expect(threadReplies(harness)).toHaveLength(2);
+      },
+    ],
   },
   {
     mode: 'installation',

@@ -36,6 +36,15 @@ export interface SweepOptions extends HarnessOptions {
   /** `deployed` by default. */
   readonly mode?: 'local' | 'installation';
   readonly first?: (harness: Harness) => Promise<void>;
+  readonly extra?: ExtraState;
+}
+
+/** What a list of steps changes or asserts, beyond the stores, Slack and the example provider. */
+export interface ExtraState {
+  /** Differs between any two states that a later step could tell apart. */
+  describe(harness: Harness): unknown;
+  /** Takes a snapshot of what `Harness.keep` leaves out, and returns a reusable restore function. */
+  keep?(harness: Harness): () => void;
 }
 
 /** The snapshot, call count and input at the start of a step. */
@@ -108,7 +117,7 @@ interface PlayedScenario {
 async function runOnce(
   given: Part | readonly Part[],
   steps: readonly SharedStep[],
-  { first, mode = 'installation', ...parts }: SweepOptions,
+  { first, extra, mode = 'installation', ...parts }: SweepOptions,
 ): Promise<PlayedScenario> {
   const scenario = [given].flat();
   const begun = async (): Promise<Harness> => {
@@ -118,16 +127,16 @@ async function runOnce(
   };
   let harness = await begun();
   const skipped = harness.fates.calls.length;
-  const places: Checkpoint[] = [{ back: harness.keep(), calls: 0, run: '' }];
+  const places: Checkpoint[] = [{ back: keep(harness, extra), calls: 0, run: '' }];
   /** The end states already explored, per step. */
   const seen = scenario.map(() => new Map<string, End>());
   for (const [number, part] of scenario.entries()) {
     const run = await part(harness, places[number]?.run ?? '');
     if (number === scenario.length - 1) break;
     if (typeof run !== 'string') throw new Error(`part ${number + 1} of a story ends it, undisturbed`);
-    const end = endOf(harness);
+    const end = endOf(harness, extra);
     seen[number]?.set(end.state, end);
-    places.push({ back: harness.keep(), calls: harness.fates.calls.length - skipped, run });
+    places.push({ back: keep(harness, extra), calls: harness.fates.calls.length - skipped, run });
   }
   const calls = harness.fates.calls.slice(skipped);
   if (typeof given !== 'function') await expectRepeatable(harness, scenario, places[0] as Checkpoint);
@@ -154,7 +163,7 @@ async function runOnce(
         for (let number = from; number < scenario.length && typeof run === 'string'; number += 1) {
           run = await (scenario[number] as Part)(harness, run);
           if (number === scenario.length - 1) break;
-          const end = endOf(harness);
+          const end = endOf(harness, extra);
           if (number === from) ends.set(`${fate} ${at}`, end);
           if (isSeen(number, end)) break;
           seen[number]?.set(end.state, end);
@@ -177,10 +186,21 @@ async function expectRepeatable(harness: Harness, scenario: readonly Part[], sta
   expect(names(), 'the calls after a return to the snapshot').toEqual(first);
 }
 
-/** Identifies a step's end by its state, provider writes and failed functions. Slack is not covered. */
-function endOf(harness: Harness): End {
-  if (harness.slack.calls.length > 0) throw new Error('a story in parts posts no card');
+function keep(harness: Harness, extra: ExtraState | undefined): () => void {
+  const [own, more] = [harness.keep(), extra?.keep?.(harness)];
+  return () => {
+    own();
+    more?.();
+  };
+}
+
+/** Identifies a step's end by its state, provider writes, Slack messages and failed functions. */
+function endOf(harness: Harness, extra: ExtraState | undefined): End {
   const died = harness.logged.filter(({ message }) => / died$/.test(message)).length;
   const sent = harness.provider.writes.map(({ method, name }) => `${method} ${name}`);
-  return { state: `${canonical(harness)} ${sent.join()} ${died}`, lenient: mayFail(harness) };
+  const posted = harness.slack.state.channels.flatMap(({ messages }) =>
+    messages.map(({ text, edits }) => [text, edits]),
+  );
+  const more = JSON.stringify([posted, extra?.describe(harness)]);
+  return { state: `${canonical(harness)} ${sent.join()} ${died} ${more}`, lenient: mayFail(harness) };
 }

@@ -369,6 +369,8 @@ export function createHarness(mode: Ports['mode'] = 'installation', parts: Harne
       provider.keep(),
       ids.keep(),
       code.keep(),
+      code.issues.keep(),
+      slack.keep(),
       runner.keep(),
     ];
     const [now, said, called] = [clock.now(), logged.length, fate.calls.length];

@@ -1,5 +1,6 @@
 import { LockkeeperError } from '../../../shared/errors/error.ts';
 import type { HostIssues, Issue, IssueEdit } from '../../../shared/ports/code-host.ts';
+import { copyOf } from './copy.ts';
 
 interface KeptIssue {
   readonly number: number;
@@ -28,6 +29,8 @@ export interface FakeIssues {
   close(number: number): void;
   /** How often a body was written by the App. */
   writes: number;
+  /** Takes a snapshot and returns a reusable restore function. */
+  keep(): () => void;
   /** Called before each request, so that tests can change state mid-run. */
   onCall: ((call: keyof HostIssues) => void) | undefined;
 }
@@ -70,6 +73,13 @@ export function fakeIssues(now: () => number): FakeIssues {
     kept,
     off: false,
     writes: 0,
+    keep() {
+      const [before, { writes }] = [copyOf(kept), fake];
+      return () => {
+        kept.splice(0, Infinity, ...copyOf(before));
+        fake.writes = writes;
+      };
+    },
     onCall: undefined,
     body: (number) => newest(there(number) as KeptIssue).body ?? '',
     edit(number, login, change, type) {

@@ -5,6 +5,7 @@ import { refuseSlack, slackRoutes } from '../../../infra/simulator/slack/routes.
 import type { Message, SlackState } from '../../../infra/simulator/slack/state.ts';
 import { slackChat } from '../../../shared/platform/slack/chat.ts';
 import type { Chat } from '../../../shared/ports/chat.ts';
+import { copyOf } from './copy.ts';
 import type { ManualClock } from './manual-clock.ts';
 
 /** The real Slack client, connected in process to the simulator's routes. */
@@ -18,6 +19,8 @@ export interface FakeSlack {
   /** Top-level messages, oldest first. */
   cards(): Message[];
   below(ts: string): Message[];
+  /** Takes a snapshot of the messages, and returns a reusable restore function. */
+  keep(): () => void;
 }
 
 export const fakeBotToken = 'xoxb-0000-the-bot-token-of-the-fake';
@@ -31,6 +34,15 @@ export function fakeSlack(clock: ManualClock): FakeSlack {
     answer: undefined,
     cards: () => (channel?.messages ?? []).filter(({ thread }) => thread === undefined),
     below: (ts) => (channel?.messages ?? []).filter(({ thread }) => thread === ts),
+    keep() {
+      const { source } = cloud.state;
+      const [messages, { moment }, called] = [copyOf(channel?.messages ?? []), source, fake.calls.length];
+      return () => {
+        channel?.messages.splice(0, Infinity, ...copyOf(messages));
+        source.moment = moment;
+        fake.calls.length = called;
+      };
+    },
     chat: slackChat({
       baseUrl: 'https://slack.example/api',
       botToken: fakeBotToken,

@@ -11,27 +11,40 @@ async function settle(harness: Harness): Promise<void> {
   for (let times = 0; times < 2; times += 1) await harness.sweep();
 }
 
-const decided = (verdict: 'approve' | 'reject', event: string) => async (harness: Harness) => {
+async function asked(harness: Harness): Promise<string | undefined> {
   const id = await harness.push('one', [{ id: 'a', things: { a: '1' } }]);
   await settle(harness);
+  return (await harness.run(id)).outcome === 'failed' && mayFail(harness) ? undefined : id;
+}
+
+const recordsOf = ({ bucket }: Harness): string[] =>
+  bucket
+    .keys()
+    .filter((key) => key.includes('/ended/'))
+    .flatMap(bucket.bodies);
+
+const outboxOf = ({ memory }: Harness): number => memory.items(({ pk }) => pk.startsWith('OUTBOX#')).length;
+
+const decided = (verdict: 'approve' | 'reject', event: string) => async (harness: Harness, id: string) => {
   const run = await harness.run(id);
-  if (run.outcome === 'failed' && mayFail(harness)) return;
   await writeDecision(harness, run, verdict);
   await wake(harness, run);
   await settle(harness);
   expect(eventTypesOf(harness).sort()).toEqual([event, 'approval.requested']);
-  const records = harness.bucket.keys().filter((key) => key.includes('/ended/'));
-  expect(records.flatMap(harness.bucket.bodies)).toHaveLength(verdict === 'reject' ? 1 : 0);
+  expect(recordsOf(harness)).toHaveLength(verdict === 'reject' ? 1 : 0);
 };
 
 sweepFaults(
   'loses no event and no audit record, wherever one fault falls (P5, P12)',
   {
-    'an approved release': decided('approve', 'approval.approved'),
-    'a rejected release': decided('reject', 'approval.rejected'),
+    'an approved release': [asked, decided('approve', 'approval.approved')],
+    'a rejected release': [asked, decided('reject', 'approval.rejected')],
   },
-  // Only a harness with its own injector has faults in the bus.
-  { fates: createFaultInjector() },
+  {
+    // Only a harness with its own injector has faults in the bus.
+    fates: createFaultInjector(),
+    extra: { describe: (harness) => [eventTypesOf(harness), recordsOf(harness).length, outboxOf(harness)] },
+  },
 );
 
 test.each(['before', 'after', 'unsent'] as const)(
