@@ -56,19 +56,17 @@ export async function bundle(root: string, outdir: string, logLevel: LogLevel = 
   return { bundles: [...bundles, ...(await bundleCli(root, outdir, logLevel))], missing };
 }
 
-/** Bundles the deployed code into `outdir`/functions. `plugins` apply to the Lambda functions. */
+/** Bundles the deployed code into `outdir`/functions. */
 export async function bundleFunctions(
   root: string,
   outdir: string,
   logLevel: LogLevel = 'warning',
-  plugins: Plugin[] = [],
 ): Promise<BundleResult> {
   const sources = entries.map((entry) => ({ entry, file: `functions/${entry}/handler.ts` }));
   const existing = sources.filter(({ file }) => existsSync(join(root, file)));
   rmSync(join(outdir, 'functions'), { recursive: true, force: true });
   const functions = await build({
     ...options(root, outdir, logLevel),
-    plugins,
     entryPoints: existing.map(({ entry, file }) => ({ in: file, out: `functions/${entry}/index` })),
   });
   const bundles = [...describe(root, functions.metafile), ...(await bundleToolJob(root, outdir, logLevel))];
