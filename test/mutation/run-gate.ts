@@ -1,6 +1,6 @@
 /** Runs each gate mutant's test with and without its edits and prints the failures as JSON. Usage: `node test/mutation/run-gate.ts [mutant name]`. */
 import { findTaggedFiles } from '../tags.ts';
-import { gateMutants } from './gate-mutants.ts';
+import { type GateMutant, gateMutants } from './gate-mutants.ts';
 import { createGraphLoader } from './graphs.ts';
 
 /** The test's failure message with and without the mutant, or undefined if it passed. */
@@ -22,9 +22,14 @@ async function runTest(graph: number, tag: string): Promise<string | undefined> 
 /** Mutants that one test catches share its baseline. */
 const baselines = new Map<string, string | undefined>();
 
+/** The CLI's tests start git very often, and a start costs more with each graph that this process has loaded. */
+const isCli = ({ test }: GateMutant): number =>
+  Number(findTaggedFiles(test).some((file) => file.startsWith('functions/cli/')));
+const inOrder = [...gateMutants.entries()].sort(([, a], [, b]) => isCli(b) - isCli(a));
+
 const [only] = process.argv.slice(2);
 const results: Record<string, GateResult> = {};
-for (const [graph, { name, test }] of gateMutants.entries()) {
+for (const [graph, { name, test }] of inOrder) {
   if (only !== undefined && only !== name) continue;
   if (!baselines.has(test)) baselines.set(test, await runTest(baselineGraph, test));
   results[name] = { mutated: await runTest(graph, test), baseline: baselines.get(test) };
