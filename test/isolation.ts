@@ -1,15 +1,15 @@
 /** How test files use processes. Loading the product and warming it up costs seconds, so most files reuse a process. */
 
 /**
- * - `shared`: changes nothing in its process.
- * - `emulators`: starts emulators or commands. These files reuse processes of their own, which `restore-process.ts` resets.
  * - `isolated`: changes something that the next file would see, or starts very many programs, so it gets a new process.
- * - `mocked`: the same, loaded by Vite, which replaces modules. All others are loaded by Node.js, which is faster.
+ * - `emulators`: starts emulators or commands. These files reuse processes of their own, which `restore-process.ts` resets.
+ * - `shared`: changes nothing in its process.
+ * - `mocked`: like `isolated`, but loaded by Vite, which replaces modules. All others are loaded by Node.js, which is faster.
  * - `cluster`: like `isolated`, for the files that use Kubernetes. They run last, because an idle cluster is not free.
  *
- * A run takes them in this order.
+ * A run takes them in this order. The first two wait most, so `.ci/run` runs its other steps beside them.
  */
-export const isolations = ['emulators', 'isolated', 'shared', 'mocked', 'cluster'] as const;
+export const isolations = ['isolated', 'emulators', 'shared', 'mocked', 'cluster'] as const;
 export type Isolation = (typeof isolations)[number];
 
 const usesCluster = /\bhasCluster\(\)/;
