@@ -1,7 +1,8 @@
-import { describe, expect, test } from 'vitest';
+import { afterAll, describe, expect, test } from 'vitest';
 import { type InvariantCoverage, invariants } from './coverage.ts';
-import { faults, idsOf, runById, runScenario } from './enumerate.ts';
+import { faults, idsIn, runById, runScenario } from './enumerate.ts';
 import { nameOf } from './gate.ts';
+import type { SimulationResult } from './result.ts';
 import type { CrashScenario } from './scenario.ts';
 import { scenarios } from './scenarios/all.ts';
 
@@ -12,18 +13,21 @@ const stagger = 239;
 
 const judged: InvariantCoverage[] = [];
 
-const listed = new Map<CrashScenario, Promise<string[]>>();
+const played = new Map<CrashScenario, Promise<SimulationResult>>();
 
-/** Listing a scenario's ids plays it, so that is done once. */
-function idsIn(story: CrashScenario): Promise<string[]> {
-  const ids = listed.get(story) ?? idsOf(story);
-  listed.set(story, ids);
-  return ids;
+function withoutFaults(story: CrashScenario): Promise<SimulationResult> {
+  const result = played.get(story) ?? runScenario(story);
+  played.set(story, result);
+  return result;
 }
+
+const listed = async (story: CrashScenario): Promise<string[]> => idsIn(story, await withoutFaults(story));
+
+afterAll(() => played.clear());
 
 describe.each(scenarios.map((story) => [story.name, story] as const))('%s', (_name, story) => {
   test(`${story.about} I1 to I13 hold without faults`, async () => {
-    const { broken, trace, ...result } = await runScenario(story);
+    const { broken, trace, ...result } = await withoutFaults(story);
     judged.push(result.judged);
     expect(broken).toEqual([]);
     expect(trace.length).toBeGreaterThan(50);
@@ -31,7 +35,7 @@ describe.each(scenarios.map((story) => [story.name, story] as const))('%s', (_na
 
   test('I1 to I13 hold with a fault at any port call', async () => {
     const broken: string[] = [];
-    const ids = await idsIn(story);
+    const ids = await listed(story);
     const offset = ((scenarios.indexOf(story) + 1) * stagger) % Math.min(every, ids.length);
     for (const [at, id] of ids.entries()) {
       if (at % every !== offset) continue;
@@ -46,7 +50,7 @@ test('every invariant is exercised by a scenario', () => {
 });
 
 test('lists over 3,000 unique ids covering every port and fault', async () => {
-  const ids = (await Promise.all(scenarios.map(idsIn))).flat();
+  const ids = (await Promise.all(scenarios.map(listed))).flat();
   expect(new Set(ids).size).toBe(ids.length);
   expect(ids.length).toBeGreaterThan(3_000);
   const ports = new Set(ids.map((id) => /\/\d+-(\w+)\./.exec(id)?.[1]));

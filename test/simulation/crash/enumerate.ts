@@ -77,8 +77,10 @@ const idOf = (story: CrashScenario, at: number, call: string, fault: Fault): str
   `${story.name}/${String(at).padStart(3, '0')}-${call}/${fault}`;
 
 /** One id per call and fault, in order. */
-export async function idsOf(story: CrashScenario): Promise<string[]> {
-  const { trace, broken } = await runScenario(story);
+export const idsOf = async (story: CrashScenario): Promise<string[]> => idsIn(story, await runScenario(story));
+
+/** Like {@link idsOf}, from a run without faults. */
+export function idsIn(story: CrashScenario, { trace, broken }: SimulationResult): string[] {
   if (broken.length > 0) throw new Error(`${story.name} fails without any fault: ${broken.join('; ')}`);
   return trace.flatMap(({ call }, at) => faults.map((fault) => idOf(story, at, nameOf(call), fault)));
 }
