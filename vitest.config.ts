@@ -58,7 +58,7 @@ const settings: Readonly<Record<Isolation, TestProjectInlineConfiguration['test'
   emulators: { ...reused, setupFiles: [...native.setupFiles, 'test/restore-process.ts'] },
   isolated: native,
   mocked: {},
-  cluster: native,
+  cluster: { ...native, setupFiles: [...native.setupFiles, 'test/support/tools/frugal-cluster-tools.ts'] },
 };
 
 const projectsOf = (suite: Suite): TestProjectInlineConfiguration[] =>

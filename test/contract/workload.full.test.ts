@@ -2,7 +2,6 @@
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { entries } from '../../infra/bundle.ts';
 import type { JudgedCall } from '../../infra/local/iam/enforcer.ts';
@@ -11,14 +10,13 @@ import type { Grant } from '../../infra/local/iam/grant.ts';
 import { type Sim, startSim } from '../../infra/simulator/sim.ts';
 import type { Exchange } from '../../infra/simulator/wire/exchange.ts';
 import { type EmulatorHarness, openEmulatorHarness } from '../e2e/harness/harness.ts';
+import { hastyJob } from '../e2e/harness/hasty-job.ts';
 import { recordedTool } from '../support/tools/terraform/play.ts';
 import { drive } from './drive.ts';
 import { driveStacks, stackPlay } from './drive-stacks.ts';
 import { reasons } from './iam/unused.ts';
 import { meant, notDriven, unpublished } from './published/assumptions.ts';
 import { judgeTraffic, type TrafficVerdict } from './published/judge-traffic.ts';
-
-const hastyJob = fileURLToPath(new URL('./iam/hasty-job.fixture.ts', import.meta.url));
 
 let folder: string;
 let sim: Sim;
@@ -32,7 +30,11 @@ beforeAll(async () => {
   const tool = recordedTool(folder, stackPlay);
   const exchanges: Exchange[] = [];
   sim = await startSim({ watch: (exchange) => void exchanges.push(exchange) });
-  harness = await openEmulatorHarness({ sim, toolPath: `${tool.bin}:${process.env['PATH']}`, toolProgram: hastyJob });
+  harness = await openEmulatorHarness({
+    sim,
+    toolPath: `${tool.bin}:${process.env['PATH']}`,
+    toolProgram: await hastyJob(),
+  });
   await drive(harness);
   await driveStacks(harness, tool);
   // The state machine's role also holds what AWS needs for its logs and traces, which the emulator does not write.

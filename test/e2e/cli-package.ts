@@ -1,11 +1,11 @@
 /** The command line as it is installed: launcher and bundle in a folder without the sources. */
 import { createHash } from 'node:crypto';
-import { cpSync, existsSync, mkdirSync, readFileSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Plugin } from 'esbuild';
-import { inject } from 'vitest';
 import { bundleCli } from '../../infra/bundle.ts';
 import type { Timing } from '../../infra/constructs/timing.ts';
+import { builtOnce } from './built-once.ts';
 
 const root = join(import.meta.dirname, '..', '..');
 
@@ -24,7 +24,7 @@ export async function packCli(timing: Timing): Promise<CliPackage> {
     for (const file of ['package.json', 'functions/cli/lockkeeper.mjs', 'functions/cli/node-version.mjs'])
       cpSync(join(root, file), join(made, file));
     symlinkSync(join(root, 'node_modules'), join(made, 'node_modules'));
-    const bundle = await builtOnce('cli', (dist) => bundleCli(root, dist, 'silent', [withTimingFromFile]));
+    const bundle = await builtOnce('cli', (dist) => bundleCli(root, dist, 'silent', plugins));
     cpSync(bundle, join(made, 'dist'), { recursive: true });
     writeFileSync(join(made, 'dist', 'cli', 'timing.json'), JSON.stringify(timing));
   });
@@ -46,27 +46,17 @@ const withTimingFromFile: Plugin = {
     })),
 };
 
-type Make = (folder: string) => Promise<unknown>;
+const importingFirst = (filter: RegExp, file: string): Plugin => ({
+  name: 'importing-first',
+  setup: (build) =>
+    build.onLoad({ filter }, ({ path }) => ({
+      loader: 'ts',
+      contents: `import ${JSON.stringify(join(root, file))};\n${readFileSync(path, 'utf8')}`,
+    })),
+});
 
-const builds = new Map<string, Promise<string>>();
-
-function builtOnce(name: string, make: Make): Promise<string> {
-  const folder = join(inject('built'), name);
-  const built = builds.get(folder) ?? buildAtomically(folder, make);
-  builds.set(folder, built);
-  return built;
-}
-
-/** If two processes race, the first result is kept. */
-async function buildAtomically(folder: string, make: Make): Promise<string> {
-  if (existsSync(folder)) return folder;
-  const made = `${folder}.${process.pid}`;
-  await make(made);
-  try {
-    renameSync(made, folder);
-  } catch (error) {
-    if (!['ENOTEMPTY', 'EEXIST'].includes((error as NodeJS.ErrnoException).code ?? '')) throw error;
-    rmSync(made, { recursive: true });
-  }
-  return folder;
-}
+const plugins: Plugin[] = [
+  withTimingFromFile,
+  importingFirst(/functions.cli.start\.ts$/, 'test/e2e/resolve-chunks.ts'),
+  importingFirst(/workers.tool-job\.ts$/, 'test/support/tools/frugal-cluster-tools.ts'),
+];

@@ -7,6 +7,7 @@ import { policies } from '../support/tools/conftest/policies.ts';
 import { scratchFolder } from '../support/tools/git/repository.ts';
 import { deliverPull, planOf } from './harness/actions.ts';
 import { openEmulatorHarness } from './harness/harness.ts';
+import { hastyJob } from './harness/hasty-job.ts';
 import { allowStacks } from './harness/stack-lines.ts';
 
 const policy = `package terraform
@@ -23,7 +24,7 @@ test.runIf(isInstalled('conftest') && isInstalled('terraform'))(
   async () => {
     const harness = await openEmulatorHarness({
       toolPath: process.env['PATH'] ?? '',
-      toolProgram: join(import.meta.dirname, '../contract/iam/hasty-job.fixture.ts'),
+      toolProgram: await hastyJob(),
     });
     onTestFinished(() => harness.stop());
     harness.sim.control.edit('github.push', { branch: 'main', files: { 'policy/main.rego': policy } });

@@ -7,6 +7,7 @@ import { isInstalled } from '../support/installed-tools.ts';
 import { scratchFolder } from '../support/tools/git/repository.ts';
 import { deliverPull, linesOf, planOf } from './harness/actions.ts';
 import { openEmulatorHarness } from './harness/harness.ts';
+import { hastyJob } from './harness/hasty-job.ts';
 import { allowStacks, approve } from './harness/stack-lines.ts';
 
 const isSkipped = !isInstalled('terraform');
@@ -16,7 +17,7 @@ test.skipIf(isSkipped)('five roots are planned in two builds and applied in two 
   const folder = scratchFolder(onTestFinished);
   const harness = await openEmulatorHarness({
     toolPath: process.env['PATH'] ?? '',
-    toolProgram: join(import.meta.dirname, '../contract/iam/hasty-job.fixture.ts'),
+    toolProgram: await hastyJob(),
   });
   onTestFinished(() => harness.stop());
   allowStacks(harness, { protected: true });

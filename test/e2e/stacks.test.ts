@@ -13,6 +13,7 @@ import { recordedTool } from '../support/tools/terraform/play.ts';
 import { deliverPull, linesOf } from './harness/actions.ts';
 import { withStack } from './harness/cloudformation.ts';
 import { type EmulatorHarness, openEmulatorHarness } from './harness/harness.ts';
+import { hastyJob } from './harness/hasty-job.ts';
 import {
   advanceUntilStopped,
   allowStacks,
@@ -34,7 +35,7 @@ beforeAll(async () => {
     apply: [{ recording: 'terraform/apply-create.ndjson' }, { hangs: true, deaf: true }],
   });
   harness = await openEmulatorHarness({
-    toolProgram: join(import.meta.dirname, '../contract/iam/hasty-job.fixture.ts'),
+    toolProgram: await hastyJob(),
     toolPath: `${tool.bin}:${process.env['PATH']}`,
   });
 });

@@ -9,13 +9,14 @@ import { recordedTool } from '../support/tools/terraform/play.ts';
 import { widePlay } from '../support/tools/terraform/wide-play.ts';
 import { deliverPull } from './harness/actions.ts';
 import { openEmulatorHarness } from './harness/harness.ts';
+import { hastyJob } from './harness/hasty-job.ts';
 import { allowStacks, approve, openStackPull } from './harness/stack-lines.ts';
 
 it('a stack with 2,000 changes is approved and applied, and its receipt lists them all', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'lockkeeper-wide-'));
   const tool = recordedTool(folder, widePlay(folder, { records: 1999, changes: true }));
   const harness = await openEmulatorHarness({
-    toolProgram: join(import.meta.dirname, '../contract/iam/hasty-job.fixture.ts'),
+    toolProgram: await hastyJob(),
     toolPath: `${tool.bin}:${process.env['PATH']}`,
   });
   onTestFinished(async () => {

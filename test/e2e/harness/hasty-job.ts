@@ -1,0 +1,13 @@
+import { join } from 'node:path';
+import { build } from 'esbuild';
+import { bundleOptions } from '../../../infra/bundle-options.ts';
+import { builtOnce } from '../built-once.ts';
+
+/** A `toolProgram` that polls often. It is bundled, and so starts twice as fast. */
+export async function hastyJob(): Promise<string> {
+  const entryPoints = [{ in: join(import.meta.dirname, '../../contract/iam/hasty-job.fixture.ts'), out: 'index' }];
+  const folder = await builtOnce('hasty-job', (outdir) =>
+    build({ ...bundleOptions, sourcemap: false, entryPoints, outdir }),
+  );
+  return join(folder, 'index.mjs');
+}
