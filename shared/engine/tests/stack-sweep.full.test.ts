@@ -45,11 +45,12 @@ sweepFaults(
         for (let times = 0; times < 4 && (await harness.run(id)).phase !== 'awaiting'; times += 1)
           await harness.sweep();
         expect((await harness.run(id)).phase).toBe('awaiting');
-        await harness.sweep();
         return id;
       },
       async (harness, id) => {
-        await answer(harness, await harness.run(id));
+        const run = await harness.run(id);
+        await harness.sweep();
+        await answer(harness, run);
         await runUntilIdle(harness);
         expect(await harness.run(id)).toMatchObject({ phase: 'done', outcome: 'complete' });
         expect([...stacks(harness).state().live]).toEqual([['thing.a', '1']]);
