@@ -41,7 +41,8 @@ const externalPackages = [
   'esbuild',
 ];
 
-const options = (root: string, outdir: string, logLevel: LogLevel) => ({
+/** The esbuild options for bundling the sources in `root`. */
+export const options = (root: string, outdir: string, logLevel: LogLevel) => ({
   ...bundleOptions,
   // Resolves to the sources, so that custom adapters share our LockkeeperError class.
   alias: { 'lockkeeper/adapter': join(root, 'shared/adapters/kit.ts') },

@@ -5,8 +5,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { type BuildContext, context, type Plugin } from 'esbuild';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { bundleFunctions } from '../../infra/bundle.ts';
-import { bundleOptions } from '../../infra/bundle-options.ts';
+import { bundleFunctions, options } from '../../infra/bundle.ts';
 import { demoMutants } from '../mutation/demo-mutants.ts';
 import { mutate } from '../mutation/mutate.ts';
 import { packedBuild } from '../support/package.ts';
@@ -17,7 +16,7 @@ const root = join(import.meta.dirname, '..', '..');
 const mutated = ['run-controller', 'line-worker'];
 
 let folder: string;
-/** Parses each file once for all mutants. */
+/** An incremental esbuild build, so that only a mutant's own files are parsed again. */
 let bundler: BuildContext;
 let sources: ReadonlyMap<string, string>;
 
@@ -38,11 +37,8 @@ beforeAll(async () => {
   if (packedBuild) cpSync(join(packedBuild, 'functions'), join(folder, 'functions'), { recursive: true });
   else await bundleFunctions(root, folder, 'error');
   bundler = await context({
-    ...bundleOptions,
+    ...options(root, folder, 'error'),
     ...unpolished,
-    absWorkingDir: root,
-    outdir: folder,
-    alias: { 'lockkeeper/adapter': './shared/adapters/kit.ts' },
     plugins: [replaceSources],
     entryPoints: mutated.map((entry) => ({ in: `functions/${entry}/handler.ts`, out: `functions/${entry}/index` })),
   });

@@ -22,7 +22,7 @@ async function runTest(graph: number, tag: string): Promise<string | undefined> 
 /** Mutants that one test catches share its baseline. */
 const baselines = new Map<string, string | undefined>();
 
-/** The CLI's tests start git very often, and a start costs more with each graph that this process has loaded. */
+/** The CLI's tests go first. They start git very often, which gets slower as loading more mutants makes this process larger. */
 const isCli = ({ test }: GateMutant): number =>
   Number(findTaggedFiles(test).some((file) => file.startsWith('functions/cli/')));
 const inOrder = [...gateMutants.entries()].sort(([, a], [, b]) => isCli(b) - isCli(a));

@@ -3,7 +3,7 @@ import { build } from 'esbuild';
 import { bundleOptions } from '../../../infra/bundle-options.ts';
 import { builtOnce } from '../built-once.ts';
 
-/** A `toolProgram` that polls often. It is bundled, and so starts twice as fast. */
+/** Returns the path of a tool job program with short polling intervals. It is a bundle, which starts faster than the sources. */
 export async function hastyJob(): Promise<string> {
   const entryPoints = [{ in: join(import.meta.dirname, '../../contract/iam/hasty-job.fixture.ts'), out: 'index' }];
   const folder = await builtOnce('hasty-job', (outdir) =>

@@ -1,6 +1,6 @@
 import { afterAll, describe, expect, test } from 'vitest';
 import { type InvariantCoverage, invariants } from './coverage.ts';
-import { faults, idsIn, runById, runScenario } from './enumerate.ts';
+import { faults, idsOf, runById, runScenario } from './enumerate.ts';
 import { nameOf } from './gate.ts';
 import type { SimulationResult } from './result.ts';
 import type { CrashScenario } from './scenario.ts';
@@ -21,7 +21,7 @@ function withoutFaults(story: CrashScenario): Promise<SimulationResult> {
   return result;
 }
 
-const listed = async (story: CrashScenario): Promise<string[]> => idsIn(story, await withoutFaults(story));
+const listed = async (story: CrashScenario): Promise<string[]> => idsOf(story, await withoutFaults(story));
 
 afterAll(() => played.clear());
 

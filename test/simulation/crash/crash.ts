@@ -6,7 +6,7 @@ import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
 import { Worker } from 'node:worker_threads';
 import { cases } from './cases/cases.ts';
-import { faults, idsOf } from './enumerate.ts';
+import { faults, idsOf, runScenario } from './enumerate.ts';
 import { everyPair } from './pairs.ts';
 import type { Verdict } from './replay.ts';
 import { caseId, runAny } from './run-any.ts';
@@ -115,7 +115,7 @@ function replayCommand(id: string): string {
 async function runMany(): Promise<void> {
   const chosen = scenarios.filter(({ name }) => options.story.length === 0 || options.story.includes(name));
   const ids: string[] = [];
-  for (const story of chosen) ids.push(...(await idsOf(story)));
+  for (const story of chosen) ids.push(...idsOf(story, await runScenario(story)));
   if (options.story.length === 0) ids.push(...(await everyPair()), ...cases.map(({ id }) => caseId(id)));
   const some = ids.filter((_, at) => at % every === 0);
   if (options.list) {

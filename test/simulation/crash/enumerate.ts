@@ -76,11 +76,8 @@ export async function runScenario(story: CrashScenario, one?: FaultInjection): P
 const idOf = (story: CrashScenario, at: number, call: string, fault: Fault): string =>
   `${story.name}/${String(at).padStart(3, '0')}-${call}/${fault}`;
 
-/** One id per call and fault, in order. */
-export const idsOf = async (story: CrashScenario): Promise<string[]> => idsIn(story, await runScenario(story));
-
-/** Like {@link idsOf}, from a run without faults. */
-export function idsIn(story: CrashScenario, { trace, broken }: SimulationResult): string[] {
+/** One id per call and fault, in order. Takes the result of running the scenario without faults. */
+export function idsOf(story: CrashScenario, { trace, broken }: SimulationResult): string[] {
   if (broken.length > 0) throw new Error(`${story.name} fails without any fault: ${broken.join('; ')}`);
   return trace.flatMap(({ call }, at) => faults.map((fault) => idOf(story, at, nameOf(call), fault)));
 }

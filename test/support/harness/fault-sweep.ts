@@ -41,7 +41,7 @@ export interface SweepOptions extends HarnessOptions {
 
 /** What a list of steps changes or asserts, beyond the stores, Slack and the example provider. */
 export interface ExtraState {
-  /** Differs between any two states that a later step could tell apart. */
+  /** Returns this state as JSON data. Two runs with equal data count as the same, and only the first goes on to the next step. */
   describe(harness: Harness): unknown;
   /** Takes a snapshot of what `Harness.keep` leaves out, and returns a reusable restore function. */
   keep?(harness: Harness): () => void;

@@ -369,7 +369,6 @@ export function createHarness(mode: Ports['mode'] = 'installation', parts: Harne
       provider.keep(),
       ids.keep(),
       code.keep(),
-      code.issues.keep(),
       slack.keep(),
       runner.keep(),
     ];

@@ -45,7 +45,7 @@ export interface FakeCodeHost {
   readonly installed: Repository[];
   /** Overrides for the repository that webhooks describe. */
   repository: Partial<Repository>;
-  /** Snapshots pull requests, tips, comments, checks and permissions. Returns a reusable restore function. */
+  /** Snapshots pull requests, tips, comments, checks, permissions and issues. Returns a reusable restore function. */
   keep(): () => void;
   /** Called before each request, so that tests can change state mid-run. */
   onAsk: ((question: keyof CodeHost) => void) | undefined;
@@ -76,7 +76,12 @@ export function fakeCodeHost(now: () => number = () => 0): FakeCodeHost {
     issues,
     repository: {},
     installed: [{ id: '7101', owner: 'acme', name: 'storefront', defaultBranch: 'main' }],
-    keep: () => backOf(fake.pulls, fake.tips, fake.comments, fake.checks, fake.people),
+    keep() {
+      const parts = [backOf(fake.pulls, fake.tips, fake.comments, fake.checks, fake.people), issues.keep()];
+      return () => {
+        for (const back of parts) back();
+      };
+    },
     onAsk: undefined,
     host: {
       issues: issues.issues,

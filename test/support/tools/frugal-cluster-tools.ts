@@ -1,6 +1,6 @@
 /**
- * Importing this gives `frugalGo` to each `helm` and `kubectl` that the process starts. A job passes no such variable on to them,
- * and it would take a wrapper on the PATH for a version manager.
+ * Importing this adds the `frugalGo` variables to each `helm` and `kubectl` that the process starts. A tool job filters them out of
+ * its environment. A wrapper script would not do either: the job treats one as a version manager, and checks its version every time.
  */
 import childProcess, { type SpawnOptions } from 'node:child_process';
 import { syncBuiltinESMExports } from 'node:module';

@@ -1,4 +1,4 @@
-/** Variables for programs that are written in Go. */
+/** Environment variables for programs that are written in Go. */
 
 /** For a tool. With one thread and no garbage collection until its heap is large, a short call costs about a quarter less. */
 export const frugalGo = { GOGC: 'off', GOMEMLIMIT: '256MiB', GOMAXPROCS: '1' } as const;
