@@ -5,14 +5,19 @@ import type { Problem } from '../errors/error.ts';
 import { RetryLater } from '../errors/retry-later.ts';
 import { storeCommandResult } from '../intake/cli/command-step.ts';
 import { closeClick } from '../intake/slack/close-click.ts';
-import { isIdle, isRollingBack, type Phase, phaseTraits } from '../model/phase/phase.ts';
+import { isJobOpen } from '../model/iac/tool-record.ts';
+import { isIdle, isPlanning, isRollingBack, type Phase, phaseTraits } from '../model/phase/phase.ts';
 import type { Run } from '../model/run/run.ts';
+import { isCancelled } from '../model/run/run.ts';
 import { changedRun } from '../model/run/run-change.ts';
+import { type RunLine, usesToolJob } from '../model/run/run-line.ts';
+import { runScope } from '../model/run/run-scope.ts';
 import { equal } from '../ports/condition.ts';
 import type { BasePorts, Ports } from '../runtime/ports.ts';
 import { longestCrashLoop } from '../runtime/wait-limits.ts';
+import { readLedgerLine } from '../store/ledger/ledger-line.ts';
 import { deleteRunSecrets } from '../store/runs/delete-secrets.ts';
-import { completeLine, queueStep, readOpenWork } from '../store/runs/phase.ts';
+import { completeLine, isReplacedPoll, queueLines, queueStep, readOpenWork } from '../store/runs/phase.ts';
 import { logEvent } from '../store/runs/run-log.ts';
 import { claimLine, claimStep, freedStep, readRun, readRunLine, saveLine, saveRun } from '../store/runs/run-store.ts';
 import { markUnpublished } from '../store/runs/unpublished.ts';
@@ -25,12 +30,16 @@ const retriesExhausted = (what: string): Problem => ({
   message: `${what} crashed repeatedly and reached the retry limit.`,
 });
 
-/** Claims a dead-lettered line job and marks it failed (P1). Retries later if another worker holds the claim. */
-export async function handleDeadLine(
-  ports: BasePorts,
-  message: LineMessage,
-  problem: Problem = retriesExhausted(`The job of line ${message.line}`),
-): Promise<void> {
+/** How long a line rests before it is tried again beside a tool job that may be running, in seconds. */
+const retrySeconds = 10;
+
+/**
+ * Claims a dead-lettered line job and marks it failed (P1). Retries later if another worker holds the claim. A line whose
+ * tool job may be running is queued again instead, because failing it would interrupt the tool (P9).
+ * @param cause why the line cannot go on, whatever its tool job does.
+ */
+export async function handleDeadLine(ports: BasePorts, message: LineMessage, cause?: Problem): Promise<void> {
+  const problem = cause ?? retriesExhausted(`The job of line ${message.line}`);
   const run = await readRun(ports.table, message.run);
   const line = await readRunLine(ports.table, message.run, message.line);
   if (
@@ -44,6 +53,11 @@ export async function handleDeadLine(
     return;
   // mutation-point: dead-letter.repeat-tail
   if (line.result) return completeLine(ports, run, line);
+  if (isReplacedPoll(line, message)) return;
+  if (!cause && (await waitsForTool(ports, run, line))) {
+    ports.log.warn('line job was dead-lettered and queued again', { run: run.id, line: line.spec.id });
+    return queueLines(ports, run, [line.spec.id], retrySeconds);
+  }
   const answer = await claimLine(ports, line);
   if (answer === 'moved') return;
   if ('live' in answer)
@@ -61,6 +75,15 @@ export async function handleDeadLine(
   if (!(await saveLine(ports, answer.claimed, { result }))) return;
   await stopIfFailed(ports, run, line.spec.id, result);
   await completeLine(ports, run, answer.claimed);
+}
+
+/** Whether the line has started a tool job that is within its deadline. A cancelled run does not wait for it. */
+async function waitsForTool({ table, clock }: BasePorts, run: Run, line: RunLine): Promise<boolean> {
+  if (!usesToolJob(line.spec) || isCancelled(run)) return false;
+  const record = isPlanning(line) ? line.tool : (await readLedgerLine(table, runScope(run), line.spec.id))?.external;
+  if (!isJobOpen(record) || record.job === undefined) return false;
+  const isOwn = record.run === run.id && record.round === line.round && record.phase === line.phase;
+  return isOwn && clock.now() <= record.deadline;
 }
 
 /**

@@ -24,7 +24,7 @@ import { LedgerConflict } from '../store/ledger/ledger-line.ts';
 import { limitDeployWait } from '../store/runs/deploy-wait.ts';
 import type { DetailPorts } from '../store/runs/detail.ts';
 import { detachResult, withApproved } from '../store/runs/line-detail.ts';
-import { completeLine, queueLines } from '../store/runs/phase.ts';
+import { completeLine, isReplacedPoll, queuePoll } from '../store/runs/phase.ts';
 import { claimLine, readRun, readRunLine, saveLine, savePlannedLine } from '../store/runs/run-store.ts';
 import { secondsUntil } from '../time/timestamps.ts';
 import { failedResult, failedStatus, stopIfFailed } from './failed-line.ts';
@@ -44,7 +44,7 @@ const longestDelay = ({ timing }: Pick<Ports, 'timing'>, { settings: { leaseTtlM
 export async function workLine(base: WorkerPorts, message: LineMessage): Promise<void> {
   const ports = { ...base, sensitiveOutputs: new Map<string, Scalar>() };
   const line = await readRunLine(ports.table, message.run, message.line);
-  if (!line || !isSameWork(line, message)) return;
+  if (!line || !isSameWork(line, message) || isReplacedPoll(line, message)) return;
   const claimed = line.result || isPlanning(line) ? line : await claim(ports, line);
   if (!claimed) return;
   const [run, table] = await together([readRun(ports.table, message.run), readForLine(ports, claimed)]);
@@ -197,17 +197,27 @@ async function requeue(
     deferredSince,
     ...(isLongPause && (line.notBefore ?? 0) <= now ? { notBefore: now + requested * 1000 } : {}),
   };
-  // A planning job holds no claim to give up, and writes only to start its deadline or a pause.
-  if (isPlanning(run) && (line.deferredSince === undefined || 'notBefore' in times))
-    await savePlannedLine(ports, line, times);
-  if (!isPlanning(run) && !(await saveLine(ports, line, { until: 0, ...times, ...polling }))) return;
+  // The message comes first: after a crash, a saved number without its message would end the only chain.
+  let poll: number;
   try {
-    await queueLines(ports, run, [line.spec.id], seconds);
+    poll = await queuePoll(ports, run, line, seconds);
   } catch (error) {
     const problem = maskProblem(ports, problemOf(error));
-    if (!isPermanent(problem)) throw error;
-    await finish(ports, run, line, { result: failedResult(run, line, problem) });
+    if (isPermanent(problem)) return finish(ports, run, line, { result: failedResult(run, line, problem) });
+    await saveWait(ports, line, { ...times, ...polling });
+    throw error;
   }
+  await saveWait(ports, line, { ...times, ...polling, poll });
+}
+
+/** Also gives up the claim, which a planning job does not hold. */
+function saveWait(
+  ports: BasePorts,
+  line: RunLine,
+  wait: Pick<RunLine, 'deferredSince' | 'notBefore' | 'pollingSince' | 'poll'>,
+): Promise<boolean> {
+  const { pollingSince: _polling, ...planned } = wait;
+  return isPlanning(line) ? savePlannedLine(ports, line, planned) : saveLine(ports, line, { ...wait, until: 0 });
 }
 
 const isResumable = (run: Run): boolean => run.phase === 'applying' && appliesPlan(run.kind);

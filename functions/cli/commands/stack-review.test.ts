@@ -222,14 +222,18 @@ describe('a state that the tool could not save', () => {
     self.instead = () => 'works';
     const id = await opened(self);
     await deliverUntil(self, () => self.jobs().length > 0);
-    await handleDeadLine(harness.world(), {
-      format: 1,
-      run: id,
-      round: 1,
-      phase: 'applying',
-      line: 'net',
-      group: '7101',
-    });
+    await handleDeadLine(
+      harness.world(),
+      {
+        format: 1,
+        run: id,
+        round: 1,
+        phase: 'applying',
+        line: 'net',
+        group: '7101',
+      },
+      { code: 'INTERNAL', message: 'The line cannot be queued.' },
+    );
     self.instead = () => unsaved('stopped');
     await harness.quiet();
     await expectRetrievable(self, await harness.run(id));

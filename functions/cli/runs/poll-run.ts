@@ -42,7 +42,11 @@ const defaultPollMs = 100;
 const countEveryMs = (lines: number): number => Math.max(1_000, 2 * lines);
 /** Each check of a shared state is a request, so a long run is checked less often. */
 const sharedPollMs = (waitedMs: number): number => Math.min(1_000, 30 + waitedMs / 20);
-const wakeEveryMs = 1_000;
+/** Line jobs have their own messages, so one wake is enough to find any that are missing. */
+const wakeEveryMs = (run: Run): number => (hasLineJobs(run) ? 30_000 : 1_000);
+
+export const hasLineJobs = ({ phase }: Pick<Run, 'phase'>): boolean =>
+  ['planning', 'applying', 'rolling-back'].includes(phase);
 
 export const isPausedOrDone = ({ phase }: Pick<Run, 'phase'>): boolean =>
   phase === 'done' || phase === 'waiting' || phase === 'awaiting';
@@ -112,7 +116,7 @@ export async function pollRun(
     const waitsForLease = run.timers.leaseRetryAt !== undefined && run.phase === 'preparing';
     if (waitsForLease && leaseSeconds !== undefined && Date.now() - began > leaseSeconds * 1000)
       throw leaseTimeoutError(run, leaseSeconds);
-    if (Date.now() - woken > wakeEveryMs && isAbandoned(session, run)) {
+    if (Date.now() - woken > wakeEveryMs(run) && isAbandoned(session, run)) {
       woken = Date.now();
       await queueStep(session.store, run);
     }

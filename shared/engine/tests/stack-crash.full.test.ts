@@ -162,6 +162,9 @@ test('a line stalled until a newer run has finished does no harm (P9, I9)', asyn
   expect(wrong).toEqual([]);
 });
 
+/** Without a cause, a dead-lettered line waits for its tool. */
+const cannotGoOn = { code: 'INTERNAL', message: 'The line cannot be queued.' } as const;
+
 test('a run with a dead-lettered line stops its tool before rolling back (P9, I2, I11)', async () => {
   const self = watched();
   const { harness } = self;
@@ -175,7 +178,7 @@ test('a run with a dead-lettered line stops its tool before rolling back (P9, I2
   await deliverUntil(harness, isAtWork);
   const { round } = await harness.run(run);
   const message: LineMessage = { format: 1, run, round, phase: 'applying', line: 'net', group: '7101' };
-  await handleDeadLine(harness.world(), message);
+  await handleDeadLine(harness.world(), message, cannotGoOn);
   let undone = 0;
   await deliverUntil(harness, async () => {
     if (harness.provider.writes.some(({ method }) => method === 'DELETE') && isAtWork()) undone += 1;
@@ -228,14 +231,18 @@ test('a removal stops its tool before finalizing, and records the outcome for th
   const { tool } = harness.runner;
   harness.runner.tool = () => 'works';
   await deliverUntil(harness, () => harness.runner.processes().some(({ at }) => at === 'working'));
-  await handleDeadLine(harness.world(), {
-    format: 1,
-    run,
-    round: (await harness.run(run)).round,
-    phase: 'applying',
-    line: 'net',
-    group: '7101',
-  });
+  await handleDeadLine(
+    harness.world(),
+    {
+      format: 1,
+      run,
+      round: (await harness.run(run)).round,
+      phase: 'applying',
+      line: 'net',
+      group: '7101',
+    },
+    cannotGoOn,
+  );
   await deliverUntil(harness, async () => (await harness.run(run)).phase === 'done');
   expect(harness.runner.processes().every(({ at }) => at === 'ended')).toBe(true);
   expect((await harness.run(run)).outcome).toBe('failed');

@@ -264,6 +264,8 @@ export interface RunLine {
   readonly deferredSince?: number;
   /** The end of a provider's pause that is longer than one message delay, epoch ms. */
   readonly notBefore?: number;
+  /** The number of the latest message that the line queued for itself in this round and phase. */
+  readonly poll?: number;
   /** The tool job that plans the line in this round and phase (P9). */
   readonly tool?: ToolRecord;
   /** Retry state after a planning tool job gave no result. `tries` repeats the count for conditional writes. */

@@ -144,6 +144,7 @@ async function putLine(
     'pollingSince',
     'deferredSince',
     'notBefore',
+    'poll',
     'tool',
     'again',
     'tries',

@@ -72,6 +72,25 @@ export async function queueLines(
     );
 }
 
+/**
+ * Queues a waiting line's next poll, and returns its number. Saving that number afterwards ends every earlier chain of
+ * polls (P9). It is the time at which the poll is due, so that jobs that overlap rarely choose the same one.
+ */
+export async function queuePoll(
+  ports: Pick<Ports, 'queues' | 'clock'>,
+  run: Run,
+  line: RunLine,
+  delaySeconds: number,
+): Promise<number> {
+  const poll = Math.max(Math.ceil(ports.clock.now() + delaySeconds * 1000), (line.poll ?? 0) + 1);
+  await ports.queues.lines([{ ...lineMessageOf(run, line.spec.id), format: 2, poll }], delaySeconds);
+  return poll;
+}
+
+/** Whether a later poll of the unfinished line is already queued. */
+export const isReplacedPoll = (line: RunLine, { poll }: LineMessage): boolean =>
+  poll !== undefined && !line.result && poll < (line.poll ?? 0);
+
 export function lineMessageOf(run: Run, line: string): LineMessage {
   return { format: 1, run: run.id, round: run.round, phase: run.phase as LinePhase, line, group: run.repository.id };
 }

@@ -128,7 +128,7 @@ export async function saveLine(
   writer: Writer,
   line: RunLine,
   change: Partial<
-    Pick<RunLine, 'result' | 'applied' | 'sealed' | 'pollingSince' | 'deferredSince' | 'notBefore' | 'until'>
+    Pick<RunLine, 'result' | 'applied' | 'sealed' | 'pollingSince' | 'deferredSince' | 'notBefore' | 'poll' | 'until'>
   >,
 ): Promise<boolean> {
   // mutation-point: line.result-condition
@@ -140,7 +140,7 @@ export async function saveLine(
 export async function savePlannedLine(
   writer: Writer,
   line: RunLine,
-  change: Pick<RunLine, 'result' | 'deferredSince' | 'notBefore'> & { sealed?: string },
+  change: Pick<RunLine, 'result' | 'deferredSince' | 'notBefore' | 'poll'> & { sealed?: string },
 ): Promise<boolean> {
   const first = all(equal('round', line.round), equal('phase', line.phase), lacks('result'));
   const format = change.result?.detail && { format: wideLineFormat };

@@ -71,7 +71,7 @@ async function clicked(simulator: Simulator): Promise<void> {
 
 /** The step for a state machine message. */
 const stateOf = (simulator: Simulator, step: string): Promise<Worker> =>
-  deliverUntil(simulator, ({ message }) => message.format === 2 && message.step === step);
+  deliverUntil(simulator, ({ message }) => 'step' in message && message.step === step);
 
 async function closed(simulator: Simulator): Promise<void> {
   await open(simulator, chain);

@@ -11,7 +11,7 @@ import { readLinesOfRound, readRun } from '../../../../../shared/store/runs/run-
 import { fetchMissing } from '../../../checkout/fetch-missing.ts';
 import type { Context } from '../../../model/context.ts';
 import type { Runner } from '../../../model/session.ts';
-import { isPausedOrDone, isSamePlace } from '../../../runs/poll-run.ts';
+import { hasLineJobs, isPausedOrDone, isSamePlace } from '../../../runs/poll-run.ts';
 import type { LocalStore } from '../state/store.ts';
 import { attendedUntil, claimRun, isUnclaimed, releaseRunClaim, renewRunClaim, runClaimMs } from './run-claim.ts';
 
@@ -33,8 +33,6 @@ interface OwnRun {
 
 const tickMs = 1_000;
 const renewEveryMs = runClaimMs / 10;
-
-const hasLineJobs = ({ phase }: Run): boolean => ['planning', 'applying', 'rolling-back'].includes(phase);
 
 export function startRunner(base: LocalStore, gitFolder: string, { reporter, log }: Context): StartedRunner {
   const id = base.ids.fresh();
