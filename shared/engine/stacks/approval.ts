@@ -1,5 +1,6 @@
 import { entryOf } from '../../model/ledger/entry.ts';
 import { isDashboardRun } from '../../model/run/run.ts';
+import { planAppliedBy } from './entry.ts';
 /** Derives a stack's tool command from what was approved for its line. */
 
 import { unwrapObjectKey } from '../../iac/jobs/stored-object.ts';
@@ -14,10 +15,10 @@ export const isApproved = (hand: ResolvedStack, approved: readonly Effect[]): bo
   savedPlanOf(approved.filter(({ address }) => address === stackHeadEffect(hand.identity).address)) !== undefined ||
   approvedChanges(hand.identity.key, approved).length > 0;
 
-/** Whether an earlier round or attempt applied this exact saved plan. If so, the stack is replanned to check that no changes remain (P7). */
-export function isApplied({ ledger, hand }: StackApplyContext, approved: readonly Effect[]): boolean {
+/** Whether an earlier round or attempt of this run applied this exact saved plan. If so, the stack is replanned to check that no changes remain (P7). */
+export function isApplied({ run, ledger, hand }: StackApplyContext, approved: readonly Effect[]): boolean {
   const saved = savedPlanOf(approved)?.sha256;
-  return saved !== undefined && entryOf(ledger, hand.identity)?.stack?.applied === saved;
+  return saved !== undefined && planAppliedBy(run.id, ledger, entryOf(ledger, hand.identity)) === saved;
 }
 
 /** Checks that the saved plan exists and was encrypted with the installation's current key. The tool job verifies its hash. */

@@ -1,3 +1,4 @@
+import { definedFields } from '../../json/defined-fields.ts';
 import type { StateFacts } from '../../model/iac/state-facts.ts';
 import { truncateAddresses } from '../../model/iac/tool-record.ts';
 import type { StateVersion } from '../../model/iac/tool-work.ts';
@@ -19,6 +20,16 @@ export const observedState = (
   sequence: ports.ids.fresh(),
   scope: run.scope,
 });
+
+/**
+ * SHA-256 of the saved plan that this run has applied, if any. An earlier run's does not count: the same plan is made again
+ * to revert a failed release, or to repeat a repair.
+ */
+export const planAppliedBy = (
+  run: string,
+  ledger: LedgerLine | undefined,
+  entry: Entry | undefined,
+): string | undefined => (ledger?.external?.run === run ? entry?.stack?.applied : undefined);
 
 /** The entry for a stack about to be applied. No intent is needed, because the tool's state records what an interrupted apply created. */
 export function begunEntry(
@@ -52,7 +63,7 @@ export function begunEntry(
       ...(before?.stack?.succeeds ? { succeeds: before.stack.succeeds } : {}),
       ...(isSettled ? {} : { unverified: true as const }),
       ...(known ? { state: known } : {}),
-      ...(before?.stack?.applied === undefined ? {} : { applied: before.stack.applied }),
+      ...definedFields({ applied: planAppliedBy(run.id, job.ledger, before) }),
       ...(before?.stack?.made ? { made: before.stack.made } : {}),
       ...(before?.stack?.fresh ? { fresh: true as const } : {}),
       ...(before?.stack?.previous?.run === run.id ? { previous: before.stack.previous } : {}),

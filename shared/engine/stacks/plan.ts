@@ -22,6 +22,7 @@ import { withRoleAccount } from './cluster.ts';
 import { planNotes } from './cluster-notes.ts';
 import { permissionsOf } from './cluster-refusal.ts';
 import { inStack, stackChanges, stackEffects, waitingHead, withUnknowns } from './effects.ts';
+import { planAppliedBy } from './entry.ts';
 import { excludedResult } from './excluded.ts';
 import { withFormerSecrets } from './former-secrets.ts';
 import {
@@ -70,7 +71,8 @@ export async function resolveStack(
   });
   const renamed = entryOf(ledger, resolved.identity) ? undefined : await findOwnStack(ports, run, resolved.identity);
   const { saved } = resolved.given;
-  const isSavedApplied = saved !== undefined && entryOf(ledger, resolved.identity)?.stack?.applied === saved.sha256;
+  const isSavedApplied =
+    saved !== undefined && planAppliedBy(run.id, ledger, entryOf(ledger, resolved.identity)) === saved.sha256;
   const may = stack.cluster && { may: permissionsOf({ ...job, ledger }, resolved) };
   return withFormerSecrets(job, { ...resolved, isSavedApplied, ...may }, [
     ...(ledger?.entries ?? []),

@@ -212,3 +212,29 @@ test('a simulation runs no job against a real cluster', async () => {
   expect(appOf(await apply([app]))?.problem?.code).toBe('STACK_NOT_SIMULATED');
   expect(harness.runner.began).toEqual([]);
 });
+
+describe('a saved plan that an earlier run has applied', () => {
+  async function released() {
+    const scope = openScope(production);
+    scope.clusters.at('one').plansByContent = true;
+    await scope.apply([app]);
+    return scope;
+  }
+
+  test('is applied again to revert a failed release', async () => {
+    const { apply, shop } = await released();
+    expect((await apply([releaseLine({ a: neverReady })])).status).toBe('failed');
+    expect(shop().live).toEqual({ a: neverReady });
+    expect(appOf(await apply([app]))?.status).toBe('applied');
+    expect(shop().live).toEqual({ a: '1' });
+  });
+
+  test('is applied again for each repair', async () => {
+    const { command, shop } = await released();
+    for (const edit of ['first', 'second']) {
+      shop().live['a'] = edit;
+      await command({ options: { busy: 'fail', reconcile: ['app'] } });
+      expect(shop().live).toEqual({ a: '1' });
+    }
+  });
+});

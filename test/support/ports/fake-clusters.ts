@@ -34,6 +34,8 @@ interface FakeCluster {
   readonly releases: Map<string, FakeRelease>;
   /** Names of ConfigMaps that exist and belong to no release. */
   readonly loose: Set<string>;
+  /** A saved plan names no revision, as with manifests, so equal values give an equal digest. */
+  plansByContent?: true;
 }
 
 export const fakeKubeconfig = (host: string, token = 'CANARY-token'): string =>
@@ -203,7 +205,7 @@ function driverOf(work: ToolWork, cluster: FakeCluster, newLineage: () => string
       ...sampleResources(resources().map((address) => ({ address, ids: [address], provider: 'kubernetes' }))),
     }),
     async plan(version) {
-      const bytes = Buffer.from(JSON.stringify([cluster.uid, wanted, current().state]));
+      const bytes = Buffer.from(JSON.stringify([cluster.uid, wanted, cluster.plansByContent ?? current().state]));
       return {
         changes: changesTo(wanted),
         drift: drift(),
