@@ -40,4 +40,25 @@ export const isValidLedgerLine = (line: unknown): boolean =>
 export const isEntry = (entry: unknown): boolean =>
   isPlainMap(entry) &&
   ['adapter', 'op', 'key', 'createdBy'].every((name) => isText(entry[name])) &&
-  isPlainMap(entry['account']);
+  isPlainMap(entry['account']) &&
+  hasTextCiphertexts(entry);
+
+/** The members of an entry that hold an encrypted value, directly or in another of these. */
+const holdersOfCiphertext = [
+  'previous',
+  'earlier',
+  'copy',
+  'original',
+  'onceOutputs',
+  'stack',
+  'before',
+  'baseline',
+  'command',
+  'last',
+  'begun',
+];
+
+const hasTextCiphertexts = (holder: unknown): boolean =>
+  !isPlainMap(holder) ||
+  ((holder['sealed'] === undefined || typeof holder['sealed'] === 'string') &&
+    holdersOfCiphertext.every((name) => hasTextCiphertexts(holder[name])));

@@ -1,5 +1,6 @@
 import { together } from '../../async/together.ts';
 import { codec } from '../../json/codec.ts';
+import { isPlainMap } from '../../json/json-value.ts';
 import type { HeldLease } from '../../model/ledger/held-lease.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { absent, all, atMost, equal, lacks, present } from '../../ports/condition.ts';
@@ -65,11 +66,18 @@ export async function readHead(table: Table, scope: string): Promise<Head | unde
 type Shelf = 'scope' | 'archived';
 const orderOf = (shelf: Shelf, at: ScopeAddress): string => `${shelf}#${at.scope}#${at.plan}#${at.environment}`;
 const listShelf = (table: Table, shelf: Shelf, repository: string, scope: string | undefined): Promise<Item[]> =>
-  table.list({
-    index: 'repo',
-    partition: repository,
-    prefix: scope === undefined ? `${shelf}#` : `${shelf}#${scope}#`,
-  });
+  listByPrefix(table, repository, scope === undefined ? `${shelf}#` : `${shelf}#${scope}#`);
+
+/** A damaged address is taken from the item's key, so that it stops only the runs that read that head. */
+async function listByPrefix(table: Table, repository: string, prefix: string): Promise<Item[]> {
+  const heads = await table.list({ index: 'repo', partition: repository, prefix });
+  return heads.map((head) =>
+    isAddress(head['address']) ? head : { ...head, address: scopeAddress(head.pk.replace(/^SCOPE#/, '')) },
+  );
+}
+
+const isAddress = (value: unknown): boolean =>
+  isPlainMap(value) && ['repository', 'plan', 'environment', 'scope'].every((part) => isText(value[part]));
 
 /**
  * Lists a repository's heads from its index, which may lag. With `scope`, such as `pr-7`, only that scope's, in every plan and environment.
@@ -84,7 +92,7 @@ export const listEveryHead = async (table: Table, repository: string, scope?: st
 
 /** The scopes of pull requests that have not been destroyed. */
 export async function livePreviews(table: Table, repository: string): Promise<ScopeAddress[]> {
-  const heads = await table.list({ index: 'repo', partition: repository, prefix: 'scope#pr-' });
+  const heads = await listByPrefix(table, repository, 'scope#pr-');
   return heads.flatMap(({ tombstone, address }) => (tombstone || !address ? [] : [address as ScopeAddress]));
 }
 
@@ -179,7 +187,8 @@ export function headOf(item: Item): Head {
     item,
     `The head of ${scopeText(item.pk)}`,
     1,
-    ({ version, fence, history }) => isText(version) && isNumber(fence) && Array.isArray(history),
+    ({ version, fence, history, address }) =>
+      isText(version) && isNumber(fence) && Array.isArray(history) && (address === undefined || isAddress(address)),
   );
   const {
     pk: _pk,

@@ -1,0 +1,61 @@
+/** A stored item with one field of the wrong type is named, and `recover` repairs it. */
+import { expect, test } from 'vitest';
+import { createHarness } from '../../../test/support/harness/harness.ts';
+import { ledgerLineOf } from '../../model/ledger/codec.ts';
+import { present } from '../../ports/condition.ts';
+import type { Item } from '../../ports/table.ts';
+import { listHeads } from '../../store/ledger/head.ts';
+
+const plan = (value: string) => [{ id: 'a', things: { [`a${value}`]: '1' } }];
+
+test.each([[null], [['main', 'main']], [[[[]]]], [7], ['']])(
+  'a head whose plan is %j stops only its own scope',
+  async (wrong) => {
+    const harness = createHarness();
+    const { table } = harness.memory;
+    await harness.release(7, 'one', plan('7'));
+    const head = (await listHeads(table, '7101'))[0] as Item;
+    await table.write(
+      { pk: head.pk, sk: head.sk },
+      { set: { address: { ...(head['address'] as object), plan: wrong } } },
+      present,
+    );
+
+    expect((await listHeads(table, '7101')).map(({ address }) => address)).toEqual([head['address']]);
+    expect((await harness.release(8, 'other', plan('8'))).outcome).toBe('complete');
+    const stopped = await harness.release(7, 'two', plan('7'));
+    expect((await harness.report(stopped.id)).problem).toMatchObject({
+      code: 'RECEIPT_CORRUPT',
+      message: expect.stringContaining('The head of 7101 / main / preview / pr-7 is damaged'),
+    });
+
+    await harness.command({
+      intent: 'recover',
+      commit: 'two',
+      scope: 'pr-7',
+      options: { busy: 'fail', confirmed: true },
+    });
+    await harness.quiet();
+    expect((await harness.release(7, 'three', plan('7'))).outcome).toBe('complete');
+  },
+);
+
+test.each([
+  (sealed: unknown) => ({ previous: { sealed } }),
+  (sealed: unknown) => ({ previous: { earlier: { sealed } } }),
+  (sealed: unknown) => ({ copy: { sealed } }),
+  (sealed: unknown) => ({ original: { sealed } }),
+  (sealed: unknown) => ({ onceOutputs: { sealed } }),
+  (sealed: unknown) => ({ stack: { sealed } }),
+  (sealed: unknown) => ({ stack: { before: { sealed } } }),
+  (sealed: unknown) => ({ stack: { baseline: { sealed } } }),
+  (sealed: unknown) => ({ command: { last: { sealed } } }),
+  (sealed: unknown) => ({ command: { begun: { sealed } } }),
+])('a ledger item is damaged if encrypted value %# is no text', (holding) => {
+  const entry = { adapter: 'example', op: 'things', key: 'a', createdBy: 'lockkeeper', account: {} };
+  const line = { pk: 'SCOPE#7101#main#preview#pr-7', sk: 'LEDGER#a', line: 'a', version: 'v', fence: 1, needs: [] };
+  const read = (sealed: unknown) => () => ledgerLineOf({ ...line, entries: [{ ...entry, ...holding(sealed) }] });
+  expect(read('v1.key.nonce.body')).not.toThrow();
+  for (const wrong of [null, 7, ['v1'], {}])
+    expect(read(wrong)).toThrow('Ledger item LEDGER#a of 7101 / main / preview / pr-7 is damaged');
+});
