@@ -144,6 +144,13 @@ describe('outputs', () => {
     expect(await write(format)).toMatchObject({ cause: 'output-missing', message: expect.stringContaining(why) });
   });
 
+  test.each(['1234567890123456789', '1.10', '1e3', '[12345678901234567890,{"a":0.50}]'])(
+    'the JSON value %s stays as written',
+    async (id) => {
+      expect(await write(`{"id":${id},"key":"k1234%s"}`)).toMatchObject({ outputs: { id: { value: id } } });
+    },
+  );
+
   test('a pipe in place of the file does not hang the job', async () => {
     expect(await run('mkfifo "$LOCKKEEPER_OUTPUT"', { outputs })).toMatchObject({ cause: 'output-missing' });
   });

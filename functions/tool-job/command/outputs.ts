@@ -1,4 +1,5 @@
 import { lstatSync, readFileSync } from 'node:fs';
+import { parseExact } from '../../../shared/json/exact-json.ts';
 import { isPlainMap } from '../../../shared/json/json-value.ts';
 import { tryParseJson } from '../../../shared/json/try-parse.ts';
 import type { CommandWork } from '../../../shared/model/iac/command-work.ts';
@@ -20,7 +21,7 @@ export function readOutputsFile(file: string): Written {
   if (!stats.isFile()) return 'is not a regular file';
   if (stats.size > maxBytes) return `is larger than ${maxBytes / 1024} KB`;
   const text = new TextDecoder().decode(readFileSync(file));
-  if (text.trimStart().startsWith('{')) return fromJson(tryParseJson(text));
+  if (text.trimStart().startsWith('{')) return fromJson(text);
   const values = new Map<string, string>();
   for (const [index, line] of text.split(/\r?\n/).entries()) {
     const [, name, value = ''] = /^(\w+)=(.*)$/s.exec(line) ?? [];
@@ -31,9 +32,10 @@ export function readOutputsFile(file: string): Written {
   return values;
 }
 
-function fromJson(json: unknown): Written {
-  if (!isPlainMap(json)) return 'is not valid JSON';
-  const entries = Object.entries(json).filter(([, value]) => value !== null);
+/** Numbers stay as written, because a long id would lose digits. */
+function fromJson(text: string): Written {
+  if (!isPlainMap(tryParseJson(text))) return 'is not valid JSON';
+  const entries = Object.entries(parseExact(text) as object).filter(([, value]) => value !== null);
   return new Map(entries.map(([name, value]) => [name, typeof value === 'string' ? value : JSON.stringify(value)]));
 }
 
