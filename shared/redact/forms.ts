@@ -35,7 +35,8 @@ export const mayBeFullyEscaped = (text: string): boolean => /&#|%..%/.test(text)
 
 export function formsOf(value: string): SecretForms {
   const lines = value.split(/\r\n|\r|\n/).filter((line) => line.length >= minLineLength);
-  const parts = [...new Set([value, ...flattenedForms(value), ...lines])];
+  // Python's configuration files, and so Alembic, need each `%` doubled.
+  const parts = [...new Set([value, value.replaceAll('%', '%%'), ...flattenedForms(value), ...lines])];
   const long = (form: Form) => form.text.length >= minSecretLength;
   return {
     forms: parts.flatMap(encodedForms).filter(long),

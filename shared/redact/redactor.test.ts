@@ -13,6 +13,11 @@ describe('text', () => {
     expect(withValues('hunter2').mask('hunter2, and again: xhunter2x')).toBe('[REDACTED], and again: x[REDACTED]x');
   });
 
+  test('a value is masked with each percent sign doubled', () => {
+    const url = 'postgresql://gardener:x%40Marigold7Tulip9Fern%21@db.garden.example/app';
+    expect(withValues(url).mask(`cannot use ${url.replaceAll('%', '%%')}`)).toBe('cannot use [REDACTED]');
+  });
+
   test('overlapping values are both masked', () => {
     expect(withValues('abcdef', 'defghi').mask('<abcdefghi>')).toBe('<[REDACTED]>');
   });
