@@ -60,6 +60,8 @@ export async function runnerReport(
   const details = await ports.tools.inspect(job);
   const cap = capOf(details, timeLimitMs);
   const advice = isBuildToken(details.token) && details.state === 'failed' ? [sharingAdvice] : [];
-  const summary = [details.summary ?? [], advice].flat().join(' ');
+  // A job that stopped its tool and reported that has itself succeeded, which says nothing about the tool.
+  const status = 'outcome' in ended ? [] : (details.summary ?? []);
+  const summary = [status, advice].flat().join(' ');
   return { ...(summary ? { summary } : {}), ...(cap ? { cappedAtMs: cap.ms } : {}) };
 }
