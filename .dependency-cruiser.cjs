@@ -22,7 +22,7 @@ const layers = {
   'shared/adapters': 'definition params http http-api',
   'shared/adapters/http-api': '. resource',
   'shared/drift': 'format readers',
-  'shared/engine': 'values inspect apply remove stacks commands redeploy restore jobs',
+  'shared/engine': 'values inspect apply remove stacks commands redeploy restore kinds jobs',
   'shared/iac': 'values diff checkout definition * . usage',
   'shared/iac/kubernetes': '. rollout',
   'shared/intake': 'requests schedule',

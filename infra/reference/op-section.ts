@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { stackOpOf } from '../../shared/model/op/line-kind.ts';
 import type { Op } from '../../shared/model/op/op.ts';
 import { code, table } from './markdown.ts';
 
@@ -30,7 +31,7 @@ function outputs(op: Op): string {
     sensitive ? `${about} Sensitive.` : about,
   ]);
   if (rows.length > 0) return table(['Output', 'Available', 'Description'], rows);
-  return op.stack ? 'Outputs are those listed in `outputs`.' : 'No outputs.';
+  return stackOpOf(op) ? 'Outputs are those listed in `outputs`.' : 'No outputs.';
 }
 
 const jsonSchemaOf = (schema: z.ZodType) =>

@@ -1,5 +1,6 @@
 import { adapters } from '../../adapters.ts';
 import type { Problem } from '../errors/error.ts';
+import { declaredKinds } from '../model/op/line-kind.ts';
 import type { Op, OpRegistry } from '../model/op/op.ts';
 import { clerk } from './clerk/adapter.ts';
 import { cloudflare } from './cloudflare/adapter.ts';
@@ -32,12 +33,15 @@ export const providerAdapters: readonly Adapter[] = [
   planetscale,
 ];
 
-/** Indexes ops by adapter and name. @throws Error on a duplicate. */
+/** Indexes ops by adapter and name. @throws Error on a duplicate, and on an op of two kinds. */
 export function createRegistry(ops: readonly Op[]): OpRegistry {
   const byAdapter = new Map<string, Map<string, Op>>();
   for (const op of ops) {
     const named = byAdapter.get(op.adapter) ?? new Map<string, Op>();
     if (named.has(op.name)) throw new Error(`The op ${op.adapter}.${op.name} is registered twice. Check adapters.ts.`);
+    const kinds = declaredKinds(op).map(({ kind }) => kind);
+    if (kinds.length > 1)
+      throw new Error(`The op ${op.adapter}.${op.name} sets ${kinds.join(' and ')}. Keep one of them.`);
     byAdapter.set(op.adapter, named.set(op.name, op));
   }
   return {

@@ -11,6 +11,7 @@ import {
   type ReleaseContext,
   type TextForm,
 } from '../model/config/plan.ts';
+import { stackOpOf } from '../model/op/line-kind.ts';
 import type { Op, OpRegistry } from '../model/op/op.ts';
 import { didYouMean } from '../text/nearest.ts';
 import { listed, quoted } from '../text/quoted.ts';
@@ -111,7 +112,7 @@ function activeLine(
   const provider = op.providerFor?.(block, params, variable) ?? block;
   const credentials = op.credentialsFor?.(provider).map((credential) => credential.variable) ?? [];
   const own = credentials.length === 0 ? {} : { credentials };
-  const declared = op.stack && line.dependsOn.length > 0 ? { dependsOn: line.dependsOn } : {};
+  const declared = stackOpOf(op) && line.dependsOn.length > 0 ? { dependsOn: line.dependsOn } : {};
   const origin = recipe && { recipe: { name: recipe.name, locator: recipe.locator }, fieldParams: recipe.fieldParams };
   const isScoped = (name: string): boolean =>
     name === 'name' || op.defaults(given, { ...context, scope: `${context.scope}0` })[name] !== params[name];

@@ -3,6 +3,7 @@ import type { CredentialSpec } from '../http/credential.ts';
 import type { WriteGuard } from '../http/request.ts';
 import type { ProviderBlock, ReleaseContext } from '../model/config/plan.ts';
 import type { OpCall } from '../model/op/call.ts';
+import { stackOpOf } from '../model/op/line-kind.ts';
 import type { Op } from '../model/op/op.ts';
 import type { Run } from '../model/run/run.ts';
 import type { RunLine } from '../model/run/run-line.ts';
@@ -35,7 +36,7 @@ export function opOf(ports: Pick<Ports, 'registry'>, at: { adapter: string; op: 
 
 /** Whether a line is a Terraform, OpenTofu or Pulumi stack. */
 export const isStack = (ports: Pick<Ports, 'registry'>, at: { adapter: string; op: string }): boolean =>
-  ports.registry.find(at.adapter, at.op)?.stack !== undefined;
+  stackOpOf(ports.registry.find(at.adapter, at.op)) !== undefined;
 
 /** The adapter's credentials plus any that the provider block names. */
 export const credentialsOf = (op: Op, provider: ProviderBlock): readonly CredentialSpec[] => [
@@ -68,7 +69,8 @@ export const identityOf = (
   op: Op,
   { repository }: Pick<Run, 'repository'>,
   bound: Omit<OpCall, 'identity'>,
-): Promise<Record<string, string>> => (op.stack ? Promise.resolve({ repository: repository.id }) : op.identity(bound));
+): Promise<Record<string, string>> =>
+  stackOpOf(op) ? Promise.resolve({ repository: repository.id }) : op.identity(bound);
 
 /** Masks secrets in a problem so that it can be stored and displayed. */
 export function maskProblem(ports: Pick<WorkerPorts, 'redactor'>, problem: Problem): Problem {

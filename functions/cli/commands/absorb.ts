@@ -1,6 +1,7 @@
 import { resolve } from 'node:path';
 import { registry } from '../../../shared/adapters/registry.ts';
 import type { DriftItem } from '../../../shared/model/ledger/drift.ts';
+import { stackOpOf } from '../../../shared/model/op/line-kind.ts';
 import type { LineReport } from '../../../shared/model/run/report.ts';
 import {
   type AbsorbedValue,
@@ -58,7 +59,7 @@ export function absorbInto(
   const ids = lines.map(({ id }) => id);
   assertLineExists(line, ids);
   const found = lines.find(({ id }) => id === line) as LineReport;
-  if (registry.find(found.adapter, found.op)?.stack !== undefined) {
+  if (stackOpOf(registry.find(found.adapter, found.op))) {
     const hint = 'Update the stack’s own files with the live values, and commit them.';
     throw cannotAbsorb(line, 'it is a stack, whose resources are defined outside the plan file', hint);
   }

@@ -4,6 +4,7 @@ import type { LineFacts, PlanFacts } from '../../model/approval/plan-facts.ts';
 import { type Denial, type RequiredReview, type Ruling, strictest } from '../../model/approval/ruling.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import { verdicts } from '../../model/config/rule.ts';
+import { stackOpOf } from '../../model/op/line-kind.ts';
 import type { OpRegistry } from '../../model/op/op.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { environmentPolicy, isProtected } from '../../policy/policy.ts';
@@ -50,7 +51,7 @@ export function subjectsIn(
 ): Subject[] {
   return subjectsOf(line, facts, kind, (name) => {
     const [adapter = '', op = ''] = name.split('.');
-    return registry.find(adapter, op)?.stack !== undefined;
+    return stackOpOf(registry.find(adapter, op)) !== undefined;
   });
 }
 

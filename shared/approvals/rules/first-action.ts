@@ -1,5 +1,6 @@
 import type { RuleAction } from '../../model/config/rule.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
+import { lineTraitsOf } from '../../model/op/line-kind.ts';
 import type { OpRegistry } from '../../model/op/op.ts';
 import type { LineSpec } from '../../model/run/run-line.ts';
 
@@ -20,6 +21,5 @@ export function firstAction(
       (held.line === line.id || !ids.has(held.line)) &&
       held.entries.some((entry) => entry.adapter === line.adapter && entry.op === line.op),
   );
-  if (!op || op.stack || mayExist) return undefined;
-  return op.manual ? 'todo' : (op.action ?? op.command) ? 'run' : 'create';
+  return op && !mayExist ? lineTraitsOf(op).firstAction : undefined;
 }

@@ -1,6 +1,7 @@
 /** After a key rotation, an apply moves each line's ledger entries to the current keys, so that the previous keys can be retired. */
 import { commandContext } from '../../model/ledger/command-entry.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
+import type { JobOutcome } from '../../model/run/run-line.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
 import { canDecrypt, decrypt, encrypt, encryptionKeyIdOf } from '../../secrets/encryption.ts';
 import type { Fingerprint } from '../../secrets/fingerprint.ts';
@@ -10,8 +11,19 @@ import { onceOutputsContext } from '../inspect/stored-once.ts';
 import { previousContext } from '../values/encrypted-value.ts';
 import { originalContext } from './original-value.ts';
 
+/** Calls `apply`, and renews the line's entries if it succeeds. */
+export async function withRenewal<Job extends ApplyContext>(
+  job: Job,
+  apply: (job: Job) => Promise<JobOutcome>,
+): Promise<JobOutcome> {
+  const noting = { ...job, ports: notingFingerprints(job.ports) };
+  const outcome = await apply(noting);
+  if ('result' in outcome && ['applied', 'unchanged'].includes(outcome.result.status)) await renewEntries(noting);
+  return outcome;
+}
+
 /** A fingerprint cannot be converted without its text, so the job notes each one that it computes. */
-export function notingFingerprints(ports: WorkerPorts): WorkerPorts {
+function notingFingerprints(ports: WorkerPorts): WorkerPorts {
   const { fingerprint, sealing } = ports.keys;
   return fingerprint.previous || sealing.previous
     ? { ...ports, keys: { sealing, fingerprint: { ...fingerprint, renewals: new Map() } } }
@@ -19,7 +31,7 @@ export function notingFingerprints(ports: WorkerPorts): WorkerPorts {
 }
 
 /** Call after the line's last write, with the ports of {@link notingFingerprints}. Changes what an entry is written with, never what it says. */
-export async function renewEntries({ ports, scope, lease, run, line }: ApplyContext): Promise<void> {
+async function renewEntries({ ports, scope, lease, run, line }: ApplyContext): Promise<void> {
   const { renewals } = ports.keys.fingerprint;
   const ledger = renewals && (await readLedgerLine(ports.table, scope, line.spec.id));
   if (!renewals || !ledger) return;

@@ -10,16 +10,14 @@ import type { Entry } from '../../model/ledger/entry.ts';
 import { declaredOutputs } from '../../model/op/declared-outputs.ts';
 import type { JobOutcome, LineResult, RunLine } from '../../model/run/run-line.ts';
 import { fingerprint } from '../../secrets/fingerprint.ts';
-import { isStale } from '../../store/approvals/stale-plans.ts';
 import { consumeOverride } from '../../store/overrides/override.ts';
 import { isoNow } from '../../time/timestamps.ts';
-import { applyReadyLine, markStale, skipInStaleRound } from '../apply/apply-job.ts';
+import { markStale } from '../apply/mark-stale.ts';
 import { buildOneTimeEntry } from '../apply/one-time-entry.ts';
 import type { ApplyContext } from '../inspect/context.ts';
 import { isUnselectedLine, unselectedResult } from '../inspect/dashboard-selection.ts';
 import { givenOutputs } from '../inspect/effects.ts';
-import { hasBegunTool } from '../stacks/run.ts';
-import { blockedBy, emptyResult, type LineJob } from '../values/job-outcomes.ts';
+import { blockedBy, emptyResult } from '../values/job-outcomes.ts';
 import { dueCommand, runEffect, unchangedCommand } from './change.ts';
 import { commandOf, finishRename, saveCommand, withCommand } from './entry.ts';
 import { type CommandEvaluation, evaluateCommand } from './evaluate.ts';
@@ -37,18 +35,12 @@ interface CommandApplyContext extends ApplyContext, Pick<CommandContext, 'needs'
  * Applies one command line. Its job outlives this function, so each invocation resumes from the ledger (P9). One write
  * records the attempt and its job, and one write ends both. A job that has started is followed to its end.
  */
-export const applyCommandLine: LineJob = async (ports, run, line, secrets) => {
-  const begun = await hasBegunTool(ports, run, line);
-  if (!begun && run.progress.stopping) return { result: { ...emptyResult, status: 'skipped' } };
-  if (!begun && run.settings.gated && (await isStale(ports, run))) return skipInStaleRound(ports, run, line);
-  return applyReadyLine(ports, run, line, secrets, async (base, _secrets, needs) => {
-    const job = { ...base, line, secrets, needs };
-    if (!begun) await stopEarlierJob(job);
-    // Even after the attempt has ended, a repeated delivery must show why it ran, so compare with the one before it.
-    const evaluation = await evaluateCommand(begun ? beforeAttempt(job) : job);
-    return begun ? follow(job, evaluation) : start(job, evaluation);
-  });
-};
+export async function applyCommand(job: CommandApplyContext, begun: boolean): Promise<JobOutcome> {
+  if (!begun) await stopEarlierJob(job);
+  // Even after the attempt has ended, a repeated delivery must show why it ran, so compare with the one before it.
+  const evaluation = await evaluateCommand(begun ? beforeAttempt(job) : job);
+  return begun ? follow(job, evaluation) : start(job, evaluation);
+}
 
 function beforeAttempt(job: CommandApplyContext): CommandApplyContext {
   const entry = commandOf(job.ledger);

@@ -10,12 +10,12 @@ import {
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
 import type { JobOutcome, LineResult } from '../../model/run/run-line.ts';
 import { saveLedgerLine } from '../../store/ledger/ledger-line.ts';
-import { unresolvedSecret } from '../apply/apply-job.ts';
 import { destroyCommandEffect } from '../remove/removal-effects.ts';
 import { previousUndoOutcome } from '../remove/undo-line.ts';
 import { sourceProblem } from '../stacks/job.ts';
 import { forgetCommand } from '../stacks/state-problem.ts';
 import type { StackUndoContext } from '../stacks/undo.ts';
+import { unresolvedSecret } from '../values/check-inputs.ts';
 import { emptyResult } from '../values/job-outcomes.ts';
 import { recheckSources } from '../values/production-outputs.ts';
 import { commandOf, saveCommand, withCommand } from './entry.ts';

@@ -12,6 +12,7 @@ import {
 import { stackKey } from '../../model/iac/tool-work.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
 import type { Identity } from '../../model/ledger/identity.ts';
+import { stackOpOf } from '../../model/op/line-kind.ts';
 import type { Op } from '../../model/op/op.ts';
 import type { Resolved } from '../../model/op/value.ts';
 import type { LineSpec } from '../../model/run/run-line.ts';
@@ -43,7 +44,7 @@ export function declarationOf(
   line: DeclaringLine,
 ): Declaration {
   const op = opOf(ports, line);
-  const known = { line: line.id, adapter: line.adapter, provider: line.provider, isStack: op.stack !== undefined };
+  const known = { line: line.id, adapter: line.adapter, provider: line.provider, isStack: stackOpOf(op) !== undefined };
   try {
     // Whatever differs between two different stand-ins comes from an unknown value.
     const one = keysWith(op, line.params, context, 'aaaaaaaa');
@@ -57,15 +58,16 @@ export function declarationOf(
 }
 
 function keysWith(op: Op, params: Params, context: ReleaseContext, standIn: string): string[] {
+  const stack = stackOpOf(op);
   const resolve = (name: string, value: PlanValue): [string, Resolved] => {
-    const output = op.stack || op.keyParams.includes(name) ? standIn : undefined;
+    const output = stack || op.keyParams.includes(name) ? standIn : undefined;
     const sources = { output: () => ({ value: output, sensitive: false }), secret: () => standIn };
     return [name, resolveParams({ value }, sources)['value'] as Resolved];
   };
   const resolved = Object.fromEntries(
     Object.entries(params).map(([name, value]) => resolve(name, keepAsPending(value))),
   );
-  if (op.stack) return [stackKey(op.stack.of(resolved).root)];
+  if (stack) return [stackKey(stack.of(resolved).root)];
   return op.diff(resolved, emptyReading(op), context).map(({ key }) => key);
 }
 

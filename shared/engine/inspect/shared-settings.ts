@@ -2,10 +2,12 @@
  * Finds values that differ between previews but go to a resource that all previews share. It plans the lines for two imaginary previews, as
  * if nothing existed: a resource with the same key in both is shared. So it works for every op, and needs no provider.
  */
+
 import { isDeepStrictEqual } from 'node:util';
 import type { Problem } from '../../errors/error.ts';
 import type { ActiveLine, Plan, ReleaseContext } from '../../model/config/plan.ts';
 import { declaredOutputs } from '../../model/op/declared-outputs.ts';
+import { classify } from '../../model/op/line-kind.ts';
 import type { Op } from '../../model/op/op.ts';
 import type { ResourceChange } from '../../model/op/resource.ts';
 import type { ResolvedParams } from '../../model/op/value.ts';
@@ -75,7 +77,7 @@ function withStandIns({ params }: ActiveLine, varies: (line: string, output: str
 
 /** Empty for a line that holds no setting, and for one that does not accept the stand-ins. */
 function changesOf(op: Op, params: ResolvedParams, context: ReleaseContext): readonly ResourceChange[] {
-  if (op.stack || op.command || op.action || op.manual || op.promotes !== undefined) return [];
+  if (classify(op).kind !== 'resource' || op.promotes !== undefined) return [];
   return unlessRefused(() => op.diff(params, emptyReading(op), context)) ?? [];
 }
 

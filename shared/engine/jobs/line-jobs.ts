@@ -2,25 +2,18 @@ import type { LinePhase } from '../../model/phase/phase.ts';
 import { isCancelled, keepsResources, kindOf } from '../../model/run/run.ts';
 import type { RunKind } from '../../model/run/run-kind.ts';
 import { usesToolJob } from '../../model/run/run-line.ts';
-import { opOf } from '../../runtime/line-call.ts';
-import { runApplyJob } from '../apply/apply-job.ts';
-import { applyCommandLine } from '../commands/apply.ts';
 import { redeployLine } from '../redeploy/redeploy-job.ts';
 import { redeployRestored } from '../restore/redeploy.ts';
-import { applyStackLine } from '../stacks/apply.ts';
 import { hasBegunTool } from '../stacks/run.ts';
 import type { LineJob } from '../values/job-outcomes.ts';
+import { runApplyJob } from './apply-job.ts';
 import { applyLedgerOnly, planLedgerOnly } from './ledger-only.ts';
-import { runPlanJob } from './plan-job.ts';
+import { runPlanJob, runScanJob } from './plan-job.ts';
 import { planRemovalLine } from './plan-removal.ts';
-import { runScanJob } from './scan-line.ts';
 import { runUndoJob } from './undo-job.ts';
 
-const applyLine: LineJob = (ports, run, line, secrets) => {
-  if (line.spec.redeploy) return redeployLine(ports, run, line, secrets);
-  const { stack, command } = opOf(ports, line.spec);
-  return (stack ? applyStackLine : command ? applyCommandLine : runApplyJob)(ports, run, line, secrets);
-};
+const applyLine: LineJob = (ports, run, line, secrets) =>
+  (line.spec.redeploy ? redeployLine : runApplyJob)(ports, run, line, secrets);
 
 const undoLine: LineJob = (ports, run, line, secrets) =>
   (line.spec.redeploy?.afterRestore ? redeployRestored : runUndoJob)(ports, run, line, secrets);

@@ -1,7 +1,8 @@
-import { isUnreadable, type Problem } from '../../errors/error.ts';
+import { isUnreadable } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import { areEffectsApproved, type Effect, type GivenOutputs } from '../../model/approval/effect.ts';
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
+import { classify } from '../../model/op/line-kind.ts';
 import { isRollingBack } from '../../model/phase/phase.ts';
 import type { Run } from '../../model/run/run.ts';
 import { type JobOutcome, type LineResult, type RunLine, usesToolJob } from '../../model/run/run-line.ts';
@@ -19,16 +20,14 @@ import { consumeOverride, readOverride } from '../../store/overrides/override.ts
 import { pruneFilter } from '../../store/runs/undo.ts';
 import { entryCalls } from '../apply/entry-call.ts';
 import { pendingStep } from '../apply/manual-step.ts';
-import { destroyCommand } from '../commands/destroy.ts';
-import { previewRemoval } from '../remove/removal.ts';
-import { previousUndoOutcome, type UndoResult, undoLine } from '../remove/undo-line.ts';
-import { planRestore } from '../restore/evaluate.ts';
+import type { UndoJob, Undone } from '../kinds/line-kind.ts';
+import { lineKinds } from '../kinds/line-kinds.ts';
+import { previousUndoOutcome } from '../remove/undo-line.ts';
 import { spareLiveResources } from '../restore/promoted.ts';
-import { type RestoreContext, type RestoreResult, restoreLine } from '../restore/restore-line.ts';
+import type { RestoreContext } from '../restore/restore-line.ts';
 import { type EntryFilter, releasesToRestore, restoredByRollback, restoredByUndo } from '../restore/selection.ts';
-import { type RestoredRelease, restoreRelease } from '../stacks/restore.ts';
 import { hasBegunTool } from '../stacks/run.ts';
-import { isStackEntry, keptStacks, undoStacks } from '../stacks/undo.ts';
+import { keptStacks } from '../stacks/undo.ts';
 import { readDependencies } from '../values/inputs.ts';
 import type { LineJob } from '../values/job-outcomes.ts';
 import { emptyResult, leaseLost, planStale } from '../values/job-outcomes.ts';
@@ -60,38 +59,26 @@ export const runUndoJob: LineJob = async (ports, run, line, secrets) => {
   const guard = deadline(ports.clock, line.until, entry.lease.deadline);
   const { removes, restores, releases } = await selectEntries(ports, run);
   const { removes: taken, kept: spared } = await spareLiveResources(ports, run, found, removes);
-  const only = (one: Entry): boolean => taken(one) && !isStackEntry(one);
   const attempt = { holder: lockHolder(run.id, line.spec.id, line.attempt), until: line.until };
   const callOf = entryCalls(ports, run, line.spec.id, secrets, guard);
-  const context = { ports, run, scope, lease: entry.lease, guard, ledger: found, callOf, attempt };
-  const stackContext = { ...context, line, secrets };
-  const stacks = await (rollingBack ? restoreRelease(stackContext, releases) : undoStacks(stackContext, taken));
-  if (!('ledger' in stacks)) return stacks;
   const approved = rollingBack ? undefined : line.spec.approved;
   const mayWrite = approved && ((...effects: Effect[]) => areEffectsApproved(effects, approved, noOutputs));
-  const withStacks = { ...stackContext, ledger: stacks.ledger };
-  const commands = rollingBack ? stacks : await destroyCommand(withStacks, taken, mayWrite ?? (() => true), begun);
-  if (commands === 'stale') return markStale(ports, run, line);
-  if (!('ledger' in commands)) return commands;
-  const { ledger } = commands;
-  // mutation-point: undo.check-line-effects
-  if (mayWrite && !mayWrite(...(await previewRemoval({ ports, run, scope, ledger, callOf }, only)).effects))
-    return markStale(ports, run, line);
-  if (mayWrite?.(...(await planRestore({ ...context, ledger }, restores)).effects) === false)
-    return markStale(ports, run, line);
-  const undone = await restoreThenRemove({ ...context, ledger, restores, removes: taken, mayWrite }, only, blocked);
+  const context = { ports, run, scope, line, secrets, lease: entry.lease, guard, ledger: found, callOf, attempt };
+  const undone = await undoEachKind({ ...context, removes: taken, restores, releases, blocked, mayWrite, begun });
+  if (!('ledger' in undone)) return undone;
   if (undone.planStale) return markStale(ports, run, line);
-  if (undone.ledger.entries.length === 0) await consumeConfirmation(ports, run, line.spec.id, ledger);
+  if (undone.ledger.entries.length === 0) await consumeConfirmation(ports, run, line.spec.id, found);
   // The line has no resources left, so its drift acceptance ends.
   if (undone.ledger.entries.length === 0 && !rollingBack) await endAcceptance(ports, scope, run.id, line.spec.id);
   const kept = [...undone.kept, ...spared];
   const notRestored = [...undone.notRestored, ...spared];
   return {
     result: rollingBack
-      ? rolledBack(
-          { ...undone, notRestored, kept: [...kept, ...keptStacks(found, (one) => taken(one) && !releases(one))] },
-          stacks,
-        )
+      ? rolledBack({
+          ...undone,
+          notRestored,
+          kept: [...kept, ...keptStacks(found, (one) => taken(one) && !releases(one))],
+        })
       : destroyed({ ...undone, kept }, line.spec.id),
   };
 };
@@ -109,20 +96,18 @@ async function selectEntries(
   return { removes, restores: (entry) => updated(entry) && !removes(entry), releases: releasesToRestore(run, head) };
 }
 
-type Reverted = UndoResult & RestoreResult;
-
-/** @param blocked if set, the reason why the line's resources must not be deleted. */
-async function restoreThenRemove(job: RestoreContext, only: EntryFilter, blocked?: Problem): Promise<Reverted> {
-  const restored = await restoreLine(job);
-  const context = { ...job, ledger: restored.ledger };
-  const problem = restored.problem ?? (context.ledger.entries.some(job.removes) ? blocked : undefined);
-  if (problem || restored.planStale)
-    return { ...previousUndoOutcome(context), ...restored, ...(problem && { problem }) };
-  return { ...restored, ...(await undoLine(context, only, job.mayWrite)) };
+async function undoEachKind(job: UndoJob): Promise<Undone | JobOutcome> {
+  let undone: Undone = { ...previousUndoOutcome(job), ledger: job.ledger, notRestored: [] };
+  for (const kind of Object.values(lineKinds)) {
+    const next = await kind.undo({ ...job, ledger: undone.ledger }, undone);
+    if (!('ledger' in next) || next.problem || next.waitsFor || next.planStale) return next;
+    undone = next;
+  }
+  return undone;
 }
 
 /** @param removal the note that lists what was removed. */
-const notesOf = (removal: 'undone' | 'destroyed', reverted: Reverted): Record<string, string> => ({
+const notesOf = (removal: 'undone' | 'destroyed', reverted: Undone): Record<string, string> => ({
   ...(reverted.restored && { restored: reverted.restored.join(', ') }),
   ...(reverted.notRestored.length > 0 && { unrestored: reverted.notRestored.join(', ') }),
   ...(reverted.destroyed.length > 0 && { [removal]: reverted.destroyed.join(', ') }),
@@ -147,16 +132,17 @@ async function markStale(ports: Pick<Ports, 'table' | 'clock' | 'ids'>, run: Run
  * line empty and repeats this.
  */
 async function consumeConfirmation(ports: WorkerPorts, run: Run, line: string, ledger: LedgerLine): Promise<void> {
-  if (!ports.registry.find(ledger.adapter, ledger.op)?.manual) return;
+  const op = ports.registry.find(ledger.adapter, ledger.op);
+  if (!op || classify(op).kind !== 'manual') return;
   const confirmation = await readOverride(ports.table, runScope(run), 'confirm', line);
   if (confirmation) await consumeOverride(ports, runScope(run), run.id, confirmation);
 }
 
-function rolledBack(reverted: Reverted, release: RestoredRelease): LineResult {
-  const { problem = release.problem, kept } = reverted;
+function rolledBack(reverted: Undone): LineResult {
+  const { release, problem = release?.problem, kept } = reverted;
   const notes = {
     ...notesOf('undone', reverted),
-    ...definedFields({ restored: release.restored, unrestored: release.left }),
+    ...definedFields({ restored: release?.restored, unrestored: release?.left }),
   };
   if (!problem) return { ...emptyResult, status: 'rolled_back', notes, kept };
   const code = problem.code === 'DEPENDENCY_BLOCKED' ? problem.code : 'ROLLBACK_FAILED';
@@ -166,11 +152,11 @@ function rolledBack(reverted: Reverted, release: RestoredRelease): LineResult {
     notes,
     kept,
     problem: { ...problem, code },
-    ...definedFields({ stack: release.stack }),
+    ...definedFields({ stack: release?.stack }),
   };
 }
 
-function destroyed(reverted: Reverted, line: string): LineResult {
+function destroyed(reverted: Undone, line: string): LineResult {
   const { problem, kept, waitsFor } = reverted;
   const notes = notesOf('destroyed', reverted);
   if (waitsFor) {

@@ -7,7 +7,7 @@ import type { Run } from '../../model/run/run.ts';
 import type { LineSpec } from '../../model/run/run-line.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import type { PhaseLine } from '../../store/runs/phase.ts';
-import type { DependencyState } from '../values/inputs.ts';
+import type { LineDependency } from '../values/inputs.ts';
 import { promotedBy } from './with-redeploys.ts';
 
 /** Makes each promotion depend on the lines that write into its deployment, except those that depend on it. */
@@ -35,9 +35,9 @@ export function withPlannedRedeploy(
   ports: Pick<Ports, 'registry'>,
   run: Run,
   spec: LineSpec,
-  needs: DependencyState,
+  needs: readonly LineDependency[],
   call: OpCall,
 ): OpCall {
-  const writers = needs.state === 'ready' && !isScan(run.kind) ? promotedBy(ports, run, spec, needs.lines) : [];
+  const writers = isScan(run.kind) ? [] : promotedBy(ports, run, spec, needs);
   return writers.some(({ result }) => result?.status !== 'unchanged') ? { ...call, redeployPlanned: true } : call;
 }

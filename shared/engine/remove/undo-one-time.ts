@@ -1,5 +1,6 @@
 import type { Effect } from '../../model/approval/effect.ts';
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
+import { asKind } from '../../model/op/line-kind.ts';
 import type { LineResult } from '../../model/run/run-line.ts';
 import { confirmCommand } from '../../model/run/suggested-commands.ts';
 import { undoIdempotencyKey } from '../apply/action.ts';
@@ -26,7 +27,7 @@ export async function undoOneTime(
   if (entry.action?.undo === undefined) return {};
   if (!mayWrite(undoRequestEffect(context.ports, entry))) return { planStale: true };
   const { op, call } = await context.callOf(entry);
-  await op.action?.sendUndo(entry.action.undo, call, undoIdempotencyKey(context.scope, entry));
+  await asKind('action', op).action.sendUndo(entry.action.undo, call, undoIdempotencyKey(context.scope, entry));
   return { undone: entry.label };
 }
 

@@ -3,29 +3,16 @@ import type { StateFacts } from '../../model/iac/state-facts.ts';
 import type { ToolRecord } from '../../model/iac/tool-record.ts';
 import { entryOf } from '../../model/ledger/entry.ts';
 import type { StackOp } from '../../model/op/kinds.ts';
-import type { Run } from '../../model/run/run.ts';
-import type { JobOutcome, RunLine } from '../../model/run/run-line.ts';
-import { runScope } from '../../model/run/run-scope.ts';
-import { deadline } from '../../runtime/deadline.ts';
-import { bindLineOp } from '../../runtime/line-call.ts';
-import type { WorkerPorts } from '../../runtime/ports.ts';
-import { isStale, recordWaitEnded } from '../../store/approvals/stale-plans.ts';
+import { asKind } from '../../model/op/line-kind.ts';
+import type { JobOutcome } from '../../model/run/run-line.ts';
+import { recordWaitEnded } from '../../store/approvals/stale-plans.ts';
 import { takeClaim } from '../../store/lease/claim.ts';
-import { enterLease } from '../../store/lease/lease.ts';
-import { lockHolder } from '../../store/lease/parent-lock.ts';
 import { saveLedgerLine } from '../../store/ledger/ledger-line.ts';
-import { checkInputsReady, ensureLedgerLine, skipInStaleRound } from '../apply/apply-job.ts';
 import { inheritIdentity } from '../apply/inherit.ts';
 import { idleLines } from '../apply/record-uses.ts';
-import { nothingToAdopt } from '../inspect/adoption.ts';
-import { isUnselectedLine, unselectedResult } from '../inspect/dashboard-selection.ts';
-import { nothingToAccept } from '../inspect/drift-acceptance.ts';
 import { readOwnership } from '../inspect/ownership.ts';
-import { readDependencies, resolveLine } from '../values/inputs.ts';
-import { emptyResult, leaseLost, planStale } from '../values/job-outcomes.ts';
-import type { RunSecrets } from '../values/run-secrets.ts';
+import { emptyResult, planStale } from '../values/job-outcomes.ts';
 import { secretInIdentity } from '../values/secret-in-identity.ts';
-import { stateInParams } from '../values/state-database.ts';
 import { acceptState, assumeRecordedState } from './accept-state.ts';
 import { answerJob } from './answer-job.ts';
 import { buildApplyCommand, isApplied, isApproved, isSavedPlanAvailable } from './approval.ts';
@@ -36,11 +23,10 @@ import { checkStackRunnable, lastSeenOf, stackLabel, stackOwnedByOther, stackReq
 import { isRecordedState, isSettled } from './judge-state.ts';
 import { wantedOutputs } from './outputs.ts';
 import { planStack, resolveStack } from './plan.ts';
-import { readUnselectedStack } from './read-only.ts';
 import { recordNoWrites, type StackApplyContext, saveEntry } from './record.ts';
 import { recordRelease } from './release.ts';
 import { relyingScopes, stackInUse } from './relying-scopes.ts';
-import { hasBegunTool, judgedRecord, runUnderLease, stateToJudge, withholdInput } from './run.ts';
+import { judgedRecord, runUnderLease, stateToJudge, withholdInput } from './run.ts';
 import { isAppliedUpstream, isPlannedBeforeUpstream } from './upstream.ts';
 import { isWatched, skipIfUnchanged } from './when-changed.ts';
 
@@ -48,58 +34,12 @@ import { isWatched, skipIfUnchanged } from './when-changed.ts';
  * Applies one stack line. The tool job outlives this function, so each invocation resumes from stored state (P9): claim the stack, mark its
  * entry as begun, record and start the job, poll it, then update the entry and close the job record in one write.
  */
-export async function applyStackLine(
-  ports: WorkerPorts,
-  run: Run,
-  line: RunLine,
-  secrets: RunSecrets,
+export async function applyStack(
+  base: Omit<StackApplyContext, 'hand'>,
+  stackOp: StackOp,
+  begun: boolean,
 ): Promise<JobOutcome> {
-  const begun = await hasBegunTool(ports, run, line);
-  if (!begun && run.progress.stopping) return { result: { ...emptyResult, status: 'skipped' } };
-  if (!begun && run.settings.gated && (await isStale(ports, run))) return skipInStaleRound(ports, run, line);
-  const readOnly = isUnselectedLine(run, line);
-  if (readOnly && line.spec.dependants.length === 0) return { result: unselectedResult };
-  const needs = await readDependencies(ports, run, line);
-  if (readOnly && needs.state !== 'ready') return { result: unselectedResult };
-  if (needs.state === 'dead') return { result: { ...emptyResult, status: 'skipped', problem: needs.problem } };
-  if (needs.state === 'waiting')
-    return { result: { ...emptyResult, status: 'waiting', waitingOn: needs.on, waitingFor: needs.event } };
-
-  const scope = runScope(run);
-  const entry = await enterLease(ports, scope, run.id);
-  if (!entry.ours) return leaseLost(entry.current?.holder);
-  const params = resolveLine(ports, run, line, needs.lines, secrets);
-  const ofState = readOnly ? undefined : stateInParams(ports, run, params);
-  if (ofState) return { result: { ...emptyResult, status: 'blocked', problem: ofState } };
-  const refused = checkInputsReady(params, secrets.failures, needs.lines);
-  if (refused) return { result: readOnly ? unselectedResult : { ...emptyResult, ...refused } };
-
-  const guard = deadline(ports.clock, line.until, entry.lease.deadline);
-  const { op, call } = await bindLineOp(ports, run, line, secrets, guard);
-  const attempt = { holder: lockHolder(run.id, line.spec.id, line.attempt), until: line.until };
-  if (readOnly)
-    return readUnselectedStack(
-      { ports, run, scope, line, op, call, params, ledger: undefined, parent: undefined, secrets },
-      op.stack as NonNullable<typeof op.stack>,
-    );
-  const ledger = await ensureLedgerLine(ports, run, line, scope, entry.lease, guard);
-  const base = {
-    ports,
-    run,
-    scope,
-    line,
-    op,
-    call,
-    params,
-    ledger,
-    lease: entry.lease,
-    guard,
-    attempt,
-    parent: undefined,
-    secrets,
-  };
-  const hand = await resolveStack(base, op.stack as NonNullable<typeof op.stack>);
-  const job: StackApplyContext = { ...base, hand };
+  const job: StackApplyContext = { ...base, hand: await resolveStack(base, stackOp) };
   return begun ? pollApply(job) : startApply(job);
 }
 
@@ -107,9 +47,7 @@ export async function applyStackLine(
 async function startApply(job: StackApplyContext): Promise<JobOutcome> {
   const { ports, run, line, scope, op, hand, guard } = job;
   const { identity } = hand;
-  const noResource = (hand.stack.cluster ? undefined : nothingToAdopt(job, [])) ?? nothingToAccept(job);
-  const problem =
-    noResource ?? secretInIdentity(ports, 'The name of a stack', [identity.key]) ?? checkStackRunnable(job, hand);
+  const problem = secretInIdentity(ports, 'The name of a stack', [identity.key]) ?? checkStackRunnable(job, hand);
   if (problem) return { result: { ...emptyResult, status: 'blocked', problem } };
   const { approved } = line.spec;
   if (approved && approved.length > 0 && !isApproved(hand, approved)) return waitEnded(job);
@@ -197,7 +135,7 @@ async function waitEnded({ ports, run, line: { spec } }: StackApplyContext): Pro
 
 /** Reads the outputs of a stack that an earlier round applied. */
 async function outputsOnly(job: StackApplyContext): Promise<JobOutcome> {
-  const response = await planStack(job, job.op.stack as StackOp);
+  const response = await planStack(job, asKind('stack', job.op).stack);
   if ('later' in response) return response;
   const { status, problem } = response.result;
   if (problem) return { result: { ...response.result, status: 'failed' } };

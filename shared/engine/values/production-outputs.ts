@@ -10,6 +10,7 @@ import type { CredentialSource } from '../../model/ledger/command-entry.ts';
 import type { Access } from '../../model/op/access.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import { declaredOutputs } from '../../model/op/declared-outputs.ts';
+import { lineTraitsOf } from '../../model/op/line-kind.ts';
 import type { Op } from '../../model/op/op.ts';
 import type { ResolvedParams } from '../../model/op/value.ts';
 import { isPlanning } from '../../model/phase/phase.ts';
@@ -67,7 +68,7 @@ export async function checkProductionOutputs(check: Check, params: Params): Prom
     const op = opOf(ports, line.spec);
     const isSecret = isSensitive(op, line, output);
     // The outputs of a line without a resource come from its inputs, and from what policy gives it.
-    const hasResource = !(op.manual || op.action || op.command) && line.spec.deferred === undefined;
+    const hasResource = lineTraitsOf(op).hasTarget && line.spec.deferred === undefined;
     if (isSecret && hasResource && !sources.some((source) => source.line === id)) {
       const found = await checkLine(check, line);
       if ('production' in found) return refuse(found);

@@ -9,6 +9,7 @@ import { definedFields } from '../../json/defined-fields.ts';
 import type { ActiveLine } from '../../model/config/plan.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
+import { stackOpOf } from '../../model/op/line-kind.ts';
 import type { Run } from '../../model/run/run.ts';
 import { type EncryptedArtifact, type LineSpec, type StackSpec, usesToolJob } from '../../model/run/run-line.ts';
 import type { CommitSource, RunSettings } from '../../model/run/run-settings.ts';
@@ -87,7 +88,7 @@ export async function withStacks(
   const settings = { ...stackSpec(policy, run), ...(sharesBuilds && { sharesBuilds }) };
   const [earlier] = await together([readRunLines(ports.table, run.id), listEarlierStacks(ports, run.repository.id)]);
   const isInCluster = ({ adapter, op }: LineSpec): boolean =>
-    ports.registry.find(adapter, op)?.stack?.inCluster === true;
+    stackOpOf(ports.registry.find(adapter, op))?.inCluster === true;
   const inCluster = lines.some(({ spec }) => isInCluster(spec)) && {
     ...(isProtected(policy, run.environment) && ({ isProtected: true } as const)),
     limits: await clusterLimits(ports.table, policy, run),

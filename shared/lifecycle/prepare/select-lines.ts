@@ -7,6 +7,7 @@ import { type Problem, usageError } from '../../errors/error.ts';
 import { stackTools } from '../../iac/stack-tools.ts';
 import { namedAddresses } from '../../iac/values/targeting.ts';
 import type { ActiveLine } from '../../model/config/plan.ts';
+import { stackOpOf } from '../../model/op/line-kind.ts';
 import type { Run, RunTarget } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import type { RunSettings } from '../../model/run/run-settings.ts';
@@ -67,7 +68,7 @@ function assertAddresses(ports: Registry, selection: Selection, line: ActiveLine
   const addresses = namedAddresses(selection);
   if (addresses.length === 0) return;
   const tool = Object.values(stackTools).find(({ adapter }) => adapter === line.adapter);
-  if (!tool || !opOf(ports, line).stack)
+  if (!tool || !stackOpOf(opOf(ports, line)))
     throw usageError(
       `Line ${line.id} is not a stack, so --target and --replace do not apply to it.`,
       `Leave them out. To delete and create the line’s resources, run \`lockkeeper recreate ${line.id}\`.`,

@@ -2,6 +2,7 @@ import { canonicalJson } from '../../json/canonical-json.ts';
 import { isPlainMap } from '../../json/json-value.ts';
 import type { Declaration } from '../../model/approval/plan-facts.ts';
 import { isFrom, isSecret, type Params, type PlanValue, type ProviderBlock } from '../../model/config/plan.ts';
+import { lineTraitsOf } from '../../model/op/line-kind.ts';
 import type { LineSpec } from '../../model/run/run-line.ts';
 import { outputsIn } from '../../plan/references.ts';
 import { opOf } from '../../runtime/line-call.ts';
@@ -30,7 +31,7 @@ export function declare(
     secret: [...found.filter(([, value]) => isSecret(value)), ...credentials].map(digest),
     from: froms.map(([path, value]) => digest([path, value, sourcesOf({ value }, all)])),
   };
-  const runsFiles = (op.stack ?? op.command) !== undefined;
+  const { runsFiles } = lineTraitsOf(op);
   if (!runsFiles && !op.valueParams) return references;
   if (runsFiles && line.codeFiles === undefined) return { ...references, code: null };
   const definition = (op.valueParams ?? []).reduce<unknown>(

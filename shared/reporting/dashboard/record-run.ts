@@ -1,4 +1,5 @@
 import type { Code } from '../../errors/codes.ts';
+import { stackOpOf } from '../../model/op/line-kind.ts';
 import { isHeldBack } from '../../model/promotion/promotion.ts';
 import { hasFailedButWaits } from '../../model/run/on-failure.ts';
 import type { RunReport } from '../../model/run/report.ts';
@@ -111,7 +112,7 @@ function stacksIn(
 ): ReadonlyMap<string, StackRowResult> {
   return new Map(
     lines.flatMap((line): [string, StackRowResult][] => {
-      const stack = registry.find(line.adapter, line.op)?.stack;
+      const stack = stackOpOf(registry.find(line.adapter, line.op));
       return stack ? [[line.id, { line, live: stack.readsLive || dashboardRequest !== undefined }]] : [];
     }),
   );

@@ -1,4 +1,5 @@
 import type { LedgerLine } from '../../model/ledger/entry.ts';
+import { stackOpOf } from '../../model/op/line-kind.ts';
 import { isSkippedStack, type LineReport, type RunReport } from '../../model/run/report.ts';
 import { isDashboardRun, type Run } from '../../model/run/run.ts';
 import { appliesPlan } from '../../model/run/run-kind.ts';
@@ -49,7 +50,7 @@ function hasReadLiveState(
   { request }: Run,
   { adapter, op }: LineReport,
 ): boolean {
-  const stack = registry.find(adapter, op)?.stack;
+  const stack = stackOpOf(registry.find(adapter, op));
   return stack === undefined || stack.readsLive || request.options.dashboardRequest !== undefined;
 }
 

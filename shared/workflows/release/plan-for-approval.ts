@@ -6,6 +6,7 @@ import { transferBeforePlanning } from '../../lifecycle/transfer/transfer-owners
 import type { Effect } from '../../model/approval/effect.ts';
 import { ledgerVersions } from '../../model/approval/plan-document.ts';
 import type { Policy } from '../../model/config/policy.ts';
+import { lineTraitsOf } from '../../model/op/line-kind.ts';
 import { needsNoApprover, type Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import type { RunSettings } from '../../model/run/run-settings.ts';
@@ -13,7 +14,7 @@ import { approversOfAll, channelsOf, environmentPolicy, expiresOf, quorumOf, sla
 import { reviewsOnce } from '../../policy/review-once.ts';
 import { hasRules } from '../../policy/rules-of.ts';
 import { publishStart } from '../../reporting/publish/publish.ts';
-import { isStack, opOf } from '../../runtime/line-call.ts';
+import { opOf } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
 import { storeHostSnapshot } from '../../store/runs/host-snapshot.ts';
@@ -47,7 +48,7 @@ export async function planForApproval(
   protects: readonly string[],
   requestedEffects?: ReadonlyMap<string, readonly Effect[]>,
 ): Promise<void> {
-  const runsCode = loaded.lines.some((line) => isStack(ports, line) || opOf(ports, line).command);
+  const runsCode = loaded.lines.some((line) => lineTraitsOf(opOf(ports, line)).runsFiles);
   const inputs = { recipes: loaded.recipes !== undefined, stacks: runsCode };
   const unreleased = run.approval.unreleased ?? (await findUnreleased(ports, run, inputs));
   await prepareLines(ports, run, loaded, {

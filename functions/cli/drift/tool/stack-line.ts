@@ -1,6 +1,7 @@
 import { registry } from '../../../../shared/adapters/registry.ts';
 import { type ActiveLine, defaultPlanPath } from '../../../../shared/model/config/plan.ts';
 import type { StackLine, StackOp } from '../../../../shared/model/op/kinds.ts';
+import { stackOpOf } from '../../../../shared/model/op/line-kind.ts';
 import { resolveParams } from '../../../../shared/plan/resolve.ts';
 import { parseReference } from '../../../../shared/secrets/reference.ts';
 import { quoted } from '../../../../shared/text/quoted.ts';
@@ -23,22 +24,25 @@ type Selection = Pick<DriftInput, 'member' | 'installation' | 'plan'>;
 
 /** Whether `--member` names a stack that the user's own tool reads. @throws LockkeeperError if the plan file is invalid. */
 export function isStackLine(input: Selection, context: Pick<Context, 'cwd'>): boolean {
-  const op = stackOpOf(input, context);
+  const op = selectedStackOp(input, context);
   return op !== undefined && !op.inCluster;
 }
 
 /** A line in a cluster needs its kubeconfig and the outputs of other lines, so a scan of its plan reads it. */
 export function withClusterLineAsResource(input: DriftInput, context: Pick<Context, 'cwd'>): DriftInput {
   const { member, ...others } = input;
-  return member !== undefined && stackOpOf(input, context)?.inCluster ? { ...others, resource: member } : input;
+  return member !== undefined && selectedStackOp(input, context)?.inCluster ? { ...others, resource: member } : input;
 }
 
-function stackOpOf({ member, installation, plan }: Selection, { cwd }: Pick<Context, 'cwd'>): StackOp | undefined {
+function selectedStackOp(
+  { member, installation, plan }: Selection,
+  { cwd }: Pick<Context, 'cwd'>,
+): StackOp | undefined {
   if (member === undefined || member === defaultPlanName || installation !== undefined) return undefined;
   // Without a default plan file, the member can only be another plan.
   if (plan === defaultPlanPath && !isFile(cwd, plan)) return undefined;
   const line = readPlanFile(cwd, plan).plan.lines.find(({ id }) => id === member);
-  return line && registry.find(line.adapter, line.op)?.stack;
+  return line && stackOpOf(registry.find(line.adapter, line.op));
 }
 
 /** @throws ReadRefused if the line is not active in the environment. */
@@ -48,7 +52,7 @@ export async function findStackLine(input: DriftInput, { cwd, environment, redac
   const selector = withEnvironment(input, environment, environmentsOf(file, member));
   const release = await resolveRelease(selector, environment, cwd);
   const active = activeLines(file, releaseContext(release)).find(({ id }) => id === member);
-  const stack = active && registry.find(active.adapter, active.op)?.stack;
+  const stack = active && stackOpOf(registry.find(active.adapter, active.op));
   if (!active || !stack)
     throw new ReadRefused('no-drift-read', `The plan has no line ${quoted(member)} in ${release.environment}.`);
   const secret = (reference: string): string | undefined => environmentSecret(reference, environment);

@@ -1,0 +1,110 @@
+import type { Scalar } from '../../model/config/plan.ts';
+import type { Op } from '../../model/op/op.ts';
+import type { Outputs } from '../../model/op/resource.ts';
+import type { JobOutcome, LineResult, RunLine } from '../../model/run/run-line.ts';
+import { pauseProvider } from '../../runtime/provider-pause.ts';
+import {
+  addressFields,
+  type ExternalOutputs,
+  externalFields,
+  givesAddress,
+  onlyOutputs,
+  pollLineOutputs,
+} from '../inspect/await-external.ts';
+import type { ApplyContext, EvaluatedResource } from '../inspect/context.ts';
+import { unselectedNote } from '../inspect/dashboard-selection.ts';
+import { ignoredNote } from '../inspect/ignored-drift.ts';
+import { shownChanges } from '../inspect/inspect.ts';
+import { recordedOnceOutputs } from '../inspect/once-outputs.ts';
+import { fingerprintOnceOutputs, storedOnceOutputs } from '../inspect/stored-once.ts';
+import { findUnmanagedAfterApply } from '../inspect/unmanaged.ts';
+import { compareKnown } from '../values/compare-known.ts';
+import { decryptLineOutputs } from '../values/encrypted-outputs.ts';
+import { emptyResult } from '../values/job-outcomes.ts';
+import { storeOutputs } from '../values/outputs.ts';
+import type { RunSecrets } from '../values/run-secrets.ts';
+import { withheldOutputs } from '../values/secret-in-identity.ts';
+import { unavailableOutputs } from '../values/unavailable-outputs.ts';
+import { type ApplyOutcome, applyLine, driftOf } from './apply-line.ts';
+import { markStale } from './mark-stale.ts';
+
+/** Applies a line of resources, and builds its result and outputs. */
+export async function applyResources(job: ApplyContext, secrets: RunSecrets): Promise<JobOutcome> {
+  const outcome = await applyLine(job);
+  const { ports, line, op } = job;
+  if (outcome.outcome === 'later') return deferJob(job, outcome);
+  if (outcome.outcome === 'moved') return markStale(job);
+  const account = line.spec.account ? {} : { account: job.call.identity };
+  const found = { changes: shownChanges(outcome.resources), drift: driftOf(outcome.resources), ...account };
+  if (outcome.outcome === 'refused')
+    return { result: { ...found, outputs: {}, status: 'blocked', problem: outcome.problem } };
+  if (outcome.outcome === 'failed') {
+    const notes = outcome.notes ? { notes: outcome.notes } : {};
+    return { result: { ...found, outputs: {}, status: 'failed', problem: outcome.problem, ...notes } };
+  }
+
+  const given = {
+    ...reuseOnceOutputs(job, secrets, outcome.resources),
+    ...(await storedOnceOutputs(job, outcome.resources)),
+    ...outcome.outputs,
+  };
+  const awaited = await withExternalOutputs(job, given);
+  const stored = storeOutputs(ports, line.spec, op as Op, awaited.outputs as Outputs);
+  const once = { ...recordedOnceOutputs(outcome.resources), ...fingerprintOnceOutputs(job, given) };
+  const result: LineResult = {
+    ...found,
+    drift: [...found.drift, ...(await findUnmanagedAfterApply(job, outcome))],
+    status: outcome.outcome,
+    outputs: stored.outputs,
+    notes: {
+      ...outcome.notes,
+      ...withheldOutputs(stored.withheld),
+      ...ignoredNote(outcome.resources),
+      ...unselectedNote(job, outcome.resources),
+    },
+    ...externalFields(job, awaited),
+    ...(!op.redeploy && addressFields(job, awaited.outputs)),
+    ...unavailableOutputs(op, line.spec, given, outcome.unavailable),
+    ...(outcome.warnings ? { warnings: outcome.warnings } : {}),
+    ...(Object.keys(once).length > 0 ? { once } : {}),
+  };
+  return { result, secret: stored.secret };
+}
+
+/** If the line has a redeploy, deployment outputs come from that redeploy instead (P8). */
+async function withExternalOutputs(job: ApplyContext, outputs: Outputs): Promise<ExternalOutputs> {
+  const { dependants, redeployedBy } = job.line.spec;
+  if (dependants.length > 0 && redeployedBy === undefined) return pollLineOutputs(job, outputs);
+  return !job.op.redeploy && givesAddress(job) ? onlyOutputs(await pollLineOutputs(job, outputs)) : { outputs };
+}
+
+/** For a run that an older version began: recovers once-only outputs from an earlier round, if their fingerprints still match the ledger. */
+function reuseOnceOutputs(job: ApplyContext, secrets: RunSecrets, resources: readonly EvaluatedResource[]): Outputs {
+  const { ports, run, line } = job;
+  const { sealed } = line as RunLine;
+  const carried = Object.entries(recordedOnceOutputs(resources));
+  if (sealed === undefined || carried.length === 0) return {};
+  const outputs = decryptLineOutputs(ports, secrets, { run: run.id, spec: line.spec, sealed });
+  const now = fingerprintOnceOutputs(job, outputs);
+  const unchanged = carried.filter(([name, of]) => compareKnown(now[name], of) === 'same');
+  return Object.fromEntries(unchanged.map(([name]) => [name, outputs[name] as Scalar]));
+}
+
+/** Requeues the job. Polling has a time limit, and a provider's request to pause is stored so that other jobs respect it too. */
+async function deferJob(job: ApplyContext, outcome: Extract<ApplyOutcome, { outcome: 'later' }>): Promise<JobOutcome> {
+  const { ports, line } = job;
+  const notes = outcome.notes && { notes: outcome.notes };
+  if (outcome.cause === 'busy') return { later: outcome.seconds, busy: outcome.why, ...notes };
+  if (outcome.cause === 'pause') {
+    await pauseProvider(ports, line.spec, ports.clock.now() + outcome.seconds * 1000);
+    return { later: outcome.seconds };
+  }
+  const since = (line as RunLine).pollingSince ?? ports.clock.now();
+  const longestPoll = job.op.longestPollMs ?? defaultLongestPoll;
+  if (ports.clock.now() - since <= longestPoll) return { later: outcome.seconds, pollingSince: since };
+  const message = `Timed out after ${longestPoll / 60_000} minutes: ${outcome.why}.`;
+  return { result: { ...emptyResult, status: 'failed', problem: { code: 'WAIT_TIMEOUT', message }, ...notes } };
+}
+
+/** How long a line polls a provider that is still provisioning, in ms. */
+const defaultLongestPoll = 10 * 60_000;

@@ -1,0 +1,10 @@
+import type { JobOutcome } from '../../model/run/run-line.ts';
+import { recordStale } from '../../store/approvals/stale-plans.ts';
+import type { ApplyContext } from '../inspect/context.ts';
+import { planStale } from '../values/job-outcomes.ts';
+
+/** Skips a line whose changes no longer match the approval, and marks the run for replanning (P7). */
+export async function markStale({ ports, run, line }: ApplyContext): Promise<JobOutcome> {
+  await recordStale(ports, run, line.spec.id, 'drift');
+  return planStale(`The changes to line ${line.spec.id} no longer match what was approved.`);
+}

@@ -1,0 +1,128 @@
+import { isIntent } from '../../model/ledger/entry.ts';
+import { classify, lineTraitsOf } from '../../model/op/line-kind.ts';
+import type { Run } from '../../model/run/run.ts';
+import type { JobOutcome, RunLine } from '../../model/run/run-line.ts';
+import { environmentsOf, runScope } from '../../model/run/run-scope.ts';
+import { deadline } from '../../runtime/deadline.ts';
+import { bindLineOp, opOf } from '../../runtime/line-call.ts';
+import type { Ports, WorkerPorts } from '../../runtime/ports.ts';
+import { pausedUntil } from '../../runtime/provider-pause.ts';
+import { isStale } from '../../store/approvals/stale-plans.ts';
+import { enterLease } from '../../store/lease/lease.ts';
+import { lockHolder } from '../../store/lease/parent-lock.ts';
+import { createLedgerLine, readLedgerLine } from '../../store/ledger/ledger-line.ts';
+import { secondsUntil } from '../../time/timestamps.ts';
+import { awaitsRelease } from '../apply/awaits-release.ts';
+import type { ApplyContext } from '../inspect/context.ts';
+import { isUnselectedLine, unselectedResult } from '../inspect/dashboard-selection.ts';
+import { withPendingCreates } from '../inspect/inspect.ts';
+import { parentOf } from '../inspect/parent.ts';
+import { lineKindOf } from '../kinds/line-kinds.ts';
+import { refuseOverride } from '../kinds/overrides.ts';
+import { hasBegunTool } from '../stacks/run.ts';
+import { checkInputsReady } from '../values/check-inputs.ts';
+import { findFailedEvent, readDependencies, resolveLine } from '../values/inputs.ts';
+import type { LineJob } from '../values/job-outcomes.ts';
+import { blockedBy, emptyResult, leaseLost } from '../values/job-outcomes.ts';
+import { stateInParams } from '../values/state-database.ts';
+
+/** The start that every kind of line shares when it is applied. Calls the kind under the lease, unless the line has to wait or be skipped. */
+export const runApplyJob: LineJob = async (ports, run, line, secrets) => {
+  const { runsFiles } = lineTraitsOf(opOf(ports, line.spec));
+  const begun = runsFiles && (await hasBegunTool(ports, run, line));
+  const skipped = begun ? undefined : await skipIfEnding(ports, run, line);
+  if (skipped) return skipped;
+  const readOnly = isUnselectedLine(run, line);
+  // Its outputs would cost a tool job, so an unselected stack is read only if they are needed, and never fails.
+  const isOptional = readOnly && classify(opOf(ports, line.spec)).kind === 'stack';
+  if (isOptional && line.spec.dependants.length === 0) return { result: unselectedResult };
+  const needs = (await awaitsRelease(ports, run, line)) ?? (await readDependencies(ports, run, line));
+  if (needs.state === 'dead' && !isOptional)
+    return { result: { ...emptyResult, status: 'skipped', problem: needs.problem } };
+  if (needs.state !== 'ready')
+    return readOnly || needs.state === 'dead'
+      ? { result: unselectedResult }
+      : { result: { ...emptyResult, status: 'waiting', waitingOn: needs.on, waitingFor: needs.event } };
+
+  const scope = runScope(run);
+  const entry = await enterLease(ports, scope, run.id);
+  if (!entry.ours) return leaseLost(entry.current?.holder);
+  const params = resolveLine(ports, run, line, needs.lines, secrets);
+  const ofState = readOnly ? undefined : stateInParams(ports, run, params);
+  if (ofState) return blockedBy(ofState);
+  const refused = checkInputsReady(params, secrets.failures, needs.lines);
+  if (refused) {
+    const isIgnored = isOptional || (readOnly && refused.status !== 'blocked');
+    return { result: isIgnored ? unselectedResult : { ...emptyResult, ...refused } };
+  }
+
+  // mutation-point: apply.deadline
+  const guard = deadline(ports.clock, line.until, entry.lease.deadline);
+  const paused = runsFiles ? undefined : await pausedUntil(ports, line.spec);
+  if (paused !== undefined) return { later: secondsUntil(paused, ports.clock.now()) };
+  const { op, call: bound } = await bindLineOp(ports, run, line, secrets, guard);
+  const kind = lineKindOf(op);
+  const started = { ports, run, scope, line, op, call: bound, params, secrets, needs: needs.lines };
+  const unselected = readOnly ? await kind.applyUnselected({ ...started, pending: [], ledger: undefined }) : undefined;
+  if (unselected) return unselected;
+  const { lease } = entry;
+  const ledger = await ensureLedgerLine(ports, run, line, scope, lease, guard);
+  const attempt = { holder: lockHolder(run.id, line.spec.id, line.attempt), until: line.until };
+  const call = withPendingCreates(bound, ledger);
+  const job = { ...started, call, ledger, lease, guard, attempt, begun, parent: parentOf(ports, op, params, call) };
+  const override = begun ? undefined : refuseOverride(job);
+  return override ? blockedBy(override) : kind.apply(job);
+};
+
+/** Skips a line that has not started when its run stops or its round ends. */
+async function skipIfEnding(ports: WorkerPorts, run: Run, line: RunLine): Promise<JobOutcome | undefined> {
+  // mutation-point: apply.stop-check
+  if (run.progress.stopping) return { result: { ...emptyResult, status: 'skipped' } };
+  // mutation-point: apply.stale-check
+  if (run.settings.gated && (await isStale(ports, run)) && !(await hasPendingCreate(ports, run, line)))
+    return skipInStaleRound(ports, run, line);
+  return undefined;
+}
+
+/** Reports any failed input, because a failure takes precedence over a stale plan (P7). */
+async function skipInStaleRound(ports: Pick<Ports, 'table'>, run: Run, line: RunLine): Promise<JobOutcome> {
+  const problem = await findFailedEvent(ports, run, line);
+  return { result: { ...emptyResult, status: 'skipped', ...(problem ? { problem } : {}) } };
+}
+
+/**
+ * Whether an earlier attempt in this run started a create. That create was approved and must finish even in a stale round; otherwise the next
+ * approval request would include a resource that is already being created (P7).
+ */
+async function hasPendingCreate(ports: Pick<Ports, 'table'>, run: Run, line: RunLine): Promise<boolean> {
+  if (line.attempt < 2) return false;
+  const ledger = await readLedgerLine(ports.table, runScope(run), line.spec.id);
+  return ledger?.entries.some((entry) => isIntent(entry) && entry.run === run.id) === true;
+}
+
+/** Reads the ledger line created when the run was prepared, and recreates it if it is missing. */
+async function ensureLedgerLine(
+  ports: Pick<Ports, 'table' | 'ids' | 'timing'>,
+  run: Run,
+  line: RunLine,
+  scope: string,
+  lease: ApplyContext['lease'],
+  guard: ApplyContext['guard'],
+): Promise<ApplyContext['ledger']> {
+  const found = await readLedgerLine(ports.table, scope, line.spec.id);
+  if (found) return found;
+  const { id, adapter, op, needs, writes } = line.spec;
+  const written = writes === undefined ? {} : { writes };
+  const isProtected = environmentsOf(run, written).some((environment) => run.settings.protects?.includes(environment));
+  // mutation-point: apply.insert-deadline
+  guard.beforeWrite(ports.timing.storeTimeout);
+  await createLedgerLine(ports, scope, lease, run.id, {
+    line: id,
+    adapter,
+    op,
+    needs,
+    ...written,
+    ...(isProtected ? { protected: true } : {}),
+  });
+  return (await readLedgerLine(ports.table, scope, line.spec.id)) as ApplyContext['ledger'];
+}

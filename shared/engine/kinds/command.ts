@@ -1,0 +1,45 @@
+import type { Entry } from '../../model/ledger/entry.ts';
+import { isRollingBack } from '../../model/phase/phase.ts';
+import type { JobOutcome } from '../../model/run/run-line.ts';
+import { withRenewal } from '../apply/renew-entries.ts';
+import { applyCommand } from '../commands/apply.ts';
+import { destroyCommand } from '../commands/destroy.ts';
+import { planCommand } from '../commands/plan.ts';
+import { unselectedResult } from '../inspect/dashboard-selection.ts';
+import { previousUndoOutcome } from '../remove/undo-line.ts';
+import type { LineKind, PlanJob } from './line-kind.ts';
+import { limitSize, planWithLedger, unscannable, waitOf } from './plan-result.ts';
+import { removeEntries } from './remove-entries.ts';
+
+const holds = ({ command }: Entry): boolean => command !== undefined;
+
+/** A program from the commit, which runs in a tool job when its inputs change. */
+export const commandKind: LineKind = {
+  async planUnselected(job) {
+    const planned = job.pending.length === 0 ? await planWithLedger(job, planCommand) : undefined;
+    if (!planned || !('result' in planned)) return { result: unselectedResult };
+    return { ...planned, result: { ...unselectedResult, outputs: planned.result.outputs } };
+  },
+  applyUnselected: async () => undefined,
+  plan: async (job) => limitSize(job, await evaluate(job)),
+  scan: async (job) => limitSize(job, unscannable(await evaluate(job), job.pending[0])),
+  apply: (job) => withRenewal(job, (noting) => applyCommand(noting, job.begun)),
+
+  async undo(job, undone) {
+    // A rollback does not run `destroy`.
+    if (isRollingBack(job.run) || job.blocked) return removeEntries(job, undone, holds);
+    const done = await destroyCommand(job, job.removes, job.mayWrite ?? (() => true), job.begun);
+    if (done === 'stale') return { ...undone, planStale: true };
+    if (!('ledger' in done)) return done;
+    const rest = { ...job, ledger: done.ledger };
+    return removeEntries(rest, { ...undone, ...previousUndoOutcome(rest), ledger: done.ledger }, holds);
+  },
+};
+
+/** A command that is due waits for its pending inputs. */
+async function evaluate(job: PlanJob): Promise<JobOutcome> {
+  const planned = await planWithLedger(job, planCommand);
+  const [ref] = job.pending;
+  if (ref === undefined || !('result' in planned) || planned.result.status !== 'run') return planned;
+  return { ...planned, result: { ...planned.result, status: 'pending', ...waitOf(ref) } };
+}

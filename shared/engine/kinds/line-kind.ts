@@ -1,0 +1,58 @@
+/** The contract between the shared start of each line job and the kinds of line. */
+
+import type { Problem } from '../../errors/error.ts';
+import type { Effect } from '../../model/approval/effect.ts';
+import type { JobOutcome, RunLine } from '../../model/run/run-line.ts';
+import type { ApplyContext, InspectContext } from '../inspect/context.ts';
+import type { UndoResult } from '../remove/undo-line.ts';
+import type { RestoreContext, RestoreResult } from '../restore/restore-line.ts';
+import type { EntryFilter } from '../restore/selection.ts';
+import type { RestoredRelease } from '../stacks/restore.ts';
+import type { LineDependency } from '../values/inputs.ts';
+import type { RunSecrets } from '../values/run-secrets.ts';
+
+interface Started {
+  readonly line: RunLine;
+  readonly secrets: RunSecrets;
+  readonly needs: readonly LineDependency[];
+}
+
+/** A line with resolved inputs and a bound op. Its ledger line has not been read. */
+export interface PlanJob extends Omit<InspectContext, 'line'>, Started {
+  /** The references to outputs that are not known yet, in the order of the parameters. */
+  readonly pending: readonly string[];
+}
+
+/** A line whose inputs are all known, under its run's lease. */
+export interface ApplyJob extends Omit<ApplyContext, 'line'>, Started {
+  /** This round has started the line's tool job, which must be followed to its end. */
+  readonly begun: boolean;
+}
+
+/** A ledger line to destroy or roll back, under its run's lease. */
+export interface UndoJob extends Omit<RestoreContext, 'mayWrite'>, Omit<Started, 'needs'>, Pick<ApplyJob, 'begun'> {
+  /** Selects the releases that a rollback returns to an earlier revision. */
+  readonly releases: EntryFilter;
+  /** Why nothing may be deleted. Restores still run. */
+  readonly blocked: Problem | undefined;
+  /** Whether all the effects were approved. Undefined if the run needs no approval. */
+  readonly mayWrite: ((...effects: Effect[]) => boolean) | undefined;
+}
+
+/** What the kinds have undone so far. A `problem`, `waitsFor` or `planStale` stops the rest. */
+export type Undone = UndoResult & RestoreResult & { readonly release?: RestoredRelease };
+
+export interface LineKind {
+  /** The result of a line that the run did not select, and needs only for its outputs. Undefined if `plan` finds them. */
+  planUnselected(job: PlanJob): Promise<JobOutcome | undefined>;
+  /** The same while the run applies. Undefined if `apply` finds them, which must then write nothing. */
+  applyUnselected(job: PlanJob): Promise<JobOutcome | undefined>;
+  /** Evaluates the line as `apply` would, without writing to its target. */
+  plan(job: PlanJob): Promise<JobOutcome>;
+  /** Like `plan`, without a lease. A kind that cannot read its target says so, and never appears to be in sync. */
+  scan(job: PlanJob): Promise<JobOutcome>;
+  /** Must check its effects against `line.spec.approved` before the first write. */
+  apply(job: ApplyJob): Promise<JobOutcome>;
+  /** Removes or restores the selected entries of this kind. Every kind is called, because a line's op may have changed. A job outcome ends the job. */
+  undo(job: UndoJob, undone: Undone): Promise<Undone | JobOutcome>;
+}

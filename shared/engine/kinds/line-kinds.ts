@@ -1,0 +1,18 @@
+import { classify, type LineKindName } from '../../model/op/line-kind.ts';
+import type { Op } from '../../model/op/op.ts';
+import { commandKind } from './command.ts';
+import type { LineKind } from './line-kind.ts';
+import { actionKind, manualKind } from './one-time.ts';
+import { resourceKind } from './resource.ts';
+import { stackKind } from './stack.ts';
+
+/** In the order in which one line's entries are undone. Tool jobs come first, so that one that has begun is always followed to its end. */
+export const lineKinds: Readonly<Record<LineKindName, LineKind>> = {
+  stack: stackKind,
+  command: commandKind,
+  resource: resourceKind,
+  action: actionKind,
+  manual: manualKind,
+};
+
+export const lineKindOf = (op: Op): LineKind => lineKinds[classify(op).kind];

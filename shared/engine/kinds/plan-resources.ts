@@ -1,0 +1,159 @@
+import type { PlannedStatus } from '../../model/run/report.ts';
+import { needsEffects } from '../../model/run/run.ts';
+import { isScan } from '../../model/run/run-kind.ts';
+import type { JobOutcome, LineResult } from '../../model/run/run-line.ts';
+import { isUnmerged } from '../../model/run/run-request.ts';
+import { acceptedNote, driftOf, isWrite } from '../apply/apply-line.ts';
+import { isAdoption, recordShownAdoptions } from '../inspect/adoption.ts';
+import { type ExternalOutputs, pollLineOutputs } from '../inspect/await-external.ts';
+import type { InspectContext, Inspection } from '../inspect/context.ts';
+import { unselectedNote } from '../inspect/dashboard-selection.ts';
+import { recordShownDrift } from '../inspect/drift-acceptance.ts';
+import { acceptedDriftOf, effectsOf, readOnlyEffectsOf } from '../inspect/effects.ts';
+import { unrestorableWarning } from '../inspect/evaluate-resource.ts';
+import { ignoredNote, listIgnoredAddresses } from '../inspect/ignored-drift.ts';
+import { inspect, shownChanges } from '../inspect/inspect.ts';
+import { rollbackNotes } from '../inspect/keep-previous.ts';
+import { recordedOnceOutputs } from '../inspect/once-outputs.ts';
+import { rotationNote } from '../inspect/rotation.ts';
+import { sharingNotes } from '../inspect/shared-use.ts';
+import { storedOnceOutputs } from '../inspect/stored-once.ts';
+import { findUnmanaged } from '../inspect/unmanaged.ts';
+import { storeOutputs } from '../values/outputs.ts';
+import { withheldOutputs } from '../values/secret-in-identity.ts';
+import { unavailableOutputs } from '../values/unavailable-outputs.ts';
+import type { PlanJob } from './line-kind.ts';
+import { plannedAfterMerge, waitOf } from './plan-result.ts';
+import { namesOf } from './planned-names.ts';
+import { buildScannedLine, withDriftAsUpdates } from './scan-result.ts';
+import type { ReadValidityCheck } from './scope-activity.ts';
+
+/** Reads the line's resources and compares them with the plan. @param isReadValid passed by scans only. */
+export async function planResources(job: PlanJob, isReadValid?: ReadValidityCheck): Promise<JobOutcome> {
+  const inspection = await inspect(job);
+  if (job.run.request.options.afterMerge && inspection.refusal?.code === 'OUTPUT_UNAVAILABLE')
+    return plannedAfterMerge('it needs a one-time output');
+  return toJobResult(job, inspection, await (isReadValid?.() ?? true));
+}
+
+async function toJobResult(job: PlanJob, found: Inspection, isReadValid: boolean): Promise<JobOutcome> {
+  const { ports, run, line, op, pending } = job;
+  // Previews of unmerged code and invalidated scans must not become the basis for a later accept or adopt.
+  if (!isUnmerged(run.request.options) && isReadValid) {
+    await recordShownAdoptions(job, found);
+    await recordShownDrift(job, found);
+  }
+  const inspection = isScan(run.kind) ? withDriftAsUpdates(found) : found;
+  const awaited = await plannedOutputs(job, inspection);
+  const stored = storeOutputs(ports, line.spec, op, {
+    ...(await storedOnceOutputs(job, inspection.resources)),
+    ...awaited.outputs,
+  });
+  const drift = [...driftOf(inspection.resources), ...(await findUnmanaged(job, inspection))];
+  const wait = pending[0] === undefined ? {} : waitOf(pending[0]);
+  const status = statusOf(inspection, pending.length > 0);
+  const result: LineResult = {
+    status,
+    changes: shownChanges(inspection.resources),
+    ...(inspection.refusal ? {} : approvalEffects(job, inspection)),
+    outputs: stored.outputs,
+    ...(line.spec.account ? {} : { account: job.call.identity }),
+    ...(inspection.refusal ? {} : { names: namesOf(inspection.resources) }),
+    drift,
+    ...(isScan(run.kind) && !inspection.refusal ? { scanned: buildScannedLine(job, inspection) } : {}),
+    ...(inspection.refusal ? { problem: inspection.refusal } : {}),
+    ...(awaited.failed ? { externalFailed: awaited.failed } : {}),
+    // A write may still bring a missing output. A scan reports its users as impossible to check.
+    ...(status === 'unchanged' && !isScan(run.kind)
+      ? unavailableOutputs(op, line.spec, awaited.outputs, inspection.reading.unavailable)
+      : {}),
+    ...carriedOnce(inspection),
+    ...(inspection.reading.warnings ? { warnings: inspection.reading.warnings } : {}),
+    ...notesOf({
+      ...rotationNote(ports, inspection.resources),
+      ...withheldOutputs(stored.withheld),
+      ...acceptedNote(inspection),
+      ...ignoredNote(inspection.resources),
+      ...reconciledNote(inspection),
+      ...rollbackNotes(job, inspection),
+      ...adoptedNote(job, inspection),
+      ...sharingNotes(job, inspection.resources),
+      ...unselectedNote(job, inspection.resources),
+    }),
+    ...wait,
+  };
+  return { result: isReadValid ? result : discardScanResult(result), secret: stored.secret };
+}
+
+/** Drops findings and refusals that may reflect another run's unfinished writes. Keeps the outputs for dependent lines. */
+function discardScanResult(scanned: LineResult): LineResult {
+  const { effects: _effects, unchangedEffects: _unchanged, drift: _drift, problem, status, ...result } = scanned;
+  return { ...result, status: problem ? 'pending' : status, scanned: { looked: 'busy', resources: [] } };
+}
+
+const notesOf = (notes: Readonly<Record<string, string>>): Pick<LineResult, 'notes'> =>
+  Object.keys(notes).length === 0 ? {} : { notes };
+
+/** The effects to store for approval. Never called for a refused line, whose resource names may contain secrets. */
+function approvalEffects(
+  job: InspectContext,
+  inspection: Inspection,
+): Pick<LineResult, 'effects' | 'unchangedEffects' | 'accepted' | 'ignored'> {
+  if (!needsEffects(job.run)) return {};
+  const { resources } = inspection;
+  const unchangedEffects = readOnlyEffectsOf(job, resources);
+  const accepted = acceptedDriftOf(job, inspection);
+  const ignored = listIgnoredAddresses(job, resources);
+  return {
+    effects: effectsOf(job, resources),
+    ...(unchangedEffects.length > 0 ? { unchangedEffects } : {}),
+    ...(accepted.length > 0 ? { accepted } : {}),
+    ...(ignored.length > 0 ? { ignored } : {}),
+  };
+}
+
+/** Includes external outputs only if the line would not write. Otherwise a new event will replace them, and the approval would cover outdated values. */
+async function plannedOutputs(job: InspectContext, inspection: Inspection): Promise<ExternalOutputs> {
+  const { reading, resources, refusal } = inspection;
+  const writes = resources.some(isWrite);
+  return writes || refusal ? { outputs: reading.outputs } : pollLineOutputs(job, reading.outputs);
+}
+
+/** Passes the fingerprints of the line's once-only outputs to its dependents. */
+function carriedOnce({ resources }: Inspection): Pick<LineResult, 'once'> {
+  const once = recordedOnceOutputs(resources);
+  return Object.keys(once).length > 0 ? { once } : {};
+}
+
+/** Tells approvers which resources would be adopted, and which of them could not be restored. */
+function adoptedNote(
+  { op, params }: InspectContext,
+  { resources, reading, refusal }: Inspection,
+): Readonly<Record<string, string>> {
+  const taken = resources.filter(({ verdict }) => isAdoption(verdict));
+  if (refusal || taken.length === 0) return {};
+  const lost = taken.filter(({ change }) => op.capture?.(change.key, reading, params) === undefined);
+  const labels = (some: typeof taken) => some.map(({ change }) => change.label).join(', ');
+  const warning = lost.length === 0 ? '' : `. ${labels(lost)}: ${unrestorableWarning(op.adapter)}`;
+  return { adopts: `${labels(taken)}, not created by Lockkeeper${warning}` };
+}
+
+/** Flags updates that overwrite outside changes, since they look like ordinary updates in the diff. */
+function reconciledNote({ resources }: Inspection): Readonly<Record<string, string>> {
+  const back = resources
+    .filter(({ verdict }) => verdict.do === 'update' && verdict.drift?.kind === 'changed')
+    .map(({ change }) => change.label);
+  return back.length === 0
+    ? {}
+    : { reconciles: `${back.join(', ')}: changed outside Lockkeeper and would be overwritten` };
+}
+
+/** Blocked takes precedence over pending, and pending over any write. */
+function statusOf(inspection: Inspection, pending: boolean): PlannedStatus {
+  if (inspection.refusal) return 'blocked';
+  if (pending) return 'pending';
+  const verdicts = inspection.resources.map((resource) => resource.verdict.do);
+  if (inspection.resources.some(({ verdict }) => verdict.do === 'update' && verdict.adopts)) return 'adopt';
+  if (verdicts.includes('create') || verdicts.includes('replace')) return 'create';
+  return verdicts.includes('update') || verdicts.includes('take') ? 'update' : 'unchanged';
+}

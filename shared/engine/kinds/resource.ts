@@ -1,0 +1,57 @@
+import { type Entry, isOneTimeEntry } from '../../model/ledger/entry.ts';
+import { pendingIn } from '../../model/op/value.ts';
+import { leaves } from '../../plan/resolve.ts';
+import { applyResources } from '../apply/apply-resources.ts';
+import { withRenewal } from '../apply/renew-entries.ts';
+import { unselectedResult } from '../inspect/dashboard-selection.ts';
+import { previousUndoOutcome, undoLine } from '../remove/undo-line.ts';
+import { planRestore } from '../restore/evaluate.ts';
+import { restoreLine } from '../restore/restore-line.ts';
+import { isStackEntry } from '../stacks/undo.ts';
+import type { LineKind, PlanJob } from './line-kind.ts';
+import { planResources } from './plan-resources.ts';
+import { limitSize, planWithLedger, planWithPendingNames, unscannable } from './plan-result.ts';
+import { isRemovalApproved } from './remove-entries.ts';
+import { quietSince, readScopeActivity } from './scope-activity.ts';
+
+const holds = (entry: Entry): boolean => !isStackEntry(entry) && !isOneTimeEntry(entry);
+
+/** Objects at a provider, which the op reads, writes and deletes one by one. */
+export const resourceKind: LineKind = {
+  planUnselected: async ({ pending }) => (pending.length > 0 ? { result: unselectedResult } : undefined),
+  applyUnselected: async () => undefined,
+
+  async plan(job) {
+    const ref = pendingInKeys(job);
+    return limitSize(job, ref ? planWithPendingNames(job, ref) : await planWithLedger(job, planResources));
+  },
+
+  async scan(job) {
+    const ref = pendingInKeys(job);
+    if (ref) return limitSize(job, unscannable(planWithPendingNames(job, ref), ref));
+    const isReadValid = quietSince(job, await readScopeActivity(job));
+    return limitSize(job, await planWithLedger(job, (read) => planResources(read, isReadValid)));
+  },
+
+  apply: (job) => withRenewal(job, (noting) => applyResources(noting, job.secrets)),
+
+  async undo(job, undone) {
+    const only = (entry: Entry): boolean => holds(entry) && job.removes(entry);
+    const isApproved =
+      (await isRemovalApproved(job, only)) &&
+      job.mayWrite?.(...(await planRestore(job, job.restores)).effects) !== false;
+    if (!isApproved) return { ...undone, planStale: true };
+    const restored = await restoreLine(job);
+    const rest = { ...job, ledger: restored.ledger };
+    const problem = restored.problem ?? (rest.ledger.entries.some(job.removes) ? job.blocked : undefined);
+    if (problem || restored.planStale)
+      return { ...undone, ...previousUndoOutcome(rest), ...restored, ...(problem && { problem }) };
+    return { ...undone, ...restored, ...(await undoLine(rest, only, job.mayWrite)) };
+  },
+};
+
+/** The first pending output that a resource's name depends on. */
+function pendingInKeys({ op, params }: PlanJob): string | undefined {
+  const inKeys = leaves(params).filter(({ path }) => op.keyParams.includes(path.split('.')[0] as string));
+  return inKeys.flatMap(({ value }) => pendingIn(value))[0];
+}

@@ -1,0 +1,49 @@
+import type { StackOp } from '../../model/op/kinds.ts';
+import { asKind } from '../../model/op/line-kind.ts';
+import { isRollingBack } from '../../model/phase/phase.ts';
+import type { JobOutcome } from '../../model/run/run-line.ts';
+import { previousUndoOutcome } from '../remove/undo-line.ts';
+import { applyStack } from '../stacks/apply.ts';
+import { planStack, waitingStack } from '../stacks/plan.ts';
+import { readUnselectedStack } from '../stacks/read-only.ts';
+import { restoreRelease } from '../stacks/restore.ts';
+import { undoStacks } from '../stacks/undo.ts';
+import type { LineKind, PlanJob } from './line-kind.ts';
+import { planWithLedger, unscannable, waitOf } from './plan-result.ts';
+import { initialScopeActivity, quietSince } from './scope-activity.ts';
+
+const stackOf = ({ op }: Pick<PlanJob, 'op'>): StackOp => asKind('stack', op).stack;
+
+/** A root, stack or release, which a tool plans and applies as a whole. */
+export const stackKind: LineKind = {
+  planUnselected: (job) => readUnselectedStack(job, stackOf(job)),
+  applyUnselected: (job) => readUnselectedStack(job, stackOf(job)),
+
+  async plan(job) {
+    return (await whileWaiting(job)) ?? planWithLedger(job, (read) => planStack(read, stackOf(job)));
+  },
+
+  async scan(job) {
+    const waiting = await whileWaiting(job);
+    if (waiting) return unscannable(waiting);
+    const isReadValid = quietSince(job, await initialScopeActivity(job));
+    return planWithLedger(job, (read) => planStack(read, stackOf(job), isReadValid));
+  },
+
+  apply: (job) => applyStack(job, stackOf(job), job.begun),
+
+  async undo(job, undone) {
+    const isRollback = isRollingBack(job.run);
+    if (job.blocked && !isRollback) return undone;
+    const done = await (isRollback ? restoreRelease(job, job.releases) : undoStacks(job, job.removes));
+    if (!('ledger' in done)) return done;
+    const { ledger } = done;
+    return { ...undone, ...previousUndoOutcome({ ...job, ledger }), ledger, release: done };
+  },
+};
+
+async function whileWaiting(job: PlanJob): Promise<JobOutcome | undefined> {
+  const [ref] = job.pending;
+  if (ref === undefined) return undefined;
+  return { result: { ...(await waitingStack(job, stackOf(job), job.pending)), ...waitOf(ref) } };
+}
