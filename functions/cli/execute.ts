@@ -7,9 +7,11 @@ import type { CommandSpec } from './command-specs/spec.ts';
 import { type CommandName, commandTable } from './command-table.ts';
 import type { CommandHandler } from './commands/command.ts';
 import type { Context, FrontEndContext } from './model/context.ts';
-import type { Input, Target } from './model/input.ts';
+import type { Input, Invocation, Target } from './model/input.ts';
+import { isReadingCommand } from './model/read-only.ts';
 import type { CommandResult } from './model/result.ts';
 import { markSimulated } from './output/simulated.ts';
+import { withWaitingRuns } from './output/waiting-runs.ts';
 
 export type InputOf<Name extends CommandName> = Target &
   Parameters<Awaited<ReturnType<(typeof commandTable)[Name]['load']>>>[0];
@@ -22,8 +24,10 @@ export type InputOf<Name extends CommandName> = Target &
 export async function execute<Name extends CommandName>(
   name: Name,
   input: InputOf<Name>,
-  context: Context,
+  given: Context,
 ): Promise<CommandResult> {
+  const onlyReads = isReadingCommand(name, input as Partial<Invocation>);
+  const context = onlyReads ? { ...given, readOnly: true } : given;
   const { access = 'write', load }: CommandSpec = commandTable[name];
   currentCommand.set(context.environment, context);
   if (access !== 'files') await checkTarget(input, context.cwd, access);
@@ -39,14 +43,23 @@ export async function execute<Name extends CommandName>(
         context,
       );
     const done = await handler(input, { ...context, backend, execute: execute as FrontEndContext['execute'] });
-    const result = done.report?.lines.some(({ adapter }) => adapter === 'command')
+    const explained = done.report?.lines.some(({ adapter }) => adapter === 'command')
       ? await (await import('./queries/failed-commands.ts')).withFailedCommands(done, backend)
       : done;
+    const waiting = onlyReads && usesState ? await waitingRunsOf(backend, context) : [];
+    const result = withWaitingRuns(explained, waiting, input, context.reporter);
     return input.sim && usesState ? markSimulated(result) : result;
   } catch (error) {
     throw await withOtherStateHint(error, input, selectBackend(name, { ...input, sim: !input.sim }, context));
   }
 }
+
+/** The command has its result, which a failure here must not replace. */
+const waitingRunsOf = (backend: Backend, { log }: Context): ReturnType<Backend['waitingRuns']> =>
+  backend.waitingRuns().catch((error: unknown) => {
+    log('cannot list the waiting runs', error);
+    return [];
+  });
 
 /** Loads the implementation on first use, so that commands such as `validate` do not load the AWS SDK. */
 function selectBackend(command: string, target: Target, context: Context, onUse?: () => void): Backend {
@@ -67,6 +80,7 @@ function selectBackend(command: string, target: Target, context: Context, onUse?
     read: async (use) => (await load()).read(use),
     readScope: async (selector, use) => (await load()).readScope(selector, use),
     plansInScope: async (selector) => (await load()).plansInScope(selector),
+    waitingRuns: async () => (await load()).waitingRuns(),
     write: async (purpose, use) => (await load()).write(purpose, use),
     run: async (request) => (await load()).run(request),
     retire: async (repository, action, use) => (await load()).retire(repository, action, use),

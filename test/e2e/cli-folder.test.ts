@@ -156,6 +156,9 @@ describe('an interrupted apply', () => {
       stderr: expect.stringMatching(/Stopped waiting for run [0-9a-f]{32}\./),
     });
     clock.expireClaims();
+    const { document } = await me.json('drift', '--env', 'preview', '--pr', '1');
+    expect(document['waiting']).toMatchObject([{ reason: 'interrupted' }]);
+    expect(redirects()).not.toContain('https://pr-1.example.test/callback');
     expect((await me.json('apply', '--pr', '1')).document).toMatchObject({
       ok: true,
       receipt: { status: 'complete', managed: 2 },

@@ -13,7 +13,7 @@ import type { Repository } from '../../../shared/ports/code-host.ts';
 import type { Findings } from '../../../shared/store/scans/findings.ts';
 import type { LocatedScope } from '../checkout/release.ts';
 import type { Invocation, RunCommand, Selector } from '../model/input.ts';
-import type { Store } from '../model/session.ts';
+import type { Store, WaitingRun } from '../model/session.ts';
 import type { RunOutcome } from '../runs/outcome.ts';
 
 /**
@@ -30,6 +30,8 @@ export interface Backend {
    * selector names the plan, as it always does on an installation.
    */
   plansInScope(selector: Selector): Promise<readonly PlanChoice[]>;
+  /** The runs that wait for a command to resume them. An installation has none. */
+  waitingRuns(): Promise<readonly WaitingRun[]>;
   /** Opens the state to act on existing runs as the current user. `decide` also works while GitHub is unavailable. */
   write<T>(purpose: 'operate' | 'decide', use: (writer: Writer) => Promise<T>): Promise<T>;
   /** Starts a run and waits until it pauses or finishes. */

@@ -14,7 +14,7 @@ export const recoveryCommands = {
   },
   retry: {
     group,
-    summary: 'Repeat a finished run',
+    summary: 'Repeat a finished run, or continue one that waits',
     details: 'Uses the same commit, plan, environment and scope.',
     arguments: [run],
     examples: ['5d41402abc4b'],

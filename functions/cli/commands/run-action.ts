@@ -13,9 +13,9 @@ import type { CommandHandler } from './command.ts';
 export function runActionCommand(intent: RunAction['intent']): CommandHandler<Input<'run', 'restore'>> {
   return (input, { backend }) =>
     backend.write('operate', async (writer) => {
+      const target = await findRun(writer.store, writer.repository.id, input.run);
       // An interrupted run may be the one to cancel, so it must not be finished first.
       if (intent !== 'cancel') await writer.resumeRuns();
-      const target = await findRun(writer.store, writer.repository.id, input.run);
       const run = await writer.waitForRun(
         await writer.submit(target, { intent, ...(input.restore && { restore: true }) }),
       );

@@ -54,7 +54,8 @@ async function stoppedRuns({ store }: OpenState): Promise<Finding[]> {
   for (const run of await listActiveRuns(store))
     if ((await attendedUntil(store, run)) < store.clock.now()) {
       const says = `the runner of run ${run.id.slice(0, 12)} (${run.repository.name}, ${run.environment}, ${run.scope}) has stopped`;
-      findings.push(warning('runners', says, 'Run its job again, or any other job for that scope and environment.'));
+      const remedy = `Run its job again, or \`lockkeeper retry ${run.id.slice(0, 12)}\` in a job of that environment.`;
+      findings.push(warning('runners', says, remedy));
     }
   return findings;
 }

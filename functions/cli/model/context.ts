@@ -29,7 +29,7 @@ export interface Context {
   readonly log: (message: string, error?: unknown) => void;
   /** Lockkeeper's version. */
   readonly version: string;
-  /** Set by a front end that promises no changes. Unfinished local runs are then not resumed. */
+  /** Set for a command or tool that promises no changes. It then executes no run but its own. */
   readonly readOnly?: boolean;
   /** Opens the input that the file name `-` refers to. */
   readonly stdin?: () => NodeJS.ReadableStream;

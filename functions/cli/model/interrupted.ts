@@ -26,7 +26,7 @@ export function interruptedProblem({ run, hint }: Interrupted): Problem {
   return {
     code: 'INTERRUPTED',
     message,
-    hint: hint ?? `The next plan or apply command in this folder resumes any unfinished run.${cancelHint}`,
+    hint: hint ?? `The next apply command in this folder resumes any unfinished run.${cancelHint}`,
   };
 }
 

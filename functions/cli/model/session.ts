@@ -27,3 +27,13 @@ export type Place = Pick<Run, 'environment' | 'scope'> & { readonly repository: 
 export interface RecoverableSession {
   current(): Session;
 }
+
+/** A local run that goes on only when a command resumes it. */
+export interface WaitingRun {
+  readonly run: string;
+  readonly intent: Run['request']['intent'];
+  readonly environment: string;
+  readonly scope: string;
+  readonly plan: string;
+  readonly reason: 'interrupted' | 'decided' | 'soak-check';
+}

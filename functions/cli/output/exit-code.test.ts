@@ -70,7 +70,7 @@ it('an approved but frozen run explains how it resumes', () => {
   const message =
     'Plan 3f2a9c81e4d0 is approved, but production is frozen until 2026-03-02 08:00 UTC by ada: year end.';
   const ends = 'To end the freeze early, run `lockkeeper unfreeze production`.';
-  const next = 'After the freeze, the next plan or apply in this folder resumes the run.';
+  const next = 'After the freeze, the next apply in this folder resumes the run.';
   expect(problemOfReport(kept, here)).toEqual({ code: 'FROZEN', message, hint: `${next} ${ends}` });
   expect(problemOfReport(kept, { ...here, sim: false, installation: 'lockkeeper' })).toEqual({
     code: 'FROZEN',

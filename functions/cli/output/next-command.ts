@@ -42,7 +42,7 @@ export function decisionCommands(digest: string, given: HintFlags): DecisionComm
 export function afterFreezeText({ installation }: HintFlags, freeze: Freeze | undefined): string {
   const when = freeze?.window ? 'once the window is open' : 'after the freeze';
   return installation === undefined
-    ? `${capitalize(when)}, the next plan or apply in this folder resumes the run.`
+    ? `${capitalize(when)}, the next apply in this folder resumes the run.`
     : `The run resumes automatically ${when}.`;
 }
 

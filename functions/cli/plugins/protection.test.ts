@@ -143,9 +143,10 @@ describe('a protected run', () => {
     await recordApproval(root, report?.approvalRequest?.digest ?? '');
     write(edited);
 
-    expect((await problemIn('plan --pr 3'))?.message).toContain(`could resume run ${report?.run.slice(0, 12)}`);
+    expect((await problemIn('destroy --pr 3'))?.message).toContain(`could resume run ${report?.run.slice(0, 12)}`);
+    expect([await problemIn('plan --pr 3'), notes.size]).toEqual([undefined, 0]);
     git('checkout', '--', '.');
-    expect([await problemIn('plan --pr 3'), notes.size]).toEqual([undefined, 1]);
+    expect([await problemIn('destroy --pr 3'), notes.size]).toEqual([undefined, 1]);
   });
 
   it('is refused in a process that loaded an unmerged plugin earlier', async () => {

@@ -34,7 +34,7 @@ const removals: readonly string[] = ['destroy', 'prune', 'forget', 'move'];
 export async function findProtection(
   { command, input, backend }: PluginUse,
   { folder, repository }: Checkout,
-  { cwd, environment }: Pick<Context, 'cwd' | 'environment'>,
+  { cwd, environment, readOnly }: Pick<Context, 'cwd' | 'environment' | 'readOnly'>,
 ): Promise<string | undefined> {
   const policy = await loadPolicy({ codeHost: gitCodeHost(folder) }, repository).catch(() => undefined);
   if (!policy) return 'Any environment may be protected while lockkeeper.yaml cannot be read from the default branch';
@@ -56,6 +56,7 @@ export async function findProtection(
   }
   const own = guarded([selected]) ?? (await written());
   if (own !== undefined) return `The environment ${own} is protected`;
+  if (readOnly) return undefined;
   // On PostgreSQL a command resumes only the runs of its own scope and environment.
   const resumed = stateUrlOf(input, environment) ? undefined : (await backend.read(unfinishedRuns)).find(ofRun);
   return resumed && `This command could resume run ${resumed.id.slice(0, 12)} of ${ofRun(resumed)}, which is protected`;

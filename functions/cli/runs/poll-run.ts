@@ -134,7 +134,7 @@ export async function pollRun(
 }
 
 /** Whether the run has processed a withdrawal, or is approved but blocked by a freeze. Reads the freeze again, because the run's copy may be out of date. */
-async function remainsAwaiting(store: Store, run: RunWithRequest): Promise<boolean> {
+export async function remainsAwaiting(store: Store, run: RunWithRequest): Promise<boolean> {
   const { q, expiresAt } = run.approval.request;
   if (expiresAt <= store.clock.now()) return false;
   const approvals = run.approval.partial?.q === q ? run.approval.partial : undefined;

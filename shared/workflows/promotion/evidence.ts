@@ -60,7 +60,7 @@ export async function awaitEvidence(ports: Ports, run: Run, after: AfterPolicy, 
   if (isDue) await advanceStage(ports, at);
   if (ports.stateDatabase) {
     const now = isDue ? await readStage(ports.table, at) : stage;
-    return isVerifying(now) ? awaitsItsRunner(run, after.environment) : findIn(now);
+    return isVerifying(now) ? awaitsItsRunner(run, after.environment, now) : findIn(now);
   }
   if (!isDue) return findIn(stage);
   const advanced = await updateStage(ports, at, (now) =>
@@ -70,10 +70,10 @@ export async function awaitEvidence(ports: Ports, run: Run, after: AfterPolicy, 
 }
 
 /** A runner executes no job of another environment (P15), and has none of its credentials. */
-function awaitsItsRunner({ commit, repository }: Run, upstream: string): Finding {
+function awaitsItsRunner({ commit }: Run, upstream: string, { candidate }: Stage): Finding {
   const message = `Commit ${commit.slice(0, 7)} has soaked in ${upstream}, and its last check has yet to run there.`;
-  const command = `lockkeeper plan --env ${upstream} --branch ${repository.defaultBranch}`;
-  const hint = `Run \`${command}\` in a job of ${upstream}, which runs the check first. Then apply again.`;
+  const command = `lockkeeper retry ${candidate?.verifier?.slice(0, 12)}`;
+  const hint = `Run \`${command}\` in a job of ${upstream}, which runs the check. Then apply again.`;
   return { is: 'missing', problem: { code: 'PROMOTION_PENDING', message, hint } };
 }
 

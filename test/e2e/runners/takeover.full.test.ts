@@ -49,6 +49,18 @@ test('[SEC-407] only the next runner of its scope and environment finishes a kil
   expect(new Set(await statuses())).toEqual(new Set(['complete']));
 });
 
+test('a command that only reads leaves a killed release waiting, and names the command that finishes it', async () => {
+  const runners = await withPullRequest();
+  const { run, live } = runners;
+  await killWhileCreating(runners, `approve ${digestOf(await run('apply --env production'))}`, {});
+  const notes: string[] = [];
+  for (const line of ['plan --env production', 'drift --env production', 'prune --env production', 'status'])
+    expect((await run(line, { notes })).document['waiting'], line).toMatchObject([{ reason: 'interrupted' }]);
+  expect(live()).toEqual(['test-production-main']);
+  expect((await run(/`lockkeeper (retry .*?)`/.exec(notes.join())?.[1] ?? '')).report?.status).toBe('complete');
+  expect(live()).toEqual(['app.production-main', 'test-production-main']);
+});
+
 test('a close after a killed apply creates nothing more and leaves nothing, although its clock is hours off', async () => {
   const runners = await withPullRequest();
   const { start, live, sim, root, statuses } = runners;

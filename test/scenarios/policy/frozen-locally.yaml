@@ -22,7 +22,7 @@ steps:
         - "blocked by a freeze"
         - "by kim"
         - "is frozen until"
-        - "next plan or apply in this folder"
+        - "next apply in this folder"
         - "Approved, but frozen"
         - "!lockkeeper approve"
       writes: 0

@@ -19,6 +19,6 @@ steps:
     expect: { exit: 0, warnings: [{ code: FROZEN, says: "Thu 2026-02-05 07:00", hint: "waits for the window" }] }
   - command: apply --env production
   - command: approve $digest
-    expect: { exit: 2, code: FROZEN, says: ["Once the window is open, the next plan or apply", "!unfreeze"], writes: 0 }
+    expect: { exit: 2, code: FROZEN, says: ["Once the window is open, the next apply", "!unfreeze"], writes: 0 }
   - command: hotfix $run --reason outage
     expect: { exit: 0, neon: [production], says: "Hotfix by kim (unverified)" }

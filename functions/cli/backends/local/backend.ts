@@ -12,6 +12,7 @@ import { checkRole } from './postgres/role.ts';
 import { findKnownPlans, hasDefaultPlan, holderOf, plansWithState, selectPlan } from './select-plan.ts';
 import { confirmManualStep, startLocalRun, startLocalScan } from './start-run.ts';
 import { createStorage, type StorageOptions } from './storage.ts';
+import { listWaitingRuns } from './waiting-runs.ts';
 import { createLocalWriter } from './writer.ts';
 
 /** Runs commands on this machine, as the operating system's user. */
@@ -49,6 +50,10 @@ export function createLocalBackend(options: StorageOptions, context: Context): B
       const place = await resolveScope(selector, environment, cwd);
       const known = await storage.read((store) => findKnownPlans(store, place, project));
       return hasDefaultPlan(known) ? [] : plansWithState(known);
+    },
+    async waitingRuns() {
+      const { repository } = await resolveCheckout(cwd, environment);
+      return storage.read((store) => listWaitingRuns(store, repository.id, (run) => storage.isAttended(store, run)));
     },
     async write(_purpose, use) {
       const checkout = await resolveCheckout(cwd, environment);

@@ -1,6 +1,11 @@
+import { orUndefined } from '../../../../shared/errors/or-undefined.ts';
+import { parseRun } from '../../../../shared/model/run/run-codec.ts';
 import { openDatabase } from '../../../../shared/platform/sqlite/database.ts';
+import type { Sender } from '../../../../shared/platform/sqlite/queues.ts';
 import { count } from '../../../../shared/render/text/labels.ts';
+import { runKey } from '../../../../shared/table/keys.ts';
 import type { Context } from '../../model/context.ts';
+import { isReadingRun } from '../../model/read-only.ts';
 import { databaseFile } from './migration/migrate.ts';
 import { handshake, lockFolder, releaseOnFailure, unlockFolder } from './state/folder-lock.ts';
 import { createLocalStore, type LocalStore } from './state/store.ts';
@@ -36,15 +41,26 @@ export async function connect(
   let failure: unknown;
   let closing = false;
   let readOnly = context.readOnly === true;
-  // An attached command may be waiting for one of the unfinished runs.
-  const skipsBacklog = (): boolean => readOnly && !(lock.held && lock.attached() > 0);
-  store.queues.skipBacklogWhile(skipsBacklog);
+  const skipsBacklog = (): boolean => readOnly;
+  function resumeBacklog(): void {
+    readOnly = false;
+    store.queues.admitOnly(undefined);
+  }
+  /** Another process queues work for a run that writes only if its command writes, and that may wait for any unfinished run. */
+  async function admits(id: string, sender: Sender): Promise<boolean> {
+    const item = await store.table.get(runKey(id));
+    const run = item?.['item'] === 'run' ? orUndefined(() => parseRun(item)) : undefined;
+    if (run && isReadingRun(run)) return true;
+    if (sender === 'other') resumeBacklog();
+    return false;
+  }
   const fail = (error: unknown): void => {
     failure ??= error;
   };
 
   async function join(): Promise<void> {
     if (lock.held) {
+      if (readOnly) store.queues.admitOnly(admits);
       workers = await startWorkers(store, options, context, { onError: fail, skipsBacklog });
       return lock.share(handshake());
     }
@@ -89,9 +105,7 @@ export async function connect(
     close,
     diskFailure: database.diskFailure,
     workersSince: () => (lock.held ? (workers?.since ?? 0) : Date.parse(lock.holder.startedAt)),
-    resumeBacklog() {
-      readOnly = false;
-    },
+    resumeBacklog,
     workingSince() {
       const error = database.diskFailure() ?? failure;
       if (error !== undefined) throw error;

@@ -112,7 +112,7 @@ export async function startLocalRun(request: StartRequest, context: LocalContext
     const notes = [...(await supersededNotes(sessions.current().store, id, pending)), ...sourceNotes];
     const { runner } = sessions.current();
     const earlier = pending.filter(({ run }) => !runner || isSamePlace(run, release)).map(({ run }) => run.id);
-    await finishSuperseded(sessions, earlier, polling);
+    if (!context.readOnly) await finishSuperseded(sessions, earlier, polling);
     if (intent === 'destroy' && !request.planGiven && request.plan === defaultPlanPath)
       notes.push(...otherPlanNotes(known, plan, release, target));
     for (const text of notes) reporter.note(text);
@@ -167,7 +167,7 @@ export async function confirmManualStep(selector: Selector, line: string, contex
   });
 }
 
-/** Opens the storage and finishes interrupted runs before calling `use`. */
+/** Opens the storage and finishes interrupted runs before calling `use`, unless the command only reads. */
 function withResumedState<T>(
   next: Checkout & Takeover & Pick<PollOptions, 'leaseSeconds'>,
   { storage, reporter, signal, readOnly }: LocalContext,

@@ -3,8 +3,11 @@ import { createDatabase, openDatabase } from '../../../../shared/platform/sqlite
 import { inCi } from '../../checkout/ci-variables.ts';
 import { stateUrlOf } from '../../checkout/state-variables.ts';
 import type { Context } from '../../model/context.ts';
+import { isReadingCommand } from '../../model/read-only.ts';
 import type { RecoverableSession, Session } from '../../model/session.ts';
 import type { Connection } from './connection.ts';
+import { isFolderHeld } from './lock/lock-file.ts';
+import { readLock } from './lock/lock-record.ts';
 import { databaseFile, hasState, isMigrated } from './migration/migrate.ts';
 import { lockFolder, unlockFolder } from './state/folder-lock.ts';
 import type { LocalStorage, StorageOptions } from './state/local-storage.ts';
@@ -30,6 +33,7 @@ export function createStorage(options: StorageOptions, context: Context): LocalS
     (await import('./postgres/storage.ts')).createPostgresStorage(url, options, context);
   return {
     read: async (use) => (await load()).read(use),
+    isAttended: async (store, run) => (await load()).isAttended(store, run),
     write: async (gitFolder, use) => (await load()).write(gitFolder, use),
   };
 }
@@ -58,6 +62,14 @@ function createFolderStorage(options: StorageOptions, context: Context): LocalSt
       } finally {
         database.close();
       }
+    },
+    async isAttended(_store, run) {
+      const folder = findStateFolder(context.cwd, stateDir, sim);
+      if (folder === undefined || !(await isFolderHeld(folder))) return false;
+      const holder = readLock(folder)?.record;
+      // A command that only reads serves the runs of those that attach to it, but none from before.
+      const isReader = isReadingCommand(holder?.command.replace('lockkeeper ', '') ?? '', { all: true, yes: true });
+      return !isReader || Date.parse(run.request.startedAt) >= Date.parse(holder?.startedAt ?? '');
     },
     async write(gitFolder, use) {
       const { connect } = await import('./connection.ts');

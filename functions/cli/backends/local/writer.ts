@@ -40,6 +40,7 @@ import { chooseBusyPolicy, resumeInterruptedRuns } from './interrupted-runs.ts';
 import { takeOverScope } from './postgres/take-over.ts';
 import { currentPlanOf, findKnownPlans, storePlans } from './select-plan.ts';
 import { localPollMs } from './storage.ts';
+import { wakeAwaitingRuns } from './wake-awaiting.ts';
 
 export const localUser = () => ({ name: userInfo().username, through: 'machine' }) as const;
 
@@ -63,8 +64,10 @@ export function createLocalWriter(
   const store = (): Store => sessions.current().store;
   /** On PostgreSQL, only the run that a command names tells which scope's interrupted runs are its to finish. */
   async function takeOver(run: Run, intent: string): Promise<Run> {
-    if (!sessions.current().runner) return run;
-    await takeOverScope(sessions, { ...run, intent }, polling, note);
+    if (sessions.current().runner) {
+      await takeOverScope(sessions, { ...run, intent }, polling, note);
+      if (run.phase === 'awaiting') await wakeAwaitingRuns(sessions, polling, note, undefined, run);
+    }
     return (await readRun(store().table, run.id)) ?? run;
   }
   /** A plan may have declared a resource again while its removal waited for approval, so the run checks the files as they are now. */
@@ -113,6 +116,7 @@ export function createLocalWriter(
         await cancelRun(store(), run, { name: localUser().name });
         return run.id;
       }
+      if (intent === 'retry' && wasContinued(named, run)) return run.id;
       const known = await findKnownPlans(store(), { ...run, folder }, context);
       const plan = currentPlanOf(known, run);
       const busy = run.kind === 'plan' ? 'fail' : await chooseBusyPolicy(sessions, runScope({ ...run, plan }), note);
@@ -166,6 +170,13 @@ export function createLocalWriter(
       return { current, resumed };
     },
   };
+}
+
+/** Whether this command has just resumed the run, so that there is nothing to repeat. One that then failed or was dropped is repeated. */
+function wasContinued(before: Run, after: Run): boolean {
+  if (before.phase === 'done' || before.phase === 'waiting') return false;
+  if (after.phase === 'awaiting') return before.phase !== 'awaiting' || before.round !== after.round;
+  return after.phase === 'waiting' || after.outcome === 'complete' || after.outcome === 'rejected';
 }
 
 async function describeRun(store: Store, run: Run): Promise<string> {

@@ -73,6 +73,7 @@ export function createRemoteBackend(name: string, context: Context): Backend {
         return use({ store, repository }, locateScope({ ...place, repository, scope }, plan));
       }),
     plansInScope: async () => [],
+    waitingRuns: async () => [],
     retire: (repository, action, use) =>
       call(async () => {
         const installation = await openInstallation(name, environment);

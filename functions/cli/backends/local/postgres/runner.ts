@@ -10,6 +10,7 @@ import { queueLines, queueStep } from '../../../../../shared/store/runs/phase.ts
 import { readLinesOfRound, readRun } from '../../../../../shared/store/runs/run-store.ts';
 import { fetchMissing } from '../../../checkout/fetch-missing.ts';
 import type { Context } from '../../../model/context.ts';
+import { isReadingRun } from '../../../model/read-only.ts';
 import type { Runner } from '../../../model/session.ts';
 import { hasLineJobs, isPausedOrDone, isSamePlace } from '../../../runs/poll-run.ts';
 import type { LocalStore } from '../state/store.ts';
@@ -34,7 +35,7 @@ interface OwnRun {
 const tickMs = 1_000;
 const renewEveryMs = runClaimMs / 10;
 
-export function startRunner(base: LocalStore, gitFolder: string, { reporter, log }: Context): StartedRunner {
+export function startRunner(base: LocalStore, gitFolder: string, { reporter, log, readOnly }: Context): StartedRunner {
   const id = base.ids.fresh();
   const own = new Map<string, OwnRun>();
   const refusedAt = new Map<string, number>();
@@ -44,6 +45,7 @@ export function startRunner(base: LocalStore, gitFolder: string, { reporter, log
   /** Queues the jobs that were lost with the run's previous runner. A job that is still claimed waits in the queue. */
   async function serve(run: Run): Promise<boolean> {
     if (own.has(run.id)) return true;
+    if (readOnly && !isReadingRun(run)) return false;
     if (performance.now() - (refusedAt.get(run.id) ?? -tickMs) < tickMs / 4) return false;
     if (!(await claimRun(base, run.id, id))) {
       refusedAt.set(run.id, performance.now());

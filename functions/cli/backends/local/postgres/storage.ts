@@ -9,6 +9,7 @@ import { createStateFolder } from '../state/state-folder.ts';
 import { startWorkers, type Workers } from '../workers/workers.ts';
 import { leftoverFolderError } from './leftover-folder.ts';
 import { openState } from './open.ts';
+import { attendedUntil } from './run-claim.ts';
 import { startRunner } from './runner.ts';
 
 /** The state in PostgreSQL. Each call of `write` is a runner of its own, with its own queues and workers. */
@@ -29,6 +30,7 @@ export function createPostgresStorage(url: string, options: StorageOptions, cont
       hasWarned = true;
       return read(use);
     },
+    isAttended: async (store, run) => (await attendedUntil(store, run)) >= store.clock.now(),
     async write(gitFolder, use) {
       const leftover = await leftoverFolderError(context.cwd, options.stateDir);
       if (leftover) {

@@ -1,3 +1,4 @@
+import type { Run } from '../../../../../shared/model/run/run.ts';
 import type { Target } from '../../../model/input.ts';
 import type { RecoverableSession, Store } from '../../../model/session.ts';
 
@@ -10,6 +11,8 @@ export interface StorageOptions extends Target {
 export interface LocalStorage {
   /** Opens the state without workers. Takes the lock only to migrate, and creates no state folder. */
   read<T>(use: (store: Store) => Promise<T>): Promise<T>;
+  /** Whether a live process executes an active run. `store` comes from `read`. */
+  isAttended(store: Store, run: Run): Promise<boolean>;
   /** Opens the state, and executes queued work until `use` returns. `gitFolder` is the root of the repository. */
   write<T>(gitFolder: string, use: (sessions: RecoverableSession) => Promise<T>): Promise<T>;
 }

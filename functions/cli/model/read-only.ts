@@ -1,0 +1,25 @@
+import type { Run } from '../../../shared/model/run/run.ts';
+import type { Invocation } from './input.ts';
+
+type Flags = Partial<Pick<Invocation, 'line' | 'all' | 'yes'>>;
+
+const always = (): boolean => true;
+
+/** The commands that report on a scope or its runs, and when they promise to change nothing. */
+const readers: Readonly<Record<string, (flags: Flags) => boolean>> = {
+  plan: always,
+  drift: always,
+  exec: always,
+  show: always,
+  status: always,
+  runs: always,
+  prune: ({ line, all }) => line === undefined && !all,
+  recover: ({ yes }) => !yes,
+};
+
+/** Such a command resumes no other run, and names those that wait. */
+export const isReadingCommand = (command: string, flags: Flags): boolean => readers[command]?.(flags) ?? false;
+
+/** Whether it is the run of such a command. */
+export const isReadingRun = ({ request: { intent, options } }: Pick<Run, 'request'>): boolean =>
+  intent === 'plan' || intent === 'drift' || ((intent === 'prune' || intent === 'recover') && !options.confirmed);
