@@ -1,9 +1,12 @@
-import { LockkeeperError } from '../../errors/error.ts';
+import { failedRequest } from '../../errors/details.ts';
+import { hasCode, LockkeeperError } from '../../errors/error.ts';
+import { definedFields } from '../../json/defined-fields.ts';
 import { sha256 } from '../../json/sha256.ts';
 import { areEffectsApproved } from '../../model/approval/effect.ts';
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
 import type { Identity } from '../../model/ledger/identity.ts';
 import { declaredOutputs } from '../../model/op/declared-outputs.ts';
+import { FailedCheck } from '../../model/op/failed-check.ts';
 import type { ActionOp, StoredRequest } from '../../model/op/kinds.ts';
 import type { Outputs, ResourceChange } from '../../model/op/resource.ts';
 import type { LineResult } from '../../model/run/run-line.ts';
@@ -101,11 +104,45 @@ export async function applyAction(job: ApplyContext, action: ActionOp): Promise<
   if (approved && (problem || !isApproved())) return 'moved';
   if (problem) return { status: 'blocked', changes: [], outputs: {}, problem };
   refuseSecretUndo(job, evaluation.undo);
-  const outputs = withoutSecrets(job, (await action.send(job.params, job.call, idempotencyKey(job, evaluation))) ?? {});
+  const outputs = withoutSecrets(job, await send(job, action, evaluation));
   const undo = undoOf(job, action, outputs, evaluation.entry);
   refuseSecretUndo(job, undo);
   await record(job, { ...evaluation, outputs, undo });
   return { status: 'applied', changes: shownChanges([evaluation]), ...actionOutputs(job, outputs) };
+}
+
+async function send(job: ApplyContext, action: ActionOp, evaluation: ActionEvaluation): Promise<Outputs> {
+  try {
+    return (await action.send(job.params, job.call, idempotencyKey(job, evaluation))) ?? {};
+  } catch (thrown) {
+    await recordFailure(job, action, evaluation, thrown);
+    throw thrown;
+  }
+}
+
+/**
+ * A request that failed may still have replaced the effect of the last one. The recorded trigger is then dropped, so that a revert sends it
+ * again. One that the provider accepted is recorded with its undo request. Neither changes the idempotency key.
+ */
+async function recordFailure(
+  job: ApplyContext,
+  action: ActionOp,
+  evaluation: ActionEvaluation,
+  thrown: unknown,
+): Promise<void> {
+  const ran = evaluation.entry?.action;
+  const failed = { ...evaluation, trigger: undefined, outputs: {} };
+  if (thrown instanceof FailedCheck) {
+    const undo = evaluation.undo ?? action.undo(job.params, withoutSecrets(job, thrown.outputs));
+    refuseSecretUndo(job, undo);
+    await save(job, { ...failed, undo }, { ...ran, run: job.run.id });
+  } else if (ran && evaluation.entry?.fingerprint && mayHaveRun(thrown)) await save(job, failed, ran);
+}
+
+function mayHaveRun(thrown: unknown): boolean {
+  const { status = 0 } = failedRequest(thrown);
+  const unknownOutcomes = ['PROVIDER_TRANSIENT', 'PROVIDER_AGAIN', 'PROVIDER_RESPONSE'] as const;
+  return (status < 400 || status >= 500) && unknownOutcomes.some((code) => hasCode(thrown, code));
 }
 
 /**
@@ -142,13 +179,13 @@ async function refreshEntry(job: ApplyContext, evaluation: ActionEvaluation): Pr
 
 async function save(
   job: ApplyContext,
-  evaluation: ActionEvaluation,
+  evaluation: Omit<ActionEvaluation, 'trigger'> & { readonly trigger: Fingerprint | undefined },
   ran: Pick<NonNullable<Entry['action']>, 'at' | 'run'>,
 ): Promise<void> {
   const { ports, scope, lease, run } = job;
   const { identity, change, trigger, undo, outputs, entry, from } = evaluation;
   const action = {
-    at: ran.at,
+    ...definedFields({ at: ran.at }),
     run: ran.run,
     ...(undo && { undo }),
     ...(Object.keys(outputs).length > 0 && { outputs }),

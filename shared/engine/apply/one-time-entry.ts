@@ -11,7 +11,7 @@ import type { ApplyContext } from '../inspect/context.ts';
 export interface OneTimeRecord extends Pick<Entry, 'manual' | 'action'> {
   readonly identity: Identity;
   readonly label: string;
-  readonly fingerprint: Fingerprint;
+  readonly fingerprint: Fingerprint | undefined;
   /** The entry being replaced, whose position in creation order is kept. */
   readonly before: Entry | undefined;
 }
@@ -29,7 +29,7 @@ export function buildOneTimeEntry(
     key: identity.key,
     id: identity.key,
     label,
-    fingerprint,
+    ...(fingerprint && { fingerprint }),
     createdBy: 'lockkeeper',
     run: run.id,
     fence: lease.fence,

@@ -103,9 +103,10 @@ export interface Entry {
   readonly stack?: StackEntry;
   /** Set for a command line, which has no claim. */
   readonly command?: CommandEntry;
-  /** Set for a one-time action, which has no claim. `fingerprint` is then that of its trigger. */
+  /** Set for a one-time action, which has no claim. `fingerprint` is then that of its trigger, and absent if its last request failed. */
   readonly action?: {
-    readonly at: string;
+    /** When it last succeeded. */
+    readonly at?: string;
     readonly run: string;
     readonly undo?: StoredRequest;
     readonly outputs?: Outputs;

@@ -72,7 +72,7 @@ const line = z.strictObject({
   expect: z
     .record(field, valueTree)
     .optional()
-    .describe('Values that the response must have. Otherwise the action fails and is not recorded.'),
+    .describe('Values that the response must have. Otherwise the action fails, and the next apply sends it again.'),
   outputs: z
     .record(outputName, field)
     .optional()

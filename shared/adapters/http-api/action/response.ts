@@ -1,4 +1,5 @@
-import { badResponse, type LockkeeperError } from '../../../errors/error.ts';
+import { badResponse } from '../../../errors/error.ts';
+import { FailedCheck } from '../../../model/op/failed-check.ts';
 import type { Outputs } from '../../../model/op/resource.ts';
 import type { ResolvedParams } from '../../../model/op/value.ts';
 import { asScalar, entriesAt, sameJson, textAt, toJsonValue } from '../../params/value-tree.ts';
@@ -7,9 +8,24 @@ import { valueAt } from '../pointer.ts';
 /** Outputs are stored in the line's ledger item. */
 const maxOutputBytes = 8192;
 
-/** Checks `expect` and returns the outputs. Errors name fields but never values, because a response may contain secrets. */
+/**
+ * Checks `expect` and returns the outputs. Errors name fields but never values, because a response may contain secrets.
+ * @throws FailedCheck
+ */
 export function readResponse(given: ResolvedParams, response: unknown): Outputs {
   const result = valueAt(response, textAt(given, 'request', 'graphql', 'data_path') ?? '');
+  const fields = entriesAt(given, 'outputs').map(([name]) => [name, textAt(given, 'outputs', name) ?? ''] as const);
+  const present = fields.flatMap(([name, field]) => {
+    const found = valueAt(result, field);
+    return found === undefined || found === null ? [] : [[name, asScalar(found)] as const];
+  });
+  const fits = Buffer.byteLength(JSON.stringify(present)) <= maxOutputBytes;
+  const outputs = Object.fromEntries(present);
+  const rejected = (problem: string): FailedCheck =>
+    new FailedCheck(
+      badResponse(`The request was sent, but its response ${problem}. The next apply sends it again.`),
+      fits ? outputs : {},
+    );
   for (const [field, wanted] of entriesAt(given, 'expect')) {
     const found = valueAt(result, field);
     if (!sameJson(found, toJsonValue(wanted, `expect.${field}`)))
@@ -17,17 +33,8 @@ export function readResponse(given: ResolvedParams, response: unknown): Outputs 
         `does not match \`expect\`: \`${field}\` ${found === undefined ? 'is missing' : 'has another value'}`,
       );
   }
-  const outputs = entriesAt(given, 'outputs').map(([name]) => {
-    const field = textAt(given, 'outputs', name) ?? '';
-    const found = valueAt(result, field);
-    if (found === undefined || found === null)
-      throw rejected(`has no value at \`${field}\` for the output \`${name}\``);
-    return [name, asScalar(found)] as const;
-  });
-  if (Buffer.byteLength(JSON.stringify(outputs)) > maxOutputBytes)
-    throw rejected(`gives more than ${maxOutputBytes} bytes of outputs`);
-  return Object.fromEntries(outputs);
+  for (const [name, field] of fields)
+    if (!Object.hasOwn(outputs, name)) throw rejected(`has no value at \`${field}\` for the output \`${name}\``);
+  if (!fits) throw rejected(`gives more than ${maxOutputBytes} bytes of outputs`);
+  return outputs;
 }
-
-const rejected = (problem: string): LockkeeperError =>
-  badResponse(`The request was sent, but its response ${problem}. The next apply sends it again.`);
