@@ -2,8 +2,8 @@ import { LockkeeperError } from '../../errors/error.ts';
 import type { LiveResource } from './resource.ts';
 
 /**
- * A provider became busy after some writes of a line. The engine records them before it requeues the job: the next attempt could not
- * tell a value that the provider hides from an outside edit.
+ * A line failed, or its provider became busy, after some of its writes. The engine records them first: later it could not tell a value
+ * that the provider hides or reformats from an outside edit.
  */
 export class PartlyApplied extends LockkeeperError {
   readonly written: readonly LiveResource[];
