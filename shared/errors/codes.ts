@@ -90,6 +90,10 @@ export const codes = {
     when: 'the planned changes no longer match what was approved',
     hint: 'No action needed. Lockkeeper plans again and requests a new approval.',
   },
+  NOT_APPLIED: run(
+    'a line ended without making its approved changes or finding them already made',
+    'Run `lockkeeper plan` to see what is left, then apply again. Report this if it happens again.',
+  ),
   NOTHING_TO_ABSORB: run('the line has no drift to absorb', 'No action needed. The live state matches the last apply.'),
   CANNOT_ABSORB: run(
     'the drift cannot be written to the plan file',

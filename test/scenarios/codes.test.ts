@@ -44,7 +44,7 @@ const exempt: readonly string[] = Object.values({
     'DRIFT_RECORD_INVALID',
   ],
   'is replaced by the new plan, so scenarios expect `stops` instead': ['PLAN_STALE'],
-  'indicates a bug': ['INTERNAL'],
+  'indicates a bug': ['INTERNAL', 'NOT_APPLIED'],
 }).flat();
 
 const expected = new Set(scenarioFiles().flatMap((file) => codesIn(scenarioIn(file))));

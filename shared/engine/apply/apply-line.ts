@@ -1,6 +1,6 @@
 import { requestOf } from '../../errors/details.ts';
 import { LockkeeperError, type Problem } from '../../errors/error.ts';
-import { areEffectsApproved } from '../../model/approval/effect.ts';
+import { areEffectsApproved, type Effect } from '../../model/approval/effect.ts';
 import type { DriftItem } from '../../model/ledger/drift.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
 import { PartlyApplied } from '../../model/op/partly-applied.ts';
@@ -12,7 +12,7 @@ import { formatUtc, secondsUntil } from '../../time/timestamps.ts';
 import { recordShownAdoptions } from '../inspect/adoption.ts';
 import type { ApplyContext, EvaluatedResource, Inspection } from '../inspect/context.ts';
 import { recordShownDrift } from '../inspect/drift-acceptance.ts';
-import { effectsOf, givenOutputs } from '../inspect/effects.ts';
+import { addressOf, effectsOf, givenOutputs } from '../inspect/effects.ts';
 import { entryFor, inspect, reconciles, registerOutputs } from '../inspect/inspect.ts';
 import { hasOnceInputs, onceInputs, onceValues } from '../inspect/once-outputs.ts';
 import { ownedByOther } from '../inspect/ownership-conflict.ts';
@@ -123,6 +123,7 @@ async function applyInspected(
     (inspection.refusal || !areEffectsApproved(effectsOf(job, inspection.resources), approved, givenOutputs(job)))
   )
     return { outcome: 'moved' };
+  if (approved && leavesApproved(job, inspection, approved)) return { outcome: 'moved' };
   if (inspection.refusal) return recordRefusal(job, inspection, inspection.refusal);
   const used = await recordUses(job, inspection.resources);
   if (used) return 'again' in used ? used : pollIn(2, used.busy);
@@ -134,6 +135,14 @@ async function applyInspected(
   if (writes.length === 0) return recordWithoutWrites(ready, inspection, claimed.relied);
   if (writes.some(isReplaced)) return applyReplacement(ready, inspection, claimed.relied);
   return writeAndRecord(ready, inspection, writes, claimed.relied);
+}
+
+/** Whether an approved write would be left out, as when its drift was accepted after the approval (I14). */
+function leavesApproved(job: ApplyContext, { resources }: Inspection, approved: readonly Effect[]): boolean {
+  const left = resources.filter(({ verdict, change }) => verdict.do === 'leave' && change.kind !== 'unchanged');
+  if (left.length === 0) return false;
+  const certain = approved.filter(({ waitsFor }) => waitsFor.length === 0);
+  return left.some(({ change }) => certain.some(({ address }) => address === addressOf(job.op, job.call, change)));
 }
 
 /** Records the drift that an acceptance covers or, when reconciling, ends the acceptance before the line is written. */

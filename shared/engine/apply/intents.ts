@@ -32,8 +32,8 @@ export interface LedgerContext {
 export type LedgerUpdateContext = Pick<LedgerContext, 'ports' | 'run' | 'scope' | 'lease' | 'ledger'>;
 
 /**
- * Resolves a line's intents by claiming and looking up each resource (P4). A resource that we created is recorded. For any other resource,
- * only the intent is dropped. If nothing exists, the intent is dropped and then the claim. Returns the updated line.
+ * Resolves a line's intents by claiming and looking up each resource (P4). A resource that we created is recorded. Any other resource
+ * is reported as kept, and only the intent is dropped. If nothing exists, the intent is dropped and then the claim. Returns the updated line.
  * @throws LockkeeperError if the provider is unavailable. The intent stays for the next run.
  */
 export async function resolveIntents(
@@ -67,7 +67,9 @@ async function resolveIntent(context: LedgerContext, intent: Entry): Promise<Led
       createdBy: 'lockkeeper',
     });
   }
-  const without = await replaceEntry(context, intent, undefined);
+  const earlier = previousUndoOutcome(context);
+  const kept = [...earlier.kept, `${intent.label} (not known to be the one that Lockkeeper began to create)`];
+  const without = await replaceEntry(context, intent, undefined, live && { ...earlier, kept });
   // mutation-point: intent.drop-claim
   if (!live) await dropClaim(ports, intent, { scope, line: ledger.line, writeId: claim.writeId });
   return without;
@@ -77,6 +79,16 @@ type LookupKey = Pick<Entry, 'key' | 'recall'> & { readonly id?: string | undefi
 
 export function toLookupTarget({ key, id, recall }: LookupKey): Remembered {
   return { key, ...(id !== undefined && { id }), ...(recall && { recall }) };
+}
+
+/** The outcome stored by earlier attempts and rounds of this run. */
+export function previousUndoOutcome({
+  run,
+  ledger: { undoOutcome },
+}: Pick<LedgerContext, 'run' | 'ledger'>): UndoOutcome {
+  if (undoOutcome?.run !== run.id) return { destroyed: [], kept: [], changedOutside: [] };
+  const { run: _run, ...lists } = undoOutcome;
+  return lists;
 }
 
 /** Replaces or removes one entry. Stores `outcome` in the same write, so that it can still be reported after a crash. */

@@ -10,8 +10,8 @@ import {
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
 import type { JobOutcome, LineResult } from '../../model/run/run-line.ts';
 import { saveLedgerLine } from '../../store/ledger/ledger-line.ts';
+import { previousUndoOutcome } from '../apply/intents.ts';
 import { destroyCommandEffect } from '../remove/removal-effects.ts';
-import { previousUndoOutcome } from '../remove/undo-line.ts';
 import { sourceProblem } from '../stacks/job.ts';
 import { forgetCommand } from '../stacks/state-problem.ts';
 import type { StackUndoContext } from '../stacks/undo.ts';

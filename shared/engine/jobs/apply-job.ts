@@ -1,5 +1,6 @@
 import { isIntent } from '../../model/ledger/entry.ts';
 import { classify, lineTraitsOf } from '../../model/op/line-kind.ts';
+import { hasCertainWrites, notApplied } from '../../model/run/approved-work.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { JobOutcome, RunLine } from '../../model/run/run-line.ts';
 import { environmentsOf, runScope } from '../../model/run/run-scope.ts';
@@ -17,6 +18,7 @@ import type { ApplyContext } from '../inspect/context.ts';
 import { isUnselectedLine, unselectedResult } from '../inspect/dashboard-selection.ts';
 import { withPendingCreates } from '../inspect/inspect.ts';
 import { parentOf } from '../inspect/parent.ts';
+import type { ApplyJob, LineKind } from '../kinds/line-kind.ts';
 import { lineKindOf } from '../kinds/line-kinds.ts';
 import { refuseOverride } from '../kinds/overrides.ts';
 import { hasBegunTool } from '../stacks/run.ts';
@@ -71,8 +73,18 @@ export const runApplyJob: LineJob = async (ports, run, line, secrets) => {
   const call = withPendingCreates(bound, ledger);
   const job = { ...started, call, ledger, lease, guard, attempt, begun, parent: parentOf(ports, op, params, call) };
   const override = begun ? undefined : refuseOverride(job);
-  return override ? blockedBy(override) : kind.apply(job);
+  return override ? blockedBy(override) : requireApplied(kind, job, await kind.apply(job));
 };
+
+/** Fails a line that would report approved writes as unchanged on the word of the ledger alone (I14). */
+async function requireApplied(kind: LineKind, job: ApplyJob, outcome: JobOutcome): Promise<JobOutcome> {
+  const { ports, scope, line } = job;
+  if (!('result' in outcome) || outcome.result.status !== 'unchanged' || !hasCertainWrites(line.spec)) return outcome;
+  if (kind.isSatisfied(job, job.ledger)) return outcome;
+  const ledger = await readLedgerLine(ports.table, scope, line.spec.id);
+  if (ledger && kind.isSatisfied(job, ledger)) return outcome;
+  return { result: { ...outcome.result, status: 'failed', problem: notApplied(line.spec.id) } };
+}
 
 /** Skips a line that has not started when its run stops or its round ends. */
 async function skipIfEnding(ports: WorkerPorts, run: Run, line: RunLine): Promise<JobOutcome | undefined> {

@@ -13,11 +13,9 @@ import { enterLease } from '../../store/lease/lease.ts';
 import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { endAcceptance } from '../../store/overrides/acceptance.ts';
 import { pruneFilter } from '../../store/runs/undo.ts';
-import type { LedgerUpdateContext } from '../apply/intents.ts';
-import { replaceEntry } from '../apply/intents.ts';
+import { type LedgerUpdateContext, previousUndoOutcome, replaceEntry } from '../apply/intents.ts';
 import { asAdopted, releaseHold } from '../remove/release.ts';
 import { entryEffect } from '../remove/removal-effects.ts';
-import { previousUndoOutcome } from '../remove/undo-line.ts';
 import { emptyResult, leaseLost } from '../values/job-outcomes.ts';
 
 const actionFor = ({ request }: Run): 'forget' | 'move' => (request.options.moveTo ? 'move' : 'forget');

@@ -1,12 +1,13 @@
 import type { Entry } from '../../model/ledger/entry.ts';
 import { isRollingBack } from '../../model/phase/phase.ts';
+import { hasApprovedWrites } from '../../model/run/approved-work.ts';
 import type { JobOutcome } from '../../model/run/run-line.ts';
+import { previousUndoOutcome } from '../apply/intents.ts';
 import { withRenewal } from '../apply/renew-entries.ts';
 import { applyCommand } from '../commands/apply.ts';
 import { destroyCommand } from '../commands/destroy.ts';
 import { planCommand } from '../commands/plan.ts';
 import { unselectedResult } from '../inspect/dashboard-selection.ts';
-import { previousUndoOutcome } from '../remove/undo-line.ts';
 import type { LineKind, PlanJob } from './line-kind.ts';
 import { limitSize, planWithLedger, unscannable, waitOf } from './plan-result.ts';
 import { removeEntries } from './remove-entries.ts';
@@ -24,6 +25,9 @@ export const commandKind: LineKind = {
   plan: async (job) => limitSize(job, await evaluate(job)),
   scan: async (job) => limitSize(job, unscannable(await evaluate(job), job.pending[0])),
   apply: (job) => withRenewal(job, (noting) => applyCommand(noting, job.begun)),
+  // A command can be planned only because of a change to a dependency, which that line then finds already made.
+  isSatisfied: ({ run, needs }, { entries }) =>
+    entries.some(({ command }) => command?.last?.run === run.id) || needs.some(({ spec }) => hasApprovedWrites(spec)),
 
   async undo(job, undone) {
     // A rollback does not run `destroy`.

@@ -2,6 +2,7 @@
 
 import type { Problem } from '../../errors/error.ts';
 import type { Effect } from '../../model/approval/effect.ts';
+import type { LedgerLine } from '../../model/ledger/entry.ts';
 import type { JobOutcome, RunLine } from '../../model/run/run-line.ts';
 import type { ApplyContext, InspectContext } from '../inspect/context.ts';
 import type { UndoResult } from '../remove/undo-line.ts';
@@ -37,6 +38,8 @@ export interface UndoJob extends Omit<RestoreContext, 'mayWrite'>, Omit<Started,
   readonly blocked: Problem | undefined;
   /** Whether all the effects were approved. Undefined if the run needs no approval. */
   readonly mayWrite: ((...effects: Effect[]) => boolean) | undefined;
+  /** False for an entry whose removal was approved. */
+  readonly mayLeave: EntryFilter;
 }
 
 /** What the kinds have undone so far. A `problem`, `waitsFor` or `planStale` stops the rest. */
@@ -53,6 +56,8 @@ export interface LineKind {
   scan(job: PlanJob): Promise<JobOutcome>;
   /** Must check its effects against `line.spec.approved` before the first write. */
   apply(job: ApplyJob): Promise<JobOutcome>;
+  /** Whether an `apply` that wrote nothing knows that the approved effects hold: this run read the target, or made them itself (I14). */
+  isSatisfied(job: ApplyJob, ledger: LedgerLine): boolean;
   /** Removes or restores the selected entries of this kind. Every kind is called, because a line's op may have changed. A job outcome ends the job. */
   undo(job: UndoJob, undone: Undone): Promise<Undone | JobOutcome>;
 }

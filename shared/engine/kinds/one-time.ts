@@ -11,7 +11,7 @@ import { planAction, planStep } from './plan-one-time.ts';
 import { limitSize, planWithLedger, planWithPendingNames, unscannable } from './plan-result.ts';
 import { removeEntries } from './remove-entries.ts';
 
-interface OneTimeSteps extends Pick<LineKind, 'applyUnselected'> {
+interface OneTimeSteps extends Pick<LineKind, 'applyUnselected' | 'isSatisfied'> {
   /** Whether a ledger entry is of this kind. */
   holds(entry: Entry): boolean;
   plan(job: PlanJob): Promise<LineResult>;
@@ -36,6 +36,7 @@ function oneTimeKind(steps: OneTimeSteps): LineKind {
     plan: async (job) => limitSize(job, await evaluate(job)),
     scan: async (job) => limitSize(job, unscannable(await evaluate(job), job.pending[0])),
     apply: (job) => withRenewal(job, apply),
+    isSatisfied: steps.isSatisfied,
     undo: (job, undone) => removeEntries(job, undone, steps.holds),
   };
 }
@@ -47,6 +48,7 @@ export const actionKind: LineKind = oneTimeKind({
   // A verification needs the outputs that an action recorded.
   applyUnselected: async ({ run }) =>
     run.request.options.verify === undefined ? { result: unselectedResult } : undefined,
+  isSatisfied: ({ run }, { entries }) => entries.some(({ action }) => action?.run === run.id),
   holds: ({ action }: Entry) => action !== undefined,
 });
 
@@ -55,5 +57,6 @@ export const manualKind: LineKind = oneTimeKind({
   plan: (job) => planStep(job, asKind('manual', job.op).manual),
   apply: (job) => applyStep(job, asKind('manual', job.op).manual),
   applyUnselected: async () => ({ result: unselectedResult }),
+  isSatisfied: (_job, { entries }) => entries.some(({ manual }) => manual !== undefined),
   holds: ({ manual }: Entry) => manual !== undefined,
 });

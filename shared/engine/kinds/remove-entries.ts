@@ -17,5 +17,5 @@ export async function removeEntries(job: UndoJob, undone: Undone, holds: EntryFi
   if (!job.ledger.entries.some(only)) return undone;
   if (job.blocked) return { ...undone, problem: job.blocked };
   if (!(await isRemovalApproved(job, only))) return { ...undone, planStale: true };
-  return { ...undone, ...(await undoLine(job, only, job.mayWrite)) };
+  return { ...undone, ...(await undoLine(job, only, job.mayWrite, job.mayLeave)) };
 }

@@ -2,9 +2,10 @@ import { type Entry, isOneTimeEntry } from '../../model/ledger/entry.ts';
 import { pendingIn } from '../../model/op/value.ts';
 import { leaves } from '../../plan/resolve.ts';
 import { applyResources } from '../apply/apply-resources.ts';
+import { previousUndoOutcome } from '../apply/intents.ts';
 import { withRenewal } from '../apply/renew-entries.ts';
 import { unselectedResult } from '../inspect/dashboard-selection.ts';
-import { previousUndoOutcome, undoLine } from '../remove/undo-line.ts';
+import { undoLine } from '../remove/undo-line.ts';
 import { planRestore } from '../restore/evaluate.ts';
 import { restoreLine } from '../restore/restore-line.ts';
 import { isStackEntry } from '../stacks/undo.ts';
@@ -34,6 +35,8 @@ export const resourceKind: LineKind = {
   },
 
   apply: (job) => withRenewal(job, (noting) => applyResources(noting, job.secrets)),
+  // Every apply reads the resources.
+  isSatisfied: () => true,
 
   async undo(job, undone) {
     const only = (entry: Entry): boolean => holds(entry) && job.removes(entry);
@@ -46,7 +49,7 @@ export const resourceKind: LineKind = {
     const problem = restored.problem ?? (rest.ledger.entries.some(job.removes) ? job.blocked : undefined);
     if (problem || restored.planStale)
       return { ...undone, ...previousUndoOutcome(rest), ...restored, ...(problem && { problem }) };
-    return { ...undone, ...restored, ...(await undoLine(rest, only, job.mayWrite)) };
+    return { ...undone, ...restored, ...(await undoLine(rest, only, job.mayWrite, job.mayLeave)) };
   },
 };
 

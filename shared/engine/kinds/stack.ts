@@ -2,7 +2,7 @@ import type { StackOp } from '../../model/op/kinds.ts';
 import { asKind } from '../../model/op/line-kind.ts';
 import { isRollingBack } from '../../model/phase/phase.ts';
 import type { JobOutcome } from '../../model/run/run-line.ts';
-import { previousUndoOutcome } from '../remove/undo-line.ts';
+import { previousUndoOutcome } from '../apply/intents.ts';
 import { applyStack } from '../stacks/apply.ts';
 import { planStack, waitingStack } from '../stacks/plan.ts';
 import { readUnselectedStack } from '../stacks/read-only.ts';
@@ -31,6 +31,8 @@ export const stackKind: LineKind = {
   },
 
   apply: (job) => applyStack(job, stackOf(job), job.begun),
+  // The ledger records each job that may write before it starts.
+  isSatisfied: ({ run }, { external }) => external?.run === run.id,
 
   async undo(job, undone) {
     const isRollback = isRollingBack(job.run);

@@ -4,7 +4,11 @@ import { canonicalJson } from '../../json/canonical-json.ts';
 import type { Effect } from '../../model/approval/effect.ts';
 import type { CommandAttempt } from '../../model/ledger/command-entry.ts';
 import { type Entry, isIntent, type LedgerLine } from '../../model/ledger/entry.ts';
+import { isKeptAfterMerge } from '../../model/op/after-merge.ts';
+import type { Op } from '../../model/op/op.ts';
+import type { LiveResource } from '../../model/op/resource.ts';
 import { hashOfValue } from '../../model/op/value.ts';
+import type { Run } from '../../model/run/run.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
 import { type Fingerprint, fingerprint } from '../../secrets/fingerprint.ts';
 import type { Holder } from '../../store/lease/claim.ts';
@@ -18,6 +22,14 @@ export const newestFirst = ({ entries }: LedgerLine, only: (entry: Entry) => boo
 /** Whether live state differs from what Lockkeeper wrote. */
 export const differsFromEntry = (entry: Entry, found: Fingerprint): boolean =>
   !isIntent(entry) && entry.kept === undefined && compareKnown(entry.fingerprint, found) === 'different';
+
+/** Why a resource that Lockkeeper created is not deleted. Undefined if it is. */
+export function whyLeft({ settings }: Run, op: Op, entry: Entry, live: LiveResource): string | undefined {
+  if (live.moved) return 'moved outside Lockkeeper';
+  if (op.retains?.(live)) return 'destroy: keep';
+  if (settings.merged === undefined || !isKeptAfterMerge(entry)) return undefined;
+  return settings.merged === 'yes' ? 'needed after the merge' : 'the pull request may have been merged';
+}
 
 export const deleteEffect = (entry: Entry, found: Fingerprint): Effect => ({
   ...entryEffect(entry, 'delete'),
@@ -49,8 +61,11 @@ export const destroyCommandEffect = (
   after: fingerprint(keys.fingerprint, hashOfValue(canonicalJson([destroy, commit, run, at]))),
 });
 
-export const entryEffect = ({ adapter, account, key }: Entry, action: Effect['action']): Effect => ({
-  address: JSON.stringify([adapter, Object.entries(account).sort(), key]),
+export const entryAddress = ({ adapter, account, key }: Entry): string =>
+  JSON.stringify([adapter, Object.entries(account).sort(), key]);
+
+export const entryEffect = (entry: Entry, action: Effect['action']): Effect => ({
+  address: entryAddress(entry),
   action,
   paths: [],
   waitsFor: [],

@@ -18,6 +18,7 @@ import {
   newestFirst,
   restoreOriginalEffect,
   undoRequestEffect,
+  whyLeft,
 } from './removal-effects.ts';
 import { evaluateOriginalRestore } from './restore-original.ts';
 import { undoTodo } from './undo-one-time.ts';
@@ -75,13 +76,14 @@ async function previewEntry(context: LedgerReadContext, entry: Entry): Promise<E
   return { ...removal, effect: naming(hold.users, effect), change: { ...change, label } };
 }
 
-async function previewOwned({ ports, callOf }: LedgerReadContext, entry: Entry): Promise<EntryRemoval> {
+async function previewOwned({ ports, run, callOf }: LedgerReadContext, entry: Entry): Promise<EntryRemoval> {
   const { op, call } = await callOf(entry);
   const live = await op.lookup(toLookupTarget(isIntent(entry) ? { ...entry, id: undefined } : entry), call);
   if (!live) return {};
-  if (live.moved) return { left: `${entry.label} (moved outside Lockkeeper)` };
   const found = fingerprint(ports.keys.fingerprint, live.hash);
   if (isIntent(entry) && !matchesIntent(entry, live, found)) return {};
+  const reason = whyLeft(run, op, entry, live);
+  if (reason) return { left: `${entry.label} (${reason})` };
   return {
     effect: deleteEffect(entry, found),
     change: changeOf(entry, 'delete'),

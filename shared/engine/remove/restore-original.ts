@@ -9,20 +9,23 @@ import { restoreOriginalEffect } from './removal-effects.ts';
  * Restores the value that an adopted resource had before Lockkeeper overwrote it, unless it has been changed outside Lockkeeper since (P4).
  * Safe to repeat after a crash.
  * @param mayWrite checks the write against the approval, if there is one.
- * @returns a note to show after the resource's name, or `moved` if the write was not approved.
+ * @param mayLeave is false if the write was approved.
+ * @returns a note to show after the resource's name, or `moved` if the outcome was not approved.
  * @throws LockkeeperError if the provider is unavailable, or SEAL_UNREADABLE. The entry is kept for a retry.
  */
 export async function restoreOriginal(
   context: LedgerContext,
   entry: Entry,
   mayWrite: (effect: Effect) => boolean = () => true,
+  mayLeave = true,
 ): Promise<string | 'moved'> {
   const evaluation = await evaluateOriginalRestore(context, entry);
-  if ('says' in evaluation) return evaluation.says;
+  if ('says' in evaluation) return mayLeave || evaluation.says === originalNote ? evaluation.says : 'moved';
   if (!mayWrite(restoreOriginalEffect(entry, evaluation.found))) return 'moved';
   return (await writeOriginal(context, entry, evaluation)) ? 'original value restored' : unreadableNote;
 }
 
+const originalNote = 'already has its original value';
 const unreadableNote = 'original value could not be read, left unchanged';
 
 /** Reads live state and returns either the reason not to restore (`says`) or the data needed to restore. */
@@ -41,7 +44,7 @@ export async function evaluateOriginalRestore(
   const found = fingerprint(ports.keys.fingerprint, live.hash);
   if (!live.opaque && compareFingerprints(original.of, found) === 'same')
     return {
-      says: original.id === live.id ? 'already has its original value' : 'recreated outside Lockkeeper, left unchanged',
+      says: original.id === live.id ? originalNote : 'recreated outside Lockkeeper, left unchanged',
     };
   // mutation-point: original.restore-if-unchanged
   if (original.id !== live.id || !isOurs(entry, found)) return { says: 'changed outside Lockkeeper, left unchanged' };

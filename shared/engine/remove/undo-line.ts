@@ -1,23 +1,29 @@
 import { isRetryableError, LockkeeperError, type Problem } from '../../errors/error.ts';
 import type { Effect } from '../../model/approval/effect.ts';
 import { type Entry, isIntent, isOneTimeEntry, type LedgerLine, type UndoOutcome } from '../../model/ledger/entry.ts';
-import { isKeptAfterMerge } from '../../model/op/after-merge.ts';
 import { isRollingBack } from '../../model/phase/phase.ts';
 import type { LineResult } from '../../model/run/run-line.ts';
 import { fingerprint } from '../../secrets/fingerprint.ts';
 import { type Claim, dropClaim, saveClaim } from '../../store/lease/claim.ts';
 import { holderLabels } from '../../store/lease/uses.ts';
 import { scopeAddress } from '../../table/keys.ts';
-import { type LedgerContext, replaceEntry, resolveIntents, toLookupTarget } from '../apply/intents.ts';
+import {
+  type LedgerContext,
+  previousUndoOutcome,
+  replaceEntry,
+  resolveIntents,
+  toLookupTarget,
+} from '../apply/intents.ts';
 import { underParentLock } from '../inspect/parent.ts';
 import { assertHoldsNoState } from '../values/state-database.ts';
 import { asAdopted, type Hold, leaveClaim, readHold, whyKept } from './release.ts';
-import { deleteEffect, differsFromEntry, naming, newestFirst } from './removal-effects.ts';
+import { deleteEffect, differsFromEntry, naming, newestFirst, whyLeft } from './removal-effects.ts';
 import { restoreOriginal } from './restore-original.ts';
 import { undoOneTime } from './undo-one-time.ts';
 
 interface UndoContext extends LedgerContext {
   readonly mayWrite: (effect: Effect) => boolean;
+  readonly mayLeave: (entry: Entry) => boolean;
 }
 
 /** The combined outcome of this run's attempts to undo or destroy a line. */
@@ -38,17 +44,19 @@ export interface UndoResult extends UndoOutcome {
  * write that removes the entry also stores the outcome, so it survives a crash.
  * @param only selects entries. A rollback selects those that its run created.
  * @param mayWrite checks each effect against the approval, if there is one.
+ * @param mayLeave is false for an entry whose removal was approved. Leaving it would not be what the approvers saw (I14).
  */
 export async function undoLine(
   base: LedgerContext,
   only: (entry: Entry) => boolean,
   mayWrite: (effect: Effect) => boolean = () => true,
+  mayLeave: (entry: Entry) => boolean = () => true,
 ): Promise<UndoResult> {
-  const context = { ...base, mayWrite };
+  const context = { ...base, mayWrite, mayLeave };
   const undone: UndoResult = { ...previousUndoOutcome(context), ledger: context.ledger };
   try {
     const ledger = await resolveIntents(context, only);
-    return await undoEntries({ ...context, ledger }, only, { ...undone, ledger });
+    return await undoEntries({ ...context, ledger }, only, { ...previousUndoOutcome({ ...context, ledger }), ledger });
   } catch (error) {
     if (!(error instanceof LockkeeperError) || isRetryableError(error)) throw error;
     const code = context.ledger.entries.some(isIntent) ? 'INTENT_UNRESOLVED' : error.code;
@@ -61,16 +69,6 @@ export async function undoLine(
       },
     };
   }
-}
-
-/** The outcome stored by earlier attempts and rounds of this run. */
-export function previousUndoOutcome({
-  run,
-  ledger: { undoOutcome },
-}: Pick<LedgerContext, 'run' | 'ledger'>): UndoOutcome {
-  if (undoOutcome?.run !== run.id) return { destroyed: [], kept: [], changedOutside: [] };
-  const { run: _run, ...lists } = undoOutcome;
-  return lists;
 }
 
 async function undoEntries(
@@ -116,6 +114,7 @@ async function undoEntry(context: UndoContext, entry: Entry, undone: UndoResult)
 
 /** Leaves the resource to its owner or heir. Returns undefined if the claim changed meanwhile. */
 async function leaveResource(context: UndoContext, hold: Hold, undone: UndoResult): Promise<UndoResult | undefined> {
+  if (hold.heir && !context.mayLeave(hold.entry)) return { ...undone, planStale: true };
   const retained = hold.heir !== undefined && (await isRetained(context, hold.entry));
   context.guard.beforeWrite(context.ports.timing.storeTimeout);
   if (!(await leaveClaim(context, retained ? asAdopted(hold) : hold))) return undefined;
@@ -160,7 +159,8 @@ async function removeResource(context: UndoContext, hold: Hold, undone: UndoResu
   if (entry.createdBy === 'adopted') {
     if (entry.original) claim = await markWriting(context, hold);
     if (!claim) return undefined;
-    const note = await restoreOriginal(context, entry, (effect) => context.mayWrite(naming(users, effect)));
+    const mayWrite = (effect: Effect): boolean => context.mayWrite(naming(users, effect));
+    const note = await restoreOriginal(context, entry, mayWrite, context.mayLeave(entry));
     if (note === 'moved') return { ...undone, planStale: true };
     return removeEntryAndClaim(context, entry, claim, {
       ...undone,
@@ -171,25 +171,17 @@ async function removeResource(context: UndoContext, hold: Hold, undone: UndoResu
   const { op, call } = await context.callOf(entry);
   const live = await op.lookup(toLookupTarget(entry), call);
   const isGone = live === undefined && entry.id !== undefined;
-  if (isGone && (await op.lookup(toLookupTarget({ ...entry, id: undefined }), call)))
-    return removeEntryAndClaim(context, entry, claim, {
-      ...undone,
-      kept: [...undone.kept, `${entry.label} (recreated outside Lockkeeper)`],
-    });
-  if (live?.moved)
-    return removeEntryAndClaim(context, entry, claim, {
-      ...undone,
-      kept: [...undone.kept, `${entry.label} (moved outside Lockkeeper)`],
-    });
-  const found = live && fingerprint(ports.keys.fingerprint, live.hash);
-  // mutation-point: undo.check-delete-effect
-  if (found && !context.mayWrite(naming(users, deleteEffect(entry, found)))) return { ...undone, planStale: true };
-  const reason = live && (op.retains?.(live) ? 'destroy: keep' : whyKeptAfterMerge(context, entry));
+  const isRecreated = isGone && (await op.lookup(toLookupTarget({ ...entry, id: undefined }), call)) !== undefined;
+  const reason = isRecreated ? 'recreated outside Lockkeeper' : live && whyLeft(run, op, entry, live);
+  if (reason && !context.mayLeave(entry)) return { ...undone, planStale: true };
   if (reason)
     return removeEntryAndClaim(context, entry, claim, {
       ...undone,
       kept: [...undone.kept, `${entry.label} (${reason})`],
     });
+  const found = live && fingerprint(ports.keys.fingerprint, live.hash);
+  // mutation-point: undo.check-delete-effect
+  if (found && !context.mayWrite(naming(users, deleteEffect(entry, found)))) return { ...undone, planStale: true };
   if (live) await assertHoldsNoState({ ports, op, call }, live);
   // mutation-point: use.mark-before-delete
   if (live) claim = await markWriting(context, hold);
@@ -203,11 +195,6 @@ async function removeResource(context: UndoContext, hold: Hold, undone: UndoResu
     destroyed: [...undone.destroyed, entry.label],
     changedOutside,
   });
-}
-
-function whyKeptAfterMerge({ run: { settings } }: UndoContext, entry: Entry): string | undefined {
-  if (settings.merged === undefined || !isKeptAfterMerge(entry)) return undefined;
-  return settings.merged === 'yes' ? 'needed after the merge' : 'the pull request may have been merged';
 }
 
 /** Records the drift before the delete, because a retry could no longer detect it. */

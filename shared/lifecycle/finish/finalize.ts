@@ -6,6 +6,7 @@ import { countManaged, type LedgerLine } from '../../model/ledger/entry.ts';
 import type { HeldLease } from '../../model/ledger/held-lease.ts';
 import { ledgerForReceipt } from '../../model/ledger/previous-value.ts';
 import { isRollingBack } from '../../model/phase/phase.ts';
+import { findUnapplied } from '../../model/run/approved-work.ts';
 import { continuesOnFailure, hasFailed } from '../../model/run/on-failure.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import { reportedDecisions } from '../../model/run/reported-decisions.ts';
@@ -173,12 +174,14 @@ function buildFinalReport(
   unresolved?: Problem,
 ): RunReport {
   const managed = countManaged(ledger);
-  const outcome = unresolved ? 'failed' : (run.progress.ending ?? roundStatus(run, lines));
+  const ended = run.progress.ending ?? roundStatus(run, lines);
+  const failure = unresolved ?? (ended === 'complete' ? findUnapplied(lines) : undefined);
+  const outcome = failure ? 'failed' : ended;
   const status =
     run.kind === 'destroy' && ledger.some(({ entries }) => entries.length > 0) && outcome === 'complete'
       ? 'failed'
       : outcome;
-  const problem = unresolved ? { problem: unresolved } : {};
+  const problem = failure ? { problem: failure } : {};
   const removed = lines.filter(({ result }) => result?.status === 'destroyed').map(({ spec }) => spec.id);
   const left = {
     notUndone: [...notUndone(run, meantToUndo(run, ledger, lines)), ...danglingValues(run, ledger, removed)],
