@@ -55,6 +55,20 @@ test('an excluded unit outlives its preview and its line, and is released again 
   expect(seen).toMatchObject({ created: 2, 'apply complete': 6 });
 });
 
+test('a release that fails is reverted, and the next one outlasts a lease and a sweep', async () => {
+  const line: Line = { kind: 'release', id: 'shop', name: 'shop', value: 'one' };
+  const on = { repository: 'storefront', branch: 'main' } as const;
+  const steps: Step[] = [
+    { ...on, move: 'push', edits: [{ edit: 'add', plan: 'main', line }] },
+    { ...on, move: 'push', edits: [{ edit: 'change', id: 'shop', to: { value: 'two' } }], trouble: 'fails' },
+    { ...on, move: 'revert' },
+    { ...on, move: 'push', edits: [{ edit: 'change', id: 'shop', to: { value: 'three' } }], trouble: 'slow' },
+  ];
+  const { violation, seen } = await play('installation', { released: ['production'], steps });
+  expect(violation).toBeUndefined();
+  expect(seen).toMatchObject({ 'apply failed': 1, 'apply complete': 3, 'trouble slow': 1 });
+});
+
 test('a seed always gives the same history and trace', async () => {
   const [first, second] = [
     await play('installation', historyOf('installation', 3)),

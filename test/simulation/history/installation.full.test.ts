@@ -15,6 +15,7 @@ test('generated histories break no rule on an installation, and reach the situat
     'forget complete',
     'apply superseded',
     'advice prune',
+    'trouble fails',
   ];
   expect(Object.keys(seen)).toEqual(expect.arrayContaining(situations));
 });
@@ -30,5 +31,7 @@ test('generated histories break no rule while the policy limits previews', async
 
 test('generated histories of Helm releases break no rule', async () => {
   const seen = await searchHistories('releases', seedsFrom(1, 4));
-  expect(Object.keys(seen)).toEqual(expect.arrayContaining(['created', 'close complete']));
+  expect(Object.keys(seen)).toEqual(
+    expect.arrayContaining(['created', 'close complete', 'trouble fails', 'trouble slow']),
+  );
 });

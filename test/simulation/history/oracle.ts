@@ -86,6 +86,9 @@ export interface Oracle {
   readonly seen: Record<string, number>;
 }
 
+/** No history crashes a function, so these errors are faults of the engine. */
+const faultCodes: ReadonlySet<string | undefined> = new Set(['INTERNAL', 'INTERRUPTED', 'NOT_APPLIED']);
+
 const isProtected = ({ environment }: Pick<Scope, 'environment'>): boolean => environment === 'production';
 const nameOf = ({ repository, environment, branch }: Scope): string =>
   `${repository.name} ${environment} ${scopeOf(branch)}`;
@@ -316,8 +319,8 @@ export function createOracle(repositories: readonly Repository[], initial: Resou
     const { actor, commit, report } = result;
     const scope = scopeOfActor(actor);
     count(`${actor.does} ${report.status}`);
-    const internal = [report.problem, ...report.lines.map(({ problem }) => problem)].find(
-      (problem) => problem?.code === 'INTERNAL',
+    const internal = [report.problem, ...report.lines.map(({ problem }) => problem)].find((problem) =>
+      faultCodes.has(problem?.code),
     );
     if (internal) throw new Violation('internal-error', `${describe(actor, scope)} failed: ${internal.message}`);
     if (report.status === 'awaiting') requests.set(actor.run, result);

@@ -104,6 +104,10 @@ export async function playHistory(history: History, open: OpenHost): Promise<Out
       judged(() => oracle.reported(result));
       judged(() => gates?.reported(result));
     },
+    struck(trouble) {
+      trace.push(`    an apply ${trouble === 'slow' ? 'is slow' : 'fails'}`);
+      oracle.seen[`trouble ${trouble}`] = (oracle.seen[`trouble ${trouble}`] ?? 0) + 1;
+    },
     refused: ({ code, message }) =>
       judged(() => {
         trace.push(`  refused with ${code}: ${message}`);
@@ -211,8 +215,10 @@ export async function playHistory(history: History, open: OpenHost): Promise<Out
     const repository = repositories.find(({ name }) => name === step.repository) as Repository;
     trace.push(JSON.stringify(step));
     const act = (): Promise<void> => performAll(repository, performStep(repository, step), step.pick);
+    host.trouble?.(step.trouble);
     await (step.lost && host.losing ? host.losing(act) : act());
     await deliver(step.deliver, step.order === undefined ? undefined : randomOf(step.order));
+    host.trouble?.(undefined);
   }
 
   async function destroyReleases(): Promise<void> {

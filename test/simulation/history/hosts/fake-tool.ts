@@ -68,7 +68,8 @@ export function installFakeTool({ bucket, runner }: Pick<Harness, 'bucket' | 'ru
     return undefined;
   };
 
-  const { releases } = fakeClusters(bucket, runner).at('one');
+  // As with manifests, a revert has the same saved plan as the release that it returns to.
+  const { releases } = Object.assign(fakeClusters(bucket, runner).at('one'), { plansByContent: true });
   const installed = (): [string, Resource][] =>
     [...releases].map(([key, { lineage, live }]) => [`release ${key}`, { id: lineage, value: live['mode'] ?? '' }]);
 

@@ -2,7 +2,7 @@
 import type { Problem } from '../../../../shared/errors/error.ts';
 import type { RunReport } from '../../../../shared/model/run/report.ts';
 import type { Random } from '../../interleaving/random.ts';
-import type { RepositoryEvent } from '../model/moves.ts';
+import type { RepositoryEvent, Trouble } from '../model/moves.ts';
 import type { Branch, Commit, Repository } from '../model/repository.ts';
 
 /** A live resource. Deleting and recreating it changes `id`. */
@@ -49,6 +49,8 @@ export interface Watcher {
   worked(actor: Actor | undefined, resources: Resources): void;
   /** A run has ended or paused. */
   reported(result: Result): void;
+  /** A step's trouble has met an apply. */
+  struck(trouble: Trouble): void;
   /** A command ended without a run, or a function logged an error. */
   refused(problem: Pick<Problem, 'code' | 'message'>): void;
 }
@@ -73,6 +75,8 @@ export interface Host {
   pass?(minutes: number): Promise<void>;
   /** Only on a host with webhooks: loses those that `act` causes. */
   losing?(act: () => Promise<void>): Promise<void>;
+  /** Only on a host with fake tools: sets the trouble of the work that follows. */
+  trouble?(trouble: Trouble | undefined): void;
   /** If a webhook was lost, runs two sweeps and checks that every branch has its run. */
   converge?(random: Random | undefined): Promise<void>;
   close(): Promise<void>;

@@ -38,6 +38,7 @@ import { overLimit, untended, withPreviewRules } from './previews.ts';
 import { sendCommandLine } from './remote-command.ts';
 import { prepareProviders, providerResources } from './resources.ts';
 import { directInventory, unconverged } from './sweeps.ts';
+import { installTroubles } from './trouble.ts';
 
 const timing: Timing = {
   leaseTtl: 900_000,
@@ -66,6 +67,7 @@ export async function openInstallation(repositories: readonly Repository[], watc
   const handlers = handlersOf(harness, { allows: () => true });
   const poller = createPoller(queues, clock, handlers.jobs, (6 * timing.functionTimeout) / 1000);
   const stackResources = installFakeTool(harness);
+  const troubles = installTroubles(harness, clock.now, watcher.struck);
   const resources = (): Resources => new Map([...providerResources(cloud.state), ...stackResources()]);
   const shas = new Map<Commit, string>();
   const commits = new Map<string, Commit>();
@@ -111,6 +113,9 @@ export async function openInstallation(repositories: readonly Repository[], watc
       for (let left = 1 + shuffle.below(8); left > 0 && (await deliverReady()); ) left -= 1;
       interrupted = false;
     }
+    const run = init.method === 'GET' ? undefined : runOfMail(poller.current());
+    if (run?.phase === 'applying' && purposeOf(run) === 'apply' && troubles.refusesWrite())
+      return Response.json({ message: 'Refused.' }, { status: 400 });
     return fetch(url, init);
   }
 
@@ -184,6 +189,9 @@ export async function openInstallation(repositories: readonly Repository[], watc
     return item?.['item'] === 'run' ? decodeRun(item) : undefined;
   };
 
+  const runOfMail = (mail: ReceivedMessage | undefined): Run | undefined =>
+    runOf(mail && 'run' in mail.message ? mail.message.run : undefined);
+
   function actorOf(run: Run): Actor {
     const { id, environment, scope, plan, request, phase } = run;
     return {
@@ -204,7 +212,7 @@ export async function openInstallation(repositories: readonly Repository[], watc
 
   /** Tells the watcher what a delivery did. */
   function observe(mail: ReceivedMessage | undefined): void {
-    const worker = runOf(mail && 'run' in mail.message ? mail.message.run : undefined);
+    const worker = runOfMail(mail);
     watcher.worked(worker && actorOf(worker), resources());
     const touched = new Set(
       memory.writes
@@ -276,6 +284,12 @@ export async function openInstallation(repositories: readonly Repository[], watc
     return true;
   }
 
+  async function sweepIfDue(): Promise<void> {
+    if (clock.now() < sweptAt + 15 * minute) return;
+    sweptAt = clock.now();
+    await handlers.schedule('tick');
+  }
+
   const host: Host = {
     resources,
     publish,
@@ -303,9 +317,12 @@ export async function openInstallation(repositories: readonly Repository[], watc
         if (next === undefined) return;
         // A soak or a closed window ends only when the history lets time pass.
         if (repositories.some(({ gated }) => gated) && next > clock.now() + minute) return;
-        clock.set(next);
+        // Polling a slow job at its real pace would only cost time.
+        clock.set(troubles.isSlow() ? Math.max(next, clock.now() + 2 * minute) : next);
+        if (troubles.isSlow()) await sweepIfDue();
       }
     },
+    trouble: troubles.set,
     redeliver(pick) {
       const earlier = delivered[pick % delivered.length];
       // A new id makes it an event of its own, as when GitHub sends the same news twice.
@@ -324,9 +341,7 @@ export async function openInstallation(repositories: readonly Repository[], watc
       for (const end = clock.now() + minutes * minute; clock.now() < end; ) {
         await host.work(Number.POSITIVE_INFINITY, shuffle);
         clock.set(Math.max(clock.now(), Math.min(end, sweptAt + 15 * minute, queues.nextAt() ?? end)));
-        if (clock.now() < sweptAt + 15 * minute) continue;
-        sweptAt = clock.now();
-        await handlers.schedule('tick');
+        await sweepIfDue();
       }
     },
     async losing(act) {

@@ -2,7 +2,7 @@
 import { type Random, randomOf } from '../../interleaving/random.ts';
 import { applyEdits, type Edit, type EditName, edits } from './edits.ts';
 import { isProducer, type Line, type LineKindName } from './lines.ts';
-import { type MoveName, moves, performStep, type Step, weighted } from './moves.ts';
+import { type MoveName, moves, performStep, type Step, type Trouble, weighted } from './moves.ts';
 import { createRepository, type PreviewRules, type Repository, repositoryNames } from './repository.ts';
 import type { Tree } from './tree.ts';
 
@@ -26,12 +26,14 @@ export interface Profile {
   readonly previews?: true;
   /** Production has gates, in a single repository. */
   readonly gated?: true;
-  /** Moves, edits and kinds of line to leave out. `lost` delivers every webhook. */
+  /** Moves, edits and kinds of line to leave out. `lost` delivers every webhook, and `trouble` lets every apply succeed at once. */
   readonly without?: readonly string[];
 }
 
 /** With gates, these moves often follow each other, or few commits would get as far as production. */
 const usualNext: Partial<Record<MoveName, MoveName>> = { open: 'review', review: 'merge', merge: 'wait', tune: 'wait' };
+
+const troubleKinds: readonly Trouble[] = ['fails', 'fails', 'slow'];
 
 export function generateHistory(seed: number, profile: Profile): History {
   const { kinds: choices, length, gated, without = [] } = profile;
@@ -53,6 +55,9 @@ export function generateHistory(seed: number, profile: Profile): History {
   const losses = randomOf(seed + 1_000_003);
   const loss = without.includes('lost') ? 0 : losses.one([0, 0, 0.3]);
   const parts = randomOf(seed + 2_000_003);
+  const troubles = randomOf(seed + 3_000_003);
+  // The gates' oracle expects every release to arrive, and on time.
+  const troubled = gated || without.includes('trouble') ? 0 : troubles.one([0, 0.3, 0.5]);
   // Staging and production often refuse to share a resource, which ends a release before it meets the gates.
   const isWanted = (edit: Edit): boolean => !gated || seed % 3 === 0 || edit.edit !== 'add' || !isShared(edit.line);
   const steps: Step[] = [];
@@ -75,11 +80,15 @@ export function generateHistory(seed: number, profile: Profile): History {
       ...(random.chance(disorder) && { deliver: random.one(['all', 0, 1, 2, 3, 5, 8] as const) }),
       ...(disorder > 0 && { order: random.below(1000) }),
       ...(losses.chance(loss) && { lost: true }),
+      ...(last && moves[move].edits && troubles.chance(troubled) && { trouble: troubles.one(troubleKinds) }),
     };
     if (performStep(repository, step).length === 0) continue;
     steps.push(step);
     left -= 1;
     if (gated && usualNext[move]) continue;
+    const revert: Step = { move: 'revert', repository: repository.name, branch };
+    if (step.trouble === 'fails' && troubles.chance(0.6) && performStep(repository, revert).length > 0)
+      steps.push(revert);
     if (!without.includes('only') && parts.chance(0.15))
       steps.push({ move: 'only', repository: repository.name, branch, pick: parts.below(12) });
     if (!without.includes('advice') && random.chance(0.4))

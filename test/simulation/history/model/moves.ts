@@ -26,7 +26,11 @@ export interface Step {
   readonly order?: number;
   /** The step's webhooks are lost. Two sweeps follow once a step delivers everything. */
   readonly lost?: true;
+  readonly trouble?: Trouble;
 }
+
+/** `fails`: one apply of the step fails after it has written. `slow`: its tool jobs outlast a lease and a sweep. */
+export type Trouble = 'fails' | 'slow';
 
 /** A change that the code host reports. `moved` means that the branch points to another commit. */
 export interface RepositoryEvent {

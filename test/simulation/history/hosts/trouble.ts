@@ -1,0 +1,66 @@
+/** Makes the applies of one step fail halfway, or take longer than a lease and a sweep. */
+
+import type { Harness } from '../../../support/harness/harness.ts';
+import { toolFailed } from '../../../support/ports/fake-stacks.ts';
+import { minute } from '../model/gates.ts';
+import type { Trouble } from '../model/moves.ts';
+
+const slowMinutes = 20;
+
+export interface Troubles {
+  /** Lasts until the next call. A failure strikes once. */
+  set(trouble: Trouble | undefined): void;
+  /** Whether a job is taking its time. */
+  isSlow(): boolean;
+  /** Whether the provider refuses this write of an apply. */
+  refusesWrite(): boolean;
+}
+
+/** Wraps the runner's tool, so call it after the fakes are installed. */
+export function installTroubles(
+  { runner }: Pick<Harness, 'runner'>,
+  now: () => number,
+  struck: (trouble: Trouble) => void,
+): Troubles {
+  let trouble: Trouble | undefined;
+  let writes = 0;
+  /** When each slow job ends, by token. */
+  const ends = new Map<string, number>();
+
+  function fails(): boolean {
+    if (trouble !== 'fails') return false;
+    trouble = undefined;
+    struck('fails');
+    return true;
+  }
+
+  const { tool } = runner;
+  runner.tool = async (work, at) => {
+    if (work.do === 'plan' || work.destroys) return tool(work, at);
+    if (trouble === 'slow' && !ends.has(at.token)) {
+      ends.set(at.token, now() + slowMinutes * minute);
+      struck('slow');
+    }
+    if (now() < (ends.get(at.token) ?? 0)) return 'works';
+    const outcome = await tool(work, at);
+    if (typeof outcome === 'string' || outcome.did !== 'applied' || isRemoval(work) || !fails()) return outcome;
+    const { format, toolOutput, observed, state, changes, plan } = outcome;
+    const progress = {
+      done: changes.map(({ address }) => address),
+      ...(state && { state }),
+      ...(plan && { planned: plan }),
+    };
+    return { format, toolOutput, ...(observed && { observed }), ...toolFailed('apply-failed', progress) };
+  };
+
+  return {
+    set(next) {
+      [trouble, writes] = [next, 0];
+    },
+    isSlow: () => [...ends.values()].some((end) => end > now()),
+    // The second one, so that there is something to roll back.
+    refusesWrite: () => trouble === 'fails' && ++writes === 2 && fails(),
+  };
+}
+
+const isRemoval = (work: object): boolean => (work as { command?: { name: string } }).command?.name === 'destroy';
