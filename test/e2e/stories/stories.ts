@@ -1,0 +1,195 @@
+/** The stories that every kind of line must pass. Each is judged by the target and by exit codes. */
+import { expect } from 'vitest';
+import { adviceIn, type Outcome } from './outcome.ts';
+import { type Commit, type Project, plans } from './project.ts';
+import { type Parts, partOf, type StoryName } from './row.ts';
+
+/** The line, and the flags of the scope that releases it. */
+interface App extends Commit {
+  readonly scope: readonly string[];
+}
+
+interface Story<Part> {
+  readonly title: string;
+  /** The stories of a tour can follow each other in one repository, in the order of this list. */
+  readonly tour: 'production' | 'failed preview' | 'preview';
+  readonly startsWith: 'nothing' | 'a release';
+  /** @returns the app as the story leaves it, or undefined if it has removed it. */
+  play(project: Project, app: App, part: Part): Promise<App | undefined>;
+}
+
+export const stories: { readonly [Name in StoryName]: Story<Parts[Name]> } = {
+  revert: {
+    title: 'an approved revert replaces a release that failed halfway',
+    tour: 'production',
+    startsWith: 'a release',
+    async play(project, app) {
+      await failRelease(project, { ...app, version: 'B' });
+      expect(await project.versions(), 'the target after the failed release').toEqual(['B']);
+      await release(project, app);
+      return app;
+    },
+  },
+
+  repair: {
+    title: 'the same repair is applied each time that it is approved',
+    tour: 'production',
+    startsWith: 'a release',
+    async play(project, app, { command }) {
+      for (const time of ['first', 'second']) {
+        await project.target.tamper('edited');
+        await project.succeed(...command, ...flagsOf(app));
+        expect(await project.versions(), `the target after the ${time} repair`).toEqual([app.version]);
+      }
+      return app;
+    },
+  },
+
+  abandon: {
+    title: 'what a failed first release created is removed, if nobody corrects the line',
+    tour: 'failed preview',
+    startsWith: 'nothing',
+    async play(project, app) {
+      await failRelease(project, app);
+      return app;
+    },
+  },
+
+  correct: {
+    title: 'what a failed first release created is removed, after the line is corrected',
+    tour: 'preview',
+    startsWith: 'nothing',
+    async play(project, app) {
+      await failRelease(project, app);
+      await release(project, app);
+      return app;
+    },
+  },
+
+  rename: {
+    title: 'a line that is renamed and edited at once keeps its app when the advice is followed',
+    tour: 'preview',
+    startsWith: 'a release',
+    async play(project, app) {
+      const renamed = { ...app, id: 'shop', version: 'renamed' };
+      await followAdvice(project, await replaceLine(project, renamed));
+      return renamed;
+    },
+  },
+
+  move: {
+    title: 'a line that moves to another plan, with a new id and an edit, keeps its app when the advice is followed',
+    tour: 'preview',
+    startsWith: 'a release',
+    async play(project, app) {
+      const moved: App = { ...app, id: 'store', version: 'moved', plan: 'other' };
+      const arrived = await replaceLine(project, moved);
+      const left = await project.succeed('apply', ...flagsOf(app));
+      expect(await project.versions(), 'the target after the old plan is applied').toEqual([moved.version]);
+      await followAdvice(project, arrived, left);
+      return moved;
+    },
+  },
+
+  share: {
+    title: 'closing a pull request leaves what another one uses',
+    tour: 'preview',
+    startsWith: 'a release',
+    async play(project, app, { secondScope }) {
+      const second = { ...app, scope: openPull(project, 2) };
+      const shares = secondScope === 'shares';
+      const { exit, text } = await project.run('apply', ...flagsOf(second));
+      expect([exit, text.includes('OWNED_BY_OTHER_SCOPE')], 'the second scope').toEqual(
+        shares ? [0, false] : [1, true],
+      );
+      const live = await project.target.read();
+      await project.succeed('destroy', ...flagsOf(shares ? app : second));
+      expect(await project.target.read(), 'the target while a scope uses it').toEqual(live);
+      if (shares) return second;
+      project.git('switch', '--quiet', '-');
+      return app;
+    },
+  },
+
+  regress: {
+    title: 'a preview is removed although its last push failed',
+    tour: 'preview',
+    startsWith: 'a release',
+    async play(project, app) {
+      await failRelease(project, { ...app, version: 'broken' });
+      return app;
+    },
+  },
+
+  squash: {
+    title: 'a preview is removed although its last commit is gone',
+    tour: 'preview',
+    startsWith: 'a release',
+    async play(project, app) {
+      project.dropBranches();
+      await close(project, app);
+      return undefined;
+    },
+  },
+};
+
+/** Plays stories of one tour. A preview is then closed, which must leave nothing. */
+export async function playInOrder(project: Project, names: readonly StoryName[]): Promise<void> {
+  const { tour, startsWith } = stories[names[0] as StoryName];
+  const scope = tour === 'production' ? ['--env', 'production'] : openPull(project, 1);
+  let app: App | undefined = { id: 'app', plan: 'main', version: 'A', scope };
+  if (startsWith === 'a release') await release(project, app);
+  for (const name of names) app = await playOne(project, app, name);
+  if (app && tour !== 'production') await close(project, app);
+}
+
+function playOne<Name extends StoryName>(project: Project, app: App | undefined, name: Name): Promise<App | undefined> {
+  const part = partOf(project.row, name);
+  if (!app || !part) throw new Error(`The story ${name} cannot be played here.`);
+  project.note(stories[name].title);
+  return stories[name].play(project, app, part);
+}
+
+const flagsOf = ({ scope, plan }: App): string[] => [...scope, '--plan', plans[plan]];
+
+function openPull(project: Project, number: number): string[] {
+  project.git('switch', '--quiet', '--create', `topic-${number}`);
+  return ['--pr', String(number), '--branch', `topic-${number}`];
+}
+
+async function release(project: Project, app: App): Promise<Outcome> {
+  project.commit(app);
+  const outcome = await project.succeed('apply', ...flagsOf(app));
+  expect(await project.versions(), `the target after the release of ${app.version}`).toEqual([app.version]);
+  return outcome;
+}
+
+async function failRelease(project: Project, app: App): Promise<void> {
+  project.commit({ ...app, fails: true });
+  const { exit, text } = await project.run('apply', ...flagsOf(app));
+  expect(exit, 'the exit code of a failed release').not.toBe(0);
+  expect(text, 'the reason of a failed release').toContain(project.row.failure);
+}
+
+/** Releases the app under another line, which must not delete it and create it again. */
+async function replaceLine(project: Project, app: App): Promise<Outcome> {
+  const ids = async (): Promise<string[]> => (await project.target.read()).map(({ id }) => id);
+  const before = await ids();
+  const outcome = await release(project, app);
+  expect(await ids(), 'the identity of the app under its new line').toEqual(before);
+  return outcome;
+}
+
+/** Runs each clean-up that the outcomes suggest. It must work, and leave the app alone. */
+async function followAdvice(project: Project, ...outcomes: Outcome[]): Promise<void> {
+  const live = await project.target.read();
+  for (const command of adviceIn(outcomes, 'prune', 'move', 'forget', 'destroy')) {
+    await project.succeed(...command);
+    expect(await project.target.read(), `the target after ${command.join(' ')}`).toEqual(live);
+  }
+}
+
+async function close(project: Project, app: App): Promise<void> {
+  await project.succeed('destroy', ...flagsOf(app));
+  expect(await project.versions(), 'the target after the last destroy').toEqual([]);
+}
