@@ -32,6 +32,7 @@ const strict = {
   'control-message-scan': controlMessage,
   'control-message-tool-ended': controlMessage,
   'line-message': lineMessage,
+  'line-message-poll': lineMessage,
   'intake-pull-request': inboundEvent,
   'intake-pull-request-edited': inboundEvent,
   'intake-pull-request-labeled': inboundEvent,

@@ -22,12 +22,15 @@ import type { Ports } from '../runtime/ports.ts';
 import { LedgerConflict } from '../store/ledger/ledger-line.ts';
 import { isStageItem, stageTargetOf } from '../store/promotion/stage.ts';
 import { queueStep } from '../store/runs/phase.ts';
+import { isBusyWaiting, repeatStep } from '../store/runs/repeat-step.ts';
 import { claimStep, freeStep, readRun } from '../store/runs/run-store.ts';
 import { isClickId, isCommandId, runKey } from '../table/keys.ts';
 import { stepOfPhase } from '../workflows/run-lifecycle.ts';
 import { failStep } from './fail-step.ts';
 import { portsForRun } from './retired-repository.ts';
 import { handleToolEnded } from './tool-ended.ts';
+
+const claimPollSeconds = 5;
 
 /**
  * Routes a control queue message to its handler.
@@ -50,6 +53,8 @@ export async function controlStep(ports: Ports, message: ControlMessage): Promis
     if (isStageItem(item)) return await advanceStage(ports, stageTargetOf(item));
     if (item['item'] !== 'run') return;
     const run = parseRun(item);
+    // A new message has no deliveries that count towards a dead letter (P2).
+    if (isBusyWaiting(ports, run)) return await ports.queues.control(message, claimPollSeconds);
     // mutation-point: step.advance
     return await advance(await portsForRun(ports, run), run, parseTask(message));
   } catch (error) {
@@ -108,11 +113,9 @@ async function advance(ports: Ports, run: Run, task?: StateMachineTask): Promise
     // The step may have saved the run since its claim. Failing or waking the run needs the claim at once.
     const waits = error instanceof StillWorking;
     const latest = waits || isPermanent(problemOf(error)) ? await readRun(ports.table, run.id) : undefined;
-    await freeStep(
-      ports,
-      latest && latest.progress.step?.attempt === claimed.progress.step?.attempt ? latest : claimed,
-    );
-    if (waits) return queueStep(ports, run, error.seconds);
+    const own = latest && latest.progress.step?.attempt === claimed.progress.step?.attempt ? latest : claimed;
+    if (waits) return repeatStep(ports, own, error.seconds);
+    await freeStep(ports, own);
     throw error;
   }
 }

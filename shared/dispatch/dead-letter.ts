@@ -19,7 +19,16 @@ import { readLedgerLine } from '../store/ledger/ledger-line.ts';
 import { deleteRunSecrets } from '../store/runs/delete-secrets.ts';
 import { completeLine, isReplacedPoll, queueLines, queueStep, readOpenWork } from '../store/runs/phase.ts';
 import { logEvent } from '../store/runs/run-log.ts';
-import { claimLine, claimStep, freedStep, readRun, readRunLine, saveLine, saveRun } from '../store/runs/run-store.ts';
+import {
+  claimLine,
+  claimStep,
+  freedStep,
+  readLinesOfRound,
+  readRun,
+  readRunLine,
+  saveLine,
+  saveRun,
+} from '../store/runs/run-store.ts';
 import { markUnpublished } from '../store/runs/unpublished.ts';
 import { isClickId, isCommandId, runKey } from '../table/keys.ts';
 import { write } from '../table/write.ts';
@@ -89,7 +98,7 @@ async function waitsForTool({ table, clock }: BasePorts, run: Run, line: RunLine
 /**
  * Handles a dead-lettered control message. The run stops, running lines finish, and the run rolls back or finalizes (P1). A crash during
  * rollback skips to finalization. A crash during finalization, or a second one while preparing, ends the run: its lease expires and the
- * scope's next run cleans up.
+ * scope's next run cleans up. A run that only waits for a tool job is not stopped.
  */
 export async function handleDeadStep(ports: BasePorts, message: ControlMessage): Promise<void> {
   // The schedule sends these messages again.
@@ -117,7 +126,16 @@ export async function handleDeadStep(ports: BasePorts, message: ControlMessage):
   if (!run || isIdle(run)) return;
   if (run.progress.stopping?.cause === 'died' && run.progress.stopping.attempt === run.progress.step?.attempt)
     return retryStep(ports, run); // Duplicate delivery.
+  // The last line to finish wakes the run.
+  if (await hasLineWithTool(ports, run))
+    return ports.log.warn('control step was dead-lettered while a tool job runs', { run: run.id, phase: run.phase });
   await stopRun(ports, run, retriesExhausted(`The ${run.phase} step`));
+}
+
+async function hasLineWithTool(ports: BasePorts, run: Run): Promise<boolean> {
+  for (const line of await readLinesOfRound(ports.table, run))
+    if (line.phase === run.phase && !line.result && (await waitsForTool(ports, run, line))) return true;
+  return false;
 }
 
 /** Stops a run whose control step cannot succeed, as {@link handleDeadStep} describes. */

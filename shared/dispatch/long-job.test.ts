@@ -2,27 +2,18 @@
 import { describe, expect, test } from 'vitest';
 import type { LineMessage } from '../../events/line-message.ts';
 import { commandLine, createCommandHarness } from '../../test/support/harness/commands.ts';
+import { pass } from '../../test/support/harness/deliver-until.ts';
 import type { Harness } from '../../test/support/harness/harness.ts';
 import { createStackHarness, stackLine } from '../../test/support/harness/stacks.ts';
+import type { RunLine } from '../model/run/run-line.ts';
 import { lineMessageOf, queueStep } from '../store/runs/phase.ts';
-import { handleDeadLine } from './dead-letter.ts';
+import { claimLine } from '../store/runs/run-store.ts';
+import { handleDeadLine, handleDeadStep } from './dead-letter.ts';
 import { workLine } from './work-line.ts';
 
 const minute = 60_000;
 const lineMessages = ({ queues }: Harness) =>
   queues.waiting().flatMap((one) => (one.queue === 'lines' ? [one.message] : []));
-
-/** Delivers each message when it is due. */
-async function pass(harness: Harness, ms: number) {
-  const { queues, clock } = harness;
-  const end = clock.now() + ms;
-  for (let at = queues.nextAt(); at !== undefined && at <= end; at = queues.nextAt()) {
-    clock.set(Math.max(at, clock.now()));
-    const next = queues.take();
-    if (next) await harness.deliver(next);
-  }
-  clock.set(end);
-}
 
 const kinds = {
   command: () => ({ ...createCommandHarness({}, { time_limit: '3h' }), line: commandLine('slow') }),
@@ -110,6 +101,21 @@ describe.each([
     await handleDeadLine(harness.world(), message as LineMessage);
     expect(await finish()).toEqual(['complete', 1]);
   });
+
+  test('is not stopped when a wake of its run is dead-lettered', async () => {
+    const { harness, run, finish } = await working(kind, intent);
+    await handleDeadStep(harness.world(), { format: 1, run: run.id, group: run.repository.id });
+    expect(await finish()).toEqual(['complete', 1]);
+  });
+});
+
+test('a wake that meets a claim is not handed back, and continues the line if the claim’s holder has died', async () => {
+  const { harness, run, finish } = await working('command');
+  await claimLine(harness.world({ functionTimeout: 10 * minute }), (await harness.lines(run.id))['slow'] as RunLine);
+  await workLine(harness.world(), lineMessageOf(run, 'slow'));
+  await pass(harness, 12 * minute);
+  expect([lineMessages(harness).length, harness.logged.filter(({ level }) => level === 'warn')]).toEqual([1, []]);
+  expect(await finish()).toEqual(['complete', 1]);
 });
 
 test('a replaced poll writes and queues nothing', async () => {

@@ -45,7 +45,7 @@ export async function workLine(base: WorkerPorts, message: LineMessage): Promise
   const ports = { ...base, sensitiveOutputs: new Map<string, Scalar>() };
   const line = await readRunLine(ports.table, message.run, message.line);
   if (!line || !isSameWork(line, message) || isReplacedPoll(line, message)) return;
-  const claimed = line.result || isPlanning(line) ? line : await claim(ports, line);
+  const claimed = line.result || isPlanning(line) ? line : await claim(ports, line, message);
   if (!claimed) return;
   const [run, table] = await together([readRun(ports.table, message.run), readForLine(ports, claimed)]);
   // mutation-point: line.phase-started
@@ -61,15 +61,21 @@ export async function workLine(base: WorkerPorts, message: LineMessage): Promise
 const isSameWork = (at: { round: number; phase: string }, message: LineMessage): boolean =>
   at.round === message.round && at.phase === message.phase;
 
-/** Returns the claimed or already finished line, or undefined if it is now in another round or phase. */
-async function claim(
-  ports: Pick<Ports, 'table' | 'clock' | 'ids' | 'timing'>,
-  line: RunLine,
-): Promise<RunLine | undefined> {
+/** After this long, a line's next poll is soon enough for whatever a wake was meant to tell it. In ms. */
+const longWaitMs = 60_000;
+const claimPollSeconds = 5;
+
+/** Returns the claimed or already finished line, or undefined if it is now in another round or phase, or was queued again. */
+async function claim(ports: BasePorts, line: RunLine, message: LineMessage): Promise<RunLine | undefined> {
   const outcome = await claimLine(ports, line);
   if (outcome === 'moved') {
     const now = await readRunLine(ports.table, line.run, line.spec.id);
     return now?.result && now.round === line.round && now.phase === line.phase ? now : undefined;
+  }
+  if ('live' in outcome && line.poll !== undefined && ports.clock.now() - (line.deferredSince ?? 0) > longWaitMs) {
+    // A new message has no deliveries that count towards a dead letter. The holder's next poll replaces it (P9).
+    const poll = Math.max(line.poll, message.poll ?? 0);
+    return void (await ports.queues.lines([{ ...message, format: 2, poll }], claimPollSeconds));
   }
   // mutation-point: line.retry-if-claimed
   if ('live' in outcome)

@@ -129,8 +129,9 @@ const parts: { readonly [Part in keyof RunParts]: Fields<RunParts[Part]> } = {
     onDashboard: { as: 'board', is: flag },
   },
   timers: {
-    leaseWait: z.object({ round: number, phase, since: number }),
+    leaseWait: z.object({ round: number, phase, since: number, holder: text.optional() }),
     leaseRetryAt: { as: 'waitsUntil', is: number },
+    pollAt: number,
     resumeAt: number,
     deployWaits: z.record(text, number),
     watchUntil: number,

@@ -54,10 +54,17 @@ export interface Stopping {
 
 /** What a run is waiting for. All times are epoch ms. */
 export interface RunTimers {
-  /** When the run began to wait for the lease in this round and phase. */
-  readonly leaseWait?: { readonly round: number; readonly phase: Phase; readonly since: number };
+  /** When the run began to wait for the lease in this round and phase. Older versions did not store the latest `holder`. */
+  readonly leaseWait?: {
+    readonly round: number;
+    readonly phase: Phase;
+    readonly since: number;
+    readonly holder?: string;
+  };
   /** When the queued message that retries the lease is due. */
   readonly leaseRetryAt?: number;
+  /** When the queued message that repeats a waiting step is due. */
+  readonly pollAt?: number;
   /** When the sweep may start another round by itself (a provider's pause, a failed destroy). */
   readonly resumeAt?: number;
   /** When the run began to wait for a deployment, by approval request and awaited line. Kept across rounds. */

@@ -1,4 +1,4 @@
-import { RetryLater } from '../../errors/retry-later.ts';
+import { RetryLater, StillWorking } from '../../errors/retry-later.ts';
 import { stackResult } from '../../iac/jobs/outcome-codec.ts';
 import { stopGraceFor, stopToolJob } from '../../iac/jobs/stop-job.ts';
 import type { ToolRecord } from '../../model/iac/tool-record.ts';
@@ -24,7 +24,7 @@ export interface StopJobsPorts extends Writer {
 
 /**
  * Stops the unfinished tool jobs recorded on these ledger lines and saves their results under the given fence (P9).
- * @throws RetryLater while a job is still running; LedgerConflict.
+ * @throws StillWorking while a job is ending; RetryLater if it takes too long, or cannot be stopped from here; LedgerConflict.
  */
 export async function stopRecordedJobs(
   ports: StopJobsPorts,
@@ -33,28 +33,46 @@ export async function stopRecordedJobs(
   lines: readonly LedgerLine[],
 ): Promise<void> {
   const waits = await inBatches(lines, (line) => stopOne(ports, scope, fence, line));
-  const longest = Math.max(0, ...waits);
+  const longest = Math.max(0, ...waits.map((wait) => wait?.seconds ?? 0));
+  const Wait = waits.some((wait) => wait?.isOverdue) ? RetryLater : StillWorking;
   // mutation-point: tool-job.wait-for-end
-  if (longest > 0) throw new RetryLater('waiting for an abandoned tool job to stop', longest);
+  if (longest > 0) throw new Wait('waiting for an abandoned tool job to stop', longest);
+}
+
+/** After this long, each further try counts towards the queue's retry limit, so that the wait ends. */
+const longestStopMs = 60 * 60_000;
+
+interface StopWait {
+  readonly seconds: number;
+  readonly isOverdue: boolean;
 }
 
 /**
  * Attributes the ledger write to the run that started the job, so that plans based on the earlier contents become stale.
- * @returns seconds to wait, or 0 if the job has ended.
+ * @returns undefined if the job has ended.
  */
-async function stopOne(ports: StopJobsPorts, scope: string, fence: number, line: LedgerLine): Promise<number> {
+async function stopOne(
+  ports: StopJobsPorts,
+  scope: string,
+  fence: number,
+  line: LedgerLine,
+): Promise<StopWait | undefined> {
   const { tools, objects, keys, clock } = ports;
-  if (!tools || !objects || !keys) return 30;
+  if (!tools || !objects || !keys) return { seconds: 30, isOverdue: true };
   const record = line.external as ToolRecord;
   const now = clock.now();
   const ended = await stopToolJob({ tools, objects, keys }, record, now, stopGraceFor(ports.timing), stackResult);
-  // Back off, because the queue dead-letters a message after a limited number of deliveries.
-  if ('atWork' in ended) return Math.min(120, Math.max(5, Math.ceil(ended.forMs / 1000)));
+  // Back off, because the queue dead-letters a line's message after a limited number of deliveries.
+  if ('atWork' in ended)
+    return {
+      seconds: Math.min(120, Math.max(5, Math.ceil(ended.forMs / 1000))),
+      isOverdue: ended.forMs > longestStopMs,
+    };
   await storeUnsavedState({ ...ports, objects, keys }, line.line, record, ended);
   const left = summarizeAbandonedJob(record, ended, now);
   await saveLedgerLine(ports, scope, { fence, deadline: now }, record.run, line, {
     external: { ...record, ended: now },
     ...(left ? { left } : {}),
   });
-  return 0;
+  return undefined;
 }

@@ -10,7 +10,7 @@ import {
   watchCodeHost,
 } from '../../store/runs/host-outage.ts';
 import { snapshotCodeHost, updateSnapshotPolicy } from '../../store/runs/host-snapshot.ts';
-import { queueStep } from '../../store/runs/phase.ts';
+import { queueRepeat } from '../../store/runs/repeat-step.ts';
 import { freedStep, readRun, saveRunOrRetry } from '../../store/runs/run-store.ts';
 import { isoNow } from '../../time/timestamps.ts';
 import { checkApproval } from './check-approval.ts';
@@ -48,11 +48,11 @@ async function handleOutage(ports: Ports, run: RunWithRequest, error: unknown): 
   const waiting = await saveRunOrRetry(ports, now, {
     approval: { outage },
     progress: { step: freedStep(now) },
+    timers: await queueRepeat(ports, now, outageProbeSeconds),
     status: 'open',
     since: isoNow(ports.clock),
   });
   await releaseAndWake(ports, waiting);
-  await queueStep(ports, waiting, outageProbeSeconds);
 }
 
 /** Returns false if the snapshot lacks something the check needs; the run then waits for GitHub. */

@@ -43,13 +43,13 @@ export async function saveWindows(
  */
 export async function waitForWindow(
   ports: Ports,
-  run: RunWithRequest,
+  parked: RunWithRequest,
   request: ApprovalRequest,
   evaluation: Pick<DecisionOutcome, 'verdict' | 'approvals'>,
 ): Promise<RunWithRequest> {
-  if (!run.settings.windows) return run;
-  const closed = closedWindow(run.settings.windows, ports.clock.now());
-  if (evaluation.verdict === 'approve' && closed) await wakeAtOpening(ports, run, closed);
+  if (!parked.settings.windows) return parked;
+  const closed = closedWindow(parked.settings.windows, ports.clock.now());
+  const run = evaluation.verdict === 'approve' && closed ? await wakeAtOpening(ports, parked, closed) : parked;
   const expiresAt = await expiryOf(ports, run, request, evaluation, closed);
   if (expiresAt !== request.expiresAt) await moveExpiry(ports, request, expiresAt);
   if (expiresAt === run.approval.request.expiresAt) return run;
@@ -74,7 +74,12 @@ async function expiryOf(
 }
 
 /** One sweep always falls within the longest delay before the opening. A local run resumes with the next command. */
-async function wakeAtOpening(ports: Ports, run: RunWithRequest, { until }: Freeze): Promise<void> {
-  const seconds = secondsUntil(Date.parse(until), ports.clock.now());
-  if (seconds <= maxQueueDelaySeconds && ports.mode !== 'local') await queueStep(ports, run, Math.max(1, seconds));
+async function wakeAtOpening(ports: Ports, run: RunWithRequest, { until }: Freeze): Promise<RunWithRequest> {
+  const pollAt = Date.parse(until);
+  const seconds = secondsUntil(pollAt, ports.clock.now());
+  // By this worker's clock, the message for the opening may have come early.
+  const isQueued = run.timers.pollAt === pollAt && seconds * 1000 > 2 * ports.timing.skew;
+  if (isQueued || seconds > maxQueueDelaySeconds || ports.mode === 'local') return run;
+  await queueStep(ports, run, Math.max(1, seconds));
+  return saveRunOrRetry(ports, run, { timers: { pollAt } });
 }

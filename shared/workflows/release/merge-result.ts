@@ -2,8 +2,7 @@ import { closeEarly } from '../../lifecycle/finish/close-early.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { MergeResult } from '../../ports/code-host.ts';
 import type { Ports } from '../../runtime/ports.ts';
-import { queueStep } from '../../store/runs/phase.ts';
-import { freeStep } from '../../store/runs/run-store.ts';
+import { repeatStep } from '../../store/runs/repeat-step.ts';
 
 const longestWaitMs = 120_000;
 const pollSeconds = 10;
@@ -30,8 +29,7 @@ export async function atMergeResult(ports: Ports, run: Run): Promise<Ports | und
     };
   }
   if (result === 'pending' && ports.clock.now() - Date.parse(run.request.startedAt) < longestWaitMs) {
-    await freeStep(ports, run);
-    await queueStep(ports, run, pollSeconds);
+    await repeatStep(ports, run, pollSeconds);
   } else {
     // Someone is waiting for this plan, and their branch may have no pull request yet. They get a warning instead.
     if (run.request.options.fromBranch !== undefined) return ports;

@@ -16,6 +16,18 @@ export async function deliverUntil(
   return undefined;
 }
 
+/** Lets `ms` pass, and delivers each message when it is due. */
+export async function pass(harness: Pick<Harness, 'queues' | 'clock' | 'deliver'>, ms: number): Promise<void> {
+  const { queues, clock } = harness;
+  const end = clock.now() + ms;
+  for (let at = queues.nextAt(); at !== undefined && at <= end; at = queues.nextAt()) {
+    clock.set(Math.max(at, clock.now()));
+    const next = queues.take();
+    if (next) await harness.deliver(next);
+  }
+  clock.set(Math.max(end, clock.now()));
+}
+
 /** Takes every message out of the queues, for a test that delivers them later. */
 export function holdBack(harness: Harness): Queued[] {
   const held: Queued[] = [];
