@@ -211,7 +211,7 @@ export interface CheckRun {
   readonly commit: string;
   /** The run id. Used to find the check if its own id was lost before being recorded. */
   readonly externalId: string;
-  readonly status: 'in_progress' | 'completed';
+  readonly status: 'queued' | 'in_progress' | 'completed';
   readonly conclusion?: CheckConclusion;
   readonly title: string;
   readonly summary: string;

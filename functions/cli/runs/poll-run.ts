@@ -7,7 +7,7 @@ import { isRemoval } from '../../../shared/model/run/run-kind.ts';
 import type { RunLine } from '../../../shared/model/run/run-line.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
 import { count } from '../../../shared/render/text/labels.ts';
-import { lockWaits } from '../../../shared/render/text/lock-waits.ts';
+import { lockWaits, runAhead } from '../../../shared/render/text/lock-waits.ts';
 import { readApprovalRequest } from '../../../shared/store/approvals/approval-request.ts';
 import { readDecisions } from '../../../shared/store/approvals/decision.ts';
 import { findActiveFreeze } from '../../../shared/store/freezes/active-freeze.ts';
@@ -194,8 +194,11 @@ const phaseLabels: Partial<Record<Run['phase'], string>> = {
   'rolling-back': 'Rolling back',
 };
 
-const phaseLabel = (run: Run): string =>
-  run.phase === 'applying' && isRemoval(run.kind) ? 'Removing' : (phaseLabels[run.phase] ?? 'Finishing');
+function phaseLabel(run: Run): string {
+  const ahead = runAhead(run);
+  if (ahead) return `Waiting for ${ahead}`;
+  return run.phase === 'applying' && isRemoval(run.kind) ? 'Removing' : (phaseLabels[run.phase] ?? 'Finishing');
+}
 
 async function linesOfPhase({ store }: Session, run: Run): Promise<RunLine[]> {
   return (await readRunLines(store.table, run.id)).filter(

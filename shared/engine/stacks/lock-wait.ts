@@ -13,15 +13,20 @@ import type { StackContext } from './job.ts';
 
 type Waiting = Pick<RunLine, 'round' | 'phase' | 'spec' | 'lockWait'>;
 
-/** Records a new holder. @param attempt the job that found the lock taken. */
+/**
+ * Records a new holder.
+ * @param attempt the job that found the lock taken.
+ * @param ahead the run that is applying the stack, if any.
+ */
 export async function noteLockWait(
   job: StackContext,
   line: Waiting,
   attempt: ToolRecord,
   { lock }: ToolFailure,
+  ahead: string | undefined,
 ): Promise<void> {
   const { ports, run } = job;
-  const holder = ports.redactor.mask(lockText(lock));
+  const holder = ahead === undefined ? ports.redactor.mask(lockText(lock)) : aheadText(ahead);
   // A worker may have crashed between saving the record and queuing the message.
   if (line.lockWait?.holder === holder)
     return line.lockWait.token === attempt.token ? queueStep(ports, run) : undefined;
@@ -52,6 +57,9 @@ async function save(
   );
   await queueStep(ports, run);
 }
+
+/** Leaves out the lock's id, which is good only for forcing the lock. */
+const aheadText = (run: string): string => `run ${run.slice(0, 12)} is still applying, and holds the state lock`;
 
 /** Describes the holder of the state lock, as reported by the tool. */
 export function lockText(lock: ToolFailure['lock']): string {

@@ -18,6 +18,7 @@ import { storeUnsavedState } from '../../store/tool-jobs/unsaved-state.ts';
 import { lineKey } from '../../table/keys.ts';
 import { write } from '../../table/write.ts';
 import { secondsUntil } from '../../time/timestamps.ts';
+import { applyAhead } from './apply-ahead.ts';
 import { requireToolPorts, type StackContext, type StackRequest } from './job.ts';
 import { endLockWait, endLockWaitIfRunning, noteLockWait } from './lock-wait.ts';
 
@@ -126,7 +127,7 @@ async function advanceWithRetries(
   request: StackRequest,
   { place, before, again }: JobRecordStore,
 ): Promise<ToolRunStatus> {
-  const early = place.found || request.ends ? 0 : untilNextTry(job, before);
+  const early = place.found || request.ends ? 0 : await untilNextTry(job, request, before);
   // Respect the retry delay even if another event, such as the end of a job, wakes the line early.
   if (early > 0) return { later: early };
   const tools = requireToolPorts(job.ports);
@@ -143,7 +144,11 @@ async function advanceWithRetries(
   if (record) await storeUnsavedState({ ...job.ports, objects: tools.objects }, line.spec.id, record, ran);
   const now = job.ports.clock.now();
   const crashed = (before?.crashed || ('lost' in ran && ran.lost === 'gone')) && { crashed: true as const };
-  const retried = { since: before?.since ?? now, at: now, times: (before?.times ?? 0) + 1, ...crashed };
+  const busy = lockedOut(ran);
+  const behind = busy && (await applyAhead(job, request.stack));
+  // Time behind one of Lockkeeper's own applies does not count towards the limit.
+  const since = behind || before?.behind ? now : (before?.since ?? now);
+  const retried = { since, at: now, times: (before?.times ?? 0) + 1, ...crashed, ...(behind && { behind }) };
   if (!record || request.ends || refusal?.permanent || !shouldRetry(ran, retried, now, request)) {
     const report = refusal
       ? { summary: refusal.message }
@@ -151,8 +156,7 @@ async function advanceWithRetries(
     await endLockWait(job, line);
     return { ...ran, ...report, roleLimited: request.roleLimited, ...(before ? { waited: before } : {}) };
   }
-  const busy = lockedOut(ran);
-  if (busy) await noteLockWait(job, line, record, busy);
+  if (busy) await noteLockWait(job, line, record, busy, behind);
   await again(record, retried);
   return { later: retryDelaySeconds(job) };
 }
@@ -160,8 +164,16 @@ async function advanceWithRetries(
 const retryDelaySeconds = ({ ports }: Pick<StackContext, 'ports'>): number =>
   Math.max(1, Math.min(30, Math.floor(ports.timing.leaseTtl / 3000)));
 
-const untilNextTry = (job: StackContext, before: RetryHistory | undefined): number =>
-  before?.at === undefined ? 0 : secondsUntil(before.at, job.ports.clock.now()) + retryDelaySeconds(job);
+/** In seconds. No job is started while the apply that held the lock goes on. */
+async function untilNextTry(
+  job: StackContext,
+  { stack }: StackRequest,
+  before: RetryHistory | undefined,
+): Promise<number> {
+  if (before?.at === undefined) return 0;
+  const isBehind = before.behind !== undefined && before.behind === (await applyAhead(job, stack));
+  return retryDelaySeconds(job) + (isBehind ? 0 : secondsUntil(before.at, job.ports.clock.now()));
+}
 
 const maxLockWaitMs = 10 * 60_000;
 const maxStarts = 5;

@@ -2,19 +2,26 @@ import { isUnreadable, problemOf } from '../../errors/error.ts';
 import { phaseTraits } from '../../model/phase/phase.ts';
 import type { Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
+import { publishQueued } from '../../reporting/publish/publish.ts';
 import type { BasePorts, Ports } from '../../runtime/ports.ts';
 import { limitLeaseWait } from '../../runtime/wait-limits.ts';
-import { type GrantedLease, grantLease, type Lease, releaseLease, waitForLease } from '../../store/lease/lease.ts';
+import {
+  type GrantedLease,
+  grantLease,
+  isLive,
+  type Lease,
+  readLease,
+  releaseLease,
+  waitForLease,
+} from '../../store/lease/lease.ts';
 import { queueStep } from '../../store/runs/phase.ts';
+import { repeatStep } from '../../store/runs/repeat-step.ts';
 import { logEvent } from '../../store/runs/run-log.ts';
 import { freedStep, readRun, saveRun } from '../../store/runs/run-store.ts';
 import { busySeconds } from './busy-provider.ts';
 
 /** Acquires the scope's lease. If another run holds it, schedules a retry and returns undefined. */
-export async function awaitLease(
-  ports: BasePorts & Pick<Ports, 'objects' | 'keys' | 'tools'>,
-  run: Run,
-): Promise<GrantedLease | undefined> {
+export async function awaitLease(ports: Ports, run: Run): Promise<GrantedLease | undefined> {
   for (;;) {
     const grant = await grantLease(ports, runScope(run), run.id, { ttl: run.settings.leaseTtlMs });
     if (grant.granted) return grant;
@@ -24,38 +31,36 @@ export async function awaitLease(
   }
 }
 
+/** Whether another run holds the scope's lease. If so, schedules a retry as {@link awaitLease} does. Takes no lease. */
+export async function waitsForHolder(ports: Ports, run: Run): Promise<boolean> {
+  for (;;) {
+    const lease = await readLease(ports, runScope(run));
+    if (!lease || lease.holder === run.id || !isLive(lease, ports.clock.now())) return false;
+    if ((await waitForLease(ports, runScope(run), run.id, lease)) === 'free') continue;
+    await scheduleLeaseRetry(ports, run, lease);
+    return true;
+  }
+}
+
 /** Keeps one delayed message queued for the lease's expiry. SQS allows a delay of at most 900 s. */
-async function scheduleLeaseRetry(
-  ports: Pick<Ports, 'table' | 'queues' | 'clock' | 'ids' | 'timing'>,
-  run: Run,
-  lease: Lease,
-): Promise<void> {
+async function scheduleLeaseRetry(ports: Ports, run: Run, lease: Lease): Promise<void> {
+  await publishQueued(ports, run, lease.holder);
   const now = ports.clock.now();
   const leaseWait = leaseWaitOf(run, lease.holder, now);
   const step = freedStep(run);
   const seconds = Math.min(900, Math.max(1, Math.ceil((lease.expiresAt + ports.timing.skew - now) / 1000) + 1));
   const hasMessage = run.timers.leaseRetryAt !== undefined && run.timers.leaseRetryAt > now;
-  await saveRun(
-    ports,
-    run,
-    hasMessage
-      ? { progress: { step } }
-      : { progress: { step }, timers: { leaseWait, leaseRetryAt: now + seconds * 1000 } },
-  );
+  const timers = hasMessage ? { leaseWait } : { leaseWait, leaseRetryAt: now + seconds * 1000 };
+  await saveRun(ports, run, { progress: { step }, timers });
   if (hasMessage) return;
   await logEvent(ports, run, 'waiting for the lease', { detail: `held by ${lease.holder}` });
   await queueStep(ports, run, seconds);
 }
 
 /** Repeats the step in a few seconds, for a run that needs two leases and must hold neither while it waits. */
-export async function pollForLease(
-  ports: Pick<Ports, 'table' | 'queues' | 'clock' | 'ids'>,
-  run: Run,
-  { holder }: Lease,
-): Promise<void> {
+export async function pollForLease(ports: BasePorts, run: Run, { holder }: Lease): Promise<void> {
   const leaseWait = leaseWaitOf(run, holder, ports.clock.now());
-  if (await saveRun(ports, run, { progress: { step: freedStep(run) }, timers: { leaseWait } }))
-    await queueStep(ports, run, busySeconds(run.id, '', ports.clock.now() - leaseWait.since));
+  await repeatStep(ports, run, busySeconds(run.id, '', ports.clock.now() - leaseWait.since), { leaseWait });
 }
 
 /** @throws LockkeeperError LOCK_HELD once the run has waited too long. */
@@ -69,7 +74,7 @@ function leaseWaitOf(
       ? timers.leaseWait
       : { round, phase, since: now };
   limitLeaseWait(id, holder, now - wait.since);
-  return wait;
+  return { ...wait, holder };
 }
 
 /** Releases the lease and wakes the newest waiting run. The others wake through their own delayed messages (P3). */

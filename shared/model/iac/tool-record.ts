@@ -45,6 +45,8 @@ export interface RetryHistory {
   readonly times: number;
   /** How many of them in a row ended because the engine had to accept the state first. */
   readonly judged?: number;
+  /** The last one found the state locked while this run was applying the stack. */
+  readonly behind?: string;
   /** One of them was a repeatable command whose job gave no result. */
   readonly crashed?: true;
 }

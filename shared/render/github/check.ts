@@ -126,6 +126,18 @@ export function renderInProgress(run: {
   return { name: checkName(run.plan, run.environment), title: `${doing}…`, summary };
 }
 
+/** The check run of a run that waits for the holder of its scope's lease, whose commit is unknown if its run has expired. */
+export function renderQueued(
+  run: { readonly id: string; readonly commit: string },
+  ahead: { readonly id: string; readonly commit?: string },
+): Omit<OpenCheck, 'name'> {
+  const of = ahead.commit === undefined ? '' : ` of commit ${code(ahead.commit.slice(0, 7))}`;
+  return {
+    title: `Waiting for run ${plain(ahead.id.slice(0, 12))}`,
+    summary: `Run ${code(ahead.id, 40)}${of} is still in progress. Run ${code(run.id, 40)} of commit ${code(run.commit.slice(0, 7))} starts by itself afterwards.`,
+  };
+}
+
 export interface StillManaged {
   readonly plan: { readonly name: string; readonly path: string };
   readonly environment: string;

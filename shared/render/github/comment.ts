@@ -62,8 +62,7 @@ export function renderComment(shown: ShownReport, options: CommentOptions = {}):
     () => approvalSection(report, options.channel ?? 'comment'),
     manualStepsSection,
     problemsSection,
-    ...rulingSections,
-    replanSection,
+    ...(report.started ? [] : [...rulingSections, replanSection]),
     notUndoneSection,
     alreadyAppliedSection,
     linesTable,
@@ -123,7 +122,7 @@ export function omissionNote(
   return `\nOmitted for length: ${left.join(', ')}. For the full output, run ${message(commands)}.\n`;
 }
 
-function headline(report: RunReport): string {
+function headline(report: ShownReport): string {
   const { glyph, title } = outcomeOf(report);
   const plan = report.plan.name === 'main' ? '' : ` (plan ${code(report.plan.name, 60)})`;
   return `### ${glyph} Lockkeeper, ${code(report.environment, 60)}${plan}: ${prose(title)}.`;

@@ -34,6 +34,7 @@ function todoText(line: string, manual: ManualTodo, report: ShownReport): string
   const head = `\n✋ **${what}** for line ${code(line)}: ${prose(manual.title)}\n`;
   const body = `\n${preformatted(instructionLines(manual))}\n`;
   if (report.kind === 'plan') return head + body;
+  if (report.started) return `${head}${body}\nThe run will wait for this step.`;
   if (report.status === 'awaiting') return `${head}${body}\nOnce the plan is approved, the run waits for this step.`;
   if (!acceptsConfirmation(report)) return `${head}${body}\nThis run has ended. Confirm the step in the next run.`;
   const isMerged = report.comments === 'merged';

@@ -9,6 +9,7 @@ import { leftOutCounts } from './left-out.ts';
 import { type ChangeType, countByChangeType, lineChanges, plannedChanges } from './planned-changes.ts';
 import { withheldTitle } from './preview-state.ts';
 import { appliedSummary, awaited, failureSummary, keptText, tally } from './progress-summary.ts';
+import type { ShownReport } from './shown-report.ts';
 
 /** A one-line summary of a run. `title` has at most ten words and no user text except line ids. */
 export interface Outcome {
@@ -17,10 +18,16 @@ export interface Outcome {
 }
 
 /** Summarizes a run. Says that nothing changed only if no line could have made a change. */
-export function outcomeOf(report: RunReport): Outcome {
-  const { glyph, title } = outcomeOfStatus(report);
+export function outcomeOf(report: ShownReport): Outcome {
+  const { glyph, title } = report.started ? startedOutcome(report) : outcomeOfStatus(report);
   if (report.promotion?.verifies !== undefined) return { glyph, title: verificationTitle(report) ?? title };
   return { glyph, title: report.selection ? `${title} (partial release)` : title };
+}
+
+function startedOutcome(report: RunReport): Outcome {
+  const removal = removalOf(report);
+  const doing = removal ? `${removal} in progress` : report.decisions?.length ? 'Approved, applying' : 'Applying';
+  return { glyph: '⏳', title: `${doing}: ${[plannedText(report), ...leftOutCounts(report)].join(', ')}` };
 }
 
 function outcomeOfStatus(report: RunReport): Outcome {

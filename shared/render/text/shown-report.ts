@@ -7,6 +7,8 @@ export interface ShownReport extends RunReport {
   readonly installation?: string;
   /** Set for a run without an installation: the flags that select its state, for suggested commands. */
   readonly state?: Pick<CommandContext, 'sim' | 'local' | 'stateDir'>;
+  /** The report of an approval request whose plan is now being applied. */
+  readonly started?: true;
   /** The comment commands that its reader can post. Set by `qualifyReport`. */
   readonly comments?: 'run' | 'all' | 'merged';
 }

@@ -20,6 +20,12 @@ export const originOfProgress = ({ id, request, round }: Run, now: number): Orig
   at: isoTime(now),
 });
 
+/** A run that has not begun its round. Anything that the round publishes is later. */
+export const originOfQueue = (run: Run, now: number): Origin => ({
+  ...originOfProgress(run, now),
+  progress: 2 * run.round - 1,
+});
+
 export const originOfReport = ({ id, request, round }: Run, { status, finishedAt }: RunReport): Origin => ({
   run: id,
   startedAt: request.startedAt,

@@ -1,16 +1,19 @@
 import { isAwaitingApproval, isIdle } from '../../model/phase/phase.ts';
 import { isSkippedForPaths } from '../../model/run/preview-state.ts';
 import type { RunReport } from '../../model/run/report.ts';
-import { isDashboardRun, type Run } from '../../model/run/run.ts';
+import { reportedDecisions } from '../../model/run/reported-decisions.ts';
+import { isDashboardRun, isRechecking, type Run } from '../../model/run/run.ts';
+import type { ConsumedApproval } from '../../model/run/run-approval.ts';
 import { appliesPlan } from '../../model/run/run-kind.ts';
 import type { RunLine } from '../../model/run/run-line.ts';
 import { runAddress } from '../../model/run/run-scope.ts';
 import { isPartialRun, isVerification } from '../../model/run/selection.ts';
-import { MAX_CHECK_TEXT_BYTES, renderInProgress } from '../../render/github/check.ts';
+import { MAX_CHECK_TEXT_BYTES, renderInProgress, renderQueued } from '../../render/github/check.ts';
 import { type CommentTopic, renderPlanSection } from '../../render/github/plans-comment.ts';
 import { prose } from '../../render/text/escape.ts';
 import { lockWaits } from '../../render/text/lock-waits.ts';
 import { shorten } from '../../render/text/shorten.ts';
+import type { ShownReport } from '../../render/text/shown-report.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { queueStep } from '../../store/runs/phase.ts';
 import { readCurrentReport } from '../../store/runs/reports.ts';
@@ -20,7 +23,7 @@ import type { Read } from '../../table/read-ahead.ts';
 import { showPreviewDenial } from './denial-comment.ts';
 import { formerPlans } from './former-plans.ts';
 import { commentOnMergedPullRequest } from './merged-comment.ts';
-import { originOfProgress, originOfReport } from './origin.ts';
+import { originOfProgress, originOfQueue, originOfReport } from './origin.ts';
 import type { OutboxPorts } from './outbox.ts';
 import { showPartialComment } from './partial-comment.ts';
 import { commentRead, readSection, showSection } from './plans-comment.ts';
@@ -53,14 +56,28 @@ const retrySeconds = 60;
 export async function publishOnce(ports: Ports, run: Run, report: RunReport): Promise<boolean> {
   const isHotfixPosted = await postHotfixNotice(ports, run);
   const isInSlack = (await showResultOnCard(ports, run, report)) && isHotfixPosted;
-  const isCommented =
-    isPartialRun(run) && !isVerification(run)
-      ? await showPartialComment(ports, run, report)
-      : !isPublished(ports, run) || isDashboardRun(run) || (await showComment(ports, run, report));
+  const isCommented = await showOnPullRequest(ports, run, report);
   const isDenialShown = await showPreviewDenial(ports, run, report);
   const isOnlyEnded = hasNothingToReport(report) && !hasOwnCheck(run) && !run.request.options.afterMerge;
   await showReportOnCheck(ports, run, report, isOnlyEnded ? { when: (writer) => ownsCheck(run, writer) } : {});
   return isInSlack && isCommented && isDenialShown;
+}
+
+const showOnPullRequest = async (ports: Ports, run: Run, report: ShownReport): Promise<boolean> =>
+  isPartialRun(run) && !isVerification(run)
+    ? showPartialComment(ports, run, report)
+    : !isPublished(ports, run) || isDashboardRun(run) || showComment(ports, run, report);
+
+/** Replaces the approval request in the pull request's comment, once its lines start. A resumed run has none to replace. */
+export async function publishApproved(ports: Ports, run: Run, consumed: ConsumedApproval): Promise<void> {
+  if (!ports.codeHost.channels || run.progress.report === undefined) return;
+  await tryPublish(ports, run, async () => {
+    const { approvalRequest, frozen: _frozen, ...report } = await readCurrentReport(ports, run);
+    if (report.status !== 'awaiting' || approvalRequest?.q !== consumed.q) return;
+    // A reason could quote one of the run's secrets, which this step has not read.
+    const decisions = reportedDecisions(consumed.decisions).map(({ reason: _reason, ...decision }) => decision);
+    await showOnPullRequest(ports, run, { ...report, decisions, started: true });
+  });
 }
 
 /** What {@link publish} reads before it can write the comment. */
@@ -119,6 +136,8 @@ const pullRequestOfPrune = async ({ codeHost }: Pick<Ports, 'codeHost'>, run: Ru
 export async function publishFencedOut(ports: Ports, run: Run, report: RunReport, holder: string): Promise<void> {
   if (!appliesPlan(run.kind) && !run.settings.gated) return;
   if ((await readRun(ports.table, holder))?.commit === run.commit) return;
+  // The comment would go on saying that the run is applying.
+  if (run.approval.consumed) await tryPublish(ports, run, () => commentOnMergedPullRequest(ports, run, report));
   await (run.pullRequest === undefined ? publish(ports, run, report) : showReportOnCheck(ports, run, report));
 }
 
@@ -126,6 +145,17 @@ export async function publishFencedOut(ports: Ports, run: Run, report: RunReport
 export async function publishStart(ports: OutboxPorts, run: Run): Promise<void> {
   if (isPublished(ports, run) && !hasOwnCheck(run))
     await showOnCheck(ports, run, inProgress(run), originOfProgress(run, ports.clock.now()));
+}
+
+/** Gives a run that waits for its turn a queued check. A check that another run has written for this commit stays. */
+export async function publishQueued(ports: OutboxPorts, run: Run, holder: string): Promise<void> {
+  const isStarting = run.phase === 'preparing' && !isRechecking(run) && !run.request.options.previewCheck;
+  if (!isStarting || !isPublished(ports, run) || hasOwnCheck(run)) return;
+  const ahead = await readRun(ports.table, holder);
+  if (ahead?.commit === run.commit && !hasOwnCheck(ahead)) return;
+  const shown = { ...renderQueued(run, ahead ?? { id: holder }), status: 'queued' } as const;
+  const isFree = (writer: string | undefined): boolean => writer === undefined || ownsCheck(run, writer);
+  await showOnCheck(ports, run, shown, originOfQueue(run, ports.clock.now()), isFree);
 }
 
 /** Names on the run's check who holds the locks that its lines wait for, and removes the note afterwards. */

@@ -1,7 +1,7 @@
 /** The check run of a run. */
 
 import type { RunReport } from '../../model/run/report.ts';
-import { isDashboardRun, type Run } from '../../model/run/run.ts';
+import { isDashboardRun, kindOf, type Run } from '../../model/run/run.ts';
 import { appliesPlan, hasSeparateCheck, initialKind, kindTraits } from '../../model/run/run-kind.ts';
 import { hasMergeCheck } from '../../model/run/run-request.ts';
 import { isPartialRun, isVerification } from '../../model/run/selection.ts';
@@ -134,6 +134,7 @@ function checkOfReport(ports: Pick<Ports, 'installation'>, run: Run, report: Run
   if (appliesPlan(report.kind) && report.status === 'partial' && !waitsForManualStep(report) && !hasOwnCheck(run))
     return { ...shown, status: 'in_progress' };
   // The commit can still be the pull request's head, or become it again.
-  const abandoned = report.status === 'superseded' && run.pullRequest !== undefined && appliesPlan(run.kind);
+  const wasToApply = appliesPlan(run.timers.leaseWait ? kindOf(run) : run.kind);
+  const abandoned = report.status === 'superseded' && run.pullRequest !== undefined && wasToApply;
   return { ...shown, status: 'completed', conclusion: abandoned ? 'cancelled' : conclusion };
 }

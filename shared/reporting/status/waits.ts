@@ -10,6 +10,7 @@ import type { RunReport } from '../../model/run/report.ts';
 import type { Run, RunWithRequest } from '../../model/run/run.ts';
 import { ruleNames } from '../../render/text/approval-text.ts';
 import { count, sentence } from '../../render/text/labels.ts';
+import { runAhead } from '../../render/text/lock-waits.ts';
 import { failedLines, outcomeOf } from '../../render/text/outcome.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { findActiveFreeze, freezeText } from '../../store/freezes/active-freeze.ts';
@@ -23,7 +24,10 @@ export async function waitsOf(ports: StatusPorts, run: Run): Promise<Wait[]> {
   if (isAwaitingApproval(run)) return approvalWaits(run, await findActiveFreeze(ports, run));
   if (isWaitingForEvent(run)) return [eventWait(await findReport(ports, run))];
   const reason = run.phase === 'preparing' || run.phase === 'planning' ? 'planning' : 'applying';
-  return [{ reason, text: `The run is ${phaseLabels[run.phase]}.` }];
+  const ahead = runAhead(run);
+  return [
+    { reason, text: ahead ? `Waits for ${ahead}, which holds the lease.` : `The run is ${phaseLabels[run.phase]}.` },
+  ];
 }
 
 export const freezeWait = (freeze: Freeze): Wait => ({

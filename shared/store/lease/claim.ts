@@ -43,6 +43,9 @@ export async function readClaim(ports: Pick<LeasePorts, 'table'>, identity: Iden
   return claimOf(await ports.table.get(claimKey(identityHash(identity))));
 }
 
+export const readClaimByHash = async ({ table }: Pick<LeasePorts, 'table'>, hash: string): Promise<Claim | undefined> =>
+  claimOf(await table.get(claimKey(hash)));
+
 /**
  * Claims an identity before it is recorded or written (P4). Retaking our own claim renews its `writeId`, so that a competitor that read the
  * old one cannot take it. Another owner's claim is taken only if that owner has no entry for it and is inactive: another scope without a live

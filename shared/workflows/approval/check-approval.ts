@@ -10,7 +10,7 @@ import { type ConsumedApproval, wasApproved } from '../../model/run/run-approval
 import { runAddress, runScope } from '../../model/run/run-scope.ts';
 import { announceApproval } from '../../reporting/publish/approval-events.ts';
 import { announceHotfixes } from '../../reporting/publish/promotion-events.ts';
-import { publishStart } from '../../reporting/publish/publish.ts';
+import { publishApproved, publishStart } from '../../reporting/publish/publish.ts';
 import { showApproved } from '../../reporting/publish/slack-card.ts';
 import { postHotfixNotice } from '../../reporting/publish/slack-hotfix.ts';
 import type { Ports } from '../../runtime/ports.ts';
@@ -99,6 +99,7 @@ async function startApprovedLines(
   await announceApproval(ports, saved, consumed);
   await announceHotfixes(ports, saved, saved.approval);
   await postHotfixNotice(ports, saved);
+  await publishApproved(ports, saved, consumed);
   await showApproved(
     ports,
     saved,

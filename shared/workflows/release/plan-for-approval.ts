@@ -1,4 +1,5 @@
 import { findUnreleased } from '../../approvals/find-unreleased.ts';
+import { waitsForHolder } from '../../lifecycle/control/run-lease.ts';
 import { currentWindows } from '../../lifecycle/prepare/current-windows.ts';
 import type { LoadedPlan } from '../../lifecycle/prepare/load-plan.ts';
 import { prepareLines } from '../../lifecycle/prepare/prepare-lines.ts';
@@ -23,6 +24,7 @@ import { setRunKind } from '../../store/runs/run-store.ts';
 
 /**
  * Plans an apply that requires approval, without a lease. The ledger is read before any inspection, so later changes make the plan stale (P7).
+ * A plan with stacks or commands first waits for the lease's holder, which may apply for hours and hold their locks.
  * @param requestedEffects the effects of a dashboard request, by line. Such a run skips ownership transfer.
  */
 export async function prepareForApproval(
@@ -32,6 +34,7 @@ export async function prepareForApproval(
   protects: readonly string[],
   requestedEffects?: ReadonlyMap<string, readonly Effect[]>,
 ): Promise<void> {
+  if (runsFiles(ports, loaded) && (await waitsForHolder(ports, initial))) return;
   const run = await setRunKind(ports, initial, 'apply', undefined);
   if (!requestedEffects) await transferBeforePlanning(ports, run);
   const state = ledgerVersions(await readLedger(ports.table, runScope(run)));
@@ -39,6 +42,9 @@ export async function prepareForApproval(
   await publishStart(ports, run);
   await planForApproval(ports, run, loaded, protects, requestedEffects);
 }
+
+const runsFiles = (ports: Ports, { lines }: LoadedPlan): boolean =>
+  lines.some((line) => lineTraitsOf(opOf(ports, line)).runsFiles);
 
 /** Queues every line for planning and stores the approval settings. */
 export async function planForApproval(
@@ -48,8 +54,7 @@ export async function planForApproval(
   protects: readonly string[],
   requestedEffects?: ReadonlyMap<string, readonly Effect[]>,
 ): Promise<void> {
-  const runsCode = loaded.lines.some((line) => lineTraitsOf(opOf(ports, line)).runsFiles);
-  const inputs = { recipes: loaded.recipes !== undefined, stacks: runsCode };
+  const inputs = { recipes: loaded.recipes !== undefined, stacks: runsFiles(ports, loaded) };
   const unreleased = run.approval.unreleased ?? (await findUnreleased(ports, run, inputs));
   await prepareLines(ports, run, loaded, {
     kind: 'apply',
