@@ -59,7 +59,17 @@ describe('retained resources', () => {
       propertiesOf(template, idOf(template, 'AWS::S3::Bucket', 'ObjectsBucket'))['LifecycleConfiguration'],
     );
     expect(new Set([...text.matchAll(/"Prefix":"([^"]*)"/g)].map(([, prefix]) => prefix))).toEqual(
-      new Set(['runs/', 'plans/', 'drift/', 'tools/', 'sources/', 'plans/saved/', 'words/', 'unsaved-state/']),
+      new Set([
+        'runs/',
+        'plans/',
+        'drift/',
+        'tools/',
+        'sources/',
+        'plans/saved/',
+        'words/',
+        'unsaved-state/',
+        'teardown/',
+      ]),
     );
     expect(
       [...text.matchAll(/"ExpirationInDays":(\d+),"Id":"([\w/-]+)-expire/g)].map(([, days, folder]) => [folder, days]),
@@ -72,6 +82,7 @@ describe('retained resources', () => {
       ['plans/saved', '30'],
       ['words', '90'],
       ['unsaved-state', '90'],
+      ['teardown', '365'],
     ]);
     expect(text.match(/"Prefix"/g)).toHaveLength(text.match(/"Status"/g)?.length ?? 0);
   });

@@ -5,9 +5,9 @@ import { objectLifetimes } from '../../shared/ports/object-lifetimes.ts';
 
 /**
  * Key prefixes the controller reads. It reads `tools/apply` only to stop the apply of a run that lost its lease, and
- * `tools/plan` to run Conftest.
+ * `tools/plan` to run Conftest. It reads `teardown` to see whether a `destroy` command's files are still there.
  */
-export const foldersRead = ['receipts', 'runs', 'plans', 'tools/apply', 'tools/plan'] as const;
+export const foldersRead = ['receipts', 'runs', 'plans', 'tools/apply', 'tools/plan', 'teardown'] as const;
 export const foldersInUse = [...foldersRead, 'drift', 'sources', 'unsaved-state'] as const;
 
 /**

@@ -46,12 +46,14 @@ describe('the CodeBuild projects', () => {
     expect(rightsOf('Plan')).toEqual([
       's3:GetObject /tools/plan/*',
       's3:GetObject /sources/*',
+      's3:GetObject /teardown/*',
       's3:PutObject /tools/plan/*',
     ]);
     expect(rightsOf('Apply')).toEqual([
       's3:GetObject /tools/apply/*',
       's3:GetObject /sources/*',
       's3:GetObject /plans/saved/*',
+      's3:GetObject /teardown/*',
       's3:PutObject /tools/apply/*',
     ]);
   });

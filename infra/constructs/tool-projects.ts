@@ -31,7 +31,7 @@ const buildSpec = JSON.stringify({
 });
 
 /** Key prefixes a job may read in addition to its mailbox. */
-const foldersOf = { plan: ['sources'], apply: ['sources', 'plans/saved'] } as const;
+const foldersOf = { plan: ['sources', 'teardown'], apply: ['sources', 'plans/saved', 'teardown'] } as const;
 
 export interface ToolProjectsProps {
   readonly bucket: LockkeeperBucket;

@@ -8,4 +8,5 @@ export const objectLifetimes = {
   'plans/saved': 30,
   words: 90,
   'unsaved-state': 90,
+  teardown: 365,
 } as const;

@@ -15,6 +15,7 @@ import { Interrupted } from '../model/interrupted.ts';
 import { abortCopy } from './abort-copy.ts';
 import { carryKeys } from './carry-keys.ts';
 import { writeClaim } from './claims.ts';
+import { copyKeptFiles } from './kept-files.ts';
 import { changeMark, markOf } from './marks.ts';
 import { readScopes, type StoredScope, sortOutForged } from './read-scopes.ts';
 import { concurrentCopy, copyReceipts } from './receipts.ts';
@@ -103,6 +104,7 @@ async function writeState(survey: Survey, { reporter, signal, environments }: Co
     if (signal.aborted)
       throw new Interrupted(undefined, `Repeat the command to finish the copy, or add --abort to undo it.`);
     await copyReceipts(survey, scope);
+    await copyKeptFiles(survey, scope);
     await writeScope(survey, scope);
     reporter.progress.show('Copying', `${++done} of ${survey.scopes.length} scopes`);
   }

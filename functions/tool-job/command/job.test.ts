@@ -151,6 +151,20 @@ describe('outputs', () => {
     },
   );
 
+  test.each([
+    ['an error', 'exit 1', 'apply-failed'],
+    ['a missing name', 'true', 'output-missing'],
+    ['an invalid line', 'echo stray >> "$LOCKKEEPER_OUTPUT"', 'output-missing'],
+    ['a cancel', 'touch "$STARTED"; tail -f /dev/null', 'stopped'],
+  ])('that were written before %s are returned', async (_name, rest, cause) => {
+    const text = `printf 'id=71\\nextra=1\\n' > "$LOCKKEEPER_OUTPUT"; ${rest}`;
+    const outcome = await run(text, { outputs }, cause === 'stopped');
+    expect(outcome.did === 'failed' && [outcome.cause, outcome.outputs]).toEqual([
+      cause,
+      { id: { value: '71', sensitive: false } },
+    ]);
+  });
+
   test('a pipe in place of the file does not hang the job', async () => {
     expect(await run('mkfifo "$LOCKKEEPER_OUTPUT"', { outputs })).toMatchObject({ cause: 'output-missing' });
   });

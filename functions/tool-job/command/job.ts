@@ -1,13 +1,13 @@
 import { join } from 'node:path';
 import { type CommandWork, outputVariable } from '../../../shared/model/iac/command-work.ts';
-import type { CommandStep, StackResult } from '../../../shared/model/iac/tool-work.ts';
+import type { CommandStep, StackResult, ToolFailure } from '../../../shared/model/iac/tool-work.ts';
 import { withCachedPackages } from '../cache/package-cache.ts';
 import { pathInSource } from '../checkout/source.ts';
 import { ToolFailed } from '../diagnostics/tool-failed.ts';
 import type { JobContext, JobDriver } from '../driver/driver.ts';
 import { endText, runStep, wasKilled } from '../process/run-step.ts';
 import { isSuccess, type RunTool, type ToolExit } from '../process/run-tool.ts';
-import { declaredOutputs, readOutputsFile } from './outputs.ts';
+import { declaredOutputs, outputFailure, readOutputsFile } from './outputs.ts';
 
 /**
  * Runs `setup`, then the command. The failure's cause tells the engine how far it got: `init-failed` and `tool-missing`
@@ -25,10 +25,11 @@ export const commandJob: JobDriver<CommandWork> = {
     const end = await runStep(log, run, work.command, { [outputVariable]: file });
     // A command that failed may still have printed a sensitive output.
     const written = readOutputsFile(file);
-    for (const [name, value] of written instanceof Map ? written : [])
-      if (work.outputs[name]?.sensitive) log.addSecret(value);
-    if (!isSuccess(end)) throw commandFailure(work.command, end);
+    for (const [name, value] of written.values) if (work.outputs[name]?.sensitive) log.addSecret(value);
     const outputs = declaredOutputs(work.outputs, written, log);
+    const failure = isSuccess(end) ? outputFailure(work.outputs, written) : commandFailure(work.command, end);
+    // `destroy` needs the id of whatever the command made before it failed.
+    if (failure) throw new ToolFailed({ ...failure, outputs });
     return { did: 'applied', changes: [], differs: [], resources: [], outputs };
   },
 };
@@ -42,9 +43,9 @@ async function runSetup({ log }: JobContext<CommandWork>, run: RunTool, setup: C
     });
 }
 
-function commandFailure(command: CommandStep, end: ToolExit): ToolFailed {
+function commandFailure(command: CommandStep, end: ToolExit): Pick<ToolFailure, 'cause' | 'message'> {
   const message = `The command ${endText(command, end)}.`;
-  if (end.end === 'missing') return new ToolFailed({ cause: 'tool-missing', message });
-  if (end.end === 'exited' && !wasKilled(end)) return new ToolFailed({ cause: 'apply-failed', message });
-  return new ToolFailed({ cause: end.end === 'timed-out' ? 'timed-out' : 'stopped', message });
+  if (end.end === 'missing') return { cause: 'tool-missing', message };
+  if (end.end === 'exited' && !wasKilled(end)) return { cause: 'apply-failed', message };
+  return { cause: end.end === 'timed-out' ? 'timed-out' : 'stopped', message };
 }

@@ -1,5 +1,5 @@
 /** After a key rotation, an apply moves each line's ledger entries to the current keys, so that the previous keys can be retired. */
-import { commandContext } from '../../model/ledger/command-entry.ts';
+import { withCiphertexts } from '../../model/ledger/command-ciphertexts.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
 import type { JobOutcome } from '../../model/run/run-line.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
@@ -43,11 +43,12 @@ async function renewEntries({ ports, scope, lease, run, line }: ApplyContext): P
 }
 
 function reencrypt({ keys: { sealing } }: WorkerPorts, entry: Entry): Entry {
-  const renewed = <Holder extends { readonly sealed?: string }>(holder: Holder, context: string): Holder => {
-    const { sealed } = holder;
-    if (sealed === undefined || encryptionKeyIdOf(sealed) === sealing.id || !canDecrypt(sealing, sealed)) return holder;
-    return { ...holder, sealed: encrypt(sealing, decrypt(sealing, sealed, context), context) };
-  };
+  const convert = (sealed: string, context: string): string =>
+    encryptionKeyIdOf(sealed) === sealing.id || !canDecrypt(sealing, sealed)
+      ? sealed
+      : encrypt(sealing, decrypt(sealing, sealed, context), context);
+  const renewed = <Holder extends { readonly sealed?: string }>(holder: Holder, context: string): Holder =>
+    holder.sealed === undefined ? holder : { ...holder, sealed: convert(holder.sealed, context) };
   const { original, previous, copy, onceOutputs, command } = entry;
   const earlier = previous?.earlier && { earlier: renewed(previous.earlier, previousContext(entry)) };
   return {
@@ -56,6 +57,6 @@ function reencrypt({ keys: { sealing } }: WorkerPorts, entry: Entry): Entry {
     ...(previous && { previous: { ...renewed(previous, previousContext(entry)), ...earlier } }),
     ...(copy && { copy: renewed(copy, previousContext(entry)) }),
     ...(onceOutputs && { onceOutputs: renewed(onceOutputs, onceOutputsContext(entry)) }),
-    ...(command?.last && { command: { ...command, last: renewed(command.last, commandContext(command.last)) } }),
+    ...(command && { command: withCiphertexts(command, convert) }),
   };
 }

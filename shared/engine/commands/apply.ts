@@ -1,5 +1,7 @@
+import { teardownPrefix } from '../../iac/jobs/stored-object.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import { areEffectsApproved } from '../../model/approval/effect.ts';
+import type { CommandWork } from '../../model/iac/command-work.ts';
 import {
   type CommandAttempt,
   type CommandEntry,
@@ -25,7 +27,9 @@ import type { CommandContext } from './inputs.ts';
 import { interruptionProblem, interruptionStep } from './interrupted.ts';
 import { type EndedCommand, runCommand, stopEarlierJob } from './job.ts';
 import { checkRunnable } from './plan.ts';
-import { resultWithOutputs, sealValues, variablesOf, withOutputs } from './values.ts';
+import { droppedOutputs, endRun, withinLimits } from './teardowns.ts';
+import { readUsedResources } from './used-resources.ts';
+import { resultWithOutputs, sealValues, variablesOf } from './values.ts';
 
 interface CommandApplyContext extends ApplyContext, Pick<CommandContext, 'needs' | 'secrets'> {
   readonly line: RunLine;
@@ -66,18 +70,19 @@ async function start(base: CommandApplyContext, evaluation: CommandEvaluation): 
   if (approved && !areEffectsApproved([runEffect(job, evaluation)], approved, givenOutputs(job))) return markStale(job);
   const { problem, sources } = await checkRunnable(job);
   if (problem) return blockedBy(problem);
-  const entry = entryOf(job, evaluation, { ...(last && { last }), begun: newAttempt(job, evaluation, sources) });
+  const begun = await newAttempt(job, evaluation, sources);
+  const entry = entryOf(job, evaluation, { ...evaluation.recorded, ...(last && { last }), begun });
   // mutation-point: command.simulated
   return job.ports.simulated ? simulate(job, evaluation, entry) : follow(job, evaluation, entry);
 }
 
 /** Saves what the evaluation learned without running anything: a rename, a confirmation or an abandoned attempt. */
 async function recordKnownState(job: CommandApplyContext, evaluation: CommandEvaluation): Promise<CommandApplyContext> {
-  const { found, last, inputs, reasons } = evaluation;
+  const { found, recorded, last, inputs, reasons } = evaluation;
   if (!found) return job;
   // An unchanged command follows its dependencies' new resources from now on.
   const current = last && reasons.length === 0 ? { ...last, resources: inputs.resources } : last;
-  const entry = entryOf(job, evaluation, current ? { last: current } : {});
+  const entry = entryOf(job, evaluation, { ...recorded, ...(current && { last: current }) });
   const ledger = await saveCommand(job, entry);
   await finishRename(job, entry);
   return { ...job, ledger };
@@ -91,7 +96,7 @@ function entryOf(job: CommandApplyContext, { found, change, inputs }: CommandEva
     fingerprint: fingerprint(ports.keys.fingerprint, inputs.definition),
     before: found?.entry,
   });
-  if (!found) return { ...built, command };
+  if (!found) return { ...built, command: { ...command, firstCommit: job.run.commit } };
   const { orphan: _orphan, ...kept } = found.entry;
   const moved = found.holder.line !== line.spec.id && { takenFrom: found.holder.line };
   return {
@@ -105,42 +110,53 @@ function entryOf(job: CommandApplyContext, { found, change, inputs }: CommandEva
   };
 }
 
-function newAttempt(
-  { ports, run, params }: CommandApplyContext,
+async function newAttempt(
+  job: CommandApplyContext,
   { inputs, destroy }: CommandEvaluation,
   sources: readonly CredentialSource[],
-): CommandAttempt {
+): Promise<CommandAttempt> {
+  const { ports, run, params } = job;
+  const source = run.settings.sources?.[run.commit];
+  const checkout = source && 'object' in source && source.object.startsWith(teardownPrefix) && { checkout: source };
+  const teardown = destroy && { destroy, sources, uses: await readUsedResources(job), ...checkout };
   const kept = destroy ? variablesOf(params).filter(({ secret }) => secret === undefined) : [];
-  const attempt = { ...inputs, run: run.id, at: isoNow(ports.clock), ...(destroy && { destroy, sources }) };
+  const attempt = { ...inputs, run: run.id, at: isoNow(ports.clock), outputs: outputsOf(job), ...teardown };
   return sealValues(ports, attempt, {
     variables: Object.fromEntries(kept.map((one) => [one.path, one.value])),
     outputs: {},
   });
 }
 
+const outputsOf = ({ op, line }: CommandApplyContext): CommandWork['outputs'] =>
+  Object.fromEntries(
+    Object.entries(declaredOutputs(op, line.spec.params)).map(([name, one]) => [
+      name,
+      { sensitive: one.sensitive === true },
+    ]),
+  );
+
 /** Records the command as if it had run, with made-up outputs, so that the rest of the plan can be tried. */
 function simulate(job: CommandApplyContext, evaluation: CommandEvaluation, entry: Entry): Promise<JobOutcome> {
-  const names = Object.keys(declaredOutputs(job.op, job.line.spec.params));
+  const names = Object.keys(outputsOf(job));
   const outputs = Object.fromEntries(names.map((name) => [name, { value: `simulated-${name}`, sensitive: false }]));
   return finish(job, evaluation, entry, { outcome: 'succeeded', record: undefined, outputs, stored: {} });
 }
 
 /** @param begun the entry to save with the record of a job that has yet to start. */
 async function follow(job: CommandApplyContext, evaluation: CommandEvaluation, begun?: Entry): Promise<JobOutcome> {
-  const { run, op, line, params } = job;
+  const { run, params } = job;
   const { path, setup, run: text, repeatable } = evaluation.command;
-  const outputs = Object.entries(declaredOutputs(op, line.spec.params));
   const ended = await runCommand(
     { ...job, ...(begun && { entries: withCommand(job.ledger, begun) }) },
     {
       name: 'run',
-      commit: run.commit,
+      source: run.commit,
       path,
       setup,
       text,
       repeatable,
       variables: Object.fromEntries(variablesOf(params).map((one) => [one.path, one.value])),
-      outputs: Object.fromEntries(outputs.map(([name, { sensitive }]) => [name, { sensitive: sensitive === true }])),
+      outputs: outputsOf(job),
     },
   );
   return 'later' in ended ? ended : finish(job, evaluation, commandOf(job.ledger), ended);
@@ -152,13 +168,18 @@ async function finish(
   entry: Entry | undefined,
   { outcome, record, outputs, problem, stored }: EndedCommand,
 ): Promise<JobOutcome> {
-  const { begun, ...earlier } = entry?.command ?? {};
-  const command = endAttempt({ ...earlier, ...(begun && { begun: withOutputs(job, begun, outputs) }) }, outcome);
+  const before = entry?.command ?? {};
+  const command = withinLimits(endRun(job.ports, before, outcome, outputs));
+  const teardown = droppedOutputs(job.ports, before, command);
   await saveCommand(job, entry && { ...entry, command }, record);
   const { last } = command;
   const { notes, ...due } = dueCommand(job, evaluation);
   const simulated = job.ports.simulated && { simulated: 'the command was not run' };
-  const shown = { ...due, notes: { ...(begun && notes), ...simulated }, command: stored };
+  const shown = {
+    ...due,
+    notes: { ...(before.begun && notes), ...simulated, ...definedFields({ teardown }) },
+    command: stored,
+  };
   if (last && outcome === 'succeeded') return resultWithOutputs(job, last, { ...shown, status: 'applied' });
   if (outcome === 'not-run' && job.run.progress.stopping && !stored.toolOutput)
     return { result: { ...emptyResult, status: 'skipped' } };

@@ -1,13 +1,9 @@
 import type { Problem } from '../../errors/error.ts';
 import type { Effect } from '../../model/approval/effect.ts';
 import { outputVariable } from '../../model/iac/command-work.ts';
-import {
-  type CommandAttempt,
-  type DestroyCommand,
-  endAttempt,
-  withAbandonedAttempt,
-} from '../../model/ledger/command-entry.ts';
+import { type CommandEntry, endAttempt } from '../../model/ledger/command-entry.ts';
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
+import { type Teardown, teardownsOf } from '../../model/ledger/teardown.ts';
 import type { JobOutcome, LineResult } from '../../model/run/run-line.ts';
 import { saveLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { previousUndoOutcome } from '../apply/intents.ts';
@@ -19,77 +15,119 @@ import { unresolvedSecret } from '../values/check-inputs.ts';
 import { emptyResult } from '../values/job-outcomes.ts';
 import { recheckSources } from '../values/production-outputs.ts';
 import { commandOf, saveCommand, withCommand } from './entry.ts';
-import { runCommand, stopEarlierJob } from './job.ts';
+import { type EndedCommand, runCommand, stopEarlierJob } from './job.ts';
+import { findResourceUser, notRunNote } from './remaining-user.ts';
+import { settleCommand, shownOutputs } from './teardowns.ts';
 import { type CommandValues, openValues } from './values.ts';
 
+interface DestroyJob extends StackUndoContext {
+  /** This round has started a job for the line. */
+  readonly begun: boolean;
+  readonly removes: (entry: Entry) => boolean;
+  readonly mayWrite: ((effect: Effect) => boolean) | undefined;
+  readonly mayLeave: (entry: Entry) => boolean;
+}
+
+type Destroyed = { readonly ledger: LedgerLine } | JobOutcome;
+
+/** An entry, with the teardown that is next and those after it. */
+interface Due {
+  readonly entry: Entry;
+  readonly command: CommandEntry;
+  readonly teardown: Teardown;
+  readonly rest: readonly Teardown[];
+}
+
 /**
- * Runs the line's `destroy` command, at the commit and with the values of its last run, and removes its entry.
- * @param begun whether this round has already started the job.
+ * Runs the line's teardowns, one job at a time, and removes its entry with the last.
  * @returns the ledger line if nothing is left to run; otherwise the job's result.
  */
-export async function destroyCommand(
-  job: StackUndoContext,
-  only: (entry: Entry) => boolean,
-  mayWrite: (effect: Effect) => boolean,
-  begun: boolean,
-): Promise<{ readonly ledger: LedgerLine } | JobOutcome | 'stale'> {
-  const { ports, ledger } = job;
+export async function destroyCommand(job: DestroyJob): Promise<Destroyed | 'stale'> {
+  const { ports, run, ledger, line, mayWrite, mayLeave } = job;
   const entry = commandOf(ledger);
-  if (!entry || !only(entry)) return { ledger };
-  if (!begun) await stopEarlierJob(job);
-  const { last } = withAbandonedAttempt(entry.command, ledger);
-  if (!last?.destroy) return { ledger };
-  if (!begun && !mayWrite(destroyCommandEffect(ports, entry, last))) return 'stale';
+  if (!entry || !job.removes(entry)) return { ledger };
+  const isRunning = job.begun && entry.command.destroying === run.id;
+  if (!isRunning) await stopEarlierJob(job);
+  const command = isRunning ? entry.command : await settleCommand(ports, entry.command, ledger);
+  const [teardown, ...rest] = teardownsOf(command);
+  if (!teardown || !command.last) return { ledger };
+  const due = { entry, command, teardown, rest };
+  if (isRunning) return runTeardown(job, due);
+
+  const leave = (kept: string) => (mayLeave(entry) ? finishTeardown(job, { ...due, rest: [] }, { kept }) : 'stale');
+  if (line.spec.passed) return leave(line.spec.passed);
   // Production may have taken the database since. Failing would only keep a closed preview alive.
   // mutation-point: command.recheck-sources
-  const production = begun ? undefined : await recheckSources(job, last.sources ?? []);
-  if (production) return removeEntry(job, { kept: `${entry.label}: its destroy command was not run. ${production}` });
-  if (ports.simulated)
-    return removeEntry(job, { destroyed: `${entry.label} (simulated: its destroy command was not run)` });
-  const variables = variablesFor(job, last, last.destroy);
-  if (!('values' in variables)) return failed(job, variables);
+  const production = await recheckSources(job, teardown.sources ?? []);
+  if (production)
+    return finishTeardown(job, due, { kept: `${entry.label}: its destroy command was not run. ${production}` });
+  const user = await findResourceUser(job, [teardown, ...rest]);
+  if (user && !user.mayInherit) return leave(notRunNote(entry, user));
+  // The user came after the removal was prepared. Only that step can pass the teardown on.
+  if (user) return failed(job, { code: 'RESOURCE_IN_USE', message: `It was not run, because ${user.why}.` });
+  if (mayWrite && !mayWrite(destroyCommandEffect(ports, entry, command.last))) return 'stale';
+  if (!ports.simulated) return runTeardown(job, due);
+  const destroyed = `${entry.label} (simulated: its destroy command was not run)`;
+  return finishTeardown(job, { ...due, rest: [] }, { destroyed });
+}
 
-  const { path, setup, text } = last.destroy;
-  const marked = withCommand(ledger, { ...entry, command: { last, destroying: job.run.id } });
+async function runTeardown(job: DestroyJob, due: Due): Promise<Destroyed> {
+  const { ports, run, ledger } = job;
+  const { entry, command, teardown, rest } = due;
+  const { checkout, commit, destroy } = teardown;
+  const source = checkout && run.settings.sources?.[checkout.object] ? checkout.object : commit;
+  const variables = variablesFor(job, teardown, source);
+  if (!('values' in variables)) return failTeardown(job, due, { outcome: 'not-run', problem: variables, stored: {} });
+
+  const marked = { ...command, destroying: run.id };
   const ended = await runCommand(
-    { ...job, ...(!begun && { entries: marked }) },
+    { ...job, entries: withCommand(ledger, { ...entry, command: marked }) },
     {
-      name: 'destroy',
-      commit: last.commit,
-      path,
-      setup,
-      text,
+      name: rest.length === 0 ? 'destroy' : `destroy ${teardown.run} ${teardown.at}`,
+      source,
+      path: destroy.path,
+      setup: destroy.setup,
+      text: destroy.text,
       variables: variables.values,
       outputs: {},
       repeatable: true,
     },
   );
   if ('later' in ended) return ended;
-  if (!ended.problem)
-    return removeEntry(job, { destroyed: entry.label }, ended.record && { ...ended.record, ended: ports.clock.now() });
-  await saveCommand(job, { ...entry, command: endAttempt(entry.command, ended.outcome) }, ended.record);
-  if (ended.outcome === 'not-run' && job.run.progress.stopping)
-    return { result: { ...emptyResult, status: 'skipped' } };
-  return failed(job, ended.problem, ended.stored);
+  const { problem, record } = ended;
+  if (problem) return failTeardown(job, { ...due, command: marked }, { ...ended, problem });
+  return finishTeardown(job, due, outcomeOf(job, due), record && { ...record, ended: ports.clock.now() });
+}
+
+/** Tells several teardowns apart by their outputs, and warns of one that may have missed something. */
+function outcomeOf(job: DestroyJob, { entry: { label }, teardown, rest }: Due): Outcome {
+  const outputs = shownOutputs(openValues(job.ports, teardown)?.outputs ?? {});
+  const isOneOfSeveral = rest.length > 0 || previousUndoOutcome(job).destroyed.some((one) => one.startsWith(label));
+  const destroyed = isOneOfSeveral && outputs ? `${label} (${outputs})` : label;
+  const { unrecorded } = teardown;
+  if (!unrecorded || (unrecorded.length === 0 && outputs)) return { destroyed };
+  const names = unrecorded.length > 0 ? ` (${unrecorded.join(', ')})` : '';
+  const kept = `${label}: a run did not succeed, and its outputs were not recorded${names}. Check that it left nothing behind`;
+  return { destroyed, kept };
 }
 
 function variablesFor(
-  { ports, run, line, secrets }: StackUndoContext,
-  attempt: CommandAttempt,
-  destroy: DestroyCommand,
+  { ports, run, line, secrets }: DestroyJob,
+  teardown: Teardown,
+  source: string,
 ): { readonly values: CommandValues } | Problem {
   if (!line.spec.command) {
     const message = `Commands may not be run in ${run.environment}: set \`environments.${run.environment}.commands\` in the policy.`;
     return { code: 'POLICY_DENIED', message };
   }
-  const unusable = sourceProblem(run, attempt.commit);
+  const unusable = sourceProblem(run, source);
   if (unusable) return unusable;
-  const stored = openValues(ports, attempt);
+  const stored = openValues(ports, teardown);
   if (!stored) return { code: 'SEAL_UNREADABLE', message: 'The key that encrypted its variables is lost.' };
   const values = { ...stored.variables };
   for (const [name, output] of Object.entries(stored.outputs))
     values[`env.${outputVariable}_${name.toUpperCase()}`] = output;
-  for (const [path, address] of Object.entries(destroy.secrets)) {
+  for (const [path, address] of Object.entries(teardown.destroy.secrets)) {
     const value = secrets.references[address];
     if (value === undefined)
       return unresolvedSecret(path, address, {
@@ -101,35 +139,62 @@ function variablesFor(
   return { values };
 }
 
-function failed({ run, ledger }: StackUndoContext, cause: Problem, command: LineResult['command'] = {}): JobOutcome {
-  const giveUp = `Fix the cause and remove it again. To skip the command instead, run ${forgetCommand(ledger.line, run)} first.`;
+type Failure = Pick<EndedCommand, 'outcome' | 'stored'> &
+  Partial<Pick<EndedCommand, 'record'>> & { readonly problem: Problem };
+
+/** The teardown goes to the end of the list, so that the next removal gets to the others. */
+async function failTeardown(
+  job: DestroyJob,
+  { entry, command, teardown, rest }: Due,
+  { outcome, record, problem, stored }: Failure,
+): Promise<JobOutcome> {
+  const isSkipped = outcome === 'not-run' && job.run.progress.stopping;
+  const teardowns = isSkipped ? [teardown, ...rest] : [...rest, { ...teardown, hasFailed: true as const }];
+  await saveCommand(job, { ...entry, command: { ...endAttempt(command, outcome), teardowns } }, record);
+  return isSkipped ? { result: { ...emptyResult, status: 'skipped' } } : failed(job, problem, stored);
+}
+
+function failed(job: DestroyJob, cause: Problem, command: LineResult['command'] = {}): JobOutcome {
+  const giveUp = `Fix the cause and remove it again. To skip the command instead, run ${forgetCommand(job.ledger.line, job.run)} first.`;
   const problem: Problem = {
     code: 'DESTROY_FAILED',
     message: `The \`destroy\` command did not succeed. ${cause.message}`,
     hint: [cause.hint, giveUp].filter(Boolean).join(' '),
   };
-  return { result: { ...emptyResult, status: 'destroy_failed', problem, command } };
+  const { destroyed, kept } = previousUndoOutcome(job);
+  const done = {
+    ...(destroyed.length > 0 && { notes: { destroyed: destroyed.join(', ') } }),
+    ...(kept.length > 0 && { kept }),
+  };
+  return { result: { ...emptyResult, status: 'destroy_failed', problem, command, ...done } };
 }
 
-/** One write removes the entry, stores the outcome and closes the job's record. */
-async function removeEntry(
-  job: StackUndoContext,
-  outcome: { readonly destroyed?: string; readonly kept?: string },
+interface Outcome {
+  readonly destroyed?: string;
+  readonly kept?: string;
+}
+
+/** One write removes the teardown, stores the outcome and closes the job's record. The entry goes with its last teardown. */
+async function finishTeardown(
+  job: DestroyJob,
+  { entry, command, rest }: Due,
+  outcome: Outcome,
   external?: LedgerLine['external'],
-): Promise<{ readonly ledger: LedgerLine }> {
+): Promise<Destroyed> {
   const { ports, scope, lease, run, ledger, guard } = job;
   const earlier = previousUndoOutcome(job);
+  // If the removal stops here, the next apply has to run the command again.
+  const remaining = { ...endAttempt({ ...command, destroying: run.id }, 'failed'), teardowns: rest };
   guard.beforeWrite(ports.timing.storeTimeout);
-  return {
-    ledger: await saveLedgerLine(ports, scope, lease, run.id, ledger, {
-      entries: withCommand(ledger, undefined),
-      undoOutcome: {
-        ...earlier,
-        destroyed: earlier.destroyed.concat(outcome.destroyed ?? []),
-        kept: earlier.kept.concat(outcome.kept ?? []),
-        run: run.id,
-      },
-      ...(external && { external }),
-    }),
-  };
+  const saved = await saveLedgerLine(ports, scope, lease, run.id, ledger, {
+    entries: withCommand(ledger, rest.length > 0 ? { ...entry, command: remaining } : undefined),
+    undoOutcome: {
+      ...earlier,
+      destroyed: [...new Set(earlier.destroyed.concat(outcome.destroyed ?? []))],
+      kept: [...new Set(earlier.kept.concat(outcome.kept ?? []))],
+      run: run.id,
+    },
+    ...(external && { external }),
+  });
+  return rest.length > 0 ? { later: 0 } : { ledger: saved };
 }

@@ -35,7 +35,7 @@ export async function findCommand(job: InspectContext, wanted: Wanted): Promise<
   const removed: FoundCommand[] = [];
   for (const holder of await readLedger(job.ports.table, job.scope)) {
     const entry = commandOf(holder);
-    if (entry && (await isRemoved(job, holder))) removed.push({ entry, holder });
+    if (entry && !entry.command.inherited && (await isRemoved(job, holder))) removed.push({ entry, holder });
   }
   return removed.find(({ entry }) => entry.key === wanted.key) ?? removed.find(({ entry }) => isAlike(entry, wanted));
 }

@@ -1,24 +1,17 @@
-import { stackResult } from '../../iac/jobs/outcome-codec.ts';
-import { readOutcome } from '../../iac/jobs/worker-mailbox.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import { isJobOpen } from '../../model/iac/tool-record.ts';
-import {
-  type CommandEntry,
-  type DestroyCommand,
-  endAttempt,
-  withAbandonedAttempt,
-} from '../../model/ledger/command-entry.ts';
+import { type CommandEntry, type DestroyCommand, endAttempt } from '../../model/ledger/command-entry.ts';
 import type { CommandLine, CommandOp } from '../../model/op/kinds.ts';
 import type { ResourceChange } from '../../model/op/resource.ts';
 import type { Override } from '../../store/overrides/override.ts';
 import { confirmsText, readConfirmation } from '../apply/manual-step.ts';
 import { emptyReading } from '../inspect/context.ts';
 import { hideSecrets } from '../inspect/inspect.ts';
-import { requireToolPorts } from '../stacks/job.ts';
 import { type FoundCommand, findCommand } from './entry.ts';
 import { type CommandContext, type CurrentInputs, changedInputs, readInputs } from './inputs.ts';
 import { hasOutputs, interruptionStep } from './interrupted.ts';
-import { variablesOf, withOutputs } from './values.ts';
+import { settleCommand } from './teardowns.ts';
+import { variablesOf } from './values.ts';
 
 /** The state of a command line, from the ledger alone. */
 export interface CommandEvaluation extends CurrentInputs {
@@ -26,6 +19,8 @@ export interface CommandEvaluation extends CurrentInputs {
   readonly destroy: DestroyCommand | undefined;
   readonly change: ResourceChange;
   readonly found: FoundCommand | undefined;
+  /** What `found` records, once an abandoned attempt has been ended. */
+  readonly recorded: CommandEntry;
   /** The latest attempt that reached the command, including one that its run abandoned or that a person confirmed. */
   readonly last: CommandEntry['last'];
   /** Why the command has to run. Empty if it does not. */
@@ -42,8 +37,9 @@ export async function evaluateCommand(job: CommandContext): Promise<CommandEvalu
   const current = await readInputs(job, command);
   const destroy = destroyOf(job, command);
   const found = await findCommand(job, { key: change.key, inputs: current.inputs, destroy });
-  const known = { ...current, command, destroy, change, found, isInterrupted: false };
-  const last = found && (await lastAttempt(job, found));
+  const recorded = found ? await recordOf(job, found) : {};
+  const known = { ...current, command, destroy, change, found, recorded, isInterrupted: false };
+  const { last } = recorded;
   if (!last) return { ...known, last, reasons: ['it has not run here yet'] };
 
   // `exec` reads what the command last returned, which an edited file does not outdate.
@@ -68,15 +64,12 @@ export async function evaluateCommand(job: CommandContext): Promise<CommandEvalu
     : { ...known, last, reasons, isInterrupted: true };
 }
 
-async function lastAttempt(job: CommandContext, { entry, holder }: FoundCommand): Promise<CommandEntry['last']> {
+async function recordOf(job: CommandContext, { entry, holder }: FoundCommand): Promise<CommandEntry> {
   const { begun, destroying } = entry.command;
-  if (!begun && destroying === undefined) return entry.command.last;
+  if (!begun && destroying === undefined) return entry.command;
   // Only a plan sees another run's open job. That job's end changes the ledger, which makes the plan stale.
-  if (isJobOpen(holder.external)) return endAttempt(entry.command, 'failed').last;
-  const { last } = withAbandonedAttempt(entry.command, holder);
-  if (last?.outcome !== 'succeeded' || last.at !== begun?.at || !holder.external) return last;
-  const outcome = await readOutcome(requireToolPorts(job.ports), holder.external, stackResult);
-  return typeof outcome === 'object' && outcome.did === 'applied' ? withOutputs(job, last, outcome.outputs) : last;
+  if (isJobOpen(holder.external)) return endAttempt(entry.command, 'failed');
+  return settleCommand(job.ports, entry.command, holder);
 }
 
 function destroyOf({ params }: CommandContext, { path, setup, destroy }: CommandLine): DestroyCommand | undefined {

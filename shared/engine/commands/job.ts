@@ -7,7 +7,6 @@ import { definedFields } from '../../json/defined-fields.ts';
 import type { CommandText, CommandWork } from '../../model/iac/command-work.ts';
 import { limitUnderRole, roleTimeLimitMs } from '../../model/iac/role-time-limit.ts';
 import { isJobOpen, type ToolRecord } from '../../model/iac/tool-record.ts';
-import type { StackOutput } from '../../model/iac/tool-work.ts';
 import { type CommandOutcome, outcomeOf } from '../../model/ledger/command-entry.ts';
 import { isCancelled } from '../../model/run/run.ts';
 import type { CommandSpec, EncryptedArtifact, LineResult } from '../../model/run/run-line.ts';
@@ -19,12 +18,14 @@ import type { StackContext, StackRequest } from '../stacks/job.ts';
 import { storeToolOutput } from '../stacks/result.ts';
 import { assumeRole } from '../stacks/role-access.ts';
 import { runUnderLease, type ToolRunStatus, withholdInput } from '../stacks/run.ts';
+import type { Written } from './teardowns.ts';
 import type { CommandValues } from './values.ts';
 
 export interface CommandRequest {
   /** Tells this job's record from that of other work in the line. */
-  readonly name: 'run' | 'destroy';
-  readonly commit: string;
+  readonly name: 'run' | `destroy${string}`;
+  /** Names its files in the run's `sources`. */
+  readonly source: string;
   readonly path: string;
   readonly setup: CommandText | undefined;
   readonly text: CommandText;
@@ -34,10 +35,13 @@ export interface CommandRequest {
   readonly repeatable: boolean;
 }
 
+/** The `stack` of the job's record. */
+export const jobName = (name: CommandRequest['name']): string => `command ${name}`;
+
 export interface EndedCommand {
   readonly outcome: CommandOutcome | 'not-run';
   readonly record: ToolRecord | undefined;
-  readonly outputs: Readonly<Record<string, StackOutput>>;
+  readonly outputs: Written;
   /** Why it did not succeed. Never quotes the command's output, which not everyone may read. */
   readonly problem?: Problem;
   readonly stored: NonNullable<LineResult['command']>;
@@ -64,7 +68,7 @@ export async function runCommand(
   const limit = limitUnderRole(role, timeLimitMs);
   const asked: StackRequest = {
     purpose: 'apply',
-    stack: `command ${request.name}`,
+    stack: jobName(request.name),
     ...limit,
     machine: definedFields({ image, size }),
     work: () => buildWork(job, request, role, limit.timeLimitMs),
@@ -78,13 +82,13 @@ export async function runCommand(
   } catch (error) {
     const record = job.ledger.external;
     const { problem } = await withholdInput(job.ports, record, error);
-    return { outcome: record?.after?.crashed ? 'unknown' : 'not-run', record, outputs: {}, problem, stored: {} };
+    return { outcome: record?.after?.crashed ? 'unknown' : 'not-run', record, outputs: undefined, problem, stored: {} };
   }
 }
 
 async function buildWork(
   job: StackContext,
-  { commit, path, setup, text, variables, outputs }: CommandRequest,
+  { source, path, setup, text, variables, outputs }: CommandRequest,
   role: string | undefined,
   timeoutMs: number,
 ): Promise<CommandWork> {
@@ -106,7 +110,7 @@ async function buildWork(
     tool: 'command',
     do: 'run',
     root: { path },
-    source: unwrapObjectKey(ports.keys, run.settings.sources?.[commit] as EncryptedArtifact),
+    source: unwrapObjectKey(ports.keys, run.settings.sources?.[source] as EncryptedArtifact),
     variables: {},
     secretVariables: [],
     environment: {},
@@ -142,7 +146,7 @@ async function describe({ ports, run, line }: StackContext & LeasedLine, ran: En
   return {
     outcome: reached === 'not-run' && record?.after?.crashed ? 'unknown' : reached,
     record,
-    outputs: {},
+    outputs: failure?.outputs,
     problem,
     stored,
   };

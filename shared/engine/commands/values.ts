@@ -1,7 +1,6 @@
 /** The values that go into a command and come out of it. */
 
 import type { Problem } from '../../errors/error.ts';
-import type { StackOutput } from '../../model/iac/tool-work.ts';
 import { type CommandAttempt, commandContext } from '../../model/ledger/command-entry.ts';
 import { declaredOutputs } from '../../model/op/declared-outputs.ts';
 import type { ResolvedParams } from '../../model/op/value.ts';
@@ -23,8 +22,10 @@ export interface CommandValue {
 /** By parameter path, such as `env.DATABASE_URL`, or by output name. */
 export type CommandValues = Readonly<Record<string, CommandValue>>;
 
-/** The contents of an attempt's `sealed`. */
-interface SealedValues {
+type Holder = Pick<CommandAttempt, 'run' | 'sealed'>;
+
+/** The contents of `sealed` in an attempt or teardown. */
+export interface SealedValues {
   readonly variables: CommandValues;
   readonly outputs: CommandValues;
 }
@@ -40,7 +41,7 @@ export const variablesOf = ({
     return [{ path, secret, value: { value: String(value.value), sensitive: value.sensitive } }];
   });
 
-export function sealValues<A extends CommandAttempt>({ keys }: WorkerPorts, attempt: A, values: SealedValues): A {
+export function sealValues<A extends Holder>({ keys }: WorkerPorts, attempt: A, values: SealedValues): A {
   const isEmpty = Object.keys({ ...values.variables, ...values.outputs }).length === 0;
   return isEmpty
     ? attempt
@@ -48,29 +49,13 @@ export function sealValues<A extends CommandAttempt>({ keys }: WorkerPorts, atte
 }
 
 /** Masks the sensitive values from now on. Undefined if their key is lost. */
-export function openValues(ports: WorkerPorts, attempt: CommandAttempt): SealedValues | undefined {
+export function openValues(ports: WorkerPorts, attempt: Holder): SealedValues | undefined {
   if (attempt.sealed === undefined) return { variables: {}, outputs: {} };
   if (!canDecrypt(ports.keys.sealing, attempt.sealed)) return undefined;
   const values = JSON.parse(decrypt(ports.keys.sealing, attempt.sealed, commandContext(attempt))) as SealedValues;
   for (const [name, { value, sensitive }] of Object.entries({ ...values.variables, ...values.outputs }))
     if (sensitive) registerOutput(ports, value, `${name} of a command`);
   return values;
-}
-
-/** Records the declared outputs. One that contains a known secret stays sensitive in runs that do not know it. */
-export function withOutputs<A extends CommandAttempt>(
-  { ports, op, line }: InspectContext,
-  attempt: A,
-  found: Readonly<Record<string, StackOutput>>,
-): A {
-  const outputs = Object.entries(declaredOutputs(op, line.spec.params)).flatMap(([name, spec]) => {
-    if (!Object.hasOwn(found, name)) return [];
-    const value = String(found[name]?.value);
-    const sensitive = spec.sensitive === true || found[name]?.sensitive === true || ports.redactor.contains(value);
-    return [[name, { value, sensitive }] as const];
-  });
-  const variables = openValues(ports, attempt)?.variables ?? {};
-  return sealValues(ports, attempt, { variables, outputs: Object.fromEntries(outputs) });
 }
 
 /** Adds the attempt's outputs to a result. A merge preview plans unreviewed code, so it gets no sensitive one. */

@@ -8,6 +8,7 @@ import { readOnlyGuard } from '../../runtime/deadline.ts';
 import { enterLease } from '../../store/lease/lease.ts';
 import { maxLineBytes, readLedger, readLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { entryCalls } from '../apply/entry-call.ts';
+import { whyNotDestroyed } from '../commands/remaining-user.ts';
 import { previewRemoval, type Removal } from '../remove/removal.ts';
 import { planRestore } from '../restore/evaluate.ts';
 import { spareLiveResources } from '../restore/promoted.ts';
@@ -32,7 +33,12 @@ export const planRemovalLine: LineJob = async (ports, run, line, secrets) => {
   const context = { ports, run, scope, ledger, callOf };
   const stack = await planStackRemoval({ ...context, line, secrets }, shouldRemove);
   if (stack && !('effects' in stack)) return stack;
-  const removal = await previewRemoval(context, (entry) => shouldRemove(entry) && !isStackEntry(entry));
+  const spared = line.spec.passed ?? (await whyNotDestroyed(context, shouldRemove));
+  const previewed = await previewRemoval(
+    context,
+    (entry) => shouldRemove(entry) && !isStackEntry(entry) && !(spared && entry.command),
+  );
+  const removal = { ...previewed, left: previewed.left.concat(spared ?? []) };
   const restore = await planRestore(context, (entry) => restoredByUndo(run)(entry) && !removalFilter(run)(entry));
   const dangling =
     run.request.options.undo === undefined || run.request.options.restore

@@ -32,7 +32,7 @@ export const commandKind: LineKind = {
   async undo(job, undone) {
     // A rollback does not run `destroy`.
     if (isRollingBack(job.run) || job.blocked) return removeEntries(job, undone, holds);
-    const done = await destroyCommand(job, job.removes, job.mayWrite ?? (() => true), job.begun);
+    const done = await destroyCommand(job);
     if (done === 'stale') return { ...undone, planStale: true };
     if (!('ledger' in done)) return done;
     const rest = { ...job, ledger: done.ledger };

@@ -1,6 +1,7 @@
 import type { Effect } from '../../model/approval/effect.ts';
 import { withAbandonedAttempt } from '../../model/ledger/command-entry.ts';
 import { type Entry, isIntent, isOneTimeEntry } from '../../model/ledger/entry.ts';
+import { possibleTeardowns } from '../../model/ledger/teardown.ts';
 import type { ShownChange, ShownField } from '../../model/op/resource.ts';
 import type { LineResult } from '../../model/run/run-line.ts';
 import { fingerprint } from '../../secrets/fingerprint.ts';
@@ -104,8 +105,14 @@ function previewOneTime({ ports, run, ledger }: LedgerReadContext, entry: Entry)
   }
   const { last } = entry.command ? withAbandonedAttempt(entry.command, ledger) : {};
   if (last?.destroy) {
-    const shown = { destroy: shownCommand(last.destroy.text), commit: last.commit.slice(0, 7) };
-    const fields = Object.entries(shown).map(
+    const shown = possibleTeardowns(entry.command).flatMap(({ destroy, commit }, at) => {
+      const number = at === 0 ? '' : ` ${at + 1}`;
+      return [
+        [`destroy${number}`, shownCommand(destroy.text)],
+        [`commit${number}`, commit.slice(0, 7)],
+      ] as const;
+    });
+    const fields = shown.map(
       ([path, value]): ShownField => ({ path, before: { state: 'absent' }, after: { state: 'literal', value } }),
     );
     return { effect: destroyCommandEffect(ports, entry, last), change: { ...changeOf(entry, 'delete'), fields } };

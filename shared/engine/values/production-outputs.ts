@@ -104,7 +104,8 @@ export async function recheckSources(check: Check, sources: readonly CredentialS
   return undefined;
 }
 
-function isSensitive(op: Op, { spec, result }: RunLine, output: string): boolean {
+/** Whether a line's output is a credential. */
+export function isSensitive(op: Op, { spec, result }: RunLine, output: string): boolean {
   const declared = declaredOutputs(op, spec.params)[output];
   const shown = result?.outputs[output];
   return Boolean(declared?.sensitive || declared?.once) || shown === null || hasUrlPassword(String(shown));

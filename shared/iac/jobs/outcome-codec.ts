@@ -113,6 +113,7 @@ const failure = z.object({
   done: z.array(text).optional(),
   notDone: z.array(text).optional(),
   unsavedState: z.string().optional(),
+  outputs: outputs.optional(),
   planned: plan.optional(),
   drift: z.array(drift).optional(),
   state: state.optional(),

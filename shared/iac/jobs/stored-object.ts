@@ -1,3 +1,4 @@
+import { objectKeyContext } from '../../model/iac/encrypted-artifact.ts';
 import type { EncryptedObjectRef } from '../../model/iac/tool-work.ts';
 import type { EncryptedArtifact } from '../../model/run/run-line.ts';
 import type { Objects } from '../../ports/objects.ts';
@@ -14,6 +15,8 @@ export interface ObjectStorePorts {
 export const sourcesPrefix = 'sources/';
 export const savedPlansPrefix = 'plans/saved/';
 export const toolOutputPrefix = 'words/';
+/** For a source archive that a `destroy` command may need long after its run. */
+export const teardownPrefix = 'teardown/';
 
 /**
  * Stores bytes under a new data key, and returns that key encrypted with the installation's key. `id` must be unique per attempt, so that a
@@ -27,7 +30,7 @@ export async function storeEncryptedObject(
   bytes: Uint8Array,
 ): Promise<EncryptedArtifact> {
   const { object, key, sha256 } = await storeUserReadableObject(ports, prefix, id, bytes);
-  return { object, sealed: encrypt(ports.keys.sealing, key, keyContext(object)), sha256 };
+  return { object, sealed: encrypt(ports.keys.sealing, key, objectKeyContext(object)), sha256 };
 }
 
 /**
@@ -52,11 +55,9 @@ export const unwrapObjectKey = (
   { object, sealed, sha256 }: EncryptedArtifact,
 ): EncryptedObjectRef => ({
   object,
-  key: decrypt(sealing, sealed, keyContext(object)),
+  key: decrypt(sealing, sealed, objectKeyContext(object)),
   sha256,
 });
-
-const keyContext = (object: string): string => `key of ${object}`;
 
 /** Builds random bytes from 12-byte nonces. */
 const randomBytes =

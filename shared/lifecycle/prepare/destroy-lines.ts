@@ -19,10 +19,17 @@ export function destroyLines(
 }
 
 function dependantsByLine(held: readonly LedgerLine[]): ReadonlyMap<string, readonly string[]> {
-  const needs = withoutCycles(new Map(held.map((line) => [line.line, line.needs])));
+  const needs = withoutCycles(new Map(held.map((line) => [line.line, [...line.needs, ...renamedHeirs(line, held)]])));
   const dependants = new Map<string, string[]>(held.map((line) => [line.line, []]));
   for (const [line, needed] of needs) for (const one of needed) dependants.get(one)?.push(line);
   return dependants;
+}
+
+/** Inherited teardowns run before their heir is removed, whatever its line is called by then. */
+function renamedHeirs({ entries, needs }: LedgerLine, held: readonly LedgerLine[]): string[] {
+  const heir = entries.find(({ command }) => command?.inherited)?.command?.inherited?.heir;
+  const lines = heir === undefined ? [] : held.filter((line) => line.entries.some(({ sequence }) => sequence === heir));
+  return lines.map(({ line }) => line).filter((line) => !needs.includes(line));
 }
 
 /** Iterative depth-first search that drops back edges. */

@@ -3,13 +3,14 @@ import { digestFiles, expand } from '../../iac/checkout/file-sets.ts';
 import { matchAcrossFolders } from '../../iac/checkout/possible-paths.ts';
 import { resolvePath, type SourceTree } from '../../iac/checkout/tree.ts';
 import type { CommandsPolicy, Policy } from '../../model/config/policy.ts';
-import type { CommandAttempt } from '../../model/ledger/command-entry.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
+import { possibleTeardowns, type Teardown } from '../../model/ledger/teardown.ts';
 import type { CommandLine } from '../../model/op/kinds.ts';
 import type { Run } from '../../model/run/run.ts';
-import type { LineSpec } from '../../model/run/run-line.ts';
+import type { EncryptedArtifact, LineSpec } from '../../model/run/run-line.ts';
 import { environmentPolicy } from '../../policy/policy.ts';
 import type { Ports } from '../../runtime/ports.ts';
+import { canDecrypt } from '../../secrets/encryption.ts';
 import type { PhaseLine } from '../../store/runs/phase.ts';
 import { foreignText } from '../../text/foreign-text.ts';
 
@@ -31,9 +32,26 @@ export const withCommandSettings = (
 ): PhaseLine[] =>
   lines.map((line) => (command && isCommand(line.spec) ? { ...line, spec: { ...line.spec, command } } : line));
 
-/** The attempts whose `destroy` command a removal of the line may run. */
-export const attemptsToDestroy = ({ entries }: LedgerLine): CommandAttempt[] =>
-  entries.flatMap(({ command }) => [command?.last, command?.begun]).flatMap((one) => (one?.destroy ? [one] : []));
+/** The teardowns that a removal of the line may run. */
+export const teardownsIn = ({ entries }: LedgerLine): Teardown[] =>
+  entries.flatMap(({ command }) => possibleTeardowns(command));
+
+export const declaresDestroy = (
+  { registry }: Pick<Ports, 'registry'>,
+  { adapter, op, params, deferred }: LineSpec,
+): boolean => deferred === undefined && registry.find(adapter, op)?.command?.of(params).destroy !== undefined;
+
+/** The kept files of these teardowns that can still be read, by object name. */
+export async function readableCheckouts(
+  { objects, keys }: Pick<Ports, 'objects' | 'keys'>,
+  teardowns: readonly Teardown[],
+): Promise<Record<string, EncryptedArtifact>> {
+  const kept = new Map(teardowns.flatMap(({ checkout }) => (checkout ? [[checkout.object, checkout] as const] : [])));
+  const readable: Record<string, EncryptedArtifact> = {};
+  for (const [name, checkout] of kept)
+    if (canDecrypt(keys.sealing, checkout.sealed) && (await objects.get(name))) readable[name] = checkout;
+  return readable;
+}
 
 /** The list of files shares the ledger item with that of the previous run. */
 const maxListBytes = 48 * 1024;

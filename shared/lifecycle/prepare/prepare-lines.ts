@@ -118,6 +118,7 @@ export async function prepareLines(
     ports,
     run,
     withCommands(ports, run, configured, loaded.policy),
+    lease ? 'apply' : 'plan',
     update.settings,
   );
   const rollback = loaded.rollback && { rollback: loaded.rollback };

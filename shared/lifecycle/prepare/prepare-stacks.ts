@@ -3,7 +3,7 @@ import { savedPlanOf } from '../../engine/stacks/effects.ts';
 import { kubeconfigSecret } from '../../engine/stacks/inputs.ts';
 import { targetingOf } from '../../engine/stacks/targeting.ts';
 import { LockkeeperError } from '../../errors/error.ts';
-import { sourcesPrefix, storeEncryptedObject } from '../../iac/jobs/stored-object.ts';
+import { sourcesPrefix, storeEncryptedObject, teardownPrefix } from '../../iac/jobs/stored-object.ts';
 import { backendId, splitInitArgs } from '../../iac/terraform/backend.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import type { ActiveLine } from '../../model/config/plan.ts';
@@ -27,7 +27,7 @@ import type { PhaseLine } from '../../store/runs/phase.ts';
 import { readRunLines } from '../../store/runs/run-store.ts';
 import { clusterLimits } from './cluster-limits.ts';
 import { codeFilesIn } from './code-files.ts';
-import { attemptsToDestroy, withCommandSettings } from './prepare-commands.ts';
+import { declaresDestroy, readableCheckouts, teardownsIn, withCommandSettings } from './prepare-commands.ts';
 import { protectedByPolicy } from './protected-by-policy.ts';
 import { withWatchedFiles } from './watch-stacks.ts';
 
@@ -140,15 +140,20 @@ async function storeSources(
   return { sources: { ...run.settings.sources, ...Object.fromEntries(stored) } };
 }
 
-/** Stores the run's commit if a stack or command needs it, and adds the digests that `when_changed` and rules compare. */
+/**
+ * Stores the run's commit if a stack or command needs it, and adds the digests that `when_changed` and rules compare. An apply keeps it
+ * longer if a `destroy` command may need it.
+ */
 export async function withRunSource(
   ports: Ports,
   run: Run,
   lines: readonly PhaseLine[],
+  work: 'plan' | 'apply',
   { ruled }: RunSettings = {},
 ): Promise<Pick<RunSettings, 'sources'> & { readonly lines: readonly PhaseLine[] }> {
   if (!lines.some(({ spec }) => usesToolJob(spec) && spec.deferred === undefined)) return { lines };
-  const { source, archive } = await storeSource(ports, run, run.commit);
+  const isKept = work === 'apply' && lines.some(({ spec }) => declaresDestroy(ports, spec));
+  const { source, archive } = await storeSource(ports, run, run.commit, isKept ? teardownPrefix : sourcesPrefix);
   const watched = archive ? withWatchedFiles(ports, lines, archive) : lines;
   const codeOf = archive && ruled && codeFilesIn(ports, run, archive);
   return {
@@ -163,12 +168,13 @@ async function storeSource(
   ports: Pick<Ports, 'objects' | 'codeHost' | 'keys' | 'ids'>,
   run: Run,
   commit: string,
+  prefix: string = sourcesPrefix,
 ): Promise<{ readonly source: CommitSource; readonly archive?: Uint8Array }> {
   try {
     const archive = await ports.codeHost.archive(run.repository, commit);
     return {
       archive,
-      source: await storeEncryptedObject(ports, `${sourcesPrefix}${run.id}/`, ports.ids.fresh(), archive),
+      source: await storeEncryptedObject(ports, `${prefix}${run.id}/`, ports.ids.fresh(), archive),
     };
   } catch (error) {
     if (!(error instanceof LockkeeperError) || !lineErrorCodes.has(error.code)) throw error;
@@ -188,8 +194,8 @@ export async function stacksOfRemoval(
   give(lines: readonly PhaseLine[]): Promise<PhaseLine[]>;
 }> {
   const holding = new Set(taken.filter(holdsStack).map(({ line }) => line));
-  const attempts = taken.flatMap(attemptsToDestroy);
-  const destroying = new Set(taken.filter((line) => attemptsToDestroy(line).length > 0).map(({ line }) => line));
+  const teardowns = taken.flatMap(teardownsIn);
+  const destroying = new Set(taken.filter((line) => teardownsIn(line).length > 0).map(({ line }) => line));
   if (holding.size + destroying.size === 0) return { sources: {}, tools: [], give: async (lines) => [...lines] };
   // An invalid policy must not keep previews alive, so fall back to the defaults.
   const read = policy ?? (await loadPolicy(ports, run.repository).catch(() => undefined));
@@ -197,15 +203,17 @@ export async function stacksOfRemoval(
   const commands = read ? environmentPolicy(read, run.environment).commands : commandsOf({});
   const entries = taken.flatMap((line) => line.entries).filter(({ createdBy }) => createdBy !== 'adopted');
   const addresses = [
-    ...attempts.flatMap(({ destroy }) => Object.values(destroy?.secrets ?? {})),
+    ...teardowns.flatMap(({ destroy }) => Object.values(destroy.secrets)),
     ...entries.flatMap((entry) => kubeconfigSecret(ports, entry) ?? []),
   ];
+  const kept = await readableCheckouts(ports, teardowns);
+  const { sources } = await storeSources(ports, run, [
+    ...entries.flatMap(({ stack }) => stack?.commit ?? []),
+    ...teardowns.flatMap(({ commit, checkout }) => (checkout && kept[checkout.object] ? [] : commit)),
+  ]);
   return {
     sources: {
-      ...(await storeSources(ports, run, [
-        ...entries.flatMap(({ stack }) => stack?.commit ?? []),
-        ...attempts.map(({ commit }) => commit),
-      ])),
+      sources: { ...sources, ...kept },
       // A `destroy` command gets no credential of what these environments use.
       ...(destroying.size > 0 && protectedByPolicy(known)),
     },

@@ -1,7 +1,7 @@
 /** Keeps a removal from deleting what a plan declares but has not recorded yet, such as a moved line whose new plan failed or awaits approval. */
 
 import { together } from '../../async/together.ts';
-import { declaresKey, matchesPattern, mayDeclare } from '../../engine/inspect/declaration.ts';
+import { type Declaration, declaresKey, matchesPattern, mayDeclare } from '../../engine/inspect/declaration.ts';
 import { readHold } from '../../engine/remove/release.ts';
 import type { Problem } from '../../errors/error.ts';
 import { jsonEquals } from '../../json/json-value.ts';
@@ -108,7 +108,9 @@ async function refusalFor(
       const recorded = ledger.find((one) => one.line === declaration.line)?.entries ?? [];
       if (recorded.some(hasKey)) continue;
       const isExact = declaresKey(declaration, entry);
-      if (!isExact && (isDeliberate || !mayDeclare(declaration, recorded, entry))) continue;
+      const mayBeSame =
+        mayDeclare(declaration, recorded, entry) || mayBeMovedCommand(declaration, recorded, line, entry);
+      if (!isExact && (isDeliberate || !mayBeSame)) continue;
       if ((await plans.isSameAccount(declaration, entry)) === false) continue;
       const move = moveCommand(
         { plan: run.plan.name, line: line.line },
@@ -121,6 +123,19 @@ async function refusalFor(
     }
   }
   return undefined;
+}
+
+/** An edit changes a command's key, so a line that has never run counts if it has the same id or folder. */
+function mayBeMovedCommand(
+  declaration: Declaration,
+  recorded: readonly Entry[],
+  { line }: LedgerLine,
+  entry: Entry,
+): boolean {
+  if (!entry.command || entry.command.inherited || declaration.adapter !== entry.adapter || recorded.length > 0)
+    return false;
+  const folder = entry.key.slice(0, entry.key.lastIndexOf(':') + 1);
+  return declaration.line === line || declaration.keys.some((key) => key.startsWith(folder));
 }
 
 const inUse = ({ label }: Entry, why: string, hint: string): Problem => ({

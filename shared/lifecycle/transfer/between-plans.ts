@@ -41,8 +41,22 @@ export async function withOtherPlan(
   work: (transfers: BothWays) => Promise<void>,
 ): Promise<Run | undefined> {
   const address = { ...runAddress(initial), plan: other.name };
-  const [ours, theirs] = [runScope(initial), scopeKey(address)];
+  const theirs = scopeKey(address);
   const run = await saveRunOrRetry(ports, initial, { progress: { transferring: other.name } });
+  const transfers = await takeBothLeases(ports, run, theirs);
+  if (!transfers) return undefined;
+  const { from: own, to: foreign, guard } = transfers.toOther;
+  guard.beforeWrite(ports.timing.storeTimeout);
+  await together([ensureHead(ports, runAddress(run), own.lease), ensureHead(ports, address, foreign.lease)]);
+  await work(transfers);
+  await recordInOtherPlan(ports, run, address, foreign.lease, other.path);
+  await releaseAndWake(ports, run, theirs);
+  return saveRunOrRetry(ports, run, {}, ['progress.transferring']);
+}
+
+/** @returns undefined if a lease is held. The run then holds neither, and its step is repeated later. */
+export async function takeBothLeases(ports: Ports, run: Run, theirs: string): Promise<BothWays | undefined> {
+  const ours = runScope(run);
   const held = new Map<string, LeasedScope>();
   // In one order, so that two runs do not keep turning each other away.
   for (const scope of [ours, theirs].sort()) {
@@ -55,13 +69,8 @@ export async function withOtherPlan(
   }
   const [own, foreign] = [held.get(ours), held.get(theirs)] as [LeasedScope, LeasedScope];
   const guard = deadline(ports.clock, run.progress.step?.until ?? 0, own.lease.deadline, foreign.lease.deadline);
-  guard.beforeWrite(ports.timing.storeTimeout);
-  await together([ensureHead(ports, runAddress(run), own.lease), ensureHead(ports, address, foreign.lease)]);
   const job = { ports, run: run.id, guard };
-  await work({ toOther: { ...job, from: own, to: foreign }, fromOther: { ...job, from: foreign, to: own } });
-  await recordInOtherPlan(ports, run, address, foreign.lease, other.path);
-  await releaseAndWake(ports, run, theirs);
-  return saveRunOrRetry(ports, run, {}, ['progress.transferring']);
+  return { toOther: { ...job, from: own, to: foreign }, fromOther: { ...job, from: foreign, to: own } };
 }
 
 /** Recovery rebuilds a ledger from its latest receipt, so the other plan needs one too. */

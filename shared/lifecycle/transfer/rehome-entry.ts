@@ -8,7 +8,7 @@ import { stackOutputsContext } from '../../engine/stacks/when-changed.ts';
 import { previousContext } from '../../engine/values/encrypted-value.ts';
 import { orUndefined } from '../../errors/or-undefined.ts';
 import { definedFields } from '../../json/defined-fields.ts';
-import { commandContext } from '../../model/ledger/command-entry.ts';
+import { withCiphertexts } from '../../model/ledger/command-ciphertexts.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
 import type { Identity } from '../../model/ledger/identity.ts';
 import { decrypt, encrypt } from '../../secrets/encryption.ts';
@@ -33,7 +33,6 @@ export function rehomeEntry(entry: Entry, repository: string, from: EncryptionKe
   const converted = <Holder extends { readonly sealed?: string }>(holder: Holder, context: Context): Holder =>
     holder.sealed === undefined ? holder : { ...holder, sealed: convert(holder.sealed, context) };
   const { original, previous, copy, onceOutputs, command, stack } = entry;
-  const { last, begun } = command ?? {};
   return {
     ...entry,
     ...identity,
@@ -45,13 +44,7 @@ export function rehomeEntry(entry: Entry, repository: string, from: EncryptionKe
       },
       copy: copy && converted(copy, previousContext),
       onceOutputs: onceOutputs && converted(onceOutputs, onceOutputsContext),
-      command: command && {
-        ...command,
-        ...definedFields({
-          last: last && converted(last, () => commandContext(last)),
-          begun: begun && converted(begun, () => commandContext(begun)),
-        }),
-      },
+      command: command && withCiphertexts(command, (sealed, context) => convert(sealed, () => context)),
       stack: stack && {
         ...converted(stack, stackInputsContext),
         ...definedFields({

@@ -81,7 +81,8 @@ export async function transferLine(
 /** Returns false if the entries do not fit in the target item. A copy whose claim has already moved is newer than its original and is kept. */
 async function copyInto(job: Transfer, old: LedgerLine, items: readonly TransferItem[], as: string): Promise<boolean> {
   const { ports, from, to, run, guard } = job;
-  const line = await ensureTargetLine(job, { ...old, line: as });
+  const { entries: _entries, version: _version, fence: _fence, lastRun: _lastRun, ...facts } = old;
+  const line = await ensureTargetLine(job, { ...facts, line: as });
   const held = new Map(line.entries.map((entry) => [identityHash(entry), entry]));
   for (const { entry, claim } of items) {
     const { takenFrom: _half, ...copy } = entry;
@@ -97,12 +98,14 @@ async function copyInto(job: Transfer, old: LedgerLine, items: readonly Transfer
 }
 
 /** Checks the deadline just before the insert, because fencing cannot reject the creation of an item (P4). */
-async function ensureTargetLine({ ports, to, run, guard }: Transfer, old: LedgerLine): Promise<LedgerLine> {
+export async function ensureTargetLine(
+  { ports, to, run, guard }: Transfer,
+  old: Parameters<typeof createLedgerLine>[4],
+): Promise<LedgerLine> {
   const found = await readLedgerLine(ports.table, to.scope, old.line);
   if (found) return found;
   guard.beforeWrite(ports.timing.storeTimeout);
-  const { entries: _entries, version: _version, fence: _fence, lastRun: _lastRun, ...facts } = old;
-  await createLedgerLine(ports, to.scope, to.lease, run, facts);
+  await createLedgerLine(ports, to.scope, to.lease, run, old);
   const created = await readLedgerLine(ports.table, to.scope, old.line);
   // Another run took the lease and destroyed the scope.
   if (!created) throw new RetryLater(`line ${old.line} was deleted during the ownership transfer`, 0);

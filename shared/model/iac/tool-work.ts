@@ -256,6 +256,8 @@ export interface ToolFailure {
   readonly notDone?: readonly string[];
   /** The state that the tool could not save to its backend, gzipped and base64-encoded. Unmasked. */
   readonly unsavedState?: string;
+  /** For a command: the declared outputs that it wrote before it ended. Unmasked. */
+  readonly outputs?: Readonly<Record<string, StackOutput>>;
   /** The plan, if planning finished before the failure. */
   readonly planned?: StackPlan;
   /** For a failed plan: the resources in the state, as drift records with `fellBackFrom`. */

@@ -41,7 +41,19 @@ export const isEntry = (entry: unknown): boolean =>
   isPlainMap(entry) &&
   ['adapter', 'op', 'key', 'createdBy'].every((name) => isText(entry[name])) &&
   isPlainMap(entry['account']) &&
-  hasTextCiphertexts(entry);
+  hasTextCiphertexts(entry) &&
+  hasValidTeardowns(entry['command']);
+
+function hasValidTeardowns(command: unknown): boolean {
+  const teardowns = isPlainMap(command) ? command['teardowns'] : undefined;
+  return teardowns === undefined || (Array.isArray(teardowns) && teardowns.every(isTeardown));
+}
+
+const isTeardown = (one: unknown): boolean =>
+  isPlainMap(one) &&
+  ['run', 'at', 'commit'].every((name) => isText(one[name])) &&
+  isPlainMap(one['destroy']) &&
+  isPlainMap(one['destroy']['secrets']);
 
 /** The members of an entry that hold an encrypted value, directly or in another of these. */
 const holdersOfCiphertext = [
@@ -56,9 +68,13 @@ const holdersOfCiphertext = [
   'command',
   'last',
   'begun',
+  'teardowns',
+  'checkout',
 ];
 
 const hasTextCiphertexts = (holder: unknown): boolean =>
-  !isPlainMap(holder) ||
-  ((holder['sealed'] === undefined || typeof holder['sealed'] === 'string') &&
-    holdersOfCiphertext.every((name) => hasTextCiphertexts(holder[name])));
+  Array.isArray(holder)
+    ? holder.every(hasTextCiphertexts)
+    : !isPlainMap(holder) ||
+      ((holder['sealed'] === undefined || typeof holder['sealed'] === 'string') &&
+        holdersOfCiphertext.every((name) => hasTextCiphertexts(holder[name])));

@@ -1,8 +1,10 @@
 import type { Fingerprint } from '../../secrets/fingerprint.ts';
 import type { ProviderBlock, Scalar } from '../config/plan.ts';
-import type { CommandText } from '../iac/command-work.ts';
+import type { CommandText, CommandWork } from '../iac/command-work.ts';
+import type { EncryptedArtifact } from '../iac/encrypted-artifact.ts';
 import type { AbandonedJob, LostReason, ToolRecord } from '../iac/tool-record.ts';
 import type { ToolFailureCause } from '../iac/tool-work.ts';
+import type { Teardown, UsedResources } from './teardown.ts';
 
 /** What a command ran with. A later run compares it with its own inputs. */
 export interface CommandInputs {
@@ -50,6 +52,11 @@ export interface CommandAttempt extends CommandInputs {
   readonly destroy?: DestroyCommand;
   /** With `destroy`, in an unprotected environment: checked again before it gets the stored values. */
   readonly sources?: readonly CredentialSource[];
+  /** With `destroy`: the resources whose outputs it received, and the files that it ran. */
+  readonly uses?: readonly UsedResources[];
+  readonly checkout?: EncryptedArtifact;
+  /** The outputs that the line declared. Absent up to 0.2.0. */
+  readonly outputs?: CommandWork['outputs'];
   /** The outputs, and the variables that `destroy` needs, encrypted with the long-lived key. */
   readonly sealed?: string;
 }
@@ -65,6 +72,14 @@ export interface CommandEntry {
   readonly begun?: CommandAttempt;
   /** The run whose job runs the `destroy` command. Saved and ended like `begun`. */
   readonly destroying?: string;
+  /** Read it with `teardownsOf`. Absent if the line has no `destroy`. */
+  readonly teardowns?: readonly Teardown[];
+  /** The commit of the line's first attempt. Absent up to 0.2.0. */
+  readonly firstCommit?: string;
+  /** For an orphan: the commit and the start, ISO 8601, of the run that first missed its line. */
+  readonly left?: { readonly commit: string; readonly at: string };
+  /** The entry holds only the teardowns of a removed line. They wait for the entry whose `sequence` is `heir`. */
+  readonly inherited?: { readonly line: string; readonly scope: string; readonly heir: string };
 }
 
 export const commandContext = ({ run }: Pick<CommandAttempt, 'run'>): string => `command ${run}`;
@@ -87,12 +102,12 @@ export const outcomeOf = (cause: ToolFailureCause | LostReason | undefined): Com
  * destroy, an entry that remains is due again.
  */
 export function endAttempt(
-  { last, begun, destroying }: CommandEntry,
+  { last, begun, destroying, ...rest }: CommandEntry,
   outcome: CommandOutcome | 'not-run',
 ): CommandEntry {
-  if (begun && outcome !== 'not-run') return { last: { ...begun, outcome } };
+  if (begun && outcome !== 'not-run') return { ...rest, last: { ...begun, outcome } };
   if (!last) return {};
-  return { last: destroying !== undefined && outcome !== 'not-run' ? { ...last, outcome: 'failed' } : last };
+  return { ...rest, last: destroying !== undefined && outcome !== 'not-run' ? { ...last, outcome: 'failed' } : last };
 }
 
 /** Ends an attempt whose run never collected the result, from what the next lease holder found (P9). */

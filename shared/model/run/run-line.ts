@@ -6,6 +6,7 @@ import type { CloudAccess } from '../config/cloud-access.ts';
 import type { ClusterLimits } from '../config/cluster-limits.ts';
 import type { FieldParams, Params, ProviderBlock, RecipeRef, Scalar } from '../config/plan.ts';
 import type { CommandsPolicy } from '../config/policy.ts';
+import type { EncryptedArtifact } from '../iac/encrypted-artifact.ts';
 import type { StateFacts } from '../iac/state-facts.ts';
 import type { RetryHistory, ToolRecord } from '../iac/tool-record.ts';
 import type { EncryptedObjectRef, Targeting } from '../iac/tool-work.ts';
@@ -73,6 +74,8 @@ export interface LineSpec {
   readonly links?: StackLinks;
   /** Command lines, and removals of them. */
   readonly command?: CommandSpec;
+  /** For the removal of a command whose teardowns pass to another line: what to report. */
+  readonly passed?: string;
   /** Only with rules: the digest of the files that a stack or command can run, if they can be compared. */
   readonly codeFiles?: string;
 }
@@ -128,13 +131,7 @@ export interface StackSpec {
   readonly show: readonly string[];
 }
 
-/** An encrypted bucket object. `sealed` is its data key, encrypted with the long-lived key. */
-export interface EncryptedArtifact {
-  readonly object: string;
-  readonly sealed: string;
-  /** Hex SHA-256 of the plaintext. */
-  readonly sha256: string;
-}
+export type { EncryptedArtifact };
 
 /** Lists that are too long for their item, in the bucket. `bytes` is the size of their JSON. */
 export interface DetailRef extends EncryptedObjectRef {

@@ -25,7 +25,7 @@ export interface RunSettings {
   readonly rollback?: 'restore';
   /** Applies only: a failed line stops only its dependants. */
   readonly onFailure?: 'continue';
-  /** Source archives for stack lines, by commit. */
+  /** Source archives for stacks and commands, by commit. Those that were kept for a `destroy` are listed by object name. */
   readonly sources?: Readonly<Record<string, CommitSource>>;
   /** Plans only: the scope whose ledger entries an apply would take over. */
   readonly predecessor?: string;

@@ -1,6 +1,8 @@
 /** Does what DynamoDB's TTL and the bucket's lifecycle rules do in an installation. Safe to repeat. */
+import { teardownPrefix } from '../../iac/jobs/stored-object.ts';
 import { objectLifetimes } from '../../ports/object-lifetimes.ts';
 import { decodeItem } from '../../table/item-json.ts';
+import { ledgerPrefix } from '../../table/keys.ts';
 import type { Side } from '../../table/side.ts';
 import type { Statements } from './statements.ts';
 
@@ -32,6 +34,12 @@ const oldObjects = `
   WHERE side = $1 AND starts_with(key, prefix) AND key NOT LIKE 'plans/%.yaml'
   GROUP BY key HAVING max(at) < max(before)`;
 
+/** A database is small, and can tell which files a `destroy` command still needs. The others expire like any checkout. */
+const unusedCheckouts = `
+  SELECT key FROM lockkeeper.objects WHERE side = $1 AND starts_with(key, $2) AND at < $3
+  EXCEPT SELECT found[1] FROM lockkeeper.items, regexp_matches(json, '"(' || $2 || '[^"]+)"', 'g') AS found
+  WHERE side = $1 AND starts_with(sk, $4)`;
+
 /** @param now in epoch ms. */
 export async function findExpired({ query }: Statements, side: Side, now: number): Promise<ExpiredRows> {
   const items: ExpiredItem[] = [];
@@ -45,13 +53,15 @@ export async function findExpired({ query }: Statements, side: Side, now: number
     if (!last) break;
     after = last;
   }
-  const rules = Object.entries(objectLifetimes);
+  const rules = Object.entries(objectLifetimes).filter(([folder]) => `${folder}/` !== teardownPrefix);
   const rows = await query<{ key: string }>(oldObjects, [
     side,
     rules.map(([folder]) => `${folder}/`),
     rules.map(([, days]) => now - days * dayMs),
   ]);
-  return { items, objects: rows.map(({ key }) => key) };
+  const before = now - objectLifetimes.sources * dayMs;
+  const unused = await query<{ key: string }>(unusedCheckouts, [side, teardownPrefix, before, ledgerPrefix]);
+  return { items, objects: [...rows, ...unused].map(({ key }) => key) };
 }
 
 /** Keeps what was written after it was found. Every lifetime is longer than a day. */

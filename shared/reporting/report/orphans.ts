@@ -42,13 +42,15 @@ export function findOrphans(
   let moved: ReadonlySet<string> | undefined;
   for (const line of ledger) {
     const undeclared = unwantedIn(line, byId.get(line.line));
-    if (undeclared.size === 0) continue;
+    if (undeclared.size === 0 || awaitsHeir(line, ledger, byId)) continue;
     unfinished ??= unfinishedLines(ports, run, lines);
     moved ??= wantedWithoutEntry(lines, recorded);
     const next = line.entries.flatMap((entry): Entry[] => {
       const { orphan: _orphan, ...declared } = entry;
       if (moved?.has(identityHash(entry))) return [declared];
-      return undeclared.has(identityHash(entry)) && !isAwaited(entry) ? orphaned(withAccount(entry, lines)) : [entry];
+      return undeclared.has(identityHash(entry)) && !isAwaited(entry)
+        ? orphaned(withDeparture(withAccount(entry, lines), run))
+        : [entry];
     });
     const marked = new Set(line.entries.filter((entry) => entry.orphan).map(identityHash));
     drift.push(
@@ -58,6 +60,27 @@ export function findOrphans(
   }
   return { entries, drift };
 }
+
+/** No plan declares inherited teardowns. They become an orphan together with the entry that they wait for. */
+function awaitsHeir(
+  { entries }: LedgerLine,
+  ledger: readonly LedgerLine[],
+  planned: ReadonlyMap<string, RunLine>,
+): boolean {
+  const heir = entries.find(({ command, orphan }) => command?.inherited && !orphan)?.command?.inherited?.heir;
+  return (
+    heir !== undefined &&
+    ledger.some(
+      ({ line, entries }) => planned.has(line) && entries.some(({ sequence, orphan }) => sequence === heir && !orphan),
+    )
+  );
+}
+
+/** A prune uses this to tell a command's successor from a line that was in the plan beside it. */
+const withDeparture = (entry: Entry, { commit, request }: Run): Entry =>
+  entry.command && !entry.orphan
+    ? { ...entry, command: { ...entry.command, left: { commit, at: request.startedAt } } }
+    : entry;
 
 /** Adds the project to the label, if the plan has a resource with the same label in another project. */
 function withAccount(entry: Entry, lines: readonly RunLine[]): Entry {

@@ -1,6 +1,7 @@
 /** Which keys the stored state was written with. */
 
 import { isUnreadable, problemOf } from '../../errors/error.ts';
+import { commandCiphertexts } from '../../model/ledger/command-ciphertexts.ts';
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
 import type { Key, Table } from '../../ports/table.ts';
 import { encryptionKeyIdOf } from '../../secrets/encryption.ts';
@@ -57,10 +58,10 @@ function fingerprintsOf({
   return [fingerprint, expectedFingerprint, copy?.of, ...(onceInputs ? Object.values(onceInputs) : [wrote])];
 }
 
-const ciphertextsOf = ({ original, previous, copy, onceOutputs, stack, command }: Entry): (string | undefined)[] =>
-  [original, previous, previous?.earlier, copy, onceOutputs, stack, stack?.before, command?.last, command?.begun].map(
-    (holder) => holder?.sealed,
-  );
+const ciphertextsOf = ({ original, previous, copy, onceOutputs, stack, command }: Entry): (string | undefined)[] => [
+  ...[original, previous, previous?.earlier, copy, onceOutputs, stack, stack?.before].map((holder) => holder?.sealed),
+  ...commandCiphertexts(command ?? {}),
+];
 
 export async function listScopes(table: Table, repositories: readonly string[]): Promise<ScopeAddress[]> {
   const heads = await Promise.all([...new Set(repositories)].map((partition) => listHeads(table, partition)));

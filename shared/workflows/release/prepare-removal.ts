@@ -8,6 +8,8 @@ import { stacksOfRemoval } from '../../lifecycle/prepare/prepare-stacks.ts';
 import { refuseStillDeclared } from '../../lifecycle/prepare/still-declared.ts';
 import { storeRemovalSecrets } from '../../lifecycle/prepare/store-secrets.ts';
 import { moveSelected } from '../../lifecycle/transfer/between-plans.ts';
+import { findHeirs } from '../../lifecycle/transfer/find-heirs.ts';
+import { passTeardowns, withPassedTeardowns } from '../../lifecycle/transfer/pass-teardowns.ts';
 import type { Effect } from '../../model/approval/effect.ts';
 import { ledgerVersions } from '../../model/approval/plan-document.ts';
 import type { Policy } from '../../model/config/policy.ts';
@@ -77,7 +79,8 @@ export async function planRemoval(
   const selected = selectForRemoval(run, ledger);
   const entries = selected.flatMap((line) => line.entries);
   const removal = await removalLines(ports, run, ledger, selected, { policy });
-  const lines = removal.lines.map(({ spec }) => ({ spec, after: [] }));
+  const passing = keepsResources(run) ? [] : await findHeirs(ports, run, selected);
+  const lines = withPassedTeardowns(removal.lines, passing).map(({ spec }) => ({ spec, after: [] }));
   const approval = await storeHostSnapshot(ports, run, text === undefined ? {} : { policy: text }).catch(
     skipSnapshotIfCommitGone,
   );
@@ -133,7 +136,7 @@ async function mergeState(
 }
 
 /**
- * Queues the removals under the lease. Returns false if another step continues, because time ran out or a `move` waits for the other plan's lease.
+ * Queues the removals under the lease. Returns false if another step continues, because time ran out or a transfer waits for another scope's lease.
  * @param approved the approved effects, if the run needed approval. A line without any deletes nothing.
  */
 export async function startRemoval(
@@ -145,9 +148,10 @@ export async function startRemoval(
 ): Promise<boolean> {
   const selected = selectForRemoval(initial, ledger);
   const run = initial.request.options.moveTo ? await moveSelected(ports, initial, selected) : initial;
-  if (!run) return false;
+  const passed = run && (keepsResources(run) ? [] : await passTeardowns(ports, run, selected));
+  if (!run || !passed) return false;
   const removal = await removalLines(ports, run, ledger, selected, { approved });
-  const jobs = withRestoreRedeploys(run, removal.lines, ledger, restoredByUndo(run));
+  const jobs = withRestoreRedeploys(run, withPassedTeardowns(removal.lines, passed), ledger, restoredByUndo(run));
   const change = { settings: { ...removal.sources, ...(await mergeState(ports, run, selected)) } };
   const entered = await enterPhase(ports, run, { phase: 'applying', lines: jobs, change, fence });
   const detail = `${selected.flatMap((line) => line.entries).length} resources`;

@@ -7,6 +7,11 @@ export const reasons: Readonly<Record<string, string>> = {
   'line-worker s3:PutObject lockkeeper-objectsbucket/runs/details/*':
     'Written for a wide stack; test/e2e/wide-stack.full.test.ts covers it under these roles.',
   'line-worker s3:GetObject lockkeeper-objectsbucket/runs/details/*': 'The same, for the approved changes.',
+  'run-controller s3:PutObject lockkeeper-objectsbucket/teardown/*':
+    'Written for a plan with a `destroy` command; test/e2e/teardown.full.test.ts covers it under these roles.',
+  'run-controller s3:GetObject lockkeeper-objectsbucket/teardown/*': 'The same, when the line is removed.',
+  'apply-job s3:GetObject lockkeeper-objectsbucket/teardown/*': 'The same, for the command and its `destroy`.',
+  'plan-job s3:GetObject lockkeeper-objectsbucket/teardown/*': 'A stack in the same apply shares those files.',
   'run-controller codebuild:StopBuild project/lockkeeper-ToolsPlan':
     'Stops a Conftest job that outlives its deadline, as the line worker stops a plan.',
   'run-controller s3:PutObject lockkeeper-objectsbucket/unsaved-state/*': 'The same, for a job whose worker is gone.',

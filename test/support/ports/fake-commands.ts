@@ -9,6 +9,8 @@ export const commandEnds = ['succeeds', 'dies', 'apply-failed', 'init-failed', '
 export interface FakeCommands {
   /** How the next jobs end, in order. Later ones succeed. */
   next: (typeof commandEnds)[number][];
+  /** What the next jobs write to their output file, in order. Later ones write all outputs if they succeed, or else none. */
+  writes: Readonly<Record<string, string>>[];
   /** Each job that received its work, as its command followed by `NAME=value` for its variables. */
   ran(): string[];
   /** The work that those jobs received. */
@@ -25,6 +27,7 @@ export function fakeCommands(runner: MemoryToolRunner): FakeCommands {
   const { tool } = runner;
   const self: FakeCommands = {
     next: [],
+    writes: [],
     ran: () => self.works().map(shown),
     works: () => runner.began.map(({ work }): JobWork => work).filter(isCommand),
   };
@@ -32,19 +35,21 @@ export function fakeCommands(runner: MemoryToolRunner): FakeCommands {
     const end = self.next.shift() ?? 'succeeds';
     const printed = { format: 1, toolOutput: `$ ${shown(work)}\nthe last line` } as const;
     if (end === 'dies') return end;
+    const given = self.writes.shift();
+    const written = Object.entries(work.outputs).flatMap(([name, { sensitive }]) => {
+      const value = given?.[name] ?? (end === 'succeeds' ? `${name}-value-${self.ran().length}` : undefined);
+      return value === undefined ? [] : [[name, { value, sensitive }]];
+    });
+    const outputs = Object.fromEntries(written);
     if (end !== 'succeeds')
-      return { ...printed, did: 'failed', cause: end, message: `The job says ${end}.`, diagnostics: [] };
-    const outputs = Object.entries(work.outputs).map(([name, { sensitive }]) => [
-      name,
-      { value: `${name}-value-${self.ran().length}`, sensitive },
-    ]);
+      return { ...printed, did: 'failed', cause: end, message: `The job says ${end}.`, diagnostics: [], outputs };
     return {
       ...printed,
       did: 'applied',
       changes: [],
       differs: [],
       resources: [],
-      outputs: Object.fromEntries(outputs),
+      outputs,
     };
   }
   runner.tool = (work, at) => {

@@ -1,0 +1,30 @@
+import { isOneTimeEntry } from '../../model/ledger/entry.ts';
+import type { UsedResources } from '../../model/ledger/teardown.ts';
+import { outputsIn } from '../../plan/references.ts';
+import { opOf } from '../../runtime/line-call.ts';
+import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
+import { readRunLine } from '../../store/runs/run-store.ts';
+import { isSensitive } from '../values/production-outputs.ts';
+import type { CommandContext } from './inputs.ts';
+
+/** The resources whose outputs a command receives. A credential is followed through the lines that may pass it on. */
+export async function readUsedResources({ ports, run, scope, line }: CommandContext): Promise<UsedResources[]> {
+  const found = new Map<string, UsedResources['by']>();
+  const queue = outputsIn(line.spec.params).map((used) => ({ ...used, isDirect: true }));
+  for (const { line: id, output, isDirect } of queue) {
+    const producer = await readRunLine(ports.table, run.id, id);
+    if (!producer || found.get(id) === 'credentials') continue;
+    const isSecret = isSensitive(opOf(ports, producer.spec), producer, output);
+    if (isSecret || isDirect) found.set(id, isSecret ? 'credentials' : 'names');
+    if (isSecret) queue.push(...outputsIn(producer.spec.params).map((used) => ({ ...used, isDirect: false })));
+  }
+  const uses: UsedResources[] = [];
+  for (const [id, by] of found) {
+    const ledger = await readLedgerLine(ports.table, scope, id);
+    // Stacks are never shared.
+    const entries = (ledger?.entries ?? []).filter((entry) => !entry.orphan && !entry.stack && !isOneTimeEntry(entry));
+    const [first] = entries;
+    if (first) uses.push({ adapter: first.adapter, account: first.account, keys: entries.map(({ key }) => key), by });
+  }
+  return uses;
+}

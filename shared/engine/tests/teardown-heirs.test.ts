@@ -1,0 +1,255 @@
+/** A `destroy` command waits for whoever still needs what it may remove (P10). */
+import { describe, expect, test } from 'vitest';
+import { answer, putPolicy, runAwaitingApproval } from '../../../test/support/harness/approvals.ts';
+import { commandLine, createCommandHarness } from '../../../test/support/harness/commands.ts';
+import { commitOf, type Harness, planOf, planPath } from '../../../test/support/harness/harness.ts';
+import type { CommandWork } from '../../model/iac/command-work.ts';
+import type { NewRun } from '../../store/runs/create-run.ts';
+
+function open() {
+  const { harness } = createCommandHarness();
+  /** Each `destroy` so far, with the resources that existed while it ran. */
+  const removals: string[] = [];
+  const { tool } = harness.runner;
+  harness.runner.tool = (work, at) => {
+    const { text, environment } = (work as unknown as CommandWork).command;
+    const variables = Object.entries(environment).flatMap(([name, value]) =>
+      name === 'URL' ? [] : `${name}=${value}`,
+    );
+    if (String(text).startsWith('./remove'))
+      removals.push([[text, ...variables].join(' '), ...harness.provider.names()].join(' | '));
+    return tool(work, at);
+  };
+  let commits = 0;
+  const heads = new Map<number, string>();
+  async function push(pull: number, changes: readonly object[]) {
+    harness.clock.advance(1000);
+    heads.set(pull, `push ${++commits}`);
+    return harness.report((await harness.release(pull, `push ${commits}`, changes)).id);
+  }
+  const close = async (pull: number) => harness.report((await harness.close(pull, heads.get(pull) ?? '')).id);
+  const prune = (pull: number) =>
+    reportOf(harness, { intent: 'prune', commit: heads.get(pull) ?? '', ...ofPull(pull), options: confirmed });
+  return { harness, removals, push, close, prune, heads };
+}
+
+const confirmed = { busy: 'wait', confirmed: true } as const;
+const ofPull = (number: number) => ({ scope: `pr-${number}`, pullRequest: number, branch: `feat-${number}` });
+
+async function reportOf(harness: Harness, run: Partial<NewRun> & { readonly commit: string }) {
+  harness.clock.advance(1000);
+  const id = await harness.command(run);
+  await harness.quiet();
+  return harness.report(id);
+}
+
+const db = (id = 'db'): object => ({ id, things: { db: '1' } });
+const seed = (table: string, from = 'db.token'): object =>
+  commandLine('seed', { destroy: './remove', env: { TABLE: table, URL: { from } } });
+
+describe('on a shared database', () => {
+  test('it runs once, when the last user leaves', async () => {
+    const { push, close, removals } = open();
+    for (const pull of [1, 2]) await push(pull, [db(), seed('t')]);
+    const { status, kept } = await close(1);
+    expect([status, removals]).toEqual(['complete', []]);
+    expect(kept).toContainEqual(expect.stringMatching(/was not run, because .* is still used by pr-2 .*It runs when/));
+    expect(await close(2)).toMatchObject({ status: 'complete', managed: 0 });
+    expect(removals).toEqual(['./remove TABLE=t | db=1']);
+  });
+
+  test.each([[[1, 2, 3]], [[2, 1, 3]]])(
+    'it passes from user to user in the order %j, also to one without a command',
+    async (order) => {
+      const { harness, push, close, removals } = open();
+      await push(1, [db(), seed('one')]);
+      await push(2, [db(), seed('two')]);
+      await push(3, [db()]);
+      for (const pull of order.slice(0, 2)) await close(pull);
+      expect(await push(3, [db('renamed')])).toMatchObject({ status: 'complete', drift: [] });
+      expect(removals).toEqual([]);
+      await close(3);
+      expect(removals.sort()).toEqual(['./remove TABLE=one | db=1', './remove TABLE=two | db=1']);
+      expect(harness.provider.names()).toEqual([]);
+    },
+  );
+
+  test('it runs for both users if they leave together', async () => {
+    const { harness, push, heads, removals } = open();
+    await push(1, [db(), seed('one')]);
+    await push(2, [db(), seed('two')]);
+    for (const [pull, found] of harness.code.pulls) harness.code.pulls.set(pull, { ...found, open: false });
+    for (const [pull, head] of heads) await harness.event('closed', pull, head);
+    await harness.quiet();
+    expect(removals.sort()).toEqual(['./remove TABLE=one | db=1', './remove TABLE=two | db=1']);
+    expect(harness.provider.names()).toEqual([]);
+  });
+
+  test('it becomes an orphan with the database, and a prune runs it first', async () => {
+    const { push, close, prune, removals } = open();
+    await push(1, [db(), seed('one')]);
+    await push(2, [db()]);
+    await close(1);
+    expect((await push(2, [{ id: 'other', things: { other: '1' } }])).drift).toHaveLength(2);
+    expect(await prune(2)).toMatchObject({ status: 'complete', managed: 1 });
+    expect(removals).toEqual(['./remove TABLE=one | db=1 | other=1']);
+  });
+
+  test('it is reported, before the approval too, if the user is better protected', async () => {
+    const { harness, removals } = open();
+    const plan = [db(), seed('t'), { id: 'own', things: { own: '1' } }];
+    await answer(harness, await runAwaitingApproval(harness, [db()], 'zero'));
+    await answer(harness, await runAwaitingApproval(harness, plan, 'one', ofPull(7)));
+    const asked = await runAwaitingApproval(harness, plan, 'one', { ...ofPull(7), intent: 'destroy' });
+    const why = expect.stringMatching(/still used by main \(production\)\. Remove by hand/);
+    expect((await harness.lines(asked.id))['seed']?.result).toMatchObject({ effects: [], notes: { leaves: why } });
+    const ended = await answer(harness, asked);
+    expect((await harness.report(ended.id)).kept).toContainEqual(why);
+    expect([ended.outcome, removals]).toEqual(['complete', []]);
+  });
+
+  test('it runs if it only names a resource of production', async () => {
+    const { harness, push, close, removals } = open();
+    await answer(harness, await runAwaitingApproval(harness, [db()]));
+    await push(1, [db(), seed('t', 'db.id')]);
+    await close(1);
+    expect(removals).toEqual(['./remove TABLE=t | db=1']);
+  });
+
+  test('a prune runs it if only its own scope has the database', async () => {
+    const { push, prune, removals } = open();
+    await push(1, [db(), seed('t')]);
+    await push(1, [db()]);
+    await prune(1);
+    expect(removals).toEqual(['./remove TABLE=t | db=1']);
+  });
+
+  test.each(['before', 'after', 'lost'] as const)(
+    'it is never early or lost if a write of the hand-over fails (%s)',
+    async (fault) => {
+      const { harness, push, close, removals } = open();
+      await push(1, [db(), seed('one')]);
+      await push(2, [db()]);
+      const back = harness.keep();
+      harness.fates.forget(0);
+      await close(1);
+      const isWrite = (name: string): boolean => name === 'table.write';
+      const writes = harness.fates.calls.filter(({ name }) => isWrite(name)).length;
+      expect(writes).toBeGreaterThan(10);
+      for (let call = 0; call < writes; call++) {
+        back();
+        removals.length = 0;
+        harness.fates.plan(call, fault, isWrite);
+        await close(1);
+        await harness.sweep();
+        const met = harness.fates.met();
+        expect(removals, met).toEqual([]);
+        harness.fates.forget(0);
+        await close(2);
+        expect([removals, harness.provider.names()], met).toEqual([['./remove TABLE=one | db=1'], []]);
+      }
+    },
+  );
+});
+
+const deploy = (id: string, env: object, more: object = {}): object =>
+  commandLine(id, { run: './deploy', destroy: './remove', env, ...more });
+
+test('of two previews that deploy the same app, the last removes it', async () => {
+  const { push, close, removals } = open();
+  for (const [pull, APP] of [
+    [1, 'shop'],
+    [2, 'shop'],
+    [3, 'own'],
+  ] as const)
+    await push(pull, [deploy('app', { APP })]);
+  expect((await close(1)).kept).toEqual([expect.stringContaining('line app of pr-2 (preview) may provide the same')]);
+  await close(3);
+  await close(2);
+  expect(removals).toEqual(['./remove APP=own', './remove APP=shop']);
+});
+
+describe('a pruned command', () => {
+  const named = { destroy: './remove "$APP"' };
+  const [one, two] = [
+    { APP: 'shop', V: '1' },
+    { APP: 'shop', V: '2' },
+  ];
+
+  test.each([
+    ['a new variable', deploy('app', one), deploy('web', { ...one, REGION: 'eu' })],
+    ['another value', deploy('app', one), deploy('web', two)],
+    ['another value that destroy does not mention', deploy('app', one, named), deploy('web', two, named)],
+    ['another folder and value', deploy('app', one), deploy('web', two, { path: 'web' })],
+    ['other commands', deploy('app', one), deploy('web', one, { run: './up', destroy: './down' })],
+    ['a renamed variable', deploy('app', one, named), deploy('web', { NAME: 'shop' }, { destroy: './down "$NAME"' })],
+    ['no destroy', deploy('app', one), deploy('web', two, { destroy: undefined })],
+  ])('waits for its successor with %s', async (_edit, before, after) => {
+    const { push, prune, close, removals } = open();
+    await push(1, [before]);
+    expect((await push(1, [after])).drift).toMatchObject([{ kind: 'orphan', line: 'app' }]);
+    expect(await prune(1)).toMatchObject({
+      status: 'complete',
+      kept: [expect.stringContaining('line web may provide')],
+    });
+    expect(await push(1, [after])).toMatchObject({ drift: [], lines: [{ status: 'unchanged' }] });
+    expect(removals).toEqual([]);
+    expect(await close(1)).toMatchObject({ status: 'complete', managed: 0 });
+    expect(removals).toContainEqual(expect.stringContaining('APP=shop V=1'));
+  });
+
+  test.each([
+    ['was in the plan beside it', [deploy('other', { APP: 'blog' })], [deploy('other', { APP: 'blog' })], {}],
+    ['names another app in its destroy', [], [deploy('other', { APP: 'blog' }, named)], named],
+    ['is nothing like it', [], [commandLine('migrate', { env: { APP: 'shop' } })], {}],
+  ])('does not wait for a line that %s', async (_how, beside, after, more) => {
+    const { push, prune, removals } = open();
+    await push(1, [deploy('app', { APP: 'shop' }, more)]);
+    await push(1, [deploy('app', { APP: 'shop' }, more), ...beside]);
+    await push(1, after);
+    expect(await prune(1)).toMatchObject({ status: 'complete', kept: [] });
+    expect(removals).toEqual([expect.stringContaining('APP=shop')]);
+  });
+
+  test.each([[['main', 'web']], [['web', 'main']]])(
+    'waits for its successor in another plan, applied in the order %j',
+    async (order) => {
+      const { harness, push, prune, removals } = open();
+      const plans = { main: planPath, web: 'web.plan.yaml' };
+      const listed = Object.entries(plans).map(([name, path]) => ({ name, path }));
+      putPolicy(harness, JSON.stringify({ version: 1, plans: listed, environments: { preview: { commands: {} } } }));
+      harness.code.commit(commitOf('push 1'), plans.web, planOf([]));
+      await push(1, [deploy('app', one)]);
+      harness.pull(1, 'moved', []);
+      harness.code.commit(commitOf('moved'), plans.web, planOf([deploy('web', two)]));
+      const inPlan = (name: string, more: Partial<NewRun> = {}) =>
+        reportOf(harness, {
+          commit: 'moved',
+          ...ofPull(1),
+          plan: listed.find((plan) => plan.name === name) as NewRun['plan'],
+          ...more,
+        });
+      for (const name of order) {
+        await inPlan(name);
+        if (name === order[0] && name === 'main')
+          expect((await prune(1)).lines[0]?.problem?.code).toBe('RESOURCE_IN_USE');
+      }
+      expect((await prune(1)).kept).toEqual([expect.stringContaining('line web of pr-1 (preview, plan web)')]);
+      expect(removals).toEqual([]);
+      await inPlan('web', { intent: 'destroy', options: confirmed });
+      expect(removals).toEqual(['./remove APP=shop V=1', './remove APP=shop V=2']);
+    },
+  );
+
+  test('waits for its successor in a protected environment, whose approved removal runs both', async () => {
+    const { harness, removals } = open();
+    await answer(harness, await runAwaitingApproval(harness, [deploy('app', one)], 'one'));
+    const renamed = [deploy('web', two)];
+    await answer(harness, await runAwaitingApproval(harness, renamed, 'two'));
+    const pruned = await runAwaitingApproval(harness, renamed, 'two', { intent: 'prune', options: confirmed });
+    expect((await harness.report(pruned.id)).kept).toEqual([expect.stringContaining('line web may provide')]);
+    expect([pruned.outcome, removals]).toEqual(['complete', []]);
+    await answer(harness, await runAwaitingApproval(harness, renamed, 'two', { intent: 'destroy' }));
+    expect(removals).toEqual(['./remove APP=shop V=1', './remove APP=shop V=2']);
+  });
+});
