@@ -97,7 +97,8 @@ function merge(request: SimRequest, ctx: Context): SimResponse {
 function remove(request: SimRequest, ctx: Context): SimResponse {
   const found = objectAt(ctx, request.path);
   if (!found) return absent(ctx, request.path);
-  found.deleted = true;
+  // Only the path is needed afterwards, and the body may hold tokens.
+  Object.assign(found, { deleted: true, body: {} });
   return { status: 204 };
 }
 
