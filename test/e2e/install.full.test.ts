@@ -37,9 +37,17 @@ const env = {
   PATH,
   npm_config_prefer_offline: 'true',
   npm_config_audit: 'false',
+  npm_config_fetch_timeout: '60000',
   npm_config_update_notifier: 'false',
 };
 const run = (cwd: string, command: string, ...args: string[]) => promisify(execFile)(command, args, { cwd, env });
+
+/** npm can wait for a stalled download without end, so an installation gets five minutes and a second attempt. */
+async function install(cwd: string, ...args: string[]): Promise<void> {
+  const attempt = () =>
+    promisify(execFile)('npm', ['install', ...args], { cwd, env, timeout: 300_000, killSignal: 'SIGKILL' });
+  await attempt().catch((error: { killed?: boolean }) => (error.killed ? attempt() : Promise.reject(error)));
+}
 
 async function commit(cwd: string, ...options: string[]): Promise<void> {
   await run(cwd, 'git', ...options, 'add', '--all');
@@ -102,7 +110,7 @@ test('the prepare script builds nothing in a checkout', async () => {
 test('a tarball installed globally runs apply --sim outside the checkout', async () => {
   if (!packedTarball) await run(clone, 'npm', 'pack', '--pack-destination', folder);
   const prefix = join(folder, 'global');
-  await run(folder, 'npm', 'install', '--global', '--prefix', prefix, packedTarball ?? tarballIn(folder));
+  await install(folder, '--global', '--prefix', prefix, packedTarball ?? tarballIn(folder));
   await expectWorkingPackage(join(prefix, 'lib/node_modules/lockkeeper'), join(prefix, 'bin/lockkeeper'));
 });
 
@@ -110,7 +118,7 @@ test('a git URL installed into a project runs apply --sim outside the checkout',
   const project = join(folder, 'project');
   mkdirSync(project);
   writeFileSync(join(project, 'package.json'), '{"private":true}');
-  await run(project, 'npm', 'install', `git+file://${origin}`);
+  await install(project, `git+file://${origin}`);
   await expectWorkingPackage(join(project, 'node_modules/lockkeeper'), join(project, 'node_modules/.bin/lockkeeper'));
 });
 
