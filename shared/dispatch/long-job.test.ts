@@ -2,11 +2,11 @@
 import { describe, expect, test } from 'vitest';
 import type { LineMessage } from '../../events/line-message.ts';
 import { commandLine, createCommandHarness } from '../../test/support/harness/commands.ts';
-import { pass } from '../../test/support/harness/deliver-until.ts';
+import { holdBack, pass } from '../../test/support/harness/deliver-until.ts';
 import type { Harness } from '../../test/support/harness/harness.ts';
 import { createStackHarness, stackLine } from '../../test/support/harness/stacks.ts';
 import type { RunLine } from '../model/run/run-line.ts';
-import { lineMessageOf, queueStep } from '../store/runs/phase.ts';
+import { lineMessageOf, queueLines, queueStep } from '../store/runs/phase.ts';
 import { claimLine } from '../store/runs/run-store.ts';
 import { handleDeadLine, handleDeadStep } from './dead-letter.ts';
 import { workLine } from './work-line.ts';
@@ -34,10 +34,12 @@ async function working(kind: keyof typeof kinds, intent: 'apply' | 'plan' = 'app
     await harness.quiet();
     return [(await harness.run(id)).outcome, harness.runner.began.length];
   }
-  return { harness, run, finish, wake: () => queueStep(harness.world(), run) };
+  /** As the end of a tool job or a local command does. */
+  const wakeLine = () => queueLines(harness.world(), run, ['slow']);
+  return { harness, run, finish, wakeLine, wake: () => queueStep(harness.world(), run) };
 }
 
-test('two hours of polls and sweeps keep one message, and cost one poll per sweep', async () => {
+test('two hours of polls and sweeps keep one message, and a sweep adds no poll', async () => {
   const { harness, wake, finish } = await working('command');
   const sent = () => harness.queues.sent.filter(({ queue }) => queue === 'lines').length;
   const [counts, before] = [new Set<number>(), sent()];
@@ -48,7 +50,7 @@ test('two hours of polls and sweeps keep one message, and cost one poll per swee
   }
   const period = Math.min(10_000, harness.world().timing.leaseTtl / 3);
   expect([...counts]).toEqual([1]);
-  expect(sent() - before).toBeLessThanOrEqual((120 * minute) / period + 2 * 8);
+  expect(sent() - before).toBeLessThanOrEqual((120 * minute) / period);
   expect(await finish()).toEqual(['complete', 1]);
 });
 
@@ -58,8 +60,8 @@ describe.each([
   ['stack', 'plan'],
 ] as const)('a running %s, in a run that is to %s,', (kind, intent) => {
   test('has one message after a wake every second', async () => {
-    const { harness, wake, finish } = await working(kind, intent);
-    for (let second = 0; second < 40; second++) await wake().then(() => pass(harness, 1000));
+    const { harness, wakeLine, finish } = await working(kind, intent);
+    for (let second = 0; second < 40; second++) await wakeLine().then(() => pass(harness, 1000));
     await pass(harness, minute);
     expect(lineMessages(harness)).toHaveLength(1);
     expect(await finish()).toEqual(['complete', 1]);
@@ -115,6 +117,16 @@ test('a wake that meets a claim is not handed back, and continues the line if th
   await workLine(harness.world(), lineMessageOf(run, 'slow'));
   await pass(harness, 12 * minute);
   expect([lineMessages(harness).length, harness.logged.filter(({ level }) => level === 'warn')]).toEqual([1, []]);
+  expect(await finish()).toEqual(['complete', 1]);
+});
+
+test('a wake queues a polling line only once its poll is overdue', async () => {
+  const { harness, wake, finish } = await working('command');
+  await wake().then(() => pass(harness, 0));
+  expect(lineMessages(harness)).toHaveLength(1);
+  holdBack(harness);
+  harness.clock.advance(2 * minute);
+  await wake();
   expect(await finish()).toEqual(['complete', 1]);
 });
 
