@@ -5,6 +5,7 @@ import { runScope } from '../../model/run/run-scope.ts';
 import { readClaimByHash } from '../../store/lease/claim.ts';
 import { isLive, readLease } from '../../store/lease/lease.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
+import { readRunLine } from '../../store/runs/run-store.ts';
 import type { StackContext } from './job.ts';
 
 /**
@@ -23,6 +24,10 @@ export async function applyAhead(job: StackContext, stack: string): Promise<stri
 async function applyingRun({ ports, run }: StackContext, scope: string, stack?: string): Promise<string | undefined> {
   const lease = await readLease(ports, scope);
   if (!lease || lease.holder === run.id || !isLive(lease, ports.clock.now())) return undefined;
-  const jobs = (await readLedger(ports.table, scope)).map(({ external }) => external).filter(isJobOpen);
-  return jobs.find((one) => stack === undefined || one.stack === stack)?.run;
+  for (const { line, external } of await readLedger(ports.table, scope)) {
+    if (!isJobOpen(external) || (stack !== undefined && external.stack !== stack)) continue;
+    // A line that is itself trying to get the lock does not hold it.
+    if ((await readRunLine(ports.table, external.run, line))?.lockWait?.holder === undefined) return external.run;
+  }
+  return undefined;
 }
