@@ -5,11 +5,12 @@
  * - `emulators`: starts emulators or commands. These files reuse processes of their own, which `restore-process.ts` resets.
  * - `shared`: changes nothing in its process.
  * - `mocked`: like `isolated`, but loaded by Vite, which replaces modules. All others are loaded by Node.js, which is faster.
- * - `cluster`: like `isolated`, for the files that use Kubernetes. They run last, because an idle cluster is not free.
+ * - `cluster`: like `isolated`, for the files that use Kubernetes. They run late, because an idle cluster is not free.
+ * - `background`: collects slow work that its global setup started, so it runs last and has no need to wait.
  *
  * A run takes them in this order. The first two wait most, so `.ci/run` runs its other steps beside them.
  */
-export const isolations = ['isolated', 'emulators', 'shared', 'mocked', 'cluster'] as const;
+export const isolations = ['isolated', 'emulators', 'shared', 'mocked', 'cluster', 'background'] as const;
 export type Isolation = (typeof isolations)[number];
 
 const usesCluster = /\bhasCluster\(\)/;
@@ -54,6 +55,7 @@ const startsManyPrograms = new RegExp(
 );
 
 export function isolationOf(file: string, source: string): Isolation {
+  if (/\binject\('backgroundApply'\)/.test(source)) return 'background';
   if (replacesModules.test(source)) return 'mocked';
   if (usesCluster.test(source)) return 'cluster';
   if (processState.test(source) || startsManyPrograms.test(file)) return 'isolated';
