@@ -22,6 +22,7 @@ import type { JobContext } from './driver/driver.ts';
 import { drivers } from './drivers.ts';
 import { installTool } from './install/install.ts';
 import { withSignInAdvice, writeSignIn } from './process/cloud-sign-in.ts';
+import { jobIdVariable } from './process/detached.ts';
 import type { PrivateFolder } from './process/private-folder.ts';
 import { createProcessRunner } from './process/run-tool.ts';
 import { sharingAnswers } from './process/same-answer.ts';
@@ -131,6 +132,7 @@ function createContext(
         PATH: [...installed, runtime.path].join(':'),
         HOME: home,
         TMPDIR: tmp,
+        [jobIdVariable]: folder.jobId,
       };
       return sharingAnswers(runs({ cwd, environment, ending, graceMs, guard: folder.guard }), environment.PATH);
     },

@@ -136,7 +136,9 @@ describe('the tool job process', () => {
     for (const { environment } of tool.calls()) {
       expect(environment).toMatchObject({ TOKEN: 'CANARY-environment' });
       expect(JSON.stringify(environment)).not.toContain('CANARY-of-the-job');
-      expect(Object.keys(environment).filter((name) => /^(AWS_|LOCKKEEPER_|BUCKET|CODEBUILD)/.test(name))).toEqual([]);
+      expect(Object.keys(environment).filter((name) => /^(AWS_|LOCKKEEPER_|BUCKET|CODEBUILD)/.test(name))).toEqual([
+        'LOCKKEEPER_JOB_ID',
+      ]);
     }
     expect(readdirSync(jobs)).toEqual([]);
   });

@@ -97,6 +97,7 @@ describe('a stack of a pull request', () => {
         'AWS_SECRET_ACCESS_KEY',
         'AWS_SESSION_TOKEN',
         'HOME',
+        'LOCKKEEPER_JOB_ID',
         'PATH',
         'TMPDIR',
       ]);

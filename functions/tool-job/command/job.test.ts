@@ -62,8 +62,8 @@ test('setup gets only its own variables, and neither gets those of the job [SEC-
   const names = 'env | cut -d= -f1 | grep -vxE "PWD|OLDPWD|SHLVL|_" | sort | xargs';
   const setup = { text: `${names}; echo made > made.txt`, environment: { NPM_TOKEN: 'x' } };
   expect(printed(await run(`${names}; cat made.txt`, { setup }))).toEqual([
-    'CI HOME NPM_TOKEN PATH TMPDIR',
-    'BRANCH CI DATABASE_URL HOME LOCKKEEPER_OUTPUT PATH STARTED TMPDIR',
+    'CI HOME LOCKKEEPER_JOB_ID NPM_TOKEN PATH TMPDIR',
+    'BRANCH CI DATABASE_URL HOME LOCKKEEPER_JOB_ID LOCKKEEPER_OUTPUT PATH STARTED TMPDIR',
     'made',
   ]);
 });

@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto';
 import {
   chmodSync,
   lstatSync,
@@ -11,10 +12,13 @@ import {
 } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import { endDetached } from './detached.ts';
 import { startWatchdog, type Watchdog } from './watchdog.ts';
 
 export interface PrivateFolder {
   readonly path: string;
+  /** Marks the processes that work in the folder. They end before it is removed. */
+  readonly jobId: string;
   /** Removes the folder if this process crashes. */
   readonly guard: Pick<Watchdog, 'watch' | 'unwatch'>;
   /** Never throws, so that a failed cleanup cannot hide the job's outcome. */
@@ -37,13 +41,15 @@ export function createPrivateFolder(tmp: string, guardGraceMs?: number, name = c
   const wanted = join(realpathSync(tmp), name);
   const isFree = tryCreate(wanted) || (moveAsideIfAbandoned(wanted) && tryCreate(wanted));
   const path = isFree ? wanted : mkdtempSync(join(dirname(wanted), `${commonFolderName}-`));
-  const guard = startWatchdog(path, guardGraceMs);
+  const jobId = randomUUID();
+  const guard = startWatchdog(path, guardGraceMs, jobId);
   writeFileSync(join(path, `${ownerPrefix}${guard.pid ?? process.pid}`), '');
   async function remove(): Promise<void> {
+    await endDetached(jobId);
     if (await tryRemove(path)) guard.release();
     else guard.abandon();
   }
-  return { path, guard, remove };
+  return { path, jobId, guard, remove };
 }
 
 function tryCreate(path: string): boolean {

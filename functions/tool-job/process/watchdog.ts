@@ -1,8 +1,9 @@
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
+import { jobIdVariable } from './detached.ts';
 
 /**
  * Each input line gives the running process group and whether it was already interrupted; "done" means a clean exit. If the pipe closes
- * without "done", the job has crashed: the script interrupts the group, kills it after the grace period and removes the job's folder. Unsaved
+ * without "done", the job has crashed: the script interrupts the group, kills it after the grace period, kills what detached from it and removes the job's folder. Unsaved
  * state can no longer be encrypted, so it is moved to a private sibling folder. The script keeps the job's stderr open so that the runner sees
  * the job as running until cleanup ends.
  */
@@ -16,6 +17,11 @@ if [ -n "$group" ]; then
     ticks=$((ticks - 1)); sleep 0.1
   done
 fi
+for round in 1 2 3 4 5; do
+  left=$([ -z "$3" ] || grep -lsF "$3" /proc/[0-9]*/environ | cut -d/ -f3)
+  [ -n "$left" ] || break
+  kill -KILL $left 2>/dev/null; sleep 0.1
+done
 find "$1" -name errored.tfstate -type f 2>/dev/null | while IFS= read -r state; do kept=$(mktemp -d "$1-unsaved-XXXXXX") && mv "$state" "$kept/"; done
 rm -rf "$1"`;
 
@@ -36,8 +42,9 @@ export interface Watchdog {
  * Starts a process that stops the tool and removes the job's folder if this process crashes. An unsupervised tool would keep writing (P9), and
  * the folder contains secrets.
  */
-export function startWatchdog(folder: string, graceMs = 45_000): Watchdog {
-  const watchdog = spawn('/bin/sh', ['-c', script, 'guard', folder, String(Math.ceil(graceMs / 100))], {
+export function startWatchdog(folder: string, graceMs = 45_000, jobId?: string): Watchdog {
+  const marker = jobId === undefined ? '' : `${jobIdVariable}=${jobId}`;
+  const watchdog = spawn('/bin/sh', ['-c', script, 'guard', folder, String(Math.ceil(graceMs / 100)), marker], {
     detached: true,
     env: { PATH: '/usr/bin:/bin' },
     stdio: ['pipe', 'ignore', 'inherit'],

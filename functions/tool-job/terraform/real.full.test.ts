@@ -375,7 +375,7 @@ describe.each(there)('a job with the real %s', (tool) => {
     );
     expect(outcome).toMatchObject({ did: 'applied' });
     const seen = /\(local-exec\): (CHECKPOINT.*)/.exec(outcome.toolOutput)?.[1]?.split(' ') ?? [];
-    const ours = ['CHECKPOINT_DISABLE', 'GIVEN', 'HOME', 'PATH', 'TMPDIR'];
+    const ours = ['CHECKPOINT_DISABLE', 'GIVEN', 'HOME', 'LOCKKEEPER_JOB_ID', 'PATH', 'TMPDIR'];
     expect(seen.filter((name) => name !== '' && !/^(TF_|_$|PWD$|SHLVL$|OLDPWD$)/.test(name))).toEqual(ours);
   });
 

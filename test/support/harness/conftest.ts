@@ -38,7 +38,7 @@ export function conftestOn(harness: Harness, program: 'fake' | 'real' = 'fake'):
     const path = mkdtempSync(join(tmpdir(), 'lockkeeper-conftest-'));
     const guard = { watch: () => undefined, unwatch: () => undefined };
     return executeWork(work, {
-      folder: { path, guard, remove: async () => rmSync(path, { recursive: true }) },
+      folder: { path, jobId: path, guard, remove: async () => rmSync(path, { recursive: true }) },
       object: async (name) => harness.bucket.bodies(name).at(-1),
       path: process.env['PATH'] ?? '',
       began: new Date(harness.clock.now()).toISOString(),

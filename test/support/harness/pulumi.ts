@@ -65,6 +65,7 @@ export function createPulumiHarness(
     return executeWork(work, {
       folder: {
         path,
+        jobId: path,
         guard: { watch: () => undefined, unwatch: () => undefined },
         remove: async () => rmSync(path, { recursive: true }),
       },
