@@ -7,7 +7,20 @@ import { controlBackoff, queueJob, type Requeue } from '../runtime/queue-job.ts'
 
 /** Processes each control message with its own set of ports. */
 export const controlJob = (open: () => Promise<Ports>, handBack: Requeue, log: () => Log) =>
-  queueJob({ message: controlMessage, open, log, handBack, work: controlStep, claimDelay: controlBackoff, isSwept });
+  queueJob({
+    message: controlMessage,
+    open,
+    log,
+    handBack,
+    work: controlStep,
+    claimDelay: controlBackoff,
+    failureDelay,
+    isSwept,
+  });
+
+/** A local command waits for its run, and a CI job's count of receives ends with it. Its ten receives take a minute. */
+const failureDelay = ({ mode }: Ports, receives: number): number | undefined =>
+  mode === 'local' ? receives : undefined;
 
 /** A CLI command is left out, because its caller stops waiting and it must not take effect hours later. A step stores a task token before it asks GitHub. */
 const isSwept = (message: ControlMessage): boolean => 'run' in message && !isCommandId(message.run);

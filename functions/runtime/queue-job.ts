@@ -23,6 +23,8 @@ export interface QueueJob<M extends object, W extends LoggingPorts> {
   readonly work: (ports: W, message: M) => Promise<void>;
   /** Retry delay in seconds when another worker holds the claim. Defaults to the claim's remaining time. */
   readonly claimDelay?: (claimEnds: number, receives: number) => number;
+  /** Retry delay in seconds after any other error. Defaults to the visibility timeout. */
+  readonly failureDelay?: (ports: W, receives: number) => number | undefined;
   /** Whether the table still marks the message's work as due, so that the sweep sends it again. */
   readonly isSwept?: (message: M) => boolean;
 }
@@ -56,7 +58,10 @@ export function queueJob<M extends object, W extends LoggingPorts>(job: QueueJob
         );
         throw error;
       }
-      const retrySeconds = hostSeconds ?? redeliverySeconds(error, record, visibilitySeconds(ports));
+      const retrySeconds =
+        hostSeconds ??
+        redeliverySeconds(error, record, visibilitySeconds(ports)) ??
+        (ports && job.failureDelay?.(ports, receives));
       const fields = { ...messageFields(record, parsed), ...errorFields(error, ports), retrySeconds };
       (ports?.log ?? log())[error instanceof RetryLater ? 'warn' : 'error'](
         parsed ? 'a job failed; the message will be retried' : 'a message cannot be read',

@@ -12,6 +12,7 @@ import { isDashboardRun, isUnconsumed, type RunWithRequest } from '../model/run/
 import type { RequestedApproval, RunApproval } from '../model/run/run-approval.ts';
 import type { RunLine } from '../model/run/run-line.ts';
 import { isPartialRun } from '../model/run/selection.ts';
+import { runsUncommitted } from '../model/run/uncommitted.ts';
 import { mainScope } from '../plan/scope.ts';
 import { placeText } from '../render/text/review-text.ts';
 import type { Ports } from '../runtime/ports.ts';
@@ -69,7 +70,7 @@ export async function carryDecisions(
   const previous = await registerRequest(ports, run);
   const candidates = [...previews, ...previousCandidate(ports, run, previous)];
   // mutation-point: once.same-terms
-  const same = candidates.filter((one) => one.run.approval.terms === digest);
+  const same = lines.some(runsUncommitted) ? [] : candidates.filter((one) => one.run.approval.terms === digest);
   const taken: Taken[] = [];
   // A user's latest word is on the previous request, so it comes first.
   for (const one of same.toReversed()) taken.push(await take(ports, run, one));

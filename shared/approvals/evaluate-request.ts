@@ -1,15 +1,18 @@
+import { isPermanent } from '../errors/details.ts';
 import { type Problem, problemOf } from '../errors/error.ts';
 import { RetryLater } from '../errors/retry-later.ts';
 import type { Decision } from '../model/approval/decision.ts';
 import type { Policy } from '../model/config/policy.ts';
 import { needsNoApprover, type Run, type RunWithRequest, requestKeyOf } from '../model/run/run.ts';
 import { isRemoval } from '../model/run/run-kind.ts';
+import { runsUncommitted } from '../model/run/uncommitted.ts';
 import { policyOf } from '../policy/policy.ts';
 import type { Ports } from '../runtime/ports.ts';
 import { consumeOrigins, readCurrentDecisions } from '../store/approvals/carried-decisions.ts';
 import { consumeDecisions, markDecisionIgnored } from '../store/approvals/decision.ts';
 import { loadPolicy } from '../store/repositories/load-policy.ts';
 import { logEvent } from '../store/runs/run-log.ts';
+import { readRunLines } from '../store/runs/run-store.ts';
 import { denialOf, withAllowRules } from './apply-ruling.ts';
 import { withCarriedApprovals } from './carried-authors.ts';
 import { decidedRun, loadEligibleApprovers } from './eligible-approvers.ts';
@@ -37,7 +40,10 @@ export async function evaluateApprovalRequest(
   // Local decisions do not depend on policy.
   const isByCi = ports.mode === 'local' && people.some(({ ci }) => ci);
   const needsPolicy = run.settings.ruled || isByCi || people.some(({ through }) => through !== 'machine');
-  const known = policy ?? (needsPolicy ? await loadPolicyIfValid(ports, run) : policyOf());
+  const isAwaitedLocally = ports.mode === 'local' && (decisions.length > 0 || run.approval.partial?.required === 0);
+  const load = isAwaitedLocally ? loadPolicyOrProblem : loadPolicyIfValid;
+  const known = policy ?? (needsPolicy ? await load(ports, run) : policyOf());
+  if (known && 'code' in known) return { counted: [], ignored: [], denial: known };
   if (known === undefined) return { counted: [], ignored: [] };
   if (needsNoApprover(run)) return evaluateUnprotected(ports, run, known, decisions);
   const ruling = await judgePlan(ports, run, known, request.digest);
@@ -65,6 +71,9 @@ export async function evaluateApprovalRequest(
       detail: `${ports.redactor.mask(decision.person.name)}: ${masked}`,
     });
   }
+  // The rules speak of a commit, and nobody has reviewed these files.
+  const mayAllow = ports.mode === 'local' && ruling?.verdict === 'allow';
+  if (mayAllow && (await readRunLines(ports.table, run.id)).some(runsUncommitted)) return evaluation;
   return withAllowRules(ports, run, ruling, evaluation);
 }
 
@@ -111,6 +120,17 @@ export async function markIfIgnored(ports: Ports, run: RunWithRequest, decision:
   const found = policy && (await findIgnoreReason(ports, policy, run, decision));
   if (found) await markDecisionIgnored(ports, requestKeyOf(run), decision, ports.redactor.mask(found.why));
   return found !== undefined;
+}
+
+/** A local command waits for the verdict, and nothing repairs its checkout meanwhile. */
+async function loadPolicyOrProblem(ports: Pick<Ports, 'codeHost' | 'timing'>, run: Run): Promise<Policy | Problem> {
+  try {
+    return await loadPolicy(ports, run.repository);
+  } catch (error) {
+    const problem = problemOf(error);
+    if (problem.code !== 'POLICY_INVALID' && !isPermanent(problem)) throw error;
+    return problem;
+  }
 }
 
 /** An invalid policy names no approvers, so the request stays open until the policy is fixed. */

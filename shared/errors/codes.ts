@@ -184,6 +184,10 @@ export const codes = {
     'a recipe file differs from the default branch, where runs read it',
     'Commit the file and merge it into the default branch first.',
   ),
+  FILES_UNCOMMITTED: note(
+    'a stack or command of a protected run uses files that are not in its commit',
+    'Approve only if you mean to run these files. Otherwise commit, stash or ignore them, and apply again.',
+  ),
   PLUGIN_INVALID: refused(
     'a plugin in LOCKKEEPER_PLUGINS is missing, fails to load or has invalid exports',
     'Correct the plugin or LOCKKEEPER_PLUGINS, as docs/guides/plugins.md describes.',

@@ -59,6 +59,8 @@ export const fieldsByCode = {
   PARAM_INVALID: { param: text, missing: text },
   /** The first changed resource, and `edits` if there are several. `ways` are the commands that resolve the drift. */
   DRIFT_CHANGED: { key: text, wantsOther: flag, edits, ways: textMap },
+  /** `digest`: of the files that differ from the commit. */
+  FILES_UNCOMMITTED: { digest: text },
   ADOPT_REQUIRED: { key: text },
   OWNED_BY_OTHER_SCOPE: { key: text },
 } satisfies { readonly [C in Code]?: Fields };

@@ -19,6 +19,7 @@ const exempt: readonly string[] = Object.values({
     'STATE_EPHEMERAL',
     'STATE_REQUIRED',
     'GIT_FAILED',
+    'FILES_UNCOMMITTED',
     'INIT_INCOMPLETE',
     'RECIPE_NOT_MERGED',
     'PLUGIN_INVALID',

@@ -1,3 +1,5 @@
+import { remoteOf } from '../../../shared/platform/git/default-tip.ts';
+import { gitIn } from '../../../shared/platform/git/git.ts';
 import { git, gitFetch, isShallow } from './git.ts';
 import type { Release } from './release.ts';
 
@@ -36,4 +38,16 @@ export async function fetchMissing(
   // Without a merge base, as in a checkout of one commit, the default branch's changes look like the pull request's.
   if ((await isShallow(folder)) && (await has(tracking)) && !(await git(folder, 'merge-base', sha, tracking)).ok)
     await gitFetch(folder, '--no-recurse-submodules', `--deepen=${depth}`, 'origin', sha);
+}
+
+/** Fetches a commit by its id if the checkout lacks it. Hosts serve one for a while after it has left every branch. A failure is only noted. */
+export async function fetchCommit(folder: string, sha: string, note: (text: string) => void): Promise<void> {
+  const found = await git(folder, 'rev-parse', '--verify', '--quiet', '--end-of-options', `${sha}^{commit}`);
+  if (found.ok || found.status !== 1 || !/^[0-9a-f]{40,64}$/.test(sha)) return;
+  const { remote } = await remoteOf(gitIn(folder)).catch(() => ({ remote: undefined }));
+  if (remote === undefined) return;
+  const limit = (await isShallow(folder)) ? [`--depth=${depth}`] : [];
+  const fetched = await gitFetch(folder, '--no-recurse-submodules', ...limit, remote, sha);
+  const what = `commit ${sha.slice(0, 7)} from ${remote}`;
+  note(fetched.ok ? `Fetched ${what}: it was not in this checkout.` : `Could not fetch ${what}: ${fetched.stderr}`);
 }

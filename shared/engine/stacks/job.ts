@@ -129,7 +129,14 @@ export function sourceProblem({ settings }: StackContext['run'], commit: string)
   const source = settings.sources?.[commit];
   if (source && !('problem' in source)) return undefined;
   const why = source === undefined ? 'they were not stored' : source.problem.message.replace(/\.$/, '');
-  return { code: 'SOURCE_UNUSABLE', message: `The files of commit ${commit.slice(0, 7)} are unavailable: ${why}.` };
+  const message = `The files of commit ${commit.slice(0, 7)} are unavailable: ${why}.`;
+  if (source === undefined || source.problem.code === 'SOURCE_TOO_LARGE') return { code: 'SOURCE_UNUSABLE', message };
+  const push = `git push origin ${commit}:refs/heads/restore-${commit.slice(0, 7)}`;
+  return {
+    code: 'SOURCE_UNUSABLE',
+    message,
+    hint: `If a clone still has the commit, run \`${push}\` there, and try again.`,
+  };
 }
 
 export const checkStackRunnable = (

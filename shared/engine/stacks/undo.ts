@@ -97,7 +97,7 @@ async function undoStack(job: StackUndoContext, entry: Entry, isRemoved: (entry:
   if (known.createdBy === 'adopted') return keep(wasThereBefore);
   const only = destroyableAddresses(known);
   const resolved = resolveFromEntry(job, entry);
-  const problem = checkStackRunnable(job, resolved);
+  const problem = whyNotRemovable(job, resolved);
   if (problem) return { result: { ...emptyResult, status: 'destroy_failed', problem } };
   const expected = entry.stack?.observed && { expects: stateId(entry.stack.observed) };
   const ran = await runUnderLease(
@@ -303,6 +303,16 @@ async function recordFailedDestroy(
   };
 }
 
+function whyNotRemovable(
+  job: Parameters<typeof checkStackRunnable>[0] & Pick<StackUndoContext, 'line'>,
+  resolved: ResolvedStack,
+): Problem | undefined {
+  const problem = checkStackRunnable(job, resolved);
+  if (problem?.code !== 'SOURCE_UNUSABLE') return problem;
+  const giveUp = `To finish without the files, delete the stack’s resources yourself, then run ${forgetCommand(job.line.spec.id, job.run)}.`;
+  return { ...problem, hint: [problem.hint, giveUp].filter(Boolean).join(' ') };
+}
+
 /** The files of a destroy are those of the last release, so editing them is not enough. */
 function destroyProblem(
   { run, line }: Pick<StackUndoContext, 'run' | 'line'>,
@@ -380,7 +390,7 @@ export async function planStackRemoval(
   const known = withEarlierJob(ports, entry, job.ledger.left);
   if (known.createdBy === 'adopted') return keep(wasThereBefore);
   const resolved = resolveFromEntry(job, entry);
-  const problem = checkStackRunnable(job, resolved);
+  const problem = whyNotRemovable(job, resolved);
   if (problem) return { result: { ...emptyResult, status: 'error', problem } };
   const request = stackRequest(job, resolved, { do: 'plan', destroys: true, lock: true, drift: false });
   const ran = await runForPlan(job, line, request);

@@ -1,5 +1,5 @@
 /**
- * The stored source of a job: a gzipped tar whose pax global comment is JSON with the commit and the gaps.
+ * The stored source of a job: a gzipped tar whose pax global comment is JSON with the commit, the gaps and what is not committed.
  * Sources stored by earlier versions have no comment, or the commit id that `git archive` puts there.
  */
 import { gzipSync } from 'node:zlib';
@@ -17,15 +17,23 @@ export interface Gap {
   readonly folder?: boolean | undefined;
 }
 
+/** A path at which the working tree differs from its commit. `.` stands for the rest of a long list. */
+export interface UncommittedFile {
+  readonly path: string;
+  readonly change: 'untracked' | 'edited' | 'deleted';
+}
+
 export interface Checkout {
   readonly files: readonly TarFile[];
   readonly gaps: readonly Gap[];
   readonly commit?: string | undefined;
+  readonly uncommitted?: readonly UncommittedFile[] | undefined;
 }
 
 const manifest = z.object({
   commit: z.string().optional(),
   gaps: z.array(z.object({ path: z.string(), reason: z.string(), folder: z.boolean().optional() })),
+  uncommitted: z.array(z.object({ path: z.string(), change: z.enum(['untracked', 'edited', 'deleted']) })).optional(),
 });
 
 /** Total size of the files that are held in memory to be packed. */
@@ -58,9 +66,13 @@ export function mountedAt(folder: string, { files, gaps }: Checkout): Checkout {
 }
 
 /** Packs a checkout. Above the size limit its largest files become gaps. @throws LockkeeperError SOURCE_TOO_LARGE */
-export function packCheckout({ files, gaps, commit }: Checkout, limit = maxSourceBytes): Uint8Array {
+export function packCheckout({ files, gaps, commit, uncommitted }: Checkout, limit = maxSourceBytes): Uint8Array {
   if (files.length > maxEntries) throw sourceTooLarge();
-  const packed = packedFiles(files, 'source', files.length === 0 ? undefined : JSON.stringify({ commit, gaps }));
+  const packed = packedFiles(
+    files,
+    'source',
+    files.length === 0 ? undefined : JSON.stringify({ commit, gaps, uncommitted }),
+  );
   if (packed.length <= limit) return packed;
   const dropped = new Set<string>();
   let size = packed.length;
@@ -71,7 +83,12 @@ export function packCheckout({ files, gaps, commit }: Checkout, limit = maxSourc
   }
   if (dropped.size === files.length) throw sourceTooLarge();
   return packCheckout(
-    { files: files.filter(({ path }) => !dropped.has(path)), gaps: [...gaps, ...[...dropped].map(sizeGap)], commit },
+    {
+      files: files.filter(({ path }) => !dropped.has(path)),
+      gaps: [...gaps, ...[...dropped].map(sizeGap)],
+      commit,
+      uncommitted,
+    },
     limit,
   );
 }

@@ -20,6 +20,17 @@ const versionFiles = [
 
 /** @param patterns further files and folders, relative to the stack's folder. */
 export function watchFiles(committed: SourceTree, stack: Stack, patterns: readonly string[]): WatchedFiles {
+  const found = findWatched(committed, stack, patterns);
+  if ('reason' in found) return found;
+  return { digest: digestFiles(committed, found.paths), ...(found.readsCommit ? { readsCommit: true } : {}) };
+}
+
+/** The files that a stack reads, or why they cannot be told. */
+export function findWatched(
+  committed: SourceTree,
+  stack: Stack,
+  patterns: readonly string[],
+): { readonly paths: ReadonlySet<string>; readonly readsCommit: boolean } | { readonly reason: string } {
   const root = resolvePath(committed, '.', stack.root.path) ?? stack.root.path;
   const stacks = stackFoldersAbove(committed, root);
   if (!committed.folders.has(root) && !stack.setup && stacks.length === 0)
@@ -43,10 +54,7 @@ export function watchFiles(committed: SourceTree, stack: Stack, patterns: readon
   if (gap !== undefined) return { reason: `the content of ${gap.slice(0, 200)} is unavailable` };
   addLinks(tree, paths);
   const text = [...texts.values(), JSON.stringify(stack)].join('\n');
-  return {
-    digest: digestFiles(tree, paths),
-    ...(/rev-parse\b[^)\]]{0,80}\bHEAD\b/.test(text) ? { readsCommit: true } : {}),
-  };
+  return { paths, readsCommit: /rev-parse\b[^)\]]{0,80}\bHEAD\b/.test(text) };
 }
 
 /** Nothing tells what a command reads, so every file counts until the line lists some. */

@@ -1,6 +1,7 @@
 import { sharedSettingWarnings } from '../../engine/inspect/shared-settings.ts';
-import { combinedError } from '../../errors/details.ts';
+import { combinedError, requestOf } from '../../errors/details.ts';
 import { codedError, type Problem, problemOf } from '../../errors/error.ts';
+import { RetryLater } from '../../errors/retry-later.ts';
 import type { ActiveLine } from '../../model/config/plan.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import type { Run } from '../../model/run/run.ts';
@@ -170,13 +171,27 @@ export async function loadPlanOrEndRun(
     const { selection } = run.request.options;
     return selection ? { ...loaded, ...selectLines(ports, run, selection, loaded) } : loaded;
   } catch (error) {
-    const problem = problemOf(error);
+    const problem = goneCommit(ports, run, problemOf(error)) ?? problemOf(error);
     if (!endsTheRun(problem)) throw error;
     const masked = maskProblem(ports, problem);
     await beforeEnd?.(masked);
     await closeEarly(ports, run, 'failed', problem.message, masked);
     return undefined;
   }
+}
+
+/** GitHub may not serve a commit in the first seconds after its push. */
+const commitGraceMs = 15_000;
+
+/** @throws RetryLater while the commit may still appear. */
+function goneCommit({ clock }: Pick<Ports, 'clock'>, { commit, request }: Run, cause: Problem): Problem | undefined {
+  if (requestOf(cause).refusal !== 'unknown-commit') return undefined;
+  if (clock.now() - Date.parse(request.startedAt) < commitGraceMs) throw new RetryLater(cause.message, 5);
+  return {
+    code: 'PLAN_MISSING',
+    message: `GitHub does not have commit ${commit.slice(0, 7)}, so its plan cannot be read.`,
+    hint: 'Push the commit again, or start a run of the branch’s current commit.',
+  };
 }
 
 /** Plan and policy errors end the run. Infrastructure errors are retried. */

@@ -29,6 +29,8 @@ import { clusterLimits } from './cluster-limits.ts';
 import { codeFilesIn } from './code-files.ts';
 import { declaresDestroy, readableCheckouts, teardownsIn, withCommandSettings } from './prepare-commands.ts';
 import { protectedByPolicy } from './protected-by-policy.ts';
+import { failsItsLines, pastLinesWithoutFiles } from './unavailable-files.ts';
+import { withUncommittedFiles } from './uncommitted-files.ts';
 import { withWatchedFiles } from './watch-stacks.ts';
 
 /** The environment's tool settings from policy. Empty if policy has no `stacks` section, so older stacks can still be destroyed. */
@@ -129,15 +131,19 @@ export async function withStacks(
  * other code host errors are thrown.
  */
 async function storeSources(
-  ports: Pick<Ports, 'objects' | 'codeHost' | 'keys' | 'ids'>,
+  ports: Pick<Ports, 'objects' | 'codeHost' | 'keys' | 'ids' | 'mode'>,
   run: Run,
   commits: readonly string[],
-): Promise<Pick<RunSettings, 'sources'>> {
-  const wanted = [...new Set(commits)];
-  if (wanted.length === 0) return {};
-  const stored: [string, CommitSource][] = [];
-  for (const commit of wanted) stored.push([commit, (await storeSource(ports, run, commit)).source]);
-  return { sources: { ...run.settings.sources, ...Object.fromEntries(stored) } };
+): Promise<{ readonly sources: Record<string, CommitSource>; readonly archives: ReadonlyMap<string, Uint8Array> }> {
+  const sources = { ...run.settings.sources };
+  const archives = new Map<string, Uint8Array>();
+  for (const commit of new Set(commits)) {
+    const { source, archive } = await storeSource(ports, run, commit);
+    sources[commit] = source;
+    // Only a local one can be a working tree, and a function's memory is limited.
+    if (archive && ports.mode === 'local') archives.set(commit, archive);
+  }
+  return { sources, archives };
 }
 
 /**
@@ -149,20 +155,20 @@ export async function withRunSource(
   run: Run,
   lines: readonly PhaseLine[],
   work: 'plan' | 'apply',
-  { ruled }: RunSettings = {},
+  { ruled, protects = run.settings.protects ?? [] }: RunSettings = {},
 ): Promise<Pick<RunSettings, 'sources'> & { readonly lines: readonly PhaseLine[] }> {
   if (!lines.some(({ spec }) => usesToolJob(spec) && spec.deferred === undefined)) return { lines };
   const isKept = work === 'apply' && lines.some(({ spec }) => declaresDestroy(ports, spec));
   const { source, archive } = await storeSource(ports, run, run.commit, isKept ? teardownPrefix : sourcesPrefix);
-  const watched = archive ? withWatchedFiles(ports, lines, archive) : lines;
+  const archivesOf = (spec: LineSpec): Uint8Array[] => (archive && usesToolJob(spec) ? [archive] : []);
+  const checked = protects.length > 0 ? await withUncommittedFiles(ports, run, lines, archivesOf) : lines;
+  const watched = archive ? withWatchedFiles(ports, checked, archive) : checked;
   const codeOf = archive && ruled && codeFilesIn(ports, run, archive);
   return {
     sources: { ...run.settings.sources, [run.commit]: source },
     lines: codeOf ? watched.map((line) => ({ ...line, spec: { ...line.spec, ...codeOf(line.spec) } })) : watched,
   };
 }
-
-const lineErrorCodes: ReadonlySet<string> = new Set(['SOURCE_TOO_LARGE', 'PROVIDER_NOT_FOUND', 'PLAN_MISSING']);
 
 async function storeSource(
   ports: Pick<Ports, 'objects' | 'codeHost' | 'keys' | 'ids'>,
@@ -177,7 +183,7 @@ async function storeSource(
       source: await storeEncryptedObject(ports, `${prefix}${run.id}/`, ports.ids.fresh(), archive),
     };
   } catch (error) {
-    if (!(error instanceof LockkeeperError) || !lineErrorCodes.has(error.code)) throw error;
+    if (!(error instanceof LockkeeperError) || !failsItsLines(error.problem)) throw error;
     return { source: { problem: error.problem } };
   }
 }
@@ -207,10 +213,14 @@ export async function stacksOfRemoval(
     ...entries.flatMap((entry) => kubeconfigSecret(ports, entry) ?? []),
   ];
   const kept = await readableCheckouts(ports, teardowns);
-  const { sources } = await storeSources(ports, run, [
-    ...entries.flatMap(({ stack }) => stack?.commit ?? []),
-    ...teardowns.flatMap(({ commit, checkout }) => (checkout && kept[checkout.object] ? [] : commit)),
-  ]);
+  const commits = new Map(taken.map((line) => [line.line, commitsToRemove(line, kept)]));
+  const { sources, archives } = await storeSources(ports, run, [...commits.values()].flat());
+  const isGone = (commit: string): boolean => 'problem' in (sources[commit] ?? {});
+  const withoutFiles = new Set([...commits].flatMap(([line, needed]) => (needed.some(isGone) ? line : [])));
+  // Only a removal that needs approval is planned, which is when the caller has the policy.
+  const isProtectedRemoval = policy !== undefined || run.settings.gated;
+  const archivesOf = ({ id }: LineSpec): Uint8Array[] =>
+    (commits.get(id) ?? []).flatMap((commit) => archives.get(commit) ?? []);
   return {
     sources: {
       sources: { ...sources, ...kept },
@@ -221,16 +231,20 @@ export async function stacksOfRemoval(
       ...(holding.size > 0 ? stackSecrets(known, run) : []),
       ...addresses.filter((address) => isSecretAllowed(known, run.environment, address)),
     ],
-    give: (lines) =>
-      withStacks(
-        ports,
-        run,
-        withCommandSettings(lines, commands, ({ id }) => destroying.has(id)),
-        known,
-        ({ id }) => holding.has(id),
-      ),
+    async give(lines) {
+      const ordered = pastLinesWithoutFiles(lines, withoutFiles, holding);
+      const configured = withCommandSettings(ordered, commands, ({ id }) => destroying.has(id));
+      const given = await withStacks(ports, run, configured, known, ({ id }) => holding.has(id));
+      return isProtectedRemoval ? [...(await withUncommittedFiles(ports, run, given, archivesOf))] : given;
+    },
   };
 }
+
+/** The commits whose files the removal of a line runs. @param kept the checkouts that teardowns have kept, by object name. */
+const commitsToRemove = (line: LedgerLine, kept: Readonly<Record<string, EncryptedArtifact>>): string[] => [
+  ...line.entries.flatMap(({ stack, createdBy }) => (stack && createdBy !== 'adopted' ? stack.commit : [])),
+  ...teardownsIn(line).flatMap(({ commit, checkout }) => (checkout && kept[checkout.object] ? [] : commit)),
+];
 
 /** The links of each stack, by line id. */
 export function stackLinks(

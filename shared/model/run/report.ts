@@ -142,6 +142,8 @@ export interface PlanStale {
   readonly cause: 'state' | 'drift';
   /** The state that changed is a recipe. Not a `cause` of its own, because older CLIs reject unknown causes. */
   readonly recipe?: true;
+  /** What changed is the working tree. */
+  readonly files?: true;
   /** The stop was expected: the line is a stack that could not be planned before its dependencies were applied. */
   readonly waited?: true;
   readonly approved: string;

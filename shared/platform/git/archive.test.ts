@@ -1,9 +1,10 @@
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { readPolicyFiles } from '../../approvals/conftest/job-source.ts';
+import { openCheckout } from '../../iac/checkout/checkout.ts';
 import type { ConftestPolicy } from '../../model/config/policy.ts';
 import { gitCodeHost } from './code-host.ts';
 
@@ -86,6 +87,26 @@ describe('the files of a commit, from git', () => {
       'ä b.tf': '',
       'linked.tf': '',
     });
+  });
+
+  it('list what is not committed, even if git was told not to look', async () => {
+    git('init', '--quiet', '--initial-branch', 'main');
+    const names = ['same', 'edited', 'gone', 'assumed', 'skipped', 'restored', 'run'];
+    const head = commit({ '.gitignore': 'ignored\n', ...Object.fromEntries(names.map((name) => [name, '1'])) });
+    const listed = async () => openCheckout(await gitCodeHost(folder).archive(repository, head)).uncommitted;
+    expect(await listed()).toBeUndefined();
+    git('update-index', '--assume-unchanged', 'assumed', 'same');
+    git('update-index', '--skip-worktree', 'skipped');
+    write({ edited: '2', assumed: '2', skipped: '2', restored: '2', staged: '2', 'sql/new': '2', ignored: '2' });
+    git('add', 'staged', 'restored');
+    write({ restored: '1' });
+    rmSync(join(folder, 'gone'));
+    chmodSync(join(folder, 'run'), 0o755);
+    expect((await listed())?.map(({ path, change }) => `${path} ${change}`).join(', ')).toBe(
+      'assumed edited, edited edited, gone deleted, run edited, skipped edited, sql/new untracked, staged untracked',
+    );
+    write(Object.fromEntries(Array.from({ length: 200 }, (_, index) => [`many/${index}`, ''])));
+    expect((await listed())?.slice(200)).toEqual([{ path: '.', change: 'edited' }]);
   });
 
   it('include every file of a folder outside a repository', async () => {

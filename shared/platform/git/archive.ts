@@ -1,6 +1,7 @@
 import { maxCheckoutBytes, packCheckout } from '../../iac/checkout/checkout.ts';
 import { commitFiles } from './commit-files.ts';
 import { type Git, gitFailed } from './git.ts';
+import { uncommittedIn } from './uncommitted.ts';
 import { folderFiles, workingFiles } from './working-files.ts';
 
 /**
@@ -13,8 +14,13 @@ export async function archiveOf(git: Git, folder: string, commit: string, only?:
   if (commit.startsWith('-')) throw gitFailed(`${commit} is not a commit`);
   const budget = { bytes: maxCheckoutBytes };
   if (!git.inRepository()) return packCheckout(await folderFiles(folder, budget));
-  if (!only && (await git.line('rev-parse', '--verify', '--quiet', 'HEAD')) === commit)
-    return packCheckout({ ...(await workingFiles(folder, budget)), commit });
+  if (!only && (await git.line('rev-parse', '--verify', '--quiet', 'HEAD')) === commit) {
+    const working = await workingFiles(folder, budget);
+    const uncommitted = await uncommittedIn(folder, working);
+    return packCheckout({ ...working, commit, ...(uncommitted.length > 0 && { uncommitted }) });
+  }
+  if ((await git.line('rev-parse', '--verify', '--quiet', `${commit}^{commit}`)) === undefined)
+    throw gitFailed('this checkout does not have the commit');
   const gitDir = (await git.line('rev-parse', '--absolute-git-dir')) ?? '';
   return packCheckout({ ...(await commitFiles({ gitDir, folder }, commit, budget)), commit });
 }

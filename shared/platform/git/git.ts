@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { LockkeeperError } from '../../errors/error.ts';
+import { LockkeeperError, permanentError } from '../../errors/error.ts';
 import { withoutCredentials } from '../../redact/credentials.ts';
 import { foreignText } from '../../text/foreign-text.ts';
 
@@ -51,7 +51,14 @@ export function gitIn(folder: string, { environment, settings = [], input }: Git
         if (tooLong && error.code === 'ERR_CHILD_PROCESS_STDIO_MAXBUFFER')
           return tooLong === 'cut' ? succeed({ yes: true, bytes }) : fail(tooLong());
         const why = error.killed ? 'timed out' : describeFailure(error.code, stderr);
-        fail(gitFailed(`git ${args.find((arg) => !arg.startsWith('-')) ?? ''} ${why}`, error));
+        const message = `git ${args.find((arg) => !arg.startsWith('-')) ?? ''} ${why}`;
+        // Only a busy machine makes git time out, die of a signal or fail to start.
+        const mayPass = typeof error.code !== 'number' && error.code !== 'ENOENT';
+        fail(
+          mayPass
+            ? new LockkeeperError({ code: 'GIT_FAILED', message: `${message}.` }, { cause: error })
+            : gitFailed(message, error),
+        );
       });
       // If git ends before it has read everything, its exit status says why.
       child.stdin?.on('error', () => undefined).end(input);
@@ -69,8 +76,9 @@ export function gitIn(folder: string, { environment, settings = [], input }: Git
   };
 }
 
+/** A failure that only a change to the checkout can cure. */
 export const gitFailed = (message: string, cause?: unknown): LockkeeperError =>
-  new LockkeeperError({ code: 'GIT_FAILED', message: `${message}.` }, { cause });
+  permanentError({ code: 'GIT_FAILED', message: `${message}.` }, { cause });
 
 function describeFailure(code: unknown, stderr: Buffer): string {
   if (code === 'ENOENT') return 'failed: git is not installed';

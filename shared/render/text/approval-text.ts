@@ -236,7 +236,10 @@ export function stopText(stop: PlanStale, round: number, known: ResourceLabels =
   }
   const line = step === 'guard' ? 'The live state' : `The resources of line ${step}`;
   const state = step === 'guard' ? 'The ledger' : `The state or saved plan of line ${step}`;
-  const moved = { state: stop.recipe ? 'A recipe' : state, drift: line }[cause];
+  const moved = {
+    state: stop.recipe ? 'A recipe' : state,
+    drift: stop.files ? `The uncommitted files of line ${step}` : line,
+  }[cause];
   const next =
     replanned === null
       ? round > stopped

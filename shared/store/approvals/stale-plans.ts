@@ -33,7 +33,7 @@ export async function recordStale(
   run: Pick<Run, 'id' | 'round' | 'phase' | 'approval'>,
   step: string,
   cause: PlanStale['cause'],
-  found: ReplanResult & Pick<PlanStale, 'waited' | 'recipe'> = notReplanned,
+  found: ReplanResult & Pick<PlanStale, 'waited' | 'recipe' | 'files'> = notReplanned,
 ): Promise<boolean> {
   const approved = run.approval.consumed?.digest ?? run.approval.request?.digest ?? '';
   const entry: PlanStale = { round: run.round, step, cause, approved, ...usedApproval(run), ...found };
@@ -70,6 +70,10 @@ export const recordWaitEnded = (
 /** Ends the round because a recipe changed after the plan was made. */
 export const recordRecipeChanged = (ports: BasePorts, run: Run): Promise<boolean> =>
   recordStale(ports, run, 'guard', 'state', { ...notReplanned, recipe: true });
+
+/** Ends the round because the working tree changed after the plan was made. */
+export const recordFilesChanged = (ports: BasePorts, run: Run, line: string): Promise<boolean> =>
+  recordStale(ports, run, line, 'drift', { ...notReplanned, files: true });
 
 /** Whether the round has a stale record. The approval check and the lines test this before reading live state. */
 export async function isStale(ports: Pick<Ports, 'table'>, run: Pick<Run, 'id' | 'round'>): Promise<boolean> {

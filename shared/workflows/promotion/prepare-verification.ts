@@ -1,6 +1,6 @@
 import { definedFields } from '../../json/defined-fields.ts';
 import { closeEarly } from '../../lifecycle/finish/close-early.ts';
-import { loadPlanOrEndRun } from '../../lifecycle/prepare/load-plan.ts';
+import { loadPlanOrEndRun, protectedEnvironments } from '../../lifecycle/prepare/load-plan.ts';
 import { prepareLines } from '../../lifecycle/prepare/prepare-lines.ts';
 import { takeLease, withLeaseTtl } from '../../lifecycle/prepare/take-lease.ts';
 import { ledgerDigest, stopCandidate } from '../../lifecycle/promotion/candidate.ts';
@@ -44,5 +44,18 @@ export async function prepareVerification(ports: Ports, initial: Run, apply: str
   };
   const run = await saveRunOrRetry(ports, await setRunKind(ports, initial, 'apply', held.tookOver), { settings });
   await publishStart(ports, run);
-  await prepareLines(ports, run, loaded, { kind: 'apply', warnings: [] }, held.lease);
+  const isProtected = protectedEnvironments(ports, run, loaded).length > 0;
+  await prepareLines(
+    isProtected ? withCommittedFiles(ports) : ports,
+    run,
+    loaded,
+    { kind: 'apply', warnings: [] },
+    held.lease,
+  );
 }
+
+/** Nobody is asked, so the working tree of a local run must not be used. */
+const withCommittedFiles = ({ codeHost, ...ports }: Ports): Ports => ({
+  ...ports,
+  codeHost: { ...codeHost, archive: (repository, commit) => codeHost.archive(repository, commit, 'committed') },
+});

@@ -51,7 +51,9 @@ export function createLocalLog({ log, reporter }: Context, redactor: Redactor): 
       );
       log(JSON.stringify(redactor.maskJson(plain)));
       const code = fields['code'] ? ` (${fields['code']})` : '';
-      if (level === 'error') reporter.note(redactor.mask(`${message}${code}. Set LOCKKEEPER_DEBUG=1 for details.`));
+      const why = typeof fields['why'] === 'string' ? `: ${fields['why'].replace(/\.$/, '')}` : '';
+      if (level === 'error')
+        reporter.note(redactor.mask(`${message}${code}${why}. Set LOCKKEEPER_DEBUG=1 for details.`));
     };
   return { info: at('info'), warn: at('warn'), error: at('error') };
 }

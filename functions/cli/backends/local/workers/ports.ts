@@ -15,6 +15,7 @@ import { policyInWorkingTree } from '../../../checkout/listed-plans.ts';
 import { withoutStateVariables } from '../../../checkout/state-variables.ts';
 import type { Context } from '../../../model/context.ts';
 import { createLocalLog, type LocalStore } from '../state/store.ts';
+import { withFetchedCommits } from './fetching-host.ts';
 import { loadKeys, openSecretsFile } from './key-file.ts';
 import { localRoles } from './roles.ts';
 import { runnerHost } from './runner-host.ts';
@@ -60,9 +61,10 @@ export async function openJobPorts(
   const tools = localToolRunner(folder, { ...store, postgres }, context);
   const machine = localStateMachine(store.queues, context.log, () => store.clock.now());
   const direct = directFetch();
-  const codeHost = postgres
+  const checkout = postgres
     ? runnerHost(gitFolder, context)
     : gitCodeHost(gitFolder, { isCiJob: inCi(context.environment) });
+  const codeHost = withFetchedCommits(checkout, gitFolder, context.reporter);
   const shared: Omit<Ports, 'redactor' | 'bindOp' | 'secrets'> = {
     ...store,
     registry,

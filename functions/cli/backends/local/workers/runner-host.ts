@@ -3,7 +3,6 @@ import { remoteOf, tipOf } from '../../../../../shared/platform/git/default-tip.
 import { type Git, gitIn } from '../../../../../shared/platform/git/git.ts';
 import type { CodeHost } from '../../../../../shared/ports/code-host.ts';
 import { inCi } from '../../../checkout/ci-variables.ts';
-import { fetchMissing } from '../../../checkout/fetch-missing.ts';
 import { localGit } from '../../../checkout/local-git.ts';
 import { hostedAddress } from '../../../checkout/repository.ts';
 import { readPullRequest } from '../../../ci/pull-requests.ts';
@@ -24,11 +23,6 @@ export function runnerHost(folder: string, context: Context): CodeHost {
           `Cannot compare ${commit.slice(0, 7)} with ${base}, so \`paths\` is ignored. Check out the full history.`,
         );
       return files;
-    },
-    // A removal needs the commit that was applied, which this runner's clone may not have.
-    async archive(repository, commit, only) {
-      await fetchMissing({ folder, repository, sha: commit }, context.reporter.note);
-      return host.archive(repository, commit, only);
     },
   };
 }

@@ -1,0 +1,99 @@
+/** Tells the approver of a protected local run about files that are not in its commit, and keeps the approval to those files. */
+import { LockkeeperError, type Problem } from '../../errors/error.ts';
+import { openCheckout, type UncommittedFile } from '../../iac/checkout/checkout.ts';
+import { digestFiles, expand } from '../../iac/checkout/file-sets.ts';
+import { type SourceTree, sourceTree } from '../../iac/checkout/tree.ts';
+import { sha256 } from '../../json/sha256.ts';
+import { stackOpOf } from '../../model/op/line-kind.ts';
+import type { Run } from '../../model/run/run.ts';
+import type { LineSpec } from '../../model/run/run-line.ts';
+import { uncommittedDigest } from '../../model/run/uncommitted.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { recordFilesChanged } from '../../store/approvals/stale-plans.ts';
+import type { PhaseLine } from '../../store/runs/phase.ts';
+import { readRunLines } from '../../store/runs/run-store.ts';
+import { foreignText } from '../../text/foreign-text.ts';
+import { filesOfStack } from './watch-stacks.ts';
+
+const maxNamedFiles = 10;
+
+/**
+ * Adds the warning FILES_UNCOMMITTED to each line that would use such files. If they are not those that were approved, the plan is stale.
+ * @param archivesOf the checkouts that a line runs on. At most one is the working tree.
+ */
+export async function withUncommittedFiles(
+  ports: Ports,
+  run: Run,
+  lines: readonly PhaseLine[],
+  archivesOf: (line: LineSpec) => readonly Uint8Array[],
+): Promise<readonly PhaseLine[]> {
+  if (ports.mode !== 'local') return lines;
+  const opened = new Map<Uint8Array, WorkingTree | undefined>();
+  const checked = lines.map((line) => {
+    const archives = archivesOf(line.spec);
+    for (const archive of archives) if (!opened.has(archive)) opened.set(archive, openIfChanged(archive));
+    const working = archives.map((archive) => opened.get(archive)).find(Boolean);
+    const warning = working && warningFor(ports, line.spec, working);
+    return warning ? { ...line, spec: { ...line.spec, warnings: [...(line.spec.warnings ?? []), warning] } } : line;
+  });
+  if (run.approval.consumed) await markStaleIfChanged(ports, run, checked);
+  return checked;
+}
+
+interface WorkingTree {
+  readonly tree: SourceTree;
+  readonly commit: string;
+  readonly changed: readonly UncommittedFile[];
+}
+
+function openIfChanged(archive: Uint8Array): WorkingTree | undefined {
+  const checkout = openCheckout(archive);
+  const changed = checkout.uncommitted ?? [];
+  return changed.length === 0 ? undefined : { tree: sourceTree(checkout), commit: checkout.commit ?? '', changed };
+}
+
+function warningFor(ports: Ports, spec: LineSpec, { tree, commit, changed }: WorkingTree): Problem | undefined {
+  const used = filesUsedBy(ports, spec, tree);
+  // Nothing tells whether the line would have read a file that is gone.
+  const files = changed.filter(
+    ({ path, change }) =>
+      !used || change === 'deleted' || used.has(path) || expand(tree, path).some((one) => used.has(one)),
+  );
+  if (files.length === 0) return undefined;
+  const contents = digestFiles(
+    tree,
+    files.flatMap(({ path }) => [path, ...expand(tree, path)]),
+  );
+  const shown = files
+    .slice(0, maxNamedFiles)
+    .map(({ path, change }) => ({ path: foreignText(ports.redactor.mask(path).slice(0, 200)), change }));
+  const named = shown.map(({ path, change }) => `${path} (${change})`).join(', ');
+  const rest = files.at(-1)?.path === '.' ? 'many' : files.length - shown.length;
+  const more = rest === 0 ? '' : ` and ${rest} more`;
+  return {
+    code: 'FILES_UNCOMMITTED',
+    message: `Line ${spec.id} uses the working tree, which differs from commit ${commit.slice(0, 7)}: ${named}${more}.`,
+    details: { line: spec.id, digest: sha256(JSON.stringify([files, contents])), files: shown },
+  };
+}
+
+/** Undefined if the line can read any file, as a command can. A removal's line has no parameters to tell. */
+function filesUsedBy({ registry }: Ports, spec: LineSpec, tree: SourceTree): ReadonlySet<string> | undefined {
+  const op = stackOpOf(registry.find(spec.adapter, spec.op));
+  try {
+    return op && Object.keys(spec.params).length > 0 ? filesOfStack(tree, op, spec) : undefined;
+  } catch (error) {
+    if (error instanceof LockkeeperError) return undefined;
+    throw error;
+  }
+}
+
+/** Runs before the lines are stored again, so that a step that crashes between the two finds the same difference. */
+async function markStaleIfChanged(ports: Ports, run: Run, lines: readonly PhaseLine[]): Promise<void> {
+  const earlier = await readRunLines(ports.table, run.id);
+  const approved = new Map(earlier.map(({ spec }) => [spec.id, uncommittedDigest(spec)]));
+  const changed = lines.find(
+    ({ spec }) => spec.approved?.length !== 0 && approved.get(spec.id) !== uncommittedDigest(spec),
+  );
+  if (changed) await recordFilesChanged(ports, run, changed.spec.id);
+}

@@ -1,0 +1,33 @@
+/** GitHub no longer has a commit that a run needs. */
+import { expect, test } from 'vitest';
+import { commitOf } from '../../../test/support/harness/harness.ts';
+import { createStackHarness, stackLine } from '../../../test/support/harness/stacks.ts';
+import { LockkeeperError } from '../../errors/error.ts';
+
+test.each(['PROVIDER_NOT_FOUND', 'PROVIDER_INVALID'] as const)(
+  'a destroy fails only the stack whose archive gets %s, and removes what it depends on',
+  async (code) => {
+    const { harness, state } = createStackHarness();
+    const lines = [{ id: 'db', things: { db: '1' } }, stackLine('net', { a: '1' }, { depends_on: ['db'] })];
+    await harness.release(7, 'one', lines);
+    harness.code.onAsk = (what) => {
+      if (what === 'archive') throw new LockkeeperError({ code, message: 'GitHub does not have it.' });
+    };
+    const { id } = await harness.close(7, 'one');
+    expect(await harness.statuses(id)).toEqual({ net: 'destroy_failed', db: 'destroyed' });
+    expect([[...state().live.keys()], harness.provider.names()]).toEqual([['thing.a'], []]);
+  },
+);
+
+test('a run whose own commit stays unknown ends, and names it', async () => {
+  const { harness } = createStackHarness();
+  const { file } = harness.code.host;
+  harness.code.host.file = async (repository, path, commit) => {
+    const hasRun = harness.memory.items().some(({ item }) => item === 'run');
+    if (!hasRun || commit !== commitOf('one')) return file(repository, path, commit);
+    const details = { host: 'github', status: 404, refusal: 'unknown-commit' } as const;
+    throw new LockkeeperError({ code: 'PROVIDER_NOT_FOUND', message: 'No commit.', details });
+  };
+  const { id } = await harness.release(7, 'one', [{ id: 'db', things: { db: '1' } }]);
+  expect((await harness.report(id)).problem?.message).toMatch(/^GitHub does not have commit \w{7}/);
+});
