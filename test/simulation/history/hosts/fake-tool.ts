@@ -48,9 +48,15 @@ export function installFakeTool({ bucket, runner }: Pick<Harness, 'bucket' | 'ru
       .toString()
       .split(' ');
     const key = `app ${repository} ${name} ${environment['PLACE']}`;
-    if (verb === 'remove') apps.delete(key);
-    else apps.set(key, { id: apps.get(key)?.id ?? `app-${++created}`, value });
-    return { format: 1, toolOutput: '', did: 'applied', changes: [], differs: [], outputs: {}, resources: [] };
+    const done = { format: 1, toolOutput: '', did: 'applied', changes: [], differs: [], resources: [] } as const;
+    if (verb === 'remove') {
+      // Like a real script, it finds nothing to remove without the right id.
+      if (apps.get(key)?.id === environment['LOCKKEEPER_OUTPUT_ID']) apps.delete(key);
+      return { ...done, outputs: {} };
+    }
+    const id = apps.get(key)?.id ?? `app-${++created}`;
+    apps.set(key, { id, value });
+    return { ...done, outputs: { id: { value: id, sensitive: false } } };
   }
 
   stacks.instead = (work: ToolWork) => {

@@ -1,5 +1,6 @@
 /** Makes the applies of one step fail halfway, or take longer than a lease and a sweep. */
 
+import type { CommandWork } from '../../../../shared/model/iac/command-work.ts';
 import type { Harness } from '../../../support/harness/harness.ts';
 import { toolFailed } from '../../../support/ports/fake-stacks.ts';
 import { minute } from '../model/gates.ts';
@@ -44,11 +45,12 @@ export function installTroubles(
     if (now() < (ends.get(at.token) ?? 0)) return 'works';
     const outcome = await tool(work, at);
     if (typeof outcome === 'string' || outcome.did !== 'applied' || isRemoval(work) || !fails()) return outcome;
-    const { format, toolOutput, observed, state, changes, plan } = outcome;
+    const { format, toolOutput, observed, state, changes, plan, outputs } = outcome;
     const progress = {
       done: changes.map(({ address }) => address),
       ...(state && { state }),
       ...(plan && { planned: plan }),
+      ...('command' in work && { outputs }),
     };
     return { format, toolOutput, ...(observed && { observed }), ...toolFailed('apply-failed', progress) };
   };
@@ -63,4 +65,4 @@ export function installTroubles(
   };
 }
 
-const isRemoval = (work: object): boolean => (work as { command?: { name: string } }).command?.name === 'destroy';
+const isRemoval = (work: object): boolean => (work as Partial<CommandWork>).command?.text[0] === 'remove';

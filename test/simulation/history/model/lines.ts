@@ -229,6 +229,7 @@ export const lineKinds: Readonly<Record<LineKindName, LineKind>> = {
       op: 'run',
       run: ['deploy', name],
       destroy: ['remove', name],
+      outputs: ['id'],
       env: { PLACE: '${ctx.env} ${ctx.git.branch}' },
       when_changed: [`${name}.txt`],
     }),
