@@ -3,6 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { answer, putPolicy, runAwaitingApproval } from '../../../test/support/harness/approvals.ts';
 import { commandLine, createCommandHarness } from '../../../test/support/harness/commands.ts';
 import { commitOf, type Harness, planOf, planPath } from '../../../test/support/harness/harness.ts';
+import type { Queued } from '../../../test/support/ports/memory-queues.ts';
 import type { CommandWork } from '../../model/iac/command-work.ts';
 import type { NewRun } from '../../store/runs/create-run.ts';
 
@@ -83,6 +84,23 @@ describe('on a shared database', () => {
     await harness.quiet();
     expect(removals.sort()).toEqual(['./remove TABLE=one | db=1', './remove TABLE=two | db=1']);
     expect(harness.provider.names()).toEqual([]);
+  });
+
+  test('it fails if a user joins during the removal, and the next removal passes it on', async () => {
+    const { harness, push, close, removals } = open();
+    await push(1, [db(), seed('one')]);
+    const id = await harness.command({ intent: 'destroy', commit: 'push 1', ...ofPull(1), options: confirmed });
+    for (let step = harness.queues.take('control'); step; step = harness.queues.take('control'))
+      await harness.deliver(step);
+    const job = harness.queues.take('lines') as Queued;
+    await push(2, [db()]);
+    await harness.deliver(job);
+    await harness.quiet();
+    expect((await harness.lines(id))['seed']?.result?.problem?.message).toContain('is still used by pr-2');
+    await close(1);
+    expect(removals).toEqual([]);
+    await close(2);
+    expect(removals).toEqual(['./remove TABLE=one | db=1']);
   });
 
   test('it becomes an orphan with the database, and a prune runs it first', async () => {
@@ -240,6 +258,17 @@ describe('a pruned command', () => {
       expect(removals).toEqual(['./remove APP=shop V=1', './remove APP=shop V=2']);
     },
   );
+
+  test('keeps waiting when its successor leaves and returns, or is renamed in turn', async () => {
+    const { push, prune, removals } = open();
+    const web = deploy('web', two, { destroy: './remove --all' });
+    for (const plan of [[deploy('app', one)], [web]]) await push(1, plan);
+    await prune(1);
+    expect((await push(1, [])).drift).toHaveLength(2);
+    expect((await push(1, [web])).drift).toEqual([]);
+    await push(1, [deploy('site', { APP: 'shop', V: '3' }, { run: './up', destroy: './remove --all' })]);
+    expect([(await prune(1)).kept.length, removals]).toEqual([2, []]);
+  });
 
   test('waits for its successor in a protected environment, whose approved removal runs both', async () => {
     const { harness, removals } = open();

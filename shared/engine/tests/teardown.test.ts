@@ -10,6 +10,7 @@ import { runScope } from '../../model/run/run-scope.ts';
 import { encryptionKey } from '../../secrets/keys.ts';
 import { keysNeededBy } from '../../store/keys/key-use.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
+import { ledgerKey } from '../../table/keys.ts';
 
 type Attempt = readonly [end: FakeCommands['next'][number], writes?: Record<string, string>, line?: object];
 
@@ -224,6 +225,19 @@ test('destroy runs on the commit when the kept files have expired', async () => 
   expect(await close()).toMatchObject({ status: 'complete', ran: ['./remove ID=a'] });
   expect(commands.works().at(-1)?.source.object).toMatch(/^sources\//);
 });
+
+test.each<[unknown]>([[null], [{}], [[null]], [[{ run: 'r', at: 't', commit: 'c', destroy: null }]]])(
+  'the damaged teardowns %j are named',
+  async (teardowns) => {
+    const { harness, push } = await pushed([]);
+    const scope = runScope((await push(['succeeds', a])).run);
+    const { table } = harness.memory;
+    const entry = (await readLedger(table, scope))[0]?.entries[0];
+    const entries = [{ ...entry, command: { ...entry?.command, teardowns } }];
+    await table.write(ledgerKey(scope, 'app'), { set: { entries } }, { is: 'always' });
+    await expect(readLedger(table, scope)).rejects.toMatchObject({ code: 'RECEIPT_CORRUPT' });
+  },
+);
 
 test('a line without destroy keeps no files', async () => {
   const { harness } = await pushed([['succeeds', a, { destroy: undefined }]]);

@@ -37,18 +37,32 @@ export async function findHeirs(ports: Ports, run: Run, selected: readonly Ledge
     const from = { holder, entry: { ...stored, command: await settleCommand(ports, stored.command, holder) } };
     const user = await findResourceUser({ ports, run, scope, ledger: holder }, teardownsOf(from.entry.command));
     if (!user) live ??= await readLiveCommands(ports, run, selected);
-    const heir = user ?? findProvider(ports, run, from, live ?? []);
+    const heir = user ?? findProvider(ports, run, from, live ?? [], await readFormerHeir(ports, scope, stored));
     if (heir?.mayInherit) found.push({ from, heir });
   }
   return found;
 }
 
-/** Another scope counts only if its teardown is the same. Its commands are alike in any case, since it has the same plan. */
+/** For inherited teardowns: the command that they waited for, if it is still in the ledger. */
+async function readFormerHeir(
+  { table }: Ports,
+  scope: string,
+  { command: { inherited } }: FoundCommand['entry'],
+): Promise<FoundCommand['entry'] | undefined> {
+  const ledger = inherited ? await readLedger(table, scope) : [];
+  return ledger.map(commandOf).find((entry) => entry && entry.sequence === inherited?.heir);
+}
+
+/**
+ * Another scope counts only if its teardown is the same. Its commands are alike in any case, since it has the same plan.
+ * Inherited teardowns follow their former heir through a move or another rename.
+ */
 function findProvider(
   ports: Ports,
   run: Run,
   { entry, holder }: FoundCommand,
   live: readonly LiveCommand[],
+  formerHeir: FoundCommand['entry'] | undefined,
 ): RemainingUser | undefined {
   const scope = runScope(run);
   const isTwin = (one: LiveCommand): boolean =>
@@ -56,7 +70,9 @@ function findProvider(
       teardownsOf(entry.command).some((ours) => isSameTeardown(ports, ours, theirs)),
     );
   const isSuccessor = (one: LiveCommand): boolean =>
-    scopeAddress(one.scope).scope === run.scope && maySucceed(ports, entry, one.entry);
+    scopeAddress(one.scope).scope === run.scope &&
+    (one.entry.sequence === entry.command.inherited?.heir ||
+      [entry, formerHeir].some((old) => old && maySucceed(ports, old, one.entry)));
   const peers = live.filter((one) => rankOf(one.scope, one.holder, run) === rankOf(scope, holder, run));
   const provider = peers.find(isSuccessor) ?? peers.find(isTwin);
   if (!provider) return undefined;

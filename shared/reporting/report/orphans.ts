@@ -42,12 +42,12 @@ export function findOrphans(
   let moved: ReadonlySet<string> | undefined;
   for (const line of ledger) {
     const undeclared = unwantedIn(line, byId.get(line.line));
-    if (undeclared.size === 0 || awaitsHeir(line, ledger, byId)) continue;
+    if (undeclared.size === 0) continue;
     unfinished ??= unfinishedLines(ports, run, lines);
     moved ??= wantedWithoutEntry(lines, recorded);
     const next = line.entries.flatMap((entry): Entry[] => {
       const { orphan: _orphan, ...declared } = entry;
-      if (moved?.has(identityHash(entry))) return [declared];
+      if (moved?.has(identityHash(entry)) || awaitsHeir(entry, ledger, byId)) return [declared];
       return undeclared.has(identityHash(entry)) && !isAwaited(entry)
         ? orphaned(withDeparture(withAccount(entry, lines), run))
         : [entry];
@@ -62,12 +62,8 @@ export function findOrphans(
 }
 
 /** No plan declares inherited teardowns. They become an orphan together with the entry that they wait for. */
-function awaitsHeir(
-  { entries }: LedgerLine,
-  ledger: readonly LedgerLine[],
-  planned: ReadonlyMap<string, RunLine>,
-): boolean {
-  const heir = entries.find(({ command, orphan }) => command?.inherited && !orphan)?.command?.inherited?.heir;
+function awaitsHeir({ command }: Entry, ledger: readonly LedgerLine[], planned: ReadonlyMap<string, RunLine>): boolean {
+  const heir = command?.inherited?.heir;
   return (
     heir !== undefined &&
     ledger.some(

@@ -22,7 +22,8 @@ export interface SortedState {
 }
 
 /** The other objects are encrypted, and can be large. */
-export const mayNameObjects = (key: string): boolean => !/^(sources|tools|unsaved-state|plans\/saved)\//.test(key);
+export const mayNameObjects = (key: string): boolean =>
+  !/^(sources|teardown|tools|unsaved-state|plans\/saved)\//.test(key);
 
 /** These hold no state of an environment, and each side goes on with a copy. */
 const copiedItems: ReadonlySet<string> = new Set([
