@@ -10,7 +10,6 @@ const areSeparate = searchSize({ short: 0, long: 1 }) === 1;
 
 /** Known faults, which are being fixed. */
 const awaited: Readonly<Record<string, readonly StoryName[]>> = {
-  command: ['abandon', 'rename', 'move', 'share', 'regress', 'squash'],
   terraform: ['squash'],
   helm: ['squash'],
   manifests: ['squash'],

@@ -1,4 +1,5 @@
 /** A user with a repository, who knows Lockkeeper only by its command line and by what it prints. */
+import { join } from 'node:path';
 import { expect, type TestContext } from 'vitest';
 import { commitFiles, scratchFolder } from '../../support/tools/git/repository.ts';
 import { type Caller, caller, generousTiming } from '../cli-caller.ts';
@@ -19,8 +20,8 @@ export interface Project {
   readonly target: Target;
   readonly git: Caller['git'];
   commit(commit: Commit): void;
-  /** Deletes every branch but `main`, and their commits, as a squash merge does to a later clone. */
-  dropBranches(): void;
+  /** Deletes every branch but `main` with its commits, as a squash merge does. Returns the folder of a clone that still has them. */
+  dropBranches(): string;
   /** Adds a heading to the transcript, which a failed test prints. */
   note(text: string): void;
   /** Runs a command to its end: approves what it asks for, and does its manual steps. */
@@ -40,6 +41,10 @@ export async function openProject(row: Row, { onTestFinished, onTestFailed }: Te
   Object.assign(user.environment, { HOME: outside, NO_COLOR: '1' }, target.variables);
   user.git('branch', '--move', 'main');
   commitFiles(user.folder, { '.gitignore': '.lockkeeper\n', 'lockkeeper.yaml': policyOf(target) });
+  const origin = join(outside, 'origin.git');
+  user.git('clone', '--quiet', '--bare', '.', origin);
+  user.git('remote', 'add', 'origin', origin);
+  user.git('fetch', '--quiet', 'origin');
 
   async function once(args: readonly string[]): Promise<Outcome> {
     const before = await target.read();
@@ -71,7 +76,7 @@ export async function openProject(row: Row, { onTestFinished, onTestFailed }: Te
     target,
     git: user.git,
     commit: (commit) => commitRelease(user, target, commit),
-    dropBranches: () => dropBranches(user),
+    dropBranches: () => dropBranches(user, origin, join(outside, 'old-clone')),
     note: (text) => transcript.push(`# ${text}`),
     run,
     async succeed(...args) {
@@ -100,9 +105,12 @@ function commitRelease(user: Caller, target: Target, { id, plan, ...release }: C
   commitFiles(user.folder, { ...files, ...Object.fromEntries(planFiles) });
 }
 
-function dropBranches({ git }: Caller): void {
+function dropBranches({ git }: Caller, origin: string, oldClone: string): string {
+  git('clone', '--quiet', '--bare', '.', oldClone);
+  git('-C', oldClone, 'remote', 'set-url', 'origin', origin);
   git('switch', '--quiet', 'main');
   git('branch', '--delete', '--force', ...git('branch', '--list', '--format=%(refname:short)', 'topic-*').split('\n'));
   git('reflog', 'expire', '--expire=now', '--all');
   git('gc', '--quiet', '--prune=now');
+  return oldClone;
 }

@@ -60,7 +60,8 @@ export interface Parts {
   /** What happens to a second scope that declares the same app. */
   readonly share: { readonly secondScope: 'shares' | 'is refused' };
   readonly regress: 'plays';
-  readonly squash: 'plays';
+  /** Whether the removal reads the files of the last release from its commit. */
+  readonly squash: { readonly needsCommit: boolean };
 }
 
 export type StoryName = keyof Parts;

@@ -1,5 +1,6 @@
 /** The stories that every kind of line must pass. Each is judged by the target and by exit codes. */
 import { expect } from 'vitest';
+import { git } from '../../support/tools/git/repository.ts';
 import { adviceIn, type Outcome } from './outcome.ts';
 import { type Commit, type Project, plans } from './project.ts';
 import { type Parts, partOf, type StoryName } from './row.ts';
@@ -122,11 +123,19 @@ export const stories: { readonly [Name in StoryName]: Story<Parts[Name]> } = {
   },
 
   squash: {
-    title: 'a preview is removed although its last commit is gone',
+    title: 'a preview is removed although its last commit is gone, at once or when the advice is followed',
     tour: 'preview',
     startsWith: 'a release',
-    async play(project, app) {
-      project.dropBranches();
+    async play(project, app, { needsCommit }) {
+      const oldClone = project.dropBranches();
+      if (needsCommit) {
+        const live = await project.target.read();
+        const { exit, text } = await project.run('destroy', ...flagsOf(app));
+        expect([exit, await project.target.read()], 'a destroy without the commit').toEqual([1, live]);
+        const [, push = ''] = /`git\s+(push\s[^`]+)`/.exec(text) ?? [];
+        expect(push, 'the advice for a clone that has the commit').not.toBe('');
+        git(oldClone, ...push.split(/\s+/));
+      }
       await close(project, app);
       return undefined;
     },

@@ -25,7 +25,7 @@ export const command: Row = {
     move: 'plays',
     share: { secondScope: 'shares' },
     regress: 'plays',
-    squash: 'plays',
+    squash: { needsCommit: false },
   },
   async open({ outside, afterTest }) {
     const sim = await startSim();

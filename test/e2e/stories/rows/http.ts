@@ -35,7 +35,7 @@ export const httpResource: Row = {
     move: 'plays',
     share: { secondScope: 'shares' },
     regress: 'plays',
-    squash: 'plays',
+    squash: { needsCommit: false },
   },
   open: async (place) => ({
     ...simulatedApi(place),
@@ -69,7 +69,7 @@ export const action: Row = {
     move: 'plays',
     share: { cannot: 'Each scope sends its own request and its own undo. Equal requests need not mean one object.' },
     regress: 'plays',
-    squash: 'plays',
+    squash: { needsCommit: false },
   },
   open: async (place) => ({
     ...simulatedApi(place),
@@ -100,7 +100,7 @@ export const manual: Row = {
     move: 'plays',
     share: { cannot: 'Each scope asks for the step and for its undo, and the user decides what to do.' },
     regress: 'plays',
-    squash: 'plays',
+    squash: { needsCommit: false },
   },
   open: async (place) => ({
     ...simulatedApi(place),

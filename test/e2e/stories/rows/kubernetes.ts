@@ -55,7 +55,7 @@ export const helm: Row = {
     move: 'plays',
     share: { secondScope: 'is refused' },
     regress: 'plays',
-    squash: 'plays',
+    squash: { needsCommit: true },
   },
   open: (place) =>
     openNamespace(place, { adapter: 'helm', op: 'release', chart: 'app' }, (objects) => ({
@@ -77,7 +77,7 @@ export const manifests: Row = {
     move: 'plays',
     share: { secondScope: 'is refused' },
     regress: 'plays',
-    squash: 'plays',
+    squash: { needsCommit: true },
   },
   open: (place) =>
     openNamespace(place, { adapter: 'kubernetes', op: 'manifests', path: 'app' }, (objects) => ({

@@ -32,7 +32,7 @@ export const terraform: Row = {
     move: 'plays',
     share: { secondScope: 'is refused' },
     regress: 'plays',
-    squash: 'plays',
+    squash: { needsCommit: true },
   },
   async open({ outside }) {
     const settings = join(outside, 'tfrc');

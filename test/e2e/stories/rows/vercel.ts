@@ -15,7 +15,7 @@ export const vercel: Row = {
     move: 'plays',
     share: { secondScope: 'shares' },
     regress: 'plays',
-    squash: 'plays',
+    squash: { needsCommit: false },
   },
   async open({ afterTest }) {
     const sim = await startSim();
