@@ -8,19 +8,10 @@ import { playInOrder, stories } from './stories.ts';
 /** Before a merge, the stories of a tour share a repository, which saves almost half of the runs. At night each has its own. */
 const areSeparate = searchSize({ short: 0, long: 1 }) === 1;
 
-/** Known faults, which are being fixed. */
-const awaited: Readonly<Record<string, readonly StoryName[]>> = {
-  terraform: ['squash'],
-  helm: ['squash'],
-  manifests: ['squash'],
-};
-
 /** Declares the tests of every row with these needs. */
 export function playStories(needs: Row['needs']): void {
   for (const row of rows.filter((each) => each.needs === needs)) {
-    const played = (Object.keys(stories) as StoryName[])
-      .filter((name) => partOf(row, name))
-      .filter((name) => process.env['LOCKKEEPER_TEST_CLI'] || areSeparate || !awaited[row.name]?.includes(name));
+    const played = (Object.keys(stories) as StoryName[]).filter((name) => partOf(row, name));
     for (const names of Map.groupBy(played, (name) => (areSeparate ? name : stories[name].tour)).values())
       it.concurrent(`${row.name}: ${names.join(', ')}`, async (context) =>
         playInOrder(await openProject(row, context), names));
