@@ -1,5 +1,5 @@
 import type { Run } from '../../model/run/run.ts';
-import type { RunLine } from '../../model/run/run-line.ts';
+import { type RunLine, usesToolJob } from '../../model/run/run-line.ts';
 import { publishLockWaits } from '../../reporting/publish/publish.ts';
 import type { BasePorts, Ports } from '../../runtime/ports.ts';
 import { completeLine, queueLines } from '../../store/runs/phase.ts';
@@ -8,7 +8,7 @@ import { readLinesOfRound } from '../../store/runs/run-store.ts';
 /** A poll's number is the time at which it is due. After this much longer, its message may be lost. */
 const latePollMs = 60_000;
 
-/** Recovers from lost messages: repeats the completion step of finished lines and queues ready lines that have no live claim or poll (P2). */
+/** Recovers from lost messages: repeats the completion step of finished lines and queues ready lines that have no live claim, unless they are polling a tool job (P2). */
 export async function requeueOpenWork(
   ports: BasePorts & Pick<Ports, 'codeHost' | 'redactor' | 'mode'>,
   run: Run,
@@ -23,7 +23,8 @@ export async function requeueOpenWork(
   const now = ports.clock.now();
   // A local run's messages may have been lost with its process, and a stop must not wait for the next poll.
   const trustsPolls = ports.mode !== 'local' && !run.progress.stopping;
-  const hasPoll = ({ poll }: RunLine): boolean => trustsPolls && poll !== undefined && now < poll + latePollMs;
+  const hasPoll = ({ poll, spec }: RunLine): boolean =>
+    trustsPolls && usesToolJob(spec) && poll !== undefined && now < poll + latePollMs;
   const idle = new Set(
     lines
       .filter((line) => line.result === undefined && line.until + 2 * ports.timing.skew < now && !hasPoll(line))
