@@ -437,7 +437,7 @@ export const codes = {
   ),
   TOOL_LOCKED: fenced(
     'the wait for a stack’s state lock timed out',
-    'Run again when the lock is released. Lockkeeper never breaks this lock. If it is stale, release it with the tool.',
+    'Run again when the lock is released. Its holder may still be applying, even from another checkout or repository, so ask first. Lockkeeper never breaks this lock.',
   ),
   TOOL_UNUSABLE: line(
     'an infrastructure tool is missing or has an unsupported version',
