@@ -29,8 +29,11 @@ export function createStorage(options: StorageOptions, context: Context): LocalS
     if (!options.sim) assertUrlNotLost(context.environment);
     return createFolderStorage(options, context);
   }
-  const load = async (): Promise<LocalStorage> =>
-    (await import('./postgres/storage.ts')).createPostgresStorage(url, options, context);
+  let storage: Promise<LocalStorage> | undefined;
+  const load = (): Promise<LocalStorage> => {
+    storage ??= import('./postgres/storage.ts').then((one) => one.createPostgresStorage(url, options, context));
+    return storage;
+  };
   return {
     read: async (use) => (await load()).read(use),
     isAttended: async (store, run) => (await load()).isAttended(store, run),
