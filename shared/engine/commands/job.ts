@@ -35,9 +35,6 @@ export interface CommandRequest {
   readonly repeatable: boolean;
 }
 
-/** The `stack` of the job's record. */
-export const jobName = (name: CommandRequest['name']): string => `command ${name}`;
-
 export interface EndedCommand {
   readonly outcome: CommandOutcome | 'not-run';
   readonly record: ToolRecord | undefined;
@@ -68,7 +65,7 @@ export async function runCommand(
   const limit = limitUnderRole(role, timeLimitMs);
   const asked: StackRequest = {
     purpose: 'apply',
-    stack: jobName(request.name),
+    stack: `command ${request.name}`,
     ...limit,
     machine: definedFields({ image, size }),
     work: () => buildWork(job, request, role, limit.timeLimitMs),

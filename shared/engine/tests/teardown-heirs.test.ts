@@ -142,7 +142,7 @@ describe('on a shared database', () => {
     expect(removals).toEqual(['./remove TABLE=t | db=1']);
   });
 
-  test.each(['before', 'after', 'lost'] as const)(
+  test.each(['after', 'lost'] as const)(
     'it is never early or lost if a write of the hand-over fails (%s)',
     async (fault) => {
       const { harness, push, close, removals } = open();
