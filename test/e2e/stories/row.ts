@@ -10,7 +10,7 @@ export interface Release {
 }
 
 /** A line without its id, and what else the commit needs for it. */
-export interface Declaration {
+interface Declaration {
   readonly line: object;
   /** Lines that it depends on. */
   readonly needs?: readonly object[];

@@ -12,8 +12,8 @@ interface App extends Commit {
 
 interface Story<Part> {
   readonly title: string;
-  /** The stories of a tour can follow each other in one repository, in the order of this list. */
-  readonly tour: 'production' | 'failed preview' | 'preview';
+  /** The stories of a tour can follow each other in one repository, in the order of this list. `none` is a preview of its own. */
+  readonly tour: 'production' | 'preview' | 'none';
   readonly startsWith: 'nothing' | 'a release';
   /** @returns the app as the story leaves it, or undefined if it has removed it. */
   play(project: Project, app: App, part: Part): Promise<App | undefined>;
@@ -48,7 +48,7 @@ export const stories: { readonly [Name in StoryName]: Story<Parts[Name]> } = {
 
   abandon: {
     title: 'what a failed first release created is removed, if nobody corrects the line',
-    tour: 'failed preview',
+    tour: 'none',
     startsWith: 'nothing',
     async play(project, app) {
       await failRelease(project, app);
