@@ -15,12 +15,12 @@ const stepsPerHour = 3600 / stepSeconds;
 
 /** Counts what this process asks of SQLite, which holds the queues of both backends, and of PostgreSQL. */
 function watchStores() {
-  const counts = { sent: 0, polls: 0, queued: 0, mostQueued: 0, dead: 0, requests: 0 };
+  const counts = { sent: 0, lastPoll: 0, queued: 0, mostQueued: 0, dead: 0, requests: 0 };
   function count(sql: string, values: readonly unknown[] = []): void {
     const texts = values.filter((value) => typeof value === 'string');
     if (sql.startsWith('INSERT INTO messages')) {
       counts.sent += 1;
-      counts.polls += Number(texts.some((text) => text.includes('"poll"')));
+      counts.lastPoll = Math.max(counts.lastPoll, Number(/"poll":(\d+)/.exec(texts.join())?.[1] ?? 0));
       counts.dead += Number(texts[0] === 'dead');
       counts.queued += 1;
       counts.mostQueued = Math.max(counts.mostQueued, counts.queued);
@@ -76,11 +76,13 @@ test.for(Object.entries(backends))(
     async function hour(): Promise<{ sent: number; requests: number }> {
       const before = { ...counts };
       for (let step = 0; step < stepsPerHour; step++) {
-        const { polls } = counts;
         // The database first: a runner reads its clock again when it sees its own jump.
         if (isShared) await server().sql(`UPDATE moved.clock SET ahead = ahead + '${stepSeconds} s'`, url);
         ahead += stepSeconds * 1000;
-        await Promise.race([approved, expect.poll(() => counts.polls).toBeGreaterThan(polls)]);
+        // The clock must not outrun the workers. A poll's number is its time, and replaced polls stay until they are due.
+        const began = Date.now();
+        const isSettled = (): boolean => counts.lastPoll > began && counts.queued <= 3;
+        await Promise.race([approved, expect.poll(isSettled).toBe(true)]);
       }
       return { sent: counts.sent - before.sent, requests: counts.requests - before.requests };
     }
