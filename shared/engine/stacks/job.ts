@@ -125,12 +125,14 @@ export function stackSpecOf({ id, stack }: LineSpec): StackSpec {
 }
 
 /** Reports that a commit's source files are unavailable to the tool. */
-export function sourceProblem({ settings }: StackContext['run'], commit: string): Problem | undefined {
+export function sourceProblem({ settings, request }: StackContext['run'], commit: string): Problem | undefined {
   const source = settings.sources?.[commit];
   if (source && !('problem' in source)) return undefined;
   const why = source === undefined ? 'they were not stored' : source.problem.message.replace(/\.$/, '');
   const message = `The files of commit ${commit.slice(0, 7)} are unavailable: ${why}.`;
-  if (source === undefined || source.problem.code === 'SOURCE_TOO_LARGE') return { code: 'SOURCE_UNUSABLE', message };
+  // A retired repository takes no push.
+  if (source === undefined || source.problem.code === 'SOURCE_TOO_LARGE' || request.options.retires)
+    return { code: 'SOURCE_UNUSABLE', message };
   const push = `git push origin ${commit}:refs/heads/restore-${commit.slice(0, 7)}`;
   return {
     code: 'SOURCE_UNUSABLE',

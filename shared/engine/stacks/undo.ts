@@ -308,7 +308,7 @@ function whyNotRemovable(
   resolved: ResolvedStack,
 ): Problem | undefined {
   const problem = checkStackRunnable(job, resolved);
-  if (problem?.code !== 'SOURCE_UNUSABLE') return problem;
+  if (problem?.code !== 'SOURCE_UNUSABLE' || job.run.request.options.retires) return problem;
   const giveUp = `To finish without the files, delete the stack’s resources yourself, then run ${forgetCommand(job.line.spec.id, job.run)}.`;
   return { ...problem, hint: [problem.hint, giveUp].filter(Boolean).join(' ') };
 }

@@ -29,7 +29,7 @@ import { clusterLimits } from './cluster-limits.ts';
 import { codeFilesIn } from './code-files.ts';
 import { declaresDestroy, readableCheckouts, teardownsIn, withCommandSettings } from './prepare-commands.ts';
 import { protectedByPolicy } from './protected-by-policy.ts';
-import { failsItsLines, pastLinesWithoutFiles } from './unavailable-files.ts';
+import { failsItsLines } from './unavailable-files.ts';
 import { withUncommittedFiles } from './uncommitted-files.ts';
 import { withWatchedFiles } from './watch-stacks.ts';
 
@@ -215,8 +215,6 @@ export async function stacksOfRemoval(
   const kept = await readableCheckouts(ports, teardowns);
   const commits = new Map(taken.map((line) => [line.line, commitsToRemove(line, kept)]));
   const { sources, archives } = await storeSources(ports, run, [...commits.values()].flat());
-  const isGone = (commit: string): boolean => 'problem' in (sources[commit] ?? {});
-  const withoutFiles = new Set([...commits].flatMap(([line, needed]) => (needed.some(isGone) ? line : [])));
   // Only a removal that needs approval is planned, which is when the caller has the policy.
   const isProtectedRemoval = policy !== undefined || run.settings.gated;
   const archivesOf = ({ id }: LineSpec): Uint8Array[] =>
@@ -232,8 +230,7 @@ export async function stacksOfRemoval(
       ...addresses.filter((address) => isSecretAllowed(known, run.environment, address)),
     ],
     async give(lines) {
-      const ordered = pastLinesWithoutFiles(lines, withoutFiles, holding);
-      const configured = withCommandSettings(ordered, commands, ({ id }) => destroying.has(id));
+      const configured = withCommandSettings(lines, commands, ({ id }) => destroying.has(id));
       const given = await withStacks(ports, run, configured, known, ({ id }) => holding.has(id));
       return isProtectedRemoval ? [...(await withUncommittedFiles(ports, run, given, archivesOf))] : given;
     },

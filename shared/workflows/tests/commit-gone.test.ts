@@ -5,17 +5,21 @@ import { createStackHarness, stackLine } from '../../../test/support/harness/sta
 import { LockkeeperError } from '../../errors/error.ts';
 
 test.each(['PROVIDER_NOT_FOUND', 'PROVIDER_INVALID'] as const)(
-  'a destroy fails only the stack whose archive gets %s, and removes what it depends on',
+  'a destroy fails the stack whose archive gets %s, and keeps only what it depends on',
   async (code) => {
     const { harness, state } = createStackHarness();
-    const lines = [{ id: 'db', things: { db: '1' } }, stackLine('net', { a: '1' }, { depends_on: ['db'] })];
+    const lines = [
+      { id: 'db', things: { db: '1' } },
+      stackLine('net', { a: '1' }, { depends_on: ['db'] }),
+      { id: 'cache', things: { cache: '1' } },
+    ];
     await harness.release(7, 'one', lines);
     harness.code.onAsk = (what) => {
       if (what === 'archive') throw new LockkeeperError({ code, message: 'GitHub does not have it.' });
     };
     const { id } = await harness.close(7, 'one');
-    expect(await harness.statuses(id)).toEqual({ net: 'destroy_failed', db: 'destroyed' });
-    expect([[...state().live.keys()], harness.provider.names()]).toEqual([['thing.a'], []]);
+    expect(await harness.statuses(id)).toEqual({ net: 'destroy_failed', db: 'skipped', cache: 'destroyed' });
+    expect([[...state().live.keys()], harness.provider.names()]).toEqual([['thing.a'], ['db=1']]);
   },
 );
 

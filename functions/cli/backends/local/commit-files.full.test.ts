@@ -113,7 +113,7 @@ describe('a protected run', () => {
   });
 });
 
-it.skipIf(!hasTerraform)('a removal whose commit is gone ends that line, goes on, and says how to finish', async () => {
+it.skipIf(!hasTerraform)('a removal whose commit is gone keeps what it needs, and says how to finish', async () => {
   const { run, git, commit, ran, hasUrl, folder, origin, notes } = await project('stack');
   git('switch', '--quiet', '--create', 'topic');
   const applied = commit({ notes: 'one' });
@@ -126,13 +126,13 @@ it.skipIf(!hasTerraform)('a removal whose commit is gone ends that line, goes on
 
   const { exit, report } = await run('destroy --pr 1');
   const problem = report?.lines.find(({ id }) => id === 'migrate')?.problem;
-  expect([exit, ran(), hasUrl()]).toEqual([1, 'create;', false]);
+  expect([exit, ran(), hasUrl()]).toEqual([1, 'create;', true]);
   expect(problem?.message).toContain(applied.slice(0, 7));
   expect(problem?.hint).toContain('`lockkeeper forget migrate');
 
   const [, ...push] = /`(git push .*?)`/.exec(problem?.hint ?? '')?.[1]?.split(' ') ?? [];
   git('-C', colleague, 'remote', 'set-url', 'origin', origin);
   git('-C', colleague, ...push);
-  expect([(await run('destroy --pr 1')).exit, ran()]).toEqual([0, undefined]);
+  expect([(await run('destroy --pr 1')).exit, ran(), hasUrl()]).toEqual([0, undefined, false]);
   expect(notes.join()).toContain(`Fetched commit ${applied.slice(0, 7)} from origin`);
 });
