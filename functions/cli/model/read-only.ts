@@ -10,6 +10,8 @@ const readers: Readonly<Record<string, (flags: Flags) => boolean>> = {
   plan: always,
   drift: always,
   exec: always,
+  init: always,
+  absorb: always,
   show: always,
   status: always,
   runs: always,

@@ -42,6 +42,11 @@ it('leaves an approved release waiting, and names the command that continues it'
     expect(sim.writes(), line).toEqual([]);
   }
 
+  for (const line of ['init --dry-run', 'absorb app --pr 7']) {
+    await run(line).catch(() => undefined);
+    expect(sim.writes(), line).toEqual([]);
+  }
+
   const continued = await run(adviceIn(await run('show'), 'continue'));
   expect([continued.exit, continued.report?.run, sim.writes().length]).toEqual([0, release, 1]);
   expect((await run('plan --pr 7')).document).not.toHaveProperty('waiting');
