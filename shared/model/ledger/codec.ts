@@ -72,9 +72,13 @@ const holdersOfCiphertext = [
   'checkout',
 ];
 
+/** A value that is cut short would seem to name another key. */
+const isCiphertext = (value: unknown): boolean =>
+  typeof value === 'string' && (!value.startsWith('lk1.') || value.split('.').length === 4);
+
 const hasTextCiphertexts = (holder: unknown): boolean =>
   Array.isArray(holder)
     ? holder.every(hasTextCiphertexts)
     : !isPlainMap(holder) ||
-      ((holder['sealed'] === undefined || typeof holder['sealed'] === 'string') &&
+      ((holder['sealed'] === undefined || isCiphertext(holder['sealed'])) &&
         holdersOfCiphertext.every((name) => hasTextCiphertexts(holder[name])));

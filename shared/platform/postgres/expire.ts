@@ -1,7 +1,7 @@
 /** Does what DynamoDB's TTL and the bucket's lifecycle rules do in an installation. Safe to repeat. */
 import { teardownPrefix } from '../../iac/jobs/stored-object.ts';
 import { objectLifetimes } from '../../ports/object-lifetimes.ts';
-import { decodeItem } from '../../table/item-json.ts';
+import { parseItem } from '../../table/item-json.ts';
 import { ledgerPrefix } from '../../table/keys.ts';
 import type { Side } from '../../table/side.ts';
 import type { Statements } from './statements.ts';
@@ -46,7 +46,7 @@ export async function findExpired({ query }: Statements, side: Side, now: number
   for (let after = { pk: '', sk: '' }; ; ) {
     const page = await query<ExpiredItem & { json: string }>(candidates, [side, after.pk, after.sk, now / 1000]);
     for (const { json, ...item } of page) {
-      const { ttl } = decodeItem(json);
+      const ttl = parseItem(json)?.['ttl'];
       if (typeof ttl === 'number' && ttl * 1000 < now) items.push(item);
     }
     const last = page[pageSize - 1];

@@ -60,7 +60,7 @@ export function postgresTable(statements: Statements, side: Side): Table {
     return rows.map(({ pk, sk, json }) => {
       const key = { pk: fromKeyText(pk), sk: fromKeyText(sk) };
       remember(key, json);
-      return itemOf(key, json);
+      return decodeItem(key, json);
     });
   }
 
@@ -87,7 +87,7 @@ export function postgresTable(statements: Statements, side: Side): Table {
   async function write(key: Key, change: Change, when: Condition, deadline: number): Promise<WriteResponse> {
     let json = lastSeen.get(idOf(key)) ?? null;
     for (let isGuess = true; ; isGuess = false) {
-      const before = json === null ? undefined : itemOf(key, json);
+      const before = json === null ? undefined : decodeItem(key, json);
       const applied = evaluateCondition(when, before);
       const after = applied ? applyChange(key, before, change) : undefined;
       if (!applied || !(before || after)) {
@@ -116,7 +116,7 @@ export function postgresTable(statements: Statements, side: Side): Table {
   return {
     async get(key) {
       const json = await read(key);
-      return json === null ? undefined : itemOf(key, json);
+      return json === null ? undefined : decodeItem(key, json);
     },
     query: (pk, prefix, limit) =>
       select(`(side, pk) = ($1, $2) AND ${startsWith('sk', '$3')} ORDER BY sk LIMIT $4`, [
@@ -143,9 +143,6 @@ export function postgresTable(statements: Statements, side: Side): Table {
     },
   };
 }
-
-/** The key comes from the row's columns, which are what the database's policies check. */
-const itemOf = ({ pk, sk }: Key, json: string): Item => Object.assign(decodeItem(json), { pk, sk });
 
 const indexColumns = (item: Item): (string | null)[] =>
   [...indexKey(item, 'due'), ...indexKey(item, 'repo')].map((part) => part && toKeyText(part));

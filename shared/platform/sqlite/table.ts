@@ -6,7 +6,7 @@ import type { Database } from './database.ts';
 
 /** Takes the prefix twice. UTF-8 has no byte 0xFF, so the range holds exactly the texts with that prefix. */
 const startsWith = (column: string): string => `${column} >= ? AND ${column} < ? || x'ff'`;
-const partitionQuery = `SELECT json FROM items WHERE pk = ? AND ${startsWith('sk')} ORDER BY sk`;
+const partitionQuery = `SELECT pk, sk, json FROM items WHERE pk = ? AND ${startsWith('sk')} ORDER BY sk`;
 
 /** SQLite compiles a statement again whenever a bound LIMIT is set, so the number is part of the text. */
 const limited = (text: string, limit: number | undefined): string =>
@@ -15,9 +15,9 @@ const limited = (text: string, limit: number | undefined): string =>
 /** Implements Table on SQLite. A write resolves only when it is on disk. */
 export function sqliteTable(database: Database): Table {
   const select = (text: string, ...values: (string | null)[]): Item[] =>
-    database.sql<{ json: string }>(text, ...values).map(({ json }) => decodeItem(json));
+    database.sql<Key & { json: string }>(text, ...values).map((row) => decodeItem(row, row.json));
   const find = ({ pk, sk }: Key): Item | undefined =>
-    select('SELECT json FROM items WHERE pk = ? AND sk = ?', pk, sk)[0];
+    select('SELECT pk, sk, json FROM items WHERE pk = ? AND sk = ?', pk, sk)[0];
   return {
     get: async (key) => find(key),
     query: async (pk, prefix, limit) => select(limited(partitionQuery, limit), pk, prefix, prefix),
@@ -25,7 +25,10 @@ export function sqliteTable(database: Database): Table {
       const sort = `${index}_sk`;
       const where = `${index}_pk = ? AND ${startsWith(sort)} AND ${sort} <= coalesce(?, ${sort})`;
       return select(
-        limited(`SELECT json FROM items WHERE ${where} ORDER BY ${sort} ${newestFirst ? 'DESC' : 'ASC'}`, limit),
+        limited(
+          `SELECT pk, sk, json FROM items WHERE ${where} ORDER BY ${sort} ${newestFirst ? 'DESC' : 'ASC'}`,
+          limit,
+        ),
         partition,
         prefix,
         prefix,

@@ -51,11 +51,11 @@ test.each([
   (sealed: unknown) => ({ stack: { baseline: { sealed } } }),
   (sealed: unknown) => ({ command: { last: { sealed } } }),
   (sealed: unknown) => ({ command: { begun: { sealed } } }),
-])('a ledger item is damaged if encrypted value %# is no text', (holding) => {
+])('a ledger item is damaged if encrypted value %# is no text, or is cut short', (holding) => {
   const entry = { adapter: 'example', op: 'things', key: 'a', createdBy: 'lockkeeper', account: {} };
   const line = { pk: 'SCOPE#7101#main#preview#pr-7', sk: 'LEDGER#a', line: 'a', version: 'v', fence: 1, needs: [] };
   const read = (sealed: unknown) => () => ledgerLineOf({ ...line, entries: [{ ...entry, ...holding(sealed) }] });
   expect(read('v1.key.nonce.body')).not.toThrow();
-  for (const wrong of [null, 7, ['v1'], {}])
+  for (const wrong of [null, 7, ['v1'], {}, 'lk1.x'])
     expect(read(wrong)).toThrow('Ledger item LEDGER#a of 7101 / main / preview / pr-7 is damaged');
 });

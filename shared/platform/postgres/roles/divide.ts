@@ -44,7 +44,7 @@ export async function readUndivided({ query }: Statements): Promise<Undivided> {
     digest: before?.digest ?? '',
     items: rows.map((row) => ({
       row,
-      item: Object.assign(decodeItem(row.json), { pk: fromKeyText(row.pk), sk: fromKeyText(row.sk) }),
+      item: decodeItem({ pk: fromKeyText(row.pk), sk: fromKeyText(row.sk) }, row.json),
     })),
     objects: keys.map(({ key }) => ({ key, body: bodies.get(key) })),
   };
