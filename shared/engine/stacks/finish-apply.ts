@@ -201,7 +201,8 @@ async function recordFailure(
   const stopped =
     failure.cause === 'stopped' &&
     run.progress.stopping !== undefined &&
-    (failure.done ?? []).length === 0 &&
+    // A change that is not done may have begun.
+    [...(failure.done ?? []), ...(failure.notDone ?? [])].length === 0 &&
     failure.unsavedState === undefined;
   if (stopped) return { result: { ...emptyResult, status: 'skipped', ...identityFields(job, true), ...toolResult } };
   const notes = progressNotes(failure, planned, line);

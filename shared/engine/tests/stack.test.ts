@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { expect, test } from 'vitest';
 import { answer, putPolicy } from '../../../test/support/harness/approvals.ts';
+import { deliverUntil } from '../../../test/support/harness/deliver-until.ts';
 import { scopeOf } from '../../../test/support/harness/harness.ts';
 import {
   createStackHarness,
@@ -10,6 +11,7 @@ import {
 } from '../../../test/support/harness/stacks.ts';
 import { toolFailed } from '../../../test/support/ports/fake-stacks.ts';
 import { encryptObject } from '../../iac/jobs/encrypted-object.ts';
+import { cancelRun } from '../../lifecycle/control/cancel.ts';
 import type { Run } from '../../model/run/run.ts';
 import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
 
@@ -444,4 +446,21 @@ test('a destroy uses the last applied commit, not a later failed one (I8)', asyn
   expect((await self.harness.close(7, 'three')).outcome).toBe('complete');
   expect(self.harness.runner.began.at(-1)?.work).toMatchObject({ destroys: true, variables: { a: '1' } });
   expect(self.state().live.size).toBe(0);
+});
+
+test('an apply that is cancelled during its first change is not called skipped', async () => {
+  const { harness } = createStackHarness();
+  const { runner } = harness;
+  harness.pull(7, 'one', [stackLine('net', { a: '1' })]);
+  const id = await harness.event('opened', 7, 'one');
+  runner.tool = () => 'works';
+  await deliverUntil(harness, () => runner.began.length > 0);
+  await cancelRun(harness.world(), await harness.run(id), { name: 'kim' });
+  runner.deaf = true;
+  runner.tool = () => ({ format: 1, toolOutput: '', ...toolFailed('stopped', { done: [], notDone: ['thing.a'] }) });
+  await harness.quiet();
+  expect(await harness.report(id)).toMatchObject({
+    status: 'cancelled',
+    lines: [{ status: 'failed', notes: { 'not done': 'thing.a' } }],
+  });
 });
