@@ -44,6 +44,11 @@ export async function validateRecreate(
         : `To replace one of its resources, run \`lockkeeper apply --only ${stack} --replace <address>\`.`,
     };
   }
+  const action = recreate.find((id) => ledger.get(id)?.entries.some((entry) => entry.action !== undefined));
+  if (action !== undefined) {
+    const message = `Line ${action} is an action and cannot be recreated.`;
+    return { code: 'USAGE', message, hint: 'To send its request again, change its `trigger`.' };
+  }
   const line = recreate.find((id) => (ledger.get(id)?.entries.length ?? 0) > 0 && !hasCreatedResource(ledger.get(id)));
   if (line === undefined)
     return refuseIncomplete(run, producersToRecreate({ ports, run }, recreate, lines, [...ledger.values()]));

@@ -142,7 +142,8 @@ function verdictTexts(report: RunReport, paint: Painter, columns: number): strin
     }
     const what =
       done.length > 0 ? `Approved plan ${before} was only partly applied` : `Approved plan ${before} was not applied`;
-    return wrap(paint('bad', `${what} because it is out of date. Review the new plan, ${now}.`), '', columns);
+    const next = now === before ? 'Review and approve it again.' : `Review the new plan, ${now}.`;
+    return wrap(paint('bad', `${what} because it is out of date. ${next}`), '', columns);
   }
   if (lines.length === 0 || status === 'complete' || status === 'partial' || status === 'awaiting') return [];
   return wrap(paint('bad', `${outcomeOf(report).title}.`), '', columns);
