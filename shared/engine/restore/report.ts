@@ -1,11 +1,15 @@
 import { isValidLedgerLine } from '../../model/ledger/codec.ts';
-import type { LedgerLine } from '../../model/ledger/entry.ts';
+import { hasDestroyCommand } from '../../model/ledger/command-entry.ts';
+import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
 import { identityHash } from '../../model/ledger/identity.ts';
+import { possibleTeardowns } from '../../model/ledger/teardown.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { LineResult, RunLine } from '../../model/run/run-line.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { receiptCodec } from '../../store/receipts/codec.ts';
 import { readRun } from '../../store/runs/run-store.ts';
+import { pruneFilter } from '../../store/runs/undo.ts';
+import { shellQuote } from '../../text/shell-quote.ts';
 
 /** A restored line's result, with the failure or the notes of the redeploy that followed. */
 export function withRestoreRedeploy(line: RunLine, result: LineResult, lines: readonly RunLine[]): LineResult {
@@ -50,6 +54,32 @@ export async function supersededUpdates(
       ? []
       : `${then.label} (changed by run ${(now.updatedBy ?? now.run).slice(0, 12)})`;
   });
+}
+
+/** For an undo: the commands, actions and manual steps of the undone run, and the stacks that it updated. No undo reverts these. */
+export function leftByUndo({ request }: Run, ledger: readonly LedgerLine[]): string[] {
+  const { undo, restore } = request.options;
+  if (undo === undefined) return [];
+  return ledger.flatMap(({ line, entries }) =>
+    entries.flatMap((entry) => {
+      // `--restore` lists every update that stays.
+      if (entry.stack && !restore && entry.updatedBy === undo && !pruneFilter({ request })(entry))
+        return `${entry.label} (it was updated; revert the commit and apply)`;
+      const done = doneBy(undo, entry);
+      if (done === undefined) return [];
+      if (!hasDestroyCommand(entry) && (entry.action ?? entry.manual)?.undo === undefined)
+        return `${entry.label} (${done})`;
+      const first = entry.orphan ? '' : 'remove its line from the plan, apply, and ';
+      return `${entry.label} (${done}; to undo it, ${first}run \`lockkeeper prune ${shellQuote(line)}\`)`;
+    }),
+  );
+}
+
+function doneBy(run: string, { command, action, manual, run: recordedBy }: Entry): string | undefined {
+  if (action) return action.run === run ? 'it was sent' : undefined;
+  if (manual) return recordedBy === run ? 'it was done by hand' : undefined;
+  const attempts = command ? [{ run: recordedBy }, command.last, command.begun, ...possibleTeardowns(command)] : [];
+  return attempts.some((one) => one?.run === run) ? 'it was run' : undefined;
 }
 
 /** For an undo without `--restore`: updated values that stay and contain an output of one of the `removed` lines. */

@@ -1,4 +1,4 @@
-import { danglingValues, supersededUpdates } from '../../engine/restore/report.ts';
+import { danglingValues, leftByUndo, supersededUpdates } from '../../engine/restore/report.ts';
 import { decryptSecretsAndOutputs } from '../../engine/values/run-secrets.ts';
 import { type Problem, problemOf } from '../../errors/error.ts';
 import { isJobOpen } from '../../model/iac/tool-record.ts';
@@ -184,7 +184,11 @@ function buildFinalReport(
   const problem = failure ? { problem: failure } : {};
   const removed = lines.filter(({ result }) => result?.status === 'destroyed').map(({ spec }) => spec.id);
   const left = {
-    notUndone: [...notUndone(run, meantToUndo(run, ledger, lines)), ...danglingValues(run, ledger, removed)],
+    notUndone: [
+      ...notUndone(run, meantToUndo(run, ledger, lines)),
+      ...leftByUndo(run, ledger),
+      ...danglingValues(run, ledger, removed),
+    ],
     stays: keptChanges(run, ledger),
     ...(run.round > 1 && !isRemoval(run.kind) ? { earlier: writtenByLine(run.id, ledger) } : {}),
   };
@@ -223,7 +227,7 @@ function notUndone(run: Run, ledger: readonly LedgerLine[]): string[] {
   const entries = ledger.flatMap((line) => line.entries);
   const id = (run.request.options.restore && run.request.options.undo) ?? run.id;
   const updated = entries.filter((entry) => entry.updatedBy === id);
-  const sent = entries.filter((entry) => entry.action?.run === id);
+  const sent = entries.filter((entry) => entry.action?.run === run.id);
   return [
     ...updated.map((entry) =>
       entry.expectedFingerprint && !entry.previous?.restoring
@@ -231,7 +235,7 @@ function notUndone(run: Run, ledger: readonly LedgerLine[]): string[] {
         : entry.label,
     ),
     ...sent.map(({ label }) => `${label} (it was sent)`),
-    ...entries.filter(({ command }) => command?.last?.run === id).map(({ label }) => `${label} (it was run)`),
+    ...entries.filter(({ command }) => command?.last?.run === run.id).map(({ label }) => `${label} (it was run)`),
   ];
 }
 

@@ -224,7 +224,10 @@ function undoOutcome(report: RunReport): Outcome {
   if (report.status === 'failed') return { glyph: '❌', title: `Undo failed${cause(report)}` };
   if (report.restores) return restoreOutcome(report);
   const undone = report.lines.filter(deletedResources).length;
-  return { glyph: '🗑️', title: undone === 0 ? 'Nothing to undo' : `Undo removed resources in ${count(undone, 'line')}` };
+  const left = report.notUndone.length;
+  if (undone + left === 0) return { glyph: '🗑️', title: 'Nothing to undo' };
+  const removed = undone === 0 ? 'Nothing removed' : `Undo removed resources in ${count(undone, 'line')}`;
+  return { glyph: '🗑️', title: left === 0 ? removed : `${removed}, ${count(left, 'update')} not undone` };
 }
 
 function restoreOutcome({ lines, notUndone }: RunReport): Outcome {

@@ -1,4 +1,5 @@
 import { removalGate } from '../../approvals/removal-gate.ts';
+import { leftByUndo } from '../../engine/restore/report.ts';
 import type { Problem } from '../../errors/error.ts';
 import { closeEarly, endIfFrozen } from '../../lifecycle/finish/close-early.ts';
 import { endRun } from '../../lifecycle/finish/end-run.ts';
@@ -39,8 +40,9 @@ export async function preparePrune(ports: Ports, initial: Run): Promise<void> {
   const ledger = await readLedger(ports.table, scope);
   const { only, undo, restore } = initial.request.options;
   const wanted = selectForRemoval(initial, ledger);
+  const isEmpty = wanted.length + leftByUndo(initial, ledger).length === 0;
   // A run that already requested approval must replan to complete its stale record.
-  if (wanted.length === 0 && undo !== undefined && !restore && initial.settings.protects === undefined)
+  if (isEmpty && undo !== undefined && !restore && initial.settings.protects === undefined)
     return closeEarly(ports, initial, 'complete', 'Nothing is left to undo.');
   const gate = await removalGate(ports, initial, wanted);
   if (gate.is === 'asked') return prepareRemovalForApproval(ports, initial, 'prune', ledger, gate);
