@@ -115,7 +115,12 @@ function previewOneTime({ ports, run, ledger }: LedgerReadContext, entry: Entry)
     const fields = shown.map(
       ([path, value]): ShownField => ({ path, before: { state: 'absent' }, after: { state: 'literal', value } }),
     );
-    return { effect: destroyCommandEffect(ports, entry, last), change: { ...changeOf(entry, 'delete'), fields } };
+    // The entry's label is the text of `run`, which a removal does not run.
+    const label = `destroy command ${shownCommand(last.destroy.text).split('\n')[0]?.slice(0, 60)}`;
+    return {
+      effect: destroyCommandEffect(ports, entry, last),
+      change: { ...changeOf(entry, 'delete'), label, fields },
+    };
   }
   return entry.action?.undo === undefined
     ? {}

@@ -1,7 +1,10 @@
-import type { Problem } from '../../errors/error.ts';
+import { isUnreadable, LockkeeperError, type Problem } from '../../errors/error.ts';
 import { digestFiles, expand } from '../../iac/checkout/file-sets.ts';
 import { matchAcrossFolders } from '../../iac/checkout/possible-paths.ts';
 import { resolvePath, type SourceTree } from '../../iac/checkout/tree.ts';
+import { decryptObject } from '../../iac/jobs/encrypted-object.ts';
+import { unwrapObjectKey } from '../../iac/jobs/stored-object.ts';
+import { sha256 } from '../../json/sha256.ts';
 import type { CommandsPolicy, Policy } from '../../model/config/policy.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
 import { possibleTeardowns, type Teardown } from '../../model/ledger/teardown.ts';
@@ -10,7 +13,6 @@ import type { Run } from '../../model/run/run.ts';
 import type { EncryptedArtifact, LineSpec } from '../../model/run/run-line.ts';
 import { environmentPolicy } from '../../policy/policy.ts';
 import type { Ports } from '../../runtime/ports.ts';
-import { canDecrypt } from '../../secrets/encryption.ts';
 import type { PhaseLine } from '../../store/runs/phase.ts';
 import { foreignText } from '../../text/foreign-text.ts';
 
@@ -43,14 +45,35 @@ export const declaresDestroy = (
 
 /** The kept files of these teardowns that can still be read, by object name. */
 export async function readableCheckouts(
-  { objects, keys }: Pick<Ports, 'objects' | 'keys'>,
+  ports: Pick<Ports, 'objects' | 'keys' | 'mode'>,
   teardowns: readonly Teardown[],
-): Promise<Record<string, EncryptedArtifact>> {
-  const kept = new Map(teardowns.flatMap(({ checkout }) => (checkout ? [[checkout.object, checkout] as const] : [])));
-  const readable: Record<string, EncryptedArtifact> = {};
-  for (const [name, checkout] of kept)
-    if (canDecrypt(keys.sealing, checkout.sealed) && (await objects.get(name))) readable[name] = checkout;
-  return readable;
+): Promise<{ readonly kept: Record<string, EncryptedArtifact>; readonly archives: ReadonlyMap<string, Uint8Array> }> {
+  const named = new Map(teardowns.flatMap(({ checkout }) => (checkout ? [[checkout.object, checkout] as const] : [])));
+  const kept: Record<string, EncryptedArtifact> = {};
+  const archives = new Map<string, Uint8Array>();
+  for (const [name, checkout] of named) {
+    const archive = await readCheckout(ports, checkout);
+    if (archive) kept[name] = checkout;
+    // Only a local one can be a working tree, and a function's memory is limited.
+    if (archive && ports.mode === 'local') archives.set(name, archive);
+  }
+  return { kept, archives };
+}
+
+/** Undefined if the files have expired or are damaged, or their key is lost. */
+async function readCheckout(
+  { objects, keys }: Pick<Ports, 'objects' | 'keys'>,
+  checkout: EncryptedArtifact,
+): Promise<Uint8Array | undefined> {
+  try {
+    const stored = await objects.get(checkout.object);
+    const archive = stored && decryptObject(stored.body, unwrapObjectKey(keys, checkout));
+    return archive && sha256(archive) === checkout.sha256 ? archive : undefined;
+  } catch (error) {
+    if (error instanceof LockkeeperError && (error.code === 'SEAL_UNREADABLE' || isUnreadable(error.code)))
+      return undefined;
+    throw error;
+  }
 }
 
 /** The list of files shares the ledger item with that of the previous run. */

@@ -212,13 +212,18 @@ export async function stacksOfRemoval(
     ...teardowns.flatMap(({ destroy }) => Object.values(destroy.secrets)),
     ...entries.flatMap((entry) => kubeconfigSecret(ports, entry) ?? []),
   ];
-  const kept = await readableCheckouts(ports, teardowns);
+  const { kept, archives: keptArchives } = await readableCheckouts(ports, teardowns);
   const commits = new Map(taken.map((line) => [line.line, commitsToRemove(line, kept)]));
   const { sources, archives } = await storeSources(ports, run, [...commits.values()].flat());
   // Only a removal that needs approval is planned, which is when the caller has the policy.
   const isProtectedRemoval = policy !== undefined || run.settings.gated;
   const archivesOf = ({ id }: LineSpec): Uint8Array[] =>
     (commits.get(id) ?? []).flatMap((commit) => archives.get(commit) ?? []);
+  const keptOf = ({ id }: LineSpec): Uint8Array[] =>
+    taken
+      .filter(({ line }) => line === id)
+      .flatMap(teardownsIn)
+      .flatMap(({ checkout }) => (checkout && keptArchives.get(checkout.object)) ?? []);
   return {
     sources: {
       sources: { ...sources, ...kept },
@@ -232,7 +237,7 @@ export async function stacksOfRemoval(
     async give(lines) {
       const configured = withCommandSettings(lines, commands, ({ id }) => destroying.has(id));
       const given = await withStacks(ports, run, configured, known, ({ id }) => holding.has(id));
-      return isProtectedRemoval ? [...(await withUncommittedFiles(ports, run, given, archivesOf))] : given;
+      return isProtectedRemoval ? [...(await withUncommittedFiles(ports, run, given, archivesOf, keptOf))] : given;
     },
   };
 }

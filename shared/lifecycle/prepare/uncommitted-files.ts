@@ -1,4 +1,5 @@
 /** Tells the approver of a protected local run about files that are not in its commit, and keeps the approval to those files. */
+import { recreateCommand } from '../../engine/inspect/recreate-advice.ts';
 import { LockkeeperError, type Problem } from '../../errors/error.ts';
 import { openCheckout, type UncommittedFile } from '../../iac/checkout/checkout.ts';
 import { digestFiles, expand } from '../../iac/checkout/file-sets.ts';
@@ -20,21 +21,32 @@ const maxNamedFiles = 10;
 /**
  * Adds the warning FILES_UNCOMMITTED to each line that would use such files. If they are not those that were approved, the plan is stale.
  * @param archivesOf the checkouts that a line runs on. At most one is the working tree.
+ * @param keptOf those that its teardowns have kept. Each may have been the working tree of its run.
  */
 export async function withUncommittedFiles(
   ports: Ports,
   run: Run,
   lines: readonly PhaseLine[],
   archivesOf: (line: LineSpec) => readonly Uint8Array[],
+  keptOf: (line: LineSpec) => readonly Uint8Array[] = () => [],
 ): Promise<readonly PhaseLine[]> {
   if (ports.mode !== 'local') return lines;
   const opened = new Map<Uint8Array, WorkingTree | undefined>();
   const checked = lines.map((line) => {
-    const archives = archivesOf(line.spec);
-    for (const archive of archives) if (!opened.has(archive)) opened.set(archive, openIfChanged(archive));
-    const working = archives.map((archive) => opened.get(archive)).find(Boolean);
-    const warning = working && warningFor(ports, line.spec, working);
-    return warning ? { ...line, spec: { ...line.spec, warnings: [...(line.spec.warnings ?? []), warning] } } : line;
+    const warningsOf = (archives: readonly Uint8Array[], what: string): Problem[] =>
+      archives.flatMap((archive) => {
+        if (!opened.has(archive)) opened.set(archive, openIfChanged(archive));
+        const working = opened.get(archive);
+        return (working && warningFor(ports, line.spec, working, what)) ?? [];
+      });
+    const hint = `Approve only if you mean to run these files. To replace those of the last successful run, run \`${recreateCommand([line.spec.id], run)}\` without uncommitted changes.`;
+    const found = [
+      ...warningsOf(archivesOf(line.spec), 'the working tree'),
+      ...warningsOf(keptOf(line.spec), 'the kept working tree of an earlier run').map((one) => ({ ...one, hint })),
+    ];
+    const added = [...new Map(found.map((warning) => [JSON.stringify(warning), warning])).values()];
+    const warnings = [...(line.spec.warnings ?? []), ...added];
+    return added.length > 0 ? { ...line, spec: { ...line.spec, warnings } } : line;
   });
   if (run.approval.consumed) await markStaleIfChanged(ports, run, checked);
   return checked;
@@ -52,7 +64,12 @@ function openIfChanged(archive: Uint8Array): WorkingTree | undefined {
   return changed.length === 0 ? undefined : { tree: sourceTree(checkout), commit: checkout.commit ?? '', changed };
 }
 
-function warningFor(ports: Ports, spec: LineSpec, { tree, commit, changed }: WorkingTree): Problem | undefined {
+function warningFor(
+  ports: Ports,
+  spec: LineSpec,
+  { tree, commit, changed }: WorkingTree,
+  what: string,
+): Problem | undefined {
   const used = filesUsedBy(ports, spec, tree);
   // Nothing tells whether the line would have read a file that is gone.
   const files = changed.filter(
@@ -72,7 +89,7 @@ function warningFor(ports: Ports, spec: LineSpec, { tree, commit, changed }: Wor
   const more = rest === 0 ? '' : ` and ${rest} more`;
   return {
     code: 'FILES_UNCOMMITTED',
-    message: `Line ${spec.id} uses the working tree, which differs from commit ${commit.slice(0, 7)}: ${named}${more}.`,
+    message: `Line ${spec.id} uses ${what}, which differs from commit ${commit.slice(0, 7)}: ${named}${more}.`,
     details: { line: spec.id, digest: sha256(JSON.stringify([files, contents])), files: shown },
   };
 }

@@ -4,7 +4,10 @@ import type { LineSpec, RunLine } from './run-line.ts';
 
 /** Identifies the files outside its commit that a line of a protected local run would use. Undefined if there are none. */
 export const uncommittedDigest = ({ warnings = [] }: LineSpec): string | undefined =>
-  warnings.map((warning) => detailsOf(warning, 'FILES_UNCOMMITTED').digest).find(Boolean);
+  warnings
+    .flatMap((warning) => detailsOf(warning, 'FILES_UNCOMMITTED').digest ?? [])
+    .sort()
+    .join(' ') || undefined;
 
 /** Whether a planned line would write with such files. Only a decision on this very plan allows that. */
 export const runsUncommitted = ({ spec, result }: RunLine): boolean =>

@@ -12,7 +12,12 @@ const environments = ['preview', 'production'];
 
 /** Each line appends the files in `infra/sql` to a log. */
 const lines = {
-  command: (log: string) => ({ adapter: 'command', op: 'run', run: `cat infra/sql/* >> ${log}` }),
+  command: (log: string) => ({
+    adapter: 'command',
+    op: 'run',
+    run: `cat infra/sql/* >> ${log}`,
+    destroy: `cat infra/sql/* > ${log}`,
+  }),
   stack: (log: string) => ({ adapter: 'terraform', op: 'root', path: 'infra', variables: { log } }),
 };
 
@@ -85,12 +90,13 @@ describe('a protected run', () => {
       expect(warningsOf(again)).toContain('infra/sql/1 (edited)');
       const applied = await approve(again);
       expect([applied.exit, ran(), warningsOf(applied)]).toEqual([0, 'drop;alter;', warningsOf(again)]);
-      if (kind === 'command') return;
 
       const removal = await run('destroy --env production');
       expect(warningsOf(removal)).toContain('infra/sql/2 (untracked)');
       write({ 'infra/sql/3': 'truncate;' });
-      expect([(await approve(removal)).report?.status, ran()]).toEqual(['awaiting', 'drop;alter;']);
+      // A command runs on its kept files, which the edit does not change.
+      const status = kind === 'command' ? 'complete' : 'awaiting';
+      expect([(await approve(removal)).report?.status, ran()]).toEqual([status, 'drop;alter;']);
     },
   );
 
