@@ -27,7 +27,7 @@ import type { CommandContext } from './inputs.ts';
 import { interruptionProblem, interruptionStep } from './interrupted.ts';
 import { type EndedCommand, runCommand, stopEarlierJob } from './job.ts';
 import { checkRunnable } from './plan.ts';
-import { droppedOutputs, endRun, withinLimits } from './teardowns.ts';
+import { droppedTeardowns, endRun, withinLimits } from './teardowns.ts';
 import { readUsedResources } from './used-resources.ts';
 import { resultWithOutputs, sealValues, variablesOf } from './values.ts';
 
@@ -170,7 +170,7 @@ async function finish(
 ): Promise<JobOutcome> {
   const before = entry?.command ?? {};
   const command = withinLimits(endRun(job.ports, before, outcome, outputs));
-  const teardown = droppedOutputs(job.ports, before, command);
+  const teardown = droppedTeardowns(job.ports, before, command);
   await saveCommand(job, entry && { ...entry, command }, record);
   const { last } = command;
   const { notes, ...due } = dueCommand(job, evaluation);

@@ -17,7 +17,7 @@ import { recheckSources } from '../values/production-outputs.ts';
 import { commandOf, saveCommand, withCommand } from './entry.ts';
 import { type EndedCommand, runCommand, stopEarlierJob } from './job.ts';
 import { findResourceUser, notRunNote } from './remaining-user.ts';
-import { settleCommand, shownOutputs } from './teardowns.ts';
+import { settleCommand, shownTeardown } from './teardowns.ts';
 import { type CommandValues, openValues } from './values.ts';
 
 interface DestroyJob extends StackUndoContext {
@@ -99,13 +99,14 @@ async function runTeardown(job: DestroyJob, due: Due): Promise<Destroyed> {
   return finishTeardown(job, due, outcomeOf(job, due), record && { ...record, ended: ports.clock.now() });
 }
 
-/** Tells several teardowns apart by their outputs, and warns of one that may have missed something. */
+/** Tells several teardowns apart by their values, and warns of one that may have missed something. */
 function outcomeOf(job: DestroyJob, { entry: { label }, teardown, rest }: Due): Outcome {
-  const outputs = shownOutputs(openValues(job.ports, teardown)?.outputs ?? {});
+  const values = shownTeardown(job.ports, teardown);
+  const hasOutputs = Object.keys(openValues(job.ports, teardown)?.outputs ?? {}).length > 0;
   const isOneOfSeveral = rest.length > 0 || previousUndoOutcome(job).destroyed.some((one) => one.startsWith(label));
-  const destroyed = isOneOfSeveral && outputs ? `${label} (${outputs})` : label;
+  const destroyed = isOneOfSeveral && values ? `${label} (${values})` : label;
   const { unrecorded } = teardown;
-  if (!unrecorded || (unrecorded.length === 0 && outputs)) return { destroyed };
+  if (!unrecorded || (unrecorded.length === 0 && hasOutputs)) return { destroyed };
   const names = unrecorded.length > 0 ? ` (${unrecorded.join(', ')})` : '';
   const kept = `${label}: a run did not succeed, and its outputs were not recorded${names}. Check that it left nothing behind`;
   return { destroyed, kept };
@@ -151,7 +152,10 @@ async function failTeardown(
   const isSkipped = outcome === 'not-run' && job.run.progress.stopping;
   const teardowns = isSkipped ? [teardown, ...rest] : [...rest, { ...teardown, hasFailed: true as const }];
   await saveCommand(job, { ...entry, command: { ...endAttempt(command, outcome), teardowns } }, record);
-  return isSkipped ? { result: { ...emptyResult, status: 'skipped' } } : failed(job, problem, stored);
+  if (isSkipped) return { result: { ...emptyResult, status: 'skipped' } };
+  const values = teardown.origin === 'succeeded' ? '' : shownTeardown(job.ports, teardown);
+  const whose = values && ` It had the values of a run that did not succeed: ${values}.`;
+  return failed(job, { ...problem, message: `${problem.message}${whose}` }, stored);
 }
 
 function failed(job: DestroyJob, cause: Problem, command: LineResult['command'] = {}): JobOutcome {

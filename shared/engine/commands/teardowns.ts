@@ -16,7 +16,9 @@ import type { LedgerLine } from '../../model/ledger/entry.ts';
 import { resourcesUsedBy, type Teardown, teardownOf, teardownsOf } from '../../model/ledger/teardown.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
 import { foreignText } from '../../text/foreign-text.ts';
+import { shownCommand } from '../../text/shell-quote.ts';
 import { requireToolPorts } from '../stacks/job.ts';
+import { replacedVariables } from './target-variables.ts';
 import { type CommandValues, openValues, type SealedValues, sealValues } from './values.ts';
 
 /** What a job found in `$LOCKKEEPER_OUTPUT`. Undefined if it gave no result. */
@@ -40,8 +42,13 @@ export function endRun(
   const declared = Object.keys(begun.outputs ?? {});
   const attempted = { own, values: { variables, outputs }, declared, isKnown: written !== undefined };
   const merge = outcome === 'succeeded' ? afterSuccess : afterFailure;
-  const teardowns = merge(ports, teardownsOf(command), attempted);
-  return { ...ended, teardowns: teardowns.map((one) => (one.hasFailed ? corrected(ports, one, attempted) : one)) };
+  const earlier = teardownsOf(command);
+  // A removal stops at the first failure, so the others with that command have not shown theirs.
+  const isBroken = (one: Teardown): boolean => earlier.some((other) => other.hasFailed && hasSameCommand(one, other));
+  const teardowns = merge(ports, earlier, attempted).map((one) =>
+    earlier.includes(one) && isBroken(one) ? corrected(ports, one, attempted) : one,
+  );
+  return { ...ended, teardowns };
 }
 
 /** Ends an attempt or destroy whose run never collected the result. The job's mailbox keeps its outputs for two days. */
@@ -77,26 +84,24 @@ interface Attempted {
   readonly isKnown: boolean;
 }
 
-/** Replaces the last good outputs. What a failed run wrote stays, unless the new outputs repeat it. */
+/** Replaces the last good outputs. What a failed run wrote or named stays, unless the new values repeat it. */
 function afterSuccess(ports: WorkerPorts, earlier: readonly Teardown[], attempted: Attempted): Teardown[] {
   const { values, isKnown } = attempted;
   // Outputs that were lost cannot replace any.
   if (!isKnown && attempted.declared.length > 0) return afterFailure(ports, earlier, attempted);
-  const others = earlier.filter((one) => one.origin === 'wrote' && !isPartOf(outputsIn(ports, one), values.outputs));
+  const others = earlier.filter((one) => one.origin !== 'succeeded' && !isRepeated(ports, one, values));
   return [recorded(ports, attempted, 'succeeded', values.outputs), ...others];
 }
 
 /** A run that wrote nothing new worked on what an earlier one made, if anything. Otherwise it made something else. */
 function afterFailure(ports: WorkerPorts, earlier: readonly Teardown[], attempted: Attempted): Teardown[] {
   const { values, declared } = attempted;
-  const kept = earlier.filter(({ origin }) => origin !== 'tried');
-  const base = kept.find((one) => isPartOf(values.outputs, outputsIn(ports, one)));
+  const kept = earlier.filter((one) => one.origin !== 'tried' || !isRepeated(ports, one, values));
+  const base = kept.find((one) => one.origin !== 'tried' && isPartOf(values.outputs, outputsIn(ports, one)));
   const before = base && openValues(ports, base);
   if (!base || !before) {
     const origin = Object.keys(values.outputs).length > 0 ? 'wrote' : 'tried';
-    const others = kept.filter(
-      (one) => origin === 'tried' || one.origin === 'succeeded' || !isPartOf(outputsIn(ports, one), values.outputs),
-    );
+    const others = kept.filter((one) => one.origin === 'succeeded' || !isRepeated(ports, one, values));
     return [...others, recorded(ports, attempted, origin, values.outputs)];
   }
   // With other variables or output names, the new `destroy` might not find what the earlier run made.
@@ -106,6 +111,19 @@ function afterFailure(ports: WorkerPorts, earlier: readonly Teardown[], attempte
   const next = recorded(ports, attempted, continues ? base.origin : 'tried', before.outputs);
   return continues ? kept.map((one) => (one === base ? next : one)) : [...kept, next];
 }
+
+/** Whether an attempt with these values worked on the same thing as the failed run of this teardown. */
+function isRepeated(ports: WorkerPorts, teardown: Teardown, now: SealedValues): boolean {
+  const before = openValues(ports, teardown);
+  if (!before) return teardown.origin === 'tried' || Object.keys(now.outputs).length > 0;
+  // A run often fails on a wrong credential, and its `destroy` would fail on it for ever.
+  const replaced = Object.values(replacedVariables(teardown, before, now.variables));
+  if (replaced.some(({ sensitive }) => !sensitive)) return false;
+  return teardown.origin === 'tried' || isPartOf(before.outputs, now.outputs);
+}
+
+const hasSameCommand = ({ destroy: a }: Teardown, { destroy: b }: Teardown): boolean =>
+  a.path === b.path && shownCommand(a.text) === shownCommand(b.text);
 
 function recorded(
   ports: WorkerPorts,
@@ -145,27 +163,54 @@ export const isSameValues = (a: CommandValues, b: CommandValues): boolean => isP
 /** The teardowns share a ledger item with two attempts. */
 const [maxTeardowns, maxBytes] = [20, 110 * 1024];
 
-/** Drops the oldest of what failed runs wrote, until the rest fits. */
+/** Drops the oldest of what failed runs left, until the rest fits. */
 export function withinLimits(command: CommandEntry): CommandEntry {
   const { teardowns = [] } = command;
-  const oldest = teardowns.slice(0, -1).find(({ origin }) => origin === 'wrote');
+  const oldest = teardowns.slice(0, -1).find(({ origin }) => origin !== 'succeeded');
   if (!oldest || (teardowns.length <= maxTeardowns && canonicalJson(teardowns).length <= maxBytes)) return command;
   return withinLimits({ ...command, teardowns: teardowns.filter((one) => one !== oldest) });
 }
 
-/** Names the outputs that `destroy` would have got before an attempt, and no longer gets. */
-export function droppedOutputs(ports: WorkerPorts, before: CommandEntry, after: CommandEntry): string | undefined {
-  const remaining = teardownsOf(after).map((one) => outputsIn(ports, one));
-  const dropped = teardownsOf(before)
-    .map((one) => outputsIn(ports, one))
-    .filter((outputs) => Object.keys(outputs).length > 0 && !remaining.some((kept) => isPartOf(outputs, kept)));
-  return dropped.length === 0
+/** Names the values and commands that a removal would have used before an attempt, and no longer uses. */
+export function droppedTeardowns(ports: WorkerPorts, before: CommandEntry, after: CommandEntry): string | undefined {
+  const [earlier, remaining] = [teardownsOf(before), teardownsOf(after)];
+  const left = remaining.flatMap((one) => openValues(ports, one) ?? []);
+  const values = earlier.map((one) => shownValues(droppedValues(one, openValues(ports, one), left))).filter(Boolean);
+  // A name can also be written into the command. One that failed is being corrected.
+  const commands = earlier
+    .filter((one) => !earlier.some((other) => other.hasFailed && hasSameCommand(one, other)))
+    .filter((one) => !remaining.some((other) => hasSameCommand(one, other)))
+    .map(({ destroy }) => `\`${foreignText(shownCommand(destroy.text).slice(0, 100))}\``);
+  const notes = [
+    ...(values.length > 0 ? [`\`destroy\` no longer gets ${distinct(values).join('; ')}.`] : []),
+    ...(commands.length > 0 ? [`A removal no longer runs ${distinct(commands).join(', ')}.`] : []),
+  ];
+  return notes.length === 0
     ? undefined
-    : `\`destroy\` no longer gets ${[...new Set(dropped.map(shownOutputs))].join('; ')}. Remove by hand anything that only these outputs name.`;
+    : `${notes.join(' ')} Remove by hand anything that only this would have removed.`;
 }
 
-/** Such as `id=app-71, token`. A sensitive output has only its name. */
-export const shownOutputs = (outputs: CommandValues): string =>
-  Object.entries(outputs)
+function droppedValues(
+  teardown: Teardown,
+  values: SealedValues | undefined,
+  left: readonly SealedValues[],
+): CommandValues {
+  if (!values) return {};
+  const replaced = (left.length > 0 ? left : [{ variables: {} }]).map(({ variables }) =>
+    replacedVariables(teardown, values, variables),
+  );
+  const [fewest] = replaced.sort((a, b) => Object.keys(a).length - Object.keys(b).length);
+  return { ...fewest, ...(!left.some(({ outputs }) => isPartOf(values.outputs, outputs)) && values.outputs) };
+}
+
+/** What tells a teardown from the others of its line. */
+export function shownTeardown(ports: WorkerPorts, teardown: Teardown): string {
+  const values = openValues(ports, teardown);
+  return values ? shownValues({ ...replacedVariables(teardown, values, {}), ...values.outputs }) : '';
+}
+
+/** Such as `env.APP=shop, id=app-71, token`. A sensitive value has only its name. */
+const shownValues = (values: CommandValues): string =>
+  Object.entries(values)
     .map(([name, { value, sensitive }]) => (sensitive ? name : `${name}=${foreignText(value.slice(0, 100))}`))
     .join(', ');

@@ -10,6 +10,7 @@ import { runScope } from '../../model/run/run-scope.ts';
 import { encryptionKey } from '../../secrets/keys.ts';
 import { keysNeededBy } from '../../store/keys/key-use.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
+import { undoRun } from '../../store/runs/undo.ts';
 import { ledgerKey } from '../../table/keys.ts';
 
 type Attempt = readonly [end: FakeCommands['next'][number], writes?: Record<string, string>, line?: object];
@@ -94,12 +95,12 @@ test.each<[string, Attempt[], string[]]>([
     ['./remove ID=a', './new NAME=b'],
   ],
   [
-    'no variables of a failed run that was corrected',
+    'the same output with each name',
     [
-      ['apply-failed', {}, { env: { APP: 'typo' } }],
+      ['apply-failed', a, { env: { APP: 'y' } }],
       ['succeeds', a, { env: { APP: 'x' } }],
     ],
-    ['./remove APP=x ID=a'],
+    ['./remove APP=x ID=a', './remove APP=y ID=a'],
   ],
 ])('destroy gets %s', async (_what, attempts, ran) => {
   const { close } = await pushed(attempts);
@@ -112,6 +113,56 @@ test.each<[string, Attempt[], string]>([
 ])('a removal warns of outputs that are unknown because a run %s', async (_why, attempts, ran) => {
   const { close } = await pushed(attempts);
   expect(await close()).toMatchObject({ ran: [ran], kept: [expect.stringContaining('were not recorded (id)')] });
+});
+
+const named = (end: Attempt[0], env: object, destroy = './remove'): Attempt => [
+  end,
+  {},
+  { outputs: undefined, env, destroy },
+];
+const [x, y, z] = [{ APP: 'x' }, { APP: 'y' }, { APP: 'z' }];
+
+test.each<[string, Attempt[], string[]]>([
+  ['a revert', [named('succeeds', x), named('apply-failed', y), named('succeeds', x)], ['x', 'y']],
+  ['a failed revert', [named('succeeds', x), named('apply-failed', y), named('apply-failed', x)], ['x', 'y']],
+  ['a new name', [named('apply-failed', x), named('succeeds', y)], ['y', 'x']],
+  ['more failures', [x, y, y, z].map((env) => named('apply-failed', env)), ['x', 'y', 'z']],
+  ['its own success', [named('apply-failed', x), named('succeeds', x)], ['x']],
+])('the app of a failed run is destroyed once after %s', async (_what, attempts, apps) => {
+  const { ran, lines } = await (await pushed(attempts)).close();
+  expect(ran).toEqual(apps.map((name) => `./remove APP=${name}`));
+  if (apps.length > 1) for (const name of apps) expect(lines[0]?.notes?.['destroyed']).toContain(`env.APP=${name}`);
+});
+
+test.each<[string, (push: number) => object, string]>([
+  ['follows the commit', (push) => ({ ...x, IMAGE: `shop:${commitOf(`push ${push}`)}` }), './remove'],
+  ['destroy does not mention', (push) => ({ ...x, VERSION: `v${push}` }), './remove "$APP"'],
+])('a variable that %s adds no teardown and no note', async (_what, envOf, destroy) => {
+  const { push, close } = await pushed([]);
+  for (const [at, end] of (['apply-failed', 'apply-failed', 'succeeds', 'succeeds'] as const).entries())
+    expect((await push(named(end, envOf(at + 1), destroy))).line?.notes).not.toHaveProperty('teardown');
+  expect((await close()).ran).toHaveLength(1);
+});
+
+test('a successful run names the variable or command that it replaced, once', async () => {
+  const { push } = await pushed([named('succeeds', x)]);
+  const noteOf = async (attempt: Attempt) => (await push(attempt)).line?.notes?.['teardown'];
+  expect(await noteOf(named('succeeds', y))).toContain('no longer gets env.APP=x.');
+  expect(await noteOf(named('succeeds', { NAME: 'y' }))).toBeUndefined();
+  expect(await noteOf(named('succeeds', { NAME: 'y' }, './remove other'))).toContain('no longer runs `./remove`.');
+});
+
+test.each([false, true])('an undo lists a command and the way to remove it (restore: %s)', async (restore) => {
+  const { harness, commands, push } = await pushed([]);
+  const { run } = await push(['succeeds', a]);
+  await push(['succeeds', a]);
+  const undo = await undoRun(harness.world(), run, { restore });
+  await harness.quiet();
+  expect(await harness.report(undo)).toMatchObject({
+    status: 'complete',
+    notUndone: [expect.stringMatching(/it was run; .*`lockkeeper prune app/)],
+  });
+  expect(commands.ran()).toHaveLength(2);
 });
 
 test('a run names the outputs that destroy no longer gets', async () => {
@@ -131,7 +182,7 @@ test('failed runs cannot fill the ledger item, or push out the good outputs', as
   expect((await close()).ran.map((text) => text[12])).toEqual(['a', 'c', 'd', 'e']);
 });
 
-test('a teardown that fails holds up no other, and takes the next run’s command', async () => {
+test('a teardown that fails holds up no other, and one correction covers all with its command', async () => {
   const { commands, push, close } = await pushed([
     ['succeeds', a],
     ['apply-failed', b],
@@ -140,7 +191,7 @@ test('a teardown that fails holds up no other, and takes the next run’s comman
   commands.next = ['succeeds', 'apply-failed'];
   expect(await close()).toMatchObject({ status: 'failed', lines: [{ notes: { destroyed: 'command ./app (id=a)' } }] });
   await push(['succeeds', a, { destroy: './fixed' }]);
-  expect((await close()).ran).toEqual(['./fixed ID=a', './remove ID=c', './fixed ID=b']);
+  expect((await close()).ran).toEqual(['./fixed ID=a', './fixed ID=c', './fixed ID=b']);
 });
 
 test('destroy gets what a job wrote after its run had died', async () => {
@@ -210,18 +261,21 @@ test('destroy runs on the files of the last run when their commit is gone', asyn
   expect([removed, ran?.object]).toEqual([ran, expect.stringMatching(/^teardown\//)]);
 });
 
-test('destroy runs on the commit when the kept files have expired', async () => {
-  let hasExpired = false;
+test.each(['expired', 'been garbled'])('destroy runs on the commit when the kept files have %s', async (what) => {
+  let isLost = false;
   const { commands, close } = await pushed([['succeeds', a]], {
     overridePorts: ({ objects }) => ({
       objects: {
         ...objects,
-        get: async (key, version) =>
-          hasExpired && key.startsWith('teardown/') ? undefined : objects.get(key, version),
+        async get(key, version) {
+          const found = await objects.get(key, version);
+          if (!found || !isLost || !key.startsWith('teardown/')) return found;
+          return what === 'expired' ? undefined : { ...found, body: 'garbage' };
+        },
       },
     }),
   });
-  hasExpired = true;
+  isLost = true;
   expect(await close()).toMatchObject({ status: 'complete', ran: ['./remove ID=a'] });
   expect(commands.works().at(-1)?.source.object).toMatch(/^sources\//);
 });

@@ -19,7 +19,7 @@ export interface Teardown {
   readonly at: string;
   /**
    * `succeeded`: the outputs are the last good ones. `wrote`: a run that did not succeed wrote them. `tried`: such a run
-   * wrote nothing new, so the next attempt replaces the record.
+   * wrote nothing new, so the next attempt with the same target replaces the record.
    */
   readonly origin: 'succeeded' | 'wrote' | 'tried';
   readonly destroy: DestroyCommand;
@@ -32,7 +32,7 @@ export interface Teardown {
   readonly sealed?: string;
   /** Declared outputs whose value, as this attempt left it, is unknown. Empty if their names are unknown too. */
   readonly unrecorded?: readonly string[];
-  /** Its `destroy` has failed, so it takes the command and files of the line's next attempt. */
+  /** Its `destroy` has failed, so it and those with the same command take the command and files of the line's next attempt. */
   readonly hasFailed?: true;
 }
 
