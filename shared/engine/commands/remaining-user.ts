@@ -72,5 +72,5 @@ export async function whyNotDestroyed(
 }
 
 /** For a report's list of what stays. */
-export const notRunNote = ({ label }: Entry, { why, mayInherit }: RemainingUser): string =>
+export const notRunNote = ({ label }: Entry, { why, mayInherit }: Pick<RemainingUser, 'why' | 'mayInherit'>): string =>
   `${label}: its destroy command was not run, because ${why}. ${mayInherit ? 'It runs when that is removed' : 'Remove by hand what it made'}`;

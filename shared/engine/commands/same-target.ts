@@ -1,16 +1,16 @@
-/** Lockkeeper cannot see what a command made, so it compares what two lines were given and returned. */
+/** Whether another line may provide what a teardown removes. A wrong yes postpones it, while a wrong no deletes something live. */
 
 import { canonicalJson } from '../../json/canonical-json.ts';
-import { outputVariable } from '../../model/iac/command-work.ts';
 import type { CommandAttempt } from '../../model/ledger/command-entry.ts';
-import { type Teardown, teardownsOf } from '../../model/ledger/teardown.ts';
+import type { Entry } from '../../model/ledger/entry.ts';
+import { type Teardown, teardownOf, teardownsOf } from '../../model/ledger/teardown.ts';
+import { hashOfValue } from '../../model/op/value.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
-import { compareKnown } from '../values/compare-known.ts';
-import type { FoundCommand } from './entry.ts';
+import { compareFingerprints, fingerprint } from '../../secrets/fingerprint.ts';
+import type { ScriptReader, Scripts } from './destroy-scripts.ts';
+import { partsOf, type Target, targetOf, withoutCommit } from './target.ts';
 import { isSameValues } from './teardowns.ts';
-import { openValues } from './values.ts';
-
-type CommandEntry = FoundCommand['entry'];
+import { openValues, type SealedValues } from './values.ts';
 
 /** Both would run the same command with the same values, so one run does for both. */
 export function isSameTeardown(ports: WorkerPorts, a: Teardown, b: Teardown): boolean {
@@ -20,63 +20,119 @@ export function isSameTeardown(ports: WorkerPorts, a: Teardown, b: Teardown): bo
   return !!ofA && !!ofB && isSameValues(ofA.variables, ofB.variables) && isSameValues(ofA.outputs, ofB.outputs);
 }
 
-/**
- * Whether `next`, in any plan of the scope, may provide what `old` made. A wrong yes only postpones the teardown, while a
- * wrong no deletes something that is live.
- */
-export function maySucceed(ports: WorkerPorts, old: CommandEntry, next: CommandEntry): boolean {
-  const [before, now] = [latestAttempt(old), latestAttempt(next)];
-  if (!before?.destroy || !now) return false;
-  const same = compareValues(ports, old, next);
-  const hasSameDestroy = canonicalJson(before.destroy.text) === canonicalJson(now.destroy?.text ?? null);
-  const agrees = [...same.values()].every(Boolean);
-  if (hasSameDestroy && before.destroy.path === now.destroy?.path && agrees) return true;
-  if (!tookThePlaceOf(old, next)) return false;
-  const named = namesIn(before).filter((path) => same.has(path));
-  if (named.length > 0) return named.some((path) => same.get(path));
-  return hasSameDestroy || old.label === next.label || (now.destroy !== undefined && same.size > 0 && agrees);
+/** A teardown with what it takes to compare it. */
+export interface Opened {
+  readonly teardown: Teardown;
+  readonly given: SealedValues;
+  readonly scripts: Scripts;
 }
 
-const latestAttempt = ({ command }: CommandEntry): CommandAttempt | undefined => command.begun ?? command.last;
+const none: SealedValues = { variables: {}, outputs: {} };
 
-/** Lines that were in the plan together are not each other's new name. */
-function tookThePlaceOf(old: CommandEntry, { command, cleanAt = '', run }: CommandEntry): boolean {
-  const { left, last } = old.command;
-  if (run === old.run || cleanAt < (last?.at ?? '')) return false;
-  // An orphan of 0.2.0 has no `left`.
-  return left ? command.firstCommit === left.commit || cleanAt >= left.at : old.orphan === true;
+/** @param read absent if the scripts are not worth a download. */
+export const openTeardown = async (ports: WorkerPorts, teardown: Teardown, read?: ScriptReader): Promise<Opened> => ({
+  teardown,
+  given: openValues(ports, teardown) ?? none,
+  scripts: (await read?.(teardown)) ?? new Map(),
+});
+
+/** `similar`: it shares a value or the command, but has another target. */
+export type Likeness = 'same' | 'similar' | 'other';
+
+interface Comparison {
+  /** The line is in some plan of the teardown's scope. Only there can it be a new name of the removed line. */
+  readonly isSameScope: boolean;
+  readonly read: ScriptReader;
+  /** The label of the removed line, which shows its `run` command. */
+  readonly ownLabel: string;
 }
 
-/** For each variable that `destroy` gets in both lines, secrets aside: whether its value is the same. Unknown counts as the same. */
-function compareValues(ports: WorkerPorts, old: CommandEntry, next: CommandEntry): Map<string, boolean> {
-  const [before, now] = [latestAttempt(old), latestAttempt(next)] as [CommandAttempt, CommandAttempt];
-  const same = new Map<string, boolean>();
-  for (const [path, value] of Object.entries(before.env))
-    if (now.env[path] && !before.destroy?.secrets[path])
-      same.set(path, compareKnown(value, now.env[path]) !== 'different');
-  const provided = outputsOf(ports, next);
-  for (const [path, values] of outputsOf(ports, old))
-    if (provided.has(path))
-      same.set(
-        path,
-        values.some((value) => provided.get(path)?.includes(value)),
-      );
-  return same;
+export async function compareWithCommand(
+  ports: WorkerPorts,
+  ours: Opened,
+  { command = {}, label }: Entry,
+  { isSameScope, read, ownLabel }: Comparison,
+): Promise<Likeness> {
+  const latest = command.begun ?? command.last;
+  const begun = command.begun && teardownOf(command.begun, 'tried');
+  const found: Likeness[] = [];
+  for (const teardown of [...teardownsOf(command), ...(begun ? [begun] : [])]) {
+    const theirs = await openTeardown(ports, teardown, isSameScope ? read : undefined);
+    const isTwin = isSameTeardown(ports, ours.teardown, teardown);
+    found.push(isTwin ? 'same' : compareTeardowns(ours, theirs, isSameScope));
+  }
+  if (latest && !latest.destroy && hasTarget(ports, ours, latest, { isSameScope, runsSame: ownLabel === label }))
+    return 'same';
+  return (['same', 'similar'] as const).find((one) => found.includes(one)) ?? 'other';
 }
 
-function outputsOf(ports: WorkerPorts, { command }: CommandEntry): Map<string, string[]> {
-  const outputs = [...teardownsOf(command), ...(command.last ? [command.last] : [])].flatMap((holder) =>
-    Object.entries(openValues(ports, holder)?.outputs ?? {}),
-  );
-  const byName = Map.groupBy(outputs, ([name]) => `env.${outputVariable}_${name.toUpperCase()}`);
-  return new Map([...byName].map(([path, all]) => [path, all.map(([, { value }]) => value)]));
+const isWithin = (some: readonly string[], all: readonly string[]): boolean => {
+  const parts = new Set(partsOf(all));
+  return partsOf(some).every((part) => parts.has(part));
+};
+
+/** What identifies a target: the values that `destroy` mentions, or else all. */
+const namesOf = ({ mentioned, literals, values }: Target): string[] =>
+  mentioned.length > 0 ? [...mentioned, ...literals] : [...(values.length > 0 ? values : literals)];
+
+function compareTeardowns(ours: Opened, theirs: Opened, isSameScope: boolean): Likeness {
+  const [{ destroy, commit }, other] = [ours.teardown, theirs.teardown];
+  const isSameCommand =
+    canonicalJson(destroy.text) === canonicalJson(other.destroy.text) && destroy.path === other.destroy.path;
+  // A run that has not returned its outputs may yet return the same.
+  const lacksOutputs = other.origin === 'tried' && Object.keys(theirs.given.outputs).length === 0;
+  const a = targetOf(ours.teardown, { ...ours.given, ...(lacksOutputs && { outputs: {} }) }, ours.scripts);
+  const b = targetOf(other, theirs.given, isSameCommand && theirs.scripts.size === 0 ? ours.scripts : theirs.scripts);
+  const [ofA, ofB] = [
+    a.values.map((value) => withoutCommit(value, commit)),
+    b.values.map((value) => withoutCommit(value, other.commit)),
+  ];
+  const known = [...b.mentioned, ...b.literals, ...b.values];
+  const sharesValue = ofA.some((value) => ofB.includes(value));
+  const covers = (names: readonly string[], all: readonly string[]): boolean =>
+    partsOf(names).length > 0 && isWithin(names, all);
+  // A line that was split off has a part of the target.
+  const isPart = isSameScope && covers(namesOf(b), [...a.mentioned, ...a.literals]);
+  const hasArguments = isSameCommand || covers(a.literals, known);
+  const isSame = (): boolean => {
+    if (a.mentioned.length > 0) return covers(namesOf(a), isSameCommand && b.mentioned.length > 0 ? namesOf(b) : known);
+    if (ofA.length === 0) return hasArguments;
+    if (!isSameScope) return ofA.every((value) => ofB.includes(value)) && (hasArguments || a.literals.length === 0);
+    // Any of the values or arguments may be the name, and a rename often comes with an edit of the others.
+    const agrees = a.literals.length === 0 || isWithin(b.literals, a.literals);
+    return covers(a.literals, known) || covers(ofA, [...ofB, ...known]) || (sharesValue && agrees);
+  };
+  if (isPart || isSame()) return 'same';
+  return sharesValue || isSameCommand ? 'similar' : 'other';
 }
 
-/** The variables that the text of `destroy` mentions. A script can read others. */
-const namesIn = ({ destroy }: CommandAttempt): string[] =>
-  [
-    ...[destroy?.text ?? []]
-      .flat()
-      .join(' ')
-      .matchAll(/\$\{?(\w+)/g),
-  ].map(([, name]) => `env.${name}`);
+/** A line without `destroy` keeps only fingerprints of its variables, so whole values are compared. */
+function hasTarget(
+  ports: WorkerPorts,
+  ours: Opened,
+  attempt: CommandAttempt,
+  { isSameScope, runsSame }: { readonly isSameScope: boolean; readonly runsSame: boolean },
+): boolean {
+  if (!isSameScope && !runsSame) return false;
+  const outputs = Object.values(openValues(ports, attempt)?.outputs ?? {}).map(({ value }) => value);
+  const has = (value: string): boolean => {
+    const wanted = fingerprint(ports.keys.fingerprint, hashOfValue(value));
+    return (
+      outputs.includes(value) || Object.values(attempt.env).some((one) => compareFingerprints(one, wanted) === 'same')
+    );
+  };
+  const { mentioned, used, literals, values } = targetOf(ours.teardown, ours.given, ours.scripts);
+  // A credential alone names no target, since every line that works on that database has it.
+  if (mentioned.length > 0) return (mentioned.every(has) || used.every(has)) && (runsSame || literals.length === 0);
+  if (!runsSame) return literals.length > 0 && literals.every(has);
+  return values.every(has) || (isSameScope && (values.some(has) || literals.length > 0));
+}
+
+/** For a resource or stack: whether the teardown has its name. */
+export function namesResource(ours: Opened, { key, label, id }: Entry): boolean {
+  const target = targetOf(ours.teardown, ours.given, ours.scripts);
+  const names = partsOf([...namesOf(target), ...target.literals]);
+  const endings = [key, label].flatMap((one) => partsOf([one]).slice(-1));
+  const isNamed = [...endings, id].some((one) => one !== undefined && names.includes(one));
+  return isNamed || (names.length > 0 && isWithin(names, [key, label, id ?? '']));
+}

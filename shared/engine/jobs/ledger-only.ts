@@ -24,8 +24,8 @@ export async function planLedgerOnly(ports: WorkerPorts, run: Run, line: RunLine
   if (run.progress.stopping) return { result: { ...emptyResult, status: 'skipped' } };
   const entries =
     (await readLedgerLine(ports.table, runScope(run), line.spec.id))?.entries.filter(pruneFilter(run)) ?? [];
-  const { moveTo } = run.request.options;
-  const target = moveTo && `line ${moveTo.line ?? line.spec.id} of plan ${moveTo.plan.name}`;
+  const { moveTo, only = line.spec.id } = run.request.options;
+  const target = moveTo && `line ${(only === line.spec.id && moveTo.line) || line.spec.id} of plan ${moveTo.plan.name}`;
   const as = actionFor(run);
   const effects = sortEffects(
     entries.map((entry) => ({ ...entryEffect(entry, as), paths: target ? [{ path: `to ${target}` }] : [] })),

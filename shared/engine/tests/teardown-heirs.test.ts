@@ -23,15 +23,23 @@ function open() {
   };
   let commits = 0;
   const heads = new Map<number, string>();
-  async function push(pull: number, changes: readonly object[]) {
+  async function push(pull: number, changes: readonly object[], files: Record<string, string> = {}) {
     harness.clock.advance(1000);
     heads.set(pull, `push ${++commits}`);
+    for (const [path, text] of Object.entries(files)) harness.code.commit(commitOf(`push ${commits}`), path, text);
     return harness.report((await harness.release(pull, `push ${commits}`, changes)).id);
   }
   const close = async (pull: number) => harness.report((await harness.close(pull, heads.get(pull) ?? '')).id);
   const prune = (pull: number) =>
     reportOf(harness, { intent: 'prune', commit: heads.get(pull) ?? '', ...ofPull(pull), options: confirmed });
-  return { harness, removals, push, close, prune, heads };
+  const forget = (pull: number, only: string) =>
+    reportOf(harness, {
+      intent: 'prune',
+      commit: heads.get(pull) ?? '',
+      ...ofPull(pull),
+      options: { ...confirmed, forget: true, only },
+    });
+  return { harness, removals, push, close, prune, forget, heads };
 }
 
 const confirmed = { busy: 'wait', confirmed: true } as const;
@@ -134,6 +142,27 @@ describe('on a shared database', () => {
     expect(removals).toEqual(['./remove TABLE=t | db=1']);
   });
 
+  test('it is forgotten with the database', async () => {
+    const { push, close, forget, removals } = open();
+    await push(1, [db(), seed('one')]);
+    await push(2, [db()]);
+    await close(1);
+    expect((await forget(2, 'db')).kept).toContainEqual(expect.stringContaining('line seed of pr-1) (forgotten)'));
+    expect([(await close(2)).managed, removals]).toEqual([0, []]);
+  });
+
+  test.each([[[db()]], [[]]])('it is dropped and reported if its owner forgot the database (%#)', async (last) => {
+    const { push, close, forget, removals } = open();
+    await push(1, [db(), seed('one')]);
+    await push(2, [db()]);
+    await forget(1, 'db');
+    await close(1);
+    await push(2, last);
+    const { kept, managed } = await close(2);
+    expect(kept).toContainEqual(expect.stringMatching(/was not run, because .*(stays|left in place)\. Remove by hand/));
+    expect([managed, removals]).toEqual([0, []]);
+  });
+
   test('a prune runs it if only its own scope has the database', async () => {
     const { push, prune, removals } = open();
     await push(1, [db(), seed('t')]);
@@ -185,6 +214,133 @@ test('of two previews that deploy the same app, the last removes it', async () =
   await close(3);
   await close(2);
   expect(removals).toEqual(['./remove APP=own', './remove APP=shop']);
+});
+
+const line = (id: string, destroy: string, env: object = {}): object => deploy(id, env, { destroy });
+const scripts = {
+  'down.sh': '# Not $BRANCH.\n. ./lib.sh',
+  'lib.sh': 'echo "Removing $VERSION"; fly apps destroy "${APP}" --region $REGION',
+  'down.js': 'remove(process.env.APP)',
+};
+const [sha, scope] = ['${ctx.git.sha}', '${ctx.scope}'];
+
+describe('two previews', () => {
+  test.each([
+    ['a commit', './remove $APP', { APP: 'shop', VERSION: sha }],
+    ['a commit as an argument', './remove $APP $SHA', { APP: 'shop', SHA: sha }],
+    ['an image', './remove', { APP: 'shop', IMAGE: `shop:${sha}` }],
+    ['a scope that destroy does not mention', './remove "$APP-db"', { APP: 'shop', SCOPE: scope }],
+    ['a branch that the scripts do not read', './remove down.sh', { APP: 'shop', BRANCH: scope }],
+    ['a scope that a program does not read', './remove down.js', { APP: 'shop', SCOPE: scope }],
+  ])('share an app although they differ in %s', async (_how, destroy, env) => {
+    const { push, close, removals } = open();
+    for (const pull of [1, 2]) await push(pull, [line('app', destroy, env)], scripts);
+    await close(1);
+    expect(removals).toEqual([]);
+    expect(await close(2)).toMatchObject({ managed: 0, kept: [] });
+    expect(removals).toHaveLength(2);
+  });
+
+  test.each([
+    ['./remove $APP --region $REGION', `shop-${scope}`],
+    ['./remove $REGION/$APP', '${ctx.pr.number}'],
+    ['./remove $APP', `shop-${sha}`],
+    ['./remove now', `shop-${scope}-${sha}`],
+    ['./remove down.sh', `shop-${scope}`],
+  ])('remove their own apps with `%s` and %s', async (destroy, APP) => {
+    const { push, close, removals } = open();
+    const plan = [line('app', destroy, { APP, REGION: 'eu', COUNT: '1' }), commandLine('check', { env: { R: 'eu' } })];
+    for (const pull of [1, 2]) await push(pull, plan, scripts);
+    expect([(await close(1)).kept, removals.length]).toEqual([[], 1]);
+  });
+
+  test('keep their app while the first deploy of the second is running', async () => {
+    const { harness, push, heads, removals } = open();
+    const plan = [line('app', './remove $APP', { APP: 'shop' })];
+    await push(1, plan);
+    harness.pull(2, 'second', plan);
+    await harness.command({ commit: 'second', ...ofPull(2) });
+    for (const queue of ['control', 'lines'] as const)
+      for (
+        let step = harness.queues.take(queue);
+        step;
+        step = queue === 'lines' ? undefined : harness.queues.take(queue)
+      )
+        await harness.deliver(step);
+    expect(harness.memory.items(isAppOfSecond)).toMatchObject([{ entries: [{ command: { begun: {} } }] }]);
+    const id = await harness.command({
+      intent: 'destroy',
+      commit: heads.get(1) ?? '',
+      ...ofPull(1),
+      options: confirmed,
+    });
+    for (let step = harness.queues.take('control'); step; step = harness.queues.take('control'))
+      await harness.deliver(step);
+    await harness.quiet();
+    expect([(await harness.report(id)).status, removals]).toEqual(['complete', []]);
+  });
+
+  test('fail the line, and name the item, if the other is damaged', async () => {
+    const { harness, push, close, removals } = open();
+    for (const pull of [1, 2]) await push(pull, [line('app', './remove $APP', { APP: 'shop' })]);
+    for (const { pk, sk } of harness.memory.items(isAppOfSecond))
+      await harness.memory.table.write({ pk, sk }, { set: { entries: 'none' } }, { is: 'always' });
+    const { lines } = await close(1);
+    const problem = { code: 'RECEIPT_CORRUPT', message: expect.stringMatching(/LEDGER#app of .*pr-2/) };
+    expect([lines, removals]).toMatchObject([[{ status: 'destroy_failed', problem }], []]);
+  });
+});
+
+const isAppOfSecond = ({ pk, sk }: { readonly pk: string; readonly sk: string }): boolean =>
+  sk === 'LEDGER#app' && pk.endsWith('pr-2');
+
+describe('the target of a pruned command', () => {
+  const shop = line('app', './remove $APP', { APP: 'shop', MODE: 'a' });
+  const both = line('app', './remove $A $B --in $R', { A: 'shop', B: 'blog', R: 'eu' });
+  const built = line('app', './remove $DIR/$APP-db', { DIR: '/srv', APP: 'shop' });
+
+  test.each([
+    ['a renamed variable', shop, line('web', './remove $NAME', { NAME: 'shop' })],
+    ['another value', shop, line('web', './remove $APP', { APP: 'shop', MODE: 'b' })],
+    ['a literal name', shop, line('web', './remove app shop')],
+    [
+      'a variable for a literal name',
+      line('app', './remove /srv/shop'),
+      line('web', './remove $P', { P: '/srv/shop' }),
+    ],
+    ['the built name', built, line('web', './remove $DB', { DB: '/srv/shop-db' })],
+    ['no destroy', built, commandLine('web', { env: { D: '/srv', A: 'shop' } })],
+    ['a part of it', both, line('web', './remove $APP --in $R', { APP: 'shop', R: 'eu' })],
+    ['more than it', shop, { ...both, id: 'web', run: './both' }],
+    ['a script', shop, line('web', './remove down.js', { APP: 'shop' })],
+    ['a resource of that name', shop, { id: 'web', things: { shop: '1' } }],
+  ])('stays for a line with %s, also if both were in the plan', async (_how, before, after) => {
+    const { push, prune, removals } = open();
+    for (const plan of [[before], [before, after], [after]]) await push(1, plan, scripts);
+    expect([(await prune(1)).kept, removals]).toEqual([[expect.stringContaining('line web may provide')], []]);
+  });
+
+  test.each([
+    ['./remove $APP --in $REGION', './remove $APP --in $REGION', 'blog'],
+    ['./remove down.sh', './remove down.sh', 'blog'],
+    ['./remove $APP-db', './remove $APP', 'shop'],
+  ])('goes with `%s` beside `%s` for %s, and the report names that line', async (ours, theirs, APP) => {
+    const { push, prune, removals } = open();
+    const other = line('web', theirs, { APP, REGION: 'eu' });
+    for (const plan of [[line('app', ours, { APP: 'shop', REGION: 'eu' }), other], [other]])
+      await push(1, plan, scripts);
+    const { kept, warnings } = await prune(1);
+    expect([kept, removals.length]).toEqual([[], 1]);
+    expect(warnings).toMatchObject([{ message: expect.stringContaining('`lockkeeper recreate web') }]);
+  });
+
+  test('is forgotten with the line that it waits for', async () => {
+    const { push, prune, forget, close, removals } = open();
+    for (const plan of [[shop], [line('web', './remove $N', { N: 'shop' })]]) await push(1, plan);
+    await prune(1);
+    expect((await forget(1, 'web')).kept).toContainEqual(expect.stringContaining('line app of pr-1) (forgotten)'));
+    expect([(await close(1)).managed, removals]).toEqual([0, []]);
+  });
 });
 
 describe('a pruned command', () => {

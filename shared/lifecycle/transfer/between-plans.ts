@@ -117,16 +117,18 @@ async function recordInOtherPlan(
  * @returns undefined if the step must be repeated later.
  */
 export function moveSelected(ports: Ports, run: Run, selected: readonly LedgerLine[]): Promise<Run | undefined> {
-  const { plan, line: as } = run.request.options.moveTo as NonNullable<RunOptions['moveTo']>;
+  const { plan, line: renamed } = run.request.options.moveTo as NonNullable<RunOptions['moveTo']>;
   return withOtherPlan(ports, run, plan, async ({ toOther }) => {
     for (const { line: id } of selected) {
       const line = await readLedgerLine(ports.table, toOther.from.scope, id);
       if (!line) continue;
-      const kept = line.entries.map(({ label }) => `${label} (moved to line ${as ?? id} of plan ${plan.name})`);
+      // Teardowns that wait for the line move with it, under their own ids.
+      const as = (id === (run.request.options.only ?? id) && renamed) || id;
+      const kept = line.entries.map(({ label }) => `${label} (moved to line ${as} of plan ${plan.name})`);
       const entries = line.entries.map(({ orphan: _declaredThere, ...entry }) => entry);
       await transferLine(toOther, line, {
         entries,
-        as: as ?? id,
+        as,
         undoOutcome: { run: run.id, destroyed: [], changedOutside: [], kept },
       });
     }

@@ -10,46 +10,52 @@
 import { commandOf } from '../../engine/commands/entry.ts';
 import { notRunNote } from '../../engine/commands/remaining-user.ts';
 import { isSameTeardown } from '../../engine/commands/same-target.ts';
+import { recreateCommand } from '../../engine/inspect/recreate-advice.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import { sha256 } from '../../json/sha256.ts';
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
 import { type Teardown, teardownsOf } from '../../model/ledger/teardown.ts';
 import type { Run } from '../../model/run/run.ts';
+import type { LineSpec } from '../../model/run/run-line.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readLedger, saveLedgerLine } from '../../store/ledger/ledger-line.ts';
 import type { PhaseLine } from '../../store/runs/phase.ts';
+import { listed } from '../../text/quoted.ts';
 import { releaseAndWake } from '../control/run-lease.ts';
 import { takeBothLeases } from './between-plans.ts';
-import { findHeirs, type Inheritance } from './find-heirs.ts';
+import { type Fate, findHeirs, type Inheritance } from './find-heirs.ts';
 import { ensureTargetLine, type Transfer } from './transfer-line.ts';
 
 /**
  * Safe to repeat.
- * @returns what has passed, or undefined if a lease is held. The step is then repeated later.
+ * @returns what becomes of each line's teardowns, or undefined if a lease is held. The step is then repeated later.
  */
 export async function passTeardowns(
   ports: Ports,
   run: Run,
   selected: readonly LedgerLine[],
-): Promise<Inheritance[] | undefined> {
-  const passed: Inheritance[] = [];
-  const rest = (): LedgerLine[] => selected.filter(({ line }) => !passed.some(({ from }) => from.holder.line === line));
-  let due = await findHeirs(ports, run, selected);
-  while (due[0]) {
-    const { scope } = due[0].heir;
+): Promise<Fate[] | undefined> {
+  const passed = new Map<string, Inheritance>();
+  const findRest = async (): Promise<Fate[]> =>
+    (await findHeirs(ports, run, selected)).filter(({ from }) => !passed.has(from.holder.line));
+  let rest = await findRest();
+  for (let due = rest.find(isPassed); due; due = rest.find(isPassed)) {
+    const { scope } = due.heir;
     const transfers = await takeBothLeases(ports, run, scope);
     if (!transfers) return undefined;
-    const found = await findHeirs(ports, run, rest());
-    for (const one of found.filter(({ heir }) => heir.scope === scope)) {
+    const found = await findRest();
+    for (const one of found.filter(isPassed).filter(({ heir }) => heir.scope === scope)) {
       await copyToHeir(transfers.toOther, run, one);
-      passed.push(one);
+      passed.set(one.from.holder.line, one);
     }
     if (scope !== runScope(run)) await releaseAndWake(ports, run, scope);
-    due = found.filter(({ heir }) => heir.scope !== scope);
+    rest = found.filter(({ from }) => !passed.has(from.holder.line));
   }
-  return passed;
+  return [...passed.values(), ...rest];
 }
+
+const isPassed = (fate: Fate): fate is Inheritance => fate.is === 'passed';
 
 /** The copy is a line of its own, which is removed before the heir. A teardown that the heir has already is left out. */
 async function copyToHeir(transfer: Transfer, run: Run, { from, heir }: Inheritance): Promise<void> {
@@ -59,7 +65,8 @@ async function copyToHeir(transfer: Transfer, run: Run, { from, heir }: Inherita
   const isOwn = to.scope === runScope(run);
   const held = ledger.flatMap((line): readonly Teardown[] => {
     const other = commandOf(line);
-    return other && !(isOwn && other.orphan) ? teardownsOf(other.command) : [];
+    const isLeaving = isOwn && (other?.orphan || line.line === holder.line);
+    return other && !isLeaving ? teardownsOf(other.command) : [];
   });
   const teardowns = teardownsOf(entry.command).filter(
     (one) => !held.some((other) => isSameTeardown(ports, one, other)),
@@ -76,7 +83,6 @@ async function copyToHeir(transfer: Transfer, run: Run, { from, heir }: Inherita
     ...definedFields({ writes, wrote, protected: holder.protected }),
   });
   const { orphan: _orphan, takenFrom: _takenFrom, ...kept } = entry;
-  const { left: _left, ...command } = entry.command;
   // No line declares this key, so the entry is never taken for a moved one.
   const key = `command:inherited:${mark}`;
   const copy: Entry = {
@@ -85,7 +91,7 @@ async function copyToHeir(transfer: Transfer, run: Run, { from, heir }: Inherita
     id: key,
     label: entry.command.inherited ? entry.label : `${entry.label} (left by line ${origin.line} of ${origin.scope})`,
     command: {
-      ...command,
+      ...entry.command,
       teardowns: [...teardownsOf(commandOf(line)?.command ?? {}), ...teardowns],
       inherited: { line: origin.line, scope: origin.scope, heir: heir.sequence },
     },
@@ -94,9 +100,28 @@ async function copyToHeir(transfer: Transfer, run: Run, { from, heir }: Inherita
   await saveLedgerLine(ports, to.scope, to.lease, run.id, line, { entries: [copy] });
 }
 
-/** Tells each line whose teardowns pass to another what to report instead of running them. */
-export const withPassedTeardowns = (lines: readonly PhaseLine[], passed: readonly Inheritance[]): PhaseLine[] =>
+/** Tells each line what becomes of its teardowns. */
+export const withPassedTeardowns = (run: Run, lines: readonly PhaseLine[], fates: readonly Fate[]): PhaseLine[] =>
   lines.map((line) => {
-    const one = passed.find(({ from }) => from.holder.line === line.spec.id);
-    return one ? { ...line, spec: { ...line.spec, passed: notRunNote(one.from.entry, one.heir) } } : line;
+    const fate = fates.find(({ from }) => from.holder.line === line.spec.id);
+    return fate ? { ...line, spec: { ...line.spec, ...specFor(run, line.spec, fate) } } : line;
   });
+
+function specFor(run: Run, spec: LineSpec, fate: Fate): Partial<LineSpec> {
+  const { entry } = fate.from;
+  switch (fate.is) {
+    case 'passed':
+      return { passed: notRunNote(entry, fate.heir) };
+    case 'dropped':
+      return { passed: notRunNote(entry, { why: fate.why, mayInherit: false }) };
+    case 'refused': {
+      const message = `The \`destroy\` command was not run, because a line that may need its target cannot be read. ${fate.problem.message}`;
+      return { refusal: spec.refusal ?? { ...fate.problem, message } };
+    }
+    case 'run': {
+      if (fate.similar.length === 0) return {};
+      const message = `Line ${spec.id} is similar to ${listed(fate.similar, 'and')}. If its \`destroy\` command removes something that is still needed, run \`${recreateCommand(fate.similar, run)}\`.`;
+      return { warnings: [...(spec.warnings ?? []), { code: 'TOOL_WARNING', message }] };
+    }
+  }
+}

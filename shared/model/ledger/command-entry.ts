@@ -76,8 +76,6 @@ export interface CommandEntry {
   readonly teardowns?: readonly Teardown[];
   /** The commit of the line's first attempt. Absent up to 0.2.0. */
   readonly firstCommit?: string;
-  /** For an orphan: the commit and the start, ISO 8601, of the run that first missed its line. */
-  readonly left?: { readonly commit: string; readonly at: string };
   /** The entry holds only the teardowns of a removed line. They wait for the entry whose `sequence` is `heir`. */
   readonly inherited?: { readonly line: string; readonly scope: string; readonly heir: string };
 }

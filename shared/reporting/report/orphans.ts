@@ -48,9 +48,7 @@ export function findOrphans(
     const next = line.entries.flatMap((entry): Entry[] => {
       const { orphan: _orphan, ...declared } = entry;
       if (moved?.has(identityHash(entry)) || awaitsHeir(entry, ledger, byId)) return [declared];
-      return undeclared.has(identityHash(entry)) && !isAwaited(entry)
-        ? orphaned(withDeparture(withAccount(entry, lines), run))
-        : [entry];
+      return undeclared.has(identityHash(entry)) && !isAwaited(entry) ? orphaned(withAccount(entry, lines)) : [entry];
     });
     const marked = new Set(line.entries.filter((entry) => entry.orphan).map(identityHash));
     drift.push(
@@ -71,12 +69,6 @@ function awaitsHeir({ command }: Entry, ledger: readonly LedgerLine[], planned: 
     )
   );
 }
-
-/** A prune uses this to tell a command's successor from a line that was in the plan beside it. */
-const withDeparture = (entry: Entry, { commit, request }: Run): Entry =>
-  entry.command && !entry.orphan
-    ? { ...entry, command: { ...entry.command, left: { commit, at: request.startedAt } } }
-    : entry;
 
 /** Adds the project to the label, if the plan has a resource with the same label in another project. */
 function withAccount(entry: Entry, lines: readonly RunLine[]): Entry {

@@ -43,7 +43,7 @@ export function selectForRemoval(
 ): LedgerLine[] {
   const isPrune = (kind ?? request.intent) === 'prune';
   const { only } = request.options;
-  const lines = isPrune && only !== undefined ? ledger.filter(({ line }) => line === only) : ledger;
+  const lines = isPrune && only !== undefined ? withWaitingTeardowns(ledger, only) : ledger;
   const [removes, restores] = [pruneFilter({ request }), restoredByUndo({ request })];
   return lines
     .map((line) =>
@@ -53,6 +53,15 @@ export function selectForRemoval(
       ({ entries, undoOutcome }) =>
         entries.length > 0 || (request.options.moveTo !== undefined && id !== undefined && undoOutcome?.run === id),
     );
+}
+
+/** The named line, and the inherited teardowns that wait for it. They are pruned, forgotten or moved with it. */
+function withWaitingTeardowns(ledger: readonly LedgerLine[], only: string): LedgerLine[] {
+  const heirs = new Set(ledger.find(({ line }) => line === only)?.entries.map(({ sequence }) => sequence));
+  return ledger.filter(
+    ({ line, entries }) =>
+      line === only || entries.some(({ command }) => command?.inherited && heirs.has(command.inherited.heir)),
+  );
 }
 
 /** Plans a removal that requires approval (P7). Snapshots the ledger that was read under the lease, then releases the lease while approvers decide. */
@@ -80,7 +89,7 @@ export async function planRemoval(
   const entries = selected.flatMap((line) => line.entries);
   const removal = await removalLines(ports, run, ledger, selected, { policy });
   const passing = keepsResources(run) ? [] : await findHeirs(ports, run, selected);
-  const lines = withPassedTeardowns(removal.lines, passing).map(({ spec }) => ({ spec, after: [] }));
+  const lines = withPassedTeardowns(run, removal.lines, passing).map(({ spec }) => ({ spec, after: [] }));
   const approval = await storeHostSnapshot(ports, run, text === undefined ? {} : { policy: text }).catch(
     skipSnapshotIfCommitGone,
   );
@@ -151,7 +160,7 @@ export async function startRemoval(
   const passed = run && (keepsResources(run) ? [] : await passTeardowns(ports, run, selected));
   if (!run || !passed) return false;
   const removal = await removalLines(ports, run, ledger, selected, { approved });
-  const jobs = withRestoreRedeploys(run, withPassedTeardowns(removal.lines, passed), ledger, restoredByUndo(run));
+  const jobs = withRestoreRedeploys(run, withPassedTeardowns(run, removal.lines, passed), ledger, restoredByUndo(run));
   const change = { settings: { ...removal.sources, ...(await mergeState(ports, run, selected)) } };
   const entered = await enterPhase(ports, run, { phase: 'applying', lines: jobs, change, fence });
   const detail = `${selected.flatMap((line) => line.entries).length} resources`;
