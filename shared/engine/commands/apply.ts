@@ -96,7 +96,7 @@ function entryOf(job: CommandApplyContext, { found, change, inputs }: CommandEva
     fingerprint: fingerprint(ports.keys.fingerprint, inputs.definition),
     before: found?.entry,
   });
-  if (!found) return { ...built, command: { ...command, firstCommit: job.run.commit } };
+  if (!found) return { ...built, command };
   const { orphan: _orphan, ...kept } = found.entry;
   const moved = found.holder.line !== line.spec.id && { takenFrom: found.holder.line };
   return {

@@ -286,7 +286,11 @@ describe('two previews', () => {
     for (const { pk, sk } of harness.memory.items(isAppOfSecond))
       await harness.memory.table.write({ pk, sk }, { set: { entries: 'none' } }, { is: 'always' });
     const { lines } = await close(1);
-    const problem = { code: 'RECEIPT_CORRUPT', message: expect.stringMatching(/LEDGER#app of .*pr-2/) };
+    const problem = {
+      code: 'RECEIPT_CORRUPT',
+      message: expect.stringMatching(/LEDGER#app of .*pr-2/),
+      hint: expect.stringContaining('recover --pr 2'),
+    };
     expect([lines, removals]).toMatchObject([[{ status: 'destroy_failed', problem }], []]);
   });
 });

@@ -10,7 +10,8 @@ import type { Ports } from '../../runtime/ports.ts';
 import type { Holder } from '../../store/lease/claim.ts';
 import { listHeads } from '../../store/ledger/head.ts';
 import { inBatches } from '../../table/in-batches.ts';
-import { ledgerPrefix, type ScopeAddress, scopeKey, scopePartition } from '../../table/keys.ts';
+import { ledgerPrefix, type ScopeAddress, scopeAddress, scopeKey, scopePartition } from '../../table/keys.ts';
+import { shellQuote } from '../../text/shell-quote.ts';
 
 export interface LiveEntry extends Holder {
   readonly holder: LedgerLine;
@@ -36,23 +37,23 @@ export async function readNeighbours(
   });
   const removed = new Set(selected.flatMap(({ entries }) => entries.map(({ sequence }) => sequence)));
   let damage: Problem | undefined;
-  const skip = (error: unknown, item?: Item): [] => {
+  const skip = (error: unknown, scope: string, item?: Item): [] => {
     const problem = problemOf(error);
     if (!isUnreadable(problem.code)) throw error;
     const op = item && registry.find(String(item['adapter']), String(item['op']));
-    if (!op || op.command) damage ??= problem;
+    if (!op || op.command) damage ??= scope === own ? problem : withScopeInHint(problem, scopeAddress(scope), run);
     return [];
   };
-  const decode = (item: Item): LedgerLine[] => {
+  const decode = (scope: string, item: Item): LedgerLine[] => {
     try {
       return [ledgerLineOf(item)];
     } catch (error) {
-      return skip(error, item);
+      return skip(error, scope, item);
     }
   };
   const found = await inBatches([...new Set([own, ...others])], async (scope) =>
-    (await table.query(scopePartition(scope), ledgerPrefix).catch(skip))
-      .flatMap(decode)
+    (await table.query(scopePartition(scope), ledgerPrefix).catch((error) => skip(error, scope)))
+      .flatMap((item) => decode(scope, item))
       .flatMap((holder) =>
         holder.entries
           .filter((one) => !one.orphan && !one.command?.inherited && !(scope === own && removed.has(one.sequence)))
@@ -60,4 +61,20 @@ export async function readNeighbours(
       ),
   );
   return { live: found.flat(), damage };
+}
+
+/** A command that names no scope would get the flags of the run's own. */
+function withScopeInHint(problem: Problem, { scope, plan }: ScopeAddress, run: Run): Problem {
+  const [, pull] = /^pr-(\d+)$/.exec(scope) ?? [];
+  const [, branch = run.repository.defaultBranch] = /^branch-(.+)$/.exec(scope) ?? [];
+  const flags = [
+    ...(run.environment === 'preview' ? [] : ['--env', run.environment]),
+    ...(pull === undefined ? ['--branch', branch] : ['--pr', pull]),
+    ...(plan === run.plan.name ? [] : ['--plan', plan]),
+  ];
+  const hint = problem.hint?.replace(
+    '`lockkeeper recover`',
+    () => `\`lockkeeper recover ${flags.map(shellQuote).join(' ')}\``,
+  );
+  return hint === undefined ? problem : { ...problem, hint };
 }

@@ -74,8 +74,6 @@ export interface CommandEntry {
   readonly destroying?: string;
   /** Read it with `teardownsOf`. Absent if the line has no `destroy`. */
   readonly teardowns?: readonly Teardown[];
-  /** The commit of the line's first attempt. Absent up to 0.2.0. */
-  readonly firstCommit?: string;
   /** The entry holds only the teardowns of a removed line. They wait for the entry whose `sequence` is `heir`. */
   readonly inherited?: { readonly line: string; readonly scope: string; readonly heir: string };
 }
