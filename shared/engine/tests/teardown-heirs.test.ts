@@ -338,6 +338,20 @@ describe('the target of a pruned command', () => {
     expect(warnings).toMatchObject([{ message: expect.stringContaining('`lockkeeper recreate web') }]);
   });
 
+  test('moves with the line that it waits for, under its own id', async () => {
+    const { harness, push, prune, close, removals } = open();
+    const plan = { name: 'web', path: 'web.plan.yaml' };
+    for (const changes of [[shop], [line('web', './remove $N', { N: 'shop' })]]) await push(1, changes);
+    await prune(1);
+    const at = { commit: 'push 2', ...ofPull(1) };
+    const options = { ...confirmed, only: 'web', moveTo: { plan, line: 'site' } };
+    const { kept } = await reportOf(harness, { ...at, intent: 'prune', options });
+    expect(kept).toEqual([expect.stringMatching(/to line app-\w+ of plan web/), expect.stringContaining('line site')]);
+    await reportOf(harness, { ...at, plan, intent: 'destroy', options: confirmed });
+    await close(1);
+    expect(removals).toEqual(['./remove $APP APP=shop MODE=a', './remove $N N=shop']);
+  });
+
   test('is forgotten with the line that it waits for', async () => {
     const { push, prune, forget, close, removals } = open();
     for (const plan of [[shop], [line('web', './remove $N', { N: 'shop' })]]) await push(1, plan);

@@ -5,6 +5,7 @@ import { ledgerLineOf } from '../../model/ledger/codec.ts';
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
 import type { Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
+import { scopeOwner } from '../../plan/scope.ts';
 import type { Item } from '../../ports/table.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import type { Holder } from '../../store/lease/claim.ts';
@@ -65,11 +66,11 @@ export async function readNeighbours(
 
 /** A command that names no scope would get the flags of the run's own. */
 function withScopeInHint(problem: Problem, { scope, plan }: ScopeAddress, run: Run): Problem {
-  const [, pull] = /^pr-(\d+)$/.exec(scope) ?? [];
-  const [, branch = run.repository.defaultBranch] = /^branch-(.+)$/.exec(scope) ?? [];
+  const found = scopeOwner(scope);
+  const owner = typeof found === 'object' ? found : { branch: run.repository.defaultBranch };
   const flags = [
     ...(run.environment === 'preview' ? [] : ['--env', run.environment]),
-    ...(pull === undefined ? ['--branch', branch] : ['--pr', pull]),
+    ...('branch' in owner ? ['--branch', owner.branch] : ['--pr', String(owner.pullRequest)]),
     ...(plan === run.plan.name ? [] : ['--plan', plan]),
   ];
   const hint = problem.hint?.replace(
