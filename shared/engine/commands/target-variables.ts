@@ -3,8 +3,14 @@
 import { outputVariable } from '../../model/iac/command-work.ts';
 import type { Teardown } from '../../model/ledger/teardown.ts';
 import type { CommandValues, SealedValues } from './values.ts';
+import { isVersion } from './target.ts';
 
-/** Those that `destroy` mentions. If it mentions no value, a script may read any, but one that holds the commit is only a version. */
+const script = /(^|\s)\.\.?\/\S|\.(sh|bash|[cm]?[jt]s|py|rb)\b/;
+
+/**
+ * Those that `destroy` mentions. If it mentions no value or runs a script, any but a version may be read. Unlike `targetOf`, this runs
+ * after every attempt, and so downloads no script.
+ */
 function targetVariables({ destroy, commit }: Teardown, { variables, outputs }: SealedValues): CommandValues {
   const text = [destroy.text].flat().join(' ');
   const mentioned = new Set([...text.matchAll(/\$\{?(\w+)/g)].map(([, name]) => name));
@@ -12,8 +18,12 @@ function targetVariables({ destroy, commit }: Teardown, { variables, outputs }: 
   const named = given.filter(([path]) => mentioned.has(path.slice('env.'.length)));
   const namesOutput = Object.keys(outputs).some((name) => mentioned.has(`${outputVariable}_${name.toUpperCase()}`));
   // A credential says how to reach the target, not which one it is.
-  if (namesOutput || named.some(([, { sensitive }]) => !sensitive)) return Object.fromEntries(named);
-  return Object.fromEntries(given.filter(([, { value }]) => !value.includes(commit.slice(0, 7))));
+  if (!script.test(text) && (namesOutput || named.some(([, { sensitive }]) => !sensitive)))
+    return Object.fromEntries(named);
+  const names = given.filter(
+    ([path, { value }]) => !value.includes(commit.slice(0, 7)) && !isVersion(path, value, commit),
+  );
+  return Object.fromEntries([...named, ...names]);
 }
 
 /** The teardown's target variables whose value `now` lacks. A variable that was only renamed keeps its value. */

@@ -24,7 +24,7 @@ export const partsOf = (values: readonly string[]): string[] =>
 export const withoutCommit = (value: string, commit: string): string =>
   value.replaceAll(commit, 'commit').replaceAll(commit.slice(0, 7), 'commit');
 
-const isVersion = (name: string, value: string, commit: string): boolean =>
+export const isVersion = (name: string, value: string, commit: string): boolean =>
   (value.length >= 7 && commit.startsWith(value)) || (/version/i.test(name) && /^v?\d[\d.]*$/.test(value));
 
 /** By the name under which `destroy` gets them. */
