@@ -144,6 +144,12 @@ test.each<[string, (push: number) => object, string]>([
   expect((await close()).ran).toHaveLength(1);
 });
 
+test('a script may read a variable that `destroy` does not mention', async () => {
+  const attempt = (end: Attempt[0], env: object) => named(end, { ...env, REGION: 'eu' }, './remove "$REGION"');
+  const { ran } = await (await pushed([attempt('apply-failed', x), attempt('succeeds', y)])).close();
+  expect(ran).toEqual([expect.stringContaining('APP=y'), expect.stringContaining('APP=x')]);
+});
+
 test('a successful run names the variable or command that it replaced, once', async () => {
   const { push } = await pushed([named('succeeds', x)]);
   const noteOf = async (attempt: Attempt) => (await push(attempt)).line?.notes?.['teardown'];
