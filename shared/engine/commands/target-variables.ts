@@ -2,8 +2,8 @@
 
 import { outputVariable } from '../../model/iac/command-work.ts';
 import type { Teardown } from '../../model/ledger/teardown.ts';
+import { isSetting } from './target.ts';
 import type { CommandValues, SealedValues } from './values.ts';
-import { isVersion } from './target.ts';
 
 const script = /(^|\s)\.\.?\/\S|\.(sh|bash|[cm]?[jt]s|py|rb)\b/;
 
@@ -21,7 +21,7 @@ function targetVariables({ destroy, commit }: Teardown, { variables, outputs }: 
   if (!script.test(text) && (namesOutput || named.some(([, { sensitive }]) => !sensitive)))
     return Object.fromEntries(named);
   const names = given.filter(
-    ([path, { value }]) => !value.includes(commit.slice(0, 7)) && !isVersion(path, value, commit),
+    ([path, { value }]) => !value.includes(commit.slice(0, 7)) && !isSetting(path, value, commit),
   );
   return Object.fromEntries([...named, ...names]);
 }

@@ -12,7 +12,7 @@ export interface Target {
   readonly used: readonly string[];
   /** Its other arguments, unless it mentions a value that is not sensitive. */
   readonly literals: readonly string[];
-  /** All its variables and outputs, without versions. */
+  /** All its variables and outputs, without settings. */
   readonly values: readonly string[];
 }
 
@@ -24,8 +24,17 @@ export const partsOf = (values: readonly string[]): string[] =>
 export const withoutCommit = (value: string, commit: string): string =>
   value.replaceAll(commit, 'commit').replaceAll(commit.slice(0, 7), 'commit');
 
-export const isVersion = (name: string, value: string, commit: string): boolean =>
-  (value.length >= 7 && commit.startsWith(value)) || (/version/i.test(name) && /^v?\d[\d.]*$/.test(value));
+/** A commit, a version or a time limit, which says nothing about the target. */
+export const isSetting = (name: string, value: string, commit: string): boolean =>
+  (value.length >= 7 && commit.startsWith(value)) ||
+  (/version/i.test(name) && /^v?\d[\d.]*$/.test(value)) ||
+  (/time_?out|wait|delay|grace|retr(y|ies)/i.test(name) && /^(\d+[a-z]{0,3})+$/.test(value.slice(0, 12)));
+
+/** A statement that only prints. One whose output is piped, stored or substituted is not. */
+const message =
+  /(?<=^|[;\n{]|&&|\|\||\b(?:then|do|else) )[ \t]*(?:echo|printf|print|console\.\w+)\b(?:"[^"\n]*"|'[^'\n]*'|>&2|[^"';&|<>\n])*(?=$|[;\n]|&&)/g;
+
+const withoutMessages = (text: string): string => text.replace(message, (all) => (/\$\(|`/.test(all) ? all : ''));
 
 /** By the name under which `destroy` gets them. */
 const environmentOf = ({ variables, outputs }: SealedValues): CommandValues =>
@@ -40,12 +49,15 @@ export function targetOf(
   scripts: Scripts,
 ): Target {
   const all = Object.entries(environmentOf(given)).filter(([, { value }]) => value !== '');
-  const named = new Map(all.filter(([name, { value }]) => !isVersion(name, value, commit)));
-  const text = [destroy ? textOf(destroy) : '', ...scripts.values()]
+  const named = new Map(all.filter(([name, { value }]) => !isSetting(name, value, commit)));
+  const source = [destroy ? textOf(destroy) : '', ...scripts.values()]
     .join('\n')
     .replace(/\\\n/g, ' ')
-    .replace(/(^|\s)#.*/g, '')
-    .replace(/\$(\w+)|\$\{(\w+)[^}\n]*\}/g, (_all, bare, braced) => `\${${bare ?? braced}}`);
+    .replace(/(^|\s)#.*/g, '$1');
+  const text = withoutMessages(source).replace(
+    /\$(\w+)|\$\{(\w+)[^}\n]*\}/g,
+    (_all, bare, braced) => `\${${bare ?? braced}}`,
+  );
   const commands = text.split(/[;&|\n]/).map((one) => one.replace(/["'`]/g, '').match(/[^\s=(),<>]+/g) ?? []);
   const variable = /\$\{(\w+)\}/g;
   const usesValue = (word: string): boolean => [...word.matchAll(variable)].some(([, name = '']) => named.has(name));

@@ -220,7 +220,10 @@ const line = (id: string, destroy: string, env: object = {}): object => deploy(i
 const scripts = {
   'down.sh': '# Not $BRANCH.\n. ./lib.sh',
   'lib.sh': 'echo "Removing $VERSION"; fly apps destroy "${APP}" --region $REGION',
-  'down.js': 'remove(process.env.APP)',
+  'down.js': 'console.log("Leaving", process.env.SCOPE);\nremove(process.env.APP)',
+  'log.sh': 'echo "Cleaning up; after $BRANCH" >&2\nif true; then printf %s "$BRANCH"; fi\nrm $APP',
+  'pipe.sh': 'echo "DROP DATABASE $APP" | psql --host $REGION',
+  'file.sh': 'echo $APP > names && purge names $REGION',
 };
 const [sha, scope] = ['${ctx.git.sha}', '${ctx.scope}'];
 
@@ -231,7 +234,9 @@ describe('two previews', () => {
     ['an image', './remove', { APP: 'shop', IMAGE: `shop:${sha}` }],
     ['a scope that destroy does not mention', './remove "$APP-db"', { APP: 'shop', SCOPE: scope }],
     ['a branch that the scripts do not read', './remove down.sh', { APP: 'shop', BRANCH: scope }],
-    ['a scope that a program does not read', './remove down.js', { APP: 'shop', SCOPE: scope }],
+    ['a branch that a script only prints', './remove log.sh', { APP: 'shop', BRANCH: scope }],
+    ['a time limit', './remove $APP --wait $WAIT', { APP: 'shop', WAIT: '${ctx.pr.number}0s' }],
+    ['a scope that a program only prints', './remove down.js', { APP: 'shop', SCOPE: scope }],
   ])('share an app although they differ in %s', async (_how, destroy, env) => {
     const { push, close, removals } = open();
     for (const pull of [1, 2]) await push(pull, [line('app', destroy, env)], scripts);
@@ -247,6 +252,8 @@ describe('two previews', () => {
     ['./remove $APP', `shop-${sha}`],
     ['./remove now', `shop-${scope}-${sha}`],
     ['./remove down.sh', `shop-${scope}`],
+    ['./remove pipe.sh', `shop-${scope}`],
+    ['./remove file.sh', `shop-${scope}`],
   ])('remove their own apps with `%s` and %s', async (destroy, APP) => {
     const { push, close, removals } = open();
     const plan = [line('app', destroy, { APP, REGION: 'eu', COUNT: '1' }), commandLine('check', { env: { R: 'eu' } })];
