@@ -70,6 +70,8 @@ it('writes the digest only while the plan awaits approval', async () => {
   expect(written()).toBe(`${digest}\n`);
   await run('apply --digest-file digest', { ...awaiting, status: 'complete' });
   expect(written()).toBe('');
+  await run('apply --digest-file new', { ...awaiting, status: 'complete' });
+  expect(readFileSync(join(cwd, 'new'), 'utf8')).toBe('');
   await expect(run('apply --digest-file no/such/folder', {})).rejects.toThrow('cannot be written');
 });
 

@@ -1,4 +1,5 @@
 /** The command line's flags for CI jobs: `--format markdown`, `--comment` and `--digest-file`. */
+import { lstatSync, rmSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { codes } from '../../../shared/errors/codes.ts';
 import { problemOf, usageError } from '../../../shared/errors/error.ts';
@@ -34,10 +35,15 @@ export async function withJobOutput(
     if (warning)
       context.reporter.note(`${warning.code} ${warning.message} ${warning.hint ?? codes[warning.code].hint}`);
   };
+  const path = digestFile === undefined ? undefined : resolve(start, digestFile);
+  const isNew = path !== undefined && !writing(path, () => lstatSync(path, { throwIfNoEntry: false }));
   // An earlier job's digest must not survive a failure, and an unwritable file is found before anything runs.
   writeDigest('');
-  const result: CommandResult = await run(isMarkdown ? { ...rest, text: true } : input).catch(
-    async (error: unknown) => {
+  // While the command runs, a new file would be an uncommitted one that changes before the approval.
+  if (isNew) rmSync(path);
+  const result: CommandResult = await run(isMarkdown ? { ...rest, text: true } : input)
+    .finally(() => isNew && writeDigest(''))
+    .catch(async (error: unknown) => {
       if (error instanceof Interrupted) throw error;
       const failure = failureResult(problemOf(error));
       // stdout may be redirected, so the job's log gets the error too.
@@ -45,8 +51,7 @@ export async function withJobOutput(
         return { ...failure, diagnostics: () => ({ error: problemWithFlags(problemOf(error), input), notes: [] }) };
       await comment(failure);
       throw error;
-    },
-  );
+    });
   const { status, approvalRequest } = result.report ?? {};
   if (status === 'awaiting' && approvalRequest) writeDigest(`${approvalRequest.digest}\n`);
   await comment(result);
