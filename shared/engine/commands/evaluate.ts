@@ -56,12 +56,17 @@ export async function evaluateCommand(job: CommandContext): Promise<CommandEvalu
   if (last.outcome === 'succeeded') return { ...known, last, reasons: changed };
   // mutation-point: command.wait-for-person
   if (last.outcome === 'failed' || command.repeatable)
-    return { ...known, last, reasons: ['its last run did not succeed', ...changed] };
+    return { ...known, last, reasons: [whyRepeated(last), ...changed] };
   const confirmation = await readConfirmation(ports, scope, run.id, line.spec.id);
   const reasons = hasOutputs(job) ? ['its outputs were lost', ...changed] : changed;
   return confirmation && confirmsText(confirmation, interruptionStep(job, last).shown)
     ? { ...known, last: { ...last, outcome: hasOutputs(job) ? 'failed' : 'succeeded' }, reasons, confirmation }
     : { ...known, last, reasons, isInterrupted: true };
+}
+
+function whyRepeated({ outcome, afterDestroy }: NonNullable<CommandEntry['last']>): string {
+  if (afterDestroy) return 'a removal has run its `destroy` since it last ran';
+  return outcome === 'failed' ? 'its last run did not succeed' : 'its last run is still going or was interrupted';
 }
 
 async function recordOf(job: CommandContext, { entry, holder }: FoundCommand): Promise<CommandEntry> {

@@ -175,7 +175,9 @@ export function withinLimits(command: CommandEntry): CommandEntry {
 export function droppedTeardowns(ports: WorkerPorts, before: CommandEntry, after: CommandEntry): string | undefined {
   const [earlier, remaining] = [teardownsOf(before), teardownsOf(after)];
   const left = remaining.flatMap((one) => openValues(ports, one) ?? []);
-  const values = earlier.map((one) => shownValues(droppedValues(one, openValues(ports, one), left))).filter(Boolean);
+  const values = earlier
+    .map((one) => shownValues(droppedValues(one, openValues(ports, one), left), 'the earlier value of '))
+    .filter(Boolean);
   // A name can also be written into the command. One that failed is being corrected.
   const commands = earlier
     .filter((one) => !earlier.some((other) => other.hasFailed && hasSameCommand(one, other)))
@@ -210,7 +212,9 @@ export function shownTeardown(ports: WorkerPorts, teardown: Teardown): string {
 }
 
 /** Such as `env.APP=shop, id=app-71, token`. A sensitive value has only its name. */
-const shownValues = (values: CommandValues): string =>
+const shownValues = (values: CommandValues, beforeSensitive = ''): string =>
   Object.entries(values)
-    .map(([name, { value, sensitive }]) => (sensitive ? name : `${name}=${foreignText(value.slice(0, 100))}`))
+    .map(([name, { value, sensitive }]) =>
+      sensitive ? `${beforeSensitive}${name}` : `${name}=${foreignText(value.slice(0, 100))}`,
+    )
     .join(', ');

@@ -67,7 +67,11 @@ export type CommandOutcome = 'succeeded' | 'failed' | 'unknown';
 /** The ledger's record of a command line. */
 export interface CommandEntry {
   /** The latest attempt that reached the command. */
-  readonly last?: CommandAttempt & { readonly outcome: CommandOutcome };
+  readonly last?: CommandAttempt & {
+    readonly outcome: CommandOutcome;
+    /** The outcome is `failed` because a `destroy` has run since. */
+    readonly afterDestroy?: true;
+  };
   /** Saved in the same write as its job's record, and replaced by `last` when the job has ended. */
   readonly begun?: CommandAttempt;
   /** The run whose job runs the `destroy` command. Saved and ended like `begun`. */
@@ -103,7 +107,10 @@ export function endAttempt(
 ): CommandEntry {
   if (begun && outcome !== 'not-run') return { ...rest, last: { ...begun, outcome } };
   if (!last) return {};
-  return { ...rest, last: destroying !== undefined && outcome !== 'not-run' ? { ...last, outcome: 'failed' } : last };
+  return {
+    ...rest,
+    last: destroying !== undefined && outcome !== 'not-run' ? { ...last, outcome: 'failed', afterDestroy: true } : last,
+  };
 }
 
 /** Ends an attempt whose run never collected the result, from what the next lease holder found (P9). */
