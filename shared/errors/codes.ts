@@ -386,6 +386,10 @@ export const codes = {
     'a line is waiting for a manual step',
     'Follow the instructions, then run `lockkeeper confirm <line>` to resume the run.',
   ),
+  MANUAL_STEP_REVERTED: note(
+    'a manual step is back at its confirmed instructions, but an apply showed others in between',
+    'If anyone followed the other instructions, do the step again.',
+  ),
   INTENT_UNRESOLVED: line(
     'Lockkeeper could not check whether an interrupted create succeeded',
     'Run again when the provider is available.',

@@ -3,6 +3,7 @@ import { hasCode, LockkeeperError } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import { sha256 } from '../../json/sha256.ts';
 import { areEffectsApproved } from '../../model/approval/effect.ts';
+import { type ActionEntry, undoRequestsOf } from '../../model/ledger/action-entry.ts';
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
 import type { Identity } from '../../model/ledger/identity.ts';
 import { declaredOutputs } from '../../model/op/declared-outputs.ts';
@@ -20,6 +21,7 @@ import { effectOf, givenOutputs } from '../inspect/effects.ts';
 import { hideSecrets, secretInKey, shownChanges } from '../inspect/inspect.ts';
 import { findOneTimeEntry } from './manual-step.ts';
 import { buildOneTimeEntry, recordOneTimeEntry } from './one-time-entry.ts';
+import { afterEdit, afterRequest, droppedNote, type OwedUndos, withoutUndo } from './owed-undos.ts';
 
 /** The state of a one-time action, taken from the ledger without calling the provider. */
 export interface ActionEvaluation {
@@ -29,6 +31,7 @@ export interface ActionEvaluation {
   readonly from?: LedgerLine;
   /** Fingerprint of the current trigger. */
   readonly trigger: Fingerprint;
+  /** Undefined if the line has none, or an output that it needs is not recorded. */
   readonly undo: StoredRequest | undefined;
   /** The outputs recorded for the current trigger. */
   readonly outputs: Outputs;
@@ -52,14 +55,8 @@ export async function evaluateAction(job: InspectContext, action: ActionOp): Pro
     found.entry?.fingerprint !== undefined &&
     compareFingerprints(found.entry.fingerprint, trigger) !== 'different';
   const outputs = (sent && found.entry?.action?.outputs) || {};
-  const undo = undoOf(job, action, outputs, found.entry);
+  const undo = action.undo(params, outputs);
   return { change, identity, ...found, trigger, outputs, undo, is: sent ? 'sent' : 'due' };
-}
-
-/** Keeps the recorded undo request if the line's own cannot be built for lack of an output. */
-function undoOf(job: InspectContext, action: ActionOp, outputs: Outputs, entry?: Entry): StoredRequest | undefined {
-  const isIncomplete = job.params['undo'] !== undefined && missingOutputs(job, outputs).length > 0;
-  return action.undo(job.params, outputs) ?? (isIncomplete ? entry?.action?.undo : undefined);
 }
 
 const missingOutputs = ({ op, line }: InspectContext, outputs: Outputs): string[] =>
@@ -91,8 +88,9 @@ export async function applyAction(job: ApplyContext, action: ActionOp): Promise<
   const problem = secretInKey(job.ports, [evaluation.change]);
   const { approved } = job.line.spec;
   if (evaluation.is === 'sent') {
-    await refreshEntry(job, evaluation);
+    const owed = await refreshEntry(job, evaluation);
     return {
+      ...droppedNote(owed),
       status: 'unchanged',
       changes: [{ key, label, kind: 'unchanged', fields: [] }],
       ...actionOutputs(job, evaluation.outputs),
@@ -104,12 +102,33 @@ export async function applyAction(job: ApplyContext, action: ActionOp): Promise<
   if (approved && (problem || !isApproved())) return 'moved';
   if (problem) return { status: 'blocked', changes: [], outputs: {}, problem };
   refuseSecretUndo(job, evaluation.undo);
-  const outputs = withoutSecrets(job, await send(job, action, evaluation));
-  const undo = undoOf(job, action, outputs, evaluation.entry);
-  refuseSecretUndo(job, undo);
-  await record(job, { ...evaluation, outputs, undo });
-  return { status: 'applied', changes: shownChanges([evaluation]), ...actionOutputs(job, outputs) };
+  const returned = await send(job, action, evaluation);
+  const outputs = withoutSecrets(job, returned);
+  // A response with an `ok_status` has no outputs, and made nothing new.
+  const undo = action.undo(job.params, outputs) ?? (Object.keys(returned).length > 0 ? 'unbuilt' : undefined);
+  const owed = owedAfterRequest(job, evaluation, undo);
+  // No deadline check: a request that the provider accepted must always be recorded.
+  await save(job, { ...evaluation, outputs }, { at: isoNow(job.ports.clock), run: job.run.id }, owed);
+  return {
+    status: 'applied',
+    changes: shownChanges([evaluation]),
+    ...actionOutputs(job, outputs),
+    ...droppedNote(owed),
+  };
 }
+
+function owedAfterRequest(
+  job: ApplyContext,
+  evaluation: ActionEvaluation,
+  undo: StoredRequest | 'unbuilt' | undefined,
+): OwedUndos {
+  const before = evaluation.entry?.action ?? {};
+  if (!hasUndo(job)) return withoutUndo(before);
+  if (undo !== 'unbuilt') refuseSecretUndo(job, undo);
+  return afterRequest(before, fingerprint(job.ports.keys.fingerprint, idempotencyKey(job, evaluation)), undo);
+}
+
+const hasUndo = ({ params }: ApplyContext): boolean => params['undo'] !== undefined;
 
 async function send(job: ApplyContext, action: ActionOp, evaluation: ActionEvaluation): Promise<Outputs> {
   try {
@@ -122,7 +141,7 @@ async function send(job: ApplyContext, action: ActionOp, evaluation: ActionEvalu
 
 /**
  * A request that failed may still have replaced the effect of the last one. The recorded trigger is then dropped, so that a revert sends it
- * again. One that the provider accepted is recorded with its undo request. Neither changes the idempotency key.
+ * again. Its undo request is recorded too, or that it could not be built. Neither changes the idempotency key.
  */
 async function recordFailure(
   job: ApplyContext,
@@ -132,11 +151,11 @@ async function recordFailure(
 ): Promise<void> {
   const ran = evaluation.entry?.action;
   const failed = { ...evaluation, trigger: undefined, outputs: {} };
-  if (thrown instanceof FailedCheck) {
-    const undo = evaluation.undo ?? action.undo(job.params, withoutSecrets(job, thrown.outputs));
-    refuseSecretUndo(job, undo);
-    await save(job, { ...failed, undo }, { ...ran, run: job.run.id });
-  } else if (ran && evaluation.entry?.fingerprint && mayHaveRun(thrown)) await save(job, failed, ran);
+  const isAccepted = thrown instanceof FailedCheck;
+  if (!isAccepted && !(mayHaveRun(thrown) && (hasUndo(job) || evaluation.entry?.fingerprint))) return;
+  const undo = action.undo(job.params, isAccepted ? withoutSecrets(job, thrown.outputs) : {}) ?? 'unbuilt';
+  const run = isAccepted || !ran ? job.run.id : ran.run;
+  await save(job, failed, { ...ran, run }, owedAfterRequest(job, evaluation, undo));
 }
 
 function mayHaveRun(thrown: unknown): boolean {
@@ -154,40 +173,40 @@ function idempotencyKey({ scope, line, ledger }: ApplyContext, { entry, identity
   return `lockkeeper-${sha256(JSON.stringify(parts)).slice(0, 40)}`;
 }
 
-/** Idempotency key for an action's undo request. Stable until the entry is removed. */
-export const undoIdempotencyKey = (scope: string, entry: Entry): string =>
-  `lockkeeper-${sha256(JSON.stringify(['undo', scope, entry.key, entry.action?.at ?? ''])).slice(0, 40)}`;
-
-/** Skips the deadline check: a request that the provider accepted must always be recorded. */
-async function record(job: ApplyContext, evaluation: ActionEvaluation): Promise<void> {
-  await save(job, evaluation, { at: isoNow(job.ports.clock), run: job.run.id });
+/** Idempotency key for one of an action's undo requests. Stable until the entry is removed. A single one has the key that 0.2.0 gave it. */
+export function undoIdempotencyKey(scope: string, { key, action }: Entry, request: StoredRequest): string {
+  const parts = ['undo', scope, key, action?.at ?? '', ...(action?.earlier ? [request] : [])];
+  return `lockkeeper-${sha256(JSON.stringify(parts)).slice(0, 40)}`;
 }
 
-/** Rewrites the entry of an already sent action only if its undo request, owning line or fingerprint key changed. */
-async function refreshEntry(job: ApplyContext, evaluation: ActionEvaluation): Promise<void> {
+/** Rewrites the entry of an already sent action only if its undo requests, owning line or fingerprint key changed. */
+async function refreshEntry(job: ApplyContext, evaluation: ActionEvaluation): Promise<OwedUndos> {
   const { entry, from, trigger, undo } = evaluation;
-  const ran = entry?.action as NonNullable<Entry['action']>;
+  const ran = entry?.action as ActionEntry;
+  const owed = hasUndo(job) ? afterEdit(ran, undo) : withoutUndo(ran);
   const same =
     entry?.fingerprint &&
     compareFingerprints(entry.fingerprint, trigger) === 'same' &&
-    JSON.stringify(ran.undo) === JSON.stringify(undo);
-  if (same && !entry.orphan && !from) return;
+    JSON.stringify(undoRequestsOf(ran)) === JSON.stringify(undoRequestsOf(owed.undos));
+  if (same && !entry.orphan && !from && !ran.removal) return owed;
   refuseSecretUndo(job, undo);
   job.guard.beforeWrite(job.ports.timing.storeTimeout * 2);
-  await save(job, evaluation, ran);
+  await save(job, evaluation, ran, owed);
+  return owed;
 }
 
 async function save(
   job: ApplyContext,
   evaluation: Omit<ActionEvaluation, 'trigger'> & { readonly trigger: Fingerprint | undefined },
-  ran: Pick<NonNullable<Entry['action']>, 'at' | 'run'>,
+  ran: Pick<ActionEntry, 'at' | 'run'>,
+  { undos }: OwedUndos,
 ): Promise<void> {
   const { ports, scope, lease, run } = job;
-  const { identity, change, trigger, undo, outputs, entry, from } = evaluation;
+  const { identity, change, trigger, outputs, entry, from } = evaluation;
   const action = {
     ...definedFields({ at: ran.at }),
     run: ran.run,
-    ...(undo && { undo }),
+    ...undos,
     ...(Object.keys(outputs).length > 0 && { outputs }),
   };
   const { label } = change;

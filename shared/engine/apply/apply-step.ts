@@ -1,7 +1,9 @@
+import { definedFields } from '../../json/defined-fields.ts';
 import { areEffectsApproved } from '../../model/approval/effect.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
 import type { ManualOp } from '../../model/op/kinds.ts';
 import type { LineResult } from '../../model/run/run-line.ts';
+import { saveLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { consumeOverride } from '../../store/overrides/override.ts';
 import { isoNow } from '../../time/timestamps.ts';
 import type { ApplyContext } from '../inspect/context.ts';
@@ -24,13 +26,27 @@ export async function applyStep(job: ApplyContext, manual: ManualOp): Promise<St
   if (evaluation.is === 'todo') {
     const effect = effectOf(job, evaluation.change, 'todo');
     if (approved && !areEffectsApproved([effect], approved, givenOutputs(job))) return 'moved';
+    await markOtherShown(job);
     return waitForConfirmation(job, evaluation);
   }
-  const { kind, notes } =
+  const { kind, ...remarks } =
     evaluation.is === 'recorded' ? await refreshEntry(job, evaluation) : await record(job, evaluation, evaluation.is);
   const { key, label } = evaluation.change;
   const status = kind === 'create' ? 'applied' : 'unchanged';
-  return { status, changes: [{ key, label, kind, fields: [] }], outputs: {}, notes };
+  return { status, changes: [{ key, label, kind, fields: [] }], outputs: {}, ...remarks };
+}
+
+/** A user may follow these instructions without confirming them, which a revert to the confirmed ones must report. */
+async function markOtherShown(job: ApplyContext): Promise<void> {
+  const { ports, scope, lease, run, guard, ledger: line } = job;
+  const entries = line.entries.map((entry) => {
+    const { manual } = entry;
+    const isMarked = manual?.otherShown !== undefined && manual.otherShown.warnedIn === undefined;
+    return manual?.how !== 'confirmed' || isMarked ? entry : { ...entry, manual: { ...manual, otherShown: {} } };
+  });
+  if (entries.every((entry, at) => entry === line.entries[at])) return;
+  guard.beforeWrite(ports.timing.storeTimeout);
+  await saveLedgerLine(ports, scope, lease, run.id, line, { entries });
 }
 
 /** Does not block: the run ends its round, and the confirmation starts the next one. */
@@ -53,7 +69,7 @@ function outdatedConfirmationNote({ confirmation }: StepEvaluation): Pick<LineRe
   return { notes: { unused: `${confirmation.by.name} confirmed different instructions at ${confirmation.at}` } };
 }
 
-interface StepRecord {
+interface StepRecord extends Pick<LineResult, 'warnings'> {
   readonly kind: 'create' | 'unchanged';
   readonly notes: Readonly<Record<string, string>>;
 }
@@ -78,22 +94,26 @@ async function refreshEntry(job: ApplyContext, evaluation: StepEvaluation): Prom
   const { entry, from, step, shown } = evaluation;
   const manual = entry?.manual as NonNullable<Entry['manual']>;
   const same = compareKnown(entry?.fingerprint, shown) === 'same' && undoOf(job, step.undo) === manual.undo;
-  if (!same || entry?.orphan || from) await save(job, evaluation, manual);
+  const warnedIn = manual.otherShown && (manual.otherShown.warnedIn ?? job.run.id);
+  if (!same || entry?.orphan || from || warnedIn !== manual.otherShown?.warnedIn)
+    await save(job, evaluation, { ...manual, ...(warnedIn && { otherShown: { warnedIn } }) });
   // A duplicate confirmation, or one left behind by a crash.
   if (evaluation.confirmation) await consumeOverride(job.ports, job.scope, job.run.id, evaluation.confirmation);
-  return { kind: 'unchanged', notes: {} };
+  if (warnedIn !== job.run.id) return { kind: 'unchanged', notes: {} };
+  const message = `Line ${job.line.spec.id} showed other instructions after "${step.title}" was confirmed.`;
+  return { kind: 'unchanged', notes: {}, warnings: [{ code: 'MANUAL_STEP_REVERTED', message }] };
 }
 
 async function save(
   job: ApplyContext,
   evaluation: StepEvaluation,
-  completion: Pick<NonNullable<Entry['manual']>, 'how' | 'by' | 'at'>,
+  completion: Pick<NonNullable<Entry['manual']>, 'how' | 'by' | 'at' | 'otherShown'>,
 ): Promise<void> {
   const { ports, scope, lease, run, guard } = job;
   const { step, identity, entry, from, shown, change } = evaluation;
   const undo = undoOf(job, step.undo);
-  const { how, at, by } = completion;
-  const manual = { title: step.title, how, at, ...(by !== undefined && { by }), ...(undo !== undefined && { undo }) };
+  const { how, at, by, otherShown } = completion;
+  const manual = { title: step.title, how, at, ...definedFields({ by, undo, otherShown }) };
   const updated = buildOneTimeEntry(job, { identity, label: change.label, fingerprint: shown, before: entry, manual });
   guard.beforeWrite(ports.timing.storeTimeout * (from ? 2 : 1));
   await recordOneTimeEntry({ writer: ports, scope, lease, run: run.id }, job.ledger, updated, from);

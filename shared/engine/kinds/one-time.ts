@@ -48,7 +48,8 @@ export const actionKind: LineKind = oneTimeKind({
   // A verification needs the outputs that an action recorded.
   applyUnselected: async ({ run }) =>
     run.request.options.verify === undefined ? { result: unselectedResult } : undefined,
-  isSatisfied: ({ run }, { entries }) => entries.some(({ action }) => action?.run === run.id),
+  isSatisfied: ({ run }, { entries }) =>
+    entries.some(({ action, fingerprint }) => action?.run === run.id && fingerprint !== undefined),
   holds: ({ action }: Entry) => action !== undefined,
 });
 

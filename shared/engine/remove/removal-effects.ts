@@ -2,6 +2,7 @@
 
 import { canonicalJson } from '../../json/canonical-json.ts';
 import type { Effect } from '../../model/approval/effect.ts';
+import { undoRequestsOf } from '../../model/ledger/action-entry.ts';
 import type { CommandAttempt } from '../../model/ledger/command-entry.ts';
 import { type Entry, isIntent, type LedgerLine } from '../../model/ledger/entry.ts';
 import { isKeptAfterMerge } from '../../model/op/after-merge.ts';
@@ -45,11 +46,11 @@ export const restoreOriginalEffect = (entry: Entry, found: Fingerprint): Effect 
   ...(entry.original ? { after: entry.original.of } : {}),
 });
 
-/** Includes the undo request's fingerprint, so that an approval covers only that exact request. */
-export const undoRequestEffect = ({ keys }: Pick<WorkerPorts, 'keys'>, entry: Entry): Effect => ({
-  ...entryEffect(entry, 'run'),
-  after: fingerprint(keys.fingerprint, hashOfValue(JSON.stringify(entry.action?.undo ?? null))),
-});
+/** An approval covers only these exact undo requests. A single one has the fingerprint that 0.2.0 gave it. */
+export function undoRequestEffect({ keys }: Pick<WorkerPorts, 'keys'>, entry: Entry): Effect {
+  const requests = entry.action?.earlier ? undoRequestsOf(entry.action) : (entry.action?.undo ?? null);
+  return { ...entryEffect(entry, 'run'), after: fingerprint(keys.fingerprint, hashOfValue(JSON.stringify(requests))) };
+}
 
 /** Covers the `destroy` command, the commit that it runs from, and the attempt whose values it gets. */
 export const destroyCommandEffect = (

@@ -1,4 +1,5 @@
 import type { Effect } from '../../model/approval/effect.ts';
+import { shownRequest, undoRequestsOf } from '../../model/ledger/action-entry.ts';
 import { withAbandonedAttempt } from '../../model/ledger/command-entry.ts';
 import { type Entry, isIntent, isOneTimeEntry } from '../../model/ledger/entry.ts';
 import { possibleTeardowns } from '../../model/ledger/teardown.ts';
@@ -122,9 +123,16 @@ function previewOneTime({ ports, run, ledger }: LedgerReadContext, entry: Entry)
       change: { ...changeOf(entry, 'delete'), label, fields },
     };
   }
-  return entry.action?.undo === undefined
-    ? {}
-    : { effect: undoRequestEffect(ports, entry), change: changeOf(entry, 'delete') };
+  if (entry.action?.undo === undefined) return {};
+  const unsent = entry.action.earlier ? undoRequestsOf(entry.action).slice(entry.action.removal?.sent ?? 0) : [];
+  const fields = unsent.map(
+    (request, at): ShownField => ({
+      path: `undo ${at + 1}`,
+      before: { state: 'absent' },
+      after: { state: 'literal', value: shownRequest(request) },
+    }),
+  );
+  return { effect: undoRequestEffect(ports, entry), change: { ...changeOf(entry, 'delete'), fields } };
 }
 
 const changeOf = ({ key, label }: Entry, kind: ShownChange['kind']): ShownChange => ({ key, label, kind, fields: [] });

@@ -82,15 +82,18 @@ async function undoEntries(
       undone = await withEntryParentLock(context, entry, () =>
         undoEntry({ ...context, ledger: undone.ledger }, entry, undone),
       );
-      if (undone.waitsFor || undone.planStale) return undone;
+      if (undone.waitsFor || undone.planStale || undone.problem !== start.problem) return undone;
     } catch (error) {
       if (!(error instanceof LockkeeperError) || isRetryableError(error)) throw error;
-      const what =
-        entry.createdBy === 'adopted' ? 'could not be restored to its original value' : 'could not be deleted';
-      return { ...undone, problem: { ...error.problem, message: `${entry.label} ${what}: ${error.message}` } };
+      return withFailure(undone, entry, error);
     }
   }
   return undone;
+}
+
+function withFailure(undone: UndoResult, entry: Entry, error: LockkeeperError): UndoResult {
+  const what = entry.createdBy === 'adopted' ? 'could not be restored to its original value' : 'could not be deleted';
+  return { ...undone, problem: { ...error.problem, message: `${entry.label} ${what}: ${error.message}` } };
 }
 
 /** Locks the parent recorded in the entry, because the plan file may have changed or be gone. */
@@ -208,8 +211,11 @@ async function undoOneTimeEntry(context: UndoContext, entry: Entry, undone: Undo
   const result = await undoOneTime(context, entry, context.mayWrite);
   if (result.planStale) return { ...undone, planStale: true };
   if (result.waitsFor) return { ...undone, waitsFor: result.waitsFor };
-  return removeEntry(context, entry, {
+  const { ledger = context.ledger } = result;
+  if (result.error) return withFailure({ ...undone, ledger }, entry, result.error);
+  return removeEntry({ ...context, ledger }, entry, {
     ...undone,
+    kept: result.kept ? [...undone.kept, result.kept] : undone.kept,
     destroyed: result.undone ? [...undone.destroyed, result.undone] : undone.destroyed,
   });
 }

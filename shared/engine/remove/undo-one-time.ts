@@ -1,10 +1,13 @@
+import { failedRequest } from '../../errors/details.ts';
+import { isRetryableError, LockkeeperError } from '../../errors/error.ts';
 import type { Effect } from '../../model/approval/effect.ts';
+import { type ActionEntry, lacksUndo, undoRequestsOf } from '../../model/ledger/action-entry.ts';
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
 import { asKind } from '../../model/op/line-kind.ts';
 import type { LineResult } from '../../model/run/run-line.ts';
 import { confirmCommand } from '../../model/run/suggested-commands.ts';
 import { undoIdempotencyKey } from '../apply/action.ts';
-import type { LedgerContext } from '../apply/intents.ts';
+import { type LedgerContext, replaceEntry } from '../apply/intents.ts';
 import { confirmsText, fingerprintOfStep, readConfirmation } from '../apply/manual-step.ts';
 import { undoRequestEffect } from './removal-effects.ts';
 
@@ -15,20 +18,52 @@ export interface OneTimeUndoResult {
   readonly waitsFor?: NonNullable<LineResult['manual']>;
   /** The undo request was not approved and was not sent. */
   readonly planStale?: true;
+  /** Display text for what may remain. */
+  readonly kept?: string;
+  /** The provider refused an undo request. */
+  readonly error?: LockkeeperError;
+  /** The line after its progress was saved. */
+  readonly ledger?: LedgerLine;
 }
 
-/** Undoes a manual step or one-time action that defines `undo`. A step waits for a user's confirmation; an action's undo request is sent at least once. */
+/** Undoes a manual step or one-time action that defines `undo`. A step waits for a user's confirmation; each undo request of an action is sent at least once. */
 export async function undoOneTime(
   context: LedgerContext & { readonly ledger: LedgerLine },
   entry: Entry,
   mayWrite: (effect: Effect) => boolean = () => true,
 ): Promise<OneTimeUndoResult> {
   if (entry.manual?.undo !== undefined) return undoStep(context, entry, entry.manual.title, entry.manual.undo);
-  if (entry.action?.undo === undefined) return {};
+  const kept = lacksUndo(entry.action)
+    ? { kept: `${entry.label} (no \`undo\` is recorded for one of its requests: check for anything that it left)` }
+    : {};
+  if (entry.action?.undo === undefined) return kept;
   if (!mayWrite(undoRequestEffect(context.ports, entry))) return { planStale: true };
+  return { ...kept, ...(await sendUndos(context, entry, entry.action)) };
+}
+
+/** Saves its progress between requests. Once one is sent, the entry loses its trigger, so that a later apply sends the action again. */
+async function sendUndos(context: LedgerContext, entry: Entry, action: ActionEntry): Promise<OneTimeUndoResult> {
   const { op, call } = await context.callOf(entry);
-  await asKind('action', op).action.sendUndo(entry.action.undo, call, undoIdempotencyKey(context.scope, entry));
-  return { undone: entry.label };
+  const { fingerprint: _trigger, ...withoutTrigger } = entry;
+  const requests = undoRequestsOf(action);
+  let { ledger } = context;
+  const save = (removal: NonNullable<ActionEntry['removal']>): Promise<LedgerLine> =>
+    replaceEntry({ ...context, ledger }, entry, {
+      ...(removal.sent > 0 ? withoutTrigger : entry),
+      action: { ...action, removal },
+    });
+  for (const [at, request] of [...requests.entries()].slice(action.removal?.sent ?? 0)) {
+    try {
+      await asKind('action', op).action.sendUndo(request, call, undoIdempotencyKey(context.scope, entry, request));
+    } catch (error) {
+      if (!(error instanceof LockkeeperError) || isRetryableError(error)) throw error;
+      // A bad credential says nothing about the request.
+      const isRefused = ![401, 403].includes(failedRequest(error).status ?? 0);
+      return { error, ledger: isRefused ? await save({ sent: at, refused: true }) : ledger };
+    }
+    if (at + 1 < requests.length) ledger = await save({ sent: at + 1 });
+  }
+  return { undone: entry.label, ledger };
 }
 
 async function undoStep(

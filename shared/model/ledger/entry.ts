@@ -1,8 +1,8 @@
 import type { Fingerprint } from '../../secrets/fingerprint.ts';
 import type { ProviderBlock, RecipeRef } from '../config/plan.ts';
 import type { AbandonedJob, ToolRecord } from '../iac/tool-record.ts';
-import type { StoredRequest } from '../op/kinds.ts';
-import type { Outputs, Recall } from '../op/resource.ts';
+import type { Recall } from '../op/resource.ts';
+import type { ActionEntry } from './action-entry.ts';
 import type { CommandEntry } from './command-entry.ts';
 import { type Identity, identityHash } from './identity.ts';
 import type { PreviousValue, WrittenCopy } from './previous-value.ts';
@@ -98,19 +98,15 @@ export interface Entry {
     /** Login of the user who confirmed. */
     readonly by?: string;
     readonly at: string;
+    /** An apply has since asked for other instructions. `warnedIn` is the run that reported this after a revert. */
+    readonly otherShown?: { readonly warnedIn?: string };
   };
   /** Set for a stack. Holds everything needed to destroy it without the plan file. */
   readonly stack?: StackEntry;
   /** Set for a command line, which has no claim. */
   readonly command?: CommandEntry;
   /** Set for a one-time action, which has no claim. `fingerprint` is then that of its trigger, and absent if its last request failed. */
-  readonly action?: {
-    /** When it last succeeded. */
-    readonly at?: string;
-    readonly run: string;
-    readonly undo?: StoredRequest;
-    readonly outputs?: Outputs;
-  };
+  readonly action?: ActionEntry;
 }
 
 /** A resource's state before Lockkeeper first overwrote it. */

@@ -1,4 +1,5 @@
 import { type Declaration, declarationOf, declaresKey, mayDeclare } from '../../engine/inspect/declaration.ts';
+import { lacksUndo } from '../../model/ledger/action-entry.ts';
 import { hasDestroyCommand } from '../../model/ledger/command-entry.ts';
 import type { DriftItem } from '../../model/ledger/drift.ts';
 import { type Entry, isOneTimeEntry, type LedgerLine } from '../../model/ledger/entry.ts';
@@ -132,6 +133,7 @@ const isFinal = (entry: Entry): boolean =>
   isOneTimeEntry(entry) &&
   entry.manual?.undo === undefined &&
   entry.action?.undo === undefined &&
+  !lacksUndo(entry.action) &&
   !hasDestroyCommand(entry);
 
 /** @param isRecorded whether an apply has recorded the orphan. Until then, a prune refuses it. */

@@ -85,6 +85,7 @@ export const quickGroups = {
   lines: [
     'action/plan.yaml',
     'action/secret-output.yaml',
+    'action/undo-not-built.yaml',
     'adoption/before-anything-was-shown.yaml',
     'adoption/legacy-override.yaml',
     'destroy/changed-outside.yaml',
@@ -94,6 +95,7 @@ export const quickGroups = {
     'failure/two-fail.yaml',
     'handover/former-plan.yaml',
     'manual/plan-shows-it.yaml',
+    'manual/reverted-instructions.yaml',
     'manual/waits.yaml',
     'on-failure/released.yaml',
     'on-failure/waits.yaml',
