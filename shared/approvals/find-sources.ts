@@ -7,7 +7,7 @@ import { hasRequest, isCancelled, isReviewed, isUnconsumed, type Run, type RunWi
 import type { Ports } from '../runtime/ports.ts';
 import { readApprovalRequest } from '../store/approvals/approval-request.ts';
 import { markReviewTaken, readReview } from '../store/approvals/review.ts';
-import { readRun } from '../store/runs/run-store.ts';
+import { readIntactRun } from '../store/runs/run-store.ts';
 import { among } from './evaluate-decisions.ts';
 import { isAsReviewed } from './review-refusal.ts';
 
@@ -60,7 +60,7 @@ async function isTakenByOther({ table }: Pick<Ports, 'table'>, preview: RunWithR
   const { digest, q } = preview.approval.request;
   const takenBy = (await readApprovalRequest(table, digest, preview.id, q))?.takenBy;
   if (takenBy === undefined || takenBy === run.id) return false;
-  const other = await readRun(table, takenBy);
+  const other = await readIntactRun(table, takenBy);
   // mutation-point: once.taken
   return other === undefined || hasRequest(other);
 }

@@ -2,6 +2,7 @@ import { canonicalJson } from '../json/canonical-json.ts';
 import { sha256 } from '../json/sha256.ts';
 import { type Effect, isWrite, withoutSavedPlan } from '../model/approval/effect.ts';
 import type { PlanDocument, PlannedLine } from '../model/approval/plan-document.ts';
+import { putByDigest } from '../model/approval/put-by-digest.ts';
 import type { LineTerms, Terms } from '../model/approval/terms.ts';
 import type { Run } from '../model/run/run.ts';
 import type { LineSpec, RunLine } from '../model/run/run-line.ts';
@@ -30,7 +31,7 @@ export async function storeTerms(
   };
   const body = canonicalJson(terms);
   const digest = sha256(body);
-  await ports.objects.put(termsKey(run.id, digest), body, { ifAbsent: true });
+  await putByDigest(ports.objects, termsKey(run.id, digest), body);
   return { terms, digest };
 }
 

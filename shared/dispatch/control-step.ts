@@ -15,7 +15,8 @@ import { completeAllTasks, completeObsoleteTasks } from '../lifecycle/control/ta
 import { advanceStage } from '../lifecycle/promotion/advance.ts';
 import { isIdle } from '../model/phase/phase.ts';
 import type { Run } from '../model/run/run.ts';
-import { parseRun } from '../model/run/run-codec.ts';
+import { damagedRunHint, isDamagedRun, parseRun } from '../model/run/run-codec.ts';
+import { present } from '../ports/condition.ts';
 import { ResponseLost } from '../ports/table.ts';
 import { outboxStep } from '../reporting/publish/outbox-step.ts';
 import type { Ports } from '../runtime/ports.ts';
@@ -25,6 +26,7 @@ import { queueStep } from '../store/runs/phase.ts';
 import { isBusyWaiting, repeatStep } from '../store/runs/repeat-step.ts';
 import { claimStep, freeStep, readRun } from '../store/runs/run-store.ts';
 import { isClickId, isCommandId, runKey } from '../table/keys.ts';
+import { write } from '../table/write.ts';
 import { stepOfPhase } from '../workflows/run-lifecycle.ts';
 import { failStep } from './fail-step.ts';
 import { portsForRun } from './retired-repository.ts';
@@ -52,6 +54,7 @@ export async function controlStep(ports: Ports, message: ControlMessage): Promis
     if (item['kind'] === 'intake') return await processInboundEvent(ports, item);
     if (isStageItem(item)) return await advanceStage(ports, stageTargetOf(item));
     if (item['item'] !== 'run') return;
+    if (isDamagedRun(item)) return await setAside(ports, message.run, parseTask(message));
     const run = parseRun(item);
     // A new message has no deliveries that count towards a dead letter (P2).
     if (isBusyWaiting(ports, run)) return await ports.queues.control(message, claimPollSeconds);
@@ -76,6 +79,15 @@ export async function controlStep(ports: Ports, message: ControlMessage): Promis
     });
     throw new RetryLater(problem.message, (at - ports.clock.now()) / 1000, 'limited');
   }
+}
+
+/** No retry can heal a damaged run. It is reported, and taken out of the index that the sweep reads. */
+async function setAside(ports: Ports, id: string, task: StateMachineTask | undefined): Promise<void> {
+  const key = runKey(id);
+  const why = `Item ${key.pk} ${key.sk} is damaged. ${damagedRunHint}`;
+  ports.log.error('a damaged run was set aside', { run: id, code: 'RECEIPT_CORRUPT', why });
+  if (task) await ports.machine.succeed(task.token, { next: 'done' });
+  await write(ports, key, { remove: ['since'] }, present);
 }
 
 function parseTask(message: Extract<ControlMessage, { run: string }>): StateMachineTask | undefined {

@@ -23,8 +23,8 @@ import {
   claimLine,
   claimStep,
   freedStep,
+  readIntactRun,
   readLinesOfRound,
-  readRun,
   readRunLine,
   saveLine,
   saveRun,
@@ -49,7 +49,7 @@ const retrySeconds = 10;
  */
 export async function handleDeadLine(ports: BasePorts, message: LineMessage, cause?: Problem): Promise<void> {
   const problem = cause ?? retriesExhausted(`The job of line ${message.line}`);
-  const run = await readRun(ports.table, message.run);
+  const run = await readIntactRun(ports.table, message.run);
   const line = await readRunLine(ports.table, message.run, message.line);
   if (
     !run ||
@@ -122,7 +122,7 @@ export async function handleDeadStep(ports: BasePorts, message: ControlMessage):
   if (isClickId(message.run)) return handleDeadClick(ports, message.run);
   const item = await ports.table.get(runKey(message.run));
   if (item?.['kind'] === 'intake') return handleDeadEvent(ports, message.run);
-  const run = await readRun(ports.table, message.run);
+  const run = await readIntactRun(ports.table, message.run);
   if (!run || isIdle(run)) return;
   if (run.progress.stopping?.cause === 'died' && run.progress.stopping.attempt === run.progress.step?.attempt)
     return retryStep(ports, run); // Duplicate delivery.

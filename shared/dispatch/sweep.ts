@@ -1,10 +1,12 @@
 import { controlFormat } from '../../events/control-format.ts';
+import { runIdOfItem } from '../model/run/run-codec.ts';
 import { maxQueueDelaySeconds } from '../ports/queue.ts';
 import type { Item } from '../ports/table.ts';
 import { sweepDashboards } from '../reporting/dashboard/sweep-dashboards.ts';
 import { sweepOutbox } from '../reporting/publish/sweep-outbox.ts';
 import type { WorkerPorts } from '../runtime/ports.ts';
 import { isStageItem } from '../store/promotion/stage.ts';
+import { isText } from '../table/damaged.ts';
 import { isoTime, secondsUntil } from '../time/timestamps.ts';
 
 /** Numbers of items woken. `still` counts stalled events and runs. */
@@ -46,7 +48,7 @@ export async function sweep(ports: Pick<WorkerPorts, 'table' | 'queues' | 'clock
     const items = listed.filter((item) => isStageItem(item) || delayOf(item) === 0);
     for (const item of items)
       await ports.queues.control(
-        { format: controlFormat.wake, run: item['id'] as string, group: (item['repository'] as { id: string }).id },
+        { format: controlFormat.wake, run: runIdOfItem(item), group: groupOf(item) },
         delayOf(item),
       );
     return items.length;
@@ -67,4 +69,10 @@ export async function sweep(ports: Pick<WorkerPorts, 'table' | 'queues' | 'clock
   };
   if (errors.length > 0) throw errors[0];
   return { still, due, parked, ...others };
+}
+
+/** A damaged item may name no repository. It is woken all the same, so that its step reports it. */
+function groupOf(item: Item): string {
+  const id = (item['repository'] as { id?: unknown } | null | undefined)?.id;
+  return isText(id) ? id : 'damaged';
 }

@@ -3,7 +3,7 @@ import { tokenVariable } from '../iac/jobs/job-environment.ts';
 import { parseToolToken } from '../iac/jobs/tool-token.ts';
 import type { Ports } from '../runtime/ports.ts';
 import { queueLines } from '../store/runs/phase.ts';
-import { readRun, readRunLines } from '../store/runs/run-store.ts';
+import { readIntactRun, readRunLines } from '../store/runs/run-store.ts';
 
 /** Queues a line as soon as its tool job ends. This only saves a polling delay: the line worker relies on its record and the mailbox, not on this event. */
 export async function handleToolEnded(
@@ -11,7 +11,7 @@ export async function handleToolEnded(
   { variables }: ToolEndedMessage,
 ): Promise<void> {
   const owner = parseToolToken(variables.find(({ name }) => name === tokenVariable)?.value ?? '');
-  const run = owner && (await readRun(ports.table, owner.run));
+  const run = owner && (await readIntactRun(ports.table, owner.run));
   if (!run) return;
   const line = (await readRunLines(ports.table, run.id)).find(
     ({ spec, round, phase }) => spec.order === owner?.order && round === run.round && phase === run.phase,

@@ -25,7 +25,7 @@ import { limitDeployWait } from '../store/runs/deploy-wait.ts';
 import type { DetailPorts } from '../store/runs/detail.ts';
 import { detachResult, withApproved } from '../store/runs/line-detail.ts';
 import { completeLine, isReplacedPoll, queuePoll } from '../store/runs/phase.ts';
-import { claimLine, readRun, readRunLine, saveLine, savePlannedLine } from '../store/runs/run-store.ts';
+import { claimLine, readIntactRun, readRunLine, saveLine, savePlannedLine } from '../store/runs/run-store.ts';
 import { secondsUntil } from '../time/timestamps.ts';
 import { failedResult, failedStatus, stopIfFailed } from './failed-line.ts';
 import { withParentHint } from './parent-hint.ts';
@@ -47,7 +47,7 @@ export async function workLine(base: WorkerPorts, message: LineMessage): Promise
   if (!line || !isSameWork(line, message) || isReplacedPoll(line, message)) return;
   const claimed = line.result || isPlanning(line) ? line : await claim(ports, line, message);
   if (!claimed) return;
-  const [run, table] = await together([readRun(ports.table, message.run), readForLine(ports, claimed)]);
+  const [run, table] = await together([readIntactRun(ports.table, message.run), readForLine(ports, claimed)]);
   // mutation-point: line.phase-started
   if (!run || !isSameWork(run, message)) return;
   // mutation-point: line.repeat-tail

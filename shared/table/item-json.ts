@@ -15,12 +15,14 @@ export function encodeItem(item: Item): string {
 /**
  * The key comes from the row's columns, which are what PostgreSQL's policies check.
  * An unreadable head or ledger line comes back with only its key. Its reader then reports it as damaged, and `recover` can replace it.
+ * A run comes back without its fields, so that it stops no listing.
  * @throws LockkeeperError RECEIPT_CORRUPT for any other unreadable item, such as a freeze, which must not be taken for an empty one.
  */
 export function decodeItem({ pk, sk }: Key, json: string): Item {
   const item = parseItem(json);
   if (item) return Object.assign(item, { pk, sk });
   if (pk.startsWith(scopePartition('')) && (sk === headKey('').sk || sk.startsWith(ledgerPrefix))) return { pk, sk };
+  if (sk === 'META' && /^RUN#[0-9a-f]{32}$/.test(pk)) return { pk, sk, item: 'run' };
   throw codedError(
     'RECEIPT_CORRUPT',
     `Item ${sk} of ${pk} is damaged: its row is not a stored item.`,

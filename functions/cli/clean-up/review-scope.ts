@@ -15,7 +15,7 @@ import { findActiveFreeze } from '../../../shared/store/freezes/active-freeze.ts
 import { type Head, readHead } from '../../../shared/store/ledger/head.ts';
 import { readLedger } from '../../../shared/store/ledger/ledger-line.ts';
 import { listPreviews, type PreviewRecord, type StoredPreview } from '../../../shared/store/previews/preview-record.ts';
-import { readRun } from '../../../shared/store/runs/run-store.ts';
+import { readIntactRun } from '../../../shared/store/runs/run-store.ts';
 import { type ScopeAddress, scopeKey } from '../../../shared/table/keys.ts';
 import { formatUtc } from '../../../shared/time/timestamps.ts';
 import { fetchedTip } from '../backends/local/workers/runner-host.ts';
@@ -64,7 +64,7 @@ export async function reviewScope(review: Review, address: ScopeAddress): Promis
 
   const pull = 'pullRequest' in owner ? await ports.codeHost.pullRequest(repository, owner.pullRequest) : undefined;
   const lastId = head.tombstone?.run ?? head.settled?.run;
-  const last = lastId === undefined ? undefined : await readRun(ports.table, lastId);
+  const last = lastId === undefined ? undefined : await readIntactRun(ports.table, lastId);
   const target: RunTarget = {
     repository,
     plan: await planOfScope(ports, policy.plans, address),

@@ -3,6 +3,7 @@ import { codes } from '../../../shared/errors/codes.ts';
 import { definedFields } from '../../../shared/json/defined-fields.ts';
 import type { LineReport } from '../../../shared/model/run/report.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
+import { damagedRunHint } from '../../../shared/model/run/run-codec.ts';
 import { isVerification } from '../../../shared/model/run/selection.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
 import { formatUtc } from '../../../shared/render/text/labels.ts';
@@ -11,7 +12,7 @@ import { listPendingApprovals, type PendingApproval } from '../../../shared/stor
 import { type IssueItem, issueItemOf } from '../../../shared/store/dashboard/issue-item.ts';
 import { findActiveFreeze as frozenNow } from '../../../shared/store/freezes/active-freeze.ts';
 import type { FreezePorts } from '../../../shared/store/freezes/freeze.ts';
-import { latestRuns, latestScans } from '../../../shared/store/runs/latest-runs.ts';
+import { damagedRuns, latestRuns, latestScans } from '../../../shared/store/runs/latest-runs.ts';
 import { issueKey } from '../../../shared/table/keys.ts';
 import type { Input } from '../model/input.ts';
 import type { CommandResult } from '../model/result.ts';
@@ -91,6 +92,7 @@ export async function runs(view: View): Promise<CommandResult> {
   );
   const dashboardProblem = issueItemOf(await store.table.get(issueKey(repository.id)))?.problem;
   const scans = await newestScans(view);
+  const damaged = await damagedRuns(store, repository.id);
   const scanned = scans.length === 0 ? [] : ['', 'Latest drift scans:', ...runRows(scans)];
   return {
     exit: 0,
@@ -99,12 +101,13 @@ export async function runs(view: View): Promise<CommandResult> {
       approvalRequests,
       frozen,
       runs: listed,
+      ...(damaged.length === 0 ? {} : { damaged }),
       ...(scans.length === 0 ? {} : { scans }),
       ...(dashboardProblem ? { dashboard: dashboardProblem } : {}),
     },
     text: (screen) =>
       wrapLines(
-        `${[...dashboardProblemRows(dashboardProblem), ...approvalSections(approvalRequests, screen, flags), ...freezeRows(frozen, screen), ...waits, ...rowsOf(listed), ...scanned].join('\n')}\n`,
+        `${[...dashboardProblemRows(dashboardProblem), ...approvalSections(approvalRequests, screen, flags), ...freezeRows(frozen, screen), ...waits, ...damagedRows(damaged), ...(listed.length === 0 && damaged.length > 0 ? [] : rowsOf(listed)), ...scanned].join('\n')}\n`,
         screen.columns,
       ),
   };
@@ -116,6 +119,11 @@ function dashboardProblemRows(problem: IssueItem['problem']): string[] {
   const since = formatUtc(problem.since);
   return [`Updates to the dashboard issue have failed since ${since}: ${problem.code}. ${codes.ISSUES_OFF.hint}`, ''];
 }
+
+const damagedRows = (ids: readonly string[]): string[] =>
+  ids.length === 0
+    ? []
+    : [...ids.map((id) => `Run ${plain(id.slice(0, 12))} is damaged (RECEIPT_CORRUPT).`), damagedRunHint, ''];
 
 const rowsOf = (listed: readonly ListedRun[]): string[] =>
   listed.length === 0

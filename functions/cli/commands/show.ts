@@ -10,7 +10,7 @@ import { readFreeze } from '../../../shared/store/freezes/freeze.ts';
 import { readLease } from '../../../shared/store/lease/lease.ts';
 import { readHead } from '../../../shared/store/ledger/head.ts';
 import { readLedger } from '../../../shared/store/ledger/ledger-line.ts';
-import { readRun } from '../../../shared/store/runs/run-store.ts';
+import { readIntactRun } from '../../../shared/store/runs/run-store.ts';
 import { declaredEnvironments } from '../checkout/plan-file.ts';
 import type { LocatedScope } from '../checkout/release.ts';
 import type { Input } from '../model/input.ts';
@@ -73,7 +73,7 @@ export async function show(
     origin === 'used' ? 'used' : 'managed',
   );
   const lock = lockOf(lease, store.clock.now());
-  const paused = await Promise.all((head?.openRuns ?? []).map((id) => readRun(store.table, id)));
+  const paused = await Promise.all((head?.openRuns ?? []).map((id) => readIntactRun(store.table, id)));
   const waiting = paused.filter((run) => run !== undefined);
   const waits = await waitingRows(store, waiting, flags);
   const inScope = (run: Run) =>

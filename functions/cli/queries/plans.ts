@@ -11,7 +11,7 @@ import { wrapLines } from '../../../shared/render/text/wrap.ts';
 import { readDecisions } from '../../../shared/store/approvals/decision.ts';
 import { findPlan, type PlanWithRequests } from '../../../shared/store/approvals/find-plan.ts';
 import { readPlanDiff } from '../../../shared/store/runs/plan-diffs.ts';
-import { readRun } from '../../../shared/store/runs/run-store.ts';
+import { readIntactRun } from '../../../shared/store/runs/run-store.ts';
 import { isoTime } from '../../../shared/time/timestamps.ts';
 import type { CommandResult } from '../model/result.ts';
 import { withFlags } from '../output/next-command.ts';
@@ -104,7 +104,10 @@ async function describeClosedRequests(
   const closed = approvalRequests.filter(({ state }) => state === 'closed');
   const entries = await Promise.all(
     closed.map(async ({ run: id, q }): Promise<[string, string]> => {
-      const [run, decisions] = await Promise.all([readRun(table, id), readDecisions(table, { digest, run: id, q })]);
+      const [run, decisions] = await Promise.all([
+        readIntactRun(table, id),
+        readDecisions(table, { digest, run: id, q }),
+      ]);
       const verdicts = decisions.map(({ verdict, person }) => `${verbs[verdict]} by ${plain(person.name)}`);
       const isLast = run?.approval.request?.q === q;
       const summary = verdicts.join(', ') || 'closed';

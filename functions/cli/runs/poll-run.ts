@@ -2,7 +2,7 @@ import { setTimeout } from 'node:timers/promises';
 import { isPlanLine } from '../../../shared/engine/redeploy/line-results.ts';
 import { codedError, type LockkeeperError } from '../../../shared/errors/error.ts';
 import { isCancelled, type Run, type RunWithRequest, requestKeyOf } from '../../../shared/model/run/run.ts';
-import { parseRun } from '../../../shared/model/run/run-codec.ts';
+import { runIdOfItem } from '../../../shared/model/run/run-codec.ts';
 import { isRemoval } from '../../../shared/model/run/run-kind.ts';
 import type { RunLine } from '../../../shared/model/run/run-line.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
@@ -12,7 +12,7 @@ import { readApprovalRequest } from '../../../shared/store/approvals/approval-re
 import { readDecisions } from '../../../shared/store/approvals/decision.ts';
 import { findActiveFreeze } from '../../../shared/store/freezes/active-freeze.ts';
 import { queueStep } from '../../../shared/store/runs/phase.ts';
-import { readRun, readRunLines } from '../../../shared/store/runs/run-store.ts';
+import { readIntactRun, readRun, readRunLines } from '../../../shared/store/runs/run-store.ts';
 import type { Progress } from '../model/context.ts';
 import type { Invocation } from '../model/input.ts';
 import { Interrupted, throwIfInterrupted } from '../model/interrupted.ts';
@@ -216,6 +216,6 @@ function progressDetail(run: Run, lines: readonly RunLine[]): string {
 /** Lists the runs that are neither paused nor finished, oldest first. */
 export async function listActiveRuns(store: Store): Promise<Run[]> {
   const listed = await store.table.list({ index: 'due', partition: 'open' });
-  const runs = await Promise.all(listed.map((item) => readRun(store.table, parseRun(item).id)));
+  const runs = await Promise.all(listed.map((item) => readIntactRun(store.table, runIdOfItem(item))));
   return runs.filter((run) => run !== undefined && !isPausedOrDone(run)) as Run[];
 }

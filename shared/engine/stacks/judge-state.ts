@@ -9,7 +9,7 @@ import { knownState, type StackEntry } from '../../model/ledger/stack-entry.ts';
 import { isScan } from '../../model/run/run-kind.ts';
 import { isOutsideSelection } from '../../model/run/selection.ts';
 import { readStateHolders, type StateHolder, stateKeys, withoutPlan } from '../../store/lease/state-index.ts';
-import { readRun, readRunLine } from '../../store/runs/run-store.ts';
+import { readIntactRun, readRunLine } from '../../store/runs/run-store.ts';
 import type { InspectContext } from '../inspect/context.ts';
 import { adoptRequired, mayAdopt } from './cluster-refusal.ts';
 import { compareStates, continues, isStateOf } from './compare-states.ts';
@@ -150,6 +150,7 @@ async function isRetired({ ports, run, scope, line }: Context, holder: StateHold
 
 /** A pull request takes over its branch's entries. A workspace or key that contains the scope's name then rightly selects a new state. */
 async function isFromOtherScope({ ports, run }: Context, entry: Entry): Promise<boolean> {
-  const recordedIn = entry.stack?.observed?.scope ?? (await readRun(ports.table, entry.updatedBy ?? entry.run))?.scope;
+  const recordedIn =
+    entry.stack?.observed?.scope ?? (await readIntactRun(ports.table, entry.updatedBy ?? entry.run))?.scope;
   return recordedIn !== undefined && recordedIn !== run.scope;
 }

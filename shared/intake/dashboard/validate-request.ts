@@ -16,7 +16,7 @@ import type { Row } from '../../store/dashboard/row.ts';
 import { findActiveFreeze, frozenProblem } from '../../store/freezes/active-freeze.ts';
 import { loadPolicy } from '../../store/repositories/load-policy.ts';
 import type { NewRun } from '../../store/runs/create-run.ts';
-import { readRun } from '../../store/runs/run-store.ts';
+import { readIntactRun } from '../../store/runs/run-store.ts';
 import { rowKey } from '../../table/keys.ts';
 
 /** An apply or repair request. */
@@ -45,7 +45,7 @@ export async function validateDashboardRequest(
   const old = staleCheckboxProblem(request, row);
   // mutation-point: dashboard.stale-request
   if (old) return old;
-  const open = row?.open && (await readRun(ports.table, row.open.run));
+  const open = row?.open && (await readIntactRun(ports.table, row.open.run));
   if (open && !hasEnded(open) && row?.open?.rests !== 'asking') return runInProgressProblem(open);
   const run = await runOf(ports, request, repository);
   if ('code' in run) return run;

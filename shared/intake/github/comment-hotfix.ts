@@ -9,7 +9,7 @@ import type { Ports } from '../../runtime/ports.ts';
 import { loadPolicy } from '../../store/repositories/load-policy.ts';
 import { findRun } from '../../store/runs/find-run.ts';
 import { recentRuns } from '../../store/runs/latest-runs.ts';
-import { readRun } from '../../store/runs/run-store.ts';
+import { readIntactRun } from '../../store/runs/run-store.ts';
 import { listed } from '../../text/quoted.ts';
 import { gatesAhead, recordHotfix } from '../requests/record-hotfix.ts';
 import type { CommentRequest } from './comment-request.ts';
@@ -65,7 +65,7 @@ async function newestRuns(ports: Ports, { event, repository, posted }: CommentRe
       (plan === undefined || plan === run.plan.name || plan === run.plan.path),
   );
   const newest = [...Map.groupBy(ofCommit, runScope).values()].flatMap((runs) => runs.slice(0, 1));
-  return (await Promise.all(newest.map(({ id }) => readRun(ports.table, id)))).filter((run) => run !== undefined);
+  return (await Promise.all(newest.map(({ id }) => readIntactRun(ports.table, id)))).filter((run) => run !== undefined);
 }
 
 /** Each costs a request to GitHub. An older commit's run can be named in the comment. */

@@ -6,7 +6,7 @@ import type { Repository } from '../../ports/code-host.ts';
 import type { BasePorts, Ports } from '../../runtime/ports.ts';
 import { type Head, noteEvent, readHead } from '../../store/ledger/head.ts';
 import { queueStep } from '../../store/runs/phase.ts';
-import { readRun } from '../../store/runs/run-store.ts';
+import { readIntactRun } from '../../store/runs/run-store.ts';
 import { scopeKey } from '../../table/keys.ts';
 import { policyIfAny } from '../requests/policy.ts';
 import { listScopeAddresses } from '../requests/scopes.ts';
@@ -47,7 +47,7 @@ export async function handleDeployment(
 
 async function hasOpenRunOf(ports: Pick<Ports, 'table'>, scope: string, commit: string): Promise<boolean> {
   const head = await readHead(ports.table, scope);
-  const runs = await Promise.all((head?.openRuns ?? []).map((id) => readRun(ports.table, id)));
+  const runs = await Promise.all((head?.openRuns ?? []).map((id) => readIntactRun(ports.table, id)));
   return runs.some((run) => run?.commit === commit);
 }
 
@@ -61,6 +61,6 @@ async function notifyScope(ports: BasePorts, scope: string, note: string): Promi
 
 /** A run that ended before the deployment did can show its address now, instead of at its next poll. */
 async function wakeWatcher(ports: BasePorts, head: Head | undefined): Promise<void> {
-  const run = head?.settled && (await readRun(ports.table, head.settled.run));
+  const run = head?.settled && (await readIntactRun(ports.table, head.settled.run));
   if (run?.timers.watchUntil !== undefined) await queueStep(ports, run);
 }

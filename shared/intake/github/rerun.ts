@@ -10,7 +10,7 @@ import { publish, publishStart } from '../../reporting/publish/publish.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { recentRuns } from '../../store/runs/latest-runs.ts';
 import { readCurrentReport } from '../../store/runs/reports.ts';
-import { readRun } from '../../store/runs/run-store.ts';
+import { readIntactRun, readRun } from '../../store/runs/run-store.ts';
 import { findPolicy, isPolicyCheck, showFixedPolicy } from '../requests/policy.ts';
 import { triggerOf } from '../requests/trigger.ts';
 import { checkMergeGroup, isQueueBranch } from './merge-group.ts';
@@ -60,7 +60,7 @@ export async function listEventRuns(
     .filter((run) => followsBranch(run) && !isDashboardRun(run) && matches(run))
     .filter((run) => !isPartialRun(run) || isVerification(run))
     .map(({ id }) => id);
-  const runs = await Promise.all(ids.map((id) => readRun(ports.table, id)));
+  const runs = await Promise.all(ids.map((id) => readIntactRun(ports.table, id)));
   // A preview check that found nothing to do must not hide the run before it.
   const isVoid = (run: Run): boolean => run.request.options.previewCheck === true && run.outcome === 'superseded';
   return runs.filter((run): run is Run => run !== undefined && matches(run) && !isVoid(run));

@@ -12,7 +12,7 @@ import { noteEvent, readHead } from '../../store/ledger/head.ts';
 import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { type Actor, readOverride, timestampAfter, writeOverride } from '../../store/overrides/override.ts';
 import { loadPolicy } from '../../store/repositories/load-policy.ts';
-import { readRun, readRunLine } from '../../store/runs/run-store.ts';
+import { readIntactRun, readRunLine } from '../../store/runs/run-store.ts';
 
 /** A manual step waiting for confirmation, with the instructions shown to the user. */
 export interface PendingStep {
@@ -42,7 +42,7 @@ export async function findStep(ports: BasePorts, scope: string, line: string): P
   const head = await readHead(ports.table, scope);
   const holder = (await readLease(ports, scope))?.holder;
   for (const id of [...(head?.openRuns ?? []), ...(holder === undefined ? [] : [holder])]) {
-    const run = await readRun(ports.table, id);
+    const run = await readIntactRun(ports.table, id);
     const runLine = run && (await readRunLine(ports.table, id, line));
     if (!run || hasEnded(run) || runLine?.round !== run.round) continue;
     if (runLine.result?.manual) return { run, line: runLine, manual: runLine.result.manual };

@@ -7,7 +7,7 @@ import { isPartialRun } from '../../model/run/selection.ts';
 import type { Table } from '../../ports/table.ts';
 import { readHead } from '../../store/ledger/head.ts';
 import type { NewRun } from '../../store/runs/create-run.ts';
-import { readRun } from '../../store/runs/run-store.ts';
+import { readIntactRun } from '../../store/runs/run-store.ts';
 
 type Place = Pick<NewRun, 'repository' | 'plan' | 'environment' | 'scope'>;
 
@@ -57,7 +57,7 @@ async function hasOlderRun(table: Table, wanted: NewRun): Promise<boolean> {
   const last = head?.history.at(-1);
   if (last?.sha === wanted.commit && !last.partial && (!head?.tombstone || wanted.pullRequest === undefined))
     return true;
-  const open = await Promise.all((head?.openRuns ?? []).map((id) => readRun(table, id)));
+  const open = await Promise.all((head?.openRuns ?? []).map((id) => readIntactRun(table, id)));
   return open.some(
     (run) =>
       run?.commit === wanted.commit &&

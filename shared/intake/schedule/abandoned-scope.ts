@@ -9,7 +9,7 @@ import { archiveHead, type Head, readHead } from '../../store/ledger/head.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
 import { createRun, type NewRun } from '../../store/runs/create-run.ts';
 import { queueStep } from '../../store/runs/phase.ts';
-import { readRun } from '../../store/runs/run-store.ts';
+import { readIntactRun } from '../../store/runs/run-store.ts';
 import { type ScopeAddress, scopeKey } from '../../table/keys.ts';
 import { isoNow } from '../../time/timestamps.ts';
 import { planOfScope } from '../requests/stored-plans.ts';
@@ -64,7 +64,7 @@ export async function destroyIfAbandoned(
 
 /** The sweep retries failed destroys. A second destroy would duplicate every notification. */
 async function isDestroyRetryScheduled(ports: Pick<Ports, 'table'>, { tombstone }: Head): Promise<boolean> {
-  const run = tombstone && (await readRun(ports.table, tombstone.run));
+  const run = tombstone && (await readIntactRun(ports.table, tombstone.run));
   return run?.phase === 'done' && run.timers.resumeAt !== undefined;
 }
 

@@ -23,7 +23,7 @@ import {
   savePreview,
 } from '../../store/previews/preview-record.ts';
 import { prefetchForStep } from '../../store/repositories/prefetch.ts';
-import { readRun } from '../../store/runs/run-store.ts';
+import { readIntactRun } from '../../store/runs/run-store.ts';
 import { scopeKey } from '../../table/keys.ts';
 import { findPolicy } from '../requests/policy.ts';
 import { planOfScope } from '../requests/stored-plans.ts';
@@ -110,7 +110,7 @@ async function isOutdated(ports: Ports, open: OpenPreview, known: PreviewRecord)
   const { head, exists } = await readPreviewContents(ports.table, policy, target);
   if (!head || !exists) return false;
   // The removal may be waiting for a manual step, or for the sweep to repeat it.
-  const removal = head.tombstone && (await readRun(ports.table, head.tombstone.run));
+  const removal = head.tombstone && (await readIntactRun(ports.table, head.tombstone.run));
   return !removal || (hasEnded(removal) && removal.timers.resumeAt === undefined);
 }
 

@@ -4,7 +4,7 @@ import type { Removable } from '../../model/run/run-change.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { queueStep } from '../../store/runs/phase.ts';
 import { logEvent } from '../../store/runs/run-log.ts';
-import { readRun, saveRun } from '../../store/runs/run-store.ts';
+import { readIntactRun, saveRun } from '../../store/runs/run-store.ts';
 import { isoNow } from '../../time/timestamps.ts';
 
 /** Cleared when a run resumes. */
@@ -45,6 +45,6 @@ export async function resumeById(
   ports: Pick<Ports, 'table' | 'queues' | 'clock' | 'ids'>,
   id: string,
 ): Promise<boolean> {
-  const run = await readRun(ports.table, id);
+  const run = await readIntactRun(ports.table, id);
   return run !== undefined && resumeRun(ports, run);
 }

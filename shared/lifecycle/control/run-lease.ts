@@ -17,7 +17,7 @@ import {
 import { queueStep } from '../../store/runs/phase.ts';
 import { repeatStep } from '../../store/runs/repeat-step.ts';
 import { logEvent } from '../../store/runs/run-log.ts';
-import { freedStep, readRun, saveRun } from '../../store/runs/run-store.ts';
+import { freedStep, readIntactRun, saveRun } from '../../store/runs/run-store.ts';
 import { busySeconds } from './busy-provider.ts';
 
 /** Acquires the scope's lease. If another run holds it, schedules a retry and returns undefined. */
@@ -80,7 +80,7 @@ function leaseWaitOf(
 /** Releases the lease and wakes the newest waiting run. The others wake through their own delayed messages (P3). */
 export async function releaseAndWake(ports: BasePorts, run: Run, scope: string = runScope(run)): Promise<void> {
   const waiters = await releaseIfReadable(ports, run, scope);
-  const runs = await Promise.all(waiters.map((id) => readRun(ports.table, id)));
+  const runs = await Promise.all(waiters.map((id) => readIntactRun(ports.table, id)));
   const waiting = runs.filter((one) => one && phaseTraits[one.phase].acquiresLease);
   const newest = waiting.sort((a, b) => ((a as Run).request.startedAt < (b as Run).request.startedAt ? 1 : -1))[0];
   if (newest) await queueStep(ports, newest);

@@ -7,7 +7,7 @@ import type { Ports } from '../../runtime/ports.ts';
 import { addOpenRun, dropOpenRuns, ensureHead, readHead } from '../../store/ledger/head.ts';
 import { canSupersede, isNewer, newerOpenRun, otherOpenRuns } from '../../store/runs/open-runs.ts';
 import { queueStep } from '../../store/runs/phase.ts';
-import { readRun } from '../../store/runs/run-store.ts';
+import { readIntactRun } from '../../store/runs/run-store.ts';
 import { runKey } from '../../table/keys.ts';
 import { write } from '../../table/write.ts';
 import { endWaiting } from './end-waiting.ts';
@@ -53,7 +53,7 @@ async function endOpenRuns(ports: Ports, by: Run, ids: readonly string[], scope:
 
 /** Returns whether the run has ended. A run awaiting approval ends in its own next step; an active run is left to finish. */
 async function supersede(ports: Ports, id: string, by: Run): Promise<boolean> {
-  const run = await readRun(ports.table, id);
+  const run = await readIntactRun(ports.table, id);
   if (!run || hasEnded(run)) return true;
   if (isAwaitingApproval(run)) await stopAwaitingRun(ports, run, by);
   if (!isWaitingForEvent(run)) return false;

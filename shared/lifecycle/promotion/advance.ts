@@ -21,7 +21,7 @@ import { readStage, type Stage, type StageTarget, stageId, updateStage } from '.
 import { loadPolicy } from '../../store/repositories/load-policy.ts';
 import { createRun, type NewRun, runIdOf } from '../../store/runs/create-run.ts';
 import { queueStep } from '../../store/runs/phase.ts';
-import { readRun } from '../../store/runs/run-store.ts';
+import { readIntactRun, readRun } from '../../store/runs/run-store.ts';
 import { isoNow, secondsUntil } from '../../time/timestamps.ts';
 import { completeSoak, ledgerDigest, stopCandidate } from './candidate.ts';
 import { hasTurn } from './turn.ts';
@@ -126,7 +126,7 @@ async function isOvertaken({ table }: Ports, next: StageTarget, { commit, stop }
   const { admitted } = await readStage(table, next);
   if (admitted?.commit !== commit) return false;
   if (stop) return true;
-  const run = await readRun(table, admitted.run);
+  const run = await readIntactRun(table, admitted.run);
   return run?.outcome === 'complete' && (run.approval.hotfixes?.length ?? 0) > 0;
 }
 
@@ -142,7 +142,7 @@ async function startNewest(
   const soaked = after && (await readStage(ports.table, { ...at, environment: after.environment })).soaked.at(-1);
   const commit = after ? soaked?.commit : await ports.codeHost.branchTip(at.repository, at.repository.defaultBranch);
   if (commit === undefined || commit === admitted?.commit) return;
-  const earlier = await readRun(ports.table, soaked?.run ?? deferred);
+  const earlier = await readIntactRun(ports.table, soaked?.run ?? deferred);
   const triggeredBy = earlier?.commit === commit ? earlier.request.triggeredBy : undefined;
   await startRelease(ports, at, policy, `promote:${deferred}:${commit}`, { commit, triggeredBy });
 }

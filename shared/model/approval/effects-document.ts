@@ -4,6 +4,7 @@ import { sha256 } from '../../json/sha256.ts';
 import type { Objects } from '../../ports/objects.ts';
 import { type Effect, isWrite, sortEffects, withoutSavedPlan } from './effect.ts';
 import { type FoundPlan, findPlanDocument } from './plan-document.ts';
+import { putByDigest } from './put-by-digest.ts';
 
 /** Effects grouped by line. A dashboard checkbox approves these, and the run it starts is limited to them. */
 export type LineEffects = readonly { readonly id: string; readonly effects: readonly Effect[] }[];
@@ -24,7 +25,7 @@ export async function storeEffects(objects: Objects, lines: LineEffects): Promis
   if (writing.length === 0) return undefined;
   const body = canonicalJson(writing);
   const digest = sha256(body);
-  await objects.put(effectsKey(digest), body, { ifAbsent: true });
+  await putByDigest(objects, effectsKey(digest), body);
   return digest;
 }
 

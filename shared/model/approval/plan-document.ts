@@ -6,6 +6,7 @@ import type { Objects } from '../../ports/objects.ts';
 import type { DriftKind } from '../ledger/drift.ts';
 import type { LedgerLine } from '../ledger/entry.ts';
 import { type Effect, isWrite, withoutSavedPlan } from './effect.ts';
+import { putByDigest } from './put-by-digest.ts';
 
 /** Increment when the same plan would serialize differently. Format 1 held only writes and accepted drift; its pending approval requests remain valid. */
 export const planFormat = 2;
@@ -111,7 +112,7 @@ export function isLedgerUnchanged(planned: readonly LineState[], ledger: readonl
 export async function storePlan(objects: Objects, document: PlanDocument): Promise<string> {
   const body = canonicalJson(document);
   const digest = sha256(body);
-  await objects.put(planKey(digest), body, { ifAbsent: true });
+  await putByDigest(objects, planKey(digest), body);
   return digest;
 }
 

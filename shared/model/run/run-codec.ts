@@ -1,9 +1,11 @@
 /** The run item, `RUN#<id>` / `META`. It is flat, so that a write can set or test a single field. */
 
 import { z } from 'zod';
+import { hasCode } from '../../errors/error.ts';
 import { codec, type Stored } from '../../json/codec.ts';
 import type { Item } from '../../ports/table.ts';
 import { assertReadableItem } from '../../table/damaged.ts';
+import { runPartition } from '../../table/keys.ts';
 import { decisionCodec } from '../approval/decision.ts';
 import { isIdle, type Phase, phaseTraits } from '../phase/phase.ts';
 import type { Run, RunCore, RunParts } from './run.ts';
@@ -162,9 +164,26 @@ export const runAttribute = (field: RunField | 'outcome' | 'since'): string => b
 
 /** @throws LockkeeperError RECEIPT_VERSION for a newer format; RECEIPT_CORRUPT for an invalid item. */
 export function parseRun(item: Item): Run {
-  assertReadableItem(item, `Item ${item.pk} ${item.sk}`, latestRunFormat, isValid);
+  assertReadableItem(item, `Item ${item.pk} ${item.sk}`, latestRunFormat, isValid, damagedRunHint);
   return decodeRun(item);
 }
+
+export const damagedRunHint =
+  'A damaged run cannot continue, and blocks no other run. If it had not finished, start a new one with `lockkeeper apply` or the command that started it.';
+
+/** False for a run with a newer format, whose data is valid. */
+export function isDamagedRun(item: Item): boolean {
+  if (item['item'] !== 'run') return false;
+  try {
+    parseRun(item);
+    return false;
+  } catch (error) {
+    return hasCode(error, 'RECEIPT_CORRUPT');
+  }
+}
+
+/** Taken from the key, which holds even if the item is damaged. */
+export const runIdOfItem = ({ pk }: Item): string => pk.slice(runPartition('').length);
 
 /** Also checks what the phase guarantees. */
 function isValid(item: Item): boolean {

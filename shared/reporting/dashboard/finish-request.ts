@@ -10,7 +10,7 @@ import { maskProblem } from '../../runtime/line-call.ts';
 import type { BasePorts, Ports } from '../../runtime/ports.ts';
 import type { DashboardRequest } from '../../store/dashboard/dashboard-request.ts';
 import { updateDashboardRequest } from '../../store/dashboard/request-store.ts';
-import { readLinesOfRound, readRun } from '../../store/runs/run-store.ts';
+import { readIntactRun, readLinesOfRound } from '../../store/runs/run-store.ts';
 import { firstFailure } from '../report/build-report.ts';
 import { readRequesters } from './requesters.ts';
 import { rescanRow } from './rescan-after-run.ts';
@@ -55,7 +55,7 @@ export async function finishDashboardRequest(
   ports: BasePorts & Pick<Ports, 'codeHost' | 'redactor' | 'installation'>,
   request: DashboardRequest,
 ): Promise<void> {
-  const run = request.started === undefined ? undefined : await readRun(ports.table, request.started);
+  const run = request.started === undefined ? undefined : await readIntactRun(ports.table, request.started);
   if (!run) return;
   if (isAwaitingApproval(run) && request.state === 'working')
     return void (await updateDashboardRequest(ports, request, { state: 'done', started: run.id }));

@@ -17,7 +17,7 @@ import { readRows } from '../../store/dashboard/row-store.ts';
 import { readFreeze } from '../../store/freezes/freeze.ts';
 import { livePreviews } from '../../store/ledger/head.ts';
 import { runningScans } from '../../store/runs/latest-runs.ts';
-import { readRun } from '../../store/runs/run-store.ts';
+import { readIntactRun } from '../../store/runs/run-store.ts';
 import { rowKey } from '../../table/keys.ts';
 import { write } from '../../table/write.ts';
 import { readStatus } from '../status/read-status.ts';
@@ -79,7 +79,7 @@ const nameOf = ({ plan, environment, line }: Pick<Row, 'plan' | 'environment' | 
 
 async function withoutFinishedRun(ports: Pick<Ports, 'table' | 'ids'>, row: Row): Promise<Row> {
   if (!row.open) return row;
-  const run = await readRun(ports.table, row.open.run);
+  const run = await readIntactRun(ports.table, row.open.run);
   if (run && !hasEnded(run)) return row;
   const { open: _open, ...rest } = row;
   await clearOpenRun(ports, row);

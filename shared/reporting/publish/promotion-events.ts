@@ -5,7 +5,7 @@ import type { RunReport } from '../../model/run/report.ts';
 import { reportedHotfixes } from '../../model/run/reported-hotfixes.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { RunApproval } from '../../model/run/run-approval.ts';
-import { readRun } from '../../store/runs/run-store.ts';
+import { readIntactRun } from '../../store/runs/run-store.ts';
 import { isoTime } from '../../time/timestamps.ts';
 import { type AnnouncePorts, announce } from './announce.ts';
 
@@ -17,7 +17,7 @@ export async function announceSoak(ports: AnnouncePorts, candidate: Candidate, t
   const { state, stop, since, lines, checks } = candidate;
   // The soak starts again once the first checks have passed.
   const hasBegun = state === 'soaking' && (lines.length === 0 || checks.length > 0);
-  const run = stop || hasBegun ? await readRun(ports.table, candidate.run) : undefined;
+  const run = stop || hasBegun ? await readIntactRun(ports.table, candidate.run) : undefined;
   if (!run) return;
   if (!stop)
     return announce(ports, run, 'promotion.soaking', { to: [...to], until: isoTime(soakEnd(candidate)) }, since);

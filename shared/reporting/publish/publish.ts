@@ -17,7 +17,7 @@ import type { ShownReport } from '../../render/text/shown-report.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { queueStep } from '../../store/runs/phase.ts';
 import { readCurrentReport } from '../../store/runs/reports.ts';
-import { readRun } from '../../store/runs/run-store.ts';
+import { readIntactRun } from '../../store/runs/run-store.ts';
 import { markUnpublished } from '../../store/runs/unpublished.ts';
 import type { Read } from '../../table/read-ahead.ts';
 import { showPreviewDenial } from './denial-comment.ts';
@@ -135,7 +135,7 @@ const pullRequestOfPrune = async ({ codeHost }: Pick<Ports, 'codeHost'>, run: Ru
 /** Completes the check of a run that lost its lease, unless the new holder runs the same commit and so owns the check. */
 export async function publishFencedOut(ports: Ports, run: Run, report: RunReport, holder: string): Promise<void> {
   if (!appliesPlan(run.kind) && !run.settings.gated) return;
-  if ((await readRun(ports.table, holder))?.commit === run.commit) return;
+  if ((await readIntactRun(ports.table, holder))?.commit === run.commit) return;
   // The comment would go on saying that the run is applying.
   if (run.approval.consumed) await tryPublish(ports, run, () => commentOnMergedPullRequest(ports, run, report));
   await (run.pullRequest === undefined ? publish(ports, run, report) : showReportOnCheck(ports, run, report));
@@ -151,7 +151,7 @@ export async function publishStart(ports: OutboxPorts, run: Run): Promise<void> 
 export async function publishQueued(ports: OutboxPorts, run: Run, holder: string): Promise<void> {
   const isStarting = run.phase === 'preparing' && !isRechecking(run) && !run.request.options.previewCheck;
   if (!isStarting || !isPublished(ports, run) || hasOwnCheck(run)) return;
-  const ahead = await readRun(ports.table, holder);
+  const ahead = await readIntactRun(ports.table, holder);
   if (ahead?.commit === run.commit && !hasOwnCheck(ahead)) return;
   const shown = { ...renderQueued(run, ahead ?? { id: holder }), status: 'queued' } as const;
   const isFree = (writer: string | undefined): boolean => writer === undefined || ownsCheck(run, writer);

@@ -22,7 +22,7 @@ import {
   readPosted,
 } from '../../store/runs/post-once.ts';
 import { readCurrentReport } from '../../store/runs/reports.ts';
-import { readRun } from '../../store/runs/run-store.ts';
+import { readIntactRun } from '../../store/runs/run-store.ts';
 import { markUnpublished } from '../../store/runs/unpublished.ts';
 import { chatKey } from '../../table/keys.ts';
 import { write } from '../../table/write.ts';
@@ -195,7 +195,7 @@ async function refreshNewOwnersCard(ports: BasePorts, passed: PostedMessage): Pr
   if (!by) return;
   if (by.card.passedTo !== undefined) return refreshNewOwnersCard(ports, by.card);
   await write(ports, chatKey(by.id, cardPurpose), { set: {}, remove: ['shown'] }, present);
-  const newer = await readRun(ports.table, by.id);
+  const newer = await readIntactRun(ports.table, by.id);
   if (newer) await queueStep(ports, newer);
 }
 

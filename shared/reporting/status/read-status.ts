@@ -13,7 +13,7 @@ import { listHeads, readHead } from '../../store/ledger/head.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
 import { recentRuns } from '../../store/runs/latest-runs.ts';
 import { isNewer } from '../../store/runs/open-runs.ts';
-import { readRun } from '../../store/runs/run-store.ts';
+import { readIntactRun } from '../../store/runs/run-store.ts';
 import { inBatches } from '../../table/in-batches.ts';
 import { type ScopeAddress, scopeKey } from '../../table/keys.ts';
 import { readCurrentRelease, unknownRelease } from './current-release.ts';
@@ -93,7 +93,7 @@ async function upToDate(table: Table, listed: readonly Run[], openRuns: readonly
   const ended = listed.filter(hasEnded);
   const ids = new Set([...listed.map(({ id }) => id), ...openRuns]);
   for (const { id } of ended) ids.delete(id);
-  const read = await inBatches([...ids], (id) => readRun(table, id));
+  const read = await inBatches([...ids], (id) => readIntactRun(table, id));
   return [...ended, ...read.filter((run) => run !== undefined)].sort((a, b) => (isNewer(a, b) ? 1 : -1));
 }
 

@@ -8,7 +8,7 @@ import type { Table } from '../../ports/table.ts';
 import type { BasePorts } from '../../runtime/ports.ts';
 import { write } from '../../table/write.ts';
 import { isoNow } from '../../time/timestamps.ts';
-import { readRun } from '../runs/run-store.ts';
+import { readIntactRun } from '../runs/run-store.ts';
 import { closeApprovalRequest } from './approval-request.ts';
 import {
   accountOf,
@@ -81,7 +81,7 @@ interface SourceState {
 }
 
 async function readSource(table: Table, source: CarrySource): Promise<SourceState> {
-  const [run, decisions] = await Promise.all([readRun(table, source.run), readDecisionHistory(table, source)]);
+  const [run, decisions] = await Promise.all([readIntactRun(table, source.run), readDecisionHistory(table, source)]);
   return { source, decisions, isSpent: run?.approval.request?.q !== source.q || run.approval.consumed?.q === source.q };
 }
 

@@ -5,7 +5,7 @@ import { hasRequest, type Run, type RunWithRequest } from '../../model/run/run.t
 import type { Item } from '../../ports/table.ts';
 import type { BasePorts } from '../../runtime/ports.ts';
 import { latestRuns } from '../runs/latest-runs.ts';
-import { readRun } from '../runs/run-store.ts';
+import { readIntactRun, readRun } from '../runs/run-store.ts';
 import { findOpenApprovalRequests, readApprovalRequest } from './approval-request.ts';
 import { explainClosedRequest, explainClosedRequestInRun } from './closed-request.ts';
 import { readDecisions } from './decision.ts';
@@ -43,7 +43,7 @@ async function listOpenRequests({ table }: Reads, repository: string, prefix = '
 async function confirmOpen(table: Reads['table'], listed: readonly Item[]): Promise<PendingApproval[]> {
   const found = await Promise.all(
     listed.map(async (item): Promise<PendingApproval | undefined> => {
-      const run = await readRun(table, item['run'] as string);
+      const run = await readIntactRun(table, item['run'] as string);
       if (!run || !hasRequest(run)) return undefined;
       const request = await openRequestOf({ table }, run);
       return request && request.digest === item['digest'] && request.q === item['q'] ? { ...request, run } : undefined;
@@ -143,6 +143,9 @@ export async function findPreviousDecision(
 async function requestNotFound(store: Reads, repository: string, prefix: string): Promise<LockkeeperError> {
   const explanation = await explainClosedRequest(store, repository, prefix);
   if (explanation) return new LockkeeperError({ code: 'QUESTION_UNKNOWN', ...explanation });
+  // Throws if the request belongs to a damaged run.
+  for (const item of await findOpenApprovalRequests(store.table, repository, prefix))
+    await readRun(store.table, item['run'] as string);
   const named = (await latestRuns(store, repository)).find(({ id }) => id.startsWith(prefix));
   if (named?.approval.request) {
     const message = `${prefix.slice(0, minPrefixLength)} is a run id, not a plan digest. The latest plan of that run is ${named.approval.request.digest.slice(0, minPrefixLength)}.`;

@@ -1,5 +1,5 @@
 import { hasRequest, type RunWithRequest } from '../../model/run/run.ts';
-import { decodeRun } from '../../model/run/run-codec.ts';
+import { decodeRun, isDamagedRun } from '../../model/run/run-codec.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { Table } from '../../ports/table.ts';
 import { readApprovalRequest } from './approval-request.ts';
@@ -16,6 +16,7 @@ export async function oldestApprovalRequestSeconds({
   const requests = await Promise.all(
     // An unexpected item in the index must not break the scheduled job.
     parked
+      .filter((item) => !isDamagedRun(item))
       .map(decodeRun)
       .filter(hasRequest)
       .filter((run) => !waitsOnlyForWindow(run))

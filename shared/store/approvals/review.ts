@@ -11,7 +11,7 @@ import { write } from '../../table/write.ts';
 import { isoNow } from '../../time/timestamps.ts';
 import { isNewer } from '../runs/open-runs.ts';
 import { runTtl } from '../runs/run-log.ts';
-import { readRun } from '../runs/run-store.ts';
+import { readIntactRun } from '../runs/run-store.ts';
 import { closeApprovalRequest } from './approval-request.ts';
 
 type Writes = Pick<BasePorts, 'table' | 'ids' | 'clock'>;
@@ -44,7 +44,7 @@ export const findReviewRequests = (table: Table, repository: string, digestPrefi
 export async function replaceReview(ports: Writes, run: Run, pullRequest: number): Promise<void> {
   const item = await ports.table.get(pullKey(run, pullRequest));
   if (item?.['run'] === run.id) return;
-  const former = item && (await readRun(ports.table, String(item['run'])));
+  const former = item && (await readIntactRun(ports.table, String(item['run'])));
   const outdated = former && former.request.startedAt > run.request.startedAt ? run : former;
   if (outdated && hasRequest(outdated)) await closeApprovalRequest(ports, requestKeyOf(outdated));
   if (outdated !== run) await swap(ports, pullKey(run, pullRequest), item, { run: run.id });
@@ -60,7 +60,7 @@ async function swap(ports: Writes, key: Key, read: Item | undefined, fields: obj
 /** The latest merge preview of a pull request, for the plan and environment of `run`. */
 export async function readReview(table: Table, run: Run, pullRequest: number): Promise<Run | undefined> {
   const item = await table.get(pullKey(run, pullRequest));
-  return item && readRun(table, String(item['run']));
+  return item && readIntactRun(table, String(item['run']));
 }
 
 /**
@@ -83,8 +83,10 @@ export async function registerRequest(ports: Writes, run: Run): Promise<RunWithR
   const known = (item?.['runs'] ?? []) as readonly string[];
   if (!known.includes(run.id))
     await swap(ports, requestsKey(run), item, { runs: [run.id, ...known].slice(0, maxRemembered) });
-  const others = await Promise.all(known.filter((id) => id !== run.id).map((id) => readRun(ports.table, id)));
-  return others
+  const others = await Promise.all(known.filter((id) => id !== run.id).map((id) => readIntactRun(ports.table, id)));
+  // A run that cannot be read may have been rejected, so no decision from before it carries over.
+  const unknown = others.indexOf(undefined);
+  return (unknown === -1 ? others : others.slice(0, unknown))
     .flatMap((other) => (other && hasRequest(other) && !isLater(other, run, known) ? [other] : []))
     .sort((one, other) => (isLater(one, other, known) ? -1 : 1))[0];
 }

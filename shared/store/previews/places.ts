@@ -16,7 +16,7 @@ import { freezeKey, type ScopeAddress, scopeKey } from '../../table/keys.ts';
 import { type Writer, write } from '../../table/write.ts';
 import { listHeads } from '../ledger/head.ts';
 import { readLedger } from '../ledger/ledger-line.ts';
-import { readRun } from '../runs/run-store.ts';
+import { readIntactRun } from '../runs/run-store.ts';
 import { listPreviews, type StoredPreview } from './preview-record.ts';
 
 /** A pull request, and the runs that may be acting on its entry without having recorded anything yet. */
@@ -156,6 +156,6 @@ async function isInUse(
 }
 
 async function openRuns(table: Table, ids: readonly string[]): Promise<string[]> {
-  const runs = await inBatches(ids, (id) => readRun(table, id));
+  const runs = await inBatches(ids, (id) => readIntactRun(table, id));
   return runs.flatMap((run) => (run && !hasEnded(run) ? [run.id] : []));
 }

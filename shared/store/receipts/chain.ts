@@ -11,7 +11,7 @@ export const latestKey = (path: string): string => `receipts/${path}/latest.json
 /** @throws LockkeeperError RECEIPT_CORRUPT, RECEIPT_VERSION. */
 export async function readLatestReceipt(objects: Objects, path: string): Promise<LatestReceipt | undefined> {
   const stored = await objects.get(latestKey(path));
-  return stored && parseReceipt(stored.body);
+  return stored && parseReceipt(stored.body, latestKey(path));
 }
 
 /** A scope's readable receipts, newest first. Older ones are fetched only if the caller goes on. */
@@ -49,7 +49,7 @@ export async function storeReceipt(
     readTop(),
   ]);
   for (let top = first; ; top = await readTop()) {
-    const newest = top && (at.overDamaged ? tryParseReceipt(top.body) : parseReceipt(top.body));
+    const newest = top && (at.overDamaged ? tryParseReceipt(top.body) : parseReceipt(top.body, latestKey(at.path)));
     if (newest && isRound(newest, own)) return 'stored';
     // A later lease holder has already finalized. Do not overwrite its ledger with our stale copy.
     // mutation-point: receipt.newer-fence

@@ -1,5 +1,7 @@
 import { LockkeeperError } from '../../errors/error.ts';
 import { codec } from '../../json/codec.ts';
+import { isPlainMap } from '../../json/json-value.ts';
+import { tryParseJson } from '../../json/try-parse.ts';
 import { isValidLedgerLine, ledgerLineCodec } from '../../model/ledger/codec.ts';
 import { reportFields } from '../../model/run/report-codec.ts';
 import { isText, rejectNewerFormat } from '../../table/damaged.ts';
@@ -17,18 +19,28 @@ export function tryParseReceipt(body: string): LatestReceipt | undefined {
   }
 }
 
-/** @throws LockkeeperError RECEIPT_CORRUPT or RECEIPT_VERSION. An unreadable receipt must never be treated as an empty ledger. */
-export function parseReceipt(body: string): LatestReceipt {
+/** Reads a run's write-once receipt, which has no link. Undefined if it is damaged or has a newer format. */
+export function tryParseOwnReceipt(body: string): LatestReceipt | undefined {
+  const stored = tryParseJson(body);
+  return isPlainMap(stored) ? tryParseReceipt(JSON.stringify({ ...stored, previous: null })) : undefined;
+}
+
+/**
+ * @param key names the object in the error.
+ * @throws LockkeeperError RECEIPT_CORRUPT or RECEIPT_VERSION. An unreadable receipt must never be treated as an empty ledger.
+ */
+export function parseReceipt(body: string, key?: string): LatestReceipt {
+  const what = key === undefined ? 'A stored receipt' : `The receipt ${key}`;
   let parsed: unknown;
   try {
     parsed = JSON.parse(body);
   } catch (cause) {
-    throw new LockkeeperError({ code: 'RECEIPT_CORRUPT', message: 'A stored receipt is not JSON.' }, { cause });
+    throw new LockkeeperError({ code: 'RECEIPT_CORRUPT', message: `${what} is not JSON.` }, { cause });
   }
   const receipt = parsed as Partial<LatestReceipt> | null;
   if (typeof receipt?.format === 'number') rejectNewerFormat('A stored receipt', receipt.format, 1);
   if (receipt?.format !== 1 || !hasRequiredFields(receipt)) {
-    throw new LockkeeperError({ code: 'RECEIPT_CORRUPT', message: 'A stored receipt is missing required fields.' });
+    throw new LockkeeperError({ code: 'RECEIPT_CORRUPT', message: `${what} is missing required fields.` });
   }
   return receiptCodec.decode(receipt);
 }

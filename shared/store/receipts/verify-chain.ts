@@ -24,7 +24,7 @@ export async function verifyChain(objects: Objects, path: string, recorded?: str
   const bodies = await readChain(objects, path);
   const [newest] = bodies;
   if (newest === undefined) return undefined;
-  const latest = parseReceipt(newest);
+  const latest = parseReceipt(newest, latestKey(path));
   const broken = findChainFault(bodies) ?? (await findEndFault(objects, path, bodies, recorded));
   return { latest, links: bodies.length, ...(broken === undefined ? {} : { broken }) };
 }

@@ -1,7 +1,7 @@
 import { LockkeeperError, usageError } from '../../errors/error.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { BasePorts } from '../../runtime/ports.ts';
-import { latestRuns, latestScans } from './latest-runs.ts';
+import { damagedRuns, latestRuns, latestScans } from './latest-runs.ts';
 import { readRun } from './run-store.ts';
 
 /** Finds a run by id, or a recent run by id prefix. @throws LockkeeperError NOT_FOUND; USAGE if the prefix is ambiguous. */
@@ -12,6 +12,8 @@ export async function findRun(store: Pick<BasePorts, 'table'>, repository: strin
   const found = listed.filter((run) => run.id.startsWith(wanted));
   const [run, another] = found;
   if (run && !another) return run;
+  // Throws if the prefix is that of a damaged run.
+  for (const id of await damagedRuns(store, repository)) if (id.startsWith(wanted)) await readRun(store.table, id);
   if (!run) throw runNotFound(wanted, listed);
   const message = `${found.length} runs begin with ${JSON.stringify(wanted)}: ${found.map(({ id }) => id.slice(0, 12)).join(', ')}.`;
   throw usageError(message, 'Use a longer run id.');

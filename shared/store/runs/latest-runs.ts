@@ -1,9 +1,9 @@
 import { hasEnded } from '../../model/phase/phase.ts';
 import type { Run } from '../../model/run/run.ts';
-import { decodeRun } from '../../model/run/run-codec.ts';
+import { decodeRun, isDamagedRun, runIdOfItem } from '../../model/run/run-codec.ts';
 import type { Item, Table } from '../../ports/table.ts';
 import type { BasePorts } from '../../runtime/ports.ts';
-import { readRun } from './run-store.ts';
+import { readIntactRun } from './run-store.ts';
 
 /** Also limits the search by id prefix. */
 const maxListedRuns = 50;
@@ -20,7 +20,17 @@ const maxRunsSearched = 500;
 
 /** A repository's latest runs, newest first, from an index that may lag. */
 export const recentRuns = async (table: Table, repository: string): Promise<Run[]> =>
-  (await listIndexed(table, repository, 'run#', maxRunsSearched)).map(decodeRun);
+  (await listIndexed(table, repository, 'run#', maxRunsSearched)).filter(isIntact).map(decodeRun);
+
+const isIntact = (item: Item): boolean => !isDamagedRun(item);
+
+/** The ids of the damaged runs and scans that the latest ones leave out. */
+export async function damagedRuns({ table }: Pick<BasePorts, 'table'>, repository: string): Promise<string[]> {
+  const listed = await Promise.all(
+    ['run#', 'scan#'].map((prefix) => listIndexed(table, repository, prefix, maxListedRuns)),
+  );
+  return listed.flat().filter(isDamagedRun).map(runIdOfItem);
+}
 
 const maxCheckedScans = 20;
 
@@ -30,6 +40,7 @@ export async function runningScans(
   repository: string,
 ): Promise<readonly Pick<Run, 'plan' | 'environment' | 'scan'>[]> {
   return (await listIndexed(table, repository, 'scan#', maxCheckedScans))
+    .filter(isIntact)
     .map(decodeRun)
     .filter((run) => !hasEnded(run));
 }
@@ -39,6 +50,6 @@ const listIndexed = (table: Table, repository: string, prefix: string, limit: nu
 
 async function listedRuns({ table }: Pick<BasePorts, 'table'>, repository: string, prefix: string): Promise<Run[]> {
   const listed = await listIndexed(table, repository, prefix, maxListedRuns);
-  const runs = await Promise.all(listed.map((item) => readRun(table, item['id'] as string)));
+  const runs = await Promise.all(listed.map((item) => readIntactRun(table, runIdOfItem(item))));
   return runs.filter((run) => run !== undefined);
 }

@@ -5,7 +5,7 @@ import { runScope } from '../../model/run/run-scope.ts';
 import { isSameSelection } from '../../model/run/selection.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readHead } from '../ledger/head.ts';
-import { readRun } from './run-store.ts';
+import { readIntactRun } from './run-store.ts';
 
 /** Orders runs by immutable fields, so every step gets the same result. */
 export const isNewer = (one: Run, other: Run): boolean =>
@@ -32,7 +32,7 @@ export async function otherOpenRuns(
   run: Run,
   openRuns: readonly string[],
 ): Promise<Run[]> {
-  const others = await Promise.all(openRuns.filter((id) => id !== run.id).map((id) => readRun(ports.table, id)));
+  const others = await Promise.all(openRuns.filter((id) => id !== run.id).map((id) => readIntactRun(ports.table, id)));
   return others.flatMap((other) => (other && !hasEnded(other) ? [other] : []));
 }
 

@@ -1,3 +1,4 @@
+import { hasCode } from '../../errors/error.ts';
 import { RetryLater } from '../../errors/retry-later.ts';
 import type { Run } from '../../model/run/run.ts';
 import { type Changed, changedRun, encodeChange, type Removable, type RunChange } from '../../model/run/run-change.ts';
@@ -16,6 +17,17 @@ import { type Writer, write } from '../../table/write.ts';
 export async function readRun(table: Table, id: string): Promise<Run | undefined> {
   const item = await table.get(runKey(id));
   return item?.['item'] === 'run' ? parseRun(item) : undefined;
+}
+
+/**
+ * Like {@link readRun}, for listings and for a run's neighbours. A damaged run can take no further step, so it counts
+ * as gone. Its lease and its ledger entries are separate items, and still hold.
+ */
+export async function readIntactRun(table: Table, id: string): Promise<Run | undefined> {
+  return readRun(table, id).catch((error: unknown) => {
+    if (!hasCode(error, 'RECEIPT_CORRUPT')) throw error;
+    return undefined;
+  });
 }
 
 export async function readRunLine(table: Table, run: string, line: string): Promise<RunLine | undefined> {

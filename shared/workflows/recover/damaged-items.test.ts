@@ -1,10 +1,12 @@
 /** A stored item with one field of the wrong type is named, and `recover` repairs it. */
 import { expect, test } from 'vitest';
-import { createHarness } from '../../../test/support/harness/harness.ts';
+import { createHarness, scopeOf } from '../../../test/support/harness/harness.ts';
 import { ledgerLineOf } from '../../model/ledger/codec.ts';
 import { present } from '../../ports/condition.ts';
 import type { Item } from '../../ports/table.ts';
-import { listHeads } from '../../store/ledger/head.ts';
+import { addOpenRun, listHeads } from '../../store/ledger/head.ts';
+import { damagedRuns, recentRuns } from '../../store/runs/latest-runs.ts';
+import { runKey } from '../../table/keys.ts';
 
 const plan = (value: string) => [{ id: 'a', things: { [`a${value}`]: '1' } }];
 
@@ -58,4 +60,19 @@ test.each([
   expect(read('v1.key.nonce.body')).not.toThrow();
   for (const wrong of [null, 7, ['v1'], {}, 'lk1.x'])
     expect(read(wrong)).toThrow('Ledger item LEDGER#a of 7101 / main / preview / pr-7 is damaged');
+});
+
+test('a damaged open run stops neither the sweep nor a later push, and is not woken for ever', async () => {
+  const harness = createHarness();
+  const { table } = harness.memory;
+  const { id } = await harness.release(7, 'one', plan('7'));
+  const open = { phase: 'applying', status: 'open', since: '2000-01-01T00:00:00.000Z' };
+  await table.write(runKey(id), { set: { ...open, repository: null } }, present);
+  await addOpenRun(harness.world(), scopeOf(7), id);
+
+  await harness.sweep();
+  expect(await table.list({ index: 'due', partition: 'open' })).toEqual([]);
+  expect(await damagedRuns({ table }, '7101')).toEqual([id]);
+  expect(await recentRuns(table, '7101')).toEqual([]);
+  expect((await harness.release(7, 'two', plan('8'))).outcome).toBe('complete');
 });

@@ -39,7 +39,7 @@ import { type Survey, surveyScope } from './survey.ts';
  */
 export async function recover(ports: Ports, run: Run): Promise<void> {
   try {
-    const good = await findReadableReceipt(ports.objects, scopePath(runAddress(run)));
+    const good = await findReadableReceipt(ports, runAddress(run));
     await (run.request.options.confirmed ? rebuild(ports, run, good) : previewRecovery(ports, run, good));
   } catch (error) {
     const problem = problemOf(error);

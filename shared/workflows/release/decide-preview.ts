@@ -13,7 +13,7 @@ import { takePlace } from '../../store/previews/places.ts';
 import type { PreviewContents } from '../../store/previews/preview-contents.ts';
 import { expiryOf, isIdle, type PreviewRecord, previewTarget } from '../../store/previews/preview-record.ts';
 import { unconcerned } from '../../store/previews/unconcerned.ts';
-import { readRun } from '../../store/runs/run-store.ts';
+import { readIntactRun } from '../../store/runs/run-store.ts';
 import { isoTime } from '../../time/timestamps.ts';
 
 export interface PreviewFacts {
@@ -102,7 +102,7 @@ async function whyRemoved(ports: Ports, facts: PreviewFacts): Promise<WithheldPr
   // mutation-point: preview.idle-under-lease
   if (!isIdle(known, run.commit, rules.idleMs, ports.clock.now())) return undefined;
   if (exclusions[0]) return exclusions[0];
-  const last = known.run === undefined ? undefined : await readRun(ports.table, known.run);
+  const last = known.run === undefined ? undefined : await readIntactRun(ports.table, known.run);
   const isIncomplete = last?.commit === run.commit && last.outcome !== 'complete';
   return { state: 'expired', idleSince: isoTime(known.activeAt), ...(isIncomplete && { incomplete: true }) };
 }

@@ -1,7 +1,7 @@
 import { formatUtc } from '../../../../shared/render/text/labels.ts';
 import { isLive, readLease } from '../../../../shared/store/lease/lease.ts';
 import { queueStep } from '../../../../shared/store/runs/phase.ts';
-import { readRun } from '../../../../shared/store/runs/run-store.ts';
+import { readIntactRun } from '../../../../shared/store/runs/run-store.ts';
 import type { RecoverableSession } from '../../model/session.ts';
 import { listActiveRuns, type PollOptions, pollRun } from '../../runs/poll-run.ts';
 import { type Takeover, takeOverScope } from './postgres/take-over.ts';
@@ -49,7 +49,7 @@ export async function chooseBusyPolicy(
   if (runner) return 'wait';
   const lease = await readLease(store, scope);
   if (!holds || !lease || !isLive(lease, store.clock.now()) || lease.grantedAt >= since) return 'fail';
-  const holder = await readRun(store.table, lease.holder);
+  const holder = await readIntactRun(store.table, lease.holder);
   if (holder) await queueStep(store, holder);
   note(
     `Run ${lease.holder.slice(0, 12)} ended without releasing its lease. Waiting until ${formatUtc(lease.expiresAt)} at the latest.`,

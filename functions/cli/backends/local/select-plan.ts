@@ -1,4 +1,5 @@
 /** Decides which ledger a local command uses. Paths are relative to the project folder, like `--plan`, so that suggested commands can repeat them. */
+
 import { realpathSync } from 'node:fs';
 import { isAbsolute, join, relative, resolve } from 'node:path';
 import { codedError, LockkeeperError, type Problem, problemOf } from '../../../../shared/errors/error.ts';
@@ -11,6 +12,7 @@ import {
   storedPlans,
 } from '../../../../shared/intake/requests/stored-plans.ts';
 import { sha256 } from '../../../../shared/json/sha256.ts';
+import { putByDigest } from '../../../../shared/model/approval/put-by-digest.ts';
 import { defaultPlanPath } from '../../../../shared/model/config/plan.ts';
 import type { Run } from '../../../../shared/model/run/run.ts';
 import type { PlanSource, RunOptions } from '../../../../shared/model/run/run-request.ts';
@@ -198,7 +200,7 @@ async function withFile(store: Store, { cwd }: KnownPlans, plan: PlanSource): Pr
 
 export async function storePlanFile({ objects }: Store, bytes: Buffer): Promise<string> {
   const object = `plans/${sha256(bytes)}.yaml`;
-  await objects.put(object, bytes.toString('utf8'), { ifAbsent: true });
+  await putByDigest(objects, object, bytes.toString('utf8'));
   return object;
 }
 

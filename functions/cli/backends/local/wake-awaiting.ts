@@ -1,7 +1,7 @@
 import type { Run, RunWithRequest } from '../../../../shared/model/run/run.ts';
-import { parseRun } from '../../../../shared/model/run/run-codec.ts';
+import { isDamagedRun, parseRun } from '../../../../shared/model/run/run-codec.ts';
 import { queueStep } from '../../../../shared/store/runs/phase.ts';
-import { readRun } from '../../../../shared/store/runs/run-store.ts';
+import { readIntactRun } from '../../../../shared/store/runs/run-store.ts';
 import type { Place, RecoverableSession, Store } from '../../model/session.ts';
 import { hasDecision, isReadyToResume } from '../../runs/decided-runs.ts';
 import { isSamePlace, type PollOptions, pollRun, pollStep } from '../../runs/poll-run.ts';
@@ -21,9 +21,11 @@ export async function wakeAwaitingRuns(
 ): Promise<void> {
   const { store, holds, runner } = sessions.current();
   if (!holds) return;
-  const listed = await store.table.list({ index: 'due', partition: 'awaiting' });
+  const listed = (await store.table.list({ index: 'due', partition: 'awaiting' })).filter(
+    (item) => !isDamagedRun(item),
+  );
   for (const { id } of listed.filter((item) => !only || isSamePlace(item as unknown as Place, only)).map(parseRun)) {
-    const run = await readRun(store.table, id);
+    const run = await readIntactRun(store.table, id);
     if (run?.phase !== 'awaiting') continue;
     const { digest, q, expiresAt } = run.approval.request;
     const expired = expiresAt <= store.clock.now();

@@ -7,7 +7,7 @@ import { readReceiptKey } from '../../../../shared/store/ledger/head.ts';
 import { tryParseReceipt } from '../../../../shared/store/receipts/codec.ts';
 import type { Receipt } from '../../../../shared/store/receipts/receipt.ts';
 import { findChainFault, findEndFault, readChain } from '../../../../shared/store/receipts/verify-chain.ts';
-import { readRun } from '../../../../shared/store/runs/run-store.ts';
+import { readIntactRun } from '../../../../shared/store/runs/run-store.ts';
 import { inBatches } from '../../../../shared/table/in-batches.ts';
 import { scopeKey, scopePath } from '../../../../shared/table/keys.ts';
 import type { State } from '../../backends/backend.ts';
@@ -47,7 +47,7 @@ async function receiptView({ store }: State, receipt: Receipt & { readonly hash:
     dashboardRequest?.by ??
     receipt.triggeredBy ??
     receipt.localUser ??
-    (await readRun(store.table, run))?.request.triggeredBy;
+    (await readIntactRun(store.table, run))?.request.triggeredBy;
   const approvers = [...(receipt.stops ?? []).flatMap((stop) => stop.decisions ?? []), ...decisions]
     .filter(({ verdict }) => verdict === 'approve')
     .map(({ person, verification }) => (verification === 'verified' ? person : `${person} (${verification})`));

@@ -7,7 +7,7 @@ import { validateStoredReport } from '../../../../shared/render/text/validate-re
 import { headOf, listEveryHead, listHeads } from '../../../../shared/store/ledger/head.ts';
 import { latestKey } from '../../../../shared/store/receipts/chain.ts';
 import { parseReceipt, tryParseReceipt } from '../../../../shared/store/receipts/codec.ts';
-import { readRun } from '../../../../shared/store/runs/run-store.ts';
+import { readIntactRun } from '../../../../shared/store/runs/run-store.ts';
 import { inBatches } from '../../../../shared/table/in-batches.ts';
 import { type ScopeAddress, scopePath } from '../../../../shared/table/keys.ts';
 import type { State } from '../../backends/backend.ts';
@@ -67,7 +67,7 @@ async function summarizeScope({ store }: State, item: Item, cache: SummaryCache)
 
 /** A deployment that finishes after its run gives its address to the run, not to the receipt. */
 const laterLinks = async ({ table }: State['store'], run: string): Promise<string[]> =>
-  ((await readRun(table, run))?.progress.previews ?? []).map(({ url }) => url).filter(isLinkable);
+  ((await readIntactRun(table, run))?.progress.previews ?? []).map(({ url }) => url).filter(isLinkable);
 
 const isCompleteApply = ({ kind, status }: RunReport): boolean => kind === 'apply' && status === 'complete';
 

@@ -4,7 +4,7 @@ import { LockkeeperError } from '../../../../shared/errors/error.ts';
 import { parseReceipt } from '../../../../shared/store/receipts/codec.ts';
 import { findChainFault } from '../../../../shared/store/receipts/verify-chain.ts';
 import { findReadableReceipt } from '../../../../shared/workflows/recover/readable-receipt.ts';
-import { createHarness, type Harness } from '../../../support/harness/harness.ts';
+import { createHarness, type Harness, repository } from '../../../support/harness/harness.ts';
 import { canaryIn, stackSecrets } from './canaries.ts';
 import { damagedText, damagedValue } from './damage.ts';
 import type { EntryPoint, InputResult } from './entry-point.ts';
@@ -60,9 +60,8 @@ export const receipts: EntryPoint = {
     const result = await clear(() => findChainFault([bad, ...bodies]));
     if (result.wrong) return result;
     const objects = { ...harness.bucket.objects, get: async () => ({ body: bad, etag: 'e', version: 'v' }) };
-    const found = await clear(() =>
-      findReadableReceipt(objects, key.slice('receipts/'.length, -'/latest.json'.length)),
-    );
+    const at = { repository: repository.id, plan: 'main', environment: 'preview', scope: 'pr-7' };
+    const found = await clear(() => findReadableReceipt({ ...harness.world(), objects }, at));
     return found.wrong ? found : read;
   },
 };

@@ -7,7 +7,7 @@ import type { SqliteQueues } from '../../../../../shared/platform/sqlite/queues.
 import { ResponseLost } from '../../../../../shared/ports/table.ts';
 import { isLive, readLease } from '../../../../../shared/store/lease/lease.ts';
 import { queueLines, queueStep } from '../../../../../shared/store/runs/phase.ts';
-import { readLinesOfRound, readRun } from '../../../../../shared/store/runs/run-store.ts';
+import { readIntactRun, readLinesOfRound, readRun } from '../../../../../shared/store/runs/run-store.ts';
 import { fetchMissing } from '../../../checkout/fetch-missing.ts';
 import type { Context } from '../../../model/context.ts';
 import { isReadingRun } from '../../../model/read-only.ts';
@@ -117,7 +117,7 @@ export function startRunner(base: LocalStore, gitFolder: string, { reporter, log
   async function isBlocked(run: Run): Promise<boolean> {
     const lease = await readLease(base, runScope(run));
     if (!lease || !isLive(lease, base.clock.now()) || lease.holder === run.id) return false;
-    const holder = own.has(lease.holder) ? undefined : await readRun(base.table, lease.holder);
+    const holder = own.has(lease.holder) ? undefined : await readIntactRun(base.table, lease.holder);
     const isGone = holder && isSamePlace(holder, run) && (await attendedUntil(base, holder)) < base.clock.now();
     if (isGone && (await serve(holder)))
       reporter.note(`Run ${holder.id.slice(0, 12)} holds the lease, and its runner has stopped. Finishing it first.`);

@@ -2,7 +2,7 @@ import { setTimeout } from 'node:timers/promises';
 import { codedError, hasCode, type LockkeeperError } from '../../../../../shared/errors/error.ts';
 import { cancelRun } from '../../../../../shared/lifecycle/control/cancel.ts';
 import type { Run } from '../../../../../shared/model/run/run.ts';
-import { parseRun } from '../../../../../shared/model/run/run-codec.ts';
+import { isDamagedRun, parseRun } from '../../../../../shared/model/run/run-codec.ts';
 import { readRun } from '../../../../../shared/store/runs/run-store.ts';
 import { throwIfInterrupted } from '../../../model/interrupted.ts';
 import type { Place, RecoverableSession } from '../../../model/session.ts';
@@ -30,7 +30,8 @@ export async function takeOverScope(
   polling: PollOptions,
   note: (text: string) => void,
 ): Promise<void> {
-  const listed = await sessions.current().store.table.list({ index: 'due', partition: 'open' });
+  const open = await sessions.current().store.table.list({ index: 'due', partition: 'open' });
+  const listed = open.filter((item) => !isDamagedRun(item));
   // Only these are parsed: a run elsewhere may have a newer format.
   // mutation-point: runner.same-place
   const runs = listed.filter((item) => item['item'] === 'run' && isSamePlace(item as unknown as Place, next));
