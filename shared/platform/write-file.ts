@@ -100,9 +100,9 @@ export function writeError(
 }
 
 /** Runs a write to the file that the user knows as `name`. @throws LockkeeperError WRITE_FAILED, USAGE */
-export function writing(name: string, write: () => void): void {
+export function writing<T>(name: string, write: () => T): T {
   try {
-    write();
+    return write();
   } catch (error) {
     throw writeError(name, error);
   }

@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
@@ -72,6 +72,9 @@ it('writes the digest only while the plan awaits approval', async () => {
   expect(written()).toBe('');
   await run('apply --digest-file new', { ...awaiting, status: 'complete' });
   expect(readFileSync(join(cwd, 'new'), 'utf8')).toBe('');
+  symlinkSync('digest', join(cwd, 'link'));
+  await run('apply --digest-file link', awaiting);
+  expect(written()).toBe(`${digest}\n`);
   await expect(run('apply --digest-file no/such/folder', {})).rejects.toThrow('cannot be written');
 });
 
