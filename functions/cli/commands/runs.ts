@@ -120,7 +120,7 @@ function dashboardProblemRows(problem: IssueItem['problem']): string[] {
   return [`Updates to the dashboard issue have failed since ${since}: ${problem.code}. ${codes.ISSUES_OFF.hint}`, ''];
 }
 
-const damagedRows = (ids: readonly string[]): string[] =>
+export const damagedRows = (ids: readonly string[]): string[] =>
   ids.length === 0
     ? []
     : [...ids.map((id) => `Run ${plain(id.slice(0, 12))} is damaged (RECEIPT_CORRUPT).`), damagedRunHint, ''];

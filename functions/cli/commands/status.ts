@@ -8,6 +8,7 @@ import type { StatusStyle } from '../../../shared/render/text/labels.ts';
 import { type StatusRow, statusRows, statusTitle } from '../../../shared/render/text/status-rows.ts';
 import { wrap } from '../../../shared/render/text/wrap.ts';
 import { readStatus } from '../../../shared/reporting/status/read-status.ts';
+import { damagedRuns } from '../../../shared/store/runs/latest-runs.ts';
 import { sideRefusal } from '../../../shared/store/sides/environment-side.ts';
 import { listed } from '../../../shared/text/quoted.ts';
 import { knownPolicy, knownPolicyProblems } from '../checkout/known-policy.ts';
@@ -19,6 +20,7 @@ import { type HintFlags, withFlags } from '../output/next-command.ts';
 import { findingsText } from '../output/problem-text.ts';
 import type { View } from '../queries/view.ts';
 import type { CommandHandler } from './command.ts';
+import { damagedRows } from './runs.ts';
 
 export const statusCommand: CommandHandler<Input> = (input, { backend, cwd }) =>
   backend.read(async ({ store, repository }) => {
@@ -59,6 +61,7 @@ export async function status(
   const all = found.filter(({ environment }) => !hidden.includes(environment));
   const others =
     hidden.length === 0 ? [] : [`Not shown, because the other database role has the state: ${hidden.join(', ')}.\n`];
+  const damaged = await damagedRuns(store, repository.id);
   const name = policy.plans.find(({ path }) => planSpellings(path).includes(plan ?? ''))?.name ?? plan;
   const environments = select(select(all, 'plan', name), 'environment', flags.env);
   return {
@@ -68,11 +71,14 @@ export async function status(
       branch: repository.defaultBranch,
       environments,
       ...(hidden.length > 0 && { hidden }),
+      ...(damaged.length > 0 && { damaged }),
     },
     text: (screen) =>
       environments.length + hidden.length === 0
         ? `${repository.defaultBranch} is not released to any environment.\n`
-        : [...environments.map((one) => section(one, all, screen, flags)), ...others].join('\n'),
+        : [...environments.map((one) => section(one, all, screen, flags)), ...others, ...damagedRows(damaged)].join(
+            '\n',
+          ),
   };
 }
 

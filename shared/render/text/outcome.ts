@@ -270,7 +270,10 @@ function recoverOutcome(report: RunReport): Outcome {
     return { glyph: '❌', title: `Recovery failed${cause(report)}, ledger may be incomplete` };
   const { dry, lines } = report.recovery;
   const restored = lines.filter(({ does }) => does === 'restore').length;
-  if (restored === 0 && report.recovery.head === 'keep') return { glyph: '✅', title: 'Nothing to recover' };
+  if (restored === 0 && report.recovery.head === 'keep') {
+    if (report.recovery.skipped.length === 0) return { glyph: '✅', title: 'Nothing to recover' };
+    return { glyph: dry ? '🔎' : '✅', title: `${dry ? 'Would replace' : 'Replaced'} the damaged receipt` };
+  }
   const title = `${dry ? 'Would restore' : 'Restored'} ${count(restored, 'line')}, ${dry ? 'keep' : 'kept'} ${lines.length - restored}`;
   return { glyph: dry ? '🔎' : '✅', title };
 }

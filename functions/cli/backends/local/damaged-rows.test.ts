@@ -63,6 +63,7 @@ it.each(["json_set(json, '$[0].repository', null)", "'[{'"])(
     const id = sql(`UPDATE items SET json = ${json} WHERE ${waitingRun} RETURNING substr(pk, 5)`);
 
     expect((await run('runs')).document).toMatchObject({ damaged: [id], approvalRequests: [] });
+    expect((await run('status')).document).toMatchObject({ damaged: [id] });
     for (const command of [`approve ${digest}`, `cancel ${id.slice(0, 12)}`])
       await expect(run(command)).rejects.toThrow(`Item RUN#${id} META is damaged`);
     expect(live()).toBe(false);
