@@ -28,6 +28,7 @@ export function parseRunLine(item: Item): RunLine {
     `Item ${item.pk} ${item.sk}`,
     wideLineFormat,
     ({ run, phase, spec, attempt }) => isText(run) && isText(phase) && isPlainMap(spec) && isNumber(attempt),
+    'This run cannot continue. Start a new one with `lockkeeper apply` or the command that started it.',
   );
   return runLineCodec.decode(item);
 }
