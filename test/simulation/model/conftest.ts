@@ -4,10 +4,20 @@ import { commitOf, type Harness, type HarnessOptions } from '../../support/harne
 import { policies } from '../../support/tools/conftest/policies.ts';
 import type { Setting } from './settings.ts';
 
-/** The search delivers only due messages, so a poll of the job is due at once. */
+/** The search delivers only due messages, so the delay of a poll passes at once. */
 export const conftestPorts = ({ rule }: Setting): HarnessOptions =>
   rule === 'rego'
-    ? { overridePorts: ({ queues }) => ({ queues: { ...queues, control: (message) => queues.control(message) } }) }
+    ? {
+        overridePorts: ({ queues, clock }) => ({
+          queues: {
+            ...queues,
+            async control(message, seconds = 0) {
+              if (seconds > 0) await clock.sleep(seconds * 1000);
+              return queues.control(message);
+            },
+          },
+        }),
+      }
     : {};
 
 export function addRego(harness: Harness, { rule, commits }: Setting): void {
