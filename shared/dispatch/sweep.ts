@@ -47,10 +47,7 @@ export async function sweep(ports: Pick<WorkerPorts, 'table' | 'queues' | 'clock
       ahead > 0 ? Math.max(0, secondsUntil(Date.parse(item['since'] as string), now)) : 0;
     const items = listed.filter((item) => isStageItem(item) || delayOf(item) === 0);
     for (const item of items)
-      await ports.queues.control(
-        { format: controlFormat.wake, run: runIdOfItem(item), group: groupOf(item) },
-        delayOf(item),
-      );
+      await ports.queues.control({ format: controlFormat.wake, run: idOf(item), group: groupOf(item) }, delayOf(item));
     return items.length;
   };
   // mutation-point: sweep.stalled
@@ -70,6 +67,9 @@ export async function sweep(ports: Pick<WorkerPorts, 'table' | 'queues' | 'clock
   if (errors.length > 0) throw errors[0];
   return { still, due, parked, ...others };
 }
+
+/** A run's own `id` may be damaged. Commands, clicks and stages have ids that their keys do not hold as they are. */
+const idOf = (item: Item): string => (item['item'] !== 'run' && isText(item['id']) ? item['id'] : runIdOfItem(item));
 
 /** A damaged item may name no repository. It is woken all the same, so that its step reports it. */
 function groupOf(item: Item): string {

@@ -73,9 +73,7 @@ function withScopeInHint(problem: Problem, { scope, plan }: ScopeAddress, run: R
     ...('branch' in owner ? ['--branch', owner.branch] : ['--pr', String(owner.pullRequest)]),
     ...(plan === run.plan.name ? [] : ['--plan', plan]),
   ];
-  const hint = problem.hint?.replace(
-    '`lockkeeper recover`',
-    () => `\`lockkeeper recover ${flags.map(shellQuote).join(' ')}\``,
-  );
+  const command = 'lockkeeper recover';
+  const hint = problem.hint?.replace(`\`${command}\``, () => `\`${[command, ...flags.map(shellQuote)].join(' ')}\``);
   return hint === undefined ? problem : { ...problem, hint };
 }
