@@ -69,7 +69,7 @@ export function leftByUndo({ request }: Run, ledger: readonly LedgerLine[]): str
       if (done === undefined) return [];
       if (!hasDestroyCommand(entry) && (entry.action ?? entry.manual)?.undo === undefined)
         return `${entry.label} (${done})`;
-      const first = entry.orphan ? '' : 'remove its line from the plan, apply, and ';
+      const first = entry.orphan ? '' : 'remove its line from the plan and apply, then ';
       return `${entry.label} (${done}; to undo it, ${first}run \`lockkeeper prune ${shellQuote(line)}\`)`;
     }),
   );
