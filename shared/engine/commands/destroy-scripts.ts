@@ -16,7 +16,7 @@ export type ScriptReader = (teardown: Teardown) => Promise<Scripts>;
 
 const [maxScripts, maxScriptBytes] = [20, 64 * 1024];
 
-export const textOf = ({ text }: DestroyCommand): string => [text].flat().join(' ');
+export const textOf = ({ text }: Pick<DestroyCommand, 'text'>): string => [text].flat().join(' ');
 
 /** Finds none if the checkout is gone. Keeps one checkout open, since a function's memory is limited. */
 export function scriptReader(ports: Pick<Ports, 'objects' | 'keys'>): ScriptReader {
@@ -43,7 +43,7 @@ async function readTree(
 }
 
 /** Follows the files that a script names in turn, from the command's folder or its own. */
-function scriptsIn(tree: SourceTree, destroy: DestroyCommand): Scripts {
+export function scriptsIn(tree: SourceTree, destroy: Pick<DestroyCommand, 'path' | 'text'>): Scripts {
   const scripts = new Map<string, string>();
   const queue = [{ folder: destroy.path, text: textOf(destroy) }];
   for (const { folder, text } of queue)

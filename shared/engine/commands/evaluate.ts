@@ -77,9 +77,17 @@ async function recordOf(job: CommandContext, { entry, holder }: FoundCommand): P
   return settleCommand(job.ports, entry.command, holder);
 }
 
-function destroyOf({ params }: CommandContext, { path, setup, destroy }: CommandLine): DestroyCommand | undefined {
+function destroyOf(
+  { params, line }: CommandContext,
+  { path, setup, destroy }: CommandLine,
+): DestroyCommand | undefined {
   const secrets = variablesOf(params).flatMap(({ path, secret }) => (secret === undefined ? [] : [[path, secret]]));
   return destroy === undefined
     ? undefined
-    : { path, ...definedFields({ setup }), text: destroy, secrets: Object.fromEntries(secrets) };
+    : {
+        path,
+        ...definedFields({ setup, files: line.spec.command?.destroyFiles }),
+        text: destroy,
+        secrets: Object.fromEntries(secrets),
+      };
 }

@@ -104,9 +104,10 @@ function afterFailure(ports: WorkerPorts, earlier: readonly Teardown[], attempte
     const others = kept.filter((one) => one.origin === 'succeeded' || !isRepeated(ports, one, values));
     return [...others, recorded(ports, attempted, origin, values.outputs)];
   }
-  // With other variables or output names, the new `destroy` might not find what the earlier run made.
+  // With other variables, output names or files, the new `destroy` might not find what the earlier run made.
   const continues =
     isSameValues(before.variables, values.variables) &&
+    (earlier.some(({ hasFailed }) => hasFailed) || hasSameFiles(base, attempted.own)) &&
     Object.keys(before.outputs).every((name) => declared.includes(name));
   const next = recorded(ports, attempted, continues ? base.origin : 'tried', before.outputs);
   return continues ? kept.map((one) => (one === base ? next : one)) : [...kept, next];
@@ -124,6 +125,9 @@ function isRepeated(ports: WorkerPorts, teardown: Teardown, now: SealedValues): 
 
 const hasSameCommand = ({ destroy: a }: Teardown, { destroy: b }: Teardown): boolean =>
   a.path === b.path && shownCommand(a.text) === shownCommand(b.text);
+
+const hasSameFiles = ({ destroy: earlier }: Teardown, { destroy }: Teardown): boolean =>
+  earlier.files === undefined || earlier.files === destroy.files;
 
 function recorded(
   ports: WorkerPorts,
@@ -178,11 +182,14 @@ export function droppedTeardowns(ports: WorkerPorts, before: CommandEntry, after
   const values = earlier
     .map((one) => shownValues(droppedValues(one, openValues(ports, one), left), 'the earlier value of '))
     .filter(Boolean);
-  // A name can also be written into the command. One that failed is being corrected.
+  // A name can also be written into the command or its files. One that failed is being corrected.
   const commands = earlier
     .filter((one) => !earlier.some((other) => other.hasFailed && hasSameCommand(one, other)))
-    .filter((one) => !remaining.some((other) => hasSameCommand(one, other)))
-    .map(({ destroy }) => `\`${foreignText(shownCommand(destroy.text).slice(0, 100))}\``);
+    .filter((one) => !remaining.some((other) => hasSameCommand(one, other) && hasSameFiles(one, other)))
+    .map((one) => {
+      const text = `\`${foreignText(shownCommand(one.destroy.text).slice(0, 100))}\``;
+      return remaining.some((other) => hasSameCommand(one, other)) ? `the earlier files of ${text}` : text;
+    });
   const notes = [
     ...(values.length > 0 ? [`\`destroy\` no longer gets ${distinct(values).join('; ')}.`] : []),
     ...(commands.length > 0 ? [`A removal no longer runs ${distinct(commands).join(', ')}.`] : []),

@@ -1,8 +1,10 @@
 /** A `destroy` command waits for whoever still needs what it may remove (P10). */
+
 import { describe, expect, test } from 'vitest';
 import { answer, putPolicy, runAwaitingApproval } from '../../../test/support/harness/approvals.ts';
 import { commandLine, createCommandHarness } from '../../../test/support/harness/commands.ts';
 import { commitOf, type Harness, planOf, planPath } from '../../../test/support/harness/harness.ts';
+import { toolFailed } from '../../../test/support/ports/fake-stacks.ts';
 import type { Queued } from '../../../test/support/ports/memory-queues.ts';
 import type { CommandWork } from '../../model/iac/command-work.ts';
 import type { NewRun } from '../../store/runs/create-run.ts';
@@ -462,4 +464,24 @@ describe('a pruned command', () => {
     await answer(harness, await runAwaitingApproval(harness, renamed, 'two', { intent: 'destroy' }));
     expect(removals).toEqual(['./remove APP=shop V=1', './remove APP=shop V=2']);
   });
+});
+
+test('two previews that name their apps in a file each have their destroy run', async () => {
+  const { push, close, removals } = open();
+  for (const pull of [1, 2]) await push(pull, [line('app', './remove app.toml')], { 'app.toml': `app=shop-${pull}` });
+  await close(1);
+  await close(2);
+  expect(removals).toHaveLength(2);
+});
+
+test('a failed push does not replace the files that the last good run left to destroy', async () => {
+  const { harness, push, close, removals } = open();
+  const plan = [deploy('app', {}, { destroy: './remove app.toml', when_changed: undefined })];
+  await push(1, plan, { 'app.toml': 'app=one' });
+  const { tool } = harness.runner;
+  harness.runner.tool = () => ({ format: 1, toolOutput: '', ...toolFailed('apply-failed') });
+  expect((await push(1, plan, { 'app.toml': 'app=two' })).status).toBe('failed');
+  harness.runner.tool = tool;
+  await close(1);
+  expect(removals).toHaveLength(2);
 });

@@ -1,3 +1,4 @@
+import { scriptsIn } from '../../engine/commands/destroy-scripts.ts';
 import { isUnreadable, LockkeeperError, type Problem } from '../../errors/error.ts';
 import { digestFiles, expand } from '../../iac/checkout/file-sets.ts';
 import { matchAcrossFolders } from '../../iac/checkout/possible-paths.ts';
@@ -81,7 +82,10 @@ const maxListBytes = 48 * 1024;
 
 /** Adds the file digests that decide whether a command runs again. @param whole the digest of the whole commit. */
 export function withCommandFiles(tree: SourceTree, whole: string, line: LineSpec, command: CommandLine): LineSpec {
-  const spec = { ...line, command: { ...(line.command as CommandsPolicy), tree: whole } };
+  const { path, destroy } = command;
+  const scripts = destroy === undefined ? [] : [...scriptsIn(tree, { path, text: destroy })];
+  const named = scripts.length > 0 && { destroyFiles: sha256(JSON.stringify(scripts)).slice(0, 16) };
+  const spec = { ...line, command: { ...(line.command as CommandsPolicy), tree: whole, ...named } };
   return command.watches ? watchFiles(tree, spec, command) : spec;
 }
 

@@ -29,6 +29,8 @@ export interface DestroyCommand {
   readonly text: CommandText;
   /** Addresses of the secrets, by parameter path. They are read again, because they may have been rotated. */
   readonly secrets: Readonly<Record<string, string>>;
+  /** The digest of the files that it names, which may hold the app's name. Absent if there are none, and up to 0.2.0. */
+  readonly files?: string;
 }
 
 /** A line whose credentials a command received, with what it takes to ask again whether they are production's. */

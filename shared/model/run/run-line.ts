@@ -81,7 +81,10 @@ export interface LineSpec {
 }
 
 /** A command line's settings from policy, and the digests of its files. */
-export interface CommandSpec extends CommandsPolicy, Pick<CommandInputs, 'tree' | 'watched' | 'files'> {}
+export interface CommandSpec extends CommandsPolicy, Pick<CommandInputs, 'tree' | 'watched' | 'files'> {
+  /** The digest of the files that `destroy` names. */
+  readonly destroyFiles?: string;
+}
 
 /** Whether the line's work, or its removal, may run in a tool job. */
 export const usesToolJob = ({ stack, command }: LineSpec): boolean => (stack ?? command) !== undefined;
