@@ -4,7 +4,7 @@ import { scopeName } from '../../plan/scope.ts';
 import { type EventRun, policyOf, runsFor } from '../../policy/policy.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import type { BasePorts, Ports } from '../../runtime/ports.ts';
-import { type Head, noteEvent, readHead } from '../../store/ledger/head.ts';
+import { type Head, noteEvent, readIntactHead } from '../../store/ledger/head.ts';
 import { queueStep } from '../../store/runs/phase.ts';
 import { readIntactRun } from '../../store/runs/run-store.ts';
 import { scopeKey } from '../../table/keys.ts';
@@ -46,7 +46,7 @@ export async function handleDeployment(
 }
 
 async function hasOpenRunOf(ports: Pick<Ports, 'table'>, scope: string, commit: string): Promise<boolean> {
-  const head = await readHead(ports.table, scope);
+  const head = await readIntactHead(ports.table, scope);
   const runs = await Promise.all((head?.openRuns ?? []).map((id) => readIntactRun(ports.table, id)));
   return runs.some((run) => run?.commit === commit);
 }
@@ -54,7 +54,7 @@ async function hasOpenRunOf(ports: Pick<Ports, 'table'>, scope: string, commit: 
 async function notifyScope(ports: BasePorts, scope: string, note: string): Promise<Head | undefined> {
   // mutation-point: deployment.note
   if (!(await noteEvent(ports, scope, note))) return undefined;
-  const head = await readHead(ports.table, scope);
+  const head = await readIntactHead(ports.table, scope);
   for (const run of head?.openRuns ?? []) await resumeById(ports, run);
   return head;
 }

@@ -12,7 +12,7 @@ import {
 } from '../../policy/policy.ts';
 import type { PullRequest, Repository } from '../../ports/code-host.ts';
 import type { Ports } from '../../runtime/ports.ts';
-import { readHead } from '../../store/ledger/head.ts';
+import { hasHead } from '../../store/ledger/head.ts';
 import { closedState, pullRequestState } from '../../store/repositories/handled-refs.ts';
 import { createRun, type NewRun } from '../../store/runs/create-run.ts';
 import { scopeKey } from '../../table/keys.ts';
@@ -147,7 +147,7 @@ async function startCleanupRuns(
   const named = runsFor(policy, { kind: 'pull_request' });
   for (const address of await listScopeAddresses(ports, repository, scopeOf(repository, at), named)) {
     const { plan, environment } = address;
-    if (!(await readHead(ports.table, scopeKey(address)))) continue;
+    if (!(await hasHead(ports.table, scopeKey(address)))) continue;
     const { path } = await planOfScope(ports, policy.plans, address);
     if (await trigger.exists?.(buildPullRequestRun(trigger, repository, at, { plan, environment, path }))) continue;
     // mutation-point: pull-request.closed-run

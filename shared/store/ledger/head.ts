@@ -1,4 +1,5 @@
 import { together } from '../../async/together.ts';
+import { hasCode } from '../../errors/error.ts';
 import { codec } from '../../json/codec.ts';
 import { isPlainMap } from '../../json/json-value.ts';
 import type { HeldLease } from '../../model/ledger/held-lease.ts';
@@ -61,6 +62,17 @@ export async function readHead(table: Table, scope: string): Promise<Head | unde
   const item = await table.get(headKey(scope));
   return item && headOf(item);
 }
+
+/** True for a damaged head too, so that an event still starts the run that reports the damage. */
+export const hasHead = async (table: Table, scope: string): Promise<boolean> =>
+  (await table.get(headKey(scope))) !== undefined;
+
+/** Like {@link readHead}, for an event that only wakes a scope's runs. They cannot continue while the head is damaged. */
+export const readIntactHead = (table: Table, scope: string): Promise<Head | undefined> =>
+  readHead(table, scope).catch((error: unknown) => {
+    if (!hasCode(error, 'RECEIPT_CORRUPT')) throw error;
+    return undefined;
+  });
 
 /** An archived head stays in the index under another prefix, so that listing costs nothing for closed pull requests. */
 type Shelf = 'scope' | 'archived';

@@ -1,12 +1,12 @@
 /** A stored item with one field of the wrong type is named, and `recover` repairs it. */
 import { expect, test } from 'vitest';
-import { createHarness, scopeOf } from '../../../test/support/harness/harness.ts';
+import { commitOf, createHarness, scopeOf } from '../../../test/support/harness/harness.ts';
 import { ledgerLineOf } from '../../model/ledger/codec.ts';
 import { present } from '../../ports/condition.ts';
 import type { Item } from '../../ports/table.ts';
 import { addOpenRun, listHeads } from '../../store/ledger/head.ts';
 import { damagedRuns, recentRuns } from '../../store/runs/latest-runs.ts';
-import { runKey } from '../../table/keys.ts';
+import { headKey, runKey } from '../../table/keys.ts';
 
 const plan = (value: string) => [{ id: 'a', things: { [`a${value}`]: '1' } }];
 
@@ -60,6 +60,30 @@ test.each([
   expect(read('v1.key.nonce.body')).not.toThrow();
   for (const wrong of [null, 7, ['v1'], {}, 'lk1.x'])
     expect(read(wrong)).toThrow('Ledger item LEDGER#a of 7101 / main / preview / pr-7 is damaged');
+});
+
+test('a damaged head fails the removal of a closed pull request, and no event is repeated', async () => {
+  const harness = createHarness('installation');
+  const { table } = harness.memory;
+  await harness.release(7, 'one', plan('7'));
+  await table.write(headKey(scopeOf(7)), { set: { address: { plan: null } } }, present);
+  await harness.deployed('one', 'success');
+  await harness.quiet();
+  const pull = harness.code.pulls.get(7);
+  if (pull) harness.code.pulls.set(7, { ...pull, open: false });
+  await harness.event('closed', 7, 'one');
+  await harness.quiet();
+
+  const failed = (await recentRuns(table, '7101')).filter(({ outcome }) => outcome === 'failed');
+  expect(failed).toMatchObject([{ kind: 'destroy' }]);
+  expect((await harness.report(failed[0]?.id as string)).problem).toMatchObject({
+    code: 'RECEIPT_CORRUPT',
+    message: expect.stringContaining('The head of 7101 / main / preview / pr-7 is damaged'),
+  });
+  expect(JSON.stringify(harness.code.checks.get(`${commitOf('one')} lockkeeper / preview`))).toContain(
+    'lockkeeper recover',
+  );
+  expect(harness.provider.names()).toEqual(['a7=1']);
 });
 
 test('a damaged open run stops neither the sweep nor a later push, and is not woken for ever', async () => {
