@@ -236,6 +236,21 @@ test('a destroy removes the stack from the index of states', async () => {
   expect(listed()).toEqual([]);
 });
 
+test.each(['restored', 'deleted'])('a damaged state index stops a destroy until it is %s', async (repair) => {
+  const { harness, apply, destroy, problem, live } = open();
+  const { table } = harness.memory;
+  await apply([net]);
+  const listings = harness.memory.items(({ pk }) => pk.startsWith('STATE#'));
+  for (const { pk, sk } of listings) await table.write({ pk, sk }, { set: { stacks: null } }, present);
+  expect(await problem(await destroy())).toMatchObject({
+    code: 'RECEIPT_CORRUPT',
+    hint: expect.stringMatching(/^Restore the item STATE#\w+ STATE from a backup/),
+  });
+  for (const { pk, sk, ...put } of listings)
+    await table.write({ pk, sk }, repair === 'restored' ? { put } : { delete: true }, present);
+  expect([(await destroy()).outcome, live()]).toEqual(['complete', []]);
+});
+
 test('the halves of a split state are separate stacks', async () => {
   const { self, apply } = open();
   await apply([stackLine('net', { a: '1', b: '1' })]);

@@ -55,6 +55,7 @@ async function readListing({ table }: Writer, key: Key): Promise<Listing> {
     `The state index ${item.pk}`,
     1,
     ({ stacks }) => Array.isArray(stacks) && stacks.every(isPlainMap),
+    `Restore the item ${item.pk} ${item.sk} from a backup; no receipt holds it. Without a backup, see "Restore a state index" in docs/guides/recover.md.`,
   );
   return item as unknown as Listing;
 }
