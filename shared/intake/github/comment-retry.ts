@@ -1,5 +1,5 @@
 import { together } from '../../async/together.ts';
-import { usageError } from '../../errors/error.ts';
+import { codedError, usageError } from '../../errors/error.ts';
 import { retryRun } from '../../lifecycle/control/retry.ts';
 import { hasEnded, isWaitingForEvent, phaseLabels } from '../../model/phase/phase.ts';
 import { isHeldBack } from '../../model/promotion/promotion.ts';
@@ -8,6 +8,7 @@ import { runAddress, runScope } from '../../model/run/run-scope.ts';
 import { formerPlans } from '../../reporting/publish/former-plans.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { createRun } from '../../store/runs/create-run.ts';
+import { damagedRunsOf } from '../../store/runs/latest-runs.ts';
 import { retryMergePreviews } from './comment-merge-preview.ts';
 import { releaseToRetry } from './comment-promotion.ts';
 import type { CommentRequest } from './comment-request.ts';
@@ -34,6 +35,7 @@ export async function handleRetryComment(ports: Ports, request: CommentRequest):
   );
   const all = [...candidates, ...unlisted];
   if (pull.open && all.length === 0 && (await retryMergePreviews(ports, request, pull))) return undefined;
+  if (all.length === 0) await refuseDamagedRun(ports, request, tip ?? pull.head.sha);
   const selected = new Set(
     selectScopes(request, target, pull.open ? await withoutFormerPlans(ports, request, all) : all),
   );
@@ -56,6 +58,17 @@ export async function handleRetryComment(ports: Ports, request: CommentRequest):
   for (const run of chosen)
     started.push({ id: await retryRun(ports, { ...run, repository }, startOf(request, run), event.sender.login), run });
   return replyOf(request, target, started);
+}
+
+/** @throws LockkeeperError RECEIPT_CORRUPT if the commit has a damaged run, which listings leave out. */
+async function refuseDamagedRun({ table }: Ports, { repository }: CommentRequest, commit: string): Promise<void> {
+  const [id] = await damagedRunsOf(table, repository.id, commit);
+  if (id === undefined) return;
+  throw codedError(
+    'RECEIPT_CORRUPT',
+    `Run ${id.slice(0, 12)} of commit ${commit.slice(0, 7)} is damaged and cannot be retried.`,
+    'Push a new commit to start a new run. The damaged run does not block it.',
+  );
 }
 
 /** A renamed plan has runs at the same commit under both names. */

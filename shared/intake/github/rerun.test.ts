@@ -4,6 +4,8 @@ import { submitDecision } from '../../approvals/submit-decision.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { RequestedApproval } from '../../model/run/run-approval.ts';
 import { decodeRun } from '../../model/run/run-codec.ts';
+import { present } from '../../ports/condition.ts';
+import { runKey } from '../../table/keys.ts';
 
 const lines = [{ id: 'a', things: { x: '1' } }];
 const runsOf = (harness: Harness): Run[] =>
@@ -231,6 +233,18 @@ describe('/lockkeeper retry on a pull request', () => {
       expect(harness.logged.some(({ message }) => message.includes('has no write access'))).toBe(true);
     },
   );
+
+  test('names a damaged run, and says to push again', async () => {
+    const harness = createHarness();
+    harness.code.people.set('mona', 'write');
+    const { id } = await failed(harness);
+    await harness.memory.table.write(runKey(id), { set: { repository: null } }, present);
+    await comment(harness, 7);
+    expect(JSON.stringify([...harness.code.comments.values()])).toMatch(
+      new RegExp(`Run ${id.slice(0, 12)} of commit \\w{7} is damaged.*Push a new commit`),
+    );
+    expect((await harness.release(7, 'two', lines)).outcome).toBe('complete');
+  });
 
   test('is ignored for a bot, a closed pull request, or without a finished run', async () => {
     const harness = createHarness();

@@ -32,6 +32,12 @@ export async function damagedRuns({ table }: Pick<BasePorts, 'table'>, repositor
   return listed.flat().filter(isDamagedRun).map(runIdOfItem);
 }
 
+/** The ids of a commit's damaged runs, which {@link recentRuns} leaves out. */
+export const damagedRunsOf = async (table: Table, repository: string, commit: string): Promise<string[]> =>
+  (await listIndexed(table, repository, 'run#', maxRunsSearched))
+    .filter((item) => item['commit'] === commit && isDamagedRun(item))
+    .map(runIdOfItem);
+
 const maxCheckedScans = 20;
 
 /** Eventually consistent; use for display only. */
