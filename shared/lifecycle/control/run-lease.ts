@@ -9,6 +9,7 @@ import {
   type GrantedLease,
   grantLease,
   isLive,
+  keepWaiting,
   type Lease,
   readLease,
   releaseLease,
@@ -77,12 +78,19 @@ function leaseWaitOf(
   return { ...wait, holder };
 }
 
-/** Releases the lease and wakes the newest waiting run. The others wake through their own delayed messages (P3). */
+/** Releases the lease and wakes the newest waiting run. The others wait for the next release, or their own delayed messages (P3). */
 export async function releaseAndWake(ports: BasePorts, run: Run, scope: string = runScope(run)): Promise<void> {
   const waiters = await releaseIfReadable(ports, run, scope);
   const runs = await Promise.all(waiters.map((id) => readIntactRun(ports.table, id)));
-  const waiting = runs.filter((one) => one && phaseTraits[one.phase].acquiresLease);
-  const newest = waiting.sort((a, b) => ((a as Run).request.startedAt < (b as Run).request.startedAt ? 1 : -1))[0];
+  const [newest, ...others] = runs
+    .filter((one) => one !== undefined)
+    .filter(({ id, phase }) => id !== run.id && phaseTraits[phase].acquiresLease)
+    .sort((a, b) => (a.request.startedAt < b.request.startedAt ? 1 : -1));
+  await keepWaiting(
+    ports,
+    scope,
+    others.map(({ id }) => id),
+  );
   if (newest) await queueStep(ports, newest);
 }
 

@@ -66,6 +66,26 @@ describe('while another run holds the lease (P3)', () => {
     expect(consistencyViolations(harness)).toEqual([]);
   });
 
+  test('every waiting run is woken in turn, before its own delayed message', async () => {
+    const harness = createHarness();
+    putPlan(harness, 'one');
+    const ask = () => harness.command({ commit: 'one', options: { busy: 'wait' } });
+    const ids = [await ask()];
+    await untilWritten(harness);
+    const held = harness.queues.take();
+    const drain = async () => {
+      for (let next = harness.queues.take(); next; next = harness.queues.take()) await harness.deliver(next);
+    };
+    ids.push(await ask(), await ask(), await ask());
+    await drain();
+    expect((await readLease(harness.world(), scopeOf('branch-x')))?.waiters).toHaveLength(3);
+    if (held) await harness.deliver(held);
+    await drain();
+    for (const id of ids) expect((await harness.run(id)).phase).toBe('done');
+    await harness.quiet();
+    expect(consistencyViolations(harness)).toEqual([]);
+  });
+
   test('the newest waiting run is applied and the others are superseded', async () => {
     const harness = createHarness();
     harness.pull(7, 'one', lines);

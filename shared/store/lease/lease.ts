@@ -197,6 +197,11 @@ export async function releaseLease(ports: LeasePorts, scope: string, run: string
   return parseLease(result.before)?.waiters ?? lease.waiters;
 }
 
+/** Registers runs that a release did not wake, so that the next release finds them. A grant keeps the waiters. */
+export async function keepWaiting(ports: LeasePorts, scope: string, runs: readonly string[]): Promise<void> {
+  if (runs.length > 0) await write(ports, leaseKey(scope), { add: { waiters: runs } }, present);
+}
+
 function parseLease(item: Item | undefined): Lease | undefined {
   if (item === undefined) return undefined;
   assertReadableItem(item, `The lease of ${scopeText(item.pk)}`, 1, isLease);
