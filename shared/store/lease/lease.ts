@@ -204,7 +204,8 @@ export async function keepWaiting(ports: LeasePorts, scope: string, runs: readon
 
 function parseLease(item: Item | undefined): Lease | undefined {
   if (item === undefined) return undefined;
-  assertReadableItem(item, `The lease of ${scopeText(item.pk)}`, 1, isLease);
+  const hint = `Restore the item ${item.pk} ${item.sk} from a backup; no receipt holds it.`;
+  assertReadableItem(item, `The lease of ${scopeText(item.pk)}`, 1, isLease, hint);
   // Older versions stored the duration as `ttl`, which is the table's expiry attribute. The next grant removes it.
   const ttl = item['ttl'] ?? item['durationMs'];
   return {
