@@ -7,6 +7,7 @@ import type { Override } from '../../store/overrides/override.ts';
 import { confirmsText, readConfirmation } from '../apply/manual-step.ts';
 import { emptyReading } from '../inspect/context.ts';
 import { hideSecrets } from '../inspect/inspect.ts';
+import { textOf } from './destroy-scripts.ts';
 import { type FoundCommand, findCommand } from './entry.ts';
 import { type CommandContext, type CurrentInputs, changedInputs, readInputs } from './inputs.ts';
 import { hasOutputs, interruptionStep } from './interrupted.ts';
@@ -82,12 +83,8 @@ function destroyOf(
   { path, setup, destroy }: CommandLine,
 ): DestroyCommand | undefined {
   const secrets = variablesOf(params).flatMap(({ path, secret }) => (secret === undefined ? [] : [[path, secret]]));
-  return destroy === undefined
-    ? undefined
-    : {
-        path,
-        ...definedFields({ setup, files: line.spec.command?.destroyFiles }),
-        text: destroy,
-        secrets: Object.fromEntries(secrets),
-      };
+  if (destroy === undefined) return undefined;
+  const { destroyFiles: files, tree } = line.spec.command ?? {};
+  const digests = { files, tree: textOf({ text: destroy }).includes('$') ? undefined : tree };
+  return { path, ...definedFields({ setup, ...digests }), text: destroy, secrets: Object.fromEntries(secrets) };
 }

@@ -107,7 +107,7 @@ function afterFailure(ports: WorkerPorts, earlier: readonly Teardown[], attempte
   // With other variables, output names or files, the new `destroy` might not find what the earlier run made.
   const continues =
     isSameValues(before.variables, values.variables) &&
-    (earlier.some(({ hasFailed }) => hasFailed) || hasSameFiles(base, attempted.own)) &&
+    (earlier.some(({ hasFailed }) => hasFailed) || readsSame(base, attempted.own)) &&
     Object.keys(before.outputs).every((name) => declared.includes(name));
   const next = recorded(ports, attempted, continues ? base.origin : 'tried', before.outputs);
   return continues ? kept.map((one) => (one === base ? next : one)) : [...kept, next];
@@ -128,6 +128,13 @@ const hasSameCommand = ({ destroy: a }: Teardown, { destroy: b }: Teardown): boo
 
 const hasSameFiles = ({ destroy: earlier }: Teardown, { destroy }: Teardown): boolean =>
   earlier.files === undefined || earlier.files === destroy.files;
+
+/** A new command is a correction, which the run reports. */
+function readsSame(earlier: Teardown, next: Teardown): boolean {
+  const { tree } = earlier.destroy;
+  const isOtherTree = tree !== undefined && tree !== next.destroy.tree && hasSameCommand(earlier, next);
+  return hasSameFiles(earlier, next) && !isOtherTree;
+}
 
 function recorded(
   ports: WorkerPorts,

@@ -466,17 +466,20 @@ describe('a pruned command', () => {
   });
 });
 
-test('two previews that name their apps in a file each have their destroy run', async () => {
-  const { push, close, removals } = open();
-  for (const pull of [1, 2]) await push(pull, [line('app', './remove app.toml')], { 'app.toml': `app=shop-${pull}` });
-  await close(1);
-  await close(2);
-  expect(removals).toHaveLength(2);
-});
+test.each(['./remove app.toml', './remove'])(
+  'two previews with their apps in a file each run `%s`',
+  async (destroy) => {
+    const { push, close, removals } = open();
+    for (const pull of [1, 2]) await push(pull, [line('app', destroy)], { 'app.toml': `app=shop-${pull}` });
+    await close(1);
+    await close(2);
+    expect(removals).toHaveLength(2);
+  },
+);
 
-test('a failed push does not replace the files that the last good run left to destroy', async () => {
+test.each(['./remove app.toml', './remove'])('a failed push keeps the last good files for `%s`', async (destroy) => {
   const { harness, push, close, removals } = open();
-  const plan = [deploy('app', {}, { destroy: './remove app.toml', when_changed: undefined })];
+  const plan = [deploy('app', {}, { destroy, when_changed: undefined })];
   await push(1, plan, { 'app.toml': 'app=one' });
   const { tool } = harness.runner;
   harness.runner.tool = () => ({ format: 1, toolOutput: '', ...toolFailed('apply-failed') });
