@@ -1,4 +1,5 @@
 import { definedFields } from '../../json/defined-fields.ts';
+import { outputVariable } from '../../model/iac/command-work.ts';
 import { isJobOpen } from '../../model/iac/tool-record.ts';
 import { type CommandEntry, type DestroyCommand, endAttempt } from '../../model/ledger/command-entry.ts';
 import type { CommandLine, CommandOp } from '../../model/op/kinds.ts';
@@ -85,6 +86,6 @@ function destroyOf(
   const secrets = variablesOf(params).flatMap(({ path, secret }) => (secret === undefined ? [] : [[path, secret]]));
   if (destroy === undefined) return undefined;
   const { destroyFiles: files, tree } = line.spec.command ?? {};
-  const digests = { files, tree: textOf({ text: destroy }).includes('$') ? undefined : tree };
+  const digests = { files, tree: textOf({ text: destroy }).includes(`${outputVariable}_`) ? undefined : tree };
   return { path, ...definedFields({ setup, ...digests }), text: destroy, secrets: Object.fromEntries(secrets) };
 }

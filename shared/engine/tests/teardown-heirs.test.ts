@@ -466,7 +466,7 @@ describe('a pruned command', () => {
   });
 });
 
-test.each(['./remove app.toml', './remove'])(
+test.each(['./remove app.toml', './remove', './remove $REGION'])(
   'two previews with their apps in a file each run `%s`',
   async (destroy) => {
     const { push, close, removals } = open();
@@ -477,14 +477,17 @@ test.each(['./remove app.toml', './remove'])(
   },
 );
 
-test.each(['./remove app.toml', './remove'])('a failed push keeps the last good files for `%s`', async (destroy) => {
-  const { harness, push, close, removals } = open();
-  const plan = [deploy('app', {}, { destroy, when_changed: undefined })];
-  await push(1, plan, { 'app.toml': 'app=one' });
-  const { tool } = harness.runner;
-  harness.runner.tool = () => ({ format: 1, toolOutput: '', ...toolFailed('apply-failed') });
-  expect((await push(1, plan, { 'app.toml': 'app=two' })).status).toBe('failed');
-  harness.runner.tool = tool;
-  await close(1);
-  expect(removals).toHaveLength(2);
-});
+test.each(['./remove app.toml', './remove', './remove $REGION'])(
+  'a failed push keeps the last good files for `%s`',
+  async (destroy) => {
+    const { harness, push, close, removals } = open();
+    const plan = [deploy('app', {}, { destroy, when_changed: undefined })];
+    await push(1, plan, { 'app.toml': 'app=one' });
+    const { tool } = harness.runner;
+    harness.runner.tool = () => ({ format: 1, toolOutput: '', ...toolFailed('apply-failed') });
+    expect((await push(1, plan, { 'app.toml': 'app=two' })).status).toBe('failed');
+    harness.runner.tool = tool;
+    await close(1);
+    expect(removals).toHaveLength(2);
+  },
+);

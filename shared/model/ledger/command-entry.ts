@@ -31,7 +31,7 @@ export interface DestroyCommand {
   readonly secrets: Readonly<Record<string, string>>;
   /** The digest of the files that it names, which may hold the app's name. Absent if there are none, and up to 0.2.0. */
   readonly files?: string;
-  /** The digest of the whole checkout, if it mentions no value. A tool such as npm or make reads files that it does not name. */
+  /** The digest of the whole checkout, if it mentions no output. A tool such as npm or make reads files that it does not name. */
   readonly tree?: string;
 }
 
