@@ -1,7 +1,7 @@
-import { isUnreadable, type Problem, problemOf } from '../../errors/error.ts';
+import { isUnreadable, type Problem } from '../../errors/error.ts';
 import type { Decision } from '../../model/approval/decision.ts';
 import type { RunStatus } from '../../model/run/report.ts';
-import { followsBranch, type Run } from '../../model/run/run.ts';
+import type { Run } from '../../model/run/run.ts';
 import { isRemoval } from '../../model/run/run-kind.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { publish } from '../../reporting/publish/publish.ts';
@@ -13,9 +13,8 @@ import { dropOpenRuns } from '../../store/ledger/head.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
 import { countManagedResources } from '../../store/ledger/managed.ts';
 import { storeReport } from '../../store/runs/reports.ts';
-import { readRun, saveRunOrRetry } from '../../store/runs/run-store.ts';
+import { saveRunOrRetry } from '../../store/runs/run-store.ts';
 import { isoNow } from '../../time/timestamps.ts';
-import { checkBranchState } from '../prepare/check-commit.ts';
 import { endRun } from './end-run.ts';
 import { finalizeRun } from './finalize.ts';
 
@@ -72,24 +71,6 @@ export async function finalizeAs(
     approval: { ...(decisions && { finalDecisions: decisions }) },
   });
   await finalizeRun(ports, settling);
-}
-
-/** Runs `step`, and fails the run if the scope's stored state proves unreadable before any line has started. */
-export async function failIfLedgerUnreadable(ports: Ports, run: Run, step: () => Promise<void>): Promise<void> {
-  try {
-    await step();
-  } catch (error) {
-    const problem = problemOf(error);
-    const now = isUnreadable(problem.code) ? await readRun(ports.table, run.id) : undefined;
-    if (now?.phase !== run.phase) throw error;
-    // The run of a closed pull request fails before it has learned that it is a removal.
-    const isClosed =
-      now.kind === undefined &&
-      now.pullRequest !== undefined &&
-      followsBranch(now) &&
-      (await checkBranchState(ports, now)).is === 'destroy';
-    await closeEarly(ports, isClosed ? { ...now, kind: 'destroy' } : now, 'failed', problem.message, problem);
-  }
 }
 
 /** The freeze that stops a run that needs no approval. Later rounds continue, so a release is not left half applied. */
