@@ -3,7 +3,7 @@
 import { canonicalJson } from '../../json/canonical-json.ts';
 import type { CommandAttempt } from '../../model/ledger/command-entry.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
-import { type Teardown, teardownOf, teardownsOf } from '../../model/ledger/teardown.ts';
+import { possibleTeardowns, type Teardown } from '../../model/ledger/teardown.ts';
 import { hashOfValue } from '../../model/op/value.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
 import { compareFingerprints, fingerprint } from '../../secrets/fingerprint.ts';
@@ -54,9 +54,8 @@ export async function compareWithCommand(
   { isSameScope, read, ownLabel }: Comparison,
 ): Promise<Likeness> {
   const latest = command.begun ?? command.last;
-  const begun = command.begun && teardownOf(command.begun, 'tried');
   const found: Likeness[] = [];
-  for (const teardown of [...teardownsOf(command), ...(begun ? [begun] : [])]) {
+  for (const teardown of possibleTeardowns(command)) {
     const theirs = await openTeardown(ports, teardown, isSameScope ? read : undefined);
     const isTwin = isSameTeardown(ports, ours.teardown, teardown);
     found.push(isTwin ? 'same' : compareTeardowns(ours, theirs, isSameScope));

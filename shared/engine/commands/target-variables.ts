@@ -2,6 +2,7 @@
 
 import { outputVariable } from '../../model/iac/command-work.ts';
 import type { Teardown } from '../../model/ledger/teardown.ts';
+import { textOf } from './destroy-scripts.ts';
 import { isSetting } from './target.ts';
 import type { CommandValues, SealedValues } from './values.ts';
 
@@ -12,7 +13,7 @@ const script = /(^|\s)\.\.?\/\S|\.(sh|bash|[cm]?[jt]s|py|rb)\b/;
  * after every attempt, and so downloads no script.
  */
 function targetVariables({ destroy, commit }: Teardown, { variables, outputs }: SealedValues): CommandValues {
-  const text = [destroy.text].flat().join(' ');
+  const text = textOf(destroy);
   const mentioned = new Set([...text.matchAll(/\$\{?(\w+)/g)].map(([, name]) => name));
   const given = Object.entries(variables).filter(([path]) => path.startsWith('env.'));
   const named = given.filter(([path]) => mentioned.has(path.slice('env.'.length)));

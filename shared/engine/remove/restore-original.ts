@@ -16,8 +16,8 @@ import { restoreOriginalEffect } from './removal-effects.ts';
 export async function restoreOriginal(
   context: LedgerContext,
   entry: Entry,
-  mayWrite: (effect: Effect) => boolean = () => true,
-  mayLeave = true,
+  mayWrite: (effect: Effect) => boolean,
+  mayLeave: boolean,
 ): Promise<string | 'moved'> {
   const evaluation = await evaluateOriginalRestore(context, entry);
   if ('says' in evaluation) return mayLeave || evaluation.says === originalNote ? evaluation.says : 'moved';

@@ -50,7 +50,7 @@ export async function undoLine(
   base: LedgerContext,
   only: (entry: Entry) => boolean,
   mayWrite: (effect: Effect) => boolean = () => true,
-  mayLeave: (entry: Entry) => boolean = () => true,
+  mayLeave: (entry: Entry) => boolean,
 ): Promise<UndoResult> {
   const context = { ...base, mayWrite, mayLeave };
   const undone: UndoResult = { ...previousUndoOutcome(context), ledger: context.ledger };

@@ -9,12 +9,12 @@ import { systemClock } from '../../../../shared/platform/clock.ts';
 import { formatUtc } from '../../../../shared/render/text/labels.ts';
 import { parseReference } from '../../../../shared/secrets/reference.ts';
 import { listPendingApprovals } from '../../../../shared/store/approvals/find-request.ts';
+import { hasHead } from '../../../../shared/store/ledger/head.ts';
 import { assertNotMoved } from '../../../../shared/store/moves/move-mark.ts';
 import { recordOverrideForRun } from '../../../../shared/store/overrides/adoption.ts';
 import { assertLineExists, overrideForLineCommand } from '../../../../shared/store/overrides/line-command.ts';
 import { createRun, runIdOf } from '../../../../shared/store/runs/create-run.ts';
 import { readFindings } from '../../../../shared/store/scans/store-findings.ts';
-import { headKey } from '../../../../shared/table/keys.ts';
 import { isoNow } from '../../../../shared/time/timestamps.ts';
 import { inCi } from '../../checkout/ci-variables.ts';
 import { configuredInstallation } from '../../checkout/configured-installation.ts';
@@ -78,8 +78,8 @@ export async function startLocalRun(request: StartRequest, context: LocalContext
     const scope = locateScope(release, plan.name).key;
     const held = locateScope(release, holder).key;
     const declared = file ? undefined : declaredEnvironments(cwd, plan.path).declared;
-    // A scope that has state stays valid after its environment is removed from the plan file. Its head may be damaged.
-    if (declared && !(await store.table.get(headKey(held))))
+    // A scope that has state stays valid after its environment is removed from the plan file.
+    if (declared && !(await hasHead(store.table, held)))
       assertEnvironmentDeclared({ environments: declared }, release.environment);
     const neverWaits = intent === 'plan' || intent === 'recover';
     const busy = neverWaits ? 'fail' : request.wait ? 'wait' : await chooseBusyPolicy(sessions, scope, reporter.note);
