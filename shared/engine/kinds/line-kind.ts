@@ -38,7 +38,7 @@ export interface UndoJob extends Omit<RestoreContext, 'mayWrite'>, Omit<Started,
   readonly blocked: Problem | undefined;
   /** Whether all the effects were approved. Undefined if the run needs no approval. */
   readonly mayWrite: ((...effects: Effect[]) => boolean) | undefined;
-  /** False for an entry whose removal was approved. */
+  /** Whether the entry's resource may stay in place. It may not if its removal was approved. */
   readonly mayLeave: EntryFilter;
 }
 

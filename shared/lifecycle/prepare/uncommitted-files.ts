@@ -71,7 +71,7 @@ function warningFor(
   what: string,
 ): Problem | undefined {
   const used = filesUsedBy(ports, spec, tree);
-  // Nothing tells whether the line would have read a file that is gone.
+  // A deleted file always counts, because the line's files are found in a tree that no longer has it.
   const files = changed.filter(
     ({ path, change }) =>
       !used || change === 'deleted' || used.has(path) || expand(tree, path).some((one) => used.has(one)),

@@ -14,7 +14,7 @@ export interface UsedResources extends Omit<Identity, 'key'> {
 
 /** One run of a `destroy` command that is owed. */
 export interface Teardown {
-  /** The attempt whose values it gets. */
+  /** The id and time of the run whose variables and outputs `destroy` receives. */
   readonly run: string;
   readonly at: string;
   /**
