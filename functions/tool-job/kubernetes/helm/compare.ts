@@ -63,6 +63,7 @@ export async function compare(release: Release, rendering: Rendering | undefined
   const planned = await planObjects(job, kubectl, {
     desired,
     previous,
+    since: isManual ? [] : attempts,
     attempted: [...recorded, ...removal.deleted, ...running],
     manager: 'helm',
     sharesManager: isManual,

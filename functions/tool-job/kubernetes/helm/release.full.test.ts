@@ -140,6 +140,20 @@ describe.skipIf(!hasCluster())('a Helm release', { timeout: 600_000 }, () => {
     expect((await shop.cluster.api.get(shop.path('secrets/login')))?.data).toEqual({ key: btoa('third') });
   });
 
+  it('sees no drift in an object that a failed revision deleted, but in one that somebody else did', async () => {
+    const shop = await openReleaseFixture();
+    const templates = { dropped: configMap('dropped'), stays: configMap('stays') };
+    await shop.release({ templates });
+    const failing = { templates: { stays: templates.stays, deployment }, values: { image: 'web:1' } };
+    await shop.run({ ...failing, line: { waits: true, timeoutMs: 1000 } });
+    await shop.cluster.kubectl(['delete', 'configmap', 'stays', '--namespace', shop.namespace]);
+    const revert = await shop.plan({ templates });
+    expect(summary(revert)).toEqual(['create ConfigMap dropped', 'create ConfigMap stays', 'delete Deployment web']);
+    expect(revert.drift.filter(({ status }) => status === 'missing').map(({ address }) => address)).toEqual([
+      `ConfigMap/${shop.namespace}/stays`,
+    ]);
+  });
+
   it('[SEC-503] writes only what it has checked against the limits, hooks included', async () => {
     const shop = await openReleaseFixture();
     const elsewhere = await shop.cluster.namespace('helm');

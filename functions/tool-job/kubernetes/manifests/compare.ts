@@ -78,6 +78,7 @@ export async function compareManifests(session: Session, manifests: readonly Kub
   );
   const removal = await removalOf(session, located, live, forbidden);
   const completed = inventory && manifestsOf(inventory.completed, inventory, secrets);
+  const latest = inventory && manifestsOf(inventory.revision, inventory, secrets);
   const [wanted, deleted] = [byAddress(located), byAddress(removal.deleted)];
 
   const previous = (completed ?? []).filter((one) => wanted.has(addressOf(one)));
@@ -95,6 +96,7 @@ export async function compareManifests(session: Session, manifests: readonly Kub
     const { plan, objects } = await planObjects(job, kubectl, {
       desired: declared,
       previous,
+      since: latest ? [latest] : [],
       attempted: removal.deleted,
       manager: managerOf(session),
       isOwn: (one) =>

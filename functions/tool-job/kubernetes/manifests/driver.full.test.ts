@@ -141,6 +141,19 @@ describe.skipIf(!hasCluster())('a manifests line in a real cluster', { timeout: 
     expect(await api.get(line.path())).toBeUndefined();
   });
 
+  it('sees no drift in an object that a failed apply deleted', async () => {
+    const line = await openLineFixture();
+    const held = object('v1/ConfigMap', 'held', {}, { finalizers: ['example.test/backup'] });
+    const first = [held, configMap('stays')];
+    await line.apply(first);
+    await line.fail([configMap('stays')], { line: { timeoutMs: 0 } });
+    await line.cluster.api.patch(line.path('configmaps/held'), { metadata: { finalizers: null } });
+
+    const revert = await line.plan(first);
+    expect(summary(revert)).toEqual(['create ConfigMap held']);
+    expect(revert.drift.map(({ status }) => status)).toEqual(['pending', 'in-sync']);
+  });
+
   it('leaves nothing behind when jobs die at one write after another, each with other files', async () => {
     const line = await openLineFixture();
     // The namespace; the inventory; the objects; the deletions; the inventory again.

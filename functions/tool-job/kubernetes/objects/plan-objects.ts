@@ -1,7 +1,7 @@
 import { together } from '../../../../shared/async/together.ts';
 import { type Comparison, compareObject } from '../../../../shared/iac/kubernetes/compare-object.ts';
 import { withoutDelegatedFields } from '../../../../shared/iac/kubernetes/delegated-fields.ts';
-import { byAddress, type KubeObject, type ObjectRef } from '../../../../shared/iac/kubernetes/object.ts';
+import { addressOf, byAddress, type KubeObject, type ObjectRef } from '../../../../shared/iac/kubernetes/object.ts';
 import type { StackPlan } from '../../../../shared/model/iac/tool-work.ts';
 import { compareTexts } from '../../../../shared/text/compare.ts';
 import type { StackContext } from '../../stack/driver.ts';
@@ -19,6 +19,8 @@ export interface ObjectsToPlan {
   readonly previous: readonly KubeObject[];
   /** Other objects that are ours if they exist, such as those of an interrupted apply. */
   readonly attempted?: readonly ObjectRef[];
+  /** What each apply since then declared. It may have deleted the rest of `previous`, so their absence is not drift. */
+  readonly since?: readonly (readonly ObjectRef[])[];
   /** The field manager of the apply. */
   readonly manager: string;
   /** Someone else has written under that name since, as a manual `helm upgrade` does. */
@@ -48,7 +50,11 @@ export async function planObjects(job: StackContext, kubectl: Kubectl, input: Ob
     readObjects(kubectl, [...refs.values()]),
     readSurroundings(kubectl, input.previous.length + attempted.length > 0 ? input.desired : []),
   ]);
-  const { desired, previous } = withoutDelegatedFields(input, found.live, autoscalers);
+  const since = (input.since ?? []).map((objects) => byAddress(objects));
+  const isPruned = (address: string): boolean =>
+    !found.live.has(address) && !found.forbidden.has(address) && since.some((declared) => !declared.has(address));
+  const expected = { desired: input.desired, previous: input.previous.filter((one) => !isPruned(addressOf(one))) };
+  const { desired, previous } = withoutDelegatedFields(expected, found.live, autoscalers);
   const declarations = { desired: [...desired.values()], previous: [...previous.values()], manager };
   const { accepted, obstacles } = await validateObjects(job, kubectl, declarations, found);
   const objects = [...refs]
