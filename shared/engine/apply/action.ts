@@ -19,6 +19,7 @@ import { emptyReading } from '../inspect/context.ts';
 import { isUnselectedLine, unselectedResult } from '../inspect/dashboard-selection.ts';
 import { effectOf, givenOutputs } from '../inspect/effects.ts';
 import { hideSecrets, secretInKey, shownChanges } from '../inspect/inspect.ts';
+import { replaceEntry } from './intents.ts';
 import { findOneTimeEntry } from './manual-step.ts';
 import { buildOneTimeEntry, recordOneTimeEntry } from './one-time-entry.ts';
 import { afterEdit, afterRequest, droppedNote, type OwedUndos, withoutUndo } from './owed-undos.ts';
@@ -79,8 +80,8 @@ export function actionOutputs(
 }
 
 /**
- * Sends a one-time action and then records it, with no intent beforehand. After a crash between the two steps, the action is resent with the
- * same idempotency key. Actions are never rolled back.
+ * Sends a one-time action and then records it. After a crash between the two steps, the action is resent with the same idempotency key.
+ * Actions are never rolled back.
  */
 export async function applyAction(job: ApplyContext, action: ActionOp): Promise<LineResult | 'moved'> {
   const evaluation = await evaluateAction(job, action);
@@ -102,13 +103,14 @@ export async function applyAction(job: ApplyContext, action: ActionOp): Promise<
   if (approved && (problem || !isApproved())) return 'moved';
   if (problem) return { status: 'blocked', changes: [], outputs: {}, problem };
   refuseSecretUndo(job, evaluation.undo);
-  const returned = await send(job, action, evaluation);
+  const attempt = await recordAttempt(job, action, evaluation);
+  const returned = await send(attempt, action);
   const outputs = withoutSecrets(job, returned);
   // A response with an `ok_status` has no outputs, and made nothing new.
   const undo = action.undo(job.params, outputs) ?? (Object.keys(returned).length > 0 ? 'unbuilt' : undefined);
   const owed = owedAfterRequest(job, evaluation, undo);
   // No deadline check: a request that the provider accepted must always be recorded.
-  await save(job, { ...evaluation, outputs }, { at: isoNow(job.ports.clock), run: job.run.id }, owed);
+  await save(attempt.job, { ...attempt.evaluation, outputs }, { at: isoNow(job.ports.clock), run: job.run.id }, owed);
   return {
     status: 'applied',
     changes: shownChanges([evaluation]),
@@ -130,32 +132,44 @@ function owedAfterRequest(
 
 const hasUndo = ({ params }: ApplyContext): boolean => params['undo'] !== undefined;
 
-async function send(job: ApplyContext, action: ActionOp, evaluation: ActionEvaluation): Promise<Outputs> {
-  try {
-    return (await action.send(job.params, job.call, idempotencyKey(job, evaluation))) ?? {};
-  } catch (thrown) {
-    await recordFailure(job, action, evaluation, thrown);
-    throw thrown;
-  }
+/** A request that is about to be sent. `evaluation.entry` is still the entry from before it. */
+interface Attempt {
+  readonly job: ApplyContext;
+  readonly evaluation: ActionEvaluation;
+  readonly isRecorded: boolean;
 }
 
 /**
- * A request that failed may still have replaced the effect of the last one. The recorded trigger is then dropped, so that a revert sends it
- * again. Its undo request is recorded too, or that it could not be built. Neither changes the idempotency key.
+ * Records the request as one that may have run, in case no outcome is ever recorded. It may replace the effect of the last one, so the
+ * trigger is dropped and a revert sends it again. Its undo request is stored, or that it cannot be built yet. Neither changes the
+ * idempotency key.
  */
-async function recordFailure(
-  job: ApplyContext,
-  action: ActionOp,
-  evaluation: ActionEvaluation,
-  thrown: unknown,
-): Promise<void> {
-  const ran = evaluation.entry?.action;
-  const failed = { ...evaluation, trigger: undefined, outputs: {} };
-  const isAccepted = thrown instanceof FailedCheck;
-  if (!isAccepted && !(mayHaveRun(thrown) && (hasUndo(job) || evaluation.entry?.fingerprint))) return;
-  const undo = action.undo(job.params, isAccepted ? withoutSecrets(job, thrown.outputs) : {}) ?? 'unbuilt';
-  const run = isAccepted || !ran ? job.run.id : ran.run;
-  await save(job, failed, { ...ran, run }, owedAfterRequest(job, evaluation, undo));
+async function recordAttempt(job: ApplyContext, action: ActionOp, evaluation: ActionEvaluation): Promise<Attempt> {
+  if (!hasUndo(job) && !evaluation.entry?.fingerprint) return { job, evaluation, isRecorded: false };
+  const owed = owedAfterRequest(job, evaluation, action.undo(job.params, {}) ?? 'unbuilt');
+  job.guard.beforeWrite(job.ports.timing.storeTimeout * 2);
+  const ledger = await save(job, unfinished(evaluation), evaluation.entry?.action ?? { run: job.run.id }, owed);
+  const { from: _moved, ...inThisLine } = evaluation;
+  return { job: { ...job, ledger }, evaluation: inThisLine, isRecorded: true };
+}
+
+const unfinished = (evaluation: ActionEvaluation): Parameters<typeof save>[1] => ({
+  ...evaluation,
+  trigger: undefined,
+  outputs: {},
+});
+
+async function send({ job, evaluation, isRecorded }: Attempt, action: ActionOp): Promise<Outputs> {
+  try {
+    return (await action.send(job.params, job.call, idempotencyKey(job, evaluation))) ?? {};
+  } catch (thrown) {
+    if (thrown instanceof FailedCheck) {
+      const undo = action.undo(job.params, withoutSecrets(job, thrown.outputs)) ?? 'unbuilt';
+      const ran = { ...evaluation.entry?.action, run: job.run.id };
+      await save(job, unfinished(evaluation), ran, owedAfterRequest(job, evaluation, undo));
+    } else if (isRecorded && !mayHaveRun(thrown)) await replaceEntry(job, evaluation.identity, evaluation.entry);
+    throw thrown;
+  }
 }
 
 function mayHaveRun(thrown: unknown): boolean {
@@ -200,7 +214,7 @@ async function save(
   evaluation: Omit<ActionEvaluation, 'trigger'> & { readonly trigger: Fingerprint | undefined },
   ran: Pick<ActionEntry, 'at' | 'run'>,
   { undos }: OwedUndos,
-): Promise<void> {
+): Promise<LedgerLine> {
   const { ports, scope, lease, run } = job;
   const { identity, change, trigger, outputs, entry, from } = evaluation;
   const action = {
@@ -211,7 +225,7 @@ async function save(
   };
   const { label } = change;
   const updated = buildOneTimeEntry(job, { identity, label, fingerprint: trigger, before: entry, action });
-  await recordOneTimeEntry({ writer: ports, scope, lease, run: run.id }, job.ledger, updated, from);
+  return recordOneTimeEntry({ writer: ports, scope, lease, run: run.id }, job.ledger, updated, from);
 }
 
 /** The undo request is stored unencrypted, so it must not contain a known secret, even if the op allowed it. */
