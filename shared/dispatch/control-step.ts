@@ -1,7 +1,7 @@
 import { controlFormat } from '../../events/control-format.ts';
 import type { ControlMessage } from '../../events/control-message.ts';
 import { isPermanent, requestOf } from '../errors/details.ts';
-import { problemOf } from '../errors/error.ts';
+import { type Problem, problemOf } from '../errors/error.ts';
 import { RetryLater, StillWorking } from '../errors/retry-later.ts';
 import { commandStep } from '../intake/cli/command-step.ts';
 import { dashboardStep } from '../intake/dashboard/dashboard-step.ts';
@@ -34,6 +34,8 @@ import { handleToolEnded } from './tool-ended.ts';
 
 const claimPollSeconds = 5;
 
+const cannotHeal = (problem: Problem): boolean => isPermanent(problem) || problem.code === 'RECEIPT_CORRUPT';
+
 /**
  * Routes a control queue message to its handler.
  * @throws RetryLater to retry after a delay. Other errors are also retried, until the message is dead-lettered.
@@ -65,7 +67,7 @@ export async function controlStep(ports: Ports, message: ControlMessage): Promis
     if (error instanceof LedgerConflict) throw new RetryLater(error.message, 1);
     if (error instanceof ResponseLost) throw new RetryLater(error.message, 1, 'unavailable');
     const problem = problemOf(error);
-    if (isPermanent(problem) && 'run' in message) {
+    if (cannotHeal(problem) && 'run' in message) {
       const why = ports.redactor.mask(problem.message);
       ports.log.error('a job failed permanently', { run: message.run, code: problem.code, why });
       if (await failStep(ports, message.run, { ...problem, message: why })) return;
@@ -124,7 +126,7 @@ async function advance(ports: Ports, run: Run, task?: StateMachineTask): Promise
   } catch (error) {
     // The step may have saved the run since its claim. Failing or waking the run needs the claim at once.
     const waits = error instanceof StillWorking;
-    const latest = waits || isPermanent(problemOf(error)) ? await readRun(ports.table, run.id) : undefined;
+    const latest = waits || cannotHeal(problemOf(error)) ? await readRun(ports.table, run.id) : undefined;
     const own = latest && latest.progress.step?.attempt === claimed.progress.step?.attempt ? latest : claimed;
     if (waits) return repeatStep(ports, own, error.seconds);
     await freeStep(ports, own);

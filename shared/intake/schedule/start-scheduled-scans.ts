@@ -5,7 +5,7 @@ import { mainScope } from '../../plan/scope.ts';
 import { environmentPolicy } from '../../policy/policy.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import type { Ports } from '../../runtime/ports.ts';
-import { readHead } from '../../store/ledger/head.ts';
+import { hasHead } from '../../store/ledger/head.ts';
 import { forgetHandledRef } from '../../store/repositories/handled-refs.ts';
 import { type ScanSchedule, slotAt } from '../../store/scans/schedule.ts';
 import { startScan } from '../../store/scans/start-scan.ts';
@@ -82,7 +82,7 @@ export async function plansReleasedIn(
 ): Promise<Policy['plans']> {
   const isReleased = async ({ name: plan, events }: Policy['plans'][number]): Promise<boolean> =>
     events.push.includes(environment) ||
-    (await readHead(table, scopeKey({ repository: repository.id, plan, environment, scope: mainScope }))) !== undefined;
+    (await hasHead(table, scopeKey({ repository: repository.id, plan, environment, scope: mainScope })));
   const has = await Promise.all(policy.plans.map(isReleased));
   return policy.plans.filter((_, at) => has[at]);
 }

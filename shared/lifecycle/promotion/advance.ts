@@ -6,6 +6,7 @@ import type { Policy } from '../../model/config/policy.ts';
 import { hasEnded } from '../../model/phase/phase.ts';
 import { type Candidate, isHeld, nextStepAt } from '../../model/promotion/promotion.ts';
 import type { Run } from '../../model/run/run.ts';
+import { isDamagedRun, parseRun } from '../../model/run/run-codec.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { isVerification } from '../../model/run/selection.ts';
 import { planFileAt } from '../../plan/plan-path.ts';
@@ -22,6 +23,7 @@ import { loadPolicy } from '../../store/repositories/load-policy.ts';
 import { createRun, type NewRun, runIdOf } from '../../store/runs/create-run.ts';
 import { queueStep } from '../../store/runs/phase.ts';
 import { readIntactRun, readRun } from '../../store/runs/run-store.ts';
+import { runKey } from '../../table/keys.ts';
 import { isoNow, secondsUntil } from '../../time/timestamps.ts';
 import { completeSoak, ledgerDigest, stopCandidate } from './candidate.ts';
 import { hasTurn } from './turn.ts';
@@ -73,9 +75,9 @@ async function endSoakIfDue(ports: Ports, at: StageTarget, stage: Stage): Promis
   const { candidate } = stage;
   if (candidate?.state === 'verifying' && candidate.verifier !== undefined) {
     // A verification that reaches its lines records its own result.
-    const verifier = await readRun(ports.table, candidate.verifier);
-    return verifier && hasEnded(verifier)
-      ? stopCandidate(stage, candidate, { cause: 'failed', run: verifier.id })
+    const verifier = await ports.table.get(runKey(candidate.verifier));
+    return verifier && (isDamagedRun(verifier) || hasEnded(parseRun(verifier)))
+      ? stopCandidate(stage, candidate, { cause: 'failed', run: candidate.verifier })
       : undefined;
   }
   // mutation-point: promotion.soak-time

@@ -1,12 +1,13 @@
 /** A stored item with one field of the wrong type is named, and `recover` repairs it. */
 import { expect, test } from 'vitest';
 import { commitOf, createHarness, scopeOf } from '../../../test/support/harness/harness.ts';
+import { fire, released, scans } from '../../../test/support/harness/scans.ts';
 import { ledgerLineOf } from '../../model/ledger/codec.ts';
 import { present } from '../../ports/condition.ts';
 import type { Item } from '../../ports/table.ts';
 import { addOpenRun, listHeads } from '../../store/ledger/head.ts';
 import { damagedRuns, recentRuns } from '../../store/runs/latest-runs.ts';
-import { headKey, runKey } from '../../table/keys.ts';
+import { headKey, ledgerKey, runKey } from '../../table/keys.ts';
 
 const plan = (value: string) => [{ id: 'a', things: { [`a${value}`]: '1' } }];
 
@@ -99,4 +100,31 @@ test('a damaged open run stops neither the sweep nor a later push, and is not wo
   expect(await damagedRuns({ table }, '7101')).toEqual([id]);
   expect(await recentRuns(table, '7101')).toEqual([]);
   expect((await harness.release(7, 'two', plan('8'))).outcome).toBe('complete');
+});
+
+test('an item that is damaged during a run fails it at once, with its name', async () => {
+  const harness = createHarness('installation');
+  const { table } = harness.memory;
+  await harness.release(7, 'one', plan('7'));
+  harness.pull(7, 'two', plan('8'));
+  const id = await harness.event('synchronize', 7, 'two');
+  while (!harness.provider.names().includes('a8=1')) await harness.deliver(harness.queues.take() as never);
+  await table.write(ledgerKey(scopeOf(7), 'a'), { set: { entries: 7 } }, present);
+  await harness.quiet();
+
+  expect(await harness.run(id)).toMatchObject({
+    outcome: 'failed',
+    progress: { problem: { code: 'RECEIPT_CORRUPT', message: expect.stringContaining('LEDGER#a') } },
+  });
+});
+
+test("a damaged head fails its plan's scheduled scan with its name", async () => {
+  const harness = createHarness('installation');
+  await released(harness);
+  await harness.memory.table.write(headKey(scopeOf('main')), { set: { version: 7 } }, present);
+  await fire(harness);
+
+  const [scan] = scans(harness);
+  expect((await harness.report(scan?.id as string)).problem).toMatchObject({ code: 'RECEIPT_CORRUPT' });
+  expect(harness.bucket.bodies(`runs/${scan?.id}/findings.json`).at(-1)).toContain('RECEIPT_CORRUPT');
 });

@@ -1,6 +1,8 @@
+import { isUnreadable, problemOf } from '../../errors/error.ts';
 import { closeEarly } from '../../lifecycle/finish/close-early.ts';
 import { loadPlanOrEndRun, protectedEnvironments } from '../../lifecycle/prepare/load-plan.ts';
 import { prepareLines } from '../../lifecycle/prepare/prepare-lines.ts';
+import { verifyScopeReadable } from '../../lifecycle/prepare/verify-ledger.ts';
 import { sourceOfMoves } from '../../lifecycle/transfer/follow-moves.ts';
 import { predecessorOf } from '../../lifecycle/transfer/transfer-ownership.ts';
 import type { Policy } from '../../model/config/policy.ts';
@@ -10,7 +12,7 @@ import { runScope } from '../../model/run/run-scope.ts';
 import { withDependencies } from '../../plan/with-dependencies.ts';
 import { environmentPolicy } from '../../policy/policy.ts';
 import type { Ports } from '../../runtime/ports.ts';
-import { readHead } from '../../store/ledger/head.ts';
+import { readIntactHead } from '../../store/ledger/head.ts';
 import { saveRunOrRetry } from '../../store/runs/run-store.ts';
 import { syncScanSchedules } from '../../store/scans/update-schedule.ts';
 import { scopeKey } from '../../table/keys.ts';
@@ -22,7 +24,7 @@ import { publishScanFailure } from './finalize-scan.ts';
  */
 export async function prepareScan(ports: Ports, initial: Run): Promise<void> {
   let run = initial;
-  const head = await readHead(ports.table, runScope(run));
+  const head = await readIntactHead(ports.table, runScope(run));
   const asOf = run.scan.asOf ?? { fence: head?.settled?.fence ?? 0, at: run.request.startedAt };
   const failed = changedRun(run, {
     scan: { asOf, ...(run.request.options.scan?.by !== 'person' && { watched: true }) },
@@ -39,6 +41,11 @@ export async function prepareScan(ports: Ports, initial: Run): Promise<void> {
       `The policy on ${run.repository.defaultBranch} no longer enables drift scans for ${run.environment}.`,
     );
   await syncScanSchedules(ports, run.repository, loaded.policy);
+  await verifyScopeReadable(ports, run).catch(async (error: unknown) => {
+    const problem = problemOf(error);
+    if (isUnreadable(problem.code)) await publishScanFailure(ports, failed, problem);
+    throw error;
+  });
   const wanted = scan?.lines ?? configuredLines(loaded.policy, run);
   // Store the selection, so that the findings are treated as partial.
   if (scan && wanted && !scan.lines)

@@ -39,7 +39,7 @@ const receipt = (body: string) => async (harness: Harness) => {
 };
 
 const writers: readonly RunKind[] = ['apply', 'destroy', 'prune'];
-const every: readonly RunKind[] = ['plan', ...writers];
+const every: readonly RunKind[] = ['plan', 'drift', ...writers];
 const damages: readonly [string, (harness: Harness) => Promise<unknown>, Code, readonly RunKind[]][] = [
   ['a ledger line without its entries', set('LEDGER#a', { entries: 'none' }), 'RECEIPT_CORRUPT', every],
   ['a ledger line with half an entry', set('LEDGER#a', { entries: [{ key: 'thing:x' }] }), 'RECEIPT_CORRUPT', every],
@@ -62,7 +62,11 @@ describe.each(damages)('%s fails the run instead of being read as an empty ledge
     const harness = await prepared();
     await damage(harness);
     const [writes, scopeItems] = [harness.provider.writes.length, held(harness)];
-    const options = { busy: 'fail' as const, ...(intent === 'prune' ? { confirmed: true as const } : {}) };
+    const options = {
+      busy: 'fail' as const,
+      ...(intent === 'prune' && { confirmed: true as const }),
+      ...(intent === 'drift' && { scan: { by: 'person' as const, slot: 'now' } }),
+    };
     const id = await harness.command({
       commit: 'three',
       intent,
