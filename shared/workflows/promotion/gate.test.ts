@@ -17,6 +17,7 @@ import type { Run } from '../../model/run/run.ts';
 import { policyFrom } from '../../policy/read.ts';
 import { always } from '../../ports/condition.ts';
 import { readPromotionWait } from '../../store/promotion/waiting.ts';
+import { runKey } from '../../table/keys.ts';
 
 /** A chain in which commit `one` has just been applied to staging. */
 async function soaking(policy?: object): Promise<Chain> {
@@ -155,6 +156,21 @@ describe('health', () => {
     const id = await retryRun(chain.harness.world(), failed);
     await chain.settle();
     expect([(await chain.harness.run(id)).outcome, chain.commands.ran().length]).toEqual(['superseded', 3]);
+  });
+
+  test('a damaged verification stops its commit, and the next commit is promoted', async () => {
+    const chain = await soaking();
+    const { harness } = chain;
+    harness.clock.advance(31 * 60_000);
+    await harness.sweepOnce();
+    while (chain.runs('staging').length < 2) await harness.deliver(harness.queues.take() as never);
+    const verifier = chain.runs('staging').at(-1) as Run;
+    await harness.memory.table.write(runKey(verifier.id), { set: { repository: null } }, always);
+    await chain.pass(30);
+    expect(await waitOf(chain, 'production')).toMatchObject({ for: 'stopped' });
+    await chain.merge('two');
+    await chain.pass(31);
+    expect(chain.awaiting()?.commit).toBe(commitOf('two'));
   });
 
   test('a partial apply of another commit voids the soak [MUT-3352]', async () => {
