@@ -3,12 +3,11 @@
 import { posix } from 'node:path';
 import { openCheckout } from '../../iac/checkout/checkout.ts';
 import { resolvePath, type SourceTree, sourceTree } from '../../iac/checkout/tree.ts';
-import { decryptObject } from '../../iac/jobs/encrypted-object.ts';
-import { unwrapObjectKey } from '../../iac/jobs/stored-object.ts';
 import type { EncryptedArtifact } from '../../model/iac/encrypted-artifact.ts';
 import type { DestroyCommand } from '../../model/ledger/command-entry.ts';
 import type { Teardown } from '../../model/ledger/teardown.ts';
 import type { Ports } from '../../runtime/ports.ts';
+import { readKeptCheckout } from './kept-checkout.ts';
 
 /** The text of each file, by the word that names it. */
 export type Scripts = ReadonlyMap<string, string>;
@@ -29,17 +28,11 @@ export function scriptReader(ports: Pick<Ports, 'objects' | 'keys'>): ScriptRead
 }
 
 async function readTree(
-  { objects, keys }: Pick<Ports, 'objects' | 'keys'>,
+  ports: Pick<Ports, 'objects' | 'keys'>,
   checkout: EncryptedArtifact,
 ): Promise<SourceTree | undefined> {
-  const stored = await objects.get(checkout.object);
-  if (!stored) return undefined;
-  try {
-    return sourceTree(openCheckout(decryptObject(stored.body, unwrapObjectKey(keys, checkout))));
-  } catch {
-    // The job of the teardown reports a lost key or a damaged archive.
-    return undefined;
-  }
+  const archive = await readKeptCheckout(ports, checkout);
+  return archive && sourceTree(openCheckout(archive));
 }
 
 /** Follows the files that a script names in turn, from the command's folder or its own. */

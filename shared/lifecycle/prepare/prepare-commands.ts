@@ -1,10 +1,9 @@
 import { scriptsIn } from '../../engine/commands/destroy-scripts.ts';
-import { isUnreadable, LockkeeperError, type Problem } from '../../errors/error.ts';
+import { readKeptCheckout } from '../../engine/commands/kept-checkout.ts';
+import type { Problem } from '../../errors/error.ts';
 import { digestFiles, expand } from '../../iac/checkout/file-sets.ts';
 import { matchAcrossFolders } from '../../iac/checkout/possible-paths.ts';
 import { resolvePath, type SourceTree } from '../../iac/checkout/tree.ts';
-import { decryptObject } from '../../iac/jobs/encrypted-object.ts';
-import { unwrapObjectKey } from '../../iac/jobs/stored-object.ts';
 import { sha256 } from '../../json/sha256.ts';
 import type { CommandsPolicy, Policy } from '../../model/config/policy.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
@@ -53,28 +52,12 @@ export async function readableCheckouts(
   const kept: Record<string, EncryptedArtifact> = {};
   const archives = new Map<string, Uint8Array>();
   for (const [name, checkout] of named) {
-    const archive = await readCheckout(ports, checkout);
+    const archive = await readKeptCheckout(ports, checkout);
     if (archive) kept[name] = checkout;
     // Only a local one can be a working tree, and a function's memory is limited.
     if (archive && ports.mode === 'local') archives.set(name, archive);
   }
   return { kept, archives };
-}
-
-/** Undefined if the files have expired or are damaged, or their key is lost. */
-async function readCheckout(
-  { objects, keys }: Pick<Ports, 'objects' | 'keys'>,
-  checkout: EncryptedArtifact,
-): Promise<Uint8Array | undefined> {
-  try {
-    const stored = await objects.get(checkout.object);
-    const archive = stored && decryptObject(stored.body, unwrapObjectKey(keys, checkout));
-    return archive && sha256(archive) === checkout.sha256 ? archive : undefined;
-  } catch (error) {
-    if (error instanceof LockkeeperError && (error.code === 'SEAL_UNREADABLE' || isUnreadable(error.code)))
-      return undefined;
-    throw error;
-  }
 }
 
 /** The list of files shares the ledger item with that of the previous run. */
