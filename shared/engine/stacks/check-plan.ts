@@ -1,8 +1,9 @@
 import type { Problem } from '../../errors/error.ts';
 import { unownedDeletions } from '../../iac/values/compare-changes.ts';
 import type { StateFacts } from '../../model/iac/state-facts.ts';
+import { isJobOpen } from '../../model/iac/tool-record.ts';
 import type { StackPlan } from '../../model/iac/tool-work.ts';
-import { type Entry, entryOf } from '../../model/ledger/entry.ts';
+import { type Entry, entryOf, type LedgerLine } from '../../model/ledger/entry.ts';
 import type { Identity } from '../../model/ledger/identity.ts';
 import type { Run } from '../../model/run/run.ts';
 import { isScan } from '../../model/run/run-kind.ts';
@@ -10,7 +11,7 @@ import { runScope } from '../../model/run/run-scope.ts';
 import { readHolder, withoutPlan } from '../../store/lease/state-index.ts';
 import type { InspectContext } from '../inspect/context.ts';
 import { findRefusal } from './cluster-refusal.ts';
-import { deletableAddresses, withEarlierJob } from './entry.ts';
+import { deletableAddresses, unsure, withEarlierJob } from './entry.ts';
 import { type ResolvedStack, stackLabel } from './job.ts';
 import { isOwnLine, judgeState } from './judge-state.ts';
 import { listAddresses } from './problem.ts';
@@ -28,6 +29,12 @@ export async function findOwnStack(
   return isOwn ? { ...holder.entry, takenFrom: holder.line } : undefined;
 }
 
+/** What the state has gained under the line's unfinished apply is the line's own. */
+const withRunningJob = (entry: Entry, ledger: LedgerLine | undefined): Entry =>
+  entry.stack?.begun && !entry.stack.unverified && isJobOpen(ledger?.external)
+    ? { ...entry, stack: { ...entry.stack, ...unsure(entry.stack) } }
+    : entry;
+
 /**
  * Refuses, before approval is requested, what the apply would refuse. A stack of another scope is left to the check of
  * its claim.
@@ -43,7 +50,7 @@ export async function checkPlan(
   const { ports, run, ledger } = job;
   const recorded = entryOf(ledger, resolved.identity) ?? (await findOwnStack(ports, run, resolved.identity));
   if (!recorded && (await readHolder(ports, resolved.identity))) return {};
-  const own = recorded && withEarlierJob(ports, recorded, ledger?.left);
+  const own = recorded && withRunningJob(withEarlierJob(ports, recorded, ledger?.left), ledger);
   const origin = await judgeState(job, resolved, own, found);
   if ('code' in origin) return { problem: origin };
   if (isScan(run.kind)) return {};

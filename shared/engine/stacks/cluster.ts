@@ -1,9 +1,11 @@
 /** What the engine adds for stacks that live in a Kubernetes cluster. */
 import type { Permissions } from '../../iac/kubernetes/blocking.ts';
 import { endpointId } from '../../iac/kubernetes/endpoint-id.ts';
-import type { ClusterLine } from '../../model/iac/cluster-work.ts';
+import { definedFields } from '../../json/defined-fields.ts';
+import type { ClusterLine, ClusterWork } from '../../model/iac/cluster-work.ts';
 import { shortDigest } from '../../model/iac/state-facts.ts';
 import type { ToolWork } from '../../model/iac/tool-work.ts';
+import type { Entry } from '../../model/ledger/entry.ts';
 import type { StackLine } from '../../model/op/kinds.ts';
 import type { StackSpec } from '../../model/run/run-line.ts';
 import type { RunSecrets } from '../values/run-secrets.ts';
@@ -11,14 +13,18 @@ import type { RunSecrets } from '../values/run-secrets.ts';
 export function clusterWork(
   line: ClusterLine | undefined,
   given: StackSpec,
-  may?: Permissions,
+  may?: Partial<Permissions> & Pick<ClusterWork, 'recorded'>,
 ): Pick<ToolWork, 'cluster'> {
   if (!line?.access) return {};
   const isProtected = given.isProtected === true;
   const { access, deletesVolumes = !isProtected } = line;
-  const limits = given.limits && { limits: given.limits };
-  return { cluster: { ...line, ...limits, access, deletesVolumes, isProtected, reconciles: false, ...may } };
+  const added = definedFields({ limits: given.limits, neighbours: given.neighbours });
+  return { cluster: { ...line, ...added, access, deletesVolumes, isProtected, reconciles: false, ...may } };
 }
+
+/** Lets a job notice that the line's inventory or history is gone. */
+export const recordedRevision = (entry: Entry | undefined): Pick<ClusterWork, 'recorded'> =>
+  entry?.stack?.state || entry?.updatedBy ? { recorded: entry.stack?.state ?? {} } : {};
 
 /** EKS clusters in different accounts may have one name. The policy's role selects the account. */
 export function withRoleAccount(stack: StackLine, { applyRole }: StackSpec): StackLine {

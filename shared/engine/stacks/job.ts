@@ -4,6 +4,7 @@ import type { AdvanceJobPorts, ToolRequest } from '../../iac/jobs/tool-job.ts';
 import type { Permissions } from '../../iac/kubernetes/blocking.ts';
 import { masksFor } from '../../iac/kubernetes/kubeconfig-masks.ts';
 import { definedFields } from '../../json/defined-fields.ts';
+import type { ClusterWork } from '../../model/iac/cluster-work.ts';
 import { limitUnderRole } from '../../model/iac/role-time-limit.ts';
 import { stackKey, type ToolWork } from '../../model/iac/tool-work.ts';
 import { entryOf, type LedgerLine } from '../../model/ledger/entry.ts';
@@ -38,6 +39,7 @@ export interface ResolvedStack {
   readonly isSavedApplied?: boolean;
   /** For a line in a cluster: what the run may overwrite. */
   readonly may?: Permissions;
+  readonly recorded?: NonNullable<ClusterWork['recorded']>;
 }
 
 export type StackContext = Pick<InspectContext, 'ports' | 'run'> & { readonly secrets: RunSecrets };
@@ -217,7 +219,7 @@ async function buildToolWork(
     secretVariables: stack.secretVariables,
     ...(await setupWork(job, resolved, command)),
     ...(stack.structured ? { structured: stack.structured } : {}),
-    ...clusterWork(stack.cluster, given, resolved.may),
+    ...clusterWork(stack.cluster, given, { ...resolved.may, ...definedFields({ recorded: resolved.recorded }) }),
     ...(stack.backend ? { backendConfig: stack.backend.config } : {}),
     ...(purpose === 'plan' && !run.settings.gated ? { discardsPlan: true as const } : {}),
     environment: { ...given.env, ...secret },

@@ -3,7 +3,7 @@ import type { Problem } from '../../errors/error.ts';
 import { isEmptyState, type StateFacts } from '../../model/iac/state-facts.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
 import { identityHash } from '../../model/ledger/identity.ts';
-import { knownState, type StackEntry } from '../../model/ledger/stack-entry.ts';
+import { knownState, type ObservedState, type StackEntry } from '../../model/ledger/stack-entry.ts';
 import { readStateHolders, type StateHolder, stateKeys, withoutPlan } from '../../store/lease/state-index.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
 import { readRunLine } from '../../store/runs/run-store.ts';
@@ -55,6 +55,24 @@ export async function findHeir(
 
 export const heirText = ({ scope }: Context, heir: StateHolder): string =>
   `${heir.scope === scope ? heir.entry.label : ownerText(heir)} has the same state`;
+
+/** How the state lost its recorded resources, if it did. A cluster is searched for its objects instead. */
+export function lossOf({ stack }: Entry, found: StateFacts): Pick<ObservedState, 'lost'> {
+  const { unsure, lost, ...recorded } = knownState(stack as StackEntry);
+  if (found.fixed || !isEmptyState(found)) return {};
+  const change = compareStates(recorded, found);
+  if (change !== 'emptied' && change !== 'missing') return lost ? { lost } : {};
+  // A job whose outcome is unknown may have been a destroy, which also deletes the workspace.
+  return { lost: unsure ? 'emptied' : change };
+}
+
+/** Says what a destroy of such a state leaves open. It cannot tell a destroy by hand from a lost state. */
+export function lossText({ label, stack }: Entry, lost: NonNullable<ObservedState['lost']>): string {
+  const { tool, root } = stack as StackEntry;
+  const found = lost === 'missing' ? 'its state is gone' : 'its state was already empty';
+  const advice = `restore the state and run \`${tool} destroy\` in ${root.path}, or delete them by hand`;
+  return `${label} (${found}; unless its resources were destroyed before, they remain: ${advice})`;
+}
 
 /** Judges the state that a destroy found. `kept`: the entry is dropped with this reason. Undefined: the destroy may go on. */
 export function judgeDestroy(

@@ -18,7 +18,7 @@ import type { RunSecrets } from '../values/run-secrets.ts';
 import { secretInIdentity } from '../values/secret-in-identity.ts';
 import { withPolicyBackend } from './backend.ts';
 import { checkPlan, findOwnStack } from './check-plan.ts';
-import { withRoleAccount } from './cluster.ts';
+import { recordedRevision, withRoleAccount } from './cluster.ts';
 import { planNotes } from './cluster-notes.ts';
 import { permissionsOf } from './cluster-refusal.ts';
 import { inStack, stackChanges, stackEffects, waitingHead, withUnknowns } from './effects.ts';
@@ -74,7 +74,8 @@ export async function resolveStack(
   const isSavedApplied =
     saved !== undefined && planAppliedBy(run.id, ledger, entryOf(ledger, resolved.identity)) === saved.sha256;
   const may = stack.cluster && { may: permissionsOf({ ...job, ledger }, resolved) };
-  return withFormerSecrets(job, { ...resolved, isSavedApplied, ...may }, [
+  const recorded = recordedRevision(entryOf(ledger, resolved.identity) ?? renamed);
+  return withFormerSecrets(job, { ...resolved, isSavedApplied, ...may, ...recorded }, [
     ...(ledger?.entries ?? []),
     ...(renamed ? [renamed] : []),
   ]);
@@ -137,6 +138,9 @@ export async function planStack(
   if (outcome.did === 'applied')
     return { result: { ...emptyResult, status: 'error', problem: unexpectedApply, ...toolResult } };
   const { problem: refused, takesOver } = await checkPlan(job, resolved, outcome.observed, outcome.plan);
+  // Another run may have changed the state or the ledger between the two reads.
+  if (refused && isReadValid && !(await isReadValid()))
+    return { result: { ...emptyResult, status: 'unchanged', ...toolResult, scanned: discardedScan } };
   if (refused) {
     const shown = blockedChanges(line.spec, resolved, outcome.plan, refused);
     return { result: { ...emptyResult, status: 'blocked', problem: refused, ...shown, ...toolResult } };

@@ -20,7 +20,7 @@ import { newestFirst } from '../remove/removal-effects.ts';
 import { emptyResult, planStale } from '../values/job-outcomes.ts';
 import type { RunSecrets } from '../values/run-secrets.ts';
 import { secretInIdentity } from '../values/secret-in-identity.ts';
-import { withCurrentCredential } from './cluster.ts';
+import { recordedRevision, withCurrentCredential } from './cluster.ts';
 import { keptTexts } from './cluster-notes.ts';
 import { approvedChanges, savedPlanOf, stackChanges, stackEffects } from './effects.ts';
 import { destroyableAddresses, finalizedEntry, stackOfEntry, unsure, withEarlierJob } from './entry.ts';
@@ -35,7 +35,7 @@ import {
   stackSpecOf,
 } from './job.ts';
 import { stateSequence } from './judge-state.ts';
-import { findHeir, heirText, judgeDestroy, wasThereBefore } from './keep-state.ts';
+import { findHeir, heirText, judgeDestroy, lossOf, lossText, wasThereBefore } from './keep-state.ts';
 import { failureProblem, lostProblem, wroteNothing } from './problem.ts';
 import { progressNotes } from './progress.ts';
 import { relyingScopes } from './relying-scopes.ts';
@@ -121,13 +121,11 @@ async function undoStack(job: StackUndoContext, entry: Entry, isRemoved: (entry:
   const leftovers = (ran.outcome.warnings ?? [])
     .filter(({ code }) => code === 'WORKSPACE_KEPT')
     .map(({ message }) => job.ports.redactor.mask(message));
-  return release(
-    job,
-    entry,
-    claim,
-    { kept: [...leftovers, ...keptTexts(ran.outcome.kept)], destroyed: [entry.label] },
-    ran.record,
-  );
+  const kept = [...leftovers, ...keptTexts(ran.outcome.kept)];
+  const lost = ran.outcome.changes.length === 0 ? entry.stack?.observed?.lost : undefined;
+  const text = lost ? lossText(entry, lost) : entry.label;
+  const outcome = lost === 'missing' ? { kept: [...kept, text] } : { kept, destroyed: [text] };
+  return release(job, entry, claim, outcome, ran.record);
 }
 
 /** Records the state and closes the job that found it in one write, then starts over: another line may declare the state that it led to. */
@@ -139,7 +137,8 @@ async function destroyAccepted(
   isRemoved: (entry: Entry) => boolean,
 ): Promise<Undone> {
   const { ports, scope, lease, run, ledger, guard } = job;
-  const next = { ...entry, stack: { ...(entry.stack as StackEntry), observed: unreleasedState(job, entry, found) } };
+  const observed = { ...unreleasedState(job, entry, found), ...lossOf(entry, found) };
+  const next = { ...entry, stack: { ...(entry.stack as StackEntry), observed } };
   const entries = ledger.entries.map((one) => (identityHash(one) === identityHash(entry) ? next : one));
   guard.beforeWrite(ports.timing.storeTimeout);
   const saved = await saveLedgerLine(ports, scope, lease, run.id, ledger, {
@@ -212,7 +211,14 @@ export function resolveFromEntry(
   const { adapter, account, key } = entry;
   return withFormerSecrets(
     { ports, run },
-    { stack, identity: { adapter, account, key }, given: stackSpecOf(line.spec), commit, masks: [] },
+    {
+      stack,
+      identity: { adapter, account, key },
+      given: stackSpecOf(line.spec),
+      commit,
+      masks: [],
+      ...recordedRevision(entry),
+    },
     [entry],
   );
 }
@@ -430,5 +436,7 @@ export async function planStackRemoval(
       Buffer.from(plan.saved?.bytes ?? '', 'base64'),
     ));
   const stack = { key: resolved.identity.key, ...toolResult.stack, version: plan.version, ...(saved ? { saved } : {}) };
-  return { effects, changes: stackChanges(resolved.identity.key, plan), left: keptTexts(plan.kept), stack };
+  const { lost } = outcome.observed ? lossOf(known, outcome.observed) : {};
+  const left = [...keptTexts(plan.kept), ...(lost === 'missing' ? [lossText(entry, lost)] : [])];
+  return { effects, changes: stackChanges(resolved.identity.key, plan), left, stack };
 }

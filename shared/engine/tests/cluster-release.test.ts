@@ -44,6 +44,18 @@ describe.each([
     expect(shop().live).toEqual({ a: '1', b: '1' });
   });
 
+  test('a job learns which revision the ledger knows, so that it notices a lost history', async () => {
+    const { harness, apply, command, releases } = openScope(where);
+    const recorded = () => harness.runner.began.at(-1)?.work.cluster?.recorded;
+    await apply([app]);
+    expect(recorded()).toBeUndefined();
+    await apply([releaseLine({ a: '2' })]);
+    expect(recorded()).toMatchObject({ serial: 1 });
+    releases.clear();
+    expect(await command({ intent: 'destroy' })).toMatchObject({ status: 'complete' });
+    expect(recorded()).toMatchObject({ serial: 2 });
+  });
+
   test('a deleted object, and an edit that the policy ignores, do not block the line', async () => {
     const { harness, apply, shop } = openScope(where);
     const ignore = [{ line: 'app', resource: 'ConfigMap/web/a', path: 'data', reason: 'tuned by hand' }];

@@ -166,6 +166,19 @@ describe.each([
     expect(live()).toEqual([]);
   });
 
+  test.each<[string, (state: FakeState) => FakeState]>([
+    ['was already empty', (state) => ({ ...state, recorded: new Map() })],
+    ['is gone', () => empty('new')],
+  ])('a destroy says that the resources may remain if the state %s', async (finding, next) => {
+    const { self, harness, apply, destroy, entries } = open(where);
+    await apply([{ ...net, workspace: 'own' }]);
+    self.states.set('infra/net#own', next(self.state('infra/net#own')));
+    const { status, kept, lines } = await harness.report((await destroy()).id);
+    const text = expect.stringMatching(`its state ${finding}; unless .* they remain: .*destroy\` in infra/net`);
+    expect([status, entries()]).toEqual(['complete', []]);
+    expect([lines[0]?.notes?.['destroyed'], kept]).toEqual(finding === 'is gone' ? [undefined, [text]] : [text, []]);
+  });
+
   test('a destroy refuses a state that was replaced', async () => {
     const { self, apply, destroy, problem, live } = open(where);
     await apply([net]);

@@ -37,18 +37,24 @@ export interface ClusterLine {
   readonly adopts: boolean;
 }
 
+/** Another manifests line of the plan, in the same cluster. */
+export type Neighbour = Required<Pick<ClusterLine, 'namespace' | 'name' | 'manifests'>>;
+
 /** The line with what the policy and the run add. */
 export interface ClusterWork extends ClusterLine {
   readonly access: ClusterAccess;
   readonly deletesVolumes: boolean;
   readonly isProtected: boolean;
   readonly limits?: ClusterLimits;
+  readonly neighbours?: readonly Neighbour[];
   /** The run may overwrite edits to the fields that the line sets. */
   readonly reconciles: boolean;
   /** The policy's `drift.ignore` rules for the line. An edit that they cover does not block it. */
   readonly ignores?: readonly { readonly resource?: string; readonly path?: string; readonly reason: string }[];
   /** `lockkeeper adopt` started the run, which has not adopted anything yet. */
   readonly mustAdopt?: true;
+  /** The line has written to the cluster before. Its last revision, as far as the ledger knows it. */
+  readonly recorded?: { readonly lineage?: string; readonly serial?: number };
 }
 
 /** An object that a removal leaves in the cluster. `reason` completes "kept because …". */

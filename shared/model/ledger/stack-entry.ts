@@ -10,6 +10,8 @@ export interface ObservedState extends StateFacts {
   readonly scope: string;
   /** A job has run since and its outcome is unknown, so it may have filled or emptied the state. */
   readonly unsure?: true;
+  /** A destroy found the state without the resources that were recorded. Nothing shows whether they still exist. */
+  readonly lost?: 'emptied' | 'missing';
 }
 
 /** The inputs that a stack was released with. A destroy uses the same ones. */

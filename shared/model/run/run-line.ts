@@ -6,6 +6,7 @@ import type { CloudAccess } from '../config/cloud-access.ts';
 import type { ClusterLimits } from '../config/cluster-limits.ts';
 import type { FieldParams, Params, ProviderBlock, RecipeRef, Scalar } from '../config/plan.ts';
 import type { CommandsPolicy } from '../config/policy.ts';
+import type { Neighbour } from '../iac/cluster-work.ts';
 import type { EncryptedArtifact } from '../iac/encrypted-artifact.ts';
 import type { StateFacts } from '../iac/state-facts.ts';
 import type { RetryHistory, ToolRecord } from '../iac/tool-record.ts';
@@ -127,6 +128,8 @@ export interface StackSpec {
   readonly isProtected?: true;
   /** Set for a line in a cluster. */
   readonly limits?: ClusterLimits;
+  /** Set for a manifests line that has any. */
+  readonly neighbours?: readonly Neighbour[];
   /** In a merge preview: the addresses of secret inputs whose real values it does not get. */
   readonly inexact?: readonly string[];
   readonly timeLimitMs: number;

@@ -111,6 +111,9 @@ describe('outcome titles', () => {
     [{ kind: 'destroy', ...withLines('destroyed'), kept: ['x'] }, 'Nothing removed, 1 resource kept'],
     [{ kind: 'destroy', ...withLines('destroyed') }, 'Nothing to remove'],
     [{ kind: 'prune', lines: [gone('a')] }, 'Orphans of 1 line removed'],
+    [{ kind: 'prune', status: 'partial', ...withLines('waiting') }, 'Prune not finished, 1 waiting'],
+    [{ kind: 'prune', status: 'partial', undoes: 'r1', ...withLines('waiting') }, 'Undo not finished, 1 waiting'],
+    [{ kind: 'prune', status: 'partial', forgets: true, lines: [gone('a')] }, 'Forget not finished'],
     [{ kind: 'destroy' }, 'Nothing to remove'],
     [
       { kind: 'destroy', status: 'failed', lines: [lineOf('db', { status: 'destroy_failed' })], managed: 1 },

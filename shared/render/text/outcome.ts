@@ -220,8 +220,14 @@ function destroyOutcome(report: RunReport): Outcome {
   return { glyph: '🗑️', title: `${removed === 0 ? 'Nothing' : count(removed, 'line')} removed${alone}` };
 }
 
+function unfinishedRemoval(report: RunReport): Outcome {
+  const waiting = tally(report, 'waiting') > 0 ? `, ${awaited(report)}` : '';
+  return { glyph: '⏳', title: `${removalOf(report)} not finished${waiting}` };
+}
+
 function undoOutcome(report: RunReport): Outcome {
   if (report.status === 'failed') return { glyph: '❌', title: `Undo failed${cause(report)}` };
+  if (report.status === 'partial') return unfinishedRemoval(report);
   if (report.restores) return restoreOutcome(report);
   const undone = report.lines.filter(deletedResources).length;
   const left = report.notUndone.length;
@@ -244,6 +250,7 @@ function restoreOutcome({ lines, notUndone }: RunReport): Outcome {
 function pruneOutcome(report: RunReport): Outcome {
   if (report.undoes !== undefined) return undoOutcome(report);
   if (report.status === 'failed') return { glyph: '❌', title: `${removalOf(report)} failed${cause(report)}` };
+  if (report.status === 'partial') return unfinishedRemoval(report);
   if (report.forgets || report.movesTo !== undefined) return handoverOutcome(report);
   const pruned = report.lines.filter(deletedResources).length;
   if (report.lines.length === 0 && report.drift.length > 0)

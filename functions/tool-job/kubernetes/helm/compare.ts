@@ -1,3 +1,4 @@
+import { helmName } from '../../../../shared/iac/kubernetes/manifests/ownership.ts';
 import { addressOf, byAddress, type KubeObject } from '../../../../shared/iac/kubernetes/object.ts';
 import { hasGeneratedName, parseObjects } from '../../../../shared/iac/kubernetes/parse-objects.ts';
 import { isOurNamespace } from '../../../../shared/iac/kubernetes/rollout/namespace-content.ts';
@@ -7,6 +8,7 @@ import { ToolFailed } from '../../diagnostics/tool-failed.ts';
 import { type PlannedObjects, planObjects } from '../objects/plan-objects.ts';
 import { readObjects } from '../objects/read-objects.ts';
 import { keptObject, planRemoval, type Removal } from '../rollout/removal.ts';
+import { findUnlisted, isRecordLost, keptDoubtful, noneUnlisted, type Unlisted } from '../rollout/unlisted.ts';
 import { stillDeclared } from './baseline.ts';
 import { hasSucceeded, inEffect, installation, isOurRevision, isOurUninstall } from './history.ts';
 import {
@@ -17,6 +19,7 @@ import {
   otherOwnerOf,
   type Release,
   rejectOthersObject,
+  stateOf,
 } from './release.ts';
 import { hooksOf, isHook, type Rendering, renderingOf } from './rendering.ts';
 import type { Revision } from './revisions.ts';
@@ -55,8 +58,13 @@ export async function compare(release: Release, rendering: Rendering | undefined
   const recorded = attempts.flat();
   const previous = (isManual ? [] : attempts).reduce(stillDeclared, (await stored(baseline)).objects);
   const [wanted, declared] = [byAddress(desired), byAddress(previous)];
-  const leaving = [...previous, ...recorded].filter((one) => !wanted.has(addressOf(one)));
-  const removal = await compareLeaving(release, leaving);
+  const unlisted = await searchIfLost(release, installed);
+  const known = byAddress([...unlisted.objects, ...previous, ...recorded]);
+  const leaving = [...known.values()].filter((one) => !wanted.has(addressOf(one)));
+  const doubtful = unlisted.doubtful.filter((one) => !wanted.has(addressOf(one)) && !known.has(addressOf(one)));
+  const found = await compareLeaving(release, leaving);
+  const kept = [...found.kept, ...doubtful.map((one) => keptDoubtful(release, one)), ...unlisted.unseen];
+  const removal = { ...found, kept };
   const operation = rendering ? (latest ? 'upgrade' : 'install') : 'delete';
   const running = contents.hooks.filter((one) => !hasGeneratedName(one) && hooksOf([one], operation).length > 0);
   const [deleted, hooks] = [byAddress(removal.deleted), byAddress(running)];
@@ -75,6 +83,16 @@ export async function compare(release: Release, rendering: Rendering | undefined
     },
   });
   return { ...planned, contents, removal, hooks: hooksOf(contents.hooks, operation) };
+}
+
+/** An install that follows the loss starts a history without the earlier objects, and deletes them only if it succeeds. */
+async function searchIfLost(release: Release, installed: readonly Revision[]): Promise<Unlisted> {
+  const { name, recorded } = release.cluster;
+  const isLost = isRecordLost(release, stateOf(installed).state);
+  if (!isLost && (!recorded || installed.some(hasSucceeded))) return noneUnlisted;
+  const isMarked = (one: KubeObject): boolean => isMarkedOurs(release, one) && !isHook(one);
+  const found = await findUnlisted(release, { annotation: helmName, value: name, manager: 'helm', isMarked });
+  return isLost ? found : { ...found, unseen: [] };
 }
 
 const isOurs = (release: Release, live: KubeObject): boolean => isMarkedOurs(release, live) || isOurNamespace(live);

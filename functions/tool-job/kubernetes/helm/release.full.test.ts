@@ -83,6 +83,17 @@ describe.skipIf(!hasCluster())('a Helm release', { timeout: 600_000 }, () => {
     expect(again.state?.lineage).not.toBe(first.state?.lineage);
   });
 
+  it('deletes the objects of a release whose history is gone', async () => {
+    const shop = await openReleaseFixture({ templates: colour });
+    await shop.cluster.api.create('/api/v1/namespaces', { metadata: { name: shop.namespace } });
+    const { state } = await shop.release({ values: { colour: 'red' } });
+    await shop.cluster.api.delete(shop.path('secrets/sh.helm.release.v1.shop.v1'));
+
+    const removed = await shop.release({ line: { recorded: state ?? {} }, work: { destroys: true } });
+
+    expect([summary(removed), await shop.data('settings')]).toEqual([['delete ConfigMap settings'], undefined]);
+  });
+
   it('[SEC-500] adopts an object only if the line may, and never one of another release', async () => {
     const shop = await openReleaseFixture({ templates: colour, values: { colour: 'blue' } });
     await shop.cluster.api.create('/api/v1/namespaces', { metadata: { name: shop.namespace } });

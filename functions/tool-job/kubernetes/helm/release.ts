@@ -11,6 +11,7 @@ import type { ApplyResult, StackContext } from '../../stack/driver.ts';
 import { readerContext } from '../../stack/reader-context.ts';
 import { type Cluster, type ClusterJob, openCluster } from '../access/open-cluster.ts';
 import { createKubectl, type Kubectl } from '../objects/client.ts';
+import { moveAdvice } from '../rollout/change-owner.ts';
 import type { Outputs } from '../rollout/outputs.ts';
 import type { Helm } from './call.ts';
 import { installation, type Operator } from './history.ts';
@@ -132,6 +133,6 @@ export function otherOwnerOf(release: Release, live: KubeObject): string | undef
 export function rejectOthersObject(release: Release, live: KubeObject): void {
   const owner = otherOwnerOf(release, live);
   if (owner === undefined) return;
-  const message = `${addressOf(live)} belongs to ${owner}. Rename it in the chart, or remove it there first.`;
+  const message = `${addressOf(live)} belongs to ${owner}. If both declare it, rename it in the chart. ${moveAdvice(release.cluster, live)}`;
   throw new ToolFailed({ cause: 'owned-by-other', message: release.log.mask(message) });
 }

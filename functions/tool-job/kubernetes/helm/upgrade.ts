@@ -5,6 +5,7 @@ import type { StackChange, StackOutput, StateVersion } from '../../../../shared/
 import { ToolFailed } from '../../diagnostics/tool-failed.ts';
 import type { ApplyResult } from '../../stack/driver.ts';
 import { serverSideApplyArgs } from '../objects/dry-run.ts';
+import { dropFormerOwners } from '../rollout/change-owner.ts';
 import { ensureNamespace } from '../rollout/namespaces.ts';
 import { deleteObjects, removeNamespaces } from '../rollout/removal.ts';
 import { waitUntilServed } from '../rollout/wait.ts';
@@ -87,6 +88,8 @@ async function finish(
   changes: readonly StackChange[],
   outputs: Record<string, StackOutput>,
 ): Promise<ApplyResult> {
+  const before = compared.objects.flatMap(({ desired, live }) => (desired && live) ?? []);
+  await dropFormerOwners(release, before, (manager) => manager.startsWith('lockkeeper-'));
   await deleteObjects(release, compared.removal.deleted);
   const kept = await removeNamespaces(release, compared.removal);
   return {

@@ -7,11 +7,13 @@
  *   4. wait, then delete what is left over      old pods keep their ConfigMaps until the new ones run
  *   5. record the UIDs and `completed`          until then, every plan has a change
  */
+import { importedAddresses } from '../../../../shared/iac/kubernetes/blocking.ts';
 import type { Inventory } from '../../../../shared/iac/kubernetes/manifests/inventory.ts';
-import { isOurs } from '../../../../shared/iac/kubernetes/manifests/ownership.ts';
+import { isOurs, wasAdopted } from '../../../../shared/iac/kubernetes/manifests/ownership.ts';
 import { revisionObject } from '../../../../shared/iac/kubernetes/manifests/revisions.ts';
 import {
   addressOf,
+  byAddress,
   isCrd,
   type KubeObject,
   refOf,
@@ -26,6 +28,7 @@ import { printedName } from '../objects/batches.ts';
 import { undoConflictingEdits } from '../objects/conflicting-edits.ts';
 import { serverSideApplyArgs } from '../objects/dry-run.ts';
 import { readObjects } from '../objects/read-objects.ts';
+import { dropFormerOwners } from '../rollout/change-owner.ts';
 import { waitUntilGone } from '../rollout/gone.ts';
 import { ensureNamespace } from '../rollout/namespaces.ts';
 import { deleteObjects, protectKept, removeNamespaces } from '../rollout/removal.ts';
@@ -77,6 +80,14 @@ async function release(session: Session, compared: Compared, done: Set<string>):
   if (cluster.reconciles)
     await undoConflictingEdits(job, kubectl, { desired: rest, previous, manager: managerOf(session) });
   await send(session, [...revisionSecret(session, inventory, declared), ...rest], done);
+  const imported = new Set(importedAddresses(compared.plan));
+  const before = rest.flatMap((one) => compared.live.get(addressOf(one)) ?? []);
+  const isFormer = (manager: string): boolean => manager !== managerOf(session) && /^helm$|^lockkeeper-/.test(manager);
+  await dropFormerOwners(
+    session,
+    before.filter((one) => !wasAdopted(one) && !imported.has(addressOf(one))),
+    isFormer,
+  );
   const seen = await readObjects(kubectl, declared);
   const recorded = applied.map((one) => seen.live.get(addressOf(one)) ?? refOf(one));
   const outputs = await waitUntilReady(session, declared, seen).catch(async (error: unknown) => {
@@ -89,10 +100,9 @@ async function release(session: Session, compared: Compared, done: Set<string>):
   for (const one of removal.deleted) if (!isNamespace(one)) done.add(addressOf(one));
   const kept = await removeNamespaces(session, removal);
   const spared = removal.deleted.filter((one) => kept.some(({ address }) => address === addressOf(one)));
-  const { revision } = inventory;
   await writeInventory(session, {
-    revision,
-    completed: revision,
+    ...inventory,
+    completed: inventory.revision,
     objects: recorded,
     kept: [...removal.staying, ...spared],
   });
@@ -126,7 +136,10 @@ function beginRevision(session: Session, { applied, live, removal }: Compared): 
     const found = live.get(addressOf(one));
     return found && isOurs(found, session.cluster, inventory) ? found : refOf(one);
   });
+  const listed = byAddress(inventory?.objects ?? []);
+  const received = applied.map(addressOf).filter((address) => inventory && live.has(address) && !listed.has(address));
   return writeInventory(session, {
+    received,
     revision: (inventory?.revision ?? 0) + 1,
     completed: inventory?.completed ?? 0,
     objects: [...entries, ...removal.deleted],

@@ -1,9 +1,12 @@
 import { entriesOf } from '../../../../shared/iac/kubernetes/manifests/inventory.ts';
 import { inApplyOrder } from '../../../../shared/iac/kubernetes/manifests/order.ts';
 import {
+  isMarked,
   isOurs,
   marked,
+  markOf,
   otherLineOf,
+  ownerMark,
   reasonNotOurs,
   withoutLiveFields,
 } from '../../../../shared/iac/kubernetes/manifests/ownership.ts';
@@ -22,12 +25,14 @@ import { withEncodedData } from '../../../../shared/iac/kubernetes/secret-data.t
 import type { KeptObject } from '../../../../shared/model/iac/cluster-work.ts';
 import type { StackChange } from '../../../../shared/model/iac/tool-work.ts';
 import { type PlannedObjects, planObjects } from '../objects/plan-objects.ts';
-import { readObjects } from '../objects/read-objects.ts';
+import { type LiveObjects, readObjects } from '../objects/read-objects.ts';
 import { namespaceMissing } from '../rollout/namespaces.ts';
 import { usedSources } from '../rollout/outputs.ts';
 import { keptObject, planRemoval, type Removal } from '../rollout/removal.ts';
+import { findUnlisted, isRecordLost, keptDoubtful, noneUnlisted, type Unlisted } from '../rollout/unlisted.ts';
+import { passedOn, released } from './hand-over.ts';
 import { rejectOwnedByOthers } from './other-owners.ts';
-import { isRecordOf, type Session } from './records.ts';
+import { isRecordOf, type Session, stateOf } from './records.ts';
 
 /** What an apply of the manifests would do to the cluster as it is now. */
 export interface Compared {
@@ -67,18 +72,21 @@ export async function compareManifests(session: Session, manifests: readonly Kub
   const { job, kubectl, cluster } = session;
   const { inventory, secrets } = session.records;
   const located = await locate(session, manifests);
-  const { live, forbidden } = await readObjects(kubectl, [...entriesOf(inventory), ...located]);
+  const completed = inventory && manifestsOf(inventory.completed, inventory, secrets);
+  const latest = inventory && manifestsOf(inventory.revision, inventory, secrets);
+  const unlisted = await searchIfLost(session, latest);
+  const { live, forbidden } = await readObjects(kubectl, [...entriesOf(inventory), ...unlisted.objects, ...located]);
   const existing = located.flatMap((one) => live.get(addressOf(one)) ?? []);
-  const imports = byAddress(existing.filter((one) => !isOurs(one, cluster, inventory)));
+  const foreign = existing.filter((one) => !isOurs(one, cluster, inventory));
+  const taken = new Set(await released(session, foreign));
+  const imports = byAddress(foreign.filter((one) => !taken.has(one)));
   // Every preview of a folder declares the same CRDs. Those of another line are only used, as long as they match.
   const shared = byAddress([...imports.values()].filter((one) => isCrd(one) && otherLineOf(one, cluster)));
   await rejectOwnedByOthers(
     session,
     [...imports.values()].filter((one) => !shared.has(addressOf(one))),
   );
-  const removal = await removalOf(session, located, live, forbidden);
-  const completed = inventory && manifestsOf(inventory.completed, inventory, secrets);
-  const latest = inventory && manifestsOf(inventory.revision, inventory, secrets);
+  const removal = await removalOf(session, located, { live, forbidden }, unlisted);
   const [wanted, deleted] = [byAddress(located), byAddress(removal.deleted)];
 
   const previous = (completed ?? []).filter((one) => wanted.has(addressOf(one)));
@@ -137,24 +145,43 @@ async function locate(session: Session, manifests: readonly KubeObject[]): Promi
   return located;
 }
 
-/** Only what the inventory holds can be deleted, and only while it is the same object and still ours. */
+/** Whether the line has left the object in place, and another has taken it since. */
+export const wasHandedOver = ({ cluster, records }: Session, live: KubeObject): boolean =>
+  otherLineOf(live, cluster) !== undefined &&
+  (records.inventory?.kept ?? []).some(({ metadata }) => metadata.uid === live.metadata.uid);
+
+/** @param latest the manifests of the inventory's revision, all of which an intact inventory lists. */
+async function searchIfLost(session: Session, latest: readonly KubeObject[] | undefined): Promise<Unlisted> {
+  const { cluster, records } = session;
+  const entries = byAddress(entriesOf(records.inventory));
+  const isEdited = latest?.some((one) => !isCrd(one) && !entries.has(addressOf(one))) ?? entries.size === 0;
+  if (!isRecordLost(session, stateOf(records).state) && !(records.inventory && isEdited)) return noneUnlisted;
+  const marks = { annotation: ownerMark, value: markOf(cluster), manager: managerOf(session) };
+  return findUnlisted(session, { ...marks, isMarked: (one) => isMarked(one, cluster) });
+}
+
+/** Only what the inventory holds or has lost can be deleted, and only while it is the same object and still ours. */
 async function removalOf(
   session: Session,
   declared: readonly KubeObject[],
-  live: ReadonlyMap<string, KubeObject>,
-  forbidden: ReadonlySet<string>,
+  { live, forbidden }: Pick<LiveObjects, 'live' | 'forbidden'>,
+  unlisted: Unlisted,
 ): Promise<Removal> {
   const { cluster, records } = session;
   const wanted = byAddress(declared);
   const [kinds, sets] = [new Set(declared.map(groupKindOf)), declared.filter(isStatefulSet)];
   const [leaving, staying, kept]: [KubeObject[], KubeObject[], KeptObject[]] = [[], [], []];
-  for (const entry of entriesOf(records.inventory).filter((one) => !wanted.has(addressOf(one)))) {
+  const entries = byAddress([...unlisted.objects, ...entriesOf(records.inventory)]);
+  const doubtful = unlisted.doubtful.filter((one) => !wanted.has(addressOf(one)) && !entries.has(addressOf(one)));
+  kept.push(...doubtful.map((one) => keptDoubtful(session, one)), ...unlisted.unseen);
+  for (const entry of [...entries.values()].filter((one) => !wanted.has(addressOf(one)))) {
     const object = live.get(addressOf(entry));
 
     // A plan's role may be unable to read Secrets. The apply then decides whether the object is still ours.
     if (forbidden.has(addressOf(entry))) leaving.push(entry);
     // The claim of a StatefulSet that has come back is in use again.
     if (object === undefined || sets.some((set) => claimsOf(set, [object]).length > 0)) continue;
+    if (wasHandedOver(session, object)) continue;
     // mutation-point: manifests.deletes-only-own
     const notOurs = reasonNotOurs(object, cluster, records.inventory);
     if (notOurs !== undefined) kept.push(keptObject(session, object, notOurs));
@@ -162,9 +189,19 @@ async function removalOf(
     else leaving.push(object);
   }
   kept.push(...staying.map((crd) => keptObject(session, crd, 'the line still declares objects of its kind')));
+  const passed = await passedOn(session, leaving);
+  const received = new Set(session.job.work.restores && records.inventory?.received);
+  const spared = leaving.filter((one) => passed.has(one) || received.has(addressOf(one)));
+  for (const object of spared) {
+    const line = passed.get(object);
+    const reason = line ? `it moves to the manifests ${markOf(line)}` : 'it existed before this line took it over';
+    kept.push(keptObject(session, object, reason));
+    staying.push(object);
+  }
+  const going = leaving.filter((one) => !spared.includes(one));
   // Whoever can write to the namespace can edit the inventory.
-  await checkLimits(session, leaving.filter(isNamespace));
-  const removal = await planRemoval(session, leaving, isRecordOf(session));
+  await checkLimits(session, going.filter(isNamespace));
+  const removal = await planRemoval(session, going, isRecordOf(session));
   await checkLimits(session, removal.deleted);
   return { ...removal, kept: [...kept, ...removal.kept], staying: [...staying, ...removal.staying] };
 }

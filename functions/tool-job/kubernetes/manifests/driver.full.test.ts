@@ -101,6 +101,56 @@ describe.skipIf(!hasCluster())('a manifests line in a real cluster', { timeout: 
     expect(await line.names('configmaps')).toEqual(expect.arrayContaining(['replaced', 'there']));
   });
 
+  it('finds its objects by their marks once the inventory is emptied or gone, and deletes no copy', async () => {
+    const line = await openLineFixture();
+    const { api } = line.cluster;
+    const role = object('rbac.authorization.k8s.io/v1/ClusterRole', line.namespace);
+    const { state } = await line.apply([configMap('old'), role]);
+    const { annotations } = (await api.get(line.path('configmaps/old')))?.metadata ?? {};
+    await api.create(line.path('configmaps'), { metadata: { name: 'copy', annotations } });
+    const inventory = JSON.stringify({ format: 1, revision: 1, completed: 1, objects: [], kept: [] });
+    await api.patch(line.path('configmaps/lockkeeper.shop'), { data: { inventory } });
+    expect(summary(await line.plan([role]))).toEqual(['delete ConfigMap old']);
+
+    await api.delete(line.path('configmaps/lockkeeper.shop'));
+    const { kept } = await line.destroy({ line: { recorded: state ?? {} } });
+
+    expect(kept?.[0]).toMatchObject({ address: `ConfigMap/${line.namespace}/copy` });
+    expect((await line.names('configmaps')).filter((name) => name !== 'kube-root-ca.crt')).toEqual(['copy']);
+    expect(await api.get(`/apis/rbac.authorization.k8s.io/v1/clusterroles/${line.namespace}`)).toBeUndefined();
+  });
+
+  it('hands an object to another line whichever runs first, and a restore does not delete it', async () => {
+    const line = await openLineFixture();
+    const read = () => line.cluster.api.get(line.path('configmaps/moved'));
+    function as(name: 'a' | 'b', holders: string, data: object = {}) {
+      const fileOf = (id: string): [string, string] => {
+        const objects = [configMap(id), ...(holders.includes(id) ? [configMap('moved', data)] : [])];
+        return [`${id}/all.yaml`, objects.map((one) => JSON.stringify(one)).join('\n---\n')];
+      };
+      const other = name === 'a' ? 'b' : 'a';
+      const neighbours = [{ namespace: line.namespace, name: other, manifests: other }];
+      return { files: Object.fromEntries(['a', 'b'].map(fileOf)), line: { name, manifests: name, neighbours } };
+    }
+    const first = await line.apply([], as('a', 'a', { dropped: '1' }));
+    const { uid } = (await read())?.metadata ?? {};
+    expect(await line.fail([], as('b', 'ab'))).toMatchObject({ cause: 'owned-by-other' });
+
+    await line.apply([], as('b', 'b'));
+    expect(await read()).not.toHaveProperty('data');
+    await line.apply([], as('a', 'b'));
+    await line.apply([], as('b', 'a'));
+    const back = await line.apply([], as('a', 'a'));
+    expect(await line.plan([], as('b', 'a'))).toMatchObject({ changes: [] });
+    const restores = { to: { ...first.state, serial: 2 } as StateVersion, from: back.state as StateVersion };
+    await line.apply([], { ...as('a', 'a'), work: { restores } });
+
+    expect((await read())?.metadata).toMatchObject({
+      uid,
+      annotations: { 'lockkeeper.dev/owner': `${line.namespace}/a` },
+    });
+  });
+
   it('keeps a StatefulSet’s claims, and their namespace, although its policy deletes them', async () => {
     const line = await openLineFixture();
     const { api } = line.cluster;

@@ -3,6 +3,7 @@ import { helmReleaseOf, markOf, otherLineOf } from '../../../../shared/iac/kuber
 import { addressOf, byAddress, type KubeObject } from '../../../../shared/iac/kubernetes/object.ts';
 import { ToolFailed } from '../../diagnostics/tool-failed.ts';
 import { readObjects } from '../objects/read-objects.ts';
+import { moveAdvice } from '../rollout/change-owner.ts';
 import type { Rollout } from '../rollout/rollout.ts';
 
 /**
@@ -26,19 +27,14 @@ export async function rejectOwnedByOthers(
   }
   const refusals = objects.flatMap((object) => {
     const [release, owner] = [helmReleaseOf(object), otherLineOf(object, cluster)];
-    if (release !== undefined) return [`${addressOf(object)} belongs to the Helm release ${release}. ${helmAdvice}`];
+    const advice = `If both declare it, remove it from one. ${moveAdvice(cluster, object)}`;
+    if (release !== undefined) return [`${addressOf(object)} belongs to the Helm release ${release}. ${advice}`];
     if (owner === undefined || !holds(owner, object)) return [];
-    const gone = `If that line no longer exists, delete ${addressOf(inventoryRef(owner))} and adopt the object.`;
     const moved = owner.namespace === cluster.namespace ? ` If the folder moved, set \`name: ${owner.name}\`.` : '';
-    return [
-      `${addressOf(object)} belongs to the manifests ${markOf(owner)}. Remove it from one of the lines.${moved} ${gone}`,
-    ];
+    return [`${addressOf(object)} belongs to the manifests ${markOf(owner)}. ${advice}${moved}`];
   });
   // mutation-point: manifests.other-owner
   if (refusals.length === 0) return;
   const more = refusals.length > 1 ? ` Objects of others in all: ${refusals.length}.` : '';
   throw new ToolFailed({ cause: 'owned-by-other', message: job.log.mask(`${refusals[0]}${more}`) });
 }
-
-const helmAdvice =
-  'Remove it from the manifests. If the release no longer has it, remove its annotation `meta.helm.sh/release-name` and adopt it.';

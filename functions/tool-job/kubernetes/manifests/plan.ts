@@ -9,7 +9,7 @@ import type { PlanToApply } from '../../stack/driver.ts';
 import { rejectBlockedPlan } from '../../stack/in-cluster.ts';
 import { type Outputs, readOutputs } from '../rollout/outputs.ts';
 import { keptObject } from '../rollout/removal.ts';
-import { type Compared, compareManifests } from './compare.ts';
+import { type Compared, compareManifests, wasHandedOver } from './compare.ts';
 import { type Session, stateMoved, stateOf } from './records.ts';
 
 /** What an approval binds, besides the revision. */
@@ -80,7 +80,8 @@ function inventoryChange(session: Session, { applied, declared, live, removal }:
   const isSettled =
     inventory.completed === inventory.revision &&
     summary(inventory.objects) === summary(now(applied)) &&
-    summary(inventory.kept) === summary(removal.staying) &&
+    summary(inventory.kept.filter((one) => !wasHandedOver(session, live.get(addressOf(one)) ?? one))) ===
+      summary(removal.staying) &&
     (job.work.outputs?.used ?? []).every((name) => name in outputs);
   return isSettled ? [] : [{ ...change, actions: ['update'], paths: ['data.inventory'] }];
 }

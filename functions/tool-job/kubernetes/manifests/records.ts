@@ -1,4 +1,5 @@
 /** Reads and writes what a manifests line keeps in the cluster. */
+import type { SourceTree } from '../../../../shared/iac/checkout/tree.ts';
 import {
   type Inventory,
   type InventoryContent,
@@ -27,6 +28,7 @@ export interface Records {
 /** One job's view of its line. */
 export interface Session extends Rollout {
   readonly access: Cluster;
+  readonly tree: SourceTree;
   /** As this job last read or wrote them. */
   records: Records;
   /** A write may have happened that `records` does not show. */
@@ -48,7 +50,7 @@ export async function readRecords(
   const stored = live.get(address);
   const inventory = stored && parseInventory(stored);
   if (stored && !inventory) {
-    const message = `${address}, the line’s inventory, was edited or is from a newer Lockkeeper. Restore it, or upgrade.`;
+    const message = `${address}, the line’s inventory, was edited or is from a newer Lockkeeper. Restore it, or upgrade. Or delete it, and the next run finds the objects by their marks.`;
     throw new ToolFailed({ cause: 'not-understood', message });
   }
   return {

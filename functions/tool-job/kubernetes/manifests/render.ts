@@ -37,7 +37,8 @@ export async function renderManifests(rollout: Rollout, tree: SourceTree): Promi
   return objects;
 }
 
-async function readManifests({ kubectl }: Rollout, tree: SourceTree, given: string): Promise<KubeObject[]> {
+/** Without the line's values. @throws ToolFailed, ManifestError */
+export async function readManifests({ kubectl }: Rollout, tree: SourceTree, given: string): Promise<KubeObject[]> {
   const named = resolvePath(tree, '.', given) ?? given;
   const path = kustomizationNames.includes(posix.basename(named)) ? posix.dirname(named) : named;
   if (!hasAny(tree, path, kustomizationNames)) {

@@ -16,6 +16,8 @@ export interface InventoryContent {
   readonly objects: readonly KubeObject[];
   /** No longer declared, but kept. The line deletes them if it is later allowed to, and another may adopt them. */
   readonly kept: readonly KubeObject[];
+  /** The addresses that the revision took over from other lines. A restore does not delete them. */
+  readonly received?: readonly string[];
 }
 
 export interface Inventory extends InventoryContent {
@@ -37,6 +39,7 @@ const content = z.object({
   completed: z.int(),
   objects: entries,
   kept: entries,
+  received: z.array(z.string()).exactOptional(),
 });
 
 const prefix = 'lockkeeper.';
@@ -65,9 +68,16 @@ function entryOf(object: KubeObject): KubeObject {
 /** @param replaces the server refuses the write unless this is still the current inventory. */
 export function inventoryObject(line: Line, next: InventoryContent, replaces: Inventory | undefined): KubeObject {
   const ref = inventoryRef(line);
-  const { revision, completed } = next;
+  const { revision, completed, received = [] } = next;
   const [objects, kept] = [next.objects.map(entryOf), next.kept.map(entryOf)];
-  const inventory = JSON.stringify({ format: 1, revision, completed, objects, kept });
+  const inventory = JSON.stringify({
+    format: 1,
+    revision,
+    completed,
+    objects,
+    kept,
+    ...(received.length > 0 && { received }),
+  });
   return { ...ref, metadata: replaces?.stored.metadata ?? ref.metadata, data: { inventory } };
 }
 

@@ -4,8 +4,9 @@ import { createdMark, isOurNamespace } from '../rollout/namespace-content.ts';
 import { isNamespace } from '../rollout/retention.ts';
 import { entryFor, type InventoryContent, type Line } from './inventory.ts';
 
-const [ownerMark, adoptedMark] = ['lockkeeper.dev/owner', 'lockkeeper.dev/adopted'];
-const [helmName, helmNamespace] = ['meta.helm.sh/release-name', 'meta.helm.sh/release-namespace'];
+export const ownerMark = 'lockkeeper.dev/owner';
+const adoptedMark = 'lockkeeper.dev/adopted';
+export const [helmName, helmNamespace] = ['meta.helm.sh/release-name', 'meta.helm.sh/release-namespace'];
 
 export const markOf = ({ namespace, name }: Line): string => `${namespace}/${name}`;
 
@@ -28,7 +29,8 @@ export function isOurs(live: KubeObject, line: Line, inventory: InventoryContent
   return isMarked(live, line) || entryFor(inventory, live)?.metadata.uid === live.metadata.uid;
 }
 
-const isMarked = ({ metadata }: KubeObject, line: Line): boolean => metadata.annotations?.[ownerMark] === markOf(line);
+export const isMarked = ({ metadata }: KubeObject, line: Line): boolean =>
+  metadata.annotations?.[ownerMark] === markOf(line);
 
 /** Why the line must not delete an object at an address in its inventory. Completes "kept because …". */
 export function reasonNotOurs(
@@ -66,4 +68,4 @@ export function marked(manifest: KubeObject, live: KubeObject | undefined, owner
     : manifest;
 }
 
-const wasAdopted = ({ metadata }: KubeObject): boolean => metadata.annotations?.[adoptedMark] !== undefined;
+export const wasAdopted = ({ metadata }: KubeObject): boolean => metadata.annotations?.[adoptedMark] !== undefined;
