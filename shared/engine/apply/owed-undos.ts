@@ -55,6 +55,15 @@ export function afterEdit(before: ActionUndos, undo: StoredRequest | undefined):
 /** A line that no longer has `undo` owes nothing. */
 export const withoutUndo = (before: ActionUndos): OwedUndos => ({ undos: {}, dropped: unsentOf(before) });
 
+/** What is still owed once another entry has taken over these requests. */
+export function afterHandOver(
+  { unbuilt, incomplete, ...before }: ActionUndos,
+  taken: readonly StoredRequest[],
+): ActionUndos {
+  const kept = unsentOf(before).filter((one) => !taken.includes(one));
+  return { ...stored(kept), ...(unbuilt && { unbuilt }), ...(incomplete && { incomplete }) };
+}
+
 export function droppedNote({ dropped }: OwedUndos): { readonly notes?: Readonly<Record<string, string>> } {
   if (dropped.length === 0) return {};
   const shown = dropped.map((one) => `\`${foreignText(shownRequest(one))}\``).join(', ');

@@ -1,12 +1,14 @@
 /** Whether another line may provide what a teardown removes. A wrong yes postpones it, while a wrong no deletes something live. */
 
 import { canonicalJson } from '../../json/canonical-json.ts';
+import type { Scalar } from '../../model/config/plan.ts';
 import type { CommandAttempt } from '../../model/ledger/command-entry.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
 import { possibleTeardowns, type Teardown } from '../../model/ledger/teardown.ts';
 import { hashOfValue } from '../../model/op/value.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
 import { compareFingerprints, fingerprint } from '../../secrets/fingerprint.ts';
+import { plainVariables } from '../stacks/inputs.ts';
 import type { ScriptReader, Scripts } from './destroy-scripts.ts';
 import { partsOf, type Target, targetOf, withoutCommit } from './target.ts';
 import { isSameValues } from './teardowns.ts';
@@ -127,11 +129,18 @@ function hasTarget(
   return values.every(has) || (isSameScope && (values.some(has) || literals.length > 0));
 }
 
-/** For a resource or stack: whether the teardown has its name. */
-export function namesResource(ours: Opened, { key, label, id }: Entry): boolean {
+/** A variable that says where a stack is, not what it makes. */
+const place = /region|zone|location|env|stage|project|account|profile|branch|cluster|namespace|version|^pr/i;
+
+/** For a resource or stack: whether the teardown has its name, or the value of one of the stack's variables. */
+export function namesResource(ports: WorkerPorts, ours: Opened, entry: Entry): boolean {
+  const { key, label, id } = entry;
   const target = targetOf(ours.teardown, ours.given, ours.scripts);
   const names = partsOf([...namesOf(target), ...target.literals]);
   const endings = [key, label].flatMap((one) => partsOf([one]).slice(-1));
   const isNamed = [...endings, id].some((one) => one !== undefined && names.includes(one));
-  return isNamed || (names.length > 0 && isWithin(names, [key, label, id ?? '']));
+  const isGiven = ([name, value]: [string, Scalar]): boolean =>
+    typeof value === 'string' && !place.test(name) && [...names, ...target.used].includes(value);
+  if (isNamed || Object.entries(plainVariables(ports, entry)).some(isGiven)) return true;
+  return names.length > 0 && isWithin(names, [key, label, id ?? '']);
 }

@@ -2,6 +2,7 @@
 
 import { z } from 'zod';
 import { LockkeeperError } from '../../errors/error.ts';
+import type { Scalar } from '../../model/config/plan.ts';
 import type { ClusterLine } from '../../model/iac/cluster-work.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
 import { type Identity, identityHash } from '../../model/ledger/identity.ts';
@@ -60,4 +61,11 @@ export function readInputs({ keys }: Pick<WorkerPorts, 'keys'>, entry: Entry): z
 export function kubeconfigSecret(ports: Pick<WorkerPorts, 'keys'>, entry: Entry): string | undefined {
   const isReadable = entry.stack?.root.name !== undefined && canDecrypt(ports.keys.sealing, entry.stack.sealed);
   return isReadable ? readInputs(ports, entry).cluster?.secret : undefined;
+}
+
+/** A stack's variables that are not secret. Empty for any other entry, and if they cannot be read. */
+export function plainVariables(ports: Pick<WorkerPorts, 'keys'>, entry: Entry): Readonly<Record<string, Scalar>> {
+  if (!entry.stack || !canDecrypt(ports.keys.sealing, entry.stack.sealed)) return {};
+  const { variables, secretVariables } = readInputs(ports, entry);
+  return Object.fromEntries(Object.entries(variables).filter(([name]) => !secretVariables.includes(name)));
 }

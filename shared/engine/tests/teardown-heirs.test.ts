@@ -2,20 +2,21 @@
 
 import { describe, expect, test } from 'vitest';
 import { answer, putPolicy, runAwaitingApproval } from '../../../test/support/harness/approvals.ts';
-import { commandLine, createCommandHarness } from '../../../test/support/harness/commands.ts';
+import { commandLine, createCommandHarness, withCommand } from '../../../test/support/harness/commands.ts';
 import { commitOf, type Harness, planOf, planPath } from '../../../test/support/harness/harness.ts';
+import { createStackHarness, stackLine, withRoot } from '../../../test/support/harness/stacks.ts';
+import { fakeCommands } from '../../../test/support/ports/fake-commands.ts';
 import { toolFailed } from '../../../test/support/ports/fake-stacks.ts';
 import type { Queued } from '../../../test/support/ports/memory-queues.ts';
 import type { CommandWork } from '../../model/iac/command-work.ts';
 import type { NewRun } from '../../store/runs/create-run.ts';
 
-function open() {
-  const { harness } = createCommandHarness();
+function open({ harness } = createCommandHarness()) {
   /** Each `destroy` so far, with the resources that existed while it ran. */
   const removals: string[] = [];
   const { tool } = harness.runner;
   harness.runner.tool = (work, at) => {
-    const { text, environment } = (work as unknown as CommandWork).command;
+    const { text, environment } = (work as unknown as CommandWork).command ?? { environment: {} };
     const variables = Object.entries(environment).flatMap(([name, value]) =>
       name === 'URL' ? [] : `${name}=${value}`,
     );
@@ -345,6 +346,22 @@ describe('the target of a pruned command', () => {
     const { kept, warnings } = await prune(1);
     expect([kept, removals.length]).toEqual([[], 1]);
     expect(warnings).toMatchObject([{ message: expect.stringContaining('`lockkeeper recreate web') }]);
+  });
+
+  test.each([
+    [{ name: 'shop' }, 0],
+    [{ name: 'blog', region: 'eu' }, 1],
+  ])('beside a new stack with the variables %j runs %i times', async (variables, times) => {
+    const registry = { ...withRoot, find: (a: string, op: string) => withCommand.find(a, op) ?? withRoot.find(a, op) };
+    const { harness } = createStackHarness({ registry });
+    putPolicy(harness, JSON.stringify({ version: 1, environments: { preview: { commands: {}, stacks: {} } } }));
+    const commands = fakeCommands(harness.runner);
+    const { push, prune } = open({ harness, commands });
+    await push(1, [line('app', './remove $APP --in $R', { APP: 'shop', R: 'eu' })]);
+    const { drift } = await push(1, [stackLine('web', variables)]);
+    expect(drift).toMatchObject([{ message: expect.stringContaining('If line web has taken it over') }]);
+    await prune(1);
+    expect(commands.ran().filter((one) => one.startsWith('./remove'))).toHaveLength(times);
   });
 
   test('moves with the line that it waits for, under its own id', async () => {

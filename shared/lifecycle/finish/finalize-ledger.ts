@@ -20,6 +20,7 @@ import { dropClaim } from '../../store/lease/claim.ts';
 import { readLedger, removeLedgerLine, saveLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { bulkWrites, inBatches } from '../../table/in-batches.ts';
 import { runKey } from '../../table/keys.ts';
+import { handOverOrphans } from './hand-over-orphans.ts';
 
 const retryableCodes: ReadonlySet<string> = new Set(['STORE_UNREACHABLE', 'PROVIDER_AGAIN']);
 
@@ -67,17 +68,18 @@ export async function resolveScopeIntents(
 
 /** Marks undeclared entries as orphans and drops those that need no removal. */
 export async function markOrphans(
-  ports: BasePorts & Pick<Ports, 'objects' | 'keys' | 'tools' | 'registry'>,
+  ports: Ports,
   run: Run,
   lease: HeldLease,
   ledger: readonly LedgerLine[],
   lines: readonly RunLine[],
 ): Promise<{ ledger: LedgerLine[]; drift: readonly DriftItem[] }> {
   const found = findOrphans(ports, run, ledger, lines);
-  const settled = await inBatches(ledger, async (line) => {
+  const marked = await inBatches(ledger, async (line) => {
     const next = found.entries.get(line.line);
     return next ? replaceEntries(ports, run, lease, line, next) : line;
   });
+  const settled = await handOverOrphans(ports, run, lease, marked);
   return { ledger: settled, drift: findOrphans(ports, run, settled, lines).drift };
 }
 

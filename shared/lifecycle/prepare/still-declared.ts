@@ -6,6 +6,7 @@ import { readHold } from '../../engine/remove/release.ts';
 import type { Problem } from '../../errors/error.ts';
 import { jsonEquals } from '../../json/json-value.ts';
 import { type Entry, isOneTimeEntry, type LedgerLine } from '../../model/ledger/entry.ts';
+import { type Successors, successorsIn } from '../../model/ledger/successor.ts';
 import { flagsForPlan, moveCommand } from '../../model/run/move-command.ts';
 import { followsBranch, keepsResources, type Run } from '../../model/run/run.ts';
 import type { PlanSource } from '../../model/run/run-request.ts';
@@ -50,7 +51,9 @@ export async function refuseStillDeclared(
       const isDeliberate =
         own !== 'unreadable' && own.some((one) => declaresKey(one, entry) || matchesPattern(one, entry));
       if (refusals.has(line.line) || (isDeliberate && !line.protected)) continue;
-      const refusal = await refusalFor(plans, run, others, { line, entry, isDeliberate });
+      const refusal =
+        (await refusalFor(plans, run, others, { line, entry, isDeliberate })) ??
+        (isDeliberate ? undefined : successorRefusal(run, others, line, entry));
       if (refusal && (await wouldRemove(ports, run, line, entry))) refusals.set(line.line, refusal);
     }
   }
@@ -64,6 +67,7 @@ interface PlanState {
   readonly plan: PlanSource;
   readonly declared: Declared;
   readonly ledger: readonly LedgerLine[];
+  readonly successors: Successors;
 }
 
 /** Empty for another plan that was destroyed in this scope. */
@@ -74,7 +78,8 @@ async function readPlanState(ports: Ports, run: Run, plans: ScopePlans, plan: Pl
     readLedger(ports.table, scope),
     plans.declared(plan.name),
   ]);
-  return plan.name !== run.plan.name && head?.tombstone ? [] : [{ plan, declared, ledger }];
+  if (plan.name !== run.plan.name && head?.tombstone) return [];
+  return [{ plan, declared, ledger, successors: successorsIn(ports.registry, ledger) }];
 }
 
 interface Candidate {
@@ -121,6 +126,24 @@ async function refusalFor(
       const why = isExact ? `${where} declares it` : `${where} has not been applied yet, and may use it`;
       return inUse(entry, why, `Apply that plan with \`lockkeeper apply${flags}\`${transfer}.`);
     }
+  }
+  return undefined;
+}
+
+/** For an object that a plan has recorded under another key. */
+function successorRefusal(
+  run: Run,
+  states: readonly PlanState[],
+  { line }: LedgerLine,
+  entry: Entry,
+): Problem | undefined {
+  for (const { plan, successors } of states) {
+    const successor = successors.possible(entry);
+    if (!successor) continue;
+    const where = `line ${successor.line}${plan.name === run.plan.name ? '' : ` of ${plan.path}`}`;
+    const forget = `lockkeeper forget ${entry.orphan ? '--orphans ' : ''}${shellQuote(line)}`;
+    const hint = `Run \`${forget}\`, which leaves it in place. If it is another object, delete it by hand.`;
+    return inUse(entry, `${where} may manage the same object`, hint);
   }
   return undefined;
 }

@@ -119,7 +119,7 @@ async function findProvider(
     for (const one of peers) {
       const how = { isSameScope: isOwn(one), read, ownLabel: (awaited ?? entry).label };
       const likeness = one.entry.command && (await compareWithCommand(ports, ours, one.entry, how));
-      if (likeness ? likeness === 'same' : namesResource(ours, one.entry)) return { provider: one, similar: [] };
+      if (likeness ? likeness === 'same' : namesResource(ports, ours, one.entry)) return { provider: one, similar: [] };
       if (likeness === 'similar' && one.scope === scope) similar.add(one.line);
     }
   }

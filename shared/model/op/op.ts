@@ -5,7 +5,7 @@ import type { Params, ProviderBlock, ReleaseContext } from '../config/plan.ts';
 import type { Access } from './access.ts';
 import type { Connection, OpCall } from './call.ts';
 import type { DatabaseOp } from './database.ts';
-import type { ActionOp, CommandOp, ManualOp, RedeployOp, StackOp } from './kinds.ts';
+import type { ActionOp, CommandOp, ManualOp, RedeployOp, StackOp, StoredRequest } from './kinds.ts';
 import type { Applied, LiveResource, Outputs, Previous, Reading, Remembered, ResourceChange } from './resource.ts';
 import type { ResolvedParams } from './value.ts';
 
@@ -121,6 +121,8 @@ export interface Op<L = unknown> {
    * unprotected environments receive only those of resources that Lockkeeper created. Writes nothing.
    */
   access?(params: ResolvedParams, call: OpCall): Promise<Access | undefined>;
+  /** For an op that can reach one object under several keys: what else identifies the object. Pure. */
+  aliases?(resource: Remembered & { readonly account: OpCall['identity'] }, undo?: StoredRequest): Aliases;
   /** Whether the line asked to leave the resource in place, so that a removal only drops it from the ledger. */
   retains?(resource: LiveResource): boolean;
   /** Deletes a resource. Must succeed if it or its parent is already gone. */
@@ -162,6 +164,16 @@ export interface Op<L = unknown> {
   readonly stack?: StackOp;
   /** Set if the op runs a command. */
   readonly command?: CommandOp;
+}
+
+/** Names of an object besides its key. For an action, those of the object that `undo` removes or, without it, that its request writes. */
+export interface Aliases {
+  /** Within one account, two resources that share one of these are one object. */
+  readonly exact: readonly string[];
+  /** Two that share one of these may be. */
+  readonly likely: readonly string[];
+  /** Its possible ids at the provider. */
+  readonly ids: readonly string[];
 }
 
 /** A generated line that adopts the resources in `keys` unchanged. `id` is a suggestion that the caller makes unique. */

@@ -4,6 +4,7 @@ import { hasDestroyCommand } from '../../model/ledger/command-entry.ts';
 import type { DriftItem } from '../../model/ledger/drift.ts';
 import { type Entry, isOneTimeEntry, type LedgerLine } from '../../model/ledger/entry.ts';
 import { identityHash } from '../../model/ledger/identity.ts';
+import { type Successors, successorsIn } from '../../model/ledger/successor.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { RunLine } from '../../model/run/run-line.ts';
 import { isPartialRun } from '../../model/run/selection.ts';
@@ -38,22 +39,30 @@ export function findOrphans(
   const drift: DriftItem[] = [];
   let unfinished: readonly Declaration[] | undefined;
   const recorded = new Map(ledger.map((line) => [line.line, line.entries]));
+  const searching = adaptersStillSearching(ports, lines, recorded);
   const isAwaited = (entry: Entry): boolean =>
-    unfinished?.some((one) => declaresKey(one, entry) || mayDeclare(one, recorded.get(one.line) ?? [], entry)) === true;
+    unfinished?.some((one) => declaresKey(one, entry) || mayDeclare(one, recorded.get(one.line) ?? [], entry)) ===
+      true ||
+    (!entry.orphan && searching.has(entry.adapter));
   let moved: ReadonlySet<string> | undefined;
+  let successors: Successors | undefined;
   for (const line of ledger) {
     const undeclared = unwantedIn(line, byId.get(line.line));
     if (undeclared.size === 0) continue;
     unfinished ??= unfinishedLines(ports, run, lines);
     moved ??= wantedWithoutEntry(lines, recorded);
+    successors ??= successorsIn(ports.registry, ledger);
+    const declared = successors;
     const next = line.entries.flatMap((entry): Entry[] => {
-      const { orphan: _orphan, ...declared } = entry;
-      if (moved?.has(identityHash(entry)) || awaitsHeir(entry, ledger, byId)) return [declared];
+      const { orphan: _orphan, ...wanted } = entry;
+      if (moved?.has(identityHash(entry)) || awaitsHeir(entry, ledger, byId)) return [wanted];
       return undeclared.has(identityHash(entry)) && !isAwaited(entry) ? orphaned(withAccount(entry, lines)) : [entry];
     });
     const marked = new Set(line.entries.filter((entry) => entry.orphan).map(identityHash));
     drift.push(
-      ...next.filter((entry) => entry.orphan).map((entry) => orphanDrift(line, entry, marked.has(identityHash(entry)))),
+      ...next
+        .filter((entry) => entry.orphan)
+        .map((entry) => orphanDrift(declared, line, entry, marked.has(identityHash(entry)))),
     );
     if (JSON.stringify(next) !== JSON.stringify(line.entries)) entries.set(line.line, next);
   }
@@ -89,6 +98,23 @@ function unfinishedLines(ports: Pick<Ports, 'registry'>, run: Run, lines: readon
     ({ spec, applied, result }) => !spec.redeploy && !observed.has((applied ?? result)?.status ?? ''),
   );
   return unfinished.map(({ spec }) => declarationOf(ports, contextOf(run), spec));
+}
+
+/**
+ * The adapters of new lines that may yet find a removed line's object under another key, as one that waits for `adopt` has. A line that
+ * failed does not count, because it may need that object to be pruned.
+ */
+function adaptersStillSearching(
+  { registry }: Pick<Ports, 'registry'>,
+  lines: readonly RunLine[],
+  recorded: ReadonlyMap<string, readonly Entry[]>,
+): ReadonlySet<string> {
+  const searching = lines.filter(({ spec, applied, result }) => {
+    const status = (applied ?? result)?.status ?? '';
+    const isOpen = ['blocked', 'skipped', 'waiting'].includes(status) && !recorded.get(spec.id)?.length;
+    return isOpen && registry.find(spec.adapter, spec.op)?.aliases !== undefined;
+  });
+  return new Set(searching.map(({ spec }) => spec.adapter));
 }
 
 /** The identities that a line declared in this run. Undefined if it did not get far enough to tell. */
@@ -137,8 +163,20 @@ const isFinal = (entry: Entry): boolean =>
   !hasDestroyCommand(entry);
 
 /** @param isRecorded whether an apply has recorded the orphan. Until then, a prune refuses it. */
-export function orphanDrift(line: Pick<LedgerLine, 'line'>, entry: Entry, isRecorded = true): DriftItem {
+export function orphanDrift(
+  declared: Successors,
+  { line }: Pick<LedgerLine, 'line'>,
+  entry: Entry,
+  isRecorded = true,
+): DriftItem {
   const resource = { key: entry.key, label: entry.label, ...(entry.id === undefined ? {} : { id: entry.id }) };
-  const message = `${entry.label} is no longer in the plan. ${isRecorded ? 'Run' : 'After the apply, run'} \`lockkeeper prune ${shellQuote(line.line)}\` to remove it.`;
-  return { kind: 'orphan', adapter: entry.adapter, op: entry.op, line: line.line, resource, message };
+  const forget = `run \`lockkeeper forget --orphans ${shellQuote(line)}\``;
+  const successor = isRecorded ? declared.possible(entry) : undefined;
+  const stack = isRecorded ? declared.importing(entry) : undefined;
+  const advice = successor
+    ? `Line ${successor.line} may manage the same object, so a prune keeps it. To stop managing it twice, ${forget}.`
+    : `${isRecorded ? 'Run' : 'After the apply, run'} \`lockkeeper prune ${shellQuote(line)}\` to remove it.`;
+  const unless = stack && !successor ? ` If line ${stack.line} has taken it over, ${forget} instead.` : '';
+  const message = `${entry.label} is no longer in the plan. ${advice}${unless}`;
+  return { kind: 'orphan', adapter: entry.adapter, op: entry.op, line, resource, message };
 }

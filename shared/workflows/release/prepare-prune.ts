@@ -6,6 +6,7 @@ import { endRun } from '../../lifecycle/finish/end-run.ts';
 import { takeLease } from '../../lifecycle/prepare/take-lease.ts';
 import { verifyLedgerComplete } from '../../lifecycle/prepare/verify-ledger.ts';
 import { isOrphan, type LedgerLine } from '../../model/ledger/entry.ts';
+import { successorsIn } from '../../model/ledger/successor.ts';
 import { keepsResources, type Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { idPattern } from '../../plan/schema.ts';
@@ -58,7 +59,10 @@ export async function preparePrune(ports: Ports, initial: Run): Promise<void> {
 /** Read-only, so no lease is needed. */
 async function showOrphans(ports: Ports, run: Run): Promise<void> {
   const ledger = await readLedger(ports.table, runScope(run));
-  const drift = ledger.flatMap((line) => line.entries.filter(isOrphan).map((entry) => orphanDrift(line, entry)));
+  const declared = successorsIn(ports.registry, ledger);
+  const drift = ledger.flatMap((line) =>
+    line.entries.filter(isOrphan).map((entry) => orphanDrift(declared, line, entry)),
+  );
   const finishedAt = isoNow(ports.clock);
   const report = ports.redactor.maskJson(
     buildReport(run, {

@@ -10,6 +10,7 @@ import { createdField, literalValue } from '../../params/created-fields.ts';
 import { noResource } from '../../params/no-resource.ts';
 import { invalid, manyValues } from '../../params/param.ts';
 import { entriesAt, literalAt, numbersAt, partAt, textAt, toJsonValue } from '../../params/value-tree.ts';
+import { actionAliases } from '../aliases.ts';
 import { httpOp } from '../api-block.ts';
 import type { SendOptions } from '../graphql.ts';
 import { rootField } from '../graphql-document.ts';
@@ -37,6 +38,7 @@ export const action: Op<undefined> = {
   valueParams: ['trigger', 'body', 'request.body'],
   defaults: (given) => withImplicitApi(validateActionParams(given)),
   action: { send, undo, sendUndo },
+  aliases: actionAliases,
 
   /** Describes the request as one change. Its hash is the trigger's hash, set once all values are known. */
   diff(given) {

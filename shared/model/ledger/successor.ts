@@ -1,0 +1,76 @@
+/** Finds the declared entry that manages an orphan's object under another key. Pure. */
+
+import { orUndefined } from '../../errors/or-undefined.ts';
+import { jsonEquals } from '../../json/json-value.ts';
+import type { StoredRequest } from '../op/kinds.ts';
+import type { Aliases, OpRegistry } from '../op/op.ts';
+import { undoRequestsOf } from './action-entry.ts';
+import { type Entry, isIntent, isOneTimeEntry, type LedgerLine } from './entry.ts';
+
+export interface Successor {
+  readonly line: string;
+  readonly entry: Entry;
+}
+
+export interface Successors {
+  /** The entry that stands for the orphan's object or, with `undo`, for what that request removes. */
+  certain(orphan: Entry, undo?: StoredRequest): Successor | undefined;
+  /** An entry that may stand for what removing the orphan would delete or overwrite. */
+  possible(orphan: Entry): Successor | undefined;
+  /** A stack that may have imported it. Only its tool knows what it holds. */
+  importing(orphan: Entry): Successor | undefined;
+}
+
+interface Named {
+  readonly entry: Entry;
+  /** Undefined if its op has one key for each object. */
+  readonly aliases: Aliases | undefined;
+}
+
+export function successorsIn(registry: OpRegistry, ledger: readonly LedgerLine[]): Successors {
+  /** @param requests undo requests. Undefined stands for the entry itself. */
+  const named = (entry: Entry, requests: readonly (StoredRequest | undefined)[]): Named => {
+    const op = registry.find(entry.adapter, entry.op);
+    // The entry's own job reports data that its op cannot read.
+    const all = requests.flatMap((undo) => orUndefined(() => op?.aliases?.(entry, undo)) ?? []);
+    const joined = (kind: keyof Aliases): string[] => all.flatMap((one) => one[kind]);
+    return { entry, aliases: all[0] && { exact: joined('exact'), likely: joined('likely'), ids: joined('ids') } };
+  };
+  const declared = ledger.flatMap(({ line, entries }) =>
+    entries
+      .filter((entry) => !entry.orphan && !isIntent(entry))
+      .map((entry) => ({ line, ...named(entry, [undefined, ...undoRequestsOf(entry.action)]) })),
+  );
+  const aliased = declared.filter(({ aliases }) => aliases);
+  const stacks = declared.filter(({ entry }) => entry.stack);
+  return {
+    certain(orphan, undo) {
+      const ours = named(orphan, [undo]);
+      return ours.aliases && aliased.find((theirs) => isSame(ours, theirs));
+    },
+    possible(orphan) {
+      if (isIntent(orphan) || orphan.stack || (isOneTimeEntry(orphan) && !orphan.action?.undo)) return undefined;
+      const ours = named(orphan, orphan.action ? undoRequestsOf(orphan.action) : [undefined]);
+      return (ours.aliases ? declared : aliased).find((theirs) => isSame(ours, theirs) || mayBeSame(ours, theirs));
+    },
+    importing: ({ stack, manual, command, sequence }) =>
+      stack || manual
+        ? undefined
+        : stacks.find(({ entry }) => entry.createdBy === 'adopted' || (command && entry.sequence > sequence)),
+  };
+}
+
+const overlap = (a: readonly string[] = [], b: readonly string[] = []): boolean => a.some((one) => b.includes(one));
+
+const isSame = (a: Named, b: Named): boolean =>
+  overlap(a.aliases?.exact, b.aliases?.exact) && jsonEquals(a.entry.account, b.entry.account);
+
+/** If the newer of the two is a resource that Lockkeeper created, it is another object. After a revert, the newer one is the orphan. */
+function mayBeSame(a: Named, b: Named): boolean {
+  const { action, createdBy } = a.entry.sequence > b.entry.sequence ? a.entry : b.entry;
+  const isLikely = overlap(a.aliases?.likely, b.aliases?.likely);
+  return action ? isLikely : createdBy === 'adopted' && (isLikely || overlap(idsOf(a), idsOf(b)));
+}
+
+const idsOf = ({ entry: { id, key }, aliases }: Named): readonly string[] =>
+  aliases?.ids ?? (id === undefined || id === key ? [] : [id]);
