@@ -278,7 +278,7 @@ async function recordFailedDestroy(
   }
   if (ran.outcome.did !== 'failed')
     throw new Error(`The tool job for line ${line.spec.id} returned a plan instead of destroying`);
-  const failure: ToolFailure = ran.outcome;
+  const failure = ran.outcome;
   if (line.spec.approved && (failure.cause === 'state-moved' || failure.cause === 'not-approved')) {
     await recordStale(ports, run, line.spec.id, failure.cause === 'state-moved' ? 'state' : 'drift');
     await endRecord(job, ran.record, undefined);
@@ -322,10 +322,15 @@ function whyNotRemovable(
 /** The files of a destroy are those of the last release, so editing them is not enough. */
 function destroyProblem(
   { run, line }: Pick<StackUndoContext, 'run' | 'line'>,
-  failure: ToolFailure,
+  failure: ToolFailure & Pick<ToolOutcome, 'observed'>,
   runner: RunnerReport,
 ): Problem {
   const problem = failureProblem(failure, runner, line);
+  // Pulumi fails like this once its stack is removed.
+  if (!failure.observed && (failure.cause === 'init-failed' || failure.cause === 'plan-failed')) {
+    const giveUp = `If the state is gone for good, delete the resources that remain yourself, then run ${forgetCommand(line.spec.id, run)}.`;
+    return { ...problem, hint: [problem.hint, giveUp].filter(Boolean).join(' ') };
+  }
   if (failure.cause !== 'source-unusable') return problem;
   return {
     ...problem,

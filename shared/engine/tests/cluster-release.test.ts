@@ -250,3 +250,23 @@ describe('a saved plan that an earlier run has applied', () => {
     }
   });
 });
+
+test('a plan during a first install does not take the release for somebody else’s', async () => {
+  const { harness, commit, releases } = openScope();
+  const { runner } = harness;
+  const { tool } = runner;
+  let installed: Awaited<ReturnType<typeof tool>> | undefined;
+  let plan: string | undefined;
+  const sha = commit([app]);
+  runner.tool = async (work, at) => {
+    if (work.do === 'plan') return tool(work, at);
+    const outcome = installed ?? (await tool(work, at));
+    if (releases.size === 0) return outcome;
+    installed = outcome;
+    plan ??= await harness.command({ commit: sha, ...preview, intent: 'plan' });
+    return (await harness.run(plan)).outcome === undefined ? 'works' : outcome;
+  };
+  await harness.command({ commit: sha, ...preview });
+  await harness.quiet();
+  expect(appOf(await harness.report(plan ?? ''))).toMatchObject({ status: 'unchanged' });
+});

@@ -179,6 +179,14 @@ describe.each([
     expect([lines[0]?.notes?.['destroyed'], kept]).toEqual(finding === 'is gone' ? [undefined, [text]] : [text, []]);
   });
 
+  test('a destroy that cannot read the state fails, and says how to give it up', async () => {
+    const { self, apply, destroy, problem, entries } = open(where);
+    await apply([net]);
+    self.runner.tool = () => ({ format: 1, toolOutput: '', ...toolFailed('plan-failed') });
+    expect((await problem(await destroy()))?.hint).toContain('lockkeeper forget net');
+    expect(entries()).toHaveLength(1);
+  });
+
   test('a destroy refuses a state that was replaced', async () => {
     const { self, apply, destroy, problem, live } = open(where);
     await apply([net]);
