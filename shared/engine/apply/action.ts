@@ -12,6 +12,7 @@ import type { ActionOp, StoredRequest } from '../../model/op/kinds.ts';
 import type { Outputs, ResourceChange } from '../../model/op/resource.ts';
 import type { LineResult } from '../../model/run/run-line.ts';
 import { compareFingerprints, type Fingerprint, fingerprint } from '../../secrets/fingerprint.ts';
+import { saveLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { listed } from '../../text/quoted.ts';
 import { isoNow } from '../../time/timestamps.ts';
 import type { ApplyContext, InspectContext } from '../inspect/context.ts';
@@ -19,7 +20,6 @@ import { emptyReading } from '../inspect/context.ts';
 import { isUnselectedLine, unselectedResult } from '../inspect/dashboard-selection.ts';
 import { effectOf, givenOutputs } from '../inspect/effects.ts';
 import { hideSecrets, secretInKey, shownChanges } from '../inspect/inspect.ts';
-import { replaceEntry } from './intents.ts';
 import { findOneTimeEntry } from './manual-step.ts';
 import { buildOneTimeEntry, recordOneTimeEntry } from './one-time-entry.ts';
 import { afterEdit, afterRequest, droppedNote, type OwedUndos, withoutUndo } from './owed-undos.ts';
@@ -136,21 +136,30 @@ const hasUndo = ({ params }: ApplyContext): boolean => params['undo'] !== undefi
 interface Attempt {
   readonly job: ApplyContext;
   readonly evaluation: ActionEvaluation;
-  readonly isRecorded: boolean;
+  /** The line's entries if the provider refuses the request. Absent if nothing was recorded. */
+  readonly ifRefused?: readonly Entry[];
 }
 
 /**
- * Records the request as one that may have run, in case no outcome is ever recorded. It may replace the effect of the last one, so the
- * trigger is dropped and a revert sends it again. Its undo request is stored, or that it cannot be built yet. Neither changes the
- * idempotency key.
+ * Records the request as one that may have run, in case no outcome is ever recorded. It may replace the effect of the line's last one, even
+ * with another method or path, so every trigger is dropped and a revert sends that one again. Its undo request is stored, or that it cannot
+ * be built yet. Neither changes the idempotency key.
  */
 async function recordAttempt(job: ApplyContext, action: ActionOp, evaluation: ActionEvaluation): Promise<Attempt> {
-  if (!hasUndo(job) && !evaluation.entry?.fingerprint) return { job, evaluation, isRecorded: false };
-  const owed = owedAfterRequest(job, evaluation, action.undo(job.params, {}) ?? 'unbuilt');
-  job.guard.beforeWrite(job.ports.timing.storeTimeout * 2);
-  const ledger = await save(job, unfinished(evaluation), evaluation.entry?.action ?? { run: job.run.id }, owed);
   const { from: _moved, ...inThisLine } = evaluation;
-  return { job: { ...job, ledger }, evaluation: inThisLine, isRecorded: true };
+  const own = evaluation.entry;
+  const before = own && !job.ledger.entries.includes(own) ? [...job.ledger.entries, own] : job.ledger.entries;
+  if (!hasUndo(job) && !before.some((entry) => entry.action && entry.fingerprint)) return { job, evaluation };
+  const owed = owedAfterRequest(job, evaluation, action.undo(job.params, {}) ?? 'unbuilt');
+  const untriggered = { ...job, ledger: { ...job.ledger, entries: job.ledger.entries.map(withoutTrigger) } };
+  job.guard.beforeWrite(job.ports.timing.storeTimeout * 2);
+  const ledger = await save(untriggered, unfinished(evaluation), own?.action ?? { run: job.run.id }, owed);
+  return { job: { ...job, ledger }, evaluation: inThisLine, ifRefused: before };
+}
+
+function withoutTrigger(entry: Entry): Entry {
+  const { fingerprint: _trigger, ...rest } = entry;
+  return entry.action ? rest : entry;
 }
 
 const unfinished = (evaluation: ActionEvaluation): Parameters<typeof save>[1] => ({
@@ -159,7 +168,7 @@ const unfinished = (evaluation: ActionEvaluation): Parameters<typeof save>[1] =>
   outputs: {},
 });
 
-async function send({ job, evaluation, isRecorded }: Attempt, action: ActionOp): Promise<Outputs> {
+async function send({ job, evaluation, ifRefused }: Attempt, action: ActionOp): Promise<Outputs> {
   try {
     return (await action.send(job.params, job.call, idempotencyKey(job, evaluation))) ?? {};
   } catch (thrown) {
@@ -167,7 +176,8 @@ async function send({ job, evaluation, isRecorded }: Attempt, action: ActionOp):
       const undo = action.undo(job.params, withoutSecrets(job, thrown.outputs)) ?? 'unbuilt';
       const ran = { ...evaluation.entry?.action, run: job.run.id };
       await save(job, unfinished(evaluation), ran, owedAfterRequest(job, evaluation, undo));
-    } else if (isRecorded && !mayHaveRun(thrown)) await replaceEntry(job, evaluation.identity, evaluation.entry);
+    } else if (ifRefused && !mayHaveRun(thrown))
+      await saveLedgerLine(job.ports, job.scope, job.lease, job.run.id, job.ledger, { entries: ifRefused });
     throw thrown;
   }
 }

@@ -132,7 +132,7 @@ function hasTarget(
 /** A variable that says where a stack is, not what it makes. */
 const place = /region|zone|location|env|stage|project|account|profile|branch|cluster|namespace|version|^pr/i;
 
-/** For a resource or stack: whether the teardown has its name, or the value of one of the stack's variables. */
+/** For a resource, action or stack: whether the teardown has its name, or the value of one of the stack's variables. */
 export function namesResource(ports: WorkerPorts, ours: Opened, entry: Entry): boolean {
   const { key, label, id } = entry;
   const target = targetOf(ours.teardown, ours.given, ours.scripts);

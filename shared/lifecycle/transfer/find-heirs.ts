@@ -7,7 +7,7 @@ import { compareWithCommand, namesResource, openTeardown } from '../../engine/co
 import { settleCommand } from '../../engine/commands/teardowns.ts';
 import { readHold } from '../../engine/remove/release.ts';
 import type { Problem } from '../../errors/error.ts';
-import { type Entry, isOneTimeEntry, type LedgerLine } from '../../model/ledger/entry.ts';
+import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
 import { possibleTeardowns, teardownsOf } from '../../model/ledger/teardown.ts';
 import type { LiveResource } from '../../model/op/resource.ts';
 import type { Run } from '../../model/run/run.ts';
@@ -126,6 +126,6 @@ async function findProvider(
   return { similar: [...similar] };
 }
 
-/** A resource or stack that existed when the command first ran is not what the command made. */
+/** A resource, stack or action that existed when the command first ran is not what the command made. */
 const mayReplace = (resource: Entry, command: Entry): boolean =>
-  !isOneTimeEntry(resource) && resource.run !== command.run && resource.sequence > command.sequence;
+  !resource.manual && resource.run !== command.run && resource.sequence > command.sequence;

@@ -17,8 +17,8 @@ export interface Successors {
   certain(orphan: Entry, undo?: StoredRequest): Successor | undefined;
   /** An entry that may stand for what removing the orphan would delete or overwrite. */
   possible(orphan: Entry): Successor | undefined;
-  /** A stack that may have imported it. Only its tool knows what it holds. */
-  importing(orphan: Entry): Successor | undefined;
+  /** An entry that cannot be compared with it, but may have taken it over: a stack, or another op in its own line. */
+  unknown(orphan: Entry, line: string): Successor | undefined;
 }
 
 interface Named {
@@ -43,6 +43,7 @@ export function successorsIn(registry: OpRegistry, ledger: readonly LedgerLine[]
   );
   const aliased = declared.filter(({ aliases }) => aliases);
   const stacks = declared.filter(({ entry }) => entry.stack);
+  const byLine = Map.groupBy(declared, ({ line }) => line);
   return {
     certain(orphan, undo) {
       const ours = named(orphan, [undo]);
@@ -53,10 +54,12 @@ export function successorsIn(registry: OpRegistry, ledger: readonly LedgerLine[]
       const ours = named(orphan, orphan.action ? undoRequestsOf(orphan.action) : [undefined]);
       return (ours.aliases ? declared : aliased).find((theirs) => isSame(ours, theirs) || mayBeSame(ours, theirs));
     },
-    importing: ({ stack, manual, command, sequence }) =>
-      stack || manual
-        ? undefined
-        : stacks.find(({ entry }) => entry.createdBy === 'adopted' || (command && entry.sequence > sequence)),
+    unknown({ adapter, stack, manual, command, sequence }, line) {
+      const mayImport = ({ entry }: Successor): boolean =>
+        !stack && (entry.createdBy === 'adopted' || (command !== undefined && entry.sequence > sequence));
+      const [inLine] = byLine.get(line) ?? [];
+      return manual ? undefined : inLine && inLine.entry.adapter !== adapter ? inLine : stacks.find(mayImport);
+    },
   };
 }
 

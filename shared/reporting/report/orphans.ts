@@ -172,11 +172,11 @@ export function orphanDrift(
   const resource = { key: entry.key, label: entry.label, ...(entry.id === undefined ? {} : { id: entry.id }) };
   const forget = `run \`lockkeeper forget --orphans ${shellQuote(line)}\``;
   const successor = isRecorded ? declared.possible(entry) : undefined;
-  const stack = isRecorded ? declared.importing(entry) : undefined;
+  const other = isRecorded ? declared.unknown(entry, line) : undefined;
   const advice = successor
     ? `Line ${successor.line} may manage the same object, so a prune keeps it. To stop managing it twice, ${forget}.`
     : `${isRecorded ? 'Run' : 'After the apply, run'} \`lockkeeper prune ${shellQuote(line)}\` to remove it.`;
-  const unless = stack && !successor ? ` If line ${stack.line} has taken it over, ${forget} instead.` : '';
+  const unless = other && !successor ? ` If line ${other.line} has taken it over, ${forget} instead.` : '';
   const message = `${entry.label} is no longer in the plan. ${advice}${unless}`;
   return { kind: 'orphan', adapter: entry.adapter, op: entry.op, line, resource, message };
 }
