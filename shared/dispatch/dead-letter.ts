@@ -6,6 +6,7 @@ import { RetryLater } from '../errors/retry-later.ts';
 import { storeCommandResult } from '../intake/cli/command-step.ts';
 import { closeClick } from '../intake/slack/close-click.ts';
 import { isJobOpen } from '../model/iac/tool-record.ts';
+import { openJobOf } from '../model/ledger/codec.ts';
 import { isIdle, isPlanning, isRollingBack, type Phase, phaseTraits } from '../model/phase/phase.ts';
 import type { Run } from '../model/run/run.ts';
 import { isCancelled } from '../model/run/run.ts';
@@ -15,7 +16,6 @@ import { runScope } from '../model/run/run-scope.ts';
 import { equal } from '../ports/condition.ts';
 import type { BasePorts, Ports } from '../runtime/ports.ts';
 import { longestCrashLoop } from '../runtime/wait-limits.ts';
-import { readLedgerLine } from '../store/ledger/ledger-line.ts';
 import { deleteRunSecrets } from '../store/runs/delete-secrets.ts';
 import { completeLine, isReplacedPoll, queueLines, queueStep, readOpenWork } from '../store/runs/phase.ts';
 import { logEvent } from '../store/runs/run-log.ts';
@@ -23,14 +23,14 @@ import {
   claimLine,
   claimStep,
   freedStep,
+  readIntactLine,
+  readIntactLinesOfRound,
   readIntactRun,
-  readLinesOfRound,
-  readRunLine,
   saveLine,
   saveRun,
 } from '../store/runs/run-store.ts';
 import { markUnpublished } from '../store/runs/unpublished.ts';
-import { isClickId, isCommandId, runKey } from '../table/keys.ts';
+import { isClickId, isCommandId, ledgerKey, runKey } from '../table/keys.ts';
 import { write } from '../table/write.ts';
 import { failedResult, stopIfFailed } from './failed-line.ts';
 
@@ -50,7 +50,7 @@ const retrySeconds = 10;
 export async function handleDeadLine(ports: BasePorts, message: LineMessage, cause?: Problem): Promise<void> {
   const problem = cause ?? retriesExhausted(`The job of line ${message.line}`);
   const run = await readIntactRun(ports.table, message.run);
-  const line = await readRunLine(ports.table, message.run, message.line);
+  const line = await readIntactLine(ports.table, message.run, message.line);
   if (
     !run ||
     !line ||
@@ -89,7 +89,7 @@ export async function handleDeadLine(ports: BasePorts, message: LineMessage, cau
 /** Whether the line has started a tool job that is within its deadline. A cancelled run does not wait for it. */
 async function waitsForTool({ table, clock }: BasePorts, run: Run, line: RunLine): Promise<boolean> {
   if (!usesToolJob(line.spec) || isCancelled(run)) return false;
-  const record = isPlanning(line) ? line.tool : (await readLedgerLine(table, runScope(run), line.spec.id))?.external;
+  const record = isPlanning(line) ? line.tool : openJobOf(await table.get(ledgerKey(runScope(run), line.spec.id)));
   if (!isJobOpen(record) || record.job === undefined) return false;
   const isOwn = record.run === run.id && record.round === line.round && record.phase === line.phase;
   return isOwn && clock.now() <= record.deadline;
@@ -133,7 +133,7 @@ export async function handleDeadStep(ports: BasePorts, message: ControlMessage):
 }
 
 async function hasLineWithTool(ports: BasePorts, run: Run): Promise<boolean> {
-  for (const line of await readLinesOfRound(ports.table, run))
+  for (const line of await readIntactLinesOfRound(ports.table, run))
     if (line.phase === run.phase && !line.result && (await waitsForTool(ports, run, line))) return true;
   return false;
 }

@@ -1,3 +1,4 @@
+import { controlFormat } from '../../events/control-format.ts';
 import type { LineMessage } from '../../events/line-message.ts';
 import { together } from '../async/together.ts';
 import { withoutSecretNames } from '../engine/inspect/effects.ts';
@@ -6,14 +7,14 @@ import { decryptLineOutputs, encryptOutputs } from '../engine/values/encrypted-o
 import { emptyResult } from '../engine/values/job-outcomes.ts';
 import { decryptRunSecrets, type RunSecrets } from '../engine/values/run-secrets.ts';
 import { isPermanent, requestOf } from '../errors/details.ts';
-import { problemOf } from '../errors/error.ts';
+import { hasCode, problemOf } from '../errors/error.ts';
 import { RetryLater } from '../errors/retry-later.ts';
 import { busySeconds, deferIfPaused, runsTool } from '../lifecycle/control/busy-provider.ts';
 import type { Scalar } from '../model/config/plan.ts';
 import { isPlanning } from '../model/phase/phase.ts';
 import type { Run } from '../model/run/run.ts';
 import { appliesPlan } from '../model/run/run-kind.ts';
-import type { JobOutcome, LineResult, Requeue, RunLine } from '../model/run/run-line.ts';
+import { type JobOutcome, type LineResult, type Requeue, type RunLine, usesToolJob } from '../model/run/run-line.ts';
 import { ResponseLost } from '../ports/table.ts';
 import { maskedResult } from '../reporting/report/mask-lines.ts';
 import { maskProblem } from '../runtime/line-call.ts';
@@ -25,11 +26,19 @@ import { limitDeployWait } from '../store/runs/deploy-wait.ts';
 import type { DetailPorts } from '../store/runs/detail.ts';
 import { detachResult, withApproved } from '../store/runs/line-detail.ts';
 import { completeLine, isReplacedPoll, queuePoll } from '../store/runs/phase.ts';
-import { claimLine, readIntactRun, readRunLine, saveLine, savePlannedLine } from '../store/runs/run-store.ts';
+import {
+  claimLine,
+  readIntactLine,
+  readIntactRun,
+  readRunLine,
+  saveLine,
+  savePlannedLine,
+} from '../store/runs/run-store.ts';
 import { secondsUntil } from '../time/timestamps.ts';
 import { failedResult, failedStatus, stopIfFailed } from './failed-line.ts';
 import { withParentHint } from './parent-hint.ts';
 import { readForLine } from './read-for-line.ts';
+import { isToolRunning } from './running-tool.ts';
 import { withSimulatorHint } from './simulator-hint.ts';
 
 /** The longest requeue delay in seconds: a third of the lease duration, capped at the SQS maximum. */
@@ -41,7 +50,21 @@ const longestDelay = ({ timing }: Pick<Ports, 'timing'>, { settings: { leaseTtlM
  * after claiming the line, so an earlier stop is always seen.
  * @throws RetryLater if the message must be redelivered.
  */
-export async function workLine(base: WorkerPorts, message: LineMessage): Promise<void> {
+export async function workLine(ports: WorkerPorts, message: LineMessage): Promise<void> {
+  try {
+    await deliverLine(ports, message);
+  } catch (error) {
+    const { run, line, group } = message;
+    if (!hasCode(error, 'RECEIPT_CORRUPT') || (await readIntactLine(ports.table, run, line))) throw error;
+    const current = await readIntactRun(ports.table, run);
+    if (!current || !isSameWork(current, message)) return;
+    // No redelivery can heal the line's own item, and it can take no result. The controller fails the run.
+    ports.log.error('a job failed permanently', { run, line, code: 'RECEIPT_CORRUPT', why: problemOf(error).message });
+    await ports.queues.control({ format: controlFormat.wake, run, group });
+  }
+}
+
+async function deliverLine(base: WorkerPorts, message: LineMessage): Promise<void> {
   const ports = { ...base, sensitiveOutputs: new Map<string, Scalar>() };
   const line = await readRunLine(ports.table, message.run, message.line);
   if (!line || !isSameWork(line, message) || isReplacedPoll(line, message)) return;
@@ -54,8 +77,24 @@ export async function workLine(base: WorkerPorts, message: LineMessage): Promise
   if (claimed.result) return stopAndComplete(ports, run, claimed, claimed.result);
   const outcome = await workOrReleaseClaim({ ...ports, table }, run, claimed);
   if ('later' in outcome) return requeue(ports, run, claimed, outcome);
+  if (await waitsBesideDamage(ports, run, claimed, outcome.result))
+    return requeue(ports, run, claimed, { later: Math.min(toolPollSeconds, longestDelay(ports, run)) });
   await finish(ports, run, claimed, outcome);
 }
+
+const toolPollSeconds = 10;
+
+/** A damaged item fails a line only once its tool has ended. Otherwise the tool would go on after the run has ended. */
+const waitsBesideDamage = async (
+  ports: WorkerPorts,
+  run: Run,
+  { spec }: RunLine,
+  { problem }: LineResult,
+): Promise<boolean> =>
+  problem?.code === 'RECEIPT_CORRUPT' &&
+  usesToolJob(spec) &&
+  !isPlanning(run) &&
+  (await isToolRunning(ports, run, spec.id));
 
 // mutation-point: line.same-phase
 const isSameWork = (at: { round: number; phase: string }, message: LineMessage): boolean =>

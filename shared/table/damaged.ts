@@ -1,4 +1,5 @@
-import { codedError, LockkeeperError } from '../errors/error.ts';
+import { hasCode, LockkeeperError, type Problem } from '../errors/error.ts';
+import { absent, type Condition, equal, present } from '../ports/condition.ts';
 import type { Item } from '../ports/table.ts';
 
 /** Refuses a record that a newer version wrote. @param newest the newest format that this version reads. */
@@ -25,8 +26,30 @@ export function assertReadableItem(
   const format = item['format'] ?? 1;
   if (typeof format === 'number') rejectNewerFormat(what, format, newest);
   if (typeof format !== 'number' || format < 1 || !isValid(item)) {
-    throw codedError('RECEIPT_CORRUPT', `${what} is damaged: required fields are missing or invalid.`, hint);
+    throw new LockkeeperError(damagedProblem(what, hint));
   }
+}
+
+export const damagedProblem = (what: string, hint?: string): Problem & { readonly details?: never } => ({
+  code: 'RECEIPT_CORRUPT',
+  message: `${what} is damaged: required fields are missing or invalid.`,
+  ...(hint !== undefined && { hint }),
+});
+
+/** For a reader that can do without a damaged item. An item of a newer format still throws. */
+export function unlessDamaged<T>(read: () => T): T | undefined {
+  try {
+    return read();
+  } catch (error) {
+    if (hasCode(error, 'RECEIPT_CORRUPT')) return undefined;
+    throw error;
+  }
+}
+
+/** Holds while the item is as it was read. A damaged one may have no `writeId` to compare. */
+export function unchangedSince(before: Item | undefined): Condition {
+  if (!before) return absent;
+  return typeof before['writeId'] === 'string' ? equal('writeId', before['writeId']) : present;
 }
 
 export const isText = (value: unknown): value is string => typeof value === 'string' && value !== '';

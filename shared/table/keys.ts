@@ -52,6 +52,9 @@ export const ledgerKey = (scope: string, line: string): Key => ({
   sk: `${ledgerPrefix}${encodePart(line)}`,
 });
 
+/** The line id that follows the prefix of a sort key. It holds even if the item is damaged. */
+export const lineOfKey = ({ sk }: Key, prefix: string): string => decodeURIComponent(sk.slice(prefix.length));
+
 /** A user's override for one line (`lift` allows adoption). Not fenced, and separate from the ledger. */
 export const overrideKey = (scope: string, kind: 'accept' | 'lift' | 'confirm', line: string): Key => ({
   pk: scopePartition(scope),

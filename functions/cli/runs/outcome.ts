@@ -3,7 +3,7 @@ import { definedFields } from '../../../shared/json/defined-fields.ts';
 import type { RunReport } from '../../../shared/model/run/report.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
 import { runScope } from '../../../shared/model/run/run-scope.ts';
-import { isLive, type Lease, readLease } from '../../../shared/store/lease/lease.ts';
+import { isLive, type Lease, readIntactLease } from '../../../shared/store/lease/lease.ts';
 import { isoTime } from '../../../shared/time/timestamps.ts';
 import type { Invocation } from '../model/input.ts';
 import type { RecoverableSession, Store } from '../model/session.ts';
@@ -50,7 +50,7 @@ export async function planFacts(store: Store, run: Run): Promise<PlanFacts | und
   const { request, plan } = run;
   const { protects = [] } = run.settings;
   if (request.intent !== 'plan' || plan.hash === undefined) return undefined;
-  const lock = lockOf(await readLease(store, runScope(run)), store.clock.now());
+  const lock = lockOf(await readIntactLease(store, runScope(run)), store.clock.now());
   const source = definedFields({ fromBranch: request.options.fromBranch });
   return { planHash: plan.hash, requiresApproval: protects.length > 0, protects, ...source, lock };
 }

@@ -12,7 +12,7 @@ import { readApprovalRequest } from '../../../shared/store/approvals/approval-re
 import { readDecisions } from '../../../shared/store/approvals/decision.ts';
 import { findActiveFreeze } from '../../../shared/store/freezes/active-freeze.ts';
 import { queueStep } from '../../../shared/store/runs/phase.ts';
-import { readIntactRun, readRun, readRunLines } from '../../../shared/store/runs/run-store.ts';
+import { readIntactLines, readIntactRun, readRun } from '../../../shared/store/runs/run-store.ts';
 import type { Progress } from '../model/context.ts';
 import type { Invocation } from '../model/input.ts';
 import { Interrupted, throwIfInterrupted } from '../model/interrupted.ts';
@@ -201,7 +201,7 @@ function phaseLabel(run: Run): string {
 }
 
 async function linesOfPhase({ store }: Session, run: Run): Promise<RunLine[]> {
-  return (await readRunLines(store.table, run.id)).filter(
+  return (await readIntactLines(store.table, run.id)).filter(
     (line) => isPlanLine(line) && line.round === run.round && line.phase === run.phase,
   );
 }

@@ -16,6 +16,15 @@ export async function loadRunReport(
 ): Promise<RunReport> {
   const { objects } = store;
   const stored = run.progress.report === undefined ? undefined : await objects.get(run.progress.report);
+  // A run that could not be finalized has only its reason.
+  if (!stored && run.phase === 'done' && run.progress.problem?.code === 'RECEIPT_CORRUPT') {
+    const { message, hint } = run.progress.problem;
+    throw codedError(
+      'RECEIPT_CORRUPT',
+      `Run ${run.id.slice(0, 12)} has ended as failed, without a report. ${message}`,
+      hint,
+    );
+  }
   if (!stored) throw codedError('NOT_FOUND', `Run ${run.id} has no report: it is ${phaseLabels[run.phase]}.`);
   const report = withPreviews(parseReport(stored.body, run.id), run.progress.previews);
   if (run.approval.review) return withApprovalProgress(report, run.approval);

@@ -1,7 +1,7 @@
-import { isValidLedgerLine } from '../../model/ledger/codec.ts';
 import { hasDestroyCommand } from '../../model/ledger/command-entry.ts';
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
 import { identityHash } from '../../model/ledger/identity.ts';
+import { isValidLedgerLine } from '../../model/ledger/stored-shape.ts';
 import { possibleTeardowns } from '../../model/ledger/teardown.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { LineResult, RunLine } from '../../model/run/run-line.ts';

@@ -5,7 +5,7 @@ import { runScope } from '../../model/run/run-scope.ts';
 import { readClaimByHash } from '../../store/lease/claim.ts';
 import { isLive, readLease } from '../../store/lease/lease.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
-import { readRunLine } from '../../store/runs/run-store.ts';
+import { readIntactLine } from '../../store/runs/run-store.ts';
 import type { StackContext } from './job.ts';
 
 /**
@@ -27,7 +27,7 @@ async function applyingRun({ ports, run }: StackContext, scope: string, stack?: 
   for (const { line, external } of await readLedger(ports.table, scope)) {
     if (!isJobOpen(external) || (stack !== undefined && external.stack !== stack)) continue;
     // A line that is itself trying to get the lock does not hold it.
-    if ((await readRunLine(ports.table, external.run, line))?.lockWait?.holder === undefined) return external.run;
+    if ((await readIntactLine(ports.table, external.run, line))?.lockWait?.holder === undefined) return external.run;
   }
   return undefined;
 }

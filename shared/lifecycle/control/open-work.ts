@@ -2,8 +2,9 @@ import type { Run } from '../../model/run/run.ts';
 import { type RunLine, usesToolJob } from '../../model/run/run-line.ts';
 import { publishLockWaits } from '../../reporting/publish/publish.ts';
 import type { BasePorts, Ports } from '../../runtime/ports.ts';
-import { completeLine, queueLines } from '../../store/runs/phase.ts';
-import { readLinesOfRound } from '../../store/runs/run-store.ts';
+import { completeLine, type OpenWork, queueLines } from '../../store/runs/phase.ts';
+import { readIntactLinesOfRound } from '../../store/runs/run-store.ts';
+import { closeDamagedWork, repairOpenWork } from './damaged-work.ts';
 
 /** A poll's number is the time at which it is due. After this much longer, its message may be lost. */
 const latePollMs = 60_000;
@@ -12,12 +13,16 @@ const latePollMs = 60_000;
 export async function requeueOpenWork(
   ports: BasePorts & Pick<Ports, 'codeHost' | 'redactor' | 'mode'>,
   run: Run,
-  open: readonly { line: string; after: readonly string[] }[],
+  stored: readonly OpenWork[],
 ): Promise<void> {
-  const lines = (await readLinesOfRound(ports.table, run)).filter((line) => line.phase === run.phase);
+  const lines = (await readIntactLinesOfRound(ports.table, run)).filter((line) => line.phase === run.phase);
+  const open = await repairOpenWork(ports, run, stored, lines);
   await publishLockWaits(ports, run, lines);
   const finished = lines.filter((line) => line.result !== undefined);
   const holding = new Set(open.flatMap((work) => [work.line, ...work.after]));
+  const intact = new Set(lines.map((line) => line.spec.id));
+  const [damaged, ...more] = [...holding].filter((line) => !intact.has(line));
+  if (damaged !== undefined) await closeDamagedWork(ports, run, open, [damaged, ...more]);
   // mutation-point: phase.repeat-tails
   for (const line of finished.filter((one) => holding.has(one.spec.id))) await completeLine(ports, run, line);
   const now = ports.clock.now();

@@ -10,7 +10,7 @@ import type { RunLine } from '../../model/run/run-line.ts';
 import { addressOfLine } from '../../plan/preview-address.ts';
 import { republish } from '../../reporting/publish/republish.ts';
 import type { Ports } from '../../runtime/ports.ts';
-import { readLinesOfRound, saveRun } from '../../store/runs/run-store.ts';
+import { readIntactLinesOfRound, saveRun } from '../../store/runs/run-store.ts';
 import { markUnpublished } from '../../store/runs/unpublished.ts';
 import { paramsForPoll, readOnlyCall } from './poll-deployment.ts';
 
@@ -70,7 +70,7 @@ export const keepsWatching = ({ clock }: Pick<Ports, 'clock'>, run: Run, lines: 
 /** For a run that waits for something else, such as a manual step. */
 export async function watchAddressesOfWaitingRun(ports: Ports, waiting: Run): Promise<void> {
   if (waiting.timers.watchUntil === undefined) return;
-  const lines = await readLinesOfRound(ports.table, waiting);
+  const lines = await readIntactLinesOfRound(ports.table, waiting);
   const run = await showNewAddresses(ports, waiting, lines);
   if (run && !keepsWatching(ports, run, lines)) await saveRun(ports, run, {}, ['timers.watchUntil', 'since']);
 }

@@ -12,7 +12,7 @@ import { runScope } from '../../model/run/run-scope.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readHead } from '../../store/ledger/head.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
-import { readLinesOfRound, saveRun } from '../../store/runs/run-store.ts';
+import { readIntactLinesOfRound, saveRun } from '../../store/runs/run-store.ts';
 import { readOnlyCall } from './poll-deployment.ts';
 import { retryRun } from './retry.ts';
 import { keepsWatching, showNewAddresses } from './watch-address.ts';
@@ -22,7 +22,7 @@ export async function watchRedeploy(ports: Ports, ended: Run): Promise<void> {
   const { watchUntil } = ended.timers;
   if (watchUntil === undefined || ended.outcome !== 'complete') return;
   const isLatest = (await readHead(ports.table, runScope(ended)))?.settled?.run === ended.id;
-  const lines = isLatest ? await readLinesOfRound(ports.table, ended) : [];
+  const lines = isLatest ? await readIntactLinesOfRound(ports.table, ended) : [];
   const statuses = lines.some(({ result }) => result?.buildPending) ? await statusesOf(ports, ended, lines) : [];
   if (statuses.includes('outdated')) {
     // Permission to overwrite drift was given for the first run only.

@@ -16,7 +16,7 @@ import { dropOpenRuns } from '../../store/ledger/head.ts';
 import { countManagedResources } from '../../store/ledger/managed.ts';
 import { withDetails } from '../../store/runs/line-detail.ts';
 import { storeReport } from '../../store/runs/reports.ts';
-import { readLinesOfRound } from '../../store/runs/run-store.ts';
+import { readIntactLinesOfRound } from '../../store/runs/run-store.ts';
 import { isoNow, isoTime } from '../../time/timestamps.ts';
 import { finalizeAs, hasApplied } from './close-early.ts';
 import { endRun } from './end-run.ts';
@@ -52,7 +52,7 @@ async function endWithoutReceipt(
   status: RunStatus,
   counted: readonly Decision[],
 ): Promise<void> {
-  const lines = await withDetails(ports, await readLinesOfRound(ports.table, run));
+  const lines = await withDetails(ports, await readIntactLinesOfRound(ports.table, run));
   const managed = await countManagedResources(ports, run);
   const decisions = reportedDecisions(counted);
   const finishedAt = isoNow(ports.clock);

@@ -9,7 +9,7 @@ import { countManagedResources } from '../../store/ledger/managed.ts';
 import { deleteRunSecrets } from '../../store/runs/delete-secrets.ts';
 import { withDetails } from '../../store/runs/line-detail.ts';
 import { storeReport } from '../../store/runs/reports.ts';
-import { readRunLines, saveRun } from '../../store/runs/run-store.ts';
+import { readIntactLines, saveRun } from '../../store/runs/run-store.ts';
 import { isoNow } from '../../time/timestamps.ts';
 
 /**
@@ -22,7 +22,7 @@ export async function endWaiting(
   status: 'superseded' | 'cancelled',
   problem: Problem | undefined,
 ): Promise<boolean> {
-  const lines = (await readRunLines(ports.table, run.id)).filter((line) => line.round === run.round);
+  const lines = (await readIntactLines(ports.table, run.id)).filter((line) => line.round === run.round);
   const managed = await countManagedResources(ports, run);
   const reason = problem ? { problem } : {};
   const report = buildReport(run, {

@@ -7,6 +7,7 @@ import type { Ports } from '../../runtime/ports.ts';
 import { isAccountedFor, type KeyUse, keyUses } from '../../secrets/key-ring.ts';
 import { keyRecordKey, keysOfScope, listScopes, readKeyRecord } from '../../store/keys/key-use.ts';
 import { everyRepository } from '../../store/repositories/known-repository.ts';
+import { unchangedSince } from '../../table/damaged.ts';
 import { inBatches } from '../../table/in-batches.ts';
 import { write } from '../../table/write.ts';
 
@@ -32,7 +33,9 @@ export async function verifyKeys(ports: Pick<Ports, 'table' | 'keys' | 'ids'>, r
   if (run.request.intent === 'recover' || (recorded && keyUses.every((use) => recorded[use] === keys[use].id))) return;
   if (!recorded) await verifyOtherScopes(ports, run);
   const put = { format: 1, fingerprint: keys.fingerprint.id, sealing: keys.sealing.id };
-  await write(ports, keyRecordKey, { put }, recorded ? equal('writeId', recorded.writeId) : absent);
+  const result = await write(ports, keyRecordKey, { put }, recorded ? equal('writeId', recorded.writeId) : absent);
+  const isDamaged = !result.won && !recorded && !(await readKeyRecord(table));
+  if (isDamaged) await write(ports, keyRecordKey, { put }, unchangedSince(result.found));
 }
 
 /** One known key is enough: older versions allowed replacing a key, so an idle scope may name another. */

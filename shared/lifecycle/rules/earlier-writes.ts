@@ -5,8 +5,8 @@
 
 import { LockkeeperError } from '../../errors/error.ts';
 import type { Declaration } from '../../model/approval/plan-facts.ts';
-import { isValidLedgerLine } from '../../model/ledger/codec.ts';
 import { type Entry, entryOf } from '../../model/ledger/entry.ts';
+import { isValidLedgerLine } from '../../model/ledger/stored-shape.ts';
 import type { Run } from '../../model/run/run.ts';
 import { type LineSpec, usesToolJob } from '../../model/run/run-line.ts';
 import { runAddress } from '../../model/run/run-scope.ts';

@@ -18,7 +18,8 @@ import { receiptsOf } from '../../store/receipts/chain.ts';
 import type { LatestReceipt } from '../../store/receipts/receipt.ts';
 import { everyRepository } from '../../store/repositories/known-repository.ts';
 import { queueStep } from '../../store/runs/phase.ts';
-import { freeStep, readRunLine } from '../../store/runs/run-store.ts';
+import { freeStep, readIntactLine } from '../../store/runs/run-store.ts';
+import { unchangedSince } from '../../table/damaged.ts';
 import { inBatches } from '../../table/in-batches.ts';
 import { derivedUsesKey, type ScopeAddress, scopeAddress, scopeKey, scopePath } from '../../table/keys.ts';
 import { write } from '../../table/write.ts';
@@ -29,8 +30,9 @@ export async function hasDerivedUses({ table }: Pick<Ports, 'table'>, run: Run):
   return doneIn(await table.get(derivedUsesKey)).has(run.repository.id);
 }
 
+/** Damaged progress counts as none, since deriving is safe to repeat. */
 const doneIn = (progress: Item | undefined): ReadonlySet<string> =>
-  (progress?.['done'] ?? new Set()) as ReadonlySet<string>;
+  progress?.['done'] instanceof Set ? progress['done'] : new Set();
 
 /** Runs `step` once the uses of every known repository are recorded. Until then each step derives some, and queues the next. */
 export async function withDerivedUses(ports: Ports, run: Run, step: () => Promise<void>): Promise<void> {
@@ -44,6 +46,8 @@ async function deriveUses(ports: Ports, run: Run): Promise<boolean> {
   const progress = await ports.table.get(derivedUsesKey);
   const done = doneIn(progress);
   if (done.has(run.repository.id)) return true;
+  if (progress?.['done'] !== undefined && done.size === 0)
+    await write(ports, derivedUsesKey, { remove: ['done'] }, unchangedSince(progress));
   const until = ports.clock.now() + ports.timing.functionTimeout / 2;
   const repositories = [
     ...new Set([...(await everyRepository(ports.table)).map(({ id }) => id), run.repository.id]),
@@ -144,7 +148,7 @@ async function identitiesOf(
   { receipt, line, key }: Reliance,
   everyEntry: () => Promise<Entry[]>,
 ): Promise<Identity[]> {
-  const ran = await readRunLine(ports.table, receipt.run, line.id);
+  const ran = await readIntactLine(ports.table, receipt.run, line.id);
   if (key === undefined) return stacksOf(ports, scope, line, ran?.result?.stack?.key);
   const account = ran?.spec.account ?? ran?.result?.account;
   if (account) return [{ adapter: line.adapter, account, key }];

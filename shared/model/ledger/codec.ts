@@ -1,9 +1,10 @@
 import { codec } from '../../json/codec.ts';
-import { isPlainMap } from '../../json/json-value.ts';
 import type { Item } from '../../ports/table.ts';
-import { assertReadableItem, isNumber, isText } from '../../table/damaged.ts';
+import { assertReadableItem } from '../../table/damaged.ts';
 import { scopeText } from '../../table/keys.ts';
+import { isJobOpen, type ToolRecord } from '../iac/tool-record.ts';
 import type { Entry, LedgerLine } from './entry.ts';
+import { isToolRecord, isValidLedgerLine } from './stored-shape.ts';
 
 export const entryCodec = codec<Entry>({
   expectedFingerprint: 'foretells',
@@ -27,58 +28,8 @@ export function ledgerLineOf(item: Item): LedgerLine {
   return ledgerLineCodec.decode(line);
 }
 
-/** Checks the required fields of a line from the table or a receipt. */
-export const isValidLedgerLine = (line: unknown): boolean =>
-  isPlainMap(line) &&
-  isText(line['line']) &&
-  isText(line['version']) &&
-  isNumber(line['fence']) &&
-  Array.isArray(line['needs']) &&
-  Array.isArray(line['entries']) &&
-  line['entries'].every(isEntry);
-
-export const isEntry = (entry: unknown): boolean =>
-  isPlainMap(entry) &&
-  ['adapter', 'op', 'key', 'createdBy'].every((name) => isText(entry[name])) &&
-  isPlainMap(entry['account']) &&
-  hasTextCiphertexts(entry) &&
-  hasValidTeardowns(entry['command']);
-
-function hasValidTeardowns(command: unknown): boolean {
-  const teardowns = isPlainMap(command) ? command['teardowns'] : undefined;
-  return teardowns === undefined || (Array.isArray(teardowns) && teardowns.every(isTeardown));
+/** The item's unfinished tool job, even if the rest of the item is damaged. */
+export function openJobOf(item: Item | undefined): ToolRecord | undefined {
+  const record = isToolRecord(item?.['external']) ? (item?.['external'] as ToolRecord) : undefined;
+  return isJobOpen(record) ? record : undefined;
 }
-
-const isTeardown = (one: unknown): boolean =>
-  isPlainMap(one) &&
-  ['run', 'at', 'commit'].every((name) => isText(one[name])) &&
-  isPlainMap(one['destroy']) &&
-  isPlainMap(one['destroy']['secrets']);
-
-/** The members of an entry that hold an encrypted value, directly or in another of these. */
-const holdersOfCiphertext = [
-  'previous',
-  'earlier',
-  'copy',
-  'original',
-  'onceOutputs',
-  'stack',
-  'before',
-  'baseline',
-  'command',
-  'last',
-  'begun',
-  'teardowns',
-  'checkout',
-];
-
-/** A value that is cut short would seem to name another key. */
-const isCiphertext = (value: unknown): boolean =>
-  typeof value === 'string' && (!value.startsWith('lk1.') || value.split('.').length === 4);
-
-const hasTextCiphertexts = (holder: unknown): boolean =>
-  Array.isArray(holder)
-    ? holder.every(hasTextCiphertexts)
-    : !isPlainMap(holder) ||
-      ((holder['sealed'] === undefined || isCiphertext(holder['sealed'])) &&
-        holdersOfCiphertext.every((name) => hasTextCiphertexts(holder[name])));

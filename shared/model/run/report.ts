@@ -181,6 +181,8 @@ export interface Recovery {
     readonly foreign: readonly { readonly label: string; readonly owner: string }[];
   }[];
   readonly head: 'restore' | 'keep';
+  /** Set if the lease was damaged. */
+  readonly lease?: 'replace';
 }
 
 export interface ReportedApprovalRequest extends Pick<Approvals, 'allowedBy' | 'waitsFor'> {

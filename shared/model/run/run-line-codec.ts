@@ -1,8 +1,9 @@
+import { LockkeeperError } from '../../errors/error.ts';
 import { codec } from '../../json/codec.ts';
-import { isPlainMap } from '../../json/json-value.ts';
-import type { Item } from '../../ports/table.ts';
-import { assertReadableItem, isNumber, isText } from '../../table/damaged.ts';
+import type { Item, Key } from '../../ports/table.ts';
+import { assertReadableItem, damagedProblem } from '../../table/damaged.ts';
 import type { LineResult, LineSpec, RunLine } from './run-line.ts';
+import { isRunLine } from './run-line-shape.ts';
 
 const specCodec = codec<LineSpec>({ stack: codec({ observed: 'seen' }) });
 
@@ -23,12 +24,13 @@ export const storedLineSize = (spec: LineSpec, result: LineResult): number =>
 export const wideLineFormat = 2;
 
 export function parseRunLine(item: Item): RunLine {
-  assertReadableItem(
-    item,
-    `Item ${item.pk} ${item.sk}`,
-    wideLineFormat,
-    ({ run, phase, spec, attempt }) => isText(run) && isText(phase) && isPlainMap(spec) && isNumber(attempt),
-    'This run cannot continue. Start a new one with `lockkeeper apply` or the command that started it.',
-  );
+  assertReadableItem(item, `Item ${item.pk} ${item.sk}`, wideLineFormat, isRunLine, cannotContinueHint);
   return runLineCodec.decode(item);
 }
+
+const cannotContinueHint =
+  'This run cannot continue, and blocks no other run once it has ended. Start a new one with `lockkeeper apply` or the command that started it.';
+
+/** For an item that belongs to one run. */
+export const damagedRunItem = ({ pk, sk }: Key): LockkeeperError =>
+  new LockkeeperError(damagedProblem(`Item ${pk} ${sk}`, cannotContinueHint));

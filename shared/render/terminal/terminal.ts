@@ -208,7 +208,7 @@ const noteTexts = ({ notes }: LineReport, width: number): string[] =>
 /** Describes a recovery: its source receipt, each line's result and anything skipped. */
 function recoveryTexts({ recovery }: RunReport): string[] {
   if (!recovery) return [];
-  const { from, skipped, lines, head, dry } = recovery;
+  const { from, skipped, lines, head, lease, dry } = recovery;
   const verbs = {
     restore: dry ? 'would be restored' : 'restored',
     keep: 'unchanged',
@@ -217,13 +217,14 @@ function recoveryTexts({ recovery }: RunReport): string[] {
   return [
     `from the receipt of run ${from.run} (${formatUtc(from.at)}); later runs use a fence above ${from.fence}`,
     ...skipped.map(({ version, at, why }) => `skipped receipt version ${version} (${formatUtc(at)}): ${why}`),
+    ...(lease ? [`damaged lease ${dry ? 'would be replaced' : 'replaced'}`] : []),
     ...(head === 'restore' ? [`scope head ${verbs.restore}`] : []),
     ...lines.map(
       ({ line, does, resources }) =>
         `line ${line} ${verbs[does]}${resources.length > 0 ? `: ${resources.join(', ')}` : ''}`,
     ),
     ...lines.flatMap(({ foreign }) => foreign.map(({ label, owner }) => `${label} skipped: it belongs to ${owner}`)),
-    ...(dry && (head === 'restore' || lines.some(({ does }) => does === 'restore'))
+    ...(dry && (lease || head === 'restore' || lines.some(({ does }) => does === 'restore'))
       ? ['no changes made; run `lockkeeper recover --yes` to restore']
       : []),
   ];

@@ -278,8 +278,11 @@ function recoverOutcome(report: RunReport): Outcome {
   const { dry, lines } = report.recovery;
   const restored = lines.filter(({ does }) => does === 'restore').length;
   if (restored === 0 && report.recovery.head === 'keep') {
-    if (report.recovery.skipped.length === 0) return { glyph: '✅', title: 'Nothing to recover' };
-    return { glyph: dry ? '🔎' : '✅', title: `${dry ? 'Would replace' : 'Replaced'} the damaged receipt` };
+    const damaged = [report.recovery.lease && 'lease', report.recovery.skipped.length > 0 && 'receipt']
+      .filter(Boolean)
+      .join(' and ');
+    if (damaged === '') return { glyph: '✅', title: 'Nothing to recover' };
+    return { glyph: dry ? '🔎' : '✅', title: `${dry ? 'Would replace' : 'Replaced'} the damaged ${damaged}` };
   }
   const title = `${dry ? 'Would restore' : 'Restored'} ${count(restored, 'line')}, ${dry ? 'keep' : 'kept'} ${lines.length - restored}`;
   return { glyph: dry ? '🔎' : '✅', title };

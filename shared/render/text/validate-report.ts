@@ -138,6 +138,7 @@ const recovery = z.looseObject({
   from: z.looseObject({ run: text, at: timestamp, fence: z.number() }),
   skipped: z.array(z.looseObject({ version: text, at: timestamp, why: text })),
   head: z.enum(['restore', 'keep']),
+  lease: z.literal('replace').optional(),
   lines: z.array(
     z.looseObject({
       line: text,

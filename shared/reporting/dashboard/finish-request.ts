@@ -10,7 +10,7 @@ import { maskProblem } from '../../runtime/line-call.ts';
 import type { BasePorts, Ports } from '../../runtime/ports.ts';
 import type { DashboardRequest } from '../../store/dashboard/dashboard-request.ts';
 import { updateDashboardRequest } from '../../store/dashboard/request-store.ts';
-import { readIntactRun, readLinesOfRound } from '../../store/runs/run-store.ts';
+import { readIntactLinesOfRound, readIntactRun } from '../../store/runs/run-store.ts';
 import { firstFailure } from '../report/build-report.ts';
 import { readRequesters } from './requesters.ts';
 import { rescanRow } from './rescan-after-run.ts';
@@ -84,7 +84,7 @@ async function problemOfRun({ table }: Pick<Ports, 'table'>, run: Run): Promise<
   if (outcome === 'partial') return undefined;
   if (problem) return problem;
   const more = `Run \`lockkeeper receipt ${id.slice(0, 12)}\` for details.`;
-  const failed = outcome === 'failed' ? firstFailure(await readLinesOfRound(table, run)) : undefined;
+  const failed = outcome === 'failed' ? firstFailure(await readIntactLinesOfRound(table, run)) : undefined;
   if (failed) {
     const message = `Line ${failed.line}: ${failed.problem.message}`;
     return { ...failed.problem, message, details: { line: failed.line } };

@@ -35,6 +35,7 @@ export const originOfReport = ({ id, request, round }: Run, { status, finishedAt
 
 /** Whether content arrives too late. An older run can still replace a newer one's result, if it really acted after it. */
 export function isOvertaken(origin: Origin, by: Origin | undefined): boolean {
-  if (by?.run === origin.run) return by.progress > origin.progress;
-  return by !== undefined && by.startedAt > origin.startedAt && by.at > origin.at;
+  if (!by) return false;
+  if (by.run === origin.run) return by.progress > origin.progress;
+  return by.startedAt > origin.startedAt && by.at > origin.at;
 }

@@ -3,8 +3,8 @@
 import { together } from '../../async/together.ts';
 import type { Problem } from '../../errors/error.ts';
 import { sha256 } from '../../json/sha256.ts';
+import { number, record, text, texts } from '../../json/shape.ts';
 import type { HostChannels, Repository } from '../../ports/code-host.ts';
-import { absent, equal } from '../../ports/condition.ts';
 import type { Item, Key } from '../../ports/table.ts';
 import {
   type CommentTopic,
@@ -14,6 +14,7 @@ import {
   sharedMarker,
 } from '../../render/github/plans-comment.ts';
 import { runTtl } from '../../store/runs/run-log.ts';
+import { unchangedSince } from '../../table/damaged.ts';
 import { commentOutboxKey, sectionKey, sectionPrefix } from '../../table/outbox-keys.ts';
 import type { Read } from '../../table/read-ahead.ts';
 import { write } from '../../table/write.ts';
@@ -57,8 +58,10 @@ export const readSection = async (
   { table }: Pick<OutboxPorts, 'table'>,
   at: CommentPlace,
   plan: string,
-): Promise<Pick<SectionItem, 'section' | 'origin'> | undefined> =>
-  (await table.get(sectionKey(keyOf(at), plan))) as SectionItem | undefined;
+): Promise<Pick<SectionItem, 'section' | 'origin'> | undefined> => {
+  const item = await table.get(sectionKey(keyOf(at), plan));
+  return item && sectionItems([item])[0];
+};
 
 /**
  * Shows a plan's result, unless a later one is there. Returns why GitHub refused the write, which will be repeated.
@@ -113,11 +116,11 @@ async function saveSection(
 ): Promise<PlanSection> {
   const ttl = runTtl(ports.clock.now());
   const put = { format: 1, section, ...(origin && { origin }), ttl };
-  const unchanged = earlier ? equal('writeId', earlier.writeId) : absent;
+  const unchanged = unchangedSince(earlier as Item | undefined);
   const result = await write(ports, sectionKey(comment, section.plan), { put }, unchanged);
   if (result.won) return section;
   const found = result.found as SectionItem | undefined;
-  return found && (!origin || isOvertaken(origin, found.origin))
+  return found && isSectionItem(found) && (!origin || isOvertaken(origin, found.origin))
     ? found.section
     : saveSection(ports, comment, section, origin, found);
 }
@@ -174,5 +177,11 @@ async function takeOverComments(
   return { sections, id, obsolete };
 }
 
+const isSectionItem = record(
+  { section: record({ plan: text, commit: text, texts }), writeId: text },
+  { origin: record({ run: text, startedAt: text, progress: number, at: text }) },
+);
+
+/** A damaged section is left out until its plan's next result replaces it. */
 const sectionItems = (items: readonly Item[]): SectionItem[] =>
-  items.filter(({ sk }) => sk.startsWith(sectionPrefix)) as unknown as SectionItem[];
+  items.filter((item) => item.sk.startsWith(sectionPrefix) && isSectionItem(item)) as unknown as SectionItem[];

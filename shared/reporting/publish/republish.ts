@@ -6,7 +6,7 @@ import { countManagedResources } from '../../store/ledger/managed.ts';
 import { storeEndedRun } from '../../store/receipts/ended-run.ts';
 import { withDetails } from '../../store/runs/line-detail.ts';
 import { readCurrentReport } from '../../store/runs/reports.ts';
-import { readLinesOfRound, saveRun } from '../../store/runs/run-store.ts';
+import { readIntactLinesOfRound, saveRun } from '../../store/runs/run-store.ts';
 import { clearUnpublished, markUnpublished, readUnpublished } from '../../store/runs/unpublished.ts';
 import { buildReport } from '../report/build-report.ts';
 import { republishForMs } from './outbox.ts';
@@ -50,7 +50,7 @@ async function currentReport(ports: Ports, run: Run, finishedAt: string): Promis
     run.progress.report === undefined ? undefined : await readCurrentReport(ports, run).catch(() => undefined);
   if (!hasEnded(run) || !run.outcome || stored?.status === run.outcome) return stored ?? readCurrentReport(ports, run);
   if (stored && run.outcome !== 'failed') return { ...stored, status: run.outcome };
-  const lines = await withDetails(ports, await readLinesOfRound(ports.table, run));
+  const lines = await withDetails(ports, await readIntactLinesOfRound(ports.table, run));
   const report = ports.redactor.maskJson(
     buildReport(run, { status: run.outcome, lines, managed: await countManagedResources(ports, run), finishedAt }),
   );

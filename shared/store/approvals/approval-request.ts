@@ -1,6 +1,8 @@
 import { sha256Bytes } from '../../json/sha256.ts';
+import { number, oneOf, record, text } from '../../json/shape.ts';
+import { damagedRunItem } from '../../model/run/run-line-codec.ts';
 import { absent, all, any, below, equal, lacks, present } from '../../ports/condition.ts';
-import type { Item, Table } from '../../ports/table.ts';
+import type { Item, Key, Table } from '../../ports/table.ts';
 import { approvalRequestKey, planPartition } from '../../table/keys.ts';
 import { type Writer, write } from '../../table/write.ts';
 
@@ -45,6 +47,18 @@ export async function openApprovalRequest(
   await write(writer, approvalRequestKey(request.digest, request.run, request.q), { put }, absent);
 }
 
+const isRequest = record(
+  { run: text, q: number, digest: text, state: oneOf('open', 'closed'), askedAt: text, expiresAt: number },
+  { originalExpiresAt: number, token: text, entered: text, report: text, takenBy: text },
+);
+
+/** @throws LockkeeperError RECEIPT_CORRUPT if the request is stored, but damaged. */
+export async function assertRequestIntact(table: Table, key: Key): Promise<void> {
+  const item = await table.get(key);
+  if (item && !isRequest(item)) throw damagedRunItem(item);
+}
+
+/** A damaged request takes no decision, so it counts as missing. Its run names it, and fails. */
 export async function readApprovalRequest(
   table: Table,
   digest: string,
@@ -52,12 +66,14 @@ export async function readApprovalRequest(
   q: number,
 ): Promise<ApprovalRequest | undefined> {
   const item = await table.get(approvalRequestKey(digest, run, q));
-  return item as ApprovalRequest | undefined;
+  return isRequest(item) ? (item as unknown as ApprovalRequest) : undefined;
 }
 
 /** All approval requests for a digest, oldest first. */
 export async function listRequestsForPlan(table: Table, digest: string): Promise<ApprovalRequest[]> {
-  const items = (await table.query(planPartition(digest), 'QUESTION#')) as unknown as ApprovalRequest[];
+  const items = (await table.query(planPartition(digest), 'QUESTION#')).filter(
+    isRequest,
+  ) as unknown as ApprovalRequest[];
   return [...items].sort((a, b) => (a.askedAt < b.askedAt ? -1 : 1));
 }
 

@@ -1,7 +1,7 @@
 import { type Decision, decision, decisionCodec, type Person, verdicts } from '../../model/approval/decision.ts';
 import { absent, all, any, below, equal, has, lacks, present } from '../../ports/condition.ts';
 import type { Table } from '../../ports/table.ts';
-import { rejectNewerFormat } from '../../table/damaged.ts';
+import { rejectNewerFormat, unchangedSince } from '../../table/damaged.ts';
 import { decisionKey, decisionPrefix, planPartition } from '../../table/keys.ts';
 import { type Writer, write } from '../../table/write.ts';
 import type { ApprovalRequest } from './approval-request.ts';
@@ -44,6 +44,12 @@ export async function recordDecision(writer: Writer, request: RequestKey, incomi
     absent,
   );
   if (first.won) return incoming;
+  if (first.found && !decision.safeParse(first.found).success) {
+    rejectNewerFormat('A decision', first.found['format'], format);
+    // A damaged decision counts for nothing, so it must not keep its user from deciding again.
+    await write(writer, key, { delete: true }, unchangedSince(first.found));
+    return recordDecision(writer, request, incoming);
+  }
   const found = decisionCodec.decode(first.found);
   if (found.withdrawn !== undefined) {
     if (isStaleDelivery(incoming, found)) return found;

@@ -6,7 +6,7 @@ import type { Item } from '../../ports/table.ts';
 import type { BasePorts } from '../../runtime/ports.ts';
 import { latestRuns } from '../runs/latest-runs.ts';
 import { readIntactRun, readRun } from '../runs/run-store.ts';
-import { findOpenApprovalRequests, readApprovalRequest } from './approval-request.ts';
+import { assertRequestIntact, findOpenApprovalRequests, readApprovalRequest } from './approval-request.ts';
 import { explainClosedRequest, explainClosedRequestInRun } from './closed-request.ts';
 import { readDecisions } from './decision.ts';
 import { findReviewRequests } from './review.ts';
@@ -141,11 +141,12 @@ export async function findPreviousDecision(
 }
 
 async function requestNotFound(store: Reads, repository: string, prefix: string): Promise<LockkeeperError> {
+  const listed = await findOpenApprovalRequests(store.table, repository, prefix);
+  for (const { pk, sk } of listed) await assertRequestIntact(store.table, { pk, sk });
   const explanation = await explainClosedRequest(store, repository, prefix);
   if (explanation) return new LockkeeperError({ code: 'QUESTION_UNKNOWN', ...explanation });
   // Throws if the request belongs to a damaged run.
-  for (const item of await findOpenApprovalRequests(store.table, repository, prefix))
-    await readRun(store.table, item['run'] as string);
+  for (const item of listed) await readRun(store.table, item['run'] as string);
   const named = (await latestRuns(store, repository)).find(({ id }) => id.startsWith(prefix));
   if (named?.approval.request) {
     const message = `${prefix.slice(0, minPrefixLength)} is a run id, not a plan digest. The latest plan of that run is ${named.approval.request.digest.slice(0, minPrefixLength)}.`;

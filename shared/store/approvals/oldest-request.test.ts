@@ -21,7 +21,7 @@ async function parked(
     );
     await table.write(
       approvalRequestKey(question.digest, run, 1),
-      { put: { ...question, run, state, askedAt: new Date(now - ago * 1000).toISOString() } },
+      { put: { ...question, run, state, expiresAt: now, askedAt: new Date(now - ago * 1000).toISOString() } },
       absent,
     );
   }

@@ -1,9 +1,10 @@
 /** A freeze blocks new applies in an environment until a given time. It is stored in the environment's `FREEZE` item. */
+
 import { z } from 'zod';
 import { usageError } from '../../errors/error.ts';
 import type { Freeze } from '../../model/approval/freeze.ts';
-import { absent, type Condition, equal, present } from '../../ports/condition.ts';
 import type { Item, Table } from '../../ports/table.ts';
+import { unchangedSince } from '../../table/damaged.ts';
 import { freezeKey } from '../../table/keys.ts';
 import { type Writer, write } from '../../table/write.ts';
 import { type Actor, actorSchema } from '../overrides/override.ts';
@@ -121,12 +122,6 @@ async function writeFreeze(
     const result = await write(writer, key, { put }, unchangedSince(before));
     if (result.won) return;
   }
-}
-
-/** A corrupt item may have no `writeId` to compare. */
-function unchangedSince(before: Item | undefined): Condition {
-  if (!before) return absent;
-  return typeof before['writeId'] === 'string' ? equal('writeId', before['writeId']) : present;
 }
 
 /** Reads the active freeze with a consistent read. A corrupt or newer-format item counts as active. */

@@ -3,10 +3,11 @@
 import { isUnreadable, problemOf } from '../../errors/error.ts';
 import { commandCiphertexts } from '../../model/ledger/command-ciphertexts.ts';
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
-import type { Key, Table } from '../../ports/table.ts';
+import type { Item, Key, Table } from '../../ports/table.ts';
 import { encryptionKeyIdOf } from '../../secrets/encryption.ts';
 import type { Fingerprint } from '../../secrets/fingerprint.ts';
 import type { KeyUse } from '../../secrets/key-ring.ts';
+import { isText } from '../../table/damaged.ts';
 import { type ScopeAddress, scopeKey } from '../../table/keys.ts';
 import { listHeads } from '../ledger/head.ts';
 import { readLedger } from '../ledger/ledger-line.ts';
@@ -20,13 +21,9 @@ export async function readKeyRecord(
   table: Table,
 ): Promise<(Readonly<Record<KeyUse, string>> & { readonly writeId: string }) | undefined> {
   const item = await table.get(keyRecordKey);
-  return (
-    item && {
-      fingerprint: String(item['fingerprint']),
-      sealing: String(item['sealing']),
-      writeId: String(item['writeId']),
-    }
-  );
+  const { fingerprint, sealing, writeId } = item ?? ({} as Item);
+  // Without a readable record, the keys are checked against the ledgers.
+  return isText(fingerprint) && isText(sealing) && isText(writeId) ? { fingerprint, sealing, writeId } : undefined;
 }
 
 /** The keys without which these lines would lose a value, or could not detect drift. */

@@ -1,8 +1,9 @@
 import { codec } from '../../json/codec.ts';
 import { isPlainMap } from '../../json/json-value.ts';
-import { entryCodec, isEntry } from '../../model/ledger/codec.ts';
+import { entryCodec } from '../../model/ledger/codec.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
 import { type Identity, identityHash } from '../../model/ledger/identity.ts';
+import { isEntry } from '../../model/ledger/stored-shape.ts';
 import { absent, all, equal } from '../../ports/condition.ts';
 import type { Item } from '../../ports/table.ts';
 import { assertReadableItem, isText } from '../../table/damaged.ts';
@@ -158,7 +159,8 @@ export async function dropClaim(ports: LeasePorts, identity: Identity, read: Cla
 
 function claimOf(item: Item | undefined): Claim | undefined {
   if (!item) return undefined;
-  assertReadableItem(item, `The claim ${item.pk}`, 2, isClaim);
+  const hint = `Restore the item ${item.pk} ${item.sk} from a backup; no receipt holds it. If only one line uses the resource, deleting the item also works.`;
+  assertReadableItem(item, `The claim ${item.pk}`, 2, isClaim, hint);
   const { pk: _pk, sk: _sk, format: _format, identity: _identity, ...claim } = item;
   return claimCodec.decode(claim);
 }

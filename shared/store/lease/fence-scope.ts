@@ -1,10 +1,11 @@
 import { together } from '../../async/together.ts';
 import { isJobOpen, type ToolRecord } from '../../model/iac/tool-record.ts';
-import { ledgerLineOf } from '../../model/ledger/codec.ts';
+import { ledgerLineOf, openJobOf } from '../../model/ledger/codec.ts';
 import { all, atMost, present } from '../../ports/condition.ts';
 import { type Item, ResponseLost } from '../../ports/table.ts';
+import { unlessDamaged } from '../../table/damaged.ts';
 import { bulkWrites, inBatches } from '../../table/in-batches.ts';
-import { headKey, ledgerPrefix, scopePartition } from '../../table/keys.ts';
+import { headKey, ledgerPrefix, lineOfKey, scopePartition } from '../../table/keys.ts';
 import { type StopJobsPorts, stopRecordedJobs } from '../tool-jobs/stop-recorded-jobs.ts';
 
 /**
@@ -22,12 +23,15 @@ export async function fenceScope(ports: StopJobsPorts, scope: string, run: strin
     async (item) => ((item['fence'] as number) < fence ? raiseFence(ports, item, fence) : item),
     bulkWrites,
   );
-  const running = fenced.filter((item) => item !== undefined && isOtherRunsOpenJob(item['external'], run)) as Item[];
-  await stopRecordedJobs(ports, scope, fence, running.map(ledgerLineOf));
+  const running = fenced.filter((item) => item !== undefined && isOtherRunsOpenJob(openJobOf(item), run)) as Item[];
+  const readable = running.map(
+    (item) =>
+      unlessDamaged(() => ledgerLineOf(item)) ?? { line: lineOfKey(item, ledgerPrefix), external: openJobOf(item) },
+  );
+  await stopRecordedJobs(ports, scope, fence, readable);
 }
 
-const isOtherRunsOpenJob = (found: unknown, run: string): found is ToolRecord => {
-  const record = found as ToolRecord | undefined;
+const isOtherRunsOpenJob = (record: ToolRecord | undefined, run: string): boolean => {
   // mutation-point: tool-job.stop-on-takeover
   return isJobOpen(record) && record.run !== run;
 };

@@ -3,7 +3,7 @@ import type { HeldLease } from '../../model/ledger/held-lease.ts';
 import type { Clock } from '../../ports/clock.ts';
 import { absent, all, any, atMost, below, equal, has, present } from '../../ports/condition.ts';
 import type { Item } from '../../ports/table.ts';
-import { assertReadableItem, isNumber, isText } from '../../table/damaged.ts';
+import { assertReadableItem, isNumber, isText, unchangedSince, unlessDamaged } from '../../table/damaged.ts';
 import { leaseKey, scopeText } from '../../table/keys.ts';
 import { write } from '../../table/write.ts';
 import type { StopJobsPorts } from '../tool-jobs/stop-recorded-jobs.ts';
@@ -55,6 +55,37 @@ export type LeaseEntry =
 
 export async function readLease(ports: LeasePorts, scope: string): Promise<Lease | undefined> {
   return parseLease(await ports.table.get(leaseKey(scope)));
+}
+
+/** For a caller that only reports on the lease, or waits for it. Whoever takes it finds the damage. */
+export async function readIntactLease(ports: LeasePorts, scope: string): Promise<Lease | undefined> {
+  const item = await ports.table.get(leaseKey(scope));
+  return unlessDamaged(() => parseLease(item));
+}
+
+const isDamaged = (item: Item | undefined): item is Item =>
+  item !== undefined && !unlessDamaged(() => parseLease(item));
+
+export const isLeaseDamaged = async ({ table }: LeasePorts, scope: string): Promise<boolean> =>
+  isDamaged(await table.get(leaseKey(scope)));
+
+/**
+ * Replaces a damaged lease with a released one. Its holder could not renew it, and the next grant fences that run out.
+ * @param floor the highest fence on the scope's other items.
+ * @returns whether it was replaced.
+ */
+export async function replaceDamagedLease(
+  ports: LeasePorts,
+  scope: string,
+  run: string,
+  floor: () => Promise<number>,
+): Promise<boolean> {
+  const item = await ports.table.get(leaseKey(scope));
+  if (!isDamaged(item)) return false;
+  const fence = Math.max(await floor(), ...[item['fence'], item[appliedFence]].filter(isNumber)) + 1;
+  const now = ports.clock.now();
+  const put = { holder: run, fence, grantedAt: now, expiresAt: now, [appliedFence]: 0, released: true };
+  return (await write(ports, leaseKey(scope), { put }, unchangedSince(item))).won;
 }
 
 export const isLive = (lease: Lease | undefined, now: number): boolean =>
@@ -204,7 +235,7 @@ export async function keepWaiting(ports: LeasePorts, scope: string, runs: readon
 
 function parseLease(item: Item | undefined): Lease | undefined {
   if (item === undefined) return undefined;
-  const hint = `Restore the item ${item.pk} ${item.sk} from a backup; no receipt holds it.`;
+  const hint = 'Run `lockkeeper recover` for this scope. With `--yes` it replaces the lease.';
   assertReadableItem(item, `The lease of ${scopeText(item.pk)}`, 1, isLease, hint);
   // Older versions stored the duration as `ttl`, which is the table's expiry attribute. The next grant removes it.
   const ttl = item['ttl'] ?? item['durationMs'];

@@ -1,7 +1,8 @@
 import type { Clock } from '../../ports/clock.ts';
-import { absent, all, any, atMost, equal, has } from '../../ports/condition.ts';
+import { all, any, atMost, equal, has } from '../../ports/condition.ts';
 import type { Item } from '../../ports/table.ts';
 import { longestJobMs } from '../../runtime/longest-job.ts';
+import { isNumber, unchangedSince } from '../../table/damaged.ts';
 import { parentLockKey } from '../../table/keys.ts';
 import { type Writer, write } from '../../table/write.ts';
 
@@ -52,12 +53,14 @@ export async function takeParentLock(
   if (found && isHeld(found, now) && found['holder'] !== holder) throw new ParentBusy(String(found['holder']));
   const fence = (typeof found?.['fence'] === 'number' ? found['fence'] : 0) + 1;
   const next = { holder, fence, grantedAt: now, expiresAt: until + 2 * ports.timing.skew };
-  const free = found
+  // A damaged lock would never compare as free.
+  const isIntact = found && isNumber(found['fence']) && isNumber(found['expiresAt']);
+  const free = isIntact
     ? all(
         equal('fence', found['fence'] as number),
         any(has('released'), atMost('expiresAt', now), equal('holder', holder)),
       )
-    : absent;
+    : unchangedSince(found);
   const result = await write(
     ports,
     parentLockKey(hash),

@@ -12,7 +12,7 @@ import type { Table } from '../../ports/table.ts';
 import { inBatches } from '../../table/in-batches.ts';
 import { scopeAddress } from '../../table/keys.ts';
 import { readLedgerLine } from '../ledger/ledger-line.ts';
-import { readRunLine } from '../runs/run-store.ts';
+import { readIntactLine } from '../runs/run-store.ts';
 import type { Claim, Holder } from './claim.ts';
 import type { LeasePorts } from './lease.ts';
 import { readPreviewHolders } from './preview-holders.ts';
@@ -76,7 +76,7 @@ export async function readUsers(
 /** Whether the owner's job may still write to the resource. The wait for it is bounded, so two runs cannot block each other. */
 export async function isBeingWritten({ table, clock, timing }: LeasePorts, { writing, line }: Claim): Promise<boolean> {
   if (!writing || clock.now() > writing.until + 2 * timing.skew) return false;
-  return (await readRunLine(table, writing.run, line))?.result === undefined;
+  return (await readIntactLine(table, writing.run, line))?.result === undefined;
 }
 
 /** The part of an owner's entry that the next owner needs. The rest describes the former owner's runs and plan. */

@@ -2,11 +2,12 @@ import { together } from '../../async/together.ts';
 import { hasCode } from '../../errors/error.ts';
 import { codec } from '../../json/codec.ts';
 import { isPlainMap } from '../../json/json-value.ts';
+import { flag, listOf, number, record, set, text } from '../../json/shape.ts';
 import type { HeldLease } from '../../model/ledger/held-lease.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { absent, all, atMost, equal, lacks, present } from '../../ports/condition.ts';
 import type { Item, Table } from '../../ports/table.ts';
-import { assertReadableItem, isNumber, isText } from '../../table/damaged.ts';
+import { assertReadableItem, isText } from '../../table/damaged.ts';
 import { headKey, type ScopeAddress, scopeAddress, scopeKey, scopeText } from '../../table/keys.ts';
 import { type Writer, write } from '../../table/write.ts';
 import { LedgerConflict } from './ledger-line.ts';
@@ -193,15 +194,25 @@ export function withCommit(history: Head['history'], sha: string, at: string, pa
   return last.partial && !partial ? history.with(-1, { sha, at }) : history;
 }
 
+const finalized = record({ run: text, fence: number });
+const isHead = record(
+  { version: isText, fence: number, history: listOf(record({ sha: text, at: text }, { partial: flag })) },
+  {
+    address: (value) => isAddress(value),
+    tombstone: record({ run: text, at: text }),
+    settled: finalized,
+    settledBefore: finalized,
+    supersededBy: record({ scope: text, run: text }, { round: number, at: text }),
+    promotes: flag,
+    receipt: text,
+    notes: set,
+    openRuns: set,
+  },
+);
+
 /** @throws LockkeeperError RECEIPT_VERSION, RECEIPT_CORRUPT. */
 export function headOf(item: Item): Head {
-  assertReadableItem(
-    item,
-    `The head of ${scopeText(item.pk)}`,
-    1,
-    ({ version, fence, history, address }) =>
-      isText(version) && isNumber(fence) && Array.isArray(history) && (address === undefined || isAddress(address)),
-  );
+  assertReadableItem(item, `The head of ${scopeText(item.pk)}`, 1, isHead);
   const {
     pk: _pk,
     sk: _sk,

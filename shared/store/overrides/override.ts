@@ -3,7 +3,7 @@ import type { Renamed } from '../../../events/renamed.ts';
 import { codec } from '../../json/codec.ts';
 import { absent, all, any, below, type Condition, equal, lacks } from '../../ports/condition.ts';
 import type { Item, Table } from '../../ports/table.ts';
-import { rejectNewerFormat } from '../../table/damaged.ts';
+import { rejectNewerFormat, unchangedSince } from '../../table/damaged.ts';
 import { overrideKey } from '../../table/keys.ts';
 import { type Writer, write } from '../../table/write.ts';
 import { isoTime } from '../../time/timestamps.ts';
@@ -102,7 +102,11 @@ export async function copyOverride(
 ): Promise<void> {
   const put = { ...overrideCodec.encode(override), format };
   const isNewest = any(absent, below(order, override.orderKey));
-  await write(writer, overrideKey(scope, override.kind, override.line), { put }, isNewest);
+  const key = overrideKey(scope, override.kind, override.line);
+  const result = await write(writer, key, { put }, isNewest);
+  // A damaged override counts for nothing, and may have no order to compare.
+  if (!result.won && result.found && !parseOverride(result.found))
+    await write(writer, key, { put }, unchangedSince(result.found));
 }
 
 /** Marks an override as consumed by `run`, unless it was already consumed or replaced. */

@@ -6,7 +6,7 @@ import type { Ports } from '../../runtime/ports.ts';
 import { inBatches } from '../../table/in-batches.ts';
 import { lineKey, runSecretsKey } from '../../table/keys.ts';
 import { write } from '../../table/write.ts';
-import { readRunLines } from './run-store.ts';
+import { readIntactLines } from './run-store.ts';
 
 /**
  * Deletes the run's secrets and key salt, which makes its encrypted outputs unreadable. If a waiting line still needs a one-time output, keeps
@@ -31,7 +31,7 @@ export async function deleteRunSecrets(
   const item = await ports.table.get(key);
   if (!item) return;
   const hasOwnKey = item['salt'] !== undefined;
-  const lines = after === 'end' && hasOwnKey ? [] : await readRunLines(ports.table, run.id);
+  const lines = after === 'end' && hasOwnKey ? [] : await readIntactLines(ports.table, run.id);
   const sealed = lines.filter((line) => line.sealed !== undefined);
   const awaited = after === 'end' ? [] : sealed.filter((line) => isNeededByWaitingLine(line, lines));
   // Older versions encrypted outputs with the installation's key, so those must be deleted explicitly.

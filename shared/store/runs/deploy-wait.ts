@@ -4,7 +4,7 @@ import type { Run } from '../../model/run/run.ts';
 import type { LineResult, RunLine } from '../../model/run/run-line.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { isoTime } from '../../time/timestamps.ts';
-import { readLinesOfRound, saveRun } from './run-store.ts';
+import { readIntactLinesOfRound, saveRun } from './run-store.ts';
 
 const HOURS = 2;
 /** In ms. Long enough for a queued build and a rebuild. */
@@ -43,6 +43,6 @@ export function limitDeployWait(run: Run, result: LineResult, now: number): Line
 export async function addDeadlineToStoredWait(ports: Pick<Ports, 'table' | 'clock' | 'ids'>, run: Run): Promise<void> {
   if (run.timers.deployWaits !== undefined) return;
   const now = ports.clock.now();
-  const deployWaits = deployWaitsOf(run, await readLinesOfRound(ports.table, run), now);
+  const deployWaits = deployWaitsOf(run, await readIntactLinesOfRound(ports.table, run), now);
   if (Object.keys(deployWaits).length > 0) await saveRun(ports, run, { timers: { deployWaits }, since: isoTime(now) });
 }

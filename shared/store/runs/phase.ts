@@ -6,9 +6,10 @@ import type { Run } from '../../model/run/run.ts';
 import type { RunUpdate } from '../../model/run/run-change.ts';
 import type { LineResult, LineSpec, RunLine } from '../../model/run/run-line.ts';
 import { present } from '../../ports/condition.ts';
+import type { Item } from '../../ports/table.ts';
 import type { BasePorts, Ports } from '../../runtime/ports.ts';
 import { inBatches } from '../../table/in-batches.ts';
-import { openKey, openPrefix, runPartition } from '../../table/keys.ts';
+import { lineOfKey, openKey, openPrefix, runPartition } from '../../table/keys.ts';
 import { write } from '../../table/write.ts';
 import { isoNow } from '../../time/timestamps.ts';
 import { freedStep, saveRun } from './run-store.ts';
@@ -36,27 +37,34 @@ export async function swapPhase(
     ]),
     readOpenWork(ports, { id: run.id, round: change.round ?? run.round, phase }),
   ]);
-  const ready = open.filter(({ after }) => after.length === 0).map(({ line }) => line);
+  const ready = open.filter(({ after, isDamaged }) => after.length === 0 && !isDamaged).map(({ line }) => line);
   if (swapped) await queueLines(ports, swapped, ready);
   return swapped;
 }
 
 /** An unfinished line and the lines it still waits for. */
-interface OpenWork {
+export interface OpenWork {
   readonly line: string;
   readonly after: readonly string[];
+  /** `after` is unknown. */
+  readonly isDamaged?: true;
 }
 
 export async function readOpenWork(
   ports: Pick<Ports, 'table'>,
   run: Pick<Run, 'id' | 'round' | 'phase'>,
 ): Promise<OpenWork[]> {
-  const items = await ports.table.query(runPartition(run.id), openPrefix(run.round, run.phase));
-  return items.map((item) => ({
-    line: item['line'] as string,
-    after: [...((item['after'] as Set<string> | undefined) ?? [])],
-  }));
+  const prefix = openPrefix(run.round, run.phase);
+  return (await ports.table.query(runPartition(run.id), prefix)).map((item) => {
+    const line = lineOfKey(item, prefix);
+    return isWorkOf(item, line)
+      ? { line, after: [...((item['after'] as Set<string> | undefined) ?? [])] }
+      : { line, after: [], isDamaged: true };
+  });
 }
+
+const isWorkOf = ({ line, after }: Item, id: string): boolean =>
+  line === id && (after === undefined || after instanceof Set);
 
 export async function queueLines(
   ports: Pick<Ports, 'queues'>,
@@ -129,17 +137,24 @@ export async function completeLine(
 
 /** Returns the dependant's id if it is now ready. A missing item means it has finished and must not be recreated. */
 async function freeDependant(
-  ports: Pick<Ports, 'table' | 'ids'>,
+  ports: Pick<Ports, 'table' | 'queues' | 'ids'>,
   run: Run,
   line: string,
   dependant: string,
 ): Promise<string | undefined> {
   const key = openKey(run.id, run.round, run.phase, dependant);
   // mutation-point: line.unblock-dependent
-  const result = await write(ports, key, { drop: { after: [line] } }, present);
+  const result = await write(ports, key, { drop: { after: [line] } }, present).catch(async (error: unknown) => {
+    // The table refuses to change an attribute that is no set.
+    const found = await ports.table.get(key);
+    if (!found || isWorkOf(found, dependant)) throw error;
+    return { won: true, before: found };
+  });
   if (!result.won) return undefined;
   const item = result.before ?? (await ports.table.get(key));
   if (!item) return undefined;
+  // The controller writes a damaged item again.
+  if (!isWorkOf(item, dependant)) return void (await queueStep(ports, run));
   const after = new Set(item['after'] as Set<string> | undefined);
   // mutation-point: line.remove-dependency
   after.delete(line);

@@ -10,6 +10,7 @@ import type { StepClaim } from '../../model/run/run-progress.ts';
 import { all, any, below, equal, lacks, present } from '../../ports/condition.ts';
 import type { Table } from '../../ports/table.ts';
 import type { Ports } from '../../runtime/ports.ts';
+import { unlessDamaged } from '../../table/damaged.ts';
 import { lineKey, linePrefix, runKey, runPartition } from '../../table/keys.ts';
 import { type Writer, write } from '../../table/write.ts';
 
@@ -41,8 +42,26 @@ export async function readRunLines(table: Table, run: string): Promise<RunLine[]
 
 /** The lines of the current round, in plan order. */
 export async function readLinesOfRound(table: Table, run: Run): Promise<RunLine[]> {
-  const lines = await readRunLines(table, run.id);
-  return lines.filter((line) => line.round === run.round).sort((a, b) => a.spec.order - b.spec.order);
+  return ofRound(run, await readRunLines(table, run.id));
+}
+
+const ofRound = (run: Run, lines: readonly RunLine[]): RunLine[] =>
+  lines.filter((line) => line.round === run.round).sort((a, b) => a.spec.order - b.spec.order);
+
+/** Leaves out damaged lines. For ending a run, and for readers that only report on it. */
+export async function readIntactLines(table: Table, run: string): Promise<RunLine[]> {
+  const items = await table.query(runPartition(run), linePrefix);
+  return items.flatMap((item) => unlessDamaged(() => parseRunLine(item)) ?? []);
+}
+
+export async function readIntactLinesOfRound(table: Table, run: Run): Promise<RunLine[]> {
+  return ofRound(run, await readIntactLines(table, run.id));
+}
+
+/** For another run's line. That run takes no further step for a damaged one. */
+export async function readIntactLine(table: Table, run: string, line: string): Promise<RunLine | undefined> {
+  const item = await table.get(lineKey(run, line));
+  return item && unlessDamaged(() => parseRunLine(item));
 }
 
 /** Updates a run by compare-and-swap. Returns undefined if another writer changed it first (P2). */

@@ -22,6 +22,12 @@ export interface StopJobsPorts extends Writer {
   readonly keys?: { readonly sealing: EncryptionKey };
 }
 
+/** What is left of a damaged ledger line. Its job is stopped too, but the result cannot be saved. */
+interface DamagedLine {
+  readonly line: string;
+  readonly external: ToolRecord | undefined;
+}
+
 /**
  * Stops the unfinished tool jobs recorded on these ledger lines and saves their results under the given fence (P9).
  * @throws StillWorking while a job is ending; RetryLater if it takes too long, or cannot be stopped from here; LedgerConflict.
@@ -30,7 +36,7 @@ export async function stopRecordedJobs(
   ports: StopJobsPorts,
   scope: string,
   fence: number,
-  lines: readonly LedgerLine[],
+  lines: readonly (LedgerLine | DamagedLine)[],
 ): Promise<void> {
   const waits = await inBatches(lines, (line) => stopOne(ports, scope, fence, line));
   const longest = Math.max(0, ...waits.map((wait) => wait?.seconds ?? 0));
@@ -55,7 +61,7 @@ async function stopOne(
   ports: StopJobsPorts,
   scope: string,
   fence: number,
-  line: LedgerLine,
+  line: LedgerLine | DamagedLine,
 ): Promise<StopWait | undefined> {
   const { tools, objects, keys, clock } = ports;
   if (!tools || !objects || !keys) return { seconds: 30, isOverdue: true };
@@ -69,6 +75,8 @@ async function stopOne(
       isOverdue: ended.forMs > longestStopMs,
     };
   await storeUnsavedState({ ...ports, objects, keys }, line.line, record, ended);
+  // Only `recover` gets further with a damaged line, and replaces it.
+  if (!('entries' in line)) return undefined;
   const left = summarizeAbandonedJob(record, ended, now);
   await saveLedgerLine(ports, scope, { fence, deadline: now }, record.run, line, {
     external: { ...record, ended: now },

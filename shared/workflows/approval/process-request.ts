@@ -14,7 +14,12 @@ import { recordRequesterApprovals } from '../../reporting/dashboard/requesters.t
 import { publish } from '../../reporting/publish/publish.ts';
 import { showCard } from '../../reporting/publish/slack-card.ts';
 import type { Ports } from '../../runtime/ports.ts';
-import { type ApprovalRequest, readApprovalRequest, storeToken } from '../../store/approvals/approval-request.ts';
+import {
+  type ApprovalRequest,
+  assertRequestIntact,
+  readApprovalRequest,
+  storeToken,
+} from '../../store/approvals/approval-request.ts';
 import { releaseOrigins } from '../../store/approvals/carried-decisions.ts';
 import { releaseDecisions } from '../../store/approvals/decision.ts';
 import { announceStalePlans } from '../../store/approvals/stale-plans.ts';
@@ -34,6 +39,7 @@ import { newerOpenRun } from '../../store/runs/open-runs.ts';
 import { queueStep } from '../../store/runs/phase.ts';
 import { readCurrentReport } from '../../store/runs/reports.ts';
 import { freedStep, freeStep, saveRunOrRetry } from '../../store/runs/run-store.ts';
+import { approvalRequestKey } from '../../table/keys.ts';
 import { isoNow } from '../../time/timestamps.ts';
 import { ignoreHostErrors } from './host-errors.ts';
 import { publishApprovalRequest, reopenForDecisions, startExecution } from './open-request.ts';
@@ -60,6 +66,7 @@ export async function processApprovalRequest(
       parked,
       isCancelled(parked) ? 'cancelled' : parked.progress.stopping.cause === 'died' ? 'failed' : 'superseded',
     );
+  if (!request) await assertRequestIntact(ports.table, approvalRequestKey(digest, parked.id, q));
   // Create the request if a crash after the phase swap prevented it.
   if (!request)
     return (await publishApprovalRequest(ports, parked)) ? processApprovalRequest(ports, parked, task) : undefined;

@@ -2,7 +2,6 @@
 import { expect, test } from 'vitest';
 import { commitOf, createHarness, scopeOf } from '../../../test/support/harness/harness.ts';
 import { fire, released, scans } from '../../../test/support/harness/scans.ts';
-import { ledgerLineOf } from '../../model/ledger/codec.ts';
 import { present } from '../../ports/condition.ts';
 import type { Item } from '../../ports/table.ts';
 import { addOpenRun, listHeads } from '../../store/ledger/head.ts';
@@ -42,26 +41,6 @@ test.each([[null], [['main', 'main']], [[[[]]]], [7], ['']])(
     expect((await harness.release(7, 'three', plan('7'))).outcome).toBe('complete');
   },
 );
-
-test.each([
-  (sealed: unknown) => ({ previous: { sealed } }),
-  (sealed: unknown) => ({ previous: { earlier: { sealed } } }),
-  (sealed: unknown) => ({ copy: { sealed } }),
-  (sealed: unknown) => ({ original: { sealed } }),
-  (sealed: unknown) => ({ onceOutputs: { sealed } }),
-  (sealed: unknown) => ({ stack: { sealed } }),
-  (sealed: unknown) => ({ stack: { before: { sealed } } }),
-  (sealed: unknown) => ({ stack: { baseline: { sealed } } }),
-  (sealed: unknown) => ({ command: { last: { sealed } } }),
-  (sealed: unknown) => ({ command: { begun: { sealed } } }),
-])('a ledger item is damaged if encrypted value %# is no text, or is cut short', (holding) => {
-  const entry = { adapter: 'example', op: 'things', key: 'a', createdBy: 'lockkeeper', account: {} };
-  const line = { pk: 'SCOPE#7101#main#preview#pr-7', sk: 'LEDGER#a', line: 'a', version: 'v', fence: 1, needs: [] };
-  const read = (sealed: unknown) => () => ledgerLineOf({ ...line, entries: [{ ...entry, ...holding(sealed) }] });
-  expect(read('v1.key.nonce.body')).not.toThrow();
-  for (const wrong of [null, 7, ['v1'], {}, 'lk1.x'])
-    expect(read(wrong)).toThrow('Ledger item LEDGER#a of 7101 / main / preview / pr-7 is damaged');
-});
 
 test('a damaged head fails the removal of a closed pull request, and no event is repeated', async () => {
   const harness = createHarness('installation');

@@ -12,7 +12,7 @@ import { runAddress, runScope } from '../../model/run/run-scope.ts';
 import { buildReport } from '../../reporting/report/build-report.ts';
 import { deadline } from '../../runtime/deadline.ts';
 import type { Ports } from '../../runtime/ports.ts';
-import { grantLease } from '../../store/lease/lease.ts';
+import { grantLease, isLeaseDamaged, replaceDamagedLease } from '../../store/lease/lease.ts';
 import { finalizedBy, type Head, readHead, saveHead } from '../../store/ledger/head.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
 import { countManagedResources } from '../../store/ledger/managed.ts';
@@ -38,14 +38,23 @@ import { type Survey, surveyScope } from './survey.ts';
  * lease with a fence above all recorded ones and writes its own receipt.
  */
 export async function recover(ports: Ports, run: Run): Promise<void> {
+  let hasNewLease = false;
   try {
+    // A scope's first run may have left no receipt, and the lease needs none.
+    if (run.request.options.confirmed) hasNewLease = await repairLease(ports, run);
     const good = await findReadableReceipt(ports, runAddress(run));
-    await (run.request.options.confirmed ? rebuild(ports, run, good) : previewRecovery(ports, run, good));
+    await (run.request.options.confirmed ? rebuild(ports, run, good, hasNewLease) : previewRecovery(ports, run, good));
   } catch (error) {
     const problem = problemOf(error);
     if (!['NOT_FOUND', 'RECEIPT_CORRUPT', 'RECEIPT_VERSION'].includes(problem.code)) throw error;
-    await closeEarly(ports, run, 'failed', problem.message, problem);
+    const message = hasNewLease ? `The damaged lease was replaced. ${problem.message}` : problem.message;
+    await closeEarly(ports, run, 'failed', message, { ...problem, message });
   }
+}
+
+function repairLease(ports: Ports, run: Run): Promise<boolean> {
+  const scope = runScope(run);
+  return replaceDamagedLease(ports, scope, run.id, async () => (await surveyScope(ports.table, scope)).fence);
 }
 
 async function previewRecovery(ports: Ports, run: Run, good: ReadableReceipt): Promise<void> {
@@ -55,6 +64,7 @@ async function previewRecovery(ports: Ports, run: Run, good: ReadableReceipt): P
   );
   const recovery: Recovery = {
     dry: true,
+    ...((await isLeaseDamaged(ports, runScope(run))) && { lease: 'replace' }),
     ...recoveryOf(good, surviving),
     lines: [...lines, ...linesNotInReceipt(good, surviving)],
   };
@@ -68,7 +78,7 @@ async function previewRecovery(ports: Ports, run: Run, good: ReadableReceipt): P
   await endRun(ports, run, report, await storeReport(ports, ports.redactor.maskJson(report)));
 }
 
-async function rebuild(ports: Ports, run: Run, good: ReadableReceipt): Promise<void> {
+async function rebuild(ports: Ports, run: Run, good: ReadableReceipt, hasNewLease: boolean): Promise<void> {
   const scope = runScope(run);
   const { fence } = await surveyScope(ports.table, scope);
   const grant = await grantLease(ports, scope, run.id, { floor: Math.max(good.receipt.fence, fence) });
@@ -83,6 +93,7 @@ async function rebuild(ports: Ports, run: Run, good: ReadableReceipt): Promise<v
     lines.push(await recoverLine(job, line, surviving.lines.get(line.line) ?? { is: 'gone' }));
   const recovery: Recovery = {
     dry: false,
+    ...(hasNewLease && { lease: 'replace' }),
     ...recoveryOf(good, surviving),
     lines: [...lines, ...linesNotInReceipt(good, surviving)],
   };

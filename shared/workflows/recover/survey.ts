@@ -3,7 +3,7 @@ import { ledgerLineOf } from '../../model/ledger/codec.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
 import type { Item, Table } from '../../ports/table.ts';
 import { headOf } from '../../store/ledger/head.ts';
-import { headKey, ledgerPrefix, scopePartition } from '../../table/keys.ts';
+import { headKey, ledgerPrefix, lineOfKey, scopePartition } from '../../table/keys.ts';
 
 export type ItemState<T> =
   | { readonly is: 'there'; readonly value: T }
@@ -26,12 +26,12 @@ export interface Survey {
 export async function surveyScope(table: Table, scope: string): Promise<Survey> {
   const items = await table.query(scopePartition(scope), ledgerPrefix);
   const head = await table.get(headKey(scope));
-  const lines = new Map(items.map((item) => [lineOf(item), classifyItem(item, ledgerLineOf)] as const));
+  const lines = new Map(
+    items.map((item) => [lineOfKey(item, ledgerPrefix), classifyItem(item, ledgerLineOf)] as const),
+  );
   const fences = [...items, ...(head ? [head] : [])].map(({ fence }) => (typeof fence === 'number' ? fence : 0));
   return { lines, head: head ? classifyItem(head, headOf) : { is: 'gone' }, fence: Math.max(0, ...fences) };
 }
-
-const lineOf = (item: Item): string => decodeURIComponent(item.sk.slice(ledgerPrefix.length));
 
 function classifyItem<T>(item: Item, read: (item: Item) => T): ItemState<T> {
   try {

@@ -28,6 +28,11 @@ const exceptions: readonly (readonly [reason: string, paths: RegExp, providers: 
     /^shared\/plan\/(reserved-ops|unsupported)/,
     'cloudflare launchdarkly netlify planetscale supabase vercel',
   ],
+  [
+    'released formats of ledger entries, which are decoded without the registry',
+    /model\/ledger\/op-shapes/,
+    'cloudflare launchdarkly neon netlify planetscale supabase vercel',
+  ],
   ['the recipe for Cloudflare DNS', /recipes\/builtin\/|simulator\/apis\/|provider-checks/, 'cloudflare'],
   ['deployment events come from the Vercel bot', /simulator\/github\/webhook/, 'vercel'],
   ['as the host of the state, Neon refuses a hashed password', /postgres\/roles\/logins/, 'neon'],

@@ -15,6 +15,8 @@ const formats = [
   'functions/demo/output/result.ts',
   'infra/simulator/github/edits.ts',
   'shared/model/approval/decision.ts',
+  'shared/model/ledger/stored-shape.ts',
+  'shared/model/run/run-line-shape.ts',
   'shared/render/text/validate-report.ts',
   'shared/store/overrides/override.ts',
 ];

@@ -73,6 +73,28 @@ it.each(["json_set(json, '$[0].repository', null)", "'[{'"])(
   },
 );
 
+it('replaces a lease that is not JSON, and says so', async () => {
+  const { run, sql } = await withRequest();
+  await run('apply --pr 7');
+  sql("UPDATE items SET json = '[{' WHERE sk = 'LEASE' AND pk LIKE '%pr-7'");
+  expect((await run('apply --pr 7')).report?.problem?.hint).toContain('lockkeeper recover');
+  expect((await run('recover --pr 7')).report?.recovery).toMatchObject({ dry: true, lease: 'replace' });
+  expect((await run('recover --pr 7 --yes')).report?.recovery).toMatchObject({ dry: false, lease: 'replace' });
+  expect((await run('apply --pr 7')).exit).toBe(0);
+});
+
+it.each(['LINE#', 'QUESTION#'])('ends a waiting run whose %s row is not JSON, and goes on', async (prefix) => {
+  const { run, sql, live } = await withRequest();
+  const digest = sql(waitingDigest);
+  sql(`UPDATE items SET json = '[{' WHERE sk LIKE '${prefix}%'`);
+  const answer = await run(`approve ${digest}`).then(({ report }) => report?.problem?.message, String);
+  expect(answer).toMatch(new RegExp(`${prefix}.* is damaged`));
+  expect(live()).toBe(false);
+  await run('apply --env production');
+  expect((await run(`approve ${sql(waitingDigest)}`)).exit).toBe(0);
+  expect(live()).toBe(true);
+});
+
 it('replaces a damaged plan document and plan file when the run starts again', async () => {
   const { run, sql, live } = await withRequest();
   sql("UPDATE objects SET body = cast('{' AS blob) WHERE key GLOB 'plans/[0-9a-f][0-9a-f]*'");

@@ -1,5 +1,5 @@
 import { formatUtc } from '../../../../shared/render/text/labels.ts';
-import { isLive, readLease } from '../../../../shared/store/lease/lease.ts';
+import { isLive, readIntactLease } from '../../../../shared/store/lease/lease.ts';
 import { queueStep } from '../../../../shared/store/runs/phase.ts';
 import { readIntactRun } from '../../../../shared/store/runs/run-store.ts';
 import type { RecoverableSession } from '../../model/session.ts';
@@ -47,7 +47,7 @@ export async function chooseBusyPolicy(
   const { holds, since, store, runner } = sessions.current();
   // CI jobs overlap, and nobody is there to run the loser again.
   if (runner) return 'wait';
-  const lease = await readLease(store, scope);
+  const lease = await readIntactLease(store, scope);
   if (!holds || !lease || !isLive(lease, store.clock.now()) || lease.grantedAt >= since) return 'fail';
   const holder = await readIntactRun(store.table, lease.holder);
   if (holder) await queueStep(store, holder);

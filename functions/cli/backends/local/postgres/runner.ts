@@ -5,9 +5,9 @@ import type { Run } from '../../../../../shared/model/run/run.ts';
 import { runScope } from '../../../../../shared/model/run/run-scope.ts';
 import type { SqliteQueues } from '../../../../../shared/platform/sqlite/queues.ts';
 import { ResponseLost } from '../../../../../shared/ports/table.ts';
-import { isLive, readLease } from '../../../../../shared/store/lease/lease.ts';
+import { isLive, readIntactLease } from '../../../../../shared/store/lease/lease.ts';
 import { queueLines, queueStep } from '../../../../../shared/store/runs/phase.ts';
-import { readIntactRun, readLinesOfRound, readRun } from '../../../../../shared/store/runs/run-store.ts';
+import { readIntactLinesOfRound, readIntactRun, readRun } from '../../../../../shared/store/runs/run-store.ts';
 import { fetchMissing } from '../../../checkout/fetch-missing.ts';
 import type { Context } from '../../../model/context.ts';
 import { isReadingRun } from '../../../model/read-only.ts';
@@ -56,7 +56,7 @@ export function startRunner(base: LocalStore, gitFolder: string, { reporter, log
     if (run.progress.step && run.phase !== 'done')
       await fetchMissing({ ...run, folder: gitFolder, sha: run.commit }, reporter.note);
     const current = run.progress.step ? ((await readRun(base.table, run.id)) ?? run) : run;
-    const begun = hasLineJobs(current) ? await readLinesOfRound(base.table, current) : [];
+    const begun = hasLineJobs(current) ? await readIntactLinesOfRound(base.table, current) : [];
     const claimed = begun.filter(({ phase, result, until }) => phase === current.phase && !result && until > 0);
     await queueLines(
       base,
@@ -115,7 +115,7 @@ export function startRunner(base: LocalStore, gitFolder: string, { reporter, log
 
   /** Whether another run holds the lease. If that run's runner is gone, takes it over. */
   async function isBlocked(run: Run): Promise<boolean> {
-    const lease = await readLease(base, runScope(run));
+    const lease = await readIntactLease(base, runScope(run));
     if (!lease || !isLive(lease, base.clock.now()) || lease.holder === run.id) return false;
     const holder = own.has(lease.holder) ? undefined : await readIntactRun(base.table, lease.holder);
     const isGone = holder && isSamePlace(holder, run) && (await attendedUntil(base, holder)) < base.clock.now();
@@ -155,7 +155,7 @@ export function startRunner(base: LocalStore, gitFolder: string, { reporter, log
     async close() {
       await Promise.all(stops.map((stop) => stop()));
       await forEachRun(async ({ run }) => {
-        const [last, lease] = await Promise.all([readRun(base.table, run.id), readLease(base, runScope(run))]);
+        const [last, lease] = await Promise.all([readRun(base.table, run.id), readIntactLease(base, runScope(run))]);
         const holdsLease = lease?.holder === run.id && !lease.released;
         await releaseRunClaim(base, run.id, id, holdsLease || (last !== undefined && !isPausedOrDone(last)));
       });
