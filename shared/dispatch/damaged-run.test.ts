@@ -142,6 +142,20 @@ describe('while a command runs,', () => {
   });
 });
 
+test('a run that waits for a deployment fails at its next poll if a line is damaged', async () => {
+  const harness = createHarness();
+  const waits = [
+    { id: 'a', things: { a: '1' } },
+    { id: 'b', things: { b: { from: 'a.url' } } },
+  ];
+  const { id, phase } = await harness.release(7, 'one', waits);
+  expect(phase).toBe('waiting');
+  await set(harness, lineKey(id, 'b'), { spec: null });
+  await harness.sweep(60);
+  expect(await harness.run(id)).toMatchObject(namesIt('LINE#b'));
+  expect(thrown(harness)).toEqual([]);
+});
+
 describe('a run that waits for approval', () => {
   const things = [{ id: 'a', things: { a: '1' } }];
 

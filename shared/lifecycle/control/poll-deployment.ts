@@ -1,5 +1,5 @@
 import { waitFailure } from '../../engine/inspect/await-external.ts';
-import { LockkeeperError } from '../../errors/error.ts';
+import { hasCode, LockkeeperError } from '../../errors/error.ts';
 import type { WriteGuard } from '../../http/request.ts';
 import type { ResolvedParams } from '../../model/op/value.ts';
 import type { Run } from '../../model/run/run.ts';
@@ -22,7 +22,12 @@ export const readOnlyGuard: WriteGuard = {
 export async function isWaitOver(ports: Ports, run: Run): Promise<boolean> {
   const hasWaited = (ms: number): boolean => awaitedFor(run, ms, ports.clock.now()).length > 0;
   if (hasWaited(longestDeployWait)) return true;
-  return (ports.mode === 'local' || hasWaited(firstPollAfter)) && eventHappened(ports, run);
+  if (ports.mode !== 'local' && !hasWaited(firstPollAfter)) return false;
+  return eventHappened(ports, run).catch((error: unknown) => {
+    // A waiting run cannot fail. Its next round can, and names the damaged item.
+    if (hasCode(error, 'RECEIPT_CORRUPT')) return true;
+    throw error;
+  });
 }
 
 /** Binds a line's op for polling, outside any round. */
