@@ -144,6 +144,16 @@ describe('outputs', () => {
     expect(await write(format)).toMatchObject({ cause: 'output-missing', message: expect.stringContaining(why) });
   });
 
+  test.each([
+    ['{"id":"a}"}\\n{"id":"forbidden"}%s', 'a}'],
+    ['id=a\\nkey=%40000s', 'a'],
+    ['{"id":"a", "key": %s', undefined],
+    ['Creating…\\n{"id":"a"}%s', undefined],
+  ])('the invalid file %s keeps the id %s, or counts as unknown', async (format, id) => {
+    const { did, outputs } = (await write(format)) as { did: string; outputs?: object };
+    expect([did, outputs]).toEqual(['failed', id && { id: { value: id, sensitive: false } }]);
+  });
+
   test.each(['1234567890123456789', '1.10', '1e3', '[12345678901234567890,{"a":0.50}]'])(
     'the JSON value %s stays as written',
     async (id) => {

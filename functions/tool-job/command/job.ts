@@ -29,7 +29,8 @@ export const commandJob: JobDriver<CommandWork> = {
     const outputs = declaredOutputs(work.outputs, written, log);
     const failure = isSuccess(end) ? outputFailure(work.outputs, written) : commandFailure(work.command, end);
     // `destroy` needs the id of whatever the command made before it failed.
-    if (failure) throw new ToolFailed({ ...failure, outputs });
+    const isUnknown = written.fault !== undefined && Object.keys(outputs).length === 0;
+    if (failure) throw new ToolFailed({ ...failure, ...(!isUnknown && { outputs }) });
     return { did: 'applied', changes: [], differs: [], resources: [], outputs };
   },
 };

@@ -1,4 +1,4 @@
-import { lstatSync, readFileSync } from 'node:fs';
+import { closeSync, lstatSync, openSync, readSync } from 'node:fs';
 import { parseExact } from '../../../shared/json/exact-json.ts';
 import { isPlainMap } from '../../../shared/json/json-value.ts';
 import { tryParseJson } from '../../../shared/json/try-parse.ts';
@@ -17,16 +17,28 @@ interface Written {
   readonly fault?: string;
 }
 
-const unreadable = (fault: string): Written => ({ values: new Map(), fault });
-
-/** Reads `NAME=value` lines, where the last of a name counts, or one JSON object. */
+/** Reads `NAME=value` lines, where the last of a name counts, or one JSON object. An invalid file keeps what is whole in it. */
 export function readOutputsFile(file: string): Written {
   const stats = lstatSync(file, { throwIfNoEntry: false });
   if (!stats) return { values: new Map() };
-  if (!stats.isFile()) return unreadable('is not a regular file');
-  if (stats.size > maxBytes) return unreadable(`is larger than ${maxBytes / 1024} KB`);
-  const text = new TextDecoder().decode(readFileSync(file));
-  if (text.trimStart().startsWith('{')) return fromJson(text);
+  if (!stats.isFile()) return { values: new Map(), fault: 'is not a regular file' };
+  const text = readStart(file);
+  const isJson = text.trimStart().startsWith('{');
+  if (stats.size <= maxBytes) return (isJson ? fromJson : fromLines)(text);
+  const { values } = isJson ? fromJson(text) : fromLines(text.slice(0, text.lastIndexOf('\n') + 1));
+  return { values, fault: `is larger than ${maxBytes / 1024} KB` };
+}
+
+function readStart(file: string): string {
+  const [buffer, descriptor] = [Buffer.alloc(maxBytes), openSync(file, 'r')];
+  try {
+    return new TextDecoder().decode(buffer.subarray(0, readSync(descriptor, buffer)));
+  } finally {
+    closeSync(descriptor);
+  }
+}
+
+function fromLines(text: string): Written {
   const values = new Map<string, string>();
   let fault: string | undefined;
   for (const [index, line] of text.split(/\r?\n/).entries()) {
@@ -38,13 +50,25 @@ export function readOutputsFile(file: string): Written {
   return { values, ...(fault && { fault }) };
 }
 
-/** Numbers stay as written, because a long id would lose digits. */
+/** Numbers stay as written, because a long id would lose digits. What follows the object may be an error, so it gives no values. */
 function fromJson(text: string): Written {
-  if (!isPlainMap(tryParseJson(text))) return unreadable('is not valid JSON');
-  const entries = Object.entries(parseExact(text) as object).filter(([, value]) => value !== null);
+  const object = firstObject(text);
+  const entries = Object.entries(object ? (parseExact(object) as object) : {}).filter(([, value]) => value !== null);
   return {
     values: new Map(entries.map(([name, value]) => [name, typeof value === 'string' ? value : JSON.stringify(value)])),
+    ...(object !== text.trimEnd() && { fault: 'is not valid JSON' }),
   };
+}
+
+function firstObject(text: string): string | undefined {
+  let depth = 0;
+  for (const { 0: token, index } of text.matchAll(/"(?:[^"\\]|\\.)*"|[{}]/g)) {
+    depth += Number(token === '{') - Number(token === '}');
+    if (depth > 0) continue;
+    const object = text.slice(0, index + 1);
+    return isPlainMap(tryParseJson(object)) ? object : undefined;
+  }
+  return undefined;
 }
 
 /** The declared outputs that were written. Other values are dropped. */
