@@ -27,6 +27,7 @@ import {
 } from './requests.ts';
 
 interface Live {
+  readonly existing?: Branch;
   /** Created by an earlier attempt of this line, and not recorded yet. */
   readonly unfinished?: Branch;
   /** For a new branch. Undefined selects the database's default branch. */
@@ -74,7 +75,7 @@ export const planetscaleBranch: Op<Live> = {
     const wanted = parent?.kind === 'known' && !parent.sensitive ? String(parent.value) : undefined;
     const isIgnored = wanted !== undefined && found.parent_branch && found.parent_branch !== wanted;
     const warnings = isIgnored && { warnings: [ignoredParent(resource.label, wanted)] };
-    return { resources: [resource], outputs: outputsOf(found), live: {}, ...warnings };
+    return { resources: [resource], outputs: outputsOf(found), live: { existing: found }, ...warnings };
   },
 
   diff(params, { resources }) {
@@ -92,6 +93,9 @@ export const planetscaleBranch: Op<Live> = {
     if (!branch.ready) return stillProvisioning(`${resource.label} is not ready`, call.now() - branch.created_at);
     return { done: true, resources: [resource], created: [resource.key], outputs: outputsOf(branch) };
   },
+
+  whyNotReady: async (_params, { live: { existing } }) =>
+    existing?.ready === false ? `${resourceOf(existing).label} is not ready` : undefined,
 
   async lookup({ key, id }, call) {
     const named = await findBranch(call, branchNameIn(key));

@@ -29,6 +29,7 @@ import {
 } from './requests.ts';
 
 interface Live {
+  readonly existing?: Branch;
   /** Created by an earlier attempt of this line, and not recorded yet. */
   readonly unfinished?: Branch | undefined;
   readonly isFirstBranch?: boolean;
@@ -82,7 +83,12 @@ export const supabaseBranch: Op<Live> = {
     const database = await findDatabase(call, found.project_ref);
     const outputs = await readOutputs(call, found.project_ref, database);
     const notReady = readinessWarnings(found, database);
-    return { resources: [resourceOf(found)], ...outputs, live: {}, warnings: [...warnings, ...notReady] };
+    return {
+      resources: [resourceOf(found)],
+      ...outputs,
+      live: { existing: found },
+      warnings: [...warnings, ...notReady],
+    };
   },
 
   diff(params, { resources }) {
@@ -97,20 +103,14 @@ export const supabaseBranch: Op<Live> = {
     const branch = live.unfinished ?? (await create(params, live, call));
     const resource = resourceOf(branch);
     const database = await findDatabase(call, branch.project_ref);
-    const status = database?.status ?? 'COMING_UP';
-    if (failedStatuses.includes(status))
-      throw codedError('PROVIDER_INVALID', `${resource.label} failed to start: its status is ${status}.`);
-    const ageMs = call.now() - branch.created_at;
-    if (status !== 'ACTIVE_HEALTHY') return stillProvisioning(`${resource.label} has the status ${status}`, ageMs);
-    if (unmigratedStatuses.has(branch.status))
-      return stillProvisioning(`${resource.label} has not finished its migrations (${branch.status})`, ageMs);
-    // After a failed setup a service may never start, and a timeout would delete the branch with its logs.
-    const service = hasFailed(branch) ? undefined : await findUnreadyService(call, branch.project_ref);
-    if (service)
-      return stillProvisioning(`Service ${service.name} of ${resource.label} has the status ${service.status}`, ageMs);
+    const waiting = await whyStarting(call, branch, database);
+    if (waiting) return stillProvisioning(waiting, call.now() - branch.created_at);
     const found = await readOutputs(call, branch.project_ref, database);
     return { done: true, resources: [resource], created: [resource.key], ...found };
   },
+
+  whyNotReady: async (_params, { live: { existing } }, call) =>
+    existing && whyStarting(call, existing, await findDatabase(call, existing.project_ref)),
 
   /** `read` refuses the default branch, but a branch can become the default afterwards. */
   async access(params, call) {
@@ -207,3 +207,20 @@ const resourceOf = (branch: Branch): LiveResource => ({
   id: branch.project_ref,
   createdAt: branch.created_at,
 });
+
+/** @throws LockkeeperError PROVIDER_INVALID if the branch failed to start. */
+async function whyStarting(
+  call: OpCall,
+  branch: Branch,
+  database: Awaited<ReturnType<typeof findDatabase>>,
+): Promise<string | undefined> {
+  const { label } = resourceOf(branch);
+  const status = database?.status ?? 'COMING_UP';
+  if (failedStatuses.includes(status))
+    throw codedError('PROVIDER_INVALID', `${label} failed to start: its status is ${status}.`);
+  if (status !== 'ACTIVE_HEALTHY') return `${label} has the status ${status}`;
+  if (unmigratedStatuses.has(branch.status)) return `${label} has not finished its migrations (${branch.status})`;
+  // After a failed setup a service may never start, and a timeout would delete the branch with its logs.
+  const service = hasFailed(branch) ? undefined : await findUnreadyService(call, branch.project_ref);
+  return service && `Service ${service.name} of ${label} has the status ${service.status}`;
+}

@@ -29,6 +29,7 @@ import { dropIntent } from './intents.ts';
 import { hasOutdatedSettings } from './outdated-settings.ts';
 import { recordIntents, saveEntries } from './record-intents.ts';
 import { idleLines, recordUses } from './record-uses.ts';
+import { afterFailedCheck, isUnready, whyStillUnready } from './unready.ts';
 
 /** `later`: the provider is still working or asked for a retry. `moved`: the changes no longer match the approval. */
 export type ApplyOutcome =
@@ -62,6 +63,8 @@ const pollIn = (seconds: number, why: string): ApplyOutcome => ({
   seconds,
   why,
 });
+
+const readyPollSeconds = 5;
 
 /** Keys of the resources that already match the plan and have another owner. */
 type Relied = ReadonlySet<string>;
@@ -231,6 +234,8 @@ async function claimAll(
 /** Records resources that already match the plan but whose ledger entries are missing or outdated. */
 async function recordWithoutWrites(job: ApplyContext, inspection: Inspection, relied: Relied): Promise<ApplyOutcome> {
   const { resources, reading } = inspection;
+  const unready = await whyStillUnready(job, resources, reading);
+  if (unready) return pollIn(readyPollSeconds, unready);
   const observed = resources.flatMap((resource) => observedEntry(job, resource, relied) ?? []);
   if (observed.length > 0) await saveEntries(job, observed);
   const finished = resources.some((resource) => resource.verdict.do === 'own' || isSentUpdate(job, resource));
@@ -247,7 +252,11 @@ function observedEntry(job: ApplyContext, resource: EvaluatedResource, ownedElse
   if (verdict.do === 'own') return entryFor(job, resource, live, 'lockkeeper', job.lease.fence);
   if (verdict.do === 'nothing' && ownership.entry && hasOutdatedSettings(ownership.entry, job.line.spec, live, change))
     return entryFor(job, resource, live, ownership.entry.createdBy, job.lease.fence);
-  if (verdict.do === 'nothing' && ownership.entry && hasFormerLiterals(job, ownership.entry))
+  if (
+    verdict.do === 'nothing' &&
+    ownership.entry &&
+    (hasFormerLiterals(job, ownership.entry) || isUnready(job, resource))
+  )
     return entryFor(job, resource, live, ownership.entry.createdBy, job.lease.fence);
   const inputs = onceInputs(job);
   if (verdict.do === 'nothing' && ownership.entry && inputs && !hasOnceInputs(ownership.entry, inputs))
@@ -283,6 +292,8 @@ async function writeAndRecord(
   }
   if (!applied.done) return pollIn(applied.seconds, applied.why);
   registerOutputs(job, applied.outputs);
+  const unready = await whyStillUnready(job, writes);
+  if (unready) return pollIn(readyPollSeconds, unready);
   await record(begun, inspection, applied, ownedElsewhere);
   return {
     outcome: 'applied',
@@ -314,7 +325,7 @@ function recordPart(
 ): Promise<void> {
   const resources = inspection.resources.filter(({ change }) => written.some(({ key }) => key === change.key));
   const applied: Done = { done: true, resources: written, created: [], outputs: {} };
-  return record(job, { ...inspection, resources }, applied, relied);
+  return record(job, { ...inspection, resources }, applied, relied, afterFailedCheck);
 }
 
 /** Warns the user that a failed replacement left resources deleted. */
@@ -339,14 +350,21 @@ function notesOf(job: ApplyContext, writes: readonly EvaluatedResource[], applie
 }
 
 /** Records the provider's response, even when the job's deadline is near. */
-async function record(job: ApplyContext, inspection: Inspection, applied: Done, ownedElsewhere: Relied): Promise<void> {
+async function record(
+  job: ApplyContext,
+  inspection: Inspection,
+  applied: Done,
+  ownedElsewhere: Relied,
+  amend?: typeof afterFailedCheck,
+): Promise<void> {
   // mutation-point: apply.record-resources
   const entries = inspection.resources.flatMap((resource) => {
     const now = applied.resources.find((one) => one.key === resource.change.key) ?? resource.live;
     if (!now || ownedElsewhere.has(resource.change.key)) return [];
     if (!isWrite(resource)) return observedEntry(job, resource, ownedElsewhere) ?? [];
     // mutation-point: apply.record-entry
-    const entry = entryFor(job, resource, now, creatorOf(resource), job.lease.fence);
+    const written = entryFor(job, resource, now, creatorOf(resource), job.lease.fence);
+    const entry = amend?.(job, resource, written) ?? written;
     return [
       resource.verdict.do === 'create'
         ? { ...entry, ...onceOutputFields(job, entry, { id: now.id, outputs: applied.outputs }) }

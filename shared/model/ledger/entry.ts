@@ -58,7 +58,7 @@ export interface Entry {
   readonly previous?: PreviousValue;
   /** The last value written to a write-only resource. Becomes `previous` on the next update. */
   readonly copy?: WrittenCopy;
-  /** When the resource was last known to match this entry, ISO 8601. */
+  /** When the resource was last known to match this entry, ISO 8601. Absent if its create never finished. */
   readonly cleanAt?: string;
   /** Data that the op needs, besides key and id, to find and delete the resource. */
   readonly recall?: Recall;

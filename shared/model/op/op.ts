@@ -114,6 +114,8 @@ export interface Op<L = unknown> {
     changes: readonly ResourceChange[],
     call: OpCall,
   ): Promise<Applied>;
+  /** For a resource whose create was cancelled or failed before it was ready: why it still is not. Throws if it never will be. Writes nothing. */
+  whyNotReady?(params: ResolvedParams, reading: Reading<L>, call: OpCall): Promise<string | undefined>;
   /** Reads one recorded resource by id, or by key for an intent. Undefined if it or its parent was deleted; throws if it may only be hidden. */
   lookup(resource: Remembered, call: OpCall): Promise<LiveResource | undefined>;
   /**

@@ -1,0 +1,37 @@
+/** A create that is cancelled or fails while its resource starts leaves an entry without `cleanAt`. Later applies finish the wait. */
+
+import { LockkeeperError } from '../../errors/error.ts';
+import type { Entry } from '../../model/ledger/entry.ts';
+import type { Reading } from '../../model/op/resource.ts';
+import type { ApplyContext, EvaluatedResource } from '../inspect/context.ts';
+
+export const isUnready = ({ op }: ApplyContext, { live, ownership: { entry } }: EvaluatedResource): boolean =>
+  op.whyNotReady !== undefined &&
+  entry?.createdBy === 'lockkeeper' &&
+  entry.cleanAt === undefined &&
+  live !== undefined &&
+  (entry.id ?? live.id) === live.id;
+
+/** The entry of a write whose check failed. */
+export function afterFailedCheck(job: ApplyContext, resource: EvaluatedResource, entry: Entry): Entry {
+  const { cleanAt: _never, ...unready } = entry;
+  return isUnready(job, resource) || (job.op.whyNotReady && resource.verdict.do === 'create') ? unready : entry;
+}
+
+/**
+ * @param reading absent after a write, which calls for a new one.
+ * @throws LockkeeperError if the resource has failed for good.
+ */
+export async function whyStillUnready(
+  job: ApplyContext,
+  resources: readonly EvaluatedResource[],
+  reading?: Reading<unknown>,
+): Promise<string | undefined> {
+  const { op, params, call } = job;
+  if (!resources.some((resource) => isUnready(job, resource))) return undefined;
+  return op.whyNotReady?.(params, reading ?? (await op.read(params, call)), call).catch((error: unknown) => {
+    if (!(error instanceof LockkeeperError) || error.code !== 'PROVIDER_INVALID') throw error;
+    const hint = 'Repair it at the provider, or delete and create it again with `lockkeeper recreate <line>`.';
+    throw new LockkeeperError({ ...error.problem, hint });
+  });
+}

@@ -1,0 +1,22 @@
+name: The next apply waits for a Supabase branch whose run was cancelled before it was ready
+rules: [I14]
+policy:
+  {
+    version: 1,
+    environments: { production: { approvers: [{ github: robin, aws: "arn:aws:iam::111122223333:user/robin" }] } },
+  }
+secrets: { SUPABASE_ACCESS_TOKEN: canary-supabase-5c1a }
+plan:
+  version: 1
+  providers: { supabase: { project: abcdefghijklmnopqrst } }
+  changes: [{ id: db, adapter: supabase, op: branch, name: feat }]
+settings: { supabase: { provisionMs: 3000000 } }
+steps:
+  - open: feat
+    meanwhile: { at: POST /**/branches, do: [{ command: cancel $run, as: robin, unheard: true }] }
+    expect: { status: cancelled, managed: 1 }
+  - push: true
+    expect: { status: failed, lines: { db: { code: WAIT_TIMEOUT } }, writes: 0, managed: 1 }
+  - minutes: 50
+  - push: true
+    expect: { status: complete, writes: 0 }
