@@ -61,6 +61,8 @@ export const fieldsByCode = {
   DRIFT_CHANGED: { key: text, wantsOther: flag, edits, ways: textMap },
   /** `digest`: of the files that differ from the commit. */
   FILES_UNCOMMITTED: { digest: text },
+  /** `scope`: the key of the scope that the item belongs to. */
+  RECEIPT_CORRUPT: { scope: text },
   ADOPT_REQUIRED: { key: text },
   OWNED_BY_OTHER_SCOPE: { key: text },
 } satisfies { readonly [C in Code]?: Fields };

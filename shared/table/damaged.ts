@@ -26,7 +26,8 @@ export function assertReadableItem(
   const format = item['format'] ?? 1;
   if (typeof format === 'number') rejectNewerFormat(what, format, newest);
   if (typeof format !== 'number' || format < 1 || !isValid(item)) {
-    throw new LockkeeperError(damagedProblem(what, hint));
+    const [, scope] = /^SCOPE#(.*)/s.exec(item.pk) ?? [];
+    throw new LockkeeperError({ ...damagedProblem(what, hint), ...(scope !== undefined && { details: { scope } }) });
   }
 }
 

@@ -3,13 +3,14 @@
 import { describe, expect, test } from 'vitest';
 import { answer, putPolicy, runAwaitingApproval } from '../../../test/support/harness/approvals.ts';
 import { commandLine, createCommandHarness, withCommand } from '../../../test/support/harness/commands.ts';
-import { commitOf, type Harness, planOf, planPath } from '../../../test/support/harness/harness.ts';
+import { commitOf, type Harness, planOf, planPath, scopeOf } from '../../../test/support/harness/harness.ts';
 import { createStackHarness, stackLine, withRoot } from '../../../test/support/harness/stacks.ts';
 import { fakeCommands } from '../../../test/support/ports/fake-commands.ts';
 import { toolFailed } from '../../../test/support/ports/fake-stacks.ts';
 import type { Queued } from '../../../test/support/ports/memory-queues.ts';
 import type { CommandWork } from '../../model/iac/command-work.ts';
 import type { NewRun } from '../../store/runs/create-run.ts';
+import { ledgerKey } from '../../table/keys.ts';
 
 function open({ harness } = createCommandHarness()) {
   /** Each `destroy` so far, with the resources that existed while it ran. */
@@ -59,7 +60,25 @@ const db = (id = 'db'): object => ({ id, things: { db: '1' } });
 const seed = (table: string, from = 'db.token'): object =>
   commandLine('seed', { destroy: './remove', env: { TABLE: table, URL: { from } } });
 
+test('a prune of one line waits for an orphaned command that depends on it', async () => {
+  const { harness, push, prune, removals, heads } = open();
+  await push(1, [db(), seed('t')]);
+  const { drift } = await push(1, []);
+  expect(drift.find(({ line }) => line === 'db')?.message).toContain('Prune `seed` first');
+  const options = { ...confirmed, only: 'db' };
+  const early = await reportOf(harness, { intent: 'prune', commit: heads.get(1) ?? '', ...ofPull(1), options });
+  expect(early.lines).toMatchObject([{ problem: { code: 'RESOURCE_IN_USE' } }]);
+  expect([(await prune(1)).managed, removals]).toEqual([0, ['./remove TABLE=t | db=1']]);
+});
+
 describe('on a shared database', () => {
+  test("a close names the other user's scope if its entry is damaged", async () => {
+    const { harness, push, close } = open();
+    for (const pull of [1, 2]) await push(pull, [db()]);
+    await harness.memory.table.write(ledgerKey(scopeOf(2), 'db'), { set: { entries: 7 } }, { is: 'always' });
+    expect((await close(1)).lines[0]?.problem?.hint).toContain('`lockkeeper recover --pr 2');
+  });
+
   test('it runs once, when the last user leaves', async () => {
     const { push, close, removals } = open();
     for (const pull of [1, 2]) await push(pull, [db(), seed('t')]);

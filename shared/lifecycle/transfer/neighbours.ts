@@ -5,14 +5,12 @@ import { ledgerLineOf } from '../../model/ledger/codec.ts';
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
 import type { Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
-import { scopeOwner } from '../../plan/scope.ts';
 import type { Item } from '../../ports/table.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import type { Holder } from '../../store/lease/claim.ts';
 import { listHeads } from '../../store/ledger/head.ts';
 import { inBatches } from '../../table/in-batches.ts';
-import { ledgerPrefix, type ScopeAddress, scopeAddress, scopeKey, scopePartition } from '../../table/keys.ts';
-import { shellQuote } from '../../text/shell-quote.ts';
+import { ledgerPrefix, type ScopeAddress, scopeKey, scopePartition } from '../../table/keys.ts';
 
 export interface LiveEntry extends Holder {
   readonly holder: LedgerLine;
@@ -38,23 +36,23 @@ export async function readNeighbours(
   });
   const removed = new Set(selected.flatMap(({ entries }) => entries.map(({ sequence }) => sequence)));
   let damage: Problem | undefined;
-  const skip = (error: unknown, scope: string, item?: Item): [] => {
+  const skip = (error: unknown, item?: Item): [] => {
     const problem = problemOf(error);
     if (!isUnreadable(problem.code)) throw error;
     const op = item && registry.find(String(item['adapter']), String(item['op']));
-    if (!op || op.command) damage ??= scope === own ? problem : withScopeInHint(problem, scopeAddress(scope), run);
+    if (!op || op.command) damage ??= problem;
     return [];
   };
-  const decode = (scope: string, item: Item): LedgerLine[] => {
+  const decode = (item: Item): LedgerLine[] => {
     try {
       return [ledgerLineOf(item)];
     } catch (error) {
-      return skip(error, scope, item);
+      return skip(error, item);
     }
   };
   const found = await inBatches([...new Set([own, ...others])], async (scope) =>
-    (await table.query(scopePartition(scope), ledgerPrefix).catch((error) => skip(error, scope)))
-      .flatMap((item) => decode(scope, item))
+    (await table.query(scopePartition(scope), ledgerPrefix).catch(skip))
+      .flatMap(decode)
       .flatMap((holder) =>
         holder.entries
           .filter((one) => !one.orphan && !one.command?.inherited && !(scope === own && removed.has(one.sequence)))
@@ -62,18 +60,4 @@ export async function readNeighbours(
       ),
   );
   return { live: found.flat(), damage };
-}
-
-/** A command that names no scope would get the flags of the run's own. */
-function withScopeInHint(problem: Problem, { scope, plan }: ScopeAddress, run: Run): Problem {
-  const found = scopeOwner(scope);
-  const owner = typeof found === 'object' ? found : { branch: run.repository.defaultBranch };
-  const flags = [
-    ...(run.environment === 'preview' ? [] : ['--env', run.environment]),
-    ...('branch' in owner ? ['--branch', owner.branch] : ['--pr', String(owner.pullRequest)]),
-    ...(plan === run.plan.name ? [] : ['--plan', plan]),
-  ];
-  const command = 'lockkeeper recover';
-  const hint = problem.hint?.replace(`\`${command}\``, () => `\`${[command, ...flags.map(shellQuote)].join(' ')}\``);
-  return hint === undefined ? problem : { ...problem, hint };
 }

@@ -13,6 +13,7 @@ import { appliesPlan, isRemoval } from '../../model/run/run-kind.ts';
 import type { LineResult, LineSpec, RunLine } from '../../model/run/run-line.ts';
 import { previewsIn, withPreviews } from '../../plan/preview-address.ts';
 import { type LineDrift, mergeLineDrift } from './drift-of-lines.ts';
+import { withScopeToRecover } from './recover-hint.ts';
 import { collectWarnings } from './warnings.ts';
 
 /** Combines a line's apply result with its rollback result. */
@@ -190,11 +191,14 @@ export function buildReport(run: Run, input: ReportInput): RunReport {
     ...(run.pullRequest === undefined ? { branch: run.branch } : { pullRequest: run.pullRequest }),
     startedAt: run.request.startedAt,
     finishedAt: input.finishedAt,
-    ...(problem && input.status !== 'complete' && input.status !== 'partial' ? { problem } : {}),
+    ...(problem && input.status !== 'complete' && input.status !== 'partial'
+      ? { problem: withScopeToRecover(run, problem) }
+      : {}),
     ...(continuesOnFailure(run) && { onFailure: 'continue' }),
     lines: input.lines
       .filter(isPlanLine)
       .map((line) => lineReport(line, redeploys, input))
+      .map((line) => (line.problem ? { ...line, problem: withScopeToRecover(run, line.problem) } : line))
       .map((line) => (endedUnsuccessfully(input.status) ? withoutConfirm(line) : line)),
     drift: [...mergeLineDrift(input.lines.map((line, at) => driftOf(line, results[at]))), ...(input.drift ?? [])],
     warnings: collectWarnings(run, merged, head),

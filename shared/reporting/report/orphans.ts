@@ -4,12 +4,14 @@ import { hasDestroyCommand } from '../../model/ledger/command-entry.ts';
 import type { DriftItem } from '../../model/ledger/drift.ts';
 import { type Entry, isOneTimeEntry, type LedgerLine } from '../../model/ledger/entry.ts';
 import { identityHash } from '../../model/ledger/identity.ts';
+import { orphanedDependants } from '../../model/ledger/orphaned-dependants.ts';
 import { type Successors, successorsIn } from '../../model/ledger/successor.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { RunLine } from '../../model/run/run-line.ts';
 import { isPartialRun } from '../../model/run/selection.ts';
 import { contextOf } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
+import { listed } from '../../text/quoted.ts';
 import { shellQuote } from '../../text/shell-quote.ts';
 
 export interface Orphans {
@@ -62,7 +64,7 @@ export function findOrphans(
     drift.push(
       ...next
         .filter((entry) => entry.orphan)
-        .map((entry) => orphanDrift(declared, line, entry, marked.has(identityHash(entry)))),
+        .map((entry) => orphanDrift({ ledger, declared }, line, entry, marked.has(identityHash(entry)))),
     );
     if (JSON.stringify(next) !== JSON.stringify(line.entries)) entries.set(line.line, next);
   }
@@ -164,7 +166,7 @@ const isFinal = (entry: Entry): boolean =>
 
 /** @param isRecorded whether an apply has recorded the orphan. Until then, a prune refuses it. */
 export function orphanDrift(
-  declared: Successors,
+  { ledger, declared }: { readonly ledger: readonly LedgerLine[]; readonly declared: Successors },
   { line }: Pick<LedgerLine, 'line'>,
   entry: Entry,
   isRecorded = true,
@@ -173,9 +175,15 @@ export function orphanDrift(
   const forget = `run \`lockkeeper forget --orphans ${shellQuote(line)}\``;
   const successor = isRecorded ? declared.possible(entry) : undefined;
   const other = isRecorded ? declared.unknown(entry, line) : undefined;
+  const before = orphanedDependants(ledger, line);
+  const when = !isRecorded
+    ? 'After the apply, run'
+    : before.length > 0
+      ? `Prune ${listed(before, 'and')} first, then run`
+      : 'Run';
   const advice = successor
     ? `Line ${successor.line} may manage the same object, so a prune keeps it. To stop managing it twice, ${forget}.`
-    : `${isRecorded ? 'Run' : 'After the apply, run'} \`lockkeeper prune ${shellQuote(line)}\` to remove it.`;
+    : `${when} \`lockkeeper prune ${shellQuote(line)}\` to remove it.`;
   const unless = other && !successor ? ` If line ${other.line} has taken it over, ${forget} instead.` : '';
   const message = `${entry.label} is no longer in the plan. ${advice}${unless}`;
   return { kind: 'orphan', adapter: entry.adapter, op: entry.op, line, resource, message };

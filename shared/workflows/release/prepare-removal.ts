@@ -5,6 +5,7 @@ import { problemOf } from '../../errors/error.ts';
 import { releaseAndWake } from '../../lifecycle/control/run-lease.ts';
 import { destroyLines } from '../../lifecycle/prepare/destroy-lines.ts';
 import { stacksOfRemoval } from '../../lifecycle/prepare/prepare-stacks.ts';
+import { refuseOutOfOrder } from '../../lifecycle/prepare/prune-order.ts';
 import { refuseStillDeclared } from '../../lifecycle/prepare/still-declared.ts';
 import { storeRemovalSecrets } from '../../lifecycle/prepare/store-secrets.ts';
 import { moveSelected } from '../../lifecycle/transfer/between-plans.ts';
@@ -125,10 +126,8 @@ async function removalLines(
   // The redeploy of what an earlier round restored needs credentials too.
   const entries = [...selected, ...ledger.filter((line) => hasRestored(run, line))].flatMap((line) => line.entries);
   await storeRemovalSecrets(ports, run, ledger, entries, stacks.tools);
-  return {
-    lines: await refuseStillDeclared(ports, run, await stacks.give(withApproval(destroyLines(selected))), selected),
-    sources: stacks.sources,
-  };
+  const lines = refuseOutOfOrder(run, await stacks.give(withApproval(destroyLines(selected))), ledger);
+  return { lines: await refuseStillDeclared(ports, run, lines, selected), sources: stacks.sources };
 }
 
 /** Asks the code host only if the answer decides about a resource. A local run has none to ask. */

@@ -1,0 +1,25 @@
+import type { Problem } from '../../errors/error.ts';
+import type { LedgerLine } from '../../model/ledger/entry.ts';
+import { orphanedDependants } from '../../model/ledger/orphaned-dependants.ts';
+import type { Run } from '../../model/run/run.ts';
+import type { PhaseLine } from '../../store/runs/phase.ts';
+import { listed } from '../../text/quoted.ts';
+import { shellQuote } from '../../text/shell-quote.ts';
+
+/** Refuses the prune of one line that must outlive another orphan. A prune of all lines removes dependants first. */
+export function refuseOutOfOrder(
+  { request }: Run,
+  lines: readonly PhaseLine[],
+  ledger: readonly LedgerLine[],
+): readonly PhaseLine[] {
+  const { only, undo } = request.options;
+  const dependants = only === undefined || undo !== undefined ? [] : orphanedDependants(ledger, only);
+  const [first] = dependants;
+  if (first === undefined) return lines;
+  const refusal: Problem = {
+    code: 'RESOURCE_IN_USE',
+    message: `Line ${only} was kept: the removal of ${listed(dependants, 'and')} may need it.`,
+    hint: `Run \`lockkeeper prune ${shellQuote(first)}\` first, or \`lockkeeper prune --all\` to remove all orphans in order.`,
+  };
+  return lines.map((line) => (line.spec.id === only ? { ...line, spec: { ...line.spec, refusal } } : line));
+}
