@@ -98,6 +98,25 @@ describe.each([
     expect([self.state().serial, entries()[0]?.stack?.commit]).toEqual([serial, commitOf('c1')]);
   });
 
+  test('a state that is lost after an apply with an unknown outcome stops the apply until it is back', async () => {
+    const { self, apply, problem, entries } = open(where);
+    await apply([net]);
+    const changed = [stackLine('net', { a: '2' })];
+    self.instead = (work) =>
+      work.do === 'plan' ? undefined : { format: 1, toolOutput: '', ...toolFailed('apply-failed') };
+    await apply(changed);
+    self.instead = undefined;
+    expect(entries()).toMatchObject([{ stack: { observed: { unsure: true } } }]);
+    const backup = self.state();
+    self.states.set('infra/net', empty('new'));
+    expect(await problem(await apply(changed))).toMatchObject({
+      code: 'STATE_CHANGED',
+      details: { change: 'missing' },
+    });
+    self.states.set('infra/net', backup);
+    expect((await apply(changed)).outcome).toBe('complete');
+  });
+
   test('a line that selects an empty state is refused until the state is copied there', async () => {
     const { self, apply, command, destroy, problem, live } = open(where);
     await apply([net]);
