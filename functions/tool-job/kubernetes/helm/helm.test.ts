@@ -1,3 +1,4 @@
+import { gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import { packedFiles } from '../../../../shared/iac/checkout/tar-file.ts';
 import { parseObjects } from '../../../../shared/iac/kubernetes/parse-objects.ts';
@@ -9,7 +10,7 @@ import { frozenChart } from './frozen-chart.ts';
 import { inEffect, installation, isAbandoned, operationLabels, rejectOthersOperation } from './history.ts';
 import { chartDigest, chartFiles, hasCrdFolder } from './inputs.ts';
 import { joinManifest, splitManifest } from './rendering.ts';
-import type { Labels, Revision } from './revisions.ts';
+import { type Labels, parseRevisions, type Revision } from './revisions.ts';
 import { rejectUnplanned } from './upgrade.ts';
 
 const archive = (files: Readonly<Record<string, string | Buffer>>): Buffer =>
@@ -23,6 +24,19 @@ const revision = (version: number, status: string, labels: Labels = {}, installe
 describe("a release's history", () => {
   const job = { owner: 'ours', began: 100, deadline: 200 };
   const other = { owner: 'theirs', began: 50, deadline: 150 };
+
+  const packed = (text: string): string => btoa(gzipSync(text).toString('base64'));
+  it.each([{ release: btoa('canary') }, { release: packed('{"canary":1}') }, undefined])(
+    'names only the Secret that holds %j, without its content',
+    (data) => {
+      const stored = (version: number): object => ({ name: `h.v${version}`, namespace: 'shop', labels: {} });
+      const intact = { metadata: stored(1), data: { release: packed(JSON.stringify(revision(1, 'deployed').record)) } };
+      const read = (): Revision[] =>
+        parseRevisions(JSON.stringify({ items: [intact, { metadata: stored(2), data }] }), 'h');
+      expect(read).toThrow('`kubectl delete secret h.v2 -n shop`');
+      expect(read).not.toThrow('canary');
+    },
+  );
 
   it.each([
     ['our upgrade', revision(2, 'pending-upgrade', operationLabels(job, '2'))],

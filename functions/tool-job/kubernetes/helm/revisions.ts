@@ -4,7 +4,9 @@
  */
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { z } from 'zod';
+import { orUndefined } from '../../../../shared/errors/or-undefined.ts';
 import { maxUnpackedBytes } from '../../../../shared/iac/checkout/tar-file.ts';
+import { listed } from '../../../../shared/text/quoted.ts';
 import { ToolFailed } from '../../diagnostics/tool-failed.ts';
 import { endedEarly } from '../../stack/ended-early.ts';
 import type { Helm } from './call.ts';
@@ -48,14 +50,32 @@ export async function readRevisions({ run, log }: Helm, name: string): Promise<R
     const advice = /forbidden/i.test(end.stderr) ? ' Helm keeps it in Secrets: let the credential list them.' : '';
     throw new ToolFailed({ cause: 'plan-failed', message: `Cannot read the history of release ${name}.${advice}` });
   }
-  try {
-    const { items } = z.object({ items: z.array(secret) }).parse(JSON.parse(end.stdout.toString('utf8')));
-    return items
-      .map((one) => ({ secret: one, record: decode(one.data.release) }))
-      .sort((one, other) => one.record.version - other.record.version);
-  } catch {
-    throw new ToolFailed({ cause: 'not-understood', message: `The history of release ${name} is damaged.` });
-  }
+  return parseRevisions(end.stdout.toString('utf8'), name);
+}
+
+const listing = z.object({
+  items: z.array(z.looseObject({ metadata: z.looseObject({ name: z.string(), namespace: z.string() }) })),
+});
+
+/** @param text kubectl's list of the Secrets. @throws ToolFailed `not-understood`, naming the damaged ones. */
+export function parseRevisions(text: string, name: string): Revision[] {
+  const damaged = (detail: string): ToolFailed =>
+    new ToolFailed({ cause: 'not-understood', message: `The history of release ${name} is damaged${detail}` });
+  const items = orUndefined(() => listing.parse(JSON.parse(text)).items);
+  if (items === undefined) throw damaged('.');
+  const revisions = items.map((item) =>
+    orUndefined((): Revision => {
+      const stored = secret.parse(item);
+      return { secret: stored, record: decode(stored.data.release) };
+    }),
+  );
+  const unread = items.filter((_, at) => revisions[at] === undefined).map(({ metadata }) => metadata);
+  const names = unread.map((one) => one.name);
+  if (unread[0])
+    throw damaged(
+      `: no revision can be read from ${listed(names, 'and', 3)}. Restore each such Secret from a backup, or run \`kubectl delete secret ${names.join(' ')} -n ${unread[0].namespace}\`. That deletes none of the release’s objects, and the next run finds them by their marks.`,
+    );
+  return revisions.flatMap((one) => one ?? []).sort((one, other) => one.record.version - other.record.version);
 }
 
 /** Kubernetes adds a second layer of base64. */
