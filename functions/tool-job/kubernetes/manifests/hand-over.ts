@@ -36,7 +36,10 @@ export async function passedOn(session: Session, leaving: readonly KubeObject[])
   return passed;
 }
 
-/** Those of the live objects that another line's inventory lists, and that its files no longer declare. */
+/**
+ * Those of the live objects that another line's inventory lists, and that its files no longer declare. A restore undoes
+ * the commit that has those files, so it takes its objects back whatever they say.
+ */
 export async function released(session: Session, objects: readonly KubeObject[]): Promise<KubeObject[]> {
   const { kubectl, cluster } = session;
   const found: KubeObject[] = [];
@@ -45,11 +48,16 @@ export async function released(session: Session, objects: readonly KubeObject[])
       const owner = otherLineOf(one, cluster);
       return owner && markOf(owner) === markOf(line) && helmReleaseOf(one) === undefined;
     });
-    const declared = theirs.length === 0 ? undefined : await declaredBy(session, line);
+    if (theirs.length === 0) continue;
+    const declared = session.job.work.restores ? [] : await declaredBy(session, line);
     if (declared === undefined) continue;
     const [stored] = (await readObjects(kubectl, [inventoryRef(line)])).live.values();
     const inventory = stored && parseInventory(stored);
-    const isListed = (one: KubeObject): boolean => entryFor(inventory, one)?.metadata.uid === one.metadata.uid;
+    const isListed = (one: KubeObject): boolean => {
+      const entry = entryFor(inventory, one);
+      // An apply that failed while it wrote has recorded no UID.
+      return entry !== undefined && (entry.metadata.uid ?? one.metadata.uid) === one.metadata.uid;
+    };
     found.push(...theirs.filter((one) => isListed(one) && !declared.some((address) => mayName(address, one))));
   }
   return found;
