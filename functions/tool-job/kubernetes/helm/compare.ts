@@ -3,6 +3,7 @@ import { addressOf, byAddress, type KubeObject } from '../../../../shared/iac/ku
 import { hasGeneratedName, parseObjects } from '../../../../shared/iac/kubernetes/parse-objects.ts';
 import { isOurNamespace } from '../../../../shared/iac/kubernetes/rollout/namespace-content.ts';
 import { reasonToKeep } from '../../../../shared/iac/kubernetes/rollout/retention.ts';
+import { isTerminating } from '../../../../shared/iac/kubernetes/terminating.ts';
 import type { Hook } from '../../../../shared/model/iac/cluster-work.ts';
 import { ToolFailed } from '../../diagnostics/tool-failed.ts';
 import { type PlannedObjects, planObjects } from '../objects/plan-objects.ts';
@@ -71,12 +72,13 @@ export async function compare(release: Release, rendering: Rendering | undefined
   const planned = await planObjects(job, kubectl, {
     desired,
     previous,
-    since: isManual ? [] : attempts,
+    since: isManual ? [] : effective.some(isOurUninstall) ? [[]] : attempts,
     attempted: [...recorded, ...removal.deleted, ...running],
     manager: 'helm',
     sharesManager: isManual,
     isOwn(live) {
       const address = addressOf(live);
+      if (isTerminating(live) && byAddress(contents.crds).has(address)) return true;
       if (wanted.has(address) || hooks.has(address)) rejectOthersObject(release, live);
       if (hooks.has(address)) rejectReplacement(release, live);
       return wanted.has(address) ? isOurs(release, live) || declared.has(address) : deleted.has(address);
@@ -108,7 +110,8 @@ function rejectReplacement(release: Release, live: KubeObject): void {
 async function missingCrds({ kubectl }: Release, crds: readonly KubeObject[]): Promise<KubeObject[]> {
   if (crds.length === 0) return [];
   const { live, forbidden } = await readObjects(kubectl, crds);
-  return [...byAddress(crds)].flatMap(([address, crd]) => (live.has(address) || forbidden.has(address) ? [] : [crd]));
+  const stays = (address: string): boolean => live.has(address) && !isTerminating(live.get(address));
+  return [...byAddress(crds)].flatMap(([address, crd]) => (stays(address) || forbidden.has(address) ? [] : [crd]));
 }
 
 async function compareLeaving(release: Release, leaving: readonly KubeObject[]): Promise<Removal> {

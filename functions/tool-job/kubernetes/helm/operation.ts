@@ -65,7 +65,11 @@ export async function rollOut(
   );
   release.forgetRevisions();
   const { objects } = compared.contents;
-  if (isSuccess(end)) return waitUntilReady(release, objects).catch((error) => failRevision(release, error));
+  // Helm asks less of an object than we do.
+  if (isSuccess(end))
+    return waitUntilReady(release, objects).catch((error) =>
+      failRevision(release, error, 'The objects did not become ready'),
+    );
   const failure = helmFailed(log, end, `helm ${args[0]}`, { cause: 'apply-failed' });
   const event = failedHookEvent(errorsOf(end));
   if (event !== undefined) throw (await hookFailed(release, compared, event)) ?? failure;
@@ -89,11 +93,11 @@ async function hookFailed(release: Release, { contents }: Compared, event: strin
   return laggards.length === 0 ? undefined : notReady(release, `A ${event} hook did not succeed.`, laggards);
 }
 
-/** Helm asks less of an object than we do. A revision that stayed `deployed` would pass the next run unchanged. */
-async function failRevision(release: Release, error: unknown): Promise<never> {
+/** A revision that stayed `deployed` would pass the next run unchanged. */
+export async function failRevision(release: Release, error: unknown, description: string): Promise<never> {
   const latest = (await release.revisions()).at(-1);
   if (latest?.record.info.status === 'deployed' && isOurRevision(latest))
-    await markFailed(release, latest, 'The objects did not become ready');
+    await markFailed(release, latest, description);
   throw error;
 }
 

@@ -6,13 +6,14 @@ import { ToolFailed } from '../../diagnostics/tool-failed.ts';
 import type { ApplyResult } from '../../stack/driver.ts';
 import { serverSideApplyArgs } from '../objects/dry-run.ts';
 import { dropFormerOwners } from '../rollout/change-owner.ts';
+import { waitToRecreate } from '../rollout/gone.ts';
 import { ensureNamespace } from '../rollout/namespaces.ts';
 import { deleteObjects, removeNamespaces } from '../rollout/removal.ts';
 import { waitUntilServed } from '../rollout/wait.ts';
 import { type Compared, compare } from './compare.ts';
 import { frozenChart } from './frozen-chart.ts';
 import { inputsOf, installation, isOurRevision, operationLabels } from './history.ts';
-import { idleRevision, recover, reporting, rollOut } from './operation.ts';
+import { failRevision, idleRevision, recover, reporting, rollOut } from './operation.ts';
 import { inputsLabel, type SavedRelease } from './plan.ts';
 import { type Release, resultOf } from './release.ts';
 import { releaseArgs, render, upgrade } from './render.ts';
@@ -28,12 +29,13 @@ import {
 import { rewriteRevision } from './revisions.ts';
 
 /** Installs or upgrades the release to a planned rendering. @param compared with that rendering, by this job. */
-export function upgradeRelease(
+export async function upgradeRelease(
   release: Release,
   { inputs, rendering: planned }: NonNullable<SavedRelease['next']>,
   compared: Compared,
   changes: readonly StackChange[],
 ): Promise<ApplyResult> {
+  await waitToRecreate(release, compared.going, (await release.revisions()).length > 0);
   return reporting(release, compared, async () => {
     await recover(release);
     const revision = ((await release.revisions()).at(-1)?.record.version ?? 0) + 1;
@@ -68,6 +70,7 @@ export async function restoreRelease(release: Release, to: StateVersion): Promis
   if (!isOurRevision(latest))
     throw new ToolFailed({ cause: 'state-moved', message: 'Somebody else made the last revision.' });
   const compared = await compare(release, renderingOf(target.record));
+  await waitToRecreate(release, compared.going, true);
   return reporting(release, compared, async () => {
     await recover(release);
     const documents = await asPlanned(release, declaredDocuments(target.record.manifest), compared);
@@ -90,7 +93,9 @@ async function finish(
 ): Promise<ApplyResult> {
   const before = compared.objects.flatMap(({ desired, live }) => (desired && live) ?? []);
   await dropFormerOwners(release, before, (manager) => manager.startsWith('lockkeeper-'));
-  await deleteObjects(release, compared.removal.deleted);
+  await deleteObjects(release, compared.removal.deleted).catch((error) =>
+    failRevision(release, error, 'The objects that left the chart were not deleted'),
+  );
   const kept = await removeNamespaces(release, compared.removal);
   return {
     ...(await resultOf(release, compared.contents.objects, outputs)),

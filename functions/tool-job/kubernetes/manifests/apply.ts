@@ -29,7 +29,7 @@ import { undoConflictingEdits } from '../objects/conflicting-edits.ts';
 import { serverSideApplyArgs } from '../objects/dry-run.ts';
 import { readObjects } from '../objects/read-objects.ts';
 import { dropFormerOwners } from '../rollout/change-owner.ts';
-import { waitUntilGone } from '../rollout/gone.ts';
+import { waitToRecreate, waitUntilGone } from '../rollout/gone.ts';
 import { ensureNamespace } from '../rollout/namespaces.ts';
 import { deleteObjects, protectKept, removeNamespaces } from '../rollout/removal.ts';
 import { waitUntilReady, waitUntilServed } from '../rollout/wait.ts';
@@ -67,6 +67,7 @@ type Outcome = Pick<ApplyResult, 'outputs' | 'resources' | 'kept'>;
 async function release(session: Session, compared: Compared, done: Set<string>): Promise<Outcome> {
   const { job, kubectl, cluster } = session;
   const { applied, declared, previous, removal } = compared;
+  await waitToRecreate(session, compared.going, session.records.inventory !== undefined);
   const home = await prepareNamespace(session, compared, done);
   const inventory = await beginRevision(session, compared);
   const objects = applied.filter((one) => one !== home);
@@ -196,6 +197,9 @@ async function send(session: Session, objects: readonly KubeObject[], done: Set<
  */
 async function destroy(session: Session, { removal }: Compared, done: Set<string>): Promise<Outcome> {
   const { inventory, secrets } = session.records;
+  // The note only explains missing objects to a later plan, so a removal goes on without it.
+  if (inventory && !inventory.removing && removal.deleted.length > 0)
+    await writeInventory(session, { ...inventory, removing: true }).catch(() => undefined);
   await protectKept(session, removal);
   await deleteObjects(session, removal.deleted);
   for (const one of removal.deleted) if (!isNamespace(one)) done.add(addressOf(one));

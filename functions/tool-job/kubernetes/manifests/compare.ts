@@ -41,7 +41,9 @@ export interface Compared {
   readonly declared: readonly KubeObject[];
   /** What to send: `declared` without the fields that controllers have taken over, and without others' CRDs. */
   readonly applied: readonly KubeObject[];
+  /** Without `going`. */
   readonly live: ReadonlyMap<string, KubeObject>;
+  readonly going: PlannedObjects['going'];
   readonly removal: Removal;
   /** Without the completed revision's manifests, an edit cannot be told from a change of the files. */
   readonly seesDrift: boolean;
@@ -101,10 +103,10 @@ export async function compareManifests(session: Session, manifests: readonly Kub
       const owner = found && used.has(address) ? otherLineOf(found, cluster) : undefined;
       return marked(manifest, found, owner ?? cluster, owner === undefined && imports.has(address));
     });
-    const { plan, objects } = await planObjects(job, kubectl, {
+    const { plan, objects, going } = await planObjects(job, kubectl, {
       desired: declared,
       previous,
-      since: latest ? [latest] : [],
+      since: inventory?.removing ? [[]] : latest ? [latest] : [],
       attempted: removal.deleted,
       manager: managerOf(session),
       isOwn: (one) =>
@@ -117,6 +119,7 @@ export async function compareManifests(session: Session, manifests: readonly Kub
       await rejectOwnedByOthers(session, [...differing.values()]);
       return compare(new Map([...used].filter(([address]) => !differing.has(address))));
     }
+    const lost = byAddress(going);
     const toSend = new Map(objects.map(({ address, desired }) => [address, desired]));
     const applied = declared.flatMap((one) => (used.has(addressOf(one)) ? [] : (toSend.get(addressOf(one)) ?? [])));
     return {
@@ -124,7 +127,8 @@ export async function compareManifests(session: Session, manifests: readonly Kub
       declared,
       applied,
       previous,
-      live,
+      live: new Map([...live].filter(([address]) => !lost.has(address))),
+      going,
       removal,
       ...sight,
     };

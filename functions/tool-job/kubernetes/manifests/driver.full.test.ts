@@ -136,10 +136,10 @@ describe.skipIf(!hasCluster())('a manifests line in a real cluster', { timeout: 
     const { uid } = (await read())?.metadata ?? {};
     expect(await line.fail([], as('b', 'ab'))).toMatchObject({ cause: 'owned-by-other' });
 
-    await line.apply([], as('b', 'b'));
+    const gained = await line.apply([], as('b', 'b'));
     expect(await read()).not.toHaveProperty('data');
     await line.apply([], as('a', 'b'));
-    await line.apply([], as('b', 'a'));
+    const lost = await line.apply([], as('b', 'a'));
     const back = await line.apply([], as('a', 'a'));
     expect(await line.plan([], as('b', 'a'))).toMatchObject({ changes: [] });
     const restores = { to: { ...first.state, serial: 2 } as StateVersion, from: back.state as StateVersion };
@@ -148,6 +148,14 @@ describe.skipIf(!hasCluster())('a manifests line in a real cluster', { timeout: 
     expect((await read())?.metadata).toMatchObject({
       uid,
       annotations: { 'lockkeeper.dev/owner': `${line.namespace}/a` },
+    });
+
+    // The failed commit's files still give the object to `a`.
+    const undoesMove = { to: gained.state as StateVersion, from: lost.state as StateVersion };
+    await line.apply([], { ...as('b', 'a'), work: { restores: undoesMove } });
+    expect((await read())?.metadata).toMatchObject({
+      uid,
+      annotations: { 'lockkeeper.dev/owner': `${line.namespace}/b` },
     });
   });
 
@@ -202,6 +210,23 @@ describe.skipIf(!hasCluster())('a manifests line in a real cluster', { timeout: 
     const revert = await line.plan(first);
     expect(summary(revert)).toEqual(['create ConfigMap held']);
     expect(revert.drift.map(({ status }) => status)).toEqual(['pending', 'in-sync']);
+  });
+
+  it('creates an object again only after an unfinished removal has let it go, and sees no drift in that', async () => {
+    const line = await openLineFixture();
+    const { api } = line.cluster;
+    const objects = [configMap('held')];
+    await line.apply(objects);
+    await api.patch(line.path('configmaps/held'), { metadata: { finalizers: ['example.test/backup'] } });
+    await line.fail([], { line: { timeoutMs: 0 }, work: { destroys: true } });
+
+    const stuck = await line.fail(objects, { line: { timeoutMs: 0 } });
+    expect(stuck.message).toContain('/held: it is held by the finalizer example.test/backup.');
+    await api.patch(line.path('configmaps/held'), { metadata: { finalizers: null } });
+
+    const plan = await line.plan(objects);
+    expect(summary(plan)).toEqual(['create ConfigMap held']);
+    expect(plan.drift.map(({ status }) => status)).toEqual(['pending']);
   });
 
   it('leaves nothing behind when jobs die at one write after another, each with other files', async () => {

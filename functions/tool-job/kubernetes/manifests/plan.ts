@@ -79,6 +79,7 @@ function inventoryChange(session: Session, { applied, declared, live, removal }:
   const outputs = withRevision(session, readOutputs(session, now(declared)));
   const isSettled =
     inventory.completed === inventory.revision &&
+    !inventory.removing &&
     summary(inventory.objects) === summary(now(applied)) &&
     summary(inventory.kept.filter((one) => !wasHandedOver(session, live.get(addressOf(one)) ?? one))) ===
       summary(removal.staying) &&

@@ -2,6 +2,7 @@ import { together } from '../../../../shared/async/together.ts';
 import { type Comparison, compareObject } from '../../../../shared/iac/kubernetes/compare-object.ts';
 import { withoutDelegatedFields } from '../../../../shared/iac/kubernetes/delegated-fields.ts';
 import { addressOf, byAddress, type KubeObject, type ObjectRef } from '../../../../shared/iac/kubernetes/object.ts';
+import { goingAway, namespacesAround } from '../../../../shared/iac/kubernetes/terminating.ts';
 import type { StackPlan } from '../../../../shared/model/iac/tool-work.ts';
 import { compareTexts } from '../../../../shared/text/compare.ts';
 import type { StackContext } from '../../stack/driver.ts';
@@ -37,6 +38,8 @@ export interface PlannedObjects {
   readonly plan: Pick<StackPlan, 'changes' | 'drift' | 'diff' | 'unvalidated'>;
   /** Every object, sorted by address, unmasked. */
   readonly objects: readonly Comparison[];
+  /** Declared objects and their namespaces that are being deleted. An apply must wait until they are gone. */
+  readonly going: readonly KubeObject[];
 }
 
 /** Plans an apply of the objects without writing anything. @throws ToolFailed `plan-failed` naming rejected objects. */
@@ -46,16 +49,21 @@ export async function planObjects(job: StackContext, kubectl: Kubectl, input: Ob
   rejectAmbiguousObjects(input.desired);
   const recorded = byAddress<ObjectRef>([...attempted, ...input.previous]);
   const refs = byAddress<ObjectRef>([...recorded.values(), ...input.desired]);
-  const [found, { dependents, autoscalers }] = await together([
-    readObjects(kubectl, [...refs.values()]),
+  const [read, { dependents, autoscalers }] = await together([
+    readObjects(kubectl, [...namespacesAround(input.desired), ...refs.values()]),
     readSurroundings(kubectl, input.previous.length + attempted.length > 0 ? input.desired : []),
   ]);
+  const going = goingAway(input.desired, read.live);
+  // A write would not save them, so ours are planned as if they were gone already.
+  const lost = byAddress(going.filter((one) => refs.has(addressOf(one)) && isOwn(one, recorded.has(addressOf(one)))));
+  const found = { ...read, live: new Map([...read.live].filter(([address]) => !lost.has(address))) };
   const since = (input.since ?? []).map((objects) => byAddress(objects));
   const isPruned = (address: string): boolean =>
     !found.live.has(address) && !found.forbidden.has(address) && since.some((declared) => !declared.has(address));
   const expected = { desired: input.desired, previous: input.previous.filter((one) => !isPruned(addressOf(one))) };
   const { desired, previous } = withoutDelegatedFields(expected, found.live, autoscalers);
-  const declarations = { desired: [...desired.values()], previous: [...previous.values()], manager };
+  const checkable = [...desired.values()].filter((one) => !lost.has(addressOf(one)));
+  const declarations = { desired: checkable, previous: [...previous.values()], manager };
   const { accepted, obstacles } = await validateObjects(job, kubectl, declarations, found);
   const objects = [...refs]
     .sort(([one], [other]) => compareTexts(one, other))
@@ -68,5 +76,6 @@ export async function planObjects(job: StackContext, kubectl: Kubectl, input: Ob
     });
   const described = describeObjects(job, objects, dependents);
   const reasons = new Set(described.changes.flatMap(({ address }) => obstacles.get(address) ?? []));
-  return { objects, plan: { ...described, ...(reasons.size > 0 && { unvalidated: [...reasons].join('; ') }) } };
+  if (described.changes.some(({ address }) => lost.has(address))) reasons.add('an object is still being deleted');
+  return { objects, going, plan: { ...described, ...(reasons.size > 0 && { unvalidated: [...reasons].join('; ') }) } };
 }

@@ -1,5 +1,7 @@
 import { addressOf, type KubeObject } from '../../../../shared/iac/kubernetes/object.ts';
 import { whyStuck } from '../../../../shared/iac/kubernetes/rollout/explanation.ts';
+import { isNamespace } from '../../../../shared/iac/kubernetes/rollout/retention.ts';
+import { ToolFailed } from '../../diagnostics/tool-failed.ts';
 import { readObjects } from '../objects/read-objects.ts';
 import { notReady, timeoutText } from './not-ready.ts';
 import { pollUntil, type Rollout } from './rollout.ts';
@@ -12,6 +14,24 @@ export async function stillThere({ kubectl }: Rollout, objects: readonly KubeObj
     // mutation-point: rollout.same-uid
     return now !== undefined && now.metadata.uid === object.metadata.uid ? [now] : [];
   });
+}
+
+/**
+ * Waits for what an apply has to create again.
+ * @param hasRecord the plan is based on an inventory or a history, which goes with the line's namespace.
+ * @throws ToolFailed `not-ready`, `state-moved`
+ */
+export async function waitToRecreate(
+  rollout: Rollout,
+  going: readonly KubeObject[],
+  hasRecord: boolean,
+): Promise<void> {
+  if (going.length === 0) return;
+  await waitUntilGone(rollout, going);
+  const { namespace } = rollout.cluster;
+  const message = `The namespace ${namespace} was deleted with the line’s revisions. Nothing was applied.`;
+  if (hasRecord && going.some((one) => isNamespace(one) && one.metadata.name === namespace))
+    throw new ToolFailed({ cause: 'state-moved', message });
 }
 
 /** @throws ToolFailed `not-ready`, naming the finalizers. We never remove one: it stands for work that is not done. */

@@ -18,6 +18,8 @@ export interface InventoryContent {
   readonly kept: readonly KubeObject[];
   /** The addresses that the revision took over from other lines. A restore does not delete them. */
   readonly received?: readonly string[];
+  /** A removal has begun since the revision, so a missing object is not drift. */
+  readonly removing?: true;
 }
 
 export interface Inventory extends InventoryContent {
@@ -40,6 +42,7 @@ const content = z.object({
   objects: entries,
   kept: entries,
   received: z.array(z.string()).exactOptional(),
+  removing: z.literal(true).exactOptional(),
 });
 
 const prefix = 'lockkeeper.';
@@ -68,7 +71,7 @@ function entryOf(object: KubeObject): KubeObject {
 /** @param replaces the server refuses the write unless this is still the current inventory. */
 export function inventoryObject(line: Line, next: InventoryContent, replaces: Inventory | undefined): KubeObject {
   const ref = inventoryRef(line);
-  const { revision, completed, received = [] } = next;
+  const { revision, completed, received = [], removing } = next;
   const [objects, kept] = [next.objects.map(entryOf), next.kept.map(entryOf)];
   const inventory = JSON.stringify({
     format: 1,
@@ -77,6 +80,7 @@ export function inventoryObject(line: Line, next: InventoryContent, replaces: In
     objects,
     kept,
     ...(received.length > 0 && { received }),
+    ...(removing && { removing }),
   });
   return { ...ref, metadata: replaces?.stored.metadata ?? ref.metadata, data: { inventory } };
 }

@@ -1,0 +1,20 @@
+import { addressOf, byAddress, type KubeObject, type ObjectRef } from './object.ts';
+
+export const isTerminating = (live: KubeObject | undefined): boolean => live?.metadata.deletionTimestamp !== undefined;
+
+const namespaceRef = (name: string): KubeObject => ({ apiVersion: 'v1', kind: 'Namespace', metadata: { name } });
+
+export const namespacesAround = (objects: readonly ObjectRef[]): KubeObject[] => [
+  ...byAddress(objects.flatMap(({ metadata: { namespace } }) => (namespace ? [namespaceRef(namespace)] : []))).values(),
+];
+
+/**
+ * Those of the declared objects and their namespaces that are going away, as they are live. The cluster marks the
+ * objects in a namespace only some seconds after the namespace.
+ */
+export function goingAway(declared: readonly KubeObject[], live: ReadonlyMap<string, KubeObject>): KubeObject[] {
+  const isMarked = (ref: ObjectRef): boolean => isTerminating(live.get(addressOf(ref)));
+  return [...byAddress([...declared, ...namespacesAround(declared)]).values()]
+    .filter((one) => isMarked(one) || namespacesAround([one]).some(isMarked))
+    .flatMap((one) => live.get(addressOf(one)) ?? []);
+}
