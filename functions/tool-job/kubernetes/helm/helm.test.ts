@@ -7,7 +7,7 @@ import { stillDeclared } from './baseline.ts';
 import { explain } from './call.ts';
 import { loginFor, loginsByHost } from './chart-credentials.ts';
 import { frozenChart } from './frozen-chart.ts';
-import { inEffect, installation, isAbandoned, operationLabels, rejectOthersOperation } from './history.ts';
+import { inEffect, installation, isAbandoned, isUnchecked, operationLabels, rejectOthersOperation } from './history.ts';
 import { chartDigest, chartFiles, hasCrdFolder } from './inputs.ts';
 import { joinManifest, splitManifest } from './rendering.ts';
 import { type Labels, parseRevisions, type Revision } from './revisions.ts';
@@ -152,4 +152,13 @@ it("explains Helm's error without quoting it", () => {
   );
   expect(explain('Error: UPGRADE FAILED: pre-upgrade hooks failed: CANARY')).toBe('A pre-upgrade hook failed.');
   expect(explain('Error: CANARY')).toBeUndefined();
+});
+
+it('a revision is unchecked while the ledger has an older one', () => {
+  const latest = revision(2, 'deployed');
+  expect([{}, { serial: 1 }, { serial: 2 }].map((recorded) => isUnchecked(latest, recorded))).toEqual([
+    true,
+    true,
+    false,
+  ]);
 });

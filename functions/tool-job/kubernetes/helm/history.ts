@@ -11,7 +11,7 @@ export interface Operator {
   readonly deadline: number;
 }
 
-const label = (name: 'owner' | 'operation' | 'deadline' | 'inputs'): string => `lockkeeper.dev/${name}`;
+const label = (name: 'owner' | 'operation' | 'deadline' | 'inputs' | 'waits'): string => `lockkeeper.dev/${name}`;
 
 /**
  * Helm copies labels to later revisions, also when a person upgrades or rolls back. So the labels name the one
@@ -23,6 +23,13 @@ export const operationLabels = ({ owner, deadline }: Operator, operation: string
   [label('deadline')]: `${deadline}`,
   ...(inputs === undefined ? {} : { [label('inputs')]: inputs }),
 });
+
+export const waitsLabel = (waits: boolean): Labels => ({ [label('waits')]: `${waits}` });
+
+/** Whether no job has seen the revision's objects ready: it did not wait, or ended before the ledger had its result. */
+export const isUnchecked = (revision: Revision, recorded: { readonly serial?: number } | undefined): boolean =>
+  labelsOf(revision)[label('waits')] === 'false' ||
+  (recorded !== undefined && (recorded.serial ?? 0) < revision.record.version);
 
 export const uninstallOf = ({ record }: Revision): string => `${record.version}.uninstall`;
 

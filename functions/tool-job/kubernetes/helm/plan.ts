@@ -3,8 +3,9 @@ import { sha256 } from '../../../../shared/json/sha256.ts';
 import type { StackAction, StackChange, StackPlan } from '../../../../shared/model/iac/tool-work.ts';
 import { namespaceMissing, readNamespace } from '../rollout/namespaces.ts';
 import { readOutputs, usedSources } from '../rollout/outputs.ts';
+import { wouldWait } from '../rollout/wait.ts';
 import { type Compared, compare } from './compare.ts';
-import { hasSucceeded, inputsOf, installation, isOurRevision } from './history.ts';
+import { hasSucceeded, inputsOf, installation, isOurRevision, isUnchecked } from './history.ts';
 import { type Inputs, inputsDigest } from './inputs.ts';
 import { keyed, keyedLabel, type Release, stateOf, withRevision } from './release.ts';
 import { render } from './render.ts';
@@ -60,7 +61,12 @@ export async function planRelease(release: Release, inputs?: Inputs, earlier?: S
   if (inputs) usedSources(release, compared.contents.objects);
   if (inputs && !release.cluster.createsNamespace && (await readNamespace(release)) === 'missing')
     throw namespaceMissing(release);
-  const isCurrent = latest?.record.info.status === 'deployed' && isOurRevision(latest) && inputsOf(latest) === label;
+  const live = compared.objects.flatMap((one) => (one.desired && one.live) ?? []);
+  const isCurrent =
+    latest?.record.info.status === 'deployed' &&
+    isOurRevision(latest) &&
+    inputsOf(latest) === label &&
+    !(isUnchecked(latest, release.cluster.recorded) && (await wouldWait(release, live)));
 
   const own = (action: StackAction, paths: string[] = []): StackChange[] => [
     { address: release.address, type: 'Release', actions: [action], paths },
@@ -69,7 +75,7 @@ export async function planRelease(release: Release, inputs?: Inputs, earlier?: S
     const { changes } = compared.plan;
     if (!inputs) return latest ? [...changes, ...own('delete')] : changes;
     if (changes.length > 0 || isCurrent) return changes;
-    // Only hooks or unused values differ, or the last revision failed.
+    // Only hooks or unused values differ, or the last revision failed or is not ready.
     return latest ? own('update', [inputsOf(latest) === label ? 'status' : 'chart or values']) : own('create');
   }
   // A rendering may never repeat itself, so the fingerprints cover what it is made from.
@@ -82,7 +88,6 @@ export async function planRelease(release: Release, inputs?: Inputs, earlier?: S
   const saved: SavedRelease = { format: 1, location, base, ...(next && { next }), observed: observedIn(compared) };
   const bytes = gzipSync(JSON.stringify(saved));
   const hooks = changes.length > 0 ? compared.hooks : [];
-  const live = compared.objects.flatMap((one) => (one.desired && one.live) ?? []);
   const outputs =
     latest && inputs && changes.length === 0
       ? withRevision(readOutputs(release, live), stateOf(revisions))

@@ -165,6 +165,13 @@ describe.skipIf(!hasCluster())('a Helm release', { timeout: 600_000 }, () => {
     ]);
   });
 
+  it('plans an update of a release that no job has seen ready', async () => {
+    const shop = await openReleaseFixture({ templates: { deployment }, values: { image: 'web:1' } });
+    await shop.release({ line: { waits: false } });
+    const plans = [await shop.plan({ line: { waits: false } }), await shop.plan({ line: { waits: true } })];
+    expect(plans.map(summary)).toEqual([[], ['update Release shop']]);
+  });
+
   it('[SEC-503] writes only what it has checked against the limits, hooks included', async () => {
     const shop = await openReleaseFixture();
     const elsewhere = await shop.cluster.namespace('helm');

@@ -12,7 +12,7 @@ import { deleteObjects, removeNamespaces } from '../rollout/removal.ts';
 import { waitUntilServed } from '../rollout/wait.ts';
 import { type Compared, compare } from './compare.ts';
 import { frozenChart } from './frozen-chart.ts';
-import { inputsOf, installation, isOurRevision, operationLabels } from './history.ts';
+import { inputsOf, installation, isOurRevision, operationLabels, waitsLabel } from './history.ts';
 import { failRevision, idleRevision, recover, reporting, rollOut } from './operation.ts';
 import { inputsLabel, type SavedRelease } from './plan.ts';
 import { type Release, resultOf } from './release.ts';
@@ -49,7 +49,10 @@ export async function upgradeRelease(
     if (revision === 1) await ensureNamespace(release);
     const documents = await asPlanned(release, rendering.documents, exact);
     const chart = frozenChart(Buffer.from(inputs.chart, 'base64'), { ...rendering, documents }, release.helmVersion);
-    const labels = operationLabels(release.operator, `${revision}`, inputsLabel(release, inputs));
+    const labels = {
+      ...operationLabels(release.operator, `${revision}`, inputsLabel(release, inputs)),
+      ...waitsLabel(release.cluster.waits),
+    };
     const labelArgs = Object.entries(labels).map(([name, value]) => `--labels=${name}=${value}`);
     const outputs = await rollOut(
       release,

@@ -141,6 +141,7 @@ function beginRevision(session: Session, { applied, live, removal }: Compared): 
   const received = applied.map(addressOf).filter((address) => inventory && live.has(address) && !listed.has(address));
   return writeInventory(session, {
     received,
+    ...(!session.cluster.waits && { unwaited: true }),
     revision: (inventory?.revision ?? 0) + 1,
     completed: inventory?.completed ?? 0,
     objects: [...entries, ...removal.deleted],

@@ -199,6 +199,13 @@ describe.skipIf(!hasCluster())('a manifests line in a real cluster', { timeout: 
     expect(await api.get(line.path())).toBeUndefined();
   });
 
+  it('waits for an earlier revision once `wait` is turned on', async () => {
+    const line = await openLineFixture();
+    const files = [workload('Deployment', 'web', 'example.test/web:1')];
+    await line.apply(files, { line: { waits: false } });
+    expect(await line.fail(files, { line: { waits: true, timeoutMs: 0 } })).toMatchObject({ cause: 'not-ready' });
+  });
+
   it('sees no drift in an object that a failed apply deleted', async () => {
     const line = await openLineFixture();
     const held = object('v1/ConfigMap', 'held', {}, { finalizers: ['example.test/backup'] });

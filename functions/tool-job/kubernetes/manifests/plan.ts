@@ -80,6 +80,7 @@ function inventoryChange(session: Session, { applied, declared, live, removal }:
   const isSettled =
     inventory.completed === inventory.revision &&
     !inventory.removing &&
+    !(inventory.unwaited && cluster.waits) &&
     summary(inventory.objects) === summary(now(applied)) &&
     summary(inventory.kept.filter((one) => !wasHandedOver(session, live.get(addressOf(one)) ?? one))) ===
       summary(removal.staying) &&

@@ -1,5 +1,6 @@
 import {
   addressOf,
+  byAddress,
   definedKindOf,
   groupKindOf,
   type KubeObject,
@@ -41,6 +42,12 @@ export async function waitUntilReady(
     return [...new Map([...unaddressed, ...unready].map((one) => [addressOf(one.object), one])).values()];
   });
   return outputs;
+}
+
+/** Whether an apply would have to wait for one of these live objects. */
+export async function wouldWait(rollout: Rollout, live: readonly KubeObject[]): Promise<boolean> {
+  const found = { live: byAddress(live), forbidden: new Set<string>(), unserved: new Set<string>() };
+  return rollout.cluster.waits && (await unreadyAmong(rollout, live.filter(hasReadiness), found)).length > 0;
 }
 
 /** Waits until the cluster serves the kinds of these CRDs, whatever the line's `wait` is. */

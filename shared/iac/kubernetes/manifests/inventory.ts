@@ -20,6 +20,8 @@ export interface InventoryContent {
   readonly received?: readonly string[];
   /** A removal has begun since the revision, so a missing object is not drift. */
   readonly removing?: true;
+  /** The revision was applied with `wait: false`. */
+  readonly unwaited?: true;
 }
 
 export interface Inventory extends InventoryContent {
@@ -43,6 +45,7 @@ const content = z.object({
   kept: entries,
   received: z.array(z.string()).exactOptional(),
   removing: z.literal(true).exactOptional(),
+  unwaited: z.literal(true).exactOptional(),
 });
 
 const prefix = 'lockkeeper.';
@@ -71,7 +74,7 @@ function entryOf(object: KubeObject): KubeObject {
 /** @param replaces the server refuses the write unless this is still the current inventory. */
 export function inventoryObject(line: Line, next: InventoryContent, replaces: Inventory | undefined): KubeObject {
   const ref = inventoryRef(line);
-  const { revision, completed, received = [], removing } = next;
+  const { revision, completed, received = [], removing, unwaited } = next;
   const [objects, kept] = [next.objects.map(entryOf), next.kept.map(entryOf)];
   const inventory = JSON.stringify({
     format: 1,
@@ -81,6 +84,7 @@ export function inventoryObject(line: Line, next: InventoryContent, replaces: In
     kept,
     ...(received.length > 0 && { received }),
     ...(removing && { removing }),
+    ...(unwaited && { unwaited }),
   });
   return { ...ref, metadata: replaces?.stored.metadata ?? ref.metadata, data: { inventory } };
 }
