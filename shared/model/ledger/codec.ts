@@ -4,7 +4,7 @@ import { assertReadableItem } from '../../table/damaged.ts';
 import { scopeText } from '../../table/keys.ts';
 import { isJobOpen, type ToolRecord } from '../iac/tool-record.ts';
 import type { Entry, LedgerLine } from './entry.ts';
-import { isToolRecord, isValidLedgerLine } from './stored-shape.ts';
+import { isOwnershipLine, isToolRecord, isValidLedgerLine } from './stored-shape.ts';
 
 export const entryCodec = codec<Entry>({
   expectedFingerprint: 'foretells',
@@ -21,9 +21,11 @@ export const ledgerLineCodec = codec<LedgerLine>({
 export const storedSize = (entries: readonly Entry[]): number =>
   Buffer.byteLength(JSON.stringify(entries.map(entryCodec.encode)));
 
+const isReadable = (item: Item): boolean => isValidLedgerLine(item) || isOwnershipLine(item);
+
 /** @throws LockkeeperError RECEIPT_VERSION, RECEIPT_CORRUPT. */
 export function ledgerLineOf(item: Item): LedgerLine {
-  assertReadableItem(item, `Ledger item ${item.sk} of ${scopeText(item.pk)}`, 1, isValidLedgerLine);
+  assertReadableItem(item, `Ledger item ${item.sk} of ${scopeText(item.pk)}`, 1, isReadable);
   const { pk: _pk, sk: _sk, format: _format, writeId: _writeId, ...line } = item;
   return ledgerLineCodec.decode(line);
 }

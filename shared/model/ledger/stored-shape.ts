@@ -108,7 +108,7 @@ const stackHas = {
 };
 const stackMayHave = {
   version: text,
-  seen: record({ ...stateHas, sequence: text, scope: text }, { ...stateMayHave, unsure: flag }),
+  seen: record({ ...stateHas, sequence: text, scope: text }, { ...stateMayHave, unsure: flag, lost: text }),
 };
 const stack = record(stackHas, {
   ...stackMayHave,
@@ -238,3 +238,16 @@ export const isValidLedgerLine: Shape = record(
     born: text,
   },
 );
+
+const ownedEntry = record({ adapter: isText, op: isText, account: textMap, key: isText, createdBy: text });
+const ownedLine = record({
+  line: isText,
+  version: isText,
+  fence: number,
+  protected: flag,
+  entries: listOf(ownedEntry),
+});
+
+/** PostgreSQL's preview role sees only what a production line owns. A whole line names its op and its last run. */
+export const isOwnershipLine = (item: Readonly<Record<string, unknown>>): boolean =>
+  ['adapter', 'op', 'lastRun'].every((name) => item[name] === undefined) && ownedLine(item);
