@@ -147,6 +147,9 @@ describe('outputs', () => {
   test.each([
     ['{"id":"a}"}\\n{"id":"forbidden"}%s', 'a}'],
     ['id=a\\nkey=%40000s', 'a'],
+    ['Creating…\\nid=a%s', 'a'],
+    ['id=a\\nnotes<<END\\nid=b\\nEND%s', 'a'],
+    ['id=a\\nnotes=one\\ntwo\\nid=b%s', undefined],
     ['{"id":"a", "key": %s', undefined],
     ['Creating…\\n{"id":"a"}%s', undefined],
   ])('the invalid file %s keeps the id %s, or counts as unknown', async (format, id) => {

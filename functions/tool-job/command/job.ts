@@ -25,7 +25,8 @@ export const commandJob: JobDriver<CommandWork> = {
     const end = await runStep(log, run, work.command, { [outputVariable]: file });
     // A command that failed may still have printed a sensitive output.
     const written = readOutputsFile(file);
-    for (const [name, value] of written.values) if (work.outputs[name]?.sensitive) log.addSecret(value);
+    for (const [name, value] of [...written.values, ...(written.doubtful ?? [])])
+      if (work.outputs[name]?.sensitive) log.addSecret(value);
     const outputs = declaredOutputs(work.outputs, written, log);
     const failure = isSuccess(end) ? outputFailure(work.outputs, written) : commandFailure(work.command, end);
     // `destroy` needs the id of whatever the command made before it failed.

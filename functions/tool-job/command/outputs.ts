@@ -13,6 +13,8 @@ const maxBytes = 32 * 1024;
 interface Written {
   /** What could be read, by name. */
   readonly values: ReadonlyMap<string, string>;
+  /** Values that contradict each other, each with its name. They are only masked. */
+  readonly doubtful?: readonly (readonly [string, string])[];
   /** Why the file is invalid. Never quotes it. */
   readonly fault?: string;
 }
@@ -25,8 +27,8 @@ export function readOutputsFile(file: string): Written {
   const text = readStart(file);
   const isJson = text.trimStart().startsWith('{');
   if (stats.size <= maxBytes) return (isJson ? fromJson : fromLines)(text);
-  const { values } = isJson ? fromJson(text) : fromLines(text.slice(0, text.lastIndexOf('\n') + 1));
-  return { values, fault: `is larger than ${maxBytes / 1024} KB` };
+  const start = isJson ? fromJson(text) : fromLines(text.slice(0, text.lastIndexOf('\n') + 1));
+  return { ...start, fault: `is larger than ${maxBytes / 1024} KB` };
 }
 
 function readStart(file: string): string {
@@ -38,16 +40,25 @@ function readStart(file: string): string {
   }
 }
 
+/** After an invalid line, the rest may be the text of a value. It cannot replace a value, which is then unknown. */
 function fromLines(text: string): Written {
-  const values = new Map<string, string>();
-  let fault: string | undefined;
+  const [values, doubtful] = [new Map<string, string>(), [] as [string, string][]];
+  let [fault, blockEnd]: (string | undefined)[] = [];
   for (const [index, line] of text.split(/\r?\n/).entries()) {
     const [, name, value = ''] = /^(\w+)=(.*)$/s.exec(line) ?? [];
-    if (name !== undefined) values.set(name, value);
-    else if (line.trim() !== '')
+    if (blockEnd !== undefined) blockEnd = line === blockEnd ? undefined : blockEnd;
+    else if (name === undefined && line.trim() !== '') {
       fault ??= `has no \`NAME=value\` in line ${index + 1}. Write JSON for a value of several lines`;
+      // The form of GitHub Actions for several lines.
+      blockEnd = /^\w+<<(.+)$/.exec(line)?.[1];
+    } else if (name !== undefined) {
+      const earlier = values.get(name) ?? value;
+      if (fault && earlier !== value) doubtful.push([name, earlier], [name, value]);
+      values.set(name, value);
+    }
   }
-  return { values, ...(fault && { fault }) };
+  for (const [name] of doubtful) values.delete(name);
+  return { values, doubtful, ...(fault && { fault }) };
 }
 
 /** Numbers stay as written, because a long id would lose digits. What follows the object may be an error, so it gives no values. */
