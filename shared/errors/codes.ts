@@ -387,7 +387,7 @@ export const codes = {
     'Follow the instructions, then run `lockkeeper confirm <line>` to resume the run.',
   ),
   MANUAL_STEP_REVERTED: note(
-    'a manual step is back at its confirmed instructions, but an apply showed others in between',
+    'a manual step is back at its confirmed instructions, but a run showed others, or its undo, in between',
     'If anyone followed the other instructions, do the step again.',
   ),
   INTENT_UNRESOLVED: line(

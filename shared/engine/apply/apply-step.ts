@@ -10,7 +10,7 @@ import type { ApplyContext } from '../inspect/context.ts';
 import { effectOf, givenOutputs } from '../inspect/effects.ts';
 import { compareKnown } from '../values/compare-known.ts';
 import { evaluateStep, pendingStep, type StepEvaluation, todoOf } from './manual-step.ts';
-import { buildOneTimeEntry, recordOneTimeEntry } from './one-time-entry.ts';
+import { buildOneTimeEntry, recordOneTimeEntry, withOtherShown } from './one-time-entry.ts';
 
 /** `moved`: the step's current instructions were not approved. */
 export type StepOutcome = LineResult | 'moved';
@@ -36,14 +36,9 @@ export async function applyStep(job: ApplyContext, manual: ManualOp): Promise<St
   return { status, changes: [{ key, label, kind, fields: [] }], outputs: {}, ...remarks };
 }
 
-/** A user may follow these instructions without confirming them, which a revert to the confirmed ones must report. */
 async function markOtherShown(job: ApplyContext): Promise<void> {
   const { ports, scope, lease, run, guard, ledger: line } = job;
-  const entries = line.entries.map((entry) => {
-    const { manual } = entry;
-    const isMarked = manual?.otherShown !== undefined && manual.otherShown.warnedIn === undefined;
-    return manual?.how !== 'confirmed' || isMarked ? entry : { ...entry, manual: { ...manual, otherShown: {} } };
-  });
+  const entries = line.entries.map(withOtherShown);
   if (entries.every((entry, at) => entry === line.entries[at])) return;
   guard.beforeWrite(ports.timing.storeTimeout);
   await saveLedgerLine(ports, scope, lease, run.id, line, { entries });
@@ -100,7 +95,7 @@ async function refreshEntry(job: ApplyContext, evaluation: StepEvaluation): Prom
   // A duplicate confirmation, or one left behind by a crash.
   if (evaluation.confirmation) await consumeOverride(job.ports, job.scope, job.run.id, evaluation.confirmation);
   if (warnedIn !== job.run.id) return { kind: 'unchanged', notes: {} };
-  const message = `Line ${job.line.spec.id} showed other instructions after "${step.title}" was confirmed.`;
+  const message = `Line ${job.line.spec.id} showed other instructions, or its undo, after "${step.title}" was confirmed.`;
   return { kind: 'unchanged', notes: {}, warnings: [{ code: 'MANUAL_STEP_REVERTED', message }] };
 }
 

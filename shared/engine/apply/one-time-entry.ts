@@ -39,6 +39,13 @@ export function buildOneTimeEntry(
   };
 }
 
+/** A user may follow other instructions, or the undo, without confirming them. An apply of the confirmed step must then warn. */
+export function withOtherShown(entry: Entry): Entry {
+  const { manual } = entry;
+  const isMarked = manual?.otherShown !== undefined && manual.otherShown.warnedIn === undefined;
+  return manual?.how !== 'confirmed' || isMarked ? entry : { ...entry, manual: { ...manual, otherShown: {} } };
+}
+
 export interface LedgerWriteContext {
   readonly writer: Writer;
   readonly scope: string;

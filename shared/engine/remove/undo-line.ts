@@ -210,8 +210,8 @@ function markChanged(context: LedgerContext, entry: Entry): Promise<LedgerLine> 
 async function undoOneTimeEntry(context: UndoContext, entry: Entry, undone: UndoResult): Promise<UndoResult> {
   const result = await undoOneTime(context, entry, context.mayWrite);
   if (result.planStale) return { ...undone, planStale: true };
-  if (result.waitsFor) return { ...undone, waitsFor: result.waitsFor };
   const { ledger = context.ledger } = result;
+  if (result.waitsFor) return { ...undone, ledger, waitsFor: result.waitsFor };
   if (result.error) return withFailure({ ...undone, ledger }, entry, result.error);
   return removeEntry({ ...context, ledger }, entry, {
     ...undone,

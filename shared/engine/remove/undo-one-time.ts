@@ -9,6 +9,7 @@ import { confirmCommand } from '../../model/run/suggested-commands.ts';
 import { undoIdempotencyKey } from '../apply/action.ts';
 import { type LedgerContext, replaceEntry } from '../apply/intents.ts';
 import { confirmsText, fingerprintOfStep, readConfirmation } from '../apply/manual-step.ts';
+import { withOtherShown } from '../apply/one-time-entry.ts';
 import { undoRequestEffect } from './removal-effects.ts';
 
 /** Empty if there was nothing to undo. */
@@ -67,16 +68,18 @@ async function sendUndos(context: LedgerContext, entry: Entry, action: ActionEnt
 }
 
 async function undoStep(
-  { ports, scope, run, ledger }: LedgerContext,
+  context: LedgerContext,
   entry: Entry,
   title: string,
   instructions: string,
 ): Promise<OneTimeUndoResult> {
+  const { ports, scope, run, ledger } = context;
   const todo = undoTodo(ports, run, ledger.line, title, instructions);
   const confirmation = await readConfirmation(ports, scope, run.id, ledger.line);
-  return confirmation && confirmsText(confirmation, todo.shown)
-    ? { undone: `${entry.label}, confirmed by ${confirmation.by.name}` }
-    : { waitsFor: todo };
+  if (confirmation && confirmsText(confirmation, todo.shown))
+    return { undone: `${entry.label}, confirmed by ${confirmation.by.name}` };
+  const shown = withOtherShown(entry);
+  return { waitsFor: todo, ...(shown !== entry && { ledger: await replaceEntry(context, entry, shown) }) };
 }
 
 /** The undo instructions to show before a manual step is removed. */

@@ -98,7 +98,7 @@ export interface Entry {
     /** Login of the user who confirmed. */
     readonly by?: string;
     readonly at: string;
-    /** An apply has since asked for other instructions. `warnedIn` is the run that reported this after a revert. */
+    /** A run has since asked for other instructions, or for the undo. `warnedIn` is the run that reported this after a revert. */
     readonly otherShown?: { readonly warnedIn?: string };
   };
   /** Set for a stack. Holds everything needed to destroy it without the plan file. */
