@@ -103,6 +103,17 @@ describe('while a command runs,', () => {
     expect((await harness.release(7, 'two', plan('2'))).outcome).toBe('complete');
   });
 
+  test('its damaged line item ends the run after it, which says that it may have been applied', async () => {
+    const { harness, id, finishTool } = await working();
+    await set(harness, lineKey(id, 'app'), { spec: null });
+    await pass(harness, 5 * minute);
+    expect((await harness.run(id)).phase).toBe('applying');
+    finishTool();
+    await pass(harness, 2 * minute);
+    expect(await harness.run(id)).toMatchObject(namesIt('LINE#app'));
+    expect(JSON.stringify([...harness.code.checks.values()])).toContain('line app (it may have been applied)');
+  });
+
   test('a lost line item ends the run', async () => {
     const { harness, id, finishTool } = await working();
     await harness.memory.table.write(lineKey(id, 'b'), { delete: true }, present);

@@ -34,11 +34,11 @@ import {
   saveLine,
   savePlannedLine,
 } from '../store/runs/run-store.ts';
+import { isToolRunning } from '../store/tool-jobs/running-tool.ts';
 import { secondsUntil } from '../time/timestamps.ts';
 import { failedResult, failedStatus, stopIfFailed } from './failed-line.ts';
 import { withParentHint } from './parent-hint.ts';
 import { readForLine } from './read-for-line.ts';
-import { isToolRunning } from './running-tool.ts';
 import { withSimulatorHint } from './simulator-hint.ts';
 
 /** The longest requeue delay in seconds: a third of the lease duration, capped at the SQS maximum. */

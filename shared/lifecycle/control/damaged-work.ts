@@ -1,14 +1,18 @@
+import { StillWorking } from '../../errors/retry-later.ts';
 import { hasCrashed, type Run } from '../../model/run/run.ts';
 import type { RunLine } from '../../model/run/run-line.ts';
 import { damagedRunItem } from '../../model/run/run-line-codec.ts';
 import { present } from '../../ports/condition.ts';
-import type { BasePorts } from '../../runtime/ports.ts';
+import type { BasePorts, WorkerPorts } from '../../runtime/ports.ts';
 import { type OpenWork, queueStep } from '../../store/runs/phase.ts';
 import { runTtl } from '../../store/runs/run-log.ts';
 import { claimMargin } from '../../store/runs/run-store.ts';
+import { isToolRunning } from '../../store/tool-jobs/running-tool.ts';
 import { inBatches } from '../../table/in-batches.ts';
 import { lineKey, openKey } from '../../table/keys.ts';
 import { write } from '../../table/write.ts';
+
+const toolPollSeconds = 30;
 
 /** Rewrites damaged work items from the phase's lines, which hold the same order. */
 export function repairOpenWork(
@@ -31,11 +35,11 @@ export function repairOpenWork(
 
 /**
  * Closes the work of lines whose items are damaged or gone, and of the lines that wait for them. The other lines drain
- * as usual. A tool job of such a line is recorded in the ledger, where the scope's next run finds it (P9).
+ * as usual. A tool of such a line runs to its end, and the scope's next run finds its result through the ledger (P9).
  * @throws LockkeeperError RECEIPT_CORRUPT until that error has stopped the run.
  */
 export async function closeDamagedWork(
-  ports: BasePorts,
+  ports: WorkerPorts,
   run: Run,
   open: readonly OpenWork[],
   damaged: readonly [string, ...string[]],
@@ -43,6 +47,8 @@ export async function closeDamagedWork(
   if (!hasCrashed(run)) throw damagedRunItem(lineKey(run.id, damaged[0]));
   const claimedMs = Math.max(...(await inBatches(damaged, (line) => claimLeftMs(ports, run, line))));
   if (claimedMs > 0) return queueStep(ports, run, Math.ceil(claimedMs / 1000));
+  const running = await inBatches(damaged, (line) => isToolRunning(ports, run, line));
+  if (running.includes(true)) throw new StillWorking('waiting for the tool of a damaged line', toolPollSeconds);
   const closing = new Set(damaged);
   for (const closed of closing) for (const { line, after } of open) if (after.includes(closed)) closing.add(line);
   // The last to wait goes first, so that a repeat after a crash finds the rest.

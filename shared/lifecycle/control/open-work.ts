@@ -1,7 +1,7 @@
 import type { Run } from '../../model/run/run.ts';
 import { type RunLine, usesToolJob } from '../../model/run/run-line.ts';
 import { publishLockWaits } from '../../reporting/publish/publish.ts';
-import type { BasePorts, Ports } from '../../runtime/ports.ts';
+import type { Ports } from '../../runtime/ports.ts';
 import { completeLine, type OpenWork, queueLines } from '../../store/runs/phase.ts';
 import { readIntactLinesOfRound } from '../../store/runs/run-store.ts';
 import { closeDamagedWork, repairOpenWork } from './damaged-work.ts';
@@ -10,11 +10,7 @@ import { closeDamagedWork, repairOpenWork } from './damaged-work.ts';
 const latePollMs = 60_000;
 
 /** Recovers from lost messages: repeats the completion step of finished lines and queues ready lines that have no live claim, unless they are polling a tool job (P2). */
-export async function requeueOpenWork(
-  ports: BasePorts & Pick<Ports, 'codeHost' | 'redactor' | 'mode'>,
-  run: Run,
-  stored: readonly OpenWork[],
-): Promise<void> {
+export async function requeueOpenWork(ports: Ports, run: Run, stored: readonly OpenWork[]): Promise<void> {
   const lines = (await readIntactLinesOfRound(ports.table, run)).filter((line) => line.phase === run.phase);
   const open = await repairOpenWork(ports, run, stored, lines);
   await publishLockWaits(ports, run, lines);

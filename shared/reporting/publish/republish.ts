@@ -1,6 +1,8 @@
 import { hasEnded, isIdle } from '../../model/phase/phase.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import type { Run } from '../../model/run/run.ts';
+import { appliesPlan } from '../../model/run/run-kind.ts';
+import { runScope } from '../../model/run/run-scope.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { countManagedResources } from '../../store/ledger/managed.ts';
 import { storeEndedRun } from '../../store/receipts/ended-run.ts';
@@ -8,6 +10,7 @@ import { withDetails } from '../../store/runs/line-detail.ts';
 import { readCurrentReport } from '../../store/runs/reports.ts';
 import { readIntactLinesOfRound, saveRun } from '../../store/runs/run-store.ts';
 import { clearUnpublished, markUnpublished, readUnpublished } from '../../store/runs/unpublished.ts';
+import { ledgerPrefix, lineOfKey, scopePartition } from '../../table/keys.ts';
 import { buildReport } from '../report/build-report.ts';
 import { republishForMs } from './outbox.ts';
 import { publishOnce } from './publish.ts';
@@ -51,9 +54,19 @@ async function currentReport(ports: Ports, run: Run, finishedAt: string): Promis
   if (!hasEnded(run) || !run.outcome || stored?.status === run.outcome) return stored ?? readCurrentReport(ports, run);
   if (stored && run.outcome !== 'failed') return { ...stored, status: run.outcome };
   const lines = await withDetails(ports, await readIntactLinesOfRound(ports.table, run));
+  const [managed, notUndone] = [await countManagedResources(ports, run), await writtenLines(ports, run)];
   const report = ports.redactor.maskJson(
-    buildReport(run, { status: run.outcome, lines, managed: await countManagedResources(ports, run), finishedAt }),
+    buildReport(run, { status: run.outcome, lines, managed, notUndone, finishedAt }),
   );
   await storeEndedRun(ports, run, report);
   return report;
+}
+
+/** Taken from the ledger, because a run whose lines are damaged would seem to have changed nothing. */
+async function writtenLines({ table }: Ports, run: Run): Promise<string[]> {
+  if (!appliesPlan(run.kind) || run.progress.problem?.code !== 'RECEIPT_CORRUPT') return [];
+  const written = (await table.query(scopePartition(runScope(run)), ledgerPrefix)).filter(
+    ({ lastRun, entries }) => lastRun === run.id && Array.isArray(entries) && entries.length > 0,
+  );
+  return written.map((item) => `line ${lineOfKey(item, ledgerPrefix)} (it may have been applied)`);
 }

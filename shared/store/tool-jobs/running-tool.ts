@@ -1,11 +1,11 @@
-import { stackResult } from '../iac/jobs/outcome-codec.ts';
-import { pollJobResult, stopGraceFor, stopToolJob } from '../iac/jobs/stop-job.ts';
-import { readInput } from '../iac/jobs/worker-mailbox.ts';
-import { openJobOf } from '../model/ledger/codec.ts';
-import { isCancelled, type Run } from '../model/run/run.ts';
-import { runScope } from '../model/run/run-scope.ts';
-import type { WorkerPorts } from '../runtime/ports.ts';
-import { ledgerKey } from '../table/keys.ts';
+import { stackResult } from '../../iac/jobs/outcome-codec.ts';
+import { pollJobResult, stopGraceFor, stopToolJob } from '../../iac/jobs/stop-job.ts';
+import { readInput } from '../../iac/jobs/worker-mailbox.ts';
+import { openJobOf } from '../../model/ledger/codec.ts';
+import { isCancelled, type Run } from '../../model/run/run.ts';
+import { runScope } from '../../model/run/run-scope.ts';
+import type { WorkerPorts } from '../../runtime/ports.ts';
+import { ledgerKey } from '../../table/keys.ts';
 
 /**
  * Whether the line's tool is still at work, found without the lease or the rest of the ledger line. A job that has not
