@@ -80,7 +80,10 @@ async function updateFailed(
       diagnostics,
       ...more,
     });
-  return callFailed(job, end, { what, cause: 'apply-failed', messages: output.messages, more });
+  // Pulumi reports a summary once it has saved its state.
+  const killed = output.summary === undefined &&
+    (end.end !== 'exited' || end.exit === null) && { killed: true as const };
+  return callFailed(job, end, { what, cause: 'apply-failed', messages: output.messages, more: { ...more, ...killed } });
 }
 
 /** @throws ToolFailed `apply-failed`, `not-understood` */

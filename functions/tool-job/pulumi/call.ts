@@ -17,7 +17,7 @@ export interface FailureOptions {
   readonly cause: ToolFailureCause;
   /** Diagnostic messages that Pulumi emitted before it failed. */
   readonly messages?: readonly PulumiMessage[];
-  readonly more?: Pick<ToolFailure, 'done' | 'notDone' | 'planned' | 'drift'>;
+  readonly more?: Pick<ToolFailure, 'done' | 'notDone' | 'planned' | 'drift' | 'killed'>;
 }
 
 /** Runs Pulumi in the stack's folder and appends its stderr to the tool output. */

@@ -51,7 +51,7 @@ export async function applyPlan(
     const failed = callFailed(result.end, 'apply-failed', `${tool} apply`, result.diagnostics, job.log);
     throw ['busy', 'state-moved'].includes(failed.failure.cause)
       ? failed
-      : partialApplyError({ ...failed.failure, ...unsaved }, done, after);
+      : partialApplyError({ ...failed.failure, ...unsaved, ...(wasKilled(result) && { killed: true }) }, done, after);
   }
   if (now === undefined) {
     const message = `${tool} apply succeeded, but the resulting state cannot be read.`;
@@ -117,6 +117,12 @@ const staleStateError = (now: StateVersion | undefined): ToolFailed =>
     message: 'The state has changed since the plan was created. Nothing was applied.',
     ...(now === undefined ? {} : { state: now }),
   });
+
+/** The tool exits with 1 and reports an error once it has saved its state. After a second interrupt it abandons its work instead. */
+const wasKilled = ({ end, diagnostics }: StreamResult): boolean =>
+  end.end === 'exited'
+    ? end.exit !== 1
+    : diagnostics.every(({ severity, summary }) => severity !== 'error' || /operation cancel/i.test(summary));
 
 const isNoWrite = ({ type, actions }: StackChange): boolean =>
   type === 'output' || actions.every((action) => action === 'read');

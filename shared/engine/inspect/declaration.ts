@@ -15,9 +15,10 @@ import type { Identity } from '../../model/ledger/identity.ts';
 import { stackOpOf } from '../../model/op/line-kind.ts';
 import type { Op } from '../../model/op/op.ts';
 import type { Resolved } from '../../model/op/value.ts';
+import type { Run } from '../../model/run/run.ts';
 import type { LineSpec } from '../../model/run/run-line.ts';
 import { resolveParams } from '../../plan/resolve.ts';
-import { opOf } from '../../runtime/line-call.ts';
+import { contextOf, opOf } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { emptyReading } from './context.ts';
 
@@ -93,6 +94,12 @@ export const declaresKey = ({ adapter, keys, isStack }: Declaration, entry: Iden
 export const matchesPattern = ({ adapter, patterns }: Declaration, entry: Identity): boolean =>
   adapter === entry.adapter &&
   patterns.some(({ start, end }) => entry.key.startsWith(start) && entry.key.endsWith(end));
+
+/** Tests whether a line of the run is certain to declare the resource's key. */
+export const declaredBy =
+  ({ ports, run }: { readonly ports: Pick<Ports, 'registry'>; readonly run: Run }, identity: Identity) =>
+  (line: LineSpec): boolean =>
+    declaresKey(declarationOf(ports, contextOf(run), line), identity);
 
 /** False only if a line of a run certainly does not declare the resource: it names other keys, or another account. */
 export function mayDeclareIdentity(

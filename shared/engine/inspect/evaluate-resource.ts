@@ -16,7 +16,7 @@ import { ownedByOther } from './ownership-conflict.ts';
 export type Ownership =
   | { readonly by: 'nobody' }
   | { readonly by: 'us' }
-  | { readonly by: 'other'; readonly scope: string; readonly line: string };
+  | { readonly by: 'other'; readonly scope: string; readonly line: string; readonly mayBeFormer?: true };
 
 /** The inputs to one resource's verdict. Always freshly read, never taken from a saved plan. */
 export interface Evidence {

@@ -26,7 +26,7 @@ import { isAdoption, nothingToAdopt } from './adoption.ts';
 import type { EvaluatedResource, InspectContext, Inspection } from './context.ts';
 import { emptyReading } from './context.ts';
 import { isUnselectedLine, restrictToSelection } from './dashboard-selection.ts';
-import { mayDeclareIdentity } from './declaration.ts';
+import { declaredBy, mayDeclareIdentity } from './declaration.ts';
 import { nothingToAccept } from './drift-acceptance.ts';
 import { buildDriftProblem, isDriftProblem } from './drift-problem.ts';
 import type { Evidence, Verdict } from './evaluate-resource.ts';
@@ -164,7 +164,16 @@ async function gatherEvidence(
   const live = reading.resources.find((resource) => resource.key === wanted.key);
   const mayDeclare = (other: LineSpec): boolean => mayDeclareIdentity(ports, contextOf(run), other, identity);
   const { predecessor, coverage } = run.settings;
-  const query = { scope, run: run.id, line: line.spec.id, ledger, predecessor, coverage, mayDeclare };
+  const query = {
+    scope,
+    run: run.id,
+    line: line.spec.id,
+    ledger,
+    predecessor,
+    coverage,
+    mayDeclare,
+    declares: declaredBy(job, identity),
+  };
   const known = await readOwnership(ports, query, identity);
   const lastWrite = (live?.opaque && known.claim?.handed) || (await lastWriteOf(ports, identity, live, known));
   const compared = compareWithLastWrite(ports, wanted, live, lastWrite);

@@ -7,6 +7,13 @@ import { scopeText } from '../../table/keys.ts';
 /** Builds the refusal for a resource that belongs to another line, in this scope or another. `owner.scope` is a scope key. */
 export function ownedByOther(op: Pick<Op, 'adapter'>, change: ResourceChange, owner: Owner, own: Owner): Problem {
   const details: Details<'OWNED_BY_OTHER_SCOPE'> = { key: change.key, owner: { scope: owner.scope, line: owner.line } };
+  if (owner.scope === own.scope && owner.mayBeFormer)
+    return {
+      code: 'OWNED_BY_OTHER_SCOPE',
+      message: `${change.label} at ${op.adapter} belongs to line ${owner.line}, which is still in the plan.`,
+      hint: `To move it to line ${own.line}, give line ${owner.line} a new id and apply the whole plan. The old id is free after that. If both lines still need it, remove it from one.`,
+      details,
+    };
   if (owner.scope === own.scope)
     return { ...duplicateResourceProblem(op.adapter, change.label, [owner.line, own.line]), details };
   return {
@@ -19,6 +26,8 @@ export function ownedByOther(op: Pick<Op, 'adapter'>, change: ResourceChange, ow
 export interface Owner {
   readonly scope: string;
   readonly line: string;
+  /** The line holds the resource, but may no longer declare it. */
+  readonly mayBeFormer?: boolean;
 }
 
 /** Builds the refusal for a resource that two lines of one plan both declare. */

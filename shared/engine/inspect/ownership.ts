@@ -30,6 +30,8 @@ interface OwnershipQuery {
   readonly coverage?: Coverage | undefined;
   /** Whether another line of the run may declare the resource. By default, every line that is still in the plan keeps what it has. */
   readonly mayDeclare?: (other: LineSpec) => boolean;
+  /** Whether such a line certainly declares it. Only the wording of a refusal depends on this. */
+  readonly declares?: (other: LineSpec) => boolean;
 }
 
 /**
@@ -78,8 +80,13 @@ async function ownershipInScope(
 ): Promise<OwnershipState> {
   const stillThere = await readRunLine(ports.table, query.run, claim.line);
   // mutation-point: selection.left-out-owner
-  if (stillThere ? (query.mayDeclare?.(stillThere.spec) ?? true) : isOutsideSelection(query.coverage, claim.line))
-    return { entry: undefined, owner: { by: 'other', scope: claim.scope, line: claim.line } };
+  if (stillThere ? (query.mayDeclare?.(stillThere.spec) ?? true) : isOutsideSelection(query.coverage, claim.line)) {
+    const mayBeFormer = !(stillThere && query.declares?.(stillThere.spec));
+    return {
+      entry: undefined,
+      owner: { by: 'other', scope: claim.scope, line: claim.line, ...(mayBeFormer && { mayBeFormer }) },
+    };
+  }
   const from = await readLedgerLine(ports.table, claim.scope, claim.line);
   const entry = entryOf(from, identity);
   if (!from || !entry) return { entry: undefined, owner: { by: 'nobody' } };

@@ -71,12 +71,16 @@ function acceptedEntry(job: StackApplyContext, entry: Entry, found: StateFacts, 
 
 const maxPredecessors = 20;
 
-function inherited(job: StackApplyContext, holder: StateHolder): Pick<StackEntry, 'fresh' | 'made' | 'succeeds'> {
+function inherited(
+  job: StackApplyContext,
+  holder: StateHolder,
+): Pick<StackEntry, 'fresh' | 'made' | 'succeeds' | 'unsaved'> {
   const from = holder.entry;
   const made = destroyableAddresses(from);
   const entries = [from.sequence, ...(from.stack?.succeeds?.entries ?? [])].slice(0, maxPredecessors);
   return {
     ...(made === undefined ? { fresh: true } : { made }),
+    ...(from.stack?.unsaved && { unsaved: from.stack.unsaved }),
     succeeds: { entries, run: from.run, ...(isOwnLine(job, holder) ? {} : { isOtherLine: true }) },
   };
 }

@@ -10,6 +10,7 @@ import { takeClaim } from '../../store/lease/claim.ts';
 import { saveLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { inheritIdentity } from '../apply/inherit.ts';
 import { idleLines } from '../apply/record-uses.ts';
+import { declaredBy } from '../inspect/declaration.ts';
 import { readOwnership } from '../inspect/ownership.ts';
 import { emptyResult, planStale } from '../values/job-outcomes.ts';
 import { secretInIdentity } from '../values/secret-in-identity.ts';
@@ -68,20 +69,29 @@ async function startApply(job: StackApplyContext): Promise<JobOutcome> {
   const { predecessor, coverage } = run.settings;
   const known = await readOwnership(
     ports,
-    { scope, run: run.id, line: line.spec.id, ledger: job.ledger, predecessor, coverage },
+    {
+      scope,
+      run: run.id,
+      line: line.spec.id,
+      ledger: job.ledger,
+      predecessor,
+      coverage,
+      declares: declaredBy(job, identity),
+    },
     identity,
   );
   const owned = known.inherited ? { ...job, ledger: await inheritIdentity(job, identity, known.inherited) } : job;
   guard.beforeWrite(ports.timing.storeTimeout);
   const claim = await takeClaim(ports, identity, scope, line.spec.id, idleLines(job));
   if (!claim.ours) {
-    const problem = stackOwnedByOther(op, hand.stack, identity, claim.owner, { scope, line: line.spec.id });
+    const owner = known.owner.by === 'other' ? known.owner : claim.owner;
+    const problem = stackOwnedByOther(op, hand.stack, identity, owner, { scope, line: line.spec.id });
     return { result: { ...emptyResult, status: 'blocked', problem } };
   }
   const users = run.settings.gated ? undefined : await relyingScopes(ports.table, run, claim);
   if (users)
     return { result: { ...emptyResult, status: 'blocked', problem: stackInUse(stackLabel(hand.stack), users) } };
-  const before = known.entry && withEarlierJob(ports, known.entry, owned.ledger.left);
+  const before = known.entry && withEarlierJob(ports, known.entry, owned.ledger);
   const entry = begunEntry(owned, hand, before, isSettled(owned.ledger, before));
   guard.beforeWrite(ports.timing.storeTimeout);
   const begun = { ...owned, ledger: await saveEntry(owned, entry) };

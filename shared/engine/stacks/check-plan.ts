@@ -50,7 +50,7 @@ export async function checkPlan(
   const { ports, run, ledger } = job;
   const recorded = entryOf(ledger, resolved.identity) ?? (await findOwnStack(ports, run, resolved.identity));
   if (!recorded && (await readHolder(ports, resolved.identity))) return {};
-  const own = recorded && withRunningJob(withEarlierJob(ports, recorded, ledger?.left), ledger);
+  const own = recorded && withRunningJob(withEarlierJob(ports, recorded, ledger), ledger);
   const origin = await judgeState(job, resolved, own, found);
   if ('code' in origin) return { problem: origin };
   if (isScan(run.kind)) return {};

@@ -11,6 +11,7 @@ import type { ApplyContext } from '../inspect/context.ts';
 import { encryptFormerSecrets } from './former-secrets.ts';
 import { encryptInputs, readInputs } from './inputs.ts';
 import { nestedSecrets, type ResolvedStack, type StackContext, stackLabel } from './job.ts';
+import { afterLaterJob, withUnsaved } from './unsaved.ts';
 
 export const observedState = (
   { ports, run }: Pick<StackContext, 'ports' | 'run'>,
@@ -65,6 +66,7 @@ export function begunEntry(
       ...(known ? { state: known } : {}),
       ...definedFields({ applied: planAppliedBy(run.id, job.ledger, before) }),
       ...(before?.stack?.made ? { made: before.stack.made } : {}),
+      ...definedFields({ unsaved: before?.stack?.unsaved }),
       ...(before?.stack?.fresh ? { fresh: true as const } : {}),
       ...(before?.stack?.previous?.run === run.id ? { previous: before.stack.previous } : {}),
       begun: true,
@@ -179,7 +181,10 @@ export function finalizedEntry(
 /** The entry after an apply with an unknown outcome, which may have created unrecorded resources. */
 export function unknownEntry(entry: Entry, by: string): Entry {
   const { before: _before, ...stack } = entry.stack as StackEntry;
-  return { ...entry, ...createdIn(entry), updatedBy: by, stack: { ...stack, ...unsure(stack) } };
+  const next = { ...entry, ...createdIn(entry), updatedBy: by, stack: { ...stack, ...unsure(stack) } };
+  if (stack.unsaved?.some(({ run }) => run === by)) return next;
+  // Without `begun` the job was a destroy.
+  return stack.begun ? withUnsaved(afterLaterJob(next, {}), by, stack.commit) : afterLaterJob(next, {});
 }
 
 /** Marks the recorded state as possibly outdated. */
@@ -205,7 +210,12 @@ export const destroyableAddresses = ({ cleanAt, stack }: Entry): readonly string
   cleanAt === undefined && !stack?.fresh ? (stack?.made ?? []) : undefined;
 
 /** Adds the resources created by a tool job that outlived its run, so that they do not count as pre-existing. */
-export function withEarlierJob(ports: Pick<WorkerPorts, 'redactor'>, entry: Entry, left: LedgerLine['left']): Entry {
+export function withEarlierJob(
+  ports: Pick<WorkerPorts, 'redactor'>,
+  entry: Entry,
+  ledger: LedgerLine | undefined,
+): Entry {
+  const left = ledger?.left;
   if (!left || !entry.stack) return entry;
   if (left.did !== 'applied' && left.did !== 'failed') return unknownEntry(entry, left.run);
   const made = mergeCreatedAddresses(ports, entry.stack.made ?? [], left.made ?? []);
@@ -218,7 +228,11 @@ export function withEarlierJob(ports: Pick<WorkerPorts, 'redactor'>, entry: Entr
     ...(left.state ? { state: left.state } : {}),
     ...(made.length > 0 ? { made } : {}),
   };
-  return { ...entry, ...(left.imported ? { createdBy: 'adopted' as const } : {}), stack };
+  const next = { ...entry, ...(left.imported ? { createdBy: 'adopted' as const } : {}), stack };
+  const known = stack.unsaved?.some(({ run }) => run === left.run) ? next : afterLaterJob(next, {});
+  return stack.begun && (left.unsavedState || left.mayBeUnsaved)
+    ? withUnsaved(known, left.run, stack.commit, left.unsavedState && ledger.line)
+    : known;
 }
 
 /** Whether the stack had resources before Lockkeeper first applied it. */

@@ -3,7 +3,13 @@ import { stackTools } from '../../iac/stack-tools.ts';
 import { createdAddresses, hasImports, unownedDeletions } from '../../iac/values/compare-changes.ts';
 import { stateId } from '../../model/iac/state-facts.ts';
 import type { ToolRecord } from '../../model/iac/tool-record.ts';
-import type { StateLimits, ToolFailure, ToolOutcome } from '../../model/iac/tool-work.ts';
+import {
+  hasUnsavedWrites,
+  type StackPlan,
+  type StateLimits,
+  type ToolFailure,
+  type ToolOutcome,
+} from '../../model/iac/tool-work.ts';
 import { entryOf } from '../../model/ledger/entry.ts';
 import type { JobOutcome, LineResult, RunLine } from '../../model/run/run-line.ts';
 import { isTargeted } from '../../model/run/selection.ts';
@@ -33,6 +39,7 @@ import { blockedChanges, stackDrift, stackNames, stackResult } from './result.ts
 import type { ToolRunStatus } from './run.ts';
 import { deletesExisting } from './state-problem.ts';
 import { targetedEntry } from './targeting.ts';
+import { afterLaterJob, hasCreates, withUnsaved } from './unsaved.ts';
 import { createBaseline } from './when-changed.ts';
 
 export async function finishApply(
@@ -100,10 +107,18 @@ async function recordSuccess(
   const facts = writes ? { ...after, by: job.run.id } : after;
   // mutation-point: selection.targeted-entry
   const isWhole = !isTargeted(job.run, line.spec.id);
+  const later = {
+    from: serialBefore(job, outcome.plan),
+    createdNothing: !hasCreates(outcome.changes),
+    completed: isWhole ? hand.commit : undefined,
+  };
   await recordJobEnd(job, record, (one) =>
-    isWhole
-      ? withPreviousRevision(job, finalizedEntry(ports, one, facts), outcome.plan)
-      : targetedEntry(ports, one, { ...facts, made }),
+    afterLaterJob(
+      isWhole
+        ? withPreviousRevision(job, finalizedEntry(ports, one, facts), outcome.plan)
+        : targetedEntry(ports, one, { ...facts, made }),
+      later,
+    ),
   );
   const drift = outcome.plan ? stackDrift(line.spec, key, outcome.plan.drift) : [];
   const notes = appliedNotes(job, outcome, writes ? drift : []);
@@ -129,6 +144,9 @@ async function recordSuccess(
 /** SHA-256 of the saved plan that the job applied, if any. */
 const planOf = ({ line }: StackApplyContext): string | undefined =>
   line.spec.approved && savedPlanOf(line.spec.approved)?.sha256;
+
+const serialBefore = ({ line, hand }: StackApplyContext, plan: StackPlan | undefined): number | undefined =>
+  (plan?.state ?? savedPlanOf(line.spec.approved ?? []) ?? hand.given.observed)?.serial;
 
 const hasWrites = (changes: Applied['changes']): boolean =>
   changes.some(
@@ -190,13 +208,14 @@ async function recordFailure(
   else {
     const observed = failure.observed && observedState(job, failure.observed);
     await relistState(job, observed);
-    await recordJobEnd(job, record, (entry) =>
-      withPreviousRevision(
-        job,
-        finalizedEntry(ports, withReleasedInputs(entry, observed), { ...known, observed }),
-        failure.planned,
-      ),
-    );
+    const later = { from: serialBefore(job, failure.planned), createdNothing: !hasCreates(planned) };
+    const isUnsaved = hasUnsavedWrites(failure) && !later.createdNothing;
+    const copy = failure.unsavedState === undefined ? undefined : line.spec.id;
+    await recordJobEnd(job, record, (entry) => {
+      const ended = finalizedEntry(ports, withReleasedInputs(entry, observed), { ...known, observed });
+      const next = afterLaterJob(withPreviousRevision(job, ended, failure.planned), later);
+      return isUnsaved ? withUnsaved(next, run.id, job.hand.commit, copy) : next;
+    });
   }
   const stopped =
     failure.cause === 'stopped' &&

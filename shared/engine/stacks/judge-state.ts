@@ -12,7 +12,7 @@ import { readStateHolders, type StateHolder, stateKeys, withoutPlan } from '../.
 import { readIntactRun, readRunLine } from '../../store/runs/run-store.ts';
 import type { InspectContext } from '../inspect/context.ts';
 import { adoptRequired, mayAdopt } from './cluster-refusal.ts';
-import { compareStates, continues, isStateOf, type StateChange } from './compare-states.ts';
+import { compareStates, continues, isStateOf, mayOverlap, type StateChange } from './compare-states.ts';
 import { type ResolvedStack, stackLabel } from './job.ts';
 import { stateChanged, stateShared } from './state-problem.ts';
 
@@ -59,6 +59,14 @@ function changeSince(entry: Entry, found: StateFacts): StateChange {
   return isLost ? 'missing' : compareStates(stateOf(entry), found);
 }
 
+/** Whether `own` has a state of its own beside the line's other stack, as after the line took it over. A root that moved has one state. */
+const isSeparate = (own: Entry, other: Entry): boolean =>
+  (own.cleanAt ?? own.updatedBy) !== undefined &&
+  !mayOverlap(stateOf(own), stateOf(other)) &&
+  identityHash(own) !== identityHash(other) &&
+  !other.stack?.succeeds?.entries.includes(own.sequence) &&
+  !own.stack?.succeeds?.entries.includes(other.sequence);
+
 /** @param own the stack's entry, if the line has one or is about to inherit one. */
 export async function judgeState(
   job: Context,
@@ -77,6 +85,7 @@ export async function judgeState(
   const change = latest && changeSince(latest, found);
   if (latest && change === 'same')
     return latest === own ? { is: 'own' } : { is: 'moved', from: { scope, line: line.spec.id, entry: latest } };
+  if (own && latest && isSeparate(own, latest) && changeSince(own, found) === 'same') return { is: 'own' };
   if (
     latest &&
     change &&

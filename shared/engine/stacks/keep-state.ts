@@ -12,6 +12,7 @@ import { ownerText } from '../inspect/ownership-conflict.ts';
 import { compareStates, hasMoved, mayOverlap } from './compare-states.ts';
 import { stateSequence } from './judge-state.ts';
 import { stateChanged } from './state-problem.ts';
+import { notPushed } from './unsaved.ts';
 
 type Context = Pick<LedgerContext, 'ports' | 'run' | 'scope' | 'ledger'>;
 
@@ -89,9 +90,11 @@ export function judgeDestroy(
     change === 'emptied' ||
     (change === 'missing' && (found.fixed || stack.root.stack !== undefined) && !hasMoved(recorded, found))
   )
-    return undefined;
+    return notPushed(run, ledger.line, entry, found);
   if (change === 'unrelated')
-    return isEmptyState(found) ? undefined : { kept: 'its state has resources that Lockkeeper did not create' };
+    return isEmptyState(found)
+      ? notPushed(run, ledger.line, entry, found)
+      : { kept: 'its state has resources that Lockkeeper did not create' };
   if (change === 'different' && found.fixed) return { kept: 'was installed again outside Lockkeeper' };
   return stateChanged(run, ledger.line, entry.label, change);
 }

@@ -12,6 +12,7 @@ import type { EncryptedArtifact, JobOutcome, LineResult, RunLine, StackResult } 
 import { isUnmerged } from '../../model/run/run-request.ts';
 import { shownCommand } from '../../text/shell-quote.ts';
 import type { InspectContext } from '../inspect/context.ts';
+import { declaredBy } from '../inspect/declaration.ts';
 import { readOwnership } from '../inspect/ownership.ts';
 import { emptyResult } from '../values/job-outcomes.ts';
 import type { RunSecrets } from '../values/run-secrets.ts';
@@ -253,7 +254,14 @@ async function checkOwnership(
   const own = { scope, line: line.spec.id };
   const { owner } = await readOwnership(
     ports,
-    { ...own, run: run.id, ledger, predecessor: run.settings.predecessor, coverage: run.settings.coverage },
+    {
+      ...own,
+      run: run.id,
+      ledger,
+      predecessor: run.settings.predecessor,
+      coverage: run.settings.coverage,
+      declares: declaredBy({ ports, run }, identity),
+    },
     identity,
   );
   return owner.by === 'other' ? stackOwnedByOther(op, stack, identity, owner, own) : undefined;

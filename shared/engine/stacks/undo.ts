@@ -42,6 +42,7 @@ import { relyingScopes } from './relying-scopes.ts';
 import { stackResult } from './result.ts';
 import { judgedRecord, runForPlan, runUnderLease, stateToJudge, type ToolRunStatus } from './run.ts';
 import { forgetCommand } from './state-problem.ts';
+import { afterLaterJob, awaitsPush, unsavedText } from './unsaved.ts';
 
 export interface StackUndoContext extends LedgerContext {
   readonly line: RunLine;
@@ -93,13 +94,16 @@ async function undoStack(job: StackUndoContext, entry: Entry, isRemoved: (entry:
   if (users) return keep(`still used by ${users}`);
   const heir = isRunning ? undefined : await findHeir(job, entry, isRemoved);
   if (heir) return keep(heirText(job, heir), undefined, await transferOwnership(job, entry, heir));
-  const known = withEarlierJob(job.ports, entry, job.ledger.left);
+  const known = withEarlierJob(job.ports, entry, job.ledger);
   if (known.createdBy === 'adopted') return keep(wasThereBefore);
   const only = destroyableAddresses(known);
   const resolved = resolveFromEntry(job, entry);
   const problem = whyNotRemovable(job, resolved);
   if (problem) return { result: { ...emptyResult, status: 'destroy_failed', problem } };
-  const expected = entry.stack?.observed && { expects: stateId(entry.stack.observed) };
+  // No state has this id, so the job reports the one that it finds.
+  const expected = awaitsPush(known)
+    ? { expects: 'unsaved' }
+    : entry.stack?.observed && { expects: stateId(entry.stack.observed) };
   const ran = await runUnderLease(
     job,
     job,
@@ -123,8 +127,10 @@ async function undoStack(job: StackUndoContext, entry: Entry, isRemoved: (entry:
     .map(({ message }) => job.ports.redactor.mask(message));
   const kept = [...leftovers, ...keptTexts(ran.outcome.kept)];
   const lost = ran.outcome.changes.length === 0 ? entry.stack?.observed?.lost : undefined;
-  const text = lost ? lossText(entry, lost) : entry.label;
-  const outcome = lost === 'missing' ? { kept: [...kept, text] } : { kept, destroyed: [text] };
+  const unsaved = unsavedText(known);
+  const text = lost ? lossText(entry, lost) : (unsaved ?? entry.label);
+  const isLeft = lost ? lost === 'missing' : unsaved !== undefined && ran.outcome.changes.length === 0;
+  const outcome = isLeft ? { kept: [...kept, text] } : { kept, destroyed: [text] };
   return release(job, entry, claim, outcome, ran.record);
 }
 
@@ -138,7 +144,8 @@ async function destroyAccepted(
 ): Promise<Undone> {
   const { ports, scope, lease, run, ledger, guard } = job;
   const observed = { ...unreleasedState(job, entry, found), ...lossOf(entry, found) };
-  const next = { ...entry, stack: { ...(entry.stack as StackEntry), observed } };
+  const accepted = { ...entry, stack: { ...(entry.stack as StackEntry), observed } };
+  const next = afterLaterJob(accepted, { from: found.serial, createdNothing: true });
   const entries = ledger.entries.map((one) => (identityHash(one) === identityHash(entry) ? next : one));
   guard.beforeWrite(ports.timing.storeTimeout);
   const saved = await saveLedgerLine(ports, scope, lease, run.id, ledger, {
@@ -398,7 +405,7 @@ export async function planStackRemoval(
   if (users) return keep(`still used by ${users}`);
   const heir = line.tool ? undefined : await findHeir(job, entry, only);
   if (heir) return keep(heirText(job, heir));
-  const known = withEarlierJob(ports, entry, job.ledger.left);
+  const known = withEarlierJob(ports, entry, job.ledger);
   if (known.createdBy === 'adopted') return keep(wasThereBefore);
   const resolved = resolveFromEntry(job, entry);
   const problem = whyNotRemovable(job, resolved);
@@ -442,6 +449,7 @@ export async function planStackRemoval(
     ));
   const stack = { key: resolved.identity.key, ...toolResult.stack, version: plan.version, ...(saved ? { saved } : {}) };
   const { lost } = outcome.observed ? lossOf(known, outcome.observed) : {};
-  const left = [...keptTexts(plan.kept), ...(lost === 'missing' ? [lossText(entry, lost)] : [])];
+  const unsaved = plan.changes.length === 0 && !awaitsPush(known) ? unsavedText(known) : undefined;
+  const left = keptTexts(plan.kept).concat(lost === 'missing' ? lossText(entry, lost) : (unsaved ?? []));
   return { effects, changes: stackChanges(resolved.identity.key, plan), left, stack };
 }

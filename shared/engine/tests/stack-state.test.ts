@@ -12,6 +12,7 @@ import {
 } from '../../../test/support/harness/stacks.ts';
 import { type FakeState, toolFailed } from '../../../test/support/ports/fake-stacks.ts';
 import type { Problem } from '../../errors/error.ts';
+import type { ToolOutcome } from '../../model/iac/tool-work.ts';
 import { entryCodec, ledgerLineOf } from '../../model/ledger/codec.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
 import type { Run } from '../../model/run/run.ts';
@@ -196,6 +197,88 @@ describe.each([
     const text = expect.stringMatching(`its state ${finding}; unless .* they remain: .*destroy\` in infra/net`);
     expect([status, entries()]).toEqual(['complete', []]);
     expect([lines[0]?.notes?.['destroyed'], kept]).toEqual(finding === 'is gone' ? [undefined, [text]] : [text, []]);
+  });
+
+  describe.each([
+    ['first', []],
+    ['later', [net]],
+  ])('a %s apply whose state lacks what it created', (_which, earlier) => {
+    const grown = [stackLine('net', { a: '1', b: '1' })];
+    async function afterLoss(end: 'refused' | 'killed' | 'dies') {
+      const opened = open(where);
+      const { self, harness, apply, destroy } = opened;
+      if (earlier.length > 0) await apply(earlier);
+      const { tool } = self.runner;
+      let saved = self.state();
+      self.runner.tool = (work, at) => {
+        const state = self.state();
+        const [before, serial] = [copyOf(state), state.serial];
+        const outcome = tool(work, at) as ToolOutcome;
+        if (outcome.did !== 'applied' || state.serial === serial) return outcome;
+        saved = copyOf(state);
+        self.states.set('infra/net', { ...before, live: new Map(before.recorded) });
+        const { observed } = tool({ ...work, do: 'plan' }, at) as ToolOutcome;
+        const how = end === 'killed' ? { killed: true as const } : { unsavedState: 'e30=' };
+        const failure = toolFailed('apply-failed', { ...how, ...(outcome.plan && { planned: outcome.plan }) });
+        return end === 'dies' ? end : { format: 1, toolOutput: '', ...failure, ...(observed && { observed }) };
+      };
+      const failed = await apply(grown);
+      self.runner.tool = tool;
+      const said = async (): Promise<string> => {
+        const { status, kept = [], lines } = await harness.report((await destroy()).id);
+        return [status, ...kept, lines[0]?.notes?.['destroyed'] ?? []].flat().join(': ');
+      };
+      return { ...opened, failed, said, push: () => self.states.set('infra/net', saved) };
+    }
+
+    test.each([true, false])('stops a destroy until the state is pushed (applied again: %s)', async (isApplied) => {
+      const { apply, destroy, problem, failed, push, said, live } = await afterLoss('refused');
+      expect(await problem(await destroy())).toMatchObject({
+        code: 'STATE_CHANGED',
+        hint: expect.stringContaining(`lockkeeper unsaved-state ${failed.id.slice(0, 12)} net`),
+      });
+      push();
+      if (isApplied) expect((await apply(grown)).outcome).toBe('complete');
+      expect([await said(), live()]).toEqual(['complete: terraform infra/net', []]);
+    });
+
+    test.each([
+      ['refused', true],
+      ['killed', false],
+      ['dies', false],
+    ] as const)('is named by the destroy (%s, applied again: %s)', async (end, isApplied) => {
+      const { apply, failed, said } = await afterLoss(end);
+      if (isApplied) await apply(grown);
+      expect(await said()).toMatch(`complete: terraform infra/net (run ${failed.id.slice(0, 12)} may have created`);
+    });
+  });
+
+  test('two lines swap their roots by way of new ids', async () => {
+    const { apply, destroy, problem, live } = open(where);
+    const app = stackLine('app', { b: '1' });
+    const named = (one: string, other: string) => [
+      { ...net, id: one },
+      { ...app, id: other },
+    ];
+    await apply(named('live', 'idle'));
+    expect(await problem(await apply(named('idle', 'live')))).toMatchObject({
+      message: expect.stringContaining('belongs to line live, which is still in the plan'),
+      hint: expect.stringContaining('give line live a new id'),
+    });
+    for (const lines of [named('x', 'y'), named('idle', 'live')]) expect((await apply(lines)).outcome).toBe('complete');
+    await destroy();
+    expect([live(), live('infra/app')]).toEqual([[], []]);
+  });
+
+  test.each([0, 1])('a line takes over the root of a removed line, whichever was applied last (%i)', async (last) => {
+    const { apply, command, live } = open(where);
+    const app = stackLine('app', { b: '1' });
+    await apply([last === 0 ? app : net]);
+    await apply([net, app]);
+    await apply(last === 0 ? [stackLine('net', { a: '2' }), app] : [net, stackLine('app', { b: '2' })]);
+    expect((await apply([{ ...app, id: 'net' }])).outcome).toBe('complete');
+    await command(prune);
+    expect([live(), live('infra/app')]).toEqual([[], ['thing.b']]);
   });
 
   test('a destroy that cannot read the state fails, and says how to give it up', async () => {

@@ -113,6 +113,7 @@ const failure = z.object({
   done: z.array(text).optional(),
   notDone: z.array(text).optional(),
   unsavedState: z.string().optional(),
+  killed: z.literal(true).optional(),
   outputs: outputs.optional(),
   planned: plan.optional(),
   drift: z.array(drift).optional(),

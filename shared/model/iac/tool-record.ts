@@ -67,6 +67,8 @@ export interface AbandonedJob {
   readonly cause?: ToolFailureCause;
   /** The tool could not save its state. A copy is stored with the job's run. */
   readonly unsavedState?: true;
+  /** The tool was killed, or finished changes that are not in the state. */
+  readonly mayBeUnsaved?: true;
   readonly state?: StateVersion;
   readonly observed?: StateFacts;
   /** The job may have imported a resource. */

@@ -256,6 +256,8 @@ export interface ToolFailure {
   readonly notDone?: readonly string[];
   /** The state that the tool could not save to its backend, gzipped and base64-encoded. Unmasked. */
   readonly unsavedState?: string;
+  /** The tool was killed during its apply, and had no chance to save its state. */
+  readonly killed?: true;
   /** For a command: the declared outputs that it wrote before it ended. Unmasked. */
   readonly outputs?: Readonly<Record<string, StackOutput>>;
   /** The plan, if planning finished before the failure. */
@@ -264,6 +266,10 @@ export interface ToolFailure {
   readonly drift?: readonly DriftFields[];
   readonly state?: StateVersion;
 }
+
+/** Whether the state may lack some writes of a failed apply. */
+export const hasUnsavedWrites = ({ unsavedState, killed, diagnostics }: ToolFailure): boolean =>
+  unsavedState !== undefined || killed === true || diagnostics.some(({ kind }) => kind === 'not-recorded');
 
 export interface StackPlan {
   /** The complete diff as text, masked. Only for those who may read tool output. */

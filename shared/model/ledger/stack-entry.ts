@@ -38,6 +38,18 @@ export interface StackBaseline {
   readonly sealed: string;
 }
 
+/** An apply that may have created resources without saving them in the state. */
+export interface UnsavedApply {
+  readonly run: string;
+  /** Its commit, until a later job creates something. */
+  readonly commit?: string;
+  /** While the kept copy of its state can be pushed: the line that it is kept under, and the backend's serial without it. */
+  readonly line?: string;
+  readonly serial?: number;
+  /** The state could not be read back, so `serial` is the one before the apply. */
+  readonly mayBeLater?: true;
+}
+
 /** The ledger's record of a stack. Individual resources are tracked in the tool's state. */
 export interface StackEntry extends StackInputs {
   /** The state's lineage and serial, as last reported by an apply. */
@@ -54,6 +66,7 @@ export interface StackEntry extends StackInputs {
   readonly fresh?: true;
   /** Addresses fully or partly created by failed applies before the first successful one. */
   readonly made?: readonly string[];
+  readonly unsaved?: readonly UnsavedApply[];
   /** The begun apply may write only after its state has been judged again. */
   readonly unverified?: true;
   /** The root moved here with its state. `entries`: the `sequence` of its earlier entries. `run`: the run that created the first. */

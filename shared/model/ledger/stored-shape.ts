@@ -119,6 +119,7 @@ const stack = record(stackHas, {
   before: record(stackHas, stackMayHave),
   fresh: flag,
   made: texts,
+  unsaved: listOf(record({ run: text }, { commit: text, line: text, serial: number, mayBeLater: flag })),
   unverified: flag,
   succeeds: record({ entries: texts, run: text }, { isOtherLine: flag }),
   takesOver: flag,
@@ -213,6 +214,7 @@ const abandonedJob = record(
   {
     cause: text,
     unsavedState: flag,
+    mayBeUnsaved: flag,
     state: stateVersion,
     seen: record(stateHas, stateMayHave),
     imported: flag,

@@ -1,6 +1,7 @@
 import type { ToolJobResult } from '../../iac/jobs/stop-job.ts';
 import { createdAddresses, hasImports } from '../../iac/values/compare-changes.ts';
 import { type AbandonedJob, type ToolRecord, truncateAddresses } from '../../model/iac/tool-record.ts';
+import { hasUnsavedWrites } from '../../model/iac/tool-work.ts';
 
 /** Summarizes a job whose run never collected its result. Returns undefined for plan jobs and jobs that never ran the tool. */
 export function summarizeAbandonedJob(
@@ -35,6 +36,7 @@ export function summarizeAbandonedJob(
     did: 'failed',
     cause: outcome.cause,
     ...(outcome.unsavedState === undefined ? {} : { unsavedState: true }),
+    ...(hasUnsavedWrites(outcome) && { mayBeUnsaved: true as const }),
     ...state,
     ...(done ? { done } : {}),
     ...(notDone ? { notDone } : {}),

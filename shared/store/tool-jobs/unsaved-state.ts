@@ -9,8 +9,11 @@ import { runPartition, unsavedStateKey, unsavedStatePrefix } from '../../table/k
 import { type Writer, write } from '../../table/write.ts';
 import { logEvent, runTtl } from '../runs/run-log.ts';
 
+export const unsavedStateCommand = (run: string, line: string): string =>
+  `\`lockkeeper unsaved-state ${run.slice(0, 12)} ${line} --output errored.tfstate\``;
+
 export const unsavedStateAdvice = (run: string, line: string): string =>
-  `Before you apply again, retrieve the state and push it to the backend: \`lockkeeper unsaved-state ${run.slice(0, 12)} ${line} --output errored.tfstate\`.`;
+  `Before you apply again, retrieve the state and push it to the backend: ${unsavedStateCommand(run, line)}.`;
 
 /**
  * Copies a state that the tool could not save out of the job's short-lived outcome. Idempotent; call it before recording the job as ended.

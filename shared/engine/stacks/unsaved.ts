@@ -1,0 +1,92 @@
+/** Tracks the applies that may have created resources which their stack's state does not hold. */
+import type { Problem } from '../../errors/error.ts';
+import { definedFields } from '../../json/defined-fields.ts';
+import { isEmptyState, type StateFacts } from '../../model/iac/state-facts.ts';
+import type { StackChange } from '../../model/iac/tool-work.ts';
+import type { Entry } from '../../model/ledger/entry.ts';
+import type { StackEntry, UnsavedApply } from '../../model/ledger/stack-entry.ts';
+import type { Run } from '../../model/run/run.ts';
+import { unsavedStateCommand } from '../../store/tool-jobs/unsaved-state.ts';
+import { forgetCommand } from './state-problem.ts';
+
+const maxRemembered = 5;
+
+export const hasCreates = (changes: readonly StackChange[]): boolean =>
+  changes.some(({ type, actions }) => type !== 'output' && actions.includes('create'));
+
+/** A push may yet fill an empty state, which is then still this stack's. */
+function withList(entry: Entry, list: readonly UnsavedApply[]): Entry {
+  const { unsaved: _unsaved, ...stack } = entry.stack as StackEntry;
+  if (list.length === 0) return { ...entry, stack };
+  const { observed } = stack;
+  const open = observed && isEmptyState(observed) && { observed: { ...observed, unsure: true as const } };
+  return { ...entry, stack: { ...stack, ...open, unsaved: list.slice(-maxRemembered) } };
+}
+
+/**
+ * Records such an apply. A cluster is searched for its objects instead.
+ * @param line the line of the run that has a copy of the state, if one was kept.
+ */
+export function withUnsaved(entry: Entry, run: string, commit: string, line?: string): Entry {
+  const { root, observed, unsaved = [] } = entry.stack as StackEntry;
+  if (root.name !== undefined) return entry;
+  const copy = line !== undefined && {
+    line,
+    serial: observed?.serial ?? 0,
+    ...((!observed || observed.unsure) && { mayBeLater: true as const }),
+  };
+  const isKnown = unsaved.some((one) => one.run === run);
+  return withList(entry, isKnown ? unsaved : [...unsaved, { run, commit, ...copy }]);
+}
+
+/** What is known of a later job. */
+export interface LaterJob {
+  /** The state's serial before it. */
+  readonly from?: number | undefined;
+  readonly createdNothing?: boolean;
+  /** Set if it applied this commit in full. */
+  readonly completed?: string | undefined;
+}
+
+/** Only a write from outside, the push, can have raised the serial since. */
+const isPushed = ({ serial, mayBeLater }: UnsavedApply, found = 0): boolean =>
+  serial !== undefined && !mayBeLater && found > serial;
+
+/**
+ * Drops the applies whose resources proved to be in the state. After a job that may have created them a second time, nothing can prove that.
+ * @param entry with the state as the job left it.
+ */
+export function afterLaterJob(entry: Entry, { from, createdNothing, completed }: LaterJob): Entry {
+  const { unsaved, observed } = entry.stack as StackEntry;
+  if (!unsaved) return entry;
+  const open = unsaved.flatMap((one): UnsavedApply[] => {
+    const { run, commit, serial } = one;
+    if (isPushed(one, from) || (createdNothing && commit !== undefined && commit === completed)) return [];
+    if (!createdNothing) return [{ run }];
+    return [serial === (observed?.serial ?? 0) ? one : { run, ...definedFields({ commit }) }];
+  });
+  return withList(entry, open);
+}
+
+/** Whether a destroy has to see the state first, to tell whether a kept copy was pushed. */
+export const awaitsPush = ({ stack }: Entry): boolean =>
+  stack?.unsaved?.some(({ serial }) => serial !== undefined) === true;
+
+/** Refuses a destroy while the kept copy can still be pushed. Afterwards the backend would reject it as outdated. */
+export function notPushed(run: Run, line: string, { label, stack }: Entry, found: StateFacts): Problem | undefined {
+  const apply = stack?.unsaved?.find(({ serial }) => serial !== undefined && (found.serial ?? 0) <= serial);
+  if (!apply) return undefined;
+  return {
+    code: 'STATE_CHANGED',
+    message: `The state of ${label} lacks what run ${apply.run.slice(0, 12)} created, because that run could not save it. Nothing was destroyed.`,
+    hint: `Retrieve the state with ${unsavedStateCommand(apply.run, apply.line ?? line)}, push it to the backend, and run again. To delete the resources yourself instead, run ${forgetCommand(line, run)}.`,
+    details: { change: 'outdated' },
+  };
+}
+
+/** Says what a destroy leaves open, if anything. */
+export function unsavedText({ label, stack }: Entry): string | undefined {
+  const runs = [...new Set(stack?.unsaved?.map(({ run }) => run.slice(0, 12)))];
+  if (runs.length === 0) return undefined;
+  return `${label} (run ${runs.join(' or ')} may have created resources that are not in its state; any such resources remain: look for them, and delete them by hand)`;
+}
