@@ -59,7 +59,7 @@ export async function restoreRelease(
   const from = recorded ?? { ...previous.state, serial: previous.state.serial + 1 };
   const resolved = { ...resolveFromEntry(job, entry), commit: run.commit };
   const refused = checkStackRunnable(job, resolved);
-  if (refused) return { ledger, problem: refused };
+  if (refused) return { ledger, problem: withWayBack(refused) };
   const command = { do: 'plan-and-apply', lock: true, drift: false, restores: { from, to: previous.state } } as const;
   // `approved` keeps a release that somebody else has changed from being tried again.
   const ran = await runUnderLease(job, job, { ...stackRequest(job, resolved, command), approved: true });
@@ -85,10 +85,16 @@ export async function restoreRelease(
   });
   const why = recorded ? 'changed since the run wrote it' : 'its last revision is not from the interrupted job';
   if (isMoved) return { ledger: saved, left: `${entry.label} (${why})` };
-  if ('lost' in ran) return { ledger: saved, problem: lostProblem(ran) };
+  if ('lost' in ran) return { ledger: saved, problem: withWayBack(lostProblem(ran)) };
   if (ran.outcome.did === 'failed')
-    return { ledger: saved, problem: failureProblem(ran.outcome, ran, line), ...output };
+    return { ledger: saved, problem: withWayBack(failureProblem(ran.outcome, ran, line)), ...output };
   return { ledger: saved, restored };
+}
+
+/** Replaces the usual advice after a failed rollback: `undo` does not restore a release. */
+function withWayBack(problem: Problem): Problem {
+  const wayBack = 'The run’s changes may still be live. To go back, revert the commit and apply.';
+  return { ...problem, hint: problem.hint ? `${problem.hint} ${wayBack}` : wayBack };
 }
 
 function knownRevision({ observed }: StackEntry): StateVersion | undefined {

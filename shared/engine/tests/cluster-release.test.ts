@@ -133,6 +133,18 @@ test('[MUT-474] a restore leaves a release that somebody has upgraded since', as
   expect(self.shop().live).toEqual({ a: 'theirs' });
 });
 
+test('a restore that fails advises a revert, because undo would not bring the revision back', async () => {
+  const { harness, apply, commit, command } = openScope();
+  await apply([app]);
+  const { tool } = harness.runner;
+  harness.runner.tool = async (work, at) => (work.restores ? 'dies' : tool(work, at));
+  commit([releaseLine({ a: neverReady })], restore);
+  expect(appOf(await command())?.problem).toMatchObject({
+    code: 'ROLLBACK_FAILED',
+    hint: expect.stringContaining('revert the commit and apply'),
+  });
+});
+
 test('without rollback: restore, a failed revision stays for the next run', async () => {
   const { apply, shop } = openScope();
   await apply([app]);

@@ -36,7 +36,7 @@ export const withRevision = ({ records: { inventory } }: Session, outputs: Outpu
 export function planOf(session: Session, compared: Compared, version: string): StackPlan {
   const { job, access, records } = session;
   const { plan, declared, live, removal, seesDrift } = compared;
-  if (!seesDrift && !job.work.destroys) job.warn({ code: 'TOOL_WARNING', message: blindMessage });
+  if (!seesDrift && !job.work.destroys) job.warn({ code: 'TOOL_WARNING', message: blindMessage(session) });
   const changes = plan.changes.length > 0 ? plan.changes : inventoryChange(session, compared);
   const saved: SavedPlan = {
     location: access.location,
@@ -57,8 +57,10 @@ export function planOf(session: Session, compared: Compared, version: string): S
   };
 }
 
-const blindMessage =
-  'This plan cannot see drift, because the Secret with the last revision is missing or cannot be read. Allow the credentials `get` on `secrets`.';
+const blindMessage = ({ records }: Session): string =>
+  records.areSecretsForbidden
+    ? 'This plan cannot see drift, because the Secret with the last revision cannot be read. Allow the credentials `get` on `secrets`.'
+    : 'This plan cannot see drift or restore the last revision, because its Secret is missing or damaged. The next change that is applied writes a new one.';
 
 /**
  * A plan without changes is not applied. So the inventory is shown as the change when only it has to be written, as

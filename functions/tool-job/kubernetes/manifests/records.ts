@@ -22,6 +22,7 @@ export interface Records {
   readonly inventory: Inventory | undefined;
   /** The Secrets of its revisions, if the credentials may read them. */
   readonly secrets: readonly KubeObject[];
+  readonly areSecretsForbidden: boolean;
   readonly namespace: KubeObject | 'missing' | 'unreadable';
 }
 
@@ -56,6 +57,7 @@ export async function readRecords(
   return {
     inventory,
     secrets: revisions.flatMap((ref) => live.get(addressOf(ref)) ?? []),
+    areSecretsForbidden: revisions.some((ref) => forbidden.has(addressOf(ref))),
     namespace: live.get(addressOf(namespace)) ?? (forbidden.has(addressOf(namespace)) ? 'unreadable' : 'missing'),
   };
 }
