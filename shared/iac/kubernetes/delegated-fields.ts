@@ -32,7 +32,7 @@ export function withoutDelegatedFields(
 }
 
 /** People scale through the same subresource as autoscalers, with these programs. */
-const byHand = /^(?:kubectl|oc$|k9s|lens|dashboard|headlamp|Mozilla|node-fetch)/i;
+export const byHand = /^(?:kubectl|oc$|k9s|lens|dashboard|headlamp|Mozilla|node-fetch)/i;
 
 /** @param isTargeted a HorizontalPodAutoscaler names the object. */
 function isAutoscaled(live: KubeObject, isTargeted: boolean): boolean {

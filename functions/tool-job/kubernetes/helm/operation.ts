@@ -10,6 +10,7 @@ import { undoConflictingEdits } from '../objects/conflicting-edits.ts';
 import { readObjects } from '../objects/read-objects.ts';
 import { notReady } from '../rollout/not-ready.ts';
 import { protectKept, type Removal } from '../rollout/removal.ts';
+import { overtaken, rejectOverwritten } from '../rollout/still-applied.ts';
 import { waitUntilReady } from '../rollout/wait.ts';
 import { errorsOf, failedHookEvent, helmFailed } from './call.ts';
 import type { Compared } from './compare.ts';
@@ -60,26 +61,48 @@ export async function rollOut(
   const declared = (side: 'desired' | 'previous'): KubeObject[] => edited.flatMap((one) => one[side] ?? []);
   const declarations = { desired: declared('desired'), previous: declared('previous'), manager: 'helm' };
   await undoConflictingEdits(release.job, release.kubectl, declarations);
+  const revision = ((await release.revisions()).at(-1)?.record.version ?? 0) + 1;
   const end = await sparing(release, compared.removal, () =>
     run({ program: 'helm', args: [...args, ...flags, ...waiting] }),
   );
   release.forgetRevisions();
   const { objects } = compared.contents;
-  // Helm asks less of an object than we do.
+  async function settle(): Promise<Record<string, StackOutput>> {
+    // Helm asks less of an object than we do.
+    const outputs = await waitUntilReady(release, objects).finally(() => rejectOvertaken(release, revision));
+    await rejectOverwritten(release, compared.objects, 'helm');
+    return outputs;
+  }
   if (isSuccess(end))
-    return waitUntilReady(release, objects).catch((error) =>
-      failRevision(release, error, 'The objects did not become ready'),
-    );
+    return settle().catch((error) => failRevision(release, error, 'The objects did not become ready'));
   const failure = helmFailed(log, end, `helm ${args[0]}`, { cause: 'apply-failed' });
   const event = failedHookEvent(errorsOf(end));
   if (event !== undefined) throw (await hookFailed(release, compared, event)) ?? failure;
   if (!/not ready|deadline exceeded/.test(errorsOf(end))) throw failure;
   // Helm names only the objects. One more look adds their conditions and events.
   await waitUntilReady({ ...release, hasWaited: true }, objects);
+  const advice = /resource Job\/\S+ not ready\. status: NotFound/.test(errorsOf(end))
+    ? ' It kept waiting for a Job that had been deleted. Set the Job’s `ttlSecondsAfterFinished` above the `timeout`.'
+    : '';
   throw new ToolFailed({
     cause: 'not-ready',
-    message: "Helm did not find the objects ready within the line's `timeout`.",
+    message: `Helm did not find the objects ready within the line's \`timeout\`.${advice}`,
   });
+}
+
+/** Helm lets a rollback or an uninstall pass a waiting upgrade, which then still calls its revision `deployed`. */
+async function rejectOvertaken(release: Release, version: number): Promise<void> {
+  release.forgetRevisions();
+  const revisions = await release.revisions();
+  const latest = revisions.at(-1);
+  const isInstalled = latest !== undefined && !latest.record.info.status.startsWith('uninstall');
+  if (isInstalled && latest.record.version === version && isOurRevision(latest)) return;
+  const own = revisions.find((one) => one.record.version === version && isOurRevision(one));
+  if (own?.record.info.status === 'deployed') await markFailed(release, own, 'Overtaken by another operation');
+  release.forgetRevisions();
+  throw overtaken(
+    isInstalled ? `Its last revision, ${latest.record.version}, is not this run’s` : 'It was uninstalled',
+  );
 }
 
 /** Explains the event's unfinished Jobs and Pods. Undefined if there are none, as when their policy deleted them. */

@@ -32,6 +32,7 @@ import { dropFormerOwners } from '../rollout/change-owner.ts';
 import { waitToRecreate, waitUntilGone } from '../rollout/gone.ts';
 import { ensureNamespace } from '../rollout/namespaces.ts';
 import { deleteObjects, protectKept, removeNamespaces } from '../rollout/removal.ts';
+import { rejectOverwritten } from '../rollout/still-applied.ts';
 import { waitUntilReady, waitUntilServed } from '../rollout/wait.ts';
 import { type Compared, checkLimits, managerOf } from './compare.ts';
 import { withRevision } from './plan.ts';
@@ -91,7 +92,12 @@ async function release(session: Session, compared: Compared, done: Set<string>):
   );
   const seen = await readObjects(kubectl, declared);
   const recorded = applied.map((one) => seen.live.get(addressOf(one)) ?? refOf(one));
-  const outputs = await waitUntilReady(session, declared, seen).catch(async (error: unknown) => {
+  async function settle(): Promise<Outcome['outputs']> {
+    const ready = await waitUntilReady(session, declared, seen);
+    await rejectOverwritten(session, compared.written, managerOf(session), seen);
+    return ready;
+  }
+  const outputs = await settle().catch(async (error: unknown) => {
     // A failed revision can stay for long, and only its UIDs tell its objects from copies of them.
     await writeInventory(session, { ...inventory, objects: [...recorded, ...removal.deleted] }).catch(() => undefined);
     throw error;

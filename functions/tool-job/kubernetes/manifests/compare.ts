@@ -41,6 +41,8 @@ export interface Compared {
   readonly declared: readonly KubeObject[];
   /** What to send: `declared` without the fields that controllers have taken over, and without others' CRDs. */
   readonly applied: readonly KubeObject[];
+  /** The plan of each object in `applied`. */
+  readonly written: PlannedObjects['objects'];
   /** Without `going`. */
   readonly live: ReadonlyMap<string, KubeObject>;
   readonly going: PlannedObjects['going'];
@@ -126,6 +128,7 @@ export async function compareManifests(session: Session, manifests: readonly Kub
       plan: { ...plan, changes: [...plan.changes, ...unread] },
       declared,
       applied,
+      written: objects.filter(({ address, desired }) => desired && !used.has(address)),
       previous,
       live: new Map([...live].filter(([address]) => !lost.has(address))),
       going,

@@ -1,6 +1,8 @@
-import { addressOf, groupKindOf, type KubeObject } from '../../../../shared/iac/kubernetes/object.ts';
+import { addressOf, groupKindOf, type KubeObject, textAt } from '../../../../shared/iac/kubernetes/object.ts';
+import { endOfExpired } from '../../../../shared/iac/kubernetes/rollout/expired-job.ts';
 import {
   awaitsConsumer,
+  expires,
   isSilent,
   promisesReady,
   type Unready,
@@ -15,20 +17,49 @@ export type Waiting = Laggard & Unready;
 
 const hidden: Unready = { reason: 'the credentials may not read it', isFinal: true };
 
+/** What a wait remembers of each Job that can expire, by address: its last state, or that its end is settled. */
+export type SeenJobs = Map<string, KubeObject | 'settled'>;
+
 /** The applied objects that are not ready. Reads more only when that can end the wait or prolong it. */
 export async function unreadyAmong(
-  { kubectl }: Rollout,
+  rollout: Rollout,
   objects: readonly KubeObject[],
   { live, forbidden }: LiveObjects,
+  jobs: SeenJobs = new Map(),
 ): Promise<Waiting[]> {
+  const { kubectl } = rollout;
+  const expired: KubeObject[] = [];
   const waiting = objects.flatMap((applied): Waiting[] => {
-    const object = live.get(addressOf(applied));
-    const unready = forbidden.has(addressOf(applied)) ? hidden : whyUnready(applied, object);
+    const address = addressOf(applied);
+    const object = live.get(address);
+    if (expires(applied) && object) jobs.set(address, object);
+    if (expires(applied) && !object && !forbidden.has(address)) {
+      expired.push(applied);
+      return [];
+    }
+    const unready = forbidden.has(address) ? hidden : whyUnready(applied, object);
     return unready ? [{ object: object ?? applied, ...unready }] : [];
   });
+  for (const job of expired) waiting.push(...(await unfinished(rollout, job, jobs)));
   if (!waiting.every(({ object }) => object.kind === 'PersistentVolumeClaim')) return waiting;
   const silent = objects.flatMap((one) => live.get(addressOf(one)) ?? []).filter(isSilent);
   return [...(await unboundClaims(kubectl, waiting)), ...(await unreported(kubectl, silent))];
+}
+
+/** The expired Job, unless it completed or the cluster cannot tell. */
+async function unfinished({ kubectl, job }: Rollout, applied: KubeObject, jobs: SeenJobs): Promise<Waiting[]> {
+  const address = addressOf(applied);
+  const object = jobs.get(address) ?? applied;
+  if (object === 'settled' || textAt(object, 'status', 'completionTime') !== undefined) return [];
+  const { objects, errors } = await listObjects(kubectl, ['events'], applied.metadata.namespace ?? '');
+  if (errors !== undefined && !/forbidden/i.test(errors)) throw kubectl.failure('list the events', { stderr: errors });
+  const end = endOfExpired(object, errors === undefined ? objects : undefined);
+  if (typeof end === 'object') return [{ object, ...end }];
+  jobs.set(address, 'settled');
+  const remedy = errors === undefined ? '' : ', or allow the credentials `list` on `events`';
+  const message = `${address} was deleted before its end was seen, so it may have failed. Raise its \`ttlSecondsAfterFinished\` to 60${remedy}.`;
+  if (end === 'unknown') job.warn({ code: 'TOOL_WARNING', message: job.log.mask(message) });
+  return [];
 }
 
 async function unboundClaims(kubectl: Kubectl, claims: readonly Waiting[]): Promise<Waiting[]> {

@@ -14,7 +14,7 @@ import { type LiveObjects, readObjects } from '../objects/read-objects.ts';
 import { notReady, timeoutText } from './not-ready.ts';
 import { type Outputs, readOutputs, usedSources } from './outputs.ts';
 import { pollUntil, type Rollout } from './rollout.ts';
-import { unreadyAmong, type Waiting } from './unready.ts';
+import { type SeenJobs, unreadyAmong, type Waiting } from './unready.ts';
 
 /**
  * Waits until the applied objects are ready, and returns their outputs. With `wait: false` it waits only for the
@@ -30,12 +30,13 @@ export async function waitUntilReady(
   const used = usedSources(rollout, objects);
   const watched = objects.filter(rollout.cluster.waits ? hasReadiness : hasAddress);
   let outputs = readOutputs(rollout, []);
+  const jobs: SeenJobs = new Map();
   await watch(rollout, watched, seen, async (found) => {
     outputs = readOutputs(
       rollout,
       watched.flatMap((one) => found.live.get(addressOf(one)) ?? []),
     );
-    const unready = rollout.cluster.waits ? await unreadyAmong(rollout, watched, found) : [];
+    const unready = rollout.cluster.waits ? await unreadyAmong(rollout, watched, found, jobs) : [];
     const unaddressed = [...used]
       .filter(([name]) => !(name in outputs))
       .map(([, one]) => ({ object: found.live.get(addressOf(one)) ?? one, reason: 'it has no address yet' }));

@@ -125,13 +125,14 @@ const checks: ReadonlyMap<string, Check> = new Map([
   ['CustomResourceDefinition.apiextensions.k8s.io', definition],
 ]);
 
+/** Whether it is a Job that the cluster deletes when it has finished. */
+export const expires = (object: KubeObject): boolean =>
+  groupKindOf(object) === 'Job.batch' && numberAt(object, 'spec', 'ttlSecondsAfterFinished') !== undefined;
+
 /** Undefined if the applied object is ready. @param live undefined if it is not in the cluster. */
 export function whyUnready(applied: KubeObject, live: KubeObject | undefined): Unready | undefined {
-  // The cluster deletes such a Job when it has finished, and nothing then tells how.
-  const expires =
-    groupKindOf(applied) === 'Job.batch' && numberAt(applied, 'spec', 'ttlSecondsAfterFinished') !== undefined;
-  if (live === undefined) return expires ? undefined : { reason: 'it does not exist' };
-  if (live.metadata.deletionTimestamp !== undefined && !expires) return { reason: 'it is being deleted' };
+  if (live === undefined) return { reason: 'it does not exist' };
+  if (live.metadata.deletionTimestamp !== undefined && !expires(applied)) return { reason: 'it is being deleted' };
   return (checks.get(groupKindOf(live)) ?? byConditions)(live);
 }
 

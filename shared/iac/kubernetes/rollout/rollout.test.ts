@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { JsonMap } from '../../../json/json-value.ts';
-import type { KubeObject } from '../object.ts';
+import { type KubeObject, refOf } from '../object.ts';
 import { addressOutputs } from './addresses.ts';
+import { endOfExpired } from './expired-job.ts';
 import { explain, explanationText } from './explanation.ts';
 import { foreignObjects } from './namespace-content.ts';
 import { awaitsConsumer, whyUnready } from './readiness.ts';
@@ -63,10 +64,17 @@ describe('readiness', () => {
     expect(why?.isFinal ? 'failed' : why?.isStalled ? 'stalled' : why ? 'waiting' : 'ready').toBe(expected);
   });
 
-  it('misses a Job only if the cluster does not delete it by itself', () => {
-    const job = (spec: JsonMap): KubeObject => object('batch/v1/Job', 'one', { spec });
-    expect(whyUnready(job({ ttlSecondsAfterFinished: 0 }), undefined)).toBeUndefined();
-    expect(whyUnready(job({}), undefined)).toEqual({ reason: 'it does not exist' });
+  it('judges an expired Job by its own events', () => {
+    const job = object('batch/v1/Job', 'one');
+    const event = (at: number, uid: string, reason: string, count = 1): KubeObject =>
+      object('v1/Event', `one.${at}`, { reason, count, involvedObject: { kind: 'Job', name: 'one', uid } });
+    const earlier = event(1, 'earlier', 'Completed');
+    expect(endOfExpired(job, [event(1, 'earlier', 'DeadlineExceeded'), event(2, 'one', 'Completed')])).toBeUndefined();
+    for (const known of [job, refOf(job)])
+      expect(endOfExpired(known, [event(2, 'one', 'BackoffLimitExceeded'), earlier])).toMatchObject({ isFinal: true });
+    expect(endOfExpired(job, [earlier])).toEqual({ reason: expect.stringContaining('no event says') });
+    expect(endOfExpired(job, [event(2, 'one', 'SuccessfulCreate', 25)])).toBe('unknown');
+    expect(endOfExpired(job, undefined)).toBe('unknown');
   });
 
   it('does not wait for a claim that waits for its first pod', () => {
