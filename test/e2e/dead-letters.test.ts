@@ -100,7 +100,7 @@ describe('a dead-lettered message', () => {
     expect(errorsSince(from)).toContain('control step was dead-lettered');
   });
 
-  it('for a final step fails the run, and the next commit keeps its resources', async () => {
+  it('is not awaited if a final step meets damage, and the next commit keeps its resources', async () => {
     const from = harness.logs.lines.length;
     const pull = openPull(harness, 'unsettled', planOf(db('unsettled')));
     harness.sim.control.rule({ provider: 'neon', on: 'POST /projects/*/branches', hold: true });
@@ -112,7 +112,7 @@ describe('a dead-lettered message', () => {
     harness.sim.control.release();
     const run = await harness.runOf(pull.sha, isPausedOrDone);
 
-    expect(run).toMatchObject({ outcome: 'failed', progress: { problem: { code: 'INTERRUPTED' } } });
+    expect(run).toMatchObject({ outcome: 'failed', progress: { problem: { code: 'RECEIPT_CORRUPT' } } });
     expect(await stateOf(harness, pull)).toMatchObject({
       branches: ['unsettled'],
       entries: [{ createdBy: 'lockkeeper' }],
