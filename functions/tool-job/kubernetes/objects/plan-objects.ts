@@ -2,9 +2,11 @@ import { together } from '../../../../shared/async/together.ts';
 import { type Comparison, compareObject } from '../../../../shared/iac/kubernetes/compare-object.ts';
 import { withoutDelegatedFields } from '../../../../shared/iac/kubernetes/delegated-fields.ts';
 import { addressOf, byAddress, type KubeObject, type ObjectRef } from '../../../../shared/iac/kubernetes/object.ts';
+import { stayingFields } from '../../../../shared/iac/kubernetes/staying-fields.ts';
 import { goingAway, namespacesAround } from '../../../../shared/iac/kubernetes/terminating.ts';
 import type { StackPlan } from '../../../../shared/model/iac/tool-work.ts';
 import { compareTexts } from '../../../../shared/text/compare.ts';
+import { listed } from '../../../../shared/text/quoted.ts';
 import type { StackContext } from '../../stack/driver.ts';
 import type { Kubectl } from './client.ts';
 import { describeObjects } from './describe-objects.ts';
@@ -74,8 +76,16 @@ export async function planObjects(job: StackContext, kubectl: Kubectl, input: Ob
       const facts = { address, kind, ...declared, ...observed, isOwn: live ? isOwn(live, isRecorded) : isRecorded };
       return compareObject({ ...facts, sharesManager }, manager);
     });
+  for (const object of objects) warnOfStayingFields(job, object);
   const described = describeObjects(job, objects, dependents);
   const reasons = new Set(described.changes.flatMap(({ address }) => obstacles.get(address) ?? []));
   if (described.changes.some(({ address }) => lost.has(address))) reasons.add('an object is still being deleted');
   return { objects, going, plan: { ...described, ...(reasons.size > 0 && { unvalidated: [...reasons].join('; ') }) } };
+}
+
+function warnOfStayingFields(job: StackContext, object: Comparison): void {
+  const paths = stayingFields(object).map((path) => job.log.mask(path));
+  if (paths.length === 0) return;
+  const message = `${object.address} keeps ${listed(paths, 'and', 5)}, which the line no longer declares, because somebody else has set it too. Remove it with \`kubectl edit\`.`;
+  job.warn({ code: 'TOOL_WARNING', message: job.log.mask(message) });
 }
