@@ -81,7 +81,17 @@ async function record(
   const at = used?.at ?? isoNow(ports.clock);
   await save(job, evaluation, { how, at, ...(used ? { by: used.by.name } : {}) });
   if (used) await consumeOverride(ports, scope, run.id, used);
-  return { kind: 'create', notes: { done: used ? `confirmed by ${used.by.name}` : 'verified at the provider' } };
+  const done = used ? `confirmed by ${used.by.name}` : 'verified at the provider';
+  return { kind: 'create', notes: { done, ...droppedUndo(job, evaluation) } };
+}
+
+/** The earlier instructions were followed too, and may have left something that the new `undo` does not name. */
+function droppedUndo(job: ApplyContext, { entry, step }: StepEvaluation): Readonly<Record<string, string>> {
+  const earlier = entry?.manual?.undo;
+  if (earlier === undefined || earlier === undoOf(job, step.undo)) return {};
+  return {
+    undo: `A removal no longer shows the earlier undo. Follow it now if it is still needed: ${earlier.slice(0, 500)}`,
+  };
 }
 
 /** Rewrites a completed step's entry only if its undo instructions, owning line or fingerprint key changed. */
