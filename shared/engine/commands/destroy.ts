@@ -124,7 +124,12 @@ function variablesFor(
   const unusable = sourceProblem(run, source);
   if (unusable) return unusable;
   const stored = openValues(ports, teardown);
-  if (!stored) return { code: 'SEAL_UNREADABLE', message: 'The key that encrypted its variables is lost.' };
+  if (!stored) {
+    const message = 'Its stored variables are damaged, or the key that encrypted them is lost.';
+    const hint =
+      'Restore the key or the ledger item. Otherwise remove what it made by hand, and run `lockkeeper forget <line>`.';
+    return { code: 'SEAL_UNREADABLE', message, hint };
+  }
   const values = { ...stored.variables };
   for (const [name, output] of Object.entries(stored.outputs))
     values[`env.${outputVariable}_${name.toUpperCase()}`] = output;

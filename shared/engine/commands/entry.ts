@@ -2,7 +2,12 @@
 
 import { canonicalJson } from '../../json/canonical-json.ts';
 import type { ToolRecord } from '../../model/iac/tool-record.ts';
-import type { CommandEntry, CommandInputs, DestroyCommand } from '../../model/ledger/command-entry.ts';
+import {
+  type CommandEntry,
+  type CommandInputs,
+  type DestroyCommand,
+  hasDestroyCommand,
+} from '../../model/ledger/command-entry.ts';
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
 import { isOutsideSelection } from '../../model/run/selection.ts';
 import { readLedger, readLedgerLine, saveLedgerLine } from '../../store/ledger/ledger-line.ts';
@@ -37,7 +42,11 @@ export async function findCommand(job: InspectContext, wanted: Wanted): Promise<
     const entry = commandOf(holder);
     if (entry && !entry.command.inherited && (await isRemoved(job, holder))) removed.push({ entry, holder });
   }
-  return removed.find(({ entry }) => entry.key === wanted.key) ?? removed.find(({ entry }) => isAlike(entry, wanted));
+  return (
+    removed.find(({ entry }) => entry.key === wanted.key) ??
+    removed.find(({ entry }) => isAlike(entry, wanted)) ??
+    removed.find(({ entry }) => isInterruptedElsewhere(entry, wanted))
+  );
 }
 
 /** Also true if the id now names a line that is no command. */
@@ -45,6 +54,13 @@ async function isRemoved({ ports, run }: InspectContext, { line }: LedgerLine): 
   const found = await readRunLine(ports.table, run.id, line);
   if (!found && isOutsideSelection(run.settings.coverage, line)) return false;
   return found?.round !== run.round || found.spec.command === undefined;
+}
+
+/** The same command in another folder must still wait for a person. With a `destroy` of its own, it may be another app. */
+function isInterruptedElsewhere({ key, command }: FoundCommand['entry'], wanted: Wanted): boolean {
+  const isInterrupted = command.begun !== undefined || command.last?.outcome === 'unknown';
+  const textDigest = (one: string): string => one.slice(one.lastIndexOf(':'));
+  return isInterrupted && !hasDestroyCommand({ command }) && textDigest(key) === textDigest(wanted.key);
 }
 
 function isAlike({ command }: FoundCommand['entry'], { inputs, destroy }: Wanted): boolean {

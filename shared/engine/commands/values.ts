@@ -1,6 +1,7 @@
 /** The values that go into a command and come out of it. */
 
 import type { Problem } from '../../errors/error.ts';
+import { orUndefined } from '../../errors/or-undefined.ts';
 import { type CommandAttempt, commandContext } from '../../model/ledger/command-entry.ts';
 import { declaredOutputs } from '../../model/op/declared-outputs.ts';
 import type { ResolvedParams } from '../../model/op/value.ts';
@@ -48,11 +49,14 @@ export function sealValues<A extends Holder>({ keys }: WorkerPorts, attempt: A, 
     : { ...attempt, sealed: encrypt(keys.sealing, JSON.stringify(values), commandContext(attempt)) };
 }
 
-/** Masks the sensitive values from now on. Undefined if their key is lost. */
+/** Masks the sensitive values from now on. Undefined if their key is lost or they are damaged. */
 export function openValues(ports: WorkerPorts, attempt: Holder): SealedValues | undefined {
   if (attempt.sealed === undefined) return { variables: {}, outputs: {} };
   if (!canDecrypt(ports.keys.sealing, attempt.sealed)) return undefined;
-  const values = JSON.parse(decrypt(ports.keys.sealing, attempt.sealed, commandContext(attempt))) as SealedValues;
+  const { sealed } = attempt;
+  const text = orUndefined(() => decrypt(ports.keys.sealing, sealed, commandContext(attempt)));
+  if (text === undefined) return undefined;
+  const values = JSON.parse(text) as SealedValues;
   for (const [name, { value, sensitive }] of Object.entries({ ...values.variables, ...values.outputs }))
     if (sensitive) registerOutput(ports, value, `${name} of a command`);
   return values;
@@ -68,7 +72,7 @@ export function resultWithOutputs(job: InspectContext, attempt: CommandAttempt, 
   const lost = Object.keys(declaredOutputs(op, line.spec.params)).filter((name) => !Object.hasOwn(recorded, name));
   const problemOf = (name: string): Problem => ({
     code: 'OUTPUT_UNAVAILABLE',
-    message: `The output \`${line.spec.id}.${name}\` is not stored: its run ended before it was recorded, or the sealing key was lost.`,
+    message: `The output \`${line.spec.id}.${name}\` is not stored: its run ended before it was recorded, its stored value is damaged, or the sealing key was lost.`,
     hint: `Run \`${recreateCommand([line.spec.id], run)}\` to run the command again.`,
   });
   const notes = { ...result.notes, ...withheldOutputs(stored.withheld) };

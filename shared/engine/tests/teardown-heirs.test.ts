@@ -71,6 +71,42 @@ test('a prune of one line waits for an orphaned command that depends on it', asy
   expect([(await prune(1)).managed, removals]).toEqual([0, ['./remove TABLE=t | db=1']]);
 });
 
+test.each([
+  ['a revert', (app: object) => [app], 0],
+  ['a prune', () => [], 1],
+])('a close leaves an app to the orphan of another preview, until %s', async (_what, next, times) => {
+  const { push, close, prune, removals } = open();
+  const app = commandLine('app', { destroy: './remove $APP', env: { APP: 'shop' } });
+  for (const pull of [1, 2]) await push(pull, [app]);
+  await push(2, []);
+  await close(1);
+  await push(2, next(app));
+  await prune(2);
+  expect(removals).toHaveLength(times);
+});
+
+test('an interrupted command still waits for a person after a rename and a move', async () => {
+  const made = createCommandHarness();
+  const { push } = open(made);
+  made.commands.next = ['dies'];
+  await push(1, [commandLine('migrate', { path: 'db' })], { 'db/a': '' });
+  const moved = commandLine('schema', { run: './migrate', path: 'database' });
+  expect((await push(1, [moved], { 'database/a': '' })).lines).toMatchObject([{ status: 'waiting' }]);
+  expect(made.commands.ran()).toHaveLength(1);
+});
+
+test('a command whose stored values are damaged can be run again and removed', async () => {
+  const { harness, push, close, removals } = open();
+  const app = (APP: string) => commandLine('app', { destroy: './remove $APP', env: { APP } });
+  await push(1, [app('shop')]);
+  const key = ledgerKey(scopeOf(1), 'app');
+  const stored = JSON.stringify((await harness.memory.table.get(key))?.['entries']);
+  const entries = JSON.parse(stored.replace(/("lk1[^"]*)[^"]{4}([^"]{8}")/g, '$1AAAA$2'));
+  await harness.memory.table.write(key, { set: { entries } }, { is: 'always' });
+  expect((await push(1, [app('blog')])).status).toBe('complete');
+  expect([(await close(1)).status, removals]).toEqual(['complete', ['./remove $APP APP=blog']]);
+});
+
 describe('on a shared database', () => {
   test("a close names the other user's scope if its entry is damaged", async () => {
     const { harness, push, close } = open();

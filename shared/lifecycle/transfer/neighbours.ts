@@ -2,6 +2,7 @@
 
 import { isUnreadable, type Problem, problemOf } from '../../errors/error.ts';
 import { ledgerLineOf } from '../../model/ledger/codec.ts';
+import { hasDestroyCommand } from '../../model/ledger/command-entry.ts';
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
 import type { Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
@@ -55,9 +56,15 @@ export async function readNeighbours(
       .flatMap(decode)
       .flatMap((holder) =>
         holder.entries
-          .filter((one) => !one.orphan && !one.command?.inherited && !(scope === own && removed.has(one.sequence)))
+          .filter(
+            (one) =>
+              !one.command?.inherited && (scope === own ? !one.orphan && !removed.has(one.sequence) : isHeld(one)),
+          )
           .map((entry) => ({ scope, line: holder.line, holder, entry })),
       ),
   );
   return { live: found.flat(), damage };
 }
+
+/** Another scope's orphaned command still counts as having run, so a revert there would not bring its app back. */
+const isHeld = (entry: Entry): boolean => !entry.orphan || hasDestroyCommand(entry);

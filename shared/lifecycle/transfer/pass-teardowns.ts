@@ -87,6 +87,9 @@ async function copyToHeir(transfer: Transfer, run: Run, { from, heir }: Inherita
   const key = `command:inherited:${mark}`;
   const copy: Entry = {
     ...kept,
+    ...(ledger.some(({ entries }) => entries.some((one) => one.sequence === heir.sequence && one.orphan)) && {
+      orphan: true,
+    }),
     key,
     id: key,
     label: entry.command.inherited ? entry.label : `${entry.label} (left by line ${origin.line} of ${origin.scope})`,
