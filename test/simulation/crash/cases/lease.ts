@@ -110,6 +110,9 @@ export const leaseCases: readonly Case[] = [
       await undoing.until(({ port }) => port === 'provider');
       await late.run();
       await undoing.run();
+      // Such an item would stop its run as damage does.
+      const [stale] = simulator.harness.memory.items(({ sk, phase }) => sk === 'LINE#a' && phase === 'applying');
+      if (stale) throw new Error('I11: a line item went back to an earlier phase');
     },
   },
   {
