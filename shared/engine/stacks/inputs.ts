@@ -2,6 +2,7 @@
 
 import { z } from 'zod';
 import { LockkeeperError } from '../../errors/error.ts';
+import { orUndefined } from '../../errors/or-undefined.ts';
 import type { Scalar } from '../../model/config/plan.ts';
 import type { ClusterLine } from '../../model/iac/cluster-work.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
@@ -45,11 +46,21 @@ export function encryptInputs(
   };
 }
 
-/** @throws LockkeeperError SEAL_UNREADABLE if the variables were encrypted with another key. */
+/** @throws LockkeeperError SEAL_UNREADABLE if the variables are damaged, or were encrypted with another key. */
 export function readInputs({ keys }: Pick<WorkerPorts, 'keys'>, entry: Entry): z.infer<typeof variables> {
-  const { data } = variables.safeParse(
-    JSON.parse(decrypt(keys.sealing, (entry.stack as StackEntry).sealed, stackInputsContext(entry))),
-  );
+  const { sealed } = entry.stack as StackEntry;
+  const open = (): string => decrypt(keys.sealing, sealed, stackInputsContext(entry));
+  const text = canDecrypt(keys.sealing, sealed) ? orUndefined(open) : open();
+  if (text === undefined) {
+    const hint =
+      'Run `lockkeeper apply`, which stores them again. Or remove the stack by hand, and run `lockkeeper forget <line>`.';
+    throw new LockkeeperError({
+      code: 'SEAL_UNREADABLE',
+      message: `The stored variables of ${entry.label} are damaged.`,
+      hint,
+    });
+  }
+  const { data } = variables.safeParse(JSON.parse(text));
   if (data) return data;
   throw new LockkeeperError({
     code: 'SEAL_UNREADABLE',
@@ -59,13 +70,13 @@ export function readInputs({ keys }: Pick<WorkerPorts, 'keys'>, entry: Entry): z
 
 /** The address of the secret that a release's kubeconfig came from. The line's job reports inputs that cannot be read. */
 export function kubeconfigSecret(ports: Pick<WorkerPorts, 'keys'>, entry: Entry): string | undefined {
-  const isReadable = entry.stack?.root.name !== undefined && canDecrypt(ports.keys.sealing, entry.stack.sealed);
-  return isReadable ? readInputs(ports, entry).cluster?.secret : undefined;
+  return entry.stack?.root.name === undefined
+    ? undefined
+    : orUndefined(() => readInputs(ports, entry))?.cluster?.secret;
 }
 
 /** A stack's variables that are not secret. Empty for any other entry, and if they cannot be read. */
 export function plainVariables(ports: Pick<WorkerPorts, 'keys'>, entry: Entry): Readonly<Record<string, Scalar>> {
-  if (!entry.stack || !canDecrypt(ports.keys.sealing, entry.stack.sealed)) return {};
-  const { variables, secretVariables } = readInputs(ports, entry);
+  const { variables = {}, secretVariables = [] } = (entry.stack && orUndefined(() => readInputs(ports, entry))) ?? {};
   return Object.fromEntries(Object.entries(variables).filter(([name]) => !secretVariables.includes(name)));
 }

@@ -282,3 +282,15 @@ test('a plan during a first install does not take the release for somebody elseâ
   await harness.quiet();
   expect(appOf(await harness.report(plan ?? ''))).toMatchObject({ status: 'unchanged' });
 });
+
+test('a destroy names damaged variables at once, and an apply stores them again', async () => {
+  const { harness, apply, command, releases } = openScope();
+  await apply([app]);
+  const [item] = harness.memory.items(({ sk }) => sk === 'LEDGER#app');
+  const entries = JSON.parse(JSON.stringify(item?.['entries']).replace(/("lk1[^"]*)[^"]{4}([^"]{8}")/g, '$1AAAA$2'));
+  await harness.memory.table.write({ pk: item?.pk ?? '', sk: 'LEDGER#app' }, { set: { entries } }, { is: 'always' });
+  const destroy = () => command({ intent: 'destroy' });
+  expect(appOf(await destroy())?.problem).toMatchObject({ message: expect.stringContaining('are damaged') });
+  await apply([app]);
+  expect([(await destroy()).status, releases.size]).toEqual(['complete', 0]);
+});
