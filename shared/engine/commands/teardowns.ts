@@ -33,7 +33,9 @@ export function endRun(
 ): CommandEntry {
   const { begun } = command;
   if (!begun || outcome === 'not-run') return endAttempt(command, outcome);
-  const outputs = outputsOf(ports, begun, written);
+  // `id=$(create)` writes an empty value if `create` fails, and that names nothing.
+  const isGiven = ([, { value }]: [string, CommandValues[string]]): boolean => outcome === 'succeeded' || value !== '';
+  const outputs = Object.fromEntries(Object.entries(outputsOf(ports, begun, written)).filter(isGiven));
   const variables = openValues(ports, begun)?.variables ?? {};
   const attempt = outcome === 'succeeded' ? sealValues(ports, begun, { variables, outputs }) : begun;
   const { teardowns: _earlier, ...ended } = endAttempt({ ...command, begun: attempt }, outcome);

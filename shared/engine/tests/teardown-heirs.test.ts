@@ -85,6 +85,18 @@ test.each([
   expect(removals).toHaveLength(times);
 });
 
+test("a failed run's empty id is not given to destroy", async () => {
+  const made = createCommandHarness();
+  const { push, close, removals } = open(made);
+  const app = (MODE: string) =>
+    commandLine('app', { outputs: { id: {} }, env: { MODE }, destroy: './remove $LOCKKEEPER_OUTPUT_ID' });
+  made.commands.writes = [{ id: 'shop' }, { id: '' }];
+  made.commands.next = ['succeeds', 'apply-failed'];
+  for (const mode of ['a', 'b']) await push(1, [app(mode)]);
+  await close(1);
+  expect(new Set(removals.map((one) => /OUTPUT_ID=(\w*)/.exec(one)?.[1]))).toEqual(new Set(['shop']));
+});
+
 test('an interrupted command still waits for a person after a rename and a move', async () => {
   const made = createCommandHarness();
   const { push } = open(made);
