@@ -340,6 +340,10 @@ export const codes = {
     'a parameter that applies only on creation differs from the existing resource',
     'Change the parameter back, or replace the resource.',
   ),
+  FIELD_LEFT: note(
+    'a field has left an `http.resource` line, and keeps its last value at the provider',
+    'To reset it, declare it again with the value that it should have.',
+  ),
   RESOURCE_NOT_READY: note(
     'a resource exists, but is paused, queued or still being set up',
     'Check the resource at the provider.',

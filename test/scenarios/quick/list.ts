@@ -130,6 +130,7 @@ export const quickGroups = {
     'drift/accepted-nothing.yaml',
     'drift/ingested.yaml',
     'drift/reconcile-is-not-ownership.yaml',
+    'http/field-left.yaml',
     'http/exists-meanwhile.yaml',
     'http/host-private.yaml',
     'http/secret-in-name.yaml',
