@@ -41,7 +41,7 @@ export interface Compared {
   readonly declared: readonly KubeObject[];
   /** What to send: `declared` without the fields that controllers have taken over, and without others' CRDs. */
   readonly applied: readonly KubeObject[];
-  /** The plan of each object in `applied`. */
+  /** How each object in `applied` differs from the cluster. */
   readonly written: PlannedObjects['objects'];
   /** Without `going`. */
   readonly live: ReadonlyMap<string, KubeObject>;
@@ -77,7 +77,8 @@ export async function compareManifests(session: Session, manifests: readonly Kub
   const { inventory, secrets } = session.records;
   const located = await locate(session, manifests);
   const completed = inventory && manifestsOf(inventory.completed, inventory, secrets);
-  const latest = inventory && manifestsOf(inventory.revision, inventory, secrets);
+  const isUnfinished = inventory !== undefined && inventory.revision !== inventory.completed;
+  const latest = isUnfinished ? manifestsOf(inventory.revision, inventory, secrets) : completed;
   const unlisted = await searchIfLost(session, latest);
   const { live, forbidden } = await readObjects(kubectl, [...entriesOf(inventory), ...unlisted.objects, ...located]);
   const existing = located.flatMap((one) => live.get(addressOf(one)) ?? []);
