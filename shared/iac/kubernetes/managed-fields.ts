@@ -12,6 +12,9 @@ export interface Managed {
 
 export const managersOf = (live: KubeObject): readonly Json[] => listAt(live, 'metadata', 'managedFields');
 
+export const managerNames = (live: KubeObject): string[] =>
+  managersOf(live).flatMap((one) => textAt(one, 'manager') ?? []);
+
 export function managedFields(live: KubeObject, manager: string): Managed {
   const fieldsOf = (entries: readonly Json[]): JsonMap[] => entries.map((entry) => mapAt(entry, 'fieldsV1'));
   const entries = managersOf(live);

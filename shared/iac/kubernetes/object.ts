@@ -80,3 +80,5 @@ function exactNumbers(this: Record<string, unknown>, key: string, value: unknown
   const original = this[key];
   return original instanceof ExactNumber ? rawNumber(original.digits) : value;
 }
+
+export const namespaceRef = (name: string): KubeObject => ({ apiVersion: 'v1', kind: 'Namespace', metadata: { name } });

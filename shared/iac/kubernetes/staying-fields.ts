@@ -2,13 +2,12 @@ import { differences, valueAt } from '../../json/attribute-path.ts';
 import { isList, jsonEquals } from '../../json/json-value.ts';
 import { type Comparison, contentOf } from './compare-object.ts';
 import { byHand } from './delegated-fields.ts';
-import { managersOf } from './managed-fields.ts';
-import { textAt } from './object.ts';
+import { managerNames } from './managed-fields.ts';
 
 /** The paths that left the declaration and stay in the object. The server keeps a field for as long as another manager has set it too. */
 export function stayingFields({ previous, desired, live, after }: Comparison): string[] {
   if (!previous || !desired || !live || !after) return [];
-  if (!managersOf(live).some((entry) => byHand.test(textAt(entry, 'manager') ?? ''))) return [];
+  if (!managerNames(live).some((name) => byHand.test(name))) return [];
   return differences(contentOf(previous), contentOf(desired))
     .filter(({ segments, before, after: declared }) => {
       if (declared !== undefined || before === undefined) return false;

@@ -1,8 +1,6 @@
-import { addressOf, byAddress, type KubeObject, type ObjectRef } from './object.ts';
+import { addressOf, byAddress, type KubeObject, namespaceRef, type ObjectRef } from './object.ts';
 
 export const isTerminating = (live: KubeObject | undefined): boolean => live?.metadata.deletionTimestamp !== undefined;
-
-const namespaceRef = (name: string): KubeObject => ({ apiVersion: 'v1', kind: 'Namespace', metadata: { name } });
 
 export const namespacesAround = (objects: readonly ObjectRef[]): KubeObject[] => [
   ...byAddress(objects.flatMap(({ metadata: { namespace } }) => (namespace ? [namespaceRef(namespace)] : []))).values(),

@@ -8,14 +8,18 @@ import {
   parseInventory,
 } from '../../../../shared/iac/kubernetes/manifests/inventory.ts';
 import { revisionRefs } from '../../../../shared/iac/kubernetes/manifests/revisions.ts';
-import { addressOf, type KubeObject, serializeObjects } from '../../../../shared/iac/kubernetes/object.ts';
+import {
+  addressOf,
+  type KubeObject,
+  namespaceRef,
+  serializeObjects,
+} from '../../../../shared/iac/kubernetes/object.ts';
 import { type StateFacts, sampleResources } from '../../../../shared/model/iac/state-facts.ts';
 import type { StateVersion } from '../../../../shared/model/iac/tool-work.ts';
 import { ToolFailed } from '../../diagnostics/tool-failed.ts';
 import type { Cluster } from '../access/open-cluster.ts';
 import { objectsOf } from '../objects/client.ts';
 import { readObjects } from '../objects/read-objects.ts';
-import { namespaceRef } from '../rollout/namespaces.ts';
 import type { Rollout } from '../rollout/rollout.ts';
 
 export interface Records {

@@ -1,4 +1,5 @@
 /** What it takes for an object to move between a chart and manifests, or between two of either. */
+import { managerNames } from '../../../../shared/iac/kubernetes/managed-fields.ts';
 import { helmName, helmNamespace, markOf, ownerMark } from '../../../../shared/iac/kubernetes/manifests/ownership.ts';
 import {
   addressOf,
@@ -13,7 +14,6 @@ import type { ClusterWork } from '../../../../shared/model/iac/cluster-work.ts';
 import { shellQuote } from '../../../../shared/text/shell-quote.ts';
 import { serverSideApplyArgs } from '../objects/dry-run.ts';
 import type { Rollout } from './rollout.ts';
-import { managersOf } from './unlisted.ts';
 
 /** Names the command that gives a live object this line's marks. Its former owner then leaves it in place. */
 export function moveAdvice(cluster: ClusterWork, object: KubeObject): string {
@@ -40,8 +40,8 @@ export async function dropFormerOwners(
   isFormer: (manager: string) => boolean,
 ): Promise<void> {
   const held = objects.filter((one) => !isNamespace(one) && !isCrd(one));
-  for (const manager of new Set(held.flatMap(managersOf).filter(isFormer))) {
-    const refs = held.filter((one) => managersOf(one).includes(manager)).map(refOf);
+  for (const manager of new Set(held.flatMap(managerNames).filter(isFormer))) {
+    const refs = held.filter((one) => managerNames(one).includes(manager)).map(refOf);
     const output = await kubectl.call(serverSideApplyArgs(manager), { input: serializeObjects(refs) });
     if (output.exit === 0) continue;
     job.log.append(output.stderr);

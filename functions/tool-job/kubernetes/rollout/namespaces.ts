@@ -5,6 +5,7 @@ import {
   groupOf,
   type KubeObject,
   listAt,
+  namespaceRef,
   serializeObjects,
   textAt,
 } from '../../../../shared/iac/kubernetes/object.ts';
@@ -24,8 +25,6 @@ import { listObjects, type Rollout } from './rollout.ts';
 
 /** Whether an object is the tool's record of this line, which does not keep the namespace. */
 export type IsRecord = (object: KubeObject) => boolean;
-
-export const namespaceRef = (name: string): KubeObject => ({ apiVersion: 'v1', kind: 'Namespace', metadata: { name } });
 
 /** The line's namespace. A role that is confined to it may be unable to read it. */
 export async function readNamespace({ kubectl, cluster }: Rollout): Promise<KubeObject | 'missing' | 'unreadable'> {

@@ -1,12 +1,13 @@
 /** Finds a line's objects by their marks, after its inventory or Helm's history has lost them. */
+
 import { parseKinds } from '../../../../shared/iac/kubernetes/kinds.ts';
-import { type KubeObject, listAt, textAt } from '../../../../shared/iac/kubernetes/object.ts';
+import { managerNames } from '../../../../shared/iac/kubernetes/managed-fields.ts';
+import { type KubeObject, listAt, namespaceRef } from '../../../../shared/iac/kubernetes/object.ts';
 import { isOurNamespace } from '../../../../shared/iac/kubernetes/rollout/namespace-content.ts';
 import type { KeptObject } from '../../../../shared/model/iac/cluster-work.ts';
 import type { StateVersion } from '../../../../shared/model/iac/tool-work.ts';
 import { listed } from '../../../../shared/text/quoted.ts';
 import { readObjects } from '../objects/read-objects.ts';
-import { namespaceRef } from './namespaces.ts';
 import { keptObject } from './removal.ts';
 import { namespacesOf, type Rollout } from './rollout.ts';
 
@@ -34,9 +35,6 @@ export const isRecordLost = ({ cluster: { recorded } }: Rollout, found: StateVer
   recorded !== undefined &&
   (found === undefined || (found.lineage === recorded.lineage && found.serial < (recorded.serial ?? 0)));
 
-export const managersOf = (live: KubeObject): string[] =>
-  listAt(live, 'metadata', 'managedFields').flatMap((one) => textAt(one, 'manager') ?? []);
-
 export const keptDoubtful = (rollout: Rollout, object: KubeObject): KeptObject =>
   keptObject(rollout, object, 'it has the line’s mark, but may be a copy; delete it by hand if it is unused');
 
@@ -53,7 +51,7 @@ export async function findUnlisted(rollout: Rollout, marks: Marks): Promise<Unli
     : await listMarked(rollout, marks, namespaced, `--namespace=${cluster.namespace}`);
   const { live, forbidden } = await readObjects(kubectl, [...everywhere.refs, ...home.refs]);
   // A controller copies annotations to what it creates, as a Deployment's does to its ReplicaSets.
-  const isWritten = (one: KubeObject): boolean => managersOf(one).includes(marks.manager);
+  const isWritten = (one: KubeObject): boolean => managerNames(one).includes(marks.manager);
   const isChild = (one: KubeObject): boolean => listAt(one, 'metadata', 'ownerReferences').length > 0;
   const marked = [...live.values()].filter(marks.isMarked);
   const objects = marked.filter(isWritten);

@@ -1,4 +1,5 @@
 /** Whether an object is still what an apply wrote. Its readiness says nothing about the release otherwise. */
+
 import { valueAt } from '../../../json/attribute-path.ts';
 import { type Json, jsonEquals } from '../../../json/json-value.ts';
 import { type Comparison, compareObject } from '../compare-object.ts';
@@ -7,10 +8,11 @@ import { isZero } from '../equivalent.ts';
 import { managersOf } from '../managed-fields.ts';
 import type { Edit } from '../merge.ts';
 import { type KubeObject, mapAt, textAt } from '../object.ts';
+import { isTerminating } from '../terminating.ts';
 import { numberAt } from './number-at.ts';
 import { expires } from './readiness.ts';
 
-/** The plan of an object that was then applied. */
+/** An applied object, with how it differed from the cluster before the apply. */
 export type Written = Comparison & { readonly desired: KubeObject };
 
 export interface Outcome {
@@ -26,8 +28,7 @@ export interface Outcome {
 export function whyOverwritten(written: Written, outcome: Outcome, manager: string): string | undefined {
   const { live, uid } = outcome;
   const { address, kind, desired, previous } = written;
-  if (live === undefined || live.metadata.deletionTimestamp !== undefined)
-    return expires(desired) ? undefined : 'it was deleted';
+  if (live === undefined || isTerminating(live)) return expires(desired) ? undefined : 'it was deleted';
   const managers = managersOf(live).map((entry) => textAt(entry, 'manager'));
   if ((uid ?? live.metadata.uid) !== live.metadata.uid || (managers.length > 0 && !managers.includes(manager)))
     return 'it was replaced';
