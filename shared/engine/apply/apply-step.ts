@@ -85,7 +85,7 @@ async function record(
   return { kind: 'create', notes: { done, ...droppedUndo(job, evaluation) } };
 }
 
-/** The earlier instructions were followed too, and may have left something that the new `undo` does not name. */
+/** Quotes the `undo` text that a new confirmation replaces, because what the user did the first time may still need undoing. */
 function droppedUndo(job: ApplyContext, { entry, step }: StepEvaluation): Readonly<Record<string, string>> {
   const earlier = entry?.manual?.undo;
   if (earlier === undefined || earlier === undoOf(job, step.undo)) return {};

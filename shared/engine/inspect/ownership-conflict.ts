@@ -26,7 +26,7 @@ export function ownedByOther(op: Pick<Op, 'adapter'>, change: ResourceChange, ow
 export interface Owner {
   readonly scope: string;
   readonly line: string;
-  /** The line holds the resource, but may no longer declare it. */
+  /** The ledger records the resource under this line, but the plan file may no longer declare it there. */
   readonly mayBeFormer?: boolean;
 }
 

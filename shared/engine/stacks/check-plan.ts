@@ -29,7 +29,7 @@ export async function findOwnStack(
   return isOwn ? { ...holder.entry, takenFrom: holder.line } : undefined;
 }
 
-/** What the state has gained under the line's unfinished apply is the line's own. */
+/** While the line's apply is running, new resources in the state are expected, and are not taken for somebody else's. */
 const withRunningJob = (entry: Entry, ledger: LedgerLine | undefined): Entry =>
   entry.stack?.begun && !entry.stack.unverified && isJobOpen(ledger?.external)
     ? { ...entry, stack: { ...entry.stack, ...unsure(entry.stack) } }

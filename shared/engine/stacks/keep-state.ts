@@ -57,7 +57,7 @@ export async function findHeir(
 export const heirText = ({ scope }: Context, heir: StateHolder): string =>
   `${heir.scope === scope ? heir.entry.label : ownerText(heir)} has the same state`;
 
-/** How the state lost its recorded resources, if it did. A cluster is searched for its objects instead. */
+/** Whether a state that had resources is now empty or missing. Not for Helm or manifests, whose jobs search the cluster for their objects. */
 export function lossOf({ stack }: Entry, found: StateFacts): Pick<ObservedState, 'lost'> {
   const { unsure, lost, ...recorded } = knownState(stack as StackEntry);
   if (found.fixed || !isEmptyState(found)) return {};

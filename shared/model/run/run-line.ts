@@ -128,7 +128,7 @@ export interface StackSpec {
   readonly isProtected?: true;
   /** Set for a line in a cluster. */
   readonly limits?: ClusterLimits;
-  /** Set for a manifests line that has any. */
+  /** For a manifests line: the plan's other manifests lines in the same cluster, which its objects can move to. */
   readonly neighbours?: readonly Neighbour[];
   /** In a merge preview: the addresses of secret inputs whose real values it does not get. */
   readonly inexact?: readonly string[];

@@ -228,7 +228,7 @@ export async function releaseLease(ports: LeasePorts, scope: string, run: string
   return parseLease(result.before)?.waiters ?? lease.waiters;
 }
 
-/** Registers runs that a release did not wake, so that the next release finds them. A grant keeps the waiters. */
+/** Puts runs back on the lease's waiting list, so that the next holder wakes one of them when it gives up the lease. */
 export async function keepWaiting(ports: LeasePorts, scope: string, runs: readonly string[]): Promise<void> {
   if (runs.length > 0) await write(ports, leaseKey(scope), { add: { waiters: runs } }, present);
 }

@@ -22,7 +22,7 @@ export interface StopJobsPorts extends Writer {
   readonly keys?: { readonly sealing: EncryptionKey };
 }
 
-/** What is left of a damaged ledger line. Its job is stopped too, but the result cannot be saved. */
+/** The fields of a damaged ledger line that can still be read. They are enough to stop its tool job, but not to save the result. */
 interface DamagedLine {
   readonly line: string;
   readonly external: ToolRecord | undefined;
