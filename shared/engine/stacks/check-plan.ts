@@ -29,10 +29,10 @@ export async function findOwnStack(
   return isOwn ? { ...holder.entry, takenFrom: holder.line } : undefined;
 }
 
-/** While the line's apply is running, new resources in the state are expected, and are not taken for somebody else's. */
+/** While the line's apply is running, new resources are not taken for somebody else's, nor a half-done replacement for a loss. */
 const withRunningJob = (entry: Entry, ledger: LedgerLine | undefined): Entry =>
   entry.stack?.begun && !entry.stack.unverified && isJobOpen(ledger?.external)
-    ? { ...entry, stack: { ...entry.stack, ...unsure(entry.stack) } }
+    ? { ...entry, stack: { ...entry.stack, ...unsure(entry.stack, 'deleting') } }
     : entry;
 
 /**

@@ -1,6 +1,6 @@
 /** Decides from recorded facts whether two states are the same one. Pure. */
 import { isDistinctive, isEmptyState, type StateFacts, sharedPart } from '../../model/iac/state-facts.ts';
-import type { KnownState } from '../../model/ledger/stack-entry.ts';
+import { type KnownState, knownState, type StackEntry } from '../../model/ledger/stack-entry.ts';
 
 /**
  * `same`: the recorded state, in its place or evidently moved. `unrelated`: another one, but the recorded state had no resources to lose.
@@ -35,9 +35,19 @@ export function compareStates(was: KnownState, found: StateFacts): StateChange {
 
 function compareEmpty(was: KnownState, found: StateFacts): StateChange {
   if (hasMoved(was, found)) return 'missing';
-  if (was.unsure) return 'same';
+  // A cluster is searched for its objects, so an empty release creates nothing twice.
+  if (was.unsure && found.fixed) return 'same';
   // Pulumi, which has no serial, removes the root resource with the last other one.
-  return hasSameLineage(was, found) || was.serial === undefined ? 'emptied' : 'missing';
+  if (!hasSameLineage(was, found) && was.serial !== undefined) return 'missing';
+  return was.unsure === 'deleting' ? 'same' : 'emptied';
+}
+
+/** Compares with an entry's state. A destroy with an unknown outcome may have deleted a named workspace, but not the default one. */
+export function changeSince(stack: StackEntry, found: StateFacts): StateChange {
+  const was = knownState(stack);
+  const change = compareStates(was, found);
+  const mayBeDeleted = was.unsure === 'deleting' && stack.root.stack !== undefined && !hasMoved(was, found);
+  return change === 'missing' && mayBeDeleted ? 'same' : change;
 }
 
 /** Earlier versions recorded only the lineage and the serial, and nothing for Pulumi. */

@@ -181,15 +181,20 @@ export function finalizedEntry(
 /** The entry after an apply with an unknown outcome, which may have created unrecorded resources. */
 export function unknownEntry(entry: Entry, by: string): Entry {
   const { before: _before, ...stack } = entry.stack as StackEntry;
-  const next = { ...entry, ...createdIn(entry), updatedBy: by, stack: { ...stack, ...unsure(stack) } };
+  const next = { ...entry, ...createdIn(entry), updatedBy: by, stack: { ...stack, ...unsureAfterJob(stack) } };
   if (stack.unsaved?.some(({ run }) => run === by)) return next;
-  // Without `begun` the job was a destroy.
   return stack.begun ? withUnsaved(afterLaterJob(next, {}), by, stack.commit) : afterLaterJob(next, {});
 }
 
-/** Marks the recorded state as possibly outdated. */
-export const unsure = ({ observed }: Pick<StackEntry, 'observed'>): Pick<StackEntry, 'observed'> =>
-  observed ? { observed: { ...observed, unsure: true } } : {};
+/** Marks the recorded state as possibly outdated. `deleting` stays until a job reports the state. */
+export const unsure = (
+  { observed }: Pick<StackEntry, 'observed'>,
+  how: NonNullable<ObservedState['unsure']> = observed?.unsure ?? true,
+): Pick<StackEntry, 'observed'> => (observed ? { observed: { ...observed, unsure: how } } : {});
+
+/** Without `begun` the job was a destroy. */
+const unsureAfterJob = (stack: StackEntry): Pick<StackEntry, 'observed'> =>
+  stack.begun ? unsure(stack) : unsure(stack, 'deleting');
 
 /** A root that moved was not created by the run that moved it, so an undo of that run keeps it. */
 const createdIn = ({ stack, run }: Entry): Pick<Entry, 'run'> => ({ run: stack?.succeeds?.run ?? run });
@@ -221,7 +226,9 @@ export function withEarlierJob(
   const made = mergeCreatedAddresses(ports, entry.stack.made ?? [], left.made ?? []);
   const { sequence, scope } = entry.stack.observed ?? {};
   const state =
-    left.observed && sequence && scope ? { observed: { ...left.observed, sequence, scope } } : unsure(entry.stack);
+    left.observed && sequence && scope
+      ? { observed: { ...left.observed, sequence, scope } }
+      : unsureAfterJob(entry.stack);
   const stack = {
     ...entry.stack,
     ...state,

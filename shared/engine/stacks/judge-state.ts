@@ -12,7 +12,7 @@ import { readStateHolders, type StateHolder, stateKeys, withoutPlan } from '../.
 import { readIntactRun, readRunLine } from '../../store/runs/run-store.ts';
 import type { InspectContext } from '../inspect/context.ts';
 import { adoptRequired, mayAdopt } from './cluster-refusal.ts';
-import { compareStates, continues, isStateOf, mayOverlap, type StateChange } from './compare-states.ts';
+import { changeSince, compareStates, continues, isStateOf, mayOverlap } from './compare-states.ts';
 import { type ResolvedStack, stackLabel } from './job.ts';
 import { stateChanged, stateShared } from './state-problem.ts';
 
@@ -49,16 +49,6 @@ export const isSettled = (ledger: LedgerLine | undefined, own: Entry | undefined
 export const isRecordedState = (own: Entry | undefined, found: StateFacts): boolean =>
   own?.stack?.observed !== undefined && stateId(own.stack.observed) === stateId(found);
 
-/**
- * A job with an unknown outcome may have emptied the state, or deleted a named workspace. It cannot have removed the state of the default
- * workspace, so that is a loss.
- */
-function changeSince(entry: Entry, found: StateFacts): StateChange {
-  const { unsure: _unsure, ...recorded } = stateOf(entry);
-  const isLost = entry.stack?.root.stack === undefined && compareStates(recorded, found) === 'missing';
-  return isLost ? 'missing' : compareStates(stateOf(entry), found);
-}
-
 /** Whether `own` has a state of its own beside the line's other stack, as after the line took it over. A root that moved has one state. */
 const isSeparate = (own: Entry, other: Entry): boolean =>
   (own.cleanAt ?? own.updatedBy) !== undefined &&
@@ -82,10 +72,11 @@ export async function judgeState(
   if (shared) return shared;
   if (found.fixed) return judgeRelease(job, resolved, own, found, others);
   const latest = latestStack(ledger, own);
-  const change = latest && changeSince(latest, found);
+  const change = latest && changeSince(latest.stack as StackEntry, found);
   if (latest && change === 'same')
     return latest === own ? { is: 'own' } : { is: 'moved', from: { scope, line: line.spec.id, entry: latest } };
-  if (own && latest && isSeparate(own, latest) && changeSince(own, found) === 'same') return { is: 'own' };
+  if (own && latest && isSeparate(own, latest) && changeSince(own.stack as StackEntry, found) === 'same')
+    return { is: 'own' };
   if (
     latest &&
     change &&

@@ -274,7 +274,7 @@ async function recordFailedDestroy(
     await endRecord(
       job,
       ran.record,
-      ran.lost === 'not-begun' ? undefined : { ...entry, stack: { ...stack, ...unsure(stack) } },
+      ran.lost === 'not-begun' ? undefined : { ...entry, stack: { ...stack, ...unsure(stack, 'deleting') } },
     );
     const skipped = ran.lost === 'not-begun' && run.progress.stopping !== undefined;
     return {

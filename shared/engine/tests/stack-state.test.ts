@@ -56,6 +56,12 @@ const copyOf = (state: FakeState, more: Partial<FakeState> = {}): FakeState => (
 function filled(lineage: string, address: string): FakeState {
   return { lineage, serial: 3, recorded: new Map([[address, '1']]), live: new Map([[address, '1']]) };
 }
+const destroyed = ({ lineage, serial }: FakeState): FakeState => ({ ...empty(lineage), serial: serial + 1 });
+const losses: [change: string, next: (state: FakeState) => FakeState][] = [
+  ['emptied', destroyed],
+  ['missing', () => empty('new')],
+  ['different', () => filled('other', 'thing.a')],
+];
 const net = stackLine('net', { a: '1' });
 
 describe.each([
@@ -83,11 +89,7 @@ describe.each([
     expect([self.runner.began.at(-1)?.work.variables, live()]).toEqual([{ a: '1' }, []]);
   });
 
-  test.each<[string, (state: FakeState) => FakeState]>([
-    ['emptied', (state) => ({ ...state, recorded: new Map(), live: new Map() })],
-    ['missing', () => empty('new')],
-    ['different', () => filled('other', 'thing.a')],
-  ])('a state that is %s stops the apply, and the commit is not recorded', async (change, next) => {
+  test.each(losses)('a state that is %s stops the apply, and the commit is not recorded', async (change, next) => {
     const { self, apply, problem, entries } = open(where);
     await apply([net]);
     self.states.set('infra/net', next(self.state()));
@@ -99,23 +101,48 @@ describe.each([
     expect([self.state().serial, entries()[0]?.stack?.commit]).toEqual([serial, commitOf('c1')]);
   });
 
-  test('a state that is lost after an apply with an unknown outcome stops the apply until it is back', async () => {
-    const { self, apply, problem, entries } = open(where);
-    await apply([net]);
-    const changed = [stackLine('net', { a: '2' })];
-    self.instead = (work) =>
-      work.do === 'plan' ? undefined : { format: 1, toolOutput: '', ...toolFailed('apply-failed') };
-    await apply(changed);
-    self.instead = undefined;
-    expect(entries()).toMatchObject([{ stack: { observed: { unsure: true } } }]);
-    const backup = self.state();
-    self.states.set('infra/net', empty('new'));
-    expect(await problem(await apply(changed))).toMatchObject({
-      code: 'STATE_CHANGED',
-      details: { change: 'missing' },
+  describe.each([
+    ['the default workspace', 'infra/net', {}],
+    ['a named workspace', 'infra/net#own', { workspace: 'own' }],
+  ])('in %s,', (_which, key, more) => {
+    const lineOf = (a: string) => [stackLine('net', { a }, more)];
+    const unread = { format: 1, toolOutput: '', ...toolFailed('apply-failed') } as const;
+
+    describe.each([
+      ['left no result', 'dies'],
+      ['could not read the state back', unread],
+    ] as const)('after an apply that %s', (_how, outcome) => {
+      test.each(losses)('a state that is %s stops the apply until it is back', async (change, next) => {
+        const { self, apply, problem, entries, live } = open(where);
+        await apply(lineOf('1'));
+        self.instead = (work) => (work.do === 'plan' ? undefined : outcome);
+        await apply(lineOf('2'));
+        self.instead = undefined;
+        expect(entries()).toMatchObject([{ stack: { observed: { unsure: true } } }]);
+        const backup = self.state(key);
+        self.states.set(key, next(backup));
+        const before = live(key);
+        expect(await problem(await apply(lineOf('2')))).toMatchObject({
+          code: 'STATE_CHANGED',
+          hint: expect.stringContaining('lockkeeper forget net'),
+          details: { change },
+        });
+        expect(live(key)).toEqual(before);
+        self.states.set(key, backup);
+        expect((await apply(lineOf('2'))).outcome).toBe('complete');
+      });
     });
-    self.states.set('infra/net', backup);
-    expect((await apply(changed)).outcome).toBe('complete');
+
+    test.each(['apply', 'destroy'])('a destroy that finished without a result stops no %s', async (next) => {
+      const { self, apply, destroy, live } = open(where);
+      await apply(lineOf('1'));
+      self.instead = (work) => (work.do === 'plan' ? undefined : 'dies');
+      expect((await destroy()).outcome).toBe('failed');
+      self.instead = undefined;
+      self.states.set(key, 'workspace' in more ? empty('new') : destroyed(self.state(key)));
+      const { outcome } = await (next === 'apply' ? apply(lineOf('1')) : destroy());
+      expect([outcome, live(key)]).toEqual(['complete', next === 'apply' ? ['thing.a'] : []]);
+    });
   });
 
   test('a line that selects an empty state is refused until the state is copied there', async () => {

@@ -8,8 +8,8 @@ export interface ObservedState extends StateFacts {
   readonly sequence: string;
   /** The name of the scope that recorded it. */
   readonly scope: string;
-  /** A job has run since and its outcome is unknown, so it may have filled or emptied the state. */
-  readonly unsure?: true;
+  /** A job has run since and its outcome is unknown, so it may have filled the state. `deleting`: it may also have emptied it, as a destroy does. */
+  readonly unsure?: true | 'deleting';
   /** A destroy found the state without the resources that were recorded. Nothing shows whether they still exist. */
   readonly lost?: 'emptied' | 'missing';
 }

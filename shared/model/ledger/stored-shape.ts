@@ -108,7 +108,10 @@ const stackHas = {
 };
 const stackMayHave = {
   version: text,
-  seen: record({ ...stateHas, sequence: text, scope: text }, { ...stateMayHave, unsure: flag, lost: text }),
+  seen: record(
+    { ...stateHas, sequence: text, scope: text },
+    { ...stateMayHave, unsure: oneOf(true, 'deleting'), lost: text },
+  ),
 };
 const stack = record(stackHas, {
   ...stackMayHave,
