@@ -1,17 +1,24 @@
 /** Decides from a stack's state whether a removal may destroy it. */
 import type { Problem } from '../../errors/error.ts';
+import { definedFields } from '../../json/defined-fields.ts';
 import { isEmptyState, type StateFacts } from '../../model/iac/state-facts.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
 import { identityHash } from '../../model/ledger/identity.ts';
 import { knownState, type ObservedState, type StackEntry } from '../../model/ledger/stack-entry.ts';
-import { readStateHolders, type StateHolder, stateKeys, withoutPlan } from '../../store/lease/state-index.ts';
+import {
+  readStateHolders,
+  type StateHolder,
+  stateKeys,
+  wasDeleted,
+  withoutPlan,
+} from '../../store/lease/state-index.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
 import { readRunLine } from '../../store/runs/run-store.ts';
 import type { LedgerContext } from '../apply/intents.ts';
 import { ownerText } from '../inspect/ownership-conflict.ts';
-import { compareStates, hasMoved, mayOverlap } from './compare-states.ts';
+import { changeSince, compareStates, hasMoved, mayOverlap } from './compare-states.ts';
 import { stateSequence } from './judge-state.ts';
-import { stateChanged } from './state-problem.ts';
+import { stateChanged, stateLost } from './state-problem.ts';
 import { notPushed } from './unsaved.ts';
 
 type Context = Pick<LedgerContext, 'ports' | 'run' | 'scope' | 'ledger'>;
@@ -57,44 +64,53 @@ export async function findHeir(
 export const heirText = ({ scope }: Context, heir: StateHolder): string =>
   `${heir.scope === scope ? heir.entry.label : ownerText(heir)} has the same state`;
 
-/** Whether a state that had resources is now empty or missing. Not for Helm or manifests, whose jobs search the cluster for their objects. */
+/** Whether a state that had resources is now empty. Not for Helm or manifests, whose jobs search the cluster for their objects. */
 export function lossOf({ stack }: Entry, found: StateFacts): Pick<ObservedState, 'lost'> {
-  const { unsure, lost, ...recorded } = knownState(stack as StackEntry);
+  const { unsure: _unsure, lost, ...recorded } = knownState(stack as StackEntry);
   if (found.fixed || !isEmptyState(found)) return {};
   const change = compareStates(recorded, found);
-  if (change !== 'emptied' && change !== 'missing') return lost ? { lost } : {};
-  // A job whose outcome is unknown may have been a destroy, which also deletes the workspace.
-  return { lost: unsure ? 'emptied' : change };
+  return lost || change === 'emptied' || change === 'missing' ? { lost: 'emptied' } : {};
 }
 
-/** Says what a destroy of such a state leaves open. It cannot tell a destroy by hand from a lost state. */
-export function lossText({ label, stack }: Entry, lost: NonNullable<ObservedState['lost']>): string {
+/** Says what a destroy of such a state leaves open. It cannot tell a destroy by hand from `state rm`. */
+export function lossText({ label, stack }: Entry): string {
   const { tool, root } = stack as StackEntry;
-  const found = lost === 'missing' ? 'its state is gone' : 'its state was already empty';
   const advice = `restore the state and run \`${tool} destroy\` in ${root.path}, or delete them by hand`;
-  return `${label} (${found}; unless its resources were destroyed before, they remain: ${advice})`;
+  return `${label} (its state was already empty; unless its resources were destroyed before, they remain: ${advice})`;
+}
+
+/** Whether something that left this empty state in place of the recorded one may have been a destroy. */
+async function mayBeDestroyed(
+  { ports, scope }: Context,
+  stack: StackEntry,
+  found: StateFacts,
+  change: 'emptied' | 'missing',
+): Promise<boolean> {
+  const recorded = knownState(stack);
+  if (hasMoved(recorded, found)) return false;
+  if (found.fixed) return true;
+  // A destroy keeps the lineage and raises the serial. Pulumi has no serial.
+  if (change === 'emptied') return recorded.serial === undefined || (found.serial ?? 0) > recorded.serial;
+  return wasDeleted(ports, { ...recorded, ...definedFields({ location: found.location }) }, scope);
 }
 
 /** Judges the state that a destroy found. `kept`: the entry is dropped with this reason. Undefined: the destroy may go on. */
-export function judgeDestroy(
-  { run, ledger }: Context,
+export async function judgeDestroy(
+  job: Context,
   entry: Entry,
   found: StateFacts,
-): { readonly kept: string } | Problem | undefined {
+): Promise<{ readonly kept: string } | Problem | undefined> {
+  const { run, ledger } = job;
   const stack = entry.stack as StackEntry;
-  const recorded = knownState(stack);
-  const change = compareStates(recorded, found);
-  // A destroy, here or by hand, empties the state and deletes a named workspace.
-  if (
-    change === 'same' ||
-    change === 'emptied' ||
-    (change === 'missing' && (found.fixed || stack.root.stack !== undefined) && !hasMoved(recorded, found))
-  )
+  const change = changeSince(stack, found);
+  const isEmpty = change === 'emptied' || change === 'missing';
+  if (change === 'same' || (isEmpty && (await mayBeDestroyed(job, stack, found, change))))
     return notPushed(run, ledger.line, entry, found);
+  if (isEmpty && !hasMoved(knownState(stack), found)) return stateLost(run, ledger.line, entry, change);
   if (change === 'unrelated')
     return isEmptyState(found)
       ? notPushed(run, ledger.line, entry, found)
       : { kept: 'its state has resources that Lockkeeper did not create' };
   if (change === 'different' && found.fixed) return { kept: 'was installed again outside Lockkeeper' };
-  return stateChanged(run, ledger.line, entry.label, change);
+  return stateChanged(run, ledger.line, entry.label, change, entry);
 }

@@ -1,5 +1,6 @@
 /** Refusals that concern a stack's state, each with a way forward. */
 import type { Problem } from '../../errors/error.ts';
+import type { Entry } from '../../model/ledger/entry.ts';
 import type { Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { scopeFlagsOf } from '../../model/run/suggested-commands.ts';
@@ -8,8 +9,9 @@ import { shellQuote } from '../../text/shell-quote.ts';
 import { ownerText } from '../inspect/ownership-conflict.ts';
 import type { StateChange } from './compare-states.ts';
 
-export const forgetCommand = (line: string, run: Run): string =>
-  `\`lockkeeper forget ${shellQuote(line)}${scopeFlagsOf(run)}\``;
+/** @param entry the one to forget. For an orphan, the command spares the stack that its line has now. */
+export const forgetCommand = (line: string, run: Run, entry?: Pick<Entry, 'orphan'>): string =>
+  `\`lockkeeper forget ${entry?.orphan ? '--orphans ' : ''}${shellQuote(line)}${scopeFlagsOf(run)}\``;
 
 export type RefusedChange = Exclude<StateChange, 'same' | 'unrelated'>;
 
@@ -37,15 +39,23 @@ const findings: Readonly<Record<RefusedChange, readonly [finding: string, remedy
 };
 
 /** @param line the line that holds the entry. */
-export function stateChanged(run: Run, line: string, label: string, change: RefusedChange): Problem {
+export function stateChanged(run: Run, line: string, label: string, change: RefusedChange, entry?: Entry): Problem {
   const [finding, remedy] = findings[change];
   return {
     code: 'STATE_CHANGED',
     message: `The state of ${label} ${finding}. Nothing was changed.`,
-    hint: `${remedy} To stop managing the earlier resources instead, run ${forgetCommand(line, run)}.`,
+    hint: `${remedy} To stop managing the earlier resources instead, run ${forgetCommand(line, run, entry)}.`,
     details: { change },
   };
 }
+
+/** Refuses to destroy an empty state that no destroy can have left. */
+export const stateLost = (run: Run, line: string, entry: Entry, change: 'emptied' | 'missing'): Problem => ({
+  code: 'STATE_CHANGED',
+  message: `The state of ${entry.label} ${change === 'missing' ? 'is gone' : 'was replaced by an empty copy'}, so its resources may remain. Nothing was destroyed.`,
+  hint: `Restore the state and run again. If you cannot, or if you destroyed the stack yourself, delete any resources that remain, then run ${forgetCommand(line, run, entry)}.`,
+  details: { change },
+});
 
 export function stateShared(run: Run, label: string, { scope, line, entry }: StateHolder): Problem {
   const isSameScope = scope === runScope(run);

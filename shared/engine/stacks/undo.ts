@@ -12,7 +12,7 @@ import { knownState, type ObservedState, type StackEntry } from '../../model/led
 import type { JobOutcome, LineResult, RunLine } from '../../model/run/run-line.ts';
 import { recordStale } from '../../store/approvals/stale-plans.ts';
 import { type Claim, dropClaim, readClaim } from '../../store/lease/claim.ts';
-import { type StateHolder, stateKeys, unlistStack } from '../../store/lease/state-index.ts';
+import { noteDeleted, type StateHolder, stateKeys, unlistStack } from '../../store/lease/state-index.ts';
 import { readLedgerLine, saveLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { type LedgerContext, previousUndoOutcome } from '../apply/intents.ts';
 import type { Removal } from '../remove/removal.ts';
@@ -98,7 +98,7 @@ async function undoStack(job: StackUndoContext, entry: Entry, isRemoved: (entry:
   if (known.createdBy === 'adopted') return keep(wasThereBefore);
   const only = destroyableAddresses(known);
   const resolved = resolveFromEntry(job, entry);
-  const problem = whyNotRemovable(job, resolved);
+  const problem = whyNotRemovable(job, resolved, entry);
   if (problem) return { result: { ...emptyResult, status: 'destroy_failed', problem } };
   // No state has this id, so the job reports the one that it finds.
   const expected = awaitsPush(known)
@@ -112,7 +112,7 @@ async function undoStack(job: StackUndoContext, entry: Entry, isRemoved: (entry:
   if ('later' in ran) return ran;
   const found = stateToJudge(ran);
   if (found && ran.record) {
-    const verdict = judgeDestroy(job, known, found);
+    const verdict = await judgeDestroy(job, known, found);
     if (verdict === undefined) return destroyAccepted(job, known, found, ran.record, isRemoved);
     if ('kept' in verdict) return keep(verdict.kept, ran.record);
     await endRecord(job, ran.record, undefined);
@@ -128,9 +128,11 @@ async function undoStack(job: StackUndoContext, entry: Entry, isRemoved: (entry:
   const kept = [...leftovers, ...keptTexts(ran.outcome.kept)];
   const lost = ran.outcome.changes.length === 0 ? entry.stack?.observed?.lost : undefined;
   const unsaved = unsavedText(known);
-  const text = lost ? lossText(entry, lost) : (unsaved ?? entry.label);
-  const isLeft = lost ? lost === 'missing' : unsaved !== undefined && ran.outcome.changes.length === 0;
+  const text = lost ? lossText(entry) : (unsaved ?? entry.label);
+  const isLeft = !lost && unsaved !== undefined && ran.outcome.changes.length === 0;
   const outcome = isLeft ? { kept: [...kept, text] } : { kept, destroyed: [text] };
+  if (resolved.stack.root.stack !== undefined)
+    await noteDeleted(job.ports, knownState(entry.stack as StackEntry), job.scope, entry);
   return release(job, entry, claim, outcome, ran.record);
 }
 
@@ -304,7 +306,7 @@ async function recordFailedDestroy(
   );
   const toolResult = await stackResult(ports, { run: run.id, line: line.spec.id }, resolved, ran.outcome);
   const notes = progressNotes(failure, [], line);
-  const problem = destroyProblem(job, failure, ran);
+  const problem = destroyProblem(job, entry, failure, ran);
   return {
     result: {
       ...emptyResult,
@@ -319,29 +321,31 @@ async function recordFailedDestroy(
 function whyNotRemovable(
   job: Parameters<typeof checkStackRunnable>[0] & Pick<StackUndoContext, 'line'>,
   resolved: ResolvedStack,
+  entry: Entry,
 ): Problem | undefined {
   const problem = checkStackRunnable(job, resolved);
   if (problem?.code !== 'SOURCE_UNUSABLE' || job.run.request.options.retires) return problem;
-  const giveUp = `To finish without the files, delete the stack’s resources yourself, then run ${forgetCommand(job.line.spec.id, job.run)}.`;
+  const giveUp = `To finish without the files, delete the stack’s resources yourself, then run ${forgetCommand(job.line.spec.id, job.run, entry)}.`;
   return { ...problem, hint: [problem.hint, giveUp].filter(Boolean).join(' ') };
 }
 
 /** The files of a destroy are those of the last release, so editing them is not enough. */
 function destroyProblem(
   { run, line }: Pick<StackUndoContext, 'run' | 'line'>,
+  entry: Entry,
   failure: ToolFailure & Pick<ToolOutcome, 'observed'>,
   runner: RunnerReport,
 ): Problem {
   const problem = failureProblem(failure, runner, line);
   // Pulumi fails like this once its stack is removed.
   if (!failure.observed && (failure.cause === 'init-failed' || failure.cause === 'plan-failed')) {
-    const giveUp = `If the state is gone for good, delete the resources that remain yourself, then run ${forgetCommand(line.spec.id, run)}.`;
+    const giveUp = `If the state is gone for good, delete the resources that remain yourself, then run ${forgetCommand(line.spec.id, run, entry)}.`;
     return { ...problem, hint: [problem.hint, giveUp].filter(Boolean).join(' ') };
   }
   if (failure.cause !== 'source-unusable') return problem;
   return {
     ...problem,
-    hint: `A destroy uses the last released commit. To leave the stack in place instead, run ${forgetCommand(line.spec.id, run)}.`,
+    hint: `A destroy uses the last released commit. To leave the stack in place instead, run ${forgetCommand(line.spec.id, run, entry)}.`,
   };
 }
 
@@ -408,7 +412,7 @@ export async function planStackRemoval(
   const known = withEarlierJob(ports, entry, job.ledger);
   if (known.createdBy === 'adopted') return keep(wasThereBefore);
   const resolved = resolveFromEntry(job, entry);
-  const problem = whyNotRemovable(job, resolved);
+  const problem = whyNotRemovable(job, resolved, entry);
   if (problem) return { result: { ...emptyResult, status: 'error', problem } };
   const request = stackRequest(job, resolved, { do: 'plan', destroys: true, lock: true, drift: false });
   const ran = await runForPlan(job, line, request);
@@ -419,11 +423,13 @@ export async function planStackRemoval(
   const toolResult = await stackResult(ports, { run: run.id, line: line.spec.id }, resolved, outcome);
   if (outcome.did === 'failed' && outcome.cause === 'excluded') return keep(exclusionText(outcome));
   if (outcome.did === 'failed')
-    return { result: { ...emptyResult, status: 'error', problem: destroyProblem(job, outcome, ran), ...toolResult } };
+    return {
+      result: { ...emptyResult, status: 'error', problem: destroyProblem(job, entry, outcome, ran), ...toolResult },
+    };
   if (outcome.did === 'applied')
     throw new Error(`The tool job for line ${line.spec.id} reported an apply instead of a plan`);
   const { plan } = outcome;
-  const verdict = outcome.observed && judgeDestroy(job, known, outcome.observed);
+  const verdict = outcome.observed && (await judgeDestroy(job, known, outcome.observed));
   if (verdict)
     return 'kept' in verdict
       ? keep(verdict.kept)
@@ -448,8 +454,7 @@ export async function planStackRemoval(
       Buffer.from(plan.saved?.bytes ?? '', 'base64'),
     ));
   const stack = { key: resolved.identity.key, ...toolResult.stack, version: plan.version, ...(saved ? { saved } : {}) };
-  const { lost } = outcome.observed ? lossOf(known, outcome.observed) : {};
   const unsaved = plan.changes.length === 0 && !awaitsPush(known) ? unsavedText(known) : undefined;
-  const left = keptTexts(plan.kept).concat(lost === 'missing' ? lossText(entry, lost) : (unsaved ?? []));
+  const left = keptTexts(plan.kept).concat(unsaved ?? []);
   return { effects, changes: stackChanges(resolved.identity.key, plan), left, stack };
 }

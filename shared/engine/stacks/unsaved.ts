@@ -73,13 +73,14 @@ export const awaitsPush = ({ stack }: Entry): boolean =>
   stack?.unsaved?.some(({ serial }) => serial !== undefined) === true;
 
 /** Refuses a destroy while the kept copy can still be pushed. Afterwards the backend would reject it as outdated. */
-export function notPushed(run: Run, line: string, { label, stack }: Entry, found: StateFacts): Problem | undefined {
+export function notPushed(run: Run, line: string, entry: Entry, found: StateFacts): Problem | undefined {
+  const { label, stack } = entry;
   const apply = stack?.unsaved?.find(({ serial }) => serial !== undefined && (found.serial ?? 0) <= serial);
   if (!apply) return undefined;
   return {
     code: 'STATE_CHANGED',
     message: `The state of ${label} lacks what run ${apply.run.slice(0, 12)} created, because that run could not save it. Nothing was destroyed.`,
-    hint: `Retrieve the state with ${unsavedStateCommand(apply.run, apply.line ?? line)}, push it to the backend, and run again. To delete the resources yourself instead, run ${forgetCommand(line, run)}.`,
+    hint: `Retrieve the state with ${unsavedStateCommand(apply.run, apply.line ?? line)}, push it to the backend, and run again. To delete the resources yourself instead, run ${forgetCommand(line, run, entry)}.`,
     details: { change: 'outdated' },
   };
 }

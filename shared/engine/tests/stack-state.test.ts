@@ -22,6 +22,10 @@ type Command = Parameters<StackHarness['harness']['command']>[0];
 const production = { environment: 'production', scope: 'main' };
 const preview = { scope: 'pr-7', branch: 'feat-7' };
 const prune = { intent: 'prune', options: { busy: 'fail', confirmed: true } } as const;
+const forget = (orphans: boolean): Partial<Command> => ({
+  ...prune,
+  options: { ...prune.options, forget: true, only: 'net', ...(orphans && { orphans: true }) },
+});
 
 function open(where: Partial<Command> = preview) {
   const self = createStackHarness();
@@ -63,6 +67,7 @@ const losses: [change: string, next: (state: FakeState) => FakeState][] = [
   ['different', () => filled('other', 'thing.a')],
 ];
 const net = stackLine('net', { a: '1' });
+const [inWorkspace, workspace] = [{ ...net, workspace: 'own' }, 'infra/net#own'];
 
 describe.each([
   ['without approval', preview],
@@ -213,17 +218,76 @@ describe.each([
     expect(live()).toEqual([]);
   });
 
-  test.each<[string, (state: FakeState) => FakeState]>([
-    ['was already empty', (state) => ({ ...state, recorded: new Map() })],
-    ['is gone', () => empty('new')],
-  ])('a destroy says that the resources may remain if the state %s', async (finding, next) => {
+  test('a stack that was destroyed by hand is removed, with a note', async () => {
     const { self, harness, apply, destroy, entries } = open(where);
-    await apply([{ ...net, workspace: 'own' }]);
-    self.states.set('infra/net#own', next(self.state('infra/net#own')));
-    const { status, kept, lines } = await harness.report((await destroy()).id);
-    const text = expect.stringMatching(`its state ${finding}; unless .* they remain: .*destroy\` in infra/net`);
+    await apply([inWorkspace]);
+    self.states.set(workspace, destroyed(self.state(workspace)));
+    const { status, lines } = await harness.report((await destroy()).id);
     expect([status, entries()]).toEqual(['complete', []]);
-    expect([lines[0]?.notes?.['destroyed'], kept]).toEqual(finding === 'is gone' ? [undefined, [text]] : [text, []]);
+    expect(lines[0]?.notes?.['destroyed']).toMatch(/already empty; unless .* they remain: .*destroy` in infra\/net/);
+  });
+
+  describe.each<[string, (state: FakeState) => FakeState]>([
+    ['is gone', () => empty('new')],
+    ['was replaced by an empty copy', (state) => ({ ...destroyed(state), serial: state.serial })],
+  ])('a state that %s', (finding, next) => {
+    test.each([
+      ['destroy', 'restored'],
+      ['destroy', 'forgotten'],
+      ['prune', 'restored'],
+      ['prune', 'forgotten'],
+    ])('fails a %s until it is %s', async (intent, repair) => {
+      const { self, harness, apply, command, problem, entries, live } = open(where);
+      const remove = () => command(intent === 'prune' ? prune : { intent: 'destroy' });
+      await apply([inWorkspace]);
+      if (intent === 'prune') await apply([]);
+      const backup = self.state(workspace);
+      self.states.set(workspace, next(backup));
+      const failed = await remove();
+      expect(await problem(failed)).toMatchObject({
+        code: 'STATE_CHANGED',
+        message: expect.stringContaining(finding),
+        hint: expect.stringContaining(`lockkeeper forget ${intent === 'prune' ? '--orphans ' : ''}net`),
+      });
+      expect(failed.outcome).toBe('failed');
+      expect([(await harness.report(failed.id)).lines[0]?.notes?.['destroyed'], entries().length]).toEqual([
+        undefined,
+        1,
+      ]);
+      self.states.set(workspace, backup);
+      await (repair === 'restored' ? remove() : command(forget(intent === 'prune')));
+      expect([entries(), live(workspace)]).toEqual([[], repair === 'restored' ? [] : ['thing.a']]);
+    });
+  });
+
+  test.each([
+    ['an apply', inWorkspace, workspace],
+    ['a destroy', net, 'infra/net'],
+  ])('%s with an unknown outcome does not hide a lost state from a destroy', async (job, line, key) => {
+    const { self, apply, destroy, problem, entries } = open(where);
+    await apply([line]);
+    self.instead = (work) => (work.do === 'plan' ? undefined : 'dies');
+    await (job === 'an apply' ? apply([{ ...line, variables: { a: '2' } }]) : destroy());
+    self.instead = undefined;
+    self.states.set(key, empty('new'));
+    expect(await problem(await destroy())).toMatchObject({ code: 'STATE_CHANGED', details: { change: 'missing' } });
+    expect(entries()).toHaveLength(1);
+  });
+
+  test('a root that moved is destroyed in full, although its workspace goes with the newer entry', async () => {
+    const { self, apply, destroy, entries } = open(where);
+    const state = self.state(workspace);
+    self.states.set('infra/app#own', state);
+    await apply([inWorkspace]);
+    await apply([{ ...inWorkspace, path: 'infra/app' }]);
+    expect(entries()).toHaveLength(2);
+    const { tool } = self.runner;
+    self.runner.tool = (work, at) => {
+      const outcome = tool(work, at) as ToolOutcome;
+      if (outcome.did === 'applied') Object.assign(state, { lineage: 'new', serial: 0 });
+      return outcome;
+    };
+    expect([(await destroy()).outcome, entries(), state.live.size]).toEqual(['complete', [], 0]);
   });
 
   describe.each([
@@ -344,6 +408,23 @@ describe.each([
     expect((await destroy()).outcome).toBe('complete');
     expect(live()).toEqual([]);
   });
+});
+
+test.each(['restored', 'forgotten'])('a close fails on its check until its lost state is %s', async (repair) => {
+  const { self, harness, command, entries, live } = open();
+  await harness.release(7, 'c0', [inWorkspace]);
+  const backup = self.state(workspace);
+  self.states.set(workspace, empty('new'));
+  const { id, outcome } = await harness.close(7, 'c0');
+  expect([outcome, entries().length]).toEqual(['failed', 1]);
+  expect([...harness.code.checks.values()].at(-1)).toMatchObject({ conclusion: 'failure' });
+  expect(JSON.stringify([...harness.code.comments.values()])).toContain('lockkeeper forget net --pr 7');
+  if (repair === 'restored') self.states.set(workspace, backup);
+  else await command(forget(false));
+  harness.clock.advance(3_600_000);
+  await harness.sweep();
+  const run = await harness.run(id);
+  expect([run.outcome, run.timers.resumeAt, entries(), live(workspace)]).toEqual(['complete', undefined, [], []]);
 });
 
 test('a destroy does not use a commit that was never approved', async () => {

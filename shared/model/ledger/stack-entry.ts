@@ -10,8 +10,8 @@ export interface ObservedState extends StateFacts {
   readonly scope: string;
   /** A job has run since and its outcome is unknown, so it may have filled the state. `deleting`: it may also have emptied it, as a destroy does. */
   readonly unsure?: true | 'deleting';
-  /** A destroy found the state without the resources that were recorded. Nothing shows whether they still exist. */
-  readonly lost?: 'emptied' | 'missing';
+  /** A destroy found that the recorded resources had left the state. Nothing shows whether they still exist. */
+  readonly lost?: 'emptied';
 }
 
 /** The inputs that a stack was released with. A destroy uses the same ones. */

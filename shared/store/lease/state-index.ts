@@ -4,6 +4,7 @@
  */
 
 import { together } from '../../async/together.ts';
+import { definedFields } from '../../json/defined-fields.ts';
 import { isPlainMap } from '../../json/json-value.ts';
 import { isDistinctive, shortDigest } from '../../model/iac/state-facts.ts';
 import { type Entry, entryOf } from '../../model/ledger/entry.ts';
@@ -44,6 +45,8 @@ export function stateKeys({ location, lineage, resources = [] }: KnownState, sco
 
 interface Listing {
   readonly stacks: readonly Identity[];
+  /** Names a state that a destroy deleted while other stacks were listed. */
+  readonly deleted?: string;
   readonly writeId?: string;
 }
 
@@ -63,10 +66,13 @@ async function readListing({ table }: Writer, key: Key): Promise<Listing> {
 async function saveListing(
   ports: Writer,
   key: Key,
-  { writeId }: Listing,
+  { writeId, deleted }: Listing,
   stacks: readonly Identity[],
 ): Promise<boolean> {
-  const put = { stacks: stacks.map(({ adapter, account, key: name }) => ({ adapter, account, key: name })) };
+  const put = {
+    stacks: stacks.map(({ adapter, account, key: name }) => ({ adapter, account, key: name })),
+    ...definedFields({ deleted }),
+  };
   return (
     await write(
       ports,
@@ -129,6 +135,30 @@ export async function unlistStack(ports: Writer, keys: readonly Key[], own: Iden
       if (others.length < listing.stacks.length) await saveListing(ports, key, listing, others);
     }),
   );
+}
+
+/** The halves of a split state have one lineage, so the location is part of the name. */
+const nameOf = ({ location, lineage }: KnownState): string => shortDigest([location, lineage]);
+
+/** Tells the other stacks of a state, such as a root's entry from before it moved, that a destroy deleted its workspace. Safe to repeat. */
+export async function noteDeleted(ports: Writer, state: KnownState, scope: string, own: Identity): Promise<void> {
+  if (state.lineage === undefined) return;
+  const deleted = nameOf(state);
+  await together(
+    stateKeys({ ...state, resources: [] }, scope).map(async (key) => {
+      for (;;) {
+        const listing = await readListing(ports, key);
+        const isAlone = listing.stacks.every((one) => identityHash(one) === identityHash(own));
+        if (isAlone || (await saveListing(ports, key, { ...listing, deleted }, listing.stacks))) return;
+      }
+    }),
+  );
+}
+
+/** See {@link noteDeleted}. */
+export async function wasDeleted(ports: Writer, state: KnownState, scope: string): Promise<boolean> {
+  const listings = await together(stateKeys({ ...state, resources: [] }, scope).map((key) => readListing(ports, key)));
+  return listings.some(({ deleted }) => deleted === nameOf(state));
 }
 
 /** Lists the stacks that earlier versions recorded, once per repository. Needs the `repo` index, which line workers cannot read. */
