@@ -1,6 +1,7 @@
+/** Removes a line's stacks: destroys each one, or drops it from the ledger and says why. */
 import type { Problem } from '../../errors/error.ts';
 import type { RunnerReport } from '../../iac/jobs/runner-limits.ts';
-import { savedPlansPrefix, storeEncryptedObject, unwrapObjectKey } from '../../iac/jobs/stored-object.ts';
+import { unwrapObjectKey } from '../../iac/jobs/stored-object.ts';
 import { unownedAddresses } from '../../iac/values/compare-changes.ts';
 import type { Effect } from '../../model/approval/effect.ts';
 import { type StateFacts, stateId } from '../../model/iac/state-facts.ts';
@@ -9,38 +10,29 @@ import type { ToolFailure, ToolOutcome } from '../../model/iac/tool-work.ts';
 import type { Entry, LedgerLine, UndoOutcome } from '../../model/ledger/entry.ts';
 import { type Identity, identityHash } from '../../model/ledger/identity.ts';
 import { knownState, type ObservedState, type StackEntry } from '../../model/ledger/stack-entry.ts';
-import type { JobOutcome, LineResult, RunLine } from '../../model/run/run-line.ts';
+import type { JobOutcome, RunLine } from '../../model/run/run-line.ts';
 import { recordStale } from '../../store/approvals/stale-plans.ts';
 import { type Claim, dropClaim, readClaim } from '../../store/lease/claim.ts';
 import { noteDeleted, type StateHolder, stateKeys, unlistStack } from '../../store/lease/state-index.ts';
 import { readLedgerLine, saveLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { type LedgerContext, previousUndoOutcome } from '../apply/intents.ts';
-import type { Removal } from '../remove/removal.ts';
 import { newestFirst } from '../remove/removal-effects.ts';
 import { emptyResult, planStale } from '../values/job-outcomes.ts';
 import type { RunSecrets } from '../values/run-secrets.ts';
-import { secretInIdentity } from '../values/secret-in-identity.ts';
 import { recordedRevision, withCurrentCredential } from './cluster.ts';
 import { keptTexts } from './cluster-notes.ts';
-import { approvedChanges, savedPlanOf, stackChanges, stackEffects } from './effects.ts';
+import { approvedChanges, savedPlanOf } from './effects.ts';
 import { destroyableAddresses, finalizedEntry, stackOfEntry, unsure, withEarlierJob } from './entry.ts';
 import { exclusionText } from './excluded.ts';
 import { withFormerSecrets } from './former-secrets.ts';
-import {
-  checkStackRunnable,
-  type ResolvedStack,
-  requireToolPorts,
-  type StackCommand,
-  stackRequest,
-  stackSpecOf,
-} from './job.ts';
+import { checkStackRunnable, type ResolvedStack, type StackCommand, stackRequest, stackSpecOf } from './job.ts';
 import { stateSequence } from './judge-state.ts';
 import { findHeir, heirText, judgeDestroy, lossOf, lossText, wasThereBefore } from './keep-state.ts';
 import { failureProblem, lostProblem, wroteNothing } from './problem.ts';
 import { progressNotes } from './progress.ts';
 import { relyingScopes } from './relying-scopes.ts';
 import { stackResult } from './result.ts';
-import { judgedRecord, runForPlan, runUnderLease, stateToJudge, type ToolRunStatus } from './run.ts';
+import { judgedRecord, runUnderLease, stateToJudge, type ToolRunStatus } from './run.ts';
 import { forgetCommand } from './state-problem.ts';
 import { afterLaterJob, awaitsPush, unsavedText } from './unsaved.ts';
 
@@ -203,7 +195,7 @@ async function transferOwnership(job: StackUndoContext, entry: Entry, heir: Stat
   return heir.line === ledger.line ? { ...job, ledger: saved } : job;
 }
 
-const unknownOrigin = 'was never fully applied, and has resources that Lockkeeper may not have created';
+export const unknownOrigin = 'was never fully applied, and has resources that Lockkeeper may not have created';
 
 /** Whether the job refused to destroy because its plan included resources not known to be ours. */
 const hasForeignResources = ({ ports }: StackUndoContext, only: readonly string[], outcome: ToolOutcome): boolean =>
@@ -318,7 +310,7 @@ async function recordFailedDestroy(
   };
 }
 
-function whyNotRemovable(
+export function whyNotRemovable(
   job: Parameters<typeof checkStackRunnable>[0] & Pick<StackUndoContext, 'line'>,
   resolved: ResolvedStack,
   entry: Entry,
@@ -330,7 +322,7 @@ function whyNotRemovable(
 }
 
 /** The files of a destroy are those of the last release, so editing them is not enough. */
-function destroyProblem(
+export function destroyProblem(
   { run, line }: Pick<StackUndoContext, 'run' | 'line'>,
   entry: Entry,
   failure: ToolFailure & Pick<ToolOutcome, 'observed'>,
@@ -382,79 +374,4 @@ async function endRecord(
   const wanted = entry && identityHash(entry);
   const entries = entry ? { entries: ledger.entries.map((one) => (identityHash(one) === wanted ? entry : one)) } : {};
   await saveLedgerLine(ports, scope, lease, run.id, ledger, { ...ended, ...entries });
-}
-
-/** The stack's part of a line's removal plan. */
-export type PlannedRemoval = Pick<Removal, 'effects' | 'changes' | 'left'> & {
-  readonly stack?: NonNullable<LineResult['stack']>;
-};
-
-/**
- * Plans the destruction of a line's newest stack, and saves the plan if the run requires approval. Several stacks in one line are approved one
- * at a time.
- * @returns undefined if there is no stack, or the job's result if planning is unfinished or failed.
- */
-export async function planStackRemoval(
-  job: Omit<StackUndoContext, 'lease' | 'guard' | 'attempt'>,
-  only: (entry: Entry) => boolean,
-): Promise<PlannedRemoval | JobOutcome | undefined> {
-  const { ports, run, line } = job;
-  const [entry] = newestFirst(job.ledger, (one) => isStackEntry(one) && only(one));
-  if (!entry) return undefined;
-  const none = { effects: [], changes: [], left: [] };
-  const claim = await readClaim(ports, entry);
-  if (claim?.scope !== job.scope || claim.line !== job.ledger.line) return none;
-  const keep = (why: string): PlannedRemoval => ({ ...none, left: [`${entry.label} (${why})`] });
-  const users = line.tool ? undefined : await relyingScopes(ports.table, run, claim);
-  if (users) return keep(`still used by ${users}`);
-  const heir = line.tool ? undefined : await findHeir(job, entry, only);
-  if (heir) return keep(heirText(job, heir));
-  const known = withEarlierJob(ports, entry, job.ledger);
-  if (known.createdBy === 'adopted') return keep(wasThereBefore);
-  const resolved = resolveFromEntry(job, entry);
-  const problem = whyNotRemovable(job, resolved, entry);
-  if (problem) return { result: { ...emptyResult, status: 'error', problem } };
-  const request = stackRequest(job, resolved, { do: 'plan', destroys: true, lock: true, drift: false });
-  const ran = await runForPlan(job, line, request);
-  if ('later' in ran) return ran;
-  if (request.ends) return { result: { ...emptyResult, status: 'skipped' } };
-  if ('lost' in ran) return { result: { ...emptyResult, status: 'error', problem: lostProblem(ran) } };
-  const { outcome } = ran;
-  const toolResult = await stackResult(ports, { run: run.id, line: line.spec.id }, resolved, outcome);
-  if (outcome.did === 'failed' && outcome.cause === 'excluded') return keep(exclusionText(outcome));
-  if (outcome.did === 'failed')
-    return {
-      result: { ...emptyResult, status: 'error', problem: destroyProblem(job, entry, outcome, ran), ...toolResult },
-    };
-  if (outcome.did === 'applied')
-    throw new Error(`The tool job for line ${line.spec.id} reported an apply instead of a plan`);
-  const { plan } = outcome;
-  const verdict = outcome.observed && (await judgeDestroy(job, known, outcome.observed));
-  if (verdict)
-    return 'kept' in verdict
-      ? keep(verdict.kept)
-      : { result: { ...emptyResult, status: 'blocked', problem: verdict, ...toolResult } };
-  const ours = destroyableAddresses(known);
-  if (ours && unownedAddresses(ours, plan.changes, ports.redactor.mask).length > 0) return keep(unknownOrigin);
-  const { effects } = stackEffects(resolved.identity, plan);
-  const inName = secretInIdentity(
-    ports,
-    'The name of a resource',
-    plan.changes.map(({ address }) => address),
-  );
-  if (inName) return { result: { ...emptyResult, status: 'error', problem: inName } };
-  const keeps = effects.length > 0 && plan.saved && run.settings.gated;
-  const prefix = `${savedPlansPrefix}${plan.saved?.sha256}/`;
-  const saved =
-    keeps &&
-    (await storeEncryptedObject(
-      requireToolPorts(ports),
-      prefix,
-      ports.ids.fresh(),
-      Buffer.from(plan.saved?.bytes ?? '', 'base64'),
-    ));
-  const stack = { key: resolved.identity.key, ...toolResult.stack, version: plan.version, ...(saved ? { saved } : {}) };
-  const unsaved = plan.changes.length === 0 && !awaitsPush(known) ? unsavedText(known) : undefined;
-  const left = keptTexts(plan.kept).concat(unsaved ?? []);
-  return { effects, changes: stackChanges(resolved.identity.key, plan), left, stack };
 }

@@ -1,0 +1,104 @@
+/** Plans the removal of a stack for approval. */
+import { savedPlansPrefix, storeEncryptedObject } from '../../iac/jobs/stored-object.ts';
+import { unownedAddresses } from '../../iac/values/compare-changes.ts';
+import type { Entry } from '../../model/ledger/entry.ts';
+import type { JobOutcome, LineResult } from '../../model/run/run-line.ts';
+import { readClaim } from '../../store/lease/claim.ts';
+import type { Removal } from '../remove/removal.ts';
+import { newestFirst } from '../remove/removal-effects.ts';
+import { emptyResult } from '../values/job-outcomes.ts';
+import { secretInIdentity } from '../values/secret-in-identity.ts';
+import { keptTexts } from './cluster-notes.ts';
+import { stackChanges, stackEffects } from './effects.ts';
+import { destroyableAddresses, withEarlierJob } from './entry.ts';
+import { exclusionText } from './excluded.ts';
+import { requireToolPorts, stackRequest } from './job.ts';
+import { findHeir, heirText, judgeDestroy, wasThereBefore } from './keep-state.ts';
+import { lostProblem } from './problem.ts';
+import { relyingScopes } from './relying-scopes.ts';
+import { stackResult } from './result.ts';
+import { runForPlan } from './run.ts';
+import {
+  destroyProblem,
+  isStackEntry,
+  resolveFromEntry,
+  type StackUndoContext,
+  unknownOrigin,
+  whyNotRemovable,
+} from './undo.ts';
+import { awaitsPush, unsavedText } from './unsaved.ts';
+
+/** The stack's part of a line's removal plan. */
+export type PlannedRemoval = Pick<Removal, 'effects' | 'changes' | 'left'> & {
+  readonly stack?: NonNullable<LineResult['stack']>;
+};
+
+/**
+ * Plans the destruction of a line's newest stack, and saves the plan if the run requires approval. Several stacks in one line are approved one
+ * at a time.
+ * @returns undefined if there is no stack, or the job's result if planning is unfinished or failed.
+ */
+export async function planStackRemoval(
+  job: Omit<StackUndoContext, 'lease' | 'guard' | 'attempt'>,
+  only: (entry: Entry) => boolean,
+): Promise<PlannedRemoval | JobOutcome | undefined> {
+  const { ports, run, line } = job;
+  const [entry] = newestFirst(job.ledger, (one) => isStackEntry(one) && only(one));
+  if (!entry) return undefined;
+  const none = { effects: [], changes: [], left: [] };
+  const claim = await readClaim(ports, entry);
+  if (claim?.scope !== job.scope || claim.line !== job.ledger.line) return none;
+  const keep = (why: string): PlannedRemoval => ({ ...none, left: [`${entry.label} (${why})`] });
+  const users = line.tool ? undefined : await relyingScopes(ports.table, run, claim);
+  if (users) return keep(`still used by ${users}`);
+  const heir = line.tool ? undefined : await findHeir(job, entry, only);
+  if (heir) return keep(heirText(job, heir));
+  const known = withEarlierJob(ports, entry, job.ledger);
+  if (known.createdBy === 'adopted') return keep(wasThereBefore);
+  const resolved = resolveFromEntry(job, entry);
+  const problem = whyNotRemovable(job, resolved, entry);
+  if (problem) return { result: { ...emptyResult, status: 'error', problem } };
+  const request = stackRequest(job, resolved, { do: 'plan', destroys: true, lock: true, drift: false });
+  const ran = await runForPlan(job, line, request);
+  if ('later' in ran) return ran;
+  if (request.ends) return { result: { ...emptyResult, status: 'skipped' } };
+  if ('lost' in ran) return { result: { ...emptyResult, status: 'error', problem: lostProblem(ran) } };
+  const { outcome } = ran;
+  const toolResult = await stackResult(ports, { run: run.id, line: line.spec.id }, resolved, outcome);
+  if (outcome.did === 'failed' && outcome.cause === 'excluded') return keep(exclusionText(outcome));
+  if (outcome.did === 'failed')
+    return {
+      result: { ...emptyResult, status: 'error', problem: destroyProblem(job, entry, outcome, ran), ...toolResult },
+    };
+  if (outcome.did === 'applied')
+    throw new Error(`The tool job for line ${line.spec.id} reported an apply instead of a plan`);
+  const { plan } = outcome;
+  const verdict = outcome.observed && (await judgeDestroy(job, known, outcome.observed));
+  if (verdict)
+    return 'kept' in verdict
+      ? keep(verdict.kept)
+      : { result: { ...emptyResult, status: 'blocked', problem: verdict, ...toolResult } };
+  const ours = destroyableAddresses(known);
+  if (ours && unownedAddresses(ours, plan.changes, ports.redactor.mask).length > 0) return keep(unknownOrigin);
+  const { effects } = stackEffects(resolved.identity, plan);
+  const inName = secretInIdentity(
+    ports,
+    'The name of a resource',
+    plan.changes.map(({ address }) => address),
+  );
+  if (inName) return { result: { ...emptyResult, status: 'error', problem: inName } };
+  const keeps = effects.length > 0 && plan.saved && run.settings.gated;
+  const prefix = `${savedPlansPrefix}${plan.saved?.sha256}/`;
+  const saved =
+    keeps &&
+    (await storeEncryptedObject(
+      requireToolPorts(ports),
+      prefix,
+      ports.ids.fresh(),
+      Buffer.from(plan.saved?.bytes ?? '', 'base64'),
+    ));
+  const stack = { key: resolved.identity.key, ...toolResult.stack, version: plan.version, ...(saved ? { saved } : {}) };
+  const unsaved = plan.changes.length === 0 && !awaitsPush(known) ? unsavedText(known) : undefined;
+  const left = keptTexts(plan.kept).concat(unsaved ?? []);
+  return { effects, changes: stackChanges(resolved.identity.key, plan), left, stack };
+}
