@@ -15,9 +15,10 @@ import { completeAllTasks, completeObsoleteTasks } from '../lifecycle/control/ta
 import { advanceStage } from '../lifecycle/promotion/advance.ts';
 import { isIdle } from '../model/phase/phase.ts';
 import type { Run } from '../model/run/run.ts';
-import { damagedRunHint, isDamagedRun, parseRun } from '../model/run/run-codec.ts';
+import { damagedRunHint, isDamagedRun, parseRun, runIdOfItem } from '../model/run/run-codec.ts';
 import { present } from '../ports/condition.ts';
-import { ResponseLost } from '../ports/table.ts';
+import { type Item, ResponseLost } from '../ports/table.ts';
+import { publishDamagedRun } from '../reporting/publish/damaged-run.ts';
 import { outboxStep } from '../reporting/publish/outbox-step.ts';
 import type { Ports } from '../runtime/ports.ts';
 import { LedgerConflict } from '../store/ledger/ledger-line.ts';
@@ -56,7 +57,7 @@ export async function controlStep(ports: Ports, message: ControlMessage): Promis
     if (item['kind'] === 'intake') return await processInboundEvent(ports, item);
     if (isStageItem(item)) return await advanceStage(ports, stageTargetOf(item));
     if (item['item'] !== 'run') return;
-    if (isDamagedRun(item)) return await setAside(ports, message.run, parseTask(message));
+    if (isDamagedRun(item)) return await setAside(ports, item, parseTask(message));
     const run = parseRun(item);
     // A new message has no deliveries that count towards a dead letter (P2).
     if (isBusyWaiting(ports, run)) return await ports.queues.control(message, claimPollSeconds);
@@ -83,13 +84,14 @@ export async function controlStep(ports: Ports, message: ControlMessage): Promis
   }
 }
 
-/** No retry can heal a damaged run. It is reported, and taken out of the index that the sweep reads. */
-async function setAside(ports: Ports, id: string, task: StateMachineTask | undefined): Promise<void> {
+/** No retry can heal a damaged run. It is reported on its check and card, and then taken out of the index that the sweep reads. */
+async function setAside(ports: Ports, item: Item, task: StateMachineTask | undefined): Promise<void> {
+  const id = runIdOfItem(item);
   const key = runKey(id);
   const why = `Item ${key.pk} ${key.sk} is damaged. ${damagedRunHint}`;
   ports.log.error('a damaged run was set aside', { run: id, code: 'RECEIPT_CORRUPT', why });
   if (task) await ports.machine.succeed(task.token, { next: 'done' });
-  await write(ports, key, { remove: ['since'] }, present);
+  if (await publishDamagedRun(ports, item)) await write(ports, key, { remove: ['since'] }, present);
 }
 
 function parseTask(message: Extract<ControlMessage, { run: string }>): StateMachineTask | undefined {

@@ -1,6 +1,7 @@
+import { controlFormat } from '../../../events/control-format.ts';
 import { type SlackClick, slackClick } from '../../../events/slack-click.ts';
 import { whyIgnored } from '../../approvals/evaluate-request.ts';
-import { type Problem, problemOf } from '../../errors/error.ts';
+import { hasCode, type Problem, problemOf } from '../../errors/error.ts';
 import { slackClickCodec } from '../../model/event/codec.ts';
 import { hasRequest, type Run } from '../../model/run/run.ts';
 import { loginForSlackMember } from '../../policy/policy.ts';
@@ -36,8 +37,10 @@ export async function clickStep(ports: Ports, id: string): Promise<void> {
 }
 
 async function handle(ports: Ports, chat: Chat, click: SlackClick): Promise<void> {
-  const run = await readRun(ports.table, click.approvalRequest.run);
-  const refusal = await decide(ports, chat, click, run);
+  const refusal = await readRun(ports.table, click.approvalRequest.run).then(
+    (run) => decide(ports, chat, click, run),
+    (error: unknown) => refuseDamaged(ports, click, error),
+  );
   if (refusal)
     ports.log.info('refused a Slack click', { delivery: click.id, run: click.approvalRequest.run, code: refusal.code });
   const text = refusal
@@ -80,6 +83,17 @@ async function decide(ports: Ports, chat: Chat, click: SlackClick, run: Run | un
     { verdict: click.verdict, person, eventId: click.id, at: click.receivedAt },
   );
   return 'code' in current ? current : whyIgnored(ports, run, current);
+}
+
+/** Also wakes the run, whose step closes the card. */
+async function refuseDamaged(
+  ports: Ports,
+  { approvalRequest, repository }: SlackClick,
+  error: unknown,
+): Promise<Problem> {
+  if (!hasCode(error, 'RECEIPT_CORRUPT')) throw error;
+  await ports.queues.control({ format: controlFormat.wake, run: approvalRequest.run, group: repository.id }, 0);
+  return problemOf(error);
 }
 
 /** Also wakes the run, which may not have noticed the expiry yet. */

@@ -1,9 +1,10 @@
+import type { Problem } from '../../errors/error.ts';
 import { type CommandContext, completeCommand } from '../../model/run/complete-commands.ts';
 import { isWithheld } from '../../model/run/preview-state.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import { hasSeparateCheck, isReadOnly, type RunKind } from '../../model/run/run-kind.ts';
 import type { CheckAction, CheckConclusion } from '../../ports/code-host.ts';
-import { asciiJson, code, jsonBlock, plain, prose } from '../text/escape.ts';
+import { asciiJson, code, jsonBlock, message, plain, prose } from '../text/escape.ts';
 import { count } from '../text/labels.ts';
 import { manualStepsSection } from '../text/manual-steps.ts';
 import { isUnapproved, outcomeOf, waitsForManualStep } from '../text/outcome.ts';
@@ -137,6 +138,14 @@ export function renderQueued(
     summary: `Run ${code(ahead.id, 40)}${of} is still in progress. Run ${code(run.id, 40)} of commit ${code(run.commit.slice(0, 7))} starts by itself afterwards.`,
   };
 }
+
+/** Ends the check of a run that has no report, because its own item is damaged. */
+export const renderDamagedRun = (problem: Problem): Omit<Check, 'name'> => ({
+  title: 'Stopped, the run is damaged',
+  summary: `❌ ${code(problem.code)} ${message(problem.message)} **Next:** ${message(problem.hint ?? '')}`,
+  text: 'Lockkeeper cannot tell which lines were applied. The next run reads that from the ledger.',
+  conclusion: 'failure',
+});
 
 export interface StillManaged {
   readonly plan: { readonly name: string; readonly path: string };

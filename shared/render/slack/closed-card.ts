@@ -70,6 +70,12 @@ export function invalidPolicyCard(
   };
 }
 
+/** Replaces the card of a run that has no report, because its own item is damaged. */
+export const damagedRunCard = (id: string, problem: Problem): ChatMessage => ({
+  text: 'Stopped, the run is damaged.',
+  blocks: [section('❌ *Stopped, the run is damaged*', id), ...problemSections([problemText(problem)])],
+});
+
 /** Replaces a duplicate card that was posted when Slack's response was lost. */
 export const duplicateCard = (id: string): ChatMessage => ({
   text: 'This message is no longer updated.',

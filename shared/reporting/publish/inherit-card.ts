@@ -6,6 +6,7 @@ import { absent, all, lacks, present } from '../../ports/condition.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { cardPurpose, pendingPost, readPosted } from '../../store/runs/post-once.ts';
 import { readIntactRun } from '../../store/runs/run-store.ts';
+import { isText } from '../../table/damaged.ts';
 import { chatKey } from '../../table/keys.ts';
 import { write } from '../../table/write.ts';
 import { readPublishedIds } from './published.ts';
@@ -20,7 +21,7 @@ export async function inheritCard(
 ): Promise<void> {
   if (!ports.chat || !run.settings.slack || (await readPosted(ports, run, cardPurpose))) return;
   const older = (await readPublishedIds(ports, run)).card?.run;
-  if (older === undefined || older === run.id) return;
+  if (!isText(older) || older === run.id) return;
   const [from, card] = [await readIntactRun(ports.table, older), await readPosted(ports, { id: older }, cardPurpose)];
   // A slow older run must not take a newer run's card, which would remove its buttons.
   if (!from || from.request.startedAt > run.request.startedAt) return;

@@ -67,6 +67,31 @@ export async function forgetSentChecks(
     await write(ports, { pk, sk }, { set: {}, remove: ['sent'] }, present);
 }
 
+/** The checks of a commit that this run wrote last. */
+export async function readChecksOf(
+  { table }: Pick<OutboxPorts, 'table'>,
+  repository: string,
+  commit: string,
+  run: string,
+): Promise<CheckItem[]> {
+  const { pk, prefix } = commitChecks(repository, commit);
+  return ((await table.query(pk, prefix)) as unknown as CheckItem[]).filter(({ origin }) => origin?.run === run);
+}
+
+/** Completes a stored check, unless another run has written it since. Its origin stays, so its own run can still replace the result. */
+export async function replaceCheck(
+  ports: OutboxPorts,
+  { pk, sk, repository, check: { name, commit, externalId }, origin }: CheckItem,
+  result: Omit<CheckResult, 'name'>,
+): Promise<void> {
+  const check = completedCheck({ ...result, name }, commit, externalId);
+  const requestFor = async (known: CheckItem | undefined) =>
+    known?.origin?.run !== origin?.run || isShown(known, hashOf(check))
+      ? undefined
+      : { type: 'check' as const, repository, check };
+  await submit<CheckItem>(ports, { pk, sk }, requestFor, (item) => sendCheck(ports, item));
+}
+
 /** Repeats a write. GitHub counts the check run that was created last, so none is created behind a later result of another owner. */
 export async function resendCheck(ports: OutboxPorts, item: CheckItem): Promise<Partial<CheckItem>> {
   if (!(await isHidden(ports, item))) return sendCheck(ports, item);

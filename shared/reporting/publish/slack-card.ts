@@ -16,9 +16,10 @@ import { queueStep } from '../../store/runs/phase.ts';
 import {
   blockIdOf,
   cardPurpose,
+  findPost,
   type PostedMessage,
+  postedOf,
   postOnce,
-  postWindow,
   readPosted,
 } from '../../store/runs/post-once.ts';
 import { readCurrentReport } from '../../store/runs/reports.ts';
@@ -111,7 +112,7 @@ export async function refreshClickedCard(ports: Ports, run: Run, clicked: ChatMe
   const { chat } = ports;
   const known = await readPosted(ports, run, cardPurpose);
   if (!chat || !known) return;
-  if (known.channel === clicked.channel && known.ts === clicked.ts) {
+  if (known.damaged || (known.channel === clicked.channel && known.ts === clicked.ts)) {
     // mutation-point: slack.repair-card
     if (known.passedTo !== undefined) await refreshNewOwnersCard(ports, known);
     return hasEnded(run) ? repairCard(ports, run) : undefined;
@@ -183,9 +184,9 @@ async function recordCardContent(
   const key = chatKey(run.id, cardPurpose);
   // mutation-point: slack.card-owner
   const noted = await write(ports, key, change, all(present, lacks('passedTo')));
-  if (noted.won || noted.found === undefined) return;
-  if (await findNewOwner(ports, noted.found as unknown as PostedMessage))
-    return refreshNewOwnersCard(ports, noted.found as unknown as PostedMessage);
+  const found = noted.won ? undefined : postedOf(noted.found);
+  if (!found) return;
+  if (await findNewOwner(ports, found)) return refreshNewOwnersCard(ports, found);
   await write(ports, key, change, present);
 }
 
@@ -219,11 +220,12 @@ async function editOrScheduleRetry(
   }
 }
 
-/** Searches the channel if the response to the original post was lost. */
-const locateCard = async (ports: Pick<Ports, 'timing'>, chat: Chat, run: Run, known: PostedMessage) =>
-  known.ts === undefined
-    ? chat.find(known.channel, blockIdOf(run, cardPurpose), postWindow(ports, known))
-    : { channel: known.channel, ts: known.ts };
+/** A card is in the channel for the run's approvals, or else in the one for failed releases. */
+async function locateCard(ports: BasePorts & Pick<Ports, 'codeHost'>, chat: Chat, run: Run, known: PostedMessage) {
+  const channel =
+    known.channel ?? run.settings.slack?.channel ?? (await failureChannel(ports, run.repository, run.environment));
+  return channel === undefined ? undefined : findPost(ports, chat, run, cardPurpose, known, channel);
+}
 
 async function loadCardFacts(ports: Pick<Ports, 'codeHost' | 'table'>, run: Run): Promise<CardContext> {
   const checkUrl = await checkUrlOf(ports, run);

@@ -4,6 +4,7 @@ import type { Run } from '../../model/run/run.ts';
 import { always } from '../../ports/condition.ts';
 import type { BasePorts } from '../../runtime/ports.ts';
 import { runTtl } from '../../store/runs/run-log.ts';
+import { isText } from '../../table/damaged.ts';
 import { chatKey } from '../../table/keys.ts';
 import { write } from '../../table/write.ts';
 
@@ -22,7 +23,8 @@ export async function readSlackFailure(
   run: Run,
   report: RunReport,
 ): Promise<string | undefined> {
-  return mayHaveCard(run, report) ? ((await table.get(keyOf(run)))?.['why'] as string | undefined) : undefined;
+  const item = mayHaveCard(run, report) ? await table.get(keyOf(run)) : undefined;
+  return item && (isText(item['why']) ? item['why'] : `The reason is unknown: item ${item.pk} ${item.sk} is damaged.`);
 }
 
 /** Records a masked reason, or that the card is up to date. Only the first reason is kept, because the check is rewritten for each change. */

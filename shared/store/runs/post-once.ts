@@ -1,14 +1,18 @@
+import { definedFields } from '../../json/defined-fields.ts';
+import { number, record, text } from '../../json/shape.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { Chat, ChatMessage, ChatMessageRef, TimeRange } from '../../ports/chat.ts';
 import { absent, present } from '../../ports/condition.ts';
 import type { Item } from '../../ports/table.ts';
 import type { Ports } from '../../runtime/ports.ts';
+import { isText, unchangedSince } from '../../table/damaged.ts';
 import { chatKey } from '../../table/keys.ts';
 import { write } from '../../table/write.ts';
 import { runTtl } from './run-log.ts';
 
 /** The item `RUN#<id>` / `CHAT#<purpose>`. Without `ts`, the outcome of the post is unknown. */
-export interface PostedMessage {
+interface RecordedPost {
+  readonly damaged?: undefined;
   readonly channel: string;
   readonly ts?: string;
   /** Start of the last post attempt, epoch ms. */
@@ -21,6 +25,16 @@ export interface PostedMessage {
   readonly passedTo?: string;
 }
 
+/** A damaged item counts as a post with an unknown outcome, made at any time. {@link findPost} replaces it. */
+interface DamagedPost extends Partial<Pick<RecordedPost, 'channel' | 'passedTo'>> {
+  readonly damaged: Item;
+  readonly ts?: undefined;
+  readonly shown?: undefined;
+  readonly tries?: undefined;
+}
+
+export type PostedMessage = RecordedPost | DamagedPost;
+
 /** The block id used to find a message after a lost response. */
 export const blockIdOf = (run: Pick<Run, 'id'>, purpose: string): string => `lockkeeper:${run.id}:${purpose}`;
 
@@ -32,7 +46,16 @@ export async function readPosted(
   return postedOf(await ports.table.get(chatKey(run.id, purpose)));
 }
 
-const postedOf = (item: Item | undefined): PostedMessage | undefined => item as unknown as PostedMessage | undefined;
+const isRecordedPost = record(
+  { channel: isText, at: number },
+  { ts: isText, shown: text, tries: number, passedTo: isText },
+);
+
+export function postedOf(item: Item | undefined): PostedMessage | undefined {
+  if (!item || isRecordedPost(item)) return item as unknown as RecordedPost | undefined;
+  const { channel, passedTo } = item;
+  return { damaged: item, ...(isText(channel) && { channel }), ...(isText(passedTo) && { passedTo }) };
+}
 
 /** A run has one card for all its approval requests. */
 export const cardPurpose = 'card';
@@ -45,10 +68,33 @@ export const pendingPost = (ports: Pick<Ports, 'clock'>, run: Pick<Run, 'id'>, c
 const slackClockSkewMs = 60_000;
 
 /** The period in which a post attempt can have reached Slack. Limits the search in busy channels. */
-export const postWindow = ({ timing }: Pick<Ports, 'timing'>, { at }: Pick<PostedMessage, 'at'>): TimeRange => ({
-  since: at - slackClockSkewMs,
-  until: at + timing.functionTimeout + slackClockSkewMs,
-});
+const postWindow = ({ timing, clock }: Pick<Ports, 'timing' | 'clock'>, known: PostedMessage): TimeRange =>
+  known.damaged
+    ? { since: 0, until: clock.now() + slackClockSkewMs }
+    : { since: known.at - slackClockSkewMs, until: known.at + timing.functionTimeout + slackClockSkewMs };
+
+/**
+ * Locates a recorded post, by a search if the response to it was lost or its item is damaged.
+ * @param channel where to search if the item names none.
+ */
+export async function findPost(
+  ports: Pick<Ports, 'table' | 'clock' | 'ids' | 'timing'>,
+  chat: Chat,
+  run: Pick<Run, 'id'>,
+  purpose: string,
+  known: PostedMessage,
+  channel: string,
+  thread?: string,
+): Promise<ChatMessageRef | undefined> {
+  if (known.ts !== undefined) return { channel: known.channel, ts: known.ts };
+  const where = known.channel ?? channel;
+  const place = await chat.find(where, blockIdOf(run, purpose), postWindow(ports, known), thread);
+  if (known.damaged) {
+    const put = { ...pendingPost(ports, run, where), ...definedFields({ ts: place?.ts, passedTo: known.passedTo }) };
+    await write(ports, chatKey(run.id, purpose), { put }, unchangedSince(known.damaged));
+  }
+  return place;
+}
 
 /**
  * Posts a message once. Slack has no idempotency key, so the attempt is recorded first, and after a crash or lost response the channel is
@@ -68,7 +114,7 @@ export async function postOnce(
   const known = postedOf(await ports.table.get(key));
   const begun = known ?? postedOf(await begin());
   if (begun?.ts !== undefined) return { channel: begun.channel, ts: begun.ts };
-  const lost = begun && (await chat.find(begun.channel, blockIdOf(run, purpose), postWindow(ports, begun), thread));
+  const lost = begun && (await findPost(ports, chat, run, purpose, begun, channel, thread));
   if (begun && !lost) await write(ports, key, { set: { at: ports.clock.now() } }, present);
   const place = lost ?? (await chat.post(begun?.channel ?? channel, message, thread));
   await write(ports, key, { set: { channel: place.channel, ts: place.ts } }, present);
