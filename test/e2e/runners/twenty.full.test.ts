@@ -38,10 +38,11 @@ test('20 pull requests at once, with killed runners and a crashed server, leak, 
     expect(await ended).toMatchObject({ exit: null });
   }
 
-  async function withFaults(line: string, moments: readonly ((on: string) => boolean)[]): Promise<void> {
+  /** @param moments when to kill each runner. It must have a write to Vercel ahead, or it could finish first. */
+  async function withFaults(line: string, moments: Record<string, (on: string) => boolean>): Promise<void> {
     const written = sim.writes().length;
     sim.control.rule({ provider: 'vercel', hang: true, times: 1_000 });
-    const kills = killed.map((on, index) => kill(start(line, { on }), () => moments[index]?.(on) ?? true));
+    const kills = Object.entries(moments).map(([on, isDue]) => kill(start(line, { on }), () => isDue(on)));
     const outcomes = runAll(line, others);
     await expect.poll(() => sim.writes().length).toBeGreaterThan(written + 8);
     await server().stop('immediate');
@@ -55,7 +56,7 @@ test('20 pull requests at once, with killed runners and a crashed server, leak, 
   const hangs = (method: string, count: number) => (): boolean =>
     sim.requests({ provider: 'vercel' }).filter((request) => request.method === method).length >= count;
   const has = (name: string) => (on: string) => live().includes(`${name}preview-${on}`);
-  await withFaults('apply', [has('test-'), has('app.'), hangs('POST', 1)]);
+  await withFaults('apply', { 'pr-1': has('test-'), 'pr-2': has('app.'), 'pr-3': hangs('POST', 1) });
   // The first killed runner is followed by a close, and every other job by another push.
   const [closed, ...open] = branches as [string, ...string[]];
   for (const on of open) push(on, { 'README.md': on });
@@ -66,7 +67,7 @@ test('20 pull requests at once, with killed runners and a crashed server, leak, 
   const creates = sim.writes().filter(({ method, path }) => method === 'POST' && path.endsWith('/branches'));
   expect(creates.filter(({ status = 0 }) => status < 300)).toHaveLength(20);
 
-  await withFaults('destroy', [() => true, hangs('DELETE', 2), hangs('DELETE', 2)]);
+  await withFaults('destroy', { 'pr-2': hangs('DELETE', 2), 'pr-3': hangs('DELETE', 2) });
   const unfinished = branches.filter((on) => killed.includes(on) || live().includes(`test-preview-${on}`));
   const openRuns = (await items()).filter(({ status }) => status === 'open').map(({ scope }) => String(scope));
   expect(new Set(await runAll('destroy', [...new Set([...unfinished, ...openRuns])]))).toEqual(new Set(['complete']));
