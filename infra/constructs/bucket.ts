@@ -10,12 +10,14 @@ import { objectLifetimes } from '../../shared/ports/object-lifetimes.ts';
 export const foldersRead = ['receipts', 'runs', 'plans', 'tools/apply', 'tools/plan', 'teardown'] as const;
 export const foldersInUse = [...foldersRead, 'drift', 'sources', 'unsaved-state'] as const;
 
+const toolFolders = ['tools', 'plans/saved', 'runs/details'] as const;
+
 /**
- * Key prefixes the line worker reads: tool job mailboxes, saved plans and the lists of wide stacks. It writes tool
- * output (`words`) but never reads it.
+ * Key prefixes the line worker reads: tool job mailboxes, saved plans, the lists of wide stacks, and the files that name
+ * a `destroy` command's target. It writes tool output (`words`) but never reads it.
  */
-export const lineFoldersRead = ['tools', 'plans/saved', 'runs/details'] as const;
-export const lineFoldersInUse = [...lineFoldersRead, 'words', 'unsaved-state'] as const;
+export const lineFoldersRead = [...toolFolders, 'teardown'] as const;
+export const lineFoldersWritten = [...toolFolders, 'words', 'unsaved-state'] as const;
 
 /**
  * Versioned bucket for receipts, plan documents, drift reports, run logs and tool job files. Retained when the CloudFormation stack is

@@ -250,6 +250,7 @@ function worker(scope: Construct, props: FunctionsProps): EntryFunction {
     },
     permissions: [
       useItems(table.table),
+      queryIndex(table.table, 'repo'),
       consume(queues.lines),
       send(queues.control, queues.lines),
       readSecrets(secrets.fingerprintKey, secrets.sealingKey),

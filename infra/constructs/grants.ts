@@ -4,7 +4,7 @@ import { PolicyStatement } from 'aws-cdk-lib/aws-iam';
 import type { Bucket } from 'aws-cdk-lib/aws-s3';
 import type { CfnSecret } from 'aws-cdk-lib/aws-secretsmanager';
 import type { IQueue } from 'aws-cdk-lib/aws-sqs';
-import { foldersInUse, foldersRead, lineFoldersInUse, lineFoldersRead } from './bucket.ts';
+import { foldersInUse, foldersRead, lineFoldersRead, lineFoldersWritten } from './bucket.ts';
 import { type LockkeeperToolProjects, stackRoles } from './tool-projects.ts';
 
 /** Permissions are listed explicitly because CDK's built-in grants allow more than is needed. */
@@ -73,7 +73,7 @@ export const readParameters = (...arns: string[]): PolicyStatement => allow(['ss
 /** Access to tool job mailboxes, saved plans and tool output. Without ListBucket, S3 returns 403 for a missing key. */
 export const useToolObjects = (bucket: Bucket): PolicyStatement[] => [
   allow(['s3:GetObject'], ...lineFoldersRead.map((folder) => bucket.arnForObjects(`${folder}/*`))),
-  allow(['s3:PutObject'], ...lineFoldersInUse.map((folder) => bucket.arnForObjects(`${folder}/*`))),
+  allow(['s3:PutObject'], ...lineFoldersWritten.map((folder) => bucket.arnForObjects(`${folder}/*`))),
   allow(['s3:ListBucket'], bucket.bucketArn),
 ];
 

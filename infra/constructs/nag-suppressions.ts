@@ -1,7 +1,7 @@
 import { Stack, Validations } from 'aws-cdk-lib';
 import type { CfnBucket } from 'aws-cdk-lib/aws-s3';
 import type { IConstruct } from 'constructs';
-import { foldersInUse, type LockkeeperBucket, lineFoldersInUse } from './bucket.ts';
+import { foldersInUse, type LockkeeperBucket, lineFoldersRead, lineFoldersWritten } from './bucket.ts';
 import { storedPolicies } from './grants.ts';
 import { stackRoles } from './tool-projects.ts';
 
@@ -33,7 +33,7 @@ export function acknowledgeControllerWildcards(
 
 export function acknowledgeWorkerWildcards(role: IConstruct, { bucket }: LockkeeperBucket): void {
   const logicalId = Stack.of(role).getLogicalId(bucket.node.defaultChild as CfnBucket);
-  for (const folder of lineFoldersInUse) {
+  for (const folder of new Set([...lineFoldersRead, ...lineFoldersWritten])) {
     Validations.of(role).acknowledge({
       id: `AwsSolutions-IAM5[Resource::<${logicalId}.Arn>/${folder}/*]`,
       reason: `Keys in ${folder}/ contain tokens, digests and run ids, which are only known at run time. The worker can write objects and read those of tool jobs, but cannot delete any.`,

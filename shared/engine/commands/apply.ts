@@ -21,6 +21,7 @@ import { isUnselectedLine, unselectedResult } from '../inspect/dashboard-selecti
 import { givenOutputs } from '../inspect/effects.ts';
 import { blockedBy, emptyResult } from '../values/job-outcomes.ts';
 import { dueCommand, runEffect, unchangedCommand } from './change.ts';
+import { removalAhead } from './crossing.ts';
 import { commandOf, finishRename, saveCommand, withCommand } from './entry.ts';
 import { type CommandEvaluation, evaluateCommand } from './evaluate.ts';
 import type { CommandContext } from './inputs.ts';
@@ -146,6 +147,7 @@ function simulate(job: CommandApplyContext, evaluation: CommandEvaluation, entry
 async function follow(job: CommandApplyContext, evaluation: CommandEvaluation, begun?: Entry): Promise<JobOutcome> {
   const { run, params } = job;
   const { path, setup, run: text, repeatable } = evaluation.command;
+  const entry = begun ?? commandOf(job.ledger);
   const ended = await runCommand(
     { ...job, ...(begun && { entries: withCommand(job.ledger, begun) }) },
     {
@@ -157,6 +159,7 @@ async function follow(job: CommandApplyContext, evaluation: CommandEvaluation, b
       repeatable,
       variables: Object.fromEntries(variablesOf(params).map((one) => [one.path, one.value])),
       outputs: outputsOf(job),
+      obstacle: entry && (() => removalAhead(job, entry)),
     },
   );
   return 'later' in ended ? ended : finish(job, evaluation, commandOf(job.ledger), ended);

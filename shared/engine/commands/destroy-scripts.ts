@@ -6,8 +6,7 @@ import { resolvePath, type SourceTree, sourceTree } from '../../iac/checkout/tre
 import type { EncryptedArtifact } from '../../model/iac/encrypted-artifact.ts';
 import type { DestroyCommand } from '../../model/ledger/command-entry.ts';
 import type { Teardown } from '../../model/ledger/teardown.ts';
-import type { Ports } from '../../runtime/ports.ts';
-import { readKeptCheckout } from './kept-checkout.ts';
+import { type CheckoutPorts, readKeptCheckout } from './kept-checkout.ts';
 
 /** The text of each file, by the word that names it. */
 export type Scripts = ReadonlyMap<string, string>;
@@ -18,7 +17,7 @@ const [maxScripts, maxScriptBytes] = [20, 64 * 1024];
 export const textOf = ({ text }: Pick<DestroyCommand, 'text'>): string => [text].flat().join(' ');
 
 /** Finds none if the checkout is gone. Keeps one checkout open, since a function's memory is limited. */
-export function scriptReader(ports: Pick<Ports, 'objects' | 'keys'>): ScriptReader {
+export function scriptReader(ports: CheckoutPorts): ScriptReader {
   let open: { readonly object: string; readonly tree: SourceTree | undefined } | undefined;
   return async ({ checkout, destroy }) => {
     if (!checkout) return new Map();
@@ -27,10 +26,7 @@ export function scriptReader(ports: Pick<Ports, 'objects' | 'keys'>): ScriptRead
   };
 }
 
-async function readTree(
-  ports: Pick<Ports, 'objects' | 'keys'>,
-  checkout: EncryptedArtifact,
-): Promise<SourceTree | undefined> {
+async function readTree(ports: CheckoutPorts, checkout: EncryptedArtifact): Promise<SourceTree | undefined> {
   const archive = await readKeptCheckout(ports, checkout);
   return archive && sourceTree(openCheckout(archive));
 }

@@ -14,6 +14,7 @@ import type { StackUndoContext } from '../stacks/undo.ts';
 import { unresolvedSecret } from '../values/check-inputs.ts';
 import { emptyResult } from '../values/job-outcomes.ts';
 import { recheckSources } from '../values/production-outputs.ts';
+import { lateUser } from './crossing.ts';
 import { commandOf, saveCommand, withCommand } from './entry.ts';
 import { type EndedCommand, runCommand, stopEarlierJob } from './job.ts';
 import { findResourceUser, notRunNote } from './remaining-user.ts';
@@ -91,6 +92,7 @@ async function runTeardown(job: DestroyJob, due: Due): Promise<Destroyed> {
       variables: variables.values,
       outputs: {},
       repeatable: true,
+      obstacle: () => lateUser(job, { ...entry, command }),
     },
   );
   if ('later' in ended) return ended;

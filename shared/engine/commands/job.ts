@@ -33,6 +33,7 @@ export interface CommandRequest {
   readonly variables: CommandValues;
   readonly outputs: CommandWork['outputs'];
   readonly repeatable: boolean;
+  readonly obstacle: StackRequest['obstacle'];
 }
 
 export interface EndedCommand {
@@ -72,6 +73,7 @@ export async function runCommand(
     ends: isCancelled(job.run),
     approved: true,
     repeatable: request.repeatable,
+    obstacle: request.obstacle,
   };
   try {
     const ran = await runUnderLease(job, job, asked);

@@ -5,9 +5,13 @@ import { sha256 } from '../../json/sha256.ts';
 import type { EncryptedArtifact } from '../../model/iac/encrypted-artifact.ts';
 import type { Ports } from '../../runtime/ports.ts';
 
+export interface CheckoutPorts extends Pick<Ports, 'keys'> {
+  readonly objects: Pick<Ports['objects'], 'get'>;
+}
+
 /** The archive that a teardown keeps. Undefined if it has expired or is damaged, or its key is lost. */
 export async function readKeptCheckout(
-  { objects, keys }: Pick<Ports, 'objects' | 'keys'>,
+  { objects, keys }: CheckoutPorts,
   checkout: EncryptedArtifact,
 ): Promise<Uint8Array | undefined> {
   try {

@@ -34,9 +34,15 @@ export async function noteLockWait(
   await save(job, line, { holder, token: attempt.token, attemptMs: ports.clock.now() - attempt.started });
 }
 
+/** Records why a job is not started yet. */
+export async function noteHeldBack(job: StackContext, line: Waiting, holder: string): Promise<void> {
+  if (line.lockWait?.holder !== holder) await save(job, line, { holder });
+}
+
 /** A job does not report that it got the lock. One that runs much longer than it took to be refused has it. */
 export async function endLockWaitIfRunning(job: StackContext, line: Waiting, attempt: ToolRecord): Promise<void> {
-  if (job.ports.clock.now() - attempt.started > 2 * (line.lockWait?.attemptMs ?? 0) + 10_000)
+  const refusedAfter = line.lockWait?.attemptMs;
+  if (refusedAfter === undefined || job.ports.clock.now() - attempt.started > 2 * refusedAfter + 10_000)
     await endLockWait(job, line);
 }
 

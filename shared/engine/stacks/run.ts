@@ -20,7 +20,7 @@ import { write } from '../../table/write.ts';
 import { secondsUntil } from '../../time/timestamps.ts';
 import { applyAhead } from './apply-ahead.ts';
 import { requireToolPorts, type StackContext, type StackRequest } from './job.ts';
-import { endLockWait, endLockWaitIfRunning, noteLockWait } from './lock-wait.ts';
+import { endLockWait, endLockWaitIfRunning, noteHeldBack, noteLockWait } from './lock-wait.ts';
 
 /** Either the seconds until the next poll (`later`), or the outcome of the last job. */
 export type ToolRunStatus =
@@ -132,6 +132,10 @@ async function advanceWithRetries(
   if (early > 0) return { later: early };
   const tools = requireToolPorts(job.ports);
   const { refusal, ...ran } = await advanceToolJob(tools, place, { ...request, result: stackResult });
+  if ('later' in ran && ran.heldBy) {
+    if (!ran.heldBy.permanent) await noteHeldBack(job, line, ran.heldBy.message);
+    return { later: ran.later };
+  }
   if (refusal && 'later' in ran)
     await logEvent(job.ports, job.run, 'build refused', {
       detail: job.ports.redactor.mask(`${line.spec.id}: ${refusal.message}`),

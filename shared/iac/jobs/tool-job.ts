@@ -31,6 +31,8 @@ export interface ToolRequest<R = JobResult> {
   readonly result: z.ZodType<R>;
   /** The run was cancelled: start no job, and stop a running one. */
   readonly ends?: boolean;
+  /** Asked after the record is saved and before each start, so that a job which looks for this record cannot miss it. */
+  readonly obstacle?: (() => Promise<StartRefusal | undefined>) | undefined;
 }
 
 /** Stores a job's record: on the ledger line for an apply, or on the run line for a plan. */
@@ -55,9 +57,12 @@ export interface AdvanceJobPorts extends ToolJobPorts {
   readonly timing: { readonly leaseTtl: number };
 }
 
-/** Either the seconds until the next poll (`later`) or the job's result. `record` is absent if no job was started. */
+/**
+ * Either the seconds until the next poll (`later`) or the job's result. `record` is absent if no job was started.
+ * `heldBy`: the request's obstacle keeps the job from starting.
+ */
 export type ToolJobProgress<R = StackResult> = (
-  | { readonly later: number }
+  | { readonly later: number; readonly heldBy?: StartRefusal }
   | (ToolJobResult<R> & { readonly record?: ToolRecord })
 ) & {
   /** Set when the runner first refuses the job, and when the job is given up for that reason. */
@@ -117,8 +122,10 @@ async function start(
   ports: AdvanceJobPorts,
   store: ToolRecordStore,
   { shared: wasShared, ...record }: ToolRecord,
-  { timeLimitMs, machine, group }: ToolRequest,
+  { timeLimitMs, machine, group, obstacle }: ToolRequest,
 ): Promise<ToolJobProgress<never>> {
+  const heldBy = await obstacle?.();
+  if (heldBy) return { later: pollDelay(ports, record), refusal: heldBy, heldBy };
   const asked = { ...machine, token: record.token, purpose: record.purpose, timeoutMs: timeLimitMs + jobMargin };
   // A job that a shared build did not take gets a build of its own.
   const shared = group !== undefined && ports.tools.jobsPerBuild !== undefined && !wasShared;

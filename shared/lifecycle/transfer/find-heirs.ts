@@ -1,9 +1,10 @@
 /** Decides for each removed command whether its teardowns run, or wait for a line that still needs their target. Writes nothing. */
 
-import { type ScriptReader, scriptReader } from '../../engine/commands/destroy-scripts.ts';
+import { scriptReader } from '../../engine/commands/destroy-scripts.ts';
 import { commandOf, type FoundCommand } from '../../engine/commands/entry.ts';
+import { findProvider, type ProviderSearch } from '../../engine/commands/find-provider.ts';
+import { type Awaited, type Neighbours, readAwaited, readNeighbours } from '../../engine/commands/neighbours.ts';
 import { findResourceUser, type RemainingUser } from '../../engine/commands/remaining-user.ts';
-import { compareWithCommand, namesResource, openTeardown } from '../../engine/commands/same-target.ts';
 import { settleCommand } from '../../engine/commands/teardowns.ts';
 import { readHold } from '../../engine/remove/release.ts';
 import type { Problem } from '../../errors/error.ts';
@@ -13,10 +14,7 @@ import type { LiveResource } from '../../model/op/resource.ts';
 import type { Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import type { Ports } from '../../runtime/ports.ts';
-import { holderLabel, rankOf } from '../../store/lease/uses.ts';
-import { readLedger } from '../../store/ledger/ledger-line.ts';
-import { scopeAddress } from '../../table/keys.ts';
-import { type LiveEntry, type Neighbours, readNeighbours } from './neighbours.ts';
+import { holderLabel } from '../../store/lease/uses.ts';
 
 /** What becomes of a removed line's teardowns. `from` has its entry once an abandoned attempt has been ended. */
 export type Fate = { readonly from: FoundCommand } & (
@@ -31,10 +29,7 @@ export type Fate = { readonly from: FoundCommand } & (
 
 export type Inheritance = Extract<Fate, { readonly is: 'passed' }>;
 
-interface Search {
-  readonly ports: Ports;
-  readonly run: Run;
-  readonly read: ScriptReader;
+interface Search extends ProviderSearch {
   readonly neighbours: () => Promise<Neighbours>;
 }
 
@@ -60,8 +55,9 @@ async function fateOf(search: Search, from: FoundCommand): Promise<Fate> {
   const user = await findResourceUser({ ports, run, scope, ledger: holder }, teardownsOf(entry.command));
   // The job finds and reports a user that cannot inherit.
   if (user) return user.mayInherit ? { from, is: 'passed', heir: user } : { from, is: 'run', similar: [] };
-  const awaited = await readAwaited(search, entry);
-  const { provider, similar } = await findProvider(search, from, awaited?.entry);
+  const awaited = await readAwaited(ports, scope, entry);
+  const { live, damage } = await search.neighbours();
+  const { provider, similar } = await findProvider(search, { ...from, scope, awaited: awaited?.entry }, live);
   if (provider) {
     const { line } = provider;
     const where = provider.scope === scope ? '' : ` of ${holderLabel(provider, run)}`;
@@ -71,21 +67,7 @@ async function fateOf(search: Search, from: FoundCommand): Promise<Fate> {
   }
   const why = entry.command.inherited && (await whyItStays(search, awaited));
   if (why) return { from, is: 'dropped', why };
-  const { damage } = await search.neighbours();
   return damage ? { from, is: 'refused', problem: damage } : { from, is: 'run', similar };
-}
-
-interface Awaited {
-  readonly holder: LedgerLine;
-  readonly entry: Entry;
-}
-
-/** For inherited teardowns: the entry that they wait for, if it is still in the ledger. */
-async function readAwaited({ ports, run }: Search, { command }: Entry): Promise<Awaited | undefined> {
-  const ledger = command?.inherited ? await readLedger(ports.table, runScope(run)) : [];
-  return ledger
-    .flatMap((holder) => holder.entries.map((entry) => ({ holder, entry })))
-    .find(({ entry }) => entry.sequence === command?.inherited?.heir);
 }
 
 /** Inherited teardowns run before their heir is removed, so one that has left the ledger was not removed. */
@@ -97,35 +79,3 @@ async function whyItStays({ ports, run }: Search, awaited: Awaited | undefined):
   const isRetained = ports.registry.find(entry.adapter, entry.op)?.retains?.(entry as Entry & LiveResource);
   return entry.createdBy === 'adopted' || isRetained ? `${entry.label} stays` : undefined;
 }
-
-/** Prefers the teardowns' own scope. Inherited ones follow the entry that they waited for through a move or another rename. */
-async function findProvider(
-  { ports, run, read, neighbours }: Search,
-  { entry, holder }: FoundCommand,
-  awaited: Entry | undefined,
-): Promise<{ readonly provider?: LiveEntry; readonly similar: readonly string[] }> {
-  const scope = runScope(run);
-  const isOwn = (one: LiveEntry): boolean => scopeAddress(one.scope).scope === run.scope;
-  const peers = (await neighbours()).live
-    .filter((one) => rankOf(one.scope, one.holder, run) === rankOf(scope, holder, run))
-    .filter((one) => one.entry.command || (isOwn(one) && mayReplace(one.entry, entry)))
-    .sort((a, b) => Number(isOwn(b)) - Number(isOwn(a)));
-  const moved = peers.find((one) => one.entry.sequence === entry.command.inherited?.heir);
-  if (moved) return { provider: moved, similar: [] };
-  const similar = new Set<string>();
-  const teardowns = [...teardownsOf(entry.command), ...possibleTeardowns(awaited?.command)];
-  for (const teardown of peers.length > 0 ? teardowns : []) {
-    const ours = await openTeardown(ports, teardown, read);
-    for (const one of peers) {
-      const how = { isSameScope: isOwn(one), read, ownLabel: (awaited ?? entry).label };
-      const likeness = one.entry.command && (await compareWithCommand(ports, ours, one.entry, how));
-      if (likeness ? likeness === 'same' : namesResource(ports, ours, one.entry)) return { provider: one, similar: [] };
-      if (likeness === 'similar' && one.scope === scope) similar.add(one.line);
-    }
-  }
-  return { similar: [...similar] };
-}
-
-/** A resource, stack or action that existed when the command first ran is not what the command made. */
-const mayReplace = (resource: Entry, command: Entry): boolean =>
-  !resource.manual && resource.run !== command.run && resource.sequence > command.sequence;

@@ -1,7 +1,7 @@
 import type { Run } from '../../model/run/run.ts';
 import type { RunLine } from '../../model/run/run-line.ts';
 
-/** One sentence for each unfinished line that waits for its tool's lock. The holder's name comes from the backend: escape it. */
+/** One sentence for each unfinished line that waits for its tool's lock or for a `destroy` command. The holder's name comes from the backend: escape it. */
 export const lockWaits = (lines: readonly RunLine[]): string[] =>
   lines.flatMap(({ spec, result, lockWait }) =>
     result || lockWait?.holder === undefined ? [] : [`Line ${spec.id} is waiting: ${lockWait.holder}.`],

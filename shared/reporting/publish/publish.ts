@@ -165,8 +165,9 @@ export async function publishLockWaits(ports: OutboxPorts, run: Run, lines: read
     .slice(0, 20)
     .map((text) => `${prose(text)}\n`);
   const note = shorten([{ head: '', items, tail: '', left: String, rank: 0 }], MAX_CHECK_TEXT_BYTES).text;
-  const shown =
-    note === '' ? inProgress(run) : { ...withNote(inProgress(run), note), title: 'Waiting for a state lock' };
+  const isLocked = lines.some(({ spec, lockWait }) => lockWait?.holder !== undefined && !spec.command);
+  const title = isLocked ? 'Waiting for a state lock' : 'Waiting for a removal';
+  const shown = note === '' ? inProgress(run) : { ...withNote(inProgress(run), note), title };
   // A destroy opens no check at its start. For any other run, another run's check means that a newer one has taken over.
   const isOwn = (writer: string | undefined): boolean =>
     writer === undefined || writer === run.id || run.kind === 'destroy';

@@ -1,0 +1,86 @@
+/**
+ * Keeps a `destroy` command and another scope's run of the same target apart (P10). They hold different leases, so each
+ * saves its job's record and only then looks for the other. At least one of them sees the other.
+ *
+ *     destroy:  record ─▶ look ─▶ run, or give way
+ *     run:      record ─▶ look ─▶ run, or wait and look again
+ */
+
+import type { StartRefusal } from '../../iac/jobs/runner-limits.ts';
+import { canonicalJson } from '../../json/canonical-json.ts';
+import { isJobOpen } from '../../model/iac/tool-record.ts';
+import type { Entry } from '../../model/ledger/entry.ts';
+import { resourcesUsedBy, teardownsOf, type UsedResources } from '../../model/ledger/teardown.ts';
+import type { WorkerPorts } from '../../runtime/ports.ts';
+import { isLive, readIntactLease } from '../../store/lease/lease.ts';
+import { holderLabel } from '../../store/lease/uses.ts';
+import { inBatches } from '../../table/in-batches.ts';
+import type { HoldContext } from '../remove/release.ts';
+import { requireToolPorts } from '../stacks/job.ts';
+import { scriptReader } from './destroy-scripts.ts';
+import { commandOf, type FoundCommand } from './entry.ts';
+import { findProvider, type Leaver, type ProviderSearch } from './find-provider.ts';
+import type { CommandContext } from './inputs.ts';
+import { listScopes, readAwaited, readIntactLedger, readNeighbours } from './neighbours.ts';
+import { findResourceUser } from './remaining-user.ts';
+import { readUsedResources } from './used-resources.ts';
+
+type Job = HoldContext & { readonly ports: WorkerPorts };
+
+const searchOf = ({ ports, run }: Job): ProviderSearch => ({
+  ports,
+  run,
+  read: scriptReader({ keys: ports.keys, objects: requireToolPorts(ports).objects }),
+});
+
+/** Refuses a `destroy` if a line that needs its target came after the removal was prepared. Only that step can pass it on. */
+export async function lateUser(job: Job, entry: FoundCommand['entry']): Promise<StartRefusal | undefined> {
+  const { ports, run, scope, ledger } = job;
+  const refusal = (why: string): StartRefusal => ({
+    message: `${why}. Another removal leaves the command to that line.`,
+    permanent: true,
+  });
+  const user = await findResourceUser(job, teardownsOf(entry.command));
+  if (user) return refusal(user.why);
+  const { live } = await readNeighbours(ports, run, []);
+  const leaver = { scope, holder: ledger, entry, awaited: (await readAwaited(ports, scope, entry))?.entry };
+  const others = live.filter((one) => one.scope !== scope);
+  const { provider } = await findProvider(searchOf(job), leaver, others);
+  return provider && refusal(`Line ${provider.line} of ${holderLabel(provider, run)} now provides the same thing`);
+}
+
+/** Holds a run back while another scope's `destroy` works on its target, or on a resource whose outputs it receives. */
+export async function removalAhead(job: CommandContext & Job, entry: Entry): Promise<StartRefusal | undefined> {
+  const { ports, run, scope, ledger } = job;
+  const others = (await listScopes(ports.table, run)).filter((one) => one.scope !== scope);
+  const leavers = (await inBatches(others, (one) => runningDestroys(job, one.scope))).flat();
+  if (leavers.length === 0) return undefined;
+  const [search, used] = [searchOf(job), namesOf(await readUsedResources(job))];
+  for (const leaver of leavers) {
+    const sharesResource = namesOf(teardownsOf(leaver.entry.command).flatMap(resourcesUsedBy)).some((name) =>
+      used.includes(name),
+    );
+    const self = { scope, line: ledger.line, holder: ledger, entry };
+    if (!sharesResource && !(await findProvider(search, leaver, [self])).provider) continue;
+    const { line } = leaver.holder;
+    const whose = `line ${line} of ${holderLabel({ scope: leaver.scope, line }, run)}`;
+    return { message: `the \`destroy\` command of ${whose} is still running`, permanent: false };
+  }
+  return undefined;
+}
+
+const namesOf = (used: readonly UsedResources[]): string[] =>
+  used.flatMap(({ adapter, account, keys }) => keys.map((key) => canonicalJson([adapter, account, key])));
+
+/** Polls renew the lease, so a job under an expired one has nobody who would ever close its record. */
+async function runningDestroys({ ports }: Job, scope: string): Promise<Leaver[]> {
+  const lease = await readIntactLease(ports, scope);
+  if (!lease || !isLive(lease, ports.clock.now())) return [];
+  const leavers: Leaver[] = [];
+  for (const holder of (await readIntactLedger(ports, scope)).lines) {
+    const entry = commandOf(holder);
+    if (entry?.command.destroying === undefined || !isJobOpen(holder.external)) continue;
+    leavers.push({ scope, holder, entry, awaited: (await readAwaited(ports, scope, entry))?.entry });
+  }
+  return leavers;
+}
