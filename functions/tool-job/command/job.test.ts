@@ -178,6 +178,14 @@ describe('outputs', () => {
     ]);
   });
 
+  test('that a failed command wrote twice keep their earlier values, and a sensitive one is masked', async () => {
+    const text =
+      'printf "id=a\\nid=\\nid=b\\nid=c\\nkey=%s-key\\nkey=k1234\\n" "CANA""RY" | tee "$LOCKKEEPER_OUTPUT"; exit 1';
+    expect(await run(text, { outputs })).toMatchObject({
+      outputs: { id: { value: 'c', earlier: ['a', 'b'] }, key: { value: 'k1234', earlier: ['[REDACTED]'] } },
+    });
+  });
+
   test('a pipe in place of the file does not hang the job', async () => {
     expect(await run('mkfifo "$LOCKKEEPER_OUTPUT"', { outputs })).toMatchObject({ cause: 'output-missing' });
   });

@@ -7,7 +7,7 @@ import { ToolFailed } from '../diagnostics/tool-failed.ts';
 import type { JobContext, JobDriver } from '../driver/driver.ts';
 import { endText, runStep, wasKilled } from '../process/run-step.ts';
 import { isSuccess, type RunTool, type ToolExit } from '../process/run-tool.ts';
-import { declaredOutputs, outputFailure, readOutputsFile } from './outputs.ts';
+import { declaredOutputs, outputFailure, readOutputsFile, withEarlierValues } from './outputs.ts';
 
 /**
  * Runs `setup`, then the command. The failure's cause tells the engine how far it got: `init-failed` and `tool-missing`
@@ -25,13 +25,14 @@ export const commandJob: JobDriver<CommandWork> = {
     const end = await runStep(log, run, work.command, { [outputVariable]: file });
     // A command that failed may still have printed a sensitive output.
     const written = readOutputsFile(file);
-    for (const [name, value] of [...written.values, ...(written.doubtful ?? [])])
+    for (const [name, value] of [...written.values, ...(written.doubtful ?? []), ...(written.replaced ?? [])])
       if (work.outputs[name]?.sensitive) log.addSecret(value);
     const outputs = declaredOutputs(work.outputs, written, log);
     const failure = isSuccess(end) ? outputFailure(work.outputs, written) : commandFailure(work.command, end);
     // `destroy` needs the id of whatever the command made before it failed.
     const isUnknown = written.fault !== undefined && Object.keys(outputs).length === 0;
-    if (failure) throw new ToolFailed({ ...failure, ...(!isUnknown && { outputs }) });
+    if (failure)
+      throw new ToolFailed({ ...failure, ...(!isUnknown && { outputs: withEarlierValues(outputs, written, log) }) });
     return { did: 'applied', changes: [], differs: [], resources: [], outputs };
   },
 };

@@ -15,6 +15,8 @@ interface Written {
   readonly values: ReadonlyMap<string, string>;
   /** Values that contradict each other, each with its name. They are only masked. */
   readonly doubtful?: readonly (readonly [string, string])[];
+  /** Values that a later line replaced, each with its name. */
+  readonly replaced?: readonly (readonly [string, string])[];
   /** Why the file is invalid. Never quotes it. */
   readonly fault?: string;
 }
@@ -43,6 +45,7 @@ function readStart(file: string): string {
 /** After an invalid line, the rest may be the text of a value. It cannot replace a value, which is then unknown. */
 function fromLines(text: string): Written {
   const [values, doubtful] = [new Map<string, string>(), [] as [string, string][]];
+  const replaced: [string, string][] = [];
   let [fault, blockEnd]: (string | undefined)[] = [];
   for (const [index, line] of text.split(/\r?\n/).entries()) {
     const [, name, value = ''] = /^(\w+)=(.*)$/s.exec(line) ?? [];
@@ -54,11 +57,12 @@ function fromLines(text: string): Written {
     } else if (name !== undefined) {
       const earlier = values.get(name) ?? value;
       if (fault && earlier !== value) doubtful.push([name, earlier], [name, value]);
+      else if (earlier !== value) replaced.push([name, earlier]);
       values.set(name, value);
     }
   }
   for (const [name] of doubtful) values.delete(name);
-  return { values, doubtful, ...(fault && { fault }) };
+  return { values, doubtful, replaced, ...(fault && { fault }) };
 }
 
 /** Numbers stay as written, because a long id would lose digits. What follows the object may be an error, so it gives no values. */
@@ -92,6 +96,21 @@ export function declaredOutputs(
     Object.entries(declared).flatMap(([name, { sensitive }]) => {
       const value = values.get(name);
       return value === undefined ? [] : [[name, { value, sensitive: sensitive || log.mask(value) !== value }]];
+    }),
+  );
+}
+
+/** A script that failed in a loop may have written the id of each thing that it made under one name. */
+export function withEarlierValues(
+  outputs: Readonly<Record<string, StackOutput>>,
+  { replaced = [] }: Written,
+  log: ToolLog,
+): Record<string, StackOutput> {
+  return Object.fromEntries(
+    Object.entries(outputs).map(([name, one]) => {
+      const others = replaced.flatMap(([other, value]) => (other === name && value !== one.value ? value : []));
+      const earlier = [...new Set(others)].filter(Boolean).map((value) => log.mask(value));
+      return [name, earlier.length > 0 ? { ...one, earlier } : one];
     }),
   );
 }

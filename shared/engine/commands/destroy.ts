@@ -18,7 +18,7 @@ import { lateUser } from './crossing.ts';
 import { commandOf, saveCommand, withCommand } from './entry.ts';
 import { type EndedCommand, runCommand, stopEarlierJob } from './job.ts';
 import { findResourceUser, notRunNote } from './remaining-user.ts';
-import { settleCommand, shownTeardown } from './teardowns.ts';
+import { overwrittenNote, settleCommand, shownTeardown } from './teardowns.ts';
 import { type CommandValues, openValues } from './values.ts';
 
 interface DestroyJob extends StackUndoContext {
@@ -107,11 +107,16 @@ function outcomeOf(job: DestroyJob, { entry: { label }, teardown, rest }: Due): 
   const hasOutputs = Object.keys(openValues(job.ports, teardown)?.outputs ?? {}).length > 0;
   const isOneOfSeveral = rest.length > 0 || previousUndoOutcome(job).destroyed.some((one) => one.startsWith(label));
   const destroyed = isOneOfSeveral && values ? `${label} (${values})` : label;
-  const { unrecorded } = teardown;
-  if (!unrecorded || (unrecorded.length === 0 && hasOutputs)) return { destroyed };
-  const names = unrecorded.length > 0 ? ` (${unrecorded.join(', ')})` : '';
-  const kept = `${label}: a run did not succeed, and its outputs were not recorded${names}. Check that it left nothing behind`;
-  return { destroyed, kept };
+  const { unrecorded, overwritten } = teardown;
+  const names = unrecorded?.length ? ` (${unrecorded.join(', ')})` : '';
+  const isUnrecorded = unrecorded && (unrecorded.length > 0 || !hasOutputs);
+  const doubts = [
+    ...(isUnrecorded
+      ? [`a run did not succeed, and its outputs were not recorded${names}. Check that it left nothing behind`]
+      : []),
+    ...(overwritten === undefined ? [] : [overwrittenNote(overwritten)]),
+  ];
+  return { destroyed, ...(doubts.length > 0 && { kept: `${label}: ${doubts.join('. ')}` }) };
 }
 
 function variablesFor(

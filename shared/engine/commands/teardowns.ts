@@ -39,8 +39,9 @@ export function endRun(
   const variables = openValues(ports, begun)?.variables ?? {};
   const attempt = outcome === 'succeeded' ? sealValues(ports, begun, { variables, outputs }) : begun;
   const { teardowns: _earlier, ...ended } = endAttempt({ ...command, begun: attempt }, outcome);
-  const own = teardownOf(begun, 'tried');
-  if (!own) return ended;
+  const tried = teardownOf(begun, 'tried');
+  if (!tried) return ended;
+  const own = { ...tried, ...definedFields({ overwritten: overwrittenValues(ports, written) }) };
   const declared = Object.keys(begun.outputs ?? {});
   const attempted = { own, values: { variables, outputs }, declared, isKnown: written !== undefined };
   const merge = outcome === 'succeeded' ? afterSuccess : afterFailure;
@@ -67,6 +68,20 @@ export async function settleCommand(
   const written = typeof found === 'object' && found.did !== 'planned' ? found.outputs : undefined;
   return endRun(ports, command, ended.last.outcome, written);
 }
+
+const maxOverwritten = 10;
+
+/** Such as `id=a, id=b`. They may be progress notes rather than ids, so `destroy` is not run with them. */
+function overwrittenValues({ redactor }: WorkerPorts, written: Written): string | undefined {
+  const all = Object.entries(written ?? {}).flatMap(([name, { sensitive, earlier = [] }]) =>
+    earlier.map((value) => shownValues({ [name]: { value: redactor.mask(value), sensitive } }, 'an earlier value of ')),
+  );
+  const more = all.length > maxOverwritten ? [`and ${all.length - maxOverwritten} more`] : [];
+  return [...distinct(all.slice(0, maxOverwritten)), ...more].join(', ') || undefined;
+}
+
+export const overwrittenNote = (values: string): string =>
+  `A run that failed also wrote ${values}, and \`destroy\` gets only the last value. Remove by hand what these name`;
 
 /** An output that contains a known secret stays sensitive in runs that do not know it. */
 function outputsOf({ redactor }: WorkerPorts, { outputs: declared }: CommandAttempt, written: Written): CommandValues {
@@ -203,9 +218,11 @@ export function droppedTeardowns(ports: WorkerPorts, before: CommandEntry, after
     ...(values.length > 0 ? [`\`destroy\` no longer gets ${distinct(values).join('; ')}.`] : []),
     ...(commands.length > 0 ? [`A removal no longer runs ${distinct(commands).join(', ')}.`] : []),
   ];
-  return notes.length === 0
-    ? undefined
-    : `${notes.join(' ')} Remove by hand anything that only this would have removed.`;
+  const dropped = notes.length > 0 ? [...notes, 'Remove by hand anything that only this would have removed.'] : [];
+  const added = remaining.flatMap(({ run, overwritten }) =>
+    overwritten !== undefined && run === before.begun?.run ? `${overwrittenNote(overwritten)}.` : [],
+  );
+  return [...dropped, ...distinct(added)].join(' ') || undefined;
 }
 
 function droppedValues(

@@ -13,7 +13,7 @@ import { readLedger } from '../../store/ledger/ledger-line.ts';
 import { undoRun } from '../../store/runs/undo.ts';
 import { ledgerKey } from '../../table/keys.ts';
 
-type Attempt = readonly [end: FakeCommands['next'][number], writes?: Record<string, string>, line?: object];
+type Attempt = readonly [end: FakeCommands['next'][number], writes?: FakeCommands['writes'][number], line?: object];
 
 const app = (more: object = {}): object[] => [
   commandLine('app', { destroy: './remove', outputs: ['id'], when_changed: undefined, repeatable: true, ...more }),
@@ -323,4 +323,16 @@ test('a rotation renews every teardown and the key of its files', async () => {
   keys = { ...first, sealing };
   expect((await close()).ran).toEqual(['./remove ID=c', './remove ID=a', './remove ID=b']);
   expect(commands.works().at(-1)?.source).toEqual(commands.works()[1]?.source);
+});
+
+test('the ids that a failed run replaced are named in its report and in the removal', async () => {
+  const { push, close } = await pushed([]);
+  const outputs = { id: {}, key: { sensitive: true } };
+  const { line } = await push(['apply-failed', { id: ['a', 'b', 'c'], key: ['CANARY-1', 'CANARY-2'] }, { outputs }]);
+  const { ran, kept } = await close();
+  expect(ran).toEqual(['./remove ID=c KEY=CANARY-2']);
+  for (const shown of [JSON.stringify(line), JSON.stringify(kept)]) {
+    expect(shown).toContain('also wrote id=a, id=b, an earlier value of key,');
+    expect(shown).not.toContain('CANARY');
+  }
 });

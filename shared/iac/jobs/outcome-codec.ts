@@ -27,7 +27,12 @@ export const stateFacts = z.object({
 });
 const outputs = z.record(
   z.string(),
-  z.object({ value: scalar.nullable(), sensitive: z.boolean(), structured: z.literal(true).optional() }),
+  z.object({
+    value: scalar.nullable(),
+    sensitive: z.boolean(),
+    structured: z.literal(true).optional(),
+    earlier: z.array(z.string()).optional(),
+  }),
 );
 
 const change = z.object({

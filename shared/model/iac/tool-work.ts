@@ -196,6 +196,8 @@ export interface StackOutput {
   readonly sensitive: boolean;
   /** `value` is the JSON text of a list or map. */
   readonly structured?: true;
+  /** For a command that failed: other values that it wrote under this name before. */
+  readonly earlier?: readonly string[];
 }
 
 /** The publishable part of a tool diagnostic. The full text is only in the encrypted tool output. */

@@ -92,7 +92,12 @@ const command = record(
     ),
     begun: record(attemptHas, attemptMayHave),
     destroying: text,
-    teardowns: listOf(record({ ...ranAt, origin: text, destroy }, { ...ranWith, unrecorded: texts, hasFailed: flag })),
+    teardowns: listOf(
+      record(
+        { ...ranAt, origin: text, destroy },
+        { ...ranWith, unrecorded: texts, overwritten: text, hasFailed: flag },
+      ),
+    ),
     inherited: record({ line: text, scope: text, heir: text }),
   },
 );

@@ -32,6 +32,8 @@ export interface Teardown {
   readonly sealed?: string;
   /** Declared outputs whose value, as this attempt left it, is unknown. Empty if their names are unknown too. */
   readonly unrecorded?: readonly string[];
+  /** Values that its run wrote and then replaced, such as `id=a`. They are only reported. */
+  readonly overwritten?: string;
   /** Its `destroy` has failed, so it and those with the same command take the command and files of the line's next attempt. */
   readonly hasFailed?: true;
 }

@@ -9,8 +9,8 @@ export const commandEnds = ['succeeds', 'dies', 'apply-failed', 'init-failed', '
 export interface FakeCommands {
   /** How the next jobs end, in order. Later ones succeed. */
   next: (typeof commandEnds)[number][];
-  /** What the next jobs write to their output file, in order. Later ones write all outputs if they succeed, or else none. */
-  writes: Readonly<Record<string, string>>[];
+  /** What the next jobs write to their output file, in order. Later ones write all outputs if they succeed, or else none. A list is written under one name. */
+  writes: Readonly<Record<string, string | readonly string[]>>[];
   /** Each job that received its work, as its command followed by `NAME=value` for its variables. */
   ran(): string[];
   /** The work that those jobs received. */
@@ -38,7 +38,9 @@ export function fakeCommands(runner: MemoryToolRunner): FakeCommands {
     const given = self.writes.shift();
     const written = Object.entries(work.outputs).flatMap(([name, { sensitive }]) => {
       const value = given?.[name] ?? (end === 'succeeds' ? `${name}-value-${self.ran().length}` : undefined);
-      return value === undefined ? [] : [[name, { value, sensitive }]];
+      const all = [value ?? []].flat();
+      const earlier = all.length > 1 && { earlier: all.slice(0, -1) };
+      return value === undefined ? [] : [[name, { value: all.at(-1), sensitive, ...earlier }]];
     });
     const outputs = Object.fromEntries(written);
     if (end !== 'succeeds')
