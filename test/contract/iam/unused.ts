@@ -11,6 +11,7 @@ export const reasons: Readonly<Record<string, string>> = {
     'Written for a plan with a `destroy` command; test/e2e/teardown.full.test.ts covers it under these roles.',
   'run-controller s3:GetObject lockkeeper-objectsbucket/teardown/*': 'The same, when the line is removed.',
   'line-worker s3:GetObject lockkeeper-objectsbucket/teardown/*': 'The same, to compare two commands’ targets.',
+  'line-worker dynamodb:Query table/lockkeeper-StateTable/index/repo': 'The same, to find the other scopes.',
   'apply-job s3:GetObject lockkeeper-objectsbucket/teardown/*': 'The same, for the command and its `destroy`.',
   'plan-job s3:GetObject lockkeeper-objectsbucket/teardown/*': 'A stack in the same apply shares those files.',
   'run-controller codebuild:StopBuild project/lockkeeper-ToolsPlan':
