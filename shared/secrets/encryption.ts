@@ -4,6 +4,7 @@
  */
 import { createCipheriv, createDecipheriv } from 'node:crypto';
 import { LockkeeperError } from '../errors/error.ts';
+import { orUndefined } from '../errors/or-undefined.ts';
 import type { EncryptionKey } from './keys.ts';
 
 const version = 'lk1';
@@ -55,6 +56,10 @@ export function decrypt(key: EncryptionKey, encrypted: string, associatedData: s
   }
   throw unreadable('it was modified or belongs to another record');
 }
+
+/** Undefined if the value is damaged, or its key was lost or retired. */
+export const tryDecrypt = (key: EncryptionKey, encrypted: string, associatedData: string): string | undefined =>
+  orUndefined(() => decrypt(key, encrypted, associatedData));
 
 const authenticated = (keyId: string, associatedData: string) => Buffer.from(`${version}.${keyId}\n${associatedData}`);
 

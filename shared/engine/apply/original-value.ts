@@ -5,7 +5,7 @@ import { type Identity, identityHash } from '../../model/ledger/identity.ts';
 import type { Previous } from '../../model/op/resource.ts';
 import { scalar } from '../../plan/value-forms.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
-import { canDecrypt, decrypt, encrypt } from '../../secrets/encryption.ts';
+import { canDecrypt, encrypt, tryDecrypt } from '../../secrets/encryption.ts';
 import { fingerprint } from '../../secrets/fingerprint.ts';
 import type { EvaluatedResource, InspectContext, Inspection } from '../inspect/context.ts';
 
@@ -54,7 +54,14 @@ export function decryptOriginal(
   { sealed }: Original,
 ): Previous | undefined {
   if (sealed === undefined || !canDecrypt(keys.sealing, sealed)) return undefined;
-  const { data } = previousSchema.safeParse(JSON.parse(decrypt(keys.sealing, sealed, originalContext(entry))));
+  const text = tryDecrypt(keys.sealing, sealed, originalContext(entry));
+  if (text === undefined)
+    throw new LockkeeperError({
+      code: 'SEAL_UNREADABLE',
+      message: `The copy of that value in the line's ledger item is damaged.`,
+      hint: 'Set the value by hand, or restore the item from a backup. Then remove the line again.',
+    });
+  const { data } = previousSchema.safeParse(JSON.parse(text));
   if (!data)
     throw new LockkeeperError({
       code: 'SEAL_UNREADABLE',

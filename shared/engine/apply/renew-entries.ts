@@ -3,7 +3,7 @@ import { withCiphertexts } from '../../model/ledger/command-ciphertexts.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
 import type { JobOutcome } from '../../model/run/run-line.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
-import { canDecrypt, decrypt, encrypt, encryptionKeyIdOf } from '../../secrets/encryption.ts';
+import { encrypt, encryptionKeyIdOf, tryDecrypt } from '../../secrets/encryption.ts';
 import type { Fingerprint } from '../../secrets/fingerprint.ts';
 import { readLedgerLine, saveLedgerLine } from '../../store/ledger/ledger-line.ts';
 import type { ApplyContext } from '../inspect/context.ts';
@@ -43,10 +43,10 @@ async function renewEntries({ ports, scope, lease, run, line }: ApplyContext): P
 }
 
 function reencrypt({ keys: { sealing } }: WorkerPorts, entry: Entry): Entry {
-  const convert = (sealed: string, context: string): string =>
-    encryptionKeyIdOf(sealed) === sealing.id || !canDecrypt(sealing, sealed)
-      ? sealed
-      : encrypt(sealing, decrypt(sealing, sealed, context), context);
+  const convert = (sealed: string, context: string): string => {
+    const text = encryptionKeyIdOf(sealed) === sealing.id ? undefined : tryDecrypt(sealing, sealed, context);
+    return text === undefined ? sealed : encrypt(sealing, text, context);
+  };
   const renewed = <Holder extends { readonly sealed?: string }>(holder: Holder, context: string): Holder =>
     holder.sealed === undefined ? holder : { ...holder, sealed: convert(holder.sealed, context) };
   const { original, previous, copy, onceOutputs, command } = entry;

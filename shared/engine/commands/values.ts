@@ -1,14 +1,13 @@
 /** The values that go into a command and come out of it. */
 
 import type { Problem } from '../../errors/error.ts';
-import { orUndefined } from '../../errors/or-undefined.ts';
 import { type CommandAttempt, commandContext } from '../../model/ledger/command-entry.ts';
 import { declaredOutputs } from '../../model/op/declared-outputs.ts';
 import type { ResolvedParams } from '../../model/op/value.ts';
 import type { JobOutcome, LineResult } from '../../model/run/run-line.ts';
 import { leaves } from '../../plan/resolve.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
-import { canDecrypt, decrypt, encrypt } from '../../secrets/encryption.ts';
+import { encrypt, tryDecrypt } from '../../secrets/encryption.ts';
 import type { InspectContext } from '../inspect/context.ts';
 import { recreateCommand } from '../inspect/recreate-advice.ts';
 import { registerOutput } from '../values/encrypted-outputs.ts';
@@ -52,9 +51,7 @@ export function sealValues<A extends Holder>({ keys }: WorkerPorts, attempt: A, 
 /** Masks the sensitive values from now on. Undefined if their key is lost or they are damaged. */
 export function openValues(ports: WorkerPorts, attempt: Holder): SealedValues | undefined {
   if (attempt.sealed === undefined) return { variables: {}, outputs: {} };
-  if (!canDecrypt(ports.keys.sealing, attempt.sealed)) return undefined;
-  const { sealed } = attempt;
-  const text = orUndefined(() => decrypt(ports.keys.sealing, sealed, commandContext(attempt)));
+  const text = tryDecrypt(ports.keys.sealing, attempt.sealed, commandContext(attempt));
   if (text === undefined) return undefined;
   const values = JSON.parse(text) as SealedValues;
   for (const [name, { value, sensitive }] of Object.entries({ ...values.variables, ...values.outputs }))

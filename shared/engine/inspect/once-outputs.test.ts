@@ -1,4 +1,5 @@
 import { beforeEach, describe, expect, it } from 'vitest';
+import { damageCiphertexts } from '../../../test/support/faults/damage.ts';
 import { answer } from '../../../test/support/harness/approvals.ts';
 import {
   commitOf,
@@ -460,4 +461,17 @@ describe('a recreated line in a protected environment', () => {
     expect(harness.provider.names().filter((name) => name.startsWith('x='))).toEqual(['x=1']);
     expect(harness.provider.find('x')?.id).not.toBe('id-1');
   });
+});
+
+it('a damaged one-time output stops only a line that needs it, with the command that makes a new one', async () => {
+  await release('one');
+  await damageCiphertexts(harness.memory);
+  expect((await release('two')).outcome).toBe('complete');
+  const lines = [producer, dependent, { id: 'e', things: { v: { from: 'p.once' } } }];
+  expect((await lineOf(await release('three', lines), 'e'))?.problem).toMatchObject({
+    code: 'OUTPUT_UNAVAILABLE',
+    hint: expect.stringContaining('recreate p'),
+  });
+  expect((await commanded('three', lines, { recreate: ['p'] })).outcome).toBe('complete');
+  expect(value('v')).toBe(value('y'));
 });

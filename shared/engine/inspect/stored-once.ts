@@ -8,7 +8,7 @@ import { declaredOutputs } from '../../model/op/declared-outputs.ts';
 import type { Outputs } from '../../model/op/resource.ts';
 import { hashOfValue } from '../../model/op/value.ts';
 import type { RunLine } from '../../model/run/run-line.ts';
-import { canDecrypt, decrypt, encrypt } from '../../secrets/encryption.ts';
+import { encrypt, tryDecrypt } from '../../secrets/encryption.ts';
 import { type Fingerprint, fingerprint } from '../../secrets/fingerprint.ts';
 import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { registerOutput } from '../values/encrypted-outputs.ts';
@@ -56,8 +56,13 @@ export function onceOutputFields(
   };
 }
 
-export const holdsOnceOutputs = ({ ports }: Pick<Producer, 'ports'>, { onceOutputs }: Entry): boolean =>
-  onceOutputs !== undefined && canDecrypt(ports.keys.sealing, onceOutputs.sealed);
+function openOnceOutputs({ ports }: Pick<Producer, 'ports'>, entry: Entry): CreatedOutputs | undefined {
+  const text = entry.onceOutputs && tryDecrypt(ports.keys.sealing, entry.onceOutputs.sealed, onceOutputsContext(entry));
+  return text === undefined ? undefined : (JSON.parse(text) as CreatedOutputs);
+}
+
+export const holdsOnceOutputs = (job: Pick<Producer, 'ports'>, entry: Entry): boolean =>
+  openOnceOutputs(job, entry) !== undefined;
 
 /** The stored one-time outputs of the resources that stay, registered for masking. A merge preview runs unmerged code and gets none. */
 export async function storedOnceOutputs(job: Producer, resources: readonly EvaluatedResource[]): Promise<Outputs> {
@@ -84,11 +89,8 @@ async function sharedEntry(
 }
 
 function outputsOf(job: Producer, { ownership: { entry }, live, identity }: EvaluatedResource): Outputs | undefined {
-  if (!entry?.onceOutputs || !live || !holdsOnceOutputs(job, entry)) return undefined;
-  const stored = JSON.parse(
-    decrypt(job.ports.keys.sealing, entry.onceOutputs.sealed, onceOutputsContext(identity)),
-  ) as CreatedOutputs;
-  return stored.id === live.id ? stored.outputs : undefined;
+  const stored = entry && openOnceOutputs(job, { ...entry, ...identity });
+  return live && stored?.id === live.id ? stored.outputs : undefined;
 }
 
 /**

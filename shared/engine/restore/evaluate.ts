@@ -4,7 +4,7 @@ import type { Effect } from '../../model/approval/effect.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
 import type { PreviousValue } from '../../model/ledger/previous-value.ts';
 import type { LiveResource } from '../../model/op/resource.ts';
-import { canDecrypt } from '../../secrets/encryption.ts';
+import { canDecrypt, tryDecrypt } from '../../secrets/encryption.ts';
 import { compareFingerprints, type Fingerprint, fingerprint } from '../../secrets/fingerprint.ts';
 import { readClaim } from '../../store/lease/claim.ts';
 import { holderLabels, ownRank, readUsers } from '../../store/lease/uses.ts';
@@ -13,6 +13,7 @@ import { toLookupTarget } from '../apply/intents.ts';
 import { isWrittenAround, matchesPendingWrite } from '../inspect/evaluate-resource.ts';
 import type { LedgerReadContext, Removal } from '../remove/removal.ts';
 import { entryEffect, newestFirst } from '../remove/removal-effects.ts';
+import { previousContext } from '../values/encrypted-value.ts';
 import { staysPromoted } from './promoted.ts';
 import type { EntryFilter } from './selection.ts';
 
@@ -67,6 +68,8 @@ export async function evaluateRestore(context: LedgerReadContext, entry: Entry):
     };
   if (!canDecrypt(ports.keys.sealing, sealed))
     return { do: 'leave', reason: 'the key of its previous value is lost', uses: sources };
+  if (tryDecrypt(ports.keys.sealing, sealed, previousContext(entry)) === undefined)
+    return { do: 'leave', reason: 'the stored copy of its previous value is damaged', uses: sources };
   // An interrupted restore of a write-only value has changed the live fingerprint. Repeating it is still the approved effect.
   const before = restoring?.run === run.id ? restoring.found : found;
   return {

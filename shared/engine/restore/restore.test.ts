@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { registry } from '../../../test/simulation/crash/scenarios/redeploy.ts';
+import { damageCiphertexts } from '../../../test/support/faults/damage.ts';
 import { createHarness, type Harness, scopeOf } from '../../../test/support/harness/harness.ts';
 import { withinSize } from '../../model/ledger/previous-value.ts';
 import type { RunReport } from '../../model/run/report.ts';
@@ -96,4 +97,13 @@ it.each(['restor', 'true', '[restore]'])('refuses `rollback: %s` and names the c
   expect(problems).toMatchObject([
     { code: 'PLAN_INVALID', message: expect.stringMatching(/remove.*restore/), at: { line: 2 } },
   ]);
+});
+
+it('leaves a value whose stored copy is damaged, and says so', async () => {
+  const harness = createHarness();
+  await release(harness, 'one', { a: '1' });
+  const second = await release(harness, 'two', { a: '2' });
+  await damageCiphertexts(harness.memory);
+  expect((await undo(harness, second)).lines[0]?.notes?.['unrestored']).toContain('previous value is damaged');
+  expect(harness.provider.names()).toEqual(['a=2']);
 });

@@ -14,7 +14,7 @@ import { skippedStackNote } from '../../model/run/report.ts';
 import { isDashboardRun } from '../../model/run/run.ts';
 import { isScan } from '../../model/run/run-kind.ts';
 import type { JobOutcome } from '../../model/run/run-line.ts';
-import { decrypt, encrypt, encryptionKeyIdOf } from '../../secrets/encryption.ts';
+import { encrypt, encryptionKeyIdOf, tryDecrypt } from '../../secrets/encryption.ts';
 import { compareFingerprints, type Fingerprint, fingerprint } from '../../secrets/fingerprint.ts';
 import { readClaim } from '../../store/lease/claim.ts';
 import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
@@ -77,12 +77,9 @@ export async function skipIfUnchanged(job: Context, resolved: ResolvedStack): Pr
     compareFingerprints(withoutSecrets, current.withoutSecrets) === 'same';
   if (!(isSame || isSameForMerge) || claim?.scope !== scope || claim.line !== line.spec.id) return undefined;
   if (encryptionKeyIdOf(sealed) !== ports.keys.sealing.id) return undefined;
-  const stored = storeStackOutputs(
-    ports,
-    op,
-    line.spec,
-    JSON.parse(decrypt(ports.keys.sealing, sealed, stackOutputsContext(resolved.identity))),
-  );
+  const outputs = tryDecrypt(ports.keys.sealing, sealed, stackOutputsContext(resolved.identity));
+  if (outputs === undefined) return undefined;
+  const stored = storeStackOutputs(ports, op, line.spec, JSON.parse(outputs));
   if (missingOutputs(stored)) return undefined;
   // A recorded output may hold a secret that the preview was not given.
   // mutation-point: merge-preview.recorded-outputs

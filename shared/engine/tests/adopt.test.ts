@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { damageCiphertexts } from '../../../test/support/faults/damage.ts';
 import { createHarness, type Harness, repository, scopeOf } from '../../../test/support/harness/harness.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { RequestedApproval } from '../../model/run/run-approval.ts';
@@ -146,6 +147,20 @@ describe('an existing unmanaged resource', () => {
     harness.provider.edit('x', 'ours');
     await harness.close(7, 'one');
     expect(harness.provider.names()).toEqual(['x=ours']);
+  });
+
+  test('stays managed if its stored original is damaged, until it is set by hand', async () => {
+    const harness = createHarness();
+    await adoptExisting(harness);
+    await damageCiphertexts(harness.memory);
+    const { lines, managed } = await harness.report((await harness.close(7, 'one')).id);
+    expect([lines[0]?.problem, managed]).toMatchObject([
+      { message: expect.stringMatching(/thing x .*ledger item is damaged/), hint: expect.stringContaining('by hand') },
+      1,
+    ]);
+    harness.provider.edit('x', first);
+    expect((await harness.close(7, 'one')).outcome).toBe('complete');
+    expect(harness.provider.names()).toEqual([`x=${first}`]);
   });
 
   test('keeps our value, with a note, if the original was unreadable', async () => {

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { damageCiphertexts } from '../../../test/support/faults/damage.ts';
 import { answer, putPolicy, runAwaitingApproval } from '../../../test/support/harness/approvals.ts';
 import { commitOf, planPath, repository } from '../../../test/support/harness/harness.ts';
 import {
@@ -231,4 +232,10 @@ test('no pull request gets the cache key of production [SEC-117]', async () => {
     deriveCacheKey(keys.sealing, run, 'plan', clock.now() + 7 * 24 * 3_600_000),
   ];
   expect(new Set(distinct).size).toBe(distinct.length);
+});
+
+test('a stack whose recorded outputs are damaged runs once', async () => {
+  const self = await released();
+  await damageCiphertexts(self.harness.memory);
+  expect([await release(self, net), await release(self, net)]).toEqual([['net'], []]);
 });

@@ -1,6 +1,7 @@
 /** A `destroy` command waits for whoever still needs what it may remove (P10). */
 
 import { describe, expect, test } from 'vitest';
+import { damageCiphertexts } from '../../../test/support/faults/damage.ts';
 import { answer, putPolicy, runAwaitingApproval } from '../../../test/support/harness/approvals.ts';
 import { commandLine, createCommandHarness, withCommand } from '../../../test/support/harness/commands.ts';
 import { commitOf, type Harness, planOf, planPath, scopeOf } from '../../../test/support/harness/harness.ts';
@@ -111,10 +112,7 @@ test('a command whose stored values are damaged can be run again and removed', a
   const { harness, push, close, removals } = open();
   const app = (APP: string) => commandLine('app', { destroy: './remove $APP', env: { APP } });
   await push(1, [app('shop')]);
-  const key = ledgerKey(scopeOf(1), 'app');
-  const stored = JSON.stringify((await harness.memory.table.get(key))?.['entries']);
-  const entries = JSON.parse(stored.replace(/("lk1[^"]*)[^"]{4}([^"]{8}")/g, '$1AAAA$2'));
-  await harness.memory.table.write(key, { set: { entries } }, { is: 'always' });
+  await damageCiphertexts(harness.memory);
   expect((await push(1, [app('blog')])).status).toBe('complete');
   expect([(await close(1)).status, removals]).toEqual(['complete', ['./remove $APP APP=blog']]);
 });

@@ -1,5 +1,7 @@
 import { isPlainMap } from '../../../shared/json/json-value.ts';
+import { always } from '../../../shared/ports/condition.ts';
 import type { Item } from '../../../shared/ports/table.ts';
+import type { MemoryTable } from '../ports/memory-table.ts';
 
 export interface Damage {
   /** Such as `entries.0.action.undo`. */
@@ -25,3 +27,11 @@ export const damagesOf = (item: Item, depth = Number.POSITIVE_INFINITY): Damage[
   [...changed(item, depth)]
     .filter(([[name]]) => name !== 'pk' && name !== 'sk')
     .map(([path, wrong, whole]) => ({ path: path.join('.'), wrong, item: whole as Item }));
+
+/** Alters every encrypted value in the ledgers. Its key id stays. */
+export async function damageCiphertexts(memory: MemoryTable): Promise<void> {
+  for (const { pk, sk, entries } of memory.items((item) => item.sk.startsWith('LEDGER#'))) {
+    const altered = JSON.stringify(entries).replace(/("lk1[^"]*)[^"]{4}([^"]{8}")/g, '$1AAAA$2');
+    await memory.table.write({ pk, sk }, { set: { entries: JSON.parse(altered) } }, always);
+  }
+}
