@@ -96,13 +96,12 @@ function refuseTooLarge({ line, ledger }: ApplyContext, intents: readonly Entry[
 export async function saveEntries(job: ApplyContext, entries: readonly Entry[]): Promise<LedgerLine> {
   const changed = new Map(entries.map((entry) => [identityHash(entry), entry]));
   const kept = job.ledger.entries.map((entry) => take(changed, identityHash(entry)) ?? entry);
-  const { adapter, op, needs } = job.line.spec;
+  const { adapter, op } = job.line.spec;
   const merged = withinSize([...kept, ...changed.values()], maxLineBytes);
   return saveLedgerLine(job.ports, job.scope, job.lease, job.run.id, job.ledger, {
     entries: merged,
     adapter,
     op,
-    needs,
   });
 }
 

@@ -138,7 +138,7 @@ export async function prepareLines(
     plan: { ...run.plan, hash: loaded.hash, ...(loaded.recipes !== undefined && { recipes: loaded.recipes }) },
   };
   const phase = lease ? 'applying' : 'planning';
-  const ledgers = lease ? { alsoPut: ledgerLineWriter(ports, run, lease, ledger, loaded.policy) } : {};
+  const ledgers = lease ? { alsoPut: ledgerLineWriter(ports, run, lease, ledger, loaded) } : {};
   const ordered = withVerification(run, all);
   const carried = continues ? await carryFailures(ports, run, phase, ordered) : ordered;
   const entered = await enterPhase(ports, run, { phase, lines: carried, change, fence: lease?.fence ?? 0, ...ledgers });
@@ -201,20 +201,24 @@ const shortSecretWarnings = (ports: Pick<Ports, 'redactor'>): Problem[] =>
 
 /**
  * Creates or updates each line's ledger item before the line starts, so fencing covers it (P4). `wrote` keeps the environments that the line
- * targeted earlier, so removing those resources still requires approval.
+ * targeted earlier, so removing those resources still requires approval. `needs` keeps a line that left the plan until that is an orphan.
  */
 function ledgerLineWriter(
   ports: Pick<Ports, 'table' | 'ids'>,
   run: Run,
   lease: HeldLease,
   ledger: readonly LedgerLine[],
-  policy: Policy,
+  { policy, lines, leftOut = [] }: LoadedPlan,
 ): (spec: LineSpec) => Promise<void> {
   const known = new Map(ledger.map((line) => [line.line, line]));
-  return async ({ id, adapter, op, needs, writes, redeploy }) => {
+  const declared = new Set([...lines, ...leftOut].map(({ id }) => id));
+  const isLeaving = (id: string): boolean =>
+    !declared.has(id) && known.get(id)?.entries.some(({ orphan }) => !orphan) === true;
+  return async ({ id, adapter, op, needs: planned, writes, redeploy }) => {
     if (redeploy) return;
     const scope = runScope(run);
     const found = known.get(id);
+    const needs = [...planned, ...(found?.needs ?? []).filter(isLeaving)];
     const written = writes === undefined ? {} : { writes };
     const wrote =
       found && found.entries.length > 0

@@ -13,6 +13,7 @@ import { contextOf } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { listed } from '../../text/quoted.ts';
 import { shellQuote } from '../../text/shell-quote.ts';
+import { mayBeInTheWay, unfinishedUsers } from './unfinished-users.ts';
 
 export interface Orphans {
   /** New content of the ledger lines that change, by line. */
@@ -25,7 +26,8 @@ const observed: ReadonlySet<string> = new Set(['applied', 'unchanged', 'create',
 
 /**
  * Finds ledger entries that the plan no longer declares. They become orphans and stay until explicitly removed. A line that did not run keeps
- * its entries, and those of a removed line that it may be the new name of. An entry that another line declares is no orphan. Pure.
+ * its entries, and those of a removed line that it may be the new name of. An entry that another line declares is no orphan, nor is one that an
+ * unfinished line may still use. Pure.
  */
 export function findOrphans(
   ports: Pick<Ports, 'registry'>,
@@ -55,21 +57,33 @@ export function findOrphans(
     moved ??= wantedWithoutEntry(lines, recorded);
     successors ??= successorsIn(ports.registry, ledger);
     const declared = successors;
+    const users = unfinishedUsers(ledger, lines, line.line);
     const next = line.entries.flatMap((entry): Entry[] => {
       const { orphan: _orphan, ...wanted } = entry;
       if (moved?.has(identityHash(entry)) || awaitsHeir(entry, ledger, byId)) return [wanted];
-      return undeclared.has(identityHash(entry)) && !isAwaited(entry) ? orphaned(withAccount(entry, lines)) : [entry];
+      if (!undeclared.has(identityHash(entry)) || isAwaited(entry)) return [entry];
+      const orphans = orphaned(withAccount(entry, lines));
+      if (entry.orphan || users.length === 0 || mayBeInTheWay(ledger, lines, entry)) return orphans;
+      drift.push(
+        ...orphans.map((one) => driftOf(line, one, `It is kept until an apply completes, because ${mayUse(users)}.`)),
+      );
+      return orphans.length > 0 ? [entry] : [];
     });
     const marked = new Set(line.entries.filter((entry) => entry.orphan).map(identityHash));
+    const isUsed = users.length > 0 && next.some((entry) => mayBeInTheWay(ledger, lines, entry));
     drift.push(
       ...next
         .filter((entry) => entry.orphan)
-        .map((entry) => orphanDrift({ ledger, declared }, line, entry, marked.has(identityHash(entry)))),
+        .map((entry) => orphanDrift({ ledger, declared }, line, entry, marked.has(identityHash(entry))))
+        .map((item) => (isUsed ? { ...item, message: `${item.message} But ${mayUse(users)}.` } : item)),
     );
     if (JSON.stringify(next) !== JSON.stringify(line.entries)) entries.set(line.line, next);
   }
   return { entries, drift };
 }
+
+const mayUse = (users: readonly string[]): string =>
+  `${users.length > 1 ? 'lines' : 'line'} ${listed(users, 'and')} did not finish and may still use it`;
 
 /** No plan declares inherited teardowns. They become an orphan together with the entry that they wait for. */
 function awaitsHeir({ command }: Entry, ledger: readonly LedgerLine[], planned: ReadonlyMap<string, RunLine>): boolean {
@@ -171,7 +185,6 @@ export function orphanDrift(
   entry: Entry,
   isRecorded = true,
 ): DriftItem {
-  const resource = { key: entry.key, label: entry.label, ...(entry.id === undefined ? {} : { id: entry.id }) };
   const forget = `run \`lockkeeper forget --orphans ${shellQuote(line)}\``;
   const successor = isRecorded ? declared.possible(entry) : undefined;
   const other = isRecorded ? declared.unknown(entry, line) : undefined;
@@ -185,6 +198,11 @@ export function orphanDrift(
     ? `Line ${successor.line} may manage the same object, so a prune keeps it. To stop managing it twice, ${forget}.`
     : `${when} \`lockkeeper prune ${shellQuote(line)}\` to remove it.`;
   const unless = other && !successor ? ` If line ${other.line} has taken it over, ${forget} instead.` : '';
-  const message = `${entry.label} is no longer in the plan. ${advice}${unless}`;
+  return driftOf({ line }, entry, `${advice}${unless}`);
+}
+
+function driftOf({ line }: Pick<LedgerLine, 'line'>, entry: Entry, advice: string): DriftItem {
+  const resource = { key: entry.key, label: entry.label, ...(entry.id === undefined ? {} : { id: entry.id }) };
+  const message = `${entry.label} is no longer in the plan. ${advice}`;
   return { kind: 'orphan', adapter: entry.adapter, op: entry.op, line, resource, message };
 }

@@ -1,0 +1,51 @@
+import { expect, test } from 'vitest';
+import { createHarness } from '../../../test/support/harness/harness.ts';
+import { codedError } from '../../errors/error.ts';
+
+const plan = (id: string, name: string, check: string) => [
+  { id, things: { [name]: 'data' } },
+  { id: 'check', things: { [check]: '1' }, depends_on: [id] },
+  { id: 'app', things: { url: { from: `${id}.id` } }, depends_on: ['check'] },
+];
+
+async function released() {
+  const harness = createHarness();
+  harness.provider.faults.fail(
+    ({ method, name }) => method === 'POST' && name === 'refused',
+    codedError('PROVIDER_INVALID', 'The provider refuses this.'),
+    Number.POSITIVE_INFINITY,
+  );
+  await harness.release(7, 'one', plan('db', 'old', 'fine'));
+  /** Releases and prunes. Returns what the release said of the old database, and whether that is left. */
+  async function pruneAfter(commit: string, lines: readonly object[], more = {}) {
+    const { drift } = await harness.report((await harness.release(7, commit, lines, more)).id);
+    await harness.command({ intent: 'prune', commit, scope: 'pr-7', options: { busy: 'wait', confirmed: true } });
+    await harness.quiet();
+    const said = drift.find(({ resource }) => resource.label === 'thing old')?.message;
+    return [said, harness.provider.find('old') !== undefined];
+  }
+  return pruneAfter;
+}
+
+test.each([
+  ['db', {}],
+  ['db', { on_failure: 'continue' }],
+  ['next', {}],
+  ['next', { on_failure: 'continue' }],
+])('a database that line %s replaces stays until the app has moved on (%j)', async (id, more) => {
+  const pruneAfter = await released();
+  for (const commit of ['two', 'three'])
+    expect(await pruneAfter(commit, plan(id, 'new', 'refused'), more)).toEqual([
+      expect.stringMatching(/kept until an apply completes, because lines .*app.* did not finish/),
+      true,
+    ]);
+  expect(await pruneAfter('four', plan(id, 'new', 'fine'))).toEqual([expect.stringContaining('prune db'), false]);
+});
+
+test('it can be pruned, with a caution, if its replacement could not be created', async () => {
+  const pruneAfter = await released();
+  expect(await pruneAfter('two', plan('next', 'refused', 'fine'))).toEqual([
+    expect.stringMatching(/prune db.* may still use it/),
+    false,
+  ]);
+});
