@@ -93,6 +93,18 @@ export const vercelEdits = {
     }),
     ({ project: name, ...settings }, ctx) => ({ id: Object.assign(vercelProject(ctx, name), settings).id }),
   ),
+  /** An Instant Rollback to the newest other deployment that has served production. */
+  'vercel.rollback': edit(z.strictObject({ project }), ({ project: name }, ctx) => {
+    const found = vercelProject(ctx, name);
+    const earlier = found.deployments.findLast(
+      ({ id, state, target, staged }) => id !== found.live && state === 'READY' && target === 'production' && !staged,
+    );
+    if (earlier) {
+      found.live = earlier.id;
+      found.promotion = { toDeploymentId: earlier.id, requestedAt: ctx.now, jobStatus: 'succeeded' };
+    }
+    return { id: found.live };
+  }),
   /** Adds a build without a push or API request. */
   'vercel.build': edit(
     z.strictObject({

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { hasCode, problemOf } from '../../errors/error.ts';
+import { hasCode, type Problem, problemOf } from '../../errors/error.ts';
 import type { ReleaseContext } from '../../model/config/plan.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import type { Op } from '../../model/op/op.ts';
@@ -24,7 +24,14 @@ import {
 } from './deployment.ts';
 import { checkPromotion } from './preflight.ts';
 import { findProject, type ProjectRecord, promotesAutomatically, vercelOp } from './project.ts';
-import { disableAutomaticPromotion, liveCommit, replacedCommit, requestPromotion, wasPromoted } from './promotion.ts';
+import {
+  disableAutomaticPromotion,
+  liveCommit,
+  replacedCommit,
+  requestPromotion,
+  servedInstead,
+  wasPromoted,
+} from './promotion.ts';
 import { projectOf } from './provider.ts';
 import { rebuildCanceled } from './redeploy.ts';
 import { type RollingRelease, readRollingRelease } from './rolling-release.ts';
@@ -37,6 +44,8 @@ interface Release {
   /** Newest first. */
   readonly builds: readonly Deployment[];
   readonly candidate: Deployment | undefined;
+  /** The candidate served production before a later release of ours. Vercel does not promote it twice, so it is built again. */
+  readonly isFormer: boolean;
   readonly done: boolean;
   /** The commit that the release replaces, or has just replaced. */
   readonly before: string | undefined;
@@ -94,20 +103,43 @@ async function read(call: OpCall): Promise<Reading<Release>> {
   // Fall back to an earlier commit only if Vercel skipped this one, not if a user canceled its build.
   const builds = found.own.some(isSkipped) ? found.builds : found.own;
   const candidate = builds.find((one) => !isCanceled(one));
-  const isPromoted = candidate !== undefined && wasPromoted(candidate, project, rolling) && !call.redeployPlanned;
+  const hasServed = candidate !== undefined && wasPromoted(candidate, project, rolling) && !call.redeployPlanned;
+  const instead = hasServed ? await servedInstead(candidate, project, call) : undefined;
+  const released = call.lastWrites?.get(production.key)?.recall?.['commit'];
+  // With automatic promotion, a newer commit goes live before its own run starts.
+  const isFormer =
+    instead !== undefined &&
+    released !== undefined &&
+    released !== call.context.sha &&
+    (released === instead || (candidate?.sha === call.context.sha && !promotesAutomatically(project)));
+  const isPromoted = hasServed && !isFormer;
   const done = isPromoted && !promotesAutomatically(project);
   // A result shows the line's last read, which comes after the promotion.
   const before = done
     ? undefined
     : await (isPromoted ? replacedCommit(candidate, project, call) : liveCommit(project, call));
+  const warning = done && notLiveWarning(candidate, rolling, instead);
   return {
-    resources: [resource],
+    resources: [done ? releasedAs(call) : resource],
     outputs: done ? outputsOf(candidate) : {},
-    ...(done &&
-      rolling?.queued === candidate.id && {
-        warnings: [{ code: 'RESOURCE_NOT_READY', message: `${queuedText(candidate)}.` }],
-      }),
-    live: { project, rolling, builds, candidate, done, before },
+    ...(warning && { warnings: [warning] }),
+    live: { project, rolling, builds, candidate, isFormer, done, before },
+  };
+}
+
+const releasedAs = ({ context }: OpCall): LiveResource => ({ ...resource, recall: { commit: context.sha } });
+
+function notLiveWarning(
+  deployment: Deployment,
+  rolling: RollingRelease | undefined,
+  instead: string | undefined,
+): Problem | undefined {
+  if (rolling?.queued === deployment.id) return { code: 'RESOURCE_NOT_READY', message: `${queuedText(deployment)}.` };
+  if (instead === undefined) return undefined;
+  return {
+    code: 'RESOURCE_NOT_READY',
+    message: `Deployment ${deployment.id} is not live: Vercel has since switched production to commit ${instead.slice(0, 7)}.`,
+    hint: 'To serve this commit again, choose its deployment at Vercel, or push a new commit.',
   };
 }
 
@@ -126,14 +158,14 @@ function changeOf(release: Release | undefined, { sha }: ReleaseContext): Resour
 }
 
 async function advance(release: Release, call: OpCall): Promise<Applied> {
-  const { project, rolling, candidate } = release;
+  const { project, rolling, candidate, isFormer } = release;
   if (promotesAutomatically(project)) await disableAutomaticPromotion(call);
-  if (candidate && wasPromoted(candidate, project, rolling))
-    return promoted(candidate, rolling?.queued === candidate.id);
+  if (candidate && !isFormer && wasPromoted(candidate, project, rolling))
+    return promoted(call, candidate, rolling?.queued === candidate.id);
   const build = await freshBuild(release, call);
   if (!isReady(build)) return stillBuilding(build, call.now());
   const { state, conflict } = await requestPromotion(build, project, call);
-  if (state !== 'running') return promoted(build, state === 'queued');
+  if (state !== 'running') return promoted(call, build, state === 'queued');
   if (conflict) return { done: false, seconds: 10, why: conflict.replace(/\.$/, '') };
   return { done: false, seconds: 3, why: `Vercel has not finished promoting deployment ${build.id}` };
 }
@@ -142,20 +174,20 @@ const queuedText = ({ id }: Deployment): string =>
   `Deployment ${id} is not live yet: Vercel starts it when the active rolling release completes`;
 
 /** A queued promotion counts as done. It can wait for days and cannot be withdrawn, so a timeout would roll back the variables of code that still goes live. */
-const promoted = (deployment: Deployment, isQueued: boolean): Applied => ({
+const promoted = (call: OpCall, deployment: Deployment, isQueued: boolean): Applied => ({
   done: true,
-  resources: [resource],
+  resources: [releasedAs(call)],
   created: [],
   outputs: outputsOf(deployment),
   ...(isQueued && { notes: { queued: queuedText(deployment) } }),
 });
 
 /** A build that has the current production variables. Starts at most one for each commit and state of the variables. */
-async function freshBuild({ builds, candidate }: Release, call: OpCall): Promise<Deployment> {
+async function freshBuild({ builds, candidate, isFormer }: Release, call: OpCall): Promise<Deployment> {
   if (candidate && !isFailed(candidate) && !isReady(candidate)) return candidate;
   const variables = (await listVariables(call, { target })).filter((record) => targetsOf(record).includes(target));
   const since = Math.max(0, ...variables.map(({ updatedAt, createdAt }) => updatedAt ?? createdAt ?? 0));
-  if (candidate && isReady(candidate) && candidate.createdAt > since) return candidate;
+  if (candidate && isReady(candidate) && !isFormer && candidate.createdAt > since) return candidate;
   const tried = builds.find((one) => one.createdAt > since && startedByLockkeeper(one, call) && isFailed(one));
   if (tried) throw candidate && isReady(candidate) ? rebuildCanceled(tried, candidate) : deploymentFailed(tried);
   return startBuild(call, target, candidate?.sha);

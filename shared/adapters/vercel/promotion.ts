@@ -98,3 +98,14 @@ export async function liveCommit(project: ProjectRecord, call: OpCall): Promise<
   if (newest && (newest.id === last.toDeploymentId || newest.createdAt > last.requestedAt)) return newest.sha;
   return (await findDeployment(call, last.toDeploymentId))?.sha;
 }
+
+/** The other commit that serves production, although this deployment has been promoted. */
+export async function servedInstead(
+  { id, sha, substate }: Deployment,
+  project: ProjectRecord,
+  call: OpCall,
+): Promise<string | undefined> {
+  const isLatest = project.lastAliasRequest?.toDeploymentId === id && !project.rollingRelease;
+  const live = substate !== 'PROMOTED' || isLatest ? sha : await liveCommit(project, call);
+  return live === sha ? undefined : live;
+}

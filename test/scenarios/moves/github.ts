@@ -139,16 +139,22 @@ export const code = {
     fixture.pulls.set('main', { number: 0, branch: 'main', sha });
     return sendWebhook(fixture, step, control.webhook('push', { before, sender: queueBot }));
   }),
-  /** A commit on the default branch, by kim unless `author` is given. */
+  /** A commit on the default branch, by kim unless `author` is given. `back` force-pushes the scenario's nth commit instead. */
   main: move(
-    z.union([yes, z.strictObject({ author: z.string(), message: z.string().optional() })]),
+    z.union([
+      yes,
+      z.strictObject({ author: z.string(), message: z.string().optional() }),
+      z.strictObject({ back: z.int() }),
+    ]),
     async (fixture, input, step) => {
       const { control } = fixture.house.sim;
-      const { sha, before = '' } = control.edit('github.push', {
-        branch: 'main',
-        files: filesOf(fixture, step),
-        ...(input !== true && input),
-      });
+      const before = repositoryOf(fixture).branches['main'] ?? '';
+      const earlier = input !== true && 'back' in input ? fixture.commits[input.back - 1] : undefined;
+      if (earlier) control.edit('github.reset', { branch: 'main', sha: earlier });
+      const sha =
+        earlier ??
+        control.edit('github.push', { branch: 'main', files: filesOf(fixture, step), ...(input !== true && input) })
+          .sha;
       fixture.on = 'main';
       fixture.commits.push(sha);
       fixture.pulls.set('main', { number: 0, branch: 'main', sha });
