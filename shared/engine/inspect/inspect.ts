@@ -3,7 +3,7 @@ import { detailsOf, withDetails } from '../../errors/details.ts';
 import { LockkeeperError, type Problem, problemOf } from '../../errors/error.ts';
 import { canonicalJson } from '../../json/canonical-json.ts';
 import type { Scalar } from '../../model/config/plan.ts';
-import { type Entry, isIntent, type LedgerLine } from '../../model/ledger/entry.ts';
+import { type Entry, entryOf, isIntent, type LedgerLine } from '../../model/ledger/entry.ts';
 import { type Identity, identityHash } from '../../model/ledger/identity.ts';
 import type { LastWrite, OpCall } from '../../model/op/call.ts';
 import { declaredOutputs } from '../../model/op/declared-outputs.ts';
@@ -55,11 +55,10 @@ import { withOwnLiterals, writtenLiterals } from './written-literals.ts';
 /** Reads a line's live state and decides what to do with each resource. Writes nothing to the provider or the ledger. */
 export async function inspect(job: InspectContext): Promise<Inspection> {
   const { ports, op, run, line } = job;
-  const found = await readLive(job);
+  const found = await readWithEvidence(job);
   if ('refusal' in found)
     return { reading: emptyReading(op), resources: [], ...(isUnselectedLine(run, line) ? {} : found) };
-  const { reading, changes } = found;
-  const gathered = await together(changes.map((change) => gatherEvidence(job, reading, change)));
+  const { reading, changes, gathered } = found;
   const evidence = gathered.map((one) => one.evidence);
   const { verdicts, ...overrides } = await evaluateWithOverrides(job, evidence);
   const evaluated = await together(
@@ -107,14 +106,37 @@ function refusalOf({ run, line }: InspectContext, resources: readonly EvaluatedR
     : problems[0];
 }
 
+interface Evidenced {
+  readonly reading: Reading<unknown>;
+  readonly changes: readonly ResourceChange[];
+  readonly gathered: readonly Awaited<ReturnType<typeof gatherEvidence>>[];
+}
+
+/** A renamed line learns from its first read which entries it continues. It then reads again with what they recorded. */
+async function readWithEvidence(
+  job: InspectContext,
+  continued?: readonly Entry[],
+): Promise<Evidenced | { refusal: Problem }> {
+  const own = job.ledger?.entries ?? [];
+  const found = await readLive(job, [...own, ...(continued ?? [])]);
+  if ('refusal' in found) return found;
+  const gathered = await together(found.changes.map((change) => gatherEvidence(job, found.reading, change)));
+  const others = gathered.flatMap(({ identity, ownership: { entry } }) =>
+    entry?.recall !== undefined && !entryOf(job.ledger, identity) ? [entry] : [],
+  );
+  return continued || others.length === 0 ? { ...found, gathered } : readWithEvidence(job, others);
+}
+
 /** Reads live state and computes the diff. Refuses the line if the op needs a once-only value that is no longer available. */
 async function readLive(
   job: InspectContext,
+  recorded: readonly Entry[],
 ): Promise<{ reading: Reading<unknown>; changes: readonly ResourceChange[] } | { refusal: Problem }> {
   const { ports, op, call, params, line } = job;
   try {
     // A read takes several requests. If another scope deletes the resource between them, the second read finds it missing.
-    const read = (): Promise<Reading<unknown>> => op.read(paramsForRead(params), { ...call, ...recordedState(job) });
+    const read = (): Promise<Reading<unknown>> =>
+      op.read(paramsForRead(params), { ...call, ...recordedState(job, recorded) });
     const found = await read().catch((error: unknown) =>
       problemOf(error).code === 'PROVIDER_NOT_FOUND' ? read() : Promise.reject(error),
     );
@@ -135,9 +157,8 @@ async function readLive(
   }
 }
 
-function recordedState({ ledger, call, run }: InspectContext): Pick<OpCall, 'recorded' | 'lastWrites'> {
-  const entries =
-    ledger?.entries.filter(({ account }) => canonicalJson(account) === canonicalJson(call.identity)) ?? [];
+function recordedState({ call, run }: InspectContext, all: readonly Entry[]): Pick<OpCall, 'recorded' | 'lastWrites'> {
+  const entries = all.filter(({ account }) => canonicalJson(account) === canonicalJson(call.identity));
   const lastWrite = ({ recall, expectedFingerprint, begunAt, ...entry }: Entry): LastWrite => ({
     recall,
     updatingSince: expectedFingerprint && begunAt,

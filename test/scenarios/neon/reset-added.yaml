@@ -19,3 +19,10 @@ steps:
   - push: true
     plan: [{ id: renamed, adapter: neon, op: branch, name: feat, reset_on: 2 }]
     expect: { status: complete, writes: [POST /**/restore, POST /**/reset_password] }
+  # A rename does not hide a new value.
+  - push: true
+    plan: [{ id: again, adapter: neon, op: branch, name: feat, reset_on: 3 }]
+    twice: true
+    expect: { status: complete, writes: [POST /**/restore, POST /**/reset_password] }
+  - push: true
+    expect: *nothing
