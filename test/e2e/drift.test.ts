@@ -100,7 +100,7 @@ describe('a resource changed outside Lockkeeper', () => {
     ]);
     const after = await stateOf(harness, next);
     expect(after.redirects).toHaveLength(1);
-    expect(after.comments[0]?.body).toContain('was deleted outside Lockkeeper. Applying creates it again');
+    expect(after.comments[0]?.body).toContain('was deleted or renamed outside Lockkeeper. Applying creates it again');
     expect(after.entries).toHaveLength(4);
   });
 

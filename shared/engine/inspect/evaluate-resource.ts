@@ -175,7 +175,7 @@ function driftOf(evidence: Evidence, kind: 'changed' | 'missing', replaced = fal
   const lost = entry?.original ? ', and its value from before Lockkeeper adopted it is discarded' : '';
   const message =
     kind === 'missing'
-      ? `${change.label} was deleted outside Lockkeeper. Applying creates it again${lost}.`
+      ? `${change.label} was deleted or renamed outside Lockkeeper. Applying creates it again${lost}.`
       : `${change.label} was ${replaced ? 'deleted and recreated' : changed} outside Lockkeeper${reconcile ? '; reconciling restores the planned state' : ''}.`;
   return { kind, adapter: op.adapter, op: op.name, line, resource, message, ...(replaced && { replaced }) };
 }
