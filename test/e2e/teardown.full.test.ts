@@ -55,12 +55,12 @@ it('a new pull request’s deploy waits for a closed one’s destroy of the same
   const plan = planOf(`  - ${JSON.stringify(line)}\n`);
   const { pull } = await openAndRun(harness, 'first', plan);
   const closing = closeAndRun(harness, pull, 120_000);
-  await expect.poll(() => existsSync(began), { timeout: 60_000 }).toBe(true);
+  await expect.poll(() => existsSync(began)).toBe(true);
 
   const second = openPull(harness, 'second', plan);
   await deliverPull(harness, second, 'opened');
   const titles = async () => (await stateOf(harness, second)).checks.map(({ title }) => title);
-  await expect.poll(titles, { timeout: 60_000 }).toContain('Waiting for a removal');
+  await expect.poll(titles).toContain('Waiting for a removal');
   writeFileSync(go, '');
   expect([(await closing).outcome, (await harness.runOf(second.sha)).outcome]).toEqual(['complete', 'complete']);
   expect(existsSync(app)).toBe(true);
