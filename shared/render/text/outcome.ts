@@ -99,11 +99,16 @@ export const waitsForManualStep = (report: RunReport): boolean =>
 /** Manual steps can be confirmed only while the run is paused. */
 export const acceptsConfirmation = ({ kind, status }: RunReport): boolean => !isReadOnly(kind) && status === 'partial';
 
-/** Failed or blocked lines, excluding those that are only blocked by a dependency. */
-export const failedLines = (report: RunReport): readonly LineReport[] =>
-  report.lines.filter(
-    (line) => statusStyles[line.status].tone === 'bad' && line.problem?.code !== 'DEPENDENCY_BLOCKED',
-  );
+/**
+ * Failed or blocked lines, excluding those that are only blocked by a dependency. A run can also fail because a line was
+ * skipped, as when the build that it waited for failed.
+ */
+export function failedLines(report: RunReport): readonly LineReport[] {
+  const own = report.lines.filter(({ problem }) => problem?.code !== 'DEPENDENCY_BLOCKED');
+  const bad = own.filter(({ status }) => statusStyles[status].tone === 'bad');
+  if (bad.length > 0 || report.status !== 'failed' || report.problem) return bad;
+  return own.filter(({ status, problem }) => status === 'skipped' && problem);
+}
 
 /** Whether the line already reports this problem. */
 export const isProblemOf = ({ problem }: LineReport, { code, message }: Problem): boolean =>
