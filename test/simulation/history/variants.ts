@@ -7,7 +7,7 @@ export interface Variant {
   readonly open: OpenHost;
 }
 
-export type VariantName = 'installation' | 'previews' | 'gates' | 'releases' | 'cli' | 'postgres' | 'tofu';
+export type VariantName = 'installation' | 'previews' | 'gates' | 'releases' | 'services' | 'cli' | 'postgres' | 'tofu';
 
 const providerKinds: Profile['kinds'] = [
   ['database'],
@@ -51,6 +51,11 @@ export const variants: Readonly<Record<VariantName, Variant>> = {
   /** An installation that releases to a cluster. */
   releases: {
     profile: { kinds: [['release'], ['release', 'database']], length: 9 },
+    open: (...given) => variants.installation.open(...given),
+  },
+  /** An installation whose previews share an app. */
+  services: {
+    profile: { kinds: [['service']], length: 12, without: ['advice', 'only', 'lost'] },
     open: (...given) => variants.installation.open(...given),
   },
   cli: { profile: { kinds: providerKinds, length: 8 }, open: openCli },

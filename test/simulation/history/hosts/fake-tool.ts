@@ -51,7 +51,7 @@ export function installFakeTool({ bucket, runner }: Pick<Harness, 'bucket' | 'ru
     const done = { format: 1, toolOutput: '', did: 'applied', changes: [], differs: [], resources: [] } as const;
     if (verb === 'remove') {
       // Like a real script, it finds nothing to remove without the right id.
-      if (apps.get(key)?.id === environment['LOCKKEEPER_OUTPUT_ID']) apps.delete(key);
+      if (environment['SERVICE'] || apps.get(key)?.id === environment['LOCKKEEPER_OUTPUT_ID']) apps.delete(key);
       return { ...done, outputs: {} };
     }
     const id = apps.get(key)?.id ?? `app-${++created}`;

@@ -7,6 +7,8 @@ import { minute } from '../model/gates.ts';
 import type { Trouble } from '../model/moves.ts';
 
 const slowMinutes = 20;
+/** Long enough for another scope's run to start meanwhile. */
+const removalPolls = 6;
 
 export interface Troubles {
   /** Lasts until the next call. A failure strikes once. */
@@ -38,6 +40,7 @@ export function installTroubles(
   const { tool } = runner;
   runner.tool = async (work, at) => {
     if (work.do === 'plan' || work.destroys) return tool(work, at);
+    if (isRemoval(work) && 'SERVICE' in environmentOf(work) && at.step < removalPolls) return 'works';
     if (trouble === 'slow' && !ends.has(at.token)) {
       ends.set(at.token, now() + slowMinutes * minute);
       struck('slow');
@@ -65,4 +68,5 @@ export function installTroubles(
   };
 }
 
+const environmentOf = (work: object): object => (work as CommandWork).command.environment;
 const isRemoval = (work: object): boolean => (work as Partial<CommandWork>).command?.text[0] === 'remove';

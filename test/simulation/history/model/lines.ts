@@ -23,7 +23,7 @@ export interface Line {
   readonly excluded?: boolean;
 }
 
-export type LineKindName = 'database' | 'password' | 'variables' | 'root' | 'command' | 'release';
+export type LineKindName = 'database' | 'password' | 'variables' | 'root' | 'command' | 'service' | 'release';
 
 /** Where a plan is applied. `scope` is `main`, `pr-<number>` or `branch-<name>`. */
 export interface Place {
@@ -236,6 +236,22 @@ export const lineKinds: Readonly<Record<LineKindName, LineKind>> = {
     files: ({ name, value }, { folder }) => ({ [`${name}.txt`]: `${folder.split('/').at(-1)} ${value}` }),
     declares: ({ id, name, value = '' }, { repository, environment, branch }) => [
       { key: `app ${repository} ${name} ${environment} ${branch}`, line: id, value },
+    ],
+  },
+  /** Deploys one app for all scopes of an environment. Its `destroy` takes a while. */
+  service: {
+    generate: () => ({ id: 'gateway-app', name: 'gateway' }),
+    render: ({ name }) => ({
+      adapter: 'command',
+      op: 'run',
+      run: ['deploy', name],
+      destroy: ['remove', name],
+      env: { PLACE: '${ctx.env}', SERVICE: name },
+      when_changed: [`${name}.txt`],
+    }),
+    files: ({ name }, { folder }) => ({ [`${name}.txt`]: `${folder.split('/').at(-1)} up` }),
+    declares: ({ id, name }, { repository, environment }) => [
+      { key: `app ${repository} ${name} ${environment}`, line: id },
     ],
   },
 };
