@@ -12,3 +12,4 @@ steps:
       vercel: { APP_MODE@preview/feat: preview }
       writes: 0
       check: failure
+      comment: ["Apply failed at cb (EXTERNAL_FAILED)", "**Next:**"]

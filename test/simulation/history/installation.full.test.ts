@@ -35,3 +35,15 @@ test('generated histories of Helm releases break no rule', async () => {
     expect.arrayContaining(['created', 'close complete', 'trouble fails', 'trouble slow']),
   );
 });
+
+test('generated histories of a shared app break no rule', async () => {
+  // In these, a deploy crosses another scope's removal.
+  const seen = await searchHistories('services', [
+    39,
+    171,
+    181,
+    220,
+    ...seedsFrom(1, searchSize({ short: 4, long: 100 })),
+  ]);
+  expect(Object.keys(seen)).toEqual(expect.arrayContaining(['shared', 'close complete']));
+});
