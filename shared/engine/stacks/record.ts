@@ -22,12 +22,11 @@ export function saveEntry(
   { ports, scope, lease, run, ledger, line, hand }: StackApplyContext,
   entry: Entry,
 ): Promise<LedgerLine> {
-  const { adapter, op, needs } = line.spec;
+  const { adapter, op } = line.spec;
   return saveLedgerLine(ports, scope, lease, run.id, ledger, {
     entries: replaced(ledger, hand, entry),
     adapter,
     op,
-    needs,
   });
 }
 

@@ -214,11 +214,14 @@ function ledgerLineWriter(
   const declared = new Set([...lines, ...leftOut].map(({ id }) => id));
   const isLeaving = (id: string): boolean =>
     !declared.has(id) && known.get(id)?.entries.some(({ orphan }) => !orphan) === true;
+  // A new line may be the new name of one that is leaving.
+  const inheritable = ledger.flatMap(({ line, needs }) => (isLeaving(line) ? needs : []));
   return async ({ id, adapter, op, needs: planned, writes, redeploy }) => {
     if (redeploy) return;
     const scope = runScope(run);
     const found = known.get(id);
-    const needs = [...planned, ...(found?.needs ?? []).filter(isLeaving)];
+    const former = [...(found?.needs ?? []), ...(found?.entries.length ? [] : inheritable)];
+    const needs = [...new Set([...planned, ...former.filter(isLeaving)])];
     const written = writes === undefined ? {} : { writes };
     const wrote =
       found && found.entries.length > 0

@@ -1,5 +1,7 @@
 import { expect, test } from 'vitest';
-import { createHarness } from '../../../test/support/harness/harness.ts';
+import { commitOf, createHarness } from '../../../test/support/harness/harness.ts';
+import { createStackHarness, stackLine } from '../../../test/support/harness/stacks.ts';
+import { toolFailed } from '../../../test/support/ports/fake-stacks.ts';
 import { codedError } from '../../errors/error.ts';
 
 const plan = (id: string, name: string, check: string) => [
@@ -47,5 +49,36 @@ test('it can be pruned, with a caution, if its replacement could not be created'
   expect(await pruneAfter('two', plan('next', 'refused', 'fine'))).toEqual([
     expect.stringMatching(/prune db.* may still use it/),
     false,
+  ]);
+});
+
+test.each(['db', 'next'])('it stays if line %s replaces it and its user is renamed', async (id) => {
+  const pruneAfter = await released();
+  for (const commit of ['two', 'three']) {
+    const [db, check] = plan(id, 'new', 'refused');
+    const app = { id: 'web', things: { url: { from: `${id}.id` } }, depends_on: ['check'] };
+    expect(await pruneAfter(commit, [db, check, app], { on_failure: 'continue' })).toEqual([
+      expect.stringMatching(/web.* did not finish/),
+      true,
+    ]);
+  }
+});
+
+test('it stays if a stack that read it fails', async () => {
+  const stacks = createStackHarness();
+  const { harness } = stacks;
+  const lines = (id: string, name: string) => [
+    { id, things: { [name]: 'data' } },
+    stackLine('app', { url: { from: `${id}.id` } }),
+  ];
+  const release = async (commit: string, id: string, name: string) => {
+    harness.code.commit(commitOf(commit), 'infra/app/main.tf', '');
+    return harness.report((await harness.release(7, commit, lines(id, name), { on_failure: 'continue' })).id);
+  };
+  await release('one', 'db', 'old');
+  stacks.instead = (work) =>
+    work.do === 'plan' ? undefined : { format: 1, toolOutput: '', ...toolFailed('apply-failed') };
+  expect((await release('two', 'next', 'new')).drift).toMatchObject([
+    { message: expect.stringContaining('is kept until') },
   ]);
 });

@@ -15,11 +15,12 @@ const holdsSome = (line: LedgerLine | undefined): boolean => line?.entries.some(
 /** The lines that the run did not move on from what `needed` made: its dependants, and itself if it was rolled back. */
 export function unfinishedUsers(ledger: readonly LedgerLine[], lines: readonly RunLine[], needed: string): string[] {
   const reached = new Set([needed]);
-  for (const id of reached) for (const { line, needs } of ledger) if (needs.includes(id)) reached.add(line);
+  // A redeploy has no ledger line, and until it is done the old build serves.
+  const all = [...ledger, ...lines.map(({ spec }) => ({ line: spec.id, needs: spec.redeploy?.lines ?? spec.needs }))];
+  for (const id of reached) for (const { line, needs } of all) if (needs.includes(id)) reached.add(line);
   return lines
     .filter(({ spec, result }) => reached.has(spec.id) && unfinished.has(result?.status ?? ''))
-    .map(({ spec }) => spec.id)
-    .filter((id) => holdsSome(ledger.find(({ line }) => line === id)));
+    .map(({ spec }) => spec.id);
 }
 
 /** Whether a new line failed that may need the entry to be pruned, as for a unique name or a quota. */
