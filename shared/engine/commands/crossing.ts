@@ -64,7 +64,7 @@ export async function removalAhead(job: CommandContext & Job, entry: Entry): Pro
     if (!sharesResource && !(await findProvider(search, leaver, [self])).provider) continue;
     const { line } = leaver.holder;
     const whose = `line ${line} of ${holderLabel({ scope: leaver.scope, line }, run)}`;
-    return { message: `the \`destroy\` command of ${whose} is still running`, permanent: false };
+    return { message: `the \`destroy\` command of ${whose} has not ended`, permanent: false };
   }
   return undefined;
 }

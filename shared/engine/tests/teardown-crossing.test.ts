@@ -99,7 +99,7 @@ test.each([
     return happened.includes('deployed');
   });
   expect(happened.includes('removed')).toBe(waits);
-  const text = 'Line app is waiting: the `destroy` command of line app of pr-1 (preview) is still running.';
+  const text = 'Line app is waiting: the `destroy` command of line app of pr-1 (preview) has not ended.';
   expect([...shown]).toEqual(waits ? [text] : []);
   await harness.quiet();
   expect((await harness.report(id)).status).toBe('complete');

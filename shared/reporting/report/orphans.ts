@@ -13,7 +13,7 @@ import { contextOf } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { listed } from '../../text/quoted.ts';
 import { shellQuote } from '../../text/shell-quote.ts';
-import { mayBeInTheWay, unfinishedUsers } from './unfinished-users.ts';
+import { mayBeInTheWay, unbuiltUsers, unfinishedUsers } from './unfinished-users.ts';
 
 export interface Orphans {
   /** New content of the ledger lines that change, by line. */
@@ -188,17 +188,20 @@ export function orphanDrift(
   const forget = `run \`lockkeeper forget --orphans ${shellQuote(line)}\``;
   const successor = isRecorded ? declared.possible(entry) : undefined;
   const other = isRecorded ? declared.unknown(entry, line) : undefined;
-  const before = orphanedDependants(ledger, line);
-  const when = !isRecorded
-    ? 'After the apply, run'
-    : before.length > 0
-      ? `Prune ${listed(before, 'and')} first, then run`
-      : 'Run';
+  const when = isRecorded ? whenToPrune(ledger, line) : 'After the apply, run';
   const advice = successor
     ? `Line ${successor.line} may manage the same object, so a prune keeps it. To stop managing it twice, ${forget}.`
     : `${when} \`lockkeeper prune ${shellQuote(line)}\` to remove it.`;
   const unless = other && !successor ? ` If line ${other.line} has taken it over, ${forget} instead.` : '';
   return driftOf({ line }, entry, `${advice}${unless}`);
+}
+
+function whenToPrune(ledger: readonly LedgerLine[], line: string): string {
+  const [before, unbuilt] = [orphanedDependants(ledger, line), unbuiltUsers(ledger, line)];
+  const first = before.length > 0 ? `Prune ${listed(before, 'and')} first, then run` : 'Run';
+  return unbuilt.length === 0
+    ? first
+    : `The live build may still use it. Wait until one with the new values of ${listed(unbuilt, 'and')} is live. ${first.replace('Run', 'Then run')}`;
 }
 
 function driftOf({ line }: Pick<LedgerLine, 'line'>, entry: Entry, advice: string): DriftItem {

@@ -55,13 +55,20 @@ test('it can be pruned, with a caution, if its replacement could not be created'
 test.each(['db', 'next'])('it stays if line %s replaces it and its user is renamed', async (id) => {
   const pruneAfter = await released();
   for (const commit of ['two', 'three']) {
-    const [db, check] = plan(id, 'new', 'refused');
+    const others = plan(id, 'new', 'refused').slice(0, 2);
     const app = { id: 'web', things: { url: { from: `${id}.id` } }, depends_on: ['check'] };
-    expect(await pruneAfter(commit, [db, check, app], { on_failure: 'continue' })).toEqual([
+    expect(await pruneAfter(commit, [...others, app], { on_failure: 'continue' })).toEqual([
       expect.stringMatching(/web.* did not finish/),
       true,
     ]);
   }
+});
+
+test('it stays if its replacement has a mistake that no prune can cure', async () => {
+  const pruneAfter = await released();
+  const [, ...users] = plan('next', 'new', 'fine');
+  const next = { id: 'next', things: { new: { secret: 'env://MISSING' } } };
+  expect(await pruneAfter('two', [next, ...users])).toEqual([expect.stringContaining('is kept'), true]);
 });
 
 test('it stays if a stack that read it fails', async () => {

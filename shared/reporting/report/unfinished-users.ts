@@ -1,3 +1,4 @@
+import type { Code } from '../../errors/codes.ts';
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
 import type { RunLine } from '../../model/run/run-line.ts';
 
@@ -12,23 +13,46 @@ const unfinished: ReadonlySet<string> = new Set([
 
 const holdsSome = (line: LedgerLine | undefined): boolean => line?.entries.some(({ orphan }) => !orphan) === true;
 
+/** The line and all that depend on it. */
+function reachedFrom(lines: readonly Pick<LedgerLine, 'line' | 'needs'>[], needed: string): ReadonlySet<string> {
+  const reached = new Set([needed]);
+  for (const id of reached) for (const { line, needs } of lines) if (needs.includes(id)) reached.add(line);
+  return reached;
+}
+
 /** The lines that the run did not move on from what `needed` made: its dependants, and itself if it was rolled back. */
 export function unfinishedUsers(ledger: readonly LedgerLine[], lines: readonly RunLine[], needed: string): string[] {
-  const reached = new Set([needed]);
   // A redeploy has no ledger line, and until it is done the old build serves.
-  const all = [...ledger, ...lines.map(({ spec }) => ({ line: spec.id, needs: spec.redeploy?.lines ?? spec.needs }))];
-  for (const id of reached) for (const { line, needs } of all) if (needs.includes(id)) reached.add(line);
+  const planned = lines.map(({ spec }) => ({ line: spec.id, needs: spec.redeploy?.lines ?? spec.needs }));
+  const reached = reachedFrom([...ledger, ...planned], needed);
   return lines
     .filter(({ spec, result }) => reached.has(spec.id) && unfinished.has(result?.status ?? ''))
     .map(({ spec }) => spec.id);
 }
 
-/** Whether a new line failed that may need the entry to be pruned, as for a unique name or a quota. */
+/** The dependants whose values no ready build is known to have. The live build may still use what `needed` made. */
+export function unbuiltUsers(ledger: readonly LedgerLine[], needed: string): string[] {
+  const reached = reachedFrom(ledger, needed);
+  return ledger
+    .filter(({ line }) => line !== needed && reached.has(line))
+    .filter(({ entries }) => entries.some(({ orphan, redeployDue }) => !orphan && redeployDue !== undefined))
+    .map(({ line }) => line);
+}
+
+/** What a taken name or a full quota can look like. */
+const curedByPrune: ReadonlySet<Code | undefined> = new Set([
+  'PROVIDER_CONFLICT',
+  'PROVIDER_INVALID',
+  'OWNED_BY_OTHER_SCOPE',
+  'RESOURCE_IN_USE',
+  'TOOL_FAILED',
+]);
+
+/** Whether a new line failed that may need the entry to be pruned. */
 export const mayBeInTheWay = (ledger: readonly LedgerLine[], lines: readonly RunLine[], entry: Entry): boolean =>
   lines.some(
     ({ spec, applied, result }) =>
       spec.adapter === entry.adapter &&
-      ['failed', 'blocked'].includes((applied ?? result)?.status ?? '') &&
-      !entry.command &&
+      curedByPrune.has((applied ?? result)?.problem?.code) &&
       !holdsSome(ledger.find(({ line }) => line === spec.id)),
   );
