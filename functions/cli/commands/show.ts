@@ -80,7 +80,8 @@ export async function show(
     run.environment === located.environment &&
     run.scope === located.scope &&
     run.repository.id === located.repository.id;
-  const all = [...open.filter(inScope), ...waiting].map(listedRun);
+  // A run that was resumed is active and still listed in the head.
+  const all = [...new Map([...open.filter(inScope), ...waiting].map((run) => [run.id, run])).values()].map(listedRun);
   const pendingHere = pending.filter(({ run }) => inScope(run));
   const approvalRequests = await listApprovals(store, pendingHere);
   const { environment } = located;

@@ -71,3 +71,14 @@ it('serves a reading command that attaches without the release, and a writing on
     await holder.close('drain');
   }
 });
+
+it('shows a release that is being applied once', async () => {
+  const { run, sim, release } = await approvedRelease();
+  sim.control.rule({ provider: 'clerk', on: 'POST /redirect_urls', hold: true });
+  const applying = run(`retry ${release}`);
+  await sim.control.untilHeld();
+  const { document } = await run('show --env production');
+  sim.control.release();
+  await applying;
+  expect(document['openRuns']).toHaveLength(1);
+});
