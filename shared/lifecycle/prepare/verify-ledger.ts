@@ -1,5 +1,6 @@
 import { together } from '../../async/together.ts';
 import { LockkeeperError } from '../../errors/error.ts';
+import { hasLostEntries } from '../../model/ledger/entry.ts';
 import type { Run } from '../../model/run/run.ts';
 import { runAddress, runScope } from '../../model/run/run-scope.ts';
 import { scopeFlagsOf } from '../../model/run/suggested-commands.ts';
@@ -36,9 +37,12 @@ export async function verifyScopeReadable(ports: Pick<Ports, 'objects' | 'table'
 export async function verifyLedgerComplete(ports: Pick<Ports, 'objects' | 'table'>, run: Run): Promise<void> {
   const receipt = await newestReceipt(ports, run);
   if (!receipt) return;
-  const stored = new Set((await readLedger(ports.table, runScope(run))).map(({ line }) => line));
+  const stored = new Map((await readLedger(ports.table, runScope(run))).map((one) => [one.line, one]));
   const missing = receipt.ledger
-    .filter(({ line, entries }) => entries.length > 0 && !stored.has(line))
+    .filter((recorded) => {
+      const found = stored.get(recorded.line);
+      return found ? hasLostEntries(found, recorded) : recorded.entries.length > 0;
+    })
     .map(({ line }) => line);
   if (missing.length > 0) throw ledgerLost(run, receipt, missing);
 }

@@ -135,7 +135,7 @@ export interface LedgerLine {
   readonly line: string;
   readonly adapter: string;
   readonly op: string;
-  /** The line's dependencies when it was last prepared. Destroy and rollback follow them in reverse. */
+  /** The line's dependencies when it was last prepared, and former ones that it may still use. Destroy and rollback follow them in reverse. */
   readonly needs: readonly string[];
   readonly entries: readonly Entry[];
   /** The environment that the line writes to. */
@@ -170,6 +170,10 @@ export function entryOf(line: Pick<LedgerLine, 'entries'> | undefined, identity:
   const wanted = identityHash(identity);
   return line?.entries.find((entry) => entry.key === identity.key && identityHash(entry) === wanted);
 }
+
+/** Whether a line was emptied without a write, since a write would have changed its version. */
+export const hasLostEntries = (stored: LedgerLine, recorded: LedgerLine): boolean =>
+  stored.entries.length === 0 && stored.version === recorded.version && recorded.entries.length > 0;
 
 /** How many resources the lines manage. Uses of other scopes' resources do not count. */
 export const countManaged = (ledger: readonly Pick<LedgerLine, 'entries'>[]): number =>

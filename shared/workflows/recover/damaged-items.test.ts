@@ -107,3 +107,18 @@ test("a damaged head fails its plan's scheduled scan with its name", async () =>
   expect((await harness.report(scan?.id as string)).problem).toMatchObject({ code: 'RECEIPT_CORRUPT' });
   expect(harness.bucket.bodies(`runs/${scan?.id}/findings.json`).at(-1)).toContain('RECEIPT_CORRUPT');
 });
+
+test('a line that lost its entries is named, recovered and then removed', async () => {
+  const harness = createHarness();
+  await harness.release(7, 'one', plan('7'));
+  await harness.memory.table.write(ledgerKey(scopeOf(7), 'a'), { set: { entries: [] } }, present);
+  expect((await harness.report((await harness.close(7, 'one')).id)).problem?.code).toBe('LEDGER_LOST');
+  await harness.command({
+    intent: 'recover',
+    commit: 'one',
+    scope: 'pr-7',
+    options: { busy: 'fail', confirmed: true },
+  });
+  await harness.quiet();
+  expect([(await harness.close(7, 'one')).outcome, harness.provider.names()]).toEqual(['complete', []]);
+});

@@ -58,7 +58,7 @@ function repairLease(ports: Ports, run: Run): Promise<boolean> {
 }
 
 async function previewRecovery(ports: Ports, run: Run, good: ReadableReceipt): Promise<void> {
-  const surviving = await surveyScope(ports.table, runScope(run));
+  const surviving = await surveyScope(ports.table, runScope(run), good.receipt.ledger);
   const lines = await inBatches(linesToRecover(good, surviving), (line) =>
     previewLineRecovery({ ports, at: runAddress(run) }, line, surviving.lines.get(line.line) ?? { is: 'gone' }),
   );
@@ -84,7 +84,7 @@ async function rebuild(ports: Ports, run: Run, good: ReadableReceipt, hasNewLeas
   const grant = await grantLease(ports, scope, run.id, { floor: Math.max(good.receipt.fence, fence) });
   if (!grant.granted)
     return closeEarly(ports, run, 'failed', 'Another run holds the lease on this scope.', leaseHeld(grant.current));
-  const surviving = await surveyScope(ports.table, scope);
+  const surviving = await surveyScope(ports.table, scope, good.receipt.ledger);
   const guard = deadline(ports.clock, run.progress.step?.until ?? 0, grant.lease.deadline);
   const job: RecoveryContext = { ports, run: run.id, at: runAddress(run), lease: grant.lease, guard };
   await recoverHead(job, good.receipt, surviving.head);
