@@ -573,3 +573,13 @@ test.each(['./remove app.toml', './remove', './remove $REGION'])(
     expect(removals).toHaveLength(2);
   },
 );
+
+test('a destroy still runs before the database that a failed push moved its command off', async () => {
+  const made = createCommandHarness();
+  const { push, close, removals } = open(made);
+  await push(1, [db(), seed('one')]);
+  made.commands.next = ['apply-failed'];
+  await push(1, [db(), commandLine('seed', { destroy: './remove', env: { TABLE: 'two' } })]);
+  await close(1);
+  expect(removals).toEqual(['./remove TABLE=one | db=1', './remove TABLE=two | db=1']);
+});

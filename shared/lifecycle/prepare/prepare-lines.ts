@@ -7,6 +7,7 @@ import type { Effect } from '../../model/approval/effect.ts';
 import type { ActiveLine } from '../../model/config/plan.ts';
 import type { DriftPolicy, Policy } from '../../model/config/policy.ts';
 import { type Entry, type LedgerLine, writtenEnvironments } from '../../model/ledger/entry.ts';
+import { needsBeforeApply } from '../../model/ledger/former-needs.ts';
 import type { HeldLease } from '../../model/ledger/held-lease.ts';
 import { declaredOutputs } from '../../model/op/declared-outputs.ts';
 import type { Run, RunScan } from '../../model/run/run.ts';
@@ -201,7 +202,7 @@ const shortSecretWarnings = (ports: Pick<Ports, 'redactor'>): Problem[] =>
 
 /**
  * Creates or updates each line's ledger item before the line starts, so fencing covers it (P4). `wrote` keeps the environments that the line
- * targeted earlier, so removing those resources still requires approval. `needs` keeps a line that left the plan until that is an orphan.
+ * targeted earlier, so removing those resources still requires approval.
  */
 function ledgerLineWriter(
   ports: Pick<Ports, 'table' | 'ids'>,
@@ -211,17 +212,12 @@ function ledgerLineWriter(
   { policy, lines, leftOut = [] }: LoadedPlan,
 ): (spec: LineSpec) => Promise<void> {
   const known = new Map(ledger.map((line) => [line.line, line]));
-  const declared = new Set([...lines, ...leftOut].map(({ id }) => id));
-  const isLeaving = (id: string): boolean =>
-    !declared.has(id) && known.get(id)?.entries.some(({ orphan }) => !orphan) === true;
-  // A new line may be the new name of one that is leaving.
-  const inheritable = ledger.flatMap(({ line, needs }) => (isLeaving(line) ? needs : []));
+  const needsOf = needsBeforeApply(ledger, new Set([...lines, ...leftOut].map(({ id }) => id)));
   return async ({ id, adapter, op, needs: planned, writes, redeploy }) => {
     if (redeploy) return;
     const scope = runScope(run);
     const found = known.get(id);
-    const former = [...(found?.needs ?? []), ...(found?.entries.length ? [] : inheritable)];
-    const needs = [...new Set([...planned, ...former.filter(isLeaving)])];
+    const needs = needsOf(id, planned);
     const written = writes === undefined ? {} : { writes };
     const wrote =
       found && found.entries.length > 0

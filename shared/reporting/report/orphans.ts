@@ -13,7 +13,7 @@ import { contextOf } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { listed } from '../../text/quoted.ts';
 import { shellQuote } from '../../text/shell-quote.ts';
-import { mayBeInTheWay, unbuiltUsers, unfinishedUsers } from './unfinished-users.ts';
+import { liveDependants, mayBeInTheWay, unfinishedUsers } from './unfinished-users.ts';
 
 export interface Orphans {
   /** New content of the ledger lines that change, by line. */
@@ -64,26 +64,22 @@ export function findOrphans(
       if (!undeclared.has(identityHash(entry)) || isAwaited(entry)) return [entry];
       const orphans = orphaned(withAccount(entry, lines));
       if (entry.orphan || users.length === 0 || mayBeInTheWay(ledger, lines, entry)) return orphans;
-      drift.push(
-        ...orphans.map((one) => driftOf(line, one, `It is kept until an apply completes, because ${mayUse(users)}.`)),
-      );
+      const why = `It is kept until ${linesText(users)} ${users.length > 1 ? 'have' : 'has'} been applied, because it may still be in use.`;
+      drift.push(...orphans.map((one) => driftOf(line, one, why)));
       return orphans.length > 0 ? [entry] : [];
     });
     const marked = new Set(line.entries.filter((entry) => entry.orphan).map(identityHash));
-    const isUsed = users.length > 0 && next.some((entry) => mayBeInTheWay(ledger, lines, entry));
     drift.push(
       ...next
         .filter((entry) => entry.orphan)
-        .map((entry) => orphanDrift({ ledger, declared }, line, entry, marked.has(identityHash(entry))))
-        .map((item) => (isUsed ? { ...item, message: `${item.message} But ${mayUse(users)}.` } : item)),
+        .map((entry) => orphanDrift({ ledger, declared }, line, entry, marked.has(identityHash(entry)))),
     );
     if (JSON.stringify(next) !== JSON.stringify(line.entries)) entries.set(line.line, next);
   }
   return { entries, drift };
 }
 
-const mayUse = (users: readonly string[]): string =>
-  `${users.length > 1 ? 'lines' : 'line'} ${listed(users, 'and')} did not finish and may still use it`;
+const linesText = (ids: readonly string[]): string => `${ids.length > 1 ? 'lines' : 'line'} ${listed(ids, 'and')}`;
 
 /** No plan declares inherited teardowns. They become an orphan together with the entry that they wait for. */
 function awaitsHeir({ command }: Entry, ledger: readonly LedgerLine[], planned: ReadonlyMap<string, RunLine>): boolean {
@@ -197,11 +193,12 @@ export function orphanDrift(
 }
 
 function whenToPrune(ledger: readonly LedgerLine[], line: string): string {
-  const [before, unbuilt] = [orphanedDependants(ledger, line), unbuiltUsers(ledger, line)];
-  const first = before.length > 0 ? `Prune ${listed(before, 'and')} first, then run` : 'Run';
-  return unbuilt.length === 0
-    ? first
-    : `The live build may still use it. Wait until one with the new values of ${listed(unbuilt, 'and')} is live. ${first.replace('Run', 'Then run')}`;
+  const [before, users] = [orphanedDependants(ledger, line), liveDependants(ledger, line)];
+  const steps = [
+    ...(users.length > 0 ? [`Check that nothing live from ${linesText(users)} still uses it`] : []),
+    ...(before.length > 0 ? [`Prune ${listed(before, 'and')} first`] : []),
+  ];
+  return steps.length === 0 ? 'Run' : `${steps.join('. ')}, then run`;
 }
 
 function driftOf({ line }: Pick<LedgerLine, 'line'>, entry: Entry, advice: string): DriftItem {

@@ -38,7 +38,7 @@ test.each([
   const pruneAfter = await released();
   for (const commit of ['two', 'three'])
     expect(await pruneAfter(commit, plan(id, 'new', 'refused'), more)).toEqual([
-      expect.stringMatching(/kept until an apply completes, because lines .*app.* did not finish/),
+      expect.stringMatching(/kept until lines .*app.* have been applied/),
       true,
     ]);
   expect(await pruneAfter('four', plan(id, 'new', 'fine'))).toEqual([expect.stringContaining('prune db'), false]);
@@ -47,7 +47,7 @@ test.each([
 test('it can be pruned, with a caution, if its replacement could not be created', async () => {
   const pruneAfter = await released();
   expect(await pruneAfter('two', plan('next', 'refused', 'fine'))).toEqual([
-    expect.stringMatching(/prune db.* may still use it/),
+    expect.stringMatching(/nothing live from .*app.* then run .*prune db/),
     false,
   ]);
 });
@@ -58,7 +58,7 @@ test.each(['db', 'next'])('it stays if line %s replaces it and its user is renam
     const others = plan(id, 'new', 'refused').slice(0, 2);
     const app = { id: 'web', things: { url: { from: `${id}.id` } }, depends_on: ['check'] };
     expect(await pruneAfter(commit, [...others, app], { on_failure: 'continue' })).toEqual([
-      expect.stringMatching(/web.* did not finish/),
+      expect.stringMatching(/kept until .*web/),
       true,
     ]);
   }
@@ -88,4 +88,15 @@ test('it stays if a stack that read it fails', async () => {
   expect((await release('two', 'next', 'new')).drift).toMatchObject([
     { message: expect.stringContaining('is kept until') },
   ]);
+});
+
+test.each([
+  ['fails', 'refused', true],
+  ['succeeds', 'fine', false],
+])('a database that an earlier push moved the app off stays if that push %s: %#', async (_how, check, stays) => {
+  const pruneAfter = await released();
+  const [db] = plan('db', 'old', 'fine');
+  await pruneAfter('two', [db ?? {}, ...plan('next', 'new', check)], { on_failure: 'continue' });
+  const [said, isLeft] = await pruneAfter('three', plan('next', 'new', 'refused'), { on_failure: 'continue' });
+  expect([String(said).includes('app'), isLeft]).toEqual([stays, stays]);
 });

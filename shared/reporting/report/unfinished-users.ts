@@ -11,6 +11,13 @@ const unfinished: ReadonlySet<string> = new Set([
   'rollback_failed',
 ]);
 
+/** A line with accepted drift is left as it is. */
+const isHeldBack = ({ result }: RunLine): boolean =>
+  result?.notes?.['accepted'] !== undefined || Boolean(result?.accepted?.length);
+
+export const isFullyApplied = (line: RunLine): boolean =>
+  (line.result?.status === 'applied' || line.result?.status === 'unchanged') && !isHeldBack(line);
+
 const holdsSome = (line: LedgerLine | undefined): boolean => line?.entries.some(({ orphan }) => !orphan) === true;
 
 /** The line and all that depend on it. */
@@ -25,19 +32,21 @@ export function unfinishedUsers(ledger: readonly LedgerLine[], lines: readonly R
   // A redeploy has no ledger line, and until it is done the old build serves.
   const planned = lines.map(({ spec }) => ({ line: spec.id, needs: spec.redeploy?.lines ?? spec.needs }));
   const reached = reachedFrom([...ledger, ...planned], needed);
-  return lines
-    .filter(({ spec, result }) => reached.has(spec.id) && unfinished.has(result?.status ?? ''))
-    .map(({ spec }) => spec.id);
+  const ids = lines
+    .filter(({ spec }) => reached.has(spec.id))
+    .filter((line) => unfinished.has(line.result?.status ?? '') || (isHeldBack(line) && line.spec.id !== needed))
+    .flatMap(({ spec }) => spec.redeploy?.lines.filter((id) => reached.has(id)) ?? spec.id);
+  return [...new Set(ids)];
 }
 
-/** The dependants whose values no ready build is known to have. The live build may still use what `needed` made. */
-export function unbuiltUsers(ledger: readonly LedgerLine[], needed: string): string[] {
-  const reached = reachedFrom(ledger, needed);
-  return ledger
-    .filter(({ line }) => line !== needed && reached.has(line))
-    .filter(({ entries }) => entries.some(({ orphan, redeployDue }) => !orphan && redeployDue !== undefined))
+/** A build, a pod or an ignored field can keep an old value after its line has been applied. */
+export const liveDependants = (ledger: readonly LedgerLine[], needed: string): string[] =>
+  ledger
+    .filter(
+      ({ needs, entries }) =>
+        needs.includes(needed) && entries.some(({ orphan, command }) => !orphan && !command?.inherited),
+    )
     .map(({ line }) => line);
-}
 
 /** What a taken name or a full quota can look like. */
 const curedByPrune: ReadonlySet<Code | undefined> = new Set([

@@ -120,6 +120,6 @@ function noOrphans({ request }: Run, line: string, ledger: readonly LedgerLine[]
   if (!ledger.some((one) => one.line === line && one.entries.length > 0))
     return { code: 'USAGE', message, hint: 'Run `lockkeeper prune` to list orphans.' };
   // A line removed from the plan file is orphaned only once that plan is applied.
-  const hint = `Remove the line from the plan file, and run \`lockkeeper apply\` until it completes. Then run \`lockkeeper ${request.options.forget ? 'forget --orphans' : 'prune'} ${shellQuote(line)}\`.`;
+  const hint = `A resource becomes an orphan once it has left the plan file and \`lockkeeper apply\` has completed. Then run \`lockkeeper ${request.options.forget ? 'forget --orphans' : 'prune'} ${shellQuote(line)}\`.`;
   return { code: 'USAGE', message, hint };
 }
