@@ -1,6 +1,6 @@
 import { isUnreadable, problemOf } from '../../errors/error.ts';
 import { phaseTraits } from '../../model/phase/phase.ts';
-import type { Run } from '../../model/run/run.ts';
+import { keepsResources, type Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { publishQueued } from '../../reporting/publish/publish.ts';
 import type { BasePorts, Ports } from '../../runtime/ports.ts';
@@ -59,7 +59,7 @@ async function scheduleLeaseRetry(ports: Ports, run: Run, lease: Lease): Promise
 }
 
 /** Repeats the step in a few seconds, for a run that needs two leases and must hold neither while it waits. */
-export async function pollForLease(ports: BasePorts, run: Run, { holder }: Lease): Promise<void> {
+export async function pollForLease(ports: BasePorts, run: Run, { holder }: Pick<Lease, 'holder'>): Promise<void> {
   const leaseWait = leaseWaitOf(run, holder, ports.clock.now());
   await repeatStep(ports, run, busySeconds(run.id, '', ports.clock.now() - leaseWait.since), { leaseWait });
 }
@@ -78,20 +78,48 @@ function leaseWaitOf(
   return { ...wait, holder };
 }
 
-/** Releases the lease and wakes the newest waiting run. The others wait for the next release, or their own delayed messages (P3). */
+/** Releases the lease and wakes one waiting run. The others wait for the next release, or their own delayed messages (P3). */
 export async function releaseAndWake(ports: BasePorts, run: Run, scope: string = runScope(run)): Promise<void> {
   const waiters = await releaseIfReadable(ports, run, scope);
-  const runs = await Promise.all(waiters.map((id) => readIntactRun(ports.table, id)));
-  const [newest, ...others] = runs
-    .filter((one) => one !== undefined)
-    .filter(({ id, phase }) => id !== run.id && phaseTraits[phase].acquiresLease)
-    .sort((a, b) => (a.request.startedAt < b.request.startedAt ? 1 : -1));
+  const runs = await readWaiters(ports, run, waiters);
+  const next = nextInLine(runs);
+  // A `forget` or `move` stays listed until it has run, so that a destroy can see it.
+  const listed = runs.filter((one) => one !== next || keepsResources(one));
   await keepWaiting(
     ports,
     scope,
-    others.map(({ id }) => id),
+    listed.map(({ id }) => id),
   );
-  if (newest) await queueStep(ports, newest);
+  if (next) await queueStep(ports, next);
+}
+
+/** The other runs that still want the lease, oldest first. */
+async function readWaiters({ table }: BasePorts, run: Run, waiters: readonly string[]): Promise<Run[]> {
+  return (await Promise.all(waiters.map((id) => readIntactRun(table, id))))
+    .filter((one) => one !== undefined)
+    .filter(({ id, phase }) => id !== run.id && phaseTraits[phase].acquiresLease)
+    .sort((a, b) => (a.request.startedAt < b.request.startedAt ? -1 : 1));
+}
+
+/** A newer run supersedes older ones. It does not pass a prune, `forget`, `move` or undo, which was asked for what the scope had then. */
+function nextInLine(runs: readonly Run[]): Run | undefined {
+  const barrier = runs.findIndex(({ request }) => request.intent === 'prune');
+  return barrier < 0 ? runs.at(-1) : runs[Math.max(0, barrier - 1)];
+}
+
+/**
+ * For a destroy that has just got the lease, as it can after an expiry. If an earlier `forget` or `move` is waiting, passes
+ * the lease on and repeats the step later.
+ */
+export async function givesWay(ports: Ports, run: Run): Promise<boolean> {
+  const { waiters = [] } = (await readLease(ports, runScope(run))) ?? {};
+  const earlier = (await readWaiters(ports, run, waiters)).find(
+    (one) => keepsResources(one) && one.request.startedAt <= run.request.startedAt,
+  );
+  if (!earlier) return false;
+  await releaseAndWake(ports, run);
+  await pollForLease(ports, run, { holder: earlier.id });
+  return true;
 }
 
 /** A damaged lease cannot be released. Later runs report the damage. */

@@ -5,7 +5,6 @@ import { requestOf } from '../../errors/details.ts';
 import { LockkeeperError, type Problem } from '../../errors/error.ts';
 import type { DriftItem } from '../../model/ledger/drift.ts';
 import { type Entry, isIntent, type LedgerLine } from '../../model/ledger/entry.ts';
-import { needsAfterApply } from '../../model/ledger/former-needs.ts';
 import type { HeldLease } from '../../model/ledger/held-lease.ts';
 import { identityHash } from '../../model/ledger/identity.ts';
 import type { RunReport } from '../../model/run/report.ts';
@@ -13,9 +12,7 @@ import type { Run } from '../../model/run/run.ts';
 import { appliesPlan } from '../../model/run/run-kind.ts';
 import type { RunLine } from '../../model/run/run-line.ts';
 import { runScope } from '../../model/run/run-scope.ts';
-import { isPartialRun } from '../../model/run/selection.ts';
 import { findOrphans, orphaned } from '../../reporting/report/orphans.ts';
-import { isFullyApplied } from '../../reporting/report/unfinished-users.ts';
 import { deadline } from '../../runtime/deadline.ts';
 import type { BasePorts, Ports, WorkerPorts } from '../../runtime/ports.ts';
 import type { SecretSet } from '../../secrets/secret-set.ts';
@@ -78,31 +75,12 @@ export async function markOrphans(
   lines: readonly RunLine[],
 ): Promise<{ ledger: LedgerLine[]; drift: readonly DriftItem[] }> {
   const found = findOrphans(ports, run, ledger, lines);
-  const marked = await inBatches(await dropFormerNeeds(ports, run, lease, ledger, lines), async (line) => {
+  const marked = await inBatches(ledger, async (line) => {
     const next = found.entries.get(line.line);
     return next ? replaceEntries(ports, run, lease, line, next) : line;
   });
   const settled = await handOverOrphans(ports, run, lease, marked);
   return { ledger: settled, drift: findOrphans(ports, run, settled, lines).drift };
-}
-
-async function dropFormerNeeds(
-  ports: BasePorts,
-  run: Run,
-  lease: HeldLease,
-  ledger: readonly LedgerLine[],
-  lines: readonly RunLine[],
-): Promise<readonly LedgerLine[]> {
-  if (isPartialRun(run)) return ledger;
-  const declared = new Set(lines.map(({ spec }) => spec.id));
-  const applied = new Map(lines.filter(isFullyApplied).map(({ spec }) => [spec.id, spec.needs]));
-  return inBatches(ledger, async (line) => {
-    const planned = applied.get(line.line);
-    const needs = planned ? needsAfterApply(line, planned, declared) : line.needs;
-    return needs.length < line.needs.length
-      ? saveLedgerLine(ports, runScope(run), lease, run.id, line, { needs })
-      : line;
-  });
 }
 
 async function replaceEntries(

@@ -9,6 +9,7 @@ import {
 } from '../../../test/support/harness/harness.ts';
 import { consistencyViolations } from '../../../test/support/invariants/consistency.ts';
 import { grantLease, readLease } from '../../store/lease/lease.ts';
+import { releaseAndWake } from '../control/run-lease.ts';
 
 const lines = [
   { id: 'a', things: { a: '1' } },
@@ -211,4 +212,25 @@ test('a resource of another scope can be used unchanged without a transfer', asy
   await harness.close(8, 'two');
   expect(harness.provider.names()).toContain('a=1');
   expect(consistencyViolations(harness)).toEqual([]);
+});
+
+test.each(['ends', 'dies'])('a close does not pass an earlier forget when the run ahead %s', async (how) => {
+  const harness = createHarness();
+  await harness.release(7, 'one', [lines[0] ?? {}]);
+  await grantLease(harness.world(), scopeOf(7), 'a long run');
+  const drain = async () => {
+    for (let next = harness.queues.take(); next; next = harness.queues.take()) await harness.deliver(next);
+    harness.clock.advance(1);
+  };
+  const ask = (intent: 'prune' | 'destroy', more: object) =>
+    harness.command({ intent, commit: 'one', scope: 'pr-7', options: { busy: 'wait', confirmed: true, ...more } });
+  const forget = await ask('prune', { forget: true, only: 'a' });
+  await drain();
+  const destroy = await ask('destroy', {});
+  await drain();
+  if (how === 'ends') await releaseAndWake(harness.world(), { ...(await harness.run(forget)), id: 'a long run' });
+  else harness.clock.advance(60_000);
+  await harness.quiet((ready) => ready - 1);
+  const outcomes = [(await harness.run(forget)).outcome, (await harness.run(destroy)).outcome];
+  expect([outcomes, harness.provider.names()]).toEqual([['complete', 'complete'], ['a=1']]);
 });

@@ -1,4 +1,5 @@
 import { removalGate } from '../../approvals/removal-gate.ts';
+import { givesWay } from '../../lifecycle/control/run-lease.ts';
 import { closeEarly, endIfFrozen } from '../../lifecycle/finish/close-early.ts';
 import { supersedeOpenRuns } from '../../lifecycle/finish/supersede.ts';
 import { checkBranchState } from '../../lifecycle/prepare/check-commit.ts';
@@ -21,7 +22,7 @@ export async function prepareDestroy(ports: Ports, initial: Run): Promise<void> 
   if (!(await readHead(ports.table, runScope(initial))))
     return closeEarly(ports, { ...initial, kind: 'destroy' }, 'complete', 'There is nothing to remove.');
   const held = await takeLease(ports, initial);
-  if (!held) return;
+  if (!held || (await givesWay(ports, initial))) return;
   if ((await checkBranchState(ports, initial)).is !== 'destroy') return restartPrepare(ports, initial);
   // The clean-up repeats a failed destroy, but an apply since then has removed its tombstone.
   const isRepeat = initial.request.options.cleanUp && !followsBranch(initial);
