@@ -17,7 +17,7 @@ import { grantLease } from '../../store/lease/lease.ts';
 import { ensureHead, readHead } from '../../store/ledger/head.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
 import { verifyChain } from '../../store/receipts/verify-chain.ts';
-import { scopePath } from '../../table/keys.ts';
+import { ledgerKey, scopePath } from '../../table/keys.ts';
 
 const lines = [
   { id: 'a', things: { x: '1', y: '1' } },
@@ -303,4 +303,21 @@ describe('nothing is inherited', () => {
     await harness.quiet();
     expect([(await harness.run(id)).outcome, (await held(harness, old)).length]).toEqual(['complete', 3]);
   });
+});
+
+test.each([0, 1])('a pull request does not take over a branch whose line has only %i of its entries', async (left) => {
+  const harness = await withBranch();
+  const key = ledgerKey(old, 'a');
+  const entries = ((await harness.memory.table.get(key))?.['entries'] as object[] | undefined)?.slice(0, left) ?? [];
+  await harness.memory.table.write(key, { set: { entries } }, { is: 'always' });
+  expect((await harness.report((await harness.release(7, 'one', lines)).id)).problem).toMatchObject({
+    code: 'LEDGER_LOST',
+    hint: expect.stringContaining('recover --branch feat-7'),
+  });
+  const options = { busy: 'fail', confirmed: true } as const;
+  await harness.command({ intent: 'recover', commit: 'zero', branch: 'feat-7', scope: 'branch-feat-7', options });
+  await harness.quiet();
+  expect((await harness.release(7, 'two', lines)).outcome).toBe('complete');
+  await harness.close(7, 'two');
+  expect(there(harness)).toEqual([]);
 });

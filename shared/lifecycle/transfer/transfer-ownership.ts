@@ -23,6 +23,7 @@ import { supersedeOpenRuns } from '../finish/supersede.ts';
 import { checkBranchState } from '../prepare/check-commit.ts';
 import { branchScopeOf } from '../prepare/default-names.ts';
 import { plansOfRun } from '../prepare/scope-plans.ts';
+import { verifyLedgerComplete } from '../prepare/verify-ledger.ts';
 import { type LeasedScope, transferLine } from './transfer-line.ts';
 
 /** Treated as default branches, in case the real default is unknown. */
@@ -81,6 +82,7 @@ async function isHeadBranch(ports: Ports, { repository, branch }: Run, number: n
  */
 export async function transferOwnership(ports: Ports, run: Run, lease: HeldLease): Promise<void> {
   const from = await predecessorOf(ports, run);
+  if (from) await verifyPredecessor(ports, run, from);
   if (!from || !(await isDue(ports, run, from))) return;
   const scope = scopeKey(from);
   const grant = await grantLease(ports, scope, run.id);
@@ -93,6 +95,14 @@ export async function transferOwnership(ports: Ports, run: Run, lease: HeldLease
   await recordTransfer(ports, run, from, grant.lease);
   await releaseAndWake(ports, run, scope);
   await logEvent(ports, run, 'inherited', { detail: `${moved} resources of ${from.scope}` });
+}
+
+/** @throws LockkeeperError LEDGER_LOST, since the pull request would otherwise create again what the branch's ledger has lost. */
+async function verifyPredecessor(ports: Ports, run: Run, from: ScopeAddress): Promise<void> {
+  const { pullRequest: _pullRequest, ...rest } = run;
+  const asBranch = { ...rest, scope: from.scope, plan: { ...run.plan, name: from.plan } };
+  // Without that scope's lease, a run there can end between the two reads. It cannot do so twice.
+  await verifyLedgerComplete(ports, asBranch).catch(() => verifyLedgerComplete(ports, asBranch));
 }
 
 /**

@@ -171,9 +171,9 @@ export function entryOf(line: Pick<LedgerLine, 'entries'> | undefined, identity:
   return line?.entries.find((entry) => entry.key === identity.key && identityHash(entry) === wanted);
 }
 
-/** Whether a line was emptied without a write, since a write would have changed its version. */
+/** Whether a line lost entries without a write, since a write would have changed its version. */
 export const hasLostEntries = (stored: LedgerLine, recorded: LedgerLine): boolean =>
-  stored.entries.length === 0 && stored.version === recorded.version && recorded.entries.length > 0;
+  stored.version === recorded.version && stored.entries.length < recorded.entries.length;
 
 /** How many resources the lines manage. Uses of other scopes' resources do not count. */
 export const countManaged = (ledger: readonly Pick<LedgerLine, 'entries'>[]): number =>
