@@ -139,7 +139,7 @@ export async function prepareLines(
     plan: { ...run.plan, hash: loaded.hash, ...(loaded.recipes !== undefined && { recipes: loaded.recipes }) },
   };
   const phase = lease ? 'applying' : 'planning';
-  const ledgers = lease ? { alsoPut: ledgerLineWriter(ports, run, lease, ledger, loaded) } : {};
+  const ledgers = lease ? { alsoPut: ledgerLineWriter(ports, run, lease, ledger, loaded, all) } : {};
   const ordered = withVerification(run, all);
   const carried = continues ? await carryFailures(ports, run, phase, ordered) : ordered;
   const entered = await enterPhase(ports, run, { phase, lines: carried, change, fence: lease?.fence ?? 0, ...ledgers });
@@ -210,14 +210,17 @@ function ledgerLineWriter(
   lease: HeldLease,
   ledger: readonly LedgerLine[],
   { policy, lines, leftOut = [] }: LoadedPlan,
+  queued: readonly PhaseLine[],
 ): (spec: LineSpec) => Promise<void> {
   const known = new Map(ledger.map((line) => [line.line, line]));
-  const needsOf = needsBeforeApply(ledger, new Set([...lines, ...leftOut].map(({ id }) => id)));
+  const declared = new Set([...lines, ...leftOut].map(({ id }) => id));
+  const specs = queued.flatMap(({ spec }) => (spec.redeploy ? [] : [spec]));
+  const needsOf = needsBeforeApply(ledger, specs, (id) => declared.has(id));
   return async ({ id, adapter, op, needs: planned, writes, redeploy }) => {
     if (redeploy) return;
     const scope = runScope(run);
     const found = known.get(id);
-    const needs = needsOf(id, planned);
+    const needs = needsOf.get(id) ?? planned;
     const written = writes === undefined ? {} : { writes };
     const wrote =
       found && found.entries.length > 0

@@ -100,3 +100,10 @@ test.each([
   const [said, isLeft] = await pruneAfter('three', plan('next', 'new', 'refused'), { on_failure: 'continue' });
   expect([String(said).includes('app'), isLeft]).toEqual([stays, stays]);
 });
+
+test('a database stays whose line was renamed by the push that failed to move the app off it', async () => {
+  const pruneAfter = await released();
+  const rest = plan('next', 'new', 'refused');
+  await pruneAfter('two', [{ id: 'former', things: { old: 'data' } }, ...rest], { on_failure: 'continue' });
+  expect(await pruneAfter('three', rest, { on_failure: 'continue' })).toEqual([expect.stringContaining('app'), true]);
+});
