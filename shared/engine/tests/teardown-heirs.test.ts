@@ -355,19 +355,22 @@ describe('two previews', () => {
     expect([(await harness.report(id)).status, removals]).toEqual(['complete', []]);
   });
 
-  test('fail the line, and name the item, if the other is damaged', async () => {
-    const { harness, push, close, removals } = open();
-    for (const pull of [1, 2]) await push(pull, [line('app', './remove $APP', { APP: 'shop' })]);
-    for (const { pk, sk } of harness.memory.items(isAppOfSecond))
-      await harness.memory.table.write({ pk, sk }, { set: { entries: 'none' } }, { is: 'always' });
-    const { lines } = await close(1);
-    const problem = {
-      code: 'RECEIPT_CORRUPT',
-      message: expect.stringMatching(/LEDGER#app of .*pr-2/),
-      hint: expect.stringContaining('recover --pr 2'),
-    };
-    expect([lines, removals]).toMatchObject([[{ status: 'destroy_failed', problem }], []]);
-  });
+  test.each([['none'], [[]]])(
+    'fail the line, and name the item, if the entries of the other are %j',
+    async (entries) => {
+      const { harness, push, close, removals } = open();
+      for (const pull of [1, 2]) await push(pull, [line('app', './remove $APP', { APP: 'shop' })]);
+      for (const { pk, sk } of harness.memory.items(isAppOfSecond))
+        await harness.memory.table.write({ pk, sk }, { set: { entries } }, { is: 'always' });
+      const { lines } = await close(1);
+      const problem = {
+        code: 'RECEIPT_CORRUPT',
+        message: expect.stringMatching(/app of .*pr-2/),
+        hint: expect.stringContaining('recover --pr 2'),
+      };
+      expect([lines, removals]).toMatchObject([[{ status: 'destroy_failed', problem }], []]);
+    },
+  );
 });
 
 const isAppOfSecond = ({ pk, sk }: { readonly pk: string; readonly sk: string }): boolean =>

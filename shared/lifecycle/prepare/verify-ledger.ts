@@ -1,6 +1,6 @@
 import { together } from '../../async/together.ts';
 import { LockkeeperError } from '../../errors/error.ts';
-import { hasLostEntries } from '../../model/ledger/entry.ts';
+import { hasLostEntries, type LedgerLine } from '../../model/ledger/entry.ts';
 import type { Run } from '../../model/run/run.ts';
 import { runAddress, runScope } from '../../model/run/run-scope.ts';
 import { scopeFlagsOf } from '../../model/run/suggested-commands.ts';
@@ -37,14 +37,17 @@ export async function verifyScopeReadable(ports: Pick<Ports, 'objects' | 'table'
 export async function verifyLedgerComplete(ports: Pick<Ports, 'objects' | 'table'>, run: Run): Promise<void> {
   const receipt = await newestReceipt(ports, run);
   if (!receipt) return;
-  const stored = new Map((await readLedger(ports.table, runScope(run))).map((one) => [one.line, one]));
-  const missing = receipt.ledger
-    .filter((recorded) => {
-      const found = stored.get(recorded.line);
-      return found ? hasLostEntries(found, recorded) : recorded.entries.length > 0;
-    })
-    .map(({ line }) => line);
+  const missing = lostLines(receipt, await readLedger(ports.table, runScope(run))).map(({ line }) => line);
   if (missing.length > 0) throw ledgerLost(run, receipt, missing);
+}
+
+/** The receipt's lines whose entries the ledger has lost. Read the receipt first. */
+export function lostLines({ ledger }: LatestReceipt, now: readonly LedgerLine[]): LedgerLine[] {
+  const stored = new Map(now.map((one) => [one.line, one]));
+  return ledger.filter((recorded) => {
+    const found = stored.get(recorded.line);
+    return found ? hasLostEntries(found, recorded) : recorded.entries.length > 0;
+  });
 }
 
 function ledgerLost(at: Run, { run, ledger }: LatestReceipt, missing: readonly string[]): LockkeeperError {

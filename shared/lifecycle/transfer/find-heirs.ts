@@ -15,6 +15,7 @@ import type { Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { holderLabel } from '../../store/lease/uses.ts';
+import { findLostCommand } from './lost-commands.ts';
 
 /** What becomes of a removed line's teardowns. `from` has its entry once an abandoned attempt has been ended. */
 export type Fate = { readonly from: FoundCommand } & (
@@ -31,13 +32,16 @@ export type Inheritance = Extract<Fate, { readonly is: 'passed' }>;
 
 interface Search extends ProviderSearch {
   readonly neighbours: () => Promise<Neighbours>;
+  readonly lost: () => Promise<Problem | undefined>;
 }
 
 /** @param selected the ledger lines, with only the entries to remove. */
 export async function findHeirs(ports: Ports, run: Run, selected: readonly LedgerLine[]): Promise<Fate[]> {
   let found: Promise<Neighbours> | undefined;
   const neighbours = (): Promise<Neighbours> => (found ??= readNeighbours(ports, run, selected));
-  const search = { ports, run, read: scriptReader(ports), neighbours };
+  let missing: Promise<Problem | undefined> | undefined;
+  const lost = (): Promise<Problem | undefined> => (missing ??= findLostCommand(ports, run));
+  const search = { ports, run, read: scriptReader(ports), neighbours, lost };
   const fates: Fate[] = [];
   for (const holder of selected) {
     const stored = commandOf(holder);
@@ -67,7 +71,8 @@ async function fateOf(search: Search, from: FoundCommand): Promise<Fate> {
   }
   const why = entry.command.inherited && (await whyItStays(search, awaited));
   if (why) return { from, is: 'dropped', why };
-  return damage ? { from, is: 'refused', problem: damage } : { from, is: 'run', similar };
+  const problem = damage ?? (await search.lost());
+  return problem ? { from, is: 'refused', problem } : { from, is: 'run', similar };
 }
 
 /** Inherited teardowns run before their heir is removed, so one that has left the ledger was not removed. */
