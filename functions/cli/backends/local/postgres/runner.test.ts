@@ -47,9 +47,9 @@ function sharedState() {
     onTestFinished(runner.close);
     return runner;
   }
-  async function newRun({ store }: StartedRunner, where: Partial<typeof place> = {}): Promise<Run> {
+  async function newRun({ store }: StartedRunner, where: object = {}): Promise<Run> {
     const source = { plan: { name: 'main', path: 'release.plan.yaml' }, commit: 'c1', branch: 'topic' };
-    const run = { ...place, ...where, ...source, intent: 'apply', options: { busy: 'wait' } } as const;
+    const run = { ...place, ...source, intent: 'apply', options: { busy: 'wait' }, ...where } as const;
     return (await readRun(table, await createRun(store, store.ids.fresh(), run))) as Run;
   }
   return { clock, table, storeOn, newRunner, newRun };
@@ -116,6 +116,24 @@ test('[MUT-407] a takeover cancels only a run of its own scope and environment w
   await expect(takeover).rejects.toThrow('interrupted');
   const after = await Promise.all([...runs, attended, starting].map(({ id }) => readRun(table, id)));
   expect(after.filter((run) => run?.progress.stopping).map((run) => run?.id)).toEqual([runs[0]?.id]);
+});
+
+test('a destroy finishes the forget of a stopped runner', async () => {
+  const { clock, table, newRunner, newRun } = sharedState();
+  const [dead, next] = [newRunner(), newRunner()];
+  const { id } = await newRun(dead, { intent: 'prune', options: { busy: 'wait', forget: true } });
+  clock.advance(runClaimMs + 1);
+  const stop = new AbortController();
+  const runner = { serve: (run: Run) => next.serve(run).finally(() => stop.abort()) };
+  const sessions = { current: () => ({ store: next.store, holds: true, since: 0, runner }) };
+  const notes: string[] = [];
+  const polling = { progress, signal: stop.signal };
+  const takeover = takeOverScope(sessions, { ...place, intent: 'destroy' }, polling, (text) => notes.push(text));
+  await expect(takeover).rejects.toThrow('interrupted');
+  expect([notes, (await readRun(table, id))?.progress.stopping]).toEqual([
+    [expect.stringMatching(/\(forget of c1\) has stopped. Finishing/)],
+    undefined,
+  ]);
 });
 
 test('[MUT-408] of two runners with different keys on a new state, one is refused', async () => {

@@ -46,7 +46,7 @@ export async function takeOverScope(
       note(`Running the last check of a soak first, as run ${id.slice(0, 12)}.`);
     else
       note(
-        `The runner of run ${id.slice(0, 12)} (${run.request.intent} of ${run.commit.slice(0, 7)}) has stopped. ${cancels ? 'Cancelling' : 'Finishing'} that run first.`,
+        `The runner of run ${id.slice(0, 12)} (${run.request.options.forget ? 'forget' : run.request.intent} of ${run.commit.slice(0, 7)}) has stopped. ${cancels ? 'Cancelling' : 'Finishing'} that run first.`,
       );
   }
   const { leaseSeconds: _limit, ...unlimited } = polling;
@@ -86,10 +86,11 @@ async function untilAbandoned(
 
 /**
  * A run that has not begun to write would need the checkout and credentials of its own runner. An approved one is
- * always finished, and nothing more is created just before a destroy.
+ * always finished, and nothing more is created just before a destroy. A `forget` is finished before one, which would delete what it keeps.
  */
 function isUnwanted({ phase, request, settings, approval }: Run, next: Takeover): boolean {
   if (approval.consumed || phase === 'guarding' || request.options.verify !== undefined) return false;
+  if (request.options.forget && next.intent === 'destroy') return false;
   return phase === 'preparing' || phase === 'planning' || (next.intent === 'destroy' && !settings.gated);
 }
 
