@@ -21,6 +21,7 @@ import { readIntactRun } from '../../store/runs/run-store.ts';
 import { markUnpublished } from '../../store/runs/unpublished.ts';
 import type { Read } from '../../table/read-ahead.ts';
 import { showPreviewDenial } from './denial-comment.ts';
+import { showDroppedCommand } from './dropped-command.ts';
 import { formerPlans } from './former-plans.ts';
 import { commentOnMergedPullRequest } from './merged-comment.ts';
 import { originOfProgress, originOfQueue, originOfReport } from './origin.ts';
@@ -56,7 +57,7 @@ const retrySeconds = 60;
 export async function publishOnce(ports: Ports, run: Run, report: RunReport): Promise<boolean> {
   const isHotfixPosted = await postHotfixNotice(ports, run);
   const isInSlack = (await showResultOnCard(ports, run, report)) && isHotfixPosted;
-  const isCommented = await showOnPullRequest(ports, run, report);
+  const isCommented = (await showOnPullRequest(ports, run, report)) && (await showDroppedCommand(ports, run, report));
   const isDenialShown = await showPreviewDenial(ports, run, report);
   const isOnlyEnded = hasNothingToReport(report) && !hasOwnCheck(run) && !run.request.options.afterMerge;
   await showReportOnCheck(ports, run, report, isOnlyEnded ? { when: (writer) => ownsCheck(run, writer) } : {});
