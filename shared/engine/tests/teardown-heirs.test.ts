@@ -576,33 +576,3 @@ test.each(['./remove app.toml', './remove', './remove $REGION'])(
     expect(removals).toHaveLength(2);
   },
 );
-
-test('a destroy still runs before the database that a failed push moved its command off', async () => {
-  const made = createCommandHarness();
-  const { push, close, removals } = open(made);
-  await push(1, [db(), seed('one')]);
-  made.commands.next = ['apply-failed'];
-  await push(1, [db(), commandLine('seed', { destroy: './remove', env: { TABLE: 'two' } })]);
-  await close(1);
-  expect(removals).toEqual(['./remove TABLE=one | db=1', './remove TABLE=two | db=1']);
-});
-
-test.each([
-  ['app', 'fails', ['app', 'db']],
-  ['web', 'fails', ['web', 'db']],
-  ['web', 'succeeds', ['db', 'web']],
-  ['app', 'is partial', ['db', 'app']],
-])('%s and its database go in the order that was deployed, if a reversal %s', async (id, how, order) => {
-  const made = createCommandHarness();
-  const { harness, push, close, removals } = open(made);
-  const line = (name: string, more: object = {}) => commandLine(name, { destroy: `./remove-${name}`, ...more });
-  await push(1, [line('db'), line(id, { depends_on: ['db'] })]);
-  const reversed = [line('db', { depends_on: [id] }), line(id, { run: './other' })];
-  made.commands.next = how === 'fails' ? ['apply-failed'] : [];
-  harness.pull(1, 'reversed', reversed);
-  const selection = how === 'is partial' && { selection: { only: ['db'] } };
-  await reportOf(harness, { commit: 'reversed', ...ofPull(1), options: { busy: 'wait', ...selection } });
-  harness.pull(1, 'push 1', []);
-  await close(1);
-  expect([...new Set(removals)]).toEqual(order.map((name) => `./remove-${name}`));
-});

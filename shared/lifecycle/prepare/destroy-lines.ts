@@ -19,17 +19,26 @@ export function destroyLines(
 }
 
 function dependantsByLine(held: readonly LedgerLine[]): ReadonlyMap<string, readonly string[]> {
-  const needs = withoutCycles(new Map(held.map((line) => [line.line, [...line.needs, ...renamedHeirs(line, held)]])));
+  const heirs = new Map(held.map((line) => [line.line, heirsOf(line, held)]));
+  const waiting = [...heirs].filter(([, some]) => some.length > 0);
+  // Inherited teardowns stand in for their heir, so they follow what depends on it.
+  const standIns = ({ line, needs }: LedgerLine): string[] =>
+    heirs.get(line)?.length ? [] : waiting.flatMap(([id, some]) => (some.some((one) => needs.includes(one)) ? id : []));
+  const needs = withoutCycles(
+    new Map(
+      held.map((one) => [one.line, [...new Set([...one.needs, ...(heirs.get(one.line) ?? []), ...standIns(one)])]]),
+    ),
+  );
   const dependants = new Map<string, string[]>(held.map((line) => [line.line, []]));
   for (const [line, needed] of needs) for (const one of needed) dependants.get(one)?.push(line);
   return dependants;
 }
 
 /** Inherited teardowns run before their heir is removed, whatever its line is called by then. */
-function renamedHeirs({ entries, needs }: LedgerLine, held: readonly LedgerLine[]): string[] {
+function heirsOf({ entries }: LedgerLine, held: readonly LedgerLine[]): string[] {
   const heir = entries.find(({ command }) => command?.inherited)?.command?.inherited?.heir;
   const lines = heir === undefined ? [] : held.filter((line) => line.entries.some(({ sequence }) => sequence === heir));
-  return lines.map(({ line }) => line).filter((line) => !needs.includes(line));
+  return lines.map(({ line }) => line);
 }
 
 /** Iterative depth-first search that drops back edges. */

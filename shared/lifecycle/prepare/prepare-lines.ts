@@ -214,8 +214,8 @@ function ledgerLineWriter(
 ): (spec: LineSpec) => Promise<void> {
   const known = new Map(ledger.map((line) => [line.line, line]));
   const declared = new Set([...lines, ...leftOut].map(({ id }) => id));
-  const specs = queued.flatMap(({ spec }) => (spec.redeploy ? [] : [spec]));
-  const needsOf = needsBeforeApply(ledger, specs, (id) => declared.has(id));
+  const ofPlan = new Map(queued.map(({ spec }) => [spec.id, spec.needs]));
+  const needsOf = needsBeforeApply(ledger, ofPlan, (id) => declared.has(id));
   return async ({ id, adapter, op, needs: planned, writes, redeploy }) => {
     if (redeploy) return;
     const scope = runScope(run);

@@ -8,67 +8,90 @@ import type { LedgerLine } from './entry.ts';
 /** Dependencies by line. */
 export type Needs = ReadonlyMap<string, readonly string[]>;
 
-interface PlannedLine {
-  readonly id: string;
-  readonly adapter: string;
-  readonly needs: readonly string[];
-}
-
-/** For a run that is about to apply these lines. */
+/** For a run that is about to apply the `planned` lines. */
 export function needsBeforeApply(
   ledger: readonly LedgerLine[],
-  lines: readonly PlannedLine[],
+  planned: Needs,
   isDeclared: (id: string) => boolean,
 ): Needs {
-  const held = new Map(ledger.filter(({ entries }) => entries.length > 0).map((one) => [one.line, one]));
-  const leaving = [...held.values()].filter(
-    ({ line, entries }) => !isDeclared(line) && entries.some(({ orphan }) => !orphan),
-  );
-  // A line without entries may be the new name of one that is leaving, on either side of a dependency.
-  const namesOf = ({ adapter }: LedgerLine): string[] =>
-    lines.filter((one) => one.adapter === adapter && !held.has(one.id)).map(({ id }) => id);
-  const newNames = new Map(leaving.map((one) => [one.line, namesOf(one)]));
+  const held = new Set(ledger.filter(({ entries }) => entries.length > 0).map(({ line }) => line));
   const former = new Map(ledger.map(({ line, needs }) => [line, needs.filter((id) => held.has(id))]));
-  const possible = lines.map(({ id }): [string, string[]] => {
-    const inherited = held.has(id) ? [] : leaving.flatMap(({ line }) => former.get(line) ?? []);
-    const all = [...(former.get(id) ?? []), ...inherited];
-    return [id, [...inherited, ...all.flatMap((one) => newNames.get(one) ?? [])]];
-  });
-  return merged(former, lines, new Map(possible));
+  // A line without entries may be the new name of one that is leaving.
+  const inheritable = ledger
+    .filter(({ line, entries }) => !isDeclared(line) && entries.some(({ orphan }) => !orphan))
+    .flatMap(({ line }) => former.get(line) ?? []);
+  const possible = new Map([...planned.keys()].map((id) => [id, held.has(id) ? [] : inheritable]));
+  return merged(former, planned, possible);
 }
 
-/** @param applied the lines that the run has applied in full. */
+export interface EndedApply {
+  readonly planned: Needs;
+  readonly isDeclared: (id: string) => boolean;
+  /** The lines that were applied in full. */
+  readonly applied: ReadonlySet<string>;
+  /** The ledger as the run before left it. Shows which lines were renamed since. */
+  readonly before: readonly LedgerLine[];
+}
+
+/** Also for the lines that were not in the run, whose dependencies may have been renamed or be about to go. */
 export function needsAfterApply(
   ledger: readonly LedgerLine[],
-  lines: readonly PlannedLine[],
-  isDeclared: (id: string) => boolean,
-  applied: ReadonlySet<string>,
+  { planned, isDeclared, applied, before }: EndedApply,
 ): Needs {
-  const former = ledger.map(({ line, needs, entries }): [string, readonly string[]] => {
-    // The teardown of a failed run, or a build with the old values, may still need anything.
-    const lags = entries.some(({ command, redeployDue }) => redeployDue ?? (command?.teardowns?.length ?? 0) > 1);
-    return [line, applied.has(line) && !lags ? needs.filter((id) => !isDeclared(id)) : needs];
-  });
-  return merged(new Map(former), lines, new Map());
+  const recorded = new Map(ledger.map(({ line, needs }) => [line, needs]));
+  const moves = movesBetween(before, ledger);
+  const [deployed, possible] = [new Map<string, readonly string[]>(), new Map<string, readonly string[]>()];
+  for (const one of ledger) {
+    const { line, needs } = one;
+    if (applied.has(line) && !lags(one)) {
+      possible.set(
+        line,
+        needs.filter((id) => !isDeclared(id)),
+      );
+      continue;
+    }
+    const all = new Set([
+      ...needs,
+      ...moves.flatMap(({ from, to }) => (to === line ? (recorded.get(from) ?? []) : [])),
+    ]);
+    // A line that has left the plan may go before this one, and would take its own dependencies with it.
+    for (const id of all) for (const next of isDeclared(id) ? [] : (recorded.get(id) ?? [])) all.add(next);
+    possible.set(line, [...all, ...moves.flatMap(({ from, to }) => (all.has(from) ? to : []))]);
+    if (!applied.has(line)) deployed.set(line, needs);
+  }
+  return merged(deployed, planned, possible);
 }
 
-/** Adds the planned dependencies and then the possible ones. One that would close a cycle waits, since what is deployed counts. */
-function merged(former: Needs, lines: readonly PlannedLine[], possible: Needs): Needs {
-  const planned = new Map(lines.map(({ id, needs }) => [id, needs]));
+/** The teardown of a failed run, or a build with the old values, may still need anything. */
+const lags = ({ entries }: LedgerLine): boolean =>
+  entries.some(({ command, redeployDue }) => redeployDue !== undefined || (command?.teardowns?.length ?? 0) > 1);
+
+/** An entry keeps its `sequence` when its line is renamed. */
+function movesBetween(before: readonly LedgerLine[], after: readonly LedgerLine[]): { from: string; to: string }[] {
+  const holders = new Map(before.flatMap(({ line, entries }) => entries.map(({ sequence }) => [sequence, line])));
+  return after.flatMap(({ line: to, entries }) =>
+    [...new Set(entries.flatMap(({ sequence }) => holders.get(sequence) ?? []))]
+      .filter((from) => from !== to)
+      .map((from) => ({ from, to })),
+  );
+}
+
+/** Starts from what is deployed, and adds the planned and then the possible dependencies that close no cycle. */
+function merged(deployed: Needs, planned: Needs, possible: Needs): Needs {
   const isPlanned = (needs: Needs): boolean =>
-    lines.every(({ id }) => (needs.get(id) ?? []).every((one) => planned.get(id)?.includes(one)));
-  if (isPlanned(former) && isPlanned(possible)) return planned;
-  const graph = new Map([...former].map(([line, needs]) => [line, new Set(needs)]));
+    [...needs].every(([line, some]) => some.every((id) => planned.get(line)?.includes(id)));
+  if (isPlanned(deployed) && isPlanned(possible)) return planned;
+  const graph = new Map([...deployed].map(([line, needs]) => [line, new Set(needs)]));
   for (const [line, needs] of [...planned, ...possible]) {
     const own = graph.get(line) ?? new Set<string>();
     graph.set(line, own);
-    for (const one of needs) if (!own.has(one) && !reaches(graph, one, line)) own.add(one);
+    for (const id of needs) if (!own.has(id) && !reaches(graph, id, line)) own.add(id);
   }
   return new Map(
-    lines.map(({ id, needs }) => {
-      const own = graph.get(id) ?? new Set<string>();
-      return [id, [...new Set([...needs.filter((one) => own.has(one)), ...own])]];
-    }),
+    [...graph].map(([line, own]) => [
+      line,
+      [...new Set([...(planned.get(line) ?? []).filter((id) => own.has(id)), ...own])],
+    ]),
   );
 }
 

@@ -107,3 +107,10 @@ test('a database stays whose line was renamed by the push that failed to move th
   await pruneAfter('two', [{ id: 'former', things: { old: 'data' } }, ...rest], { on_failure: 'continue' });
   expect(await pruneAfter('three', rest, { on_failure: 'continue' })).toEqual([expect.stringContaining('app'), true]);
 });
+
+test('it also stays if the new database takes its line’s id', async () => {
+  const pruneAfter = await released();
+  const rest = plan('db', 'new', 'refused');
+  await pruneAfter('two', [{ id: 'former', things: { old: 'data' } }, ...rest], { on_failure: 'continue' });
+  expect(await pruneAfter('three', rest, { on_failure: 'continue' })).toEqual([expect.stringContaining('app'), true]);
+});
