@@ -58,7 +58,7 @@ import { awaitLease } from '../control/run-lease.ts';
 import { recordStageResult } from '../promotion/record-result.ts';
 import { endRun, pauseRun } from './end-run.ts';
 import { clearEmptyLines, markOrphans, resolveScopeIntents } from './finalize-ledger.ts';
-import { settleNeeds } from './settle-needs.ts';
+import { bridgeNeeds, settleNeeds } from './settle-needs.ts';
 
 /**
  * Finalizes a round of an apply or removal under its lease: resolves intents, marks orphans, writes the receipt and head, publishes, and
@@ -89,9 +89,11 @@ export async function finalizeRun(ports: Ports, run: Run): Promise<void> {
     isRemoval(run.kind) || run.progress.ending !== undefined || isCancelled(run) || isDashboardRun(run);
   // Restored values may point at what the failed plan no longer names, so nothing becomes an orphan.
   const restored = run.settings.rollback === 'restore' && lines.some((line) => isRollingBack(line));
-  const settled = skipsOrphans || restored ? ledger : await settleNeeds(ports, run, lease, ledger, lines);
+  const kept = isRemoval(run.kind) ? await bridgeNeeds(ports, run, lease, ledger) : ledger;
   const orphans =
-    skipsOrphans || restored ? { ledger, drift: [] } : await markOrphans(ports, run, lease, settled, lines);
+    skipsOrphans || restored
+      ? { ledger: kept, drift: [] }
+      : await markOrphans(ports, run, lease, await settleNeeds(ports, run, lease, ledger, lines), lines);
   const decided = { stops: await readStaleRecords(ports, run.id), ...approvalOf(run) };
   const report = {
     ...buildFinalReport(ports, run, lines, { ...orphans, ...decided }, unresolved),

@@ -1,7 +1,7 @@
 import { isUnreadable, problemOf } from '../../errors/error.ts';
 import { jsonEquals } from '../../json/json-value.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
-import { needsAfterApply } from '../../model/ledger/former-needs.ts';
+import { type Needs, needsAfterApply, needsAfterRemoval } from '../../model/ledger/former-needs.ts';
 import type { HeldLease } from '../../model/ledger/held-lease.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { RunLine } from '../../model/run/run-line.ts';
@@ -27,7 +27,26 @@ export async function settleNeeds(
   const applied = new Set(lines.filter(isFullyApplied).map(({ spec }) => spec.id));
   const isBehind = ledger.some(({ line, entries }) => entries.length > 0 && !applied.has(line));
   const before = isBehind ? await readRecordedLedger(ports, run) : [];
-  const settled = needsAfterApply(ledger, { planned, isDeclared, applied, before });
+  return saveNeeds(ports, run, lease, ledger, needsAfterApply(ledger, { planned, isDeclared, applied, before }));
+}
+
+/** After a removal, gives a line the dependencies of those that it needed and that are gone. Returns the ledger. */
+export function bridgeNeeds(
+  ports: Ports,
+  run: Run,
+  lease: HeldLease,
+  ledger: readonly LedgerLine[],
+): Promise<LedgerLine[]> {
+  return saveNeeds(ports, run, lease, ledger, needsAfterRemoval(ledger));
+}
+
+function saveNeeds(
+  ports: Ports,
+  run: Run,
+  lease: HeldLease,
+  ledger: readonly LedgerLine[],
+  settled: Needs,
+): Promise<LedgerLine[]> {
   return inBatches(ledger, async (line) => {
     const needs = settled.get(line.line) ?? line.needs;
     return jsonEquals(needs, line.needs) ? line : saveLedgerLine(ports, runScope(run), lease, run.id, line, { needs });

@@ -48,7 +48,7 @@ export async function followMoves(
       async (transfers) => {
         const moves = (await isCurrent()) ? (await findMoves(search)).filter((move) => otherOf(move) === name) : [];
         for (const group of Map.groupBy(moves, ({ from, to }) => JSON.stringify([from, to])).values())
-          await transferGroup(initial, transfers, group);
+          await transferGroup(initial, transfers, group, moves);
         if (moves.length > 0)
           await logEvent(ports, initial, 'inherited', {
             detail: `${count(moves.length, 'resource')} moved between this plan and plan ${name}`,
@@ -67,11 +67,26 @@ async function mustFailIfBusy(ports: Ports, run: Run): Promise<boolean> {
   return isLive(lease, ports.clock.now()) && lease?.holder !== run.id;
 }
 
-async function transferGroup(run: Run, { toOther, fromOther }: BothWays, moves: readonly Move[]): Promise<void> {
+/** @param all the moves between the two plans, which give the new ids of the line's dependencies. */
+async function transferGroup(
+  run: Run,
+  { toOther, fromOther }: BothWays,
+  moves: readonly Move[],
+  all: readonly Move[],
+): Promise<void> {
   const [{ from, to }] = moves as [Move];
   const transfer = from.plan === run.plan.name ? toOther : fromOther;
   const line = await readLedgerLine(transfer.ports.table, transfer.from.scope, from.line);
-  if (line) await transferLine(transfer, line, { entries: moves.map(({ entry }) => entry), as: to.line });
+  if (!line) return;
+  const needs = line.needs.flatMap((id) => {
+    const moved = all.filter((move) => move.from.plan === from.plan && move.from.line === id);
+    return moved.length > 0 ? moved.map((move) => move.to.line) : id;
+  });
+  await transferLine(
+    transfer,
+    { ...line, needs: [...new Set(needs)] },
+    { entries: moves.map(({ entry }) => entry), as: to.line },
+  );
 }
 
 /** For a destroy or prune that a user started. A closed pull request is destroyed in every plan anyway. */

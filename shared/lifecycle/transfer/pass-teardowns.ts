@@ -45,8 +45,9 @@ export async function passTeardowns(
     const transfers = await takeBothLeases(ports, run, scope);
     if (!transfers) return undefined;
     const found = await findRest();
-    for (const one of found.filter(isPassed).filter(({ heir }) => heir.scope === scope)) {
-      await copyToHeir(transfers.toOther, run, one);
+    const together = found.filter(isPassed).filter(({ heir }) => heir.scope === scope);
+    for (const one of together) {
+      await copyToHeir(transfers.toOther, run, one, neededCopies(one, together, selected));
       passed.set(one.from.holder.line, one);
     }
     if (scope !== runScope(run)) await releaseAndWake(ports, run, scope);
@@ -57,8 +58,21 @@ export async function passTeardowns(
 
 const isPassed = (fate: Fate): fate is Inheritance => fate.is === 'passed';
 
+const markOf = ({ from, heir }: Inheritance): string => sha256(`${from.entry.sequence} ${heir.sequence}`).slice(0, 6);
+
+const copyIdOf = (one: Inheritance): string =>
+  `${one.from.entry.command.inherited?.line ?? one.from.holder.line}-${markOf(one)}`;
+
+/** Teardowns that are passed on together keep their order. */
+function neededCopies(one: Inheritance, together: readonly Inheritance[], ledger: readonly LedgerLine[]): string[] {
+  const needed = new Set(one.from.holder.needs);
+  for (const id of needed) for (const next of ledger.find(({ line }) => line === id)?.needs ?? []) needed.add(next);
+  return together.filter((other) => other !== one && needed.has(other.from.holder.line)).map(copyIdOf);
+}
+
 /** The copy is a line of its own, which is removed before the heir. A teardown that the heir has already is left out. */
-async function copyToHeir(transfer: Transfer, run: Run, { from, heir }: Inheritance): Promise<void> {
+async function copyToHeir(transfer: Transfer, run: Run, passed: Inheritance, needs: readonly string[]): Promise<void> {
+  const { from, heir } = passed;
   const { ports, to, guard } = transfer;
   const { entry, holder } = from;
   const ledger = await readLedger(ports.table, to.scope);
@@ -72,19 +86,18 @@ async function copyToHeir(transfer: Transfer, run: Run, { from, heir }: Inherita
     (one) => !held.some((other) => isSameTeardown(ports, one, other)),
   );
   if (teardowns.length === 0) return;
-  const mark = sha256(`${entry.sequence} ${heir.sequence}`).slice(0, 6);
   const origin = entry.command.inherited ?? { line: holder.line, scope: run.scope };
   const { adapter, op, writes, wrote } = holder;
   const line = await ensureTargetLine(transfer, {
-    line: `${origin.line}-${mark}`,
+    line: copyIdOf(passed),
     adapter,
     op,
-    needs: [heir.line],
+    needs: [heir.line, ...needs],
     ...definedFields({ writes, wrote, protected: holder.protected }),
   });
   const { orphan: _orphan, takenFrom: _takenFrom, ...kept } = entry;
   // No line declares this key, so the entry is never taken for a moved one.
-  const key = `command:inherited:${mark}`;
+  const key = `command:inherited:${markOf(passed)}`;
   const copy: Entry = {
     ...kept,
     ...(ledger.some(({ entries }) => entries.some((one) => one.sequence === heir.sequence && one.orphan)) && {

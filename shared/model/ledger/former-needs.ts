@@ -62,6 +62,17 @@ export function needsAfterApply(
   return merged(deployed, planned, possible);
 }
 
+/** For the lines that stay. A chain of dependencies holds although a line in it was pruned, forgotten or moved. */
+export function needsAfterRemoval(ledger: readonly LedgerLine[]): Needs {
+  const emptied = new Map(ledger.filter(({ entries }) => entries.length === 0).map(({ line, needs }) => [line, needs]));
+  const bridged = ({ line, needs }: LedgerLine): [string, string[]] => {
+    const all = new Set(needs);
+    for (const id of all) for (const next of emptied.get(id) ?? []) if (next !== line) all.add(next);
+    return [line, [...all]];
+  };
+  return new Map(ledger.filter(({ line }) => !emptied.has(line)).map(bridged));
+}
+
 /** The teardown of a failed run, or a build with the old values, may still need anything. */
 const lags = ({ entries }: LedgerLine): boolean =>
   entries.some(({ command, redeployDue }) => redeployDue !== undefined || (command?.teardowns?.length ?? 0) > 1);
