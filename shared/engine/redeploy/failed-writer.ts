@@ -1,5 +1,6 @@
 import type { Problem } from '../../errors/error.ts';
 import { jsonEquals } from '../../json/json-value.ts';
+import { reachable } from '../../model/config/reachable.ts';
 import { continuesOnFailure, isLeftOut } from '../../model/run/on-failure.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { LineSpec } from '../../model/run/run-line.ts';
@@ -24,8 +25,8 @@ export async function findFailedWriter(
   const lines = (await readLinesOfRound(ports.table, run)).filter(isPlanLine);
   // A writer that has not run yet, or that a stale plan skipped, does not show that it depends on a failed line.
   const needs = new Map(lines.map(({ spec }) => [spec.id, spec.needs]));
-  const needed = new Set(lines.filter(({ spec }) => writesInto(spec)).map(({ spec }) => spec.id));
-  for (const id of needed) for (const next of needs.get(id) ?? []) needed.add(next);
+  const writers = lines.filter(({ spec }) => writesInto(spec)).map(({ spec }) => spec.id);
+  const needed = reachable(writers, (id) => needs.get(id));
   const leftOut = lines.find(({ spec, result }) => needed.has(spec.id) && result && isLeftOut(result));
   if (!leftOut) return undefined;
   const failed = failedLineBehind(leftOut);

@@ -8,6 +8,7 @@ import { backendId, splitInitArgs } from '../../iac/terraform/backend.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import type { ActiveLine } from '../../model/config/plan.ts';
 import type { Policy } from '../../model/config/policy.ts';
+import { reachable } from '../../model/config/reachable.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
 import { stackOpOf } from '../../model/op/line-kind.ts';
 import type { Run } from '../../model/run/run.ts';
@@ -263,8 +264,7 @@ export function stackLinks(
   const needs = new Map(lines.map((line) => [line.id, line.needs]));
   const references = lines.flatMap(({ params }) => outputsIn(params));
   const linked = stacks.map(({ id, dependsOn }) => {
-    const reached = new Set(dependsOn);
-    for (const one of reached) for (const next of needs.get(one) ?? []) reached.add(next);
+    const reached = reachable(dependsOn ?? [], (one) => needs.get(one));
     return { id, upstream: stacks.map((stack) => stack.id).filter((other) => reached.has(other)) };
   });
   const awaited = new Set(linked.flatMap(({ upstream }) => upstream));

@@ -7,6 +7,7 @@ import { type Problem, usageError } from '../../errors/error.ts';
 import { stackTools } from '../../iac/stack-tools.ts';
 import { namedAddresses } from '../../iac/values/targeting.ts';
 import type { ActiveLine } from '../../model/config/plan.ts';
+import { reachable } from '../../model/config/reachable.ts';
 import { stackOpOf } from '../../model/op/line-kind.ts';
 import type { Run, RunTarget } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
@@ -59,9 +60,7 @@ export function selectLines(
 }
 
 function dependsOn(lines: ReadonlyMap<string, ActiveLine>, { needs }: ActiveLine, other: string): boolean {
-  const reached = new Set(needs);
-  for (const id of reached) for (const next of lines.get(id)?.needs ?? []) reached.add(next);
-  return reached.has(other);
+  return reachable(needs, (id) => lines.get(id)?.needs).has(other);
 }
 
 function assertAddresses(ports: Registry, selection: Selection, line: ActiveLine): void {

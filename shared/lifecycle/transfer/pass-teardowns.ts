@@ -13,6 +13,7 @@ import { isSameTeardown } from '../../engine/commands/same-target.ts';
 import { recreateCommand } from '../../engine/inspect/recreate-advice.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import { sha256 } from '../../json/sha256.ts';
+import { reachable } from '../../model/config/reachable.ts';
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
 import { type Teardown, teardownsOf } from '../../model/ledger/teardown.ts';
 import type { Run } from '../../model/run/run.ts';
@@ -65,8 +66,7 @@ const copyIdOf = (one: Inheritance): string =>
 
 /** Teardowns that are passed on together keep their order. */
 function neededCopies(one: Inheritance, together: readonly Inheritance[], ledger: readonly LedgerLine[]): string[] {
-  const needed = new Set(one.from.holder.needs);
-  for (const id of needed) for (const next of ledger.find(({ line }) => line === id)?.needs ?? []) needed.add(next);
+  const needed = reachable(one.from.holder.needs, (id) => ledger.find(({ line }) => line === id)?.needs);
   return together.filter((other) => other !== one && needed.has(other.from.holder.line)).map(copyIdOf);
 }
 

@@ -3,6 +3,7 @@
  * dependency until the line has been applied without it. One that left the plan is kept until it is removed.
  */
 
+import { reachable } from '../config/reachable.ts';
 import type { LedgerLine } from './entry.ts';
 
 /** Dependencies by line. */
@@ -50,12 +51,9 @@ export function needsAfterApply(
       );
       continue;
     }
-    const all = new Set([
-      ...needs,
-      ...moves.flatMap(({ from, to }) => (to === line ? (recorded.get(from) ?? []) : [])),
-    ]);
+    const taken = moves.flatMap(({ from, to }) => (to === line ? (recorded.get(from) ?? []) : []));
     // A line that has left the plan may go before this one, and would take its own dependencies with it.
-    for (const id of all) for (const next of isDeclared(id) ? [] : (recorded.get(id) ?? [])) all.add(next);
+    const all = reachable([...needs, ...taken], (id) => (isDeclared(id) ? [] : recorded.get(id)));
     possible.set(line, [...all, ...moves.flatMap(({ from, to }) => (all.has(from) ? to : []))]);
     if (!applied.has(line)) deployed.set(line, needs);
   }
@@ -66,8 +64,7 @@ export function needsAfterApply(
 export function needsAfterRemoval(ledger: readonly LedgerLine[]): Needs {
   const emptied = new Map(ledger.filter(({ entries }) => entries.length === 0).map(({ line, needs }) => [line, needs]));
   const bridged = ({ line, needs }: LedgerLine): [string, string[]] => {
-    const all = new Set(needs);
-    for (const id of all) for (const next of emptied.get(id) ?? []) if (next !== line) all.add(next);
+    const all = reachable(needs, (id) => emptied.get(id)?.filter((next) => next !== line));
     return [line, [...all]];
   };
   return new Map(ledger.filter(({ line }) => !emptied.has(line)).map(bridged));
@@ -96,7 +93,7 @@ function merged(deployed: Needs, planned: Needs, possible: Needs): Needs {
   for (const [line, needs] of [...planned, ...possible]) {
     const own = graph.get(line) ?? new Set<string>();
     graph.set(line, own);
-    for (const id of needs) if (!own.has(id) && !reaches(graph, id, line)) own.add(id);
+    for (const id of needs) if (!own.has(id) && !reachable([id], (one) => graph.get(one)).has(line)) own.add(id);
   }
   return new Map(
     [...graph].map(([line, own]) => [
@@ -104,10 +101,4 @@ function merged(deployed: Needs, planned: Needs, possible: Needs): Needs {
       [...new Set([...(planned.get(line) ?? []).filter((id) => own.has(id)), ...own])],
     ]),
   );
-}
-
-function reaches(graph: ReadonlyMap<string, ReadonlySet<string>>, from: string, to: string): boolean {
-  const reached = new Set([from]);
-  for (const id of reached) for (const next of graph.get(id) ?? []) reached.add(next);
-  return reached.has(to);
 }

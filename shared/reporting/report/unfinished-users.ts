@@ -1,4 +1,5 @@
 import type { Code } from '../../errors/codes.ts';
+import { reachable } from '../../model/config/reachable.ts';
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
 import type { RunLine } from '../../model/run/run-line.ts';
 
@@ -22,9 +23,11 @@ const holdsSome = (line: LedgerLine | undefined): boolean => line?.entries.some(
 
 /** The line and all that depend on it. */
 function reachedFrom(lines: readonly Pick<LedgerLine, 'line' | 'needs'>[], needed: string): ReadonlySet<string> {
-  const reached = new Set([needed]);
-  for (const id of reached) for (const { line, needs } of lines) if (needs.includes(id)) reached.add(line);
-  return reached;
+  const edges = Map.groupBy(
+    lines.flatMap(({ line, needs }) => needs.map((id) => ({ line, id }))),
+    ({ id }) => id,
+  );
+  return reachable([needed], (id) => edges.get(id)?.map(({ line }) => line));
 }
 
 /** The lines that the run did not move on from what `needed` made: its dependants, and itself if it was rolled back. */
