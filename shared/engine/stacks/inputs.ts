@@ -10,7 +10,7 @@ import { type Identity, identityHash } from '../../model/ledger/identity.ts';
 import type { StackEntry, StackInputs } from '../../model/ledger/stack-entry.ts';
 import { scalar } from '../../plan/value-forms.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
-import { canDecrypt, decrypt, encrypt } from '../../secrets/encryption.ts';
+import { canDecrypt, decrypt, encrypt, tryDecrypt } from '../../secrets/encryption.ts';
 import type { ResolvedStack } from './job.ts';
 
 const variables = z.object({
@@ -49,8 +49,9 @@ export function encryptInputs(
 /** @throws LockkeeperError SEAL_UNREADABLE if the variables are damaged, or were encrypted with another key. */
 export function readInputs({ keys }: Pick<WorkerPorts, 'keys'>, entry: Entry): z.infer<typeof variables> {
   const { sealed } = entry.stack as StackEntry;
-  const open = (): string => decrypt(keys.sealing, sealed, stackInputsContext(entry));
-  const text = canDecrypt(keys.sealing, sealed) ? orUndefined(open) : open();
+  // For a lost key, `decrypt` throws an error that names it.
+  const open = canDecrypt(keys.sealing, sealed) ? tryDecrypt : decrypt;
+  const text = open(keys.sealing, sealed, stackInputsContext(entry));
   if (text === undefined) {
     const hint =
       'Run `lockkeeper apply`, which stores them again. Or remove the stack by hand, and run `lockkeeper forget <line>`.';

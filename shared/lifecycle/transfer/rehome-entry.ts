@@ -6,12 +6,11 @@ import { formerSecretsContext } from '../../engine/stacks/former-secrets.ts';
 import { stackInputsContext } from '../../engine/stacks/inputs.ts';
 import { stackOutputsContext } from '../../engine/stacks/when-changed.ts';
 import { previousContext } from '../../engine/values/encrypted-value.ts';
-import { orUndefined } from '../../errors/or-undefined.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import { withCiphertexts } from '../../model/ledger/command-ciphertexts.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
 import type { Identity } from '../../model/ledger/identity.ts';
-import { decrypt, encrypt } from '../../secrets/encryption.ts';
+import { encrypt, tryDecrypt } from '../../secrets/encryption.ts';
 import type { EncryptionKey } from '../../secrets/keys.ts';
 
 /** The entry's identity where its repository has the id `repository`. */
@@ -27,7 +26,7 @@ type Context = (identity: Identity) => string;
 export function rehomeEntry(entry: Entry, repository: string, from: EncryptionKey, to: EncryptionKey): Entry {
   const identity = identityIn(repository, entry);
   const convert = (sealed: string, context: Context): string => {
-    const value = orUndefined(() => decrypt(from, sealed, context(entry)));
+    const value = tryDecrypt(from, sealed, context(entry));
     return value === undefined ? sealed : encrypt(to, value, context(identity));
   };
   const converted = <Holder extends { readonly sealed?: string }>(holder: Holder, context: Context): Holder =>
