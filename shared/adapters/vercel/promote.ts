@@ -117,7 +117,7 @@ async function read(call: OpCall): Promise<Reading<Release>> {
   // A result shows the line's last read, which comes after the promotion.
   const before = done
     ? undefined
-    : await (isPromoted ? replacedCommit(candidate, project, call) : liveCommit(project, call));
+    : await (isPromoted ? replacedCommit(candidate, project, call) : (instead ?? liveCommit(project, call)));
   const warning = done && notLiveWarning(candidate, rolling, instead);
   return {
     resources: [done ? releasedAs(call) : resource],
