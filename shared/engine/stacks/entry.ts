@@ -192,7 +192,7 @@ export const unsure = (
   how: NonNullable<ObservedState['unsure']> = observed?.unsure ?? true,
 ): Pick<StackEntry, 'observed'> => (observed ? { observed: { ...observed, unsure: how } } : {});
 
-/** Without `begun` the job was a destroy. */
+/** Only an apply sets `begun`. A job without it was a destroy, which may have emptied the state. */
 const unsureAfterJob = (stack: StackEntry): Pick<StackEntry, 'observed'> =>
   stack.begun ? unsure(stack) : unsure(stack, 'deleting');
 

@@ -30,7 +30,7 @@ export interface EndedApply {
   readonly isDeclared: (id: string) => boolean;
   /** The lines that were applied in full. */
   readonly applied: ReadonlySet<string>;
-  /** The ledger as the run before left it. Shows which lines were renamed since. */
+  /** The ledger in the previous run's receipt. An entry that is now in another line shows that its line was renamed. */
   readonly before: readonly LedgerLine[];
 }
 

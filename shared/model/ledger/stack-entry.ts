@@ -10,7 +10,7 @@ export interface ObservedState extends StateFacts {
   readonly scope: string;
   /** A job has run since and its outcome is unknown, so it may have filled the state. `deleting`: it may also have emptied it, as a destroy does. */
   readonly unsure?: true | 'deleting';
-  /** A destroy found that the recorded resources had left the state. Nothing shows whether they still exist. */
+  /** The state was already empty when a destroy began. Its resources may have been destroyed, or only removed with `state rm`. */
   readonly lost?: 'emptied';
 }
 

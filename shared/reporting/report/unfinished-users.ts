@@ -30,7 +30,7 @@ function reachedFrom(lines: readonly Pick<LedgerLine, 'line' | 'needs'>[], neede
   return reachable([needed], (id) => edges.get(id)?.map(({ line }) => line));
 }
 
-/** The lines that the run did not move on from what `needed` made: its dependants, and itself if it was rolled back. */
+/** The lines that may still use a resource of line `needed`, because the run did not finish them: its dependants, and that line itself. */
 export function unfinishedUsers(ledger: readonly LedgerLine[], lines: readonly RunLine[], needed: string): string[] {
   // A redeploy has no ledger line, and until it is done the old build serves.
   const planned = lines.map(({ spec }) => ({ line: spec.id, needs: spec.redeploy?.lines ?? spec.needs }));

@@ -161,7 +161,7 @@ export async function wasDeleted(ports: Writer, state: KnownState, scope: string
   return listings.some(({ deleted }) => deleted === nameOf(state));
 }
 
-/** Lists the stacks that earlier versions recorded, once per repository. Needs the `repo` index, which line workers cannot read. */
+/** Lists the stacks that earlier versions recorded, once per repository. Needs the `repo` index. */
 export async function listEarlierStacks(ports: LeasePorts, repository: string): Promise<void> {
   const done = indexKey('listed', repository);
   if (await ports.table.get(done)) return;
