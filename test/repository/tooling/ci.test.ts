@@ -56,8 +56,7 @@ describe('.ci/run', () => {
     const { status, asked, last, stdout } = ci();
     const stages = [
       ['ci', 'tools'],
-      ['run knip', 'run lint', 'run types -- --checkers 1', 'start'],
-      ['test'],
+      ['run knip', 'run lint', 'run types -- --checkers 1', 'start', 'test'],
       ['pack'],
       ['run bench -- --check', 'run synth', 'run test:full', 'run test:live on MiniStack', 'run test:ministack'],
     ];
