@@ -59,6 +59,7 @@ const settings: Readonly<Record<Isolation, TestProjectInlineConfiguration['test'
   isolated: native,
   mocked: {},
   cluster: { ...native, setupFiles: [...native.setupFiles, 'test/support/tools/frugal-cluster-tools.ts'] },
+  spare: { ...native, globalSetup: once ? ['test/support/spare-time/start.ts'] : [] },
   background: { ...native, globalSetup: ['test/e2e/long-apply/background.ts'] },
 };
 

@@ -6,11 +6,12 @@
  * - `shared`: changes nothing in its process.
  * - `mocked`: like `isolated`, but loaded by Vite, which replaces modules. All others are loaded by Node.js, which is faster.
  * - `cluster`: like `isolated`, for the files that use Kubernetes. They run late, because an idle cluster is not free.
+ * - `spare`: collects a simulation that ran whenever a core was idle, so it runs after all that leave one idle.
  * - `background`: collects slow work that its global setup started, so it runs last and has no need to wait.
  *
  * A run takes them in this order. The first two wait most, so `.ci/run` runs its other steps beside them.
  */
-export const isolations = ['isolated', 'emulators', 'shared', 'mocked', 'cluster', 'background'] as const;
+export const isolations = ['isolated', 'emulators', 'shared', 'mocked', 'cluster', 'spare', 'background'] as const;
 export type Isolation = (typeof isolations)[number];
 
 const usesCluster = /\bhasCluster\(\)/;
@@ -54,8 +55,12 @@ const startsManyPrograms = new RegExp(
   ].join('|'),
 );
 
+/** The script that a test file has run in spare time. See `support/spare-time/start.ts`. */
+export const spareScriptIn = (source: string): string | undefined => /\bcollectScript\('([^']+)'\)/.exec(source)?.[1];
+
 export function isolationOf(file: string, source: string): Isolation {
   if (/\binject\('backgroundApply'\)/.test(source)) return 'background';
+  if (spareScriptIn(source)) return 'spare';
   if (replacesModules.test(source)) return 'mocked';
   if (usesCluster.test(source)) return 'cluster';
   if (processState.test(source) || startsManyPrograms.test(file)) return 'isolated';

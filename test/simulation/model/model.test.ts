@@ -1,5 +1,5 @@
 import { beforeAll, expect, test } from 'vitest';
-import { runScript } from '../../support/run-script.ts';
+import { collectScript } from '../../support/spare-time/collect.ts';
 import type { Explored } from './explore.ts';
 import { settings } from './settings.ts';
 import { formatTrace } from './trace.ts';
@@ -9,7 +9,7 @@ const slowest = 600_000;
 let seen: { readonly worlds: number; readonly seconds: number; readonly explored: readonly Explored[] };
 
 beforeAll(async () => {
-  seen = await runScript('test/simulation/model/run-settings.ts');
+  seen = await collectScript('test/simulation/model/run-settings.ts');
 }, slowest);
 
 test.each(settings.map(({ name }) => name))(
