@@ -1,11 +1,12 @@
 /** A temporary git repository in which tests run the CLI as child processes. */
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { cpSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { inject } from 'vitest';
 import type { Timing } from '../../infra/constructs/timing.ts';
+import { replaceFile } from '../../shared/platform/write-file.ts';
 
 interface Ended {
   readonly exit: number | null;
@@ -143,9 +144,8 @@ export function controlClock({ folder, environment }: Caller): CommandClock {
   let offset = 0;
   function advance(ms: number): void {
     offset += ms;
-    // Renamed into place, so that a running command never reads a half-written file.
-    writeFileSync(`${file}.next`, String(offset));
-    renameSync(`${file}.next`, file);
+    // A running command must never read a half-written file.
+    replaceFile(file, String(offset));
   }
   advance(0);
   Object.assign(environment, {

@@ -1,11 +1,12 @@
 /** A real, approved Terraform apply of five minutes. It starts with the test run and mostly sleeps, so it needs no worker. */
 import { execFile, execFileSync } from 'node:child_process';
-import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { promisify } from 'node:util';
 import type { TestProject } from 'vitest/node';
+import { replaceFile } from '../../../shared/platform/write-file.ts';
 import { isInstalled } from '../../support/installed-tools.ts';
 
 declare module 'vitest' {
@@ -81,8 +82,7 @@ export default function setup(project: TestProject): () => Promise<void> {
   const stop = new AbortController();
   async function record(): Promise<void> {
     const failure = (error: unknown): BackgroundResult => ({ output: String(error), failed: true, depths: [] });
-    writeFileSync(join(folder, 'result.next'), JSON.stringify(await release(folder, stop.signal).catch(failure)));
-    renameSync(join(folder, 'result.next'), join(folder, 'result.json'));
+    replaceFile(join(folder, 'result.json'), JSON.stringify(await release(folder, stop.signal).catch(failure)));
   }
   const recorded = isInstalled('terraform') ? record() : undefined;
   return async () => {

@@ -2,10 +2,11 @@
  * End-to-end tests often leave a core idle. Long simulations use that time: they start with the test run, at the lowest priority, and
  * their tests collect them last. Such a script gets almost no time for minutes, so it must not depend on the real clock.
  */
-import { mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestProject } from 'vitest/node';
+import { replaceFile } from '../../../shared/platform/write-file.ts';
 import { spareScriptIn } from '../../isolation.ts';
 import { runScript } from '../run-script.ts';
 
@@ -38,6 +39,5 @@ async function record(script: string, file: string, signal: AbortSignal): Promis
     (printed) => ({ printed }),
     (error: unknown) => ({ failure: String(error) }),
   );
-  writeFileSync(`${file}.next`, JSON.stringify(outcome));
-  renameSync(`${file}.next`, file);
+  replaceFile(file, JSON.stringify(outcome));
 }
