@@ -355,22 +355,22 @@ describe('two previews', () => {
     expect([(await harness.report(id)).status, removals]).toEqual(['complete', []]);
   });
 
-  test.each([['none'], [[]]])(
-    'fail the line, and name the item, if the entries of the other are %j',
-    async (entries) => {
-      const { harness, push, close, removals } = open();
-      for (const pull of [1, 2]) await push(pull, [line('app', './remove $APP', { APP: 'shop' })]);
-      for (const { pk, sk } of harness.memory.items(isAppOfSecond))
-        await harness.memory.table.write({ pk, sk }, { set: { entries } }, { is: 'always' });
-      const { lines } = await close(1);
-      const problem = {
-        code: 'RECEIPT_CORRUPT',
-        message: expect.stringMatching(/app of .*pr-2/),
-        hint: expect.stringContaining('recover --pr 2'),
-      };
-      expect([lines, removals]).toMatchObject([[{ status: 'destroy_failed', problem }], []]);
-    },
-  );
+  test.each([
+    ['none', /LEDGER#app of .*pr-2/],
+    [[], /Ledger line app of .*pr-2/],
+  ])('fail the line, and name the item, if the entries of the other are %j', async (entries, item) => {
+    const { harness, push, close, removals } = open();
+    for (const pull of [1, 2]) await push(pull, [line('app', './remove $APP', { APP: 'shop' })]);
+    for (const { pk, sk } of harness.memory.items(isAppOfSecond))
+      await harness.memory.table.write({ pk, sk }, { set: { entries } }, { is: 'always' });
+    const { lines } = await close(1);
+    const problem = {
+      code: 'RECEIPT_CORRUPT',
+      message: expect.stringMatching(item),
+      hint: expect.stringContaining('recover --pr 2'),
+    };
+    expect([lines, removals]).toMatchObject([[{ status: 'destroy_failed', problem }], []]);
+  });
 });
 
 const isAppOfSecond = ({ pk, sk }: { readonly pk: string; readonly sk: string }): boolean =>
@@ -576,3 +576,13 @@ test.each(['./remove app.toml', './remove', './remove $REGION'])(
     expect(removals).toHaveLength(2);
   },
 );
+
+test('a destroy still runs before the database that a failed push moved its command off', async () => {
+  const made = createCommandHarness();
+  const { push, close, removals } = open(made);
+  await push(1, [db(), seed('one')]);
+  made.commands.next = ['apply-failed'];
+  await push(1, [db(), commandLine('seed', { destroy: './remove', env: { TABLE: 'two' } })]);
+  await close(1);
+  expect(removals).toEqual(['./remove TABLE=one | db=1', './remove TABLE=two | db=1']);
+});
