@@ -30,7 +30,7 @@ export async function settleNeeds(
   return saveNeeds(ports, run, lease, ledger, needsAfterApply(ledger, { planned, isDeclared, applied, before }));
 }
 
-/** After a removal, gives a line the dependencies of those that it needed and that are gone. Returns the ledger. */
+/** If A depends on B and B on C, and a removal has emptied B, records that A depends on C. Returns the ledger. */
 export function bridgeNeeds(
   ports: Ports,
   run: Run,

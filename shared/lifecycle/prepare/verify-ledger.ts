@@ -41,7 +41,7 @@ export async function verifyLedgerComplete(ports: Pick<Ports, 'objects' | 'table
   if (missing.length > 0) throw ledgerLost(run, receipt, missing);
 }
 
-/** The receipt's lines whose entries the ledger has lost. Read the receipt first. */
+/** The lines that have resources in the receipt, but have lost some in the ledger. `now` must be read after the receipt. */
 export function lostLines({ ledger }: LatestReceipt, now: readonly LedgerLine[]): LedgerLine[] {
   const stored = new Map(now.map((one) => [one.line, one]));
   return ledger.filter((recorded) => {

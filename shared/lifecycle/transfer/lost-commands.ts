@@ -16,7 +16,7 @@ export async function findLostCommand(ports: Ports, run: Run): Promise<Problem |
   const others = (await listScopes(ports.table, run)).filter(
     ({ scope, isLeaving }) => !isLeaving && scope !== runScope(run),
   );
-  // Without that scope's lease, a run there can end between the two reads. It cannot do so twice.
+  // A run in that scope may delete entries between our reads of its receipt and its ledger. That looks like a loss, so check again.
   const found = await inBatches(others, async ({ scope }) => (await lostIn(ports, scope)) && lostIn(ports, scope));
   return found.find(Boolean);
 }

@@ -64,7 +64,7 @@ const markOf = ({ from, heir }: Inheritance): string => sha256(`${from.entry.seq
 const copyIdOf = (one: Inheritance): string =>
   `${one.from.entry.command.inherited?.line ?? one.from.holder.line}-${markOf(one)}`;
 
-/** Teardowns that are passed on together keep their order. */
+/** When several `destroy` commands move to another scope, their copies there depend on each other as the originals did. */
 function neededCopies(one: Inheritance, together: readonly Inheritance[], ledger: readonly LedgerLine[]): string[] {
   const needed = reachable(one.from.holder.needs, (id) => ledger.find(({ line }) => line === id)?.needs);
   return together.filter((other) => other !== one && needed.has(other.from.holder.line)).map(copyIdOf);

@@ -101,7 +101,7 @@ export async function transferOwnership(ports: Ports, run: Run, lease: HeldLease
 async function verifyPredecessor(ports: Ports, run: Run, from: ScopeAddress): Promise<void> {
   const { pullRequest: _pullRequest, ...rest } = run;
   const asBranch = { ...rest, scope: from.scope, plan: { ...run.plan, name: from.plan } };
-  // Without that scope's lease, a run there can end between the two reads. It cannot do so twice.
+  // A run in that scope may delete entries between our reads of its receipt and its ledger. That looks like a loss, so check again.
   await verifyLedgerComplete(ports, asBranch).catch(() => verifyLedgerComplete(ports, asBranch));
 }
 

@@ -52,7 +52,7 @@ export function needsAfterApply(
       continue;
     }
     const taken = moves.flatMap(({ from, to }) => (to === line ? (recorded.get(from) ?? []) : []));
-    // A line that has left the plan may go before this one, and would take its own dependencies with it.
+    // A dependency that has left the plan may be removed first, so this line also records what that one depends on.
     const all = reachable([...needs, ...taken], (id) => (isDeclared(id) ? [] : recorded.get(id)));
     possible.set(line, [...all, ...moves.flatMap(({ from, to }) => (all.has(from) ? to : []))]);
     if (!applied.has(line)) deployed.set(line, needs);
@@ -70,7 +70,7 @@ export function needsAfterRemoval(ledger: readonly LedgerLine[]): Needs {
   return new Map(ledger.filter(({ line }) => !emptied.has(line)).map(bridged));
 }
 
-/** The teardown of a failed run, or a build with the old values, may still need anything. */
+/** Whether the line may still use its old dependencies: a failed run left a `destroy` command to run, or a redeploy is due. */
 const lags = ({ entries }: LedgerLine): boolean =>
   entries.some(({ command, redeployDue }) => redeployDue !== undefined || (command?.teardowns?.length ?? 0) > 1);
 
