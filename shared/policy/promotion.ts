@@ -1,7 +1,7 @@
 /** The order of environments that `after` defines. */
 
 import type { Policy, Soak } from '../model/config/policy.ts';
-import { environmentPolicy } from './policy.ts';
+import { environmentPolicy, isProtected } from './policy.ts';
 
 /** The environments that name this one in `after`. */
 export const downstreamOf = ({ environments }: Policy, environment: string): string[] =>
@@ -22,3 +22,13 @@ export const isInChain = (policy: Policy, environment: string): boolean =>
 /** Whether a push to the default branch applies the plan to the environment. */
 export const isPushed = ({ plans }: Policy, plan: string, environment: string): boolean =>
   plans.some(({ name, events }) => name === plan && events.push.includes(environment));
+
+/** Every environment that comes after this one, however far. */
+export const allDownstreamOf = (policy: Policy, environment: string): string[] =>
+  downstreamOf(policy, environment).flatMap((name) => [name, ...allDownstreamOf(policy, name)]);
+
+/** The environment if it is protected, and otherwise the first protected ones that come after it. */
+export const nearestProtected = (policy: Policy, environment: string): string[] =>
+  isProtected(policy, environment)
+    ? [environment]
+    : downstreamOf(policy, environment).flatMap((name) => nearestProtected(policy, name));

@@ -91,6 +91,16 @@ export const freezeKey = (repository: string, environment: string): Key => ({
   sk: 'FREEZE',
 });
 
+/** The holds on a plan in an environment. */
+export const holdKeys = (at: Omit<ScopeAddress, 'scope'>): { readonly pk: string; readonly prefix: string } => ({
+  pk: freezeKey(at.repository, at.environment).pk,
+  prefix: `HOLD#${encodePart(at.plan)}#`,
+});
+export function holdKey(at: Omit<ScopeAddress, 'scope'>, id: string): Key {
+  const { pk, prefix } = holdKeys(at);
+  return { pk, sk: `${prefix}${id}` };
+}
+
 /** An environment's scan schedule, shared by all plans. */
 export const scanKey = (repository: string, environment: string): Key => ({
   pk: `ENV#${encodePart(repository)}#${encodePart(environment)}`,

@@ -1,0 +1,86 @@
+/** Each hold is a `HOLD` item in its environment's partition. It is not fenced, and changes by compare-and-swap. */
+
+import { sha256 } from '../../json/sha256.ts';
+import { type Hold, hold, isActive } from '../../model/approval/hold.ts';
+import { mainScope } from '../../plan/scope.ts';
+import { absent } from '../../ports/condition.ts';
+import type { Item, Table } from '../../ports/table.ts';
+import type { BasePorts } from '../../runtime/ports.ts';
+import { rejectNewerFormat, unchangedSince } from '../../table/damaged.ts';
+import { holdKey, holdKeys } from '../../table/keys.ts';
+import { write } from '../../table/write.ts';
+import { runTtl } from '../runs/run-log.ts';
+
+const format = 1;
+
+export type HoldPorts = Pick<BasePorts, 'table' | 'ids' | 'clock' | 'objects'>;
+
+/** One plan in one environment. */
+export interface HoldAddress {
+  /** The repository's id. */
+  readonly repository: string;
+  readonly plan: string;
+  readonly environment: string;
+}
+
+/** @param start what caused the hold: a run's id, or a command's. */
+export const holdIdOf = (start: string): string => sha256(`hold:${start}`).slice(0, 16);
+
+/**
+ * Reads with strong consistency, oldest first, in every state.
+ * @throws LockkeeperError RECEIPT_VERSION for a newer format.
+ */
+export async function readHolds(table: Pick<Table, 'query'>, at: HoldAddress): Promise<Hold[]> {
+  const { pk, prefix } = holdKeys(at);
+  const holds = (await table.query(pk, prefix)).map((item) => holdOf(item, at, item.sk.slice(prefix.length)));
+  return holds.sort((one, other) => one.at.localeCompare(other.at));
+}
+
+/** The holds on releases of the default branch. */
+export const readActiveHolds = async (table: Pick<Table, 'query'>, at: HoldAddress): Promise<Hold[]> =>
+  (await readHolds(table, at)).filter((one) => isActive(one) && one.scope === mainScope);
+
+/** A damaged hold stays in force, and can be lifted like any other. */
+function holdOf(item: Item, { plan, environment }: HoldAddress, id: string): Hold {
+  rejectNewerFormat('A hold', item['format'], format);
+  const stored = hold.safeParse(item).data;
+  if (stored) return stored;
+  const cause = {
+    is: 'person',
+    by: { name: 'somebody', through: 'machine' },
+    reason: 'its record is damaged',
+  } as const;
+  const at = new Date(0).toISOString();
+  return { id, plan, environment, scope: mainScope, state: 'active', cause, at, authors: [], refused: [], votes: [] };
+}
+
+/** Does nothing if the hold exists, even if it has been lifted since. */
+export async function setHold(ports: HoldPorts, repository: string, created: Hold): Promise<void> {
+  await write(ports, holdKey({ ...created, repository }, created.id), { put: itemOf(ports, created) }, absent);
+}
+
+/**
+ * Changes a hold, and repeats `change` on the newer one if another writer came first. Returns the result.
+ * @param change returns the fields to replace, or undefined to leave the hold alone.
+ */
+export async function updateHold(
+  ports: HoldPorts,
+  at: HoldAddress,
+  id: string,
+  change: (before: Hold) => Partial<Hold> | undefined | Promise<Partial<Hold> | undefined>,
+): Promise<Hold | undefined> {
+  for (;;) {
+    const item = await ports.table.get(holdKey(at, id));
+    const before = item && holdOf(item, at, id);
+    const changed = before && (await change(before));
+    if (!before || !changed) return before;
+    const after = { ...before, ...changed };
+    if ((await write(ports, holdKey(at, id), { put: itemOf(ports, after) }, unchangedSince(item))).won) return after;
+  }
+}
+
+/** One that binds nothing stays for as long as a run, so that a late duplicate cannot set it again. */
+function itemOf({ clock }: HoldPorts, one: Hold): Record<string, unknown> {
+  const expires = one.scope !== mainScope || (one.state === 'ended' && one.refused.length === 0);
+  return { format, ...one, ...(expires && { ttl: runTtl(clock.now()) }) };
+}
