@@ -5,7 +5,7 @@ import { type Hold, hold, isActive } from '../../model/approval/hold.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { absent } from '../../ports/condition.ts';
 import type { Item, Table } from '../../ports/table.ts';
-import type { BasePorts } from '../../runtime/ports.ts';
+import type { Ports } from '../../runtime/ports.ts';
 import { rejectNewerFormat, unchangedSince } from '../../table/damaged.ts';
 import { holdKey, holdKeys } from '../../table/keys.ts';
 import { write } from '../../table/write.ts';
@@ -13,7 +13,7 @@ import { runTtl } from '../runs/run-log.ts';
 
 const format = 1;
 
-export type HoldPorts = Pick<BasePorts, 'table' | 'ids' | 'clock' | 'objects'>;
+export type HoldPorts = Pick<Ports, 'table' | 'ids' | 'clock' | 'objects'>;
 
 /** One plan in one environment. */
 export interface HoldAddress {
