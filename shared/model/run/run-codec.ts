@@ -8,6 +8,7 @@ import { assertReadableItem } from '../../table/damaged.ts';
 import { runPartition } from '../../table/keys.ts';
 import { decisionCodec } from '../approval/decision.ts';
 import { isIdle, type Phase, phaseTraits } from '../phase/phase.ts';
+import { decodePurpose } from './purpose-codec.ts';
 import type { Run, RunCore, RunParts } from './run.ts';
 import type { RunOptions } from './run-request.ts';
 
@@ -53,7 +54,7 @@ const core: Fields<RunCore & Pick<Run, 'phase' | 'outcome'>> = {
   pullRequest: number,
 };
 
-const parts: { readonly [Part in keyof RunParts]: Fields<RunParts[Part]> } = {
+const parts: { readonly [Part in keyof RunParts]: Fields<Omit<RunParts[Part], 'purpose'>> } = {
   request: {
     intent: text,
     options: { is: z.object({}), via: runOptionsCodec },
@@ -205,6 +206,7 @@ export function decodeRun(item: Stored): Run {
     if (!field) attributes[attribute] = value;
     else ((field.part ? run[field.part] : run) as Stored)[field.name] = field.via ? field.via.decode(value) : value;
   }
+  (run['request'] as Stored)['purpose'] = decodePurpose(item['intent'], item['options'] ?? {});
   return run as unknown as Run;
 }
 

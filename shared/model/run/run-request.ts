@@ -2,10 +2,13 @@ import type { ExecRequest } from '../../../events/exec-request.ts';
 import type { Selection } from '../../../events/selection.ts';
 import type { RequestedChanges } from '../dashboard/requested-changes.ts';
 import type { ScanOptions } from '../scan/scan-options.ts';
+import type { Purpose } from './purpose.ts';
 import type { RunIntent } from './run-kind.ts';
 
 /** What was asked for, by whom and when. Set when the run is created. */
 export interface RunRequest {
+  readonly purpose: Purpose;
+  /** The purpose's intent, as it is stored and printed. */
   readonly intent: RunIntent;
   readonly options: RunOptions;
   readonly startedAt: string;

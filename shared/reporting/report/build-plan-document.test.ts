@@ -91,7 +91,7 @@ function buildShuffled({ lines, inside, id, at, attempt }: Shuffle) {
   const mine: Run = {
     ...run,
     id,
-    request: { intent: 'apply', options: { busy: 'wait' }, startedAt: at },
+    request: { purpose: { name: 'apply' }, intent: 'apply', options: { busy: 'wait' }, startedAt: at },
     version: id,
     round: attempt,
     progress: {

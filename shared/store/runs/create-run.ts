@@ -12,7 +12,8 @@ import { isoTime } from '../../time/timestamps.ts';
 import { queueStep } from './phase.ts';
 import { runTtl } from './run-log.ts';
 
-export type NewRun = RunTarget & Omit<RunRequest, 'startedAt'> & { readonly approval?: Pick<RunApproval, 'hotfixes'> };
+export type NewRun = RunTarget &
+  Omit<RunRequest, 'startedAt' | 'purpose'> & { readonly approval?: Pick<RunApproval, 'hotfixes'> };
 
 /** Derives the run id from its trigger, so a duplicate event cannot start a second run (P6). */
 export const runIdOf = (

@@ -1,0 +1,106 @@
+/** What follows from a run's purpose. Code that treats several purposes alike asks for a trait instead of listing them. */
+
+import type { PurposeName, WithPurpose } from './purpose.ts';
+import type { RunIntent } from './run-kind.ts';
+
+export interface PurposeTraits {
+  /** The stored intent, which selects the workflow. */
+  readonly intent: RunIntent;
+  /** The lowest format of the run item that older versions either handle correctly or refuse. See `run-codec.ts`. */
+  readonly format: number;
+  /** What lists and messages call the run. */
+  readonly word: string;
+  /**
+   * The GitHub check that shows the run: none, the environment's or the merge preview's. Any other value is the last
+   * word in the name of a check of the run's own.
+   */
+  readonly check: 'none' | 'environment' | 'after-merge' | 'prune' | 'partial' | 'verify' | 'apply' | 'repair';
+  /** It may write changes of its commit to the providers. */
+  readonly releasesCommit: boolean;
+  /** It applies only some lines or changes, so its success does not mean that the commit is released. */
+  readonly isPartial: boolean;
+  /** Resources that have left the plan file become orphans when it ends. */
+  readonly mayOrphan: boolean;
+  /** Its commit enters the scope's history. */
+  readonly recordsHistory: boolean;
+  /** It takes entries out of the ledger and leaves their resources at the provider. */
+  readonly keepsResources: boolean;
+  /** It changes neither the providers nor the ledger. */
+  readonly onlyReads: boolean;
+  /** It plans unmerged code in the default branch's scope, where it must lock and record nothing. */
+  readonly isUnmerged: boolean;
+  /** It plans the result of a merge, with only the policy's read-only credentials and secrets. */
+  readonly hasReadOnlyAccess: boolean;
+  /** The repository is gone, so an administrator's command replaces the approval. */
+  readonly retires: boolean;
+}
+
+/** A row starts from the family that it belongs to, and still has to name its intent, format, word and check. */
+type Family = Omit<PurposeTraits, 'intent' | 'format' | 'word' | 'check'>;
+
+const removes: Family = {
+  releasesCommit: false,
+  isPartial: false,
+  mayOrphan: false,
+  recordsHistory: false,
+  keepsResources: false,
+  onlyReads: false,
+  isUnmerged: false,
+  hasReadOnlyAccess: false,
+  retires: false,
+};
+const repairsLedger: Family = removes;
+const handsOver: Family = { ...removes, keepsResources: true };
+const reads: Family = { ...removes, onlyReads: true };
+const plansMerge: Family = { ...reads, isUnmerged: true, hasReadOnlyAccess: true };
+const releases: Family = { ...removes, releasesCommit: true, mayOrphan: true, recordsHistory: true };
+const releasesLines: Family = { ...releases, isPartial: true };
+const releasesChanges: Family = { ...releasesLines, mayOrphan: false };
+
+export const purposeTraits: Readonly<Record<PurposeName, PurposeTraits>> = {
+  release: { ...releases, intent: 'follow', format: 1, word: 'apply', check: 'environment' },
+  'partial-release': { ...releasesLines, intent: 'follow', format: 8, word: 'apply', check: 'partial' },
+  apply: { ...releases, intent: 'apply', format: 1, word: 'apply', check: 'environment' },
+  'partial-apply': { ...releasesLines, intent: 'apply', format: 8, word: 'apply', check: 'partial' },
+  'dashboard-apply': { ...releasesChanges, intent: 'follow', format: 4, word: 'apply', check: 'apply' },
+  'dashboard-repair': {
+    ...releasesChanges,
+    recordsHistory: false,
+    intent: 'follow',
+    format: 4,
+    word: 'apply',
+    check: 'repair',
+  },
+  'preview-check': { ...releases, intent: 'follow', format: 7, word: 'apply', check: 'environment' },
+  verification: {
+    ...releasesLines,
+    releasesCommit: false,
+    intent: 'follow',
+    format: 9,
+    word: 'apply',
+    check: 'verify',
+  },
+  plan: { ...reads, intent: 'plan', format: 1, word: 'plan', check: 'none' },
+  'merge-preview': { ...plansMerge, intent: 'plan', format: 3, word: 'plan', check: 'after-merge' },
+  'branch-plan': { ...plansMerge, intent: 'plan', format: 3, word: 'plan', check: 'none' },
+  'local-branch-plan': { ...reads, isUnmerged: true, intent: 'plan', format: 1, word: 'plan', check: 'none' },
+  exec: { ...reads, intent: 'plan', format: 7, word: 'plan', check: 'none' },
+  scan: { ...reads, intent: 'drift', format: 4, word: 'drift', check: 'none' },
+  destroy: { ...removes, intent: 'destroy', format: 1, word: 'destroy', check: 'environment' },
+  'clean-up': { ...removes, intent: 'follow', format: 1, word: 'destroy', check: 'environment' },
+  'repeat-destroy': { ...removes, intent: 'destroy', format: 1, word: 'destroy', check: 'environment' },
+  retire: { ...removes, retires: true, intent: 'destroy', format: 1, word: 'destroy', check: 'environment' },
+  'retire-forget': { ...handsOver, retires: true, intent: 'prune', format: 6, word: 'forget', check: 'prune' },
+  'list-orphans': { ...reads, intent: 'prune', format: 2, word: 'prune', check: 'prune' },
+  prune: { ...removes, intent: 'prune', format: 2, word: 'prune', check: 'prune' },
+  undo: { ...removes, intent: 'prune', format: 3, word: 'undo', check: 'prune' },
+  forget: { ...handsOver, intent: 'prune', format: 6, word: 'forget', check: 'prune' },
+  move: { ...handsOver, intent: 'prune', format: 6, word: 'move', check: 'prune' },
+  'preview-recovery': { ...reads, intent: 'recover', format: 2, word: 'recover', check: 'none' },
+  recover: { ...repairsLedger, intent: 'recover', format: 2, word: 'recover', check: 'none' },
+};
+
+export const purposeNames = Object.keys(purposeTraits) as readonly PurposeName[];
+
+/** A release becomes a destroy if its pull request is closed. Its traits stay, so also check `run.kind` where that matters. */
+export const traitsOf = ({ request }: WithPurpose): PurposeTraits => purposeTraits[request.purpose.name];
