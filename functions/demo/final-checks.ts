@@ -2,6 +2,7 @@ import { demo } from '../../infra/simulator/seed.ts';
 import { sha256 } from '../../shared/json/sha256.ts';
 import { reportOfJson } from '../../shared/model/run/report-codec.ts';
 import { latestKey } from '../../shared/store/receipts/chain.ts';
+import { gateEventsRoot } from '../../shared/store/receipts/gate-event.ts';
 import type { LatestReceipt } from '../../shared/store/receipts/receipt.ts';
 import { everySink, leaksIn } from './actions/leaks.ts';
 import { productionScope } from './actions/production.ts';
@@ -53,7 +54,9 @@ export async function checkFinalState(context: DemoContext): Promise<string[]> {
     'each pull request has one comment per environment, and finished runs have completed their checks',
     'the receipts form an unbroken hash chain',
   );
-  const receipts = (await versionsOf(context, 'receipts/')).filter((body) => body.startsWith('{'));
+  const receipts = (await everyVersion(context.harness, 'receipts/')).flatMap(({ key, body }) =>
+    body.startsWith('{') && !key.startsWith(gateEventsRoot) ? [body] : [],
+  );
   const unverified = receipts
     .map((body) => reportOfJson(body))
     // A receipt that `state copy` brought keeps the id, and the approvals, of the store that wrote it.

@@ -2,6 +2,7 @@ import { LockkeeperError } from '../errors/error.ts';
 import type { Freeze } from '../model/approval/freeze.ts';
 import type { Policy } from '../model/config/policy.ts';
 import { environmentsIn, isProtected } from '../policy/policy.ts';
+import type { Objects } from '../ports/objects.ts';
 import { listPendingApprovals } from '../store/approvals/find-request.ts';
 import { type DashboardPorts, markDirtyIfExists } from '../store/dashboard/mark-dirty.ts';
 import { type FreezeOrigin, freeze, unfreeze } from '../store/freezes/freeze.ts';
@@ -19,7 +20,7 @@ export type FreezeChange = { readonly until: string; readonly reason: string } |
  * @throws LockkeeperError ENV_UNKNOWN; STATE_ROLE; USAGE for an invalid end or reason.
  */
 export async function setFreeze(
-  ports: DashboardPorts,
+  ports: DashboardPorts & { readonly objects: Objects },
   {
     policy,
     repository,

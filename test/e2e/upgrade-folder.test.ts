@@ -32,7 +32,7 @@ describe('a state folder written by 0d2bb3fc', { timeout: 600_000 }, () => {
     const { me, recorded } = await upgraded();
     expect(await me.run('receipt', '--sim', '--export', 'csv')).toMatchObject({
       exit: 0,
-      stdout: expect.stringMatching(/^"time",.*\r\n(?:.*,"verified"\r\n)+$/),
+      stdout: expect.stringMatching(/^"time",.*\r\n(?:.*,"verified",.*\r\n)+$/),
     });
     const lines = [{ status: 'unchanged' }, { status: 'unchanged' }, { status: 'applied' }];
     expect(await me.json('apply', '--sim', '--wait')).toMatchObject({

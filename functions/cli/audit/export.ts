@@ -2,6 +2,7 @@ import { posix } from 'node:path';
 import { type Problem, usageError } from '../../../shared/errors/error.ts';
 import { defaultPlanPath } from '../../../shared/model/config/plan.ts';
 import { scopeName } from '../../../shared/plan/scope.ts';
+import { alwaysProtected } from '../../../shared/policy/policy.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
 import { count } from '../../../shared/render/text/labels.ts';
 import { isoTime } from '../../../shared/time/timestamps.ts';
@@ -14,10 +15,12 @@ import { maskedJson } from '../output/console.ts';
 import { inertWriter } from '../output/inert-text.ts';
 import { columns } from './columns.ts';
 import { csvRow } from './csv.ts';
+import { gateRecord } from './gate-record.ts';
+import { findGateTrail, type GateEntry, type GateQuery } from './gate-trail.ts';
 import { type Period, parsePeriod } from './period.ts';
 import { readReport } from './read-report.ts';
 import { type AuditRecord, auditRecord, unreadableRecord } from './record.ts';
-import { bodiesOf, findTrail, type TrailQuery } from './trail.ts';
+import { bodiesOf, findTrail, type TrailEntry, type TrailQuery } from './trail.ts';
 
 type ExportInput = Input<'export', 'since' | 'until'>;
 
@@ -33,15 +36,15 @@ export async function exportTrail(
 ): Promise<CommandResult> {
   if (!stdout) throw usageError('--export works only on the command line.', 'Run `lockkeeper receipt --export csv`.');
   const period = parsePeriod(input, store.clock.now());
-  const { entries, faults, environments } = await findTrail(store, queryOf(input, repository, period));
+  const query = queryOf(input, repository, period);
+  const runs = await findTrail(store, query);
+  const gates = await findGateTrail(store, query, [...runs.environments, input.env ?? alwaysProtected]);
+  const faults = [...runs.faults, ...gates.faults];
+  const total = runs.entries.length + gates.entries.length;
   const write = inertWriter((text) => stdout.write(text));
   if (input.export === 'csv') write(csvRow(Object.keys(columns)));
-  for await (const [entry, body] of bodiesOf(store.objects, entries)) {
+  for await (const record of recordsOf(store, `${repository.owner}/${repository.name}`, runs.entries, gates.entries)) {
     if (signal.aborted) throw new Interrupted(undefined, 'The export is incomplete. Run the command again.');
-    const { report, problem } = readReport(body);
-    const record = report
-      ? auditRecord(entry, report)
-      : unreadableRecord(entry, `${repository.owner}/${repository.name}`, problem);
     // Masked before it is formatted, so that masking cannot undo an escape.
     const json = maskedJson(record, redactor);
     write(input.export === 'csv' ? csvRecord(JSON.parse(json)) : `${json}\n`);
@@ -50,16 +53,35 @@ export async function exportTrail(
   const problem = faults.length === 0 ? undefined : problemOfFaults(faults);
   const notes = [
     ...faults.map(plain),
-    ...unknownEnvironment(input.env, environments),
-    `Exported ${count(entries.length, 'record')}${periodText(period)}.`,
+    ...unknownEnvironment(input.env, new Set([...runs.environments, ...gates.environments])),
+    `Exported ${count(total, 'record')}${periodText(period)}.`,
   ];
   return {
     exit: problem ? 1 : 0,
     ...(problem && { problem }),
-    document: { records: entries.length },
+    document: { records: total },
     text: () => '',
     diagnostics: () => ({ error: problem, notes }),
   };
+}
+
+/** Merges the two lists, each oldest first. At the same time, a run precedes the hold that it caused. */
+async function* recordsOf(
+  { objects }: Pick<State['store'], 'objects'>,
+  repository: string,
+  runs: readonly TrailEntry[],
+  gates: readonly GateEntry[],
+): AsyncGenerator<AuditRecord> {
+  let next = 0;
+  function* gatesBefore(time: number): Generator<AuditRecord> {
+    for (let gate = gates[next]; gate && gate.time < time; gate = gates[++next]) yield gateRecord(gate, repository);
+  }
+  for await (const [entry, body] of bodiesOf(objects, runs)) {
+    yield* gatesBefore(entry.time);
+    const { report, problem } = readReport(body);
+    yield report ? auditRecord(entry, report) : unreadableRecord(entry, repository, problem);
+  }
+  yield* gatesBefore(Number.POSITIVE_INFINITY);
 }
 
 /** An empty export for a misspelled name would read as "nothing was released". */
@@ -74,19 +96,34 @@ const csvRecord = (record: AuditRecord): string => csvRow(Object.values(columns)
  * Only flags filter. The checkout and CI variables, which select the scope of other commands, would silently narrow
  * the trail.
  */
-function queryOf(input: ExportInput, { id, defaultBranch }: State['repository'], period: Period): TrailQuery {
+function queryOf(
+  input: ExportInput,
+  { id, defaultBranch }: State['repository'],
+  period: Period,
+): TrailQuery & GateQuery {
   const { env, pr, branch, sha } = input;
   const plan = input.planGiven || input.plan !== defaultPlanPath ? posix.normalize(input.plan) : undefined;
   const scope =
     (pr ?? branch) === undefined ? undefined : scopeName({ pullRequest: pr, branch: branch ?? '', defaultBranch });
+  const hasCommit = (commit = ''): boolean => commit.startsWith(sha?.toLowerCase() ?? '');
+  // A hold knows only its plan's name, so the receipts, which are read first, tell which names a path has had.
+  const planNames = new Set([plan]);
   return {
     repository: id,
     period,
+    environment: env,
     hasScope: (address) =>
       address.environment === (env ?? address.environment) && address.scope === (scope ?? address.scope),
-    hasReport: (report) =>
-      report.commit.startsWith(sha?.toLowerCase() ?? '') &&
-      (plan === undefined || report.plan.name === plan || posix.normalize(report.plan.path) === plan),
+    hasReport(report) {
+      const isPlan = plan === undefined || report.plan.name === plan || posix.normalize(report.plan.path) === plan;
+      if (isPlan) planNames.add(report.plan.name);
+      return isPlan && hasCommit(report.commit);
+    },
+    hasEvent(event) {
+      const hold = 'hold' in event ? event : undefined;
+      const isInScope = hold ? hold.scope === (scope ?? hold.scope) : pr === undefined;
+      return isInScope && hasCommit(hold?.commit) && (!hold || plan === undefined || planNames.has(hold.plan));
+    },
   };
 }
 

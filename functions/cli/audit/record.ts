@@ -4,6 +4,7 @@ import type { Evidence } from '../../../shared/model/promotion/promotion.ts';
 import { channelOf } from '../../../shared/model/run/decision-channel.ts';
 import type { LineReport, LineStatus, ReportedDecision, RunReport } from '../../../shared/model/run/report.ts';
 import type { ReportedHotfix } from '../../../shared/model/run/reported-hotfixes.ts';
+import type { ReportedSelection } from '../../../shared/model/run/selection.ts';
 import type { AuditedReport } from '../../../shared/store/receipts/ended-run.ts';
 import { isoTime } from '../../../shared/time/timestamps.ts';
 import type { TrailEntry } from './trail.ts';
@@ -50,6 +51,25 @@ export interface AuditRecord {
   readonly upstream?: Pick<Evidence, 'environment' | 'run' | 'receipt' | 'since' | 'soakedAt' | 'checks'>;
   readonly changes?: readonly AuditChange[];
   readonly error?: { readonly code: string; readonly message: string };
+  /** How much of its plan a run covered. Absent for a removal that no dashboard request started. */
+  readonly extent?: 'whole' | 'partial' | 'verification' | 'dashboard';
+  readonly selection?: ReportedSelection;
+  /** The apply whose `verify` lines a verification repeated. */
+  readonly verifies?: string;
+  /** The checkbox of a dashboard request. */
+  readonly dashboardRequest?: string;
+  /** This and the next four are only in the records of freezes and holds. */
+  readonly through?: string;
+  readonly principal?: string;
+  readonly reason?: string;
+  readonly until?: string;
+  readonly hold?: {
+    readonly id: string;
+    readonly cause: string;
+    readonly summary: string;
+    readonly authors?: readonly string[];
+    readonly liftedBy?: readonly string[];
+  };
   readonly receipt: string;
   readonly chain: TrailEntry['chain'];
 }
@@ -75,6 +95,12 @@ export function auditRecord(entry: TrailEntry, report: AuditedReport): AuditReco
     ...(report.promotion?.from && { upstream: upstreamOf(report.promotion.from) }),
     changes: [...report.lines.flatMap(changesOf), ...leftInPlace(report)],
     ...(problem && { error: { code: problem.code, message: problem.message } }),
+    ...definedFields({
+      extent: extentOf(report),
+      selection: report.selection,
+      verifies: report.promotion?.verifies,
+      dashboardRequest: report.dashboardRequest?.box,
+    }),
     receipt: entry.receipt,
     chain: entry.chain,
   };
@@ -110,6 +136,13 @@ function upstreamOf(evidence: Evidence): NonNullable<AuditRecord['upstream']> {
 /** The command that a user would name, since several are stored as a prune. */
 const kindOf = ({ kind, undoes, forgets, movesTo }: RunReport): string =>
   undoes ? 'undo' : forgets ? 'forget' : movesTo ? 'move' : kind;
+
+function extentOf({ kind, selection, promotion, dashboardRequest }: RunReport): AuditRecord['extent'] {
+  if (dashboardRequest) return 'dashboard';
+  if (promotion?.verifies !== undefined) return 'verification';
+  if (selection) return 'partial';
+  return kind === 'apply' ? 'whole' : undefined;
+}
 
 function decisionsOf({ stops = [], decisions, approvalRequest }: RunReport): AuditDecision[] {
   const of = (made: readonly ReportedDecision[] = [], digest: string | undefined): AuditDecision[] =>

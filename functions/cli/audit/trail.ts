@@ -40,7 +40,7 @@ export interface Trail {
 }
 
 /** A receipt is stored after it finished, but by another clock. */
-const clockMarginMs = 24 * 3_600_000;
+export const clockMarginMs = 24 * 3_600_000;
 /** Scopes, and receipts of one scope, that are read at once. */
 const batchSize = 8;
 

@@ -1,15 +1,17 @@
-/** Copies what a repository has outside its scopes: freezes, promotion and the log of `exec`. */
+/** Copies what a repository has outside its scopes: freezes and their records, promotion and the log of `exec`. */
 
 import { identityIn } from '../../../shared/lifecycle/transfer/rehome-entry.ts';
 import { knownState } from '../../../shared/model/ledger/stack-entry.ts';
 import { mainScope } from '../../../shared/plan/scope.ts';
 import { absent, always, any, below } from '../../../shared/ports/condition.ts';
+import { recordFreezeCommand } from '../../../shared/store/freezes/freeze.ts';
 import { listStack, stateKeys } from '../../../shared/store/lease/state-index.ts';
 import { stageId } from '../../../shared/store/promotion/stage.ts';
 import { holdEnvironment } from '../../../shared/store/sides/environment-side.ts';
 import { inBatches } from '../../../shared/table/in-batches.ts';
 import { derivedUsesKey, freezeKey, runKey, scopeKey } from '../../../shared/table/keys.ts';
 import { write } from '../../../shared/table/write.ts';
+import { copyGateEvents } from './gate-events.ts';
 import type { StoredScope } from './read-scopes.ts';
 import { contentOf, partFor, receiptKeyIn, type Transfer } from './transfer.ts';
 
@@ -17,6 +19,7 @@ import { contentOf, partFor, receiptKeyIn, type Transfer } from './transfer.ts';
 export async function copyRepositoryItems(transfer: Transfer, environments: readonly string[]): Promise<void> {
   const { scopes } = transfer;
   const names = new Set([...environments, ...scopes.map(({ at }) => at.environment)]);
+  await copyGateEvents(transfer);
   await inBatches([...names], (environment) => copyFreeze(transfer, environment));
   await inBatches(scopes, (scope) => copyStage(transfer, scope));
   for (const scope of scopes) await listStacks(transfer, scope);
@@ -32,8 +35,11 @@ async function copyFreeze(transfer: Transfer, environment: string): Promise<void
     const item = await part.store.table.get(freezeKey(source.repository.id, environment));
     if (!item) continue;
     const { store } = partFor(transfer, part, environment);
+    const key = freezeKey(target.repository.id, environment);
+    for (const either of [item, await store.table.get(key)])
+      await recordFreezeCommand(store, target.repository.id, either);
     const isLater = any(absent, below('at', String(item['at'])));
-    await write(store, freezeKey(target.repository.id, environment), { put: contentOf(item) }, isLater);
+    await write(store, key, { put: contentOf(item) }, isLater);
   }
 }
 

@@ -442,7 +442,7 @@ describe('while a request is open', () => {
       at: new Date(harness.clock.now()).toISOString(),
     } as const;
     await freeze(
-      { table: harness.memory.table, ids: harness.world().ids },
+      { ...harness.world(), table: harness.memory.table },
       repository.id,
       'production',
       word,

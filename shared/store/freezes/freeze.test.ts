@@ -12,7 +12,7 @@ const by = { name: 'ada', through: 'github' } as const;
 let words = 0;
 
 /** Bypasses fault injection. */
-const writer = (harness: Harness) => ({ table: harness.memory.table, ids: harness.world().ids });
+const writer = (harness: Harness) => ({ ...harness.world(), table: harness.memory.table });
 
 const freezes = (harness: Harness, environment: string, until = '2h', reason = 'year end', start = `word-${++words}`) =>
   freeze(writer(harness), repository.id, environment, { by, start, at: at(harness) }, until, reason);

@@ -3,12 +3,14 @@
 import { z } from 'zod';
 import { usageError } from '../../errors/error.ts';
 import type { Freeze } from '../../model/approval/freeze.ts';
+import type { Objects } from '../../ports/objects.ts';
 import type { Item, Table } from '../../ports/table.ts';
 import { unchangedSince } from '../../table/damaged.ts';
 import { freezeKey } from '../../table/keys.ts';
 import { type Writer, write } from '../../table/write.ts';
 import { type Actor, actorSchema } from '../overrides/override.ts';
 import { parseUntil } from '../overrides/until.ts';
+import { type GateEvent, recordGateEvent } from '../receipts/gate-event.ts';
 
 /** Longer freezes must be renewed, so that a forgotten one cannot block releases forever. */
 export const maxFreezeDays = 30;
@@ -41,6 +43,8 @@ const unreadable = (environment: string, reason: string): Freeze => ({
   unreadable: true,
 });
 
+type FreezeWriter = Writer & { readonly objects: Pick<Objects, 'put'> };
+
 /** Who issued a freeze or unfreeze command, and when. */
 export interface FreezeOrigin {
   readonly by: Actor;
@@ -56,7 +60,7 @@ export interface FreezeOrigin {
  * @throws LockkeeperError USAGE if the reason is empty or the end is invalid, past or too far ahead.
  */
 export async function freeze(
-  writer: Writer,
+  writer: FreezeWriter,
   repository: string,
   environment: string,
   { by, start, at }: FreezeOrigin,
@@ -72,7 +76,7 @@ export async function freeze(
 
 /** Ends the freeze, regardless of who set it. Does nothing if there is none. */
 export async function unfreeze(
-  writer: Writer,
+  writer: FreezeWriter,
   repository: string,
   environment: string,
   origin: FreezeOrigin,
@@ -94,11 +98,11 @@ const endOf = ({ reason, until }: Item) => ({
 
 /**
  * Replaces the freeze item by compare-and-swap, so clock skew cannot reorder commands. A retried command is ignored, even if one other command
- * came in between.
+ * came in between. Each command is also recorded for the audit trail.
  * @param content computes the new fields, or a falsy value to skip the write.
  */
 async function writeFreeze(
-  writer: Writer,
+  writer: FreezeWriter,
   repository: string,
   environment: string,
   { by, start, at }: FreezeOrigin,
@@ -107,6 +111,7 @@ async function writeFreeze(
   const key = freezeKey(repository, environment);
   for (;;) {
     const before = await writer.table.get(key);
+    await recordFreezeCommand(writer, repository, before);
     if (before && [before['start'], before['previous']].includes(start)) return;
     const fields = content(before);
     if (!fields) return;
@@ -120,8 +125,29 @@ async function writeFreeze(
       format,
     };
     const result = await write(writer, key, { put }, unchangedSince(before));
-    if (result.won) return;
+    if (result.won) return recordFreezeCommand(writer, repository, put);
   }
+}
+
+const lastCommand = stored.partial({ reason: true, until: true });
+
+/** The command that wrote a freeze item. Undefined if the item is missing or cannot be read. */
+export function freezeEventOf(item: Readonly<Record<string, unknown>> | undefined): GateEvent | undefined {
+  const found = Number(item?.['format']) > format ? undefined : lastCommand.safeParse(item).data;
+  if (!found) return undefined;
+  const { start: id, environment, at, by, reason, until, lifted } = found;
+  if (lifted) return { kind: 'unfreeze', id, environment, at, by };
+  return until === undefined ? undefined : { kind: 'freeze', id, environment, at, by, reason, until };
+}
+
+/** Call it before an item is replaced: a crash, or an older version, may have left its command unrecorded. */
+export async function recordFreezeCommand(
+  ports: Pick<FreezeWriter, 'objects'>,
+  repository: string,
+  item: Readonly<Record<string, unknown>> | undefined,
+): Promise<void> {
+  const event = freezeEventOf(item);
+  if (event) await recordGateEvent(ports, repository, event);
 }
 
 /** Reads the active freeze with a consistent read. A corrupt or newer-format item counts as active. */

@@ -4,6 +4,7 @@ import { isPlainMap } from '../../json/json-value.ts';
 import type { Item } from '../../ports/table.ts';
 import { scopeAddress } from '../../table/keys.ts';
 import { type RoleSide, roleSides } from '../../table/side.ts';
+import { gateEventsRoot } from '../receipts/gate-event.ts';
 import { isClaimKey, splitClaim } from './split-claim.ts';
 
 export interface StoredState {
@@ -61,6 +62,7 @@ export function sortState({ items, objects }: StoredState, isProtected: IsProtec
 
   function sideOfObject(key: string): RoleSide | undefined {
     const [folder, ...path] = key.split('/');
+    if (key.startsWith(gateEventsRoot)) return sideOf(path[1], path[2]);
     if (folder === 'receipts' || folder === 'drift') return sideOf(path[0], path[2]);
     if (folder === 'runs' || folder === 'unsaved-state') return runs.get(path[0] ?? '');
     return undefined;

@@ -96,7 +96,7 @@ async function applyPrecondition(harness: Harness, run: Run, what: Row['before']
   const at = new Date(harness.clock.now()).toISOString();
   if (what === 'frozen')
     await freeze(
-      { table: harness.memory.table, ids: harness.world().ids },
+      { ...harness.world(), table: harness.memory.table },
       repository.id,
       'production',
       { by, start: 'word', at },

@@ -11,7 +11,7 @@ interface Link {
 
 /** I6: every receipt parses, each names the digest of the one it replaces, and fences do not go back. */
 export function brokenReceipts({ harness: { bucket } }: { readonly harness: Harness }): string[] {
-  const receipts = bucket.keys().filter((key) => key.startsWith('receipts/') && !key.includes('/ended/'));
+  const receipts = bucket.keys().filter((key) => key.startsWith('receipts/') && !/\/(ended|gate-events)\//.test(key));
   const unread = receipts.flatMap((key) =>
     bucket.bodies(key).flatMap((body) => (linkOf(body).isReceipt ? [] : [`I6: ${key} is no receipt`])),
   );

@@ -13,7 +13,7 @@ const one = [{ id: 'a', things: { x: '1' } }];
 const isWrite = (name: string): boolean => name === 'table.write';
 const rechecked = JSON.stringify({ version: 1, environments: { production: { recheck: true } } });
 
-const writer = (harness: Harness) => ({ table: harness.memory.table, ids: harness.world().ids });
+const writer = (harness: Harness) => ({ ...harness.world(), table: harness.memory.table });
 let words = 0;
 const origin = (harness: Harness) => ({
   by: { name: 'ada', through: 'github' } as const,
