@@ -515,7 +515,7 @@ export const codes = {
     exit: 0,
     consequence: 'note',
     when: 'the commit is older than the last one applied to this scope',
-    hint: 'No action needed. A newer commit is already applied.',
+    hint: 'The newer commit stays. To go back, revert the newer changes and release the revert. To take back the last release without a commit, find its run with `lockkeeper runs`, and `undo` it with `--restore`.',
   },
   MERGE_PREVIEW: note(
     'a plan from a branch shows what its merge would change in the default branch’s scope',

@@ -6,6 +6,7 @@ import { planSpellings } from '../plan/plan-path.ts';
 import type { PullRequest } from '../ports/code-host.ts';
 import { matchesPaths } from './path-patterns.ts';
 import { environmentPolicy } from './policy.ts';
+import { nextOpening } from './windows.ts';
 
 export const previewLimits = (policy: Policy, environment: string): PreviewsPolicy =>
   environmentPolicy(policy, environment).previews ?? {};
@@ -46,6 +47,10 @@ export const exclusionRules = ({ label, drafts = true }: PreviewsPolicy): string
 /** Changes when {@link concernsPlan} could decide otherwise for the same commit. Undefined without `paths`. */
 export const pathRules = (plan: PolicyPlan | undefined, { base }: PullRequest): string | undefined =>
   plan?.paths && fingerprint(plan.path, plan.paths, base);
+
+/** When an apply that is requested now can start. Waiting for the release window does not count as idling. */
+export const activityAt = (policy: Policy, environment: string, now: number): number =>
+  nextOpening([environmentPolicy(policy, environment).windows ?? []], now) ?? now;
 
 const dayMs = 24 * 3_600_000;
 

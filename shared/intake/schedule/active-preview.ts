@@ -23,6 +23,7 @@ import {
   type StoredPreview,
 } from '../../store/previews/preview-record.ts';
 import { unconcerned } from '../../store/previews/unconcerned.ts';
+import { startOfWaitingRun } from '../../store/previews/waiting-apply.ts';
 
 type ReviewPorts = Pick<Ports, 'table' | 'clock' | 'codeHost'>;
 
@@ -51,8 +52,10 @@ export async function reviewActivePreview(
   if (known && !isExcluded && !isDue && isUpToDate(known, nextRecord(open, undefined, threats, now)))
     return 'unchanged';
   const { head, exists, isProtected } = await readPreviewContents(ports.table, policy, target);
-  if (!isProtected && (isExcluded || (isDue && exists))) return 'remove';
-  const next = nextRecord(open, head, isProtected ? { unmet: [] } : threats, now);
+  // The windows may have changed since the run began to wait.
+  const startsAt = limits.idleMs === undefined ? undefined : await startOfWaitingRun(ports, head);
+  if (!isProtected && (isExcluded || (isDue && exists && startsAt === undefined))) return 'remove';
+  const next = nextRecord(open, head, isProtected ? { unmet: [] } : { ...threats, startsAt }, now);
   return !exists || (known && isUpToDate(known, next)) ? 'unchanged' : next;
 }
 
@@ -70,11 +73,18 @@ async function unmetRules(
 const isUpToDate = ({ version: _version, ...known }: StoredPreview, next: PreviewRecord): boolean =>
   isDeepStrictEqual(known, next);
 
-/** `idleMs` is undefined if the preview does not expire. */
+interface Threats {
+  /** Undefined if the preview does not expire. */
+  readonly idleMs?: number | undefined;
+  readonly unmet: readonly SkippedPreview[];
+  /** When a run that waits for the release window starts. The preview idles only from then on. */
+  readonly startsAt?: number | undefined;
+}
+
 function nextRecord(
   { policy, plan, pull, target, known }: OpenPreview,
   head: Head | undefined,
-  { idleMs, unmet }: { readonly idleMs?: number | undefined; readonly unmet: readonly SkippedPreview[] },
+  { idleMs, unmet, startsAt = 0 }: Threats,
   now: number,
 ): PreviewRecord {
   const limits = previewLimits(policy, target.environment);
@@ -83,7 +93,7 @@ function nextRecord(
     ? { commit: known.target.commit, at: known.activeAt }
     : applied && { commit: applied.sha, at: Date.parse(applied.at) };
   // A push counts even if it started no run.
-  const activeAt = last?.commit === target.commit ? last.at : now;
+  const activeAt = Math.max(startsAt, last?.commit === target.commit ? last.at : now);
   const expiresAt = idleMs === undefined ? undefined : expiryOf(known, activeAt, idleMs, now);
   const isSoon = idleMs !== undefined && Date.parse(expiresAt ?? '') - warningMs(idleMs) <= now;
   return {

@@ -170,7 +170,7 @@ export async function checkCommitAge(ports: Pick<Ports, 'codeHost'>, run: Run, h
     (await ports.codeHost.ancestry(run.repository, run.commit, last.sha)) === 'behind';
   if (!isOlder || (await isTip(ports, run, last))) return { is: 'apply' };
   const older = `Commit ${run.commit.slice(0, 7)} is older than ${last.sha.slice(0, 7)}, which is already applied in this scope.`;
-  return { is: 'stale', why: `${older} To go back to it, push it as the tip of ${run.branch}.` };
+  return { is: 'stale', why: older };
 }
 
 /** CI jobs start in any order, and can be run again. An older one must neither undo a newer one nor end its request. */
@@ -185,7 +185,7 @@ async function checkJobOrder(ports: Pick<Ports, 'codeHost' | 'table'>, run: Run,
     others.length > 0 ? await ports.codeHost.newerCommit({ commit, branch, pullRequest, others }) : undefined;
   if (newer === undefined) return { is: 'apply' };
   const why = `Commit ${newer.slice(0, 7)} was pushed after ${commit.slice(0, 7)}, and its job has already run in this scope.`;
-  return { is: 'stale', why: `${why} To go back to the older commit, push it as the tip of ${branch}.` };
+  return { is: 'stale', why };
 }
 
 async function isTip(

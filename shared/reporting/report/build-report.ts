@@ -11,6 +11,7 @@ import { reportedHotfixes } from '../../model/run/reported-hotfixes.ts';
 import { hasCrashed, kindOf, type Run } from '../../model/run/run.ts';
 import { appliesPlan, isRemoval } from '../../model/run/run-kind.ts';
 import type { LineResult, LineSpec, RunLine } from '../../model/run/run-line.ts';
+import { supersededHint } from '../../model/run/superseded-hint.ts';
 import { previewsIn, withPreviews } from '../../plan/preview-address.ts';
 import { type LineDrift, mergeLineDrift } from './drift-of-lines.ts';
 import { withScopeToRecover } from './recover-hint.ts';
@@ -169,13 +170,24 @@ const failureOfLine = (run: Run, { status, lines }: ReportInput): Problem | unde
     ? firstFailure(lines.filter((line) => !isHeldByDependency(mergedResult(line))))?.problem
     : undefined;
 
+/** The next step after an error whose code alone does not tell it. */
+function hintOfRun(
+  run: Run,
+  reason: Problem,
+  results: readonly LineResult[],
+  { stays }: ReportInput,
+): string | undefined {
+  if (reason.code === 'CANCELLED') return cancelledHint(run, results, stays);
+  return reason.code === 'SUPERSEDED' ? supersededHint(run, reason) : undefined;
+}
+
 /** Builds the report of a round, keeping the given line order. */
 export function buildReport(run: Run, input: ReportInput): RunReport {
   const merged = input.lines.map((line) => ({ ...line, result: mergedResult(line) }));
   const redeploys = input.lines.filter((line) => !isPlanLine(line));
   const results = merged.map(({ result }) => result);
   const reason = input.problem ?? run.progress.problem ?? run.progress.stopping?.problem ?? failureOfLine(run, input);
-  const problem = reason?.code === 'CANCELLED' ? { hint: cancelledHint(run, results, input.stays), ...reason } : reason;
+  const problem = reason && { ...definedFields({ hint: hintOfRun(run, reason, results, input) }), ...reason };
   const head = run.approval.consumed?.head ?? input.stops?.find((stop) => stop.head)?.head;
   const report: RunReport = {
     format: 1,

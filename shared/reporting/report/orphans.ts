@@ -6,7 +6,7 @@ import { type Entry, isOneTimeEntry, type LedgerLine } from '../../model/ledger/
 import { identityHash } from '../../model/ledger/identity.ts';
 import { orphanedDependants } from '../../model/ledger/orphaned-dependants.ts';
 import { type Successors, successorsIn } from '../../model/ledger/successor.ts';
-import type { Run } from '../../model/run/run.ts';
+import { isDashboardRun, type Run } from '../../model/run/run.ts';
 import type { RunLine } from '../../model/run/run-line.ts';
 import { isPartialRun } from '../../model/run/selection.ts';
 import { contextOf } from '../../runtime/line-call.ts';
@@ -37,7 +37,7 @@ export function findOrphans(
 ): Orphans {
   // A line that is left out may declare any entry.
   // mutation-point: selection.no-orphans
-  if (isPartialRun(run)) return { entries: new Map(), drift: [] };
+  if (isPartialRun(run) || isDashboardRun(run)) return { entries: new Map(), drift: [] };
   const byId = new Map(lines.map((line) => [line.spec.id, line]));
   const entries = new Map<string, readonly Entry[]>();
   const drift: DriftItem[] = [];

@@ -34,7 +34,14 @@ export async function saveWindows(
   windows: RunSettings['windows'],
 ): Promise<RunWithRequest> {
   const isSame = !windows || canonicalJson(windows) === canonicalJson(run.settings.windows);
-  return isSame ? run : saveRunOrRetry(ports, run, { settings: { windows } });
+  return isSame ? run : saveRunOrRetry(ports, run, { settings: { windows, ...withoutExpiry(run.settings) } });
+}
+
+/** A preview's expiry was counted from the former opening. The sweep announces the new date. */
+function withoutExpiry({ previewState }: RunSettings): Pick<RunSettings, 'previewState'> {
+  if (previewState?.state !== 'active') return {};
+  const { expiresAt: _former, ...active } = previewState;
+  return { previewState: active };
 }
 
 /**

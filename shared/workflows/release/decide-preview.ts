@@ -6,7 +6,14 @@ import { isWithheld, type WithheldPreview } from '../../model/run/preview-state.
 import type { Run } from '../../model/run/run.ts';
 import { planFileAt } from '../../plan/plan-path.ts';
 import { isExcludedBot } from '../../policy/policy.ts';
-import { exclusionOf, exclusionRules, exclusionsOf, pathRules, previewLimits } from '../../policy/previews.ts';
+import {
+  activityAt,
+  exclusionOf,
+  exclusionRules,
+  exclusionsOf,
+  pathRules,
+  previewLimits,
+} from '../../policy/previews.ts';
 import type { PullRequest } from '../../ports/code-host.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { takePlace } from '../../store/previews/places.ts';
@@ -123,7 +130,7 @@ function recordOf({ clock }: Ports, facts: PreviewFacts, withheld: WithheldPrevi
   }
   const wasActive = known !== undefined && !isWithheld(known.preview);
   const isRepeat = wasActive && isAutomatic(run) && run.round === 1 && known.target.commit === run.commit;
-  const activeAt = isRepeat ? known.activeAt : now;
+  const activeAt = isRepeat ? known.activeAt : activityAt(policy, run.environment, now);
   const idleMs = contents.isProtected ? undefined : limits.idleMs;
   const expiresAt = idleMs === undefined ? undefined : expiryOf(known, activeAt, idleMs, now);
   // The notice stays until a run starts on a preview that exists again.

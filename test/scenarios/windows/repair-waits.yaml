@@ -9,9 +9,12 @@ policy:
         - { github: kim, aws: "arn:aws:iam::111122223333:user/kim" }
         - { github: robin, aws: "arn:aws:iam::111122223333:user/robin" }
         - { github: alex, aws: "arn:aws:iam::111122223333:user/alex" }
+      slack: { channel: C0RELEASES }
       windows: [{ deny: Tue-Wed, zone: UTC }]
       drift: { enabled: true, schedule: 1h }
-plan: [{ id: env, adapter: vercel, op: env, target: production, values: { MODE: one } }]
+plan:
+  - { id: env, adapter: vercel, op: env, target: production, values: { MODE: one } }
+  - { id: other, adapter: vercel, op: env, target: production, values: { OTHER: one } }
 steps:
   - main: true
   - command: approve $digest
@@ -20,7 +23,8 @@ steps:
   - schedule: 1020
   - checkbox: repair
     as: robin
-    expect: { status: awaiting, writes: 0 }
+    expect:
+      { status: awaiting, writes: 0, drift: [{ kind: changed, line: env }], card: [MODE, "!No longer in the plan"] }
   - schedule: 1500
     expect: { writes: 0 }
   - schedule: 1330
