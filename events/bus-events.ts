@@ -1,5 +1,5 @@
 /**
- * The approval, promotion and denial events on an installation's bus. Subscribers rely on them: add fields, never
+ * The approval, promotion, hold and denial events on an installation's bus. Subscribers rely on them: add fields, never
  * rename.
  */
 import { z } from 'zod';
@@ -40,6 +40,25 @@ const decisions = z.array(
       .describe('Where the decision was given, if it was carried over.'),
   }),
 );
+
+const ofHold = {
+  id: ofRun.id,
+  repository: ofRun.repository,
+  plan: ofRun.plan,
+  environment: text,
+  scope: text,
+  hold: text.describe('The id of the hold. The holds that one cause sets on several plans or environments share it.'),
+  cause: text.describe('person, rejection, pull-request, undo or failed-check.'),
+  at: time.describe('When the hold was set.'),
+  by: text.optional().describe('Who set it, rejected or undid.'),
+  through: through.optional(),
+  reason: text.optional(),
+  commit: text.optional(),
+  run: text.optional().describe('The run that was rejected, undid or failed.'),
+  pullRequest: z.int().optional(),
+  upstream: text.optional().describe('The earlier environment in which the cause arose.'),
+  truncated: ofRun.truncated,
+};
 
 /** Each event's `detail`, by its `detail-type`. */
 export const busEvents = {
@@ -92,6 +111,15 @@ export const busEvents = {
   'promotion.hotfix': z
     .object({ ...ofRun, by: text, through, reason: text, skipped: z.array(z.enum(['order', 'window'])) })
     .describe('A run starts writing, and skips the order or a window.'),
+  'hold.set': z.object(ofHold).describe('A plan is held in this environment.'),
+  'hold.lifted': z
+    .object({
+      ...ofHold,
+      liftedAt: time,
+      liftedBy: z.array(text),
+      liftedByRun: text.optional().describe('The approved release that lifted it. Absent after a vote.'),
+    })
+    .describe('A hold was lifted. The plan may have others.'),
 };
 
 export type BusEventType = keyof typeof busEvents;

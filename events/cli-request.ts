@@ -35,6 +35,7 @@ export const runRequest = commandRecord
     said: true,
     freeze: true,
     hotfix: true,
+    hold: true,
   })
   .extend({ ...sender, intent: commandRecord.shape.intent.exclude(['exec']) })
   .refine(({ intent, freeze }) => (intent === 'freeze') === (freeze !== undefined), {
@@ -44,6 +45,10 @@ export const runRequest = commandRecord
   .refine(({ intent, hotfix }) => (intent === 'hotfix') === (hotfix !== undefined), {
     path: ['hotfix'],
     error: 'is required for the hotfix intent and not allowed otherwise',
+  })
+  .refine(({ intent, hold }) => (intent === 'hold' || intent === 'unhold') === (hold !== undefined), {
+    path: ['hold'],
+    error: 'is required for the hold and unhold intents and not allowed otherwise',
   })
   .refine(({ intent, restore }) => restore === undefined || intent === 'undo', {
     path: ['restore'],

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { execRequest } from './exec-request.ts';
+import { holdAnswer, holdRequest } from './hold-command.ts';
 import { lineCommand } from './line-command.ts';
 import type { Renamed } from './renamed.ts';
 import { selection } from './selection.ts';
@@ -24,9 +25,10 @@ const problem = z.strictObject({
 export const commandRecord = z.strictObject({
   /**
    * Format 2 marks a line command or intent that a format 1 reader would mistake for an apply. Format 3 is for `forget`
-   * and `move`, format 5 for `exec`, format 6 for a partial run, and format 7 for `hotfix`.
+   * and `move`, format 5 for `exec`, format 6 for a partial run, format 7 for `hotfix`, and format 8 for `hold`
+   * and `unhold`.
    */
-  format: z.literal([1, 2, 3, 5, 6, 7]),
+  format: z.literal([1, 2, 3, 5, 6, 7, 8]),
   kind: z.literal('command'),
   id: z.string().regex(/^command:[0-9A-Za-z]{20,64}$/),
   intent: z.enum([
@@ -45,6 +47,8 @@ export const commandRecord = z.strictObject({
     'move',
     'exec',
     'hotfix',
+    'hold',
+    'unhold',
   ]),
   /** The run that `retry` runs again, `cancel` stops, `undo` undoes, or `hotfix` releases. */
   again: name.optional(),
@@ -78,6 +82,8 @@ export const commandRecord = z.strictObject({
   freeze: z.strictObject({ until: z.string().min(1).max(64), reason: z.string().min(1).max(1000) }).optional(),
   /** For `hotfix`: the reason, and the only gate to skip. */
   hotfix: z.strictObject({ reason: z.string().max(1000), skip: z.enum(['order', 'window']).optional() }).optional(),
+  /** For `hold` and `unhold`. */
+  hold: holdRequest.optional(),
   /** For `exec`, which only `POST /cli/exec` records. */
   exec: execRequest.optional(),
   /** The caller's AWS principal. An older CLI also writes the GitHub login that the policy maps it to. */
@@ -87,8 +93,9 @@ export const commandRecord = z.strictObject({
   status: z.enum(['recorded', 'done', 'died']),
   /** Sort key of the `due` index. Removed when the result is written. */
   since: instant.optional(),
-  /** A processed command has either `run` or `problem`. A successful freeze has neither. */
+  /** A processed command has `run`, `held` or `problem`. A successful freeze has none. */
   run: name.optional(),
+  held: holdAnswer.optional(),
   problem: problem.optional(),
   writeId: name,
   /** DynamoDB expiry time, in epoch seconds. */

@@ -14,7 +14,7 @@ export interface ParsedComment {
   readonly command: CommentCommand;
   /** The words after the arguments, on the same line. */
   readonly trailing?: readonly string[];
-  /** The reason for a rejection or a hotfix, unmasked. */
+  /** The reason for a rejection, a hotfix or a hold, unmasked. */
   readonly reason?: string;
   /** Whether the comment asks for more than this command. */
   readonly more?: boolean;
@@ -25,7 +25,7 @@ export const noDigest = '(none)';
 
 const lineVerbs: readonly string[] = ['adopt', 'accept', 'reconcile', 'recreate', 'confirm'];
 /** These neither grant nor delete, so they also work below other text. */
-const harmlessVerbs: readonly string[] = ['help', 'reject', 'cancel', 'retry'];
+const harmlessVerbs: readonly string[] = ['help', 'reject', 'hold', 'cancel', 'retry'];
 
 /** Each verb's flags. A trailing `=` marks one that takes a value. */
 const flagsOf: ReadonlyMap<string, readonly string[]> = new Map([
@@ -33,6 +33,8 @@ const flagsOf: ReadonlyMap<string, readonly string[]> = new Map([
   ...['retry', ...lineVerbs].map((verb): [string, string[]] => [verb, ['plan=', 'env=']]),
   ['accept', ['plan=', 'env=', 'until=', 'reason=']],
   ['hotfix', ['plan=', 'env=', 'skip=', 'reason=']],
+  ['hold', ['plan=', 'env=', 'reason=']],
+  ['unhold', ['plan=', 'env=']],
   ['undo', ['restore']],
   ['prune', ['plan=', 'env=', 'all']],
   ['forget', ['plan=', 'env=', 'all', 'orphans']],
@@ -54,6 +56,7 @@ export function parseComment(body: string): ParsedComment | undefined {
   if (line.place === 'mention' || (line.place === 'later' && !harmlessVerbs.includes(verb)))
     return unclear('place', verb);
   if (isRelease) return rest === '--help' ? unclear('help') : { command: parseRelease(verb, rest), more: line.more };
+  if (verb === 'hold') return parseHold(rest, line);
   return verb === 'reject' ? parseRejection(rest, line) : { ...parseArguments(verb, rest), more: line.more };
 }
 
@@ -77,10 +80,11 @@ function idOf([first = '', ...others]: readonly string[]): string | undefined {
 /** Whatever follows the digest is the reason, so that no wording can keep a rejection from counting. */
 function parseRejection(rest: string, { below, more }: CommandLine): ParsedComment {
   const words = rest.replace(/^(`?[0-9a-f]{12,64}`?)[.,:;—–-]+(?=\S)/i, '$1 ').split(/\s+/);
-  const text = words.slice(1).join(' ');
+  const digest = idOf(words);
+  const text = words.slice(digest === undefined ? 0 : 1).join(' ');
   const reason = `${text.replace(/^--reason[= ]"?(.*?)"?$/i, '$1').replace(/^[:—–-]+ /, '')}\n${below}`.trim();
   return {
-    command: { answered: { verdict: 'reject', digest: idOf(words) ?? noDigest } },
+    command: { answered: { verdict: 'reject', digest: digest ?? noDigest } },
     ...(reason && { reason }),
     more: more || isId(words[1] ?? ''),
   };
@@ -118,6 +122,7 @@ function parseArguments(verb: string, text: string): ParsedComment {
   if (verb === 'forget' || verb === 'move') return parseHandover(verb, given);
   if (!given) return unclear('flag', verb);
   if (verb === 'hotfix') return parseHotfix(given);
+  if (verb === 'unhold') return parseUnhold(given);
   const parsed =
     verb === 'prune' || lineVerbs.includes(verb) ? parseLineCommand(verb, given) : parseRunCommand(verb, given);
   return !harmlessVerbs.includes(verb) && isQualified(verb, parsed.trailing) ? unclear('text', verb) : parsed;
@@ -160,6 +165,19 @@ function parseHotfix({ words, flags }: Arguments): ParsedComment {
   const hotfix = { ...(run && { run }), ...(skip && { skip }) };
   return { command: { hotfix, ...selection(flags) }, reason: [reason, why].flat().join(' ') };
 }
+
+/** The other words, and the lines below, are the reason. The controller reports a missing one. */
+function parseHold(rest: string, { below, more }: CommandLine): ParsedComment {
+  if (/^--help(?!\S)/i.test(rest)) return unclear('help');
+  const given = splitFlags('hold', rest);
+  if (!given) return unclear('flag', 'hold');
+  const reason = [given.flags['reason'] ?? [], given.words, below].flat().join(' ').trim();
+  return { command: { hold: { verb: 'hold' }, ...selection(given.flags) }, reason, more };
+}
+
+/** A word could be meant as the environment, as on the command line, and ignoring it would lift other holds. */
+const parseUnhold = ({ words, flags }: Arguments): ParsedComment =>
+  words.length > 0 ? unclear('text', 'unhold') : { command: { hold: { verb: 'unhold' }, ...selection(flags) } };
 
 /** The line, unless `--all` takes its place, and the words after it. */
 function splitLine({ words, flags }: Arguments): {

@@ -15,7 +15,7 @@ export interface CommandLine {
 /** The name, but not as the start of a path such as `/lockkeeper.yaml`. */
 const command = /^([\s`*_+-]{0,20})\/lockkeeper(?![\w/-]|\.\w)[:,]?(.*)$/is;
 /** Someone who tries to stop a release in the middle of a sentence must learn that it did not work. */
-const stopInSentence = /(?<![\w/])\/lockkeeper[ \t]+((?:reject|cancel)[ \t]+[0-9a-f]{8}.*)/i;
+const stopInSentence = /(?<![\w/])\/lockkeeper[ \t]+((?:(?:reject|cancel)[ \t]+[0-9a-f]{8}|hold[ \t]+\S).*)/i;
 const fence = /^\s*(`{3,}(?![^`]*`)|~{3,})/;
 
 export function findCommandLine(body: string): CommandLine | undefined {

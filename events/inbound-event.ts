@@ -120,6 +120,9 @@ const release = z.strictObject({
 /** The controller reads the reason from GitHub. */
 const hotfix = z.strictObject({ run: names.optional(), skip: z.enum(['order', 'window']).optional() });
 
+/** Sets a hold, or votes to lift holds. The controller reads the reason from GitHub. */
+const hold = z.strictObject({ verb: z.enum(['hold', 'unhold']) });
+
 /** A comment that gets only a reply: `help`, a mistake in its `verb`, `argument`, `flag`, trailing `text` or `place`, one on an `issue`, or an edit. */
 const unclear = z.strictObject({
   why: z.enum(['help', 'verb', 'argument', 'flag', 'text', 'place', 'issue', 'edited']),
@@ -128,13 +131,13 @@ const unclear = z.strictObject({
 
 /**
  * A `/lockkeeper` comment on a pull request: a line command (`said`), a prune, a decision (`answered`), a withdraw, cancel or undo (`wished`),
- * a forget or move (`handover`), a partial `release`, a `hotfix`, an `unclear` one, or otherwise a retry.
+ * a forget or move (`handover`), a partial `release`, a `hotfix`, a `hold`, an `unclear` one, or otherwise a retry.
  * The controller verifies the text and the author's permission with GitHub. `id` is the
  * comment id, which older versions omitted in formats 2 and 3.
  */
 const commentEvent = z.strictObject({
   ...common,
-  format: z.literal([2, 3, 4, 5, 9, 10, 12, 13]),
+  format: z.literal([2, 3, 4, 5, 9, 10, 12, 13, 14]),
   event: z.literal('issue_comment'),
   action: z.enum(['created', 'edited']),
   comment: z.strictObject({
@@ -147,6 +150,7 @@ const commentEvent = z.strictObject({
     handover: handover.optional(),
     release: release.optional(),
     hotfix: hotfix.optional(),
+    hold: hold.optional(),
     unclear: unclear.optional(),
     /** `--plan` and `--env` of a retry, a prune or a line command. */
     only: z.strictObject({ plan: names.optional(), env: names.optional() }).optional(),
@@ -177,7 +181,8 @@ const mergeGroupEvent = z.strictObject({
  * Each event uses the oldest format that can express it. Older code rejects a newer format, so the message is retried until newer code handles
  * it. Formats: 1 pull request, deployment; 2 push, re-run, retry comment; 3 line command, prune; 4 decision; 5 withdraw, cancel, undo; 6 base
  * branch change; 7 dashboard issue; 8 merge group; 9 forget, move, retry of a named run; 10 a comment that gets only a reply, or has
- * `--plan` or `--env`; 11 a change of a pull request's labels or draft state; 12 a partial release; 13 a hotfix.
+ * `--plan` or `--env`; 11 a change of a pull request's labels or draft state; 12 a partial release; 13 a hotfix;
+ * 14 hold, unhold.
  */
 export const inboundEvent = z.discriminatedUnion('event', [
   pullRequestEvent,

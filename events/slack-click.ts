@@ -35,4 +35,17 @@ export const slackClick = z.strictObject({
   /** DynamoDB expiry time, in epoch seconds. */
   ttl: z.int().positive(),
 });
+
+const name = z.string().min(1).max(512);
+
+/** A click on Hold or Lift hold. Older code rejects its format, so the message is retried until newer code handles it. */
+export const holdClick = slackClick.omit({ verdict: true, question: true }).extend({
+  format: z.literal(2),
+  hold: z.discriminatedUnion('verb', [
+    z.strictObject({ verb: z.literal('hold'), environment: name, plan: name, commit: name }),
+    z.strictObject({ verb: z.literal('unhold'), environment: name, hold: name }),
+  ]),
+});
+export type HoldClick = z.infer<typeof holdClick>;
+
 export type SlackClick = Renamed<z.infer<typeof slackClick>, { question: 'approvalRequest' }>;

@@ -22,9 +22,27 @@ export const blockActions = z.object({
     .check(z.minLength(1)),
 });
 
+const repository = z.string().check(z.regex(/^\d{1,20}$/));
+const name = z.string().check(z.minLength(1), z.maxLength(512));
+
+export const holdButtonIds = { hold: 'lockkeeper-hold', unhold: 'lockkeeper-unhold' } as const;
+
+/** The value of a Hold button: the commit that its message showed. */
+export const holdTarget = z.object({
+  repository,
+  environment: name,
+  plan: name,
+  commit: z.string().check(z.regex(/^[0-9a-f]{40}([0-9a-f]{24})?$/)),
+});
+export type HoldTarget = z.infer<typeof holdTarget>;
+
+/** The value of a Lift button: the hold that its message showed. */
+export const unholdTarget = z.object({ repository, environment: name, hold: name });
+export type UnholdTarget = z.infer<typeof unholdTarget>;
+
 /** Identifies the approval request and the plan digest shown with the button. */
 export const buttonValue = z.object({
-  repository: z.string().check(z.regex(/^\d{1,20}$/)),
+  repository,
   run: z.string().check(z.regex(/^[\w-]{1,64}$/)),
   q: z.int().check(z.positive()),
   digest: z.string().check(z.regex(/^[0-9a-f]{64}$/)),

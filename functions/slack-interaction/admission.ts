@@ -1,6 +1,6 @@
 import type { APIGatewayProxyEventV2 } from 'aws-lambda';
-import { blockActions, buttonValue } from '../../events/slack.ts';
-import type { SlackClick } from '../../events/slack-click.ts';
+import { blockActions, buttonValue, holdButtonIds, holdTarget, unholdTarget } from '../../events/slack.ts';
+import type { HoldClick, SlackClick } from '../../events/slack-click.ts';
 import { decodeUtf8 } from '../../shared/input/decode.ts';
 import { formatSize, maxBytes } from '../../shared/input/limits.ts';
 import { tryParseJson } from '../../shared/json/try-parse.ts';
@@ -14,10 +14,9 @@ export interface AdmissionRules {
   readonly clock: { readonly now: () => number };
 }
 
-export type Click = Pick<
-  SlackClick,
-  'team' | 'user' | 'channel' | 'message' | 'verdict' | 'repository' | 'approvalRequest'
->;
+type Button = Pick<SlackClick, 'verdict' | 'repository' | 'approvalRequest'> | Pick<HoldClick, 'repository' | 'hold'>;
+
+export type Click = Pick<SlackClick, 'team' | 'user' | 'channel' | 'message'> & Button;
 
 /** `reason` is fixed text, so it is safe to log. */
 export type Admission =
@@ -50,7 +49,7 @@ export async function admit(
   if (payload === undefined) return refused(400, 'the body is not a form with a JSON payload in UTF-8');
   const click = parseClick(payload);
   return click === undefined
-    ? refused(200, 'the interaction is not a click on Approve or Reject')
+    ? refused(200, 'the interaction is not a click on one of Lockkeeper’s buttons')
     : { admitted: true, body, click };
 }
 
@@ -64,7 +63,7 @@ function parsePayload(body: Buffer): unknown {
   }
 }
 
-const verdicts: ReadonlyMap<string, Click['verdict']> = new Map([
+const verdicts: ReadonlyMap<string, SlackClick['verdict']> = new Map([
   ['lockkeeper-approve', 'approve'],
   ['lockkeeper-reject', 'reject'],
 ]);
@@ -74,18 +73,23 @@ function parseClick(payload: unknown): Click | undefined {
   if (!read.success) return undefined;
   const { user, team, container, actions } = read.data;
   const [pressed] = actions;
-  const verdict = verdicts.get(pressed?.action_id ?? '');
-  const value = buttonValue.safeParse(tryParseJson(pressed?.value ?? ''));
+  const button = parseButton(pressed?.action_id ?? '', tryParseJson(pressed?.value ?? ''));
   const from = user.team_id ?? team?.id;
-  if (verdict === undefined || !value.success || from === undefined) return undefined;
-  const { repository, ...approvalRequest } = value.data;
-  return {
-    team: from,
-    user: user.id,
-    channel: container.channel_id,
-    message: container.message_ts,
-    verdict,
-    repository: { id: repository },
-    approvalRequest,
-  };
+  if (button === undefined || from === undefined) return undefined;
+  return { team: from, user: user.id, channel: container.channel_id, message: container.message_ts, ...button };
+}
+
+function parseButton(id: string, value: unknown): Button | undefined {
+  const verdict = verdicts.get(id);
+  const request = buttonValue.safeParse(value).data;
+  if (verdict && request) {
+    const { repository, ...approvalRequest } = request;
+    return { verdict, repository: { id: repository }, approvalRequest };
+  }
+  const held = id === holdButtonIds.hold ? holdTarget.safeParse(value).data : undefined;
+  const lifted = id === holdButtonIds.unhold ? unholdTarget.safeParse(value).data : undefined;
+  const target = held ? { verb: 'hold' as const, ...held } : lifted && { verb: 'unhold' as const, ...lifted };
+  if (!target) return undefined;
+  const { repository, ...hold } = target;
+  return { repository: { id: repository }, hold };
 }

@@ -24,15 +24,11 @@ export async function handleInteraction(ports: InteractionPorts, event: APIGatew
       return { statusCode: verdict.status };
     }
     const delivery = await recordAndQueue(ports, verdict.body, verdict.click);
-    const { approvalRequest, verdict: decision, user } = verdict.click;
-    if (delivery === undefined) ports.log.warn('ignored a duplicate slack click', { run: approvalRequest.run, user });
-    else
-      ports.log.info('slack click recorded and queued', {
-        delivery,
-        run: approvalRequest.run,
-        verdict: decision,
-        user,
-      });
+    const { click } = verdict;
+    const about = 'hold' in click ? { user: click.user } : { run: click.approvalRequest.run, user: click.user };
+    const button = 'hold' in click ? click.hold.verb : click.verdict;
+    if (delivery === undefined) ports.log.warn('ignored a duplicate slack click', about);
+    else ports.log.info('slack click recorded and queued', { delivery, ...about, verdict: button });
     return { statusCode: 200 };
   } catch (error) {
     ports.log.error('slack interaction failed: whoever clicked is told to try again', {

@@ -1,5 +1,5 @@
 import type { Unreleased, UnreleasedCommit } from '../model/approval/unreleased.ts';
-import type { Run } from '../model/run/run.ts';
+import type { Run, RunTarget } from '../model/run/run.ts';
 import { runScope } from '../model/run/run-scope.ts';
 import { isPartialRun } from '../model/run/selection.ts';
 import { planSpellings } from '../plan/plan-path.ts';
@@ -11,6 +11,9 @@ import { recentRuns } from '../store/runs/latest-runs.ts';
 import { readCurrentReport } from '../store/runs/reports.ts';
 
 type UnreleasedPorts = Pick<Ports, 'codeHost' | 'table' | 'objects' | 'redactor'>;
+
+/** A run, or a release that none has begun. */
+type Release = RunTarget & Pick<Run, 'id'>;
 
 /** Which files besides the plan file decide what the lines do. A stack or command can read any file. */
 export interface PlanInputs {
@@ -25,7 +28,7 @@ const maxMergesRead = 25;
 /** Lists the commits since the scope's last release, with their plan changes and rejections. Undefined if the code host lists no commits. */
 export async function findUnreleased(
   ports: UnreleasedPorts,
-  run: Run,
+  run: Release,
   inputs: PlanInputs,
 ): Promise<Unreleased | undefined> {
   if (!ports.codeHost.commits) return undefined;
@@ -67,12 +70,12 @@ export async function findUnreleased(
 
 const list = async (
   { codeHost }: UnreleasedPorts,
-  run: Run,
+  run: Release,
   query: CommitQuery,
 ): Promise<readonly ListedCommit[] | undefined> => codeHost.commits?.(run.repository, query);
 
 /** The scope's other applies. If one is not listed, its rejection is not shown, and a commit that it applied in part counts as released. */
-async function earlierApplies({ table }: UnreleasedPorts, run: Run): Promise<Run[]> {
+async function earlierApplies({ table }: UnreleasedPorts, run: Release): Promise<Run[]> {
   const listed = await recentRuns(table, run.repository.id);
   return listed.filter(
     (one) =>
@@ -83,7 +86,11 @@ async function earlierApplies({ table }: UnreleasedPorts, run: Run): Promise<Run
 }
 
 /** A scope's history also has commits that were applied only in part, for example before a later round was rejected. */
-async function lastRelease({ table }: UnreleasedPorts, run: Run, earlier: readonly Run[]): Promise<string | undefined> {
+async function lastRelease(
+  { table }: UnreleasedPorts,
+  run: Release,
+  earlier: readonly Run[],
+): Promise<string | undefined> {
   const isReleased = (commit: string): boolean => {
     const applies = earlier.filter(
       (one) => one.commit === commit && one.request.options.dashboardRequest === undefined,
@@ -99,7 +106,7 @@ async function lastRelease({ table }: UnreleasedPorts, run: Run, earlier: readon
 /** Goes back to the scope's first run or the plan file's latest change, whichever is older. */
 async function beforeFirstRelease(
   ports: UnreleasedPorts,
-  run: Run,
+  run: Release,
   earlier: readonly Run[],
 ): Promise<readonly ListedCommit[]> {
   const history = (await list(ports, run, { commit: run.commit })) ?? [];
@@ -112,7 +119,7 @@ async function beforeFirstRelease(
 }
 
 /** The file may have the other extension than the policy gives. */
-async function changesOfPlanFile(ports: UnreleasedPorts, run: Run): Promise<readonly ListedCommit[]> {
+async function changesOfPlanFile(ports: UnreleasedPorts, run: Release): Promise<readonly ListedCommit[]> {
   return (
     await Promise.all(planSpellings(run.plan.path).map((path) => list(ports, run, { commit: run.commit, path })))
   ).flatMap((found) => found ?? []);
@@ -121,7 +128,7 @@ async function changesOfPlanFile(ports: UnreleasedPorts, run: Run): Promise<read
 /** The authors of each earlier commit that changes the plan, by commit. */
 async function planChanges(
   ports: UnreleasedPorts,
-  run: Run,
+  run: Release,
   commits: readonly ListedCommit[],
   inputs: PlanInputs,
 ): Promise<Map<string, readonly string[]>> {

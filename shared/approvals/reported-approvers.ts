@@ -14,8 +14,18 @@ export function reportedApprovers(
   run: Run,
   people: readonly Person[],
 ): EligibleApprovers {
-  const environments = run.settings.protects ?? [run.environment];
   const { localUser: starter } = run.request.options;
+  const reported = reportedApproversIn(eligible, policy, run.settings.protects ?? [run.environment], people);
+  return { ...reported, own: starter === undefined ? [] : [starter] };
+}
+
+/** Like {@link reportedApprovers}, apart from any run. */
+export function reportedApproversIn(
+  eligible: EligibleApprovers,
+  policy: Policy,
+  environments: readonly string[],
+  people: readonly Person[],
+): EligibleApprovers {
   const namesApprovers =
     eligible.required > 1 ||
     eligible.approvers.some((listed) => listed !== undefined) ||
@@ -26,7 +36,6 @@ export function reportedApprovers(
     ...eligible,
     permissions: new Map(people.map(({ name }) => [name.toLowerCase(), 'maintain'])),
     allowSelf: eligible.allowSelf || !namesApprovers,
-    own: starter === undefined ? [] : [starter],
     earlierAuthors: [],
     channelRefusal({ ci }, verdict) {
       if (verdict === 'reject') return undefined;

@@ -1,15 +1,13 @@
-import { LockkeeperError } from '../errors/error.ts';
 import type { Freeze } from '../model/approval/freeze.ts';
 import type { Policy } from '../model/config/policy.ts';
-import { environmentsIn, isProtected } from '../policy/policy.ts';
+import { assertKnownEnvironment } from '../policy/known-environment.ts';
+import { isProtected } from '../policy/policy.ts';
 import type { Objects } from '../ports/objects.ts';
 import { listPendingApprovals } from '../store/approvals/find-request.ts';
 import { type DashboardPorts, markDirtyIfExists } from '../store/dashboard/mark-dirty.ts';
 import { type FreezeOrigin, freeze, unfreeze } from '../store/freezes/freeze.ts';
 import { queueStep } from '../store/runs/phase.ts';
 import { checkSide } from '../store/sides/environment-side.ts';
-import { didYouMean } from '../text/nearest.ts';
-import { listed, quoted } from '../text/quoted.ts';
 
 /** A freeze's unparsed end time and reason, or `thaw` to unfreeze. */
 export type FreezeChange = { readonly until: string; readonly reason: string } | 'thaw';
@@ -42,16 +40,4 @@ export async function setFreeze(
     if (run.environment === environment || run.settings.protects?.includes(environment)) await queueStep(ports, run);
   }
   return created;
-}
-
-/** A typo would otherwise silently leave the intended environment unfrozen. */
-function assertKnownEnvironment(policy: Policy, environment: string): void {
-  const known = environmentsIn(policy);
-  if (known.includes(environment)) return;
-  const message = `Unknown environment ${quoted(environment)}${didYouMean(environment, known)}. Known environments: ${listed(known)}.`;
-  throw new LockkeeperError({
-    code: 'ENV_UNKNOWN',
-    message,
-    hint: 'Use a known environment, or add this one under `environments` in lockkeeper.yaml.',
-  });
 }

@@ -91,10 +91,11 @@ export const freezeKey = (repository: string, environment: string): Key => ({
   sk: 'FREEZE',
 });
 
+export const holdPrefix = 'HOLD#';
 /** The holds on a plan in an environment. */
 export const holdKeys = (at: Omit<ScopeAddress, 'scope'>): { readonly pk: string; readonly prefix: string } => ({
   pk: freezeKey(at.repository, at.environment).pk,
-  prefix: `HOLD#${encodePart(at.plan)}#`,
+  prefix: `${holdPrefix}${encodePart(at.plan)}#`,
 });
 export function holdKey(at: Omit<ScopeAddress, 'scope'>, id: string): Key {
   const { pk, prefix } = holdKeys(at);

@@ -22,6 +22,11 @@ export const policyOutboxKey = (repository: string, commit: string): Key => ({
 
 export const eventOutboxKey = (repository: string, id: string): Key => ({ pk: partition(repository, id), sk: 'EVENT' });
 
+export const noticeOutboxKey = (repository: string, id: string): Key => ({
+  pk: partition(repository, id),
+  sk: 'NOTICE',
+});
+
 export const commentOutboxKey = (repository: string, issue: number, marker: string): Key => ({
   pk: partition(repository, issue, marker),
   sk: 'COMMENT',

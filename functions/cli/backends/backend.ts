@@ -1,4 +1,5 @@
 import type { RetireRequest } from '../../../events/cli-request.ts';
+import type { HoldAnswer } from '../../../events/hold-command.ts';
 import type { LineCommandRequest } from '../../../events/line-command.ts';
 import type { FreezeChange } from '../../../shared/approvals/set-freeze.ts';
 import type { submitDecision } from '../../../shared/approvals/submit-decision.ts';
@@ -77,12 +78,23 @@ export interface Writer extends State {
   /** Records a hotfix, and waits until the run that carries it pauses or finishes. */
   hotfix(run: Run, request: { readonly reason: string; readonly skip?: HotfixGate }): Promise<Run>;
   setFreeze(selector: Selector & { readonly env: string }, change: FreezeChange): Promise<FreezeOutcome>;
+  /** Sets a hold, or votes to lift holds. @param jobUser takes the user's place in a CI job. */
+  changeHolds(change: HoldChange, jobUser?: Decision['person']): Promise<HoldAnswer>;
   /** Waits until the run pauses or finishes. @throws Interrupted */
   waitForRun(id: string): Promise<Run>;
   /** Like `waitForRun`, after the run has processed the user's decision. @throws LockkeeperError NOT_AN_APPROVER */
   waitForDecision(request: ApprovalRef): Promise<Run>;
   /** Reads a paused or finished run's outcome. With `wait`, first waits for the events that it needs. */
   outcomeOf(run: Run, flags: Pick<Invocation, 'wait' | 'waitTimeout'>): Promise<RunOutcome>;
+}
+
+/** `plan` and `sha` are as the user typed them. */
+export interface HoldChange {
+  readonly verb: 'hold' | 'unhold';
+  readonly environment: string;
+  readonly plan: string | undefined;
+  readonly sha: string | undefined;
+  readonly reason: string;
 }
 
 export interface RunAction {

@@ -141,7 +141,7 @@ function overrideFacts(environment: Environment): Facts {
 }
 
 /** Deployments are looked up by the full SHA. */
-async function expandSha(folder: string, sha: string): Promise<string> {
+export async function expandSha(folder: string, sha: string): Promise<string> {
   if (/^[0-9a-f]{40}([0-9a-f]{24})?$/i.test(sha)) return sha.toLowerCase();
   const whole = sha.startsWith('-') ? undefined : await fullSha(folder, sha);
   if (whole !== undefined) return whole;

@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { codedError, hasCode, type LockkeeperError, problemOf } from '../../../shared/errors/error.ts';
 import { definedFields } from '../../../shared/json/defined-fields.ts';
 import type { CiReport, Person } from '../../../shared/model/approval/decision.ts';
-import { listed } from '../../../shared/text/quoted.ts';
+import { capitalize, listed } from '../../../shared/text/quoted.ts';
 import { ciActor, ciFacts, detachedCiFacts, githubEvent } from '../checkout/ci-variables.ts';
 import type { Context } from '../model/context.ts';
 
@@ -16,16 +16,16 @@ const pullRequestEvents = /^(pull_request.*|issue_comment|merge_group)$/;
  * Reads only the host's variables: flags and `LOCKKEEPER_CTX_*` say what to release, not where the job runs.
  * @throws LockkeeperError NOT_AN_APPROVER
  */
-export function assertJobMayApprove(environment: Environment, knownDefault: string): void {
+export function assertJobMayApprove(environment: Environment, knownDefault: string, action = 'approve'): void {
   const facts = { ...detachedCiFacts(environment), ...ciFacts(environment) };
   const { branch, pullRequest, defaultBranch = knownDefault } = facts;
   const cause = githubEvent(environment['GITHUB_EVENT_PATH']).workflow_run?.event ?? environment['GITHUB_EVENT_NAME'];
-  const hint = `Approve in a job of ${defaultBranch} that runs in a protected CI environment.`;
+  const hint = `${capitalize(action)} in a job of ${defaultBranch} that runs in a protected CI environment.`;
   // mutation-point: ci.no-pull-request
   if (pullRequest || environment['CI_EXTERNAL_PULL_REQUEST_IID'] || pullRequestEvents.test(cause ?? ''))
-    throw refusal('A pull request’s job cannot approve.', hint);
+    throw refusal(`A pull request’s job cannot ${action}.`, hint);
   if (branch !== undefined && branch !== defaultBranch)
-    throw refusal(`Only a job of the default branch can approve, and this one runs for ${branch}.`, hint);
+    throw refusal(`Only a job of the default branch can ${action}, and this one runs for ${branch}.`, hint);
 }
 
 const refusal = (message: string, hint: string): LockkeeperError => codedError('NOT_AN_APPROVER', message, hint);
@@ -58,14 +58,14 @@ const reviews = z.array(
  * @throws LockkeeperError NOT_AN_APPROVER if GitHub says that nobody did.
  */
 export async function approvingUser(
-  plan: { readonly environment: string; readonly digest: string },
+  plan: { readonly environment: string; readonly digest?: string },
   context: Pick<Context, 'environment' | 'redactor' | 'reporter'>,
 ): Promise<Person> {
   const { environment, reporter } = context;
   const actor = jobUser(environment);
   if (environment['GITHUB_ACTIONS'] !== 'true') return actor;
   const inputs = Object.values(githubEvent(environment['GITHUB_EVENT_PATH']).inputs ?? {}).map(String);
-  const hasTypedDigest = inputs.some((text) => text.length >= 12 && plan.digest.startsWith(text.trim().toLowerCase()));
+  const hasTypedDigest = inputs.some((text) => text.length >= 12 && plan.digest?.startsWith(text.trim().toLowerCase()));
   const starter = hasTypedDigest ? reported(actor.name, 'starter', environment) : undefined;
   let history: z.infer<typeof reviews>;
   try {
@@ -86,9 +86,10 @@ export async function approvingUser(
   // mutation-point: ci.reviewed
   if (user) return user;
   const others = approved.flatMap(({ environments }) => environments.map(({ name }) => name));
+  const command = plan.digest === undefined ? `unhold ${plan.environment}` : `approve ${plan.digest.slice(0, 12)}`;
   throw refusal(
     `Nobody reviewed this job for ${plan.environment}.${others.length > 0 ? ` GitHub has reviews only for ${listed(others)}.` : ''}`,
-    `Run it in a GitHub environment that has required reviewers and is named lockkeeper-${plan.environment}. Or run \`lockkeeper approve ${plan.digest.slice(0, 12)}\` yourself, with that environment’s secrets.`,
+    `Run it in a GitHub environment that has required reviewers and is named lockkeeper-${plan.environment}. Or run \`lockkeeper ${command}\` yourself, with that environment’s secrets.`,
   );
 }
 

@@ -60,6 +60,25 @@ export const approvalCommands = {
     examples: ['5d41402abc4b --reason "Checkout is down"'],
     load: async () => (await import('../commands/hotfix.ts')).hotfixCommand,
   },
+  hold: {
+    group,
+    summary: 'Stop releases in an environment until approvers decide',
+    details:
+      'No rule or earlier approval releases anything there, so this also stops a commit that is soaking. Covers every plan unless you pass --plan. --sha names the commit in question; the default is the tip of the default branch.',
+    arguments: [environment],
+    options: [required('--reason <text>', 'what is wrong')],
+    examples: ['production --reason "Error rate is up in staging"'],
+    load: async () => (await import('../commands/hold.ts')).holdCommand('hold'),
+  },
+  unhold: {
+    group,
+    summary: 'Vote to lift the holds of an environment',
+    details:
+      'A hold ends once as many approvers as the environment requires have voted, not counting the authors of what it holds. Covers every plan unless you pass --plan.',
+    arguments: [environment],
+    examples: ['production'],
+    load: async () => (await import('../commands/hold.ts')).holdCommand('unhold'),
+  },
   freeze: {
     group,
     summary: 'Block applies in an environment until a given time',

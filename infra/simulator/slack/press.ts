@@ -10,8 +10,8 @@ export interface SlackRequest {
 
 export interface Press {
   readonly user: string;
-  readonly button: 'Approve' | 'Reject';
-  /** Message timestamp. Defaults to the newest message with buttons. */
+  readonly button: 'Approve' | 'Reject' | 'Hold' | 'Lift hold';
+  /** Message timestamp. Defaults to the newest message with that button. */
   readonly ts?: string;
   readonly channel?: string;
   readonly team?: string;
@@ -28,8 +28,10 @@ export function pressed(
   { user, button, ts, channel = slack.channels[0]?.id ?? '', team = slack.team }: Press,
 ): Pressed {
   const messages = slack.channels.find(({ id }) => id === channel)?.messages ?? [];
-  const message = messages.findLast((each) => (ts === undefined ? buttonsOf(each.blocks).length > 0 : each.ts === ts));
-  const found = buttonsOf(message?.blocks ?? []).find((each) => objectOf(each['text'])?.['text'] === button);
+  const buttonIn = (blocks: readonly unknown[]): Record<string, unknown> | undefined =>
+    buttonsOf(blocks).find((each) => objectOf(each['text'])?.['text'] === button);
+  const message = messages.findLast((each) => (ts === undefined ? buttonIn(each.blocks) : each.ts === ts));
+  const found = buttonIn(message?.blocks ?? []);
   if (!message || !found) throw new Error(`no message of ${channel} has a button ${button}`);
   const action = { action_id: found['action_id'], value: found['value'] };
   return payloadOf({ user, team, channel, ts: message.ts, action });

@@ -1,9 +1,11 @@
 import { type CommandRecord, commandRecord } from '../../../events/command-record.ts';
+import type { HoldAnswer } from '../../../events/hold-command.ts';
 import type { LineCommandRequest } from '../../../events/line-command.ts';
 import { type RetireCommand, retireCommand } from '../../../events/retire-command.ts';
 import { authorizeActor, authorizeRemoval } from '../../approvals/authorize.ts';
 import { setFreeze } from '../../approvals/set-freeze.ts';
 import { codedError, LockkeeperError, type Problem, problemOf } from '../../errors/error.ts';
+import { definedFields } from '../../json/defined-fields.ts';
 import { affectedEnvironments, cancelRun } from '../../lifecycle/control/cancel.ts';
 import { retryRun } from '../../lifecycle/control/retry.ts';
 import type { Policy } from '../../model/config/policy.ts';
@@ -28,6 +30,7 @@ import { recordHotfix } from '../requests/record-hotfix.ts';
 import { optionsForLineCommand, recordLineCommand } from '../requests/record-line-command.ts';
 import { identifyCaller, resolveCommandRepository } from './command-caller.ts';
 import { startCommandExec } from './command-exec.ts';
+import { answerHoldCommand } from './command-hold.ts';
 import { buildCommandRun } from './command-run.ts';
 import { startCommandScan } from './command-scan.ts';
 import { retireRepository, stillReachable } from './retire.ts';
@@ -49,7 +52,10 @@ export async function commandStep(ports: Ports, id: string): Promise<void> {
   await storeCommandResult(ports, command.id, 'done', result);
 }
 
-type CommandResult = { readonly run?: string } | Pick<RetireCommand, 'retired'> | { readonly problem: Problem };
+type CommandResult =
+  | Pick<CommandRecord, 'run' | 'held'>
+  | Pick<RetireCommand, 'retired'>
+  | { readonly problem: Problem };
 
 /** The first result written wins. */
 export async function storeCommandResult(
@@ -64,8 +70,8 @@ export async function storeCommandResult(
 async function tryCommand(ports: Ports, command: CommandRecord | RetireCommand): Promise<CommandResult> {
   try {
     if (command.intent === 'retire') return { retired: await retireRepository(ports, command) };
-    const run = await start(ports, command);
-    return run === undefined ? {} : { run };
+    const started = await start(ports, command);
+    return typeof started === 'object' ? { held: started } : definedFields({ run: started });
   } catch (error) {
     const problem = problemOf(error);
     if (retryableCodes.has(problem.code)) throw error;
@@ -73,8 +79,8 @@ async function tryCommand(ports: Ports, command: CommandRecord | RetireCommand):
   }
 }
 
-/** Returns the run id, or undefined for commands that need no run. */
-async function start(ports: Ports, recorded: CommandRecord): Promise<string | undefined> {
+/** Returns the run id, or the answer, if any, of a command that needs no run. */
+async function start(ports: Ports, recorded: CommandRecord): Promise<string | HoldAnswer | undefined> {
   const repository = await resolveCommandRepository(ports, recorded);
   // A run that is still open must be able to end.
   if (recorded.intent !== 'cancel') await assertNotMoved(ports.table, repository.id);
@@ -84,6 +90,8 @@ async function start(ports: Ports, recorded: CommandRecord): Promise<string | un
   if (intent === 'exec') return startCommandExec(ports, { repository, policy, by: actorOf(command.person) }, command);
   if (lineCommand?.verb === 'confirm') return confirmManualStep(ports, repository, policy, command, lineCommand.line);
   if (intent === 'freeze' || intent === 'unfreeze') return changeFreeze(ports, repository, policy, command);
+  if (intent === 'hold' || intent === 'unhold')
+    return answerHoldCommand(ports, { repository, policy, by: actorOf(command.person) }, command);
   if (intent === 'drift') return startCommandScan(ports, repository, policy, command);
   if (intent !== 'retry' && intent !== 'cancel' && intent !== 'undo' && intent !== 'hotfix') {
     const run = await buildCommandRun(ports, repository, policy, { ...command, intent });

@@ -71,7 +71,11 @@ async function newestRuns(ports: Ports, { event, repository, posted }: CommentRe
 /** Each costs a request to GitHub. An older commit's run can be named in the comment. */
 const maxCommitsSearched = 30;
 
-async function findMergeCommit(ports: Ports, recent: readonly Run[], pullRequest: number): Promise<string | undefined> {
+export async function findMergeCommit(
+  ports: Ports,
+  recent: readonly Run[],
+  pullRequest: number,
+): Promise<string | undefined> {
   const releases = new Map(recent.filter(({ scope }) => scope === mainScope).map((run) => [run.commit, run]));
   for (const { repository, commit } of [...releases.values()].slice(0, maxCommitsSearched))
     if ((await ports.codeHost.mergedPullRequest(repository, commit)) === pullRequest) return commit;

@@ -11,6 +11,7 @@ import { verifyComment } from '../requests/verify-comment.ts';
 import { listChoices } from './comment-choices.ts';
 import { handleDecisionComment } from './comment-decision.ts';
 import { handleHandoverComment } from './comment-handover.ts';
+import { handleHoldComment, handleUnholdComment, holdInsteadOfRejecting } from './comment-hold.ts';
 import { handleHotfixComment } from './comment-hotfix.ts';
 import { handleLineComment } from './comment-line-command.ts';
 import { handlePruneComment } from './comment-prune.ts';
@@ -57,6 +58,9 @@ async function answer(ports: Ports, request: CommentRequest): Promise<string | u
 async function execute(ports: Ports, request: CommentRequest): Promise<string | undefined> {
   const { comment, sender } = request.event;
   const { answered, runCommand, handover, prune, lineCommand, release } = comment;
+  const isBareRejection = answered?.verdict === 'reject' && answered.digest === noDigest;
+  const held = isBareRejection ? await holdInsteadOfRejecting(ports, request) : undefined;
+  if (held !== undefined) return held;
   const unclear =
     answered?.digest === noDigest ? ({ why: 'argument', verb: answered.verdict } as const) : comment.unclear;
   if (unclear) {
@@ -65,6 +69,7 @@ async function execute(ports: Ports, request: CommentRequest): Promise<string | 
   }
   if (answered) return handleDecisionComment(ports, request, answered);
   if (runCommand) return handleRunComment(ports, request, runCommand);
+  if (comment.hold) return (comment.hold.verb === 'hold' ? handleHoldComment : handleUnholdComment)(ports, request);
   if (comment.hotfix) return handleHotfixComment(ports, request, comment.hotfix);
   if (!request.canPush) return refusal(ports, request, noWriteAccess(sender.login));
   if (release) return handleReleaseComment(ports, request, release);

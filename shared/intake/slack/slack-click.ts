@@ -1,5 +1,5 @@
 import { controlFormat } from '../../../events/control-format.ts';
-import { type SlackClick, slackClick } from '../../../events/slack-click.ts';
+import { holdClick, type SlackClick, slackClick } from '../../../events/slack-click.ts';
 import { whyIgnored } from '../../approvals/evaluate-request.ts';
 import { hasCode, type Problem, problemOf } from '../../errors/error.ts';
 import { slackClickCodec } from '../../model/event/codec.ts';
@@ -19,7 +19,9 @@ import { readRun } from '../../store/runs/run-store.ts';
 import { deliveryKey } from '../../table/keys.ts';
 import { submitChannelDecision } from '../requests/submit-decision.ts';
 import { unlessTransient } from '../requests/transient.ts';
+import { otherWorkspace, replyToClick, unlinkedAccount } from './click-reply.ts';
 import { closeClick } from './close-click.ts';
+import { handleHoldClick } from './hold-click.ts';
 
 /**
  * Processes a Slack click (P6): identifies the user, records the decision and sends an ephemeral reply. The run updates the card itself.
@@ -29,10 +31,12 @@ export async function clickStep(ports: Ports, id: string): Promise<void> {
   const item = await ports.table.get(deliveryKey(id));
   if (!item) return ports.log.warn('the message refers to an unknown record', { run: id });
   const { pk: _pk, sk: _sk, ...attributes } = item;
-  const click = slackClickCodec.decode(slackClick.parse(attributes));
+  const click =
+    attributes['format'] === 2 ? holdClick.parse(attributes) : slackClickCodec.decode(slackClick.parse(attributes));
   if (click.status !== 'recorded') return;
   // Slack may have been disconnected since the click was stored.
-  if (ports.chat) await handle(ports, ports.chat, click);
+  if (ports.chat)
+    await ('hold' in click ? handleHoldClick(ports, ports.chat, click) : handle(ports, ports.chat, click));
   await closeClick(ports, id, 'done');
 }
 
@@ -46,20 +50,14 @@ async function handle(ports: Ports, chat: Chat, click: SlackClick): Promise<void
   const text = refusal
     ? refusalText(maskProblem(ports, refusal).message)
     : decisionRecordedText(click.verdict, click.approvalRequest.digest);
-  try {
-    await chat.postEphemeral(click.channel, click.user, text);
-  } catch (error) {
-    // The reply is only feedback. The decision is valid without it.
-    ports.log.warn('could not reply to a Slack click', { delivery: click.id, code: problemOf(error).code });
-  }
+  await replyToClick(ports, chat, click, text);
 }
 
 /** Records the decision. Returns the reason if it is refused or does not count. */
 async function decide(ports: Ports, chat: Chat, click: SlackClick, run: Run | undefined): Promise<Problem | undefined> {
   const { q, digest } = click.approvalRequest;
   if (run?.repository.id !== click.repository.id) return unknown('This approval request was not found.');
-  if ((await chat.team()) !== click.team)
-    return notAPerson('Your account is not in the Slack workspace connected to this installation.');
+  if ((await chat.team()) !== click.team) return otherWorkspace;
   if (!hasRequest(run)) return refuseStale(ports, click, run);
   // mutation-point: slack.open-request
   const open = await openRequestOf(ports, run);
@@ -69,11 +67,7 @@ async function decide(ports: Ports, chat: Chat, click: SlackClick, run: Run | un
   const policy = await orProblem(() => loadPolicy(ports, run.repository));
   if ('code' in policy) return policy;
   const name = loginForSlackMember(policy, click.user);
-  if (name === undefined) {
-    return notAPerson(
-      `Your Slack account is not linked to an approver. Add \`slack: ${click.user}\` to your approver entry in lockkeeper.yaml on ${run.repository.defaultBranch}.`,
-    );
-  }
+  if (name === undefined) return unlinkedAccount(click.user, run.repository);
   const person = { name, through: 'slack', principal: click.user } as const;
   // mutation-point: slack.record-decision
   const current = await submitChannelDecision(
@@ -127,4 +121,3 @@ async function orProblem<T extends object>(read: () => Promise<T>): Promise<T | 
 }
 
 const unknown = (message: string): Problem => ({ code: 'QUESTION_UNKNOWN', message });
-const notAPerson = (message: string): Problem => ({ code: 'APPROVER_NOT_A_PERSON', message });

@@ -1,9 +1,11 @@
 import { codedError, type LockkeeperError } from '../../errors/error.ts';
 import type { Person } from '../../model/approval/decision.ts';
 import { cancellablePhases } from '../../model/phase/phase.ts';
+import { isHeldBack } from '../../model/promotion/promotion.ts';
 import { isCancelled, type Run } from '../../model/run/run.ts';
 import type { Stopping } from '../../model/run/run-progress.ts';
 import { all, any, equal, lacks, present } from '../../ports/condition.ts';
+import { holdHint } from '../../render/text/hold-commands.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { queueStep } from '../../store/runs/phase.ts';
 import { logEvent } from '../../store/runs/run-log.ts';
@@ -49,7 +51,11 @@ export const affectedEnvironments = ({ environment, settings }: Run): readonly s
   ...new Set([environment, ...(settings.protects ?? [])]),
 ];
 
-function runOver({ id, outcome }: Run): LockkeeperError {
+function runOver(run: Run): LockkeeperError {
+  const { id, outcome, environment, settings } = run;
   const message = `Run ${id.slice(0, 12)} has already ended (${outcome ?? 'done'}) and cannot be cancelled.`;
-  return codedError('RUN_OVER', message, `Run \`lockkeeper undo ${id.slice(0, 12)}\` to remove what it created.`);
+  if (isHeldBack(run)) return codedError('RUN_OVER', message, holdHint(environment));
+  const undo = `Run \`lockkeeper undo ${id.slice(0, 12)}\` to remove what it created.`;
+  const ahead = outcome === 'complete' ? (settings.promotion?.soak?.for ?? []) : [];
+  return codedError('RUN_OVER', message, [...ahead.map(holdHint), undo].join(' '));
 }

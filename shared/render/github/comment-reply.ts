@@ -1,8 +1,9 @@
-/** Replies to `/lockkeeper` comments. They never repeat the comment's free text. */
-import type { CommentCommand, Unclear } from '../../../events/comment-commands.ts';
+/** Replies to `/lockkeeper` comments. They never repeat the comment's free text, except as a hold's reason. */
+import { type CommentCommand, noDigest, type Unclear } from '../../../events/comment-commands.ts';
 import type { InboundEventOf } from '../../../events/inbound-event.ts';
 import type { Run } from '../../model/run/run.ts';
-import { code, prose } from '../text/escape.ts';
+import { code, message, prose } from '../text/escape.ts';
+import { qualifyCommands } from '../text/qualify-commands.ts';
 import type { Comment } from './comment.ts';
 
 /** A run, named by its id or by its plan's digest. */
@@ -26,6 +27,8 @@ export function renderReply(key: string, texts: readonly string[]): Comment {
 /** The verb and its main argument, such as `approve 3f2a9c81e4d0`. */
 export function commandName(command: CommentCommand): string {
   if (command.hotfix) return 'hotfix';
+  if (command.hold) return command.hold.verb;
+  if (command.answered?.digest === noDigest) return command.answered.verdict;
   const { answered, runCommand, lineCommand, handover, prune, release, unclear } = command;
   const verb =
     answered?.verdict ??
@@ -46,6 +49,8 @@ const help = `Start a new comment with \`/lockkeeper\` and one of these:
 | \`approve DIGEST\` | Approves a plan |
 | \`reject DIGEST REASON\` | Rejects a plan and records the reason |
 | \`withdraw DIGEST\` | Takes back your approval or rejection |
+| \`hold REASON\` | Stops this commit and later ones, also during a soak, until approvers decide |
+| \`unhold\` | Votes to lift the holds |
 | \`hotfix REASON\`, \`hotfix RUN REASON\` | Skips the promotion order and release windows. \`--skip order\` or \`--skip window\` skips only one. |
 | \`retry\`, \`retry RUN\` | Retries every failed plan, or one run |
 | \`plan --only LINE\`, \`apply --only LINE\` | Plans or releases some lines and what they depend on |
@@ -61,7 +66,7 @@ const help = `Start a new comment with \`/lockkeeper\` and one of these:
 | \`forget LINE\`, \`move LINE --to PLAN\` | Stops managing this pull request’s resources, or hands them to another plan |
 | \`help\` | Shows this list |
 
-\`--plan\` and \`--env\` narrow a bare \`retry\`, \`hotfix\`, \`prune\` and the commands that name a line. On a merged pull request, all of those but \`forget\` and \`move\` act on the default branch.
+\`--plan\` and \`--env\` narrow a bare \`retry\`, \`hold\`, \`unhold\`, \`hotfix\`, \`prune\` and the commands that name a line. On a merged pull request, all of those but \`forget\` and \`move\` act on the default branch.
 `;
 
 const explanations: Readonly<Record<Exclude<Unclear['why'], 'help'>, string>> = {
@@ -74,10 +79,13 @@ const explanations: Readonly<Record<Exclude<Unclear['why'], 'help'>, string>> = 
   edited: 'Lockkeeper does not act on edits. Post the command as a new comment.',
 };
 
+const holdInstead = 'To stop a merged commit that is soaking or waiting, comment `/lockkeeper hold REASON`.';
+
 export function unclearText(author: string, { why, verb }: Unclear, choices?: Choices): string {
   if (why === 'help') return help;
   const head = `⛔ ${prose(author)}’s ${verb === undefined ? 'command' : code(verb)} was not accepted.`;
-  const reason = choices ? choicesText(choices) : explanations[why];
+  const stop = choices && (verb === 'reject' || verb === 'cancel') ? `\n\n${holdInstead}` : '';
+  const reason = choices ? choicesText(choices) + stop : explanations[why];
   return `${head}\n\n**USAGE**: ${reason}\n\n<details><summary>Commands</summary>\n\n${help}\n</details>\n`;
 }
 
@@ -100,6 +108,16 @@ export const editedText = (author: string): string =>
 
 export const onlyFirstText =
   'Lockkeeper read only the first command and its first argument. Post each other one as a new comment.\n';
+
+/** @param texts plain sentences on what `hold` or `unhold` did. */
+export function holdReplyText(
+  { sender, comment }: InboundEventOf<'issue_comment'>,
+  texts: readonly string[],
+  installation: string | undefined,
+): string {
+  const items = texts.map((text) => `- ${message(qualifyCommands(text, { installation, comments: 'run' }))}\n`);
+  return `${prose(sender.login)}’s ${code(comment.hold?.verb ?? 'reject')} was accepted.\n\n${items.join('')}`;
+}
 
 /** On a merged pull request the result may appear elsewhere, so the reply names the runs. */
 export function startedText({ sender, comment }: InboundEventOf<'issue_comment'>, runs: readonly NamedRun[]): string {

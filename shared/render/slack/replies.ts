@@ -53,5 +53,9 @@ export function reminder(id: string, expiresAt: number, mention: string | undefi
 /** Tells the user why their click was refused. */
 export const refusalText = (why: string): string => `⛔ ${message(why, 1000)}`;
 
+/** @param texts plain sentences on what a Hold or Lift hold click did. */
+export const holdRecordedText = (texts: readonly string[]): string =>
+  texts.map((text) => message(text, 1000)).join('\n');
+
 export const decisionRecordedText = (verdict: 'approve' | 'reject', digest: string): string =>
   `${verdict === 'approve' ? '✅ Your approval' : '⛔ Your rejection'} of plan ${code(shortDigest(digest))} is recorded.`;

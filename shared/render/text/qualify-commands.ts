@@ -39,9 +39,16 @@ export const qualifyCommands = (hint: string, place: Place): string =>
     return comment === undefined ? whole : `${whole}, or the comment \`${comment}\``;
   });
 
+/** Any pull request accepts these, with the environment as a flag. */
+function holdComment(command: string): string | undefined {
+  const comment = command.replace(/ --stack \S+/, '').replace(/^lockkeeper (\w+) (?=\w)/, '/lockkeeper $1 --env ');
+  return /^\/[^'<]+$/.test(comment) ? comment.replace(/ --reason "([^"]*)"/, ' $1') : undefined;
+}
+
 /** A command about another scope or plan has no equivalent. The default branch has several environments, so its comments keep `--env` and `--plan`. */
 function commentFor(command: string, place: Place): string | undefined {
   const [, verb = ''] = command.split(' ');
+  if (verb === 'hold' || verb === 'unhold') return place.comments && holdComment(command);
   const isAccepted = runComments.has(verb)
     ? place.comments !== undefined
     : lineComments.has(verb) && (place.comments === 'all' || place.comments === 'merged');

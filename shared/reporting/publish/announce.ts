@@ -5,6 +5,7 @@ import { isPlainMap } from '../../json/json-value.ts';
 import { leadingItems } from '../../json/leading-items.ts';
 import { sha256 } from '../../json/sha256.ts';
 import { kindOf, type Run } from '../../model/run/run.ts';
+import type { Repository } from '../../ports/code-host.ts';
 import { maskUrlPasswords } from '../../redact/url-passwords.ts';
 import type { BasePorts, Ports } from '../../runtime/ports.ts';
 import { eventOutboxKey } from '../../table/outbox-keys.ts';
@@ -47,15 +48,34 @@ export async function announce<T extends BusEventType>(
   fields: Omit<BusEventDetail<T>, FromRun | 'id' | 'truncated'>,
   occurrence: string | number = '',
 ): Promise<void> {
-  const id = sha256(JSON.stringify([detailType, run.id, occurrence])).slice(0, 32);
-  const detail = { id, ...aboutRun(run), ...fitted(ports.redactor.maskJson(fields)) };
+  await publishEvent(ports, run.repository, detailType, [run.id, occurrence], aboutRun(run), fields);
+}
+
+/**
+ * Like {@link announce}, for any subject.
+ * @param identity tells apart the events of one type.
+ * @param fields are masked and cut, unlike `about`.
+ */
+export async function publishEvent(
+  ports: AnnouncePorts,
+  repository: Repository,
+  detailType: BusEventType,
+  identity: readonly (string | number)[],
+  about: { readonly environment: string; readonly run?: string },
+  fields: object,
+): Promise<void> {
+  const id = sha256(JSON.stringify([detailType, ...identity])).slice(0, 32);
+  const detail = { id, ...about, ...fitted(ports.redactor.maskJson(fields)) };
   try {
     await ports.bus.publish(detailType, detail);
   } catch (error) {
-    ports.log.warn(`could not publish the ${detailType} event`, { run: run.id, code: problemOf(error).code });
-    const item = { type: 'event' as const, repository: run.repository, detailType, detail: JSON.stringify(detail) };
+    ports.log.warn(`could not publish the ${detailType} event`, {
+      ...definedFields({ run: about.run }),
+      code: problemOf(error).code,
+    });
+    const item = { type: 'event' as const, repository, detailType, detail: JSON.stringify(detail) };
     // mutation-point: audit.keep-event
-    await deferWith(ports, eventOutboxKey(run.repository.id, id), undefined, item);
+    await deferWith(ports, eventOutboxKey(repository.id, id), undefined, item);
   }
 }
 

@@ -6,6 +6,7 @@ import { type OutboxItem, sendPending } from './outbox.ts';
 import { type CheckItem, resendCheck } from './outbox-check.ts';
 import { type CommentItem, sendComment } from './outbox-comment.ts';
 import { type PlansItem, sendPlansComment } from './plans-comment.ts';
+import { type HoldItem, type SoakItem, sendHoldNotice, sendSoakNotice } from './slack-hold.ts';
 
 /** Handles a queue message about an outbox item. */
 export async function outboxStep(
@@ -24,6 +25,10 @@ export async function outboxStep(
       return sendPending(ports, item as PolicyItem, (claimed) => sendInvalidPolicy(ports, claimed));
     case 'event':
       return sendPending(ports, item as EventItem, (claimed) => sendEvent(ports, claimed));
+    case 'hold':
+      return sendPending(ports, item as HoldItem, (claimed) => sendHoldNotice(ports, claimed));
+    case 'soak':
+      return sendPending(ports, item as SoakItem, (claimed) => sendSoakNotice(ports, claimed));
     case undefined:
       return;
   }

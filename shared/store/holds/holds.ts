@@ -7,8 +7,9 @@ import { absent } from '../../ports/condition.ts';
 import type { Item, Table } from '../../ports/table.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { rejectNewerFormat, unchangedSince } from '../../table/damaged.ts';
-import { holdKey, holdKeys } from '../../table/keys.ts';
+import { freezeKey, holdKey, holdKeys, holdPrefix } from '../../table/keys.ts';
 import { write } from '../../table/write.ts';
+import { isoTime } from '../../time/timestamps.ts';
 import { runTtl } from '../runs/run-log.ts';
 
 const format = 1;
@@ -36,6 +37,15 @@ export async function readHolds(table: Pick<Table, 'query'>, at: HoldAddress): P
   return holds.sort((one, other) => one.at.localeCompare(other.at));
 }
 
+/** Like {@link readHolds}, for every plan of the environment, listed in the policy or not. */
+export async function listHolds(table: Pick<Table, 'query'>, repository: string, environment: string): Promise<Hold[]> {
+  const holds = (await table.query(freezeKey(repository, environment).pk, holdPrefix)).map((item) => {
+    const [, plan = '', id = ''] = item.sk.split('#');
+    return holdOf(item, { repository, plan: decodeURIComponent(plan), environment }, id);
+  });
+  return holds.sort((one, other) => one.at.localeCompare(other.at));
+}
+
 /** The holds on releases of the default branch. */
 export const readActiveHolds = async (table: Pick<Table, 'query'>, at: HoldAddress): Promise<Hold[]> =>
   (await readHolds(table, at)).filter((one) => isActive(one) && one.scope === mainScope);
@@ -50,7 +60,7 @@ function holdOf(item: Item, { plan, environment }: HoldAddress, id: string): Hol
     by: { name: 'somebody', through: 'machine' },
     reason: 'its record is damaged',
   } as const;
-  const at = new Date(0).toISOString();
+  const at = isoTime(0);
   return { id, plan, environment, scope: mainScope, state: 'active', cause, at, authors: [], refused: [], votes: [] };
 }
 

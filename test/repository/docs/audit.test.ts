@@ -1,9 +1,13 @@
 import { expect, test } from 'vitest';
 import { busEvents } from '../../../events/bus-events.ts';
 import { columns } from '../../../functions/cli/audit/columns.ts';
+import { holdAndAnnounce, voteAndAnnounce } from '../../../shared/intake/requests/change-holds.ts';
+import { loadPolicy } from '../../../shared/store/repositories/load-policy.ts';
+import { isoNow } from '../../../shared/time/timestamps.ts';
 import { eventsOf } from '../../support/harness/bus-events.ts';
 import { type BusEvent, faultsOfEvent } from '../../support/harness/event-schema.ts';
 import { gatedReleases } from '../../support/harness/gated-releases.ts';
+import { maintainer, repository } from '../../support/harness/harness.ts';
 import { textOf } from './fences.ts';
 
 const guide = 'docs/guides/audit.md';
@@ -15,7 +19,12 @@ test('the guide names every event and column', () => {
 });
 
 test('each event has a sample that fits the schema, with the fields of a real one', async () => {
-  const real = eventsOf(await gatedReleases());
+  const harness = await gatedReleases();
+  const ports = harness.world();
+  const place = { repository, policy: await loadPolicy(ports, repository), environment: 'production' };
+  await holdAndAnnounce(ports, place, { person: maintainer, start: 'hold', reason: 'Checkout fails in staging' });
+  await voteAndAnnounce(ports, place, { person: maintainer, at: isoNow(harness.clock), covers: () => true });
+  const real = eventsOf(harness);
   expect(samples.map((sample) => sample['detail-type'])).toEqual(types);
   expect(samples.flatMap(faultsOfEvent)).toEqual([]);
   const shapeOf = (event: BusEvent): string => `${event['detail-type']}: ${Object.keys(event.detail).sort()}`;

@@ -58,6 +58,7 @@ const unscoped: readonly string[] = [
   'clean-up',
   'doctor',
   'freeze',
+  'hold',
   'keys',
   'retire',
   'runs',
@@ -66,6 +67,7 @@ const unscoped: readonly string[] = [
   'status',
   'ui',
   'unfreeze',
+  'unhold',
 ];
 
 export const isStateless = ({ command, ingest }: Invocation): boolean =>

@@ -24,6 +24,7 @@ import {
   sendWithdrawal,
   waitUntilEvaluated,
 } from '../../../functions/cli/backends/remote/decisions.ts';
+import { holdCommandRequest, waitForHoldAnswer } from '../../../functions/cli/backends/remote/hold.ts';
 import type { Caller } from '../../../functions/cli/backends/remote/identity.ts';
 import type { Installation } from '../../../functions/cli/backends/remote/installation.ts';
 import { findLedgerName } from '../../../functions/cli/backends/remote/ledger-name.ts';
@@ -34,6 +35,7 @@ import { absorbInto, absorbResult } from '../../../functions/cli/commands/absorb
 import { decisionResult, recordOrFindDecision } from '../../../functions/cli/commands/decide.ts';
 import { execCommand } from '../../../functions/cli/commands/exec.ts';
 import { freezeResult, parseFreezeChange } from '../../../functions/cli/commands/freeze.ts';
+import { holdResult, parseHoldChange } from '../../../functions/cli/commands/hold.ts';
 import { initialize } from '../../../functions/cli/commands/init.ts';
 import { log } from '../../../functions/cli/commands/log.ts';
 import { receiptOfRun } from '../../../functions/cli/commands/receipt.ts';
@@ -69,10 +71,15 @@ import { setFreeze } from '../../../shared/approvals/set-freeze.ts';
 import { withdrawDecisionByDigest } from '../../../shared/approvals/withdraw-decision.ts';
 import { codes } from '../../../shared/errors/codes.ts';
 import { problemOf } from '../../../shared/errors/error.ts';
+import { withOutlook } from '../../../shared/intake/requests/after-lift.ts';
 import { confirmStep, findStep } from '../../../shared/intake/requests/confirm-line.ts';
+import { answerOf } from '../../../shared/intake/requests/hold-command.ts';
+import { recordHold } from '../../../shared/intake/requests/record-hold.ts';
 import { recordHotfix } from '../../../shared/intake/requests/record-hotfix.ts';
 import { optionsForLineCommand } from '../../../shared/intake/requests/record-line-command.ts';
-import { storedPlans } from '../../../shared/intake/requests/stored-plans.ts';
+import { recordUnhold } from '../../../shared/intake/requests/record-unhold.ts';
+import { listedPlan, storedPlans } from '../../../shared/intake/requests/stored-plans.ts';
+import { definedFields } from '../../../shared/json/defined-fields.ts';
 import { cancelRun } from '../../../shared/lifecycle/control/cancel.ts';
 import { retryRun } from '../../../shared/lifecycle/control/retry.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
@@ -181,6 +188,7 @@ async function perform(fixture: ScenarioFixture, invocation: Invocation, step: S
   if (name === 'retire') return runRetire(fixture, { repository: '', ...invocation }, step);
   if (name === 'exec') return runExec(fixture, invocation, step);
   if (name === 'hotfix') return runHotfix(fixture, invocation, step);
+  if (name === 'hold' || name === 'unhold') return runHold(fixture, { env: '', ...invocation }, name, step);
   if (name === 'retry') return runRetry(fixture, invocation, step);
   if (name === 'confirm') return runConfirm(fixture, invocation, step);
   if (name === 'freeze' || name === 'unfreeze') return runFreeze(fixture, { ...invocation, command: name }, step);
@@ -615,6 +623,34 @@ async function runFreeze(
     { current: await readFreeze(store, repository.id, environment), before },
     hintFlagsOf(fixture),
   );
+}
+
+/** Sets a hold or votes, locally or as with `--stack`. */
+async function runHold(
+  fixture: ScenarioFixture,
+  invocation: Invocation & { env: string },
+  verb: 'hold' | 'unhold',
+  step: Step,
+): Promise<CommandResult> {
+  const ports = fixture.house.world();
+  const { environment, plan: given, sha: commit, reason } = parseHoldChange(verb, invocation, (text) => text);
+  if (fixture.scenario.host !== 'machine') {
+    await personOf(fixture, step, true);
+    const hold = definedFields({ plan: given, commit, reason: verb === 'hold' ? reason : undefined });
+    const id = await sendCommand(stackOf(fixture, step), holdCommandRequest(repository, verb, environment, hold));
+    if (step.unheard) return pendingResult;
+    await drainQueues(fixture, step);
+    return holdResult(environment, await waitForHoldAnswer(ports, id, patience), hintFlagsOf(fixture));
+  }
+  const place = { repository, policy: await loadPolicy(ports, repository), environment };
+  const person = { name: step.as ?? 'kim', through: 'machine' } as const;
+  const plan = listedPlan(place.policy.plans, given ?? '');
+  const vote = { person, at: new Date(ports.clock.now()).toISOString(), plan: plan?.name, covers: () => true };
+  const result = await (verb === 'hold'
+    ? recordHold(ports, place, { person, start: ports.ids.fresh(), reason, plan, commit })
+    : recordUnhold(ports, place, vote));
+  await drainQueues(fixture, step);
+  return holdResult(environment, answerOf(await withOutlook(ports, place, result)), hintFlagsOf(fixture));
 }
 
 async function runRetire(

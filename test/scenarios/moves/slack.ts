@@ -7,13 +7,13 @@ import { move } from '../move.ts';
 import type { Step } from '../scenario.ts';
 
 const yes = z.literal(true);
-const button = z.enum(['Approve', 'Reject']);
+const button = z.enum(['Approve', 'Reject', 'Hold', 'Lift hold']);
 
 /** Slack member ids that the scenario policies map. */
 const accounts: Readonly<Record<string, string>> = { kim: 'U00000KIM', robin: 'U0000ROBIN', alex: 'U0000ALEX' };
 
 export const slack = {
-  /** Clicks the newest card with buttons. `first` uses the first card as originally posted. */
+  /** Clicks the newest message with that button. `first` uses the first card as originally posted. */
   click: move(z.union([button, z.strictObject({ button, first: yes })]), async (fixture, input, step) => {
     const wanted = typeof input === 'string' ? { button: input } : input;
     const press = { user: accounts[step.as ?? ''] ?? 'U0STRANGER', button: wanted.button };

@@ -16,6 +16,7 @@ export const quickGroups = {
     'decisions/cancelled-while-awaiting.yaml',
     'decisions/undone-before-its-end.yaml',
     'decisions/withdrawn-too-late.yaml',
+    'holds/by-hand-quorum.yaml',
     'policy/changed-by-a-pull-request.yaml',
     'policy/freeze-by-an-outsider.yaml',
     'policy/warnings.yaml',

@@ -36,6 +36,7 @@ import { followRun } from '../../runs/poll-run.ts';
 import { loadRunReport } from '../../runs/run-report.ts';
 import { localEventPollMs } from '../../runs/wait-for-events.ts';
 import type { Writer } from '../backend.ts';
+import { changeLocalHolds } from './change-holds.ts';
 import { chooseBusyPolicy, resumeInterruptedRuns } from './interrupted-runs.ts';
 import { takeOverScope } from './postgres/take-over.ts';
 import { currentPlanOf, findKnownPlans, storePlans } from './select-plan.ts';
@@ -140,6 +141,8 @@ export function createLocalWriter(
       const id = await betweenSteps(run, (now) => recordHotfix(ports, policy, now, { ...request, person, ...origin }));
       return followRun(sessions, id, polling, id === run.id ? run.approval.request?.q : undefined);
     },
+    changeHolds: (change, jobUser) =>
+      changeLocalHolds(sessions, { repository, folder }, context, polling, change, jobUser ?? localUser()),
     async setFreeze({ env: environment }, change) {
       const policy = await loadPolicy({ codeHost: gitCodeHost(folder) }, repository);
       const approved = await listDecidedRuns(store(), repository.id);

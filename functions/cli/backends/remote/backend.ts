@@ -7,7 +7,7 @@ import { readFindings } from '../../../../shared/store/scans/store-findings.ts';
 import { namedCommit } from '../../checkout/named-commit.ts';
 import { committedPolicies, planReference } from '../../checkout/plan-name.ts';
 import { assertPushed, pathInRepository } from '../../checkout/pushed.ts';
-import { locateScope, type Release, resolveRelease, resolveScope } from '../../checkout/release.ts';
+import { expandSha, locateScope, type Release, resolveRelease, resolveScope } from '../../checkout/release.ts';
 import { findRemote, type Remote } from '../../checkout/remote.ts';
 import type { Context } from '../../model/context.ts';
 import { worksFromLedger } from '../../model/input.ts';
@@ -18,6 +18,7 @@ import { noteIfMoved } from '../moved-state.ts';
 import { withAwsErrors } from './aws-problem.ts';
 import { type CommandRequest, sendCommand, waitForCommand, waitForRunId } from './command.ts';
 import { decideThroughApi, sendWithdrawal, waitAfterDecision } from './decisions.ts';
+import { holdCommandRequest, waitForHoldAnswer } from './hold.ts';
 import { identifyApprover, identifyCaller, identifyUser } from './identity.ts';
 import {
   findRepository,
@@ -158,6 +159,15 @@ function createWriter(
       const command = await sendCommand(installation, { ...source, intent: 'hotfix', again: run.id, hotfix });
       const id = await waitForRunId(store, command, polling);
       return waitForRemoteRun(installation, id, polling, id === run.id ? run.approval.request?.q : undefined);
+    },
+    async changeHolds({ verb, environment, plan, sha, reason }) {
+      const hold = definedFields({
+        plan: plan === undefined ? undefined : planReference(remote.root, context.cwd, plan),
+        commit: sha === undefined ? undefined : await expandSha(remote.root, sha),
+        reason: verb === 'hold' ? reason : undefined,
+      });
+      const request = holdCommandRequest(remote, verb, environment, hold);
+      return waitForHoldAnswer(store, await sendCommand(installation, request), polling);
     },
     async setFreeze(selector, change) {
       const release = await resolveRelease(selector, context.environment, context.cwd);

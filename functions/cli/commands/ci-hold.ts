@@ -1,0 +1,25 @@
+import type { Person } from '../../../shared/model/approval/decision.ts';
+import { gitCodeHost } from '../../../shared/platform/git/code-host.ts';
+import { isProtected } from '../../../shared/policy/policy.ts';
+import { nearestProtected } from '../../../shared/policy/promotion.ts';
+import { loadPolicy } from '../../../shared/store/repositories/load-policy.ts';
+import type { HoldChange } from '../backends/backend.ts';
+import { fetchMissing } from '../checkout/fetch-missing.ts';
+import { resolveCheckout } from '../checkout/release.ts';
+import { approvingUser, assertJobMayApprove, jobUser } from '../ci/job-user.ts';
+import type { Context } from '../model/context.ts';
+
+/**
+ * Who sets or lifts a hold in a CI job with shared state. A vote counts as an approval would.
+ * @throws LockkeeperError NOT_AN_APPROVER if a protected environment is affected and the job is not the default branch's.
+ */
+export async function holdingUser(verb: HoldChange['verb'], held: string, context: Context): Promise<Person> {
+  const { environment, cwd, reporter } = context;
+  const { folder, repository } = await resolveCheckout(cwd);
+  await fetchMissing({ folder, repository, sha: 'HEAD' }, reporter.note, 'refresh');
+  const policy = await loadPolicy({ codeHost: gitCodeHost(folder) }, repository);
+  if (nearestProtected(policy, held).length > 0)
+    assertJobMayApprove(environment, repository.defaultBranch, verb === 'hold' ? 'set a hold' : 'lift a hold');
+  const needsReview = verb === 'unhold' && isProtected(policy, held);
+  return needsReview ? approvingUser({ environment: held }, context) : jobUser(environment);
+}

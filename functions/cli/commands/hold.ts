@@ -1,0 +1,55 @@
+import type { HoldAnswer } from '../../../events/hold-command.ts';
+import { usageError } from '../../../shared/errors/error.ts';
+import { defaultPlanPath } from '../../../shared/model/config/plan.ts';
+import { planSpellings } from '../../../shared/plan/plan-path.ts';
+import { plain } from '../../../shared/render/text/escape.ts';
+import { wrapLines } from '../../../shared/render/text/wrap.ts';
+import type { HoldChange } from '../backends/backend.ts';
+import { isSharedJob } from '../backends/shared-job.ts';
+import type { Input } from '../model/input.ts';
+import type { CommandResult } from '../model/result.ts';
+import { type HintFlags, withFlags } from '../output/next-command.ts';
+import type { CommandHandler } from './command.ts';
+
+type HoldInput = Input<'env', 'reason'>;
+
+/** `hold` and `unhold`. */
+export function holdCommand(verb: HoldChange['verb']): CommandHandler<HoldInput> {
+  return async (input, context) => {
+    const change = parseHoldChange(verb, input, context.redactor.mask);
+    const inJob = isSharedJob(input, context.environment);
+    const jobUser = inJob ? await (await import('./ci-hold.ts')).holdingUser(verb, input.env, context) : undefined;
+    return context.backend.write('operate', async (writer) =>
+      holdResult(input.env, await writer.changeHolds(change, jobUser), { ...input, inJob }),
+    );
+  };
+}
+
+/** Only flags narrow a hold. The checkout's branch and commit, and CI's variables, do not. */
+export function parseHoldChange(
+  verb: HoldChange['verb'],
+  {
+    env: environment,
+    plan,
+    planGiven,
+    sha,
+    reason = '',
+  }: Pick<HoldInput, 'env' | 'plan' | 'planGiven' | 'sha' | 'reason'>,
+  mask: (text: string) => string,
+): HoldChange {
+  const named = planGiven || !planSpellings(defaultPlanPath).includes(plan) ? plan : undefined;
+  if (verb === 'unhold' && sha !== undefined)
+    throw usageError('unhold votes on every hold of a plan, whatever its commit.', 'Leave out --sha.');
+  return { verb, environment, plan: named, sha, reason: mask(reason).slice(0, 1000).toWellFormed() };
+}
+
+export function holdResult(environment: string, { holds, texts }: HoldAnswer, flags: HintFlags): CommandResult {
+  const isOwnFolder = flags.installation === undefined && !flags.inJob && holds.some(({ lifted }) => !lifted);
+  const notes = texts.map((text) => withFlags(plain(text, 2000), flags));
+  const where = isOwnFolder ? ['This does not affect an installation. To hold one, use --stack.'] : [];
+  return {
+    exit: 0,
+    document: { environment, releaseHolds: holds, notes },
+    text: ({ columns }) => wrapLines(`${[...notes, ...where].join('\n')}\n`, columns),
+  };
+}

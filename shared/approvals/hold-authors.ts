@@ -1,0 +1,55 @@
+import type { PlanSource } from '../model/run/run-request.ts';
+import { mainScope } from '../plan/scope.ts';
+import type { Repository } from '../ports/code-host.ts';
+import type { Ports } from '../runtime/ports.ts';
+import { recentRuns } from '../store/runs/latest-runs.ts';
+import { findUnreleased } from './find-unreleased.ts';
+
+/** Finds who wrote what a hold keeps back. */
+export interface AuthorSearch {
+  ofCommit(commit: string): Promise<readonly string[]>;
+  /** The authors of the commits up to `tip` that the plan has not released to the environment. */
+  unreleased(plan: PlanSource, environment: string, tip: string): Promise<readonly string[]>;
+}
+
+/** Asks the code host about each commit once. Where it has no accounts, whoever started a commit's runs stands in. */
+export function searchAuthors(
+  ports: Pick<Ports, 'codeHost' | 'table' | 'objects' | 'redactor'>,
+  repository: Repository,
+): AuthorSearch {
+  const known = new Map<string, Promise<readonly string[]>>();
+  const starters = async (commit: string): Promise<string[]> =>
+    (await recentRuns(ports.table, repository.id)).flatMap((run) =>
+      run.commit === commit && run.scope === mainScope && run.kind === 'apply'
+        ? (run.request.options.localUser ?? [])
+        : [],
+    );
+  function ofCommit(commit: string): Promise<readonly string[]> {
+    const found =
+      known.get(commit) ?? (ports.codeHost.commits ? ports.codeHost.authorsOf(repository, commit) : starters(commit));
+    known.set(commit, found);
+    return found;
+  }
+  const codeHost = { ...ports.codeHost, authorsOf: (_: Repository, commit: string) => ofCommit(commit) };
+  return {
+    ofCommit,
+    async unreleased(plan, environment, commit) {
+      const target = {
+        id: '',
+        repository,
+        plan,
+        environment,
+        scope: mainScope,
+        commit,
+        branch: repository.defaultBranch,
+      };
+      // The plan is not loaded, so any commit may have changed what it does.
+      const found = await findUnreleased({ ...ports, codeHost }, target, { recipes: true, stacks: true });
+      return found?.commits.length === 0 ? [] : [...(found?.authors ?? []), ...(await ofCommit(commit))];
+    },
+  };
+}
+
+/** Sorted, and without repeats in another letter case. */
+export const distinctLogins = (logins: readonly string[]): string[] =>
+  [...new Map(logins.map((login) => [login.toLowerCase(), login])).values()].sort();

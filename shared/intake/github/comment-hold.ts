@@ -1,0 +1,162 @@
+/** `/lockkeeper hold`, `/lockkeeper unhold`, and a `reject` that has no request to act on. */
+
+import { LockkeeperError, type Problem, usageError } from '../../errors/error.ts';
+import { isActive } from '../../model/approval/hold.ts';
+import type { Policy } from '../../model/config/policy.ts';
+import { mainScope } from '../../plan/scope.ts';
+import { environmentPolicy, environmentsIn, isProtected } from '../../policy/policy.ts';
+import { isPushed } from '../../policy/promotion.ts';
+import { holdReplyText } from '../../render/github/comment-reply.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { listPendingApprovals } from '../../store/approvals/find-request.ts';
+import { listHolds } from '../../store/holds/holds.ts';
+import { readIntactHead } from '../../store/ledger/head.ts';
+import { loadPolicy } from '../../store/repositories/load-policy.ts';
+import { recentRuns } from '../../store/runs/latest-runs.ts';
+import { scopeKey } from '../../table/keys.ts';
+import { listed } from '../../text/quoted.ts';
+import { isoTime } from '../../time/timestamps.ts';
+import { holdAndAnnounce, voteAndAnnounce } from '../requests/change-holds.ts';
+import { answerOf, type HoldResult } from '../requests/hold-command.ts';
+import { listedPlan } from '../requests/stored-plans.ts';
+import { findMergeCommit } from './comment-hotfix.ts';
+import { attempt, type CommentRequest } from './comment-request.ts';
+
+const personOf = ({ event }: CommentRequest) =>
+  ({ name: event.sender.login, through: 'github', via: 'comment' }) as const;
+
+export async function handleHoldComment(ports: Ports, request: CommentRequest): Promise<string> {
+  const { env } = request.event.comment.only ?? {};
+  const policy = await loadPolicy(ports, request.repository);
+  const merged = await mergedCommit(ports, request);
+  if (env === undefined && !merged)
+    throw usageError(
+      'This pull request is not merged, so it has no commit to hold.',
+      'To stop its change, reject its plan. To hold an environment, post the comment again with --env.',
+    );
+  const environments = env === undefined ? await headedFor(ports, request, policy, merged?.commit) : [env];
+  if (environments.length === 0)
+    throw usageError(
+      'This pull request’s commit is not on its way to any environment. It may be released already.',
+      'To stop later releases, post the comment again with --env. To take a release back, undo its run.',
+    );
+  return hold(ports, request, policy, environments, merged?.commit, request.posted.reason ?? '');
+}
+
+/** Turns a `reject` without a digest into a hold. Returns undefined if the commit has a request, or is going nowhere. */
+export async function holdInsteadOfRejecting(ports: Ports, request: CommentRequest): Promise<string | undefined> {
+  const { event, repository, posted } = request;
+  const commit = (await mergedCommit(ports, request))?.commit;
+  if (commit === undefined) return undefined;
+  if ((await listPendingApprovals(ports, repository.id)).some(({ run }) => run.commit === commit)) return undefined;
+  const policy = await loadPolicy(ports, repository);
+  const environments = await headedFor(ports, request, policy, commit);
+  if (environments.length === 0) return undefined;
+  const reason = /[\p{L}\p{N}]/u.test(posted.reason ?? '') ? posted.reason : undefined;
+  const why = reason ?? `rejected on pull request #${event.comment.pullRequest}`;
+  const lead = `Commit ${commit.slice(0, 7)} has no approval request to reject yet, so Lockkeeper set a hold.`;
+  return hold(ports, request, policy, environments, commit, why, [lead]);
+}
+
+export async function handleUnholdComment(ports: Ports, request: CommentRequest): Promise<string> {
+  const { event, repository, posted } = request;
+  const { env, plan } = event.comment.only ?? {};
+  const policy = await loadPolicy(ports, repository);
+  // GitHub's times are whole seconds, and it may deliver a comment long after it was written.
+  const at = isoTime(Math.min(Date.parse(posted.at) + 999, Date.parse(event.receivedAt)));
+  const environments = env === undefined ? await heldEnvironments(ports, request, policy, at) : [env];
+  if (environments.length === 0)
+    return holdReplyText(event, ['No environment is held. Nothing changed.'], ports.installation);
+  const vote = { person: personOf(request), at, plan };
+  return inEach(ports, request, environments, (environment) =>
+    voteAndAnnounce(ports, { repository, policy, environment }, { ...vote, covers: (one) => one.at <= at }),
+  );
+}
+
+function hold(
+  ports: Ports,
+  request: CommentRequest,
+  policy: Policy,
+  environments: readonly string[],
+  commit: string | undefined,
+  reason: string,
+  lead: readonly string[] = [],
+): Promise<string> {
+  const { event, repository } = request;
+  const asked = { person: personOf(request), start: event.id, plan: event.comment.only?.plan, commit, reason };
+  const set = (environment: string) => holdAndAnnounce(ports, { repository, policy, environment }, asked);
+  return inEach(ports, request, environments, set, lead);
+}
+
+/** A user may be an approver of only some of the environments. @throws LockkeeperError if all of them refuse. */
+async function inEach(
+  ports: Ports,
+  { event }: CommentRequest,
+  environments: readonly string[],
+  act: (environment: string) => Promise<HoldResult>,
+  lead: readonly string[] = [],
+): Promise<string> {
+  const [texts, refusals]: [string[], Problem[]] = [[...lead], []];
+  for (const environment of environments) {
+    const problem = await attempt(async () => texts.push(...(await act(environment)).texts));
+    if (!problem) continue;
+    refusals.push(problem);
+    texts.push(`Nothing changed in ${environment}. ${ports.redactor.mask(problem.message)}`);
+  }
+  if (refusals[0] && refusals.length === environments.length) throw new LockkeeperError(refusals[0]);
+  return holdReplyText(event, answerOf({ holds: [], texts }).texts, ports.installation);
+}
+
+/** Undefined while the pull request is not merged. It has no `commit` if no recent run has that commit. */
+async function mergedCommit(
+  ports: Ports,
+  { event: { comment }, repository }: CommentRequest,
+): Promise<{ readonly commit: string | undefined } | undefined> {
+  if (!(await ports.codeHost.pullRequest(repository, comment.pullRequest))?.merged) return undefined;
+  return { commit: await findMergeCommit(ports, await recentRuns(ports.table, repository.id), comment.pullRequest) };
+}
+
+/** The protected environments that have yet to release the commit, or else the unprotected ones. */
+async function headedFor(
+  { table, codeHost }: Ports,
+  { event, repository }: CommentRequest,
+  policy: Policy,
+  commit: string | undefined,
+): Promise<string[]> {
+  const named = listedPlan(policy.plans, event.comment.only?.plan ?? '');
+  async function lacksCommit(plan: string, environment: string): Promise<boolean> {
+    if (!isPushed(policy, plan, environment) && !environmentPolicy(policy, environment).after) return false;
+    const head = await readIntactHead(
+      table,
+      scopeKey({ repository: repository.id, plan, environment, scope: mainScope }),
+    );
+    const released = head?.history.findLast(({ partial }) => !partial)?.sha;
+    if (commit === undefined || released === undefined) return true;
+    return released !== commit && (await codeHost.ancestry(repository, commit, released)) !== 'behind';
+  }
+  const ahead = new Set<string>();
+  for (const environment of environmentsIn(policy))
+    for (const { name } of named ? [named] : policy.plans)
+      if (!ahead.has(environment) && (await lacksCommit(name, environment))) ahead.add(environment);
+  const guarded = [...ahead].filter((environment) => isProtected(policy, environment));
+  return guarded.length > 0 ? guarded : [...ahead];
+}
+
+/** @throws LockkeeperError USAGE if several environments are held, for different causes. */
+async function heldEnvironments(
+  { table }: Ports,
+  { event, repository }: CommentRequest,
+  policy: Policy,
+  at: string,
+): Promise<string[]> {
+  const all = await Promise.all(environmentsIn(policy).map((one) => listHolds(table, repository.id, one)));
+  const holds = all
+    .flat()
+    .filter((one) => one.scope === mainScope)
+    .filter(
+      (one) => isActive(one) || one.votes.some((vote) => vote.at === at && vote.person.name === event.sender.login),
+    );
+  const environments = [...new Set(holds.map(({ environment }) => environment))];
+  if (environments.length <= 1 || new Set(holds.map(({ id }) => id)).size === 1) return environments;
+  throw usageError(`${listed(environments)} are held.`, 'Post the comment again with --env and one of them.');
+}

@@ -1,0 +1,73 @@
+/** Tells a user who lifted a hold what is now released, and how. */
+
+import type { DecisionOutcome } from '../../approvals/evaluate-decisions.ts';
+import type { HeldPlace } from '../../approvals/hold-voters.ts';
+import { isActive } from '../../model/approval/hold.ts';
+import { isAwaitingApproval } from '../../model/phase/phase.ts';
+import { type NextRun, waitKinds } from '../../model/run/environment-status.ts';
+import type { RunWithRequest } from '../../model/run/run.ts';
+import { mainScope } from '../../plan/scope.ts';
+import { ruleNames } from '../../render/text/approval-text.ts';
+import { readStatus } from '../../reporting/status/read-status.ts';
+import type { StatusPorts } from '../../reporting/status/waits.ts';
+import { findActiveFreeze, freezeText } from '../../store/freezes/active-freeze.ts';
+import { listHolds } from '../../store/holds/holds.ts';
+import { readIntactRun } from '../../store/runs/run-store.ts';
+import { type HoldResult, placeName } from './hold-command.ts';
+
+/** Finds out how an open request stands, if that is possible before its run's next step. */
+export type Foresee = (run: RunWithRequest) => Promise<DecisionOutcome | undefined>;
+
+export async function withOutlook(
+  ports: StatusPorts,
+  { repository, policy, environment }: HeldPlace,
+  result: HoldResult,
+  foresee: Foresee = async () => undefined,
+): Promise<HoldResult> {
+  const lifted = result.holds.map(({ hold }) => hold).filter((one) => one.state === 'ended' && one.scope === mainScope);
+  if (lifted.length === 0) return result;
+  const held = (await listHolds(ports.table, repository.id, environment)).filter(
+    (one) => isActive(one) && one.scope === mainScope,
+  );
+  const free = lifted.filter(({ plan }) => !held.some((one) => one.plan === plan));
+  if (free.length === 0) return result;
+  const statuses = (await readStatus(ports, repository.id, policy)).filter(
+    (one) => one.environment === environment && free.some(({ plan }) => plan === one.plan),
+  );
+  const coming: string[] = [];
+  for (const { plan, next } of statuses)
+    for (const one of next.filter(({ kind }) => kind === 'apply')) {
+      const of = policy.plans.length > 1 ? ` of plan ${plan}` : '';
+      coming.push(`Commit ${one.commit.slice(0, 7)}${of} ${await outlookOf(ports, one, foresee)}`);
+    }
+  const texts = [
+    `${placeName(policy, free)} is no longer held.${coming.length === 0 ? ' No commit is waiting.' : ''}`,
+    ...coming,
+    ...(free.some(({ refused }) => refused.length > 0)
+      ? ['A value that was rejected or undone still needs a person’s approval.']
+      : []),
+  ];
+  return { ...result, texts: [...result.texts, ...texts] };
+}
+
+async function outlookOf(ports: StatusPorts, { run: id, digest, waits }: NextRun, foresee: Foresee): Promise<string> {
+  const why = waits.map(({ text }) => text).join(' ');
+  const kinds = waits.map(({ reason }) => waitKinds[reason]);
+  if (kinds.includes('stopped')) return `is not released. ${why}`;
+  if (id === undefined) return `is next. ${why} Rules and approvals then decide as usual.`;
+  const run = digest === undefined ? undefined : await readIntactRun(ports.table, id);
+  if (!run || !isAwaitingApproval(run)) return `is on its way. ${why}`;
+  const outcome = await foresee(run);
+  const show = `\`lockkeeper show ${run.approval.request.digest.slice(0, 12)}\``;
+  if (!outcome) return `is released once a rule or its approvers allow it. See ${show}.`;
+  if (outcome.denial || outcome.verdict === 'reject') return `is not released. See ${show}.`;
+  if (!outcome.verdict) return `still needs approval. See ${show}.`;
+  const { allowedBy, by = [] } = outcome.approvals ?? {};
+  const how = allowedBy
+    ? `, allowed by ${ruleNames(allowedBy)}`
+    : by.length > 0
+      ? `, approved by ${by.join(', ')}`
+      : '';
+  const freeze = await findActiveFreeze(ports, run);
+  return freeze ? `will be released${how}, but not yet. ${freezeText(freeze)}` : `will now be released${how}.`;
+}

@@ -1,0 +1,154 @@
+import { distinctLogins, searchAuthors } from '../../approvals/hold-authors.ts';
+import { authorizeHold, type HeldPlace } from '../../approvals/hold-voters.ts';
+import { storedReason } from '../../approvals/stored-reason.ts';
+import { codedError, usageError } from '../../errors/error.ts';
+import { definedFields } from '../../json/defined-fields.ts';
+import type { Hold } from '../../model/approval/hold.ts';
+import type { Run } from '../../model/run/run.ts';
+import type { PlanSource } from '../../model/run/run-request.ts';
+import { mainScope } from '../../plan/scope.ts';
+import { assertKnownEnvironment } from '../../policy/known-environment.ts';
+import { environmentPolicy, isProtected, quorumOf } from '../../policy/policy.ts';
+import { isPushed, nearestProtected } from '../../policy/promotion.ts';
+import { barredAuthors, unholdCommand, votersText } from '../../render/text/hold-commands.ts';
+import { holdIdOf, setHold, updateHold } from '../../store/holds/holds.ts';
+import { listHeads } from '../../store/ledger/head.ts';
+import { recentRuns } from '../../store/runs/latest-runs.ts';
+import { checkSide, sideRefusal } from '../../store/sides/environment-side.ts';
+import type { ScopeAddress } from '../../table/keys.ts';
+import { shellQuote } from '../../text/shell-quote.ts';
+import { isoNow } from '../../time/timestamps.ts';
+import {
+  type HoldCommandPorts,
+  type HoldOrigin,
+  type HoldResult,
+  placeName,
+  useOf,
+  wakeAfterHold,
+} from './hold-command.ts';
+
+export interface NewHold extends HoldOrigin {
+  /** As the user typed it. */
+  readonly reason: string;
+  /** Default: every plan that applies in the environment. */
+  readonly plan?: PlanSource | undefined;
+  /** Default: the tip of the default branch. */
+  readonly commit?: string | undefined;
+}
+
+/**
+ * Holds an environment, and after an unprotected one the nearest protected ones too. Safe to repeat.
+ * @throws LockkeeperError ENV_UNKNOWN, USAGE, NOT_AN_APPROVER, APPROVER_NOT_A_PERSON, STATE_ROLE, COMMIT_NOT_PUSHED
+ */
+export async function recordHold(ports: HoldCommandPorts, place: HeldPlace, request: NewHold): Promise<HoldResult> {
+  const { repository, policy, environment } = place;
+  assertKnownEnvironment(policy, environment);
+  const reason = storedReason(ports, request.reason).trim();
+  if (!/[\p{L}\p{N}]/u.test(reason))
+    throw usageError('A hold needs a reason.', 'Say what is wrong. The approvers who lift the hold will read it.');
+  await authorizeHold(ports, place, request.person);
+  await checkSide(ports, useOf(place));
+  const tip = await ports.codeHost.defaultTip(repository);
+  if (request.commit !== undefined) await assertOnDefaultBranch(ports, place, request.commit, tip);
+  const runs = await recentRuns(ports.table, repository.id);
+  const plans = request.plan ? [request.plan] : await plansIn(ports, place, runs);
+  const environments = await heldEnvironments(ports, place);
+  const search = searchAuthors(ports, repository);
+  const named = request.commit === undefined ? [] : await search.ofCommit(request.commit);
+  const id = holdIdOf(request.start);
+  const holds: Hold[] = [];
+  // The protected environments come first, in case the command is cut short.
+  for (const held of environments.toReversed())
+    for (const plan of plans) {
+      const unreleased = tip === undefined ? [] : await search.unreleased(plan, held, tip);
+      const created: Hold = {
+        id,
+        plan: plan.name,
+        environment: held,
+        scope: mainScope,
+        state: 'active',
+        cause: { is: 'person', by: request.person, reason },
+        ...definedFields({ upstream: held === environment ? undefined : environment, commit: request.commit ?? tip }),
+        at: isoNow(ports.clock),
+        authors: distinctLogins([...named, ...unreleased]),
+        refused: [],
+        votes: [],
+      };
+      await setHold(ports, repository.id, created);
+      const at = { repository: repository.id, plan: plan.name, environment: held };
+      holds.push((await updateHold(ports, at, id, () => undefined)) ?? created);
+    }
+  await wakeAfterHold(ports, repository.id, environments);
+  const missingOf = (one: Hold): number =>
+    ports.mode === 'local' && !request.person.ci ? 1 : quorumOf(policy, [one.environment]).required;
+  const texts = environments.flatMap((name) => {
+    const own = holds.filter((one) => one.environment === name) as [Hold, ...Hold[]];
+    const authors = ports.mode === 'local' ? [] : distinctLogins(own.flatMap((one) => barredAuthors(policy, one)));
+    return [
+      `${placeName(policy, own)} is held${name === environment ? '' : ` too, because it comes after ${environment}`}. Nothing is released there without a new approval.`,
+      `To lift the hold, ${votersText(missingOf(own[0]), authors)} must run \`${unholdCommand(name)}\`.`,
+    ];
+  });
+  return {
+    holds: holds.map((hold) => ({ hold, by: [], missing: hold.state === 'ended' ? 0 : missingOf(hold) })),
+    texts: [...texts, ...runs.filter((run) => isUnderWay(run, holds)).map(underWayText)],
+  };
+}
+
+/** With roles, the other side's environments take no commits from this one. */
+async function heldEnvironments({ table }: HoldCommandPorts, place: HeldPlace): Promise<string[]> {
+  const held = [];
+  for (const environment of new Set([place.environment, ...nearestProtected(place.policy, place.environment)]))
+    if (!(await sideRefusal(table, useOf({ ...place, environment })))) held.push(environment);
+  return held;
+}
+
+/** The plans that a push or promotion releases there, and those that users have applied there. @throws LockkeeperError USAGE */
+async function plansIn(ports: HoldCommandPorts, place: HeldPlace, runs: readonly Run[]): Promise<PlanSource[]> {
+  const { repository, policy, environment } = place;
+  const isBound = (at: Pick<ScopeAddress, 'environment' | 'scope'>): boolean =>
+    at.environment === environment && (at.scope === mainScope || isProtected(policy, environment));
+  const heads = (await listHeads(ports.table, repository.id)).map((head) => head['address'] as ScopeAddress);
+  const used = new Set([
+    ...heads.filter(isBound).map(({ plan }) => plan),
+    ...runs.filter(isBound).map(({ plan }) => plan.name),
+  ]);
+  const isChained = environmentPolicy(policy, environment).after !== undefined;
+  const listed = policy.plans.filter(({ name }) => isChained || used.has(name) || isPushed(policy, name, environment));
+  // Only a local run applies a file that the policy does not list.
+  const unlisted = [...used].filter((name) => ports.mode === 'local' && !listed.some((plan) => plan.name === name));
+  const plans = [...listed, ...unlisted.map((name) => ({ name, path: name }))];
+  if (plans.length > 0) return plans;
+  if (isProtected(policy, environment)) return [...policy.plans];
+  throw usageError(
+    `No plan releases ${repository.defaultBranch} to ${environment}, and a hold does not stop previews.`,
+    `To stop them, run \`lockkeeper freeze ${shellQuote(environment)} --until 1d --reason "why"\`.`,
+  );
+}
+
+/** A commit elsewhere would leave the branch's releases unable to lift the hold. */
+async function assertOnDefaultBranch(
+  { codeHost }: HoldCommandPorts,
+  { repository }: HeldPlace,
+  commit: string,
+  tip: string | undefined,
+): Promise<void> {
+  const isOn = async (end: string | undefined): Promise<boolean> =>
+    end !== undefined && (end === commit || (await codeHost.ancestry(repository, commit, end)) === 'behind');
+  if ((await isOn(tip)) || (await isOn(await codeHost.branchTip(repository, repository.defaultBranch)))) return;
+  throw codedError(
+    'COMMIT_NOT_PUSHED',
+    `Commit ${commit.slice(0, 7)} is not on ${repository.defaultBranch}, so no hold was set.`,
+    'Name a commit of that branch, or none. To stop a pull request before its merge, reject its plan.',
+  );
+}
+
+const isUnderWay = (run: Run, holds: readonly Hold[]): boolean =>
+  run.kind === 'apply' &&
+  run.phase === 'applying' &&
+  holds.some(
+    ({ plan, environment, scope }) => plan === run.plan.name && environment === run.environment && scope === run.scope,
+  );
+
+const underWayText = ({ id, commit, environment }: Run): string =>
+  `Commit ${commit.slice(0, 7)} is already being applied to ${environment}. To stop that, run \`lockkeeper cancel ${id.slice(0, 12)}\`.`;

@@ -1,0 +1,29 @@
+import type { SlackClick } from '../../../events/slack-click.ts';
+import { type Problem, problemOf } from '../../errors/error.ts';
+import type { Chat } from '../../ports/chat.ts';
+import type { Repository } from '../../ports/code-host.ts';
+import type { Ports } from '../../runtime/ports.ts';
+
+/** The reply is only feedback. The click counts without it. */
+export async function replyToClick(
+  { log }: Pick<Ports, 'log'>,
+  chat: Chat,
+  { id, channel, user }: Pick<SlackClick, 'id' | 'channel' | 'user'>,
+  text: string,
+): Promise<void> {
+  try {
+    await chat.postEphemeral(channel, user, text);
+  } catch (error) {
+    log.warn('could not reply to a Slack click', { delivery: id, code: problemOf(error).code });
+  }
+}
+
+export const otherWorkspace: Problem = {
+  code: 'APPROVER_NOT_A_PERSON',
+  message: 'Your account is not in the Slack workspace connected to this installation.',
+};
+
+export const unlinkedAccount = (member: string, { defaultBranch }: Repository): Problem => ({
+  code: 'APPROVER_NOT_A_PERSON',
+  message: `Your Slack account is not linked to an approver. Add \`slack: ${member}\` to your approver entry in lockkeeper.yaml on ${defaultBranch}.`,
+});

@@ -1,0 +1,42 @@
+/** How to set and lift holds, in plain text. Escape it for display. */
+
+import { causeText, type Hold } from '../../model/approval/hold.ts';
+import type { Policy } from '../../model/config/policy.ts';
+import { quorumOf } from '../../policy/policy.ts';
+import { shellQuote } from '../../text/shell-quote.ts';
+import { count } from './labels.ts';
+
+/** Backticks in a reason would otherwise show it as a command that Lockkeeper suggests. */
+export const quotedCause = (one: Pick<Hold, 'environment' | 'cause' | 'upstream' | 'commit'>): string =>
+  causeText(one).replaceAll('`', "'");
+
+export const unholdCommand = (environment: string): string => `lockkeeper unhold ${shellQuote(environment)}`;
+
+const maxNamedAuthors = 5;
+
+/** For example `2 approvers other than kim`. */
+export function votersText(missing: number, authors: readonly string[], more = false): string {
+  const others = authors.length - maxNamedAuthors;
+  const names = `${authors.slice(0, maxNamedAuthors).join(', ')}${others > 0 ? ` and ${others} more` : ''}`;
+  return `${count(missing, more ? 'more approver' : 'approver')}${authors.length > 0 ? ` other than ${names}` : ''}`;
+}
+
+/** The authors whose votes the policy does not count. */
+export const barredAuthors = (policy: Policy, { environment, authors }: Hold): readonly string[] =>
+  quorumOf(policy, [environment]).allowSelf ? [] : authors;
+
+/** Who has voted, and who still must. Votes are counted again with each new one. */
+export function liftingText(policy: Policy, one: Hold): string {
+  const voters = votersOf(one);
+  const missing = Math.max(1, quorumOf(policy, [one.environment]).required - voters.length);
+  const needed = `${votersText(missing, barredAuthors(policy, one), voters.length > 0)} must run \`${unholdCommand(one.environment)}\`.`;
+  return voters.length > 0 ? `${voters.join(', ')} voted to lift it. ${needed}` : `To lift it, ${needed}`;
+}
+
+export const votersOf = ({ votes }: Hold): string[] => [
+  ...new Map(votes.map(({ person }) => [person.name.toLowerCase(), person.name])).values(),
+];
+
+/** For a refusal that a user gets while trying to stop a commit. */
+export const holdHint = (environment: string): string =>
+  `To keep the commit out of ${environment}, run \`lockkeeper hold ${shellQuote(environment)} --reason "why"\`.`;
