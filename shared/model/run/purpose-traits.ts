@@ -8,7 +8,7 @@ export interface PurposeTraits {
   readonly intent: RunIntent;
   /** The lowest format of the run item that older versions either handle correctly or refuse. See `run-codec.ts`. */
   readonly format: number;
-  /** What lists and messages call the run. */
+  /** What `status` and notes call the run. Lists also use it to tell the purposes of a prune apart. */
   readonly word: string;
   /**
    * The GitHub check that shows the run: none, the environment's or the merge preview's. Any other value is the last
@@ -21,6 +21,8 @@ export interface PurposeTraits {
   readonly isPartial: boolean;
   /** Resources that have left the plan file become orphans when it ends. */
   readonly mayOrphan: boolean;
+  /** When it ends, it records the dependencies of its lines, and hands orphans to the plans that declare them. */
+  readonly settlesLedger: boolean;
   /** Its commit enters the scope's history. */
   readonly recordsHistory: boolean;
   /** It takes entries out of the ledger and leaves their resources at the provider. */
@@ -42,6 +44,7 @@ const removes: Family = {
   releasesCommit: false,
   isPartial: false,
   mayOrphan: false,
+  settlesLedger: false,
   recordsHistory: false,
   keepsResources: false,
   onlyReads: false,
@@ -53,41 +56,47 @@ const repairsLedger: Family = removes;
 const handsOver: Family = { ...removes, keepsResources: true };
 const reads: Family = { ...removes, onlyReads: true };
 const plansMerge: Family = { ...reads, isUnmerged: true, hasReadOnlyAccess: true };
-const releases: Family = { ...removes, releasesCommit: true, mayOrphan: true, recordsHistory: true };
-const releasesLines: Family = { ...releases, isPartial: true };
-const releasesChanges: Family = { ...releasesLines, mayOrphan: false };
+const releases: Family = {
+  ...removes,
+  releasesCommit: true,
+  mayOrphan: true,
+  settlesLedger: true,
+  recordsHistory: true,
+};
+const releasesLines: Family = { ...releases, isPartial: true, mayOrphan: false };
+const releasesChanges: Family = { ...releasesLines, settlesLedger: false };
 
 export const purposeTraits: Readonly<Record<PurposeName, PurposeTraits>> = {
-  release: { ...releases, intent: 'follow', format: 1, word: 'apply', check: 'environment' },
-  'partial-release': { ...releasesLines, intent: 'follow', format: 8, word: 'apply', check: 'partial' },
+  release: { ...releases, intent: 'follow', format: 1, word: 'release', check: 'environment' },
+  'partial-release': { ...releasesLines, intent: 'follow', format: 8, word: 'partial release', check: 'partial' },
   apply: { ...releases, intent: 'apply', format: 1, word: 'apply', check: 'environment' },
-  'partial-apply': { ...releasesLines, intent: 'apply', format: 8, word: 'apply', check: 'partial' },
-  'dashboard-apply': { ...releasesChanges, intent: 'follow', format: 4, word: 'apply', check: 'apply' },
+  'partial-apply': { ...releasesLines, intent: 'apply', format: 8, word: 'partial release', check: 'partial' },
+  'dashboard-apply': { ...releasesChanges, intent: 'follow', format: 4, word: 'dashboard request', check: 'apply' },
   'dashboard-repair': {
     ...releasesChanges,
     recordsHistory: false,
     intent: 'follow',
     format: 4,
-    word: 'apply',
+    word: 'dashboard request',
     check: 'repair',
   },
-  'preview-check': { ...releases, intent: 'follow', format: 7, word: 'apply', check: 'environment' },
+  'preview-check': { ...releases, intent: 'follow', format: 7, word: 'preview check', check: 'environment' },
   verification: {
     ...releasesLines,
     releasesCommit: false,
     intent: 'follow',
     format: 9,
-    word: 'apply',
+    word: 'verification',
     check: 'verify',
   },
   plan: { ...reads, intent: 'plan', format: 1, word: 'plan', check: 'none' },
-  'merge-preview': { ...plansMerge, intent: 'plan', format: 3, word: 'plan', check: 'after-merge' },
+  'merge-preview': { ...plansMerge, intent: 'plan', format: 3, word: 'merge preview', check: 'after-merge' },
   'branch-plan': { ...plansMerge, intent: 'plan', format: 3, word: 'plan', check: 'none' },
   'local-branch-plan': { ...reads, isUnmerged: true, intent: 'plan', format: 1, word: 'plan', check: 'none' },
-  exec: { ...reads, intent: 'plan', format: 7, word: 'plan', check: 'none' },
-  scan: { ...reads, intent: 'drift', format: 4, word: 'drift', check: 'none' },
+  exec: { ...reads, intent: 'plan', format: 7, word: 'exec', check: 'none' },
+  scan: { ...reads, intent: 'drift', format: 4, word: 'scan', check: 'none' },
   destroy: { ...removes, intent: 'destroy', format: 1, word: 'destroy', check: 'environment' },
-  'clean-up': { ...removes, intent: 'follow', format: 1, word: 'destroy', check: 'environment' },
+  'clean-up': { ...removes, intent: 'follow', format: 1, word: 'clean-up', check: 'environment' },
   'repeat-destroy': { ...removes, intent: 'destroy', format: 1, word: 'destroy', check: 'environment' },
   retire: { ...removes, retires: true, intent: 'destroy', format: 1, word: 'destroy', check: 'environment' },
   'retire-forget': { ...handsOver, retires: true, intent: 'prune', format: 6, word: 'forget', check: 'prune' },

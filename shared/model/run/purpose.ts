@@ -87,3 +87,22 @@ export function purposeIf<Name extends PurposeName>(
 
 export const hasPurpose = (run: WithPurpose, ...names: readonly [PurposeName, ...PurposeName[]]): boolean =>
   names.includes(run.request.purpose.name);
+
+export const dashboardRequestOf = (run: WithPurpose): RequestedChanges | undefined =>
+  purposeIf(run, 'dashboard-apply', 'dashboard-repair')?.request;
+
+export const scanOf = (run: WithPurpose): ScanOptions | undefined => purposeIf(run, 'scan')?.scan;
+
+/** Empty if the run covers every line. */
+export const selectedBy = ({ request: { purpose } }: WithPurpose): Partial<Selected> =>
+  'selection' in purpose ? purpose : {};
+
+export const selectionOf = (run: WithPurpose): Selection | undefined => selectedBy(run).selection;
+
+/** The branch whose merge a user asked about. */
+export const plannedBranch = (run: WithPurpose): string | undefined =>
+  purposeIf(run, 'branch-plan', 'local-branch-plan')?.branch;
+
+/** The one line to which a prune, forget or move is limited. */
+export const removedLine = ({ request: { purpose } }: WithPurpose): string | undefined =>
+  'line' in purpose ? purpose.line : undefined;
