@@ -5,6 +5,7 @@ import { areEffectsApproved, type Effect } from '../model/approval/effect.ts';
 import { findEffects, type LineEffects, normalizeWrites } from '../model/approval/effects-document.ts';
 import type { PlanDocument } from '../model/approval/plan-document.ts';
 import type { RequestedChanges } from '../model/dashboard/requested-changes.ts';
+import { dashboardRequestOf } from '../model/run/purpose.ts';
 import type { Run } from '../model/run/run.ts';
 import type { RunLine } from '../model/run/run-line.ts';
 import type { Ports } from '../runtime/ports.ts';
@@ -54,7 +55,7 @@ function skippedProblem(left: readonly string[], all: number): Problem {
 
 /** Returns TICK_STALE if lines were blocked only because the live state changed. Undefined for other failures. */
 export function staleRequestProblem({ request }: Pick<Run, 'request'>, lines: readonly RunLine[]): Problem | undefined {
-  const { dashboardRequest } = request.options;
+  const dashboardRequest = dashboardRequestOf({ request });
   if (dashboardRequest === undefined) return undefined;
   const stopped = lines.flatMap(({ spec, result }) =>
     result?.status === 'blocked' || result?.status === 'error' ? [{ id: spec.id, result }] : [],

@@ -3,6 +3,7 @@
 import { covers } from '../../infra/simulator/wire/glob.ts';
 import { LockkeeperError } from '../../shared/errors/error.ts';
 import { retryRun } from '../../shared/lifecycle/control/retry.ts';
+import { dashboardRequestOf } from '../../shared/model/run/purpose.ts';
 import type { ClockedCloud } from '../support/harness/cloud.ts';
 import type { TableCall } from '../support/ports/memory-table.ts';
 import { wrongAdvice } from './advice/check.ts';
@@ -174,7 +175,7 @@ async function checkSecondApply(fixture: ScenarioFixture, last: Observed | undef
   const run = last?.run;
   if (run?.kind !== 'apply' || run.outcome !== 'complete' || fixture.scenario.host === 'machine') return [];
   // A dashboard request applies part of a plan and cannot be retried.
-  if (fixture.house.runs().at(-1)?.id !== run.id || run.request.options.dashboardRequest) return [];
+  if (fixture.house.runs().at(-1)?.id !== run.id || dashboardRequestOf(run)) return [];
   const was = takeBaseline(fixture);
   await retryRun(fixture.house.world(), run);
   await fixture.house.quiet();

@@ -1,4 +1,5 @@
 import type { Issue } from '../../../infra/simulator/github/state.ts';
+import { dashboardRequestOf } from '../../../shared/model/run/purpose.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
 import { check } from '../context/chapter.ts';
 import { type DemoContext, untilIdle } from '../context/context.ts';
@@ -37,8 +38,8 @@ export async function selectCheckbox(
   line?: string,
 ): Promise<Run> {
   await editCheckbox(context, number, line === undefined ? `<!-- lockkeeper:${box} ` : ` line="${line}"`, author);
-  const isRequested = ({ request: { options } }: Run): boolean =>
-    options.dashboardRequest?.box === box && options.dashboardRequest.line === line;
+  const isRequested = (run: Run): boolean =>
+    dashboardRequestOf(run)?.box === box && dashboardRequestOf(run)?.line === line;
   return newRun(context, 'run', isRequested);
 }
 

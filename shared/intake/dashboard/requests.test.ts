@@ -329,7 +329,7 @@ test('selecting a checkbox again after its run ends starts a new run', async () 
   expect((await readRequest(harness, second)).started).not.toBe((await readRequest(harness, first)).started);
   expect(await runOf(harness, second)).toMatchObject({
     outcome: 'complete',
-    request: { options: { dashboardRequest: { by: 'robin' } } },
+    request: { purpose: { name: 'dashboard-repair', request: { by: 'robin' } } },
   });
   expect(harness.provider.names()).toEqual(['x=1', 'y=2']);
 });

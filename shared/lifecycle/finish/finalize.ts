@@ -8,9 +8,10 @@ import { ledgerForReceipt } from '../../model/ledger/previous-value.ts';
 import { isRollingBack } from '../../model/phase/phase.ts';
 import { findUnapplied } from '../../model/run/approved-work.ts';
 import { continuesOnFailure, hasFailed } from '../../model/run/on-failure.ts';
+import { traitsOf } from '../../model/run/purpose-traits.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import { reportedDecisions } from '../../model/run/reported-decisions.ts';
-import { isCancelled, isDashboardRun, type Run } from '../../model/run/run.ts';
+import { isCancelled, type Run } from '../../model/run/run.ts';
 import { appliesPlan, isRemoval } from '../../model/run/run-kind.ts';
 import type { RunLine } from '../../model/run/run-line.ts';
 import { runAddress, runScope } from '../../model/run/run-scope.ts';
@@ -84,9 +85,8 @@ export async function finalizeRun(ports: Ports, run: Run): Promise<void> {
     await stopRecordedJobs(ports, scope, lease.fence, running);
     return finalizeRun(ports, run);
   }
-  // Only an apply of the whole plan that was not stopped can orphan resources.
-  const skipsOrphans =
-    isRemoval(run.kind) || run.progress.ending !== undefined || isCancelled(run) || isDashboardRun(run);
+  const isStopped = run.progress.ending !== undefined || isCancelled(run);
+  const skipsOrphans = isRemoval(run.kind) || isStopped || !traitsOf(run).settlesLedger;
   // Restored values may point at what the failed plan no longer names, so nothing becomes an orphan.
   const restored = run.settings.rollback === 'restore' && lines.some((line) => isRollingBack(line));
   const kept = isRemoval(run.kind) ? await bridgeNeeds(ports, run, lease, ledger) : ledger;
@@ -255,7 +255,7 @@ async function recordReceiptAndEnd(
   const scope = runScope(run);
   const report = ports.redactor.maskJson(unmasked);
   const history =
-    isRemoval(run.kind) || run.request.options.dashboardRequest?.box === 'repair' || isOvertaken(run, head)
+    isRemoval(run.kind) || !traitsOf(run).recordsHistory || isOvertaken(run, head)
       ? head.history
       : withCommit(head.history, run.commit, report.finishedAt, report.selection && true);
   const path = scopePath(runAddress(run));

@@ -1,6 +1,7 @@
 import { LockkeeperError } from '../../errors/error.ts';
 import type { Effect } from '../../model/approval/effect.ts';
 import { findEffects, type LineEffects } from '../../model/approval/effects-document.ts';
+import { dashboardRequestOf } from '../../model/run/purpose.ts';
 import type { Run } from '../../model/run/run.ts';
 import { withDependencies } from '../../plan/with-dependencies.ts';
 import type { Ports } from '../../runtime/ports.ts';
@@ -17,7 +18,7 @@ export async function loadRequestedPlan(ports: Ports, run: Run): Promise<Request
   const loaded = await loadPlanOrEndRun(ports, run);
   if (!loaded) return undefined;
   try {
-    const effects = await findEffects(ports.objects, run.request.options.dashboardRequest?.digest ?? '');
+    const effects = await findEffects(ports.objects, dashboardRequestOf(run)?.digest ?? '');
     return {
       loaded: {
         ...loaded,

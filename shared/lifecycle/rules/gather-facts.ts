@@ -8,6 +8,7 @@ import type { Binding, Declaration, LineFacts, PlanFacts } from '../../model/app
 import type { Policy } from '../../model/config/policy.ts';
 import type { OptIn } from '../../model/config/rule.ts';
 import { type Entry, entryOf, type LedgerLine } from '../../model/ledger/entry.ts';
+import { dashboardRequestOf } from '../../model/run/purpose.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { LineSpec, RunLine } from '../../model/run/run-line.ts';
 import { runScope } from '../../model/run/run-scope.ts';
@@ -106,7 +107,7 @@ async function bindingOf(
   const isCompared = now && (now.secret.length + now.from.length > 0 || now.code !== undefined);
   const then = isCompared && receipt ? await earlier.declarationIn(receipt, spec) : undefined;
   const own = (held?.entries ?? []).filter(writerOf).map((one) => accountOf(addressOfEntry(one)));
-  const isRepair = run.request.options.dashboardRequest?.box === 'repair';
+  const isRepair = dashboardRequestOf(run)?.box === 'repair';
   return {
     managed: receipt !== undefined,
     // A stack or command has no provider account: its address says where it runs.

@@ -32,7 +32,7 @@ const requestCodec = codec<RequestedChanges>({ requestKey: 'tick' });
 
 /** Does not validate. An intent of a newer version is read as a plan: only listings see such a run, and none acts on it. */
 export function decodePurpose(intent: unknown, flags: PurposeFlags): Purpose {
-  if (intent === 'follow') return decodeFollow(flags);
+  if (intent === 'follow' || flags.ticked) return decodeFollow(flags);
   if (intent === 'apply') return decodeApply(flags);
   if (intent === 'destroy') return { name: flags.retires ? 'retire' : flags.cleanUp ? 'repeat-destroy' : 'destroy' };
   if (intent === 'prune') return decodePrune(flags);

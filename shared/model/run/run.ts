@@ -1,6 +1,8 @@
 import type { Repository } from '../../ports/code-host.ts';
 import { type IdlePhase, phaseTraits, type WorkingPhase } from '../phase/phase.ts';
 import type { AsOf } from '../scan/scan-options.ts';
+import type { WithPurpose } from './purpose.ts';
+import { dashboardRequestOf } from './purpose.ts';
 import type { RunStatus } from './report.ts';
 import type { RequestedApproval, RunApproval } from './run-approval.ts';
 import { initialKind, isScan, type RunKind } from './run-kind.ts';
@@ -120,8 +122,7 @@ export const hasCrashed = ({ progress }: Run): boolean => progress.stopping?.cau
 export const followsBranch = ({ request }: Run): boolean => request.intent === 'follow';
 
 /** Whether the run is an apply limited to the changes of one dashboard checkbox. */
-export const isDashboardRun = ({ request }: Pick<Run, 'request'>): boolean =>
-  request.options.dashboardRequest !== undefined;
+export const isDashboardRun = (run: WithPurpose): boolean => dashboardRequestOf(run) !== undefined;
 
 /** Whether the run is gated only to wait for a release window: it changes no protected environment. */
 export const needsNoApprover = ({ settings, request }: Pick<Run, 'settings' | 'request'>): boolean =>

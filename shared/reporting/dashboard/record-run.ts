@@ -2,6 +2,7 @@ import type { Code } from '../../errors/codes.ts';
 import { stackOpOf } from '../../model/op/line-kind.ts';
 import { isHeldBack } from '../../model/promotion/promotion.ts';
 import { hasFailedButWaits } from '../../model/run/on-failure.ts';
+import { dashboardRequestOf } from '../../model/run/purpose.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import { isDashboardRun, type Run } from '../../model/run/run.ts';
 import { appliesPlan, isReadOnly, isRemoval } from '../../model/run/run-kind.ts';
@@ -54,7 +55,7 @@ export async function recordOpenRun(ports: DashboardPorts, run: Run, rests?: Ope
 /** The rows of the run's plan and stacks, or only the requested row if the run was started from the dashboard. */
 async function rowsOf({ table }: Pick<DashboardPorts, 'table'>, run: Run): Promise<readonly RowAddress[]> {
   const at = rowAddressOf(run);
-  const { dashboardRequest: asked } = run.request.options;
+  const asked = dashboardRequestOf(run);
   if (asked) return [asked.line === undefined ? at : { ...at, line: asked.line }];
   return [at, ...(await readStackRows(table, at)).map(({ line }) => ({ ...at, line }))];
 }
@@ -64,10 +65,11 @@ export const isNewerOpen = (known: OpenRun | undefined, open: OpenRun): boolean 
   known !== undefined && known.run !== open.run && known.startedAt > open.startedAt;
 
 export function toOpenRun({ id, kind = 'apply', commit, request }: Run, rests?: OpenRun['rests']): OpenRun {
-  const by = request.options.dashboardRequest?.by ?? request.triggeredBy;
+  const asked = dashboardRequestOf({ request });
+  const by = asked?.by ?? request.triggeredBy;
   const named = {
     ...(by === undefined ? {} : { by }),
-    ...(request.options.dashboardRequest ? { box: request.options.dashboardRequest.box } : {}),
+    ...(asked ? { box: asked.box } : {}),
   };
   return { run: id, kind, commit, startedAt: request.startedAt, ...named, ...(rests === undefined ? {} : { rests }) };
 }
@@ -160,7 +162,7 @@ function applied(
   report: RunReport,
   source: NonNullable<Row['lastRead']>,
 ): RowPatch {
-  const { dashboardRequest } = request.options;
+  const dashboardRequest = dashboardRequestOf({ request });
   const { finishedAt, drift } = report;
   const by = dashboardRequest?.by ?? request.triggeredBy;
   const done = { run: id, at: finishedAt, ...(by === undefined ? {} : { by }) };

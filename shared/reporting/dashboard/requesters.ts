@@ -1,5 +1,6 @@
 import { codec } from '../../json/codec.ts';
 import { throughDashboard } from '../../model/approval/decision.ts';
+import { dashboardRequestOf } from '../../model/run/purpose.ts';
 import type { Run } from '../../model/run/run.ts';
 import { absent } from '../../ports/condition.ts';
 import type { Table } from '../../ports/table.ts';
@@ -37,7 +38,7 @@ export async function readRequesters(
   table: Table,
   { id, request }: Pick<Run, 'id' | 'request'>,
 ): Promise<DashboardRequester[]> {
-  const { dashboardRequest } = request.options;
+  const dashboardRequest = dashboardRequestOf({ request });
   const items = await table.query(runPartition(id), requesterPrefix);
   const noted = items.map(requesterCodec.decode).map(({ login, at, requestKey }) => ({ login, at, requestKey }));
   const starter = dashboardRequest

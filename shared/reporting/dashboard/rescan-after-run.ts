@@ -1,7 +1,9 @@
 import { LockkeeperError } from '../../errors/error.ts';
+import { dashboardRequestOf } from '../../model/run/purpose.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import { reportOfJson } from '../../model/run/report-codec.ts';
 import type { Run } from '../../model/run/run.ts';
+import { isDashboardRun } from '../../model/run/run.ts';
 import { isRemoval } from '../../model/run/run-kind.ts';
 import type { BasePorts, Ports } from '../../runtime/ports.ts';
 import { failedOnDrift, invalidatesRow, leftStateUnknown, wroteNothing } from '../../store/dashboard/run-outcome.ts';
@@ -25,7 +27,7 @@ export async function rescanAfterRun(
 
 /** The scan costs no more than the blocked run would have. Dashboard requests start their own rescan. */
 const isBlockedByDrift = ({ request }: Run, report: RunReport): boolean =>
-  failedOnDrift(report) && request.options.dashboardRequest === undefined;
+  failedOnDrift(report) && !isDashboardRun({ request });
 
 /** Repeats {@link rescanAfterRun} from the stored report, in case a crash interrupted it. */
 export async function rescanFromStoredReport(
@@ -43,7 +45,7 @@ export async function rescanRow(
   ports: BasePorts & Pick<Ports, 'codeHost'>,
   { id, repository, plan, environment, commit, request }: Run,
 ): Promise<void> {
-  const person = request.options.dashboardRequest?.by;
+  const person = dashboardRequestOf({ request })?.by;
   const scan = { by: 'person', slot: id, ...(person === undefined ? {} : { person }) } as const;
   const source = { name: plan.name, path: plan.path };
   await startScan(ports, {

@@ -1,3 +1,4 @@
+import { dashboardRequestOf } from '../../model/run/purpose.ts';
 import { excludedStackNote, isSkippedStack, type LineReport, type RunReport } from '../../model/run/report.ts';
 import { isDashboardRun, type Run } from '../../model/run/run.ts';
 import { appliesPlan } from '../../model/run/run-kind.ts';
@@ -53,7 +54,7 @@ export function stackResultPatch(
 
 /** A repair restores earlier values, so it does not change the deployed commit. */
 function done({ id, commit, request }: Run, { finishedAt }: RunReport, source: Source): RowPatch {
-  const { dashboardRequest } = request.options;
+  const dashboardRequest = dashboardRequestOf({ request });
   const by = dashboardRequest?.by ?? request.triggeredBy;
   const done = { run: id, at: finishedAt, ...(by === undefined ? {} : { by }) };
   return {

@@ -6,6 +6,7 @@ import type { DriftItem } from '../../model/ledger/drift.ts';
 import { isRollingBack } from '../../model/phase/phase.ts';
 import { cancelledHint } from '../../model/run/cancelled-hint.ts';
 import { continuesOnFailure, hasFailed, isHeldByDependency } from '../../model/run/on-failure.ts';
+import { dashboardRequestOf } from '../../model/run/purpose.ts';
 import type { LineReport, ManualTodo, RunReport, RunStatus } from '../../model/run/report.ts';
 import { reportedHotfixes } from '../../model/run/reported-hotfixes.ts';
 import { hasCrashed, kindOf, type Run } from '../../model/run/run.ts';
@@ -137,7 +138,7 @@ export interface ReportInput {
 }
 
 function dashboardRequestFields({ request }: Run): Pick<RunReport, 'dashboardRequest'> {
-  const { dashboardRequest } = request.options;
+  const dashboardRequest = dashboardRequestOf({ request });
   if (dashboardRequest === undefined) return {};
   const { box, digest, by, at } = dashboardRequest;
   return { dashboardRequest: { box, digest, by, at } };

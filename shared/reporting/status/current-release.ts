@@ -1,6 +1,7 @@
 import type { AppliedCommit, EnvironmentStatus, PartialRelease } from '../../model/run/environment-status.ts';
+import { traitsOf } from '../../model/run/purpose-traits.ts';
 import type { Run } from '../../model/run/run.ts';
-import { appliesPlan } from '../../model/run/run-kind.ts';
+import { appliesPlan, isRemoval } from '../../model/run/run-kind.ts';
 import type { Objects } from '../../ports/objects.ts';
 import { formatUtc } from '../../render/text/labels.ts';
 import { appliedSummary, failureSummary } from '../../render/text/progress-summary.ts';
@@ -18,10 +19,8 @@ const maxPartialListed = 3;
 export const unknownRelease = (why: string): Contents['current'] => ({ state: 'unknown', text: `Unknown: ${why}.` });
 
 /** Whether the run applies the whole plan of its commit. */
-export const isWholeRelease = ({ request: { intent, options }, kind }: Run): boolean =>
-  (kind ? appliesPlan(kind) : intent === 'apply' || intent === 'follow') &&
-  !options.selection &&
-  !options.dashboardRequest;
+export const isWholeRelease = (run: Run): boolean =>
+  traitsOf(run).releasesCommit && !traitsOf(run).isPartial && !isRemoval(run.kind);
 
 /**
  * Finds the scope's last complete release, and what has changed in part since. The head's history does not tell,

@@ -1,4 +1,5 @@
 import { hasEnded, isAwaitingApproval } from '../../model/phase/phase.ts';
+import { dashboardRequestOf, selectionOf } from '../../model/run/purpose.ts';
 import { followsBranch, type Run } from '../../model/run/run.ts';
 import { isRemoval } from '../../model/run/run-kind.ts';
 import { runScope } from '../../model/run/run-scope.ts';
@@ -19,10 +20,10 @@ export const isNewer = (one: Run, other: Run): boolean =>
  * other's plan stale.
  */
 export function canSupersede(newer: Run, older: Run): boolean {
-  const { dashboardRequest, selection } = newer.request.options;
+  const [dashboardRequest, selection] = [dashboardRequestOf(newer), selectionOf(newer)];
   // mutation-point: selection.supersede
   if (selection) return isSameSelection(selection, older.request.options.selection);
-  if (dashboardRequest) return older.request.options.dashboardRequest?.box === dashboardRequest.box;
+  if (dashboardRequest) return dashboardRequestOf(older)?.box === dashboardRequest.box;
   // mutation-point: request.superseded-by
   return !isRemoval(newer.kind) || followsBranch(newer) || newer.kind === older.kind;
 }

@@ -51,7 +51,7 @@ function hasReadLiveState(
   { adapter, op }: LineReport,
 ): boolean {
   const stack = stackOpOf(registry.find(adapter, op));
-  return stack === undefined || stack.readsLive || request.options.dashboardRequest !== undefined;
+  return stack === undefined || stack.readsLive || isDashboardRun({ request });
 }
 
 /** A dashboard request changes only these addresses, so other drift on the same lines remains. Undefined for runs that cover whole lines. */

@@ -2,6 +2,7 @@ import { authorizeRequester } from '../../approvals/authorize-requester.ts';
 import type { Problem } from '../../errors/error.ts';
 import { closeEarly } from '../../lifecycle/finish/close-early.ts';
 import type { Policy } from '../../model/config/policy.ts';
+import { dashboardRequestOf } from '../../model/run/purpose.ts';
 import type { Run } from '../../model/run/run.ts';
 import { readRequesters } from '../../reporting/dashboard/requesters.ts';
 import type { Ports } from '../../runtime/ports.ts';
@@ -23,7 +24,7 @@ async function refusal(
   run: Run,
   policy: Policy,
 ): Promise<Problem | undefined> {
-  const { dashboardRequest } = run.request.options;
+  const dashboardRequest = dashboardRequestOf(run);
   if (dashboardRequest && dashboardRequest.expiresAt <= ports.clock.now())
     return {
       code: 'EXPIRED',

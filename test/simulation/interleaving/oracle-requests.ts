@@ -1,6 +1,8 @@
 /** Every dashboard request must end applied, refused with a message, withdrawn, or still selected. */
 
 import { formatCheckboxMarker, parseCheckboxes } from '../../../shared/model/dashboard/marker.ts';
+import { dashboardRequestOf } from '../../../shared/model/run/purpose.ts';
+import { isDashboardRun } from '../../../shared/model/run/run.ts';
 import { bodyNow, requestsNow } from '../../../shared/reporting/dashboard/dashboard.fixture.ts';
 import { type DashboardRequest, isActiveRequest } from '../../../shared/store/dashboard/dashboard-request.ts';
 import { runsOf } from './dashboard-fixture.ts';
@@ -67,7 +69,7 @@ export function checkRequestOutcomes(
     if (end !== undefined) tally[end] = (tally[end] ?? 0) + 1;
     return end === undefined
       ? [
-          `[lost-request] a selection is lost: ${selection.login}'s of ${selection.text} at ${selection.at} (save ${selection.save}; before: ${JSON.stringify(selection.before)}); known: ${JSON.stringify(known.filter((one) => formatCheckboxMarker(one) === selection.text).map(({ by, at, state, say }) => ({ by: by?.login, at, state, say: say?.slice(0, 60) })))}; its run: ${JSON.stringify(runs.filter(({ id }) => known.some((one) => formatCheckboxMarker(one) === selection.text && one.started === id)).map(({ id, phase, outcome, progress, request }) => ({ id: id.slice(0, 8), phase, outcome, problem: progress.problem, ticked: request.options.dashboardRequest !== undefined })))}`,
+          `[lost-request] a selection is lost: ${selection.login}'s of ${selection.text} at ${selection.at} (save ${selection.save}; before: ${JSON.stringify(selection.before)}); known: ${JSON.stringify(known.filter((one) => formatCheckboxMarker(one) === selection.text).map(({ by, at, state, say }) => ({ by: by?.login, at, state, say: say?.slice(0, 60) })))}; its run: ${JSON.stringify(runs.filter(({ id }) => known.some((one) => formatCheckboxMarker(one) === selection.text && one.started === id)).map(({ id, phase, outcome, progress, request }) => ({ id: id.slice(0, 8), phase, outcome, problem: progress.problem, ticked: isDashboardRun({ request }) })))}`,
         ]
       : [];
   });
@@ -90,8 +92,8 @@ const writtenByUs = (stage: InterleavingState): ReadonlySet<string> =>
 
 function startedTwice({ house: { harness } }: InterleavingState): string[] {
   const by = Map.groupBy(
-    runsOf(harness).filter(({ request }) => request.options.dashboardRequest !== undefined),
-    ({ request }) => request.options.dashboardRequest?.requestKey,
+    runsOf(harness).filter(({ request }) => isDashboardRun({ request })),
+    ({ request }) => dashboardRequestOf({ request })?.requestKey,
   );
   return [...by].flatMap(([selection, runs]) =>
     runs.length > 1 ? [`[duplicate-run] started twice: ${selection} has ${runs.length} runs`] : [],

@@ -4,6 +4,7 @@ import { createHash } from 'node:crypto';
 import type { Effect } from '../../../shared/model/approval/effect.ts';
 import { findEffects } from '../../../shared/model/approval/effects-document.ts';
 import type { PlanDocument } from '../../../shared/model/approval/plan-document.ts';
+import { dashboardRequestOf } from '../../../shared/model/run/purpose.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
 import type { AsOf } from '../../../shared/model/scan/scan-options.ts';
 import { fingerprint } from '../../../shared/secrets/fingerprint.ts';
@@ -31,7 +32,7 @@ async function whyWrong(harness: Bench, run: Run | undefined, one: Sent): Promis
   if (run.kind === 'drift' || run.kind === 'plan') return 'a run that only looks wrote (I4)';
   if (one.method === 'PATCH' && one.from === one.value) return 'applied twice (I10)';
   if (run.phase === 'rolling-back' || run.outcome === 'failed') return undefined;
-  const { dashboardRequest } = run.request.options;
+  const dashboardRequest = dashboardRequestOf(run);
   if (dashboardRequest && !isAmong(one, await effectsOf(harness, dashboardRequest.digest, one.line)))
     return '[unapproved-effect] not among what was ticked (I7)';
   if (!run.settings.gated || !run.approval.consumed?.decisions.length)

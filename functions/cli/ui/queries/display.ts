@@ -1,8 +1,10 @@
 /** Conversions that several pages share. */
+
 import { codes } from '../../../../shared/errors/codes.ts';
 import type { Problem } from '../../../../shared/errors/error.ts';
 import type { ShownField } from '../../../../shared/model/op/resource.ts';
 import { isIdle, phaseLabels } from '../../../../shared/model/phase/phase.ts';
+import { dashboardRequestOf } from '../../../../shared/model/run/purpose.ts';
 import type { RunStatus } from '../../../../shared/model/run/report.ts';
 import type { Run } from '../../../../shared/model/run/run.ts';
 import { runAddress } from '../../../../shared/model/run/run-scope.ts';
@@ -52,7 +54,7 @@ export const runSummary = (run: Run): RunSummary => ({
   kind: runKindOf(run),
   commit: run.commit,
   startedAt: run.request.startedAt,
-  by: run.request.options.dashboardRequest?.by ?? run.request.triggeredBy ?? run.request.options.localUser,
+  by: dashboardRequestOf(run)?.by ?? run.request.triggeredBy ?? run.request.options.localUser,
   badge: runBadge(run),
   digest: run.approval.request?.digest,
 });
