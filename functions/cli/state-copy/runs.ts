@@ -2,6 +2,7 @@
 
 import { codedError } from '../../../shared/errors/error.ts';
 import { hasEnded, phaseLabels } from '../../../shared/model/phase/phase.ts';
+import { traitsOf } from '../../../shared/model/run/purpose-traits.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
 import { decodeRun, encodeRun } from '../../../shared/model/run/run-codec.ts';
 import { absent } from '../../../shared/ports/condition.ts';
@@ -36,7 +37,7 @@ export async function refuseOpenRuns({ name, parts, repository, flags }: Place):
     const named = open.slice(0, maxNamed);
     const described = named.map(
       ({ id, request, environment, scope, phase }) =>
-        `${id.slice(0, 12)} (${request.intent} of ${environment}, ${scope}: ${phaseLabels[phase]})`,
+        `${id.slice(0, 12)} (${traitsOf({ request }).word} of ${environment}, ${scope}: ${phaseLabels[phase]})`,
     );
     const commands = named.map(({ id }) => `\`${['lockkeeper cancel', id, ...flags].join(' ')}\``);
     const role = part.side === 'single' ? '' : `, with the ${part.side} role’s URL and key`;

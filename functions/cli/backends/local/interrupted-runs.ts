@@ -1,3 +1,4 @@
+import { traitsOf } from '../../../../shared/model/run/purpose-traits.ts';
 import { formatUtc } from '../../../../shared/render/text/labels.ts';
 import { isLive, readIntactLease } from '../../../../shared/store/lease/lease.ts';
 import { queueStep } from '../../../../shared/store/runs/phase.ts';
@@ -27,7 +28,7 @@ export async function resumeInterruptedRuns(
   if (!sessions.current().holds) return;
   for (const run of await listActiveRuns(sessions.current().store)) {
     note(
-      `Resuming interrupted run ${run.id.slice(0, 12)} (${run.request.intent} of ${run.environment}, ${run.scope}) first. If it was killed, its jobs restart within 35 s.`,
+      `Resuming interrupted run ${run.id.slice(0, 12)} (${traitsOf(run).word} of ${run.environment}, ${run.scope}) first. If it was killed, its jobs restart within 35 s.`,
     );
     const { outcome } = await pollRun(sessions, run.id, polling);
     if (outcome === 'failed')

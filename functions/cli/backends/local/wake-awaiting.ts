@@ -1,3 +1,4 @@
+import { traitsOf } from '../../../../shared/model/run/purpose-traits.ts';
 import type { Run, RunWithRequest } from '../../../../shared/model/run/run.ts';
 import { isDamagedRun, parseRun } from '../../../../shared/model/run/run-codec.ts';
 import { queueStep } from '../../../../shared/store/runs/phase.ts';
@@ -50,7 +51,7 @@ async function isReleasedByPolicy(store: Store, woken: RunWithRequest, polling: 
 }
 
 const resumeNote = ({ id, request, environment, scope }: Run): string =>
-  `Resuming run ${id.slice(0, 12)} (${request.intent} of ${environment}, ${scope}) first: it has a decision and is no longer blocked.`;
+  `Resuming run ${id.slice(0, 12)} (${traitsOf({ request }).word} of ${environment}, ${scope}) first: it has a decision and is no longer blocked.`;
 
 async function expiryNote(store: Store, run: RunWithRequest, digest: string): Promise<string> {
   const [plan, runId] = [digest.slice(0, 12), run.id.slice(0, 12)];

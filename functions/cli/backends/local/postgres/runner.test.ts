@@ -118,22 +118,35 @@ test('[MUT-407] a takeover cancels only a run of its own scope and environment w
   expect(after.filter((run) => run?.progress.stopping).map((run) => run?.id)).toEqual([runs[0]?.id]);
 });
 
-test('a destroy finishes the forget of a stopped runner', async () => {
+const handovers = {
+  forget: { forget: true },
+  move: { moveTo: { plan: { name: 'data', path: 'data.plan.yaml' } } },
+};
+
+test.each([
+  ['destroy', 'Finishing', 'forget'],
+  ['destroy', 'Finishing', 'move'],
+  ['prune', 'Finishing', 'forget'],
+  ['clean-up', 'Finishing', 'move'],
+  ['follow', 'Finishing', 'move'],
+  ['apply', 'Cancelling', 'move'],
+] as const)('%s begins by %s the %s of a stopped runner', async (intent, action, word) => {
   const { clock, table, newRunner, newRun } = sharedState();
   const [dead, next] = [newRunner(), newRunner()];
-  const { id } = await newRun(dead, { intent: 'prune', options: { busy: 'wait', forget: true } });
+  const { id } = await newRun(dead, {
+    intent: 'prune',
+    options: { busy: 'wait', confirmed: true, ...handovers[word] },
+  });
   clock.advance(runClaimMs + 1);
   const stop = new AbortController();
   const runner = { serve: (run: Run) => next.serve(run).finally(() => stop.abort()) };
   const sessions = { current: () => ({ store: next.store, holds: true, since: 0, runner }) };
   const notes: string[] = [];
   const polling = { progress, signal: stop.signal };
-  const takeover = takeOverScope(sessions, { ...place, intent: 'destroy' }, polling, (text) => notes.push(text));
+  const takeover = takeOverScope(sessions, { ...place, intent }, polling, (text) => notes.push(text));
   await expect(takeover).rejects.toThrow('interrupted');
-  expect([notes, (await readRun(table, id))?.progress.stopping]).toEqual([
-    [expect.stringMatching(/\(forget of c1\) has stopped. Finishing/)],
-    undefined,
-  ]);
+  expect(notes).toEqual([expect.stringContaining(`(${word} of c1) has stopped. ${action} that run first.`)]);
+  expect((await readRun(table, id))?.progress.stopping?.cause).toBe(action === 'Cancelling' ? 'cancelled' : undefined);
 });
 
 test('[MUT-408] of two runners with different keys on a new state, one is refused', async () => {

@@ -1,8 +1,10 @@
 import { setTimeout } from 'node:timers/promises';
 import { codedError, hasCode, type LockkeeperError } from '../../../../../shared/errors/error.ts';
 import { cancelRun } from '../../../../../shared/lifecycle/control/cancel.ts';
+import { traitsOf } from '../../../../../shared/model/run/purpose-traits.ts';
 import type { Run } from '../../../../../shared/model/run/run.ts';
 import { isDamagedRun, parseRun } from '../../../../../shared/model/run/run-codec.ts';
+import { isVerification } from '../../../../../shared/model/run/selection.ts';
 import { readRun } from '../../../../../shared/store/runs/run-store.ts';
 import { throwIfInterrupted } from '../../../model/interrupted.ts';
 import type { Place, RecoverableSession } from '../../../model/session.ts';
@@ -18,6 +20,9 @@ export interface Takeover extends Place {
 const pollMs = 250;
 
 const onlyReads = (intent: string): boolean => intent === 'plan' || intent === 'drift';
+
+/** An undo is a `prune` here, and a `follow` destroys a closed pull request's scope. */
+const mayDelete: ReadonlySet<string> = new Set(['destroy', 'prune', 'clean-up', 'follow']);
 
 /**
  * Finishes or cancels the runs of a scope and environment whose runners have stopped (P15). A destroy also waits for
@@ -42,11 +47,10 @@ export async function takeOverScope(
     if (!run) continue;
     abandoned.push(run);
     const cancels = isUnwanted(run, next) && (await cancel(sessions, run));
-    if (run.request.options.verify !== undefined)
-      note(`Running the last check of a soak first, as run ${id.slice(0, 12)}.`);
+    if (isVerification(run)) note(`Running the last check of a soak first, as run ${id.slice(0, 12)}.`);
     else
       note(
-        `The runner of run ${id.slice(0, 12)} (${run.request.options.forget ? 'forget' : run.request.intent} of ${run.commit.slice(0, 7)}) has stopped. ${cancels ? 'Cancelling' : 'Finishing'} that run first.`,
+        `The runner of run ${id.slice(0, 12)} (${traitsOf(run).word} of ${run.commit.slice(0, 7)}) has stopped. ${cancels ? 'Cancelling' : 'Finishing'} that run first.`,
       );
   }
   const { leaseSeconds: _limit, ...unlimited } = polling;
@@ -86,11 +90,13 @@ async function untilAbandoned(
 
 /**
  * A run that has not begun to write would need the checkout and credentials of its own runner. An approved one is
- * always finished, and nothing more is created just before a destroy. A `forget` is finished before one, which would delete what it keeps.
+ * always finished, and nothing more is created just before a destroy. A `forget` or `move` is finished before any
+ * command that could delete what it keeps.
  */
-function isUnwanted({ phase, request, settings, approval }: Run, next: Takeover): boolean {
-  if (approval.consumed || phase === 'guarding' || request.options.verify !== undefined) return false;
-  if (request.options.forget && next.intent === 'destroy') return false;
+function isUnwanted(run: Run, next: Takeover): boolean {
+  const { phase, settings, approval } = run;
+  if (approval.consumed || phase === 'guarding' || isVerification(run)) return false;
+  if (traitsOf(run).keepsResources && mayDelete.has(next.intent)) return false;
   return phase === 'preparing' || phase === 'planning' || (next.intent === 'destroy' && !settings.gated);
 }
 
