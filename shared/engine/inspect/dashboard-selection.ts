@@ -1,6 +1,7 @@
 import { resolveAddresses } from '../../model/approval/effect.ts';
 import { isDashboardRun, type Run } from '../../model/run/run.ts';
 import type { LineResult, RunLine } from '../../model/run/run-line.ts';
+import { isVerification } from '../../model/run/selection.ts';
 import type { EvaluatedResource, InspectContext } from './context.ts';
 import { isRefusedForDrift } from './drift-acceptance.ts';
 import { addressOf, givenOutputs } from './effects.ts';
@@ -9,7 +10,7 @@ import { type Evidence, evaluateResource, type Verdict } from './evaluate-resour
 /** Whether a dashboard request selected nothing in this line, or a verification only depends on it. It is read only for its outputs. */
 export const isUnselectedLine = (run: Pick<Run, 'request'>, { spec }: Pick<RunLine, 'spec'>): boolean =>
   // mutation-point: promotion.verify-only
-  run.request.options.verify === undefined ? isDashboardRun(run) && spec.approved?.length === 0 : !spec.verifies;
+  isVerification(run) ? !spec.verifies : isDashboardRun(run) && spec.approved?.length === 0;
 
 /** The neutral result for an unselected line, used even if it cannot be read. */
 export const unselectedResult: LineResult = { status: 'unchanged', changes: [], outputs: {} };

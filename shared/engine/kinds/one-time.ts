@@ -1,6 +1,7 @@
 import type { Entry } from '../../model/ledger/entry.ts';
 import { asKind } from '../../model/op/line-kind.ts';
 import type { JobOutcome, LineResult } from '../../model/run/run-line.ts';
+import { isVerification } from '../../model/run/selection.ts';
 import { applyAction } from '../apply/action.ts';
 import { applyStep } from '../apply/apply-step.ts';
 import { markStale } from '../apply/mark-stale.ts';
@@ -46,8 +47,7 @@ export const actionKind: LineKind = oneTimeKind({
   plan: (job) => planAction(job, asKind('action', job.op).action),
   apply: (job) => applyAction(job, asKind('action', job.op).action),
   // A verification needs the outputs that an action recorded.
-  applyUnselected: async ({ run }) =>
-    run.request.options.verify === undefined ? { result: unselectedResult } : undefined,
+  applyUnselected: async ({ run }) => (isVerification(run) ? undefined : { result: unselectedResult }),
   isSatisfied: ({ run }, { entries }) =>
     entries.some(({ action, fingerprint }) => action?.run === run.id && fingerprint !== undefined),
   holds: ({ action }: Entry) => action !== undefined,

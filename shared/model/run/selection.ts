@@ -1,6 +1,8 @@
 /** A partial run plans or applies only the lines that `--only` names and those that they depend on. */
 
 import type { Selection } from '../../../events/selection.ts';
+import type { WithPurpose } from './purpose.ts';
+import { hasPurpose } from './purpose.ts';
 import type { RunRequest } from './run-request.ts';
 
 /** The lines that a partial run does not cover. */
@@ -24,8 +26,7 @@ export const isPartialRun = ({ request }: { readonly request: Pick<RunRequest, '
   request.options.selection !== undefined;
 
 /** A partial run that repeats an upstream environment's `verify` lines. It reports like a release (P14). */
-export const isVerification = ({ request }: { readonly request: Pick<RunRequest, 'options'> }): boolean =>
-  request.options.verify !== undefined;
+export const isVerification = (run: WithPurpose): boolean => hasPurpose(run, 'verification');
 
 /** Whether `--target` limits the line to some of its resources. */
 export function isTargeted({ request }: { readonly request: Pick<RunRequest, 'options'> }, line: string): boolean {

@@ -6,12 +6,13 @@ import type { DriftItem } from '../../model/ledger/drift.ts';
 import { isRollingBack } from '../../model/phase/phase.ts';
 import { cancelledHint } from '../../model/run/cancelled-hint.ts';
 import { continuesOnFailure, hasFailed, isHeldByDependency } from '../../model/run/on-failure.ts';
-import { dashboardRequestOf } from '../../model/run/purpose.ts';
+import { dashboardRequestOf, hasPurpose } from '../../model/run/purpose.ts';
 import type { LineReport, ManualTodo, RunReport, RunStatus } from '../../model/run/report.ts';
 import { reportedHotfixes } from '../../model/run/reported-hotfixes.ts';
 import { hasCrashed, kindOf, type Run } from '../../model/run/run.ts';
 import { appliesPlan, isRemoval } from '../../model/run/run-kind.ts';
 import type { LineResult, LineSpec, RunLine } from '../../model/run/run-line.ts';
+import { isVerification } from '../../model/run/selection.ts';
 import { supersededHint } from '../../model/run/superseded-hint.ts';
 import { previewsIn, withPreviews } from '../../plan/preview-address.ts';
 import { type LineDrift, mergeLineDrift } from './drift-of-lines.ts';
@@ -239,5 +240,5 @@ export function buildReport(run: Run, input: ReportInput): RunReport {
 }
 
 /** A verification only runs checks, which leave nothing to undo. */
-const listsNotUndone = ({ request: { options } }: Run, status: RunReport['status']): boolean =>
-  options.undo !== undefined || (status === 'failed' && options.verify === undefined);
+const listsNotUndone = (run: Run, status: RunReport['status']): boolean =>
+  hasPurpose(run, 'undo') || (status === 'failed' && !isVerification(run));

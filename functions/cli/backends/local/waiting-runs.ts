@@ -1,6 +1,7 @@
 import { orUndefined } from '../../../../shared/errors/or-undefined.ts';
 import type { Run } from '../../../../shared/model/run/run.ts';
 import { parseRun } from '../../../../shared/model/run/run-codec.ts';
+import { isVerification } from '../../../../shared/model/run/selection.ts';
 import { isReadingRun } from '../../model/read-only.ts';
 import type { Store, WaitingRun } from '../../model/session.ts';
 import { isReadyToResume } from '../../runs/decided-runs.ts';
@@ -39,5 +40,5 @@ async function reasonToWait(
     return (await isReadyToResume(store, run)) && !(await remainsAwaiting(store, run)) ? 'decided' : undefined;
   }
   if (isPausedOrDone(run) || (await isAttended(run))) return undefined;
-  return run.request.options.verify === undefined ? 'interrupted' : 'soak-check';
+  return isVerification(run) ? 'soak-check' : 'interrupted';
 }

@@ -1,4 +1,5 @@
 /** A commit soaks in staging and is promoted, while a newer one waits (P14). */
+import { isVerification } from '../../../../shared/model/run/selection.ts';
 import { withCommand } from '../../../support/harness/commands.ts';
 import { commitOf, planOf } from '../../../support/harness/harness.ts';
 import { commitToChain, linesOf, minute, smoke } from '../../../support/harness/promotion.ts';
@@ -37,7 +38,7 @@ function unsoaked({ harness }: Simulator): string[] {
   return runs.flatMap(({ environment, commit, request }) => {
     const before = runs.filter((run) => run.environment === 'staging' && run.commit === commit);
     const times = (isCheck: boolean): number[] =>
-      before.flatMap((run) => ('verify' in run.request.options === isCheck ? Date.parse(run.request.startedAt) : []));
+      before.flatMap((run) => (isVerification(run) === isCheck ? Date.parse(run.request.startedAt) : []));
     const isSoaked = times(true).some(
       (at) => at - Math.min(...times(false)) >= 20 * minute && at <= Date.parse(request.startedAt),
     );

@@ -1,6 +1,8 @@
 /** The item that says which runner executes a run (P15). It decides who works; leases and job claims keep the work safe. */
+
 import type { Run } from '../../../../../shared/model/run/run.ts';
 import { parseRun } from '../../../../../shared/model/run/run-codec.ts';
+import { isVerification } from '../../../../../shared/model/run/selection.ts';
 import { absent, any, below, equal } from '../../../../../shared/ports/condition.ts';
 import type { Key } from '../../../../../shared/ports/table.ts';
 import { runTtl } from '../../../../../shared/store/runs/run-log.ts';
@@ -43,6 +45,6 @@ export async function attendedUntil({ table }: Ports, { id }: Pick<Run, 'id'>): 
   const claim = await table.get(claimKey(id));
   if (claim) return Number(claim['until']);
   const run = await table.get(runKey(id));
-  if (!run || parseRun(run).request.options.verify !== undefined) return 0;
+  if (!run || isVerification(parseRun(run))) return 0;
   return (Date.parse(String(run['since'])) || 0) + runClaimMs;
 }
