@@ -55,7 +55,7 @@ export const listedRun = ({ id, kind, request, ...run }: Run): ListedRun => ({
   run: id,
   kind: kind ?? request.intent,
   ...definedFields({ undoes: request.options.undo }),
-  ...(request.options.selection && { selection: { only: request.options.selection.only } }),
+  ...('selection' in request.purpose && { selection: { only: request.purpose.selection.only } }),
   ...(request.options.forget && { forgets: true }),
   ...(request.options.moveTo && { movesTo: request.options.moveTo.plan.name }),
   ...(request.options.exec && { exec: true }),

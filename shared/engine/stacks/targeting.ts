@@ -5,7 +5,8 @@ import { definedFields } from '../../json/defined-fields.ts';
 import type { Targeting } from '../../model/iac/tool-work.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
 import type { StackEntry } from '../../model/ledger/stack-entry.ts';
-import type { Run } from '../../model/run/run.ts';
+import type { WithPurpose } from '../../model/run/purpose.ts';
+import { selectionOf } from '../../model/run/purpose.ts';
 import type { RunLine } from '../../model/run/run-line.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
 import { finalizedEntry, type StackJobFacts, withReleasedInputs } from './entry.ts';
@@ -15,8 +16,8 @@ import { causesBeforeWrite } from './problem.ts';
  * What the tool of a line is told in the run's next phase.
  * @param earlier the line as the previous phase or round left it.
  */
-export function targetingOf({ request }: Pick<Run, 'request'>, line: string, earlier?: RunLine): Targeting | undefined {
-  const { only, target, replace } = request.options.selection ?? {};
+export function targetingOf(run: WithPurpose, line: string, earlier?: RunLine): Targeting | undefined {
+  const { only, target, replace } = selectionOf(run) ?? {};
   if (only?.[0] !== line || (target ?? replace) === undefined) return undefined;
   // mutation-point: selection.replace-once
   if (earlier && mayHaveApplied(earlier)) return { ...definedFields({ target }), isApplied: true };

@@ -129,9 +129,9 @@ test('a partial run has a format that older versions refuse [MUT-281]', async ()
 });
 
 test('a later round of the run replaces nothing again [MUT-282]', () => {
-  const options = { busy: 'wait', selection: { ...targetA, replace: ['thing.a'] } } as const;
+  const purpose = { name: 'partial-apply', selection: { ...targetA, replace: ['thing.a'] } } as const;
   const after = (status: string) =>
-    targetingOf({ request: { options, purpose: { name: 'apply' }, intent: 'apply', startedAt: '' } }, 'net', {
+    targetingOf({ request: { purpose } }, 'net', {
       spec: {},
       phase: 'applying',
       result: { status },

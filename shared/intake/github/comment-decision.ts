@@ -2,6 +2,7 @@ import type { InboundEventOf } from '../../../events/inbound-event.ts';
 import { whyIgnored } from '../../approvals/evaluate-request.ts';
 import { storedReason } from '../../approvals/stored-reason.ts';
 import type { Problem } from '../../errors/error.ts';
+import { selectedBy } from '../../model/run/purpose.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import { formatUtc } from '../../render/text/labels.ts';
 import type { Ports } from '../../runtime/ports.ts';
@@ -100,7 +101,7 @@ async function checkPullRequest(
   repository: Repository,
 ): Promise<Problem | undefined> {
   // A partial run shows its plan where it was requested, which can be any merged pull request.
-  if (run.request.options.replyTo === comment.pullRequest) return undefined;
+  if (selectedBy(run).replyTo === comment.pullRequest) return undefined;
   const at =
     run.pullRequest ??
     run.approval.review?.pullRequest ??

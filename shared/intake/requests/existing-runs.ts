@@ -1,6 +1,7 @@
 import { hasEnded } from '../../model/phase/phase.ts';
 import { isWithheld } from '../../model/run/preview-state.ts';
-import { followsBranch, isDashboardRun, type Run } from '../../model/run/run.ts';
+import { traitsOf } from '../../model/run/purpose-traits.ts';
+import { followsBranch, type Run } from '../../model/run/run.ts';
 import { hasMergeCheck } from '../../model/run/run-request.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { isPartialRun } from '../../model/run/selection.ts';
@@ -19,8 +20,7 @@ export const effectiveRuns = (runs: readonly Run[], place: Place): Run[] =>
   runsAt(runs, place).filter(
     (run) =>
       ['follow', 'apply', 'destroy'].includes(run.request.intent) &&
-      !isDashboardRun(run) &&
-      !isPartialRun(run) &&
+      !traitsOf(run).isPartial &&
       // A preview check may yet find that it has nothing to do.
       !(run.request.options.previewCheck && run.kind === undefined) &&
       run.outcome !== 'superseded' &&

@@ -1,6 +1,6 @@
 import { hasEnded } from '../../model/phase/phase.ts';
-import { followsBranch, isDashboardRun, type Run } from '../../model/run/run.ts';
-import { isPartialRun } from '../../model/run/selection.ts';
+import { traitsOf } from '../../model/run/purpose-traits.ts';
+import { followsBranch, type Run } from '../../model/run/run.ts';
 import { mainScope, scopeName, scopeOwner } from '../../plan/scope.ts';
 import type { Repository, RepositoryState } from '../../ports/code-host.ts';
 import type { Ports } from '../../runtime/ports.ts';
@@ -129,8 +129,7 @@ async function wasUndone(
 ): Promise<boolean> {
   const all = await runs();
   const own = all.filter(
-    (run) =>
-      run.scope === scope && run.commit === commit && followsBranch(run) && !isDashboardRun(run) && !isPartialRun(run),
+    (run) => run.scope === scope && run.commit === commit && followsBranch(run) && !traitsOf(run).isPartial,
   );
   for (const run of own) if (!(await hasRun(ports.table, all, { ...run, ...run.request, branch }))) return true;
   if (own.every(hasEnded)) await updateHandledRef(ports, repository.id, scope, { compared: changedAt }, ['noticed']);

@@ -2,6 +2,7 @@ import { mayHaveApplied } from '../../engine/stacks/targeting.ts';
 import { codedError, type LockkeeperError, usageError } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import { hasEnded, isAwaitingApproval, phaseLabels } from '../../model/phase/phase.ts';
+import { selectedBy } from '../../model/run/purpose.ts';
 import { isDashboardRun, type Run } from '../../model/run/run.ts';
 import type { RunOptions } from '../../model/run/run-request.ts';
 import type { Ports } from '../../runtime/ports.ts';
@@ -57,7 +58,7 @@ export async function selectionToRepeat(
   { table }: Pick<Ports, 'table'>,
   { id, request }: Run,
 ): Promise<Pick<RunOptions, 'selection' | 'replyTo'>> {
-  const { selection, replyTo } = request.options;
+  const { selection, replyTo } = selectedBy({ request });
   if (!selection) return {};
   const { replace, ...rest } = selection;
   const line = replace && (await readRunLine(table, id, selection.only[0] ?? ''));

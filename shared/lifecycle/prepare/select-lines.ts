@@ -9,6 +9,7 @@ import { namedAddresses } from '../../iac/values/targeting.ts';
 import type { ActiveLine } from '../../model/config/plan.ts';
 import { reachable } from '../../model/config/reachable.ts';
 import { stackOpOf } from '../../model/op/line-kind.ts';
+import { selectionOf } from '../../model/run/purpose.ts';
 import type { Run, RunTarget } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import type { RunSettings } from '../../model/run/run-settings.ts';
@@ -88,7 +89,7 @@ function assertAddresses(ports: Registry, selection: Selection, line: ActiveLine
 
 /** The plan document holds the selection as it was typed. Call once the run's secrets are known. */
 export const secretInSelection = (ports: Pick<Ports, 'redactor'>, { request }: Run): Problem | undefined =>
-  secretInIdentity(ports, 'The address of --target or --replace', namedAddresses(request.options.selection));
+  secretInIdentity(ports, 'The address of --target or --replace', namedAddresses(selectionOf({ request })));
 
 const maxListedLines = 50;
 

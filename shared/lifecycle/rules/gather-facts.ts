@@ -8,7 +8,7 @@ import type { Binding, Declaration, LineFacts, PlanFacts } from '../../model/app
 import type { Policy } from '../../model/config/policy.ts';
 import type { OptIn } from '../../model/config/rule.ts';
 import { type Entry, entryOf, type LedgerLine } from '../../model/ledger/entry.ts';
-import { dashboardRequestOf } from '../../model/run/purpose.ts';
+import { dashboardRequestOf, selectionOf } from '../../model/run/purpose.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { LineSpec, RunLine } from '../../model/run/run-line.ts';
 import { runScope } from '../../model/run/run-scope.ts';
@@ -67,7 +67,7 @@ export async function gatherFacts(
   };
   const planned = new Map(document.lines.map((line) => [line.id, line]));
   // A line can also come from another plan, from the scope that this one takes over, or from outside the selection.
-  const isAlone = policies[0]?.plans.length === 1 && !run.settings.predecessor && !run.request.options.selection;
+  const isAlone = policies[0]?.plans.length === 1 && !run.settings.predecessor && !selectionOf(run);
   const gathered = await inBatches(lines, async (line): Promise<[string, LineFacts]> => {
     const { spec } = line;
     const [held, effects] = [ledger.get(spec.id), planned.get(spec.id)];

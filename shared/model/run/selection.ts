@@ -2,8 +2,7 @@
 
 import type { Selection } from '../../../events/selection.ts';
 import type { WithPurpose } from './purpose.ts';
-import { hasPurpose } from './purpose.ts';
-import type { RunRequest } from './run-request.ts';
+import { hasPurpose, selectionOf } from './purpose.ts';
 
 /** The lines that a partial run does not cover. */
 interface LeftOut {
@@ -22,15 +21,14 @@ export interface Coverage {
 /** `leftOut` is absent if the run ended before it read its plan. */
 export type ReportedSelection = Selection & { readonly leftOut?: LeftOut };
 
-export const isPartialRun = ({ request }: { readonly request: Pick<RunRequest, 'options'> }): boolean =>
-  request.options.selection !== undefined;
+export const isPartialRun = (run: WithPurpose): boolean => selectionOf(run) !== undefined;
 
 /** A partial run that repeats an upstream environment's `verify` lines. It reports like a release (P14). */
 export const isVerification = (run: WithPurpose): boolean => hasPurpose(run, 'verification');
 
 /** Whether `--target` limits the line to some of its resources. */
-export function isTargeted({ request }: { readonly request: Pick<RunRequest, 'options'> }, line: string): boolean {
-  const { only, target } = request.options.selection ?? {};
+export function isTargeted(run: WithPurpose, line: string): boolean {
+  const { only, target } = selectionOf(run) ?? {};
   return target !== undefined && only?.[0] === line;
 }
 

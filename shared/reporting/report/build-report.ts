@@ -6,7 +6,7 @@ import type { DriftItem } from '../../model/ledger/drift.ts';
 import { isRollingBack } from '../../model/phase/phase.ts';
 import { cancelledHint } from '../../model/run/cancelled-hint.ts';
 import { continuesOnFailure, hasFailed, isHeldByDependency } from '../../model/run/on-failure.ts';
-import { dashboardRequestOf, hasPurpose } from '../../model/run/purpose.ts';
+import { dashboardRequestOf, hasPurpose, selectionOf } from '../../model/run/purpose.ts';
 import type { LineReport, ManualTodo, RunReport, RunStatus } from '../../model/run/report.ts';
 import { reportedHotfixes } from '../../model/run/reported-hotfixes.ts';
 import { hasCrashed, kindOf, type Run } from '../../model/run/run.ts';
@@ -145,10 +145,12 @@ function dashboardRequestFields({ request }: Run): Pick<RunReport, 'dashboardReq
   return { dashboardRequest: { box, digest, by, at } };
 }
 
-const selectionFields = ({ request: { options }, settings }: Run): Pick<RunReport, 'selection'> =>
-  options.selection
-    ? { selection: { ...options.selection, ...definedFields({ leftOut: settings.coverage?.leftOut }) } }
+function selectionFields(run: Run): Pick<RunReport, 'selection'> {
+  const selection = selectionOf(run);
+  return selection
+    ? { selection: { ...selection, ...definedFields({ leftOut: run.settings.coverage?.leftOut }) } }
     : {};
+}
 
 const promotionFields = ({ settings: { promotion } }: Run): Pick<RunReport, 'promotion'> =>
   promotion?.from || promotion?.soak ? { promotion } : {};

@@ -22,7 +22,7 @@ export const isNewer = (one: Run, other: Run): boolean =>
 export function canSupersede(newer: Run, older: Run): boolean {
   const [dashboardRequest, selection] = [dashboardRequestOf(newer), selectionOf(newer)];
   // mutation-point: selection.supersede
-  if (selection) return isSameSelection(selection, older.request.options.selection);
+  if (selection) return isSameSelection(selection, selectionOf(older));
   if (dashboardRequest) return dashboardRequestOf(older)?.box === dashboardRequest.box;
   // mutation-point: request.superseded-by
   return !isRemoval(newer.kind) || followsBranch(newer) || newer.kind === older.kind;

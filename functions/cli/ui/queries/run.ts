@@ -1,6 +1,7 @@
 import { isPlanLine } from '../../../../shared/engine/redeploy/line-results.ts';
 import { everyProblem } from '../../../../shared/errors/details.ts';
 import { hasEnded, isRollingBack } from '../../../../shared/model/phase/phase.ts';
+import { selectionOf } from '../../../../shared/model/run/purpose.ts';
 import type { LineReport, RunReport } from '../../../../shared/model/run/report.ts';
 import type { Run } from '../../../../shared/model/run/run.ts';
 import { isRemoval, type RunKind } from '../../../../shared/model/run/run-kind.ts';
@@ -58,7 +59,7 @@ export async function runView(
       problem && !report?.lines.some((line) => isProblemOf(line, problem))
         ? everyProblem(problem).map(problemView)
         : [],
-    notes: report ? notesOf(report) : selectionTexts(run.request.options.selection),
+    notes: report ? notesOf(report) : selectionTexts(selectionOf(run)),
     events: [
       { at: run.request.startedAt, event: 'created', round: 1 } as const,
       ...events.filter(({ event }) => event !== 'created'),
