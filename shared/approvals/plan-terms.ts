@@ -4,6 +4,7 @@ import { type Effect, isWrite, withoutSavedPlan } from '../model/approval/effect
 import type { PlanDocument, PlannedLine } from '../model/approval/plan-document.ts';
 import { putByDigest } from '../model/approval/put-by-digest.ts';
 import type { LineTerms, Terms } from '../model/approval/terms.ts';
+import { traitsOf } from '../model/run/purpose-traits.ts';
 import type { Run } from '../model/run/run.ts';
 import type { LineSpec, RunLine } from '../model/run/run-line.ts';
 import type { Ports } from '../runtime/ports.ts';
@@ -46,7 +47,7 @@ export async function readTerms({ objects }: Pick<Ports, 'objects'>, run: Run): 
  * A merge preview has recorded the tree of its merge result. Where the files are unknown, they equal no other run's.
  */
 async function treeOf({ codeHost }: Pick<Ports, 'codeHost'>, run: Run): Promise<string> {
-  const isPreview = run.request.options.afterMerge;
+  const isPreview = traitsOf(run).hasReadOnlyAccess;
   return (isPreview ? run.settings.previewed?.tree : await codeHost.treeId?.(run.repository, run.commit)) ?? run.id;
 }
 

@@ -111,7 +111,7 @@ export const gateMutants: readonly GateMutant[] = [
   },
   {
     name: 'a merge preview gets a command’s sensitive outputs',
-    edits: [replace('command.merge-preview-outputs', '$_.afterMerge', 'false')],
+    edits: [replace('command.merge-preview-outputs', '$_.hasReadOnlyAccess', 'false')],
     breaks: 'I1',
     test: 'MUT-225',
   },

@@ -3,10 +3,9 @@
 import { demo } from '../../infra/simulator/seed.ts';
 import { textOf } from '../../infra/simulator/slack/block-kit.ts';
 import type { LoggedRequest } from '../../infra/simulator/wire/log.ts';
-import { selectedBy } from '../../shared/model/run/purpose.ts';
+import { hasPurpose, selectedBy } from '../../shared/model/run/purpose.ts';
 import type { LineReport, RunReport } from '../../shared/model/run/report.ts';
 import type { Run } from '../../shared/model/run/run.ts';
-import { hasMergeCheck } from '../../shared/model/run/run-request.ts';
 import { runScope } from '../../shared/model/run/run-scope.ts';
 import { readLedger } from '../../shared/store/ledger/ledger-line.ts';
 import { readLog } from '../../shared/store/runs/run-log.ts';
@@ -149,7 +148,7 @@ export function githubOutput({ house, pulls, on }: ScenarioFixture, run: Run | u
   const [repository] = house.sim.stateOf('github').repositories;
   // Comments and button clicks can get a reply without starting a run.
   const current =
-    run && !hasMergeCheck(run.request.options) ? (selectedBy(run).replyTo ?? run.pullRequest) : pulls.get(on)?.number;
+    run && !hasPurpose(run, 'merge-preview') ? (selectedBy(run).replyTo ?? run.pullRequest) : pulls.get(on)?.number;
   const pull = current || repository?.pulls.findLast(({ merged }) => merged)?.number;
   const sha = run?.commit ?? pulls.get(on)?.sha;
   const check = repository?.checks.findLast(

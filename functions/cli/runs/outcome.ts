@@ -1,5 +1,6 @@
 import type { Problem } from '../../../shared/errors/error.ts';
 import { definedFields } from '../../../shared/json/defined-fields.ts';
+import { plannedBranch } from '../../../shared/model/run/purpose.ts';
 import type { RunReport } from '../../../shared/model/run/report.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
 import { runScope } from '../../../shared/model/run/run-scope.ts';
@@ -51,7 +52,7 @@ export async function planFacts(store: Store, run: Run): Promise<PlanFacts | und
   const { protects = [] } = run.settings;
   if (request.intent !== 'plan' || plan.hash === undefined) return undefined;
   const lock = lockOf(await readIntactLease(store, runScope(run)), store.clock.now());
-  const source = definedFields({ fromBranch: request.options.fromBranch });
+  const source = definedFields({ fromBranch: plannedBranch(run) });
   return { planHash: plan.hash, requiresApproval: protects.length > 0, protects, ...source, lock };
 }
 

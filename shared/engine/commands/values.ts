@@ -4,6 +4,7 @@ import type { Problem } from '../../errors/error.ts';
 import { type CommandAttempt, commandContext } from '../../model/ledger/command-entry.ts';
 import { declaredOutputs } from '../../model/op/declared-outputs.ts';
 import type { ResolvedParams } from '../../model/op/value.ts';
+import { traitsOf } from '../../model/run/purpose-traits.ts';
 import type { JobOutcome, LineResult } from '../../model/run/run-line.ts';
 import { leaves } from '../../plan/resolve.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
@@ -64,7 +65,7 @@ export function resultWithOutputs(job: InspectContext, attempt: CommandAttempt, 
   const { ports, run, line, op } = job;
   const recorded = openValues(ports, attempt)?.outputs ?? {};
   // mutation-point: command.merge-preview-outputs
-  const given = Object.entries(recorded).filter(([, one]) => !(one.sensitive && run.request.options.afterMerge));
+  const given = Object.entries(recorded).filter(([, one]) => !(one.sensitive && traitsOf(run).hasReadOnlyAccess));
   const stored = storeOutputs(ports, line.spec, op, Object.fromEntries(given.map(([name, one]) => [name, one.value])));
   const lost = Object.keys(declaredOutputs(op, line.spec.params)).filter((name) => !Object.hasOwn(recorded, name));
   const problemOf = (name: string): Problem => ({

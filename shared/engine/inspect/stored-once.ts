@@ -2,11 +2,13 @@
  * A one-time output is stored encrypted in its resource's ledger entry, by the write that records the create. It stays for the life of the
  * resource, because a line that needs it may be added, renamed or repaired at any time.
  */
+
 import { type Entry, entryOf } from '../../model/ledger/entry.ts';
 import { type Identity, identityHash } from '../../model/ledger/identity.ts';
 import { declaredOutputs } from '../../model/op/declared-outputs.ts';
 import type { Outputs } from '../../model/op/resource.ts';
 import { hashOfValue } from '../../model/op/value.ts';
+import { traitsOf } from '../../model/run/purpose-traits.ts';
 import type { RunLine } from '../../model/run/run-line.ts';
 import { encrypt, tryDecrypt } from '../../secrets/encryption.ts';
 import { type Fingerprint, fingerprint } from '../../secrets/fingerprint.ts';
@@ -66,7 +68,7 @@ export const holdsOnceOutputs = (job: Pick<Producer, 'ports'>, entry: Entry): bo
 
 /** The stored one-time outputs of the resources that stay, registered for masking. A merge preview runs unmerged code and gets none. */
 export async function storedOnceOutputs(job: Producer, resources: readonly EvaluatedResource[]): Promise<Outputs> {
-  if (job.run.request.options.afterMerge || onceNames(job).length === 0) return {};
+  if (traitsOf(job.run).hasReadOnlyAccess || onceNames(job).length === 0) return {};
   const found: Outputs[] = [];
   for (const resource of resources.filter(({ verdict }) => verdict.do !== 'replace')) {
     const entry = resource.verdict.do === 'rely' ? await sharedEntry(job, resource) : resource.ownership.entry;

@@ -1,8 +1,8 @@
+import { traitsOf } from '../../model/run/purpose-traits.ts';
 import type { PlannedStatus } from '../../model/run/report.ts';
 import { needsEffects } from '../../model/run/run.ts';
 import { isScan } from '../../model/run/run-kind.ts';
 import type { JobOutcome, LineResult } from '../../model/run/run-line.ts';
-import { isUnmerged } from '../../model/run/run-request.ts';
 import { acceptedNote, driftOf, isWrite } from '../apply/apply-line.ts';
 import { isAdoption, recordShownAdoptions } from '../inspect/adoption.ts';
 import { type ExternalOutputs, pollLineOutputs } from '../inspect/await-external.ts';
@@ -31,7 +31,7 @@ import type { ReadValidityCheck } from './scope-activity.ts';
 /** Reads the line's resources and compares them with the plan. @param isReadValid passed by scans only. */
 export async function planResources(job: PlanJob, isReadValid?: ReadValidityCheck): Promise<JobOutcome> {
   const inspection = await inspect(job);
-  if (job.run.request.options.afterMerge && inspection.refusal?.code === 'OUTPUT_UNAVAILABLE')
+  if (traitsOf(job.run).hasReadOnlyAccess && inspection.refusal?.code === 'OUTPUT_UNAVAILABLE')
     return plannedAfterMerge('it needs a one-time output');
   return toJobResult(job, inspection, await (isReadValid?.() ?? true));
 }
@@ -39,7 +39,7 @@ export async function planResources(job: PlanJob, isReadValid?: ReadValidityChec
 async function toJobResult(job: PlanJob, found: Inspection, isReadValid: boolean): Promise<JobOutcome> {
   const { ports, run, line, op, pending } = job;
   // Previews of unmerged code and invalidated scans must not become the basis for a later accept or adopt.
-  if (!isUnmerged(run.request.options) && isReadValid) {
+  if (!traitsOf(run).isUnmerged && isReadValid) {
     await recordShownAdoptions(job, found);
     await recordShownDrift(job, found);
   }

@@ -1,4 +1,5 @@
 import { createHmac } from 'node:crypto';
+import { traitsOf } from '../../model/run/purpose-traits.ts';
 import type { Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import type { ToolPurpose } from '../../ports/tool-runner.ts';
@@ -17,7 +18,7 @@ export function deriveCacheKey(
   purpose: ToolPurpose,
   now: number,
 ): string | undefined {
-  if (run.request.options.afterMerge) return undefined;
+  if (traitsOf(run).hasReadOnlyAccess) return undefined;
   const context = ['lockkeeper download cache', runScope(run), purpose, Math.floor(now / rotationMs)];
   return createHmac('sha256', key).update(JSON.stringify(context)).digest('base64');
 }

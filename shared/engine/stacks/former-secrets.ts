@@ -1,9 +1,11 @@
 /** A state keeps a secret's old value until an apply replaces it, and for ever under `ignore_changes`. The entry remembers it for masking. */
+
 import { z } from 'zod';
 import { hasCode } from '../../errors/error.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
 import { type Identity, identityHash } from '../../model/ledger/identity.ts';
 import type { StackLine } from '../../model/op/kinds.ts';
+import { traitsOf } from '../../model/run/purpose-traits.ts';
 import { minSecretLength } from '../../redact/forms.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
 import { decrypt, encrypt } from '../../secrets/encryption.ts';
@@ -49,7 +51,7 @@ export function withFormerSecrets(
     .filter((secret) => secret.length >= minSecretLength && !plain.has(secret));
   for (const secret of masks) ports.redactor.register(secret, 'an earlier secret of a stack');
   // Unmerged code must not receive them.
-  return run.request.options.afterMerge ? resolved : { ...resolved, masks };
+  return traitsOf(run).hasReadOnlyAccess ? resolved : { ...resolved, masks };
 }
 
 /** Encrypts the current secrets and as many earlier ones as fit. Of the policy's secrets only input variables are kept, not the tool's credentials. */

@@ -5,11 +5,11 @@ import { isJobOpen } from '../../model/iac/tool-record.ts';
 import type { StackPlan } from '../../model/iac/tool-work.ts';
 import { type Entry, entryOf } from '../../model/ledger/entry.ts';
 import type { StackOp } from '../../model/op/kinds.ts';
+import { traitsOf } from '../../model/run/purpose-traits.ts';
 import { clusterNotes, type PlannedStatus, setupNote } from '../../model/run/report.ts';
 import { isDashboardRun, needsEffects } from '../../model/run/run.ts';
 import { isScan } from '../../model/run/run-kind.ts';
 import type { EncryptedArtifact, JobOutcome, LineResult, RunLine, StackResult } from '../../model/run/run-line.ts';
-import { isUnmerged } from '../../model/run/run-request.ts';
 import { shownCommand } from '../../text/shell-quote.ts';
 import type { InspectContext } from '../inspect/context.ts';
 import { declaredBy } from '../inspect/declaration.ts';
@@ -103,7 +103,7 @@ export async function planStack(
   const skipped = line.tool ? undefined : await skipIfUnchanged(job, resolved);
   if (skipped) return skipped;
   // A preview of unmerged code must not lock others out of the stack.
-  const lock = !isScan(run.kind) && !isUnmerged(run.request.options);
+  const lock = !isScan(run.kind) && !traitsOf(run).isUnmerged;
   const request = stackRequest(job, resolved, {
     do: 'plan',
     lock,

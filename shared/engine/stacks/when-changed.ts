@@ -10,6 +10,7 @@ import { type Identity, identityHash } from '../../model/ledger/identity.ts';
 import type { StackBaseline } from '../../model/ledger/stack-entry.ts';
 import type { StackLine } from '../../model/op/kinds.ts';
 import { isValue, type Resolved, sideOf } from '../../model/op/value.ts';
+import { traitsOf } from '../../model/run/purpose-traits.ts';
 import { skippedStackNote } from '../../model/run/report.ts';
 import { isDashboardRun } from '../../model/run/run.ts';
 import { isScan } from '../../model/run/run-kind.ts';
@@ -72,7 +73,7 @@ export async function skipIfUnchanged(job: Context, resolved: ResolvedStack): Pr
   const isSame = compareFingerprints(inputs, current.inputs) === 'same';
   // A pull request cannot change a secret's value.
   const isSameForMerge =
-    run.request.options.afterMerge &&
+    traitsOf(run).hasReadOnlyAccess &&
     withoutSecrets &&
     compareFingerprints(withoutSecrets, current.withoutSecrets) === 'same';
   if (!(isSame || isSameForMerge) || claim?.scope !== scope || claim.line !== line.spec.id) return undefined;

@@ -2,6 +2,7 @@ import type { InboundEvent, InboundEventOf } from '../../../events/inbound-event
 import { problemOf } from '../../errors/error.ts';
 import { retryRun } from '../../lifecycle/control/retry.ts';
 import { hasEnded, isAwaitingApproval, isWaitingForEvent } from '../../model/phase/phase.ts';
+import { traitsOf } from '../../model/run/purpose-traits.ts';
 import { followsBranch, isDashboardRun, type Run } from '../../model/run/run.ts';
 import { isPartialRun, isVerification } from '../../model/run/selection.ts';
 import type { Repository } from '../../ports/code-host.ts';
@@ -75,7 +76,7 @@ export const newestPerScope = (runs: readonly Run[]): Run[] => [
 
 /** Retries a finished run, with the repository's current name and default branch. For an unfinished run, only republishes its check. */
 async function rerun(ports: Ports, event: InboundEvent, run: Run): Promise<void> {
-  if (!followsBranch(run) && !run.request.options.afterMerge)
+  if (!followsBranch(run) && !traitsOf(run).hasReadOnlyAccess)
     return ports.log.warn('ignored a re-run: retry CLI runs with `lockkeeper retry`', {
       intake: event.id,
       run: run.id,

@@ -1,8 +1,8 @@
 import { hasEnded } from '../../model/phase/phase.ts';
 import { isWithheld } from '../../model/run/preview-state.ts';
+import { hasPurpose } from '../../model/run/purpose.ts';
 import { traitsOf } from '../../model/run/purpose-traits.ts';
 import { followsBranch, type Run } from '../../model/run/run.ts';
-import { hasMergeCheck } from '../../model/run/run-request.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { isPartialRun } from '../../model/run/selection.ts';
 import type { Table } from '../../ports/table.ts';
@@ -31,7 +31,7 @@ export const effectiveRuns = (runs: readonly Run[], place: Place): Run[] =>
 export async function hasRun(table: Table, runs: readonly Run[], wanted: NewRun): Promise<boolean> {
   const { commit, branch } = wanted;
   if (wanted.options.afterMerge)
-    return runsAt(runs, wanted).some((run) => hasMergeCheck(run.request.options) && run.commit === commit);
+    return runsAt(runs, wanted).some((run) => hasPurpose(run, 'merge-preview') && run.commit === commit);
   // An unfinished run of a former default branch, or one of another commit that has not started, is about to be superseded.
   const isObsolete = (run: Run): boolean =>
     (run.pullRequest === undefined && run.branch !== branch && !hasEnded(run)) ||

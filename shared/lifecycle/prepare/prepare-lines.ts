@@ -10,6 +10,7 @@ import { type Entry, type LedgerLine, writtenEnvironments } from '../../model/le
 import { needsBeforeApply } from '../../model/ledger/former-needs.ts';
 import type { HeldLease } from '../../model/ledger/held-lease.ts';
 import { declaredOutputs } from '../../model/op/declared-outputs.ts';
+import { traitsOf } from '../../model/run/purpose-traits.ts';
 import type { Run, RunScan } from '../../model/run/run.ts';
 import { isDashboardRun } from '../../model/run/run.ts';
 import type { RunUpdate } from '../../model/run/run-change.ts';
@@ -163,7 +164,7 @@ function secretsFor(
   entries: readonly Entry[],
 ): Promise<SecretSet> {
   const tools = lines.some((line) => isStack(ports, line)) ? stackSecrets(policy, run) : [];
-  if (run.request.options.afterMerge) return storeReadCredentials(ports, run, lines, policy, tools);
+  if (traitsOf(run).hasReadOnlyAccess) return storeReadCredentials(ports, run, lines, policy, tools);
   return isScan(run.request.intent)
     ? storeScanSecrets(ports, run, lines, policy, tools)
     : storeRunSecrets(ports, run, lines, entries, tools);
@@ -179,7 +180,7 @@ function deferredLines(
   run: Run,
   { policy, lines }: LoadedPlan,
 ): ReadonlyMap<string, string> {
-  if (!run.request.options.afterMerge) return new Map();
+  if (!traitsOf(run).hasReadOnlyAccess) return new Map();
   return new Map(
     lines.flatMap((line): [string, string][] => {
       const why = deferralReason(

@@ -11,6 +11,7 @@ import type { Policy } from '../../model/config/policy.ts';
 import { reachable } from '../../model/config/reachable.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
 import { stackOpOf } from '../../model/op/line-kind.ts';
+import { traitsOf } from '../../model/run/purpose-traits.ts';
 import type { Run } from '../../model/run/run.ts';
 import { type EncryptedArtifact, type LineSpec, type StackSpec, usesToolJob } from '../../model/run/run-line.ts';
 import type { CommitSource, RunSettings } from '../../model/run/run-settings.ts';
@@ -43,7 +44,7 @@ function stackSpec(policy: Policy, run: Pick<Run, 'environment' | 'request'>): S
     env,
     ...policyBackends(policy),
     // Unmerged code gets only stand-ins, which `storeReadCredentials` stores under the real secret's address.
-    secrets: run.request.options.afterMerge
+    secrets: traitsOf(run).hasReadOnlyAccess
       ? Object.fromEntries(Object.entries(secrets).filter(([, address]) => readSecrets[address] !== undefined))
       : secrets,
     ...(stacks?.clouds && { clouds: stacks.clouds }),
@@ -114,7 +115,7 @@ export async function withStacks(
     );
     const observed = spec.approved && states.get(spec.id);
     const targeting = targetingOf(run, spec.id, before.get(spec.id));
-    const inexact = run.request.options.afterMerge
+    const inexact = traitsOf(run).hasReadOnlyAccess
       ? inexactInputs(policy, run.environment, secretsIn(spec.params))
       : [];
     return {

@@ -6,6 +6,8 @@ import { groupOf } from '../../engine/redeploy/with-redeploys.ts';
 import type { Problem } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import type { Policy } from '../../model/config/policy.ts';
+import { hasPurpose } from '../../model/run/purpose.ts';
+import { traitsOf } from '../../model/run/purpose-traits.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { RunLine } from '../../model/run/run-line.ts';
@@ -57,8 +59,7 @@ export async function prepareRules(
 /** A merge preview without rules makes no request for it. */
 async function draftPolicy(ports: Ports, run: Run, isRuled: boolean): Promise<Uint8Array | undefined> {
   if (ports.workingPolicy) return ports.workingPolicy();
-  const { fromBranch, afterMerge } = run.request.options;
-  if (fromBranch === undefined && !(afterMerge && isRuled)) return undefined;
+  if (!traitsOf(run).isUnmerged || (hasPurpose(run, 'merge-preview') && !isRuled)) return undefined;
   const file = await ports.codeHost.file(run.repository, policyPath, run.commit);
   return file instanceof Uint8Array ? file : undefined;
 }

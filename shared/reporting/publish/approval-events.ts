@@ -1,6 +1,7 @@
 import type { BusEventDetail } from '../../../events/bus-events.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import { channelOf } from '../../model/run/decision-channel.ts';
+import { traitsOf } from '../../model/run/purpose-traits.ts';
 import type { ReportedDecision, RunReport } from '../../model/run/report.ts';
 import { reportedDecisions } from '../../model/run/reported-decisions.ts';
 import { needsNoApprover, type Run, type RunWithRequest } from '../../model/run/run.ts';
@@ -40,7 +41,7 @@ export async function announceRefusal(ports: AnnouncePorts, run: Run, report: Ru
     const fields = { digest: request.digest, request: request.q, decisions: decisions.map(decisionOf) };
     await announce(ports, run, `approval.${status}`, fields, request.q);
   }
-  const preview = run.request.options.afterMerge === true;
+  const preview = traitsOf(run).hasReadOnlyAccess;
   if (preview ? report.ruling?.verdict === 'deny' : report.problem?.code === 'RULE_DENIED')
     await announce(ports, run, 'plan.denied', { preview, denials: [...(report.ruling?.denials ?? [])] });
 }

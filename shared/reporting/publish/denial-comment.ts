@@ -1,8 +1,8 @@
 /** A merge preview reports on a check. Only a denial also gets a comment, which later previews keep up to date. */
 
+import { hasPurpose } from '../../model/run/purpose.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import type { Run, RunTarget } from '../../model/run/run.ts';
-import { hasMergeCheck } from '../../model/run/run-request.ts';
 import { deniedAfterMerge } from '../../render/github/denial-comment.ts';
 import { type PlanSection, renderPlanSection } from '../../render/github/plans-comment.ts';
 import type { Ports } from '../../runtime/ports.ts';
@@ -27,7 +27,7 @@ export async function showDenial(
 
 /** Returns false if the comment could not be stored. */
 export async function showPreviewDenial(ports: Ports, run: Run, report: RunReport): Promise<boolean> {
-  if (!hasMergeCheck(run.request.options) || !report.ruling || !ports.codeHost.channels) return true;
+  if (!hasPurpose(run, 'merge-preview') || !report.ruling || !ports.codeHost.channels) return true;
   const isDenied = report.ruling.verdict === 'deny';
   const note = isDenied
     ? `This is a preview. ${deniedAfterMerge}`

@@ -1,6 +1,8 @@
 import type { Problem } from '../../errors/error.ts';
 import type { LoadedPlan } from '../../lifecycle/prepare/load-plan.ts';
 import { isHeld, nextStepAt } from '../../model/promotion/promotion.ts';
+import { hasPurpose } from '../../model/run/purpose.ts';
+import { traitsOf } from '../../model/run/purpose-traits.ts';
 import type { Run } from '../../model/run/run.ts';
 import { environmentPolicy } from '../../policy/policy.ts';
 import type { Ports } from '../../runtime/ports.ts';
@@ -10,8 +12,7 @@ import { findEvidence, isReleasedHere } from './evidence.ts';
 /** Tells a plan that an apply of its commit would be refused. A preview of a merge has no commit to promote yet. */
 export async function promotionWarnings(ports: Ports, run: Run, { policy, hash }: LoadedPlan): Promise<Problem[]> {
   const { after } = environmentPolicy(policy, run.environment);
-  const { fromBranch, afterMerge, exec } = run.request.options;
-  if (!after || fromBranch !== undefined || afterMerge || exec) return [];
+  if (!after || traitsOf(run).isUnmerged || hasPurpose(run, 'exec')) return [];
   const upstream = await readStage(ports.table, { ...run, environment: after.environment });
   const { candidate } = upstream;
   // An apply would end this soak itself.

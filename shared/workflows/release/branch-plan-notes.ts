@@ -1,4 +1,5 @@
 import type { Problem } from '../../errors/error.ts';
+import { traitsOf } from '../../model/run/purpose-traits.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { quoted } from '../../text/quoted.ts';
@@ -14,7 +15,7 @@ export async function branchPlanNotes(
   isMerged: boolean,
 ): Promise<Problem[]> {
   const base = repository.defaultBranch;
-  const limits = request.options.afterMerge ? ', planned with read-only access' : '';
+  const limits = traitsOf({ request }).hasReadOnlyAccess ? ', planned with read-only access' : '';
   const preview: Problem = {
     code: 'MERGE_PREVIEW',
     message: `This is what merging ${quoted(branch)} into ${base} would change in ${environment}${limits}.`,

@@ -1,4 +1,5 @@
 import { closeEarly } from '../../lifecycle/finish/close-early.ts';
+import { plannedBranch } from '../../model/run/purpose.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { MergeResult } from '../../ports/code-host.ts';
 import type { Ports } from '../../runtime/ports.ts';
@@ -32,7 +33,7 @@ export async function atMergeResult(ports: Ports, run: Run): Promise<Ports | und
     await repeatStep(ports, run, pollSeconds);
   } else {
     // Someone is waiting for this plan, and their branch may have no pull request yet. They get a warning instead.
-    if (run.request.options.fromBranch !== undefined) return ports;
+    if (plannedBranch(run) !== undefined) return ports;
     const message = whyNotPlanned(result, run.repository.defaultBranch);
     const hint = 'Each push to an open pull request gets a new merge preview.';
     await closeEarly(ports, run, 'stale', message, { code: 'STALE', message, hint });

@@ -9,6 +9,8 @@ import { prepareRules } from '../../lifecycle/rules/plan-ruling.ts';
 import { sourceOfMoves } from '../../lifecycle/transfer/follow-moves.ts';
 import { predecessorOf } from '../../lifecycle/transfer/transfer-ownership.ts';
 import type { Freeze } from '../../model/approval/freeze.ts';
+import { plannedBranch } from '../../model/run/purpose.ts';
+import { traitsOf } from '../../model/run/purpose-traits.ts';
 import type { Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { windowsOf } from '../../policy/windows.ts';
@@ -27,11 +29,11 @@ import { reviewSettings } from './review-settings.ts';
 /** A plan takes no lease. An outdated commit is planned with a warning. */
 export async function preparePlan(base: Ports, run: Run): Promise<void> {
   const { files } = await prefetchForStep(base, { ...run, plan: run.plan.path });
-  const ports = run.request.options.afterMerge ? await atMergeResult(files, run) : files;
+  const ports = traitsOf(run).hasReadOnlyAccess ? await atMergeResult(files, run) : files;
   if (!ports) return;
   const loaded = await loadPlanOrEndRun(ports, run);
   if (!loaded || !(await acceptsOptions(ports, run, loaded))) return;
-  const { fromBranch } = run.request.options;
+  const fromBranch = plannedBranch(run);
   const ofCommit = await (fromBranch === undefined
     ? staleWarnings(ports, run)
     : branchPlanNotes(ports, run, fromBranch, ports !== files));

@@ -1,6 +1,7 @@
 import { definedFields } from '../../json/defined-fields.ts';
 import type { LoadedPlan } from '../../lifecycle/prepare/load-plan.ts';
 import { ledgerVersions } from '../../model/approval/plan-document.ts';
+import { traitsOf } from '../../model/run/purpose-traits.ts';
 import type { Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import type { RunSettings } from '../../model/run/run-settings.ts';
@@ -20,7 +21,7 @@ export async function reviewSettings(
   { policy, onFailure }: LoadedPlan,
   protects: readonly string[],
 ): Promise<RunSettings> {
-  if (!run.request.options.afterMerge || !reviewsOnce(policy, protects)) return {};
+  if (!traitsOf(run).hasReadOnlyAccess || !reviewsOnce(policy, protects)) return {};
   const state = ledgerVersions(await readLedger(ports.table, runScope(run)));
   await ports.objects.put(planStateKey(run), JSON.stringify(state), { ifAbsent: true });
   const { expiresMs, approvers, required, allowSelf, channels } = await approvalSettings(ports, policy, protects, run);

@@ -11,6 +11,7 @@ import type { Webhook } from '../../../../infra/simulator/github/webhook.ts';
 import { opBinder } from '../../../../shared/adapters/bind.ts';
 import { registry } from '../../../../shared/adapters/registry.ts';
 import { type Problem, problemOf } from '../../../../shared/errors/error.ts';
+import { traitsOf } from '../../../../shared/model/run/purpose-traits.ts';
 import { reportOfJson } from '../../../../shared/model/run/report-codec.ts';
 import type { Run } from '../../../../shared/model/run/run.ts';
 import { decodeRun } from '../../../../shared/model/run/run-codec.ts';
@@ -380,7 +381,7 @@ function purposeOf({ request, kind, settings: { previewState } }: Run): Actor['d
   const isClosed = previewState?.state === 'skipped' && previewState.reason === 'closed';
   if (kind === 'destroy' && previewState && !isClosed) return 'withhold';
   if (kind === 'destroy') return request.intent === 'destroy' ? 'destroy' : 'close';
-  if (request.options.afterMerge) return 'read';
+  if (traitsOf({ request }).hasReadOnlyAccess) return 'read';
   if (kind !== 'prune') return kind === 'apply' || kind === undefined ? 'apply' : 'read';
   if (undo) return 'undo';
   if (!confirmed) return 'read';

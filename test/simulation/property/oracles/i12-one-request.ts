@@ -1,3 +1,4 @@
+import { traitsOf } from '../../../../shared/model/run/purpose-traits.ts';
 import type { PlanStale } from '../../../../shared/model/run/report.ts';
 import { type Observations, runsOf } from '../state.ts';
 import { setTo, type Write } from './table-writes.ts';
@@ -20,7 +21,7 @@ export function invalidApprovalRequests({ harness }: Observations): string[] {
     if (run.phase === 'awaiting' && (open.length !== 1 || open[0]?.['digest'] !== run.approval.request?.digest))
       wrong.push(`${open.length} open requests while it waits for approval`);
     // A merge preview's request outlives its run.
-    if (run.phase === 'done' && open.length > 0 && !run.request.options.afterMerge)
+    if (run.phase === 'done' && open.length > 0 && !traitsOf(run).hasReadOnlyAccess)
       wrong.push(`${open.length} open requests although it is done`);
     if (new Set(numbers).size !== numbers.length) wrong.push(`a duplicate request number: ${numbers}`);
     if (own.length > 1 + stops.length) wrong.push(`${own.length} questions for ${stops.length} stops`);
