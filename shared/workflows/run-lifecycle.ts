@@ -117,7 +117,10 @@ function inReadableScope(prepare: Step): Step {
 }
 
 function orExec(plan: Step, exec: (ports: Ports, run: Run, request: ExecRequest) => Promise<void>): Step {
-  return (ports, run) => (run.request.options.exec ? exec(ports, run, run.request.options.exec) : plan(ports, run));
+  return (ports, run) => {
+    const { purpose } = run.request;
+    return purpose.name === 'exec' ? exec(ports, run, purpose.request) : plan(ports, run);
+  };
 }
 
 function afterMoves(prepare: Step): Step {

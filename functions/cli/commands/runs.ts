@@ -58,7 +58,7 @@ export const listedRun = ({ id, kind, request, ...run }: Run): ListedRun => ({
   ...('selection' in request.purpose && { selection: { only: request.purpose.selection.only } }),
   ...(request.options.forget && { forgets: true }),
   ...(request.options.moveTo && { movesTo: request.options.moveTo.plan.name }),
-  ...(request.options.exec && { exec: true }),
+  ...(request.purpose.name === 'exec' && { exec: true }),
   ...(isVerification({ request }) && { verifies: true }),
   environment: run.environment,
   scope: run.scope,

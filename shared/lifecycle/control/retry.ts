@@ -2,7 +2,7 @@ import { mayHaveApplied } from '../../engine/stacks/targeting.ts';
 import { codedError, type LockkeeperError, usageError } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import { hasEnded, isAwaitingApproval, phaseLabels } from '../../model/phase/phase.ts';
-import { selectedBy } from '../../model/run/purpose.ts';
+import { hasPurpose, selectedBy } from '../../model/run/purpose.ts';
 import { isDashboardRun, type Run } from '../../model/run/run.ts';
 import type { RunOptions } from '../../model/run/run-request.ts';
 import type { Ports } from '../../runtime/ports.ts';
@@ -27,7 +27,7 @@ export async function retryRun(
 ): Promise<string> {
   // It would encrypt the current values to the first caller's key, on another user's authority.
   // mutation-point: exec.no-retry
-  if (run.request.options.exec) throw usageError('A run of exec cannot be retried.', 'Run the exec command again.');
+  if (hasPurpose(run, 'exec')) throw usageError('A run of exec cannot be retried.', 'Run the exec command again.');
   // Whoever retries an expired preview wants it back, even if its removal failed.
   const hasExpired = hasEnded(run) && run.settings.previewState?.state === 'expired';
   if (!hasExpired && (await resumeRun(ports, run))) return run.id;

@@ -10,6 +10,7 @@ import { type Entry, type LedgerLine, writtenEnvironments } from '../../model/le
 import { needsBeforeApply } from '../../model/ledger/former-needs.ts';
 import type { HeldLease } from '../../model/ledger/held-lease.ts';
 import { declaredOutputs } from '../../model/op/declared-outputs.ts';
+import { purposeIf } from '../../model/run/purpose.ts';
 import { traitsOf } from '../../model/run/purpose-traits.ts';
 import type { Run, RunScan } from '../../model/run/run.ts';
 import { isDashboardRun } from '../../model/run/run.ts';
@@ -78,7 +79,7 @@ export async function prepareLines(
   const declared = [...loaded.lines, ...(loaded.leftOut ?? [])];
   const references = declared.flatMap(({ needs, params }) => (needs.length > 0 ? referencesIn(params) : []));
   const referenced = Map.groupBy(references, ({ line }) => line);
-  const exported = new Set(run.request.options.exec?.variables.map(({ from }) => splitReference(from).line));
+  const exported = new Set(purposeIf(run, 'exec')?.request.variables.map(({ from }) => splitReference(from).line));
   const places = new Set<string>();
   const named = await keepDefaultNames(ports, run, loaded.lines, lease && ledger);
   const lines = named.map((line, order): PhaseLine => {

@@ -4,6 +4,7 @@ import { together } from '../../async/together.ts';
 import { isUnreadable, problemOf } from '../../errors/error.ts';
 import { type Entry, entryOf, type LedgerLine } from '../../model/ledger/entry.ts';
 import type { Identity } from '../../model/ledger/identity.ts';
+import { hasPurpose } from '../../model/run/purpose.ts';
 import type { LineReport } from '../../model/run/report.ts';
 import { kindOf, type Run } from '../../model/run/run.ts';
 import { appliesPlan, isRemoval } from '../../model/run/run-kind.ts';
@@ -26,7 +27,7 @@ import { write } from '../../table/write.ts';
 
 /** True too for a run that writes nothing, and so needs no uses. `exec` must know what protected environments use. */
 export async function hasDerivedUses({ table }: Pick<Ports, 'table'>, run: Run): Promise<boolean> {
-  if (!(appliesPlan(kindOf(run)) || isRemoval(kindOf(run)) || run.request.options.exec)) return true;
+  if (!(appliesPlan(kindOf(run)) || isRemoval(kindOf(run)) || hasPurpose(run, 'exec'))) return true;
   return doneIn(await table.get(derivedUsesKey)).has(run.repository.id);
 }
 
