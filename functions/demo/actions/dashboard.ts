@@ -1,5 +1,5 @@
 import type { Issue } from '../../../infra/simulator/github/state.ts';
-import { dashboardRequestOf } from '../../../shared/model/run/purpose.ts';
+import { dashboardRequestOf, scanOf } from '../../../shared/model/run/purpose.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
 import { check } from '../context/chapter.ts';
 import { type DemoContext, untilIdle } from '../context/context.ts';
@@ -26,7 +26,7 @@ export function dashboardOf(context: DemoContext, says: string): Promise<Issue> 
 export async function scheduledScan(context: DemoContext): Promise<Run> {
   const before = new Set((await context.harness.runs({ list: 'scan' })).map(({ id }) => id));
   await context.harness.emulator.invoke('schedule', { scheduledAt: new Date().toISOString() });
-  return newRun(context, 'scan', (run) => run.request.options.scan?.by === 'schedule' && !before.has(run.id));
+  return newRun(context, 'scan', (run) => scanOf(run)?.by === 'schedule' && !before.has(run.id));
 }
 
 /** Selects a checkbox, on a stack's row if `line` is given, and waits for the run that it starts. */
@@ -46,7 +46,7 @@ export async function selectCheckbox(
 /** Selects the rescan checkbox and waits for the scan. */
 export async function rescan(context: DemoContext, number: number, author: string): Promise<Run> {
   await editCheckbox(context, number, '<!-- lockkeeper:rescan ', author);
-  return newRun(context, 'scan', (run) => run.request.options.scan?.by === 'person');
+  return newRun(context, 'scan', (run) => scanOf(run)?.by === 'person');
 }
 
 async function editCheckbox(context: DemoContext, number: number, box: string, author: string): Promise<void> {

@@ -1,6 +1,7 @@
 import { beforeEach, describe, expect, it, test } from 'vitest';
 import type { CommandRecord } from '../../../events/command-record.ts';
 import { commitOf, createHarness, type Harness, planOf, repository } from '../../../test/support/harness/harness.ts';
+import { scanOf } from '../../model/run/purpose.ts';
 import { knownRepository } from '../../store/repositories/known-repository.ts';
 import { commandIdOf, commandKey } from '../../table/keys.ts';
 
@@ -169,8 +170,8 @@ describe('a drift read', () => {
       branch: 'main',
       commit: commitOf('main'),
     });
-    expect(scan.request.options.scan).toMatchObject({ by: 'person', lines: ['a'] });
-    expect([scan.request.options.scan?.person, scan.request.triggeredBy]).toEqual([undefined, undefined]);
+    expect(scanOf(scan)).toMatchObject({ by: 'person', lines: ['a'] });
+    expect([scanOf(scan)?.person, scan.request.triggeredBy]).toEqual([undefined, undefined]);
     expect(harness.provider.names()).toEqual([]);
   });
 

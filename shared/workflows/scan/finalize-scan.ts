@@ -4,6 +4,7 @@ import { loadMaskedLines } from '../../lifecycle/finish/finalize.ts';
 import { sortEffects } from '../../model/approval/effect.ts';
 import { storeEffects } from '../../model/approval/effects-document.ts';
 import type { DriftItem } from '../../model/ledger/drift.ts';
+import { scanOf } from '../../model/run/purpose.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { RunLine } from '../../model/run/run-line.ts';
 import { runScope } from '../../model/run/run-scope.ts';
@@ -66,7 +67,7 @@ async function readOrphanDrift(
   return findOrphans(ports, run, ledger, lines).drift;
 }
 
-const isPartial = ({ request }: Run): boolean => request.options.scan?.lines !== undefined;
+const isPartial = ({ request }: Run): boolean => scanOf({ request })?.lines !== undefined;
 
 function scanMetadata(run: Run, endedAt: string): Omit<Findings, 'lines' | 'beside'> {
   const { id, repository, plan, environment, scope, commit, request } = run;
@@ -77,7 +78,7 @@ function scanMetadata(run: Run, endedAt: string): Omit<Findings, 'lines' | 'besi
     environment,
     scope,
     commit,
-    by: request.options.scan?.by ?? 'person',
+    by: scanOf({ request })?.by ?? 'person',
     startedAt: request.startedAt,
     endedAt,
     asOf: run.scan.asOf ?? { fence: 0, at: request.startedAt },
@@ -95,7 +96,7 @@ async function buildFindings(
   const scope = runScope(run);
   const known = await readDriftStates(ports, scope);
   const ledger = new Map((await readLedger(ports.table, scope)).map((line) => [line.line, line]));
-  const selection = run.request.options.scan?.lines;
+  const selection = scanOf(run)?.lines;
   const found = scannedLines
     .filter(({ spec }) => selection === undefined || selection.includes(spec.id))
     .map((line) => buildLineFinding({ run, line, known: known.get(line.spec.id), ledger: ledger.get(line.spec.id) }));

@@ -6,6 +6,7 @@ import { verifyScopeReadable } from '../../lifecycle/prepare/verify-ledger.ts';
 import { sourceOfMoves } from '../../lifecycle/transfer/follow-moves.ts';
 import { predecessorOf } from '../../lifecycle/transfer/transfer-ownership.ts';
 import type { Policy } from '../../model/config/policy.ts';
+import { scanOf } from '../../model/run/purpose.ts';
 import type { Run } from '../../model/run/run.ts';
 import { changedRun } from '../../model/run/run-change.ts';
 import { runScope } from '../../model/run/run-scope.ts';
@@ -27,11 +28,11 @@ export async function prepareScan(ports: Ports, initial: Run): Promise<void> {
   const head = await readIntactHead(ports.table, runScope(run));
   const asOf = run.scan.asOf ?? { fence: head?.settled?.fence ?? 0, at: run.request.startedAt };
   const failed = changedRun(run, {
-    scan: { asOf, ...(run.request.options.scan?.by !== 'person' && { watched: true }) },
+    scan: { asOf, ...(scanOf(run)?.by !== 'person' && { watched: true }) },
   });
   const loaded = await loadPlanOrEndRun(ports, run, (problem) => publishScanFailure(ports, failed, problem));
   if (!loaded) return;
-  const { scan } = run.request.options;
+  const scan = scanOf(run);
   const { drift, slack } = environmentPolicy(loaded.policy, run.environment);
   if (scan?.by !== 'person' && !drift.enabled)
     return closeEarly(
@@ -74,4 +75,4 @@ export async function prepareScan(ports: Ports, initial: Run): Promise<void> {
 
 /** A scan requested by a user ignores `drift.lines`. */
 const configuredLines = (policy: Policy, { environment, request }: Run): readonly string[] | undefined =>
-  request.options.scan?.by === 'person' ? undefined : environmentPolicy(policy, environment).drift.lines;
+  scanOf({ request })?.by === 'person' ? undefined : environmentPolicy(policy, environment).drift.lines;

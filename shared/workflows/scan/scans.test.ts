@@ -13,6 +13,7 @@ import {
   scans,
 } from '../../../test/support/harness/scans.ts';
 import { submitRequest } from '../../intake/dashboard/dashboard.fixture.ts';
+import { scanOf } from '../../model/run/purpose.ts';
 import type { Row } from '../../store/dashboard/row.ts';
 import type { Findings } from '../../store/scans/findings.ts';
 import { queueDueScans } from '../../store/scans/queue-due-scans.ts';
@@ -46,7 +47,7 @@ test('the first scan starts at the next poll, then once per interval', async () 
       kind: 'drift',
       scope: 'main',
       environment: 'preview',
-      request: { options: { scan: { by: 'schedule' } } },
+      request: { purpose: { scan: { by: 'schedule' } } },
     },
   ]);
   for (let look = 1; look <= 8; look += 1) {
@@ -65,7 +66,7 @@ test('missed intervals produce a single scan', async () => {
   await fire(harness);
   const [, second, ...more] = scans(harness);
   expect(more).toEqual([]);
-  expect(second?.request.options.scan?.slot).toBe(new Date(Date.parse(next) + 49 * hour).toISOString());
+  expect(second && scanOf(second)?.slot).toBe(new Date(Date.parse(next) + 49 * hour).toISOString());
 });
 
 test('duplicate events and messages start one scan (I10, P6)', async () => {

@@ -3,6 +3,7 @@ import type { Attribute, DriftRecord, Status, Unobserved } from '../../../../sha
 import { rollUpByBlock, rollUpOrder } from '../../../../shared/drift/format/roll-up.ts';
 import { LockkeeperError } from '../../../../shared/errors/error.ts';
 import { hasEnded } from '../../../../shared/model/phase/phase.ts';
+import { scanOf } from '../../../../shared/model/run/purpose.ts';
 import type { Run } from '../../../../shared/model/run/run.ts';
 import { runAddress, runScope } from '../../../../shared/model/run/run-scope.ts';
 import { scanDocument } from '../../../../shared/reporting/drift/scan-document.ts';
@@ -34,7 +35,7 @@ const driftBadge = (status: Status): Badge => ({ text: status.replace('-', ' '),
 export async function listScans(state: State, cache: SummaryCache): Promise<ScanSummary[]> {
   const finished = (await latestScans(state.store, state.repository.id)).filter(hasEnded);
   const current = [...Map.groupBy(finished, runScope).values()].flatMap((scans) => {
-    const full = scans.findIndex(({ request }) => request.options.scan?.lines === undefined);
+    const full = scans.findIndex(({ request }) => scanOf({ request })?.lines === undefined);
     return full < 0 ? scans : scans.slice(0, full + 1);
   });
   return inBatches(current, async (run) => {
