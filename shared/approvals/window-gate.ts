@@ -6,6 +6,7 @@
 import type { Problem } from '../errors/error.ts';
 import type { Decision } from '../model/approval/decision.ts';
 import type { Policy } from '../model/config/policy.ts';
+import { hasPurpose } from '../model/run/purpose.ts';
 import { followsBranch, type Run } from '../model/run/run.ts';
 import { windowsOf } from '../policy/windows.ts';
 import type { Ports } from '../runtime/ports.ts';
@@ -24,7 +25,7 @@ export function mustPlanForWindow({ clock }: Pick<Ports, 'clock'>, run: Run, pol
 /**
  * Whether a removal is Lockkeeper's own, of a closed or abandoned preview. Like a freeze, a window does not delay it.
  */
-export const removesPreview = (run: Run): boolean => followsBranch(run) || run.request.options.cleanUp === true;
+export const removesPreview = (run: Run): boolean => followsBranch(run) || hasPurpose(run, 'repeat-destroy');
 
 /** Nobody can be asked instead, so the run ends (I11). */
 const keptChanging: Problem = {

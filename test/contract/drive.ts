@@ -6,6 +6,7 @@ import { parseEvent } from '../../functions/github-webhook/parse-event.ts';
 import { recordAndQueue } from '../../functions/github-webhook/record.ts';
 import { demo } from '../../infra/simulator/seed.ts';
 import type { Decision, Person } from '../../shared/model/approval/decision.ts';
+import { hasPurpose } from '../../shared/model/run/purpose.ts';
 import type { Run } from '../../shared/model/run/run.ts';
 import { sqs } from '../../shared/platform/aws/aws-clients.ts';
 import { systemClock } from '../../shared/platform/clock.ts';
@@ -100,7 +101,7 @@ async function night(harness: EmulatorHarness): Promise<void> {
   harness.sim.control.edit('github.close', { number: pull.number });
   const [, nightly = ''] = scheduleIds(harness);
   harness.emulator.fire(nightly);
-  await harness.runOf(pull.sha, (run) => run.request.options.cleanUp === true && run.phase === 'done');
+  await harness.runOf(pull.sha, (run) => hasPurpose(run, 'clean-up') && run.phase === 'done');
 }
 
 async function rollback(harness: EmulatorHarness): Promise<void> {

@@ -1,4 +1,5 @@
 import { problemOf } from '../../errors/error.ts';
+import { hasPurpose } from '../../model/run/purpose.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import {
   followsBranch,
@@ -167,7 +168,11 @@ async function announceRunEnd(
 function nextRetryAt(ports: Pick<Ports, 'clock'>, run: Run, report: RunReport): number | undefined {
   const crashedBeforeKindKnown = hasCrashed(run) && run.kind === undefined && followsBranch(run);
   const removes = report.kind === 'destroy' && run.pullRequest !== undefined;
-  if (report.status !== 'failed' || run.request.options.cleanUp || !(removes || crashedBeforeKindKnown))
+  if (
+    report.status !== 'failed' ||
+    hasPurpose(run, 'clean-up', 'repeat-destroy') ||
+    !(removes || crashedBeforeKindKnown)
+  )
     return undefined;
   // Only a change of the policy helps, and the nightly clean-up notices that.
   if (report.problem?.code === 'RULE_DENIED') return undefined;

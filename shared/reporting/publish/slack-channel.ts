@@ -1,6 +1,7 @@
 import { parseDocument } from 'yaml';
 import { problemOf } from '../../errors/error.ts';
 import type { Policy } from '../../model/config/policy.ts';
+import { hasPurpose } from '../../model/run/purpose.ts';
 import { slackOf } from '../../policy/policy.ts';
 import { policyPath } from '../../policy/policy-file.ts';
 import type { Repository } from '../../ports/code-host.ts';
@@ -33,7 +34,7 @@ const maxCommitsRead = 3;
 /** Only commits of the default branch count: a pull request must not choose the channel. */
 async function earlierPolicy(ports: ChannelPorts, repository: Repository): Promise<Policy | undefined> {
   const runs = (await latestRuns(ports, repository.id)).filter(
-    (run) => run.request.intent === 'follow' && run.pullRequest === undefined && !run.request.options.cleanUp,
+    (run) => run.request.intent === 'follow' && run.pullRequest === undefined && !hasPurpose(run, 'clean-up'),
   );
   for (const commit of [...new Set(runs.map((run) => run.commit))].slice(0, maxCommitsRead)) {
     const file = await ports.codeHost.file(repository, policyPath, commit);
