@@ -2,6 +2,7 @@ import type { InboundEvent, InboundEventOf } from '../../../events/inbound-event
 import { problemOf } from '../../errors/error.ts';
 import { retryRun } from '../../lifecycle/control/retry.ts';
 import { hasEnded, isAwaitingApproval, isWaitingForEvent } from '../../model/phase/phase.ts';
+import { hasPurpose } from '../../model/run/purpose.ts';
 import { traitsOf } from '../../model/run/purpose-traits.ts';
 import { followsBranch, isDashboardRun, type Run } from '../../model/run/run.ts';
 import { isPartialRun, isVerification } from '../../model/run/selection.ts';
@@ -63,7 +64,7 @@ export async function listEventRuns(
     .map(({ id }) => id);
   const runs = await Promise.all(ids.map((id) => readIntactRun(ports.table, id)));
   // A preview check that found nothing to do must not hide the run before it.
-  const isVoid = (run: Run): boolean => run.request.options.previewCheck === true && run.outcome === 'superseded';
+  const isVoid = (run: Run): boolean => hasPurpose(run, 'preview-check') && run.outcome === 'superseded';
   return runs.filter((run): run is Run => run !== undefined && matches(run) && !isVoid(run));
 }
 

@@ -22,7 +22,7 @@ export const effectiveRuns = (runs: readonly Run[], place: Place): Run[] =>
       ['follow', 'apply', 'destroy'].includes(run.request.intent) &&
       !traitsOf(run).isPartial &&
       // A preview check may yet find that it has nothing to do.
-      !(run.request.options.previewCheck && run.kind === undefined) &&
+      !(hasPurpose(run, 'preview-check') && run.kind === undefined) &&
       run.outcome !== 'superseded' &&
       run.outcome !== 'stale',
   );

@@ -7,6 +7,7 @@ import { endsTheRun, loadPlan } from '../../lifecycle/prepare/load-plan.ts';
 import { takeLease, withLeaseTtl } from '../../lifecycle/prepare/take-lease.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import { isSkippedForPaths, isWithheld } from '../../model/run/preview-state.ts';
+import { hasPurpose } from '../../model/run/purpose.ts';
 import { followsBranch, type Run } from '../../model/run/run.ts';
 import { runAddress, runScope } from '../../model/run/run-scope.ts';
 import { isPartialRun } from '../../model/run/selection.ts';
@@ -38,7 +39,7 @@ export async function admitPreview(ports: Ports, run: Run): Promise<AdmittedRun 
   const unlimited = { run, holdsLease: false };
   const isGoverned = ports.mode === 'local' ? ports.stateDatabase !== undefined : followsBranch(run);
   if (run.pullRequest === undefined || !isGoverned) return unlimited;
-  const { previewCheck } = run.request.options;
+  const previewCheck = hasPurpose(run, 'preview-check');
   const [policy, records] = await together([
     policyIfValid(ports, run.repository),
     listPreviews(ports.table, run.repository.id, run.scope, run.environment),
@@ -74,7 +75,7 @@ async function admitOnRunner(
   const verdict = await checkBranchState({ codeHost: { ...ports.codeHost, pullRequest: async () => found } }, run);
   if (verdict.is === 'superseded') return void (await closeEarly(ports, run, verdict.is, verdict.why));
   if (verdict.is === 'destroy') return void (await prepareDestroy(ports, run));
-  if (!found && needsLabels && !run.request.options.previewCheck)
+  if (!found && needsLabels && !hasPurpose(run, 'preview-check'))
     return void (await closeEarly(ports, run, 'failed', labelsUnknown.message, labelsUnknown));
   return admitUnderLease(ports, run, policy, found ?? assumedPullRequest(number, run.commit, run.branch, rules), held);
 }
@@ -104,7 +105,7 @@ async function admitUnderLease(
   if (typeof decision === 'string') return endUnchanged(ports, initial);
   const { preview } = decision;
   // `lockkeeper clean-up` has the default branch's checkout and credentials, so it never loads a pull request's plan.
-  const onlyRemoves = ports.mode === 'local' && initial.request.options.previewCheck === true;
+  const onlyRemoves = ports.mode === 'local' && hasPurpose(initial, 'preview-check');
   if (onlyRemoves && !isWithheld(preview)) return endUnchanged(ports, initial);
   // A pull request that touches none of the paths has not changed the plan file either.
   const validates = isWithheld(preview) && !isSkippedForPaths(preview) && !onlyRemoves;

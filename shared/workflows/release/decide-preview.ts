@@ -1,8 +1,10 @@
 /** Decides whether a pull request gets its preview (P13). Call it under the scope's lease. */
+
 import { isDeepStrictEqual } from 'node:util';
 import { definedFields } from '../../json/defined-fields.ts';
 import type { Policy, PolicyPlan } from '../../model/config/policy.ts';
 import { isWithheld, type WithheldPreview } from '../../model/run/preview-state.ts';
+import { hasPurpose } from '../../model/run/purpose.ts';
 import type { Run } from '../../model/run/run.ts';
 import { planFileAt } from '../../plan/plan-path.ts';
 import { isExcludedBot } from '../../policy/policy.ts';
@@ -39,7 +41,7 @@ export type PreviewDecision = PreviewRecord | 'unchanged' | 'obsolete';
 export async function decidePreview(ports: Ports, facts: PreviewFacts): Promise<PreviewDecision> {
   const { run, known, contents } = facts;
   // A check that has decided, and is repeated after a crash or a wait, goes on like any other run.
-  const isCheck = run.request.options.previewCheck === true && known?.run !== run.id && run.kind !== 'apply';
+  const isCheck = hasPurpose(run, 'preview-check') && known?.run !== run.id && run.kind !== 'apply';
   if (!isCheck) return recordOf(ports, facts, await whyWithheld(ports, facts));
   if (!contents.exists && !planOf(facts)) return 'obsolete';
   if (known ? known.preview.state === 'active' : contents.exists) {
@@ -61,7 +63,8 @@ const planOf = ({ policy, run }: PreviewFacts): PolicyPlan | undefined =>
   policy.plans.find(({ name }) => name === run.plan.name);
 
 /** Nobody asked for the run: a webhook may be late or repeated, and the sweep knows of no activity. */
-const isAutomatic = ({ request }: Run): boolean => request.automatic === true || request.options.previewCheck === true;
+const isAutomatic = ({ request }: Run): boolean =>
+  request.automatic === true || request.purpose.name === 'preview-check';
 
 async function startsOnPush({ codeHost }: Ports, facts: PreviewFacts): Promise<boolean> {
   const { run, policy, pull } = facts;
