@@ -1,6 +1,7 @@
 import { type Problem, problemOf } from '../errors/error.ts';
 import type { Policy } from '../model/config/policy.ts';
 import type { LedgerLine } from '../model/ledger/entry.ts';
+import { traitsOf } from '../model/run/purpose-traits.ts';
 import type { Run } from '../model/run/run.ts';
 import { environmentsOf } from '../model/run/run-scope.ts';
 import { alwaysProtected, isProtected } from '../policy/policy.ts';
@@ -34,7 +35,7 @@ export async function removalGate(
   run: Run,
   ledger: readonly LedgerLine[],
 ): Promise<RemovalGate> {
-  if (run.request.options.retires) return { is: 'free' };
+  if (traitsOf(run).retires) return { is: 'free' };
   const held = ledger.filter((line) => line.entries.length > 0);
   if (held.length === 0 && run.settings.protects === undefined) return { is: 'free' };
   const known = await loadPolicyIfValid(ports, run);

@@ -1,6 +1,7 @@
 import { LockkeeperError, permanentError } from '../errors/error.ts';
 import { stillReachable } from '../intake/cli/retire.ts';
 import { findOnCodeHost } from '../intake/requests/find-repository.ts';
+import { traitsOf } from '../model/run/purpose-traits.ts';
 import type { Run } from '../model/run/run.ts';
 import type { CodeHost } from '../ports/code-host.ts';
 import type { Ports } from '../runtime/ports.ts';
@@ -11,7 +12,7 @@ import type { Ports } from '../runtime/ports.ts';
  * @throws LockkeeperError USAGE, which fails the run, if the repository is back.
  */
 export async function portsForRun(ports: Ports, run: Run): Promise<Ports> {
-  if (!run.request.options.retires) return ports;
+  if (!traitsOf(run).retires) return ports;
   const found =
     run.phase === 'preparing' && !run.progress.stopping ? await findOnCodeHost(ports, run.repository) : undefined;
   if (found) throw permanentError(stillReachable(found));

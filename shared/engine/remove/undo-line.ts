@@ -2,6 +2,7 @@ import { isRetryableError, LockkeeperError, type Problem } from '../../errors/er
 import type { Effect } from '../../model/approval/effect.ts';
 import { type Entry, isIntent, isOneTimeEntry, type LedgerLine, type UndoOutcome } from '../../model/ledger/entry.ts';
 import { isRollingBack } from '../../model/phase/phase.ts';
+import { traitsOf } from '../../model/run/purpose-traits.ts';
 import type { LineResult } from '../../model/run/run-line.ts';
 import { fingerprint } from '../../secrets/fingerprint.ts';
 import { type Claim, dropClaim, saveClaim } from '../../store/lease/claim.ts';
@@ -146,7 +147,7 @@ async function removeResource(context: UndoContext, hold: Hold, undone: UndoResu
     const hint = `To delete it anyway, run \`lockkeeper undo ${run.id.slice(0, 12)}\`.`;
     throw new LockkeeperError({ code: 'RESOURCE_IN_USE', message: `it is used by ${holderLabels(users, run)}.`, hint });
   }
-  const outsiders = run.request.options.retires
+  const outsiders = traitsOf(run).retires
     ? users.filter(({ scope }) => scopeAddress(scope).repository !== run.repository.id)
     : [];
   if (outsiders.length > 0) {

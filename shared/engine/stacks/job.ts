@@ -10,6 +10,7 @@ import { stackKey, type ToolWork } from '../../model/iac/tool-work.ts';
 import { entryOf, type LedgerLine } from '../../model/ledger/entry.ts';
 import { type Identity, identityHash } from '../../model/ledger/identity.ts';
 import type { StackLine } from '../../model/op/kinds.ts';
+import { traitsOf } from '../../model/run/purpose-traits.ts';
 import { isCancelled } from '../../model/run/run.ts';
 import { isScan } from '../../model/run/run-kind.ts';
 import type { LineSpec, StackSpec } from '../../model/run/run-line.ts';
@@ -133,7 +134,7 @@ export function sourceProblem({ settings, request }: StackContext['run'], commit
   const why = source === undefined ? 'they were not stored' : source.problem.message.replace(/\.$/, '');
   const message = `The files of commit ${commit.slice(0, 7)} are unavailable: ${why}.`;
   // A retired repository takes no push.
-  if (source === undefined || source.problem.code === 'SOURCE_TOO_LARGE' || request.options.retires)
+  if (source === undefined || source.problem.code === 'SOURCE_TOO_LARGE' || traitsOf({ request }).retires)
     return { code: 'SOURCE_UNUSABLE', message };
   const push = `git push origin ${commit}:refs/heads/restore-${commit.slice(0, 7)}`;
   return {

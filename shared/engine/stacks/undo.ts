@@ -1,4 +1,5 @@
 /** Removes a line's stacks: destroys each one, or drops it from the ledger and says why. */
+
 import type { Problem } from '../../errors/error.ts';
 import type { RunnerReport } from '../../iac/jobs/runner-limits.ts';
 import { unwrapObjectKey } from '../../iac/jobs/stored-object.ts';
@@ -10,6 +11,7 @@ import type { ToolFailure, ToolOutcome } from '../../model/iac/tool-work.ts';
 import type { Entry, LedgerLine, UndoOutcome } from '../../model/ledger/entry.ts';
 import { type Identity, identityHash } from '../../model/ledger/identity.ts';
 import { knownState, type ObservedState, type StackEntry } from '../../model/ledger/stack-entry.ts';
+import { traitsOf } from '../../model/run/purpose-traits.ts';
 import type { JobOutcome, RunLine } from '../../model/run/run-line.ts';
 import { recordStale } from '../../store/approvals/stale-plans.ts';
 import { type Claim, dropClaim, readClaim } from '../../store/lease/claim.ts';
@@ -316,7 +318,7 @@ export function whyNotRemovable(
   entry: Entry,
 ): Problem | undefined {
   const problem = checkStackRunnable(job, resolved);
-  if (problem?.code !== 'SOURCE_UNUSABLE' || job.run.request.options.retires) return problem;
+  if (problem?.code !== 'SOURCE_UNUSABLE' || traitsOf(job.run).retires) return problem;
   const giveUp = `To finish without the files, delete the stack’s resources yourself, then run ${forgetCommand(job.line.spec.id, job.run, entry)}.`;
   return { ...problem, hint: [problem.hint, giveUp].filter(Boolean).join(' ') };
 }

@@ -10,6 +10,7 @@ import { affectedEnvironments, cancelRun } from '../../lifecycle/control/cancel.
 import { retryRun } from '../../lifecycle/control/retry.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import { commandCodec } from '../../model/event/codec.ts';
+import { traitsOf } from '../../model/run/purpose-traits.ts';
 import { isRemoval } from '../../model/run/run-kind.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import type { Repository } from '../../ports/code-host.ts';
@@ -116,7 +117,7 @@ async function start(ports: Ports, recorded: CommandRecord): Promise<string | Ho
     await authorizeRunRemoval(ports, policy, undoSpec, by);
     return undoRun(ports, target, { start: command.id, restore: command.restore, triggeredBy: command.person.name });
   }
-  if (target.request.options.retires) throw new LockkeeperError(stillReachable(repository));
+  if (traitsOf(target).retires) throw new LockkeeperError(stillReachable(repository));
   if (isRemoval(target.request.intent)) await authorizeRunRemoval(ports, policy, { ...target, ...target.request }, by);
   return retryRun(ports, target, command.id, command.person.name);
 }
