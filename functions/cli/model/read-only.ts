@@ -1,4 +1,5 @@
-import type { Run } from '../../../shared/model/run/run.ts';
+import type { WithPurpose } from '../../../shared/model/run/purpose.ts';
+import { traitsOf } from '../../../shared/model/run/purpose-traits.ts';
 import type { Invocation } from './input.ts';
 
 type Flags = Partial<Pick<Invocation, 'line' | 'all' | 'yes'>>;
@@ -23,5 +24,4 @@ const readers: Readonly<Record<string, (flags: Flags) => boolean>> = {
 export const isReadingCommand = (command: string, flags: Flags): boolean => readers[command]?.(flags) ?? false;
 
 /** Whether it is the run of such a command. */
-export const isReadingRun = ({ request: { intent, options } }: Pick<Run, 'request'>): boolean =>
-  intent === 'plan' || intent === 'drift' || ((intent === 'prune' || intent === 'recover') && !options.confirmed);
+export const isReadingRun = (run: WithPurpose): boolean => traitsOf(run).onlyReads;

@@ -6,6 +6,7 @@ import { leaseHeld } from '../../lifecycle/prepare/take-lease.ts';
 import { countManaged } from '../../model/ledger/entry.ts';
 import type { HeldLease } from '../../model/ledger/held-lease.ts';
 import { ledgerForReceipt } from '../../model/ledger/previous-value.ts';
+import { hasPurpose } from '../../model/run/purpose.ts';
 import type { Recovery } from '../../model/run/report.ts';
 import type { Run } from '../../model/run/run.ts';
 import { runAddress, runScope } from '../../model/run/run-scope.ts';
@@ -41,9 +42,9 @@ export async function recover(ports: Ports, run: Run): Promise<void> {
   let hasNewLease = false;
   try {
     // A scope's first run may have left no receipt, and the lease needs none.
-    if (run.request.options.confirmed) hasNewLease = await repairLease(ports, run);
+    if (hasPurpose(run, 'recover')) hasNewLease = await repairLease(ports, run);
     const good = await findReadableReceipt(ports, runAddress(run));
-    await (run.request.options.confirmed ? rebuild(ports, run, good, hasNewLease) : previewRecovery(ports, run, good));
+    await (hasPurpose(run, 'recover') ? rebuild(ports, run, good, hasNewLease) : previewRecovery(ports, run, good));
   } catch (error) {
     const problem = problemOf(error);
     if (!['NOT_FOUND', 'RECEIPT_CORRUPT', 'RECEIPT_VERSION'].includes(problem.code)) throw error;
