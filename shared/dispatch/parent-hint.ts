@@ -4,6 +4,7 @@ import { requestOf } from '../errors/details.ts';
 import type { Problem } from '../errors/error.ts';
 import { type Entry, isIntent } from '../model/ledger/entry.ts';
 import { isRollingBack } from '../model/phase/phase.ts';
+import { hasPurpose, purposeIf } from '../model/run/purpose.ts';
 import type { Run } from '../model/run/run.ts';
 import { isRemoval } from '../model/run/run-kind.ts';
 import type { LineResult, LineSpec } from '../model/run/run-line.ts';
@@ -37,9 +38,9 @@ export async function withParentHint(
   if (!removing) return entries.every(isIntent) ? result : { ...result, problem: { ...problem, hint: declaredHint } };
   // `forget` takes the whole line or its orphans, so it is no help for other resources beside ones that are meant to stay.
   const isUnwanted = (entry: Entry): boolean =>
-    run.kind === 'destroy' || entry.orphan === true || entry.run === (run.request.options.undo ?? run.id);
+    run.kind === 'destroy' || entry.orphan === true || entry.run === (purposeIf(run, 'undo')?.run ?? run.id);
   const isWholeLine = entries.every(isUnwanted);
-  if (!isWholeLine && (run.kind !== 'prune' || run.request.options.undo !== undefined)) return result;
+  if (!isWholeLine && (run.kind !== 'prune' || hasPurpose(run, 'undo'))) return result;
   const forget = `lockkeeper forget ${shellQuote(id)}${isWholeLine ? '' : ' --orphans'}${scopeFlagsOf(run)}`;
   const hint = `If the credential is wrong or lacks access, fix it and try again. If the resource was deleted with its project or account, run \`${forget}\`.`;
   return { ...result, problem: { ...problem, hint } };

@@ -54,7 +54,7 @@ export interface ListedRun {
 export const listedRun = ({ id, kind, request, ...run }: Run): ListedRun => ({
   run: id,
   kind: kind ?? request.intent,
-  ...definedFields({ undoes: request.options.undo }),
+  ...(request.purpose.name === 'undo' && { undoes: request.purpose.run }),
   ...('selection' in request.purpose && { selection: { only: request.purpose.selection.only } }),
   ...(request.options.forget && { forgets: true }),
   ...(request.options.moveTo && { movesTo: request.options.moveTo.plan.name }),

@@ -1,5 +1,6 @@
 import { type Effect, sortEffects } from '../../model/approval/effect.ts';
 import { isJobOpen } from '../../model/iac/tool-record.ts';
+import { purposeIf } from '../../model/run/purpose.ts';
 import type { PlannedStatus } from '../../model/run/report.ts';
 import { isRechecking } from '../../model/run/run.ts';
 import type { LineResult, RunLine } from '../../model/run/run-line.ts';
@@ -41,11 +42,10 @@ export const planRemovalLine: LineJob = async (ports, run, line, secrets) => {
   );
   const removal = { ...previewed, left: previewed.left.concat(spared ?? []) };
   const restore = await planRestore(context, (entry) => restoredByUndo(run)(entry) && !removalFilter(run)(entry));
+  const undo = purposeIf(run, 'undo');
   const dangling =
-    run.request.options.undo === undefined || run.request.options.restore
-      ? []
-      : danglingValues(run, await readLedger(ports.table, scope), [ledger.line]);
-  const rest = run.request.options.restore
+    !undo || undo.restore ? [] : danglingValues(run, await readLedger(ports.table, scope), [ledger.line]);
+  const rest = undo?.restore
     ? precededBy(removal, { ...restore, left: [...restore.left, ...kept] })
     : { ...removal, left: [...removal.left, ...dangling] };
   const result = { ...resultOf(stack ? precededBy(rest, stack) : rest), ...(stack?.stack && { stack: stack.stack }) };

@@ -4,6 +4,7 @@ import { areEffectsApproved, type Effect, type GivenOutputs } from '../../model/
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
 import { classify } from '../../model/op/line-kind.ts';
 import { isRollingBack } from '../../model/phase/phase.ts';
+import { purposeIf } from '../../model/run/purpose.ts';
 import type { Run } from '../../model/run/run.ts';
 import { type JobOutcome, type LineResult, type RunLine, usesToolJob } from '../../model/run/run-line.ts';
 import { runScope } from '../../model/run/run-scope.ts';
@@ -46,7 +47,7 @@ export const runUndoJob: LineJob = async (ports, run, line, secrets) => {
   // A dependant that stays blocks this line's deletions, but not its restores.
   const restoring = rollingBack
     ? run.settings.rollback === 'restore'
-    : run.request.options.restore === true && line.spec.stack === undefined;
+    : purposeIf(run, 'undo')?.restore === true && line.spec.stack === undefined;
   if (blocked && !restoring)
     return { result: { ...emptyResult, status: rollingBack ? 'rollback_failed' : 'skipped', problem: blocked } };
   if (needs.state === 'waiting')

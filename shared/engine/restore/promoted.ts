@@ -1,5 +1,7 @@
 /** A promoted deployment keeps the values it was built with, and the rebuild after a restore is only staged. */
+
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
+import { purposeIf } from '../../model/run/purpose.ts';
 import type { Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import type { Ports } from '../../runtime/ports.ts';
@@ -24,7 +26,7 @@ export async function spareLiveResources(
   line: LedgerLine,
   removes: EntryFilter,
 ): Promise<Spared> {
-  const restoring = run.request.options.restore === true || run.settings.rollback === 'restore';
+  const restoring = purposeIf(run, 'undo')?.restore === true || run.settings.rollback === 'restore';
   if (!restoring || run.environment === 'preview' || !line.entries.some(removes)) return { removes, kept: [] };
   const ledger = await readLedger(ports.table, runScope(run));
   const promotions = ledger

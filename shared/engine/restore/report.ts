@@ -3,6 +3,7 @@ import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
 import { identityHash } from '../../model/ledger/identity.ts';
 import { isValidLedgerLine } from '../../model/ledger/stored-shape.ts';
 import { possibleTeardowns } from '../../model/ledger/teardown.ts';
+import { purposeIf } from '../../model/run/purpose.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { LineResult, RunLine } from '../../model/run/run-line.ts';
 import type { Ports } from '../../runtime/ports.ts';
@@ -37,7 +38,7 @@ export async function supersededUpdates(
   { request }: Run,
   ledger: readonly LedgerLine[],
 ): Promise<string[]> {
-  const { undo, restore } = request.options;
+  const { run: undo, restore } = purposeIf({ request }, 'undo') ?? {};
   const key = restore && undo !== undefined ? (await readRun(ports.table, undo))?.progress.report : undefined;
   const stored = key === undefined ? undefined : await ports.objects.get(key);
   if (!stored) return [];
@@ -58,7 +59,7 @@ export async function supersededUpdates(
 
 /** For an undo: the commands, actions and manual steps of the undone run, and the stacks that it updated. No undo reverts these. */
 export function leftByUndo({ request }: Run, ledger: readonly LedgerLine[]): string[] {
-  const { undo, restore } = request.options;
+  const { run: undo, restore } = purposeIf({ request }, 'undo') ?? {};
   if (undo === undefined) return [];
   return ledger.flatMap(({ line, entries }) =>
     entries.flatMap((entry) => {
@@ -84,7 +85,7 @@ function doneBy(run: string, { command, action, manual, run: recordedBy }: Entry
 
 /** For an undo without `--restore`: updated values that stay and contain an output of one of the `removed` lines. */
 export function danglingValues({ request }: Run, ledger: readonly LedgerLine[], removed: readonly string[]): string[] {
-  const { undo, restore } = request.options;
+  const { run: undo, restore } = purposeIf({ request }, 'undo') ?? {};
   if (undo === undefined || restore) return [];
   return ledger
     .flatMap(({ entries }) => entries)

@@ -8,6 +8,7 @@ import { ledgerForReceipt } from '../../model/ledger/previous-value.ts';
 import { isRollingBack } from '../../model/phase/phase.ts';
 import { findUnapplied } from '../../model/run/approved-work.ts';
 import { continuesOnFailure, hasFailed } from '../../model/run/on-failure.ts';
+import { purposeIf } from '../../model/run/purpose.ts';
 import { traitsOf } from '../../model/run/purpose-traits.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import { reportedDecisions } from '../../model/run/reported-decisions.ts';
@@ -229,7 +230,8 @@ function meantToUndo(run: Run, ledger: readonly LedgerLine[], lines: readonly Ru
 /** Updates and one-time actions that were not rolled back. */
 function notUndone(run: Run, ledger: readonly LedgerLine[]): string[] {
   const entries = ledger.flatMap((line) => line.entries);
-  const id = (run.request.options.restore && run.request.options.undo) ?? run.id;
+  const undo = purposeIf(run, 'undo');
+  const id = undo?.restore ? undo.run : run.id;
   const updated = entries.filter((entry) => entry.updatedBy === id);
   const sent = entries.filter((entry) => entry.action?.run === run.id);
   return [

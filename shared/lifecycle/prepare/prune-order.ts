@@ -1,6 +1,7 @@
 import type { Problem } from '../../errors/error.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
 import { orphanedDependants } from '../../model/ledger/orphaned-dependants.ts';
+import { removedLine } from '../../model/run/purpose.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { PhaseLine } from '../../store/runs/phase.ts';
 import { listed } from '../../text/quoted.ts';
@@ -12,8 +13,8 @@ export function refuseOutOfOrder(
   lines: readonly PhaseLine[],
   ledger: readonly LedgerLine[],
 ): readonly PhaseLine[] {
-  const { only, undo } = request.options;
-  const dependants = only === undefined || undo !== undefined ? [] : orphanedDependants(ledger, only);
+  const only = removedLine({ request });
+  const dependants = only === undefined ? [] : orphanedDependants(ledger, only);
   const [first] = dependants;
   if (first === undefined) return lines;
   const refusal: Problem = {

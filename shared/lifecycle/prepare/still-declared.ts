@@ -8,6 +8,7 @@ import { jsonEquals } from '../../json/json-value.ts';
 import { type Entry, isOneTimeEntry, type LedgerLine } from '../../model/ledger/entry.ts';
 import { type Successors, successorsIn } from '../../model/ledger/successor.ts';
 import { flagsForPlan, moveCommand } from '../../model/run/move-command.ts';
+import { hasPurpose } from '../../model/run/purpose.ts';
 import { followsBranch, keepsResources, type Run } from '../../model/run/run.ts';
 import type { PlanSource } from '../../model/run/run-request.ts';
 import { runScope } from '../../model/run/run-scope.ts';
@@ -32,7 +33,7 @@ export async function refuseStillDeclared(
   lines: readonly PhaseLine[],
   selected: readonly LedgerLine[],
 ): Promise<PhaseLine[]> {
-  const isPrune = run.request.intent === 'prune' && run.request.options.undo === undefined;
+  const isPrune = hasPurpose(run, 'prune', 'list-orphans');
   if (selected.length === 0 || followsBranch(run) || keepsResources(run) || ports.codeHost.unverified)
     return [...lines];
   // A local run has its plan files in `options.plans`. What is committed may be older than what was applied.

@@ -6,7 +6,7 @@ import type { DriftItem } from '../../model/ledger/drift.ts';
 import { isRollingBack } from '../../model/phase/phase.ts';
 import { cancelledHint } from '../../model/run/cancelled-hint.ts';
 import { continuesOnFailure, hasFailed, isHeldByDependency } from '../../model/run/on-failure.ts';
-import { dashboardRequestOf, hasPurpose, selectionOf } from '../../model/run/purpose.ts';
+import { dashboardRequestOf, hasPurpose, purposeIf, selectionOf } from '../../model/run/purpose.ts';
 import type { LineReport, ManualTodo, RunReport, RunStatus } from '../../model/run/report.ts';
 import { reportedHotfixes } from '../../model/run/reported-hotfixes.ts';
 import { hasCrashed, kindOf, type Run } from '../../model/run/run.ts';
@@ -226,8 +226,8 @@ export function buildReport(run: Run, input: ReportInput): RunReport {
     ...(input.stops && input.stops.length > 0 ? { stops: input.stops } : {}),
     ...(input.recovery ? { recovery: input.recovery } : {}),
     ...(head && { head }),
-    ...definedFields({ undoes: run.request.options.undo }),
-    ...(run.request.options.restore && { restores: true }),
+    ...definedFields({ undoes: purposeIf(run, 'undo')?.run }),
+    ...(purposeIf(run, 'undo')?.restore && { restores: true }),
     ...(run.request.options.forget && { forgets: true }),
     ...(run.request.options.moveTo && { movesTo: run.request.options.moveTo.plan.name }),
     ...dashboardRequestFields(run),
