@@ -1,6 +1,7 @@
 import type { Selection } from '../../../events/selection.ts';
 import { codes } from '../../../shared/errors/codes.ts';
 import { definedFields } from '../../../shared/json/defined-fields.ts';
+import { hasPurpose } from '../../../shared/model/run/purpose.ts';
 import type { LineReport } from '../../../shared/model/run/report.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
 import { damagedRunHint } from '../../../shared/model/run/run-codec.ts';
@@ -56,7 +57,7 @@ export const listedRun = ({ id, kind, request, ...run }: Run): ListedRun => ({
   kind: kind ?? request.intent,
   ...(request.purpose.name === 'undo' && { undoes: request.purpose.run }),
   ...('selection' in request.purpose && { selection: { only: request.purpose.selection.only } }),
-  ...(request.options.forget && { forgets: true }),
+  ...(hasPurpose({ request }, 'forget', 'retire-forget') && { forgets: true }),
   ...(request.options.moveTo && { movesTo: request.options.moveTo.plan.name }),
   ...(request.purpose.name === 'exec' && { exec: true }),
   ...(isVerification({ request }) && { verifies: true }),

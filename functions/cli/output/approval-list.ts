@@ -1,5 +1,6 @@
 import type { Approvals } from '../../../shared/model/approval/approvals.ts';
 import type { Freeze } from '../../../shared/model/approval/freeze.ts';
+import { traitsOf } from '../../../shared/model/run/purpose-traits.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
 import { formatUtc } from '../../../shared/render/text/labels.ts';
@@ -38,11 +39,8 @@ export const toListedApproval = ({ digest, expiresAt, run }: PendingApproval, fr
 });
 
 /** An undo, forget or move is stored as a prune, but is shown to users under its own name. */
-export function runKindOf({ kind, request: { intent, options } }: Pick<Run, 'kind' | 'request'>): string {
-  if (options.forget) return 'forget';
-  if (options.moveTo) return 'move';
-  return options.undo === undefined ? (kind ?? intent) : 'undo';
-}
+export const runKindOf = ({ kind, request }: Pick<Run, 'kind' | 'request'>): string =>
+  request.intent === 'prune' ? traitsOf({ request }).word : (kind ?? request.intent);
 
 function approvalsOf({ approval, settings }: Run): Pick<ListedApproval, 'approvals' | 'approved'> {
   const { partial, request } = approval;

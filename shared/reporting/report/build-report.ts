@@ -228,7 +228,7 @@ export function buildReport(run: Run, input: ReportInput): RunReport {
     ...(head && { head }),
     ...definedFields({ undoes: purposeIf(run, 'undo')?.run }),
     ...(purposeIf(run, 'undo')?.restore && { restores: true }),
-    ...(run.request.options.forget && { forgets: true }),
+    ...(hasPurpose(run, 'forget', 'retire-forget') && { forgets: true }),
     ...(run.request.options.moveTo && { movesTo: run.request.options.moveTo.plan.name }),
     ...dashboardRequestFields(run),
     ...reportedHotfixes(run.approval, input.status === 'awaiting'),
