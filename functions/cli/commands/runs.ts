@@ -58,7 +58,7 @@ export const listedRun = ({ id, kind, request, ...run }: Run): ListedRun => ({
   ...(request.purpose.name === 'undo' && { undoes: request.purpose.run }),
   ...('selection' in request.purpose && { selection: { only: request.purpose.selection.only } }),
   ...(hasPurpose({ request }, 'forget', 'retire-forget') && { forgets: true }),
-  ...(request.options.moveTo && { movesTo: request.options.moveTo.plan.name }),
+  ...(request.purpose.name === 'move' && { movesTo: request.purpose.to.plan.name }),
   ...(request.purpose.name === 'exec' && { exec: true }),
   ...(isVerification({ request }) && { verifies: true }),
   environment: run.environment,

@@ -3,6 +3,7 @@
 import { sortEffects } from '../../model/approval/effect.ts';
 import { type Entry, isOneTimeEntry, type LedgerLine } from '../../model/ledger/entry.ts';
 import type { ShownChange } from '../../model/op/resource.ts';
+import { hasPurpose, purposeIf } from '../../model/run/purpose.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { JobOutcome, RunLine } from '../../model/run/run-line.ts';
 import { runScope } from '../../model/run/run-scope.ts';
@@ -18,13 +19,13 @@ import { asAdopted, releaseHold } from '../remove/release.ts';
 import { entryEffect } from '../remove/removal-effects.ts';
 import { emptyResult, leaseLost } from '../values/job-outcomes.ts';
 
-const actionFor = ({ request }: Run): 'forget' | 'move' => (request.options.moveTo ? 'move' : 'forget');
+const actionFor = (run: Run): 'forget' | 'move' => (hasPurpose(run, 'move') ? 'move' : 'forget');
 
 export async function planLedgerOnly(ports: WorkerPorts, run: Run, line: RunLine): Promise<JobOutcome> {
   if (run.progress.stopping) return { result: { ...emptyResult, status: 'skipped' } };
   const entries =
     (await readLedgerLine(ports.table, runScope(run), line.spec.id))?.entries.filter(pruneFilter(run)) ?? [];
-  const { moveTo, only = line.spec.id } = run.request.options;
+  const { to: moveTo, line: only = line.spec.id } = purposeIf(run, 'move') ?? {};
   const target = moveTo && `line ${(only === line.spec.id && moveTo.line) || line.spec.id} of plan ${moveTo.plan.name}`;
   const as = actionFor(run);
   const effects = sortEffects(
@@ -44,7 +45,7 @@ export async function applyLedgerOnly(ports: WorkerPorts, run: Run, line: RunLin
   if (!entered.ours) return leaseLost(entered.current?.holder);
   let ledger = await readLedgerLine(ports.table, scope, line.spec.id);
   if (!ledger) return { result: { ...emptyResult, status: 'destroyed' } };
-  if (run.request.options.moveTo && ledger.entries.length > 0) {
+  if (hasPurpose(run, 'move') && ledger.entries.length > 0) {
     const message = `Line ${line.spec.id} was not moved: its resources do not fit in the target line's record.`;
     const problem = { code: 'LINE_TOO_LARGE', message, hint: 'Choose another line with --as.' } as const;
     return { result: { ...emptyResult, status: 'destroy_failed', problem } };

@@ -6,8 +6,8 @@ import { RetryLater } from '../../errors/retry-later.ts';
 import { countManaged, type LedgerLine } from '../../model/ledger/entry.ts';
 import type { HeldLease } from '../../model/ledger/held-lease.ts';
 import { ledgerForReceipt } from '../../model/ledger/previous-value.ts';
+import type { PurposeOf } from '../../model/run/purpose.ts';
 import type { Run } from '../../model/run/run.ts';
-import type { RunOptions } from '../../model/run/run-request.ts';
 import { runAddress, runScope } from '../../model/run/run-scope.ts';
 import { buildReport } from '../../reporting/report/build-report.ts';
 import { deadline } from '../../runtime/deadline.ts';
@@ -117,13 +117,14 @@ async function recordInOtherPlan(
  * @returns undefined if the step must be repeated later.
  */
 export function moveSelected(ports: Ports, run: Run, selected: readonly LedgerLine[]): Promise<Run | undefined> {
-  const { plan, line: renamed } = run.request.options.moveTo as NonNullable<RunOptions['moveTo']>;
+  const { to, line: only } = run.request.purpose as PurposeOf<'move'>;
+  const { plan, line: renamed } = to;
   return withOtherPlan(ports, run, plan, async ({ toOther }) => {
     for (const { line: id } of selected) {
       const line = await readLedgerLine(ports.table, toOther.from.scope, id);
       if (!line) continue;
       // Teardowns that wait for the line move with it, under their own ids.
-      const as = (id === (run.request.options.only ?? id) && renamed) || id;
+      const as = (id === (only ?? id) && renamed) || id;
       const kept = line.entries.map(({ label }) => `${label} (moved to line ${as} of plan ${plan.name})`);
       const entries = line.entries.map(({ orphan: _declaredThere, ...entry }) => entry);
       await transferLine(toOther, line, {

@@ -1,6 +1,7 @@
 /** Before a run writes, moves the entries of moved lines and renamed plans to the plan that they now belong to (P11). */
 
 import type { Problem } from '../../errors/error.ts';
+import { hasPurpose } from '../../model/run/purpose.ts';
 import { followsBranch, type Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { count } from '../../render/text/labels.ts';
@@ -91,7 +92,7 @@ async function transferGroup(
 
 /** For a destroy or prune that a user started. A closed pull request is destroyed in every plan anyway. */
 export async function followMovesForRemoval(ports: Ports, run: Run): Promise<Run | undefined> {
-  if (followsBranch(run) || run.request.options.moveTo) return run;
+  if (followsBranch(run) || hasPurpose(run, 'move')) return run;
   const policy = { plans: await plansOfRun(ports, run) };
   return (await followMoves(ports, run, scopePlans(ports, run, policy, run.commit), async () => true))?.run;
 }

@@ -229,7 +229,7 @@ export function buildReport(run: Run, input: ReportInput): RunReport {
     ...definedFields({ undoes: purposeIf(run, 'undo')?.run }),
     ...(purposeIf(run, 'undo')?.restore && { restores: true }),
     ...(hasPurpose(run, 'forget', 'retire-forget') && { forgets: true }),
-    ...(run.request.options.moveTo && { movesTo: run.request.options.moveTo.plan.name }),
+    ...definedFields({ movesTo: purposeIf(run, 'move')?.to.plan.name }),
     ...dashboardRequestFields(run),
     ...reportedHotfixes(run.approval, input.status === 'awaiting'),
     ...selectionFields(run),

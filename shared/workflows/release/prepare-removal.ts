@@ -17,6 +17,7 @@ import type { Policy } from '../../model/config/policy.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
 import type { HeldLease } from '../../model/ledger/held-lease.ts';
 import { isKeptAfterMerge } from '../../model/op/after-merge.ts';
+import { hasPurpose } from '../../model/run/purpose.ts';
 import { keepsResources, type Run } from '../../model/run/run.ts';
 import type { RunRequest } from '../../model/run/run-request.ts';
 import type { RunSettings } from '../../model/run/run-settings.ts';
@@ -155,7 +156,7 @@ export async function startRemoval(
   approved?: ApprovedEffects,
 ): Promise<boolean> {
   const selected = selectForRemoval(initial, ledger);
-  const run = initial.request.options.moveTo ? await moveSelected(ports, initial, selected) : initial;
+  const run = hasPurpose(initial, 'move') ? await moveSelected(ports, initial, selected) : initial;
   const passed = run && (keepsResources(run) ? [] : await passTeardowns(ports, run, selected));
   if (!run || !passed) return false;
   const removal = await removalLines(ports, run, ledger, selected, { approved });
