@@ -1,7 +1,10 @@
 /** Finds the freezes and holds of a period. */
 
+import { hasCode } from '../../../shared/errors/error.ts';
 import type { Objects, ObjectVersion } from '../../../shared/ports/objects.ts';
 import { freezeEventOf } from '../../../shared/store/freezes/freeze.ts';
+import { holdEvents } from '../../../shared/store/holds/hold-events.ts';
+import { listHolds } from '../../../shared/store/holds/holds.ts';
 import {
   environmentOfGateEvent,
   type GateEvent,
@@ -75,8 +78,16 @@ async function lastEvents(
   repository: string,
   environments: readonly string[],
 ): Promise<GateEntry[]> {
-  const freezes = await inBatches(environments, (environment) => table.get(freezeKey(repository, environment)));
-  return freezes.flatMap((item) => freezeEventOf(item) ?? []).map((one) => entryOf(gateEventKey(repository, one), one));
+  const events = await inBatches(environments, async (environment) => {
+    const freeze = freezeEventOf(await table.get(freezeKey(repository, environment)));
+    // What a newer version has recorded is reported as unreadable.
+    const holds = await listHolds(table, repository, environment).catch((error: unknown) => {
+      if (hasCode(error, 'RECEIPT_VERSION')) return [];
+      throw error;
+    });
+    return [...(freeze ? [freeze] : []), ...holds.flatMap(holdEvents)];
+  });
+  return events.flat().map((one) => entryOf(gateEventKey(repository, one), one));
 }
 
 /** @param stored each object's versions, newest first. They are written once, so only the first version counts. */

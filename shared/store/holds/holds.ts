@@ -3,14 +3,16 @@
 import { sha256 } from '../../json/sha256.ts';
 import { type Hold, hold, isActive } from '../../model/approval/hold.ts';
 import { mainScope } from '../../plan/scope.ts';
-import { absent } from '../../ports/condition.ts';
+import { absent, type Condition, equal } from '../../ports/condition.ts';
 import type { Item, Table } from '../../ports/table.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { rejectNewerFormat, unchangedSince } from '../../table/damaged.ts';
 import { freezeKey, holdKey, holdKeys, holdPrefix } from '../../table/keys.ts';
 import { write } from '../../table/write.ts';
 import { isoTime } from '../../time/timestamps.ts';
+import { gateEventKey, recordGateEvent } from '../receipts/gate-event.ts';
 import { runTtl } from '../runs/run-log.ts';
+import { holdEvents } from './hold-events.ts';
 
 const format = 1;
 
@@ -66,7 +68,9 @@ function holdOf(item: Item, { plan, environment }: HoldAddress, id: string): Hol
 
 /** Does nothing if the hold exists, even if it has been lifted since. */
 export async function setHold(ports: HoldPorts, repository: string, created: Hold): Promise<void> {
-  await write(ports, holdKey({ ...created, repository }, created.id), { put: itemOf(ports, created) }, absent);
+  if (await storeHold(ports, repository, created, absent)) return;
+  // The attempt that stored it may have crashed before recording it.
+  await updateHold(ports, { ...created, repository }, created.id, () => undefined);
 }
 
 /**
@@ -82,15 +86,39 @@ export async function updateHold(
   for (;;) {
     const item = await ports.table.get(holdKey(at, id));
     const before = item && holdOf(item, at, id);
+    if (before) await recordHold(ports, at.repository, before);
     const changed = before && (await change(before));
     if (!before || !changed) return before;
     const after = { ...before, ...changed };
-    if ((await write(ports, holdKey(at, id), { put: itemOf(ports, after) }, unchangedSince(item))).won) return after;
+    if (await storeHold(ports, at.repository, after, unchangedSince(item), before)) return after;
   }
 }
 
-/** One that binds nothing stays for as long as a run, so that a late duplicate cannot set it again. */
-function itemOf({ clock }: HoldPorts, one: Hold): Record<string, unknown> {
-  const expires = one.scope !== mainScope || (one.state === 'ended' && one.refused.length === 0);
-  return { format, ...one, ...(expires && { ttl: runTtl(clock.now()) }) };
+/**
+ * Writes a hold and records what is new in it. Returns false if `when` did not hold.
+ *
+ * One that binds nothing stays for as long as a run, so that a late duplicate cannot set it again. It gets that expiry
+ * only once it is recorded, since until then the audit trail has nothing else.
+ */
+async function storeHold(
+  ports: HoldPorts,
+  repository: string,
+  one: Hold,
+  when: Condition,
+  before?: Hold,
+): Promise<boolean> {
+  const key = holdKey({ ...one, repository }, one.id);
+  const result = await write(ports, key, { put: { format, ...one } }, when);
+  if (!result.won) return false;
+  await recordHold(ports, repository, one, before);
+  if (one.scope !== mainScope || (one.state === 'ended' && one.refused.length === 0))
+    await write(ports, key, { set: { ttl: runTtl(ports.clock.now()) } }, equal('writeId', result.writeId));
+  return true;
+}
+
+/** Safe to repeat. @param recorded an earlier form of the hold, whose events need no second write. */
+async function recordHold(ports: HoldPorts, repository: string, one: Hold, recorded?: Hold): Promise<void> {
+  const known = new Set((recorded ? holdEvents(recorded) : []).map((event) => gateEventKey(repository, event)));
+  for (const event of holdEvents(one))
+    if (!known.has(gateEventKey(repository, event))) await recordGateEvent(ports, repository, event);
 }

@@ -1,7 +1,8 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { findGateTrail } from '../../../functions/cli/audit/gate-trail.ts';
 import { findTrail } from '../../../functions/cli/audit/trail.ts';
 import { explainAwsError } from '../../../functions/cli/backends/remote/aws-problem.ts';
-import { sendCommand, waitForRunId } from '../../../functions/cli/backends/remote/command.ts';
+import { sendCommand, waitForCommand, waitForRunId } from '../../../functions/cli/backends/remote/command.ts';
 import { decideThroughApi, sendWithdrawal } from '../../../functions/cli/backends/remote/decisions.ts';
 import {
   type Installation,
@@ -71,6 +72,7 @@ beforeAll(async () => {
   await asks();
   await decides();
   await execs();
+  await freezes();
   await retires();
   const described = {
     action: 'cloudformation:DescribeStacks',
@@ -295,6 +297,30 @@ async function execs(): Promise<void> {
   });
   const { id } = await pollRun(remoteSession(installation), await waitForRunId(store, command, patience), patience);
   received = { values: await readValues(store.table, id, key), log: await readExecLog(store.table, run.repository.id) };
+}
+
+async function freezes(): Promise<void> {
+  const production = { approvers: [{ github: 'robin', aws: roleOf('operator') }] };
+  const files = { 'lockkeeper.yaml': JSON.stringify({ version: 1, environments: { production } }) };
+  const { sha: commit } = harness.sim.control.edit('github.push', { branch: 'main', files });
+  const installation = await installationFor('operator');
+  const where = { owner: demo.owner, name: demo.repository, path: 'release.plan.yaml', branch: 'main', commit };
+  for (const change of [
+    { intent: 'freeze', freeze: { until: '1h', reason: 'audit' } },
+    { intent: 'unfreeze' },
+  ] as const) {
+    const command = await sendCommand(installation, {
+      ...where,
+      environment: 'production',
+      reconcile: false,
+      ...change,
+    });
+    await waitForCommand(installation.store, command, patience);
+  }
+  const period = { since: 0, until: Number.POSITIVE_INFINITY };
+  const query = { repository: String(demo.repositoryId), period, environment: undefined, hasEvent: () => true };
+  const { entries } = await findGateTrail((await installationFor('reader')).store, query, []);
+  expect(entries.map(({ event }) => event?.kind)).toEqual(['freeze', 'unfreeze']);
 }
 
 async function retires(): Promise<void> {
