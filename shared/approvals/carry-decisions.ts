@@ -4,11 +4,12 @@
 
 import { definedFields } from '../json/defined-fields.ts';
 import type { Decision } from '../model/approval/decision.ts';
+import type { Hold } from '../model/approval/hold.ts';
 import type { PlanDocument } from '../model/approval/plan-document.ts';
 import type { CarrySource } from '../model/approval/review.ts';
 import { compareTerms, type Terms } from '../model/approval/terms.ts';
 import type { ReportedApprovalRequest } from '../model/run/report.ts';
-import { isDashboardRun, isUnconsumed, type RunWithRequest } from '../model/run/run.ts';
+import { isDashboardRun, isReviewed, isUnconsumed, type RunWithRequest } from '../model/run/run.ts';
 import type { RequestedApproval, RunApproval } from '../model/run/run-approval.ts';
 import type { RunLine } from '../model/run/run-line.ts';
 import { isPartialRun } from '../model/run/selection.ts';
@@ -59,6 +60,7 @@ export async function carryDecisions(
   run: RunWithRequest,
   document: PlanDocument,
   lines: readonly RunLine[],
+  holds: readonly Hold[],
 ): Promise<CarriedRequest> {
   const { request } = run.approval;
   if (!takesPart(run)) return { approval: { request } };
@@ -68,20 +70,21 @@ export async function carryDecisions(
   // In this order, a preview that another run has just taken is found through that run.
   const previews = await findPreviews(ports, run);
   const previous = await registerRequest(ports, run);
-  const candidates = [...previews, ...previousCandidate(ports, run, previous)];
+  const candidates = [...previews, ...previousCandidate(ports, run, previous)].map((one) => underHolds(one, holds));
   // mutation-point: once.same-terms
   const same = lines.some(runsUncommitted) ? [] : candidates.filter((one) => one.run.approval.terms === digest);
   const taken: Taken[] = [];
   // A user's latest word is on the previous request, so it comes first.
   for (const one of same.toReversed()) taken.push(await take(ports, run, one));
   const others = candidates.filter((one) => !same.includes(one));
-  for (const { run: other } of others.filter((one) => previews.includes(one)))
+  for (const { run: other } of others.filter((one) => isReviewed(one.run)))
     await closeApprovalRequest(ports, sourceOf(other));
   const sources = taken.flatMap((one) => one.sources);
   const { originalExpiresAt } = taken.find((one) => one.originalExpiresAt !== undefined) ?? {};
   const explained = await Promise.all(others.map((one) => explain(ports, one, terms)));
   const shown = [...taken, ...explained];
-  const afterRejection = isRejectionOpen(previous) || explained.some(({ isRejected }) => isRejected);
+  const afterRejection =
+    isRejectionOpen(previous) || explained.some(({ isRejected }, at) => isRejected && !others[at]?.run.approval.gate);
   const notes = shown.flatMap((one) => one.notes ?? []);
   if (afterRejection && run.settings.ruled) notes.push('An earlier plan was rejected, so no rule can allow this one.');
   return {
@@ -99,9 +102,17 @@ export async function carryDecisions(
   };
 }
 
-/** Whether the request, or one before it, was rejected, and no release has started since. */
+/** A hold voids approvals. A later approval on a rejected pull request answers only that pull request's own hold. */
+function underHolds(candidate: Candidate, holds: readonly Hold[]): Candidate {
+  const { review } = candidate.run.approval;
+  // mutation-point: gate.no-carry
+  const carries = holds.every(({ cause }) => cause.is === 'pull-request' && cause.pullRequest === review?.pullRequest);
+  return carries ? candidate : { ...candidate, lapsed: candidate.lapsed ?? 'held' };
+}
+
+/** Whether 0.2.0 recorded a rejection of the request, or of one before it, and no release has started since. */
 const isRejectionOpen = (run: RunWithRequest | undefined): boolean =>
-  run?.outcome === 'rejected' || (run?.approval.afterRejection === true && isUnconsumed(run));
+  (run?.outcome === 'rejected' && !run.approval.gate) || (run?.approval.afterRejection === true && isUnconsumed(run));
 
 const sourceOf = ({ id, approval: { request, review } }: RunWithRequest): CarrySource => ({
   run: id,
@@ -122,6 +133,7 @@ const lapses: Readonly<Record<NonNullable<Candidate['lapsed']>, string>> = {
   expired: 'it expired',
   changed: 'the pull request was pushed to, reopened or given another base branch afterwards',
   rejected: 'the plan was rejected',
+  held: 'the environment is held',
 };
 
 /** Copies a request's approvals. Rejections follow whenever the decisions are read. */

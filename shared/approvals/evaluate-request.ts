@@ -2,11 +2,13 @@ import { isPermanent } from '../errors/details.ts';
 import { type Problem, problemOf } from '../errors/error.ts';
 import { RetryLater } from '../errors/retry-later.ts';
 import type { Decision } from '../model/approval/decision.ts';
+import { findingsOf } from '../model/approval/gate-findings.ts';
+import type { RequiredReview } from '../model/approval/ruling.ts';
 import type { Policy } from '../model/config/policy.ts';
 import { needsNoApprover, type Run, type RunWithRequest, requestKeyOf } from '../model/run/run.ts';
 import { isRemoval } from '../model/run/run-kind.ts';
 import { runsUncommitted } from '../model/run/uncommitted.ts';
-import { policyOf } from '../policy/policy.ts';
+import { isProtected, policyOf } from '../policy/policy.ts';
 import type { Ports } from '../runtime/ports.ts';
 import { consumeOrigins, readCurrentDecisions } from '../store/approvals/carried-decisions.ts';
 import { consumeDecisions, markDecisionIgnored } from '../store/approvals/decision.ts';
@@ -16,7 +18,8 @@ import { readRunLines } from '../store/runs/run-store.ts';
 import { denialOf, withAllowRules } from './apply-ruling.ts';
 import { withCarriedApprovals } from './carried-authors.ts';
 import { decidedRun, loadEligibleApprovers } from './eligible-approvers.ts';
-import { type DecisionOutcome, evaluateDecisions } from './evaluate-decisions.ts';
+import { type DecisionOutcome, type EligibleApprovers, evaluateDecisions } from './evaluate-decisions.ts';
+import { bindingHolds, holdsOfRun } from './gate/holds-of-run.ts';
 import { judgePlan, matchedReviews } from './judge-plan.ts';
 import { reportedApprovers } from './reported-approvers.ts';
 import { evaluateUnprotected } from './window-gate.ts';
@@ -39,24 +42,23 @@ export async function evaluateApprovalRequest(
   const people = decisions.map(({ person }) => person);
   // Local decisions do not depend on policy.
   const isByCi = ports.mode === 'local' && people.some(({ ci }) => ci);
-  const needsPolicy = run.settings.ruled || isByCi || people.some(({ through }) => through !== 'machine');
+  const needsPolicy =
+    run.settings.ruled || run.settings.heldOnly || isByCi || people.some(({ through }) => through !== 'machine');
   const isAwaitedLocally = ports.mode === 'local' && (decisions.length > 0 || run.approval.partial?.required === 0);
   const load = isAwaitedLocally ? loadPolicyOrProblem : loadPolicyIfValid;
   const known = policy ?? (needsPolicy ? await load(ports, run) : policyOf());
   if (known && 'code' in known) return { counted: [], ignored: [], denial: known };
   if (known === undefined) return { counted: [], ignored: [] };
-  if (needsNoApprover(run)) return evaluateUnprotected(ports, run, known, decisions);
+  if (needsNoApprover(run) || (await isLifted(ports, run, known)))
+    return evaluateUnprotected(ports, run, known, decisions);
   const ruling = await judgePlan(ports, run, known, request.digest);
   const denial = denialOf(ruling);
   if (denial) return { counted: [], ignored: [], denial: isRemoval(run.kind) ? { ...denial, hint: keepHint } : denial };
   // mutation-point: decision.none-yet
   if (decisions.length === 0 && !ruling)
     return { counted: [], ignored: [], approvals: { by: [], required: run.settings.required ?? 1 } };
-  // Locally nobody is verified, so a review rule asks for the local user's approval like any other plan.
-  const target = { ...decidedRun(run), reviews: ports.mode === 'local' && !isByCi ? [] : ruling?.reviews };
-  const eligible = withCarriedApprovals(await loadEligibleApprovers(ports, known, target, people), decisions);
-  const locally = isByCi ? reportedApprovers(eligible, known, run, people) : { ...eligible, required: 1 };
-  const evaluation = evaluateDecisions(decisions, ports.mode === 'local' ? locally : eligible);
+  const eligible = await approversOfRequest(ports, run, known, decisions, ruling?.reviews);
+  const evaluation = evaluateDecisions(decisions, eligible);
   // During a GitHub outage eligibility is unknown, so no decision is marked as ignored.
   for (const { decision, code, why } of ports.codeHost.unverified ? [] : evaluation.ignored) {
     const masked = ports.redactor.mask(why);
@@ -76,6 +78,31 @@ export async function evaluateApprovalRequest(
   if (mayAllow && (await readRunLines(ports.table, run.id)).some(runsUncommitted)) return evaluation;
   return withAllowRules(ports, run, ruling, evaluation);
 }
+
+/** Who counts on the run's request, by the way that Lockkeeper runs. */
+export async function approversOfRequest(
+  ports: Ports,
+  run: Run,
+  policy: Policy,
+  decisions: readonly Decision[],
+  reviews?: readonly RequiredReview[],
+): Promise<EligibleApprovers> {
+  const people = decisions.map(({ person }) => person);
+  const isByCi = ports.mode === 'local' && people.some(({ ci }) => ci);
+  // Locally nobody is verified, so a review rule asks for the local user's approval like any other plan.
+  const target = { ...decidedRun(run), reviews: ports.mode === 'local' && !isByCi ? [] : reviews };
+  const known = withCarriedApprovals(await loadEligibleApprovers(ports, policy, target, people), decisions);
+  const locally = isByCi ? reportedApprovers(known, policy, run, people) : { ...known, required: 1 };
+  const eligible = ports.mode === 'local' ? locally : known;
+  const undone = findingsOf(run.approval)?.undoneAuthors ?? [];
+  return { ...eligible, earlierAuthors: [...(eligible.earlierAuthors ?? []), ...undone] };
+}
+
+/** The run asks only because its unprotected environment was held, and that hold is gone. */
+const isLifted = async ({ table }: Ports, run: Run, policy: Policy): Promise<boolean> =>
+  run.settings.heldOnly === true &&
+  !isProtected(policy, run.environment) &&
+  bindingHolds(run, await holdsOfRun(table, run)).length === 0;
 
 /** During a GitHub outage only AWS principals can be verified. An unverifiable rejection may prove valid later, so it blocks all approvals. */
 function breakGlassDecisions(recordedDecisions: readonly Decision[]): Decision[] {

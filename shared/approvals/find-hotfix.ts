@@ -1,9 +1,8 @@
-import type { Person } from '../model/approval/decision.ts';
 import type { Hotfix, HotfixGate } from '../model/approval/hotfix.ts';
 import type { Policy } from '../model/config/policy.ts';
 import type { Run } from '../model/run/run.ts';
 import { type ApproverPorts, decidedRun, loadEligibleApprovers } from './eligible-approvers.ts';
-import { checkEligibility, type Eligibility } from './evaluate-decisions.ts';
+import { among, checkEligibility, type Eligibility } from './evaluate-decisions.ts';
 
 /**
  * The hotfix that lets the run skip a gate, if its approver is still eligible. Makes no request for a run without one.
@@ -17,19 +16,29 @@ export async function findHotfix(
   for (const hotfix of run.approval.hotfixes ?? []) {
     if (!hotfix.skips.includes(gate)) continue;
     // mutation-point: hotfix.eligible
-    if ((await hotfixEligibility(ports, run, policy, hotfix.person)).allowed) return hotfix;
+    if ((await hotfixEligibility(ports, run, policy, hotfix)).allowed) return hotfix;
   }
   return undefined;
 }
 
-/** A hotfix needs a user who could approve the run's own commit, even in an environment that requires no approval. */
+/**
+ * A hotfix needs one user who could approve every change that the run releases, even in an environment that requires
+ * no approval.
+ */
 export async function hotfixEligibility(
   ports: ApproverPorts,
   run: Run,
   policy: Policy,
-  person: Person,
+  { person, earlierAuthors = [] }: Pick<Hotfix, 'person' | 'earlierAuthors'>,
 ): Promise<Eligibility> {
   const protects = run.settings.protects?.length ? run.settings.protects : undefined;
   const target = { ...decidedRun(run), protects, unreleased: undefined };
-  return checkEligibility(person, 'approve', await loadEligibleApprovers(ports, policy, target, [person]));
+  const eligible = await loadEligibleApprovers(ports, policy, target, [person]);
+  const eligibility = checkEligibility(person, 'approve', eligible);
+  if (!eligibility.allowed || eligible.allowSelf) return eligibility;
+  // mutation-point: hotfix.earlier-authors
+  const changes = run.approval.unreleased?.changeAuthors ?? earlierAuthors;
+  if (!changes.some((authors) => among(authors, person.name))) return eligibility;
+  const why = `${person.name} wrote or merged an earlier change that this commit would release too. Ask another approver.`;
+  return { allowed: false, code: 'NOT_AN_APPROVER', why };
 }

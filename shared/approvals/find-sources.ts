@@ -16,7 +16,7 @@ type Authorship = NonNullable<Decision['from']>['as'];
 export interface Candidate {
   readonly run: RunWithRequest;
   /** Why its approvals are void. Its rejections are not. */
-  readonly lapsed?: 'expired' | 'changed' | 'rejected' | undefined;
+  readonly lapsed?: 'expired' | 'changed' | 'rejected' | 'held' | undefined;
   /** What an approver was to the plan when they decided. */
   authorshipOf(login: string): Promise<Authorship>;
 }
@@ -24,13 +24,28 @@ export interface Candidate {
 /** Each costs a request to GitHub. */
 const maxCommitsRead = 25;
 
-/** The previews of the pull requests that the run would release, newest first, unless an earlier run has taken them. */
-export async function findPreviews(ports: Ports, run: Run): Promise<Candidate[]> {
-  const { commits = [], omitted = 0, authors = [] } = run.approval.unreleased ?? {};
+/** The commits that change what the run does, with the pull request of each. Only the newest are looked up. */
+export async function mergedPullRequests(
+  { codeHost }: Pick<Ports, 'codeHost'>,
+  run: Run,
+): Promise<{
+  readonly changes: readonly UnreleasedCommit[];
+  readonly pullOf: ReadonlyMap<string, number | undefined>;
+  readonly isComplete: boolean;
+}> {
+  const { commits = [], omitted = 0 } = run.approval.unreleased ?? {};
   const changes = commits.filter(({ sha, changesPlan }) => changesPlan || sha === run.commit);
   const pullOf = new Map<string, number | undefined>();
   for (const { sha } of changes.slice(0, maxCommitsRead))
-    pullOf.set(sha, await ports.codeHost.mergedPullRequest(run.repository, sha));
+    pullOf.set(sha, await codeHost.mergedPullRequest(run.repository, sha));
+  // A merge commit may change no file itself, so it can be among those that were not looked up.
+  return { changes, pullOf, isComplete: omitted === 0 && pullOf.size === commits.length };
+}
+
+/** The previews of the pull requests that the run would release, newest first, unless an earlier run has taken them. */
+export async function findPreviews(ports: Ports, run: Run): Promise<Candidate[]> {
+  const { commits = [], omitted = 0, authors = [] } = run.approval.unreleased ?? {};
+  const { changes, pullOf } = await mergedPullRequests(ports, run);
   const found: Candidate[] = [];
   for (const number of new Set([...pullOf.values()].filter((one) => one !== undefined))) {
     const preview = await readReview(ports.table, run, number);

@@ -1,22 +1,26 @@
 import { RetryLater } from '../errors/retry-later.ts';
 import { canonicalJson } from '../json/canonical-json.ts';
+import type { Decision } from '../model/approval/decision.ts';
 import type { ReviewedRun, Run } from '../model/run/run.ts';
+import { requestKeyOf } from '../model/run/run.ts';
 import { changedRun } from '../model/run/run-change.ts';
 import { runScope } from '../model/run/run-scope.ts';
 import { showReportOnCheck } from '../reporting/publish/run-check.ts';
 import type { Ports } from '../runtime/ports.ts';
 import { readApprovalRequest } from '../store/approvals/approval-request.ts';
-import { markDecisionIgnored, readDecisions } from '../store/approvals/decision.ts';
+import { markDecisionIgnored, readDecisionHistory, readDecisions } from '../store/approvals/decision.ts';
 import { readHead } from '../store/ledger/head.ts';
 import { queueStep } from '../store/runs/phase.ts';
 import { readCurrentReport } from '../store/runs/reports.ts';
 import { readRun, saveRun } from '../store/runs/run-store.ts';
 import { evaluateApprovalRequest } from './evaluate-request.ts';
+import { dropWithdrawnRejections, holdRejectedPreview } from './gate/pull-request-holds.ts';
 
 /** Shows on the preview's check who has decided, and wakes the releases that have taken its decisions over. */
 export async function showReviewDecisions(ports: Ports, run: ReviewedRun): Promise<void> {
   const { request, review, partial } = run.approval;
   const stored = await readApprovalRequest(ports.table, request.digest, run.id, request.q);
+  await keepRejections(ports, run);
   if (stored?.state !== 'open') return;
   if (stored.takenBy !== undefined) {
     for (const id of (await readHead(ports.table, runScope(run)))?.openRuns ?? [])
@@ -37,4 +41,13 @@ export async function showReviewDecisions(ports: Ports, run: ReviewedRun): Promi
   // Steps of an ended run take no claim, so this one may have overwritten what a later one showed.
   await show((await readRun(ports.table, run.id)) ?? run);
   throw new RetryLater(`run ${run.id} was changed by another step`, 0);
+}
+
+/** Also for a request that a push has closed since the decision. */
+async function keepRejections(ports: Ports, run: ReviewedRun): Promise<void> {
+  const isRejection = ({ verdict }: Decision): boolean => verdict === 'reject';
+  const history = await readDecisionHistory(ports.table, requestKeyOf(run));
+  if (!history.some(isRejection)) return;
+  await dropWithdrawnRejections(ports, run, history);
+  await holdRejectedPreview(ports, run, (await evaluateApprovalRequest(ports, run)).counted.filter(isRejection));
 }

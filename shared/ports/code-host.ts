@@ -126,6 +126,8 @@ export interface CodeHost {
   isTip?(query: TipQuery): Promise<boolean>;
   /** Only in a CI job that shares its state: one of `others` that was pushed after the commit. */
   newerCommit?(query: NewerQuery): Promise<string | undefined>;
+  /** Only in a CI job: whether the remote shows that a force push has taken the commit off its branch. */
+  isRemoved?(query: Pick<TipQuery, 'commit' | 'branch'>): Promise<boolean>;
   /** The commit a branch points to; undefined where the branch is gone. */
   branchTip(repository: Repository, branch: string): Promise<string | undefined>;
   /**

@@ -65,7 +65,7 @@ describe('the audit trail', () => {
       { status: 'complete', hotfixes: [{ by: 'kim', reason: 'Checkout is down', skipped: ['order'] }] },
     ]);
     const { stdout } = await receipt(harness, ['--export', 'csv', '--env', 'production']);
-    for (const cells of ['"no debugging"', '"banners","","kim","order","Checkout is down"', `"${staged?.receipt}"`])
+    for (const cells of ['"no debugging"', '"banners"', '"kim","order","Checkout is down"', `"${staged?.receipt}"`])
       expect(stdout).toContain(cells);
   });
 

@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import {
   answer,
+  mergeCommits,
   principalOf,
   runAwaitingApproval,
   wake,
@@ -33,6 +34,10 @@ async function setUp(files: Record<string, string>, production: object = {}, mod
   await answer(stacks.harness, await runAwaitingApproval(stacks.harness, [released], 'zero'));
   stacks.harness.provider.writes.length = 0;
   putRego(stacks.harness, files, { stacks: {}, ...production });
+  if (production === allowAll) {
+    await mergeCommits(stacks.harness, 'zero', 'one');
+    for (const [path, text] of Object.entries(files)) stacks.harness.code.commit(commitOf('one'), path, text);
+  }
   return { ...stacks, conftest: conftestOn(stacks.harness) };
 }
 

@@ -53,6 +53,7 @@ export async function buildCommandRun(
     ...definedFields({ only, selection }),
     ...(confirmed && { confirmed }),
     ...(recreate && { recreate }),
+    ...(target.intent === 'apply' && { wasOnBranch: true as const }),
     ...handoverOptions(policy, given.intent, given),
   } as const;
   const run: NewRun = {

@@ -1,9 +1,11 @@
-import type { ApproverPorts } from '../../approvals/eligible-approvers.ts';
 import { hotfixEligibility } from '../../approvals/find-hotfix.ts';
+import { findUnreleased } from '../../approvals/find-unreleased.ts';
+import { planInputsOf } from '../../approvals/plan-inputs.ts';
 import { storedReason } from '../../approvals/stored-reason.ts';
 import { codedError, type LockkeeperError, usageError } from '../../errors/error.ts';
 import { RetryLater } from '../../errors/retry-later.ts';
 import { startHotfixRun } from '../../lifecycle/control/hotfix-run.ts';
+import { loadPlan } from '../../lifecycle/prepare/load-plan.ts';
 import type { Hotfix, HotfixGate } from '../../model/approval/hotfix.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import { type Phase, phaseLabels } from '../../model/phase/phase.ts';
@@ -17,7 +19,12 @@ import { queueStep } from '../../store/runs/phase.ts';
 import { logEvent } from '../../store/runs/run-log.ts';
 import { readRun, saveRun } from '../../store/runs/run-store.ts';
 
-type HotfixPorts = ApproverPorts & Pick<Ports, 'table' | 'queues' | 'clock' | 'ids' | 'redactor'>;
+/** A local checkout has no accounts, so nothing there needs the plan. */
+type HotfixPorts = Pick<
+  Ports,
+  'table' | 'queues' | 'clock' | 'ids' | 'redactor' | 'objects' | 'codeHost' | 'mode' | 'timing'
+> &
+  (Pick<Ports, 'registry' | 'variable'> | { readonly mode: 'local' });
 
 /** A hotfix as a user typed it. Without `skip`, it skips whatever could hold the run. */
 interface HotfixRequest extends Omit<Hotfix, 'skips'> {
@@ -85,10 +92,19 @@ async function authorizedHotfix(
       `Run ${run.id.slice(0, 12)} was held back by the promotion order, so skipping the window is not enough.`,
       'Leave out --skip, or wait until the commit is promoted.',
     );
-  const eligibility = await hotfixEligibility(ports, run, policy, request.person);
+  const hotfix = { ...request, reason, skips, ...(await earlierAuthorsOf(ports, run)) };
+  const eligibility = await hotfixEligibility(ports, run, policy, hotfix);
   if (!eligibility.allowed)
     throw codedError(eligibility.code, `A hotfix needs someone who may approve the run. ${eligibility.why}`);
-  return { ...request, reason, skips };
+  return hotfix;
+}
+
+/** A run lists its unreleased commits only when it plans for an approval. */
+async function earlierAuthorsOf(ports: HotfixPorts, run: Run): Promise<Pick<Hotfix, 'earlierAuthors'>> {
+  if (run.approval.unreleased || !appliesPlan(kindOf(run)) || !('registry' in ports && ports.codeHost.commits))
+    return {};
+  const unreleased = await findUnreleased(ports, run, planInputsOf(ports, await loadPlan(ports, run)));
+  return unreleased?.changeAuthors.length ? { earlierAuthors: unreleased.changeAuthors } : {};
 }
 
 function nothingToSkip(run: Run, skip: HotfixGate | undefined): LockkeeperError {

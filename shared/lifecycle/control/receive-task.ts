@@ -1,3 +1,4 @@
+import { isHeldSinceRequest } from '../../approvals/gate/holds-of-run.ts';
 import { isAwaitingApproval, phaseTraits } from '../../model/phase/phase.ts';
 import { isRechecking, needsNoApprover, type Run, type RunWithRequest } from '../../model/run/run.ts';
 import type { Ports } from '../../runtime/ports.ts';
@@ -48,10 +49,11 @@ async function completeTask(
   return run;
 }
 
-/** Tests only that an approval exists, or may not be needed. The approval check validates it. */
+/** Tests only that an approval exists, may not be needed, or has to be asked for again. The approval check validates it. */
 async function hasApproval(ports: Pick<Ports, 'table'>, run: RunWithRequest): Promise<boolean> {
   const { q, digest } = run.approval.request;
-  if (needsNoApprover(run) || run.settings.ruled) return true;
+  if (needsNoApprover(run) || run.settings.ruled || run.settings.heldOnly) return true;
+  if (await isHeldSinceRequest(ports.table, run)) return true;
   return (await readDecisions(ports.table, { q, digest, run: run.id })).some(({ verdict }) => verdict === 'approve');
 }
 

@@ -78,11 +78,3 @@ export async function findBlockingFreeze(ports: Ports, run: Run): Promise<Proble
   const freeze = run.round > 1 ? undefined : await findActiveFreeze(ports, run);
   return freeze && frozenProblem(freeze, run);
 }
-
-/** Fails a run that needs no approval if its environment is frozen. */
-export async function endIfFrozen(ports: Ports, run: Run): Promise<boolean> {
-  const problem = await findBlockingFreeze(ports, run);
-  if (!problem) return false;
-  await closeEarly(ports, run, 'failed', problem.message, problem);
-  return true;
-}

@@ -1,3 +1,4 @@
+import { holdIfRejected, holdRejected } from '../../approvals/gate/automatic-holds.ts';
 import type { Problem } from '../../errors/error.ts';
 import type { Decision } from '../../model/approval/decision.ts';
 import type { Freeze } from '../../model/approval/freeze.ts';
@@ -29,6 +30,8 @@ export async function endAwaitingRun(
   { decisions = [], problem }: { readonly decisions?: readonly Decision[]; readonly problem?: Problem } = {},
 ): Promise<void> {
   const { q, digest } = run.approval.request;
+  // mutation-point: gate.hold-rejected
+  await (status === 'rejected' ? holdRejected(ports, run, decisions) : holdIfRejected(ports, run));
   // mutation-point: request.close-on-end
   await closeApprovalRequest(ports, { q, digest, run: run.id });
   if (await hasApplied(ports, run))

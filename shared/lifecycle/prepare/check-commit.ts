@@ -30,7 +30,7 @@ export async function checkBranchState(ports: Pick<Ports, 'codeHost'>, run: Run)
   if (run.request.intent === 'destroy') return { is: 'destroy' };
   const former = await checkDefaultBranch(ports, run);
   if (former) return former;
-  if (!followsBranch(run)) return { is: 'apply' };
+  if (!followsBranch(run)) return run.request.intent === 'apply' ? checkOnBranch(ports, run) : { is: 'apply' };
   if (run.request.options.cleanUp) return checkAbandoned(ports, run);
   if (run.pullRequest === undefined) return checkTip(ports, run);
   // mutation-point: pull-request.read-live-state
@@ -81,6 +81,18 @@ async function checkDefaultBranch(ports: Pick<Ports, 'codeHost'>, run: Run): Pro
   return found.defaultBranch === branch
     ? undefined
     : { is: 'superseded', why: `The default branch is ${found.defaultBranch} now, not ${branch}.` };
+}
+
+/** A commit that a user chose need not be the tip, but a force push withdraws it like any other. */
+async function checkOnBranch(ports: Pick<Ports, 'codeHost'>, run: Run): Promise<CommitVerdict> {
+  const { codeHost } = ports;
+  const removed = { is: 'superseded', why: `Commit ${run.commit.slice(0, 7)} is no longer on ${run.branch}.` } as const;
+  if (codeHost.isRemoved) return run.scope === mainScope && (await codeHost.isRemoved(run)) ? removed : { is: 'apply' };
+  // A local run may apply a commit under the name of a branch that never had it.
+  if (!run.request.options.wasOnBranch && !run.approval.gate?.wasOnBranch) return { is: 'apply' };
+  const tip = await codeHost.branchTip(run.repository, run.branch);
+  // mutation-point: gate.on-branch
+  return tip !== undefined && (await isOnBranch(ports, run, run.commit, tip)) ? { is: 'apply' } : removed;
 }
 
 /** The clean-up destroys only if the code host confirms that the pull request is closed or the branch deleted. */

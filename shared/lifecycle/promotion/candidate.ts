@@ -33,11 +33,11 @@ export function beginSoak(stage: Stage, applied: Omit<Candidate, 'state' | 'sinc
 }
 
 export function completeSoak(stage: Stage, candidate: Candidate, soakedAt: string): Partial<Stage> {
-  const { environment, commit, planHash, run, receipt, since, soakMs, verify, checks } = candidate;
+  const { environment, commit, planHash, run, receipt, since, soakMs, verify, checks, concerns } = candidate;
   const evidence = { environment, commit, planHash, run, receipt, since, soakedAt, soakMs, verify, checks };
   return {
     ...withNews(stage, { ...candidate, state: 'soaked' }),
-    soaked: [...withoutCommit(stage, candidate), evidence].slice(-maxSoaked),
+    soaked: [...withoutCommit(stage, candidate), { ...evidence, ...(concerns && { concerns }) }].slice(-maxSoaked),
   };
 }
 

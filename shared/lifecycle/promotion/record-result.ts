@@ -1,10 +1,12 @@
+import { holdFailedCheck } from '../../approvals/gate/automatic-holds.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
+import { distinctConcerns } from '../../model/promotion/concern.ts';
 import { type Candidate, isHeld, type PlannedSoak, type Stop } from '../../model/promotion/promotion.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { Ports } from '../../runtime/ports.ts';
-import { type Stage, updateStage } from '../../store/promotion/stage.ts';
+import { readStage, type Stage, updateStage } from '../../store/promotion/stage.ts';
 import { wakeStage } from './advance.ts';
 import { beginSoak, completeSoak, ledgerDigest, stopCandidate } from './candidate.ts';
 
@@ -20,12 +22,44 @@ interface Result {
 export async function recordStageResult(ports: Ports, result: Result): Promise<void> {
   const { soak, verifies } = result.run.settings.promotion ?? {};
   const hasVerdict = ['complete', 'failed'].includes(result.report.status);
+  await holdDownstream(ports, result);
   await updateStage(ports, result.run, (stage) => {
     if (verifies !== undefined) return afterVerification(stage, result);
     return soak && hasVerdict ? afterApply(stage, result, soak) : afterOtherWrite(stage, result);
   });
   // Any other run wakes the stage when it has ended.
   if (!result.run.settings.promotion) await wakeStage(ports, result.run);
+}
+
+/** Comes before the stage's change, after which another commit can be promoted. */
+async function holdDownstream(ports: Ports, result: Result): Promise<void> {
+  const { run, report } = result;
+  if (report.status !== 'failed') return;
+  const { soak } = run.settings.promotion ?? {};
+  const failed = failedChecks(result, soak?.lines ?? (await readStage(ports.table, run)).candidate?.lines ?? []);
+  // mutation-point: gate.hold-failed-check
+  if (failed.length > 0) await holdFailedCheck(ports, run, failed, soak?.for ?? []);
+}
+
+const failedChecks = ({ report }: Result, checks: readonly string[]): string[] =>
+  checks.filter((id) => report.lines.some((line) => line.id === id && line.status === 'failed'));
+
+/** What the run knew, what an earlier attempt with the same commit found, and its own failed checks. */
+function concernsAfter(
+  result: Result,
+  before: Candidate | undefined,
+  checks: readonly string[],
+): Pick<Candidate, 'concerns'> {
+  const { environment, commit, settings } = result.run;
+  const lines = failedChecks(result, checks);
+  const concerns = distinctConcerns([
+    ...((before?.commit === commit && before.concerns) || []).filter(
+      ({ is }) => is !== 'never-tip' || settings.promotion?.verifies,
+    ),
+    ...(settings.promotion?.concerns ?? []),
+    ...(lines.length > 0 ? [{ is: 'failed-check', environment, lines } as const] : []),
+  ]);
+  return concerns.length > 0 ? { concerns } : {};
 }
 
 function afterApply(stage: Stage, result: Result, soak: PlannedSoak): Partial<Stage> | undefined {
@@ -51,6 +85,7 @@ function afterApply(stage: Stage, result: Result, soak: PlannedSoak): Partial<St
     ...(orphans.length > 0 && { orphans }),
     ledger: ledgerDigest(result.ledger, { lines, orphans }),
     checks: [],
+    ...concernsAfter(result, candidate, lines),
   };
   // mutation-point: promotion.failed-apply
   if (report.status !== 'complete')
@@ -65,7 +100,11 @@ function afterVerification(stage: Stage, result: Result): Partial<Stage> | undef
   const before = stage.candidate;
   if (!before || before.run !== run.request.options.verify) return undefined;
   if (before.checks.some((check) => check.run === run.id)) return undefined;
-  const candidate = { ...before, ledger: ledgerDigest(result.ledger, before) };
+  const candidate = {
+    ...before,
+    ledger: ledgerDigest(result.ledger, before),
+    ...concernsAfter(result, before, before.lines),
+  };
   // mutation-point: promotion.failed-check
   if (report.status !== 'complete')
     return before.stop?.run === run.id ? undefined : stopCandidate(stage, candidate, failureOf(result));

@@ -33,6 +33,8 @@ export const hold = z.object({
   commit: z.string().optional(),
   /** Logins of those who wrote what is held. Without `allow_self`, they do not count toward lifting it. */
   authors: z.array(z.string()),
+  /** For an undo: the same for each change of the undone release. Each needs an approver who is not among them. */
+  undoneAuthors: z.array(z.array(z.string())).optional(),
   /** Digests of the values that were rejected or undone. Writing one needs a person, until one has approved it. */
   refused: z.array(z.string()),
   /** Who has asked to lift it. Check their eligibility before counting them. */

@@ -11,6 +11,8 @@ export interface Hotfix {
   readonly skips: readonly HotfixGate[];
   /** What it did skip. Set when the run starts writing. */
   readonly skipped?: readonly HotfixGate[];
+  /** The authors of each earlier change that the run would release, if it had not listed them yet. */
+  readonly earlierAuthors?: readonly (readonly string[])[];
   /** ISO 8601. */
   readonly at: string;
   /** Id of the command or comment, used to ignore duplicates. */

@@ -2,6 +2,7 @@
 
 import { formatUtc } from '../../time/timestamps.ts';
 import type { Soak } from '../config/policy.ts';
+import type { Concern } from './concern.ts';
 
 /** One pass of the `verify` lines. */
 interface Verification {
@@ -24,6 +25,8 @@ export interface AppliedCommit extends Soak {
   /** When the soak began. */
   readonly since: string;
   readonly checks: readonly Verification[];
+  /** Here and in the environments before. */
+  readonly concerns?: readonly Concern[];
 }
 
 /** Proof that a commit soaked in full. The downstream receipt contains it. */
@@ -63,6 +66,8 @@ export interface Candidate extends AppliedCommit {
 export interface RunPromotion {
   /** Why the commit may be applied here. */
   readonly from?: Evidence;
+  /** What is known against the commit, which its own evidence will carry on. */
+  readonly concerns?: readonly Concern[];
   /** Whole applies and verifications of an upstream environment only. */
   readonly soak?: PlannedSoak;
   /** The run only repeats the `verify` lines of this apply. */

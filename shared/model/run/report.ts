@@ -3,6 +3,7 @@ import type { Approvals } from '../approval/approvals.ts';
 import type { Person } from '../approval/decision.ts';
 import type { ChangedValues, PlanDifference } from '../approval/differences.ts';
 import type { Freeze } from '../approval/freeze.ts';
+import type { ShownHold } from '../approval/gate-findings.ts';
 import type { ApprovedDifference, CarrySource, ReportedReview } from '../approval/review.ts';
 import type { Ruling } from '../approval/ruling.ts';
 import type { Unreleased } from '../approval/unreleased.ts';
@@ -204,6 +205,10 @@ export interface ReportedApprovalRequest extends Pick<Approvals, 'allowedBy' | '
   readonly approvedBy?: readonly string[];
   /** Set if another plan was approved, so that approvers need to see only how this one differs. */
   readonly difference?: ApprovedDifference;
+  /** The holds that an approval would answer. */
+  readonly heldBy?: readonly ShownHold[];
+  /** What else speaks against the commit, such as a failed check or a hotfix in an earlier environment. */
+  readonly cautions?: readonly string[];
   /** Which decisions were carried over, and why others were not. */
   readonly notes?: readonly string[];
   /** The previous request's digest and the first 20 plain-text values that changed since. */

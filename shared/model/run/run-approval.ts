@@ -1,6 +1,7 @@
 import type { Approvals } from '../approval/approvals.ts';
 import type { Decision } from '../approval/decision.ts';
 import type { Freeze } from '../approval/freeze.ts';
+import type { GateFindings } from '../approval/gate-findings.ts';
 import type { Hotfix } from '../approval/hotfix.ts';
 import type { Carried, PullRequestReview } from '../approval/review.ts';
 import type { Unreleased } from '../approval/unreleased.ts';
@@ -20,7 +21,9 @@ export interface RunApproval {
   /** With `approve_on_pull_request`: the digest of the latest request's terms. */
   readonly terms?: string;
   readonly carried?: Carried;
-  /** With that setting: the plan may contain changes that were rejected, so no `allow` rule releases it. */
+  /** Absent if the plan has no changes. Read it through `findingsOf`. */
+  readonly gate?: GateFindings;
+  /** The plan may contain changes whose rejection 0.2.0 recorded without a hold, so no `allow` rule releases it. */
   readonly afterRejection?: true;
   /** Merge previews only. Their request stays open after the run has ended. */
   readonly review?: PullRequestReview;
@@ -63,6 +66,16 @@ export interface ConsumedApproval extends RequestedApproval {
 /** Whether people or rules approved the plan. False for a run that needed no approval, such as one without changes. */
 export const wasApproved = ({ decisions, allowedBy }: Pick<ConsumedApproval, 'decisions' | 'allowedBy'>): boolean =>
   decisions.length > 0 || allowedBy !== undefined;
+
+/** Whether an earlier round has started applying under the latest request. Such a run finishes, whatever was set since. */
+export const hasBegun = ({
+  round,
+  approval: { consumed, request },
+}: {
+  readonly round: number;
+  readonly approval: RunApproval;
+}): boolean =>
+  consumed !== undefined && consumed.q === request?.q && (consumed.begun === true || consumed.round !== round);
 
 /** The recheck of request `q`. `holds` is set once the fresh plan has matched the approved plan. */
 interface Recheck {

@@ -67,6 +67,7 @@ const parts: { readonly [Part in keyof RunParts]: Fields<Omit<RunParts[Part], 'p
   settings: {
     gated: flag,
     protects: texts,
+    heldOnly: z.boolean(),
     ruled: flag,
     reviewsOnce: flag,
     previewed: z.object({}),
@@ -109,6 +110,7 @@ const parts: { readonly [Part in keyof RunParts]: Fields<Omit<RunParts[Part], 'p
     freeze: { as: 'frozen', is: z.object({ q: number, environment: text, until: text }) },
     hotfixes: z.array(z.object({ person: z.object({ name: text }), reason: text, skips: texts, start: text })),
     terms: text,
+    gate: z.object({ q: number, holds: z.array(z.object({ id: text, environment: text, text })), cautions: texts }),
     afterRejection: flag,
     carried: z.object({ q: number, sources: z.array(z.object({ run: text, q: number, digest: text })) }),
     review: z.object({ pullRequest: number, resets: number, authors: texts }),

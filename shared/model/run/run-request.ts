@@ -78,6 +78,8 @@ export interface RunOptions {
   readonly scan?: ScanOptions;
   /** The dashboard request that started the run and limits its changes. */
   readonly dashboardRequest?: RequestedChanges;
+  /** A user chose the commit, and it was on the branch then. A force push that removes it withdraws the run (P6). */
+  readonly wasOnBranch?: true;
   /** What to do while another run holds the lease. */
   readonly busy: 'wait' | 'fail';
   /** The installation that this run bypassed with `--local`. */

@@ -12,6 +12,8 @@ export interface RunSettings {
   readonly gated?: true;
   /** The protected environments that the run writes to. */
   readonly protects?: readonly string[];
+  /** `protects` names only an unprotected environment, which was held. Once it is lifted, the run needs no approval. */
+  readonly heldOnly?: boolean;
   /** One of them had rules or Conftest policies, so evaluating a request needs the policy even without decisions. */
   readonly ruled?: true;
   /** All of them have `approve_on_pull_request`. */

@@ -1,11 +1,12 @@
 import { maxBytes } from '../../input/limits.ts';
-import type { Ancestry, CodeHost, FileContent, NewerQuery } from '../../ports/code-host.ts';
+import type { Ancestry, CodeHost, FileContent, NewerQuery, TipQuery } from '../../ports/code-host.ts';
 import { withoutCredentials } from '../../redact/credentials.ts';
 import { archiveOf } from './archive.ts';
 import { defaultTip, tipOf } from './default-tip.ts';
 import { type Git, gitFailed, gitIn } from './git.ts';
 import { newerCommit } from './newer-commit.ts';
 import { isRealTip } from './real-tip.ts';
+import { isRemoved } from './removed-commit.ts';
 import { isUnpushed } from './unpushed.ts';
 
 /**
@@ -30,6 +31,10 @@ export function gitCodeHost(
       sharesState && {
         newerCommit: (query: NewerQuery) => newerCommit(gitIn(folder, { environment: remoteAccess() }), query),
       }),
+    ...(isCiJob && {
+      isRemoved: (query: Pick<TipQuery, 'commit' | 'branch'>) =>
+        isRemoved(gitIn(folder, { environment: remoteAccess() }), query),
+    }),
     isUnpushed: (branch) => isUnpushed(git, branch),
     defaultTip: (repository) => defaultTip(git, repository.defaultBranch),
     comment: async () => undefined,

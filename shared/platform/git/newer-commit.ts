@@ -25,13 +25,13 @@ export async function newerCommit(git: Git, query: NewerQuery): Promise<string |
   return undefined;
 }
 
-const isAncestor = (git: Git, older: string, newer: string): Promise<boolean> =>
+export const isAncestor = (git: Git, older: string, newer: string): Promise<boolean> =>
   git.run('merge-base', '--is-ancestor', older, newer).then(
     ({ yes }) => yes,
     () => false,
   );
 
-async function fetchCommit(git: Git, remote: string, commit: string): Promise<void> {
+export async function fetchCommit(git: Git, remote: string, commit: string): Promise<void> {
   if (!/^[0-9a-f]+$/.test(commit) || (await tipOf(git, `${commit}^{commit}`))) return;
   const limit = (await git.line('rev-parse', '--is-shallow-repository')) === 'true' ? [`--depth=${depth}`] : [];
   await git

@@ -1,7 +1,7 @@
 /** Wording for `approve_on_pull_request`. These functions return plain text, which the caller must escape. */
 
 import type { CarrySource } from '../../model/approval/review.ts';
-import type { RunReport } from '../../model/run/report.ts';
+import type { ReportedApprovalRequest, RunReport } from '../../model/run/report.ts';
 
 /** `plan 3f2a9c81e4d0 on pull request #12`. */
 export const placeText = ({ digest, pullRequest }: Pick<CarrySource, 'digest' | 'pullRequest'>): string =>
@@ -25,13 +25,24 @@ export function onlyDifference<R extends RunReport>(report: R): R {
   return { ...report, lines };
 }
 
-/** What an open request took over, or how it differs from an approved plan. May suggest a command. */
+const maxShownHolds = 5;
+
+function holdTexts({ heldBy = [] }: Pick<ReportedApprovalRequest, 'heldBy'>): string[] {
+  const more = heldBy.length - maxShownHolds;
+  const shown = heldBy.slice(-maxShownHolds).map(({ text }) => text);
+  return more > 0 ? [`There ${more === 1 ? 'is 1 older hold' : `are ${more} older holds`} too.`, ...shown] : shown;
+}
+
+/** What stands against an open request, what it took over, and how it differs from an approved plan. May suggest a command. */
 export function carriedTexts({ status, approvalRequest }: Pick<RunReport, 'status' | 'approvalRequest'>): string[] {
   if (status !== 'awaiting' || !approvalRequest) return [];
-  const { difference, notes = [], digest } = approvalRequest;
-  if (!difference) return [...notes];
+  const { difference, notes = [], cautions = [], heldBy, digest } = approvalRequest;
+  const anew = heldBy ? ['No rule and no earlier approval releases this plan. It needs approvals of its own.'] : [];
+  const against = [...holdTexts(approvalRequest), ...cautions, ...anew];
+  if (!difference) return [...against, ...notes];
   const whole = `Run \`lockkeeper show ${digest.slice(0, 12)}\` to see the whole plan, which your decision covers.`;
   return [
+    ...against,
     `Only the difference from the approved ${placeText(difference)} is shown. ${whole}`,
     ...difference.reasons,
     ...(difference.lines.length === 0 ? ['Every remaining change was part of that plan.'] : []),
@@ -48,17 +59,21 @@ export function reviewTexts(report: Pick<RunReport, 'review' | 'approvalRequest'
   if (problem?.code === 'RULE_DENIED') return ['This preview cannot be approved, because a rule denies it.'];
   if ('refusals' in review)
     return ['This preview cannot be approved, so the release asks after the merge.', ...review.refusals];
-  const { required = 1, approvedBy = [], allowedBy } = approvalRequest ?? {};
+  const { required = 1, approvedBy = [], allowedBy, heldBy = [], cautions = [] } = approvalRequest ?? {};
   if (review.rejectedBy?.length)
     return [
-      `Rejected by ${review.rejectedBy.join(', ')}. A release with the same changes is rejected too. To ask again, push a commit or re-run the check.`,
+      `Rejected by ${review.rejectedBy.join(', ')}. A release with the same changes is rejected too. To ask the approvers again, push a commit or re-run the check. No rule will release this pull request.`,
     ];
   if (allowedBy) return ['Rules allow this plan, so it needs no approval. It can still be rejected.'];
-  const outcome = 'If the merge plans the same changes, they need no second approval.';
+  const against = [...holdTexts({ heldBy }), ...cautions];
+  const outcome = heldBy.every(({ cause }) => cause === 'pull-request')
+    ? 'If the merge plans the same changes, they need no second approval.'
+    : 'While the hold lasts, the release needs its own approval after the merge.';
   const by = approvedBy.length === 0 ? '' : ` (${approvedBy.join(', ')})`;
   return [
     approvedBy.length >= required
       ? `Approved by ${approvedBy.join(', ')}. ${outcome}`
       : `This plan can be approved now: ${approvedBy.length} of ${required} approvals${by}. ${outcome}`,
+    ...against,
   ];
 }

@@ -1,3 +1,4 @@
+import { reportedFindings } from '../../model/approval/gate-findings.ts';
 import type { ReportedApprovalRequest, RunReport } from '../../model/run/report.ts';
 import { reportJson } from '../../model/run/report-codec.ts';
 import type { Run } from '../../model/run/run.ts';
@@ -69,5 +70,6 @@ export function reportedRequest(
     ...(settings.allowSelf && { allowSelf: settings.allowSelf }),
     ...(settings.channels && { channels: settings.channels }),
     ...(approval.unreleased && { unreleased: approval.unreleased }),
+    ...reportedFindings(approval.gate?.q === q ? approval.gate : undefined),
   };
 }

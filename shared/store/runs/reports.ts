@@ -1,5 +1,6 @@
 import { codedError } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
+import { findingsOf, reportedFindings } from '../../model/approval/gate-findings.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import { reportJson, reportOfJson } from '../../model/run/report-codec.ts';
 import { reportedHotfixes } from '../../model/run/reported-hotfixes.ts';
@@ -41,7 +42,9 @@ export function withApprovalProgress(report: RunReport, approval: RunApproval): 
       : {};
   // A release window moves the expiry.
   const expiry = request && request.q === report.approvalRequest.q && { expiresAt: isoTime(request.expiresAt) };
-  const approvalRequest = { ...report.approvalRequest, ...approved, ...expiry };
+  // A hold may have been lifted since.
+  const { heldBy: _asAsked, ...asked } = report.approvalRequest;
+  const approvalRequest = { ...asked, ...reportedFindings(findingsOf(approval)), ...approved, ...expiry };
   return { ...report, ...rejected, approvalRequest, ...frozenOf(approval), ...reportedHotfixes(approval, true) };
 }
 

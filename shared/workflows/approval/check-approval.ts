@@ -1,13 +1,20 @@
+import { answerHolds } from '../../approvals/gate/answer-holds.ts';
+import { holdUndone } from '../../approvals/gate/automatic-holds.ts';
 import { markUsedHotfixes } from '../../approvals/used-hotfixes.ts';
 import { closeEarly } from '../../lifecycle/finish/close-early.ts';
-import { checkStillCurrent } from '../../lifecycle/prepare/check-commit.ts';
 import { takeLease } from '../../lifecycle/prepare/take-lease.ts';
 import { isWrite } from '../../model/approval/effect.ts';
-import { findPlanDocument, isLedgerUnchanged, type PlanDocument } from '../../model/approval/plan-document.ts';
+import {
+  findPlanDocument,
+  isLedgerUnchanged,
+  type PlanDocument,
+  wouldWrite,
+} from '../../model/approval/plan-document.ts';
 import type { HeldLease } from '../../model/ledger/held-lease.ts';
+import { purposeIf } from '../../model/run/purpose.ts';
 import type { RunWithRequest } from '../../model/run/run.ts';
 import { type ConsumedApproval, wasApproved } from '../../model/run/run-approval.ts';
-import { runAddress, runScope } from '../../model/run/run-scope.ts';
+import { runScope } from '../../model/run/run-scope.ts';
 import { announceApproval } from '../../reporting/publish/approval-events.ts';
 import { announceHotfixes } from '../../reporting/publish/promotion-events.ts';
 import { publishApproved, publishStart } from '../../reporting/publish/publish.ts';
@@ -17,18 +24,18 @@ import type { Ports } from '../../runtime/ports.ts';
 import { closeApprovalRequest } from '../../store/approvals/approval-request.ts';
 import { closeOrigins } from '../../store/approvals/carried-decisions.ts';
 import { isStale, recordRecipeChanged, recordStale } from '../../store/approvals/stale-plans.ts';
-import { dropNotes, ensureHead, type Head } from '../../store/ledger/head.ts';
+import { dropNotes, type Head } from '../../store/ledger/head.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
 import { saveRunOrRetry } from '../../store/runs/run-store.ts';
-import { passPromotionGate } from '../promotion/gate.ts';
+import { passWriteGate } from '../gate/write-gate.ts';
 import { type ApprovedWork, loadApprovedWork } from './approved-work.ts';
-import { consumeApproval, endIfRejectedMeanwhile, logBreakGlass } from './consume-approval.ts';
+import { endIfRejectedMeanwhile, logBreakGlass } from './consume-approval.ts';
 import { beginRecheck, needsRecheck } from './recheck.ts';
 import { replan } from './replan.ts';
 
 /**
  * The approval check: ensures that only the approved plan is applied (P7). Under the lease it checks, in order: this round's `plan.stale`
- * record, the branch and scope head, promotion, the decisions, the plan document's digest, the ledger state and, if policy requires a recheck, live
+ * record, the write gate, the plan document's digest, the ledger state and, if policy requires a recheck, live
  * state. A stale plan is planned again and needs a new approval.
  */
 export async function checkApproval(ports: Ports, run: RunWithRequest): Promise<void> {
@@ -38,20 +45,18 @@ export async function checkApproval(ports: Ports, run: RunWithRequest): Promise<
   if (!held) return;
   // mutation-point: approval.stale-check
   if (await isStale(ports, run)) return replan(ports, run);
-  const head = await ensureHead(ports, runAddress(run), held.lease);
-  const outdated = await checkStillCurrent(ports, run, head);
-  if (outdated) return closeEarly(ports, run, outdated.is, outdated.why);
-  const approvedWork = await loadApprovedWork(ports, run);
-  if (!approvedWork) return;
-  // mutation-point: approval.promotion
-  const promoted = approvedWork.loaded ? await passPromotionGate(ports, run, approvedWork.loaded) : run;
-  if (promoted) await checkPlan(ports, promoted, { ...held, head, going: approvedWork });
+  const gate = await passWriteGate(ports, run, { lease: held.lease, loadWork: () => loadApprovedWork(ports, run) });
+  if (gate.is === 'open' && gate.consumed)
+    await checkPlan(ports, gate.run, { ...held, head: gate.head, going: gate.work }, gate.consumed);
 }
 
-async function checkPlan(ports: Ports, run: RunWithRequest, held: CheckedScope): Promise<void> {
+async function checkPlan(
+  ports: Ports,
+  run: RunWithRequest,
+  held: CheckedScope,
+  consumed: ConsumedApproval,
+): Promise<void> {
   const approvedWork = held.going;
-  const consumed = await consumeApproval(ports, run, held.lease, approvedWork);
-  if (!consumed) return;
   const plan = await findPlanDocument(ports.objects, consumed.digest, approvedWork.hash);
   if (!plan.document) return closeEarly(ports, run, 'failed', plan.problem.message, plan.problem);
   if (approvedWork.recipes !== undefined && plan.document.plan.recipes !== approvedWork.recipes) {
@@ -96,6 +101,9 @@ async function startApprovedLines(
     ...(tookOver === undefined ? {} : { progress: { tookOver } }),
   });
   if (await endIfRejectedMeanwhile(ports, saved, run.approval.consumed, approvedWork.policy)) return;
+  await answerHolds(ports, saved, approvedWork.policy, document);
+  const undo = wouldWrite(document) && purposeIf(saved, 'undo');
+  if (undo) await holdUndone(ports, saved, undo.run);
   await announceApproval(ports, saved, consumed);
   await announceHotfixes(ports, saved, saved.approval);
   await postHotfixNotice(ports, saved);

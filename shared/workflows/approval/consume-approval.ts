@@ -7,7 +7,7 @@ import { currentWindows } from '../../lifecycle/prepare/current-windows.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import type { HeldLease } from '../../model/ledger/held-lease.ts';
 import { isDashboardRun, needsNoApprover, type Run, type RunWithRequest } from '../../model/run/run.ts';
-import { type ConsumedApproval, wasApproved } from '../../model/run/run-approval.ts';
+import { type ConsumedApproval, hasBegun, wasApproved } from '../../model/run/run-approval.ts';
 import { changedRun } from '../../model/run/run-change.ts';
 import type { RunSettings } from '../../model/run/run-settings.ts';
 import type { BasePorts, Ports } from '../../runtime/ports.ts';
@@ -41,7 +41,7 @@ export async function consumeApproval(
   const current = changedRun(run, { settings });
   const now = ports.clock.now();
   // The check can repeat after a recheck or a crash. Nothing is written until the lines start.
-  const begun = consumed !== undefined && (consumed.begun === true || consumed.round !== run.round);
+  const begun = hasBegun(run);
   if (consumed && !begun && wasApproved(consumed)) {
     // mutation-point: approval.freeze-after-consume
     if (await findActiveFreeze(ports, current)) return returnToAwaiting(ports, run, settings);
@@ -53,6 +53,7 @@ export async function consumeApproval(
   }
   // The environment became protected while the run waited for its window.
   if (!consumed && needsNoApprover(run) && protects.length > 0) return replanForApproval(ports, run);
+  if (!consumed && run.settings.heldOnly && protectedNow.length > 0) return replanForApproval(ports, run);
   // mutation-point: approval.expiry
   const stillValid = consumed && (consumed.round === run.round || !wasApproved(consumed) || consumed.expiresAt > now);
   if (stillValid) return { ...consumed, fence: lease.fence, round: run.round, ...(begun && { begun }) };

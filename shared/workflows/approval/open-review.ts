@@ -1,5 +1,6 @@
 /** Lets approvers decide on a merge preview's plan before the merge (P7). */
 
+import { assessPlan } from '../../approvals/gate/assess-plan.ts';
 import { storeTerms } from '../../approvals/plan-terms.ts';
 import { recordFacts } from '../../lifecycle/rules/gather-facts.ts';
 import { wouldWrite } from '../../model/approval/plan-document.ts';
@@ -7,6 +8,7 @@ import type { PullRequestReview } from '../../model/approval/review.ts';
 import { isSkippedStack, type RunReport } from '../../model/run/report.ts';
 import type { Run } from '../../model/run/run.ts';
 import { hasRequest } from '../../model/run/run.ts';
+import { changedRun } from '../../model/run/run-change.ts';
 import type { RunLine } from '../../model/run/run-line.ts';
 import { secretsIn } from '../../plan/references.ts';
 import type { PullRequest } from '../../ports/code-host.ts';
@@ -60,7 +62,8 @@ export async function openReview(
   const expiresAt = Date.parse(run.request.startedAt) + (run.settings.expiresMs ?? 0);
   const request = { q: 1, digest: plan.digest, expiresAt };
   const shown = { ...report, approvalRequest: reportedRequest(run, request), review: { pullRequest: pull.number } };
-  const approval = { request, review, terms: (await storeTerms(ports, run, plan.document, lines)).digest };
+  const { findings: gate } = await assessPlan(ports, changedRun(run, { approval: { review } }), request.q, plan);
+  const approval = { request, review, gate, terms: (await storeTerms(ports, run, plan.document, lines)).digest };
   const progress = { report: await storeReport(ports, shown) };
   return publishable(ports, await saveRunOrRetry(ports, run, { approval, progress }), review);
 }

@@ -1,11 +1,14 @@
 import type { DecisionOutcome } from '../../approvals/evaluate-decisions.ts';
 import { evaluateApprovalRequest, lockCountedDecisions } from '../../approvals/evaluate-request.ts';
+import { bindingHolds, holdsOfRun, isHeldSinceRequest, isSameHold } from '../../approvals/gate/holds-of-run.ts';
 import { canonicalJson } from '../../json/canonical-json.ts';
+import { definedFields } from '../../json/defined-fields.ts';
 import { approvalExpiredProblem, endAwaitingRun } from '../../lifecycle/finish/end-awaiting.ts';
 import { supersededProblem } from '../../lifecycle/finish/supersede.ts';
 import { checkStillCurrent } from '../../lifecycle/prepare/check-commit.ts';
 import type { Approvals } from '../../model/approval/approvals.ts';
 import type { Freeze } from '../../model/approval/freeze.ts';
+import { findingsOf } from '../../model/approval/gate-findings.ts';
 import { isCancelled, isDashboardRun, type RunWithRequest } from '../../model/run/run.ts';
 import { changedRun, type Removable } from '../../model/run/run-change.ts';
 import { runScope } from '../../model/run/run-scope.ts';
@@ -70,7 +73,9 @@ export async function processApprovalRequest(
   // Create the request if a crash after the phase swap prevented it.
   if (!request)
     return (await publishApprovalRequest(ports, parked)) ? processApprovalRequest(ports, parked, task) : undefined;
-  if (isDashboardRun(parked)) await recordRequesterApprovals(ports, parked, { q, digest });
+  // A checkbox may have been selected before the hold.
+  if (isDashboardRun(parked) && !findingsOf(parked.approval)?.holds.length)
+    await recordRequesterApprovals(ports, parked, { q, digest });
   const newer = await newerOpenRun(ports, parked);
   // mutation-point: request.newer-run
   if (newer) return endAwaitingRun(ports, parked, 'superseded', { problem: supersededProblem(newer) });
@@ -85,7 +90,11 @@ export async function processApprovalRequest(
     return endAwaitingRun(ports, run, 'rejected', { decisions: await lockCountedDecisions(ports, run, counted) });
   const freeze = await findActiveFreeze(ports, run);
   // An approved plan waits out a freeze without needing a new approval.
-  const waits = verdict === undefined || freeze !== undefined;
+  const isUndecided = verdict === undefined || freeze !== undefined;
+  // A new hold sends the run to the approval check, which asks again.
+  const waits =
+    isUndecided &&
+    (run.approval.request.expiresAt <= ports.clock.now() || !(await isHeldSinceRequest(ports.table, run)));
   // mutation-point: request.expiry
   if (waits && run.approval.request.expiresAt <= ports.clock.now()) {
     const kept = verdict === undefined ? {} : { problem: approvalExpiredProblem(run, freeze) };
@@ -115,7 +124,8 @@ export async function processApprovalRequest(
   await releaseOrigins(ports, run);
   if (run.round > 1) await announceStalePlans(ports, run);
   const hasMoved = run.approval.request.expiresAt !== parked.approval.request.expiresAt;
-  const published = await publishApprovalProgress(ports, run, approvals, freeze, hasMoved);
+  const current = await withoutLiftedHolds(ports, run);
+  const published = await publishApprovalProgress(ports, current, approvals, freeze, hasMoved || current !== run);
   await showCard(ports, published);
   return freeStep(ports, published);
 }
@@ -146,13 +156,22 @@ async function evaluateOrTrackOutage(
   return { run: noted, counted, ...(verdict === undefined ? {} : { verdict }) };
 }
 
+/** The same run if no hold that its request shows has been lifted. The change is saved once it is published. */
+async function withoutLiftedHolds({ table }: Ports, run: RunWithRequest): Promise<RunWithRequest> {
+  const findings = findingsOf(run.approval);
+  if (!findings || findings.holds.length === 0) return run;
+  const binding = bindingHolds(run, await holdsOfRun(table, run));
+  const holds = findings.holds.filter((one) => binding.some((other) => isSameHold(one, other)));
+  return holds.length === findings.holds.length ? run : changedRun(run, { approval: { gate: { ...findings, holds } } });
+}
+
 /** Publishes partial approvals and any blocking freeze when they change. */
 async function publishApprovalProgress(
   ports: Ports,
   run: RunWithRequest,
   approvals: Approvals | undefined,
   freeze: Freeze | undefined,
-  hasNewExpiry: boolean,
+  hasChanged: boolean,
 ): Promise<RunWithRequest> {
   const { q } = run.approval.request;
   const published = run.approval.partial?.q === q ? run.approval.partial : undefined;
@@ -161,11 +180,15 @@ async function publishApprovalProgress(
     shownApprovals(approvals ?? published) === shownApprovals(published) &&
     freeze?.until === shown?.until &&
     freeze?.reason === shown?.reason &&
-    !hasNewExpiry
+    !hasChanged
   )
     return run;
   const next = {
-    approval: { ...(approvals && { partial: { q, ...approvals } }), ...(freeze && { freeze: { ...freeze, q } }) },
+    approval: {
+      ...definedFields({ gate: run.approval.gate }),
+      ...(approvals && { partial: { q, ...approvals } }),
+      ...(freeze && { freeze: { ...freeze, q } }),
+    },
   };
   const removed: Removable[] = freeze ? [] : ['approval.freeze'];
   await publish(ports, run, await readCurrentReport(ports, changedRun(run, next, removed)));

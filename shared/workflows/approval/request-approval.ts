@@ -1,5 +1,6 @@
 import { carryDecisions, carryNothing } from '../../approvals/carry-decisions.ts';
 import { compareWithRequested, staleRequestProblem } from '../../approvals/compare-requested.ts';
+import { assessPlan } from '../../approvals/gate/assess-plan.ts';
 import { decryptSecretsAndOutputs } from '../../engine/values/run-secrets.ts';
 import type { Problem } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
@@ -83,11 +84,13 @@ async function requestApproval(
     (needsNoApproval ? run.request.options.dashboardRequest?.expiresAt : undefined) ??
     ports.clock.now() + (run.settings.expiresMs ?? 0);
   const asking = { ...run, approval: { ...run.approval, request: { q, digest, expiresAt } } };
+  const assessed = wouldWrite(document) ? await assessPlan(ports, run, q, { document, digest }) : undefined;
   const carried = await (needsNoApproval
     ? carryNothing(ports, asking)
-    : carryDecisions(ports, asking, document, lines));
-  const { request } = carried.approval;
-  const requesting = { ...run, approval: { ...run.approval, ...carried.approval } };
+    : carryDecisions(ports, asking, document, lines, assessed?.binding ?? []));
+  const approval = { ...carried.approval, ...definedFields({ gate: assessed?.findings }) };
+  const { request } = approval;
+  const requesting = { ...run, approval: { ...run.approval, ...approval } };
   const step = freedStep(run);
   const warningUpdate =
     left === undefined
@@ -98,7 +101,7 @@ async function requestApproval(
     await saveRunOrRetry(ports, requesting, {
       phase: 'guarding',
       status: 'open',
-      approval: { request, consumed },
+      approval: { ...approval, consumed },
       progress: { step, ...warningUpdate },
     });
     return queueStep(ports, run);
@@ -106,12 +109,18 @@ async function requestApproval(
   const outcome = await evaluateNewRequest(ports, requesting);
   if (outcome?.denial) return endFailedPlan(ports, changedRun(run, { progress: { problem: outcome.denial } }), lines);
   const execution = run.approval.execution ?? `${run.id}-${run.round}`;
-  const report = await storeRequestReport(ports, run, request, lines, carried.shown);
+  const report = await storeRequestReport(
+    ports,
+    changedRun(run, { approval: definedFields({ gate: approval.gate }) }),
+    request,
+    lines,
+    carried.shown,
+  );
   if (await isDecidedAlready(ports, requesting, outcome)) {
     await saveRunOrRetry(ports, requesting, {
       phase: 'guarding',
       status: 'open',
-      approval: { ...carried.approval, execution },
+      approval: { ...approval, execution },
       progress: { step, report, ...warningUpdate },
     });
     return queueStep(ports, run);
@@ -124,7 +133,7 @@ async function requestApproval(
     status: 'awaiting',
     since,
     approval: {
-      ...carried.approval,
+      ...approval,
       execution,
       ...(closed && { freeze: { ...closed, q } }),
       ...(outcome?.approvals && { partial: { q, ...outcome.approvals } }),

@@ -18,6 +18,7 @@ import { readStage } from '../../store/promotion/stage.ts';
 import { freeStep, saveRunOrRetry } from '../../store/runs/run-store.ts';
 import { upstreamRefusal } from '../../store/sides/environment-side.ts';
 import { awaitEvidence, findEvidence, hotfixHint, isReleasedHere } from './evidence.ts';
+import { findConcerns } from './find-concerns.ts';
 import { checkOrder, type Refusal, superseded, takeTurn, takeTurnNow } from './take-turn.ts';
 import { verifyProblems } from './verify-lines.ts';
 
@@ -39,7 +40,8 @@ export async function passPromotionGate<R extends Run>(
     return void (await closeEarly(ports, run, verdict.status, verdict.problem.message, verdict.problem));
   if (!run.settings.promotion && !isInChain(loaded.policy, run.environment) && !verdict.from) return run;
   if (run.scope !== mainScope && !verdict.from) return run;
-  const promotion = definedFields({ from: verdict.from, soak: await planSoak(ports, run, loaded) });
+  const concerns = await findConcerns(ports, run, loaded.policy, verdict.from);
+  const promotion = definedFields({ from: verdict.from, soak: await planSoak(ports, run, loaded), concerns });
   if (run.settings.promotion && canonicalJson(run.settings.promotion) === canonicalJson(promotion)) return run;
   return { ...run, ...(await saveRunOrRetry<Run>(ports, run, { settings: { promotion } })) };
 }

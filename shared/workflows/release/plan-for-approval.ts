@@ -1,4 +1,6 @@
 import { findUnreleased } from '../../approvals/find-unreleased.ts';
+import type { Guard } from '../../approvals/gate/holds-of-run.ts';
+import { planInputsOf } from '../../approvals/plan-inputs.ts';
 import { waitsForHolder } from '../../lifecycle/control/run-lease.ts';
 import { currentWindows } from '../../lifecycle/prepare/current-windows.ts';
 import type { LoadedPlan } from '../../lifecycle/prepare/load-plan.ts';
@@ -7,7 +9,6 @@ import { transferBeforePlanning } from '../../lifecycle/transfer/transfer-owners
 import type { Effect } from '../../model/approval/effect.ts';
 import { ledgerVersions } from '../../model/approval/plan-document.ts';
 import type { Policy } from '../../model/config/policy.ts';
-import { lineTraitsOf } from '../../model/op/line-kind.ts';
 import { needsNoApprover, type Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import type { RunSettings } from '../../model/run/run-settings.ts';
@@ -15,12 +16,11 @@ import { approversOfAll, channelsOf, environmentPolicy, expiresOf, quorumOf, sla
 import { reviewsOnce } from '../../policy/review-once.ts';
 import { hasRules } from '../../policy/rules-of.ts';
 import { publishStart } from '../../reporting/publish/publish.ts';
-import { opOf } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
 import { storeHostSnapshot } from '../../store/runs/host-snapshot.ts';
 import { planStateKey } from '../../store/runs/plan-state.ts';
-import { setRunKind } from '../../store/runs/run-store.ts';
+import { saveRunOrRetry, setRunKind } from '../../store/runs/run-store.ts';
 
 /**
  * Plans an apply that requires approval, without a lease. The ledger is read before any inspection, so later changes make the plan stale (P7).
@@ -31,20 +31,19 @@ export async function prepareForApproval(
   ports: Ports,
   initial: Run,
   loaded: LoadedPlan,
-  protects: readonly string[],
+  { protects, heldOnly }: Guard,
   requestedEffects?: ReadonlyMap<string, readonly Effect[]>,
 ): Promise<void> {
-  if (runsFiles(ports, loaded) && (await waitsForHolder(ports, initial))) return;
+  if (planInputsOf(ports, loaded).stacks && (await waitsForHolder(ports, initial))) return;
   const run = await setRunKind(ports, initial, 'apply', undefined);
   if (!requestedEffects) await transferBeforePlanning(ports, run);
   const state = ledgerVersions(await readLedger(ports.table, runScope(run)));
   await ports.objects.put(planStateKey(run), JSON.stringify(state), { ifAbsent: true });
   await publishStart(ports, run);
-  await planForApproval(ports, run, loaded, protects, requestedEffects);
+  const guarded =
+    heldOnly || run.settings.heldOnly ? await saveRunOrRetry(ports, run, { settings: { heldOnly } }) : run;
+  await planForApproval(ports, guarded, loaded, protects, requestedEffects);
 }
-
-const runsFiles = (ports: Ports, { lines }: LoadedPlan): boolean =>
-  lines.some((line) => lineTraitsOf(opOf(ports, line)).runsFiles);
 
 /** Queues every line for planning and stores the approval settings. */
 export async function planForApproval(
@@ -54,8 +53,7 @@ export async function planForApproval(
   protects: readonly string[],
   requestedEffects?: ReadonlyMap<string, readonly Effect[]>,
 ): Promise<void> {
-  const inputs = { recipes: loaded.recipes !== undefined, stacks: runsFiles(ports, loaded) };
-  const unreleased = run.approval.unreleased ?? (await findUnreleased(ports, run, inputs));
+  const unreleased = run.approval.unreleased ?? (await findUnreleased(ports, run, planInputsOf(ports, loaded)));
   await prepareLines(ports, run, loaded, {
     kind: 'apply',
     warnings: loaded.warnings,

@@ -1,9 +1,9 @@
+import { guardOf } from '../../approvals/gate/holds-of-run.ts';
 import { markUsedHotfixes } from '../../approvals/used-hotfixes.ts';
 import { mustPlanForWindow } from '../../approvals/window-gate.ts';
 import { together } from '../../async/together.ts';
-import type { Problem } from '../../errors/error.ts';
 import { releaseAndWake } from '../../lifecycle/control/run-lease.ts';
-import { closeEarly, findBlockingFreeze } from '../../lifecycle/finish/close-early.ts';
+import { closeEarly } from '../../lifecycle/finish/close-early.ts';
 import { supersedeOlderRuns, supersedeOpenRuns } from '../../lifecycle/finish/supersede.ts';
 import { checkBranchState, checkScopeHistory } from '../../lifecycle/prepare/check-commit.ts';
 import { type LoadedPlan, loadPlanOrEndRun, protectedEnvironments } from '../../lifecycle/prepare/load-plan.ts';
@@ -15,24 +15,18 @@ import { followMoves } from '../../lifecycle/transfer/follow-moves.ts';
 import { predecessorOf, transferOwnership } from '../../lifecycle/transfer/transfer-ownership.ts';
 import type { HeldLease } from '../../model/ledger/held-lease.ts';
 import { isDashboardRun, type Run } from '../../model/run/run.ts';
-import { runAddress, runScope } from '../../model/run/run-scope.ts';
+import { runScope } from '../../model/run/run-scope.ts';
 import { isPartialRun } from '../../model/run/selection.ts';
 import { announceHotfixes } from '../../reporting/publish/promotion-events.ts';
 import { publishStart } from '../../reporting/publish/publish.ts';
 import type { Ports } from '../../runtime/ports.ts';
-import { dropNotes, ensureHead, type Head, readHead, saveHead } from '../../store/ledger/head.ts';
+import { dropNotes, type Head, readHead, saveHead } from '../../store/ledger/head.ts';
 import { prefetchForStep } from '../../store/repositories/prefetch.ts';
-import { setRunKind } from '../../store/runs/run-store.ts';
-import {
-  channelKey,
-  freezeKey,
-  ledgerPrefix,
-  linePrefix,
-  runPartition,
-  runSecretsKey,
-  scopePartition,
-} from '../../table/keys.ts';
+import { queueStep } from '../../store/runs/phase.ts';
+import { freeStep, readRun, setRunKind } from '../../store/runs/run-store.ts';
+import { channelKey, ledgerPrefix, linePrefix, runPartition, runSecretsKey, scopePartition } from '../../table/keys.ts';
 import { readAhead } from '../../table/read-ahead.ts';
+import { passWriteGate } from '../gate/write-gate.ts';
 import { passPromotionGate } from '../promotion/gate.ts';
 import { prepareVerification } from '../promotion/prepare-verification.ts';
 import { type AdmittedRun, admitPreview } from './admit-preview.ts';
@@ -89,37 +83,33 @@ async function chooseGate(
   loaded: LoadedPlan,
   earlyFence?: number,
 ): Promise<void> {
-  // A run that once required approval still does, even if policy has been relaxed.
-  const protects = [
-    ...new Set([...(run.settings.protects ?? []), ...protectedEnvironments(ports, run, loaded)]),
-  ].sort();
-  const isGated = protects.length > 0 || mustPlanForWindow(ports, run, loaded.policy);
+  const guard = await guardOf(ports.table, run, protectedEnvironments(ports, run, loaded));
+  const isGated = guard.protects.length > 0 || mustPlanForWindow(ports, run, loaded.policy);
   // The policy may have changed since the event.
   const needsOtherLease = isGated || withLeaseTtl(run, loaded.policy).settings.leaseTtlMs !== undefined;
   if (earlyFence === undefined ? holdsLease && isGated : needsOtherLease) await releaseAndWake(ports, run);
   if (!isGated) return applyWithoutApproval(ports, run, loaded, earlyFence);
   // Do not request approval, or supersede other runs, for a commit that the approval check would refuse.
   const outdated = await checkScopeHistory(ports, run, await readHead(ports.table, runScope(run)));
-  await (outdated
-    ? closeEarly(ports, run, outdated.is, outdated.why)
-    : prepareForApproval(ports, run, loaded, protects));
+  await (outdated ? closeEarly(ports, run, outdated.is, outdated.why) : prepareForApproval(ports, run, loaded, guard));
 }
 
 /** Prepares an apply that needs no approval. */
 async function applyWithoutApproval(base: Ports, waiting: Run, loaded: LoadedPlan, earlyFence?: number): Promise<void> {
   const leased = withLeaseTtl(waiting, loaded.policy);
   const held = await takeLease(base, leased);
-  const initial = held && (await passPromotionGate(base, waiting, loaded));
-  if (!held || !initial) return;
+  if (!held) return;
+  const atGate = { lease: held.lease, isCommitChecked: held.lease.fence === earlyFence, loadWork: () => ({ loaded }) };
   // All three follow the fencing, and only the first writes. An incomplete ledger matters only if the run goes on to apply.
-  const [{ head, verdict, freeze }, [verified], table] = await together([
-    checkUnderLease(base, initial, held.lease, earlyFence),
-    Promise.allSettled([verifyLedgerComplete(base, initial)]),
-    readForPrepare(base, initial),
+  const [gate, [verified], table] = await together([
+    passWriteGate(base, waiting, atGate),
+    Promise.allSettled([verifyLedgerComplete(base, waiting)]),
+    readForPrepare(base, waiting),
   ]);
-  if (verdict.is === 'superseded' || verdict.is === 'stale') return closeEarly(base, initial, verdict.is, verdict.why);
-  if (verdict.is === 'destroy') return prepareDestroy(base, initial);
-  if (freeze) return closeEarly(base, initial, 'failed', freeze.message, freeze);
+  if (gate.is === 'destroy') return prepareDestroy(base, waiting);
+  if (gate.is === 'held') return askInstead(base, waiting);
+  if (gate.is !== 'open') return;
+  const { run: initial, head } = gate;
   if (verified.status === 'rejected') throw verified.reason;
 
   const ports = { ...base, table };
@@ -141,30 +131,11 @@ async function applyWithoutApproval(base: Ports, waiting: Run, loaded: LoadedPla
   ]);
 }
 
-interface ScopeChecks {
-  readonly head: Head;
-  readonly verdict: Awaited<ReturnType<typeof checkBranchState>>;
-  readonly freeze?: Problem | undefined;
-}
-
-/** The head is created before GitHub is queried, so if the pull request closes afterwards, that event finds the scope and destroys it. */
-async function checkUnderLease(ports: Ports, run: Run, lease: HeldLease, earlyFence?: number): Promise<ScopeChecks> {
-  // The freeze has to be read under the lease, but does not depend on the head or on GitHub. If they are slow, it is read again.
-  const [head, table] = await together([
-    ensureHead(ports, runAddress(run), lease),
-    readAhead(ports, [freezeKey(run.repository.id, run.environment)]),
-  ]);
-  if (lease.fence === earlyFence) return checkScope(ports, run, head, table);
-  const verdict = await checkBranchState(ports, run);
-  if (verdict.is !== 'apply') return { head, verdict };
-  return checkScope(ports, run, head, table);
-}
-
-async function checkScope(ports: Ports, run: Run, head: Head, table: Ports['table']): Promise<ScopeChecks> {
-  const outdated = await checkScopeHistory(ports, run, head);
-  return outdated
-    ? { head, verdict: outdated }
-    : { head, verdict: { is: 'apply' }, freeze: await findBlockingFreeze({ ...ports, table }, run) };
+/** The hold was set while the run waited for the lease, so the run is prepared again. */
+async function askInstead(ports: Ports, run: Run): Promise<void> {
+  await releaseAndWake(ports, run);
+  await freeStep(ports, (await readRun(ports.table, run.id)) ?? run);
+  await queueStep(ports, run);
 }
 
 /**

@@ -1,6 +1,6 @@
 import { removalGate } from '../../approvals/removal-gate.ts';
 import { givesWay } from '../../lifecycle/control/run-lease.ts';
-import { closeEarly, endIfFrozen } from '../../lifecycle/finish/close-early.ts';
+import { closeEarly } from '../../lifecycle/finish/close-early.ts';
 import { supersedeOpenRuns } from '../../lifecycle/finish/supersede.ts';
 import { checkBranchState } from '../../lifecycle/prepare/check-commit.ts';
 import { takeLease } from '../../lifecycle/prepare/take-lease.ts';
@@ -9,12 +9,13 @@ import { followsBranch, type Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import type { GrantedLease } from '../../store/lease/lease.ts';
-import { dropNotes, type Head, readHead, saveHead } from '../../store/ledger/head.ts';
+import { dropNotes, readHead, saveHead } from '../../store/ledger/head.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
 import { forgetPreview, listPreviews } from '../../store/previews/preview-record.ts';
 import { queueStep } from '../../store/runs/phase.ts';
 import { freeStep, saveRunOrRetry, setRunKind } from '../../store/runs/run-store.ts';
 import { isoNow } from '../../time/timestamps.ts';
+import { passWriteGate } from '../gate/write-gate.ts';
 import { prepareRemovalForApproval, startRemoval } from './prepare-removal.ts';
 
 /** A destroy uses only the ledger and writes a tombstone before its first delete (P5). Protected resources require approval. */
@@ -52,15 +53,16 @@ export async function destroyUnderLease(ports: Ports, initial: Run, held: Grante
   const ledger = await readLedger(ports.table, scope);
   const gate = await removalGate(ports, initial, ledger);
   if (gate.is === 'asked') return prepareRemovalForApproval(ports, initial, 'destroy', ledger, gate);
-  if (!followsBranch(initial) && (await endIfFrozen(ports, { ...initial, kind: 'destroy' }))) return;
+  const atGate = { lease: held.lease, isCommitChecked: true, loadWork: () => ({}) };
+  const passed = await passWriteGate(ports, { ...initial, kind: 'destroy' }, atGate);
+  if (passed.is !== 'open') return;
+  const { head } = passed;
   const problem = gate.is === 'refused' ? gate.problem : undefined;
   // A closed pull request ends its open runs even if the destroy is refused (P6). A refused manual destroy does not.
-  if (problem && followsBranch(initial))
-    await supersedeOpenRuns(ports, initial, ((await readHead(ports.table, scope)) as Head).openRuns);
+  if (problem && followsBranch(initial)) await supersedeOpenRuns(ports, initial, head.openRuns);
   if (problem) return closeEarly(ports, { ...initial, kind: 'destroy' }, 'failed', problem.message, problem);
 
   const run = await setRunKind(ports, initial, 'destroy', held.tookOver);
-  const head = (await readHead(ports.table, scope)) as Head;
   await supersedeOpenRuns(ports, run, head.openRuns);
   await dropNotes(ports, scope, head.notes);
   await saveHead(ports, scope, held.lease, head, {

@@ -1,12 +1,14 @@
+import { holdUndone } from '../../approvals/gate/automatic-holds.ts';
 import { removalGate } from '../../approvals/removal-gate.ts';
 import { leftByUndo } from '../../engine/restore/report.ts';
 import type { Problem } from '../../errors/error.ts';
-import { closeEarly, endIfFrozen } from '../../lifecycle/finish/close-early.ts';
+import { closeEarly } from '../../lifecycle/finish/close-early.ts';
 import { endRun } from '../../lifecycle/finish/end-run.ts';
 import { takeLease } from '../../lifecycle/prepare/take-lease.ts';
 import { verifyLedgerComplete } from '../../lifecycle/prepare/verify-ledger.ts';
 import { isOrphan, type LedgerLine } from '../../model/ledger/entry.ts';
 import { successorsIn } from '../../model/ledger/successor.ts';
+import { purposeIf } from '../../model/run/purpose.ts';
 import { keepsResources, type Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { idPattern } from '../../plan/schema.ts';
@@ -22,6 +24,7 @@ import { setRunKind } from '../../store/runs/run-store.ts';
 import { listed, quoted } from '../../text/quoted.ts';
 import { shellQuote } from '../../text/shell-quote.ts';
 import { isoNow } from '../../time/timestamps.ts';
+import { passWriteGate } from '../gate/write-gate.ts';
 import { prepareRemovalForApproval, selectForRemoval, startRemoval } from './prepare-removal.ts';
 
 /**
@@ -47,12 +50,15 @@ export async function preparePrune(ports: Ports, initial: Run): Promise<void> {
     return closeEarly(ports, initial, 'complete', 'Nothing is left to undo.');
   const gate = await removalGate(ports, initial, wanted);
   if (gate.is === 'asked') return prepareRemovalForApproval(ports, initial, 'prune', ledger, gate);
-  if (await endIfFrozen(ports, initial)) return;
+  const passed = await passWriteGate(ports, { ...initial, kind: 'prune' }, { lease: held.lease, loadWork: () => ({}) });
+  if (passed.is !== 'open') return;
   const missing = wanted.length === 0 && only !== undefined ? nothingToRemove(initial, only, ledger) : undefined;
   const problem = missing ?? (gate.is === 'refused' ? gate.problem : undefined);
   if (problem) return closeEarly(ports, initial, 'failed', problem.message, problem);
   const run = await setRunKind(ports, initial, 'prune', held.tookOver);
-  await dropNotes(ports, scope, (await readHead(ports.table, scope))?.notes ?? []);
+  await dropNotes(ports, scope, passed.head.notes);
+  const undone = !isEmpty && purposeIf(run, 'undo');
+  if (undone) await holdUndone(ports, run, undone.run);
   await startRemoval(ports, run, ledger, held.lease);
 }
 

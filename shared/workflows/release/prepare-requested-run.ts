@@ -1,3 +1,4 @@
+import { guardOf } from '../../approvals/gate/holds-of-run.ts';
 import { closeEarly } from '../../lifecycle/finish/close-early.ts';
 import { checkScopeHistory } from '../../lifecycle/prepare/check-commit.ts';
 import { protectedEnvironments } from '../../lifecycle/prepare/load-plan.ts';
@@ -16,12 +17,11 @@ export async function prepareRequestedRun(ports: Ports, initial: Run): Promise<v
   const run = requested && (await passPromotionGate(ports, initial, requested.loaded));
   if (!requested || !run) return;
   const { loaded, effects } = requested;
-  const protects = [
-    ...new Set([...(run.settings.protects ?? []), ...protectedEnvironments(ports, run, loaded)]),
-  ].sort();
+  const guard = await guardOf(ports.table, run, protectedEnvironments(ports, run, loaded));
+  const { protects } = guard;
   const freeze = run.round === 1 ? await findActiveFreeze(ports, { ...run, settings: { protects } }) : undefined;
   if (freeze) return closeEarly(ports, run, 'failed', 'The environment is frozen.', frozenProblem(freeze));
   const past = await checkScopeHistory(ports, run, await readHead(ports.table, runScope(run)));
   if (past) return closeEarly(ports, run, past.is, past.why);
-  await prepareForApproval(ports, run, loaded, protects, effectsByLine(effects));
+  await prepareForApproval(ports, run, loaded, guard, effectsByLine(effects));
 }

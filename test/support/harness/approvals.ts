@@ -4,6 +4,7 @@ import type { Decision, Person } from '../../../shared/model/approval/decision.t
 import type { Run } from '../../../shared/model/run/run.ts';
 import type { RequestedApproval } from '../../../shared/model/run/run-approval.ts';
 import { policyPath } from '../../../shared/policy/policy-file.ts';
+import type { Repository } from '../../../shared/ports/code-host.ts';
 import { recordDecision } from '../../../shared/store/approvals/decision.ts';
 import { commitOf, type Harness, maintainer } from './harness.ts';
 
@@ -43,6 +44,16 @@ export function putPolicy(harness: Harness, text: string): void {
   const tip = commitOf(`policy ${++written}`);
   harness.code.commit(tip, policyPath, text);
   harness.code.tips.set('main', tip);
+}
+
+/** Gives the commits the default branch's policy, and makes the last one its tip. Rules allow no other commit. */
+export async function mergeCommits(harness: Harness, ...commits: readonly string[]): Promise<void> {
+  const { code } = harness;
+  const policy = await code.host.file(code.installed[0] as Repository, policyPath, code.tips.get('main') ?? '');
+  for (const commit of commits) {
+    code.commit(commitOf(commit), policyPath, String(policy));
+    code.tips.set('main', commitOf(commit));
+  }
 }
 
 export async function runAwaitingApproval(

@@ -55,5 +55,7 @@ export async function gatedReleases(harness: Harness = createHarness()): Promise
   harness.clock.advance(1000);
   await startHotfixRun(harness.world(), held, { ...hotfix, skips: ['order'] });
   await harness.quiet();
+  // The rejection still holds production, so the rule does not release the hotfix.
+  await answer(harness, production('hotfix'));
   return harness;
 }

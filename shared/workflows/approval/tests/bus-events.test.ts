@@ -57,7 +57,7 @@ test('a rejection and an expiry are announced, and a preview is not', async () =
 
 test('rules announce what they allow and deny, and ask nobody', async () => {
   const harness = createHarness();
-  await answer(harness, await pushed(harness, 'one'));
+  await answer(harness, await pushed(harness, 'one', ruled('allow')));
   await pushed(harness, 'two', ruled('allow'));
   await pushed(harness, 'three', ruled('deny'));
   expect(eventTypesOf(harness).slice(2)).toEqual(['approval.approved', 'plan.denied']);

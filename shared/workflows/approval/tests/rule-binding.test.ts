@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import {
   answer,
+  mergeCommits,
   principalOf,
   putPolicy,
   runAwaitingApproval,
@@ -26,6 +27,7 @@ async function released(first: Changes): Promise<Harness> {
 async function release(harness: Harness, commit: string, changes: NonNullable<Changes>): Promise<RunReport> {
   harness.clock.advance(1000);
   harness.pull(7, commit, changes);
+  await mergeCommits(harness, 'one', commit);
   const id = await harness.command({ commit, environment: 'production', scope: 'main' });
   await harness.quiet();
   return harness.report(id);

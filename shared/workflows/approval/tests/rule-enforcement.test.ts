@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import {
   answer,
+  mergeCommits,
   principalOf,
   putPolicy,
   runAwaitingApproval,
@@ -39,6 +40,7 @@ async function startAllowedUpdate(harness: Harness) {
   await answer(harness, await runAwaitingApproval(harness, changes('1')), 'approve', throughAws('ada'));
   harness.clock.advance(1000);
   harness.pull(7, 'two', changes('2'));
+  await mergeCommits(harness, 'one', 'two');
   return harness.command({ commit: 'two', environment: 'production', scope: 'main' });
 }
 

@@ -1,0 +1,67 @@
+/** What a person's approval does to the holds that its request showed (P7). */
+
+import { isOnBranch } from '../../lifecycle/promotion/branch-order.ts';
+import type { Decision } from '../../model/approval/decision.ts';
+import { type Hold, isActive } from '../../model/approval/hold.ts';
+import type { PlanDocument } from '../../model/approval/plan-document.ts';
+import type { Policy } from '../../model/config/policy.ts';
+import { traitsOf } from '../../model/run/purpose-traits.ts';
+import type { RunWithRequest } from '../../model/run/run.ts';
+import { mainScope } from '../../plan/scope.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { updateHold } from '../../store/holds/holds.ts';
+import { isoNow } from '../../time/timestamps.ts';
+import { evaluateDecisions } from '../evaluate-decisions.ts';
+import { approversOfRequest } from '../evaluate-request.ts';
+import { holdAddress, holdsOfRun, isShown } from './holds-of-run.ts';
+import { writtenValues } from './refused-values.ts';
+
+/**
+ * Lifts the holds that this release answers, and stops refusing the values that it writes. Does nothing for a release
+ * that is empty or that rules allowed. Safe to repeat.
+ */
+export async function answerHolds(
+  ports: Ports,
+  run: RunWithRequest,
+  policy: Policy,
+  document: PlanDocument,
+): Promise<void> {
+  const { decisions = [], allowedBy } = run.approval.consumed ?? {};
+  // mutation-point: gate.empty-release
+  if (decisions.length === 0 || allowedBy) return;
+  const approved = writtenValues(document.lines);
+  const isWhole = !traitsOf(run).isPartial && !document.lines.some(({ leftOut }) => leftOut);
+  const lifted = { at: isoNow(ports.clock), by: decisions.map(({ person }) => person.name), run: run.id };
+  for (const hold of await holdsOfRun(ports.table, run)) {
+    if (hold.scope !== run.scope) continue;
+    const lifts = isWhole && (await isAnswered(ports, run, policy, hold, decisions));
+    await updateHold(ports, holdAddress(run, hold.environment), hold.id, (now) => {
+      const refused = now.refused.filter((value) => !approved.has(value));
+      if (lifts && isActive(now)) return { refused, state: 'ended', lifted };
+      return refused.length < now.refused.length ? { refused } : undefined;
+    });
+  }
+}
+
+async function isAnswered(
+  ports: Ports,
+  run: RunWithRequest,
+  policy: Policy,
+  hold: Hold,
+  decisions: readonly Decision[],
+): Promise<boolean> {
+  const isOwn = hold.environment === run.environment || hold.scope !== mainScope;
+  if (!isActive(hold) || !isShown(run, hold) || !isOwn || ports.codeHost.unverified) return false;
+  if (await isStillAhead(ports, run, hold)) return false;
+  const eligible = await approversOfRequest(ports, run, policy, decisions);
+  // mutation-point: gate.lift-without-authors
+  const others = { ...eligible, own: hold.authors, earlierAuthors: [] };
+  return evaluateDecisions(decisions, others).verdict === 'approve';
+}
+
+/** Whether the held commit is on the branch, and the release does not contain it. */
+async function isStillAhead(ports: Ports, run: RunWithRequest, { commit }: Hold): Promise<boolean> {
+  if (commit === undefined || (await isOnBranch(ports, run, commit, run.commit))) return false;
+  const tip = await ports.codeHost.branchTip(run.repository, run.branch);
+  return tip !== undefined && isOnBranch(ports, run, commit, tip);
+}

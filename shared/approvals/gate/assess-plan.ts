@@ -1,0 +1,95 @@
+/** Finds out what stands against a plan, before anybody is asked about it (P7). */
+
+import { isOnBranch } from '../../lifecycle/promotion/branch-order.ts';
+import type { GateFindings } from '../../model/approval/gate-findings.ts';
+import { causeText, type Hold, holdText, isActive } from '../../model/approval/hold.ts';
+import type { PlanDocument } from '../../model/approval/plan-document.ts';
+import { type Concern, concernText, distinctConcerns, needsPerson } from '../../model/promotion/concern.ts';
+import type { Run } from '../../model/run/run.ts';
+import { runScope } from '../../model/run/run-scope.ts';
+import { mainScope } from '../../plan/scope.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { planFacts } from '../../store/approvals/rule-records.ts';
+import { readHead } from '../../store/ledger/head.ts';
+import { policyIfValid } from '../../store/repositories/load-policy.ts';
+import { applyRules } from '../rules/apply-rules.ts';
+import { bindingHolds, holdsOfRun, releasesCommit } from './holds-of-run.ts';
+import { wakeMergedHolds } from './pull-request-holds.ts';
+import { refusing, writtenValues } from './refused-values.ts';
+import { whyRulesAreTooNew } from './released-rules.ts';
+import { wasTip } from './was-tip.ts';
+
+/** They are stored in the run's item. */
+const maxCautions = 10;
+
+export interface Assessment {
+  readonly findings: GateFindings;
+  readonly binding: readonly Hold[];
+}
+
+/** Safe to repeat. @param q the number of the request that is about to be made. */
+export async function assessPlan(
+  ports: Ports,
+  run: Run,
+  q: number,
+  { document, digest }: { readonly document: PlanDocument; readonly digest: string },
+): Promise<Assessment> {
+  const holds = await wakeMergedHolds(ports, run, await holdsOfRun(ports.table, run));
+  const binding = bindingHolds(run, holds);
+  const refused = refusing(holds, writtenValues(document.lines));
+  const concerns = releasesCommit(run) ? await concernsOf(ports, run) : [];
+  const tooNew = await checkAgeOfRules(ports, run, document, digest);
+  const cautions = [
+    ...refused.map((one) => refusedText(one, binding.includes(one))),
+    ...concerns.map((one) => concernText(one, run.commit, run.branch)),
+    ...(tooNew === undefined ? [] : [tooNew]),
+  ];
+  const undoneAuthors = refused.flatMap(({ undoneAuthors = [] }) => undoneAuthors);
+  const findings: GateFindings = {
+    q,
+    holds: binding.map((one) => ({
+      id: one.id,
+      environment: one.environment,
+      cause: one.cause.is,
+      text: isActive(one) ? holdText(one) : `${causeText(one)}.`,
+    })),
+    cautions: [...new Set(cautions)].slice(0, maxCautions),
+    ...((tooNew !== undefined || concerns.some(needsPerson)) && { needsPerson: true }),
+    ...(undoneAuthors.length > 0 && { undoneAuthors }),
+    ...((await isOnLocalBranch(ports, run)) && { wasOnBranch: true }),
+  };
+  return { findings, binding };
+}
+
+const refusedText = (hold: Hold, isShown: boolean): string =>
+  `This plan repeats a change that was ${hold.cause.is === 'undo' ? 'undone' : 'rejected'}${isShown ? '' : `: ${causeText(hold)}`}.`;
+
+/** Where a commit came from matters no more once the environment has it. */
+async function concernsOf(ports: Ports, run: Run): Promise<Concern[]> {
+  const { from, concerns = [] } = run.settings.promotion ?? {};
+  // A run's own hotfix is shown as such, and was declared by one of this environment's approvers.
+  const upstream = concerns.filter((one) => one.is !== 'hotfix' || one.environment !== run.environment);
+  // mutation-point: gate.was-tip
+  const isReviewed = from !== undefined || (await wasTip(ports, run));
+  const all = distinctConcerns(isReviewed ? upstream : [...upstream, { is: 'never-tip' }]);
+  const last = all.length === 0 ? undefined : (await readHead(ports.table, runScope(run)))?.history.at(-1);
+  return last?.sha === run.commit && !last.partial ? [] : all;
+}
+
+async function checkAgeOfRules(
+  ports: Ports,
+  run: Run,
+  document: PlanDocument,
+  digest: string,
+): Promise<string | undefined> {
+  if (!run.settings.ruled || run.scope !== mainScope || !releasesCommit(run)) return undefined;
+  const [policy, facts] = [await policyIfValid(ports, run.repository), await planFacts.read(ports, run.id, digest)];
+  if (!facts || (policy && applyRules(ports.registry, policy, document, facts).verdict !== 'allow')) return undefined;
+  return whyRulesAreTooNew(ports, run, document, facts);
+}
+
+async function isOnLocalBranch(ports: Ports, run: Run): Promise<boolean> {
+  if (ports.mode !== 'local' || ports.codeHost.isRemoved || !releasesCommit(run)) return false;
+  const tip = await ports.codeHost.branchTip(run.repository, run.branch);
+  return tip !== undefined && isOnBranch(ports, run, run.commit, tip);
+}

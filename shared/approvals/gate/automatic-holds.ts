@@ -1,0 +1,144 @@
+/** The holds that follow from a rejection, an undo or a failed check (P7). Each function is safe to repeat. */
+
+import { problemOf } from '../../errors/error.ts';
+import { definedFields } from '../../json/defined-fields.ts';
+import type { Decision } from '../../model/approval/decision.ts';
+import type { Hold } from '../../model/approval/hold.ts';
+import { findPlanDocument } from '../../model/approval/plan-document.ts';
+import type { Policy } from '../../model/config/policy.ts';
+import { hasPurpose } from '../../model/run/purpose.ts';
+import { hasRequest, type Run, type RunWithRequest, requestKeyOf } from '../../model/run/run.ts';
+import { mainScope } from '../../plan/scope.ts';
+import { alwaysProtected, isProtected } from '../../policy/policy.ts';
+import { allDownstreamOf, nearestProtected } from '../../policy/promotion.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { readDecisions } from '../../store/approvals/decision.ts';
+import { listPendingApprovals } from '../../store/approvals/find-request.ts';
+import { markDirtyIfExists } from '../../store/dashboard/mark-dirty.ts';
+import { holdIdOf, setHold } from '../../store/holds/holds.ts';
+import { loadPolicy } from '../../store/repositories/load-policy.ts';
+import { readHostSnapshot } from '../../store/runs/host-snapshot.ts';
+import { queueStep } from '../../store/runs/phase.ts';
+import { readIntactRun } from '../../store/runs/run-store.ts';
+import { sideRefusal } from '../../store/sides/environment-side.ts';
+import { isoNow } from '../../time/timestamps.ts';
+import { evaluateApprovalRequest } from '../evaluate-request.ts';
+import { rejectionHoldId, releasesCommit } from './holds-of-run.ts';
+import { maxRefusedValues, writtenValues } from './refused-values.ts';
+
+type NewHold = Omit<Hold, 'plan' | 'environment' | 'scope' | 'at' | 'votes'>;
+
+/** A rejected removal or repair releases nothing new, so it holds no release. Its changes still need a person. */
+export async function holdRejected(ports: Ports, run: RunWithRequest, counted: readonly Decision[]): Promise<void> {
+  const rejection = counted.find(({ verdict }) => verdict === 'reject');
+  if (!rejection) return;
+  const isRelease = releasesCommit(run) && !hasPurpose(run, 'dashboard-repair');
+  const own = run.scope === mainScope ? [run.environment] : [];
+  await place(ports, run, [...own, ...(await guardedFrom(ports, run, isRelease))], {
+    id: rejectionHoldId(run.id, rejection),
+    state: isRelease ? 'active' : 'ended',
+    cause: { is: 'rejection', run: run.id, by: rejection.person.name, ...definedFields({ reason: rejection.reason }) },
+    ...(isRelease && { commit: run.commit }),
+    authors: [...new Set((await changeAuthors(ports, run)).flat())],
+    refused: await valuesOfPlan(ports, run.approval.request.digest),
+  });
+}
+
+/** For a request that is replaced or cancelled before its run has read a rejection. */
+export async function holdIfRejected(ports: Ports, run: Run): Promise<void> {
+  if (!hasRequest(run) || run.approval.consumed?.q === run.approval.request.q) return;
+  if (!(await readDecisions(ports.table, requestKeyOf(run))).some(({ verdict }) => verdict === 'reject')) return;
+  await holdRejected(ports, run, (await evaluateApprovalRequest(ports, run)).counted);
+}
+
+/** Call before the undo's first write. @param undone the id of the run that it undoes. */
+export async function holdUndone(ports: Ports, run: Run, undone: string): Promise<void> {
+  const environments = await guardedFrom(ports, run, true);
+  if (environments.length === 0) return;
+  const release = await readIntactRun(ports.table, undone);
+  const undoneAuthors = release ? await changeAuthors(ports, release) : [];
+  const { triggeredBy, options } = run.request;
+  const by = triggeredBy ?? options.localUser;
+  await place(ports, run, environments, {
+    id: holdIdOf(run.id),
+    state: 'active',
+    cause: { is: 'undo', run: run.id, undone, ...(by !== undefined && { by: ports.redactor.mask(by) }) },
+    commit: release?.commit ?? run.commit,
+    authors: [...new Set(undoneAuthors.flat())],
+    undoneAuthors,
+    refused: await valuesOfPlan(ports, release?.approval.request?.digest),
+  });
+}
+
+/** @param downstream the environments that wait for this one, in case the policy cannot be read. */
+export async function holdFailedCheck(
+  ports: Ports,
+  run: Run,
+  lines: readonly string[],
+  downstream: readonly string[],
+): Promise<void> {
+  const policy = await policyIfReadable(ports, run);
+  const environments = policy
+    ? allDownstreamOf(policy, run.environment).filter((one) => isProtected(policy, one))
+    : [...downstream, alwaysProtected].filter((one) => one !== run.environment);
+  await place(ports, run, environments, {
+    id: holdIdOf(run.id),
+    state: 'active',
+    cause: { is: 'failed-check', run: run.id, lines: [...lines] },
+    commit: run.commit,
+    authors: [...new Set((await changeAuthors(ports, run)).flat())],
+    refused: [],
+  });
+}
+
+/** The protected environments that the run writes to, or that its commit reaches next. */
+async function guardedFrom(ports: Ports, run: Run, goesOn: boolean): Promise<readonly string[]> {
+  const protects = run.settings.heldOnly ? [] : (run.settings.protects ?? []);
+  if (run.scope !== mainScope || !goesOn || protects.includes(run.environment)) return protects;
+  const policy = await policyIfReadable(ports, run);
+  return [...protects, ...(policy ? nearestProtected(policy, run.environment) : [alwaysProtected])];
+}
+
+/** The run has to end also while GitHub is unavailable or the policy is invalid. */
+async function policyIfReadable(ports: Ports, run: Run): Promise<Policy | undefined> {
+  return loadPolicy(ports, run.repository).catch(ignoreUnreadable);
+}
+
+function ignoreUnreadable(error: unknown): undefined {
+  if (!/^(PROVIDER_|CODE_HOST|GIT_FAILED|POLICY_INVALID)/.test(problemOf(error).code)) throw error;
+  return undefined;
+}
+
+/** The authors of each change that the run releases, its own commit first. */
+async function changeAuthors(ports: Ports, run: Run): Promise<string[][]> {
+  const authors =
+    (await readHostSnapshot(ports, run))?.authors ??
+    (await ports.codeHost.authorsOf(run.repository, run.commit).catch(ignoreUnreadable));
+  const { triggeredBy, options } = run.request;
+  const own = [...(authors ?? []), triggeredBy, options.localUser].filter((login) => login !== undefined);
+  return [own, ...(run.approval.unreleased?.changeAuthors ?? [])].map((logins) => [...new Set(logins)]);
+}
+
+async function valuesOfPlan({ objects }: Ports, digest: string | undefined): Promise<string[]> {
+  const { document } = digest === undefined ? {} : await findPlanDocument(objects, digest);
+  return [...writtenValues(document?.lines ?? [])].slice(0, maxRefusedValues);
+}
+
+/** Also wakes the runs that wait there, so that their requests show the hold. After a crash, the sweep wakes them. */
+async function place(ports: Ports, run: Run, environments: readonly string[], hold: NewHold): Promise<void> {
+  const repository = run.repository.id;
+  for (const environment of new Set(environments)) {
+    const isWritten = environment === run.environment || run.settings.protects?.includes(environment);
+    // The other database role's environment takes no commit from this one (P16).
+    if (!isWritten && (await sideRefusal(ports.table, { repository, environment, isProtected: true, access: 'write' })))
+      continue;
+    const where = { plan: run.plan.name, environment, scope: run.scope, at: isoNow(ports.clock), votes: [] };
+    await setHold(ports, repository, { ...hold, ...where, ...(!isWritten && { upstream: run.environment }) });
+  }
+  if (hold.state !== 'active' || environments.length === 0) return;
+  await markDirtyIfExists(ports, repository);
+  if (ports.mode === 'local') return;
+  for (const { run: other } of await listPendingApprovals(ports, repository))
+    if (other.id !== run.id && other.plan.name === run.plan.name && environments.includes(other.environment))
+      await queueStep(ports, other);
+}

@@ -1,0 +1,79 @@
+/** Which holds concern a run (P7). */
+
+import type { Decision } from '../../model/approval/decision.ts';
+import { findingsOf } from '../../model/approval/gate-findings.ts';
+import { type Hold, isActive } from '../../model/approval/hold.ts';
+import { traitsOf } from '../../model/run/purpose-traits.ts';
+import { kindOf, type Run } from '../../model/run/run.ts';
+import { isRemoval } from '../../model/run/run-kind.ts';
+import { mainScope } from '../../plan/scope.ts';
+import type { Table } from '../../ports/table.ts';
+import { accountOf } from '../../store/approvals/decision.ts';
+import { type HoldAddress, holdIdOf, readHolds } from '../../store/holds/holds.ts';
+
+export const holdAddress = (
+  { repository, plan }: Pick<Run, 'repository' | 'plan'>,
+  environment: string,
+): HoldAddress => ({ repository: repository.id, plan: plan.name, environment });
+
+/** A rejection keeps its hold's id wherever it is carried. One that is given again after a withdrawal gets another. */
+export const rejectionHoldId = (run: string, { person, at, from }: Decision): string =>
+  holdIdOf(`${from?.run ?? run} ${accountOf(person)} ${at}`);
+
+/** A release whose pull request is closed has become a destroy. */
+export const releasesCommit = (run: Run): boolean => traitsOf(run).releasesCommit && !isRemoval(kindOf(run));
+
+/**
+ * The holds, in every state, of the environments that the run writes to. Makes no request for a preview that writes
+ * to no protected environment.
+ */
+export async function holdsOfRun(
+  table: Pick<Table, 'query'>,
+  run: Run,
+  protects: readonly string[] = run.settings.protects ?? [],
+): Promise<Hold[]> {
+  if (run.scope !== mainScope && protects.length === 0) return [];
+  const environments = [...new Set([run.environment, ...protects])];
+  const holds = await Promise.all(environments.map((one) => readHolds(table, holdAddress(run, one))));
+  return holds
+    .flat()
+    .filter(({ scope, environment }) => scope === run.scope || (scope === mainScope && protects.includes(environment)));
+}
+
+/** A removal releases nothing, so no hold binds it. A merge preview stands for the release of its pull request. */
+export function bindingHolds(run: Run, holds: readonly Hold[]): Hold[] {
+  const { review } = run.approval;
+  const isDue = ({ state, cause }: Hold): boolean =>
+    state === 'dormant' && cause.is === 'pull-request' && cause.pullRequest === review?.pullRequest;
+  return releasesCommit(run) || review ? holds.filter((one) => isActive(one) || isDue(one)) : [];
+}
+
+/** Whether a hold was set after the run's request was made. Nothing that was decided on that request then counts. */
+export async function isHeldSinceRequest(table: Pick<Table, 'query'>, run: Run): Promise<boolean> {
+  if (!releasesCommit(run)) return false;
+  return bindingHolds(run, await holdsOfRun(table, run)).some((one) => !isShown(run, one));
+}
+
+export const isShown = ({ approval }: Run, hold: Hold): boolean =>
+  findingsOf(approval)?.holds.some((one) => isSameHold(one, hold)) ?? false;
+
+export const isSameHold = (one: Pick<Hold, 'id' | 'environment'>, other: Pick<Hold, 'id' | 'environment'>): boolean =>
+  one.id === other.id && one.environment === other.environment;
+
+export interface Guard {
+  readonly protects: readonly string[];
+  readonly heldOnly: boolean;
+}
+
+/**
+ * The environments whose approvers decide on an apply: the protected ones that it writes to, and its own while that is
+ * held. A run that once required approval still does, even if the policy has been relaxed.
+ */
+export async function guardOf(table: Pick<Table, 'query'>, run: Run, written: readonly string[]): Promise<Guard> {
+  const before = run.settings.heldOnly ? [] : (run.settings.protects ?? []);
+  const protects = [...new Set([...before, ...written])].sort();
+  // A run that needed no approval and has started writing finishes.
+  if (protects.length > 0 || (run.round > 1 && !run.settings.gated)) return { protects, heldOnly: false };
+  const heldOnly = bindingHolds(run, await holdsOfRun(table, run, [])).length > 0;
+  return { protects: heldOnly ? [run.environment] : [], heldOnly };
+}

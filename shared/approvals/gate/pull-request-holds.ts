@@ -1,0 +1,107 @@
+/** A rejection on a pull request outlives pushes and re-runs. Its hold is dormant until a release contains the merge. */
+
+import { problemOf } from '../../errors/error.ts';
+import { canonicalJson } from '../../json/canonical-json.ts';
+import { definedFields } from '../../json/defined-fields.ts';
+import { type LoadedPlan, loadPlan } from '../../lifecycle/prepare/load-plan.ts';
+import type { Decision } from '../../model/approval/decision.ts';
+import type { Hold } from '../../model/approval/hold.ts';
+import { findPlanDocument, type PlannedLine } from '../../model/approval/plan-document.ts';
+import { lineTraitsOf } from '../../model/op/line-kind.ts';
+import type { ReviewedRun, Run } from '../../model/run/run.ts';
+import { mainScope } from '../../plan/scope.ts';
+import { opOf } from '../../runtime/line-call.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { setHold, updateHold } from '../../store/holds/holds.ts';
+import { readRunLines } from '../../store/runs/run-store.ts';
+import { mergedPullRequests } from '../find-sources.ts';
+import { holdAddress, rejectionHoldId, releasesCommit } from './holds-of-run.ts';
+import { maxRefusedValues, writtenValues } from './refused-values.ts';
+
+/** Safe to repeat. @param rejections those that count. */
+export async function holdRejectedPreview(
+  ports: Ports,
+  run: ReviewedRun,
+  rejections: readonly Decision[],
+): Promise<void> {
+  if (rejections.length === 0) return;
+  const { pullRequest, authors } = run.approval.review;
+  const refused = [...writtenValues(await ownLines(ports, run))].slice(0, maxRefusedValues);
+  for (const one of rejections)
+    await setHold(ports, run.repository.id, {
+      id: rejectionHoldId(run.id, one),
+      plan: run.plan.name,
+      environment: run.environment,
+      scope: mainScope,
+      state: 'dormant',
+      cause: { is: 'pull-request', pullRequest, by: one.person.name, ...definedFields({ reason: one.reason }) },
+      at: one.at,
+      authors: [...authors],
+      refused,
+      votes: [],
+    });
+}
+
+/** Whoever withdraws a rejection takes its hold back too. */
+export async function dropWithdrawnRejections(
+  ports: Ports,
+  run: ReviewedRun,
+  history: readonly Decision[],
+): Promise<void> {
+  for (const one of history) {
+    const { verdict, withdrawn: at, person } = one;
+    if (verdict !== 'reject' || at === undefined) continue;
+    await updateHold(ports, holdAddress(run, run.environment), rejectionHoldId(run.id, one), ({ state }) =>
+      state === 'ended' ? undefined : { state: 'ended', refused: [], lifted: { at, by: [person.name] } },
+    );
+  }
+}
+
+/** A preview also shows what is merged and not yet released. The rejection does not hold that. */
+async function ownLines(ports: Ports, run: ReviewedRun): Promise<PlannedLine[]> {
+  const { document } = await findPlanDocument(ports.objects, run.approval.request.digest);
+  const merged = await linesOnDefaultBranch(ports, run);
+  const untouched = (await readRunLines(ports.table, run.id)).flatMap(({ spec }) => {
+    const line = merged.find(({ id }) => id === spec.id);
+    const isSame = line && canonicalJson(line.params) === canonicalJson(spec.params);
+    return isSame && !lineTraitsOf(opOf(ports, line)).runsFiles ? spec.id : [];
+  });
+  return (document?.lines ?? []).filter(({ id }) => !untouched.includes(id));
+}
+
+/** Empty if the default branch has no valid plan. */
+async function linesOnDefaultBranch(ports: Ports, run: Run): Promise<LoadedPlan['lines']> {
+  const commit = await ports.codeHost.defaultTip(run.repository);
+  if (commit === undefined) return [];
+  try {
+    return (await loadPlan(ports, { ...run, commit })).lines;
+  } catch (error) {
+    if (/^(PROVIDER_|CODE_HOST|STORE_)/.test(problemOf(error).code)) throw error;
+    return [];
+  }
+}
+
+/** Activates the holds of the pull requests that the run would release. Returns all holds as they are then. */
+export async function wakeMergedHolds(ports: Ports, run: Run, holds: readonly Hold[]): Promise<readonly Hold[]> {
+  if (!holds.some(({ state }) => state === 'dormant') || !releasesCommit(run) || run.scope !== mainScope) return holds;
+  const { pullOf, isComplete } = await mergedPullRequests(ports, run);
+  const woken: Hold[] = [];
+  for (const hold of holds) {
+    const number = hold.state === 'dormant' && hold.cause.is === 'pull-request' ? hold.cause.pullRequest : undefined;
+    const [listed] = [...pullOf].find(([, pull]) => pull !== undefined && pull === number) ?? [];
+    const isUnlisted =
+      number !== undefined &&
+      !listed &&
+      !isComplete &&
+      (await ports.codeHost.pullRequest(run.repository, number))?.merged;
+    const commit = isUnlisted ? run.commit : listed;
+    const now =
+      commit === undefined
+        ? hold
+        : await updateHold(ports, holdAddress(run, hold.environment), hold.id, ({ state }) =>
+            state === 'dormant' ? { state: 'active', commit } : undefined,
+          );
+    woken.push(now ?? hold);
+  }
+  return woken;
+}

@@ -1,0 +1,42 @@
+import type { HoldCause } from './hold.ts';
+
+/** A hold as an approval request shows it. */
+export interface ShownHold {
+  readonly id: string;
+  readonly environment: string;
+  readonly cause: HoldCause['is'];
+  /** Contains masked user input. Escape it for display. */
+  readonly text: string;
+}
+
+/** What the gate found out about a plan when request `q` was made (P7). */
+export interface GateFindings {
+  readonly q: number;
+  /** The approvals of this request answer these holds. Any other hold needs a new request. */
+  readonly holds: readonly ShownHold[];
+  /** What approvers should know about the commit, one sentence each. */
+  readonly cautions: readonly string[];
+  /** One of the cautions rules out a release by `allow` rules. */
+  readonly needsPerson?: true;
+  /** The authors of each undone change that the plan would write again. */
+  readonly undoneAuthors?: readonly (readonly string[])[];
+  /** Local runs only: the commit was on its branch, which a local run does not otherwise require. */
+  readonly wasOnBranch?: true;
+}
+
+/** The findings of the run's latest request. Older versions stored none. */
+export const findingsOf = ({
+  gate,
+  request,
+}: {
+  readonly gate?: GateFindings;
+  readonly request?: { readonly q: number };
+}): GateFindings | undefined => (gate?.q === request?.q ? gate : undefined);
+
+/** The findings as members of a report's approval request. */
+export const reportedFindings = (
+  findings: GateFindings | undefined,
+): { readonly heldBy?: readonly ShownHold[]; readonly cautions?: readonly string[] } => ({
+  ...(findings && findings.holds.length > 0 && { heldBy: findings.holds }),
+  ...(findings && findings.cautions.length > 0 && { cautions: findings.cautions }),
+});

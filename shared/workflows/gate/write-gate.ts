@@ -1,0 +1,140 @@
+/** The gate that every apply and removal passes under its lease, just before its first write (P7). */
+
+import { holdIfRejected } from '../../approvals/gate/automatic-holds.ts';
+import { bindingHolds, holdsOfRun, isHeldSinceRequest } from '../../approvals/gate/holds-of-run.ts';
+import { together } from '../../async/together.ts';
+import { closeEarly, findBlockingFreeze } from '../../lifecycle/finish/close-early.ts';
+import {
+  type CommitVerdict,
+  checkBranchState,
+  checkScopeHistory,
+  checkStillCurrent,
+} from '../../lifecycle/prepare/check-commit.ts';
+import type { LoadedPlan } from '../../lifecycle/prepare/load-plan.ts';
+import type { Policy } from '../../model/config/policy.ts';
+import type { HeldLease } from '../../model/ledger/held-lease.ts';
+import { followsBranch, hasRequest, kindOf, type Run, type RunWithRequest } from '../../model/run/run.ts';
+import { type ConsumedApproval, hasBegun } from '../../model/run/run-approval.ts';
+import { isRemoval } from '../../model/run/run-kind.ts';
+import { runAddress } from '../../model/run/run-scope.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { ensureHead, type Head } from '../../store/ledger/head.ts';
+import { otherOpenRuns } from '../../store/runs/open-runs.ts';
+import { freezeKey } from '../../table/keys.ts';
+import { readAhead } from '../../table/read-ahead.ts';
+import { consumeApproval } from '../approval/consume-approval.ts';
+import { replan } from '../approval/replan.ts';
+import { passPromotionGate } from '../promotion/gate.ts';
+
+/** What a run is about to write. A removal has no plan, and one that needs no approval has not kept the policy. */
+export interface GatedWork {
+  readonly loaded?: LoadedPlan;
+  readonly policy?: Policy;
+  /** The protected environments that it writes to. */
+  readonly protects?: readonly string[];
+}
+
+export type GateVerdict<R extends Run, W extends GatedWork> =
+  /** `consumed` is set if the run has made an approval request. */
+  | {
+      readonly is: 'open';
+      readonly run: R;
+      readonly work: W;
+      readonly head: Head;
+      readonly consumed?: ConsumedApproval;
+    }
+  /** The gate has ended the run, parked it or sent it back to planning. */
+  | { readonly is: 'stopped' }
+  /** Only for an apply without a request: its pull request is closed, or a hold makes it ask for approval. */
+  | { readonly is: 'destroy' | 'held' };
+
+export interface AtGate<W extends GatedWork> {
+  readonly lease: HeldLease;
+  /** The caller has read the branch or pull request under this lease. */
+  readonly isCommitChecked?: boolean;
+  /** Called once the commit is known to be current. Returns undefined if it has ended the run. */
+  loadWork(): Promise<W | undefined> | W;
+}
+
+const stopped = { is: 'stopped' } as const;
+
+/**
+ * Decides from the environment, the commit and the effects, whoever started the run and however little it covers. In
+ * order: the commit is current and on its branch, it has passed the environments before, no hold is unanswered, rules
+ * or approvers agree, and no freeze or closed window applies.
+ */
+export async function passWriteGate<R extends Run, W extends GatedWork>(
+  ports: Ports,
+  initial: R,
+  { lease, isCommitChecked = false, loadWork }: AtGate<W>,
+): Promise<GateVerdict<R, W>> {
+  // The head is created before GitHub is asked, so that a later close of the pull request finds the scope and destroys it.
+  const [head, table] = await together([
+    ensureHead(ports, runAddress(initial), lease),
+    readAhead(ports, isUnasked(initial) ? [freezeKey(initial.repository.id, initial.environment)] : []),
+  ]);
+  const commit = await checkCommit(ports, initial, head, isCommitChecked);
+  if (commit.is === 'destroy') return { is: 'destroy' };
+  if (commit.is === 'superseded' || commit.is === 'stale') {
+    await closeEarly(ports, initial, commit.is, commit.why);
+    return stopped;
+  }
+  const work = await loadWork();
+  if (!work) return stopped;
+  // mutation-point: approval.promotion
+  const run = work.loaded ? await passPromotionGate(ports, initial, work.loaded) : initial;
+  if (!run) return stopped;
+  const open = { is: 'open', run, work, head } as const;
+  if (hasRequest(run) && work.policy) {
+    const consumed = await passApproval(ports, run, lease, head, {
+      policy: work.policy,
+      protects: work.protects ?? [],
+    });
+    return consumed ? { ...open, consumed } : stopped;
+  }
+  // Later rounds continue, so that a release is not left half applied.
+  // mutation-point: gate.unprotected-hold
+  if (work.loaded && run.round === 1 && bindingHolds(run, await holdsOfRun(ports.table, run)).length > 0)
+    return { is: 'held' };
+  const freeze = isUnasked(run) ? await findBlockingFreeze({ ...ports, table }, run) : undefined;
+  if (!freeze) return open;
+  await closeEarly(ports, run, 'failed', freeze.message, freeze);
+  return stopped;
+}
+
+/** Whether a freeze ends the run. One that has a request waits instead, and a closed preview is removed anyway. */
+const isUnasked = (run: Run): boolean => !hasRequest(run) && !(isRemoval(kindOf(run)) && followsBranch(run));
+
+/** Only an apply without a request can still become a destroy. */
+async function checkCommit(ports: Ports, run: Run, head: Head, isChecked: boolean): Promise<CommitVerdict> {
+  const current = { is: 'apply' } as const;
+  const removes = isRemoval(kindOf(run));
+  if (removes && isChecked) return current;
+  if (removes || hasRequest(run)) return (await checkStillCurrent(ports, run, head)) ?? current;
+  const verdict = isChecked ? current : await checkBranchState(ports, run);
+  return verdict.is === 'apply' ? ((await checkScopeHistory(ports, run, head)) ?? verdict) : verdict;
+}
+
+/** A hold voids whatever was decided before it, so the run plans again, and its new request shows the hold. */
+async function passApproval(
+  ports: Ports,
+  run: RunWithRequest,
+  lease: HeldLease,
+  head: Head,
+  work: Required<Pick<GatedWork, 'policy' | 'protects'>>,
+): Promise<ConsumedApproval | undefined> {
+  if (!hasBegun(run) && run.approval.gate?.q === run.approval.request.q) {
+    for (const other of await otherOpenRuns(ports, run, head.openRuns)) await holdIfRejected(ports, other);
+  }
+  // mutation-point: gate.held-since-request
+  if (await mustAskAgain(ports, run)) return void (await replan(ports, run));
+  return consumeApproval(ports, run, lease, work);
+}
+
+/** A plan without changes has consumed its request at once, and releases nothing. */
+async function mustAskAgain(ports: Ports, run: RunWithRequest): Promise<boolean> {
+  const { consumed, request, gate } = run.approval;
+  const isEmpty =
+    consumed?.q === request.q && gate?.q !== request.q && consumed.decisions.length === 0 && !consumed.allowedBy;
+  return !isEmpty && !hasBegun(run) && isHeldSinceRequest(ports.table, run);
+}
