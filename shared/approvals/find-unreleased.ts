@@ -1,5 +1,6 @@
 import type { Unreleased, UnreleasedCommit } from '../model/approval/unreleased.ts';
 import type { Run, RunTarget } from '../model/run/run.ts';
+import { isDashboardRun } from '../model/run/run.ts';
 import { runScope } from '../model/run/run-scope.ts';
 import { isPartialRun } from '../model/run/selection.ts';
 import { planSpellings } from '../plan/plan-path.ts';
@@ -92,9 +93,7 @@ async function lastRelease(
   earlier: readonly Run[],
 ): Promise<string | undefined> {
   const isReleased = (commit: string): boolean => {
-    const applies = earlier.filter(
-      (one) => one.commit === commit && one.request.options.dashboardRequest === undefined,
-    );
+    const applies = earlier.filter((one) => one.commit === commit && !isDashboardRun(one));
     return applies.length === 0
       ? !earlier.some((one) => one.commit === commit)
       : applies.some(({ outcome }) => outcome === 'complete');
