@@ -6,7 +6,8 @@ import { type Entry, isOneTimeEntry, type LedgerLine } from '../../model/ledger/
 import { identityHash } from '../../model/ledger/identity.ts';
 import { orphanedDependants } from '../../model/ledger/orphaned-dependants.ts';
 import { type Successors, successorsIn } from '../../model/ledger/successor.ts';
-import { isDashboardRun, type Run } from '../../model/run/run.ts';
+import { traitsOf } from '../../model/run/purpose-traits.ts';
+import { type Run } from '../../model/run/run.ts';
 import type { RunLine } from '../../model/run/run-line.ts';
 import { isPartialRun } from '../../model/run/selection.ts';
 import { contextOf } from '../../runtime/line-call.ts';
@@ -35,9 +36,10 @@ export function findOrphans(
   ledger: readonly LedgerLine[],
   lines: readonly RunLine[],
 ): Orphans {
-  // A line that is left out may declare any entry.
+  const { onlyReads, mayOrphan } = traitsOf(run);
+  // A line that is left out may declare any entry. A whole plan or scan shows what an apply would orphan.
   // mutation-point: selection.no-orphans
-  if (isPartialRun(run) || isDashboardRun(run)) return { entries: new Map(), drift: [] };
+  if (onlyReads ? isPartialRun(run) : !mayOrphan) return { entries: new Map(), drift: [] };
   const byId = new Map(lines.map((line) => [line.spec.id, line]));
   const entries = new Map<string, readonly Entry[]>();
   const drift: DriftItem[] = [];
