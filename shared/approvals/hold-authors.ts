@@ -12,9 +12,9 @@ export interface AuthorSearch {
   unreleased(plan: PlanSource, environment: string, tip: string): Promise<readonly string[]>;
 }
 
-/** Asks the code host about each commit once. Where it has no accounts, whoever started a commit's runs stands in. */
+/** Asks the code host about each commit once. Git has no accounts, so locally whoever started a commit's runs stands in. */
 export function searchAuthors(
-  ports: Pick<Ports, 'codeHost' | 'table' | 'objects' | 'redactor'>,
+  ports: Pick<Ports, 'codeHost' | 'table' | 'objects' | 'redactor' | 'mode'>,
   repository: Repository,
 ): AuthorSearch {
   const known = new Map<string, Promise<readonly string[]>>();
@@ -26,7 +26,7 @@ export function searchAuthors(
     );
   function ofCommit(commit: string): Promise<readonly string[]> {
     const found =
-      known.get(commit) ?? (ports.codeHost.commits ? ports.codeHost.authorsOf(repository, commit) : starters(commit));
+      known.get(commit) ?? (ports.mode === 'local' ? starters(commit) : ports.codeHost.authorsOf(repository, commit));
     known.set(commit, found);
     return found;
   }

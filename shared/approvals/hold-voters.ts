@@ -40,7 +40,6 @@ export async function authorizeHold(ports: ApproverPorts, place: HeldPlace, pers
   const { repository, policy, environment } = place;
   const voters = await loadVoters(ports, place, [person]);
   const asApprover = checkEligibility(person, 'reject', voters);
-  // mutation-point: hold.approver
   if (asApprover.allowed) return;
   const refusal = isProtected(policy, environment)
     ? asApprover

@@ -5,7 +5,7 @@ export const ignoreWindows = replace('window.binds', '$target ? $_ : $_', 'true'
 export const trustAnyHotfix = replace('hotfix.eligible', '$_.allowed', 'true');
 export const expireAtClosedWindow = replace('window.keeps-approval', 'Math.max($first, $_)', '$first');
 
-/** Removed safeguards of release windows and hotfixes. */
+/** Removed safeguards of release windows, hotfixes and votes on holds. */
 export const windowMutants: readonly GateMutant[] = [
   { name: 'no window binds a run', edits: [ignoreWindows], breaks: 'P7', test: 'SEC-342' },
   { name: 'allow beats deny', edits: [replace('window.deny-wins', '$target && $_', 'true')], test: 'MUT-342' },
@@ -31,5 +31,15 @@ export const windowMutants: readonly GateMutant[] = [
     name: 'a late hotfix comment covers a newer commit',
     edits: [setValue('hotfix.comment-time', 'Infinity')],
     test: 'SEC-346',
+  },
+  {
+    name: 'an author’s vote lifts a hold',
+    edits: [replace('hold.authors', '$_($_, $target)', '({ ...$$, own: [] })')],
+    test: 'SEC-633',
+  },
+  {
+    name: 'a vote lifts a later hold',
+    edits: [replace('hold.vote-covers', '$_.covers', '() => true')],
+    test: 'SEC-634',
   },
 ];

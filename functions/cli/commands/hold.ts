@@ -2,6 +2,7 @@ import type { HoldAnswer } from '../../../events/hold-command.ts';
 import { usageError } from '../../../shared/errors/error.ts';
 import { defaultPlanPath } from '../../../shared/model/config/plan.ts';
 import { planSpellings } from '../../../shared/plan/plan-path.ts';
+import { maskUrlPasswords } from '../../../shared/redact/url-passwords.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
 import { wrapLines } from '../../../shared/render/text/wrap.ts';
 import type { HoldChange } from '../backends/backend.ts';
@@ -40,7 +41,7 @@ export function parseHoldChange(
   const named = planGiven || !planSpellings(defaultPlanPath).includes(plan) ? plan : undefined;
   if (verb === 'unhold' && sha !== undefined)
     throw usageError('unhold votes on every hold of a plan, whatever its commit.', 'Leave out --sha.');
-  return { verb, environment, plan: named, sha, reason: mask(reason).slice(0, 1000).toWellFormed() };
+  return { verb, environment, plan: named, sha, reason: maskUrlPasswords(mask(reason)).slice(0, 1000).toWellFormed() };
 }
 
 export function holdResult(environment: string, { holds, texts }: HoldAnswer, flags: HintFlags): CommandResult {

@@ -1,11 +1,14 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { startSim } from '../../../infra/simulator/sim.ts';
 import { sha256 } from '../../../shared/json/sha256.ts';
+import type { Hold } from '../../../shared/model/approval/hold.ts';
 import { always } from '../../../shared/ports/condition.ts';
 import type { Item } from '../../../shared/ports/table.ts';
+import { listHolds, setHold, updateHold } from '../../../shared/store/holds/holds.ts';
 import { readMoveMark } from '../../../shared/store/moves/move-mark.ts';
 import { readChain, verifyChain } from '../../../shared/store/receipts/verify-chain.ts';
 import { createRun } from '../../../shared/store/runs/create-run.ts';
+import { holdKey } from '../../../shared/table/keys.ts';
 import { planOf } from '../backends/local/project.fixture.ts';
 import { keysIn } from '../backends/state-key.ts';
 import type { Context } from '../model/context.ts';
@@ -255,6 +258,7 @@ describe('ownership', () => {
       users: [{ scope: `7${production}`, line: 'forged' }],
     });
     await put(open, { pk: 'ENV#7#production', sk: 'FREEZE', reason: 'forged', at: '2999' });
+    await put(open, { pk: 'ENV#7#production', sk: 'HOLD#main#forged', state: 'ended' });
     await put(open, { pk: 'RUN#forged', sk: 'META', id: 'forged', phase: 'done', repo: '7', order: 'run#1' });
     await put(open, { pk: `SCOPE#7${preview}`, sk: 'DRIFT#own', status: 'open', since: 'forged' });
     const own = (await itemsOf(open, `SCOPE#7${preview}`)).find(({ sk }) => sk === 'LEDGER#own') as Item;
@@ -273,6 +277,40 @@ describe('ownership', () => {
     expect(forged.map(({ at }) => at.plan)).toEqual(['forged', 'main']);
     expect(JSON.stringify(await contentsOf(target))).not.toContain('forged');
     expect(await holders(target.parts[0])).toEqual([`8${preview}`, `8${production} < 8${preview}`]);
+  });
+});
+
+describe('holds', () => {
+  const held = (id: string, environment: string): Hold => ({
+    id,
+    plan: 'main',
+    environment,
+    scope: 'main',
+    state: 'active',
+    cause: { is: 'rejection', run: 'one', by: 'robin' },
+    at: '2026-01-05T08:00:00.000Z',
+    authors: ['kim'],
+    refused: ['0123456789abcdef'],
+    votes: [{ person: { name: 'alex', through: 'github' }, at: '2026-01-05T09:00:00.000Z' }],
+  });
+  const holdsIn = async ({ parts, repository }: MemoryPlace, environment: string): Promise<Hold[][]> =>
+    Promise.all(parts.map(({ store }) => listHolds(store.table, repository.id, environment)));
+
+  it('go to their environment’s side, and come back as they were left [SEC-638]', async () => {
+    const [source, sides] = [await sourceOf(), emptyPlace('7', context, 2)];
+    const [kept, expired, open] = [held('kept', 'production'), held('old', 'production'), held('open', 'preview')];
+    for (const one of [kept, expired, open]) await setHold(source.parts[0].store, source.repository.id, one);
+    await move(source, sides, context);
+    expect(await holdsIn(sides, 'production')).toEqual([[kept, expired], []]);
+    expect(await holdsIn(sides, 'preview')).toEqual([[], [open]]);
+
+    const { store } = sides.parts[0];
+    const at = { repository: '7', plan: 'main', environment: 'production' };
+    await updateHold(store, at, 'kept', () => ({ state: 'ended' }));
+    await store.table.write(holdKey(at, 'old'), { delete: true }, always);
+    await move(sides, source, context);
+    expect(await holdsIn(source, 'production')).toEqual([[{ ...kept, state: 'ended' }]]);
+    expect(await holdsIn(source, 'preview')).toEqual([[open]]);
   });
 });
 

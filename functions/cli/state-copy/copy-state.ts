@@ -61,7 +61,7 @@ export async function copyState(route: Route, options: CopyOptions): Promise<Cop
   const arriving = { ...to, step: 'arriving' } as const;
   await changeMark(route.target, to, arriving);
   const keySteps = await carryKeys(route);
-  await writeState(survey, options);
+  await writeState(survey, options, ledgersOf(to));
   await assertSourceUnchanged(survey);
   // mutation-point: move.source-first
   await changeMark(route.source, from, { ...from, step: 'moved' });
@@ -98,7 +98,11 @@ async function setMarks({ source, target, flags }: Route, found: Marks): Promise
 
 export const sameStore = (): Error => usageError('--from and --to name the same store.');
 
-async function writeState(survey: Survey, { reporter, signal, environments }: CopyOptions): Promise<void> {
+async function writeState(
+  survey: Survey,
+  { reporter, signal, environments }: CopyOptions,
+  ledgers: TargetLedgers,
+): Promise<void> {
   let done = 0;
   async function copyScope(scope: StoredScope): Promise<void> {
     if (signal.aborted)
@@ -111,7 +115,7 @@ async function writeState(survey: Survey, { reporter, signal, environments }: Co
   await inBatches(survey.scopes, copyScope, 4);
   const conflicts = await inBatches(survey.claims, (claim) => writeClaim(survey, claim));
   if (conflicts.some(Boolean)) throw conflictError(conflicts.filter((conflict) => conflict !== undefined));
-  await copyRepositoryItems(survey, environments);
+  await copyRepositoryItems(survey, environments, ledgers);
   reporter.progress.show('Copying', 'ended runs');
   await copyRuns(survey);
 }

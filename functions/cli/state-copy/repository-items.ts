@@ -1,4 +1,4 @@
-/** Copies what a repository has outside its scopes: freezes and their records, promotion and the log of `exec`. */
+/** Copies what a repository has outside its scopes: freezes, holds and their records, promotion and the log of `exec`. */
 
 import { identityIn } from '../../../shared/lifecycle/transfer/rehome-entry.ts';
 import { knownState } from '../../../shared/model/ledger/stack-entry.ts';
@@ -12,15 +12,25 @@ import { inBatches } from '../../../shared/table/in-batches.ts';
 import { derivedUsesKey, freezeKey, runKey, scopeKey } from '../../../shared/table/keys.ts';
 import { write } from '../../../shared/table/write.ts';
 import { copyGateEvents } from './gate-events.ts';
+import { copyHolds } from './holds.ts';
 import type { StoredScope } from './read-scopes.ts';
+import type { TargetLedgers } from './survey.ts';
 import { contentOf, partFor, receiptKeyIn, type Transfer } from './transfer.ts';
 
-/** Call after the claims are written. @param environments those that may be frozen without having a scope. */
-export async function copyRepositoryItems(transfer: Transfer, environments: readonly string[]): Promise<void> {
+/**
+ * Call after the claims are written.
+ * @param environments those that may be frozen or held without having a scope.
+ */
+export async function copyRepositoryItems(
+  transfer: Transfer,
+  environments: readonly string[],
+  ledgers: TargetLedgers,
+): Promise<void> {
   const { scopes } = transfer;
   const names = new Set([...environments, ...scopes.map(({ at }) => at.environment)]);
   await copyGateEvents(transfer);
   await inBatches([...names], (environment) => copyFreeze(transfer, environment));
+  await inBatches([...names], (environment) => copyHolds(transfer, environment, ledgers === 'outdated'));
   await inBatches(scopes, (scope) => copyStage(transfer, scope));
   for (const scope of scopes) await listStacks(transfer, scope);
   await holdEnvironments(transfer);

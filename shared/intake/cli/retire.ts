@@ -1,18 +1,22 @@
 import type { RetireCommand } from '../../../events/retire-command.ts';
 import { codedError, LockkeeperError, usageError } from '../../errors/error.ts';
+import { isActive } from '../../model/approval/hold.ts';
 import { environmentsOf } from '../../model/run/run-scope.ts';
 import { scopeOwner } from '../../plan/scope.ts';
+import { alwaysProtected } from '../../policy/policy.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readFreeze, unfreeze } from '../../store/freezes/freeze.ts';
-import { readHead } from '../../store/ledger/head.ts';
+import { listHolds, updateHold } from '../../store/holds/holds.ts';
+import { listEveryHead, readHead } from '../../store/ledger/head.ts';
 import { latestKey } from '../../store/receipts/chain.ts';
 import { tryParseReceipt } from '../../store/receipts/codec.ts';
 import { everyRepository } from '../../store/repositories/known-repository.ts';
 import { type OccupiedScope, occupiedScopes } from '../../store/repositories/repository-scopes.ts';
 import { createRun } from '../../store/runs/create-run.ts';
+import { recentRuns } from '../../store/runs/latest-runs.ts';
 import { inBatches } from '../../table/in-batches.ts';
-import { scopeKey, scopePath } from '../../table/keys.ts';
+import { type ScopeAddress, scopeKey, scopePath } from '../../table/keys.ts';
 import { listed } from '../../text/quoted.ts';
 import { findOnCodeHost } from '../requests/find-repository.ts';
 import { planOfScope } from '../requests/stored-plans.ts';
@@ -31,6 +35,7 @@ export async function retireRepository(
   if (command.action === 'check') return { id, owner, name, runs: [] };
   const scopes = await occupiedScopes(ports.table, id);
   await liftFreezes(ports, id, scopes, command);
+  await endHolds(ports, id, command);
   const runs = await inBatches(scopes, (scope) => startRemoval(ports, repository, scope, command));
   const fields = { repository: id, action: command.action, by: command.person.principal, scopes: runs.length };
   ports.log.info('repository retired', fields);
@@ -89,6 +94,22 @@ async function liftFreezes(
   ))
     if (await readFreeze(ports, repository, environment))
       await unfreeze(ports, repository, environment, { by, start: id, at: receivedAt });
+}
+
+/** Nor can anyone lift a hold. One that refuses no value expires. */
+async function endHolds(ports: Ports, repository: string, { person, receivedAt }: RetireCommand): Promise<void> {
+  const places = [
+    ...(await listEveryHead(ports.table, repository)).map((head) => head['address'] as ScopeAddress),
+    ...(await recentRuns(ports.table, repository)),
+  ];
+  const lifted = { at: receivedAt, by: [person.principal] };
+  for (const environment of new Set([alwaysProtected, ...places.map((one) => one.environment)]))
+    for (const { id, plan } of await listHolds(ports.table, repository, environment))
+      await updateHold(ports, { repository, plan, environment }, id, (now) =>
+        now.state === 'ended' && now.refused.length === 0
+          ? undefined
+          : { state: 'ended', refused: [], ...(isActive(now) && { lifted }) },
+      );
 }
 
 async function startRemoval(

@@ -104,7 +104,6 @@ async function voteOn(
     const tally = tallyVotes(votes, voters, authors);
     outcome = refusal ? { hold: before, refusal } : { hold: before, ...tally, barred: voters.allowSelf ? [] : authors };
     if (refusal) return undefined;
-    // mutation-point: hold.quorum
     return tally.missing > 0
       ? { votes }
       : { votes, state: 'ended', lifted: { at: isoNow(ports.clock), by: [...tally.by] } };

@@ -21,6 +21,7 @@ import { type ScopeAddress, scopeKey, scopePath } from '../../table/keys.ts';
 import { isoNow } from '../../time/timestamps.ts';
 import { pollForLease, releaseAndWake } from '../control/run-lease.ts';
 import { supersedeOpenRuns } from '../finish/supersede.ts';
+import { carryHolds } from './carry-holds.ts';
 import { type LeasedScope, type Transfer, transferLine } from './transfer-line.ts';
 
 /** The same transfer in either direction. */
@@ -120,6 +121,7 @@ export function moveSelected(ports: Ports, run: Run, selected: readonly LedgerLi
   const { to, line: only } = run.request.purpose as PurposeOf<'move'>;
   const { plan, line: renamed } = to;
   return withOtherPlan(ports, run, plan, async ({ toOther }) => {
+    await carryHolds(ports, run, { from: run.plan.name, to: plan.name, isRenamed: false });
     for (const { line: id } of selected) {
       const line = await readLedgerLine(ports.table, toOther.from.scope, id);
       if (!line) continue;

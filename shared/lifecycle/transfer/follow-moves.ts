@@ -14,6 +14,7 @@ import { releaseAndWake } from '../control/run-lease.ts';
 import type { LoadedPlan } from '../prepare/load-plan.ts';
 import { plansOfRun, type ScopePlans, scopePlans } from '../prepare/scope-plans.ts';
 import { type BothWays, withOtherPlan } from './between-plans.ts';
+import { carryHolds } from './carry-holds.ts';
 import { beginMoveSearch, findMoves, leftBehindWarnings, type Move } from './find-moves.ts';
 import { transferLine } from './transfer-line.ts';
 
@@ -48,6 +49,8 @@ export async function followMoves(
       plans.listed.find((plan) => plan.name === name) ?? { name },
       async (transfers) => {
         const moves = (await isCurrent()) ? (await findMoves(search)).filter((move) => otherOf(move) === name) : [];
+        for (const [from, to] of new Map(moves.map((move) => [move.from.plan, move.to.plan])))
+          await carryHolds(ports, initial, { from, to, isRenamed: !plans.listed.some((plan) => plan.name === from) });
         for (const group of Map.groupBy(moves, ({ from, to }) => JSON.stringify([from, to])).values())
           await transferGroup(initial, transfers, group, moves);
         if (moves.length > 0)

@@ -234,6 +234,41 @@ describe.skipIf(!isInstalled('postgres'))('the Action on PostgreSQL state', () =
     expect([(await approve(digest, 'ada', job)).exit, live()]).toEqual([0, production]);
   });
 
+  it('holds and votes as the reported user, and never in a pull request’s job [SEC-636]', async () => {
+    const approvers = ['kim', 'robin', 'ada'].map((github) => ({ github }));
+    const { plan, run, github, root, clone } = await startRepository({ required: 2, approvers });
+    await plan();
+    const [folder, event] = [clone(), join(root, 'event.json')];
+    writeFileSync(event, '{}');
+    const job = (line: string, actor: string, more: Variables = {}) => {
+      const host = { GITHUB_EVENT_NAME: 'workflow_dispatch', GITHUB_EVENT_PATH: event, GITHUB_REF_NAME: 'main' };
+      const variables = {
+        ...github.variables,
+        ...host,
+        GITHUB_TOKEN: jobToken,
+        GITHUB_RUN_ID: '9',
+        GITHUB_ACTOR: actor,
+      };
+      return run(line, { folder, variables: { ...variables, ...more } });
+    };
+    const hold = 'hold production --reason errors';
+    for (const line of [hold, 'unhold production'])
+      await expect(job(line, 'robin', { GITHUB_EVENT_NAME: 'issue_comment' })).rejects.toThrow(
+        /pull request’s job cannot/,
+      );
+    await expect(job(hold, 'lee')).rejects.toThrow(/lee is not an approver/);
+    await job(hold, 'kim');
+    github.reviews = [];
+    await expect(job('unhold production', 'robin')).rejects.toThrow(/Nobody reviewed this job/);
+    const vote = async (reviewer: string): Promise<object> => {
+      github.reviews = [review(reviewer)];
+      return (await job('unhold production', 'lee')).document;
+    };
+    await expect(vote('kim')).rejects.toThrow(/may not lift it/);
+    expect(await vote('robin')).toMatchObject({ releaseHolds: [{ lifted: false, missing: 1 }] });
+    expect(await vote('ada')).toMatchObject({ releaseHolds: [{ lifted: true, votes: ['ada', 'robin'] }] });
+  });
+
   it('takes the user of GitLab’s manual job, and refuses their own release only if the policy says so', async () => {
     const { plan, approve, tips, setPolicy } = await startRepository({ allow_self: false });
     const digest = await plan();

@@ -220,6 +220,8 @@ describe('the two roles', () => {
       'show --env production',
       'status --env production',
       'freeze production --until 1h --reason no',
+      'hold production --reason no',
+      'unhold production',
     ])
       expect(await failureOf(as('preview', line)), line).toMatchObject({ code: 'STATE_ROLE' });
     expect((await as('preview', 'status')).document).toMatchObject({ environments: [], hidden: ['production'] });
