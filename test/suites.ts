@@ -22,7 +22,7 @@ export const fullPatterns: readonly string[] = [
   'shared/{engine/tests/{stack,cluster-identity},iac/jobs/tool-job}.test.ts',
   // Models and generated inputs.
   'test/simulation/model/{model,variants,review-once}.test.ts',
-  '{test/simulation/history/{gates,history},shared/intake/tests/order}.test.ts',
+  '{test/simulation/history/{gates,history,purposes},shared/intake/tests/order}.test.ts',
   'test/simulation/{property,interleaving}/**/*.test.ts',
   // Large plans and bursts.
   'test/{aws/throttling,scenarios/busy/previews}.test.ts',

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { searchSize } from '../../support/search-size.ts';
 import { foundOn } from './found.ts';
+import { isEverStarted, purposesOn } from './purposes.ts';
 import { play, searchHistories, seedsFrom, traceText } from './search.ts';
 
 test('generated histories break no rule with the CLI', async () => {
@@ -9,4 +10,8 @@ test('generated histories break no rule with the CLI', async () => {
 
 test.each(foundOn('cli'))('$file breaks no rule', async (history) => {
   expect(traceText(await play('cli', history))).toMatch(/No rule was broken\.$/);
+});
+
+test.each(purposesOn('cli'))('a move starts a run with the purpose %s', async (purpose) => {
+  expect(await isEverStarted(purpose)).toBe(true);
 });

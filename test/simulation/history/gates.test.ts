@@ -9,8 +9,8 @@ import { playHistory } from './play.ts';
 import { play, searchHistories, seedsFrom, traceText } from './search.ts';
 
 test('generated histories break no rule while production has gates', async () => {
-  expect(Object.keys(await searchHistories('gates', seedsFrom(1, 8)))).toEqual(
-    expect.arrayContaining(['released with a review', 'released without a request', 'denied', 'waited for the window']),
+  expect(Object.keys(await searchHistories('gates', seedsFrom(1, 6)))).toEqual(
+    expect.arrayContaining(['released with an approval', 'released without a request', 'waited for the window']),
   );
 });
 

@@ -20,8 +20,8 @@ test('generated histories break no rule on an installation, and reach the situat
   expect(Object.keys(seen)).toEqual(expect.arrayContaining(situations));
 });
 
-test.each(foundOn('installation'))('$file breaks no rule', async (history) => {
-  expect(traceText(await play('installation', history))).toMatch(/No rule was broken\.$/);
+test.each([...foundOn('installation'), ...foundOn('services')])('$file breaks no rule', async (history) => {
+  expect(traceText(await play(history.on, history))).toMatch(/No rule was broken\.$/);
 });
 
 test('generated histories break no rule while the policy limits previews', async () => {

@@ -6,6 +6,7 @@
  */
 
 import type { Actor, Resource, Resources, Result } from './hosts/host.ts';
+import { checkLine } from './model/gates.ts';
 import { type Declared, declaredBy, type Line, suffixOf } from './model/lines.ts';
 import {
   type Branch,
@@ -34,7 +35,8 @@ export type Rule =
   | 'advice-fails'
   | 'credential-lost'
   | 'internal-error'
-  | ('not-soaked' | 'went-back' | 'denied-write' | 'not-approved' | 'outside-window' | 'not-converged');
+  | ('not-soaked' | 'went-back' | 'denied-write' | 'not-approved' | 'outside-window' | 'not-converged')
+  | ('frozen-write' | 'unattended' | 'released-alone' | 'status-false');
 
 export class Violation extends Error {
   readonly rule: Rule;
@@ -75,6 +77,8 @@ export interface Oracle {
   /** Call it whenever a repository has changed. */
   repositoriesChanged(): void;
   worked(actor: Actor | undefined, resources: Resources): void;
+  /** A person has edited a resource at its provider. */
+  edited(resources: Resources): void;
   reported(result: Result): void;
   /** Ends every hold, before all scopes are removed. */
   releaseAll(): void;
@@ -102,6 +106,8 @@ const isStack = (key: string): boolean => key.startsWith('root ');
 function finishedLines({ lines }: Result['report'], declared: readonly Line[], run: string): ReadonlySet<string> {
   const finished = new Set(lines.flatMap(({ id, status }) => (['applied', 'unchanged'].includes(status) ? id : [])));
   for (const { id, status } of lines) {
+    // A check waits for every other line.
+    if (id === checkLine) continue;
     const { from = [] } = declared.find((line) => line.id === id) ?? {};
     if (['skipped', 'rolled_back'].includes(status) && from.every((need) => finished.has(need)))
       throw new Violation('independent-skipped', `${run} left line ${id} ${status}, although it needs no failed line`);
@@ -348,6 +354,8 @@ export function createOracle(repositories: readonly Repository[], initial: Resou
     if (!isJudged) return;
     if (report.status === 'stale' && commit === scope.branch.tip)
       throw new Violation('tip-stale', `${describe(actor, scope)} calls the branch's tip stale`);
+    // A dashboard request leaves other changes, even in its own lines.
+    if (report.dashboardRequest) return;
     const isCovered = ({ line }: Declared): boolean => !report.selection || report.lines.some(({ id }) => id === line);
     if (report.selection) count(`partial ${report.status}`);
     if (report.selection && report.drift.some(({ kind }) => kind === 'orphan'))
@@ -373,6 +381,9 @@ export function createOracle(repositories: readonly Repository[], initial: Resou
     worked,
     reported,
     leftovers,
+    edited(resources) {
+      live = resources;
+    },
     repositoriesChanged() {
       for (const repository of repositories)
         for (const branch of repository.branches)

@@ -1,66 +1,51 @@
 /** Plays a history on a host, then removes every scope. */
 
-import { suggestionsIn } from '../../scenarios/advice/suggestions.ts';
+import type { PurposeName } from '../../../shared/model/run/purpose.ts';
 import { type Random, randomOf } from '../interleaving/random.ts';
-import { createGateOracle } from './gate-oracle.ts';
-import type { Host, OpenHost, Result, Watcher } from './hosts/host.ts';
+import { createGateOracle } from './gates/oracle.ts';
+import type { Host, OpenHost, Watcher } from './hosts/host.ts';
 import type { History } from './model/generate.ts';
-import { type Action, abandon, performStep, type Step } from './model/moves.ts';
-import {
-  type Branch,
-  branchOf,
-  createRepository,
-  isLive,
-  type Repository,
-  repositoryNames,
-  scopeOf,
-} from './model/repository.ts';
+import type { Action, Choices } from './model/move.ts';
+import { abandon, performStep, type Step } from './model/moves.ts';
+import { createRepository, type Repository, repositoryNames } from './model/repository.ts';
 import { createOracle, type Oracle, type Rule, Violation } from './oracle.ts';
+import { adviceIn } from './users/advice.ts';
+import { branchOfResult, createInbox } from './users/inbox.ts';
+import { createUsers } from './users/users.ts';
 
 export interface Outcome {
   readonly violation?: { readonly rule: Rule; readonly message: string };
   /** Steps, commands, results and provider changes, in order. */
   readonly trace: readonly string[];
   readonly seen: Oracle['seen'];
+  /** The step during which the last run of each purpose started. */
+  readonly started: ReadonlyMap<PurposeName, Step | undefined>;
 }
 
 /** A stack that waited for another needs a second approval, and so on. */
 const maxApprovalRounds = 6;
 
-/** Enough for two soaks, a release's turn and both times that the window closes. */
-const maxQuietRounds = 9;
+/** Enough for two soaks in each environment, a release's turn and both times that the window closes. */
+const maxQuietRounds = 12;
 
-/** `accept` and `absorb` are left out, because they change what a scope declares. */
-const followed = new Set(['adopt', 'apply', 'destroy', 'forget', 'move', 'prune', 'reconcile', 'recreate', 'retry']);
+const troubleTexts = { fails: 'an apply fails', slow: 'an apply is slow', unhealthy: 'a check fails' };
 
-/** The suggested commands that change something and have no `<placeholder>`. */
-const commandsIn = (text: string): string[][] =>
-  suggestionsIn(text).flatMap(({ command, argv }) =>
-    followed.has(argv[0] ?? '') && /^lockkeeper [^<]*$/.test(command) ? [[...argv]] : [],
-  );
-
-/** A run that only waits for its window must get through without another approval. */
-const needsDecision = ({ status, ruling, approvalRequest }: Result['report']): boolean =>
-  status === 'awaiting' &&
-  ruling?.verdict !== 'allow' &&
-  !approvalRequest?.notes?.some((note) => note.includes('approved the same changes'));
-
-const flagOf = (words: readonly string[], flag: string): string | undefined =>
-  words.includes(flag) ? words[words.indexOf(flag) + 1] : undefined;
-
-export async function playHistory(history: History, open: OpenHost): Promise<Outcome> {
-  const { released, previews, continues, gated, steps } = history;
+/** @param ending `stop` leaves the scopes as they are after the last step. */
+export async function playHistory(
+  history: History,
+  open: OpenHost,
+  ending: 'remove' | 'stop' = 'remove',
+): Promise<Outcome> {
+  const { released, gated, steps } = history;
   const repositories = repositoryNames
     .filter((name) => steps.some((step) => step.repository === name))
-    .map((name) => createRepository(name, released, previews, continues, gated));
+    .map((name) => createRepository(name, history));
   const trace: string[] = [];
-  /** The latest result of each plan in each scope, oldest first, and the open approval requests by run. */
-  const latest = new Map<string, Result>();
-  const requests = new Map<string, Result>();
-  /** The latest merge preview that can be approved, of each pull request and plan. */
-  const reviews = new Map<string, Result>();
+  const inbox = createInbox();
+  const { latest } = inbox;
+  const started = new Map<PurposeName, Step | undefined>();
+  let current: Step | undefined;
   let violation: Violation | undefined;
-  let advised = false;
 
   /** The product would catch an error that is thrown into it, so the first violation is kept for later. */
   function judged(check: () => void): void {
@@ -90,123 +75,72 @@ export async function playHistory(history: History, open: OpenHost): Promise<Out
       const problems = [report.problem, ...report.lines.map(({ problem }) => problem)].flatMap((one) =>
         one ? [`${one.code}: ${one.message}`] : [],
       );
-      const when = gated ? `${report.finishedAt.slice(11, 16)} ${report.commit.slice(0, 7)} ` : '';
+      const when = gated ? `${report.finishedAt.slice(11, 16)} ${report.commit.slice(0, 7)} ${actor.purpose} ` : '';
       if (!violation)
         trace.push(`  ${when}${where}: ${actor.does} ${report.status} ${[...new Set(problems)].join(' ')}`);
-      if (report.review && 'pullRequest' in report.review)
-        reviews.set(`${report.review.pullRequest} ${actor.plan}`, result);
-      if (needsDecision(report)) requests.set(actor.run, result);
-      else requests.delete(actor.run);
-      if (report.status !== 'superseded') {
-        latest.delete(where);
-        latest.set(where, result);
-      }
+      inbox.add(result);
       judged(() => oracle.reported(result));
       judged(() => gates?.reported(result));
     },
-    struck(trouble) {
-      trace.push(`    an apply ${trouble === 'slow' ? 'is slow' : 'fails'}`);
+    struck(trouble, actor) {
+      trace.push(`    ${troubleTexts[trouble]}`);
       oracle.seen[`trouble ${trouble}`] = (oracle.seen[`trouble ${trouble}`] ?? 0) + 1;
+      if (trouble === 'unhealthy' && actor) gates?.unhealthy(actor);
+    },
+    started(purpose) {
+      started.set(purpose, current);
     },
     refused: ({ code, message }) =>
       judged(() => {
         trace.push(`  refused with ${code}: ${message}`);
         if (code === 'INTERNAL') throw new Violation('internal-error', message);
-        if (code === 'USAGE' && advised)
+        if (code === 'USAGE' && users.isAdvised())
           throw new Violation('advice-fails', `a suggested command does not run: ${message}`);
       }),
   };
   const host: Host = await open(repositories, watcher);
   let live = host.resources();
   const oracle = createOracle(repositories, live);
-  const gates = gated && host.now && repositories[0] && createGateOracle(repositories[0], live, host.now, oracle.seen);
+  const gates =
+    gated && host.now && repositories[0] ? createGateOracle(repositories[0], live, host.now, oracle.seen) : undefined;
+  const users = createUsers(host, inbox, {
+    seen: oracle.seen,
+    note(text) {
+      if (violation) throw violation;
+      trace.push(`  ${text}`);
+    },
+    did: (act) => gates?.did(act),
+    edited() {
+      live = host.resources();
+      oracle.edited(live);
+      gates?.edited(live);
+    },
+  });
+  const { perform } = users;
 
-  async function command(
-    repository: Repository,
-    branch: Branch,
-    words: readonly string[],
-    user: 'kim' | 'robin' = 'kim',
-  ): Promise<void> {
-    if (violation) throw violation;
-    trace.push(`  ${repository.name} $ lockkeeper ${words.join(' ')}`);
-    await host.command(repository, branch, words, user);
-  }
-
-  const branchOfResult = ({ actor }: Result): Branch => branchOf(actor.repository, actor.scope) as Branch;
-
-  async function decide(request: Result | undefined, verdict: 'approve' | 'reject'): Promise<void> {
-    if (!request) return;
-    requests.delete(request.actor.run);
-    if (verdict === 'approve') gates?.approved(request);
-    await command(
-      request.actor.repository,
-      branchOfResult(request),
-      [verdict, request.report.approvalRequest?.digest.slice(0, 12) ?? ''],
-      'robin',
-    );
-  }
-
-  /** Nobody follows the advice of a preview that is gone, unless its removal failed. */
-  const isCurrent = (result: Result): boolean =>
-    isLive(branchOfResult(result))
-      ? result.actor.scope === scopeOf(branchOfResult(result)) && result.actor.does !== 'close'
-      : result.actor.does !== 'apply';
-
-  const suggestionsOf = (results: readonly Result[]): { result: Result; words: string[] }[] =>
-    results.filter(isCurrent).flatMap((result) => commandsIn(result.text()).map((words) => ({ result, words })));
-
-  async function follow({ result, words }: { result: Result; words: string[] }): Promise<void> {
-    const { repository } = result.actor;
-    const [pr, name] = [flagOf(words, '--pr'), flagOf(words, '--branch')];
-    const branch =
-      repository.branches.find((one) => (pr === undefined ? one.name === name : one.pullRequest === Number(pr))) ??
-      branchOfResult(result);
-    oracle.seen[`advice ${words[0]}`] = (oracle.seen[`advice ${words[0]}`] ?? 0) + 1;
-    advised = true;
-    await command(repository, branch, words);
-    advised = false;
-  }
-
-  async function perform(repository: Repository, action: Action, pick = 0): Promise<void> {
-    const choose = <T>(all: readonly T[]): T | undefined => all[pick % all.length];
-    if ('event' in action) return host.publish(repository, action);
-    if ('command' in action) {
-      const { branch, environment, plan } = action;
-      const where = branch.pullRequest === undefined ? ['--branch', branch.name] : ['--pr', String(branch.pullRequest)];
-      return command(repository, branch, [...action.command, '--env', environment, ...where, '--plan', plan]);
-    }
-    if ('minutes' in action) return host.pass?.(action.minutes);
-    if ('review' in action) {
-      for (const [where, preview] of reviews)
-        if (where.startsWith(`${action.review.pullRequest} `)) await decide(preview, 'approve');
-      return;
-    }
-    if (action.player === 'night') return host.night();
-    if (action.player === 'idle') return host.idle?.();
-    if (action.player === 'redeliver') return host.redeliver(pick);
-    if (action.player === 'approve' || action.player === 'reject')
-      return decide(choose([...requests.values()]), action.player);
-    if (action.player === 'undo') {
-      const result = choose(
-        [...latest.values()].filter(({ actor, report }) => actor.does === 'apply' && report.status === 'complete'),
-      );
-      return result && command(result.actor.repository, branchOfResult(result), ['undo', result.report.run]);
-    }
-    const suggestion = choose(suggestionsOf([...latest.values()].reverse()));
-    return suggestion && follow(suggestion);
-  }
-
-  async function performAll(repository: Repository, actions: readonly Action[], pick?: number): Promise<void> {
+  async function performAll(repository: Repository, actions: readonly Action[], step?: Choices): Promise<void> {
     oracle.repositoriesChanged();
-    for (const action of actions) await perform(repository, action, pick);
+    for (const action of actions) await perform(repository, action, step);
+  }
+
+  /** Delivers everything that is due. With gates, somebody then reads `status`. */
+  async function settle(random?: Random): Promise<void> {
+    await host.work(Number.POSITIVE_INFINITY, random);
+    const statuses = repositories[0]?.gated && (await host.channels?.status());
+    if (!statuses) return;
+    inbox.read(statuses);
+    judged(() => gates?.settled(statuses));
   }
 
   async function deliver(count: Step['deliver'], random?: Random): Promise<void> {
-    await host.work(typeof count === 'number' ? count : Number.POSITIVE_INFINITY, random);
-    if (count === undefined) await host.converge?.(random);
-    for (let round = 0; count === undefined && requests.size > 0 && round < maxApprovalRounds; round += 1) {
-      for (const request of [...requests.values()]) await decide(request, 'approve');
+    if (count === undefined && host.converge) {
       await host.work(Number.POSITIVE_INFINITY, random);
+      await host.converge(random);
+    }
+    await (typeof count === 'number' ? host.work(count, random) : settle(random));
+    for (let round = 0; count === undefined && inbox.requests.size > 0 && round < maxApprovalRounds; round += 1) {
+      await users.approveAll();
+      await settle(random);
     }
     if (violation) throw violation;
   }
@@ -214,7 +148,8 @@ export async function playHistory(history: History, open: OpenHost): Promise<Out
   async function playStep(step: Step): Promise<void> {
     const repository = repositories.find(({ name }) => name === step.repository) as Repository;
     trace.push(JSON.stringify(step));
-    const act = (): Promise<void> => performAll(repository, performStep(repository, step), step.pick);
+    current = step;
+    const act = (): Promise<void> => performAll(repository, performStep(repository, step), step);
     host.trouble?.(step.trouble);
     await (step.lost && host.losing ? host.losing(act) : act());
     await deliver(step.deliver, step.order === undefined ? undefined : randomOf(step.order));
@@ -251,6 +186,14 @@ export async function playHistory(history: History, open: OpenHost): Promise<Out
         await deliver(undefined);
       }
     },
+    // A plan can take resources over and leave the policy before it has had a result of its own.
+    async function followWarnings() {
+      for (const advice of [...inbox.leftBehind.values()].flatMap(adviceIn)) {
+        await users.follow(advice);
+        await deliver(undefined);
+      }
+      await destroyReleases();
+    },
     // One root with `prevent_destroy` stops a protected destroy of all lines.
     async function forgetGuardedRoots() {
       for (const result of [...latest.values()]) {
@@ -274,6 +217,8 @@ export async function playHistory(history: History, open: OpenHost): Promise<Out
     }
     if (behind().length > 0) throw new Violation('not-converged', `${behind().join(', ')} never took the tip`);
     trace.push('lifting the gates');
+    await users.tidyUp(repository);
+    await deliver(undefined);
     repository.gated = false;
     await playStep({ move: 'push', repository: repository.name, branch: 'main' });
   }
@@ -293,13 +238,34 @@ export async function playHistory(history: History, open: OpenHost): Promise<Out
     oracle.finished();
   }
 
+  /** Deletes the repository, and has its resources destroyed or forgotten. Stacks and apps cannot be destroyed without their source. */
+  async function retire(step: Step): Promise<void> {
+    const repository = repositories[0] as Repository;
+    const forgets = (step.pick ?? 0) % 2 === 1;
+    trace.push(JSON.stringify(step));
+    current = step;
+    await deliver(undefined);
+    await users.tidyUp(repository);
+    await deliver(undefined);
+    repository.gated &&= false;
+    oracle.releaseAll();
+    await users.retire(repository, forgets);
+    await host.work(Number.POSITIVE_INFINITY, undefined);
+    if (violation) throw violation;
+    const left = forgets ? [] : oracle.leftovers();
+    if (left.length > 0 && !left.some((key) => /^(root|app) /.test(key)))
+      throw new Violation('left-behind', `the repository was retired, but ${left.join(', ')} remained`);
+  }
+
   try {
-    for (const step of steps) await playStep(step);
-    await removeAllScopes();
-    return { trace, seen: oracle.seen };
+    const last = steps.find(({ move }) => move === 'retire');
+    for (const step of last ? steps.slice(0, steps.indexOf(last)) : steps) await playStep(step);
+    if (last) await retire(last);
+    else if (ending === 'remove') await removeAllScopes();
+    return { trace, seen: oracle.seen, started };
   } catch (error) {
     if (!(error instanceof Violation)) throw error;
-    return { violation: { rule: error.rule, message: error.message }, trace, seen: oracle.seen };
+    return { violation: { rule: error.rule, message: error.message }, trace, seen: oracle.seen, started };
   } finally {
     await host.close();
   }

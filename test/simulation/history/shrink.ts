@@ -5,7 +5,12 @@ import type { Step } from './model/moves.ts';
 function simplerSteps(step: Step): Step[] {
   const { deliver, order, ...calm } = step;
   const edits = step.edits ?? [];
+  const optional = (['lost', 'trouble', 'via'] as const).filter((key) => key in step);
   return [
+    ...optional.map((key) => {
+      const { [key]: _left, ...rest } = step;
+      return rest;
+    }),
     ...(deliver === undefined ? [] : [{ ...calm, ...(order !== undefined && { order }) }]),
     ...(order === undefined ? [] : [{ ...calm, ...(deliver !== undefined && { deliver }) }]),
     ...edits.map((_, index) => ({ ...step, edits: edits.toSpliced(index, 1) })),
@@ -13,9 +18,14 @@ function simplerSteps(step: Step): Step[] {
 }
 
 function* simplerHistories(history: History): Iterable<History> {
-  const { released, steps } = history;
-  for (let index = steps.length - 1; index >= 0; index -= 1) yield { ...history, steps: steps.toSpliced(index, 1) };
-  if (released.length > 1) for (const environment of released) yield { ...history, released: [environment] };
+  const { released, gates, steps } = history;
+  for (let index = steps.length - 1; index >= 0 && steps.length > 1; index -= 1)
+    yield { ...history, steps: steps.toSpliced(index, 1) };
+  if (released.length > 1)
+    for (const environment of history.gated ? ['production'] : released) yield { ...history, released: [environment] };
+  if (released.length > 2) yield { ...history, released: released.toSpliced(1, 1) };
+  for (const [name, isOn] of Object.entries(gates ?? {}))
+    if (isOn) yield { ...history, gates: { ...gates, [name]: false } };
   for (const [index, step] of steps.entries())
     for (const simpler of simplerSteps(step)) yield { ...history, steps: steps.with(index, simpler) };
 }

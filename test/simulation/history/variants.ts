@@ -39,12 +39,13 @@ export const variants: Readonly<Record<VariantName, Variant>> = {
     profile: { kinds: providerKinds, length: 14, previews: true },
     open: (...given) => variants.installation.open(...given),
   },
-  /** An installation whose production has promotion, rules, a window and approval on pull requests. */
+  /** An installation whose production has promotion, rules, a window or approval on pull requests, and several people. */
   gates: {
     profile: {
-      kinds: [['variables'], ['variables'], ...providerKinds.slice(1), ['root', 'command', 'variables']],
+      kinds: [...Array(5).fill(['variables']), ...providerKinds.slice(1), ['root', 'command', 'variables']],
       length: 20,
       gated: true,
+      chores: ['plan', 'planMerge', 'exec', 'scan', 'listOrphans', 'previewRecovery', 'recover', 'handOver', 'retire'],
     },
     open: (...given) => variants.installation.open(...given),
   },
@@ -58,9 +59,9 @@ export const variants: Readonly<Record<VariantName, Variant>> = {
     profile: { kinds: [['service']], length: 12, without: ['advice', 'only', 'lost'] },
     open: (...given) => variants.installation.open(...given),
   },
-  cli: { profile: { kinds: providerKinds, length: 8 }, open: openCli },
+  cli: { profile: { kinds: providerKinds, length: 8, chores: ['planMerge'] }, open: openCli },
   /** The CLI with its state in PostgreSQL, and a new clone for each command. */
-  postgres: { profile: { kinds: providerKinds, length: 8 }, open: openOnPostgres },
+  postgres: { profile: { kinds: providerKinds, length: 8, chores: ['cleanUp'] }, open: openOnPostgres },
   /** The CLI with real OpenTofu. */
   tofu: { profile: { kinds: [['root']], length: 6 }, open: openCli },
 };

@@ -5,10 +5,12 @@
 import { globSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { createLocalBackend } from '../../../../functions/cli/backends/local/backend.ts';
 import { fakeVariables } from '../../../../functions/cli/backends/local/workers/fake-cloud.ts';
 import { parseCommandLine } from '../../../../functions/cli/command-line.ts';
 import type { CommandName } from '../../../../functions/cli/command-table.ts';
 import { execute } from '../../../../functions/cli/execute.ts';
+import type { Context } from '../../../../functions/cli/model/context.ts';
 import type { Invocation } from '../../../../functions/cli/model/input.ts';
 import type { CommandResult } from '../../../../functions/cli/model/result.ts';
 import { startSim } from '../../../../infra/simulator/sim.ts';
@@ -16,8 +18,9 @@ import { problemOf } from '../../../../shared/errors/error.ts';
 import type { RunReport } from '../../../../shared/model/run/report.ts';
 import { createRedactor } from '../../../../shared/redact/redactor.ts';
 import { painter } from '../../../../shared/render/terminal/paint.ts';
+import { recentRuns } from '../../../../shared/store/runs/latest-runs.ts';
 import { suggestionsIn } from '../../../scenarios/advice/suggestions.ts';
-import { type Branch, environmentsOf, isLive, plansOf, type Repository } from '../model/repository.ts';
+import { type Branch, branchOf, environmentsOf, isLive, plansOf, type Repository } from '../model/repository.ts';
 import { type Checkout, createCheckout } from './checkout.ts';
 import type { Actor, Host, Resource, Resources, Watcher } from './host.ts';
 import { prepareProviders, providerResources } from './resources.ts';
@@ -58,7 +61,7 @@ export async function openCli(repositories: readonly Repository[], watcher: Watc
       environment: report.environment,
       scope: report.scope,
       plan: repository.main.tip.tree.find(({ path }) => path === typed.plan)?.name ?? report.plan.name,
-      does: purposeOf(typed, branch),
+      does: deedOf(typed, typed.command === 'clean-up' ? (branchOf(repository, report.scope) ?? branch) : branch),
       only: typed.line,
       recreates: typed.command === 'recreate' ? [typed.line ?? ''] : (typed.recreate ?? []),
       adopts: typed.command === 'adopt',
@@ -66,12 +69,12 @@ export async function openCli(repositories: readonly Repository[], watcher: Watc
     };
   }
 
-  function run(cwd: string, typed: Invocation): Promise<CommandResult> {
+  function contextIn(cwd: string): Context {
     const reporter = {
       note: (text: string) => void notes.push(text),
       progress: { show: () => undefined, clear: () => undefined },
     };
-    const context = {
+    return {
       cwd,
       environment,
       reporter,
@@ -80,7 +83,14 @@ export async function openCli(repositories: readonly Repository[], watcher: Watc
       log: () => undefined,
       version: 'history',
     };
-    return execute(typed.command as CommandName, typed as never, context);
+  }
+
+  /** Reports do not name a run's purpose, so this reads the run. */
+  async function notePurpose(cwd: string, typed: Invocation, { run }: RunReport): Promise<void> {
+    const runs = await createLocalBackend(typed, contextIn(cwd)).read(({ store, repository }) =>
+      recentRuns(store.table, repository.id),
+    );
+    for (const { id, request } of runs) if (id === run) watcher.started(request.purpose.name);
   }
 
   async function command(repository: Repository, branch: Branch, words: readonly string[]): Promise<void> {
@@ -94,16 +104,17 @@ export async function openCli(repositories: readonly Repository[], watcher: Watc
         'history',
       );
       typed = (parsed as { invocation: Invocation }).invocation;
-      result = await run(folder, typed);
+      result = await execute(typed.command as CommandName, typed as never, contextIn(folder));
     } catch (error) {
       watcher.worked(undefined, resources());
       return watcher.refused(problemOf(error));
     }
-    const { report } = result;
+    const report = result.report ?? result.removals?.[0];
     const actor = report && actorOf(repository, branch, typed, report);
     watcher.worked(actor, resources());
     if (!actor) return;
     actors.set(actor.run, actor);
+    if (typed.command === 'plan' || typed.command === 'clean-up') await notePurpose(folder, typed, report);
     watcher.reported({
       actor,
       commit: checkout.commitOf(report.commit),
@@ -144,6 +155,11 @@ export async function openCli(repositories: readonly Repository[], watcher: Watc
         await runJob(job);
       }
     },
+    async refusing(act) {
+      const rule = sim.control.rule({ fail: { status: 400 }, times: 100 });
+      await act();
+      sim.control.clear([rule]);
+    },
     redeliver(pick) {
       const job = done[pick % done.length];
       if (job) waiting.push(job);
@@ -159,8 +175,9 @@ export async function openCli(repositories: readonly Repository[], watcher: Watc
   };
 }
 
-function purposeOf({ command, line, all }: Invocation, branch: Branch): Actor['does'] {
-  if (command === 'destroy') return isLive(branch) ? 'destroy' : 'close';
+function deedOf({ command, line, all }: Invocation, branch: Branch): Actor['does'] {
+  if (command === 'plan') return 'read';
+  if (command === 'destroy' || command === 'clean-up') return isLive(branch) ? 'destroy' : 'close';
   if (command === 'prune' || command === 'forget' || command === 'move')
     return line !== undefined || all ? command : 'read';
   return 'apply';

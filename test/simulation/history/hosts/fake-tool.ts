@@ -8,6 +8,7 @@ import { stackKey } from '../../../../shared/model/iac/tool-work.ts';
 import type { Harness } from '../../../support/harness/harness.ts';
 import { fakeClusters } from '../../../support/ports/fake-clusters.ts';
 import { type FakeState, fakeStacks, toolFailed } from '../../../support/ports/fake-stacks.ts';
+import { checkLine } from '../model/gates.ts';
 import { repositoryNames } from '../model/repository.ts';
 import type { Resource } from './host.ts';
 
@@ -49,6 +50,7 @@ export function installFakeTool({ bucket, runner }: Pick<Harness, 'bucket' | 'ru
       .split(' ');
     const key = `app ${repository} ${name} ${environment['PLACE']}`;
     const done = { format: 1, toolOutput: '', did: 'applied', changes: [], differs: [], resources: [] } as const;
+    if (verb === checkLine) return { ...done, outputs: {} };
     if (verb === 'remove') {
       // Like a real script, it finds nothing to remove without the right id.
       if (environment['SERVICE'] || apps.get(key)?.id === environment['LOCKKEEPER_OUTPUT_ID']) apps.delete(key);

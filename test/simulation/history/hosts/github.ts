@@ -2,19 +2,23 @@
 import { githubCodeHost } from '../../../../shared/platform/github/code-host.ts';
 import type { Clock } from '../../../../shared/ports/clock.ts';
 import type { CodeHost } from '../../../../shared/ports/code-host.ts';
-import { fakeCodeHost } from '../../../support/ports/fake-code-host.ts';
+import { type FakeCodeHost, fakeCodeHost } from '../../../support/ports/fake-code-host.ts';
 import type { DirectCloud } from './direct-cloud.ts';
 
 export interface CachedGitHub {
   readonly codeHost: CodeHost;
+  /** What Lockkeeper has written. */
+  readonly written: Pick<FakeCodeHost, 'checks' | 'issues'>;
   /** Forgets the answers that a change to a repository can outdate. */
   changed(): void;
+  /** Forgets every answer. */
+  removed(): void;
 }
 
 /** A commit's content never changes. */
 const lasting = new Set(['file', 'archive', 'permission', 'isPerson', 'repository']);
 
-/** Comments and checks stay in memory. */
+/** Comments, checks and issues stay in memory. */
 export function cachedGitHub({ cloud, fetch, deadline }: DirectCloud, clock: Clock): CachedGitHub {
   const real = githubCodeHost({ baseUrl: cloud.urls.github, credentials: { token: 'token' }, clock, fetch, deadline });
   const [kept, current] = [new Map<string, unknown>(), new Map<string, unknown>()];
@@ -30,8 +34,13 @@ export function cachedGitHub({ cloud, fetch, deadline }: DirectCloud, clock: Clo
   const reads = Object.entries(real).flatMap(([name, ask]) =>
     typeof ask === 'function' ? [[name, name === 'mergeResult' ? ask : cached(name, ask)]] : [],
   );
+  const written = fakeCodeHost(clock.now);
   return {
-    codeHost: { ...fakeCodeHost(clock.now).host, ...Object.fromEntries(reads) },
+    written,
+    codeHost: { ...written.host, ...Object.fromEntries(reads) },
     changed: () => current.clear(),
+    removed() {
+      for (const answers of [kept, current]) answers.clear();
+    },
   };
 }

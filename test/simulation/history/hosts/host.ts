@@ -1,8 +1,11 @@
 /** What the player needs from a place where Lockkeeper runs, and what it learns from there. */
 import type { Problem } from '../../../../shared/errors/error.ts';
+import type { EnvironmentStatus } from '../../../../shared/model/run/environment-status.ts';
+import type { PurposeName } from '../../../../shared/model/run/purpose.ts';
 import type { RunReport } from '../../../../shared/model/run/report.ts';
 import type { Random } from '../../interleaving/random.ts';
-import type { RepositoryEvent, Trouble } from '../model/moves.ts';
+import type { RepositoryEvent, Trouble } from '../model/move.ts';
+import type { Person } from '../model/people.ts';
 import type { Branch, Commit, Repository } from '../model/repository.ts';
 
 /** A live resource. Deleting and recreating it changes `id`. */
@@ -22,6 +25,7 @@ export interface Actor {
   readonly plan: string;
   /** Only on an installation. */
   readonly commit?: Commit | undefined;
+  readonly purpose?: PurposeName;
   readonly rollsBack?: boolean;
   /**
    * `close` is the removal of a closed pull request or deleted branch; `destroy` is the command. `withhold` is the
@@ -50,23 +54,51 @@ export interface Watcher {
   /** A run has ended or paused. */
   reported(result: Result): void;
   /** A step's trouble has met an apply. */
-  struck(trouble: Trouble): void;
+  struck(trouble: Trouble, actor: Actor | undefined): void;
+  /** A run with this purpose has begun. The CLI tells only of plans and clean-ups, which have purposes of their own there. */
+  started(purpose: PurposeName): void;
   /** A command ended without a run, or a function logged an error. */
   refused(problem: Pick<Problem, 'code' | 'message'>): void;
 }
 
+/** The other ways into an installation, for its first repository. Webhooks wait for `work`. */
+export interface Channels {
+  shaOf(commit: Commit): string;
+  /** Comments `/lockkeeper` and the words. */
+  comment(pullRequest: number, words: readonly string[], user: Person, delivered?: () => void): void;
+  /** Presses a button whose check or value names `about`, if there is one. */
+  press(channel: 'check' | 'slack', label: string, about: string, user: Person): Promise<boolean>;
+  /** Presses Re-run. @returns the check's name, if the commit has one that has ended. */
+  rerun(commit: Commit, environment: string, pick: number, user: Person): string | undefined;
+  /** Selects a checkbox of the dashboard. @returns its kind, if there is one. */
+  tick(environment: string, pick: number, user: Person): string | undefined;
+  /** Edits a variable at the provider. */
+  setVariable(id: string, value: string): void;
+  /** What `lockkeeper status --json` prints. */
+  status(): Promise<readonly EnvironmentStatus[]>;
+}
+
 export interface Host {
+  readonly channels?: Channels;
   resources(): Resources;
   /** Makes the change at the code host. Its webhook or CI job waits for `work`. */
-  publish(repository: Repository, event: RepositoryEvent): void;
-  /** Runs a command line, without the program's name, in a checkout of the branch. */
-  command(repository: Repository, branch: Branch, words: readonly string[], user: 'kim' | 'robin'): Promise<void>;
+  publish(repository: Repository, event: RepositoryEvent, user?: Person): void;
+  /** Runs a command line, without the program's name, in a checkout of the branch. An installation calls `accepted` unless it refuses. */
+  command(
+    repository: Repository,
+    branch: Branch,
+    words: readonly string[],
+    user: Person,
+    accepted?: () => void,
+  ): Promise<void>;
   /** Delivers up to `count` webhooks, messages or jobs: in order, or shuffled. */
   work(count: number, random: Random | undefined): Promise<void>;
   /** Queues an earlier webhook or job again. */
   redeliver(pick: number): void;
   /** Queues the clean-up of closed pull requests and deleted branches. */
   night(): Promise<void>;
+  /** Only on an installation: deletes the repository at the code host. @returns its id. */
+  remove?(repository: Repository): string;
   /** Only on a host with a sweep: finishes its work, lets the idle period of previews pass and queues a sweep. */
   idle?(): Promise<void>;
   /** Only on a host with a clock of its own, in epoch ms. */
@@ -75,6 +107,8 @@ export interface Host {
   pass?(minutes: number): Promise<void>;
   /** Only on a host with webhooks: loses those that `act` causes. */
   losing?(act: () => Promise<void>): Promise<void>;
+  /** Only for the CLI: the providers refuse every write of `act`. */
+  refusing?(act: () => Promise<void>): Promise<void>;
   /** Only on a host with fake tools: sets the trouble of the work that follows. */
   trouble?(trouble: Trouble | undefined): void;
   /** If a webhook was lost, runs two sweeps and checks that every branch has its run. */

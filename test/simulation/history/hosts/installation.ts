@@ -11,11 +11,9 @@ import type { Webhook } from '../../../../infra/simulator/github/webhook.ts';
 import { opBinder } from '../../../../shared/adapters/bind.ts';
 import { registry } from '../../../../shared/adapters/registry.ts';
 import { type Problem, problemOf } from '../../../../shared/errors/error.ts';
-import { traitsOf } from '../../../../shared/model/run/purpose-traits.ts';
 import { reportOfJson } from '../../../../shared/model/run/report-codec.ts';
 import type { Run } from '../../../../shared/model/run/run.ts';
 import { decodeRun } from '../../../../shared/model/run/run-codec.ts';
-import type { RunOptions } from '../../../../shared/model/run/run-request.ts';
 import { painter } from '../../../../shared/render/terminal/paint.ts';
 import type { Ports, Timing } from '../../../../shared/runtime/ports.ts';
 import { commandKey } from '../../../../shared/table/keys.ts';
@@ -28,9 +26,12 @@ import { manualClock } from '../../../support/ports/manual-clock.ts';
 import type { ReceivedMessage } from '../../../support/ports/redelivery.ts';
 import type { Random } from '../../interleaving/random.ts';
 import { minute, withGates } from '../model/gates.ts';
-import type { RepositoryEvent } from '../model/moves.ts';
+import type { RepositoryEvent } from '../model/move.ts';
+import { type Person, principalOf, roles } from '../model/people.ts';
 import { type Commit, previewLabel, type Repository } from '../model/repository.ts';
-import { filesOf, principalOf } from '../model/tree.ts';
+import { filesOf } from '../model/tree.ts';
+import { actorOf, deedOf } from './actor.ts';
+import { openChannels } from './channels.ts';
 import { directCloud } from './direct-cloud.ts';
 import { installFakeTool, stateFolder } from './fake-tool.ts';
 import { cachedGitHub } from './github.ts';
@@ -55,6 +56,7 @@ const maxDeliveries = 5_000;
 interface Delivery {
   readonly hook: Webhook;
   readonly id: string;
+  readonly delivered?: (() => void) | undefined;
 }
 
 export async function openInstallation(repositories: readonly Repository[], watcher: Watcher): Promise<Host> {
@@ -68,12 +70,17 @@ export async function openInstallation(repositories: readonly Repository[], watc
   const handlers = handlersOf(harness, { allows: () => true });
   const poller = createPoller(queues, clock, handlers.jobs, (6 * timing.functionTimeout) / 1000);
   const stackResources = installFakeTool(harness);
-  const troubles = installTroubles(harness, clock.now, watcher.struck);
+  const troubles = installTroubles(harness, clock.now, (trouble) => {
+    const run = runOfMail(poller.current());
+    watcher.struck(trouble, run && actorIn(run));
+  });
   const resources = (): Resources => new Map([...providerResources(cloud.state), ...stackResources()]);
   const shas = new Map<Commit, string>();
   const commits = new Map<string, Commit>();
   const [waiting, delivered]: [Delivery[], Delivery[]] = [[], []];
-  const commands = new Set<string>();
+  /** The commands that the installation has yet to process, and whom to tell if it accepts them. */
+  const commands = new Map<string, (() => void) | undefined>();
+  const begun = new Set<string>();
   const reported = new Map<string, string>();
   let [seenWrites, seenLogs, hooks] = [0, 0, 0];
   let shuffle: Random | undefined;
@@ -115,7 +122,7 @@ export async function openInstallation(repositories: readonly Repository[], watc
       interrupted = false;
     }
     const run = init.method === 'GET' ? undefined : runOfMail(poller.current());
-    if (run?.phase === 'applying' && purposeOf(run) === 'apply' && troubles.refusesWrite())
+    if (run?.phase === 'applying' && deedOf(run) === 'apply' && troubles.refusesWrite())
       return Response.json({ message: 'Refused.' }, { status: 400 });
     return fetch(url, init);
   }
@@ -125,6 +132,7 @@ export async function openInstallation(repositories: readonly Repository[], watc
   const hosted = new Map<Repository, HostedRepository>();
   for (const [index, repository] of repositories.entries()) {
     const place = { ...structuredClone(template), id: template.id + index, name: repository.name };
+    if (repository.gated) place.people = roles;
     cloud.state.github.repositories.push(place);
     hosted.set(repository, place);
     place.branches['main'] = shaOf(repository, repository.main.tip);
@@ -137,51 +145,62 @@ export async function openInstallation(repositories: readonly Repository[], watc
   function shaOf(repository: Repository, commit: Commit): string {
     const known = shas.get(commit);
     if (known) return known;
-    const parents = commit.parent ? [shaOf(repository, commit.parent)] : [];
+    const parents = [commit.parent, commit.merges].flatMap((one) => (one ? shaOf(repository, one) : []));
     const sha = createHash('sha1').update(String(shas.size)).digest('hex');
     const backend = { folder: `${stateFolder}/${repository.name}` };
     const files = withGates(
       withPreviewRules(filesOf(commit.tree, repository, backend), repository.previews),
-      repository.gated,
+      repository,
+      commit,
     );
-    hostedOf(repository).commits[sha] = { sha, message: 'Change the plan', at: clock.now(), parents, files };
+    const author = (commit.merges ? commit.mergedBy : commit.by) ?? 'kim';
+    hostedOf(repository).commits[sha] = { sha, message: 'Change the plan', at: clock.now(), author, parents, files };
     shas.set(commit, sha);
     commits.set(sha, commit);
     return sha;
   }
 
-  function publish(repository: Repository, { event, branch }: RepositoryEvent): void {
+  function announce(hook: Webhook, delivered?: () => void): void {
+    waiting.push({ hook, id: `delivery-${++hooks}`, delivered });
+  }
+
+  function publish(repository: Repository, { event, branch }: RepositoryEvent, sender: Person = 'kim'): void {
     const place = hostedOf(repository);
     const which = { repository: String(place.id), number: branch.pullRequest ?? 0 };
+    const byAuthor = { ...which, sender: branch.author ?? 'kim' };
     const pull = place.pulls.find(({ number }) => number === which.number);
-    const announce = (hook: Webhook): void => void waiting.push({ hook, id: `delivery-${++hooks}` });
     clock.advance(60_000);
     github.changed();
     if (event === 'deleted') delete place.branches[branch.name];
     else if (event === 'moved') {
       const before = place.branches[branch.name] ?? '';
       place.branches[branch.name] = shaOf(repository, branch.tip);
-      if (branch === repository.main) announce(control.webhook('push', { repository: which.repository, before }));
+      if (branch === repository.main)
+        announce(control.webhook('push', { repository: which.repository, before, sender }));
       if (!pull?.open) return;
       if (branch.tip.parent !== commits.get(before)) pull.events = [...(pull.events ?? []), 'head_ref_force_pushed'];
       pull.head = shaOf(repository, branch.tip);
-      announce(control.webhook('pull_request.synchronize', { ...which, before }));
+      announce(control.webhook('pull_request.synchronize', { ...byAuthor, before }));
     } else if (event === 'opened') {
-      control.edit('github.open', { repository: which.repository, branch: branch.name, labels: [previewLabel] });
-      announce(control.webhook('pull_request.opened', which));
+      const opened = { branch: branch.name, labels: [previewLabel], author: byAuthor.sender };
+      control.edit('github.open', { repository: which.repository, ...opened });
+      announce(control.webhook('pull_request.opened', byAuthor));
     } else if (event === 'relabelled') {
       control.edit('github.editPull', { ...which, labels: branch.unlabelled ? [] : [previewLabel] });
       const kind = branch.unlabelled ? 'pull_request.unlabeled' : 'pull_request.labeled';
       announce(control.webhook(kind, { ...which, label: previewLabel }));
     } else if (event === 'reopened') {
       control.edit('github.reopen', which);
-      announce(control.webhook('pull_request.reopened', which));
+      announce(control.webhook('pull_request.reopened', byAuthor));
     } else {
       control.edit('github.close', { ...which, merged: event === 'merged' });
       const { tip } = repository.main;
       if (pull && event === 'merged')
-        pull.mergedAs = { commit: shaOf(repository, tip), base: shaOf(repository, tip.parent ?? tip) };
-      announce(control.webhook('pull_request.closed', which));
+        Object.assign(pull, {
+          mergedBy: sender,
+          mergedAs: { commit: shaOf(repository, tip), base: shaOf(repository, tip.parent ?? tip) },
+        });
+      announce(control.webhook('pull_request.closed', { ...which, sender }));
     }
   }
 
@@ -193,28 +212,15 @@ export async function openInstallation(repositories: readonly Repository[], watc
   const runOfMail = (mail: ReceivedMessage | undefined): Run | undefined =>
     runOf(mail && 'run' in mail.message ? mail.message.run : undefined);
 
-  function actorOf(run: Run): Actor {
-    const { id, environment, scope, plan, request, phase } = run;
-    return {
-      run: id,
-      repository: repositories.find(({ name }) => name === run.repository.name) as Repository,
-      environment,
-      scope,
-      plan: plan.name,
-      commit: commits.get(run.commit),
-      rollsBack: phase === 'rolling-back',
-      does: purposeOf(run),
-      only: request.options.only,
-      recreates: request.options.recreate ?? [],
-      adopts: request.options.adopt !== undefined,
-      writing: phase === 'applying' || phase === 'rolling-back' || run.outcome === 'complete',
-    };
-  }
+  const actorIn = (run: Run): Actor =>
+    actorOf(run, repositories.find(({ name }) => name === run.repository.name) as Repository, commits.get(run.commit));
 
   /** Tells the watcher what a delivery did. */
   function observe(mail: ReceivedMessage | undefined): void {
     const worker = runOfMail(mail);
-    watcher.worked(worker && actorOf(worker), resources());
+    watcher.worked(worker && actorIn(worker), resources());
+    if (worker && !begun.has(worker.id)) watcher.started(worker.request.purpose.name);
+    if (worker) begun.add(worker.id);
     const touched = new Set(
       memory.writes
         .slice(seenWrites)
@@ -222,11 +228,12 @@ export async function openInstallation(repositories: readonly Repository[], watc
     );
     seenWrites = memory.writes.length;
     for (const id of touched) report(runOf(id));
-    for (const id of commands) {
+    for (const [id, accepted] of commands) {
       const { pk, sk } = commandKey(id);
       const record = memory.peek(pk, sk);
       if (record?.['status'] !== 'recorded') commands.delete(id);
       if (record?.['problem']) watcher.refused(record['problem'] as Problem);
+      else if (!commands.has(id)) accepted?.();
     }
     for (const { level, message, fields } of harness.logged.slice(seenLogs))
       if (level === 'error') watcher.refused({ code: 'INTERNAL', message: `${message} ${JSON.stringify(fields)}` });
@@ -258,7 +265,7 @@ export async function openInstallation(repositories: readonly Repository[], watc
     let printed: string | undefined;
     const text = (): string =>
       (printed ??= runResult(report, flags).text({ paint: painter(false), colour: false, width: 1000 }));
-    watcher.reported({ actor: actorOf(run), commit: commits.get(run.commit), report, text });
+    watcher.reported({ actor: actorIn(run), commit: commits.get(run.commit), report, text });
   }
 
   /** Delivers a webhook or a message that is due. Returns false if there is none. */
@@ -281,7 +288,8 @@ export async function openInstallation(repositories: readonly Repository[], watc
       isBase64Encoded: false,
     };
     await handlers.webhook(request as unknown as APIGatewayProxyEventV2);
-    delivered.push(delivery);
+    delivery.delivered?.();
+    delivered.push({ hook: delivery.hook, id: delivery.id });
     return true;
   }
 
@@ -291,10 +299,19 @@ export async function openInstallation(repositories: readonly Repository[], watc
     await handlers.schedule('tick');
   }
 
+  const first = repositories[0] as Repository;
   const host: Host = {
+    channels: openChannels({
+      harness,
+      cloud,
+      github,
+      place: hostedOf(first),
+      shaOf: (commit) => shaOf(first, commit),
+      announce,
+    }),
     resources,
     publish,
-    async command(repository, branch, words, user) {
+    async command(repository, branch, words, user, accepted) {
       const { id, owner, name } = hostedOf(repository);
       const checkout = {
         repository: { id: String(id), owner, name, defaultBranch: 'main' },
@@ -304,7 +321,8 @@ export async function openInstallation(repositories: readonly Repository[], watc
       clock.advance(60_000);
       try {
         const command = await sendCommandLine(stackAs(harness.world(), principalOf(user)), checkout, words, user);
-        if (command !== undefined) commands.add(command);
+        if (command === undefined) accepted?.();
+        else commands.set(command, accepted);
       } catch (error) {
         watcher.refused(problemOf(error));
       }
@@ -324,6 +342,12 @@ export async function openInstallation(repositories: readonly Repository[], watc
       }
     },
     trouble: troubles.set,
+    remove(repository) {
+      const all = cloud.state.github.repositories;
+      const [{ id }] = all.splice(all.indexOf(hostedOf(repository)), 1) as [HostedRepository];
+      github.removed();
+      return String(id);
+    },
     redeliver(pick) {
       const earlier = delivered[pick % delivered.length];
       // A new id makes it an event of its own, as when GitHub sends the same news twice.
@@ -364,26 +388,11 @@ export async function openInstallation(repositories: readonly Repository[], watc
         .filter(({ item }) => item === 'run')
         .map(decodeRun)
         .sort((a, b) => a.request.startedAt.localeCompare(b.request.startedAt));
-      const behind = [...hosted.values()].flatMap((place) => unconverged(place, runs));
+      const behind = [...hosted].flatMap(([{ gates }, place]) => unconverged(place, runs, gates.previews));
       if (behind.length > 0)
         watcher.refused({ code: 'INTERNAL', message: `two sweeps left ${behind.join(', ')} without its run` });
     },
     close: async () => undefined,
   };
   return host;
-}
-
-function purposeOf({ request, kind, settings: { previewState } }: Run): Actor['does'] {
-  const { forget, moveTo, undo, confirmed } = request.options as RunOptions & {
-    readonly forget?: unknown;
-    readonly moveTo?: unknown;
-  };
-  const isClosed = previewState?.state === 'skipped' && previewState.reason === 'closed';
-  if (kind === 'destroy' && previewState && !isClosed) return 'withhold';
-  if (kind === 'destroy') return request.intent === 'destroy' ? 'destroy' : 'close';
-  if (traitsOf({ request }).hasReadOnlyAccess) return 'read';
-  if (kind !== 'prune') return kind === 'apply' || kind === undefined ? 'apply' : 'read';
-  if (undo) return 'undo';
-  if (!confirmed) return 'read';
-  return forget ? 'forget' : moveTo ? 'move' : 'prune';
 }

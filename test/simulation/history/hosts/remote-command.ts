@@ -1,12 +1,15 @@
 /** Runs a command's real parser and handler against an in-memory installation. It sends the request and does not wait for the run. */
 import type { Backend, StartRequest, Writer } from '../../../../functions/cli/backends/backend.ts';
 import { type CommandRequest, sendCommand } from '../../../../functions/cli/backends/remote/command.ts';
-import { decideThroughApi } from '../../../../functions/cli/backends/remote/decisions.ts';
+import { decideThroughApi, sendWithdrawal } from '../../../../functions/cli/backends/remote/decisions.ts';
+import { holdCommandRequest } from '../../../../functions/cli/backends/remote/hold.ts';
 import type { Installation } from '../../../../functions/cli/backends/remote/installation.ts';
+import { sendRetirement } from '../../../../functions/cli/backends/remote/retire.ts';
 import { parseCommandLine } from '../../../../functions/cli/command-line.ts';
 import { type CommandName, commandTable } from '../../../../functions/cli/command-table.ts';
 import type { CommandHandler } from '../../../../functions/cli/commands/command.ts';
 import type { Invocation } from '../../../../functions/cli/model/input.ts';
+import type { Run } from '../../../../shared/model/run/run.ts';
 import type { Repository } from '../../../../shared/ports/code-host.ts';
 
 /** The checkout in which the command is typed. */
@@ -18,6 +21,13 @@ export interface Checkout {
 
 /** Ends a handler at the point where it would wait. */
 const sent = new Error('the request was sent');
+
+const context = {
+  environment: {},
+  reporter: { note: () => undefined },
+  redactor: { mask: (text: string) => text },
+  runProgram: () => Promise.reject(sent),
+};
 
 /** @returns the id of the recorded command, unless it was a decision. @throws LockkeeperError if the CLI or the API refuses it. */
 export async function sendCommandLine(
@@ -37,6 +47,15 @@ export async function sendCommandLine(
     throw sent;
   }
 
+  const about = ({ id, plan, environment, branch, commit }: Run) => ({
+    ...source,
+    path: plan.path,
+    environment,
+    branch,
+    commit,
+    again: id,
+  });
+
   const writer: Partial<Writer> = {
     store: installation.store,
     repository,
@@ -44,23 +63,30 @@ export async function sendCommandLine(
     resumeRuns: async () => undefined,
     decide: decideThroughApi(installation),
     waitForDecision: () => Promise.reject(sent),
-    submit: (run, action) =>
+    submit: (run, action) => send({ ...about(run), ...action }),
+    hotfix: (run, hotfix) => send({ ...about(run), intent: 'hotfix', hotfix }),
+    withdraw: (digest) => sendWithdrawal(installation, repository.id, digest, user).then(() => Promise.reject(sent)),
+    changeHolds: ({ verb, environment, reason }) =>
+      send(holdCommandRequest(repository, verb, environment, verb === 'hold' ? { reason } : {})),
+    setFreeze: ({ env: environment, plan: path }, freeze) =>
       send({
         ...source,
-        path: run.plan.path,
-        environment: run.environment,
-        branch: run.branch,
-        commit: run.commit,
-        ...action,
-        again: run.id,
+        path,
+        environment,
+        ...(freeze === 'thaw' ? { intent: 'unfreeze' } : { intent: 'freeze', freeze }),
       }),
   };
   const backend: Partial<Backend> = {
     plansInScope: async () => [],
+    async retire(name, action) {
+      id = await sendRetirement(installation, name, action);
+      throw sent;
+    },
     write: (_purpose, use) => use(writer as Writer),
-    run: ({ intent, options, lineCommand, plan, env = 'preview', pr, to, as }: StartRequest) =>
+    run: ({ intent, options, lineCommand, plan, env = 'preview', pr, sha, to, as }: StartRequest) =>
       send({
         ...source,
+        ...(sha && { commit: sha }),
         intent,
         path: plan,
         environment: env,
@@ -76,7 +102,10 @@ export async function sendCommandLine(
     context: object,
   ) => ReturnType<CommandHandler<Invocation>>;
   try {
-    await handler(parsed.invocation, { backend, environment: {}, reporter: { note: () => undefined } });
+    const { command, plan: path, env: environment = 'preview' } = parsed.invocation;
+    // Its handler reads the working tree first.
+    if (command === 'drift') await send({ ...source, intent: 'drift', path, environment });
+    await handler(parsed.invocation, { ...context, backend });
   } catch (error) {
     if (error !== sent) throw error;
   }

@@ -30,7 +30,11 @@ export const directInventory = (hosted: () => readonly HostedRepository[], now: 
 });
 
 /** The scopes whose commit has a plan file but no run, and the closed pull requests whose last run is an apply. `runs` is oldest first. */
-export function unconverged({ id, name, branches, pulls, commits }: HostedRepository, runs: readonly Run[]): string[] {
+export function unconverged(
+  { id, name, branches, pulls, commits }: HostedRepository,
+  runs: readonly Run[],
+  hasPreviews: boolean,
+): string[] {
   const runsIn = (scope: string): Run[] =>
     runs.filter(
       (run) =>
@@ -47,7 +51,7 @@ export function unconverged({ id, name, branches, pulls, commits }: HostedReposi
     runsIn(scope).findLast(({ kind, outcome }) => (kind === 'apply' && outcome !== 'skipped') || kind === 'destroy')
       ?.kind === 'apply';
   const scopes = pulls
-    .filter(({ number, open, head }) => (open ? lacksRun(`pr-${number}`, head) : isLeft(`pr-${number}`)))
+    .filter(({ number, open, head }) => (open ? hasPreviews && lacksRun(`pr-${number}`, head) : isLeft(`pr-${number}`)))
     .map(({ number }) => `pr-${number}`);
   return [...(lacksRun('main', branches['main']) ? ['main'] : []), ...scopes].map((scope) => `${name} ${scope}`);
 }

@@ -1,10 +1,10 @@
-/** Makes the applies of one step fail halfway, or take longer than a lease and a sweep. */
+/** Makes the applies of one step fail halfway or in their check, or take longer than a lease and a sweep. */
 
 import type { CommandWork } from '../../../../shared/model/iac/command-work.ts';
 import type { Harness } from '../../../support/harness/harness.ts';
 import { toolFailed } from '../../../support/ports/fake-stacks.ts';
-import { minute } from '../model/gates.ts';
-import type { Trouble } from '../model/moves.ts';
+import { checkLine, minute } from '../model/gates.ts';
+import type { Trouble } from '../model/move.ts';
 
 const slowMinutes = 20;
 /** Long enough for another scope's run to start meanwhile. */
@@ -30,16 +30,20 @@ export function installTroubles(
   /** When each slow job ends, by token. */
   const ends = new Map<string, number>();
 
-  function fails(): boolean {
-    if (trouble !== 'fails') return false;
+  function strikes(wanted: Trouble): boolean {
+    if (trouble !== wanted) return false;
     trouble = undefined;
-    struck('fails');
+    struck(wanted);
     return true;
   }
+
+  const fails = (): boolean => strikes('fails');
 
   const { tool } = runner;
   runner.tool = async (work, at) => {
     if (work.do === 'plan' || work.destroys) return tool(work, at);
+    if (verbOf(work) === checkLine && strikes('unhealthy'))
+      return { format: 1, toolOutput: '', ...toolFailed('apply-failed') };
     if (isRemoval(work) && 'SERVICE' in environmentOf(work) && at.step < removalPolls) return 'works';
     if (trouble === 'slow' && !ends.has(at.token)) {
       ends.set(at.token, now() + slowMinutes * minute);
@@ -69,4 +73,5 @@ export function installTroubles(
 }
 
 const environmentOf = (work: object): object => (work as CommandWork).command.environment;
-const isRemoval = (work: object): boolean => (work as Partial<CommandWork>).command?.text[0] === 'remove';
+const verbOf = (work: object): string | undefined => (work as Partial<CommandWork>).command?.text[0];
+const isRemoval = (work: object): boolean => verbOf(work) === 'remove';

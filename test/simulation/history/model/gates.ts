@@ -1,27 +1,94 @@
 /** The gates of production in a history that has them. The policy and the oracle each state them in their own terms. */
+import { approvers, type Person, principalOf, slackIdOf } from './people.ts';
+import type { Commit, Repository } from './repository.ts';
 
 export const minute = 60_000;
 export const soakMinutes = 30;
+export const freezeMinutes = 60;
+
+/** Production always needs an approval, denies two changes and follows the environment before it, if there is one. */
+export interface Gates {
+  /** A rule allows updates of variables from the start. Otherwise a pull request may add it. */
+  readonly allows: boolean;
+  readonly window: boolean;
+  /** `approve_on_pull_request`. */
+  readonly review: boolean;
+  /** Every plan has {@link checkLine}, which staging must pass. */
+  readonly verify: boolean;
+  readonly previews: boolean;
+  readonly dashboard: boolean;
+  readonly slack: boolean;
+}
+
+/** Saved histories rely on these. */
+export const defaultGates: Gates = {
+  allows: true,
+  window: true,
+  review: true,
+  verify: false,
+  previews: true,
+  dashboard: false,
+  slack: false,
+};
+
+export const checkLine = 'smoke';
+
+export const hasAllowRule = ({ gates }: Repository, commit: Commit): boolean =>
+  gates.allows || commit.addsRule === true;
 
 const rule = (name: string, then: string, match: object): object => ({ name, match, then });
 
-const gates = {
-  after: { environment: 'staging', soak: `${soakMinutes}m` },
-  rules: [
-    rule('keep data', 'deny', { op: 'neon.branch', action: ['delete', 'replace'] }),
-    rule('no extras', 'deny', { address: '*:SITE_EXTRA', action: 'create' }),
-    rule('values', 'allow', { op: 'vercel.env', action: 'update' }),
-  ],
-  windows: [{ deny: '10:00-11:30,13:00-14:00', zone: 'Europe/Berlin' }],
-  approve_on_pull_request: true,
-  read_credentials: { NEON_API_KEY: 'READ_KEY', VERCEL_TOKEN: 'READ_KEY' },
-};
+const denyRules = [
+  rule('keep data', 'deny', { op: 'neon.branch', action: ['delete', 'replace'] }),
+  rule('no extras', 'deny', { address: '*:SITE_EXTRA', action: 'create' }),
+];
+const allowRule = rule('values', 'allow', { op: 'vercel.env', action: 'update' });
 
-export function withGates(files: Record<string, string>, gated: boolean | undefined): Record<string, string> {
-  if (!gated) return files;
+const accountsOf = (person: Person): object => ({ github: person, aws: principalOf(person), slack: slackIdOf(person) });
+
+function orderOf({ released, gates }: Repository, environment: string): object {
+  const before = released[released.indexOf(environment) - 1];
+  const verify = gates.verify && before === 'staging' && { verify: [checkLine] };
+  return before ? { after: { environment: before, soak: `${soakMinutes}m`, ...verify } } : {};
+}
+
+/** Once the gates are lifted, only the people and the third environment stay in the policy. */
+export function withGates(
+  files: Record<string, string>,
+  repository: Repository,
+  commit: Commit,
+): Record<string, string> {
+  const { gates, gated, released } = repository;
+  if (gated === undefined) return files;
   const policy = JSON.parse(files['lockkeeper.yaml'] ?? '');
-  Object.assign(policy.environments.production, gates);
-  return { ...files, 'lockkeeper.yaml': JSON.stringify(policy) };
+  const { preview, staging, production } = policy.environments;
+  // This entry only tells the installation who sam is.
+  Object.assign(preview, { protected: false, approvers: [...approvers, 'sam' as const].map(accountsOf) });
+  production.approvers = approvers.map(accountsOf);
+  if (!gates.previews) policy.events.pull_request = [];
+  if (released.includes('canary'))
+    policy.environments.canary = { ...staging, ...(gated && orderOf(repository, 'canary')) };
+  if (gated) {
+    policy.dashboard.enabled = gates.dashboard;
+    Object.assign(production, {
+      ...orderOf(repository, 'production'),
+      rules: hasAllowRule(repository, commit) ? [...denyRules, allowRule] : denyRules,
+      ...(gates.window && { windows: [{ deny: '10:00-11:30,13:00-14:00', zone: 'Europe/Berlin' }] }),
+      ...(gates.slack && { slack: { channel: 'C0RELEASES' } }),
+      approve_on_pull_request: gates.review,
+      read_credentials: { NEON_API_KEY: 'READ_KEY', VERCEL_TOKEN: 'READ_KEY' },
+    });
+  }
+  const plans = commit.tree.map(({ path }) => [path, withGateLines(files[path] ?? '', repository)]);
+  return { ...files, ...Object.fromEntries(plans), 'lockkeeper.yaml': JSON.stringify(policy) };
+}
+
+function withGateLines(file: string, { gates, released }: Repository): string {
+  const plan = JSON.parse(file);
+  if (released.includes('canary')) plan.environments.push('canary');
+  const check = { adapter: 'command', op: 'run', run: [checkLine], repeatable: true, environments: ['staging'] };
+  if (gates.verify) plan.changes.push({ id: checkLine, ...check });
+  return JSON.stringify(plan);
 }
 
 /** What a run did to a resource of a provider. A replacement is a `delete`. */
@@ -37,7 +104,7 @@ export const isDenied = ({ key, action }: Write): boolean =>
 export const matchesAllowRule = ({ key, action }: Write): boolean => action === 'update' && key.startsWith('variable ');
 
 /** Histories play in February, when Berlin is an hour ahead of UTC. */
-export function isWindowOpen(at: number): boolean {
+export function isWindowOpen({ window }: Gates, at: number): boolean {
   const hour = (at / (60 * minute) + 1) % 24;
-  return !((hour >= 10 && hour < 11.5) || (hour >= 13 && hour < 14));
+  return !window || !((hour >= 10 && hour < 11.5) || (hour >= 13 && hour < 14));
 }

@@ -1,8 +1,12 @@
 /** Turns a seed into a history, by playing it on the repositories alone. */
 import { type Random, randomOf } from '../../interleaving/random.ts';
+import type { ChoreName } from './chores.ts';
 import { applyEdits, type Edit, type EditName, edits } from './edits.ts';
+import { chooseGates, choosePeople, chooseSequel, firstRelease } from './gate-choices.ts';
+import type { Gates } from './gates.ts';
 import { isProducer, type Line, type LineKindName } from './lines.ts';
-import { type MoveName, moves, performStep, type Step, type Trouble, weighted } from './moves.ts';
+import type { Move, Trouble } from './move.ts';
+import { type MoveName, moves, performStep, type Step, weighted } from './moves.ts';
 import { createRepository, type PreviewRules, type Repository, repositoryNames } from './repository.ts';
 import type { Tree } from './tree.ts';
 
@@ -14,6 +18,8 @@ export interface History {
   readonly continues?: boolean;
   /** Production has the gates of `gates.ts`. */
   readonly gated?: true;
+  /** Where they differ from the default. */
+  readonly gates?: Partial<Gates>;
   readonly steps: readonly Step[];
 }
 
@@ -26,36 +32,39 @@ export interface Profile {
   readonly previews?: true;
   /** Production has gates, in a single repository. */
   readonly gated?: true;
+  readonly chores?: readonly ChoreName[];
   /** Moves, edits and kinds of line to leave out. `lost` delivers every webhook, and `trouble` lets every apply succeed at once. */
   readonly without?: readonly string[];
 }
 
-/** With gates, these moves often follow each other, or few commits would get as far as production. */
-const usualNext: Partial<Record<MoveName, MoveName>> = { open: 'review', review: 'merge', merge: 'wait', tune: 'wait' };
-
 const troubleKinds: readonly Trouble[] = ['fails', 'fails', 'slow'];
 
 export function generateHistory(seed: number, profile: Profile): History {
-  const { kinds: choices, length, gated, without = [] } = profile;
+  const { kinds: choices, length, gated, chores = [], without = [] } = profile;
   const previews: PreviewRules | undefined = profile.previews && { max: 1 + (seed % 3 === 0 ? 1 : 0), idle: '20h' };
   const random = randomOf(seed);
   const chain = ['staging', 'production'];
-  const released = gated ? chain : random.one([['production'], ['production'], ['production'], ['staging'], chain]);
+  const { released, gates } = gated
+    ? chooseGates(random)
+    : { released: random.one([['production'], ['production'], ['production'], ['staging'], chain]), gates: undefined };
   const repositories = repositoryNames
     .slice(0, random.chance(0.25) && !previews && !gated ? 2 : 1)
-    .map((name) => createRepository(name, released));
+    .map((name) => createRepository(name, { released, gated, ...(gates && { gates }) }));
   const kinds = random.one(choices.filter((list) => !list.some((kind) => without.includes(kind))));
   const disorder = random.one([0, 0.3, 0.7]);
   const allowed = <Name extends string>(table: Readonly<Record<Name, unknown>>): Name[] =>
     (Object.keys(table) as Name[]).filter((name) => !without.includes(name));
+  const fitsGates = (needs: Move['gated']): boolean => !needs || (needs === true ? gated : gates?.[needs]) === true;
   const allowedMoves = allowed(moves).filter(
-    (name) => (previews || !moves[name].previews) && (gated || !moves[name].gated),
+    (name) => (previews || !moves[name].previews) && fitsGates(moves[name].gated),
   );
   // A source of its own, so that a seed has the same moves with and without losses.
   const losses = randomOf(seed + 1_000_003);
   const loss = without.includes('lost') ? 0 : losses.one([0, 0, 0.3]);
   const parts = randomOf(seed + 2_000_003);
   const troubles = randomOf(seed + 3_000_003);
+  const errands = randomOf(seed + 4_000_003);
+  const allowedChores = chores.filter((name) => !without.includes(name));
   // The gates' oracle expects every release to arrive, and on time.
   const troubled = gated || without.includes('trouble') ? 0 : troubles.one([0, 0.3, 0.5]);
   // Staging and production often refuse to share a resource, which ends a release before it meets the gates.
@@ -64,13 +73,13 @@ export function generateHistory(seed: number, profile: Profile): History {
   for (let left = length - random.below(length / 2); left > 0; ) {
     const repository = random.one(repositories);
     const last = steps.at(-1);
-    const usual = gated && last && usualNext[last.move];
-    const sequel = usual && allowedMoves.includes(usual) && random.chance(0.6) ? usual : undefined;
-    const move: MoveName = sequel ?? (last ? weighted(random, moves, allowedMoves) : random.one(['push', 'open']));
-    const branch = sequel && sequel !== 'wait' ? last?.branch : branchFor(random, repository, move);
+    const sequel = gated && last && chooseSequel(random, repository, last, allowedMoves);
+    const openers: MoveName[] = gated ? ['push'] : ['push', 'open'];
+    const move = sequel?.move ?? (last ? weighted(random, moves, allowedMoves) : random.one(openers));
+    const branch = sequel?.branch ?? branchFor(random, repository, move);
     if (branch === undefined) continue;
     const { tip } = repository.branches.find(({ name }) => name === branch) ?? repository.main;
-    const step: Step = {
+    const drawn: Step = {
       move,
       repository: repository.name,
       branch,
@@ -82,10 +91,14 @@ export function generateHistory(seed: number, profile: Profile): History {
       ...(losses.chance(loss) && { lost: true }),
       ...(last && moves[move].edits && troubles.chance(troubled) && { trouble: troubles.one(troubleKinds) }),
     };
+    const step = gated ? choosePeople(random, repository, drawn, last) : drawn;
     if (performStep(repository, step).length === 0) continue;
-    steps.push(step);
+    steps.push(...(gated && !last ? firstRelease(random, repository, step) : [step]));
     left -= 1;
-    if (gated && usualNext[move]) continue;
+    if (allowedChores.length > 0 && errands.chance(0.12))
+      steps.push(...generateChore(errands, repository, allowedChores));
+    if (steps.at(-1)?.move === 'retire') break;
+    if (gated && random.chance(0.8)) continue;
     const revert: Step = { move: 'revert', repository: repository.name, branch };
     if (step.trouble === 'fails' && troubles.chance(0.6) && performStep(repository, revert).length > 0)
       steps.push(revert);
@@ -97,7 +110,7 @@ export function generateHistory(seed: number, profile: Profile): History {
   return {
     released,
     ...(previews && { previews }),
-    ...(gated && { gated }),
+    ...(gates && { gated: true, gates }),
     ...(seed % 4 === 1 && { continues: true }),
     steps,
   };
@@ -105,12 +118,29 @@ export function generateHistory(seed: number, profile: Profile): History {
 
 const isShared = (line: Line): boolean => line.shared ?? (isProducer(line) && line.name !== undefined);
 
-function branchFor(random: Random, { name, branches }: Repository, move: MoveName): string | undefined {
-  const fresh = branches.length < 4 ? [`${name.slice(0, 4)}-${branches.length}`] : [];
+function branchFor(random: Random, { name, branches, gated }: Repository, move: MoveName): string | undefined {
+  const fresh = branches.length < (gated ? 7 : 4) ? [`${name.slice(0, 4)}-${branches.length}`] : [];
   const names = moves[move].on.flatMap((state) =>
     state === 'new' ? fresh : branches.filter((one) => one.state === state).map((one) => one.name),
   );
   return names.length === 0 ? undefined : random.one(names);
+}
+
+function generateChore(random: Random, repository: Repository, names: readonly ChoreName[]): Step[] {
+  const move = random.one(names);
+  const branch = branchFor(random, repository, move);
+  // Retiring ends the history, so few get that far.
+  if (branch === undefined || (move === 'retire' && random.chance(0.6))) return [];
+  return [
+    {
+      move,
+      repository: repository.name,
+      branch,
+      pick: random.below(12),
+      environment: random.one(repository.released),
+      deliver: 'all',
+    },
+  ];
 }
 
 /** A few edits that each change the tree. An empty tree gets lines first. */

@@ -14,6 +14,8 @@ export interface Line {
   readonly extra?: boolean;
   /** Variables: the line overrides its provider block with a second project. */
   readonly admin?: boolean;
+  /** Variables: each environment has its own, where staging and canary would otherwise meet. */
+  readonly apart?: boolean;
   /** Roots: the folder, the state that its backend names, `prevent_destroy`, and a module that cannot be found. */
   readonly path?: string;
   readonly state?: string;
@@ -97,6 +99,12 @@ const literalsOf = (line: Line): [string, string][] => [
   ...(line.extra ? [[variableOf(line, 'extra'), 'on'] as [string, string]] : []),
 ];
 
+function targetOf({ shared, apart }: Line, { environment, branch }: Place): string {
+  if (shared) return 'preview *';
+  if (apart) return `preview ${environment}-${branch}`;
+  return environment === 'production' ? 'production *' : `preview ${branch}`;
+}
+
 export const lineKinds: Readonly<Record<LineKindName, LineKind>> = {
   database: {
     generate(random) {
@@ -132,6 +140,7 @@ export const lineKinds: Readonly<Record<LineKindName, LineKind>> = {
       adapter: 'vercel',
       op: 'env',
       ...(line.admin && { provider: { project: 'admin' } }),
+      ...(line.apart && { target: 'preview', branch: '${ctx.env}-${ctx.git.branch}' }),
       ...(line.shared && { target: 'preview', branch: '*' }),
       values: Object.fromEntries([
         ...literalsOf(line),
@@ -139,11 +148,7 @@ export const lineKinds: Readonly<Record<LineKindName, LineKind>> = {
       ]),
     }),
     declares(line, place, neighbours) {
-      const target = line.shared
-        ? 'preview *'
-        : place.environment === 'production'
-          ? 'production *'
-          : `preview ${place.branch}`;
+      const target = targetOf(line, place);
       const where = line.admin ? `${target} at admin` : target;
       const references = neighbours
         .filter(({ id }) => line.from?.includes(id))

@@ -1,6 +1,8 @@
 /** A repository as its users know it: commits, branches and pull requests. */
 import { applyEdits, type Edit } from './edits.ts';
+import { defaultGates, type Gates } from './gates.ts';
 import type { Place } from './lines.ts';
+import type { Person } from './people.ts';
 import { firstTree, type Tree } from './tree.ts';
 
 export const repositoryNames = ['storefront', 'backoffice'] as const;
@@ -11,6 +13,13 @@ export interface Commit {
   readonly tree: Tree;
   /** The edits since its branch left `main`. Merging repeats them there. */
   readonly edits: readonly Edit[];
+  /** Who wrote it, or the pull request that it merges. Default: kim. */
+  readonly by?: Person | undefined;
+  readonly mergedBy?: Person | undefined;
+  /** The second parent of a merge commit. */
+  readonly merges?: Commit;
+  /** It or an earlier commit has added the `allow` rule to the policy. */
+  readonly addsRule?: true | undefined;
 }
 
 export interface Branch {
@@ -19,6 +28,9 @@ export interface Branch {
   /** A `draft` has a preview but no pull request yet. */
   state: 'default' | 'draft' | 'open' | 'closed' | 'merged' | 'deleted';
   pullRequest?: number;
+  /** Opens its pull request, and writes all of its commits. */
+  readonly author?: Person | undefined;
+  mergedAs?: Commit;
   /** Its pull request lacks the label that a preview needs. */
   unlabelled?: boolean;
   /** It has been without the label, or idle for too long, so the policy may remove its preview. */
@@ -41,29 +53,40 @@ export interface Repository {
   readonly previews?: PreviewRules | undefined;
   /** Every plan has `on_failure: continue`. */
   readonly continues?: boolean | undefined;
-  /** The policy of new commits gives production the gates of `gates.ts`. */
+  /** The policy of new commits gives production its `gates`. False once they are lifted. */
   gated?: boolean | undefined;
+  readonly gates: Gates;
+  /** Every commit that `main` has pointed to, oldest first. */
+  readonly tips: Commit[];
   readonly main: Branch;
   /** Includes `main`. */
   readonly branches: Branch[];
 }
 
+type Settings = Pick<Repository, 'released' | 'previews' | 'continues' | 'gated'> & { readonly gates?: Partial<Gates> };
+
 export function createRepository(
   name: RepositoryName,
-  released: readonly string[],
-  previews?: PreviewRules,
-  continues?: boolean,
-  gated?: boolean,
+  { released, previews, continues, gated, gates }: Settings,
 ): Repository {
   const main: Branch = { name: 'main', tip: { parent: undefined, tree: firstTree, edits: [] }, state: 'default' };
-  return { name, released, previews, continues, gated, main, branches: [main] };
+  const settings = { released, previews, continues, gated, gates: { ...defaultGates, ...gates } };
+  return { name, ...settings, tips: [main.tip], main, branches: [main] };
 }
 
 export const commitOn = (parent: Commit, edits: readonly Edit[], earlier: readonly Edit[] = []): Commit => ({
   parent,
   tree: applyEdits(parent.tree, edits),
   edits: [...earlier, ...edits],
+  addsRule: parent.addsRule,
 });
+
+/** A commit and its first parents, newest first. */
+export const lineageOf = (commit: Commit | undefined): Commit[] =>
+  commit ? [commit, ...lineageOf(commit.parent)] : [];
+
+export const contains = (commit: Commit | undefined, ancestor: Commit | undefined): boolean =>
+  lineageOf(commit).some((one) => one === ancestor || contains(one.merges, ancestor));
 
 export const isLive = ({ state }: Branch): boolean => state === 'default' || state === 'draft' || state === 'open';
 

@@ -2,6 +2,7 @@
 import { demoDatabase } from '../../../../infra/simulator/planetscale/state.ts';
 import { demo } from '../../../../infra/simulator/seed.ts';
 import { type Backend, type Line, lineKinds } from './lines.ts';
+import { principalOf } from './people.ts';
 
 export interface Plan {
   readonly name: string;
@@ -12,8 +13,6 @@ export interface Plan {
 export type Tree = readonly Plan[];
 
 export const firstTree: Tree = [{ name: 'main', path: 'release.plan.yaml', lines: [] }];
-
-export const principalOf = (login: string): string => `arn:aws:iam::111122223333:user/${login}`;
 
 const providers = {
   neon: { project: demo.neonProject },

@@ -1,0 +1,87 @@
+/** Which moves start a run of each purpose. A new purpose does not compile without a row, and its test fails until a move really starts it. */
+import type { PurposeName } from '../../../shared/model/run/purpose.ts';
+import type { History } from './model/generate.ts';
+import type { MoveName, Step } from './model/moves.ts';
+import { playHistory } from './play.ts';
+import { historyOf, seedsFrom, traceText } from './search.ts';
+import { type VariantName, variants } from './variants.ts';
+
+/** A move, with the choices that matter. `deliver` is not matched, but replaces the step's own. */
+type Pattern = MoveName | Partial<Step>;
+
+interface Source {
+  /** Each of these has a test that asks for its purposes. */
+  readonly on: Extract<VariantName, 'gates' | 'installation' | 'previews' | 'cli' | 'postgres'>;
+  /** The last one starts the run. The others come before it, in this order. */
+  readonly moves: readonly [Pattern, ...Pattern[]];
+}
+
+const from = (on: Source['on'], ...moves: Source['moves']): Source => ({ on, moves });
+
+const inProduction = (move: MoveName): Pattern => ({ move, environment: 'production' });
+
+const sources: Readonly<Record<PurposeName, Source>> = {
+  release: from('gates', 'push'),
+  'partial-release': from('gates', 'propose', 'merge', { move: 'only', via: 'comment' }),
+  apply: from('gates', 'apply'),
+  'partial-apply': from('gates', 'only'),
+  'dashboard-apply': from('gates', 'push', inProduction('scan'), inProduction('tick')),
+  'dashboard-repair': from('gates', inProduction('drift'), inProduction('scan'), inProduction('tick')),
+  'preview-check': from('previews', 'open', 'idle'),
+  verification: from('gates', 'wait'),
+  plan: from('gates', 'plan'),
+  'merge-preview': from('gates', 'propose'),
+  'branch-plan': from('gates', 'propose', 'planMerge'),
+  'local-branch-plan': from('cli', 'open', 'planMerge'),
+  exec: from('gates', { move: 'exec', environment: 'staging' }),
+  scan: from('gates', 'scan'),
+  destroy: from('gates', 'destroy'),
+  'clean-up': from('installation', 'open', { move: 'close', deliver: 0 }, 'night'),
+  'repeat-destroy': from('postgres', 'open', 'cleanUp'),
+  retire: from('gates', 'retire'),
+  'retire-forget': from('gates', 'retire'),
+  'list-orphans': from('gates', 'listOrphans'),
+  prune: from('gates', 'prune'),
+  undo: from('gates', 'restore'),
+  forget: from('gates', 'forget'),
+  move: from('gates', 'handOver'),
+  'preview-recovery': from('gates', 'previewRecovery'),
+  recover: from('gates', 'recover'),
+};
+
+export const purposesOn = (...wanted: VariantName[]): PurposeName[] =>
+  (Object.keys(sources) as PurposeName[]).filter((purpose) => wanted.includes(sources[purpose].on));
+
+const [seedsRead, maxPlayed] = [1000, 60];
+const generated = new Map<VariantName, History[]>();
+
+const matches = (step: Step, { deliver: _deliver, ...wanted }: Partial<Step>): boolean =>
+  Object.entries(wanted).every(([key, value]) => step[key as keyof Step] === value);
+
+/** The first release, and then only the steps that match, delivered in order. Nothing, if the history lacks one of them. */
+function excerptOf(history: History, patterns: readonly Pattern[]): History[] {
+  const { steps, released, gated } = history;
+  const kept = new Map(steps.slice(0, gated ? released.length : 1).map((step) => [step, step]));
+  let next = 0;
+  for (const pattern of patterns.map((one): Partial<Step> => (typeof one === 'string' ? { move: one } : one))) {
+    next = steps.findIndex((step, index) => index >= next && matches(step, pattern)) + 1;
+    if (next === 0) return [];
+    const { lost: _lost, order: _order, ...step } = steps[next - 1] as Step;
+    kept.set(steps[next - 1] as Step, { ...step, deliver: pattern.deliver ?? 'all' });
+  }
+  return [{ ...history, steps: steps.slice(0, next).flatMap((step) => kept.get(step) ?? []) }];
+}
+
+/** Plays excerpts of generated histories, the shortest first, until the purpose's move starts such a run. @throws Error if one breaks a rule. */
+export async function isEverStarted(purpose: PurposeName): Promise<boolean> {
+  const { on, moves } = sources[purpose];
+  const all = generated.get(on) ?? seedsFrom(1, seedsRead).map((seed) => historyOf(on, seed));
+  generated.set(on, all);
+  const excerpts = all.flatMap((history) => excerptOf(history, moves));
+  for (const history of excerpts.sort((one, other) => one.steps.length - other.steps.length).slice(0, maxPlayed)) {
+    const outcome = await playHistory(history, variants[on].open, 'stop');
+    if (outcome.violation) throw new Error(traceText(outcome));
+    if (outcome.started.get(purpose) === history.steps.at(-1)) return true;
+  }
+  return false;
+}
