@@ -8,6 +8,7 @@ import { closeEarly, finalizeAs, hasApplied } from '../../lifecycle/finish/close
 import { endRun } from '../../lifecycle/finish/end-run.ts';
 import { recordFacts } from '../../lifecycle/rules/gather-facts.ts';
 import { findPlanDocument, type PlanDocument, wouldWrite } from '../../model/approval/plan-document.ts';
+import { dashboardRequestOf } from '../../model/run/purpose.ts';
 import { isDashboardRun, isRechecking, type Run } from '../../model/run/run.ts';
 import { changedRun } from '../../model/run/run-change.ts';
 import type { RunLine } from '../../model/run/run-line.ts';
@@ -54,7 +55,7 @@ export async function finishPlanning(ports: Ports, run: Run, planned: readonly R
   }
   const plan = await buildAndStorePlan(ports, run, lines);
   await recordFacts(ports, run, lines, plan);
-  const { dashboardRequest } = run.request.options;
+  const dashboardRequest = dashboardRequestOf(run);
   const dashboardCheck = dashboardRequest && (await compareWithRequested(ports, dashboardRequest, plan.document));
   if (dashboardCheck && 'stale' in dashboardCheck)
     return closeEarly(ports, run, 'stale', dashboardCheck.stale.message, dashboardCheck.stale);
@@ -81,7 +82,7 @@ async function requestApproval(
   // In an unprotected environment the dashboard request authorizes the run. The approval check validates it.
   const needsNoApproval = !wouldWrite(document) || (isDashboardRun(run) && run.settings.protects?.length === 0);
   const expiresAt =
-    (needsNoApproval ? run.request.options.dashboardRequest?.expiresAt : undefined) ??
+    (needsNoApproval ? dashboardRequestOf(run)?.expiresAt : undefined) ??
     ports.clock.now() + (run.settings.expiresMs ?? 0);
   const asking = { ...run, approval: { ...run.approval, request: { q, digest, expiresAt } } };
   const assessed = wouldWrite(document) ? await assessPlan(ports, run, q, { document, digest }) : undefined;
