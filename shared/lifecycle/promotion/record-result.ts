@@ -3,6 +3,7 @@ import { definedFields } from '../../json/defined-fields.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
 import { distinctConcerns } from '../../model/promotion/concern.ts';
 import { type Candidate, isHeld, type PlannedSoak, type Stop } from '../../model/promotion/promotion.ts';
+import { purposeIf } from '../../model/run/purpose.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { Ports } from '../../runtime/ports.ts';
@@ -98,7 +99,7 @@ function afterApply(stage: Stage, result: Result, soak: PlannedSoak): Partial<St
 function afterVerification(stage: Stage, result: Result): Partial<Stage> | undefined {
   const { run, report } = result;
   const before = stage.candidate;
-  if (!before || before.run !== run.request.options.verify) return undefined;
+  if (!before || before.run !== purposeIf(run, 'verification')?.run) return undefined;
   if (before.checks.some((check) => check.run === run.id)) return undefined;
   const candidate = {
     ...before,

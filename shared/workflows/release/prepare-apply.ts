@@ -14,6 +14,7 @@ import { verifyLedgerComplete } from '../../lifecycle/prepare/verify-ledger.ts';
 import { followMoves } from '../../lifecycle/transfer/follow-moves.ts';
 import { predecessorOf, transferOwnership } from '../../lifecycle/transfer/transfer-ownership.ts';
 import type { HeldLease } from '../../model/ledger/held-lease.ts';
+import { purposeIf } from '../../model/run/purpose.ts';
 import { isDashboardRun, type Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { isPartialRun } from '../../model/run/selection.ts';
@@ -39,7 +40,8 @@ import { prepareRequestedRun } from './prepare-requested-run.ts';
 /** Decides how to apply a commit: directly, after approval, or limited to a dashboard request. A closed pull request is destroyed instead. */
 // mutation-point: apply.prepare
 export async function prepareApply(base: Ports, run: Run): Promise<void> {
-  if (run.request.options.verify !== undefined) return prepareVerification(base, run, run.request.options.verify);
+  const verification = purposeIf(run, 'verification');
+  if (verification) return prepareVerification(base, run, verification.run);
   const earlyFence = await takeLeaseEarly(base, run);
   const { files: ports, state } = await prefetchForStep(base, { ...run, plan: run.plan.path });
   const early = await checkBranchState(state, run);
