@@ -8,11 +8,11 @@ import type { Hold } from '../model/approval/hold.ts';
 import type { PlanDocument } from '../model/approval/plan-document.ts';
 import type { CarrySource } from '../model/approval/review.ts';
 import { compareTerms, type Terms } from '../model/approval/terms.ts';
+import { traitsOf } from '../model/run/purpose-traits.ts';
 import type { ReportedApprovalRequest } from '../model/run/report.ts';
-import { isDashboardRun, isReviewed, isUnconsumed, type RunWithRequest } from '../model/run/run.ts';
+import { isReviewed, isUnconsumed, type RunWithRequest } from '../model/run/run.ts';
 import type { RequestedApproval, RunApproval } from '../model/run/run-approval.ts';
 import type { RunLine } from '../model/run/run-line.ts';
-import { isPartialRun } from '../model/run/selection.ts';
 import { runsUncommitted } from '../model/run/uncommitted.ts';
 import { mainScope } from '../plan/scope.ts';
 import { placeText } from '../render/text/review-text.ts';
@@ -42,11 +42,7 @@ interface CarriedRequest {
 }
 
 const takesPart = (run: RunWithRequest): boolean =>
-  run.settings.reviewsOnce === true &&
-  run.kind === 'apply' &&
-  run.scope === mainScope &&
-  !isPartialRun(run) &&
-  !isDashboardRun(run);
+  run.settings.reviewsOnce === true && run.kind === 'apply' && run.scope === mainScope && !traitsOf(run).isPartial;
 
 /** A release without changes still ends the earlier request, whose decisions must not reach a later one. */
 export async function carryNothing(ports: Ports, run: RunWithRequest): Promise<CarriedRequest> {

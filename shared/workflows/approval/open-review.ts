@@ -5,6 +5,7 @@ import { storeTerms } from '../../approvals/plan-terms.ts';
 import { recordFacts } from '../../lifecycle/rules/gather-facts.ts';
 import { wouldWrite } from '../../model/approval/plan-document.ts';
 import type { PullRequestReview } from '../../model/approval/review.ts';
+import { plannedBranch, selectionOf } from '../../model/run/purpose.ts';
 import { isSkippedStack, type RunReport } from '../../model/run/report.ts';
 import type { Run } from '../../model/run/run.ts';
 import { hasRequest } from '../../model/run/run.ts';
@@ -41,8 +42,7 @@ export async function openReview(
     run,
     report: { ...report, review: { refusals: refusals.slice(0, maxRefusals).map(ports.redactor.mask) } },
   });
-  const { fromBranch, selection } = run.request.options;
-  if (fromBranch !== undefined) return refused([selection ? partialText : notOnCheckText]);
+  if (plannedBranch(run) !== undefined) return refused([selectionOf(run) ? partialText : notOnCheckText]);
   if (run.approval.review) return publishable(ports, run, run.approval.review);
   const pull = await pullRequestOf(ports, run);
   const revision = pull && (await ports.codeHost.pullRequestRevision?.(run.repository, pull.number));
