@@ -1,5 +1,6 @@
 import { codedError, type Problem } from '../../errors/error.ts';
 import { hasEnded } from '../../model/phase/phase.ts';
+import { hasPurpose } from '../../model/run/purpose.ts';
 import { followsBranch, type Run } from '../../model/run/run.ts';
 import { isRemoval } from '../../model/run/run-kind.ts';
 import { runScope } from '../../model/run/run-scope.ts';
@@ -31,7 +32,7 @@ export async function checkBranchState(ports: Pick<Ports, 'codeHost'>, run: Run)
   const former = await checkDefaultBranch(ports, run);
   if (former) return former;
   if (!followsBranch(run)) return run.request.intent === 'apply' ? checkOnBranch(ports, run) : { is: 'apply' };
-  if (run.request.options.cleanUp) return checkAbandoned(ports, run);
+  if (hasPurpose(run, 'clean-up')) return checkAbandoned(ports, run);
   if (run.pullRequest === undefined) return checkTip(ports, run);
   // mutation-point: pull-request.read-live-state
   const pullRequest = await ports.codeHost.pullRequest(run.repository, run.pullRequest);

@@ -5,6 +5,7 @@ import { supersedeOpenRuns } from '../../lifecycle/finish/supersede.ts';
 import { checkBranchState } from '../../lifecycle/prepare/check-commit.ts';
 import { takeLease } from '../../lifecycle/prepare/take-lease.ts';
 import { verifyLedgerComplete } from '../../lifecycle/prepare/verify-ledger.ts';
+import { hasPurpose } from '../../model/run/purpose.ts';
 import { followsBranch, type Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import type { Ports } from '../../runtime/ports.ts';
@@ -26,7 +27,7 @@ export async function prepareDestroy(ports: Ports, initial: Run): Promise<void> 
   if (!held || (await givesWay(ports, initial))) return;
   if ((await checkBranchState(ports, initial)).is !== 'destroy') return restartPrepare(ports, initial);
   // The clean-up repeats a failed destroy, but an apply since then has removed its tombstone.
-  const isRepeat = initial.request.options.cleanUp && !followsBranch(initial);
+  const isRepeat = hasPurpose(initial, 'repeat-destroy');
   if (isRepeat && !(await readHead(ports.table, runScope(initial)))?.tombstone)
     return closeEarly(ports, initial, 'superseded', 'The scope was applied again.');
   await destroyUnderLease(ports, await forgetClosedPreview(ports, initial), held);
