@@ -8,7 +8,7 @@ import { takeLease } from '../../lifecycle/prepare/take-lease.ts';
 import { verifyLedgerComplete } from '../../lifecycle/prepare/verify-ledger.ts';
 import { isOrphan, type LedgerLine } from '../../model/ledger/entry.ts';
 import { successorsIn } from '../../model/ledger/successor.ts';
-import { purposeIf } from '../../model/run/purpose.ts';
+import { hasPurpose, purposeIf } from '../../model/run/purpose.ts';
 import { keepsResources, type Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { idPattern } from '../../plan/schema.ts';
@@ -37,7 +37,7 @@ export async function preparePrune(ports: Ports, initial: Run): Promise<void> {
     return closeEarly(ports, initial, 'complete', 'There is nothing to remove.');
   const invalid = keepsResources(initial) ? await invalidTransfer(ports, initial) : undefined;
   if (invalid) return closeEarly(ports, initial, 'failed', invalid.message, invalid);
-  if (!initial.request.options.confirmed) return showOrphans(ports, initial);
+  if (hasPurpose(initial, 'list-orphans')) return showOrphans(ports, initial);
   const held = await takeLease(ports, initial);
   if (!held) return;
   await verifyLedgerComplete(ports, initial);
