@@ -8,7 +8,7 @@ import { takeLease } from '../../lifecycle/prepare/take-lease.ts';
 import { verifyLedgerComplete } from '../../lifecycle/prepare/verify-ledger.ts';
 import { isOrphan, type LedgerLine } from '../../model/ledger/entry.ts';
 import { successorsIn } from '../../model/ledger/successor.ts';
-import { hasPurpose, purposeIf } from '../../model/run/purpose.ts';
+import { hasPurpose, purposeIf, removedLine } from '../../model/run/purpose.ts';
 import { keepsResources, type Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { idPattern } from '../../plan/schema.ts';
@@ -42,11 +42,11 @@ export async function preparePrune(ports: Ports, initial: Run): Promise<void> {
   if (!held) return;
   await verifyLedgerComplete(ports, initial);
   const ledger = await readLedger(ports.table, scope);
-  const { only, undo, restore } = initial.request.options;
+  const [only, undo] = [removedLine(initial), purposeIf(initial, 'undo')];
   const wanted = selectForRemoval(initial, ledger);
   const isEmpty = wanted.length + leftByUndo(initial, ledger).length === 0;
   // A run that already requested approval must replan to complete its stale record.
-  if (isEmpty && undo !== undefined && !restore && initial.settings.protects === undefined)
+  if (isEmpty && undo && !undo.restore && initial.settings.protects === undefined)
     return closeEarly(ports, initial, 'complete', 'Nothing is left to undo.');
   const gate = await removalGate(ports, initial, wanted);
   if (gate.is === 'asked') return prepareRemovalForApproval(ports, initial, 'prune', ledger, gate);
