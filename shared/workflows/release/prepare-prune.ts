@@ -107,7 +107,7 @@ async function invalidTransfer(ports: Pick<Ports, 'table'>, run: Run): Promise<P
 }
 
 const nothingToRemove = (run: Run, line: string, ledger: readonly LedgerLine[]): Problem =>
-  keepsResources(run) && !run.request.options.orphans ? notRecorded(line, ledger) : noOrphans(run, line, ledger);
+  keepsResources(run) && !purposeIf(run, 'forget')?.orphans ? notRecorded(line, ledger) : noOrphans(run, line, ledger);
 
 function notRecorded(line: string, ledger: readonly LedgerLine[]): Problem {
   const lines = ledger.filter(({ entries }) => entries.length > 0).map((one) => one.line);
@@ -126,6 +126,6 @@ function noOrphans({ request }: Run, line: string, ledger: readonly LedgerLine[]
   if (!ledger.some((one) => one.line === line && one.entries.length > 0))
     return { code: 'USAGE', message, hint: 'Run `lockkeeper prune` to list orphans.' };
   // A line removed from the plan file is orphaned only once that plan is applied.
-  const hint = `A resource becomes an orphan once it has left the plan file and \`lockkeeper apply\` has completed. Then run \`lockkeeper ${request.options.forget ? 'forget --orphans' : 'prune'} ${shellQuote(line)}\`.`;
+  const hint = `A resource becomes an orphan once it has left the plan file and \`lockkeeper apply\` has completed. Then run \`lockkeeper ${request.purpose.name === 'forget' ? 'forget --orphans' : 'prune'} ${shellQuote(line)}\`.`;
   return { code: 'USAGE', message, hint };
 }
