@@ -85,13 +85,13 @@ async function showOrphans(ports: Ports, run: Run): Promise<void> {
 }
 
 async function invalidTransfer(ports: Pick<Ports, 'table'>, run: Run): Promise<Problem | undefined> {
-  if (run.request.options.moveTo?.plan.name === run.plan.name)
+  if (purposeIf(run, 'move')?.to.plan.name === run.plan.name)
     return {
       code: 'USAGE',
       message: `The resources are already in plan ${run.plan.name}.`,
       hint: 'To rename a line, change its id in the plan file and apply it.',
     };
-  const as = run.request.options.moveTo?.line;
+  const as = purposeIf(run, 'move')?.to.line;
   if (as !== undefined && !idPattern.test(as))
     return {
       code: 'USAGE',

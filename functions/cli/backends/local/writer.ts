@@ -9,6 +9,7 @@ import { recordHotfix } from '../../../../shared/intake/requests/record-hotfix.t
 import { cancelRun } from '../../../../shared/lifecycle/control/cancel.ts';
 import { retryRun } from '../../../../shared/lifecycle/control/retry.ts';
 import { phaseLabels } from '../../../../shared/model/phase/phase.ts';
+import { purposeIf } from '../../../../shared/model/run/purpose.ts';
 import type { RunReport } from '../../../../shared/model/run/report.ts';
 import { isCancelled, keepsResources, type Run } from '../../../../shared/model/run/run.ts';
 import { isRemoval } from '../../../../shared/model/run/run-kind.ts';
@@ -121,7 +122,7 @@ export function createLocalWriter(
       const known = await findKnownPlans(store(), { ...run, folder }, context);
       const plan = currentPlanOf(known, run);
       const busy = run.kind === 'plan' ? 'fail' : await chooseBusyPolicy(sessions, runScope({ ...run, plan }), note);
-      const { moveTo } = run.request.options;
+      const moveTo = purposeIf(run, 'move')?.to;
       const plans = await storePlans(store(), known, moveTo ? [plan, moveTo.plan] : [plan]);
       const options = { busy, ...runAuthor(sessions, context), ...plans };
       const request = { ...run.request, options: { ...run.request.options, ...options } };
