@@ -1,12 +1,8 @@
 import type { Problem } from '../errors/error.ts';
-import { findingsOf } from '../model/approval/gate-findings.ts';
-import { findPlanDocument } from '../model/approval/plan-document.ts';
 import type { Ruling } from '../model/approval/ruling.ts';
 import type { RunWithRequest } from '../model/run/run.ts';
 import type { Ports } from '../runtime/ports.ts';
 import type { DecisionOutcome } from './evaluate-decisions.ts';
-import { bindingHolds, holdsOfRun } from './gate/holds-of-run.ts';
-import { refusing, writtenValues } from './gate/refused-values.ts';
 
 const maxNamedDenials = 5;
 
@@ -23,34 +19,18 @@ export function denialOf(ruling: Ruling | undefined): Problem | undefined {
 }
 
 /** Approves a request that `allow` rules cover, unless people have decided it. */
-export async function withAllowRules(
-  ports: Pick<Ports, 'codeHost' | 'table' | 'objects'>,
+export function withAllowRules(
+  { codeHost }: Pick<Ports, 'codeHost'>,
   run: RunWithRequest,
   ruling: Ruling | undefined,
   outcome: DecisionOutcome,
-): Promise<DecisionOutcome> {
+): DecisionOutcome {
   // mutation-point: rules.allow
   if (ruling?.verdict !== 'allow' || outcome.verdict !== undefined) return outcome;
   // Rules that were added after planning can only make a request stricter.
   if (!run.settings.ruled) return outcome;
   // During a GitHub outage the policy is a copy, and rejections cannot be evaluated.
-  if (ports.codeHost.unverified || run.approval.request.q > maxUnattendedRequests) return outcome;
-  // mutation-point: rules.after-rejection
-  if (await needsPerson(ports, run)) return outcome;
+  if (codeHost.unverified || run.approval.request.q > maxUnattendedRequests) return outcome;
   const approvals = { by: outcome.approvals?.by ?? [], required: 0, allowedBy: ruling.allowedBy };
   return { ...outcome, verdict: 'approve', approvals };
-}
-
-/** Holds are read again, because they can be set and lifted while the request waits. */
-async function needsPerson(
-  { table, objects }: Pick<Ports, 'table' | 'objects'>,
-  run: RunWithRequest,
-): Promise<boolean> {
-  if (run.approval.afterRejection || findingsOf(run.approval)?.needsPerson) return true;
-  const holds = await holdsOfRun(table, run);
-  if (bindingHolds(run, holds).length > 0) return true;
-  if (holds.every(({ refused }) => refused.length === 0)) return false;
-  const { document } = await findPlanDocument(objects, run.approval.request.digest);
-  // mutation-point: gate.refused-values
-  return !document || refusing(holds, writtenValues(document.lines)).length > 0;
 }

@@ -12,6 +12,7 @@ import { planFacts, recordRuling } from '../store/approvals/rule-records.ts';
 import { readLedger } from '../store/ledger/ledger-line.ts';
 import { readRunLines } from '../store/runs/run-store.ts';
 import { withConftest } from './conftest/with-conftest.ts';
+import { limitRuling } from './gate/limit-ruling.ts';
 import { applyRules } from './rules/apply-rules.ts';
 import { lineFacts } from './rules/line-facts.ts';
 
@@ -22,8 +23,10 @@ import { lineFacts } from './rules/line-facts.ts';
  */
 export async function judgePlan(ports: Ports, run: Run, policy: Policy, digest: string): Promise<Ruling | undefined> {
   const plan = await readRuledPlan(ports, run, policy, digest);
-  const ruling = plan && (await judgeDocument(ports, run, policy, plan.document, plan.facts));
-  if (ruling) await recordRuling(ports, run, ruling);
+  if (!plan) return undefined;
+  const judged = await judgeDocument(ports, run, policy, plan.document, plan.facts);
+  const ruling = await limitRuling(ports, run, plan.document, judged);
+  await recordRuling(ports, run, ruling);
   return ruling;
 }
 

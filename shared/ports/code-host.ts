@@ -128,6 +128,8 @@ export interface CodeHost {
   newerCommit?(query: NewerQuery): Promise<string | undefined>;
   /** Only in a CI job: whether the remote shows that a force push has taken the commit off its branch. */
   isRemoved?(query: Pick<TipQuery, 'commit' | 'branch'>): Promise<boolean>;
+  /** Only on a checkout outside CI: the newest commit on the first-parent line of `commit` that changed the path. */
+  lastChange?(commit: string, path: string): Promise<string | undefined>;
   /** The commit a branch points to; undefined where the branch is gone. */
   branchTip(repository: Repository, branch: string): Promise<string | undefined>;
   /**

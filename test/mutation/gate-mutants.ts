@@ -16,6 +16,7 @@ import { ruleMutants } from './rule-mutants.ts';
 import { sharedBuildMutants } from './shared-build-mutants.ts';
 import { sideMutants } from './side-mutants.ts';
 import { windowMutants } from './window-mutants.ts';
+import { writeGateMutants } from './write-gate-mutants.ts';
 
 /** A removed safeguard of approvals, ownership or tool jobs that an ordinary test must catch. */
 export interface GateMutant {
@@ -41,6 +42,7 @@ export const gateMutants: readonly GateMutant[] = [
   ...reviewOnceMutants,
   ...promotionMutants,
   ...windowMutants,
+  ...writeGateMutants,
   ...ruleMutants,
   ...sideMutants,
   ...moveMutants,

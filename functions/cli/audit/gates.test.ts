@@ -101,7 +101,7 @@ describe('holds in the audit trail', () => {
   const address = { repository: repository.id, plan: 'main', environment: 'production' };
   const person = (name: string): Person => ({ name, through: 'slack', principal: `U${name}` });
   const now = (harness: Harness): string => origin(harness, '').at;
-  const holds = (harness: Harness): Promise<void> =>
+  const holds = (harness: Harness): Promise<unknown> =>
     setHold(harness.world(), repository.id, {
       ...{ id: 'h1', plan: 'main', environment: 'production', scope: 'main', state: 'active', commit: 'abc1234' },
       cause: { is: 'person', by: person('kim'), reason: '@everyone wrong price' },

@@ -8,6 +8,7 @@ import type { Policy } from '../../model/config/policy.ts';
 import { traitsOf } from '../../model/run/purpose-traits.ts';
 import type { RunWithRequest } from '../../model/run/run.ts';
 import { mainScope } from '../../plan/scope.ts';
+import { announceHolds } from '../../reporting/publish/announce-holds.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { updateHold } from '../../store/holds/holds.ts';
 import { isoNow } from '../../time/timestamps.ts';
@@ -35,11 +36,12 @@ export async function answerHolds(
   for (const hold of await holdsOfRun(ports.table, run)) {
     if (hold.scope !== run.scope) continue;
     const lifts = isWhole && (await isAnswered(ports, run, policy, hold, decisions));
-    await updateHold(ports, holdAddress(run, hold.environment), hold.id, (now) => {
+    const after = await updateHold(ports, holdAddress(run, hold.environment), hold.id, (now) => {
       const refused = now.refused.filter((value) => !approved.has(value));
       if (lifts && isActive(now)) return { refused, state: 'ended', lifted };
       return refused.length < now.refused.length ? { refused } : undefined;
     });
+    if (after?.lifted?.run === run.id && ports.mode !== 'local') await announceHolds(ports, run.repository, [after]);
   }
 }
 

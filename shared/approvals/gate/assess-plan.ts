@@ -1,13 +1,14 @@
 /** Finds out what stands against a plan, before anybody is asked about it (P7). */
 
+import { definedFields } from '../../json/defined-fields.ts';
 import { isOnBranch } from '../../lifecycle/promotion/branch-order.ts';
 import type { GateFindings } from '../../model/approval/gate-findings.ts';
 import { causeText, type Hold, holdText, isActive } from '../../model/approval/hold.ts';
 import type { PlanDocument } from '../../model/approval/plan-document.ts';
-import { type Concern, concernText, distinctConcerns, needsPerson } from '../../model/promotion/concern.ts';
+import { type Concern, concernText, distinctConcerns, objectionOf } from '../../model/promotion/concern.ts';
 import type { Run } from '../../model/run/run.ts';
+import { isRemoval } from '../../model/run/run-kind.ts';
 import { runScope } from '../../model/run/run-scope.ts';
-import { mainScope } from '../../plan/scope.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { planFacts } from '../../store/approvals/rule-records.ts';
 import { readHead } from '../../store/ledger/head.ts';
@@ -38,11 +39,10 @@ export async function assessPlan(
   const binding = bindingHolds(run, holds);
   const refused = refusing(holds, writtenValues(document.lines));
   const concerns = releasesCommit(run) ? await concernsOf(ports, run) : [];
-  const tooNew = await checkAgeOfRules(ports, run, document, digest);
+  const objection = concerns.map(objectionOf).find(Boolean) ?? (await checkAgeOfRules(ports, run, document, digest));
   const cautions = [
     ...refused.map((one) => refusedText(one, binding.includes(one))),
     ...concerns.map((one) => concernText(one, run.commit, run.branch)),
-    ...(tooNew === undefined ? [] : [tooNew]),
   ];
   const undoneAuthors = refused.flatMap(({ undoneAuthors = [] }) => undoneAuthors);
   const findings: GateFindings = {
@@ -54,7 +54,7 @@ export async function assessPlan(
       text: isActive(one) ? holdText(one) : `${causeText(one)}.`,
     })),
     cautions: [...new Set(cautions)].slice(0, maxCautions),
-    ...((tooNew !== undefined || concerns.some(needsPerson)) && { needsPerson: true }),
+    ...definedFields({ objection }),
     ...(undoneAuthors.length > 0 && { undoneAuthors }),
     ...((await isOnLocalBranch(ports, run)) && { wasOnBranch: true }),
   };
@@ -82,7 +82,7 @@ async function checkAgeOfRules(
   document: PlanDocument,
   digest: string,
 ): Promise<string | undefined> {
-  if (!run.settings.ruled || run.scope !== mainScope || !releasesCommit(run)) return undefined;
+  if (!run.settings.ruled || isRemoval(run.kind)) return undefined;
   const [policy, facts] = [await policyIfValid(ports, run.repository), await planFacts.read(ports, run.id, digest)];
   if (!facts || (policy && applyRules(ports.registry, policy, document, facts).verdict !== 'allow')) return undefined;
   return whyRulesAreTooNew(ports, run, document, facts);

@@ -11,20 +11,19 @@ import { hasRequest, type Run, type RunWithRequest, requestKeyOf } from '../../m
 import { mainScope } from '../../plan/scope.ts';
 import { alwaysProtected, isProtected } from '../../policy/policy.ts';
 import { allDownstreamOf, nearestProtected } from '../../policy/promotion.ts';
+import { announceHolds } from '../../reporting/publish/announce-holds.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readDecisions } from '../../store/approvals/decision.ts';
-import { listPendingApprovals } from '../../store/approvals/find-request.ts';
-import { markDirtyIfExists } from '../../store/dashboard/mark-dirty.ts';
 import { holdIdOf, setHold } from '../../store/holds/holds.ts';
 import { loadPolicy } from '../../store/repositories/load-policy.ts';
 import { readHostSnapshot } from '../../store/runs/host-snapshot.ts';
-import { queueStep } from '../../store/runs/phase.ts';
 import { readIntactRun } from '../../store/runs/run-store.ts';
 import { sideRefusal } from '../../store/sides/environment-side.ts';
 import { isoNow } from '../../time/timestamps.ts';
 import { evaluateApprovalRequest } from '../evaluate-request.ts';
 import { rejectionHoldId, releasesCommit } from './holds-of-run.ts';
 import { maxRefusedValues, writtenValues } from './refused-values.ts';
+import { wakeAfterHold } from './wake-held.ts';
 
 type NewHold = Omit<Hold, 'plan' | 'environment' | 'scope' | 'at' | 'votes'>;
 
@@ -127,18 +126,18 @@ async function valuesOfPlan({ objects }: Ports, digest: string | undefined): Pro
 /** Also wakes the runs that wait there, so that their requests show the hold. After a crash, the sweep wakes them. */
 async function place(ports: Ports, run: Run, environments: readonly string[], hold: NewHold): Promise<void> {
   const repository = run.repository.id;
+  const placed: Hold[] = [];
   for (const environment of new Set(environments)) {
     const isWritten = environment === run.environment || run.settings.protects?.includes(environment);
     // The other database role's environment takes no commit from this one (P16).
     if (!isWritten && (await sideRefusal(ports.table, { repository, environment, isProtected: true, access: 'write' })))
       continue;
     const where = { plan: run.plan.name, environment, scope: run.scope, at: isoNow(ports.clock), votes: [] };
-    await setHold(ports, repository, { ...hold, ...where, ...(!isWritten && { upstream: run.environment }) });
+    placed.push(
+      await setHold(ports, repository, { ...hold, ...where, ...(!isWritten && { upstream: run.environment }) }),
+    );
   }
-  if (hold.state !== 'active' || environments.length === 0) return;
-  await markDirtyIfExists(ports, repository);
-  if (ports.mode === 'local') return;
-  for (const { run: other } of await listPendingApprovals(ports, repository))
-    if (other.id !== run.id && other.plan.name === run.plan.name && environments.includes(other.environment))
-      await queueStep(ports, other);
+  if (hold.state !== 'active' || placed.length === 0 || ports.mode === 'local') return;
+  await wakeAfterHold(ports, repository, environments);
+  await announceHolds(ports, run.repository, placed);
 }

@@ -40,12 +40,12 @@ export async function holdsOfRun(
     .filter(({ scope, environment }) => scope === run.scope || (scope === mainScope && protects.includes(environment)));
 }
 
-/** A removal releases nothing, so no hold binds it. A merge preview stands for the release of its pull request. */
+/** A removal releases nothing, so no hold binds it. A plan stands for its release. */
 export function bindingHolds(run: Run, holds: readonly Hold[]): Hold[] {
   const { review } = run.approval;
   const isDue = ({ state, cause }: Hold): boolean =>
     state === 'dormant' && cause.is === 'pull-request' && cause.pullRequest === review?.pullRequest;
-  return releasesCommit(run) || review ? holds.filter((one) => isActive(one) || isDue(one)) : [];
+  return releasesCommit(run) || kindOf(run) === 'plan' ? holds.filter((one) => isActive(one) || isDue(one)) : [];
 }
 
 /** Whether a hold was set after the run's request was made. Nothing that was decided on that request then counts. */

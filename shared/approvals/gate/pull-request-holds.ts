@@ -10,6 +10,7 @@ import { findPlanDocument, type PlannedLine } from '../../model/approval/plan-do
 import { lineTraitsOf } from '../../model/op/line-kind.ts';
 import type { ReviewedRun, Run } from '../../model/run/run.ts';
 import { mainScope } from '../../plan/scope.ts';
+import { announceHolds } from '../../reporting/publish/announce-holds.ts';
 import { opOf } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { setHold, updateHold } from '../../store/holds/holds.ts';
@@ -101,6 +102,7 @@ export async function wakeMergedHolds(ports: Ports, run: Run, holds: readonly Ho
         : await updateHold(ports, holdAddress(run, hold.environment), hold.id, ({ state }) =>
             state === 'dormant' ? { state: 'active', commit } : undefined,
           );
+    if (now && commit !== undefined) await announceHolds(ports, run.repository, [now]);
     woken.push(now ?? hold);
   }
   return woken;

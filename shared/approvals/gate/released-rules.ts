@@ -4,38 +4,74 @@ import { hasCode } from '../../errors/error.ts';
 import type { PlanDocument } from '../../model/approval/plan-document.ts';
 import type { PlanFacts } from '../../model/approval/plan-facts.ts';
 import type { Policy } from '../../model/config/policy.ts';
-import type { Run } from '../../model/run/run.ts';
+import { followsBranch, type Run } from '../../model/run/run.ts';
+import { wasApproved } from '../../model/run/run-approval.ts';
 import { runScope } from '../../model/run/run-scope.ts';
+import { planSpellings } from '../../plan/plan-path.ts';
+import { mainScope } from '../../plan/scope.ts';
 import { policyPath } from '../../policy/policy-file.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readHead } from '../../store/ledger/head.ts';
 import { parsePolicyText } from '../../store/repositories/load-policy.ts';
+import { recentRuns } from '../../store/runs/latest-runs.ts';
 import { applyRules } from '../rules/apply-rules.ts';
+import { releasesCommit } from './holds-of-run.ts';
 
-/** Why the rules that allow this plan do not count yet. Undefined if they do. */
+/** Why the rules that allow this plan do not count yet, as a phrase. Undefined if they do. */
 export async function whyRulesAreTooNew(
   ports: Ports,
   run: Run,
   document: PlanDocument,
   facts: PlanFacts,
 ): Promise<string | undefined> {
-  const released =
-    run.approval.unreleased?.since ??
-    (await readHead(ports.table, runScope(run)))?.history.findLast(({ partial }) => !partial)?.sha;
-  if (released === undefined) return `Rules take effect after the plan’s first release to ${run.environment}.`;
+  if (run.scope !== mainScope) return undefined;
+  const released = await lastRelease(ports, run);
   if (released === run.commit) return undefined;
-  let before: string | undefined;
+  const brought = await policyTextAt(ports, run, run.commit);
+  const isAllowedAt = async (commit: string | undefined): Promise<boolean> => {
+    if (commit === undefined) return false;
+    const text = await policyTextAt(ports, run, commit);
+    const policy = parseIfValid(ports, text);
+    return (
+      text === brought ||
+      (policy !== undefined && applyRules(ports.registry, policy, document, facts).verdict === 'allow')
+    );
+  };
+  const last = `the last released commit, ${released?.slice(0, 7)},`;
   try {
-    before = await policyTextAt(ports, run, released);
+    // mutation-point: gate.released-rules
+    if ((await isAllowedAt(released)) || (await isAllowedAt(await pushedAlone(ports, run)))) return undefined;
   } catch (error) {
     if (!hasCode(error, 'GIT_FAILED') && !hasCode(error, 'PROVIDER_NOT_FOUND')) throw error;
-    return `The rules of the last released commit, ${released.slice(0, 7)}, cannot be read. In CI, check out the whole history.`;
+    return `the rules of ${last} cannot be read (in CI, check out the whole history)`;
   }
-  if (before === (await policyTextAt(ports, run, run.commit))) return undefined;
-  const policy = parseIfValid(ports, before);
-  // mutation-point: gate.released-rules
-  if (policy && applyRules(ports.registry, policy, document, facts).verdict === 'allow') return undefined;
-  return `The rules of the last released commit, ${released.slice(0, 7)}, do not allow this plan. A change to ${policyPath} allows only later releases.`;
+  return released === undefined
+    ? `it is the plan’s first release to ${run.environment}`
+    : `it brings its own rules, and those of ${last} do not allow it`;
+}
+
+/** The policy's latest change, if it belongs to no pull request and left the plan file alone. */
+async function pushedAlone({ codeHost }: Ports, { repository, commit, plan }: Run): Promise<string | undefined> {
+  const lastChange = async (upTo: string, path: string): Promise<string | undefined> =>
+    codeHost.lastChange?.(upTo, path) ?? (await codeHost.commits?.(repository, { commit: upTo, path }))?.[0]?.sha;
+  const change = await lastChange(commit, policyPath);
+  if (change === undefined || (await codeHost.mergedPullRequest(repository, change)) !== undefined) return undefined;
+  for (const path of planSpellings(plan.path)) if ((await lastChange(change, path)) === change) return undefined;
+  return change;
+}
+
+/** An empty release needs no approval, so applying a pull request's inner commit must not bring its rules into force. */
+async function lastRelease(ports: Ports, run: Run): Promise<string | undefined> {
+  const history = (await readHead(ports.table, runScope(run)))?.history.filter(({ partial }) => !partial) ?? [];
+  const runs = ports.mode === 'local' ? [] : await recentRuns(ports.table, run.repository.id);
+  const isVouchedFor = (commit: string): boolean => {
+    const own = runs.filter((one) => one.commit === commit && runScope(one) === runScope(run) && releasesCommit(one));
+    // mutation-point: gate.vouched-baseline
+    const isEmptyByHand = (one: Run): boolean =>
+      !followsBranch(one) && !(one.approval.consumed && wasApproved(one.approval.consumed));
+    return own.length === 0 || !own.every(isEmptyByHand);
+  };
+  return (history.findLast(({ sha }) => isVouchedFor(sha)) ?? history[0])?.sha;
 }
 
 async function policyTextAt({ codeHost }: Ports, { repository }: Run, commit: string): Promise<string | undefined> {

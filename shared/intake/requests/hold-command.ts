@@ -6,12 +6,8 @@ import { definedFields } from '../../json/defined-fields.ts';
 import type { Person } from '../../model/approval/decision.ts';
 import type { Hold } from '../../model/approval/hold.ts';
 import type { Policy } from '../../model/config/policy.ts';
-import type { Run } from '../../model/run/run.ts';
 import { isProtected } from '../../policy/policy.ts';
 import type { BasePorts, Ports } from '../../runtime/ports.ts';
-import { listPendingApprovals } from '../../store/approvals/find-request.ts';
-import { markDirtyIfExists } from '../../store/dashboard/mark-dirty.ts';
-import { queueStep } from '../../store/runs/phase.ts';
 import type { EnvironmentUse } from '../../store/sides/environment-side.ts';
 
 /** A local command has these too. */
@@ -40,20 +36,6 @@ export const useOf = ({ repository, policy, environment }: HeldPlace): Environme
   isProtected: isProtected(policy, environment),
   access: 'write',
 });
-
-/** Has the waiting runs and the dashboard show the change. After a crash, the repeated command or the sweep does. */
-export async function wakeAfterHold(
-  ports: BasePorts,
-  repository: string,
-  environments: readonly string[],
-): Promise<void> {
-  await markDirtyIfExists(ports, repository);
-  for (const { run } of await listPendingApprovals(ports, repository))
-    if (isWokenBy(run, environments)) await queueStep(ports, run);
-}
-
-export const isWokenBy = ({ environment, settings }: Run, environments: readonly string[]): boolean =>
-  [environment, ...(settings.protects ?? [])].some((one) => environments.includes(one));
 
 /** For example `production`, or `production (plans web, db)` if the policy has other plans than these. */
 export function placeName({ plans }: Policy, holds: readonly Pick<Hold, 'plan' | 'environment'>[]): string {

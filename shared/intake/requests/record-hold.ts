@@ -1,3 +1,4 @@
+import { wakeAfterHold } from '../../approvals/gate/wake-held.ts';
 import { distinctLogins, searchAuthors } from '../../approvals/hold-authors.ts';
 import { authorizeHold, type HeldPlace } from '../../approvals/hold-voters.ts';
 import { storedReason } from '../../approvals/stored-reason.ts';
@@ -11,21 +12,14 @@ import { assertKnownEnvironment } from '../../policy/known-environment.ts';
 import { environmentPolicy, isProtected, quorumOf } from '../../policy/policy.ts';
 import { isPushed, nearestProtected } from '../../policy/promotion.ts';
 import { barredAuthors, unholdCommand, votersText } from '../../render/text/hold-commands.ts';
-import { holdIdOf, setHold, updateHold } from '../../store/holds/holds.ts';
+import { holdIdOf, setHold } from '../../store/holds/holds.ts';
 import { listHeads } from '../../store/ledger/head.ts';
 import { recentRuns } from '../../store/runs/latest-runs.ts';
 import { checkSide, sideRefusal } from '../../store/sides/environment-side.ts';
 import type { ScopeAddress } from '../../table/keys.ts';
 import { shellQuote } from '../../text/shell-quote.ts';
 import { isoNow } from '../../time/timestamps.ts';
-import {
-  type HoldCommandPorts,
-  type HoldOrigin,
-  type HoldResult,
-  placeName,
-  useOf,
-  wakeAfterHold,
-} from './hold-command.ts';
+import { type HoldCommandPorts, type HoldOrigin, type HoldResult, placeName, useOf } from './hold-command.ts';
 
 export interface NewHold extends HoldOrigin {
   /** As the user typed it. */
@@ -74,9 +68,7 @@ export async function recordHold(ports: HoldCommandPorts, place: HeldPlace, requ
         refused: [],
         votes: [],
       };
-      await setHold(ports, repository.id, created);
-      const at = { repository: repository.id, plan: plan.name, environment: held };
-      holds.push((await updateHold(ports, at, id, () => undefined)) ?? created);
+      holds.push(await setHold(ports, repository.id, created));
     }
   await wakeAfterHold(ports, repository.id, environments);
   const missingOf = (one: Hold): number =>

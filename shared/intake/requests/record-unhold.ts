@@ -1,3 +1,4 @@
+import { wakeAfterHold } from '../../approvals/gate/wake-held.ts';
 import { type AuthorSearch, distinctLogins, searchAuthors } from '../../approvals/hold-authors.ts';
 import { type HeldPlace, loadVoters, tallyVotes, voteRefusal } from '../../approvals/hold-voters.ts';
 import { LockkeeperError, type Problem } from '../../errors/error.ts';
@@ -10,14 +11,7 @@ import { quotedCause, unholdCommand, votersText } from '../../render/text/hold-c
 import { listHolds, updateHold } from '../../store/holds/holds.ts';
 import { checkSide } from '../../store/sides/environment-side.ts';
 import { isoNow } from '../../time/timestamps.ts';
-import {
-  type CountedHold,
-  type HoldCommandPorts,
-  type HoldResult,
-  placeName,
-  useOf,
-  wakeAfterHold,
-} from './hold-command.ts';
+import { type CountedHold, type HoldCommandPorts, type HoldResult, placeName, useOf } from './hold-command.ts';
 
 export interface Vote {
   readonly person: Person;

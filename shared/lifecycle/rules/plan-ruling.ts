@@ -1,6 +1,8 @@
 /** Rules in a run that only plans. The verdicts inform; the approval check decides. */
 
 import { denialOf } from '../../approvals/apply-ruling.ts';
+import { limitRuling } from '../../approvals/gate/limit-ruling.ts';
+import { whyRulesAreTooNew } from '../../approvals/gate/released-rules.ts';
 import { judgeDocument } from '../../approvals/judge-plan.ts';
 import { groupOf } from '../../engine/redeploy/with-redeploys.ts';
 import type { Problem } from '../../errors/error.ts';
@@ -81,7 +83,9 @@ export async function judgePlanRun(
   const document = buildPlanDocument(run, [], lines, (spec) => groupOf(ports, run, spec));
   const facts = await gatherFacts(ports, run, lines, document, [policy, draft]);
   const isRuled = hasRules(policy, [run.environment, ...(run.settings.protects ?? [])]);
-  const ruling = isRuled ? await judgeDocument(ports, run, policy, document, facts) : undefined;
+  const judged = isRuled ? await judgeDocument(ports, run, policy, document, facts) : undefined;
+  const tooNew = judged?.verdict === 'allow' ? await whyRulesAreTooNew(ports, run, document, facts) : undefined;
+  const ruling = judged && (await limitRuling(ports, run, document, judged, tooNew));
   // The draft keeps the default branch's Conftest settings, whose findings are stored by now.
   const draftRuling = rules && (await judgeDocument(ports, run, draft, document, facts));
   return definedFields({ ruling, draftRuling, problem: denialOf(ruling) });

@@ -16,8 +16,8 @@ export interface GateFindings {
   readonly holds: readonly ShownHold[];
   /** What approvers should know about the commit, one sentence each. */
   readonly cautions: readonly string[];
-  /** One of the cautions rules out a release by `allow` rules. */
-  readonly needsPerson?: true;
+  /** Why no `allow` rule may release this commit, as a phrase without a full stop. */
+  readonly objection?: string;
   /** The authors of each undone change that the plan would write again. */
   readonly undoneAuthors?: readonly (readonly string[])[];
   /** Local runs only: the commit was on its branch, which a local run does not otherwise require. */

@@ -11,8 +11,12 @@ export type Concern =
     }
   | { readonly is: 'never-tip' };
 
-/** Whether only a person may release the commit. A hotfix that skipped no environment is only mentioned. */
-export const needsPerson = (concern: Concern): boolean => concern.is !== 'hotfix' || concern.skipped !== undefined;
+/** Why only a person may release the commit, as a phrase. A hotfix that skipped no environment is only mentioned. */
+export function objectionOf(concern: Concern): string | undefined {
+  if (concern.is === 'failed-check') return `its commit failed a check in ${concern.environment}`;
+  if (concern.is === 'never-tip') return 'its commit is not known to have been the tip';
+  return concern.skipped && `its commit skipped ${concern.skipped}`;
+}
 
 /** Escape the result for display. */
 export function concernText(concern: Concern, commit: string, branch: string): string {

@@ -35,6 +35,20 @@ export function gitCodeHost(
       isRemoved: (query: Pick<TipQuery, 'commit' | 'branch'>) =>
         isRemoved(gitIn(folder, { environment: remoteAccess() }), query),
     }),
+    // A job cannot tell a rebased pull request from commits that were pushed one by one.
+    ...(!isCiJob && {
+      lastChange: async (commit: string, path: string) =>
+        (await git.line(
+          'log',
+          '-1',
+          '--first-parent',
+          '--format=%H',
+          '--end-of-options',
+          commit,
+          '--',
+          `:(top,literal)${path}`,
+        )) || undefined,
+    }),
     isUnpushed: (branch) => isUnpushed(git, branch),
     defaultTip: (repository) => defaultTip(git, repository.defaultBranch),
     comment: async () => undefined,

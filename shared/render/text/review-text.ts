@@ -37,7 +37,7 @@ function holdTexts({ heldBy = [] }: Pick<ReportedApprovalRequest, 'heldBy'>): st
 export function carriedTexts({ status, approvalRequest }: Pick<RunReport, 'status' | 'approvalRequest'>): string[] {
   if (status !== 'awaiting' || !approvalRequest) return [];
   const { difference, notes = [], cautions = [], heldBy, digest } = approvalRequest;
-  const anew = heldBy ? ['No rule and no earlier approval releases this plan. It needs approvals of its own.'] : [];
+  const anew = heldBy ? ['No earlier approval counts while a hold lasts. This plan needs approvals of its own.'] : [];
   const against = [...holdTexts(approvalRequest), ...cautions, ...anew];
   if (!difference) return [...against, ...notes];
   const whole = `Run \`lockkeeper show ${digest.slice(0, 12)}\` to see the whole plan, which your decision covers.`;

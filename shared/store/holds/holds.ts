@@ -66,11 +66,11 @@ function holdOf(item: Item, { plan, environment }: HoldAddress, id: string): Hol
   return { id, plan, environment, scope: mainScope, state: 'active', cause, at, authors: [], refused: [], votes: [] };
 }
 
-/** Does nothing if the hold exists, even if it has been lifted since. */
-export async function setHold(ports: HoldPorts, repository: string, created: Hold): Promise<void> {
-  if (await storeHold(ports, repository, created, absent)) return;
+/** Returns the stored hold. One that exists stays as it is, even if it has been lifted since. */
+export async function setHold(ports: HoldPorts, repository: string, created: Hold): Promise<Hold> {
+  if (await storeHold(ports, repository, created, absent)) return created;
   // The attempt that stored it may have crashed before recording it.
-  await updateHold(ports, { ...created, repository }, created.id, () => undefined);
+  return (await updateHold(ports, { ...created, repository }, created.id, () => undefined)) ?? created;
 }
 
 /**

@@ -16,6 +16,7 @@ steps:
   - minutes: 1
   - command: retry $run
     expect: { status: awaiting }
+  - command: unhold production
   - command: freeze production --until 1d --reason test
   - command: approve $digest
     expect: { writes: 0 }

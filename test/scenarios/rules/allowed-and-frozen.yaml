@@ -24,5 +24,8 @@ steps:
   - main: true
     plan: [{ id: banner, adapter: vercel, op: env, target: production, values: { BANNER: three } }]
     expect: { status: awaiting, writes: 0 }
+  - command: unhold production
+    as: alex
+    expect: { writes: 0 }
   - schedule: 125
     expect: { status: complete, vercel: { BANNER@production: three } }

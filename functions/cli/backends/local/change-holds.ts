@@ -1,6 +1,7 @@
 import type { HoldAnswer } from '../../../../events/hold-command.ts';
+import { isWokenBy } from '../../../../shared/approvals/gate/wake-held.ts';
 import { withOutlook } from '../../../../shared/intake/requests/after-lift.ts';
-import { answerOf, isWokenBy } from '../../../../shared/intake/requests/hold-command.ts';
+import { answerOf } from '../../../../shared/intake/requests/hold-command.ts';
 import { recordHold } from '../../../../shared/intake/requests/record-hold.ts';
 import { recordUnhold } from '../../../../shared/intake/requests/record-unhold.ts';
 import type { Person } from '../../../../shared/model/approval/decision.ts';

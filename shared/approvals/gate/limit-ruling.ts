@@ -1,0 +1,61 @@
+import { findingsOf } from '../../model/approval/gate-findings.ts';
+import { type Hold, isActive } from '../../model/approval/hold.ts';
+import { type PlanDocument, wouldWrite } from '../../model/approval/plan-document.ts';
+import type { Ruling } from '../../model/approval/ruling.ts';
+import { traitsOf } from '../../model/run/purpose-traits.ts';
+import type { Run } from '../../model/run/run.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { bindingHolds, holdsOfRun } from './holds-of-run.ts';
+import { refusing, writtenValues } from './refused-values.ts';
+
+/**
+ * Sends a plan that rules allow to a person, if the gate objects to it.
+ * @param objection what was found against the commit. Holds are read here, because they change while a request waits.
+ */
+export async function limitRuling(
+  ports: Pick<Ports, 'table' | 'codeHost'>,
+  run: Run,
+  document: PlanDocument,
+  ruling: Ruling,
+  objection: string | undefined = findingsOf(run.approval)?.objection,
+): Promise<Ruling> {
+  if (ruling.verdict !== 'allow' || !wouldWrite(document)) return ruling;
+  // mutation-point: rules.after-rejection
+  const why = (await whyHeld(ports, run, document)) ?? objection;
+  if (why === undefined) return ruling;
+  const review = {
+    line: '',
+    verdict: 'review',
+    rules: [],
+    reason: `no rule can allow this one, because ${why}`,
+  } as const;
+  return { ...ruling, verdict: 'review', effects: [review, ...ruling.effects], allowedBy: [] };
+}
+
+async function whyHeld(
+  ports: Pick<Ports, 'table' | 'codeHost'>,
+  run: Run,
+  document: PlanDocument,
+): Promise<string | undefined> {
+  if (run.approval.afterRejection) return 'an earlier plan was rejected';
+  const holds = await holdsOfRun(ports.table, run);
+  const held = bindingHolds(run, holds).find(isActive);
+  if (held) return `${held.environment} is held`;
+  if (await isOfRejectedPullRequest(ports, run, holds)) return 'its pull request was rejected';
+  // mutation-point: gate.refused-values
+  const isRefused = refusing(holds, writtenValues(document.lines)).length > 0;
+  return isRefused ? 'it repeats a change that was rejected or undone' : undefined;
+}
+
+/** A merge preview is judged before it has looked up its pull request. */
+async function isOfRejectedPullRequest(
+  { codeHost }: Pick<Ports, 'codeHost'>,
+  run: Run,
+  holds: readonly Hold[],
+): Promise<boolean> {
+  const rejected = holds.flatMap(({ state, cause }) =>
+    state === 'dormant' && cause.is === 'pull-request' ? cause.pullRequest : [],
+  );
+  if (rejected.length === 0 || !traitsOf(run).isUnmerged) return false;
+  return (await codeHost.pullRequestsAt(run.repository, run.commit)).some(({ number }) => rejected.includes(number));
+}

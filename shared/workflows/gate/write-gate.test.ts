@@ -1,0 +1,340 @@
+import { describe, expect, test } from 'vitest';
+import { wake, writeDecision } from '../../../test/support/harness/approvals.ts';
+import { commitOf, maintainer, planOf, repository } from '../../../test/support/harness/harness.ts';
+import {
+  type Chain,
+  chainPolicy,
+  commitToChain,
+  createChain,
+  decide,
+  linesOf,
+  smoke,
+} from '../../../test/support/harness/promotion.ts';
+import { hotfixEligibility } from '../../approvals/find-hotfix.ts';
+import { startHotfixRun } from '../../lifecycle/control/hotfix-run.ts';
+import type { Person } from '../../model/approval/decision.ts';
+import type { Hold } from '../../model/approval/hold.ts';
+import type { Run } from '../../model/run/run.ts';
+import { policyFrom } from '../../policy/read.ts';
+import { readHolds, setHold, updateHold } from '../../store/holds/holds.ts';
+import { undoRun } from '../../store/runs/undo.ts';
+import { isoNow } from '../../time/timestamps.ts';
+
+// biome-ignore lint/suspicious/noThenProperty: the policy file's key
+const allow = { rules: [{ name: 'updates', match: { line: 'production', action: 'update' }, then: 'allow' }] };
+const direct = (production: object = allow): object => ({ environments: { production } });
+const value = (text: string): object[] => linesOf(text, ['production']);
+const robin: Person = { ...maintainer, name: 'robin' };
+
+const addressOf = (environment: string) => ({ repository: repository.id, plan: 'main', environment });
+const holdsOf = ({ harness }: Chain, environment = 'production') =>
+  readHolds(harness.memory.table, addressOf(environment));
+const statesOf = async (chain: Chain) => (await holdsOf(chain)).map(({ cause, state }) => `${cause.is} ${state}`);
+const requestOf = async (chain: Chain) => (await chain.harness.report((chain.awaiting() as Run).id)).approvalRequest;
+
+/** Production alone, with the value `one`. */
+async function released(policy = direct()): Promise<Chain> {
+  const chain = createChain(policy);
+  chain.harness.code.people.set('robin', 'maintain');
+  await chain.merge('one', value('one'));
+  await decide(chain);
+  return chain;
+}
+
+/** An update that the rule would allow is rejected, because it came with a new line. */
+async function rejected(): Promise<Chain> {
+  const chain = await released();
+  await chain.merge('bad', [...value('bad'), { id: 'extra', things: { extra: '1' } }]);
+  await decide(chain, 'reject');
+  return chain;
+}
+
+async function holdByHand({ harness }: Chain, environment = 'production'): Promise<void> {
+  const cause = { is: 'person', by: robin, reason: 'Wait for the audit' } as const;
+  const hold: Hold = {
+    id: 'by-hand',
+    plan: 'main',
+    environment,
+    scope: 'main',
+    state: 'active',
+    cause,
+    at: isoNow(harness.clock),
+    authors: [],
+    refused: [],
+    votes: [],
+  };
+  await setHold(harness.world(), repository.id, hold);
+}
+
+async function approveAs(chain: Chain, person: Person): Promise<void> {
+  const run = chain.awaiting() as Run;
+  await writeDecision(chain.harness, run, 'approve', person);
+  await wake(chain.harness, run);
+  await chain.settle();
+}
+
+describe('a rejection', () => {
+  test('holds later commits, whole or in part, until a release is approved anew [SEC-600]', async () => {
+    const chain = await rejected();
+    await chain.merge('next', value('next'));
+    expect((await requestOf(chain))?.heldBy).toMatchObject([
+      { cause: 'rejection', text: expect.stringContaining('kim rejected commit') },
+    ]);
+    const partial = await chain.apply('production', 'next', { selection: { only: ['production'] } });
+    expect([partial.phase, chain.commitIn('production')]).toEqual(['awaiting', 'one']);
+    await decide(chain, 'approve', partial);
+    expect(await statesOf(chain)).toEqual(['rejection active']);
+
+    await chain.merge('whole', value('whole'));
+    await decide(chain);
+    await chain.merge('routine', value('routine'));
+    expect([chain.commitIn('production'), await statesOf(chain)]).toEqual(['routine', ['rejection ended']]);
+  });
+
+  test('outlasts the empty release of its revert [SEC-601]', async () => {
+    const chain = await rejected();
+    const [{ refused = [] } = {}] = await holdsOf(chain);
+    await chain.merge('revert', value('one'));
+    expect(chain.runs('production').at(-1)?.outcome).toBe('complete');
+    expect(await holdsOf(chain)).toMatchObject([{ state: 'active', refused }]);
+    await chain.merge('next', value('next'));
+    expect(chain.commitIn('production')).toBe('one');
+  });
+
+  test('keeps its value from rules after the hold, until a person approves that value [SEC-602]', async () => {
+    const chain = await rejected();
+    await chain.merge('next', value('next'));
+    await decide(chain);
+    await chain.merge('again', value('bad'));
+    expect([chain.commitIn('production'), (await requestOf(chain))?.cautions]).toEqual([
+      'next',
+      [expect.stringContaining('repeats a change that was rejected')],
+    ]);
+    await decide(chain);
+    await chain.merge('away', value('away'));
+    await chain.merge('back', value('bad'));
+    expect(chain.commitIn('production')).toBe('bad');
+  });
+
+  test('is not lifted by its author’s approval of somebody else’s change [SEC-603]', async () => {
+    const chain = await released();
+    chain.harness.code.authors.set(commitOf('bad'), ['robin']);
+    await chain.merge('bad', [...value('bad'), { id: 'extra', things: { extra: '1' } }]);
+    await decide(chain, 'reject');
+    await chain.merge('next', value('next'));
+    await approveAs(chain, robin);
+    expect([chain.commitIn('production'), await statesOf(chain)]).toEqual(['next', ['rejection active']]);
+  });
+
+  test('counts even if a newer commit replaces its request first', async () => {
+    const chain = await released();
+    await chain.merge('bad', [...value('bad'), { id: 'extra', things: { extra: '1' } }]);
+    await writeDecision(chain.harness, chain.awaiting() as Run, 'reject');
+    await chain.merge('smaller', value('bad'));
+    expect([chain.commitIn('production'), await statesOf(chain)]).toEqual(['one', ['rejection active']]);
+  });
+
+  test.each(['crash', 'done', 'never'] as const)('sets one hold after a crash or a lost response: %s', async (kind) => {
+    const chain = await released();
+    await chain.merge('bad', [...value('bad'), { id: 'extra', things: { extra: '1' } }]);
+    const run = chain.awaiting() as Run;
+    await writeDecision(chain.harness, run, 'reject');
+    const { faults } = chain.harness.memory;
+    const isHold = (call: object) => /"write".*"HOLD#/.test(JSON.stringify(call));
+    if (kind === 'crash') faults.fail(isHold, new Error('died'));
+    else faults.loseResponse(isHold, kind);
+    await wake(chain.harness, run);
+    await wake(chain.harness, run);
+    await chain.pass(31);
+    expect([(await chain.harness.run(run.id)).outcome, await statesOf(chain)]).toEqual([
+      'rejected',
+      ['rejection active'],
+    ]);
+  });
+});
+
+test('an undo holds its value, and its author cannot approve it again alone [SEC-604]', async () => {
+  const chain = await released();
+  const { harness } = chain;
+  harness.code.authors.set(commitOf('bad'), ['robin']);
+  await chain.merge('bad', value('bad'));
+  await undoRun(harness.world(), chain.runs('production').at(-1) as Run, { restore: true });
+  await chain.settle();
+  if (chain.awaiting()) await decide(chain);
+  await chain.merge('readme', value('bad'));
+  await approveAs(chain, robin);
+  expect([chain.commitIn('production'), await statesOf(chain)]).toEqual(['one', ['undo active']]);
+  await decide(chain);
+  expect([chain.commitIn('production'), await statesOf(chain)]).toEqual(['bad', ['undo ended']]);
+});
+
+describe('a hold that is set later', () => {
+  test('voids an approval, and the next request shows it [SEC-605]', async () => {
+    const chain = await released(direct({}));
+    await chain.merge('two', value('two'));
+    await holdByHand(chain);
+    await decide(chain);
+    expect([chain.commitIn('production'), await requestOf(chain)]).toMatchObject([
+      'one',
+      { q: 2, heldBy: [{ text: expect.stringContaining('Wait for the audit') }] },
+    ]);
+    await decide(chain);
+    expect([chain.commitIn('production'), await statesOf(chain)]).toEqual(['two', ['person ended']]);
+  });
+
+  test('stops an unprotected apply that waits for the lease, until it is lifted [SEC-606]', async () => {
+    const chain = createChain({ events: { push: ['staging'] }, environments: { staging: {} } });
+    const { harness } = chain;
+    await chain.merge('one', linesOf('one', ['staging']));
+    commitToChain(harness, 'two', chain.policy, planOf(linesOf('two', ['staging'])));
+    await harness.push('two');
+    const { query } = harness.memory.table;
+    // The hold arrives just after the run has first looked for one.
+    let isSet = false;
+    harness.memory.table.query = async (pk, prefix, ...rest) => {
+      const found = await query(pk, prefix, ...rest);
+      if (!isSet && prefix?.startsWith('HOLD#')) {
+        isSet = true;
+        await holdByHand(chain, 'staging');
+      }
+      return found;
+    };
+    await chain.settle();
+    const run = chain.awaiting('staging') as Run;
+    expect([chain.commitIn('staging'), run.phase]).toEqual(['one', 'awaiting']);
+    await updateHold(harness.world(), addressOf('staging'), 'by-hand', () => ({ state: 'ended' }));
+    await wake(harness, run);
+    await chain.settle();
+    expect(chain.commitIn('staging')).toBe('two');
+  });
+
+  test('voids the approvals that an unrelated merge would carry over [SEC-614]', async () => {
+    const chain = await released(direct({ approve_on_pull_request: true, plan_on_pull_request: true }));
+    chain.policy = direct({ approve_on_pull_request: true, plan_on_pull_request: true, required: 2 });
+    await holdByHand(chain);
+    await chain.merge('two', value('two'));
+    await decide(chain);
+    await chain.merge('readme', value('two'));
+    await approveAs(chain, robin);
+    expect([chain.commitIn('production'), chain.awaiting()?.approval.partial?.by]).toEqual(['one', ['robin']]);
+  });
+
+  test('does not keep a removal from its approval', async () => {
+    const chain = await released(direct({}));
+    await chain.harness.command({
+      intent: 'destroy',
+      commit: 'one',
+      environment: 'production',
+      scope: 'main',
+      branch: 'main',
+    });
+    await chain.settle();
+    await holdByHand(chain);
+    await decide(chain);
+    expect(chain.commitIn('production')).toBeUndefined();
+  });
+});
+
+describe('in a chain', () => {
+  const three = {
+    environments: {
+      staging: { commands: {} },
+      canary: { after: { environment: 'staging', soak: '30m', verify: ['smoke'] } },
+      eu: { after: { environment: 'canary' } },
+      production: { after: { environment: 'eu', soak: '10m' }, ...allow },
+    },
+  };
+  const everywhere = (commit: string) => [smoke, ...linesOf(commit, Object.keys(three.environments))];
+
+  test('a failed check holds production for the fix too, and an older release does not lift that [SEC-607]', async () => {
+    const chain = createChain(chainPolicy(allow));
+    await chain.merge('one');
+    await chain.pass(31);
+    chain.commands.next = ['apply-failed'];
+    await chain.merge('bad');
+    await chain.pass(16);
+    await decide(chain);
+    expect([chain.commitIn('production'), await statesOf(chain)]).toEqual(['one', ['failed-check active']]);
+    await chain.merge('fix');
+    await chain.pass(31);
+    expect([chain.commitIn('production'), (await requestOf(chain))?.heldBy?.[0]?.text]).toEqual([
+      'one',
+      expect.stringContaining('failed the check smoke in staging'),
+    ]);
+  });
+
+  test('a hotfix that skipped an environment needs a person further down, who is told [SEC-608]', async () => {
+    const chain = createChain(three);
+    await chain.merge('one', everywhere('one'));
+    await chain.pass(45);
+    await decide(chain);
+    await chain.merge('rushed', everywhere('rushed'));
+    const hotfix = { person: robin, reason: 'To debug it', skips: ['order'], at: '', start: 'fix' } as const;
+    chain.harness.code.people.set('robin', 'maintain');
+    await startHotfixRun(chain.harness.world(), chain.runs('canary').at(-1) as Run, hotfix);
+    await chain.pass(16);
+    expect([chain.commitIn('eu'), chain.commitIn('production')]).toEqual(['rushed', 'one']);
+    expect((await requestOf(chain))?.cautions).toEqual([
+      expect.stringContaining('reached canary as a hotfix by robin, without passing staging (To debug it)'),
+    ]);
+  });
+});
+
+describe('a rule', () => {
+  test('does not allow a commit that was never the tip, but one that was [SEC-609]', async () => {
+    const chain = await released();
+    const { harness } = chain;
+    await holdByHand(chain);
+    await chain.merge('was-tip', value('was-tip'));
+    commitToChain(harness, 'inner', chain.policy, planOf(value('inner')));
+    commitToChain(harness, 'tip', chain.policy, planOf(value('tip')));
+    await updateHold(harness.world(), addressOf('production'), 'by-hand', () => ({ state: 'ended' }));
+    expect((await chain.apply('production', 'was-tip')).outcome).toBe('complete');
+    expect((await chain.apply('production', 'inner')).phase).toBe('awaiting');
+    expect((await requestOf(chain))?.cautions).toEqual([expect.stringContaining('not known to have been the tip')]);
+  });
+
+  test('does not allow the release that adds it, even after a later merge [SEC-610]', async () => {
+    const chain = await released(direct({}));
+    chain.policy = direct();
+    await chain.merge('own', value('own'));
+    await chain.merge('readme', value('own'));
+    expect(chain.commitIn('production')).toBe('one');
+    await decide(chain);
+    await chain.merge('later', value('later'));
+    expect(chain.commitIn('production')).toBe('later');
+  });
+
+  test('does not come into force by an empty apply of an inner commit [SEC-611]', async () => {
+    const chain = await released(direct({}));
+    chain.policy = direct();
+    commitToChain(chain.harness, 'rule', chain.policy, planOf(value('one')));
+    await chain.merge('own', value('own'));
+    expect((await chain.apply('production', 'rule')).outcome).toBe('complete');
+    await chain.apply('production', 'own');
+    expect(chain.commitIn('production')).toBe('one');
+  });
+});
+
+test('a force push withdraws an approved commit that a user chose [SEC-612]', async () => {
+  const chain = await released(direct({}));
+  const { harness } = chain;
+  commitToChain(harness, 'removed', chain.policy, planOf(value('removed')));
+  const run = await chain.apply('production', 'removed', { wasOnBranch: true });
+  harness.code.tips.set('main', commitOf('one'));
+  expect([(await decide(chain, 'approve', run)).outcome, chain.commitIn('production')]).toEqual(['superseded', 'one']);
+});
+
+test('the author of an earlier unreleased change cannot hotfix a colleague’s commit [SEC-613]', async () => {
+  const chain = await released(direct({}));
+  await chain.merge('readme', value('two'));
+  const eligibility = (person: Person) =>
+    hotfixEligibility(chain.harness.world(), chain.awaiting() as Run, policyFrom('version: 1'), {
+      person,
+      earlierAuthors: [['Robin']],
+    });
+  expect([await eligibility(robin), await eligibility(maintainer)]).toMatchObject([
+    { code: 'NOT_AN_APPROVER' },
+    { allowed: true },
+  ]);
+});
