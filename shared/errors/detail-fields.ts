@@ -53,6 +53,8 @@ export const requestFields = {
 export const fieldsByCode = {
   /** With `on_failure: continue`: the line whose failure is the cause. `line` is the direct dependency. */
   DEPENDENCY_BLOCKED: { failed: text },
+  /** `upstream`: the environment that the commit has not passed. `stopped`: it failed there, or its soak is void. */
+  PROMOTION_PENDING: { upstream: text, stopped: flag },
   /** `by`: the id of the newer run. */
   SUPERSEDED: { by: text },
   /** `missing`: the parameter is `keep`, and this clause says which resource is not there to keep. */

@@ -1,9 +1,11 @@
 import type { Problem } from '../errors/error.ts';
 import type { Policy } from '../model/config/policy.ts';
+import { covers } from '../model/promotion/promotion.ts';
 import { didYouMean } from '../text/nearest.ts';
-import { quoted } from '../text/quoted.ts';
+import { listed, quoted } from '../text/quoted.ts';
 import type { PositionOf } from '../yaml/path.ts';
 import { environmentPolicy, environmentsIn } from './policy.ts';
+import { downstreamOf, isPushed } from './promotion.ts';
 
 /** Rejects an `after` that no commit could ever pass. Needs the defaults, so it checks an otherwise valid policy. */
 export function promotionProblems(policy: Policy, positionOf: PositionOf): Problem[] {
@@ -12,6 +14,30 @@ export function promotionProblems(policy: Policy, positionOf: PositionOf): Probl
     if (mistake === undefined) return [];
     const path = ['environments', name, 'after', 'environment'];
     return [{ code: 'POLICY_INVALID', message: `${quoted(path.join('.'))}: ${mistake}`, at: positionOf(path) }];
+  });
+}
+
+/** Warns of an environment with `after` that no push releases, and of what it costs the others. */
+export function promotionWarnings(policy: Policy, positionOf: PositionOf): Problem[] {
+  const isReleased = (environment: string): boolean =>
+    policy.plans.some((plan) => isPushed(policy, plan.name, environment));
+  return Object.entries(policy.environments).flatMap(([name, { after }]): Problem[] => {
+    if (!after || isReleased(name)) return [];
+    const delayed = downstreamOf(policy, after.environment).filter((other) => {
+      const asked = environmentPolicy(policy, other).after;
+      return isReleased(other) && asked !== undefined && !covers(asked, after);
+    });
+    const cost =
+      delayed.length === 0 ? '' : `, but ${listed(delayed, 'and')} must still wait for its \`soak\` and \`verify\``;
+    const path = ['environments', name, 'after'];
+    return [
+      {
+        code: 'POLICY_DOUBTFUL',
+        message: `${quoted(path.join('.'))}: no push releases ${quoted(name)}, so a commit gets there only if somebody applies it${cost}`,
+        hint: `To release it after ${after.environment}, list both under \`events.push\`.`,
+        at: positionOf(path),
+      },
+    ];
   });
 }
 

@@ -18,7 +18,7 @@ import { policyOf } from './policy.ts';
 import { policyFile, policyPath } from './policy-file.ts';
 import { validatePreviewRules } from './preview-rules.ts';
 import { validatePrincipals, validateSlackMembers } from './principal-rules.ts';
-import { promotionProblems } from './promotion-rules.ts';
+import { promotionProblems, promotionWarnings } from './promotion-rules.ts';
 import { policySchema } from './schema/file.ts';
 import { unknownSchemeProblems } from './scheme-rules.ts';
 import { sessionNameWarnings } from './session-names.ts';
@@ -102,7 +102,11 @@ export function readPolicy(
   const ofOrder = promotionProblems(policy, positionOf);
   if (ofOrder.length > 0) return { problems: ofOrder, warnings: allWarnings };
   const ofSessions = sessionNameWarnings(policy, value, positionOf);
-  return { policy, problems: [], warnings: [...allWarnings, ...ofSessions].toSorted(byPosition) };
+  return {
+    policy,
+    problems: [],
+    warnings: [...allWarnings, ...ofSessions, ...promotionWarnings(policy, positionOf)].toSorted(byPosition),
+  };
 }
 
 /**

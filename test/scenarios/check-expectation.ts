@@ -21,6 +21,7 @@ export function checkExpectation(fixture: ScenarioFixture, expected: Expectation
     ...checkScans(fixture, expected, actual),
     ...checkGitHub(fixture, expected, actual),
     ...checkCheckRuns(fixture, expected),
+    ...checkEarlierMessages(fixture, expected),
     ...checkSlack(fixture, expected),
     ...checkDashboard(fixture, expected),
     ...partDifferences(expected.log, actual.log, 'log'),
@@ -226,6 +227,28 @@ function checkCheckRuns({ house }: ScenarioFixture, { checks = {} }: Expectation
       `checks.${name}`,
     );
   });
+}
+
+function checkEarlierMessages(
+  { house, pulls }: ScenarioFixture,
+  { summaries = {}, comments = {} }: Expectation,
+): string[] {
+  const [repository] = house.sim.stateOf('github').repositories;
+  const ofChecks = Object.entries(summaries).flatMap(([name, wanted]) => {
+    const named = repository?.checks.filter((check) => check.name === name) ?? [];
+    const found = [...new Map(named.map(({ sha, title, summary }) => [sha, `${title}\n${summary}`])).values()];
+    return [
+      ...differences(wanted.length, found.length, `summaries.${name}.length`),
+      ...wanted.flatMap((parts, at) => partDifferences(parts, found[at] ?? '', `summaries.${name}[${at}]`)),
+    ];
+  });
+  const ofComments = Object.entries(comments).flatMap(([branch, wanted]) => {
+    const own = repository?.comments.filter(
+      ({ issue, author }) => issue === pulls.get(branch)?.number && author.endsWith('[bot]'),
+    );
+    return partDifferences(wanted, own?.map(({ body }) => body).join('\n') ?? '', `comments.${branch}`);
+  });
+  return [...ofChecks, ...ofComments];
 }
 
 function checkGitHub(fixture: ScenarioFixture, { comment, check }: Expectation, { run }: Observed): string[] {

@@ -125,6 +125,10 @@ export const expectation = z.strictObject({
     .optional(),
   /** By name: the conclusion or status of every check run in the repository, oldest first. */
   checks: z.record(z.string(), z.array(z.string())).optional(),
+  /** By name: substrings of the title and summary of each commit's newest check run, oldest commit first. */
+  summaries: z.record(z.string(), z.array(parts)).optional(),
+  /** By branch: substrings of all of Lockkeeper's comments on that pull request. */
+  comments: z.record(z.string(), parts).optional(),
   /** Codes that appear anywhere in the command result, run, report or logs. */
   codes: z.array(z.string()).optional(),
   /** Substrings of the run log, as JSON. */

@@ -39,8 +39,9 @@ export function decisionCommands(digest: string, given: HintFlags): DecisionComm
 }
 
 /** An installation resumes runs by itself. Local runs advance only while a command is running. */
-export function afterFreezeText({ installation }: HintFlags, freeze: Freeze | undefined): string {
+export function afterFreezeText({ installation, inJob }: HintFlags, freeze: Freeze | undefined): string {
   const when = freeze?.window ? 'once the window is open' : 'after the freeze';
+  if (inJob) return `Nothing resumes the run by itself. ${capitalize(when)}, run this job again.`;
   return installation === undefined
     ? `${capitalize(when)}, the next apply in this folder resumes the run.`
     : `The run resumes automatically ${when}.`;
@@ -89,6 +90,9 @@ export const reportWithFlags = (report: RunReport, given: HintFlags): RunReport 
 const suggestionFields =
   'error problems receipt lines problem manual drift warnings kept notUndone message hint confirm'.split(' ');
 
+/** A receipt is a record. `lockkeeper status` has the JSON of where its commit is now. */
+const withoutOutlook = ({ outlook: _outlook, ...receipt }: Readonly<Record<string, unknown>>) => receipt;
+
 /** Applies `withFlags` to JSON output. Without `--sim` or `--stack`, a suggested command would act on other state. */
 export function envelopeWithFlags(envelope: Envelope, given: HintFlags): Envelope {
   function visit(value: unknown, field?: string): unknown {
@@ -99,7 +103,7 @@ export function envelopeWithFlags(envelope: Envelope, given: HintFlags): Envelop
     // `receipt` and `show` print the report of any run.
     const fields =
       field === 'receipt' && Array.isArray(value['warnings'])
-        ? reportCodec.encode(reportWithFlags(reportCodec.decode(value), given))
+        ? reportCodec.encode(reportWithFlags(reportCodec.decode(withoutOutlook(value)), given))
         : value;
     const found = Object.entries(fields).filter(([name]) => suggestionFields.includes(name));
     return { ...fields, ...Object.fromEntries(found.map(([name, inner]) => [name, visit(inner, name)])) };

@@ -5,15 +5,21 @@ import { reportOfJson } from '../../../shared/model/run/report-codec.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
 import { withPreviews } from '../../../shared/plan/preview-address.ts';
 import { validateStoredReport } from '../../../shared/render/text/validate-report.ts';
+import { withOutlook } from '../../../shared/reporting/status/outlook.ts';
 import { findActiveFreeze } from '../../../shared/store/freezes/active-freeze.ts';
 import { withApprovalProgress } from '../../../shared/store/runs/reports.ts';
 import type { Store } from '../model/session.ts';
 
-/** Loads the report of a run's latest round, with its current approvals. @throws LockkeeperError NOT_FOUND, RECEIPT_CORRUPT, RECEIPT_VERSION */
-export async function loadRunReport(
-  store: Pick<Store, 'objects' | 'table' | 'clock'>,
-  run: Pick<Run, 'id' | 'phase' | 'progress' | 'approval' | 'repository' | 'environment' | 'settings'>,
-): Promise<RunReport> {
+type ReportStore = Pick<Store, 'objects' | 'table' | 'clock'>;
+
+/**
+ * Loads the report of a run's latest round, with its current approvals and its commit's place in the chain.
+ * @throws LockkeeperError NOT_FOUND, RECEIPT_CORRUPT, RECEIPT_VERSION
+ */
+export const loadRunReport = async (store: ReportStore, run: Run): Promise<RunReport> =>
+  withOutlook(store, run, await loadStoredReport(store, run));
+
+async function loadStoredReport(store: ReportStore, run: Run): Promise<RunReport> {
   const { objects } = store;
   const stored = run.progress.report === undefined ? undefined : await objects.get(run.progress.report);
   // A run that could not be finalized has only its reason.

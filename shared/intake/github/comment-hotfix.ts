@@ -1,6 +1,9 @@
 import type { CommentCommand } from '../../../events/comment-commands.ts';
 import { usageError } from '../../errors/error.ts';
 import type { Policy } from '../../model/config/policy.ts';
+import { isAwaitingApproval } from '../../model/phase/phase.ts';
+import { isHeldBack } from '../../model/promotion/promotion.ts';
+import { traitsOf } from '../../model/run/purpose-traits.ts';
 import type { Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { mainScope } from '../../plan/scope.ts';
@@ -40,11 +43,42 @@ async function waitingRuns(ports: Ports, policy: Policy, request: CommentRequest
   const environments = [...new Set(runs.map(({ environment }) => environment))].sort();
   if (environments.length === 1) return runs;
   throw environments.length === 0
-    ? usageError(
-        'No run of this pull request’s commit waits for promotion or for a release window.',
-        'Post the comment again after the merge, or name a run that waits before the reason.',
-      )
+    ? await nothingWaits(ports, policy, request)
     : usageError(`The commit waits in ${listed(environments)}.`, 'Post the comment again with --env and one of them.');
+}
+
+const maxNamedRuns = 3;
+
+/** Names what does wait, such as an undo or the release of a later commit. Covering it unasked could release what the approver has not seen. */
+async function nothingWaits(ports: Ports, policy: Policy, { event, repository }: CommentRequest): Promise<Error> {
+  const { pullRequest, only: { env } = {} } = event.comment;
+  const isMerged = (await ports.codeHost.pullRequest(repository, pullRequest))?.merged;
+  const recent = (await recentRuns(ports.table, repository.id)).filter(
+    (run) =>
+      (isMerged ? run.scope === mainScope : run.pullRequest === pullRequest) &&
+      (env ?? run.environment) === run.environment &&
+      !traitsOf(run).onlyReads,
+  );
+  const waiting = [...Map.groupBy(recent, runScope).values()]
+    .flatMap((runs) => runs.filter((run, at) => isAwaitingApproval(run) || (at === 0 && isHeldBack(run))))
+    .filter((run) => gatesAhead(policy, run).length > 0)
+    .slice(0, maxNamedRuns);
+  const [first] = waiting;
+  if (!first)
+    return usageError(
+      'No run of this pull request’s commit waits for promotion or for a release window.',
+      isMerged
+        ? 'Run `lockkeeper status` to see what waits.'
+        : 'Post the comment again after the merge, or name a run that waits before the reason.',
+    );
+  const names = waiting.map(
+    (run) =>
+      `run ${run.id.slice(0, 12)} (${traitsOf(run).word} in ${run.environment}, commit ${run.commit.slice(0, 7)})`,
+  );
+  return usageError(
+    `No release of this pull request’s commit is waiting. A hotfix can cover ${names.join(' or ')}.`,
+    `Name the run before the reason, as in \`/lockkeeper hotfix ${first.id.slice(0, 12)} why\`.`,
+  );
 }
 
 /** Each scope's newest run of the merge commit, or of the head while the pull request is open. */

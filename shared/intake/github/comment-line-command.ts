@@ -6,7 +6,7 @@ import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { createRun, type NewRun } from '../../store/runs/create-run.ts';
 import { confirmLine, findStep } from '../requests/confirm-line.ts';
 import { optionsForLineCommand, recordLineCommand } from '../requests/record-line-command.ts';
-import { atAdmittedCommit } from './comment-promotion.ts';
+import { atCurrentCommit } from './comment-promotion.ts';
 import { attempt, type CommentRequest, refusal } from './comment-request.ts';
 import {
   closedError,
@@ -35,7 +35,7 @@ export async function handleLineComment(
   const all = [
     ...(tip === undefined
       ? []
-      : await defaultBranchScopes(ports, request, tip, (...of) => atAdmittedCommit(ports, ...of))),
+      : await defaultBranchScopes(ports, request, tip, (...of) => atCurrentCommit(ports, ...of))),
     ...(hasOwn ? await ownScopes(ports, request, pull) : []),
   ];
   await refuseNamesInText(ports, request, all, command.line);

@@ -26,6 +26,8 @@ import { readIntactRun, readRun } from '../../store/runs/run-store.ts';
 import { runKey } from '../../table/keys.ts';
 import { isoNow, secondsUntil } from '../../time/timestamps.ts';
 import { completeSoak, ledgerDigest, stopCandidate } from './candidate.ts';
+import { publishNews } from './publish-again.ts';
+import { settleCommits } from './settle-commits.ts';
 import { hasTurn } from './turn.ts';
 
 /** A local command may exit before another message is handled, so it takes the step at once. */
@@ -56,6 +58,7 @@ async function advance(ports: Ports, at: StageTarget, policy: Policy): Promise<v
   );
   const { candidate, news = [], deferred } = stage;
   if (candidate?.state === 'verifying') await startVerification(ports, at, candidate);
+  await settleCommits(ports, at, policy, stage);
   for (const one of news) await announceCandidate(ports, at, policy, one);
   const waiters = candidate?.state === 'verifying' ? [] : (stage.waiters ?? []);
   for (const id of waiters) await queueStep(ports, { id, repository: at.repository });
@@ -115,6 +118,7 @@ async function startVerification(ports: Ports, at: StageTarget, candidate: Candi
 async function announceCandidate(ports: Ports, at: StageTarget, policy: Policy, candidate: Candidate): Promise<void> {
   await markDirtyIfExists(ports, at.repository.id);
   await announceSoak(ports, candidate, downstreamOf(policy, at.environment));
+  await publishNews(ports, at, candidate, downstreamOf(policy, at.environment));
   if (isHeld(candidate) || ports.mode === 'local') return;
   for (const environment of downstreamOf(policy, at.environment)) {
     const next = { ...at, environment };

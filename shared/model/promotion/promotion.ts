@@ -78,6 +78,12 @@ export interface RunPromotion {
 export interface PlannedSoak extends Soak {
   /** The environments that wait for it. */
   readonly for: readonly string[];
+  /** Those that come after them. */
+  readonly beyond?: readonly string[];
+  /** Those of `for` to which no push releases the plan. */
+  readonly unpushed?: readonly string[];
+  /** The environment that asks for this soak time, if another that waits for it asks for less. */
+  readonly longestFor?: string;
   /** Those of the `verify` lines that this plan has. */
   readonly lines: readonly string[];
   /** The commit is the candidate already, so the apply does not repeat those lines. */
@@ -92,8 +98,7 @@ export const soakEnd = ({ since, soakMs }: Pick<AppliedCommit, 'since' | 'soakMs
   Date.parse(since) + soakMs;
 
 /** Rounded up to the minute, so that the soak is over at the time that a message names. */
-export const shownSoakEnd = (soak: Pick<AppliedCommit, 'since' | 'soakMs'>): string =>
-  formatUtc(Math.ceil(soakEnd(soak) / 60_000) * 60_000);
+export const shownTime = (end: number): string => formatUtc(Math.ceil(end / 60_000) * 60_000);
 
 /** When a held candidate needs its next step. A restarted soak begins with a check. */
 export const nextStepAt = (candidate: Candidate): number =>

@@ -44,6 +44,8 @@ export interface NextRun {
   readonly digest?: string;
   /** At least one. */
   readonly waits: readonly Wait[];
+  /** The newest commit that follows this one in the environment before, while this one awaits approval or a window. */
+  readonly newer?: { readonly commit: string; readonly reverts: boolean; readonly text: string };
 }
 
 export interface Wait {
@@ -61,6 +63,8 @@ export const waitKinds = {
   soak: 'waiting',
   verify: 'waiting',
   ready: 'waiting',
+  manual: 'waiting',
+  hold: 'waiting',
   window: 'waiting',
   freeze: 'waiting',
   approval: 'waiting',

@@ -45,7 +45,7 @@ export function approvalSection(report: ShownReport, on: GitHubChannel): Block {
         ...(unreleased?.rejections ?? []).map((text) => `- ⛔ **Rejected before:** ${prose(text)}`),
         ...(report.frozen
           ? [
-              `- 🧊 ${message(qualifyCommands(`${freezeText(report.frozen)} ${freezeConsequenceText(report)}`, placeOf(report)))}`,
+              `- 🧊 ${message(qualifyCommands(`${freezeText(report.frozen)} ${freezeConsequenceText(report)}${report.state ? resumedByHand : ''}`, placeOf(report)))}`,
             ]
           : []),
         ...alreadyApplied(report),
@@ -71,6 +71,9 @@ export function approvalSection(report: ShownReport, on: GitHubChannel): Block {
     rank: 0,
   };
 }
+
+/** Without an installation, no timer wakes the run. */
+const resumedByHand = ' Nothing resumes the run by itself: when the wait is over, run `lockkeeper retry <run>`.';
 
 /** How to decide, until when, and who may. */
 function decisionNotes(report: ShownReport, request: ReportedApprovalRequest, on: GitHubChannel): string[] {

@@ -42,8 +42,9 @@ export function listBlock(items: readonly string[], noun: string, rank = 0, head
 }
 
 /** Comes first, so that nobody takes a partial release for a whole one. */
-export function selectionSection(report: RunReport): Block {
-  const items = releaseTexts(report, code).map((text) => `- ${text}`);
+export function selectionSection(report: ShownReport): Block {
+  const say = (text: string): string => message(qualifyCommands(text, placeOf(report)));
+  const items = releaseTexts(report, code, say).map((text) => `- ${text}`);
   return { ...listBlock(items, 'selection note'), share: 1 / 4 };
 }
 

@@ -63,7 +63,7 @@ export function renderTerminal(
       '  ',
       columns,
     ),
-    ...releaseTexts(report).flatMap((text) => wrap(text, '  ', columns)),
+    ...releaseTexts(report, plain, (text) => plain(asTyped(text))).flatMap((text) => wrap(text, '  ', columns)),
     ...verdictTexts(report, paint, columns),
     ...carriedTexts(report).flatMap((text) => wrap(plain(asTyped(text)), '  ', width)),
     ...previewRows(report),

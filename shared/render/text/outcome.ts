@@ -1,3 +1,4 @@
+import { detailsOf } from '../../errors/details.ts';
 import type { Problem } from '../../errors/error.ts';
 import { isWithheld } from '../../model/run/preview-state.ts';
 import type { LineReport, RunReport } from '../../model/run/report.ts';
@@ -9,6 +10,7 @@ import { leftOutCounts } from './left-out.ts';
 import { type ChangeType, countByChangeType, lineChanges, plannedChanges } from './planned-changes.ts';
 import { withheldTitle } from './preview-state.ts';
 import { appliedSummary, awaited, failureSummary, keptText, tally } from './progress-summary.ts';
+import { settledPosition } from './promotion.ts';
 import type { ShownReport } from './shown-report.ts';
 
 /** A one-line summary of a run. `title` has at most ten words and no user text except line ids. */
@@ -19,6 +21,9 @@ export interface Outcome {
 
 /** Summarizes a run. Says that nothing changed only if no line could have made a change. */
 export function outcomeOf(report: ShownReport): Outcome {
+  const settled = settledPosition(report);
+  if (settled?.is === 'contained') return { glyph: '✅', title: `Released with ${settled.release.slice(0, 7)}` };
+  if (settled) return { glyph: '⏭️', title: 'Withdrawn by a force push' };
   const { glyph, title } = report.started ? startedOutcome(report) : outcomeOfStatus(report);
   if (report.promotion?.verifies !== undefined) return { glyph, title: verificationTitle(report) ?? title };
   return { glyph, title: report.selection ? `${title} (partial release)` : title };
@@ -61,6 +66,8 @@ function outcomeOfStatus(report: RunReport): Outcome {
       glyph: report.previewState.planError ? '❌' : report.previewState.state === 'queued' ? '⏳' : '⏭️',
       title: withheldTitle(report.previewState, report),
     };
+  const { upstream, stopped } = detailsOf(report.problem, 'PROMOTION_PENDING');
+  if (stopped && upstream) return { glyph: '⛔', title: `Not promoted: did not pass ${plain(upstream, 60)}` };
   if (report.problem?.code === 'PROMOTION_PENDING')
     return { glyph: status === 'skipped' ? '⏳' : '⛔', title: 'Not promoted yet' };
   if (status === 'skipped') return { glyph: '⏭️', title: 'No preview' };

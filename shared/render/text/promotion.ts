@@ -1,22 +1,37 @@
-import { type Evidence, type PlannedSoak, shownSoakEnd } from '../../model/promotion/promotion.ts';
-import type { RunReport } from '../../model/run/report.ts';
+import { detailsOf } from '../../errors/details.ts';
+import { holdText } from '../../model/approval/hold.ts';
+import type { Destination, Outlook, Position, Progress } from '../../model/promotion/position.ts';
+import { type Evidence, shownTime } from '../../model/promotion/promotion.ts';
+import {
+  obstacleText,
+  successorText,
+  unpushedText,
+  waitText,
+  withoutTimerText,
+} from '../../store/promotion/waiting.ts';
 import { formatUtc } from '../../time/timestamps.ts';
 import { plain } from './escape.ts';
 import { selectionTexts } from './selection.ts';
+import type { ShownReport } from './shown-report.ts';
 
-/** Escapes a name for the reader's surface. */
+/** Escapes a name, or a whole sentence, for the reader's surface. */
 type Quote = (text: string) => string;
 
 /** What a run covers and its place in a chain of environments. A verification's selection is not a user's. */
-export const releaseTexts = (report: RunReport, quote: Quote = plain): string[] => [
+export const releaseTexts = (report: ShownReport, quote: Quote = plain, say: Quote = plain): string[] => [
   ...(report.promotion?.verifies === undefined ? selectionTexts(report.selection, quote) : []),
-  ...promotionTexts(report, quote),
+  ...promotionTexts(report, quote, say),
 ];
 
-/** Says where the commit came from, and where it goes next. */
-export function promotionTexts(report: RunReport, quote: Quote = plain): string[] {
-  const { from, soak } = report.promotion ?? {};
-  return [...(from ? [originText(from, quote)] : []), ...(soak ? nextTexts(report, soak, quote) : [])];
+/** Says where the commit came from, and what its outlook says of it. */
+export function promotionTexts(report: ShownReport, quote: Quote = plain, say: Quote = plain): string[] {
+  const { outlook, promotion } = report;
+  return [
+    ...(promotion?.from ? [originText(promotion.from, quote)] : []),
+    ...(outlook
+      ? [...hereTexts(report, outlook).map((text) => say(text)), ...nextTexts(report, outlook, quote, say)]
+      : []),
+  ];
 }
 
 const names = (list: readonly string[], quote: Quote): string => list.map((name) => quote(name)).join(', ');
@@ -29,12 +44,140 @@ function originText({ environment, run, since, soakedAt, soakMs, checks }: Evide
   return `Promoted from ${quote(environment)}: applied by ${runName(run, quote)}${soaked}.${checked}`;
 }
 
-function nextTexts({ run, status, promotion, finishedAt }: RunReport, soak: PlannedSoak, quote: Quote): string[] {
-  if (soak.for.length === 0) return [];
-  const next = names(soak.for, quote);
-  if (status === 'failed')
-    return [`This commit does not go on to ${next}. Merge a fix, or retry ${runName(run, quote)}.`];
-  if (status !== 'complete' || soak.continues || promotion?.verifies !== undefined) return [];
-  const until = shownSoakEnd({ ...soak, since: finishedAt });
-  return [soak.soakMs > 0 ? `Soaking until ${until}, before it goes on to ${next}.` : `Ready for ${next}.`];
+/** What became of the commit of a run that was held back or replaced. Undefined while it may still arrive. */
+export function settledPosition({
+  status,
+  outlook,
+}: ShownReport): Extract<Position, { is: 'contained' | 'withdrawn' }> | undefined {
+  const isLeftBehind = status === 'skipped' || status === 'superseded' || status === 'stale';
+  const here = outlook?.here;
+  return isLeftBehind && (here?.is === 'contained' || here?.is === 'withdrawn') ? here : undefined;
 }
+
+/** Drops or replaces the error of a run that was held back, once it no longer describes the commit. */
+export function withCurrentProblem(report: ShownReport): ShownReport {
+  const { problem, ...rest } = report;
+  if (settledPosition(report)) return rest;
+  const { upstream, stopped } = detailsOf(problem, 'PROMOTION_PENDING');
+  const here = report.outlook?.here;
+  if (!stopped || (here?.is !== 'soaking' && here?.is !== 'verifying')) return report;
+  const hint = 'Its release starts once it has passed.';
+  return { ...rest, problem: { code: 'PROMOTION_PENDING', message: waitText(here), hint, details: { upstream } } };
+}
+
+function hereTexts(report: ShownReport, { here, successor }: Outlook): string[] {
+  const settled = settledPosition(report);
+  if (settled?.is === 'withdrawn') return [withdrawnText];
+  if (settled) return [`This commit reached ${report.environment} with the release of ${settled.release.slice(0, 7)}.`];
+  if (report.status !== 'awaiting' || report.started || here.is !== 'open' || here.isHotfix) return [];
+  return [...(here.obstacle ? [obstacleText(here.obstacle)] : []), ...(successor ? [successorText(successor)] : [])];
+}
+
+const withdrawnText = 'A force push removed this commit from the branch, so it is not released.';
+
+/** Environments in the same state share a sentence. */
+function nextTexts(report: ShownReport, { next }: Outlook, quote: Quote, say: Quote): string[] {
+  if (report.status !== 'complete' && report.status !== 'failed') return [];
+  const isUnpushed = ({ environment }: Destination): boolean =>
+    report.promotion?.soak?.unpushed?.includes(environment) === true;
+  const groups = Map.groupBy(next, (one) =>
+    JSON.stringify([one.position, one.isAutomatic, one.holds, isUnpushed(one)]),
+  );
+  const texts = [...groups.values()].flatMap((group) => {
+    const environments = group.map(({ environment }) => environment);
+    const [first] = group;
+    return first ? destinationTexts(first, { report, quote, say, environments, isUnpushed: isUnpushed(first) }) : [];
+  });
+  return [...soakTexts(report, next, quote, say), ...new Set(texts)];
+}
+
+/** All environments wait for the same soak. It promises only those that get a release unasked. */
+function soakTexts({ promotion }: ShownReport, next: readonly Destination[], quote: Quote, say: Quote): string[] {
+  const waiting = next.filter(({ position }) => soakOf(position));
+  const soak = waiting[0] && soakOf(waiting[0].position);
+  if (soak?.is !== 'soaking') return soak ? [say(waitText(soak))] : [];
+  const promised = waiting.filter(({ isAutomatic, holds }) => isAutomatic && holds.length === 0);
+  const to = names(
+    promised.map(({ environment }) => environment),
+    quote,
+  );
+  const { longestFor } = promotion?.soak ?? {};
+  return [
+    `Soaking until ${shownTime(Date.parse(soak.until))}${to && `, before it goes on to ${to}`}.`,
+    ...(longestFor ? [`Every environment waits for the longest soak, which ${quote(longestFor)} asks for.`] : []),
+  ];
+}
+
+function soakOf(position: Position): Progress | undefined {
+  const progress = position.is === 'open' && !position.isHotfix ? position.obstacle : position;
+  return progress?.is === 'soaking' || progress?.is === 'due' || progress?.is === 'verifying' ? progress : undefined;
+}
+
+interface Reader {
+  readonly report: ShownReport;
+  readonly quote: Quote;
+  readonly say: Quote;
+  readonly environments: readonly string[];
+  readonly isUnpushed: boolean;
+}
+
+function destinationTexts(destination: Destination, reader: Reader): string[] {
+  const { position } = destination;
+  const { report, quote, environments } = reader;
+  const to = names(environments, quote);
+  const hasFailed = report.status === 'failed';
+  switch (position.is) {
+    case 'released':
+    case 'contained': {
+      const part = position.is === 'contained' ? `, as part of ${position.release.slice(0, 7)}` : '';
+      const there = `This commit is already in ${to}${part}.`;
+      return [hasFailed ? `Warning: ${there} Check it there, and merge a fix or a revert if it fails too.` : there];
+    }
+    case 'open':
+      if (position.isHotfix) {
+        const hotfix = `A hotfix, ${runName(position.run, quote)}, takes this commit to ${to}`;
+        return [hasFailed ? `Warning: ${hotfix} despite this failure. To stop it, cancel that run.` : `${hotfix}.`];
+      }
+      return position.obstacle ? progressTexts(position.obstacle, destination, reader) : [`Ready for ${to}.`];
+    case 'withdrawn':
+      return [withdrawnText];
+    case 'ended':
+      return [`Its release to ${to}, ${runName(position.run, quote)}, ended as ${position.outcome}.`];
+    case 'queued':
+    case 'ready':
+      return [`Ready for ${to}.`, ...startTexts(destination, reader), ...holdTexts(destination, reader)];
+    default:
+      return progressTexts(position, destination, reader);
+  }
+}
+
+function progressTexts(progress: Progress, destination: Destination, reader: Reader): string[] {
+  const { report, quote, say, environments } = reader;
+  const to = names(environments, quote);
+  const stops = `This commit does not go on to ${to}`;
+  if (progress.is === 'stopped') {
+    const cause = progress.stop.cause === 'changed' ? `, because something else changed ${quote(progress.in)}` : '';
+    return [`${stops}${cause}. Merge a fix, or retry ${runName(progress.run, quote)}.`];
+  }
+  if (progress.is === 'absent' || progress.is === 'outdated')
+    return report.status === 'failed'
+      ? [`${stops}. Merge a fix, or retry ${runName(report.run, quote)}.`]
+      : [`This commit no longer soaks here, so it reaches ${to} only as part of a later one.`];
+  const byHand = withoutTimerText(progress, environments.join(', '));
+  return [...(byHand ? [say(byHand)] : startTexts(destination, reader)), ...holdTexts(destination, reader)];
+}
+
+function startTexts({ isAutomatic }: Destination, { environments, quote, isUnpushed }: Reader): string[] {
+  if (isAutomatic) return [];
+  const to = names(environments, quote);
+  return [
+    isUnpushed
+      ? `${unpushedText(to)}, so the commit gets there only if somebody applies it.`
+      : `Nothing starts by itself: apply the commit to ${to}.`,
+  ];
+}
+
+const holdTexts = ({ holds }: Destination, { say }: Reader): string[] =>
+  holds.slice(0, maxHolds).map((hold) => say(`${holdText(hold)} A release there needs a new approval.`));
+
+const maxHolds = 3;

@@ -1,3 +1,4 @@
+import type { Outlook } from '../../model/promotion/position.ts';
 import type { CommandContext } from '../../model/run/complete-commands.ts';
 import type { RunReport } from '../../model/run/report.ts';
 
@@ -7,6 +8,8 @@ export interface ShownReport extends RunReport {
   readonly installation?: string;
   /** Set for a run without an installation: the flags that select its state, for suggested commands. */
   readonly state?: Pick<CommandContext, 'sim' | 'local' | 'stateDir'>;
+  /** Where the commit is in its chain now. */
+  readonly outlook?: Outlook;
   /** The report of an approval request whose plan is now being applied. */
   readonly started?: true;
   /** The comment commands that its reader can post. Set by `qualifyReport`. */

@@ -31,7 +31,7 @@ export function statusRows({ current, partial, holds, next }: EnvironmentStatus)
   return rows.map((row) => ({ ...row, text: plain(row.text, maxTextLength) }));
 }
 
-function rowOfRun({ label, commit, run, digest, waits }: NextRun): StatusRow {
+function rowOfRun({ label, commit, run, digest, waits, newer }: NextRun): StatusRow {
   const kinds = waits.map(({ reason }) => waitKinds[reason]);
   const kind = kinds.includes('stopped') ? 'stopped' : kinds.includes('waiting') ? 'waiting' : 'running';
   const row = {
@@ -39,7 +39,7 @@ function rowOfRun({ label, commit, run, digest, waits }: NextRun): StatusRow {
     kind,
     commit,
     ...definedFields({ run }),
-    text: waits.map(({ text }) => text).join(' '),
+    text: [...waits, ...(newer ? [newer] : [])].map(({ text }) => text).join(' '),
   } as const;
   if (digest !== undefined) return { ...row, digest, command: `lockkeeper show ${shortDigest(digest)}` };
   return kind === 'stopped' && run ? { ...row, command: `lockkeeper receipt ${run.slice(0, 12)}` } : row;

@@ -12,6 +12,7 @@ import type { DashboardRequest } from '../../store/dashboard/dashboard-request.t
 import { updateDashboardRequest } from '../../store/dashboard/request-store.ts';
 import { readIntactLinesOfRound, readIntactRun } from '../../store/runs/run-store.ts';
 import { firstFailure } from '../report/build-report.ts';
+import { withRepairComment } from './repair-hint.ts';
 import { readRequesters } from './requesters.ts';
 import { rescanRow } from './rescan-after-run.ts';
 
@@ -52,7 +53,7 @@ function requestResultText(
  * the run did not succeed.
  */
 export async function finishDashboardRequest(
-  ports: BasePorts & Pick<Ports, 'codeHost' | 'redactor' | 'installation'>,
+  ports: BasePorts & Pick<Ports, 'codeHost' | 'objects' | 'redactor' | 'installation'>,
   request: DashboardRequest,
 ): Promise<void> {
   const run = request.started === undefined ? undefined : await readIntactRun(ports.table, request.started);
@@ -77,12 +78,15 @@ export async function finishDashboardRequest(
 }
 
 /** The problem to report: the run's own, or that of its first failed line. */
-async function problemOfRun({ table }: Pick<Ports, 'table'>, run: Run): Promise<Problem | undefined> {
+async function problemOfRun(
+  { table, objects }: Pick<Ports, 'table' | 'objects'>,
+  run: Run,
+): Promise<Problem | undefined> {
   const { id, outcome } = run;
   const { problem, warnings = [] } = run.progress;
   if (outcome === 'complete') return warnings.find(({ code }) => code === 'DRIFT_GONE');
   if (outcome === 'partial') return undefined;
-  if (problem) return problem;
+  if (problem) return withRepairComment(objects, run, problem);
   const more = `Run \`lockkeeper receipt ${id.slice(0, 12)}\` for details.`;
   const failed = outcome === 'failed' ? firstFailure(await readIntactLinesOfRound(table, run)) : undefined;
   if (failed) {

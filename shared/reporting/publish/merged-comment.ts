@@ -4,6 +4,7 @@ import { followsBranch, type Run } from '../../model/run/run.ts';
 import { wasApproved } from '../../model/run/run-approval.ts';
 import { orphansNote, replacedNote } from '../../render/github/merged-notes.ts';
 import { renderPlanSection } from '../../render/github/plans-comment.ts';
+import { settledPosition } from '../../render/text/promotion.ts';
 import { newerOpenRun } from '../../store/runs/open-runs.ts';
 import { originOfReport } from './origin.ts';
 import type { OutboxPorts } from './outbox.ts';
@@ -18,7 +19,7 @@ import {
 import { hasFailed } from './slack-failure.ts';
 
 /**
- * Reports a release on the pull request that merged its commit, if it requested approval, failed or left new orphans. The number is never
+ * Reports a release on the pull request that merged its commit, if it requested approval, failed, left new orphans or was part of a later one. The number is never
  * stored on the run, because a run of a closed pull request becomes a destroy.
  * @throws LockkeeperError if GitHub cannot name the pull request.
  */
@@ -32,10 +33,13 @@ export async function commentOnMergedPullRequest(ports: OutboxPorts, run: Run, r
   const isOutdated = report.status === 'superseded' || report.status === 'stale';
   // Another run of the same commit owns the comment.
   if (isOutdated && isReported && mergedComment.run !== run.id) return;
-  if (hasRequestedApproval(run) || hasFailed(report) || leftOrphans || isReported) {
+  // Otherwise only the pull request of the later commit would hear of the release.
+  const isContained =
+    settledPosition(report)?.is === 'contained' && (mergedComment?.startedAt ?? '') >= run.request.startedAt;
+  if (hasRequestedApproval(run) || hasFailed(report) || leftOrphans || isReported || isContained) {
     const cached = isReported ? mergedComment.pullRequest : undefined;
     const mine = { commit: run.commit, run: run.id, startedAt: run.request.startedAt };
-    const isLatest = !isOutdated && (mergedComment?.startedAt ?? '') <= run.request.startedAt;
+    const isLatest = !isOutdated && !isContained && (mergedComment?.startedAt ?? '') <= run.request.startedAt;
     // Saved before GitHub is asked. A retry of this commit then reports too, so that a late comment on the failure cannot hide its result.
     if (isLatest && mergedComment?.run !== run.id)
       await savePublishedIds(ports, run, {
@@ -56,7 +60,8 @@ async function comment(
   pullRequest: number,
   latest: PublishedIds['mergedComment'],
 ): Promise<void> {
-  const successor = report.status === 'superseded' ? await newerOpenRun(ports, run) : undefined;
+  const successor =
+    report.status === 'superseded' && !settledPosition(report) ? await newerOpenRun(ports, run) : undefined;
   const url = ports.codeHost.channels?.repositoryUrl(run.repository) ?? '';
   const note = successor
     ? replacedNote(url, successor.commit, latest?.commit === successor.commit ? latest.pullRequest : undefined)

@@ -28,7 +28,7 @@ import { originOfProgress, originOfQueue, originOfReport } from './origin.ts';
 import type { OutboxPorts } from './outbox.ts';
 import { showPartialComment } from './partial-comment.ts';
 import { commentRead, readSection, showSection } from './plans-comment.ts';
-import { logRefusal, tryPublish, withInstallationName } from './published.ts';
+import { logRefusal, tryPublish, withChainState, withInstallationName } from './published.ts';
 import {
   hasOwnCheck,
   isPublished,
@@ -54,7 +54,8 @@ export async function publish(ports: Ports, run: Run, report: RunReport): Promis
 const retrySeconds = 60;
 
 /** Returns false if something that the outbox does not repeat was left undone. */
-export async function publishOnce(ports: Ports, run: Run, report: RunReport): Promise<boolean> {
+export async function publishOnce(ports: Ports, run: Run, result: RunReport): Promise<boolean> {
+  const report = isPublished(ports, run) ? await withChainState(ports, run, result) : result;
   const isHotfixPosted = await postHotfixNotice(ports, run);
   const isInSlack = (await showResultOnCard(ports, run, report)) && isHotfixPosted;
   const isCommented = (await showOnPullRequest(ports, run, report)) && (await showDroppedCommand(ports, run, report));

@@ -4,12 +4,15 @@ import type { RunReport } from '../../model/run/report.ts';
 import type { Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { always } from '../../ports/condition.ts';
+import { withCurrentProblem } from '../../render/text/promotion.ts';
 import type { ShownReport } from '../../render/text/shown-report.ts';
 import { maskProblem } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { logEvent } from '../../store/runs/run-log.ts';
 import { channelKey } from '../../table/keys.ts';
 import { write } from '../../table/write.ts';
+import { withOutlook } from '../status/outlook.ts';
+import type { StatusPorts } from '../status/waits.ts';
 
 /** The `SURFACE` item: what a scope's runs have published. */
 export interface PublishedIds {
@@ -77,6 +80,10 @@ export async function unlessSlackIsOff(
     ports.log.info('Slack is not configured for this installation', { run: run.id, why: problemOf(error).message });
   }
 }
+
+/** Adds what the chain says of the run's commit now. Idempotent. */
+export const withChainState = async (ports: StatusPorts, run: Run, report: RunReport): Promise<ShownReport> =>
+  withCurrentProblem(await withOutlook(ports, run, report));
 
 export const withInstallationName = ({ installation }: Pick<Ports, 'installation'>, report: RunReport): ShownReport =>
   installation === undefined ? report : { ...report, installation: installation };

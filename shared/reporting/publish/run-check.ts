@@ -14,7 +14,7 @@ import { checkOutboxKey } from '../../table/outbox-keys.ts';
 import { isOvertaken, type Origin, originOfReport } from './origin.ts';
 import type { OutboxPorts } from './outbox.ts';
 import { type CheckItem, submitCheck } from './outbox-check.ts';
-import { logRefusal, readPublishedIds, withInstallationName } from './published.ts';
+import { logRefusal, readPublishedIds, withChainState, withInstallationName } from './published.ts';
 import { readSlackFailure } from './slack-failure.ts';
 
 export type ShownCheck = Omit<CheckRun, 'name' | 'commit' | 'externalId'>;
@@ -44,7 +44,7 @@ interface CheckOptions {
 }
 
 export async function showReportOnCheck(
-  ports: OutboxPorts,
+  ports: OutboxPorts & Pick<Ports, 'objects'>,
   run: Run,
   report: RunReport,
   { note, when }: CheckOptions = {},
@@ -57,7 +57,8 @@ export async function showReportOnCheck(
     ...originOfReport(run, report),
     ...(report.status === 'fenced-out' && { at: run.request.startedAt }),
   };
-  await showOnCheck(ports, run, checkOfReport(ports, run, report, notes), origin, when);
+  const shown = checkOfReport(ports, run, await withChainState(ports, run, report), notes);
+  await showOnCheck(ports, run, shown, origin, when);
 }
 
 /** Updates the run's check, unless it already shows something later. */

@@ -27,7 +27,7 @@ import { readIntactRun } from '../../store/runs/run-store.ts';
 import { markUnpublished } from '../../store/runs/unpublished.ts';
 import { chatKey } from '../../table/keys.ts';
 import { write } from '../../table/write.ts';
-import { savePublishedIds, tryPublish, unlessSlackIsOff, withInstallationName } from './published.ts';
+import { savePublishedIds, tryPublish, unlessSlackIsOff, withChainState, withInstallationName } from './published.ts';
 import { checkUrlOf, isPublished, showReportOnCheck } from './run-check.ts';
 import { failureChannel } from './slack-channel.ts';
 import { hasFailed, hasSlackFailure, mayHaveCard, recordSlackFailure } from './slack-failure.ts';
@@ -43,7 +43,7 @@ export async function showCard(ports: Ports, run: RunWithRequest): Promise<void>
   if (!chat || !slack) return;
   const { isNews } = await tryCard(ports, run, async () => {
     const { q, digest } = run.approval.request;
-    const report = withInstallationName(ports, await readCurrentReport(ports, run));
+    const report = withInstallationName(ports, await withChainState(ports, run, await readCurrentReport(ports, run)));
     const buttonValue = { repository: run.repository.id, run: run.id, q, digest };
     const facts = {
       ...(await loadCardFacts(ports, run)),
@@ -78,7 +78,8 @@ const approverNames = (decisions: readonly Decision[]): string[] => decisions.ma
 export async function showResultOnCard(ports: Ports, run: Run, report: RunReport): Promise<boolean> {
   const { chat } = ports;
   if (!chat || report.status === 'awaiting' || !mayHaveCard(run, report)) return true;
-  const render = async (facts: CardContext) => endedCard(withInstallationName(ports, report), facts);
+  const render = async (facts: CardContext) =>
+    endedCard(withInstallationName(ports, await withChainState(ports, run, report)), facts);
   const known = await readPosted(ports, run, cardPurpose);
   if (!hasFailed(report) || known?.ts !== undefined || !(known || isRelease(ports, run)))
     return change(ports, run, render);

@@ -16,8 +16,9 @@ import { isNewer } from '../../store/runs/open-runs.ts';
 import { readIntactRun } from '../../store/runs/run-store.ts';
 import { inBatches } from '../../table/in-batches.ts';
 import { type ScopeAddress, scopeKey } from '../../table/keys.ts';
+import { withUpstreamFailure } from './chain-waits.ts';
 import { readCurrentRelease, unknownRelease } from './current-release.ts';
-import { readNext } from './next-runs.ts';
+import { readNext, readScopeLink } from './next-runs.ts';
 import { inPromotionOrder, upstreamOf } from './order.ts';
 import { freezeWait, type StatusPorts } from './waits.ts';
 
@@ -71,9 +72,12 @@ async function statusOfScope(
     ]);
     const runs = await upToDate(ports.table, listed, head?.openRuns ?? []);
     const contents = await readCurrentRelease(ports.objects, at, head, runs);
-    const next = await readNext(ports, at, policy, runs, contents.current);
+    const link = await readScopeLink(ports, at, policy, runs, contents.current);
+    const isListed = policy.plans.some(({ name }) => name === plan);
+    const next = await readNext(ports, link, runs, isListed);
+    const current = withUpstreamFailure(contents.current, link);
     const isMentioned = next.some(({ waits }) => waits.some(({ reason }) => reason === 'freeze'));
-    return { ...place, ...contents, holds: freeze && !isMentioned ? [freezeWait(freeze)] : [], next };
+    return { ...place, ...contents, current, holds: freeze && !isMentioned ? [freezeWait(freeze)] : [], next };
   } catch (error) {
     // One damaged scope must not hide the others.
     const { code } = problemOf(error);

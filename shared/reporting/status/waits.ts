@@ -36,22 +36,23 @@ export const freezeWait = (freeze: Freeze): Wait => ({
   ...(freeze.until !== noEnd && { until: freeze.until }),
 });
 
-function approvalWaits({ approval, settings, request }: RunWithRequest, freeze: Freeze | undefined): Wait[] {
+function approvalWaits({ id, approval, settings, request }: RunWithRequest, freeze: Freeze | undefined): Wait[] {
   const evaluated = approval.partial?.q === approval.request.q ? approval.partial : undefined;
   const { by, required, allowedBy, waitsFor }: Approvals = evaluated ?? { by: [], required: settings.required ?? 1 };
   const approved = by.length > 0 ? ` Approved by ${by.join(', ')}.` : '';
   const given = allowedBy ? ` Allowed by ${ruleNames(allowedBy)}.` : approved;
   const frozen = freeze && freezeWait(freeze);
+  const isLocal = request.options.localUser !== undefined;
   if (by.length >= required) {
-    const wait: Wait = frozen ?? { reason: 'applying', text: 'The run is about to resume.' };
-    return [{ ...wait, text: `${wait.text}${given}` }];
+    const byHand = `Nothing resumes the run by itself: ${frozen ? 'after that, ' : ''}run \`lockkeeper retry ${id.slice(0, 12)}\`.`;
+    const texts = [frozen?.text, isLocal ? byHand : frozen ? undefined : 'The run is about to resume.'];
+    return [{ reason: 'applying', ...frozen, text: `${texts.filter(Boolean).join(' ')}${given}` }];
   }
   const needs = (waitsFor ?? [{ missing: required - by.length }]).map(({ missing, approvers, rule }) => {
     const approvals = count(missing, by.length > 0 ? 'more approval' : 'approval');
     const cause = rule === undefined ? '' : ` (${ruleNames([rule])})`;
     return `${approvals} from ${approversText(approvers ?? settings.approvers)}${cause}`;
   });
-  const isLocal = request.options.localUser !== undefined;
   const text = isLocal ? 'Needs approval. In a local run, yours is enough.' : `Needs ${needs.join(', and ')}.${given}`;
   return [{ reason: 'approval', text }, ...(frozen ? [frozen] : [])];
 }

@@ -1,5 +1,6 @@
 import { definedFields } from '../../json/defined-fields.ts';
 import { sha256 } from '../../json/sha256.ts';
+import type { Driver, Fate, Revert } from '../../model/promotion/position.ts';
 import { type Candidate, type Evidence, isHeld, nextStepAt } from '../../model/promotion/promotion.ts';
 import { mainScope } from '../../plan/scope.ts';
 import type { Repository } from '../../ports/code-host.ts';
@@ -32,6 +33,13 @@ export interface Stage {
   readonly news?: readonly Candidate[] | undefined;
   /** Users' downstream runs that wait for the running verification. */
   readonly waiters?: readonly string[] | undefined;
+  /** The last release after which `fates` and `reverts` were brought up to date. */
+  readonly settled?: string | undefined;
+  /** Oldest first. These two only inform messages, and no gate reads them. */
+  readonly fates?: readonly Fate[] | undefined;
+  readonly reverts?: readonly Revert[] | undefined;
+  /** Who wrote the record last, unless that was an installation. Readers cannot tell otherwise whether a timer runs. */
+  readonly driver?: Exclude<Driver, 'installation'> | undefined;
 }
 
 /** A stage with the repository's current name, as its step needs it. */
@@ -46,11 +54,12 @@ export function stageTargetOf(item: Item): StageTarget {
 
 export const isStageItem = (item: Item): boolean => item['item'] === 'stage';
 
+/** The key of the scope that the stage belongs to. */
+export const stageScope = ({ repository, plan, environment }: StageAddress): string =>
+  scopeKey({ repository: repository.id, plan: plan.name, environment, scope: mainScope });
+
 /** The record has a run's key, so that the sweep and a control message can wake it like one. */
-export function stageId({ repository, plan, environment }: StageAddress): string {
-  const scope = scopeKey({ repository: repository.id, plan: plan.name, environment, scope: mainScope });
-  return `stage-${sha256(scope).slice(0, 32)}`;
-}
+export const stageId = (at: StageAddress): string => `stage-${sha256(stageScope(at)).slice(0, 32)}`;
 
 /** @throws LockkeeperError RECEIPT_VERSION, RECEIPT_CORRUPT. */
 function stageOf(item: Item | undefined): Stage {
@@ -61,8 +70,12 @@ function stageOf(item: Item | undefined): Stage {
     1,
     ({ version, soaked }) => isText(version) && Array.isArray(soaked),
   );
-  const { candidate, soaked, admitted, deferred, news, waiters } = item as unknown as Stage;
-  return { soaked, ...definedFields({ candidate, admitted, deferred, news, waiters }) };
+  const { candidate, soaked, admitted, deferred, news, waiters, settled, fates, reverts, driver } =
+    item as unknown as Stage;
+  return {
+    soaked,
+    ...definedFields({ candidate, admitted, deferred, news, waiters, settled, fates, reverts, driver }),
+  };
 }
 
 export const readStage = async (table: Table, at: StageAddress): Promise<Stage> =>
@@ -73,7 +86,7 @@ export const readStage = async (table: Table, at: StageAddress): Promise<Stage> 
  * @param change returns the fields to replace, or undefined to leave the record alone.
  */
 export async function updateStage(
-  ports: Pick<Ports, 'table' | 'ids' | 'clock'>,
+  ports: Pick<Ports, 'table' | 'ids' | 'clock' | 'mode' | 'stateDatabase'>,
   at: StageTarget,
   change: (stage: Stage) => Partial<Stage> | undefined | Promise<Partial<Stage> | undefined>,
 ): Promise<Stage> {
@@ -84,7 +97,7 @@ export async function updateStage(
     const before = stageOf(item);
     const changed = await change(before);
     if (!changed) return before;
-    const stage = { ...before, ...changed };
+    const stage = { ...before, ...changed, driver: driverOf(ports) };
     const due = dueAt(stage, ports.clock.now());
     // Work that can never be done, as in a repository that is gone, expires like a run.
     const timer = due !== undefined && { status: 'waiting', since: isoTime(due), ttl: runTtl(due) };
@@ -92,6 +105,11 @@ export async function updateStage(
     const unchanged = item ? equal('version', item['version'] as string) : absent;
     if ((await write(ports, runKey(id), (version) => ({ put: { ...stored, version } }), unchanged)).won) return stage;
   }
+}
+
+function driverOf({ mode, stateDatabase }: Pick<Ports, 'mode' | 'stateDatabase'>): Stage['driver'] {
+  if (mode === 'installation') return undefined;
+  return stateDatabase ? 'runners' : 'folder';
 }
 
 /** The record stays in the sweep's index while it has work, so a crash or a lost message only delays that work. */

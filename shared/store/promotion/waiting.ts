@@ -1,65 +1,63 @@
-import type { Policy } from '../../model/config/policy.ts';
-import { type Candidate, isHeld, shownSoakEnd, soakEnd } from '../../model/promotion/promotion.ts';
-import { environmentPolicy } from '../../policy/policy.ts';
-import type { Table } from '../../ports/table.ts';
-import { isoTime } from '../../time/timestamps.ts';
-import { readStage, type StageAddress } from './stage.ts';
+/** What a commit waits for, in plain sentences. They contain names from the policy, so escape them for display. */
 
-/** What a commit waits for before it can reach an environment. */
-export interface PromotionWait {
-  readonly commit: string;
-  /**
-   * `soak`, `verify`: the candidate of `environment` is soaking, or its checks are running. `stopped`: the commit
-   * failed there or was changed. `release`: an earlier release of `environment` is still open.
-   */
-  readonly for: 'soak' | 'verify' | 'stopped' | 'release';
-  readonly environment: string;
-  /** The end of the soak. */
-  readonly until?: string;
-  /** The run that failed, or that is still open. */
-  readonly run?: string;
-  /** One plain sentence. It contains names from the policy, so escape it for display. */
-  readonly text: string;
-}
+import type { Progress, Successor, Turn } from '../../model/promotion/position.ts';
+import { shownTime } from '../../model/promotion/promotion.ts';
 
-/**
- * The next commit of an environment and what it waits for, or undefined if promotion holds nothing back. Reads only the
- * table. Approvals, freezes and windows come after this wait, and show on the environment's open run.
- */
-export async function readPromotionWait(
-  table: Table,
-  policy: Policy,
-  at: StageAddress,
-): Promise<PromotionWait | undefined> {
-  const { after } = environmentPolicy(policy, at.environment);
-  const { candidate, admitted, deferred } = await readStage(table, at);
-  if (deferred && candidate && isHeld(candidate)) return { ...waitForCandidate(candidate), commit: deferred.commit };
-  if (deferred && admitted) return { ...waitForRelease(at.environment, admitted), commit: deferred.commit };
-  const upstream = after && (await readStage(table, { ...at, environment: after.environment })).candidate;
-  return upstream && upstream.state !== 'soaked' && upstream.commit !== admitted?.commit
-    ? waitForCandidate(upstream)
-    : undefined;
-}
+const subjectOf = ({ commit }: { readonly commit: string }): string => `Commit ${commit.slice(0, 7)}`;
 
-export function waitForRelease(environment: string, { run, commit }: { run: string; commit: string }): PromotionWait {
-  const text = `The release of ${commit.slice(0, 7)} to ${environment} is still open.`;
-  return { commit, for: 'release', environment, run, text };
-}
-
-/** Describes a candidate that has not soaked. */
-export function waitForCandidate(candidate: Candidate): PromotionWait {
-  const { commit, environment, state, stop } = candidate;
-  const subject = `Commit ${commit.slice(0, 7)}`;
-  if (state === 'verifying')
-    return { commit, for: 'verify', environment, text: `${subject} is being verified in ${environment}.` };
-  if (!stop) {
-    const until = isoTime(soakEnd(candidate));
-    const text = `${subject} is soaking in ${environment} until ${shownSoakEnd(candidate)}.`;
-    return { commit, for: 'soak', environment, until, text };
+export function waitText(wait: Progress | Turn): string {
+  const subject = subjectOf(wait);
+  switch (wait.is) {
+    case 'release':
+      return `The release of ${wait.commit.slice(0, 7)} to ${wait.in} is still open.`;
+    case 'absent':
+      return `${subject} has not passed ${wait.in}.`;
+    case 'outdated':
+      return `${subject} passed ${wait.in} with a shorter soak or fewer checks than the policy asks now.`;
+    case 'soaking':
+      return `${subject} is soaking in ${wait.in} until ${shownTime(Date.parse(wait.until))}.`;
+    case 'due':
+      return `${subject} has soaked in ${wait.in}${wait.hasChecks ? ', and its last check has yet to run there' : ''}.`;
+    case 'verifying':
+      return `${subject} is being verified in ${wait.in}.`;
+    case 'stopped':
+      return wait.stop.cause === 'changed'
+        ? `${subject} did not soak in full, because something else changed ${wait.in}.`
+        : `${subject} failed in ${wait.in}${wait.stop.lines?.length ? ` (${wait.stop.lines.join(', ')})` : ''}.`;
   }
-  const text =
-    stop.cause === 'changed'
-      ? `${subject} did not soak in full, because something else changed ${environment}.`
-      : `${subject} failed in ${environment}${stop.lines?.length ? ` (${stop.lines.join(', ')})` : ''}.`;
-  return { commit, for: 'stopped', environment, ...(stop.run !== undefined && { run: stop.run }), text };
 }
+
+/** What somebody must do for a soak that no timer ends. Empty on an installation. */
+export function withoutTimerText(wait: Progress, next: string): string {
+  if ((wait.is !== 'soaking' && wait.is !== 'due') || wait.driver === 'installation') return '';
+  const apply = `apply the commit to ${next}`;
+  if (wait.is === 'due' && wait.verifier !== undefined)
+    return `Run \`lockkeeper retry ${wait.verifier.slice(0, 12)}\` in a job of ${wait.in}, then ${apply}.`;
+  const start = `Nothing starts by itself: ${apply}${wait.is === 'soaking' ? ' after that time' : ''}.`;
+  if (!wait.hasChecks) return start;
+  return wait.driver === 'folder'
+    ? `${start} That command runs the last check first.`
+    : `${start} That apply names the last check, which a job of ${wait.in} must run first.`;
+}
+
+/** Warns of an open release whose commit has lost its evidence. */
+export function obstacleText(obstacle: Progress): string {
+  const why =
+    obstacle.is === 'absent'
+      ? `${subjectOf(obstacle)} no longer counts as having passed ${obstacle.in}.`
+      : waitText(obstacle);
+  return `${why} This release is refused unless the commit passes ${obstacle.in} again first.`;
+}
+
+/** Tells an approver what comes after the commit, and that it does not replace this release. */
+export function successorText({ commit, in: upstream, restoresPlan, reverts }: Successor): string {
+  const newer = `A newer commit, ${commit.slice(0, 7)}, has reached ${upstream}`;
+  const revert = reverts.at(-1);
+  if (!restoresPlan && !revert) return `${newer}. This release does not contain it.`;
+  const what = revert
+    ? `${newer}, with a revert that this release lacks: ${revert.subject} (${revert.commit.slice(0, 7)}).`
+    : `${newer}, and reverts this release’s changes to the plan file.`;
+  return `${what} To keep the reverted changes out, reject this release.`;
+}
+
+export const unpushedText = (environments: string): string => `No push releases ${environments}`;

@@ -7,8 +7,9 @@ import { isDashboardRun, type Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readHead } from '../../store/ledger/head.ts';
+import { progressOf } from '../../store/promotion/position.ts';
 import { readStage, type Stage, updateStage } from '../../store/promotion/stage.ts';
-import { waitForCandidate } from '../../store/promotion/waiting.ts';
+import { waitText } from '../../store/promotion/waiting.ts';
 
 /** `verifying`: the run is listed as a waiter, and is woken with the result. */
 type Finding =
@@ -31,7 +32,9 @@ export function findEvidence(run: Run, after: AfterPolicy, hash: string, upstrea
   const [why, next] = explain(run, after.environment, upstream, evidence && evidence.planHash === hash);
   const message = `${why} ${run.environment} takes only commits that have passed ${after.environment}.`;
   const hint = [next, ...(instead && !evidence ? [instead] : []), hotfixHint].join(' ');
-  return { is: 'missing', problem: { code: 'PROMOTION_PENDING', message, hint } };
+  const isStopped = upstream.candidate?.commit === run.commit && upstream.candidate.stop !== undefined;
+  const details = { upstream: after.environment, ...(isStopped && { stopped: true }) };
+  return { is: 'missing', problem: { code: 'PROMOTION_PENDING', message, hint, details } };
 }
 
 /** How to apply the newest soaked commit instead, unless the environment has a later one, such as a hotfix. */
@@ -78,26 +81,24 @@ function awaitsItsRunner({ commit }: Run, upstream: string, { candidate }: Stage
 }
 
 /** What is missing, and what to do about it. @param isSamePlan set if the commit did soak. */
-function explain(run: Run, upstream: string, { candidate }: Stage, isSamePlan?: boolean): [string, string] {
+function explain(run: Run, upstream: string, stage: Stage, isSamePlan?: boolean): [string, string] {
+  const { candidate } = stage;
   const subject = `Commit ${run.commit.slice(0, 7)}`;
   const later = isDashboardRun(run)
     ? 'Select the checkbox again once it has passed.'
     : run.request.intent === 'follow'
-      ? 'It is released by itself once it, or a newer commit, has passed.'
+      ? 'A release starts by itself once this commit, or a newer one, has passed.'
       : 'Apply it again once it has passed.';
   if (candidate?.commit === run.commit && candidate.state !== 'soaked') {
-    const { stop } = candidate;
-    const again = (stop?.cause === 'failed' ? stop.run : undefined) ?? candidate.run;
-    const command = `lockkeeper retry ${again.slice(0, 12)}`;
-    const retry = `Merge a fix or, while no newer commit is in ${upstream}, run \`${command}\`.`;
-    return [waitForCandidate(candidate).text, stop ? retry : later];
+    const progress = progressOf(candidate, stage, Date.parse(run.request.startedAt));
+    if (progress.is !== 'stopped') return [waitText(progress), later];
+    const command = `lockkeeper retry ${progress.run.slice(0, 12)}`;
+    return [waitText(progress), `Merge a fix or, while no newer commit is in ${upstream}, run \`${command}\`.`];
   }
   const apply = `Run \`lockkeeper apply --env ${upstream} --branch ${run.repository.defaultBranch}\` first.`;
   const next = run.request.intent === 'follow' ? later : apply;
-  if (isSamePlan === undefined) return [`${subject} has not passed ${upstream}.`, next];
-  return isSamePlan
-    ? [`${subject} passed ${upstream} with a shorter soak or fewer checks than the policy asks now.`, next]
-    : [`${subject} passed ${upstream} with a different plan file.`, next];
+  if (isSamePlan === false) return [`${subject} passed ${upstream} with a different plan file.`, next];
+  return [waitText({ is: isSamePlan ? 'outdated' : 'absent', commit: run.commit, in: upstream }), next];
 }
 
 /** Whether the environment has this commit already, so that a repair or a repeated apply releases nothing new. */

@@ -16,7 +16,7 @@ import { retryRun } from '../../lifecycle/control/retry.ts';
 import type { Run } from '../../model/run/run.ts';
 import { policyFrom } from '../../policy/read.ts';
 import { always } from '../../ports/condition.ts';
-import { readPromotionWait } from '../../store/promotion/waiting.ts';
+import { readStatus } from '../../reporting/status/read-status.ts';
 import { runKey } from '../../table/keys.ts';
 
 /** A chain in which commit `one` has just been applied to staging. */
@@ -39,12 +39,13 @@ async function hotfix(chain: Chain, environment: string): Promise<void> {
   await chain.settle();
 }
 
-const waitOf = (chain: Chain, environment: string) =>
-  readPromotionWait(chain.harness.memory.table, policyFrom(JSON.stringify({ version: 1, ...chain.policy })), {
-    repository,
-    plan: { name: 'main' },
-    environment,
-  });
+/** What `status` says of the last commit that is on its way. */
+async function waitOf(chain: Chain, environment: string) {
+  const policy = policyFrom(JSON.stringify({ version: 1, ...chain.policy }));
+  const all = await readStatus(chain.harness.world(), repository.id, policy);
+  const last = all.find((one) => one.environment === environment)?.next.at(-1);
+  return last && { commit: last.commit, for: last.waits[0]?.reason };
+}
 
 describe('evidence', () => {
   test('production waits for the whole soak, and no function runs meanwhile [SEC-335] [MUT-335]', async () => {
@@ -167,7 +168,7 @@ describe('health', () => {
     const verifier = chain.runs('staging').at(-1) as Run;
     await harness.memory.table.write(runKey(verifier.id), { set: { repository: null } }, always);
     await chain.pass(30);
-    expect(await waitOf(chain, 'production')).toMatchObject({ for: 'stopped' });
+    expect(await waitOf(chain, 'production')).toMatchObject({ for: 'unhealthy' });
     await chain.merge('two');
     await chain.pass(31);
     expect(chain.awaiting()?.commit).toBe(commitOf('two'));
@@ -177,7 +178,7 @@ describe('health', () => {
     const chain = await soaking();
     commitToChain(chain.harness, 'two', chain.policy, planOf([smoke, ...linesOf('two')]));
     await chain.apply('staging', 'two', { selection: { only: ['staging'] } });
-    expect(await waitOf(chain, 'production')).toMatchObject({ for: 'stopped' });
+    expect(await waitOf(chain, 'production')).toMatchObject({ for: 'unhealthy' });
     await chain.pass(60);
     expect(chain.awaiting()).toBeUndefined();
   });
@@ -191,7 +192,7 @@ describe('health', () => {
       always,
     );
     await chain.pass(31);
-    expect([chain.awaiting(), (await waitOf(chain, 'production'))?.for]).toEqual([undefined, 'stopped']);
+    expect([chain.awaiting(), (await waitOf(chain, 'production'))?.for]).toEqual([undefined, 'unhealthy']);
   });
 
   test('repairing staging restarts the soak, with a new first check', async () => {
@@ -247,7 +248,7 @@ describe('turns', () => {
     await chain.merge('two');
     await chain.pass(31);
     expect(chain.awaiting()?.commit).toBe(commitOf('one'));
-    expect(await waitOf(chain, 'production')).toMatchObject({ commit: commitOf('two'), for: 'release' });
+    expect(await waitOf(chain, 'production')).toMatchObject({ commit: commitOf('two'), for: 'upstream' });
     await chain.pass(45);
     expect(chain.runs('production').flatMap((run) => (run.phase === 'awaiting' ? run.commit : []))).toEqual([
       commitOf('two'),

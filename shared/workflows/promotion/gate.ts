@@ -12,14 +12,14 @@ import { followsBranch, isDashboardRun, type Run } from '../../model/run/run.ts'
 import { isPartialRun } from '../../model/run/selection.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { environmentPolicy, isProtected } from '../../policy/policy.ts';
-import { downstreamOf, isInChain, isPushed, soakIn } from '../../policy/promotion.ts';
+import { isInChain, isPushed, soakIn, waitingFor } from '../../policy/promotion.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readStage } from '../../store/promotion/stage.ts';
 import { freeStep, saveRunOrRetry } from '../../store/runs/run-store.ts';
 import { upstreamRefusal } from '../../store/sides/environment-side.ts';
 import { awaitEvidence, findEvidence, hotfixHint, isReleasedHere } from './evidence.ts';
 import { findConcerns } from './find-concerns.ts';
-import { checkOrder, type Refusal, superseded, takeTurn, takeTurnNow } from './take-turn.ts';
+import { checkOrder, isCurrentCommit, type Refusal, superseded, takeTurn, takeTurnNow } from './take-turn.ts';
 import { verifyProblems } from './verify-lines.ts';
 
 /** `verifying`: the upstream environment is running its last check. */
@@ -125,9 +125,9 @@ async function checkRelease(
   const tip = (await ports.codeHost.branchTip(run.repository, run.branch)) ?? run.commit;
   const inChain = isInChain(policy, run.environment) && isPushed(policy, run.plan.name, run.environment);
   if (tip !== run.commit) {
-    const wasAdmitted = inChain && (await readStage(ports.table, run)).admitted?.commit === run.commit;
+    const isCurrent = inChain && (await isCurrentCommit(ports, run));
     // mutation-point: promotion.newest
-    if (!inChain || !(isHotfix || wasAdmitted || (from && !isReplaced)))
+    if (!inChain || !(isHotfix || isCurrent || (from && !isReplaced)))
       return superseded(`A newer commit than ${run.commit.slice(0, 7)} is ready for ${run.environment}.`);
     const outOfOrder = await checkOrder(ports, run, tip, from?.since ?? run.request.startedAt);
     if (outOfOrder) return outOfOrder;
@@ -147,7 +147,7 @@ async function planSoak(ports: Ports, run: Run, { policy, lines, hash }: LoadedP
   const continues = isCandidate && (run.settings.promotion?.soak?.continues ?? !run.settings.promotion);
   return {
     ...asked,
-    for: downstreamOf(policy, run.environment),
+    ...waitingFor(policy, run.plan.name, run.environment),
     lines: asked.verify.filter((id) => lines.some((line) => line.id === id)),
     ...(continues && { continues }),
   };

@@ -7,7 +7,7 @@ import { ledgerDigest, stopCandidate } from '../../lifecycle/promotion/candidate
 import { isHeld } from '../../model/promotion/promotion.ts';
 import type { Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
-import { downstreamOf } from '../../policy/promotion.ts';
+import { waitingFor } from '../../policy/promotion.ts';
 import { publishStart } from '../../reporting/publish/publish.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
@@ -37,7 +37,7 @@ export async function prepareVerification(ports: Ports, initial: Run, apply: str
     return closeEarly(ports, initial, 'superseded', why);
   }
   const { soakMs, verify, lines } = candidate;
-  const soak = { soakMs, verify, lines, for: downstreamOf(loaded.policy, initial.environment) };
+  const soak = { soakMs, verify, lines, ...waitingFor(loaded.policy, initial.plan.name, initial.environment) };
   const settings = {
     promotion: { soak, verifies: apply },
     ...definedFields({ leaseTtlMs: leased.settings.leaseTtlMs }),

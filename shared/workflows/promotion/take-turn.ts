@@ -4,14 +4,17 @@ import type { Problem } from '../../errors/error.ts';
 import { wakeStage } from '../../lifecycle/promotion/advance.ts';
 import { isOnBranch } from '../../lifecycle/promotion/branch-order.ts';
 import { hasTurn } from '../../lifecycle/promotion/turn.ts';
+import { hasEnded } from '../../model/phase/phase.ts';
 import { isHeld } from '../../model/promotion/promotion.ts';
 import { isDashboardRun, type Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { isPartialRun } from '../../model/run/selection.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readHead } from '../../store/ledger/head.ts';
-import { type Stage, updateStage } from '../../store/promotion/stage.ts';
-import { waitForCandidate, waitForRelease } from '../../store/promotion/waiting.ts';
+import { progressOf } from '../../store/promotion/position.ts';
+import { readStage, type Stage, updateStage } from '../../store/promotion/stage.ts';
+import { waitText } from '../../store/promotion/waiting.ts';
+import { readIntactRun } from '../../store/runs/run-store.ts';
 import { isoNow } from '../../time/timestamps.ts';
 import { hotfixHint } from './evidence.ts';
 
@@ -65,13 +68,25 @@ async function findObstacle(ports: Ports, run: Run, stage: Stage, tip: string): 
     const replaced = superseded(`Run ${admitted.run} releases commit ${admitted.commit.slice(0, 7)} instead.`);
     if (run.settings.promotion) return replaced;
     const isOpen = (await hasTurn(ports, stage)) && (await isOnBranch(ports, run, admitted.commit, tip));
-    if (isOpen && admitted.commit !== run.commit) return wait(waitForRelease(run.environment, admitted).text);
+    if (isOpen && admitted.commit !== run.commit)
+      return wait(waitText({ is: 'release', commit: admitted.commit, in: run.environment }));
     // A push and a promotion can both start a commit's release. Only a later request replaces the first.
     if (isOpen && (run.request.automatic || run.request.startedAt <= admitted.at)) return replaced;
   }
   // mutation-point: promotion.hold
   if (!candidate || !isHeld(candidate) || candidate.commit === run.commit) return undefined;
-  return (await isOnBranch(ports, run, candidate.commit, tip)) ? wait(waitForCandidate(candidate).text) : undefined;
+  return (await isOnBranch(ports, run, candidate.commit, tip))
+    ? wait(waitText(progressOf(candidate, stage, ports.clock.now())))
+    : undefined;
+}
+
+/** Whether the run repeats the release that was admitted last, or, once that has ended, a user repairs the commit that the scope has. */
+export async function isCurrentCommit({ table }: Ports, run: Run): Promise<boolean> {
+  const { admitted } = await readStage(table, run);
+  if (admitted?.commit === run.commit) return true;
+  const release = admitted && (await readIntactRun(table, admitted.run));
+  if (run.request.automatic || (release && !hasEnded(release))) return false;
+  return (await readHead(table, runScope(run)))?.history.at(-1)?.sha === run.commit;
 }
 
 export const superseded = (message: string): Refusal => ({

@@ -2,6 +2,8 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';
+import type { CommandResult } from '../../../functions/cli/model/result.ts';
+import { renderComment } from '../../../shared/render/github/comment.ts';
 import { digestOf, type JobOptions, onStateServer, planFile, planOf, startRunners, stateKey } from './runners.ts';
 
 const { test, server } = onStateServer();
@@ -170,6 +172,9 @@ test('an older job that runs late neither undoes a newer one nor ends its reques
   expect(live()).toEqual(['newer.preview-pr-1', 'test-preview-pr-1', 'test-production-main', 'two.production-main']);
 });
 
+const markdownOf = ({ report }: CommandResult): string =>
+  report ? renderComment({ ...report, state: {} }, { channel: 'summary' }).body : '';
+
 test('production’s runner leaves the last check of a soak to a runner of staging', async () => {
   const { push, run, root, expireClaims } = await startRunners(server());
   const log = join(root, 'checks');
@@ -179,11 +184,16 @@ test('production’s runner leaves the last check of a soak to a runner of stagi
   plan.changes.push({ ...smoke, environments: ['staging'] });
   const policy = { version: 1, environments: { staging: { commands: {} }, production: { after } } };
   push('main', { [planFile]: JSON.stringify(plan), 'lockkeeper.yaml': JSON.stringify(policy) });
-  await run('apply --env staging');
+  const summary = markdownOf(await run('apply --env staging'));
+  expect(summary).toMatch(/Nothing starts by itself.*a job of staging must run first/);
+  expect(summary).not.toContain('goes on to');
   await expireClaims();
   await expireClaims();
   const { problem } = (await run('apply --env production')).report ?? {};
   expect([problem?.code, readFileSync(log, 'utf8')]).toEqual(['PROMOTION_PENDING', '\n']);
+  expect(JSON.stringify((await run('status --env production')).document)).toMatch(
+    /lockkeeper retry \w+` in a job of staging/,
+  );
   await run(/`lockkeeper (.*?)`/.exec(problem?.hint ?? '')?.[1] ?? '');
   expect(readFileSync(log, 'utf8')).toBe('\n\n');
   expect((await run('apply --env production')).report).toMatchObject({ status: 'awaiting' });

@@ -21,7 +21,8 @@ export const wrongAdvice = (fixture: ScenarioFixture, message: Message): string[
       : [`advice (${message.channel}): \`${suggestion.command}\` ${why}. It is suggested in: ${suggestion.sentence}`];
   });
 
-function wrongComment({ pull }: Message, { command }: Suggestion): string | undefined {
+function wrongComment(message: Message, { command, sentence }: Suggestion): string | undefined {
+  const pull = sentence.includes('on a merged pull request') ? { open: false, merged: true } : message.pull;
   if (!pull) return 'is a comment, but the message is not on a pull request';
   if (/[<…]/.test(command)) return 'has a placeholder or was shortened';
   const parsed = parseComment(command)?.command;

@@ -16,6 +16,7 @@ plan:
       values: { MODE: one },
       environments: [staging],
     }
+  - &other { <<: *env, id: other, values: { OTHER: one } }
   - &db { id: db, adapter: neon, op: branch, name: soak, environments: [preview] }
 steps:
   - main: true
@@ -26,8 +27,12 @@ steps:
   - checkbox: repair
     expect: { vercel: { MODE@preview/live: one } }
   - main: true
-    plan: [{ <<: *env, values: { MODE: two } }, *db]
+    plan: [{ <<: *env, values: { MODE: two } }, *other, *db]
   - schedule: 60
     expect: { dashboard: is soaking in preview }
+  - edit: [{ vercel.set: { key: OTHER, branch: live, value: by hand } }]
+  - schedule: 60
+  - checkbox: repair
+    expect: { writes: 0, dashboardReplies: [/lockkeeper reconcile other --env staging] }
   - checkbox: apply
     expect: { writes: 0, dashboardReplies: [is soaking in preview, Select the checkbox again] }

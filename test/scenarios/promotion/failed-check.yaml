@@ -32,12 +32,20 @@ steps:
       problem: { code: PROMOTION_PENDING, says: failed in staging (smoke), hint: lockkeeper retry }
       checks: { lockkeeper / staging · verify: [failure] }
       card: [Verification failed at smoke, does not go on to production]
+      summaries:
+        lockkeeper / staging: [[does not go on to, "!Soaking"]]
+        lockkeeper / production: ["Not promoted: did not pass staging"]
   - on: feat
     deliver: true
     expect: { comment: [Verification failed at smoke, does not go on to, "!Not undone"] }
   - on: main
     comment: /lockkeeper retry
-    expect: { runs: [complete], ran: [./smoke] }
+    expect:
+      runs: [complete]
+      ran: [./smoke]
+      summaries:
+        lockkeeper / staging: [[Soaking until, "!does not go on"]]
+        lockkeeper / production: [[Not promoted yet, is soaking in staging, "!failed"]]
   - schedule: 30
     expect: { runs: [] }
   - schedule: 30

@@ -27,13 +27,16 @@ steps:
   - command: apply --env production --branch main
     expect: { exit: 2, code: PROMOTION_PENDING }
   - command: apply --env staging --branch main
-    expect: { status: complete, ran: [./smoke] }
+    expect:
+      { status: complete, ran: [./smoke], says: [Nothing starts by itself, runs the last check first, "!goes on to"] }
   - minutes: 59
   - command: apply --env production --branch main
     expect: { exit: 2, code: PROMOTION_PENDING, ran: [] }
   - command: plan --env production --branch main
     expect: { exit: 0, report: { warnings: [{ code: PROMOTION_PENDING, message: ~is soaking in staging }] } }
   - minutes: 2
+  - command: status --env production
+    expect: { says: [has soaked in staging, Nothing starts by itself, "!is soaking"] }
   - command: plan --env production --branch main
     expect: { exit: 0, report: { warnings: [] } }
   - command: apply --env production --branch main

@@ -23,7 +23,13 @@ steps:
   - minutes: 1
   - main: true
     plan: [{ id: db, adapter: neon, op: branch, name: later }]
-    expect: { runs: [superseded, awaiting] }
+    expect:
+      runs: [superseded, awaiting]
+      comments: { feat: [The hotfix ended with this run, lockkeeper hotfix, "!No action needed"] }
+  - comment: /lockkeeper hotfix Checkout is down
+    on: feat
+    as: robin
+    expect: { runs: [], comment: [A hotfix can cover run, (release in production] }
   - command: approve $digest
     as: alex
     expect: { status: awaiting, code: FROZEN, writes: 0 }
