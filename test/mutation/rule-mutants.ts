@@ -20,7 +20,12 @@ export const ruleMutants: readonly GateMutant[] = [
   },
   { name: 'references are not compared', edits: [setValue('rules.references', '[]')], breaks: 'I7', test: 'SEC-354' },
   { name: 'an allow rule needs no merge', edits: [setValue('rules.merged', 'false')], breaks: 'I7', test: 'SEC-377' },
-  { name: 'an allow rule undoes a rejection', edits: [skip('rules.after-rejection')], breaks: 'I7', test: 'SEC-378' },
+  {
+    name: 'an allow rule undoes a rejection',
+    edits: [setValue('rules.after-rejection', 'undefined')],
+    breaks: 'I7',
+    test: 'SEC-378',
+  },
   { name: 'allow beats deny and review', edits: [setValue('rules.strictest', '[]')], breaks: 'I7', test: 'MUT-348' },
   { name: 'an allow rule covers unknown values', edits: [skip('rules.unknown')], test: 'MUT-349' },
   { name: 'a line without a plan needs no review', edits: [setValue('rules.unplanned', 'undefined')], test: 'MUT-350' },

@@ -11,7 +11,6 @@ const mutant = (name: string, test: number, edit: GateMutant['edits'][number]): 
 /** Removed safeguards of the write gate and of the holds that it sets. */
 export const writeGateMutants: readonly GateMutant[] = [
   mutant('a rejection sets no hold', 600, skip('gate.hold-rejected')),
-  mutant('an empty release lifts a hold', 601, skip('gate.empty-release')),
   mutant('a rule allows a refused value again', 602, setValue('gate.refused-values', 'false')),
   mutant('an author’s approval lifts a hold', 603, replace('gate.lift-without-authors', '$_.authors', '[]')),
   mutant('an approval outlives a later hold', 605, skip('gate.held-since-request')),

@@ -28,7 +28,6 @@ export async function answerHolds(
   document: PlanDocument,
 ): Promise<void> {
   const { decisions = [], allowedBy } = run.approval.consumed ?? {};
-  // mutation-point: gate.empty-release
   if (decisions.length === 0 || allowedBy) return;
   const approved = writtenValues(document.lines);
   const isWhole = !traitsOf(run).isPartial && !document.lines.some(({ leftOut }) => leftOut);

@@ -30,7 +30,10 @@ const addressOf = (environment: string) => ({ repository: repository.id, plan: '
 const holdsOf = ({ harness }: Chain, environment = 'production') =>
   readHolds(harness.memory.table, addressOf(environment));
 const statesOf = async (chain: Chain) => (await holdsOf(chain)).map(({ cause, state }) => `${cause.is} ${state}`);
-const requestOf = async (chain: Chain) => (await chain.harness.report((chain.awaiting() as Run).id)).approvalRequest;
+async function requestOf(chain: Chain) {
+  const run = chain.awaiting();
+  return run && (await chain.harness.report(run.id)).approvalRequest;
+}
 
 /** Production alone, with the value `one`. */
 async function released(policy = direct()): Promise<Chain> {
@@ -201,7 +204,7 @@ describe('a hold that is set later', () => {
     };
     await chain.settle();
     const run = chain.awaiting('staging') as Run;
-    expect([chain.commitIn('staging'), run.phase]).toEqual(['one', 'awaiting']);
+    expect([chain.commitIn('staging'), run?.phase]).toEqual(['one', 'awaiting']);
     await updateHold(harness.world(), addressOf('staging'), 'by-hand', () => ({ state: 'ended' }));
     await wake(harness, run);
     await chain.settle();
