@@ -1,10 +1,12 @@
 /** The check run of a run. */
 
+import type { WithPurpose } from '../../model/run/purpose.ts';
+import { traitsOf } from '../../model/run/purpose-traits.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import { isDashboardRun, kindOf, type Run } from '../../model/run/run.ts';
-import { appliesPlan, hasSeparateCheck, initialKind, kindTraits } from '../../model/run/run-kind.ts';
+import { appliesPlan } from '../../model/run/run-kind.ts';
 import { hasMergeCheck } from '../../model/run/run-request.ts';
-import { isPartialRun, isVerification } from '../../model/run/selection.ts';
+import { isVerification } from '../../model/run/selection.ts';
 import type { CheckRun } from '../../ports/code-host.ts';
 import { afterMergeName, renderAfterMerge } from '../../render/github/after-merge.ts';
 import { checkName, renderCheck, slackFailureNote } from '../../render/github/check.ts';
@@ -22,12 +24,12 @@ export type ShownCheck = Omit<CheckRun, 'name' | 'commit' | 'externalId'>;
 /** Plans, recoveries, scans and runs of uncommitted plan files are not published to GitHub. */
 export const isPublished = (ports: Pick<Ports, 'codeHost'>, run: Run): boolean =>
   ports.codeHost.channels !== undefined &&
-  kindTraits[initialKind(run.request.intent)].check !== 'none' &&
+  !['none', 'after-merge'].includes(traitsOf(run).check) &&
   run.plan.object === undefined;
 
 /** Prunes, partial runs and dashboard requests report under another name, and leave the environment's check alone. */
-export const hasOwnCheck = (run: Run): boolean =>
-  hasSeparateCheck(initialKind(run.request.intent)) || isDashboardRun(run) || isPartialRun(run);
+export const hasOwnCheck = (run: WithPurpose): boolean =>
+  !['none', 'after-merge', 'environment'].includes(traitsOf(run).check);
 
 /** Whether the run's result goes on a check. A run with a check of its own has it only if it requires approval. */
 function hasCheck(ports: Pick<Ports, 'codeHost'>, run: Run): boolean {
@@ -120,11 +122,12 @@ async function checkOfOlderVersion(ports: Pick<Ports, 'table'>, run: Run) {
 const ownerOf = (run: Run): string => (hasOwnCheck(run) ? run.id : run.scope);
 
 function checkNameOf({ plan, environment, request }: Run): string {
-  if (request.options.afterMerge) return afterMergeName(plan.name, environment);
-  const name = checkName(plan.name, environment, initialKind(request.intent));
-  if (isVerification({ request })) return `${name} · verify`;
-  if (request.options.selection) return `${name} · partial`;
-  return request.options.dashboardRequest ? `${name} · ${request.options.dashboardRequest.box}` : name;
+  const { check } = traitsOf({ request });
+  if (check === 'after-merge') return afterMergeName(plan.name, environment);
+  if (check === 'prune') return checkName(plan.name, environment, check);
+  return hasOwnCheck({ request })
+    ? `${checkName(plan.name, environment)} · ${check}`
+    : checkName(plan.name, environment);
 }
 
 /** Branch protection accepts `neutral`, so the check of an apply that waits for a provider stays in progress. */
