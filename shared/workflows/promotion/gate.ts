@@ -8,8 +8,8 @@ import { closeEarly } from '../../lifecycle/finish/close-early.ts';
 import { environmentsWritten, type LoadedPlan } from '../../lifecycle/prepare/load-plan.ts';
 import { mayTrailTip } from '../../lifecycle/promotion/branch-order.ts';
 import { covers, type Evidence, type PlannedSoak } from '../../model/promotion/promotion.ts';
-import { followsBranch, isDashboardRun, type Run } from '../../model/run/run.ts';
-import { isPartialRun } from '../../model/run/selection.ts';
+import { traitsOf } from '../../model/run/purpose-traits.ts';
+import { followsBranch, type Run } from '../../model/run/run.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { environmentPolicy, isProtected } from '../../policy/policy.ts';
 import { isInChain, isPushed, soakIn, waitingFor } from '../../policy/promotion.ts';
@@ -46,7 +46,7 @@ export async function passPromotionGate<R extends Run>(
   return { ...run, ...(await saveRunOrRetry<Run>(ports, run, { settings: { promotion } })) };
 }
 
-const isWhole = (run: Run): boolean => run.scope === mainScope && !isPartialRun(run) && !isDashboardRun(run);
+const isWhole = (run: Run): boolean => run.scope === mainScope && !traitsOf(run).isPartial;
 
 /** A release is started by a push or by promotion. Any other apply is a user's, who gets an error instead of a turn. */
 const isRelease = (run: Run): boolean => followsBranch(run) && isWhole(run);

@@ -6,9 +6,9 @@ import { isOnBranch } from '../../lifecycle/promotion/branch-order.ts';
 import { hasTurn } from '../../lifecycle/promotion/turn.ts';
 import { hasEnded } from '../../model/phase/phase.ts';
 import { isHeld } from '../../model/promotion/promotion.ts';
-import { isDashboardRun, type Run } from '../../model/run/run.ts';
+import { traitsOf } from '../../model/run/purpose-traits.ts';
+import { type Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
-import { isPartialRun } from '../../model/run/selection.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readHead } from '../../store/ledger/head.ts';
 import { progressOf } from '../../store/promotion/position.ts';
@@ -45,7 +45,7 @@ export async function takeTurn(ports: Ports, run: Run, tip: string): Promise<Ref
 
 /** A hotfix waits for nothing, and later commits wait for it. A repair or a part of the plan releases no commit. */
 export async function takeTurnNow(ports: Ports, run: Run): Promise<void> {
-  if (isPartialRun(run) || isDashboardRun(run)) return;
+  if (traitsOf(run).isPartial) return;
   if (!run.settings.promotion) await updateStage(ports, run, (stage) => admission(ports, run, stage));
 }
 
