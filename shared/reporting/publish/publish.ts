@@ -1,5 +1,6 @@
 import { isAwaitingApproval, isIdle } from '../../model/phase/phase.ts';
 import { isSkippedForPaths } from '../../model/run/preview-state.ts';
+import { traitsOf } from '../../model/run/purpose-traits.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import { reportedDecisions } from '../../model/run/reported-decisions.ts';
 import { isDashboardRun, isRechecking, type Run } from '../../model/run/run.ts';
@@ -60,7 +61,7 @@ export async function publishOnce(ports: Ports, run: Run, result: RunReport): Pr
   const isInSlack = (await showResultOnCard(ports, run, report)) && isHotfixPosted;
   const isCommented = (await showOnPullRequest(ports, run, report)) && (await showDroppedCommand(ports, run, report));
   const isDenialShown = await showPreviewDenial(ports, run, report);
-  const isOnlyEnded = hasNothingToReport(report) && !hasOwnCheck(run) && !run.request.options.afterMerge;
+  const isOnlyEnded = hasNothingToReport(report) && !hasOwnCheck(run) && !traitsOf(run).hasReadOnlyAccess;
   await showReportOnCheck(ports, run, report, isOnlyEnded ? { when: (writer) => ownsCheck(run, writer) } : {});
   return isInSlack && isCommented && isDenialShown;
 }

@@ -1,11 +1,11 @@
 /** The check run of a run. */
 
 import type { WithPurpose } from '../../model/run/purpose.ts';
+import { hasPurpose } from '../../model/run/purpose.ts';
 import { traitsOf } from '../../model/run/purpose-traits.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import { isDashboardRun, kindOf, type Run } from '../../model/run/run.ts';
 import { appliesPlan } from '../../model/run/run-kind.ts';
-import { hasMergeCheck } from '../../model/run/run-request.ts';
 import { isVerification } from '../../model/run/selection.ts';
 import type { CheckRun } from '../../ports/code-host.ts';
 import { afterMergeName, renderAfterMerge } from '../../render/github/after-merge.ts';
@@ -33,7 +33,7 @@ export const hasOwnCheck = (run: WithPurpose): boolean =>
 
 /** Whether the run's result goes on a check. A run with a check of its own has it only if it requires approval. */
 function hasCheck(ports: Pick<Ports, 'codeHost'>, run: Run): boolean {
-  if (!isPublished(ports, run)) return hasMergeCheck(run.request.options);
+  if (!isPublished(ports, run)) return hasPurpose(run, 'merge-preview');
   if (isDashboardRun(run)) return run.approval.request !== undefined && run.settings.protects?.length !== 0;
   return !hasOwnCheck(run) || run.settings.gated === true || isVerification(run);
 }
@@ -114,7 +114,7 @@ export async function checkUrlOf(ports: Pick<Ports, 'codeHost' | 'table'>, run: 
 /** Older versions kept the id of a scope's latest check on the scope. */
 async function checkOfOlderVersion(ports: Pick<Ports, 'table'>, run: Run) {
   const check =
-    hasOwnCheck(run) || run.request.options.afterMerge ? undefined : (await readPublishedIds(ports, run)).check;
+    hasOwnCheck(run) || traitsOf(run).hasReadOnlyAccess ? undefined : (await readPublishedIds(ports, run)).check;
   return check?.commit === run.commit ? check : undefined;
 }
 
@@ -132,7 +132,7 @@ function checkNameOf({ plan, environment, request }: Run): string {
 
 /** Branch protection accepts `neutral`, so the check of an apply that waits for a provider stays in progress. */
 function checkOfReport(ports: Pick<Ports, 'installation'>, run: Run, report: RunReport, note: string): ShownCheck {
-  if (run.request.options.afterMerge)
+  if (traitsOf(run).hasReadOnlyAccess)
     return { ...renderAfterMerge(withInstallationName(ports, report), note), status: 'completed' };
   const { conclusion, ...shown } = renderCheck(withInstallationName(ports, report), note);
   if (appliesPlan(report.kind) && report.status === 'partial' && !waitsForManualStep(report) && !hasOwnCheck(run))
