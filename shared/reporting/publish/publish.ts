@@ -1,5 +1,6 @@
 import { isAwaitingApproval, isIdle } from '../../model/phase/phase.ts';
 import { isSkippedForPaths } from '../../model/run/preview-state.ts';
+import { hasPurpose } from '../../model/run/purpose.ts';
 import { traitsOf } from '../../model/run/purpose-traits.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import { reportedDecisions } from '../../model/run/reported-decisions.ts';
@@ -152,7 +153,7 @@ export async function publishStart(ports: OutboxPorts, run: Run): Promise<void> 
 
 /** Gives a run that waits for its turn a queued check. A check that another run has written for this commit stays. */
 export async function publishQueued(ports: OutboxPorts, run: Run, holder: string): Promise<void> {
-  const isStarting = run.phase === 'preparing' && !isRechecking(run) && !run.request.options.previewCheck;
+  const isStarting = run.phase === 'preparing' && !isRechecking(run) && !hasPurpose(run, 'preview-check');
   if (!isStarting || !isPublished(ports, run) || hasOwnCheck(run)) return;
   const ahead = await readIntactRun(ports.table, holder);
   if (ahead?.commit === run.commit && !hasOwnCheck(ahead)) return;
