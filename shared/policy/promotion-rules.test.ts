@@ -71,3 +71,15 @@ test('an environment with two downstream ones gets the longer soak and the lines
   });
   expect(soakIn(policyFrom(text), 'staging')).toEqual({ soakMs: 7_200_000, verify: ['ping', 'smoke'] });
 });
+
+test.each([
+  ['4h', /no push releases `eu`.*, but `production` must still wait for its `soak`/],
+  ['1h', /no push releases `eu`, so a commit gets there only if somebody applies it$/],
+])('warns of an environment with `after` and a soak of %s that no push releases', (soak, message) => {
+  const environments = { staging: {}, production: after('staging', { soak: '1h' }), eu: after('staging', { soak }) };
+  const warningsOf = (more?: object) => readPolicy(policy(environments, more), 'lockkeeper.yaml').warnings;
+  expect(warningsOf({ events: {} })).toMatchObject([
+    { code: 'POLICY_DOUBTFUL', message: expect.stringMatching(message) },
+  ]);
+  expect(warningsOf()).toEqual([]);
+});

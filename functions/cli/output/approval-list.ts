@@ -66,6 +66,8 @@ function approvalRows(request: ListedApproval, { paint }: Pick<Screen, 'paint'>,
     return [row, ...some, command(`approve ${short}`), command(`reject ${short}`)];
   }
   const by = approved.length > 0 ? `Approved by ${approved.map((name) => plain(name)).join(', ')}` : 'Approved';
+  if (!frozen && flags.installation === undefined)
+    return [row, `      ${by}; to resume it:`, command(`retry ${run.slice(0, 12)}`)];
   if (!frozen) return [row, `      ${by}; about to resume`];
   if (frozen.window)
     return [

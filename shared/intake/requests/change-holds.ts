@@ -3,6 +3,7 @@
 import { evaluateApprovalRequest } from '../../approvals/evaluate-request.ts';
 import type { HeldPlace } from '../../approvals/hold-voters.ts';
 import { codedError } from '../../errors/error.ts';
+import { publishSoakAgain } from '../../lifecycle/promotion/publish-again.ts';
 import type { PlanSource } from '../../model/run/run-request.ts';
 import { announceHolds } from '../../reporting/publish/announce-holds.ts';
 import type { Ports } from '../../runtime/ports.ts';
@@ -33,12 +34,14 @@ export async function voteAndAnnounce(ports: Ports, place: HeldPlace, vote: Type
   );
 }
 
-async function announced(ports: Ports, { repository }: HeldPlace, result: HoldResult): Promise<HoldResult> {
+async function announced(ports: Ports, { repository, policy }: HeldPlace, result: HoldResult): Promise<HoldResult> {
   await announceHolds(
     ports,
     repository,
     result.holds.map(({ hold }) => hold),
   );
+  for (const { hold } of result.holds)
+    await publishSoakAgain(ports, policy, { repository, plan: { name: hold.plan }, environment: hold.environment });
   return result;
 }
 

@@ -1,22 +1,38 @@
 /** Keeps checks, comments and cards true when the chain changes after their run has published them. */
 
+import { isUnreadable, problemOf } from '../../errors/error.ts';
+import type { Policy } from '../../model/config/policy.ts';
 import { hasEnded, isAwaitingApproval } from '../../model/phase/phase.ts';
-import { type Candidate, isHeldBack } from '../../model/promotion/promotion.ts';
+import { type Candidate, isHeld, isHeldBack } from '../../model/promotion/promotion.ts';
 import type { Run } from '../../model/run/run.ts';
 import { mainScope } from '../../plan/scope.ts';
-import { readLink } from '../../reporting/status/read-link.ts';
+import { readLink, readUpstream } from '../../reporting/status/read-link.ts';
 import type { Ports } from '../../runtime/ports.ts';
-import type { StageTarget } from '../../store/promotion/stage.ts';
+import type { StageAddress, StageTarget } from '../../store/promotion/stage.ts';
 import { recentRuns } from '../../store/runs/latest-runs.ts';
 import { queueStep } from '../../store/runs/phase.ts';
 import { readIntactRun } from '../../store/runs/run-store.ts';
 import { markUnpublished } from '../../store/runs/unpublished.ts';
+
+/** A damaged record of one environment must not stop the work of another. */
+const unlessDamaged = <T>(read: Promise<T>): Promise<T | undefined> =>
+  read.catch((error: unknown) => {
+    if (!isUnreadable(problemOf(error).code)) throw error;
+    return undefined;
+  });
 
 /** The run's own step publishes, so that it cannot race with the run. One that is at work does so when it pauses. */
 export async function publishAgain(ports: Ports, run: Run): Promise<void> {
   if (ports.mode === 'local') return;
   await markUnpublished(ports, run);
   if (hasEnded(run) || isAwaitingApproval(run)) await queueStep(ports, run);
+}
+
+/** A hold that is set or lifted during a soak changes what the upstream check may promise. */
+export async function publishSoakAgain(ports: Ports, policy: Policy, at: StageAddress): Promise<void> {
+  const candidate = (await unlessDamaged(readUpstream(ports.table, policy, at)))?.stage.candidate;
+  const applied = candidate && isHeld(candidate) ? await readIntactRun(ports.table, candidate.run) : undefined;
+  if (applied) await publishAgain(ports, applied);
 }
 
 /** Updates the messages that a candidate's new state outdates: of its own apply, and of the environments that wait for it. */
@@ -32,7 +48,7 @@ export async function publishNews(
   if (applied) await publishAgain(ports, applied);
   const recent = isRestarted ? await recentRuns(ports.table, at.repository.id) : [];
   for (const environment of downstream) {
-    const { runs } = await readLink(ports, { ...at, environment });
+    const { runs = [] } = (await unlessDamaged(readLink(ports, { ...at, environment }))) ?? {};
     const waiting = runs.filter(
       (run) => run.settings.promotion?.from && (isAwaitingApproval(run) || (!hasEnded(run) && !run.approval.consumed)),
     );

@@ -11,7 +11,7 @@ import { isLeftBehind } from '../../reporting/status/outlook.ts';
 import { oldestFirst, readLink, readUpstream } from '../../reporting/status/read-link.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { type Head, readHead } from '../../store/ledger/head.ts';
-import { fateOf, wasReplaced } from '../../store/promotion/position.ts';
+import { candidatesBefore, fateOf, wasReplaced } from '../../store/promotion/position.ts';
 import { readStage, type Stage, type StageTarget, stageScope, updateStage } from '../../store/promotion/stage.ts';
 import { recentRuns } from '../../store/runs/latest-runs.ts';
 import { isoNow } from '../../time/timestamps.ts';
@@ -32,9 +32,9 @@ interface Survey {
 
 /** Safe to repeat. If the code host fails, the stage's next step tries again, and no release waits for it. */
 export async function settleCommits(ports: Ports, at: StageTarget, policy: Policy, { settled }: Stage): Promise<void> {
-  const head = await readHead(ports.table, stageScope(at));
-  if (!head || head.history.at(-1)?.sha === settled) return;
   try {
+    const head = await readHead(ports.table, stageScope(at));
+    if (!head || head.history.at(-1)?.sha === settled) return;
     const { released } = await readLink(ports, at);
     if (released === undefined || released === settled) return;
     const later = allDownstreamOf(policy, at.environment);
@@ -80,7 +80,8 @@ async function settleIn(
     .map((own) => own.findLast((run) => !wasReplaced(run) || run.approval.request) ?? own.at(-1))
     .filter((run): run is Run => run !== undefined && isLeftBehind(run));
   const commits = new Set(leftBehind.slice(-maxCommits).map(({ commit }) => commit));
-  for (const one of [upstream?.stage.soaked.at(-1), upstream?.stage.candidate]) if (one) commits.add(one.commit);
+  for (const commit of [upstream?.stage.soaked.at(-1)?.commit, ...candidatesBefore(upstream)])
+    if (commit) commits.add(commit);
   commits.delete(survey.released);
   const fates: Fate[] = [];
   for (const commit of commits) {

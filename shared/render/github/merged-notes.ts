@@ -6,12 +6,17 @@ import { count } from '../text/labels.ts';
 import type { Comment } from './comment.ts';
 import { renderInvalidPolicy } from './policy-check.ts';
 
-/** Links to the approval request that replaced this one. */
-export function replacedNote(repositoryUrl: string, commit: string, pullRequest: number | undefined): string {
+/** Links to the approval request that replaced this one. @param isIncluded false after a force push. */
+export function replacedNote(
+  repositoryUrl: string,
+  { commit, isIncluded }: { readonly commit: string; readonly isIncluded: boolean },
+  pullRequest: number | undefined,
+): string {
   const where =
     pullRequest === undefined
       ? `[the check of commit ${commit.slice(0, 7)}](${repositoryUrl}/commit/${commit}/checks)`
       : `[pull request #${pullRequest}](${repositoryUrl}/pull/${pullRequest})`;
+  if (!isIncluded) return `**A force push removed this merge from the branch**, so it is not released. See ${where}.`;
   return `**A later commit replaced this request.** Its release includes this merge, and approvals given here do not carry over. See ${where}.`;
 }
 

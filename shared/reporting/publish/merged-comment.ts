@@ -63,8 +63,14 @@ async function comment(
   const successor =
     report.status === 'superseded' && !settledPosition(report) ? await newerOpenRun(ports, run) : undefined;
   const url = ports.codeHost.channels?.repositoryUrl(run.repository) ?? '';
+  const ancestry = successor && (await ports.codeHost.ancestry(run.repository, run.commit, successor.commit));
+  const isRemoved = ancestry === 'ahead' || ancestry === 'diverged';
   const note = successor
-    ? replacedNote(url, successor.commit, latest?.commit === successor.commit ? latest.pullRequest : undefined)
+    ? replacedNote(
+        url,
+        { commit: successor.commit, isIncluded: !isRemoved },
+        latest?.commit === successor.commit ? latest.pullRequest : undefined,
+      )
     : orphansNote(report);
   const section = renderPlanSection('merge', withInstallationName(ports, report), note);
   const place = { repository: run.repository, pullRequest, topic: 'merge', environment: run.environment } as const;

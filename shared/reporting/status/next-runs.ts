@@ -7,7 +7,7 @@ import { followsBranch, isDashboardRun, kindOf, type Run } from '../../model/run
 import { isVerification } from '../../model/run/selection.ts';
 import { isPushed } from '../../policy/promotion.ts';
 import { readActiveHolds } from '../../store/holds/holds.ts';
-import { type Link, positionOf, wasReplaced } from '../../store/promotion/position.ts';
+import { candidatesBefore, type Link, positionOf, wasReplaced } from '../../store/promotion/position.ts';
 import { readStage } from '../../store/promotion/stage.ts';
 import type { ScopeAddress } from '../../table/keys.ts';
 import { chainWaitsOf, upcomingCommit } from './chain-waits.ts';
@@ -56,14 +56,12 @@ export async function readNext(
 /** Oldest first: the newest that has soaked, the one that had to wait, those applied upstream, and the last push. */
 function comingCommits(link: Link): string[] {
   const { stage, upstream, runs } = link;
-  const applied: (string | undefined)[] = [];
-  for (let before = upstream; before; before = before.upstream) applied.push(before.stage.candidate?.commit);
   const push = runs.findLast((run) => followsBranch(run) && !run.request.options.promoted);
   const soaked = upstream?.stage.soaked.at(-1);
   const commits = [
     soaked?.commit,
     stage.deferred?.commit,
-    ...applied,
+    ...candidatesBefore(upstream),
     push && isHeldBack(push) ? push.commit : undefined,
   ];
   // Without the commits' history, as in a shallow clone, only the times tell that a hotfix has overtaken one.

@@ -34,6 +34,12 @@ export interface Link {
   readonly now: number;
 }
 
+/** The commits that the environments before have applied last, nearest first. */
+export const candidatesBefore = (upstream: Upstream | undefined): string[] =>
+  upstream
+    ? [...(upstream.stage.candidate ? [upstream.stage.candidate.commit] : []), ...candidatesBefore(upstream.upstream)]
+    : [];
+
 /** Only an installation starts releases, and only in environments that a push releases. */
 export const isAutomatic = ({ isPushed, upstream, stage }: Link): boolean =>
   isPushed && (upstream?.stage ?? stage).driver === undefined;
@@ -41,7 +47,7 @@ export const isAutomatic = ({ isPushed, upstream, stage }: Link): boolean =>
 /** The run gave way to another. */
 export const wasReplaced = ({ outcome }: Run): boolean => outcome === 'superseded' || outcome === 'stale';
 
-export const skipsOrder = ({ approval }: Run): boolean =>
+const skipsOrder = ({ approval }: Run): boolean =>
   approval.hotfixes?.some(({ skips }) => skips.includes('order')) === true;
 
 export function positionOf(link: Link, commit: string): Position {
@@ -56,7 +62,9 @@ export function positionOf(link: Link, commit: string): Position {
   const last = own.findLast((run) => !wasReplaced(run)) ?? own.at(-1);
   if (last?.outcome === 'complete' && link.released) return { is: 'contained', release: link.released };
   if (obstacle) return obstacle;
-  if (last?.outcome && !isHeldBack(last)) return { is: 'ended', run: last.id, outcome: last.outcome };
+  // A hotfix that has ended does not stand in the way of the commit's ordinary release.
+  if (last?.outcome && !isHeldBack(last) && !(link.upstream && skipsOrder(last)))
+    return { is: 'ended', run: last.id, outcome: last.outcome };
   const behind = aheadOf(link, commit);
   return behind ? { is: 'queued', behind } : { is: 'ready' };
 }

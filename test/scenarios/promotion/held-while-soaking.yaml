@@ -18,5 +18,6 @@ steps:
   - main: true
   - command: hold production --reason "Errors are up"
     as: robin
+    expect: { summaries: { lockkeeper / staging: [[Soaking until, production is held, "!goes on to"]] } }
   - command: status --env production
     expect: { says: [is soaking in staging, A release needs a new approval] }
