@@ -6,6 +6,7 @@ import { traitsOf } from '../../model/run/purpose-traits.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { bindingHolds, holdsOfRun } from './holds-of-run.ts';
+import { whyInDoubt } from './lifted-holds.ts';
 import { refusing, writtenValues } from './refused-values.ts';
 
 /**
@@ -13,7 +14,7 @@ import { refusing, writtenValues } from './refused-values.ts';
  * @param objection what was found against the commit. Holds are read here, because they change while a request waits.
  */
 export async function limitRuling(
-  ports: Pick<Ports, 'table' | 'codeHost'>,
+  ports: Ports,
   run: Run,
   document: PlanDocument,
   ruling: Ruling,
@@ -32,11 +33,7 @@ export async function limitRuling(
   return { ...ruling, verdict: 'review', effects: [review, ...ruling.effects], allowedBy: [] };
 }
 
-async function whyHeld(
-  ports: Pick<Ports, 'table' | 'codeHost'>,
-  run: Run,
-  document: PlanDocument,
-): Promise<string | undefined> {
+async function whyHeld(ports: Ports, run: Run, document: PlanDocument): Promise<string | undefined> {
   if (run.approval.afterRejection) return 'an earlier plan was rejected';
   const holds = await holdsOfRun(ports.table, run);
   const held = bindingHolds(run, holds).find(isActive);
@@ -44,7 +41,7 @@ async function whyHeld(
   if (await isOfRejectedPullRequest(ports, run, holds)) return 'its pull request was rejected';
   // mutation-point: gate.refused-values
   const isRefused = refusing(holds, writtenValues(document.lines)).length > 0;
-  return isRefused ? 'it repeats a change that was rejected or undone' : undefined;
+  return isRefused ? 'it repeats a change that was rejected or undone' : whyInDoubt(ports, run, document, holds);
 }
 
 /** A merge preview is judged before it has looked up its pull request. */

@@ -1,7 +1,7 @@
 /** Recognizes a value that was rejected or undone, whichever commit, line or pull request writes it again. */
 
 import { sha256 } from '../../json/sha256.ts';
-import { type Effect, isWrite } from '../../model/approval/effect.ts';
+import { type Effect, isWrite, type PathEffect } from '../../model/approval/effect.ts';
 import type { Hold } from '../../model/approval/hold.ts';
 import type { PlannedLine } from '../../model/approval/plan-document.ts';
 
@@ -10,16 +10,28 @@ export const maxRefusedValues = 2000;
 
 const digestOf = (...parts: readonly (string | undefined)[]): string => sha256(JSON.stringify(parts)).slice(0, 16);
 
-/** One digest for each attribute with a known value, or else one for the effect. Each covers only keyed fingerprints. */
+/**
+ * One digest for each attribute that gets a new value, or else one for the effect. Each covers only keyed fingerprints.
+ */
 function valuesOf({ address, action, paths, after }: Effect): string[] {
-  const known = action === 'delete' ? [] : paths.filter((path) => path.after ?? path.waitsFor);
-  return known.length > 0
-    ? known.map(({ path, after, waitsFor }) => digestOf(address, path, waitsFor ?? after?.mac))
+  const isNew = (path: PathEffect): boolean =>
+    path.after ? path.after.mac !== path.before?.mac : path.waitsFor !== undefined;
+  const changed = action === 'delete' ? [] : paths.filter(isNew);
+  return changed.length > 0
+    ? changed.map(({ path, after, waitsFor }) => digestOf(address, path, waitsFor ?? after?.mac))
     : [digestOf(address, action, after?.mac)];
 }
 
+/** Beside the effects on a stack's resources, the one that runs its tool is the same in every plan. */
+function writesOf({ effects }: PlannedLine): Effect[] {
+  const writes = effects.filter(isWrite);
+  return writes.length > 1
+    ? writes.filter(({ action, paths, after }) => action !== 'run' || after || paths.length > 0)
+    : writes;
+}
+
 export const writtenValues = (lines: readonly PlannedLine[]): Set<string> =>
-  new Set(lines.flatMap(({ effects }) => effects.filter(isWrite).flatMap(valuesOf)));
+  new Set(lines.flatMap(writesOf).flatMap(valuesOf));
 
 /** The holds, in any state, that refuse one of these values. */
 export const refusing = (holds: readonly Hold[], values: ReadonlySet<string>): Hold[] =>

@@ -1,14 +1,16 @@
 /** A release cannot benefit from rules that it brings itself: those of the last released commit must allow it too. */
 
 import { hasCode } from '../../errors/error.ts';
+import { canonicalJson } from '../../json/canonical-json.ts';
 import type { PlanDocument } from '../../model/approval/plan-document.ts';
 import type { PlanFacts } from '../../model/approval/plan-facts.ts';
-import type { Policy } from '../../model/config/policy.ts';
+import type { AfterPolicy, Policy } from '../../model/config/policy.ts';
 import { followsBranch, type Run } from '../../model/run/run.ts';
 import { wasApproved } from '../../model/run/run-approval.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { planSpellings } from '../../plan/plan-path.ts';
 import { mainScope } from '../../plan/scope.ts';
+import { environmentPolicy } from '../../policy/policy.ts';
 import { policyPath } from '../../policy/policy-file.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readHead } from '../../store/ledger/head.ts';
@@ -28,14 +30,14 @@ export async function whyRulesAreTooNew(
   const released = await lastRelease(ports, run);
   if (released === run.commit) return undefined;
   const brought = await policyTextAt(ports, run, run.commit);
+  const current = parseIfValid(ports, brought);
   const isAllowedAt = async (commit: string | undefined): Promise<boolean> => {
     if (commit === undefined) return false;
     const text = await policyTextAt(ports, run, commit);
+    if (text === brought) return true;
     const policy = parseIfValid(ports, text);
-    return (
-      text === brought ||
-      (policy !== undefined && applyRules(ports.registry, policy, document, facts).verdict === 'allow')
-    );
+    if (!policy || (current && gatesOf(policy, run.environment) !== gatesOf(current, run.environment))) return false;
+    return applyRules(ports.registry, policy, document, facts).verdict === 'allow';
   };
   const last = `the last released commit, ${released?.slice(0, 7)},`;
   try {
@@ -47,7 +49,15 @@ export async function whyRulesAreTooNew(
   }
   return released === undefined
     ? `it is the plan’s first release to ${run.environment}`
-    : `it brings its own rules, and those of ${last} do not allow it`;
+    : `it brings its own rules, windows or promotion order, and the policy of ${last} does not allow it`;
+}
+
+/** What a release has to pass besides the rules: the environment's windows, and the way that leads to it. */
+function gatesOf(policy: Policy, environment: string): string {
+  const { windows = [], after } = environmentPolicy(policy, environment);
+  const upstream = (step: AfterPolicy | undefined): AfterPolicy[] =>
+    step ? [step, ...upstream(environmentPolicy(policy, step.environment).after)] : [];
+  return canonicalJson([windows, upstream(after)]);
 }
 
 /** The policy's latest change, if it belongs to no pull request and left the plan file alone. */

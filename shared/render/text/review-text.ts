@@ -67,7 +67,7 @@ export function reviewTexts(report: Pick<RunReport, 'review' | 'approvalRequest'
   if (allowedBy) return ['Rules allow this plan, so it needs no approval. It can still be rejected.'];
   const against = [...holdTexts({ heldBy }), ...cautions];
   const outcome = heldBy.every(({ cause }) => cause === 'pull-request')
-    ? 'If the merge plans the same changes, they need no second approval.'
+    ? 'If the merge plans the same changes and nothing is held then, they need no second approval.'
     : 'While the hold lasts, the release needs its own approval after the merge.';
   const by = approvedBy.length === 0 ? '' : ` (${approvedBy.join(', ')})`;
   return [

@@ -283,7 +283,64 @@ describe('in a chain', () => {
   });
 });
 
+describe('after a vote has lifted a hold', () => {
+  async function soaking(): Promise<Chain> {
+    const chain = createChain(chainPolicy(allow));
+    await chain.merge('one');
+    await chain.pass(31);
+    await decide(chain);
+    return chain;
+  }
+
+  async function liftAll(chain: Chain): Promise<void> {
+    const lifted = { at: isoNow(chain.harness.clock), by: ['robin'] };
+    for (const { id } of await holdsOf(chain))
+      await updateHold(chain.harness.world(), addressOf('production'), id, () => ({
+        state: 'ended',
+        lifted,
+        commit: commitOf('two'),
+      }));
+  }
+
+  test.each([
+    ['an unrelated commit', 'two', 'two'],
+    ['its revert', 'one', 'one'],
+  ])('a rule releases the held commit only if it still stands: after %s [SEC-615]', async (_what, newest, live) => {
+    const chain = await soaking();
+    await chain.merge('two');
+    await holdByHand(chain);
+    await chain.merge('later', [smoke, ...linesOf(newest)]);
+    await liftAll(chain);
+    await chain.pass(31);
+    expect(chain.commitIn('production')).toBe(live);
+  });
+
+  test('a change that failed its check needs a person, even if a later commit passes [SEC-616]', async () => {
+    const chain = await soaking();
+    chain.commands.next = ['apply-failed'];
+    await chain.merge('two');
+    await liftAll(chain);
+    await chain.merge('readme', [smoke, ...linesOf('two')]);
+    await chain.pass(31);
+    expect(chain.commitIn('production')).toBe('one');
+    await decide(chain);
+    await chain.merge('three');
+    await chain.pass(31);
+    expect(chain.commitIn('production')).toBe('three');
+  });
+});
+
 describe('a rule', () => {
+  test('does not allow the release that takes its environment out of the chain [SEC-617]', async () => {
+    const chain = createChain(chainPolicy(allow));
+    await chain.merge('one');
+    await chain.pass(31);
+    await decide(chain);
+    chain.policy = direct();
+    await chain.merge('own', value('own'));
+    expect([chain.commitIn('production'), chain.awaiting()?.commit]).toEqual(['one', commitOf('own')]);
+  });
+
   test('does not allow a commit that was never the tip, but one that was [SEC-609]', async () => {
     const chain = await released();
     const { harness } = chain;

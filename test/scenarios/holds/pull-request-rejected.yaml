@@ -32,5 +32,6 @@ steps:
   - merge: true
     on: sale
     expect: { status: awaiting, writes: 0, check: { says: [production is held, not before Friday] } }
+  - minutes: 1
   - comment: /lockkeeper apply --only banner
     expect: { status: awaiting, writes: 0 }
