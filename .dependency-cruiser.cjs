@@ -32,6 +32,7 @@ const layers = {
   'shared/plan/recipes': '.',
   'shared/platform': '. aws checkout',
   'shared/platform/postgres': '.',
+  'shared/policy': 'schema . guards',
   'shared/render': 'text',
   'shared/reporting': 'report publish status dashboard drift',
   'shared/store':

@@ -18,3 +18,7 @@ export function matchesGlob(pattern: string, name: string): boolean {
   }
   return /^\**$/.test(pattern.slice(at));
 }
+
+/** Tools write `tags["a/b"]` and `rules[0]` where ops write `tags.a/b` and `rules.0`. */
+export const normalizedPath = (path: string): string =>
+  path.replaceAll(/\["((?:[^"\\]|\\.)*)"\]|\[([\d*]+)\]/g, '.$1$2').replace(/^\./, '');

@@ -5,7 +5,9 @@ import { opOf } from '../runtime/line-call.ts';
 import type { Ports } from '../runtime/ports.ts';
 import { didYouMean } from '../text/nearest.ts';
 import { quoted } from '../text/quoted.ts';
-import { soakIn } from './promotion.ts';
+import type { Path, PositionOf } from '../yaml/path.ts';
+import { environmentPolicy } from './policy.ts';
+import { downstreamOf, soakIn } from './promotion.ts';
 
 /**
  * Why a plan cannot run the lines that `after.verify` asks of an upstream environment.
@@ -16,6 +18,7 @@ export function verifyLineProblems(
   policy: Policy,
   { name, lines }: { readonly name: string; readonly lines: readonly ActiveLine[] },
   isElsewhere: (id: string) => boolean,
+  positionOf?: PositionOf,
 ): Problem[] {
   const ids = lines.map(({ id }) => id);
   return (soakIn(policy, name)?.verify ?? []).flatMap((id): Problem[] => {
@@ -23,8 +26,16 @@ export function verifyLineProblems(
     const missing = isElsewhere(id) ? undefined : `no such line runs in ${name}${didYouMean(id, ids)}`;
     const why = line ? whyUnrepeatable(ports, line) : missing;
     const message = `The policy lists ${quoted(id)} in \`after.verify\`, but ${why}.`;
-    return why === undefined ? [] : [{ code: 'VERIFY_INVALID', message }];
+    return why === undefined
+      ? []
+      : [{ code: 'VERIFY_INVALID', message, ...(positionOf && { at: positionOf(pathOf(policy, name, id)) }) }];
   });
+}
+
+function pathOf(policy: Policy, upstream: string, id: string): Path {
+  const indexIn = (name: string): number => environmentPolicy(policy, name).after?.verify.indexOf(id) ?? -1;
+  const asking = downstreamOf(policy, upstream).find((name) => indexIn(name) >= 0) ?? '';
+  return ['environments', asking, 'after', 'verify', indexIn(asking)];
 }
 
 function whyUnrepeatable(ports: Pick<Ports, 'registry'>, line: ActiveLine): string | undefined {

@@ -3,9 +3,11 @@ import { registry } from '../../../shared/adapters/registry.ts';
 import type { Problem } from '../../../shared/errors/error.ts';
 import { maxBytes } from '../../../shared/input/limits.ts';
 import { readFileUpTo } from '../../../shared/platform/read-limited.ts';
+import { positionsInPolicy } from '../../../shared/policy/guards/doubt.ts';
 import { builtinOps } from '../../../shared/policy/plan-rules.ts';
 import { misspelledPolicyPath, policyPath } from '../../../shared/policy/policy-file.ts';
 import { type PolicyParseResult, readPolicy } from '../../../shared/policy/read.ts';
+import type { PositionOf } from '../../../shared/yaml/path.ts';
 import { repositoryRoot } from './project-folder.ts';
 import { readRecipeFolder } from './recipe-files.ts';
 
@@ -13,12 +15,13 @@ import { readRecipeFolder } from './recipe-files.ts';
  * Parses lockkeeper.yaml in the root of the working tree, if there is one. Runs use the copy on the default branch
  * instead. Never throws.
  */
-export function readPolicyFile(cwd: string): PolicyParseResult | undefined {
+export function readPolicyFile(cwd: string): (PolicyParseResult & { readonly positionOf?: PositionOf }) | undefined {
   const folder = repositoryRoot(cwd);
   const file = contentsOf(folder, policyPath);
   if (file instanceof Uint8Array) {
     const ops = Buffer.from(file).includes('rules') && { ops: usableOps(folder) };
-    return readPolicy(file, policyPath, { adapters: registry.adapters(), types: types(), ...ops });
+    const read = readPolicy(file, policyPath, { adapters: registry.adapters(), types: types(), ...ops });
+    return { ...read, positionOf: positionsInPolicy(file) };
   }
   if (file !== undefined) return invalid(`${policyPath} cannot be read: ${file.message}`);
   if (contentsOf(folder, misspelledPolicyPath) === undefined) return undefined;

@@ -10,19 +10,22 @@ import { activateLines } from '../../../shared/plan/activate.ts';
 import { readPlan } from '../../../shared/plan/read.ts';
 import { policyDenials } from '../../../shared/policy/denials.ts';
 import { unknownLineWarnings } from '../../../shared/policy/drift-rules.ts';
+import { type OpenHours, openHours } from '../../../shared/policy/guards/open-hours.ts';
 import { planReferenceWarnings } from '../../../shared/policy/plan-references.ts';
 import { policyOf } from '../../../shared/policy/policy.ts';
 import { policyPath } from '../../../shared/policy/policy-file.ts';
 import { verifyLineProblems } from '../../../shared/policy/verify-rules.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
 import { count } from '../../../shared/render/text/labels.ts';
+import { wrapLines } from '../../../shared/render/text/wrap.ts';
 import { listed } from '../../../shared/text/quoted.ts';
+import { guardWarnings } from '../checkout/guard-warnings.ts';
 import { readPlanBytes } from '../checkout/plan-file.ts';
 import { readPolicyFile } from '../checkout/policy-file.ts';
 import { repositoryRoot } from '../checkout/project-folder.ts';
 import { proposedRecipes, readRecipeFolder, unmergedWarnings } from '../checkout/recipe-files.ts';
 import { placeholderRelease } from '../checkout/release.ts';
-import { missingRegoWarnings, unmatchedPathWarnings } from '../checkout/unmatched-paths.ts';
+import { booleanRuleWarnings, missingRegoWarnings, unmatchedPathWarnings } from '../checkout/unmatched-paths.ts';
 import type { Context } from '../model/context.ts';
 import type { Selector } from '../model/input.ts';
 import type { CommandResult } from '../model/result.ts';
@@ -68,14 +71,19 @@ export function validate(input: Selector, { cwd }: Pick<Context, 'cwd'>): Comman
     ...(policy?.warnings ?? []),
     ...(policy?.policy ? unmatchedPathWarnings(cwd, policy.policy) : []),
     ...(policy?.policy ? missingRegoWarnings(cwd, policy.policy) : []),
+    ...(policy?.policy ? booleanRuleWarnings(cwd, policy.policy) : []),
     ...(read.plan && policy?.policy ? unknownPolicyLines(read.plan, policy.policy, environments) : []),
     ...(read.plan && policy?.policy ? planReferenceWarnings(policy.policy, read.plan) : []),
+    ...(policy?.policy && policy.positionOf ? guardWarnings(cwd, policy.policy, policy.positionOf, read.plan) : []),
     ...denials.flat(),
     ...(rules
-      ? active.flatMap((one) => verifyLineProblems({ registry }, rules, one, isInListedPlan(cwd, rules, one.name)))
+      ? active.flatMap((one) =>
+          verifyLineProblems({ registry }, rules, one, isInListedPlan(cwd, rules, one.name), policy?.positionOf),
+        )
       : []),
     ...(read.plan ? previewWarnings(read.plan, active, input) : []),
   ];
+  const windows = windowSummaries(policy?.policy, Date.now());
   const [problem] = problems;
   return {
     exit: problem ? 2 : 0,
@@ -86,6 +94,7 @@ export function validate(input: Selector, { cwd }: Pick<Context, 'cwd'>): Comman
       problems,
       warnings,
       ...(policy === undefined ? {} : { policy: policyPath }),
+      ...(windows.length === 0 ? {} : { windows }),
     },
     text: (screen) => {
       const findings = findingsText([...problems, ...warnings], screen);
@@ -99,10 +108,26 @@ export function validate(input: Selector, { cwd }: Pick<Context, 'cwd'>): Comman
       const where = environments.map(({ name, lines }) => `${plain(name)} (${count(lines, 'line')})`).join(', ');
       const valid = [`${plain(input.plan)} is valid: ${where}`, ...others.map(({ path }) => `${path} is valid`)];
       const denied = deniedIn(environments).map((text) => `${screen.paint('bad', '!')} ${plain(text)}\n`);
-      return findings + [...valid.map((text) => `${screen.paint('done', '=')} ${text}.\n`), ...denied].join('');
+      const hours = windows.map((one) =>
+        wrapLines(`${screen.paint('done', '=')} ${plain(hoursText(one), 4000)}\n`, screen.columns),
+      );
+      return (
+        findings + [...valid.map((text) => `${screen.paint('done', '=')} ${text}.\n`), ...hours, ...denied].join('')
+      );
     },
   };
 }
+
+type WindowSummary = OpenHours & { readonly environment: string };
+
+const windowSummaries = (policy: Policy | undefined, now: number): WindowSummary[] =>
+  Object.entries(policy?.environments ?? {}).flatMap(([environment, { windows }]) =>
+    windows ? [{ environment, ...openHours(windows, now) }] : [],
+  );
+
+const hoursText = ({ environment, zone, open, hoursPerWeek, seasonal }: WindowSummary): string =>
+  `${environment} is open ${count(hoursPerWeek, 'hour')} a week: ${open.join('; ')} (${zone}).` +
+  (seasonal ? ' That changes with daylight saving, because its windows are in different zones.' : '');
 
 /** One sentence that names the environments in which the policy would refuse a run, if there are any. */
 export function deniedIn(environments: readonly EnvironmentSummary[]): string[] {

@@ -3,6 +3,7 @@ import type { ReadDocument } from '../../../shared/drift/format/read-document.ts
 import { codedError, LockkeeperError } from '../../../shared/errors/error.ts';
 import { phaseLabels } from '../../../shared/model/phase/phase.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
+import { isGuardWarning } from '../../../shared/policy/guards/doubt.ts';
 import { policyPath } from '../../../shared/policy/policy-file.ts';
 import { scanDocument } from '../../../shared/reporting/drift/scan-document.ts';
 import type { Findings } from '../../../shared/store/scans/findings.ts';
@@ -35,7 +36,9 @@ function withNotes(
   { progress: { warnings = [] } }: Run,
   { unmatched = [] }: Pick<Findings, 'unmatched'>,
 ): ReadDocument {
-  const policyNotes = warnings.filter(({ code }) => code === 'POLICY_DOUBTFUL').map(({ message }) => message);
+  const policyNotes = warnings
+    .filter((one) => one.code === 'POLICY_DOUBTFUL' && !isGuardWarning(one))
+    .map(({ message }) => message);
   const unmatchedNotes = unmatched.map(
     (name) =>
       `${policyPath}: the \`drift.ignore\` entry ${quoted(name)} matches no resource key or name, so it has no effect.`,

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import type { Program } from '../../../shared/iac/definition/program.ts';
 import { inputBytes } from '../../../shared/json/input-bytes.ts';
 import { parseJson } from '../../../shared/json/parse-json.ts';
+import type { ConftestPolicy } from '../../../shared/model/config/policy.ts';
 import {
   type ConftestResult,
   type ConftestWork,
@@ -11,11 +12,13 @@ import {
   planInputPath,
   stackInputPath,
 } from '../../../shared/model/iac/conftest-work.ts';
+import { messageRuleAdvice } from '../../../shared/model/iac/rego-heads.ts';
 import { defaultConftestVersion } from '../../../shared/policy/schema/conftest.ts';
 import type { JobContext, JobDriver } from '../driver/driver.ts';
 import { maskOfPlan, onlyWords, unpackPlanJson, wordsIn } from '../process/plan-json.ts';
 import type { ToolExit } from '../process/run-tool.ts';
 import { capabilities } from './capabilities.ts';
+import { probeNamespace, probePolicy } from './probe.ts';
 import { findingsIn, parseResults, strictestFindings, whyNoRules } from './results.ts';
 
 export const conftestProgram: Program = {
@@ -32,6 +35,8 @@ export const conftestProgram: Program = {
 interface Input {
   readonly path: string;
   readonly line?: string;
+  /** The policies have a rule whose result Conftest may ignore. */
+  readonly hasProbe?: boolean;
   /** Set if the input has secrets. */
   readonly mask?: (text: string) => string;
 }
@@ -45,10 +50,19 @@ export const conftestJob: JobDriver<ConftestWork> = {
     const written = [...files.values()]
       .filter(({ path }) => !path.endsWith('.tfplan.json'))
       .flatMap(({ path, body }) => wordsIn(`${path} ${Buffer.from(body)}`.replace(/\\[nt]|%[a-z]/g, ' ')));
-    const findings = [await evaluate(job, { path: planInputPath })];
+    const policies = [...files.values()].filter(({ path }) => path.endsWith('.rego'));
+    const probe = probePolicy(
+      policies.map(({ path, body }) => ({ path, text: Buffer.from(body).toString() })),
+      job.work.settings,
+    );
+    if (probe) writeFileSync(probeFile(job), probe);
+    const hasProbe = probe !== undefined;
+    const findings = [await evaluate(job, { path: planInputPath, hasProbe })];
     for (const line of job.work.stacks) {
       const input = openStackInput(job, line, written);
-      findings.push(input ? await evaluate(job, input) : [notEvaluated('the stack’s plan cannot be read', line)]);
+      findings.push(
+        input ? await evaluate(job, { ...input, hasProbe }) : [notEvaluated('the stack’s plan cannot be read', line)],
+      );
     }
     // An error in the policies is the same for every input, and is reported once.
     const common = new Set(findings[0]?.filter(({ rule }) => rule === undefined).map(({ message }) => message));
@@ -58,6 +72,8 @@ export const conftestJob: JobDriver<ConftestWork> = {
 };
 
 const capabilitiesFile = ({ folder }: JobContext<ConftestWork>): string => join(folder, 'capabilities.json');
+
+const probeFile = ({ folder }: JobContext<ConftestWork>): string => join(folder, 'probe.rego');
 
 /** Unpacks a stack's plan in place. Undefined if it is damaged: the commit's code ran in the job that wrote it. */
 function openStackInput(job: JobContext<ConftestWork>, line: string, written: readonly string[]): Input | undefined {
@@ -77,18 +93,39 @@ function openStackInput(job: JobContext<ConftestWork>, line: string, written: re
 /** A failed built-in silently switches its rule off. It is reported, and a second pass finds what the other rules say. */
 async function evaluate(job: JobContext<ConftestWork>, input: Input): Promise<Finding[]> {
   const { path, line, mask = (text: string) => text } = input;
-  const strict = await test(job, path, '--show-builtin-errors');
+  const strict = await test(job, job.work.settings, path, '--show-builtin-errors');
   const hasBuiltinError = strict.end === 'exited' && strict.stderr.includes('built-in error');
   const complete = parseResults(strict);
-  const results = complete ?? (hasBuiltinError ? parseResults(await test(job, path)) : undefined);
+  const results = complete ?? (hasBuiltinError ? parseResults(await test(job, job.work.settings, path)) : undefined);
   // mutation-point: conftest.failure
   const why = complete ? whyNoRules(complete, job.work.settings.namespaces) : whyFailed(strict, input);
-  return [...findingsIn(results ?? [], mask, line), ...(why === undefined ? [] : [notEvaluated(why, line)])];
+  const reasons = [
+    ...(why === undefined ? [] : [why]),
+    ...(results && input.hasProbe ? await ignoredRules(job, input) : []),
+  ];
+  return [...findingsIn(results ?? [], mask, line), ...reasons.map((one) => notEvaluated(one, line))];
+}
+
+/** Says which rules fired with a value that Conftest counted as a success. */
+async function ignoredRules(job: JobContext<ConftestWork>, input: Input): Promise<string[]> {
+  const { settings } = job.work;
+  const policy = [...settings.policy, probeFile(job)];
+  const end = await test(job, { ...settings, policy, namespaces: [probeNamespace] }, input.path);
+  const names = parseResults(end)?.flatMap(({ warnings }) => warnings.map(({ msg }) => msg));
+  if (!names) return [whyFailed(end, input)];
+  return names.map(
+    (name) => `rule ${name} fired, but gave no set of messages: ${messageRuleAdvice(name.replace(/.*\./, ''))}`,
+  );
 }
 
 /** The folder has no `conftest.toml`, the home folder no plugins, and the environment no variables. */
-function test(job: JobContext<ConftestWork>, path: string, ...flags: string[]): Promise<ToolExit> {
-  const { policy, data, namespaces, regoVersion } = job.work.settings;
+function test(
+  job: JobContext<ConftestWork>,
+  settings: ConftestPolicy,
+  path: string,
+  ...flags: string[]
+): Promise<ToolExit> {
+  const { policy, data, namespaces, regoVersion } = settings;
   const args = [
     ...['test', '--output=json', '--no-color', '--parser=json', `--rego-version=${regoVersion}`, ...flags],
     `--capabilities=${capabilitiesFile(job)}`,

@@ -131,6 +131,25 @@ sizes.small[name] := 1 if some name in ["a"]`;
     expect(await evaluate(main(`deny contains "ran" if ${call}`))).toEqual([unevaluated(/undefined function/)]);
   });
 
+  test.for([
+    ['deny if input.lines[_].id == "db"', 'v1'],
+    ['default deny := false\n\ndeny := true if count(input.lines) > 1\n\nallow if not deny', 'v1'],
+    ['violation_db := "no" if true\n\nwarn := {"msg": "no"} if false', 'v1'],
+    ['deny {\n\tinput.lines\n}', 'v0'],
+  ] as const)(
+    'a rule that fires without a set of messages asks for review: %s [SEC-658]',
+    async ([rules, regoVersion]) => {
+      expect(await evaluate(main(rules), { regoVersion })).toEqual([
+        unevaluated(/rule main\.(deny|violation_db) fired/),
+      ]);
+    },
+  );
+
+  test('such a rule does not if it is false, a list or the helper of another', async () => {
+    const rules = 'default deny := false\n\nwarn := []\n\ndeny_all if true\n\ndeny_b contains "b" if not deny_all';
+    expect(await evaluate(main(rules))).toEqual([]);
+  });
+
   test('a failed built-in asks for review, and the other rules still deny', async () => {
     const findings = await evaluate(
       main('deny contains "a" if to_number(input.format)\n\ndeny_b contains "b" if true'),

@@ -21,6 +21,7 @@ import type {
   ResourceChange,
 } from '../../../shared/model/op/resource.ts';
 import type { Resolved, ResolvedParams } from '../../../shared/model/op/value.ts';
+import { matchesGlob } from '../../../shared/policy/name-glob.ts';
 
 /** The provider under test, created for each test. */
 export interface TrialWorld {
@@ -326,12 +327,26 @@ async function withHarness(trial: OpTrial, test: (harness: OpHarness) => void | 
   }
 }
 
+function outsideForms({ effectForms = {} }: Op, changes: readonly ResourceChange[]): string[] {
+  const lacking = (forms: readonly string[] = ['*'], names: readonly string[] = []): string[] =>
+    names.filter((name) => !forms.some((form) => matchesGlob(form, name)));
+  return changes.flatMap(({ key, fields }) => [
+    ...lacking(effectForms.addresses, [key]),
+    ...lacking(
+      effectForms.paths,
+      fields.map(({ path }) => path),
+    ),
+  ]);
+}
+
 async function createHarness({ op, params: written, secrets = {} }: OpTrial, world: TrialWorld): Promise<OpHarness> {
   const call: OpCall = { ...world.call, identity: await op.identity(world.call) };
   const params = resolve(op.defaults(written, call.context), secrets);
   const inspect = async (attempt = call) => {
     const reading = await op.read(params, attempt);
-    return { reading, changes: op.diff(params, reading, call.context) };
+    const changes = op.diff(params, reading, call.context);
+    expect(outsideForms(op, changes), 'keys and paths that `effectForms` lacks').toEqual([]);
+    return { reading, changes };
   };
   const applyAll = async (): Promise<Done> => {
     let attempt = call;

@@ -31,6 +31,7 @@ export const redirectAllow: Op<Live> = {
   }),
   outputs: { id: plainOutput('ID of the redirect URL.') },
   keyParams: ['url'],
+  effectForms: { addresses: ['redirect:*'], paths: ['url'] },
   nothingLive: {},
   defaults: (params) => params,
   writesEnvironment: () => undefined,

@@ -69,6 +69,7 @@ export const pagesEnv: Op<Variables> = {
     deployment_id: deployOutput("ID of the commit's latest deployment."),
   },
   keyParams: ['target'],
+  effectForms: { addresses: ['env:*:*'], paths: ['vars.*', 'secrets.*'] },
   hiddenParams: ({ secrets = {} }) => Object.keys(secrets).map((name) => `secrets.${name}`),
   nothingLive: new Map(),
   defaults: (params, context) => ({ ...params, target: targetOf(params, context) }),

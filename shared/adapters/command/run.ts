@@ -24,6 +24,10 @@ export const run: Op<undefined> = {
   provider: z.strictObject({}),
   params,
   keyParams: [],
+  effectForms: {
+    addresses: ['command:*:*'],
+    paths: ['run', 'setup', 'destroy', 'path', 'env.*', 'setup_env.*', 'file *', 'all files'],
+  },
   valueParams: ['env.*'],
   defaults: (given) => given,
   outputsFor,

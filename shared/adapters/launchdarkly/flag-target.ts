@@ -47,6 +47,7 @@ export const flagTarget: Op<Live> = {
     variation_value: plainOutput('Its value as JSON text.'),
   },
   keyParams: ['flag', 'key', 'context_kind'],
+  effectForms: { addresses: ['target:*:*:*'], paths: ['variation'] },
   keepsType: ({ path, value }) =>
     path.includes('variation') && (typeof value === 'boolean' || path.at(-1) !== 'variation'),
   nothingLive: {},

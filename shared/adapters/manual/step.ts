@@ -70,6 +70,7 @@ export const step: Op<undefined> = {
   connection: connectionOf,
   params,
   keyParams: ['title', 'vars'],
+  effectForms: { addresses: ['step:*'] },
   keepsType,
   identity: async () => ({}),
   manual: { step: stepOf, seen: verifyStep },

@@ -93,6 +93,10 @@ export const branch: Op<LiveBranch> = {
     },
   },
   keyParams: ['name'],
+  effectForms: {
+    addresses: ['branch:*'],
+    paths: ['name', 'parent', 'schema_only', 'expires_in_days', 'password', 'reset_on'],
+  },
   nothingLive: {},
   longestPollMs: 3_600_000,
   defaults(params, context) {

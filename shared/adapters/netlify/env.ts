@@ -48,6 +48,7 @@ export const netlifyEnv: Op<Live> = {
     deploy_id: deployOutput('ID of the latest deploy.'),
   },
   keyParams: ['context', 'branch'],
+  effectForms: { addresses: ['env:*:*:*'], paths: ['values.*'] },
   hiddenParams,
   nothingLive: [],
   defaults,

@@ -54,6 +54,7 @@ export const planetscaleBranch: Op<Live> = {
     branch_id: plainOutput('ID of the branch.'),
   },
   keyParams: ['name'],
+  effectForms: { addresses: ['branch:*'], paths: ['name', 'parent'] },
   nothingLive: {},
   defaults: (params, context) => ({ name: scopedName(context), ...params }),
   listParams: [],

@@ -42,6 +42,7 @@ export const planetscaleDeployRequest: Op<undefined> = {
     review_url: plainOutput('Its page in the PlanetScale dashboard.'),
   },
   keyParams: ['branch', 'into'],
+  effectForms: { addresses: ['deploy-request:*/*'], paths: ['branch', 'into', 'notes', 'auto_delete_branch'] },
   nothingLive: undefined,
   defaults: (params) => params,
 

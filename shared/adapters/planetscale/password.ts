@@ -60,6 +60,7 @@ export const planetscalePassword: Op<Live> = {
     connection_string: { ...secretOutput('A `mysql://` URI with the password.'), once: true },
   },
   keyParams: ['branch', 'name', 'role'],
+  effectForms: { addresses: ['password:*/*'], paths: ['branch', 'name', 'role', 'connection_params'] },
   // It is the end of `connection_string`, so it would otherwise be masked only once that exists.
   hiddenParams: () => ['connection_params'],
   nothingLive: {},

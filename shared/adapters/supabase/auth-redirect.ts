@@ -36,6 +36,7 @@ export const authRedirect: Op<Live> = {
   }),
   outputs: { url: plainOutput('The allowed URL.') },
   keyParams: ['url', 'project'],
+  effectForms: { addresses: ['redirect:*'], paths: ['url'] },
   nothingLive: {},
   defaults: (params) => params,
   lockOn: (params, call) =>

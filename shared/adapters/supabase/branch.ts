@@ -64,6 +64,7 @@ export const supabaseBranch: Op<Live> = {
     secret_key: secretOutput('The default secret key, or else the `service_role` key.'),
   },
   keyParams: ['name'],
+  effectForms: { addresses: ['branch:*'], paths: ['name', 'size', 'git_branch'] },
   nothingLive: {},
   longestPollMs: 30 * 60_000,
   defaults: (params, context) => ({ name: scopedName(context), ...params }),

@@ -44,6 +44,7 @@ export const deploy: Op<Live> = {
     deployment_id: plainOutput('ID of the deployment.'),
   },
   keyParams: ['custom_environment'],
+  effectForms: { addresses: ['deployment:*:*'], paths: ['commit'] },
   nothingLive: {},
   defaults: (params, context) =>
     params['custom_environment'] === undefined ? params : { custom_environment: targetOf(params, context) },

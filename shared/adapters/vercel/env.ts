@@ -67,6 +67,7 @@ export const env: Op<LiveVariables> = {
     deployment_id: deployOutput("ID of the commit's latest deployment."),
   },
   keyParams: ['target', 'branch'],
+  effectForms: { addresses: ['env:*:*:*'], paths: ['values.*'] },
   nothingLive: Object.freeze(Object.create(null)),
   writesEnvironment: (params, _provider, context) => targetOf(params, context),
   hiddenParams,

@@ -73,6 +73,7 @@ export const promote: Op<Release | undefined> = {
     deployment_id: plainOutput('ID of the promoted deployment.'),
   },
   keyParams: [],
+  effectForms: { addresses: ['promotion:production'], paths: ['commit'] },
   nothingLive: undefined,
   promotes: target,
   // Vercel stops a build after 45 minutes.

@@ -1,7 +1,7 @@
 /** Whether a rule matches an effect. `deny` and `review` match whatever may be meant; `allow` only what certainly is. */
 
 import type { RuleAction, RuleMatch } from '../../model/config/rule.ts';
-import { matchesGlob } from '../../policy/name-glob.ts';
+import { matchesGlob, normalizedPath } from '../../policy/name-glob.ts';
 import type { Subject } from './subjects.ts';
 
 type Globs = readonly string[];
@@ -14,14 +14,19 @@ export const matchesLine = ({ line, op }: RuleMatch, of: Pick<Subject, 'line' | 
   matchesAny(line, [of.line]) && matchesAny(op, of.ops);
 
 /** For `deny` and `review`. */
-export function mayMatch(match: RuleMatch, subject: Subject): boolean {
+export const mayMatch = (match: RuleMatch, subject: Subject): boolean =>
+  mayMatchAs(match, subject) ||
+  // Compared as an update by itself, because `path` always matches a replacement.
+  (subject.changesValue === true && mayMatchAs(match, { ...subject, actions: ['update'], implied: [] }));
+
+function mayMatchAs(match: RuleMatch, subject: Subject): boolean {
   const { action, address, path } = match;
   return (
     matchesLine(match, subject) &&
     matchesAny(match.type, subject.types) &&
     matchesAny(action, [...subject.actions, ...subject.implied]) &&
     (address?.some((glob) => mayBeAt(glob, subject)) ?? true) &&
-    (path?.some((glob) => mayChange(normalized(glob), subject)) ?? true)
+    (path?.some((glob) => mayChange(normalizedPath(glob), subject)) ?? true)
   );
 }
 
@@ -34,7 +39,7 @@ export function fullyMatches(match: RuleMatch, subject: Subject): boolean {
     matchesAny(match.type, subject.types) &&
     subject.actions.every(isListed) &&
     (address === undefined || placesOf(subject).every((names) => address.some((glob) => isAt(glob, names, subject)))) &&
-    (path === undefined || changesOnly(path.map(normalized), subject))
+    (path === undefined || changesOnly(path.map(normalizedPath), subject))
   );
 }
 
@@ -71,10 +76,6 @@ function mayStartWith(glob: string, prefix: string): boolean {
   return start.startsWith(prefix) || (start !== glob && prefix.startsWith(start));
 }
 
-/** Tools write `tags["a/b"]` and `rules[0]` where ops write `tags.a/b` and `rules.0`. */
-const normalized = (path: string): string =>
-  path.replaceAll(/\["((?:[^"\\]|\\.)*)"\]|\[([\d*]+)\]/g, '.$1$2').replace(/^\./, '');
-
 const isWithin = (glob: string, path: string): boolean => matchesAny([glob, `${glob}.*`], [path]);
 
 const wholeResource: readonly RuleAction[] = ['create', 'delete', 'replace'];
@@ -85,7 +86,7 @@ function mayChange(glob: string, { actions, implied, paths }: Subject): boolean 
   if ([...actions, ...implied].some((action) => wholeResource.includes(action))) return true;
   if (paths.length === 0) return !actions.every((action) => stateOnly.includes(action));
   // A block is a list in the plan, even where the configuration allows only one.
-  const spellings = paths.map(normalized).flatMap((path) => [path, path.replaceAll(/\.\d+(?=\.|$)/g, '')]);
+  const spellings = paths.map(normalizedPath).flatMap((path) => [path, path.replaceAll(/\.\d+(?=\.|$)/g, '')]);
   return spellings.some((path) => isWithin(glob, path) || mayStartWith(glob, `${path}.`));
 }
 
@@ -93,5 +94,5 @@ function changesOnly(globs: Globs, { actions, implied, paths }: Subject): boolea
   if (paths.length === 0 || [...actions, ...implied].some((one) => one === 'delete' || stateOnly.includes(one)))
     return false;
   // mutation-point: rules.every-path
-  return paths.every((path) => globs.some((glob) => isWithin(glob, normalized(path))));
+  return paths.every((path) => globs.some((glob) => isWithin(glob, normalizedPath(path))));
 }

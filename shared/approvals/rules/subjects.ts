@@ -5,6 +5,7 @@ import { actionsOf, type Effect, isWrite, outputPlaceholder } from '../../model/
 import type { PlanDocument, PlannedLine } from '../../model/approval/plan-document.ts';
 import type { LineFacts } from '../../model/approval/plan-facts.ts';
 import { type OptIn, type RuleAction, ruleActions } from '../../model/config/rule.ts';
+import { compareFingerprints } from '../../secrets/fingerprint.ts';
 
 /** One write of a plan. */
 export interface Subject {
@@ -22,6 +23,8 @@ export interface Subject {
   readonly actions: readonly RuleAction[];
   /** What those amount to, such as the deletion in a replacement. Only `deny` and `review` rules match these. */
   readonly implied: readonly RuleAction[];
+  /** A `recreate` that also writes another value. `deny` and `review` rules match it as an update too. */
+  readonly changesValue?: true;
   readonly paths: readonly string[];
   /** The outputs or attributes whose values are not known yet. */
   readonly unknown: readonly string[];
@@ -68,6 +71,7 @@ export function subjectsOf(
       action: effect.action as RuleAction,
       actions,
       implied: impliedBy(effect, kind),
+      ...(!head && replacesValue(effect) && { changesValue: true }),
       paths: [...effect.paths.map(({ path }) => path), ...unknown],
       unknown: [...effect.waitsFor, ...unknown],
       placeholders: effect.waitsFor.map(outputPlaceholder).filter((mark) => resource.includes(mark)),
@@ -100,6 +104,10 @@ function impliedBy({ action }: Effect, kind: PlanDocument['kind']): RuleAction[]
   // A removal undoes commands, requests and manual steps by running or asking for their counterpart.
   return kind && (action === 'run' || action === 'todo') ? ['delete'] : [];
 }
+
+/** Not for a stack, where computed attributes make every replacement differ. */
+const replacesValue = ({ action, before, after }: Effect): boolean =>
+  action === 'replace' && !(before && after && compareFingerprints(before, after) === 'same');
 
 /** A Kubernetes object has its kind as a type, with and without its group. */
 function typesOf(address: string): string[] {

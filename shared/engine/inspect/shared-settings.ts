@@ -70,6 +70,20 @@ export function sharedSettingWarnings(
   return warnings.slice(0, MAX_WARNINGS);
 }
 
+/** What a line would create if nothing existed, with stand-ins for its references. */
+export const imaginedChanges = (
+  ports: Registry,
+  line: ActiveLine,
+  context: ReleaseContext,
+): readonly ResourceChange[] =>
+  unlessRefused(() =>
+    changesOf(
+      opOf(ports, line),
+      withStandIns(line, () => false),
+      context,
+    ),
+  ) ?? [];
+
 function withStandIns({ params }: ActiveLine, varies: (line: string, output: string) => boolean): ResolvedParams {
   const output = (line: string, name: string) => ({ value: varies(line, name) ? different : usual, sensitive: false });
   return resolveParams(keepAsPending(params) as ActiveLine['params'], { output, secret: () => usual });

@@ -2,7 +2,7 @@ import { sharedSettingWarnings } from '../../engine/inspect/shared-settings.ts';
 import { combinedError, requestOf } from '../../errors/details.ts';
 import { codedError, type Problem, problemOf } from '../../errors/error.ts';
 import { RetryLater } from '../../errors/retry-later.ts';
-import type { ActiveLine } from '../../model/config/plan.ts';
+import type { ActiveLine, PlanLine } from '../../model/config/plan.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import type { Run } from '../../model/run/run.ts';
 import { activateLines } from '../../plan/activate.ts';
@@ -16,6 +16,7 @@ import type { Ports } from '../../runtime/ports.ts';
 import { fetchPolicyText, parsePolicyText } from '../../store/repositories/load-policy.ts';
 import { assertMayWrite } from '../../store/sides/environment-side.ts';
 import { closeEarly } from '../finish/close-early.ts';
+import { guardWarnings } from './guard-warnings.ts';
 import { readPlanWithRecipes, recipesDigest } from './load-recipes.ts';
 import { policyChangeWarnings } from './policy-changed.ts';
 import { unknownRuleOp } from './rule-ops.ts';
@@ -49,7 +50,10 @@ export async function loadPlan(
   ports: Pick<Ports, 'objects' | 'codeHost' | 'variable' | 'registry' | 'timing'>,
   run: PlanLocation,
 ): Promise<LoadedPlan> {
-  const { bytes, hash, recipes, rollback, onFailure, lines, inactive, warnings } = await readPlanLines(ports, run);
+  const { bytes, hash, recipes, rollback, onFailure, lines, inactive, declared, warnings } = await readPlanLines(
+    ports,
+    run,
+  );
   const text = await fetchPolicyText(ports, run.repository);
   const policy = parsePolicyText(ports, text);
   const denied = policyDenials(ports, policy, run.environment, lines);
@@ -66,6 +70,8 @@ export async function loadPlan(
     run.environment,
     lines.map(({ id }) => id),
   );
+  const environments = environmentsWritten(ports, run, { policy, lines });
+  const ofGuards = guardWarnings(ports, { policy, text, context: contextOf(run), lines, declared, environments });
   const source = { plan: Buffer.from(bytes).toString('utf8'), ...(text === undefined ? {} : { policy: text }) };
   return {
     hash,
@@ -74,7 +80,7 @@ export async function loadPlan(
     onFailure,
     lines,
     inactive,
-    warnings: [...warnings, ...(await policyChangeWarnings(ports, run)), ...policyWarnings],
+    warnings: [...warnings, ...(await policyChangeWarnings(ports, run)), ...policyWarnings, ...ofGuards],
     policy,
     source,
   };
@@ -84,7 +90,7 @@ export async function loadPlan(
 export async function readPlanLines(
   ports: Pick<Ports, 'objects' | 'codeHost' | 'variable' | 'registry'>,
   run: PlanLocation,
-): Promise<Omit<LoadedPlan, 'policy' | 'source'> & { bytes: Uint8Array | string }> {
+): Promise<Omit<LoadedPlan, 'policy' | 'source'> & { bytes: Uint8Array | string; declared: readonly PlanLine[] }> {
   const bytes = await planBytes(ports, run);
   const { plan, problems, warnings } = await readPlanWithRecipes(ports, run.repository, bytes, run.plan.path);
   if (!plan) throw combinedError(problems);
@@ -96,6 +102,7 @@ export async function readPlanLines(
   const recipes = recipesDigest(lines, plan.recipeApis ?? []);
   return {
     bytes,
+    declared: plan.lines,
     hash: plan.hash,
     recipes,
     rollback: plan.rollback,

@@ -79,6 +79,8 @@ export interface Op<L = unknown> {
   outputsFor?(params: Params): Readonly<Record<string, OutputSpec>>;
   /** Top-level parameters that determine resource keys. The line cannot be read while one of them is pending. */
   readonly keyParams: readonly string[];
+  /** Globs that all of the op's resource keys and field paths match, so that a rule which fits none gets a warning. Omit what is not fixed. */
+  readonly effectForms?: { readonly addresses?: readonly string[]; readonly paths?: readonly string[] };
   /**
    * For an op whose other parameters define the requests or programs that it runs: the dotted paths of those that only hold values. To rules,
    * a change of any other is a change of code. A final `*` leaves a map's names as code.

@@ -1,9 +1,16 @@
 import { z } from 'zod';
+import { codePointName } from '../../text/invisible.ts';
+
+/** Names a character that a reader would take for one that the pattern allows. */
+function oddCharacterNote({ source }: RegExp, text: string): string {
+  const [odd] = (source.includes('\\p{') ? /[^\p{L}\p{M}\p{N} -~’–]/u : /[^ -~]/u).exec(text) ?? [];
+  return odd === undefined ? '' : `. It has the character ${codePointName(odd)}`;
+}
 
 export const patternString = (pattern: RegExp, error: string, example: string) =>
   z
     .string()
-    .regex(pattern, { error, abort: true })
+    .regex(pattern, { error: ({ input }) => `${error}${oddCharacterNote(pattern, String(input))}`, abort: true })
     .meta({ examples: [example] });
 
 export const environmentName = patternString(

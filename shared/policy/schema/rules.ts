@@ -38,7 +38,7 @@ const match = z
 const rule = z
   .strictObject({
     name: patternString(
-      /^[\p{L}\p{N}](?:[\p{L}\p{N} ._:/'-]{0,78}[\p{L}\p{N}.])?$/u,
+      /^[\p{L}\p{N}](?:[\p{L}\p{M}\p{N} ._:/'’–-]{0,78}[\p{L}\p{M}\p{N}.])?$/u,
       "a rule’s name must start with a letter or digit and have up to 80 letters, digits, spaces or `._:/'-`, as in `keep data`",
       'keep data',
     ).describe('Shown with each verdict. Must be unique in the environment.'),

@@ -1,6 +1,7 @@
 /** Parses the text of a release window: days, times or both, as in `Mon,Wed-Fri 09:00-12:00,22:00-02:00`. */
 
 import type { ReleaseWindow, WeeklySpan } from '../../model/config/release-window.ts';
+import { codePointName } from '../../text/invisible.ts';
 import { quoted } from '../../text/quoted.ts';
 import { dayMinutes, weekdays } from '../../time/wall-clock.ts';
 
@@ -27,11 +28,13 @@ export function releaseWindowOf({ allow, deny, zone }: WindowContent): ReleaseWi
 /** A range that passes midnight belongs to the day on which it starts. */
 export function parseWindowText(text: string): { readonly spans: readonly WeeklySpan[] } | Mistake {
   const compact = text
+    .normalize('NFKC')
+    .replace(/[\p{Pd}\u2212]/gu, '-')
     .trim()
     .replace(/\s+/g, ' ')
     .replace(/ ?([,-]) ?/g, '$1');
   const { days, times } = shape.exec(compact)?.groups ?? {};
-  if (!days && !times) return { mistake: 'write days, times or both, as in `Mon-Thu 09:00-16:00`' };
+  if (!days && !times) return { mistake: whyUnreadable(compact) };
   const spans: WeeklySpan[] = [];
   for (const dayRange of (days ?? 'Mon-Sun').split(',').map(parseDays)) {
     if ('mistake' in dayRange) return dayRange;
@@ -41,6 +44,15 @@ export function parseWindowText(text: string): { readonly spans: readonly Weekly
     }
   }
   return { spans };
+}
+
+function whyUnreadable(text: string): string {
+  const form = 'write days, times or both, as in `Mon-Thu 09:00-16:00`';
+  const [odd] = /[^ -~]/u.exec(text) ?? [];
+  if (odd !== undefined) return `the text has the character ${codePointName(odd)}: ${form}`;
+  if (/\d ?[ap]\.?m\b/i.test(text)) return 'times use the 24-hour clock, without am or pm: write `17:00` for 5 pm';
+  if (/\d (?:[A-Z]{2,5}|\w+\/\w+)$/.test(text)) return `the time zone belongs under \`zone\`: ${form}`;
+  return /\d[,;] ?[a-z]/i.test(text) ? 'days with different times need an entry each' : form;
 }
 
 /** Days since Monday. A range may pass Sunday. */

@@ -166,3 +166,15 @@ test('a later run over the same state has the same digest and includes unchanged
     ],
   });
 });
+
+test('a warning about a guard is outside the digest, so an approval from before the warning existed still counts', () => {
+  const warning = {
+    code: 'POLICY_DOUBTFUL',
+    message: '',
+    at: { file: 'lockkeeper.yaml', line: 1, column: 1 },
+  } as const;
+  const warned = { ...run, progress: { ...run.progress, warnings: [...(run.progress.warnings ?? []), warning] } };
+  expect(buildPlanDocument(warned, state, [], () => undefined)).toEqual(
+    buildPlanDocument(run, state, [], () => undefined),
+  );
+});

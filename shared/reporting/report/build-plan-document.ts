@@ -13,6 +13,7 @@ import { continuesOnFailure, isLeftOut } from '../../model/run/on-failure.ts';
 import { keepsResources, type Run } from '../../model/run/run.ts';
 import { isRemoval } from '../../model/run/run-kind.ts';
 import type { LineSpec, RunLine } from '../../model/run/run-line.ts';
+import { isGuardWarning } from '../../policy/guards/doubt.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readPlanState } from '../../store/runs/plan-state.ts';
 
@@ -61,7 +62,9 @@ export function buildPlanDocument(
       .map((line) => leftOutLine(run, line) ?? plannedLine(line, redeploys(line.spec)))
       .sort((a, b) => (a.id < b.id ? -1 : 1)),
     warnings: distinct(
-      (run.progress.warnings ?? []).map(({ code }) => code).filter((code) => !outsideDigest.has(code)),
+      (run.progress.warnings ?? []).flatMap((one) =>
+        outsideDigest.has(one.code) || isGuardWarning(one) ? [] : one.code,
+      ),
     ),
   };
 }

@@ -27,6 +27,8 @@ export const quickGroups = {
     'review/literal-both-sides.yaml',
     'review/literal-http.yaml',
     'rules/denied-before-merge.yaml',
+    'rules/denied-recreate.yaml',
+    'rules/ineffective-guards.yaml',
     'rules/try-on-branch.yaml',
     'slack/approved.yaml',
     'stale/values-drifted-recheck-off.yaml',

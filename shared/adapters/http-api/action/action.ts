@@ -35,6 +35,7 @@ export const action: Op<undefined> = {
   params,
   outputsFor,
   keyParams: ['vars'],
+  effectForms: { addresses: ['action:* *'] },
   valueParams: ['trigger', 'body', 'request.body'],
   defaults: (given) => withImplicitApi(validateActionParams(given)),
   action: { send, undo, sendUndo },

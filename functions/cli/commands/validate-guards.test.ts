@@ -1,0 +1,262 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, describe, expect, test } from 'vitest';
+import type { Problem } from '../../../shared/errors/error.ts';
+import { painter } from '../../../shared/render/terminal/paint.ts';
+import type { Invocation } from '../model/input.ts';
+import type { CommandResult } from '../model/result.ts';
+import { validate } from './validate.ts';
+
+const services = `version: 1
+environments: [preview, staging, canary, production]
+providers: { neon: { project: calm-river-12345678 }, vercel: { project: shop } }
+changes:
+  - { id: db, adapter: neon, op: branch, parent: main }
+  - { id: banner, adapter: vercel, op: env, values: { BANNER: hello } }
+  - { id: wipe, adapter: command, op: run, run: ./wipe }
+  - { id: seed, adapter: command, op: run, run: ./seed, environments: [preview] }
+  - { id: live, adapter: vercel, op: env, target: production, values: { LIVE: a }, environments: [preview] }
+`;
+const withStack = `${services}  - { id: infra, adapter: terraform, op: root, path: infra }\n`;
+
+const cwd = mkdtempSync(join(tmpdir(), 'lockkeeper-guards-'));
+afterAll(() => rmSync(cwd, { recursive: true }));
+
+function validated(production: string, plan = withStack, others = ''): CommandResult {
+  writeFileSync(join(cwd, 'release.plan.yaml'), plan);
+  writeFileSync(join(cwd, 'lockkeeper.yaml'), `version: 1\nenvironments:\n  production: { ${production} }\n${others}`);
+  return validate({ plan: 'release.plan.yaml' } as Invocation, { cwd });
+}
+
+/** Each warning with its hint. The policy must stay valid, and each warning must name its place. */
+function doubts(...given: Parameters<typeof validated>): string[] {
+  const { document } = validated(...given);
+  expect(document['problems']).toEqual([]);
+  const found = (document['warnings'] as Problem[]).filter(({ code }) => code === 'POLICY_DOUBTFUL');
+  for (const { at } of found) expect(at?.file).toBe('lockkeeper.yaml');
+  return found.map(({ message, hint }) => `${message} ${hint}`);
+}
+
+const rule = (match: string, then = 'deny', name = 'a'): string =>
+  `{ name: ${name}, match: { ${match} }, then: ${then} }`;
+const rules = (...all: string[]): string => `rules: [${all.join(', ')}]`;
+const windows = (...entries: string[]): string =>
+  `windows: [${entries.map((entry) => `{ ${entry}${entry.includes('zone') ? '' : ', zone: UTC'} }`).join(', ')}]`;
+
+describe('a deny rule that can match nothing gets a warning [SEC-653]', () => {
+  test.each([
+    ['line: "wipe, seed"', 'Write `[wipe, seed]`'],
+    ['line: wipe or seed', 'Write `[wipe, seed]`'],
+    ['line: "[wipe, seed]"', 'Write `[wipe, seed]`'],
+    ['line: "{wipe,seed}"', 'Write `[wipe, seed]`'],
+    ['line: "^wip.*$"', 'Write `"wip*"`'],
+    ['line: "wip?"', 'Write `"wip*"`'],
+    ['line: "!wipe"', 'cannot exclude'],
+    ['line: "wipe "', 'Write `wipe`'],
+    ['line: [db, Wipe]', 'Write `wipe`'],
+    ['line: w\u0456pe', 'U+0456. Write `wipe`'],
+    ['line: "wipe\\u200b"', 'U+200B. Write `wipe`'],
+    ['line: \u201cwipe\u201d', 'Write `wipe`'],
+    ['line: command.run', 'use `op`'],
+    ['line: [db, wpie]', 'did you mean `wipe`'],
+    ['line: "migrate*"', 'no plan has'],
+    ['line: seed', 'not applied in production'],
+    ['line: wipe, op: neon.branch', 'exclude each other'],
+    ['line: wipe, action: update', 'its actions are `run`'],
+    ['line: [db, wipe], action: create', 'of `line: wipe`'],
+    ['op: neon.branch, action: [run, redeploy]', 'its actions are `create`'],
+    ['op: terraform.root, action: run', 'its actions are `create`'],
+    ['op: http.action, action: create', 'its actions are `run`'],
+    ['type: "aws_iam_*", action: adopt', '`import`'],
+    ['type: Command.Run', 'Write `command.run`'],
+    ['type: vercel.evn', 'Write `vercel.env`'],
+    ['type: neon', '`neon.branch`'],
+    ['type: terraform.root', 'Write `op: terraform.root`'],
+    ['type: "AWS_IAM_*"', 'Write `aws_iam_*`'],
+    ['type: "aws_iam_.*"', 'Write `"aws_iam_*"`'],
+    ['type: "aws_s3_bucket|aws_db_instance"', 'Write `[aws_s3_bucket, aws_db_instance]`'],
+    ['type: aws_s3_bucket.logs', 'Write `address: aws_s3_bucket.logs`'],
+    ['type: "aws:iam:Role"', 'Write `aws:iam/*:Role`'],
+    ['type: "AWS::IAM::Role"', '`::`'],
+    ['type: configmaps', 'Write `ConfigMap`'],
+    ['op: neon.branch, type: aws_db_instance', 'Remove `type`'],
+    ['address: "module.db, module.cache"', 'Write `[module.db, module.cache]`'],
+    ['address: module.db module.cache', 'Write `[module.db, module.cache]`'],
+    ['address: "module\\\\.db\\\\..*"', 'Write `"module.db.*"`'],
+    ['address: "module.db[0-9]"', 'only wildcard'],
+    ['address: "aws_instance.web[blue]"', 'Write `aws_instance.web["blue"]`'],
+    ['address: Module.db', 'Write `module.db`'],
+    ['address: infra/', 'Write `infra`'],
+    ['address: "env:${ctx.env}:*"', 'no variables'],
+    ['address: "env:prod:*"', 'Write `env:production:*`'],
+    ['address: "env:production:*:banner"', 'has `env:production:*:BANNER`'],
+    ['address: "env:production:BANNER"', 'has `env:production:*:BANNER`'],
+    ['address: "Branch:main"', '`branch:*`'],
+    ['op: vercel.env, address: BANNER', 'has `env:production:*:BANNER`'],
+    ['op: neon.branch, address: module.db', '`branch:*`'],
+    ['path: "tags, labels"', 'Write `[tags, labels]`'],
+    ['path: "$.tags"', 'Write `tags`'],
+    ['path: BANNER', 'has `values.BANNER`'],
+    ['path: values.banner', 'has `values.BANNER`'],
+    ['path: infra/prod', 'not a file or folder'],
+    ['op: neon.branch, path: tags', '`parent`'],
+  ])('%s', (match, text) => expect(doubts(rules(rule(match)))).toEqual([expect.stringContaining(text)]));
+
+  test.each(['type: neon_branch', 'address: BANNER'])('%s, if no plan has a stack', (match) =>
+    expect([doubts(rules(rule(match)), services).length, doubts(rules(rule(match))).length]).toEqual([1, 0]),
+  );
+
+  test('at the value’s line and column', () => {
+    const { document } = validated(`\n    ${rules(rule('line: [db,\n      Wipe]'))}`);
+    expect(document['warnings']).toContainEqual(
+      expect.objectContaining({ at: expect.objectContaining({ line: 5, column: 7 }) }),
+    );
+  });
+});
+
+test('rules that can match get no warning', () => {
+  const matches = [
+    ...['', 'line: [wipe, retired]', 'line: live', 'line: wipe, action: delete', 'op: "stripe.*", action: create'],
+    ...['op: vercel.env, action: redeploy', 'type: terraform.root, action: forget', 'type: "vercel.*"'],
+    'type: ["aws_iam_*", "aws:iam/*", "ClusterRole*", output, Certificate.cert-manager.io, "Secret.*", external]',
+    'type: ["azure-native:storage:StorageAccount", "kubernetes:apps/v1:Deployment", "*role*", fly_machines.app]',
+    'address: [module.db, "module.db[*].*", \'a_b.c["x, y?"]\', "a.b (deposed *", "my infra/*", "./a_b.c", "*copy*"]',
+    'address: ["env:production:*:FLAG_*", "env:*", "branch:main", "command:.*", "action:POST /purge", "shop/web@*"]',
+    'address: ["step:Rotate the key, then wait – twice?", "*rotate the key*", "urn:pulumi:prod::shop::a:b:C$d:e:F::g"]',
+    'address: [\'/hooks[kind="a",url="b"]\', "redirect:https://a.example/?next=1,2", "Deployment.apps/shop/web"]',
+    'path: [tags, "ingress[*].cidr_blocks", \'tags["a/b"]\', tags.Cost Center, tags.Größe, values.OTHER, name]',
+    'op: command.run, path: ["file db/migrations/*", env.TOKEN, run]',
+  ];
+  expect(doubts(rules(...matches.map((match, at) => rule(match, 'deny', `r${at}`))))).toEqual([]);
+});
+
+test('a rule may name a line of another plan', () => {
+  writeFileSync(join(cwd, 'other.yaml'), 'version: 1\nchanges: [{ id: smoke, adapter: command, op: run, run: a }]');
+  const plans = (path: string): string => `plans: [{ name: a, path: release.plan.yaml }, { name: b, path: ${path} }]`;
+  expect(doubts(rules(rule('line: smoke')), services, plans('other.yaml'))).toEqual([]);
+  expect(doubts(rules(rule('line: smoke')), services, plans('missing.yaml'))).toEqual([]);
+  expect(doubts(rules(rule('line: cache')), services, plans('other.yaml'))).toHaveLength(1);
+});
+
+describe('an allow or review rule', () => {
+  test.each([
+    [[rule('action: redeploy', 'allow')], 'with the writes'],
+    [[rule('action: delete, path: tags', 'allow')], 'Remove `path`'],
+    [[rule('action: import', 'allow')], 'including: [adoption]'],
+    [[rule('line: wipe, action: delete', 'allow')], 'its actions are `run`'],
+    [[rule('line: banner', 'allow'), rule('', 'review', 'all')], 'under review rule "all"'],
+    [[rule('line: banner', 'allow'), rule('op: "vercel.*"', 'deny', 'b')], 'under deny rule "b"'],
+    [
+      [rule('type: aws_iam_role, action: replace', 'review'), rule('type: "aws_*", action: delete', 'deny', 'b')],
+      '"b"',
+    ],
+  ])('without effect gets a warning: %s', (all, text) =>
+    expect(doubts(rules(...all))).toEqual([expect.stringContaining(text)]),
+  );
+
+  test('gets none if a stricter rule leaves a part of it, or its line is yet to come', () => {
+    const strict = [rule('action: delete', 'deny', 'b'), rule('address: "env:*:SECRET_*"', 'review', 'c')];
+    expect(doubts(rules(rule('line: banner', 'allow'), rule('line: flags', 'allow', 'd'), ...strict))).toEqual([]);
+  });
+});
+
+describe('windows', () => {
+  test.each([
+    [['allow: Mon-Fri 9:00-5:00'], 'write `09:00-17:00`'],
+    [['deny: 12:00-01:30'], 'write `12:00-13:30`'],
+    [['allow: "9:00-12:00,1:00-5:00"'], 'write `13:00-17:00`'],
+    [['deny: Sat-Sun 00:00-23:59'], 'one minute open on Sat at 23:59'],
+    [['allow: Mon, zone: Etc/GMT+2'], 'UTC-2'],
+    [['allow: Mon-Sun'], 'whole week'],
+    [['allow: Mon-Thu', 'deny: Fri'], 'overlaps no `allow`'],
+    [['allow: 09:00-16:00, zone: Europe/Berlin', 'deny: 12:00-13:00, zone: America/New_York'], 'different zones'],
+    [['allow: Mon-Thu', 'allow: Tue 09:00-10:00'], 'other entries allow'],
+    [['deny: Fri', 'deny: Fri'], 'other entries deny'],
+    [['allow: Mon-Thu', 'allow: Fri 09:00-10:00', 'deny: Thu-Fri'], 'all of it is denied'],
+  ])('%s get a warning [SEC-654]', (entries, text) =>
+    expect(doubts(windows(...entries))).toEqual([expect.stringContaining(text)]),
+  );
+
+  test.each([
+    [['allow: Fri 22:00-02:00'], 4, ['Fri 22:00-24:00', 'Sat 00:00-02:00']],
+    [['allow: Sun 22:00-02:00'], 4, ['Mon 00:00-02:00', 'Sun 22:00-24:00']],
+    [['allow: Mon\u2013Thu\u00a009:00\u201316:30'], 30, ['Mon-Thu 09:00-16:30']],
+    [['allow: 09:00-00:00'], 105, ['Mon-Sun 09:00-24:00']],
+    [['deny: 16:00-08:00', 'deny: Sat-Sun'], 40, ['Mon-Fri 08:00-16:00']],
+    [['allow: Mon-Sun', 'deny: Fri'], 144, ['Mon-Thu 00:00-24:00', 'Sat-Sun 00:00-24:00']],
+    [['allow: Mon 09:00-16:00', 'deny: Mon 19:00-20:00, zone: Asia/Tokyo'], 6, ['Mon 09:00-10:00,11:00-16:00']],
+  ])('%s are open %d hours a week', (entries, hoursPerWeek, open) => {
+    expect(doubts(windows(...entries))).toEqual([]);
+    const summary = { environment: 'production', zone: 'UTC', open, hoursPerWeek, seasonal: false };
+    expect(validated(windows(...entries)).document['windows']).toEqual([summary]);
+  });
+
+  test('are printed with their open hours', () => {
+    const result = validated(windows('allow: Mon 09:00-17:00', 'deny: Mon 12:00-13:00, zone: Europe/Berlin'));
+    expect(result.text({ paint: painter(false), colour: false, width: 200 })).toMatch(
+      /production is open 7 hours a week: Mon 09:00-1[01]:00,1[12]:00-17:00 \(UTC\)\. That changes with daylight saving/,
+    );
+  });
+
+  test.each([
+    ['Mon-Fri 9am-5pm', '24-hour clock'],
+    ['9:00-5:00 P.M.', '24-hour clock'],
+    ['Mon\\u200b-Fri', 'U+200B'],
+    ['Mon 09:00-17:00 CET', 'under `zone`'],
+    ['Mon 09:00-17:00, Tue 09:00-12:00', 'an entry each'],
+  ])('%s is refused with its cause', (text, cause) =>
+    expect(validated(windows(`allow: "${text}"`)).problem?.message).toContain(cause),
+  );
+});
+
+describe('approvals', () => {
+  const two = 'approvers: [{ github: ada, slack: U024BE7LH }, { github: kim }]';
+  const slack = 'slack: { channel: C024BE91L }';
+
+  test.each([
+    [`${two}, rules: [{ name: a, match: {}, then: review, required: 3 }]`, 'needs 3 approvals, but only 2'],
+    [`${two}, ${slack}, required: 2, approval_channels: [slack]`, 'needs 2 approvals, but only 1'],
+    [`${two}, approval_channels: [slack]`, 'nobody can approve'],
+    ['approval_channels: [aws, dashboard]', 'nobody can approve'],
+  ])('that cannot be given get a warning: %s', (settings, text) =>
+    expect(doubts(settings)).toEqual([expect.stringContaining(text)]),
+  );
+
+  test('that can be given get none', () => {
+    expect(doubts(`${two}, ${slack}, approval_channels: [slack]`)).toEqual([]);
+    expect(doubts('approvers: [{ team: acme/a }], rules: [{ name: a, match: {}, then: review, required: 3 }]')).toEqual(
+      [],
+    );
+  });
+
+  test('on a pull request get a warning if the soaks outlast them', () => {
+    const once = 'approve_on_pull_request: true, after: { environment: canary, soak: 12h }';
+    const canary = '  canary: { after: { environment: staging, soak: 12h } }';
+    expect(doubts(once, services, canary)).toEqual([expect.stringContaining('first soaks for 24h')]);
+    expect(doubts(`${once}, expires: 3d`, services, canary)).toEqual([]);
+  });
+});
+
+test('guards of an environment that no plan has get a warning', () =>
+  expect(doubts('', services, `  prod: { ${windows('deny: Fri')} }`)).toEqual([
+    expect.stringContaining('no plan declares'),
+  ]));
+
+test('a rule’s name may have combining marks', () => expect(doubts(rules(rule('', 'deny', 'डेटा रखें')))).toEqual([]));
+
+test('a boolean rule of Conftest gets a warning', () => {
+  const rego = 'package main\n\n# deny if\nwarn contains "a" if true\ndeny if input.lines\n';
+  writeFileSync(join(cwd, 'release.rego'), rego);
+  const { document } = validated('conftest: { policy: release.rego }', services);
+  expect((document['warnings'] as Problem[]).filter(({ at }) => at?.file.endsWith('.rego'))).toMatchObject([
+    { at: { line: 5 }, hint: expect.stringContaining('deny contains') },
+  ]);
+});
+
+test.each([
+  [rules(rule('', 'deny', 'keep\u00a0data')), 'U+00A0'],
+  ['approvers: [{ github: \uff41da }]', 'U+FF41'],
+])('an invalid name’s odd character is named: %s', (settings, name) =>
+  expect(validated(settings).problem?.message).toContain(name),
+);
