@@ -63,6 +63,10 @@ describe('a deny rule that can match nothing gets a warning [SEC-653]', () => {
     ['line: "migrate*"', 'no plan has'],
     ['line: seed', 'not applied in production'],
     ['line: wipe, op: neon.branch', 'exclude each other'],
+    ['line: "wi*", action: update', 'of `line: wi*`'],
+    ['address: "branch:*", action: run', 'of `address: branch:*`'],
+    ['address: Neon branch main', 'label'],
+    ['address: vercel.env', 'Write `op: vercel.env`'],
     ['line: wipe, action: update', 'its actions are `run`'],
     ['line: [db, wipe], action: create', 'of `line: wipe`'],
     ['op: neon.branch, action: [run, redeploy]', 'its actions are `create`'],
@@ -103,8 +107,9 @@ describe('a deny rule that can match nothing gets a warning [SEC-653]', () => {
     ['op: neon.branch, path: tags', '`parent`'],
   ])('%s', (match, text) => expect(doubts(rules(rule(match)))).toEqual([expect.stringContaining(text)]));
 
-  test.each(['type: neon_branch', 'address: BANNER'])('%s, if no plan has a stack', (match) =>
-    expect([doubts(rules(rule(match)), services).length, doubts(rules(rule(match))).length]).toEqual([1, 0]),
+  test.each(['type: neon_branch', 'type: branch', 'address: db', 'address: BANNER'])(
+    '%s, if no plan has a stack',
+    (match) => expect([doubts(rules(rule(match)), services).length, doubts(rules(rule(match))).length]).toEqual([1, 0]),
   );
 
   test('at the value’s line and column', () => {
@@ -164,6 +169,8 @@ describe('an allow or review rule', () => {
 describe('windows', () => {
   test.each([
     [['allow: Mon-Fri 9:00-5:00'], 'write `09:00-17:00`'],
+    [['allow: 1:00-5:30'], '`13:00-17:30` for the afternoon'],
+    [['allow: 13:00-5:00'], 'write `13:00-17:00`'],
     [['deny: 12:00-01:30'], 'write `12:00-13:30`'],
     [['allow: "9:00-12:00,1:00-5:00"'], 'write `13:00-17:00`'],
     [['deny: Sat-Sun 00:00-23:59'], 'one minute open on Sat at 23:59'],

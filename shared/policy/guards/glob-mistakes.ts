@@ -65,6 +65,7 @@ const asGlob = (pattern: string): string =>
     .replace(/^\/(.*)\/$/, '$1')
     .replace(/^\^|^\$\.|\$$|\(\?i\)/g, '')
     .replace(/(?:\.|\\[dws]|\[\^?\w-[^\]]*\])[*+]|\\[dws]|\[\^?\w-[^\]]*\]|[?%]/g, '*')
+    .replace(/\[[a-z]{1,3}\]/gi, '*')
     .replace(/[\\()]/g, '')
     .replace(/\*+/g, '*');
 

@@ -9,9 +9,16 @@ import { listed, quoted } from '../../text/quoted.ts';
 import { matchesGlob } from '../name-glob.ts';
 import type { Doubt, Mistake } from './doubt.ts';
 import { type GlobKey, globMistake } from './glob-mistakes.ts';
-import { everyShape, type KnownLine, type OpShape, shapeOf } from './op-shapes.ts';
+import { everyShape, globsOverlap, type KnownLine, type OpShape, shapeOf } from './op-shapes.ts';
 import { shadowingRules } from './shadowed-rules.ts';
-import { addressMistake, type Candidates, lineIdMistake, pathMistake, typeMistake } from './value-mistakes.ts';
+import {
+  addressMistake,
+  type Candidates,
+  hasOpPrefix,
+  lineIdMistake,
+  pathMistake,
+  typeMistake,
+} from './value-mistakes.ts';
 
 export interface RuleContext {
   readonly registry: OpRegistry;
@@ -65,7 +72,12 @@ function findingsOf(rule: Rule, rules: readonly Rule[], context: RuleContext): F
     () => ofValues('line', (glob) => missingLine(glob, rule, named, context)),
     () => (candidates.shapes.length === 0 ? [otherOp(named)] : []),
     () => (isOnLedgerOnly(rule) ? [] : ofValues('type', (glob) => typeMistake(glob, candidates))),
-    () => actionFindings(rule, typed.shapes, named),
+    () =>
+      actionFindings(
+        rule,
+        typed.shapes.filter((shape) => mayHaveAddress(rule, shape)),
+        named,
+      ),
     () => [
       ...ofValues('address', (glob) => addressMistake(glob, typed)),
       ...ofValues('path', (glob) => pathMistake(glob, typed)),
@@ -91,7 +103,8 @@ function candidatesOf({ match }: Rule, named: readonly KnownLine[], context: Rul
   const { registry, environment, lines, knows } = context;
   const inPlans = lines.map(({ ops }) => shapeOf(registry, ops));
   const namesKnownLines =
-    knows !== 'some plans' && match.line?.every((glob) => named.some(({ id }) => id === glob)) === true;
+    knows !== 'some plans' &&
+    match.line?.every((glob) => glob !== '*' && named.some(({ id }) => matchesGlob(glob, id))) === true;
   const known = [...everyShape(registry, recipeOps()), ...inPlans];
   // A repository's recipe that no line uses yet.
   const others = (match.op ?? []).filter((glob) => !known.some(({ ops }) => matchesSome([glob], ops)));
@@ -112,6 +125,11 @@ function mayHaveType(rule: Rule, { kind, ops }: OpShape): boolean {
   if (!kind || matchesSome(type, ops)) return true;
   return kind === 'stack' && !type?.every((glob) => /^[a-z0-9_]+\.[a-z_*]+$/.test(glob));
 }
+
+const mayHaveAddress = ({ match }: Rule, { kind, addresses }: OpShape): boolean =>
+  match.address?.some((glob) =>
+    kind === 'stack' ? !hasOpPrefix(glob) : (addresses?.some((form) => globsOverlap(glob, form)) ?? true),
+  ) ?? true;
 
 /** An `allow` rule that matches nothing does no harm, and any rule may keep a former line in its list. */
 function missingLine(glob: string, rule: Rule, named: readonly KnownLine[], context: RuleContext): Mistake | undefined {
@@ -151,12 +169,13 @@ function takesAction({ match, verdict }: Rule, { kind, actions }: OpShape): bool
 
 /** Judges each listed op and line by itself, since the others would hide one that never takes the action. */
 function actionFindings(rule: Rule, shapes: readonly OpShape[], named: readonly KnownLine[]): Finding[] {
-  const { action, op = [], line = [], type = [] } = rule.match;
+  const { action, op = [], line = [] } = rule.match;
+  const key = (['address', 'type', 'line'] as const).find((one) => rule.match[one]) ?? 'op';
   const withOp = (glob: string): OpShape[] => shapes.filter(({ ops }) => matchesSome([glob], ops));
   const groups: (readonly [string, readonly OpShape[]])[] = [
     ...op.map((glob) => [`op: ${glob}`, withOp(glob)] as const),
     ...named.flatMap(({ id, ops }) => (line.includes(id) ? [[`line: ${id}`, withOp(ops.at(-1) ?? '')] as const] : [])),
-    [type.length > 0 ? `type: ${type.join(', ')}` : 'match', shapes],
+    [`${key}: ${rule.match[key]?.join(', ')}`, shapes],
   ];
   const [name, group] = groups.find(([, some]) => some.length > 0 && !some.some((one) => takesAction(rule, one))) ?? [];
   if (!action || name === undefined || !group) return [];

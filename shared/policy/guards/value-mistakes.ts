@@ -44,7 +44,7 @@ export function typeMistake(glob: string, { shapes, hasNoStack }: Candidates): M
     shapes.filter(({ kind }) => kind === 'stack'),
     shapes.filter(({ kind }) => kind !== 'stack'),
   ];
-  const names = others.flatMap(({ ops }) => ops);
+  const names = [...new Set(others.flatMap(({ ops }) => ops))];
   if (others.some(({ kind }) => !kind) || names.some((name) => matchesGlob(glob, name))) return undefined;
   if (inOtherCase(glob, names) && (glob.includes('.') || stacks.length === 0))
     return { why: caseCounts, fix: write(glob.toLowerCase()) };
@@ -62,7 +62,10 @@ export function typeMistake(glob: string, { shapes, hasNoStack }: Candidates): M
   const ofProvider = names.filter((name) => name.startsWith(`${provider}.`));
   if (ofProvider.length > 0 && (glob === provider || glob.startsWith(`${provider}.`)))
     return { why: 'there is no such op', fix: `Write ${listed([...ofProvider, `${provider}.*`], 'or')}.` };
-  return stackTypeMistake(glob);
+  const isPlainWord = /^[a-z-]+$/.test(glob) && glob !== 'output';
+  const asOp = names.find((name) => name.endsWith(`.${glob}`)) ?? '<adapter>.<op>';
+  const outside = { why: 'no plan has a stack, and elsewhere the type is the op', fix: write(asOp) };
+  return stackTypeMistake(glob) ?? (hasNoStack && isPlainWord ? outside : undefined);
 }
 
 function stackTypeMistake(glob: string): Mistake | undefined {
@@ -103,13 +106,25 @@ export function addressMistake(glob: string, candidates: Candidates): Mistake | 
   const meant = fits || !hasStacks || hasNoStack || glob.includes(':') ? meantAddress(glob, addresses) : undefined;
   if (meant) return { why: `the plan has ${quoted(meant)}`, fix: 'Write the whole address, in the same letter case.' };
   if (fits || hasOwnForm) return fits ? misspelledTarget(glob, candidates) : undefined;
-  // A folder or a cluster's namespace has no colon.
-  if (hasStacks && !/^(?!urn:)[\w-]+:/.test(glob)) return stackAddressMistake(glob);
+  if (hasStacks && !hasOpPrefix(glob)) return stackAddressMistake(glob) ?? otherName(glob, candidates);
   const alike = forms.filter((form) => form.split(':')[0] === glob.split(':')[0]?.toLowerCase());
   return {
     why: `the addresses that it could mean have the form ${listed(alike.length > 0 ? alike : forms, 'or', 12)}`,
     fix: 'Write the address as `lockkeeper plan` shows it beside its verdict.',
   };
+}
+
+/** Such an address is outside any stack, since a folder or a cluster's namespace has no colon. */
+export const hasOpPrefix = (glob: string): boolean => /^(?!urn:)[\w-]+:/.test(glob);
+
+/** A bare word may also be a stack's folder. */
+function otherName(glob: string, { shapes, lines, hasNoStack }: Candidates): Mistake | undefined {
+  const shown = 'Write the address as `lockkeeper plan` shows it beside its verdict.';
+  if (opsIn(shapes).includes(glob)) return { why: 'it is an op, not an address', fix: write(`op: ${glob}`) };
+  if (/^[A-Z]\w* [^/]*$/.test(glob)) return { why: 'it is a resource’s label, not its address', fix: shown };
+  if (!hasNoStack || !/^[\w-]+$/.test(glob)) return undefined;
+  const isLine = lines.some(({ id }) => id === glob);
+  return { why: 'only a stack has such an address, and no plan has one', fix: isLine ? write(`line: ${glob}`) : shown };
 }
 
 /** An address of the plan that differs only in letter case, or of which the glob gives only the last part. */

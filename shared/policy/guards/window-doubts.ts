@@ -14,6 +14,7 @@ export function windowDoubts(environment: string, windows: readonly ReleaseWindo
   return windows.flatMap((window, at) => {
     const mistake =
       twelveHourClock(window) ??
+      smallHours(window) ??
       invertedOffset(window) ??
       lastMinuteOpen(window, windows, seasons) ??
       (idle.has(at) ? withoutEffect(window, windows, seasons) : undefined);
@@ -37,7 +38,7 @@ function twelveHourClock(window: ReleaseWindow): Mistake | undefined {
   for (const [at, { start, length }] of ranges.entries()) {
     const end = start + length - dayMinutes;
     // Read as an afternoon, the end would follow the start.
-    if (end >= 60 && length > noon && start < noon + 60)
+    if (end >= 60 && length > noon && start < noon + (window.effect === 'allow' ? 180 : 60))
       return {
         why: `passes midnight: it lasts ${Math.round(length / 6) / 10} hours, from ${clockText(start)} until ${clockText(end)} on the next day`,
         fix: `Times use the 24-hour clock: write ${quoted(rangeText(start, end + noon))}. If you mean the night, end this entry at 24:00 and add another.`,
@@ -51,6 +52,26 @@ function twelveHourClock(window: ReleaseWindow): Mistake | undefined {
       };
   }
   return undefined;
+}
+
+/** Somebody who uses the 24-hour clock writes the small hours with a zero. */
+function smallHours({ text }: ReleaseWindow): Mistake | undefined {
+  const [, from, start, to, end] = /(?<![\d:])([1-6])(:\d\d) ?\p{Pd} ?([1-9])(:\d\d)/u.exec(text) ?? [];
+  if (!from || Number(to) < Number(from)) return undefined;
+  const [afternoon, night] = [12, 0].map((added) =>
+    quoted(
+      [
+        [from, start],
+        [to, end],
+      ]
+        .map(([hour, minutes]) => `${String(Number(hour) + added).padStart(2, '0')}${minutes}`)
+        .join('-'),
+    ),
+  );
+  return {
+    why: 'starts in the early morning',
+    fix: `Times use the 24-hour clock: write ${afternoon} for the afternoon, or ${night} if you mean the morning.`,
+  };
 }
 
 function invertedOffset({ zone }: ReleaseWindow): Mistake | undefined {

@@ -52,6 +52,7 @@ function whyUnreadable(text: string): string {
   if (odd !== undefined) return `the text has the character ${codePointName(odd)}: ${form}`;
   if (/\d ?[ap]\.?m\b/i.test(text)) return 'times use the 24-hour clock, without am or pm: write `17:00` for 5 pm';
   if (/\d (?:[A-Z]{2,5}|\w+\/\w+)$/.test(text)) return `the time zone belongs under \`zone\`: ${form}`;
+  if (/\d-[a-z]/i.test(text)) return 'a range cannot end on a named day: write an entry for each part';
   return /\d[,;] ?[a-z]/i.test(text) ? 'days with different times need an entry each' : form;
 }
 
