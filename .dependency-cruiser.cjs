@@ -34,7 +34,7 @@ const layers = {
   'shared/platform/postgres': '.',
   'shared/policy': 'schema . guards',
   'shared/render': 'text',
-  'shared/reporting': 'report publish status dashboard drift',
+  'shared/reporting': 'report status publish dashboard drift',
   'shared/store':
     'ledger runs tool-jobs lease receipts repositories approvals overrides freezes previews dashboard scans promotion sides moves',
   'shared/workflows': 'promotion release approval',

@@ -1,7 +1,5 @@
 /** Where a commit is in its chain, as seen from one environment. Every message about what happens to it next uses this. */
 
-import type { Hold } from '../approval/hold.ts';
-import type { RunStatus } from '../run/report.ts';
 import type { Stop } from './promotion.ts';
 
 /** What ends a soak: an installation's timer, the next command in a state folder, or a CI job. */
@@ -37,7 +35,7 @@ export type Position =
   /** Its release is running or waiting. With an `obstacle`, it has lost its evidence, and only a hotfix gets through. */
   | { readonly is: 'open'; readonly run: string; readonly isHotfix: boolean; readonly obstacle?: Progress }
   /** Its release has ended without making it the environment's commit. */
-  | { readonly is: 'ended'; readonly run: string; readonly outcome: RunStatus }
+  | { readonly is: 'ended'; readonly run: string; readonly outcome: string }
   | { readonly is: 'queued'; readonly behind: Progress | Turn }
   /** Nothing but a run is missing. */
   | { readonly is: 'ready' };
@@ -67,23 +65,6 @@ export interface Successor {
   /** Its plan file is the one that the run would replace. */
   readonly restoresPlan: boolean;
   readonly reverts: readonly Revert[];
-}
-
-/** A later environment, for a commit that was applied upstream. */
-export interface Destination {
-  readonly environment: string;
-  readonly position: Position;
-  /** Its release starts without anybody asking for it. */
-  readonly isAutomatic: boolean;
-  readonly holds: readonly Hold[];
-}
-
-/** What the chain says of a run's commit when its report is shown. Never stored. */
-export interface Outlook {
-  /** In the run's own environment. */
-  readonly here: Position;
-  readonly successor?: Successor;
-  readonly next: readonly Destination[];
 }
 
 /** Whether the environment has the commit's changes. */

@@ -1,7 +1,8 @@
 import { detailsOf } from '../../errors/details.ts';
 import { holdText } from '../../model/approval/hold.ts';
-import type { Destination, Outlook, Position, Progress } from '../../model/promotion/position.ts';
+import type { Position, Progress } from '../../model/promotion/position.ts';
 import { type Evidence, shownTime } from '../../model/promotion/promotion.ts';
+import type { Destination, Outlook } from '../../model/run/outlook.ts';
 import {
   obstacleText,
   successorText,

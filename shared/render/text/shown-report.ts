@@ -1,5 +1,5 @@
-import type { Outlook } from '../../model/promotion/position.ts';
 import type { CommandContext } from '../../model/run/complete-commands.ts';
+import type { Outlook } from '../../model/run/outlook.ts';
 import type { RunReport } from '../../model/run/report.ts';
 
 /** A report for display on GitHub or in Slack. */
