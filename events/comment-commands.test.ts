@@ -105,3 +105,19 @@ it.each([
   expect(parseComment(`/lockkeeper reject ${id}${text}`)).toMatchObject({ command: reject, ...(reason && { reason }) });
   expect(parseComment(`/lockkeeper reject ${id}${text}`)?.reason).toBe(reason);
 });
+
+it.each([
+  ['/lockkeeper hold errors are up', { command: { hold: { verb: 'hold' } }, reason: 'errors are up' }],
+  [
+    'Look at the graph.\n/lockkeeper hold --env eu --plan web\nonly in Paris',
+    { command: { hold: { verb: 'hold' }, only: { env: 'eu', plan: 'web' } }, reason: 'only in Paris' },
+  ],
+  ['/lockkeeper hold --sha abc why', { command: { unclear: { why: 'flag' } } }],
+  ['Please /lockkeeper hold this one', { command: { unclear: { why: 'place' } } }],
+  ['/lockkeeper unhold --env eu', { command: { hold: { verb: 'unhold' }, only: { env: 'eu' } } }],
+  ['/lockkeeper unhold staging', { command: { unclear: { why: 'text' } } }],
+  ['Fine now.\n/lockkeeper unhold', { command: { unclear: { why: 'place' } } }],
+  ['/lockkeeper reject wrong region', { command: { answered: { verdict: 'reject' } }, reason: 'wrong region' }],
+])('reads the hold in %j', (body, parsed) => {
+  expect(parseComment(body)).toMatchObject(parsed);
+});

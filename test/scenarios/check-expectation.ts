@@ -193,12 +193,13 @@ function orderDifferences(expected: readonly string[], writes: Observed['writes'
   return fits ? [] : [`writes: expected\n    ${expected.join('\n    ')}\n  was\n    ${sent.join('\n    ')}`];
 }
 
-function checkSlack(fixture: ScenarioFixture, { card, cards, replies, whisper }: Expectation): string[] {
+function checkSlack(fixture: ScenarioFixture, { card, cards, replies, whisper, holdNotice }: Expectation): string[] {
   const shown = slackOutput(fixture);
   return [
     ...partDifferences(card, shown.card, 'card'),
     ...differences(cards, shown.cards, 'cards'),
     ...partDifferences(replies, shown.replies, 'replies'),
+    ...partDifferences(holdNotice, shown.holdNotice, 'holdNotice'),
     ...partDifferences(whisper, shown.whisper, 'whisper'),
   ];
 }

@@ -111,6 +111,8 @@ export const expectation = z.strictObject({
   cards: z.int().optional(),
   replies: parts.optional(),
   whisper: parts.optional(),
+  /** Slack's newest message about a hold or a soak. These are neither cards nor replies. */
+  holdNotice: parts.optional(),
   /** Dashboard: row states, issue body, number of checked boxes, requests as `<checkbox> <state>`, and comments. */
   rows: z.record(z.string(), z.string()).optional(),
   dashboard: parts.optional(),

@@ -167,15 +167,18 @@ export function githubOutput({ house, pulls, on }: ScenarioFixture, run: Run | u
 
 export const textOfLine = ({ problem }: LineReport): string => `${problem?.message ?? ''} ${problem?.hint ?? ''}`;
 
-/** The newest card, the number of cards, thread replies and the last ephemeral message. */
+/** The newest card, the number of cards, thread replies, the newest notice of a hold or soak, and the last ephemeral message. */
 export function slackOutput({ house }: ScenarioFixture) {
   const { channels, whispers } = house.sim.stateOf('slack');
   const messages = channels.flatMap((channel) => channel.messages);
-  const cards = messages.filter(({ thread }) => thread === undefined);
-  const replies = messages.filter(({ thread }) => thread !== undefined);
+  const notices = messages.filter(({ blocks }) => /"lockkeeper:(hold|soak)-/.test(JSON.stringify(blocks)));
+  const ofRuns = messages.filter((one) => !notices.includes(one));
+  const cards = ofRuns.filter(({ thread }) => thread === undefined);
+  const replies = ofRuns.filter(({ thread }) => thread !== undefined);
   return {
     card: textOf(cards.at(-1)?.blocks),
     cards: cards.length,
+    holdNotice: textOf(notices.at(-1)?.blocks),
     replies: replies.map(({ text }) => text).join('\n'),
     whisper: whispers.at(-1)?.text ?? '',
   };

@@ -1,3 +1,4 @@
+import { withHoldHint } from '../../../shared/approvals/hold-instead.ts';
 import { alreadyDecided, submitDecision, verdictPastTense } from '../../../shared/approvals/submit-decision.ts';
 import { LockkeeperError } from '../../../shared/errors/error.ts';
 import type { Decision } from '../../../shared/model/approval/decision.ts';
@@ -72,6 +73,8 @@ export async function recordOrFindDecision(
   } catch (error) {
     const unknown = error instanceof LockkeeperError && error.code === 'QUESTION_UNKNOWN';
     const before = unknown ? await findPreviousDecision(store, repository, digestPrefix, decision) : undefined;
+    if (!before && unknown && decision.verdict === 'reject')
+      throw new LockkeeperError(await withHoldHint(store.table, repository, error.problem));
     if (!before) throw error;
     if (before.decision.verdict !== decision.verdict) throw conflictingDecisionError(before);
     note(

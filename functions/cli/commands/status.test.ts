@@ -20,12 +20,10 @@ import { status } from './status.ts';
 async function shown(harness: Harness) {
   const store = harness.world();
   const policy = await loadPolicy(store, repository);
-  const result = await status(
-    { store, repository, flags: { sim: false, local: false, stateDir: '.lockkeeper' } },
-    policy,
-  );
+  const view = { store, repository, flags: { sim: false, local: false, stateDir: '.lockkeeper' } };
+  const result = await status(view, policy);
   const terminal = result.text({ paint: painter(false), colour: false, width: 100 });
-  return { terminal, json: result.document, console: await listReleases({ store, repository }, policy) };
+  return { terminal, json: result.document, console: await listReleases(view, policy) };
 }
 
 it('[SEC-369] shows a provider’s error without its secret, markup or control characters', async () => {

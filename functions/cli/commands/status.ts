@@ -69,7 +69,7 @@ export async function status(
     document: {
       repository: repository.id,
       branch: repository.defaultBranch,
-      environments,
+      environments: environments.map((one) => withHoldCommands(one, flags)),
       ...(hidden.length > 0 && { hidden }),
       ...(damaged.length > 0 && { damaged }),
     },
@@ -80,6 +80,12 @@ export async function status(
             '\n',
           ),
   };
+}
+
+/** Without flags such as `--stack`, the command in a hold's text would act on other state. */
+function withHoldCommands(status: EnvironmentStatus, flags: HintFlags): EnvironmentStatus {
+  const releaseHolds = status.releaseHolds?.map((one) => ({ ...one, text: withFlags(one.text, flags) }));
+  return releaseHolds ? { ...status, releaseHolds } : status;
 }
 
 function select(

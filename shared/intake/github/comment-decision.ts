@@ -1,5 +1,6 @@
 import type { InboundEventOf } from '../../../events/inbound-event.ts';
 import { whyIgnored } from '../../approvals/evaluate-request.ts';
+import { withHoldHint } from '../../approvals/hold-instead.ts';
 import { storedReason } from '../../approvals/stored-reason.ts';
 import type { Problem } from '../../errors/error.ts';
 import { selectedBy } from '../../model/run/purpose.ts';
@@ -23,7 +24,13 @@ export async function handleDecisionComment(
   decision: CommentDecision,
 ): Promise<string | undefined> {
   const problem = await decide(ports, request, decision);
-  return problem && refusal(ports, request, problem);
+  if (!problem) return undefined;
+  const isRejection = decision.verdict === 'reject';
+  return refusal(
+    ports,
+    request,
+    isRejection ? await withHoldHint(ports.table, request.repository.id, problem) : problem,
+  );
 }
 
 async function decide(

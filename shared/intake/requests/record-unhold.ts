@@ -3,11 +3,11 @@ import { type AuthorSearch, distinctLogins, searchAuthors } from '../../approval
 import { type HeldPlace, loadVoters, tallyVotes, voteRefusal } from '../../approvals/hold-voters.ts';
 import { LockkeeperError, type Problem } from '../../errors/error.ts';
 import type { Person } from '../../model/approval/decision.ts';
-import { type Hold, isActive } from '../../model/approval/hold.ts';
+import { causeText, type Hold, isActive } from '../../model/approval/hold.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { assertKnownEnvironment } from '../../policy/known-environment.ts';
 import { environmentsIn } from '../../policy/policy.ts';
-import { quotedCause, unholdCommand, votersText } from '../../render/text/hold-commands.ts';
+import { unholdCommand, votersText } from '../../render/text/hold-commands.ts';
 import { listHolds, updateHold } from '../../store/holds/holds.ts';
 import { checkSide } from '../../store/sides/environment-side.ts';
 import { isoNow } from '../../time/timestamps.ts';
@@ -125,7 +125,7 @@ const byCause = <T>(all: readonly T[], keyOf: (one: T) => string): [T, ...T[]][]
 function about({ policy }: HeldPlace, holds: readonly Hold[], text: string): string {
   const [first] = holds as [Hold];
   const scope = first.scope === mainScope ? '' : `, scope ${first.scope}`;
-  return `Hold on ${placeName(policy, holds)}${scope}: ${quotedCause(first)}. ${text}`;
+  return `Hold on ${placeName(policy, holds)}${scope}: ${causeText(first)}. ${text}`;
 }
 
 function outcomeText(outcome: Outcome): string {

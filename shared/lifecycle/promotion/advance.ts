@@ -15,6 +15,7 @@ import { environmentPolicy } from '../../policy/policy.ts';
 import { downstreamOf, isInChain, isPushed } from '../../policy/promotion.ts';
 import { maxQueueDelaySeconds } from '../../ports/queue.ts';
 import { announceSoak } from '../../reporting/publish/promotion-events.ts';
+import { showSoakNotices } from '../../reporting/publish/slack-hold.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { markDirtyIfExists } from '../../store/dashboard/mark-dirty.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
@@ -119,6 +120,7 @@ async function announceCandidate(ports: Ports, at: StageTarget, policy: Policy, 
   await markDirtyIfExists(ports, at.repository.id);
   await announceSoak(ports, candidate, downstreamOf(policy, at.environment));
   await publishNews(ports, at, candidate, downstreamOf(policy, at.environment));
+  await showSoakNotices(ports, at.repository, policy, candidate);
   if (isHeld(candidate) || ports.mode === 'local') return;
   for (const environment of downstreamOf(policy, at.environment)) {
     const next = { ...at, environment };

@@ -56,7 +56,9 @@ export const holdText = (one: Described): string => `${one.environment} is held:
 export function causeText({ cause, upstream, commit }: Described): string {
   const what = commit === undefined ? 'a release' : `commit ${commit.slice(0, 7)}`;
   const where = upstream === undefined ? '' : ` in ${upstream}`;
-  const why = 'reason' in cause && cause.reason ? ` (${cause.reason.replace(/\.+$/, '')})` : '';
+  // Backticks would show a part of the reason as a command that Lockkeeper suggests.
+  const reason = 'reason' in cause ? cause.reason?.replace(/\.+$/, '').replaceAll('`', "'") : undefined;
+  const why = reason ? ` (${reason})` : '';
   switch (cause.is) {
     case 'person':
       return `${cause.by.name} stopped ${commit === undefined ? 'releases' : what}${where}${why}`;

@@ -1,5 +1,6 @@
 /** What each environment runs and what its next commit waits for. `text` fields are plain and may hold user input. */
 
+import type { ReleaseHold } from './release-hold.ts';
 import type { RunKind } from './run-kind.ts';
 
 /** One plan's default-branch scope in one environment. */
@@ -13,6 +14,8 @@ export interface EnvironmentStatus {
   readonly partial: readonly PartialRelease[];
   /** What holds the environment although no run waits for it, such as a freeze. */
   readonly holds: readonly Wait[];
+  /** The holds that approvers must lift, oldest first. Absent if there is none. */
+  readonly releaseHolds?: readonly ReleaseHold[];
   /** Unfinished runs, oldest first, the newest release if it was stopped, and commits that promotion holds back. */
   readonly next: readonly NextRun[];
 }

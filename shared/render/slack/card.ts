@@ -1,4 +1,5 @@
 import { clusterNotes, type PlanStale, type RunReport, setupNote } from '../../model/run/report.ts';
+import { mainScope } from '../../plan/scope.ts';
 import type { ChatBlock, ChatMessage } from '../../ports/chat.ts';
 import { freezeText } from '../../store/freezes/active-freeze.ts';
 import {
@@ -30,6 +31,7 @@ import { unreleasedText } from '../text/unreleased-text.ts';
 import { valuesHintSentences } from '../text/values-hint.ts';
 import { actions, type Button, button, context, limits, section, sections } from './block-kit.ts';
 import { fallback, footer, nameOf, sourceLine } from './frame.ts';
+import { holdButton } from './hold-notice.ts';
 import { code, link, mentionGroup, message, mrkdwn, slackDate } from './mrkdwn.ts';
 import { stalePlanText } from './replies.ts';
 import { countsOf, maxCardRows, rowsOf } from './rows.ts';
@@ -125,7 +127,7 @@ export function openCard(whole: ShownReport, card: OpenCard): ChatMessage {
       ...hotfixTexts(report).map((text) => context(`🚑 ${mrkdwn(text, 700)}`)),
       context(approvalStatus(report)),
       context(footer(report, card)),
-      ...(offersChannel(report, 'slack') ? [buttons(planned, card)] : []),
+      ...(offersChannel(report, 'slack') ? [buttons(report, planned, card)] : []),
     ],
   };
 }
@@ -196,13 +198,21 @@ function approvalStatus(report: RunReport): string {
   return `*${approvedBy.length} of ${required}* approved${by}.${needed} ${until} Approvers: ${mrkdwn(approversText(approvalRequest), 300)}.`;
 }
 
-function buttons(planned: readonly PlannedChange[], { asked }: OpenCard): ChatBlock {
+/** A release that waits for a window or freeze may go out while nobody watches, so its card also offers a hold. */
+function holdButtons(report: RunReport): object[] {
+  const { repository, environment, plan, commit, scope, kind, frozen } = report;
+  if (!frozen || kind !== 'apply' || scope !== mainScope) return [];
+  return [holdButton({ repository: repository.id, environment, plan: plan.name, commit })];
+}
+
+function buttons(report: RunReport, planned: readonly PlannedChange[], { asked }: OpenCard): ChatBlock {
   const value = JSON.stringify({ repository: asked.repository, run: asked.run, q: asked.q, digest: asked.digest });
   const confirm = confirmationDialog(planned);
   return actions(
     `${asked.run}:${asked.q}`,
     button({ id: buttonIds.approve, label: 'Approve', value, style: 'primary', ...(confirm ? { confirm } : {}) }),
     button({ id: buttonIds.reject, label: 'Reject', value, style: 'danger' }),
+    ...holdButtons(report),
   );
 }
 

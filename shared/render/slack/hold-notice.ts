@@ -1,12 +1,11 @@
 /** Slack messages and buttons that set and lift holds. */
 
 import { type HoldTarget, holdButtonIds, type UnholdTarget } from '../../../events/slack.ts';
-import { type Hold, isActive } from '../../model/approval/hold.ts';
+import { causeText, type Hold, isActive } from '../../model/approval/hold.ts';
 import { type Candidate, soakEnd } from '../../model/promotion/promotion.ts';
 import type { ChatMessage } from '../../ports/chat.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import { plain } from '../text/escape.ts';
-import { quotedCause } from '../text/hold-commands.ts';
 import { actions, button, context, section } from './block-kit.ts';
 import { code, link, message, mrkdwn, slackDate } from './mrkdwn.ts';
 
@@ -54,7 +53,7 @@ export function holdNotice(
   const [first] = holds;
   const active = holds.filter(isActive);
   const title = `${placeOf(first.environment, repository)} ${active.length > 0 ? 'is' : 'was'} held`;
-  const cause = `${mrkdwn(quotedCause(first), 900)}.`;
+  const cause = `${mrkdwn(causeText(first), 900)}.`;
   const target = { repository: repository.id, environment: first.environment, hold: first.id };
   const next = [
     context(`Nothing is released there without a new approval. ${message(lifting.text, 900)}`),
@@ -76,7 +75,7 @@ export function holdNotice(
 /** An edit notifies nobody, so the end of a hold gets a message of its own. */
 export function liftedNotice({ id, repository, holds }: HoldNotice): ChatMessage {
   const title = `A hold on ${placeOf(holds[0].environment, repository)} was lifted`;
-  const cause = `It was set because ${mrkdwn(quotedCause(holds[0]), 900)}.`;
+  const cause = `It was set because ${mrkdwn(causeText(holds[0]), 900)}.`;
   return {
     text: title,
     blocks: [section(`✅ *${title}*\n${plansOf(holds)}. ${liftedText(holds)}`, id), context(cause)],

@@ -1,14 +1,10 @@
 /** How to set and lift holds, in plain text. Escape it for display. */
 
-import { causeText, type Hold } from '../../model/approval/hold.ts';
+import type { Hold } from '../../model/approval/hold.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import { quorumOf } from '../../policy/policy.ts';
 import { shellQuote } from '../../text/shell-quote.ts';
 import { count } from './labels.ts';
-
-/** Backticks in a reason would otherwise show it as a command that Lockkeeper suggests. */
-export const quotedCause = (one: Pick<Hold, 'environment' | 'cause' | 'upstream' | 'commit'>): string =>
-  causeText(one).replaceAll('`', "'");
 
 export const unholdCommand = (environment: string): string => `lockkeeper unhold ${shellQuote(environment)}`;
 

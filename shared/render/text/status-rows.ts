@@ -19,13 +19,21 @@ export interface StatusRow {
 
 const maxTextLength = 600;
 
-export function statusRows({ current, partial, holds, next }: EnvironmentStatus): StatusRow[] {
+export function statusRows({ current, partial, holds, releaseHolds = [], next }: EnvironmentStatus): StatusRow[] {
   const rows: StatusRow[] = [
     current.state === 'released'
       ? { label: 'Current', kind: 'released', commit: current.commit, run: current.run, text: current.text }
       : { label: 'Current', kind: current.state === 'unknown' ? 'stopped' : 'none', text: current.text },
     ...partial.map(({ commit, run, text }): StatusRow => ({ label: 'Since then', kind: 'waiting', commit, run, text })),
     ...holds.map(({ reason, text }): StatusRow => ({ label: 'Held', kind: waitKinds[reason], text })),
+    ...releaseHolds.map(
+      ({ commit, run, text }): StatusRow => ({
+        label: 'Blocked',
+        kind: 'stopped',
+        ...definedFields({ commit, run }),
+        text,
+      }),
+    ),
     ...next.map(rowOfRun),
   ];
   return rows.map((row) => ({ ...row, text: plain(row.text, maxTextLength) }));

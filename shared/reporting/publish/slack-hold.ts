@@ -8,14 +8,14 @@ import { type Candidate, soakEnd } from '../../model/promotion/promotion.ts';
 import { completeCommand, completeCommands } from '../../model/run/complete-commands.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { channelsOf, environmentPolicy, isProtected, slackOf } from '../../policy/policy.ts';
-import { downstreamOf, nearestProtected } from '../../policy/promotion.ts';
+import { downstreamOf, isPushed, nearestProtected } from '../../policy/promotion.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import { holdNotice, liftedNotice, type SoakNotice, soakNotice } from '../../render/slack/hold-notice.ts';
 import { liftingText } from '../../render/text/hold-commands.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { listHolds } from '../../store/holds/holds.ts';
 import { loadPolicy } from '../../store/repositories/load-policy.ts';
-import { blockIdOf, postOnce, readPosted } from '../../store/runs/post-once.ts';
+import { blockIdOf, cardPurpose, postOnce, readPosted } from '../../store/runs/post-once.ts';
 import { noticeOutboxKey } from '../../table/outbox-keys.ts';
 import { shellQuote } from '../../text/shell-quote.ts';
 import { type OutboxItem, type OutboxPorts, submit } from './outbox.ts';
@@ -83,12 +83,19 @@ export async function sendHoldNotice(ports: HoldNoticePorts, item: HoldItem): Pr
   const shown = holdNotice(notice('set'), { text, hasButton: acceptsSlack(policy, environment) });
   await unlessSlackIsOff(ports, owner, async () => {
     const known = await readPosted(ports, owner, 'set');
-    if (!active) await postOnce(ports, chat, owner, 'lifted', channel, liftedNotice(notice('lifted')));
+    const thread = await threadOf(ports, first, channel);
+    if (!active) await postOnce(ports, chat, owner, 'lifted', channel, liftedNotice(notice('lifted')), thread);
     if (!active && !known) return;
-    const place = await postOnce(ports, chat, owner, 'set', channel, shown);
+    const place = await postOnce(ports, chat, owner, 'set', channel, shown, thread);
     if (known) await chat.update(place, shown).catch(unlessDeleted);
   });
   return {};
+}
+
+/** A rejected run's card has told the channel already, so the hold goes into its thread. */
+async function threadOf(ports: HoldNoticePorts, { cause }: Hold, channel: string): Promise<string | undefined> {
+  const card = cause.is === 'rejection' ? await readPosted(ports, { id: cause.run }, cardPurpose) : undefined;
+  return card?.channel === channel ? card.ts : undefined;
 }
 
 function unlessDeleted(error: unknown): void {
@@ -100,14 +107,14 @@ export async function showSoakNotices(
   ports: HoldNoticePorts,
   repository: Repository,
   policy: Policy,
-  { plan, environment, commit, since, soakMs }: Candidate,
+  { plan, environment, commit, since, soakMs, state }: Candidate,
 ): Promise<void> {
-  if (!ports.chat || !ports.codeHost.channels || soakMs === 0) return;
+  if (!ports.chat || !ports.codeHost.channels || state !== 'soaking' || soakMs === 0) return;
   const candidate = { plan: { name: plan.name, path: plan.path }, environment, commit, since, soakMs };
   const ahead = downstreamOf(policy, environment).flatMap((next) => [next, ...nearestProtected(policy, next)]);
   for (const to of new Set(ahead)) {
     const channel = environmentPolicy(policy, to).slack?.channel;
-    if (channel === undefined) continue;
+    if (channel === undefined || !isPushed(policy, plan.name, to)) continue;
     const soak = { candidate, to, channel, hasButton: acceptsSlack(policy, to) };
     const request = { type: 'soak' as const, repository, soak };
     const key = noticeOutboxKey(repository.id, soakOwner(repository, soak).id);

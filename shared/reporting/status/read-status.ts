@@ -20,6 +20,7 @@ import { withUpstreamFailure } from './chain-waits.ts';
 import { readCurrentRelease, unknownRelease } from './current-release.ts';
 import { readNext, readScopeLink } from './next-runs.ts';
 import { inPromotionOrder, upstreamOf } from './order.ts';
+import { readReleaseHolds, withReleaseHolds } from './release-holds.ts';
 import { freezeWait, type StatusPorts } from './waits.ts';
 
 /**
@@ -46,11 +47,17 @@ export async function readStatus(ports: StatusPorts, repository: string, policy:
     ...heads.map((head) => head['address'] as ScopeAddress),
     ...runs.map(runAddress),
   ];
-  const scopes = inPromotionOrder([...new Map(found.map((at) => [scopeKey(at), at])).values()], policy);
+  const holds = await readReleaseHolds(ports.table, repository, policy, found);
+  const held = holds
+    .filter(({ plan }) => policy.plans.some(({ name }) => name === plan))
+    .map(({ plan, environment }) => ({ repository, plan, environment, scope: mainScope }));
+  const isLocal = recent.some(({ request }) => request.options.localUser !== undefined);
+  const scopes = inPromotionOrder([...new Map([...found, ...held].map((at) => [scopeKey(at), at])).values()], policy);
   const runsByScope = Map.groupBy(runs, runScope);
-  const isWanted = new Set(wanted.map(scopeKey));
+  const isWanted = new Set([...wanted, ...held].map(scopeKey));
   const statuses = await inBatches(scopes, async (at) => {
-    const status = await statusOfScope(ports, at, policy, runsByScope.get(scopeKey(at)) ?? []);
+    const own = await statusOfScope(ports, at, policy, runsByScope.get(scopeKey(at)) ?? []);
+    const status = withReleaseHolds(own, holds, policy, isLocal);
     return isWanted.has(scopeKey(at)) || (await isInUse(ports.table, at, status, policy)) ? [status] : [];
   });
   return statuses.flat();

@@ -46,11 +46,10 @@ export async function localProject(files: Files) {
   git('init', '--quiet', '--initial-branch', 'main');
   commit(files);
   const notes: string[] = [];
-  async function run(line: string, folder = ''): Promise<CommandResult> {
-    const parsed = parseCommandLine(
-      [...line.split(' '), ...(/^(approve|status)/.test(line) ? [] : ['--pr', '3'])],
-      'test',
-    ) as { invocation: Invocation };
+  async function run(line: string, folder = '', scope = ['--pr', '3']): Promise<CommandResult> {
+    const parsed = parseCommandLine([...line.split(' '), ...(/^(approve|status)/.test(line) ? [] : scope)], 'test') as {
+      invocation: Invocation;
+    };
     const { cwd, invocation } = resolveProjectFolder(join(root, folder), parsed.invocation);
     return execute(invocation.command as CommandName, invocation, {
       cwd,

@@ -8,6 +8,7 @@ import type { State } from '../../backends/backend.ts';
 import { remoteAddress } from '../../checkout/repository.ts';
 import { toListedApproval } from '../../output/approval-list.ts';
 import { listFreezes } from '../../output/freeze-list.ts';
+import type { View } from '../../queries/view.ts';
 import type { OverviewView } from '../model/views.ts';
 import { runSummary } from './display.ts';
 import { listScans } from './drift.ts';
@@ -26,7 +27,7 @@ export interface Project {
 }
 
 export async function overview(
-  state: State,
+  state: View,
   { environments = [], remote = '', policy = async () => policyOf() }: Project,
   cache: SummaryCache,
 ): Promise<OverviewView> {

@@ -1,7 +1,8 @@
 import type { Policy } from '../../../../shared/model/config/policy.ts';
 import { type StatusRow, statusRows, statusTitle } from '../../../../shared/render/text/status-rows.ts';
 import { readStatus } from '../../../../shared/reporting/status/read-status.ts';
-import type { State } from '../../backends/backend.ts';
+import { withFlags } from '../../output/next-command.ts';
+import type { View } from '../../queries/view.ts';
 import type { ReleaseView, Tone } from '../model/views.ts';
 
 const tones: Readonly<Record<StatusRow['kind'], Tone>> = {
@@ -12,7 +13,7 @@ const tones: Readonly<Record<StatusRow['kind'], Tone>> = {
   stopped: 'bad',
 };
 
-export async function listReleases({ store, repository }: State, policy: Policy): Promise<ReleaseView[]> {
+export async function listReleases({ store, repository, flags }: View, policy: Policy): Promise<ReleaseView[]> {
   const all = await readStatus(store, repository.id, policy);
   return all.map((status) => ({
     title: statusTitle(status, all),
@@ -21,7 +22,7 @@ export async function listReleases({ store, repository }: State, policy: Policy)
       commit,
       run,
       digest,
-      text,
+      text: withFlags(text, flags),
     })),
   }));
 }

@@ -1,0 +1,64 @@
+/** The holds that `status` shows. */
+
+import { isUnreadable, problemOf } from '../../errors/error.ts';
+import { causeText, type Hold, isActive } from '../../model/approval/hold.ts';
+import type { Policy } from '../../model/config/policy.ts';
+import type { EnvironmentStatus } from '../../model/run/environment-status.ts';
+import { factsOfHold, type ReleaseHold } from '../../model/run/release-hold.ts';
+import { mainScope } from '../../plan/scope.ts';
+import { environmentsIn, isProtected, quorumOf } from '../../policy/policy.ts';
+import type { Table } from '../../ports/table.ts';
+import { plain } from '../../render/text/escape.ts';
+import { barredAuthors, liftingText, unholdCommand, votersOf } from '../../render/text/hold-commands.ts';
+import { listHolds } from '../../store/holds/holds.ts';
+import { inBatches } from '../../table/in-batches.ts';
+import type { ScopeAddress } from '../../table/keys.ts';
+import { formatUtc } from '../../time/timestamps.ts';
+
+/**
+ * The default branch's holds in these scopes' environments, and in the protected ones, which may have no scope yet.
+ */
+export async function readReleaseHolds(
+  table: Table,
+  repository: string,
+  policy: Policy,
+  scopes: readonly ScopeAddress[],
+): Promise<Hold[]> {
+  const guarded = environmentsIn(policy).filter((environment) => isProtected(policy, environment));
+  const environments = [...new Set([...scopes.map(({ environment }) => environment), ...guarded])];
+  const holds = await inBatches(environments, (environment) =>
+    listHolds(table, repository, environment).catch((error: unknown) => {
+      if (!isUnreadable(problemOf(error).code)) throw error;
+      return [];
+    }),
+  );
+  return holds.flat().filter((one) => isActive(one) && one.scope === mainScope);
+}
+
+/** Leaves room in the row for the command. */
+const maxCauseLength = 280;
+
+/** @param isLocal the state is not an installation's, so a user outside CI needs no second vote. */
+export function withReleaseHolds(
+  status: EnvironmentStatus,
+  holds: readonly Hold[],
+  policy: Policy,
+  isLocal: boolean,
+): EnvironmentStatus {
+  const own = holds.filter(({ plan, environment }) => plan === status.plan && environment === status.environment);
+  return own.length === 0 ? status : { ...status, releaseHolds: own.map((one) => releaseHoldOf(policy, one, isLocal)) };
+}
+
+function releaseHoldOf(policy: Policy, one: Hold, isLocal: boolean): ReleaseHold {
+  const { cause } = one;
+  const isOwnVoteEnough = cause.is === 'person' ? cause.by.through === 'machine' && !cause.by.ci : isLocal;
+  const lifting = isOwnVoteEnough ? `To lift it, run \`${unholdCommand(one.environment)}\`.` : liftingText(policy, one);
+  return {
+    id: one.id,
+    ...factsOfHold(one),
+    authors: barredAuthors(policy, one),
+    votes: votersOf(one),
+    required: quorumOf(policy, [one.environment]).required,
+    text: `On hold since ${formatUtc(one.at)}: ${plain(causeText(one), maxCauseLength)}. ${lifting}`,
+  };
+}
