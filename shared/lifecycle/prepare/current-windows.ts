@@ -24,5 +24,11 @@ export async function currentWindows(
   if (!windows || isFree) return run.settings.windows ? { windows: {} } : {};
   const hotfix = await findHotfix(ports, changedRun(run, { settings: { protects } }), policy, 'window');
   // mutation-point: window.binds
-  return { windows: hotfix || (run.round > 1 && (await hasApplied(ports, run))) ? {} : windows };
+  return { windows: hotfix || (await hasStartedWriting(ports, run)) ? {} : windows };
+}
+
+/** The ledger alone does not tell, because a run takes over the lines of another plan before it asks for approval. */
+async function hasStartedWriting(ports: Pick<Ports, 'table'>, run: Run): Promise<boolean> {
+  const wasLetThrough = run.approval.consumed !== undefined || run.progress.appliedUnder !== undefined;
+  return run.round > 1 && wasLetThrough && hasApplied(ports, run);
 }

@@ -1,6 +1,7 @@
 import { releaseAndWake } from '../../lifecycle/control/run-lease.ts';
 import { hasApplied } from '../../lifecycle/finish/close-early.ts';
 import type { Run } from '../../model/run/run.ts';
+import { hasBegun } from '../../model/run/run-approval.ts';
 import type { BasePorts, Ports } from '../../runtime/ports.ts';
 import { closeApprovalRequest } from '../../store/approvals/approval-request.ts';
 import { queueStep } from '../../store/runs/phase.ts';
@@ -24,7 +25,9 @@ export async function replan(ports: BasePorts & Pick<Ports, 'machine'>, run: Run
   // mutation-point: replan.execution-name
   const execution = checkTask === undefined ? `${run.id}-${round}` : run.approval.execution;
   const applied =
-    (run.phase === 'applying' || run.phase === 'rolling-back') && consumed && (await hasApplied(ports, run))
+    (run.phase === 'applying' || run.phase === 'rolling-back' || hasBegun(run)) &&
+    consumed &&
+    (await hasApplied(ports, run))
       ? { appliedUnder: consumed.fence }
       : {};
   const next = {
