@@ -1,3 +1,5 @@
+import { type Entry, isOrphan } from '../../model/ledger/entry.ts';
+import { identityHash } from '../../model/ledger/identity.ts';
 import type { AppliedCommit, EnvironmentStatus, PartialRelease } from '../../model/run/environment-status.ts';
 import { traitsOf } from '../../model/run/purpose-traits.ts';
 import type { Run } from '../../model/run/run.ts';
@@ -40,8 +42,11 @@ export async function readCurrentRelease(
   if (last?.outcome === 'complete' && isWholeRelease(last) && applied?.sha === last.commit)
     return { current: released({ commit: last.commit, run: last.id, at: applied.at }), partial: [] };
 
-  const partial: PartialRelease[] = [];
-  const ending = (current: Contents['current']): Contents => ({ current, partial: partial.slice(0, maxPartialListed) });
+  const later: Receipt[] = [];
+  const ending = (current: Contents['current'], release?: Receipt): Contents => ({
+    current,
+    partial: partialReleases(later, release),
+  });
   const unreadable = unknownRelease('the latest receipt cannot be read');
   let read = 0;
   for await (const receipt of receiptsOf(objects, scopePath(at))) {
@@ -53,10 +58,9 @@ export async function readCurrentRelease(
       return ending({ state: 'destroyed', text: `Destroyed at ${formatUtc(finishedAt)}.` });
     if (status === 'complete' && appliesPlan(kind) && !receipt.selection && !receipt.dashboardRequest) {
       const since = receipt.history.findLast(({ sha }) => sha === commit)?.at ?? finishedAt;
-      return ending(released({ commit, run, at: since }));
+      return ending(released({ commit, run, at: since }), receipt);
     }
-    const text = partialText(receipt);
-    if (text && !partial.some((one) => one.run === run)) partial.push({ commit, run, at: finishedAt, text });
+    later.push(receipt);
   }
   return ending(read === 0 ? unreadable : never);
 }
@@ -66,6 +70,18 @@ const released = (applied: AppliedCommit): Contents['current'] => ({
   ...applied,
   text: `Released at ${formatUtc(applied.at)}.`,
 });
+
+/** @param receipts those since the release, newest first. A run has one for each round. */
+function partialReleases(receipts: readonly Receipt[], release: Receipt | undefined): PartialRelease[] {
+  const partial: PartialRelease[] = [];
+  for (const [index, receipt] of receipts.entries()) {
+    const { commit, run, finishedAt: at } = receipt;
+    const isPruned = release && prunedPartOf(release, receipts[index + 1] ?? release, receipt);
+    const text = isPruned ? `Resources of this release were pruned at ${formatUtc(at)}.` : partialText(receipt);
+    if (text && !partial.some((one) => one.run === run)) partial.push({ commit, run, at, text });
+  }
+  return partial.slice(0, maxPartialListed);
+}
 
 /** Undefined if the run left the environment as the last release made it. */
 function partialText(receipt: Receipt): string | undefined {
@@ -79,6 +95,16 @@ function partialText(receipt: Receipt): string | undefined {
   if (status !== 'complete')
     return `Applied in part at ${at}: ${(status === 'failed' ? failureSummary : appliedSummary)(receipt)}.`;
   return `Applied in part at ${at}: ${selection ? `only ${selection.only.join(', ')}` : 'one row of the dashboard'}.`;
+}
+
+/** A commit that was not released in full can still make orphans of what the last release declares. */
+function prunedPartOf(release: Receipt, before: Receipt, receipt: Receipt): boolean {
+  const { kind, undoes, forgets, movesTo } = receipt;
+  if (kind !== 'prune' || undoes !== undefined || forgets || movesTo !== undefined) return false;
+  const entriesOf = ({ ledger }: Receipt): Entry[] => ledger.flatMap(({ entries }) => entries);
+  const removed = new Set(entriesOf(before).map(identityHash));
+  for (const entry of entriesOf(receipt)) removed.delete(identityHash(entry));
+  return entriesOf(release).some((entry) => !isOrphan(entry) && removed.has(identityHash(entry)));
 }
 
 const leftChanges = ({ lines, notUndone, stays = [] }: Receipt): boolean =>
