@@ -84,3 +84,36 @@ test.each<[string, OpenHost]>([
 ])('the oracle reports %s', async (rule, open) => {
   expect((await playHistory(history, open)).violation?.rule).toBe(rule);
 });
+
+const add = { ...main, move: 'push', edits: [{ edit: 'add', plan: 'main', line }] };
+const ignoring = (verb: string): OpenHost =>
+  faultyHost(({ command }) => ({
+    command: async (...given) => (given[2][0] === verb ? given[4]?.() : command(...given)),
+  }));
+const asRobin = faultyHost(({ command }) => ({
+  command: (repository, branch, words) => command(repository, branch, words, 'robin'),
+}));
+const forgettingUndos = faultyHost(({ channels }) => ({
+  channels: { ...channels, status: async () => (await channels.status()).map((one) => ({ ...one, partial: [] })) },
+}));
+const proposed = ['propose', 'veto', 'merge'].map((move) => ({ ...topic, move, deliver: 'all' }));
+
+test.each<[string, string, OpenHost, object[]]>([
+  ['unattended', 'ignores a rejection', ignoring('reject'), [add, ...proposed]],
+  ['unattended', 'ignores a hold', ignoring('hold'), [add, { ...main, move: 'hold' }, tune]],
+  ['frozen-write', 'ignores a freeze', ignoring('freeze'), [add, { ...main, move: 'freeze' }, tune]],
+  [
+    'released-alone',
+    'counts an author',
+    asRobin,
+    [
+      { ...add, deliver: 'all' },
+      { ...main, move: 'approve', by: 'kim' },
+    ],
+  ],
+  ['status-false', 'hides an undo', forgettingUndos, [add, tune, { ...main, move: 'restore', pick: 1 }]],
+])('the oracle reports %s of an installation that %s', async (rule, _fault, open, steps) => {
+  const direct: History = { released: ['production'], gated: true, gates: { previews: false }, steps: steps as Step[] };
+  expect((await playHistory(direct, open, 'stop')).violation?.rule).toBe(rule);
+  expect((await playHistory(direct, openInstallation, 'stop')).violation).toBeUndefined();
+});

@@ -22,7 +22,7 @@ const inProduction = (move: MoveName): Pattern => ({ move, environment: 'product
 
 const sources: Readonly<Record<PurposeName, Source>> = {
   release: from('gates', 'push'),
-  'partial-release': from('gates', 'propose', 'merge', { move: 'only', via: 'comment' }),
+  'partial-release': from('gates', 'merge', { move: 'only', via: 'comment' }),
   apply: from('gates', 'apply'),
   'partial-apply': from('gates', 'only'),
   'dashboard-apply': from('gates', 'push', inProduction('scan'), inProduction('tick')),
@@ -61,7 +61,7 @@ const matches = (step: Step, { deliver: _deliver, ...wanted }: Partial<Step>): b
 /** The first release, and then only the steps that match, delivered in order. Nothing, if the history lacks one of them. */
 function excerptOf(history: History, patterns: readonly Pattern[]): History[] {
   const { steps, released, gated } = history;
-  const kept = new Map(steps.slice(0, gated ? released.length : 1).map((step) => [step, step]));
+  const kept = new Map(steps.slice(0, gated ? released.length + 1 : 1).map((step) => [step, step]));
   let next = 0;
   for (const pattern of patterns.map((one): Partial<Step> => (typeof one === 'string' ? { move: one } : one))) {
     next = steps.findIndex((step, index) => index >= next && matches(step, pattern)) + 1;

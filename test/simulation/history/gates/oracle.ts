@@ -241,7 +241,7 @@ export function createGateOracle(
     );
     if (actor.scope === 'main' && writes.length > 0) trackValues(actor, writes);
     if (writes.length > 0) endStay(actor);
-    if (actor.environment !== 'production') return;
+    if (actor.environment !== 'production' || actor.does === 'read') return;
     if (actor.writing && !releases.has(actor.run))
       releases.set(actor.run, {
         startedAt: now(),

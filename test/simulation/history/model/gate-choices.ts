@@ -103,10 +103,11 @@ export function choosePeople(random: Random, { released, gates }: Repository, st
   };
 }
 
-/** Most histories begin by taking their first commit to production undisturbed. */
+/** Most histories begin by taking their first commit to production undisturbed. Its pull request is where people can comment. */
 export function firstRelease(random: Random, { released }: Repository, step: Step): Step[] {
-  if (random.chance(0.15)) return [step];
   const { move, repository, branch, edits = [], by = 'kim' } = step;
-  const soak: Step = { move: 'wait', repository, branch, pick: 2 };
-  return [{ move, repository, branch, edits, by }, ...released.slice(1).map(() => soak)];
+  const merge: Step = { move: 'merge', repository, branch, by };
+  const soak: Step = { move: 'wait', repository, branch: 'main', pick: 2 };
+  const opening = [{ move, repository, branch, edits, by }, ...(move === 'open' ? [merge] : [])];
+  return random.chance(0.15) ? [step] : [...opening, ...released.slice(1).map(() => soak)];
 }

@@ -74,7 +74,7 @@ export function generateHistory(seed: number, profile: Profile): History {
     const repository = random.one(repositories);
     const last = steps.at(-1);
     const sequel = gated && last && chooseSequel(random, repository, last, allowedMoves);
-    const openers: MoveName[] = gated ? ['push'] : ['push', 'open'];
+    const openers: MoveName[] = gated ? ['push', 'open', 'open', 'open'] : ['push', 'open'];
     const move = sequel?.move ?? (last ? weighted(random, moves, allowedMoves) : random.one(openers));
     const branch = sequel?.branch ?? branchFor(random, repository, move);
     if (branch === undefined) continue;
@@ -92,8 +92,9 @@ export function generateHistory(seed: number, profile: Profile): History {
       ...(last && moves[move].edits && troubles.chance(troubled) && { trouble: troubles.one(troubleKinds) }),
     };
     const step = gated ? choosePeople(random, repository, drawn, last) : drawn;
-    if (performStep(repository, step).length === 0) continue;
-    steps.push(...(gated && !last ? firstRelease(random, repository, step) : [step]));
+    const taken = gated && !last ? firstRelease(random, repository, step) : [step];
+    if (taken.flatMap((one) => performStep(repository, one)).length === 0) continue;
+    steps.push(...taken);
     left -= 1;
     if (allowedChores.length > 0 && errands.chance(0.12))
       steps.push(...generateChore(errands, repository, allowedChores));
