@@ -1,5 +1,6 @@
 import { clusterNotes, type PlanStale, type RunReport, setupNote } from '../../model/run/report.ts';
 import { mainScope } from '../../plan/scope.ts';
+import { isGuardWarning } from '../../policy/guards/doubt.ts';
 import type { ChatBlock, ChatMessage } from '../../ports/chat.ts';
 import { freezeText } from '../../store/freezes/active-freeze.ts';
 import {
@@ -112,6 +113,7 @@ export function openCard(whole: ShownReport, card: OpenCard): ChatMessage {
       ...sections([...shown, ...more]),
       ...valuesHintSentences(report).map((text) => context(message(text, 600))),
       ...rulingBlocks(report),
+      ...guardBlocks(report),
       ...noteBlocks(report),
       ...changedValueBlocks(report),
       ...orphanBlocks(report),
@@ -144,6 +146,11 @@ function rulingBlocks(report: RunReport): ChatBlock[] {
   const texts = reviewTexts(report, maxListed).map((text, at) => `${at === 0 ? '' : '• '}${message(text, 400)}`);
   return texts.length === 0 ? [] : [context(texts.join('\n'))];
 }
+
+const guardBlocks = ({ warnings }: RunReport): ChatBlock[] => {
+  const texts = warnings.filter(isGuardWarning).map((one) => `⚠️ In lockkeeper.yaml, ${message(one.message, 400)}`);
+  return texts.length === 0 ? [] : [context(...texts.slice(0, maxListed))];
+};
 
 function noteBlocks({ lines }: RunReport): ChatBlock[] {
   const all = lines.flatMap(({ id, notes }) => {

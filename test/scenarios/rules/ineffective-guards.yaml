@@ -18,3 +18,4 @@ steps:
       status: awaiting
       warnings: [POLICY_DOUBTFUL, POLICY_DOUBTFUL, GATE_BYPASSED]
       check: { says: [no settings, not as a list, passes midnight] }
+      card: [no settings, passes midnight]
