@@ -48,8 +48,6 @@ export const isPushed = ({ plans }: Policy, plan: string, environment: string): 
 export const allDownstreamOf = (policy: Policy, environment: string): string[] =>
   downstreamOf(policy, environment).flatMap((name) => [name, ...allDownstreamOf(policy, name)]);
 
-/** The environment if it is protected, and otherwise the first protected ones that come after it. */
-export const nearestProtected = (policy: Policy, environment: string): string[] =>
-  isProtected(policy, environment)
-    ? [environment]
-    : downstreamOf(policy, environment).flatMap((name) => nearestProtected(policy, name));
+/** The protected ones among an environment and those that come after it. */
+export const protectedFrom = (policy: Policy, environment: string): string[] =>
+  [environment, ...allDownstreamOf(policy, environment)].filter((name) => isProtected(policy, name));

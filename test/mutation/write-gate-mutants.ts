@@ -12,7 +12,7 @@ const mutant = (name: string, test: number, edit: GateMutant['edits'][number]): 
 export const writeGateMutants: readonly GateMutant[] = [
   mutant('a rejection sets no hold', 600, skip('gate.hold-rejected')),
   mutant('a rule allows a refused value again', 602, setValue('gate.refused-values', 'false')),
-  mutant('an author’s approval lifts a hold', 603, replace('gate.lift-without-authors', '$_.authors', '[]')),
+  mutant('an author’s approval lifts a hold', 603, replace('gate.lift-without-authors', 'await $_', '[]')),
   mutant('an approval outlives a later hold', 605, skip('gate.held-since-request')),
   mutant('an unprotected environment ignores a late hold', 606, skip('gate.unprotected-hold')),
   mutant('a failed check sets no hold', 607, skip('gate.hold-failed-check')),

@@ -1,7 +1,7 @@
 import type { Person } from '../../../shared/model/approval/decision.ts';
 import { gitCodeHost } from '../../../shared/platform/git/code-host.ts';
 import { isProtected } from '../../../shared/policy/policy.ts';
-import { nearestProtected } from '../../../shared/policy/promotion.ts';
+import { protectedFrom } from '../../../shared/policy/promotion.ts';
 import { loadPolicy } from '../../../shared/store/repositories/load-policy.ts';
 import type { HoldChange } from '../backends/backend.ts';
 import { fetchMissing } from '../checkout/fetch-missing.ts';
@@ -18,7 +18,7 @@ export async function holdingUser(verb: HoldChange['verb'], held: string, contex
   const { folder, repository } = await resolveCheckout(cwd);
   await fetchMissing({ folder, repository, sha: 'HEAD' }, reporter.note, 'refresh');
   const policy = await loadPolicy({ codeHost: gitCodeHost(folder) }, repository);
-  if (nearestProtected(policy, held).length > 0)
+  if (protectedFrom(policy, held).length > 0)
     assertJobMayApprove(environment, repository.defaultBranch, verb === 'hold' ? 'set a hold' : 'lift a hold');
   const needsReview = verb === 'unhold' && isProtected(policy, held);
   return needsReview ? approvingUser({ environment: held }, context) : jobUser(environment);

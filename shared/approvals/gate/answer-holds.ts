@@ -14,6 +14,7 @@ import { updateHold } from '../../store/holds/holds.ts';
 import { isoNow } from '../../time/timestamps.ts';
 import { evaluateDecisions } from '../evaluate-decisions.ts';
 import { approversOfRequest } from '../evaluate-request.ts';
+import { barredAuthorsOf } from './barred-authors.ts';
 import { holdAddress, holdsOfRun, isShown } from './holds-of-run.ts';
 import { writtenValues } from './refused-values.ts';
 
@@ -54,9 +55,11 @@ async function isAnswered(
   const isOwn = hold.environment === run.environment || hold.scope !== mainScope;
   if (!isActive(hold) || !isShown(run, hold) || !isOwn || ports.codeHost.unverified) return false;
   if (await isStillAhead(ports, run, hold)) return false;
+  // The approval was counted for each of the commits that it releases, without that commit's authors.
+  if (run.approval.unreleased?.commits.some(({ sha }) => sha === hold.commit)) return true;
   const eligible = await approversOfRequest(ports, run, policy, decisions);
   // mutation-point: gate.lift-without-authors
-  const others = { ...eligible, own: hold.authors, earlierAuthors: [] };
+  const others = { ...eligible, own: await barredAuthorsOf(ports, run.repository, policy, hold), earlierAuthors: [] };
   return evaluateDecisions(decisions, others).verdict === 'approve';
 }
 

@@ -9,12 +9,14 @@ import { type Concern, concernText, distinctConcerns, objectionOf } from '../../
 import type { Run } from '../../model/run/run.ts';
 import { isRemoval } from '../../model/run/run-kind.ts';
 import { runScope } from '../../model/run/run-scope.ts';
+import { mainScope } from '../../plan/scope.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { planFacts } from '../../store/approvals/rule-records.ts';
 import { readHead } from '../../store/ledger/head.ts';
 import { policyIfValid } from '../../store/repositories/load-policy.ts';
 import { applyRules } from '../rules/apply-rules.ts';
 import { bindingHolds, holdsOfRun, releasesCommit } from './holds-of-run.ts';
+import { linesUnlikeTip } from './newer-lines.ts';
 import { wakeMergedHolds } from './pull-request-holds.ts';
 import { refusing, writtenValues } from './refused-values.ts';
 import { whyRulesAreTooNew } from './released-rules.ts';
@@ -39,7 +41,11 @@ export async function assessPlan(
   const binding = bindingHolds(run, holds);
   const refused = refusing(holds, writtenValues(document.lines));
   const concerns = releasesCommit(run) ? await concernsOf(ports, run) : [];
-  const objection = concerns.map(objectionOf).find(Boolean) ?? (await checkAgeOfRules(ports, run, document, digest));
+  const trailsTip = await isChosenBehindTip(ports, run);
+  const objection =
+    concerns.map(objectionOf).find(Boolean) ??
+    (trailsTip ? await checkNewerCommits(ports, run, document) : undefined) ??
+    (await checkAgeOfRules(ports, run, document, digest));
   const cautions = [
     ...refused.map((one) => refusedText(one, binding.includes(one))),
     ...concerns.map((one) => concernText(one, run.commit, run.branch)),
@@ -55,6 +61,7 @@ export async function assessPlan(
     })),
     cautions: [...new Set(cautions)].slice(0, maxCautions),
     ...definedFields({ objection }),
+    ...(trailsTip && { trailsTip }),
     ...(undoneAuthors.length > 0 && { undoneAuthors }),
     ...((await isOnLocalBranch(ports, run)) && { wasOnBranch: true }),
   };
@@ -74,6 +81,19 @@ async function concernsOf(ports: Ports, run: Run): Promise<Concern[]> {
   const all = distinctConcerns(isReviewed ? upstream : [...upstream, { is: 'never-tip' }]);
   const last = all.length === 0 ? undefined : (await readHead(ports.table, runScope(run)))?.history.at(-1);
   return last?.sha === run.commit && !last.partial ? [] : all;
+}
+
+async function isChosenBehindTip({ codeHost }: Ports, run: Run): Promise<boolean> {
+  if (run.request.intent !== 'apply' || run.scope !== mainScope) return false;
+  const tip = await codeHost.defaultTip(run.repository);
+  return tip !== undefined && tip !== run.commit && isOnBranch({ codeHost }, run, run.commit, tip);
+}
+
+/** Promotion releases older commits in order. A user must not pick one whose change has been taken back since. */
+async function checkNewerCommits(ports: Ports, run: Run, document: PlanDocument): Promise<string | undefined> {
+  if (!run.settings.ruled) return undefined;
+  const [line] = await linesUnlikeTip(ports, run, document);
+  return line && `a newer commit on ${run.branch} may have changed line ${line.id} again`;
 }
 
 async function checkAgeOfRules(

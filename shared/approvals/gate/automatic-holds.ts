@@ -7,20 +7,18 @@ import type { Hold } from '../../model/approval/hold.ts';
 import { findPlanDocument } from '../../model/approval/plan-document.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import { hasPurpose } from '../../model/run/purpose.ts';
-import { hasRequest, type Run, type RunWithRequest, requestKeyOf } from '../../model/run/run.ts';
+import type { Run, RunWithRequest } from '../../model/run/run.ts';
 import { mainScope } from '../../plan/scope.ts';
-import { alwaysProtected, isProtected } from '../../policy/policy.ts';
-import { allDownstreamOf, nearestProtected } from '../../policy/promotion.ts';
+import { alwaysProtected } from '../../policy/policy.ts';
+import { protectedFrom } from '../../policy/promotion.ts';
 import { announceHolds } from '../../reporting/publish/announce-holds.ts';
 import type { Ports } from '../../runtime/ports.ts';
-import { readDecisions } from '../../store/approvals/decision.ts';
 import { holdIdOf, setHold } from '../../store/holds/holds.ts';
 import { loadPolicy } from '../../store/repositories/load-policy.ts';
 import { readHostSnapshot } from '../../store/runs/host-snapshot.ts';
 import { readIntactRun } from '../../store/runs/run-store.ts';
 import { sideRefusal } from '../../store/sides/environment-side.ts';
 import { isoNow } from '../../time/timestamps.ts';
-import { evaluateApprovalRequest } from '../evaluate-request.ts';
 import { rejectionHoldId, releasesCommit } from './holds-of-run.ts';
 import { maxRefusedValues, writtenValues } from './refused-values.ts';
 import { wakeAfterHold } from './wake-held.ts';
@@ -41,13 +39,6 @@ export async function holdRejected(ports: Ports, run: RunWithRequest, counted: r
     authors: [...new Set((await changeAuthors(ports, run)).flat())],
     refused: await valuesOfPlan(ports, run.approval.request.digest),
   });
-}
-
-/** For a request that is replaced or cancelled before its run has read a rejection. */
-export async function holdIfRejected(ports: Ports, run: Run): Promise<void> {
-  if (!hasRequest(run) || run.approval.consumed?.q === run.approval.request.q) return;
-  if (!(await readDecisions(ports.table, requestKeyOf(run))).some(({ verdict }) => verdict === 'reject')) return;
-  await holdRejected(ports, run, (await evaluateApprovalRequest(ports, run)).counted);
 }
 
 /** Call before the undo's first write. @param undone the id of the run that it undoes. */
@@ -77,9 +68,8 @@ export async function holdFailedCheck(
   downstream: readonly string[],
 ): Promise<void> {
   const policy = await policyIfReadable(ports, run);
-  const environments = policy
-    ? allDownstreamOf(policy, run.environment).filter((one) => isProtected(policy, one))
-    : [...downstream, alwaysProtected].filter((one) => one !== run.environment);
+  const ahead = policy ? protectedFrom(policy, run.environment) : [...downstream, alwaysProtected];
+  const environments = ahead.filter((one) => one !== run.environment);
   await place(ports, run, environments, {
     id: holdIdOf(run.id),
     state: 'active',
@@ -90,12 +80,13 @@ export async function holdFailedCheck(
   });
 }
 
-/** The protected environments that the run writes to, or that its commit reaches next. */
+/** The protected environments that the run writes to, or that its commit goes on to. */
 async function guardedFrom(ports: Ports, run: Run, goesOn: boolean): Promise<readonly string[]> {
   const protects = run.settings.heldOnly ? [] : (run.settings.protects ?? []);
-  if (run.scope !== mainScope || !goesOn || protects.includes(run.environment)) return protects;
+  if (run.scope !== mainScope || !goesOn) return protects;
   const policy = await policyIfReadable(ports, run);
-  return [...protects, ...(policy ? nearestProtected(policy, run.environment) : [alwaysProtected])];
+  const unknown = protects.length > 0 ? [] : [alwaysProtected];
+  return [...protects, ...(policy ? protectedFrom(policy, run.environment) : unknown)];
 }
 
 /** The run has to end also while GitHub is unavailable or the policy is invalid. */

@@ -1,22 +1,17 @@
 /** A rejection on a pull request outlives pushes and re-runs. Its hold is dormant until a release contains the merge. */
 
-import { problemOf } from '../../errors/error.ts';
-import { canonicalJson } from '../../json/canonical-json.ts';
 import { definedFields } from '../../json/defined-fields.ts';
-import { type LoadedPlan, loadPlan } from '../../lifecycle/prepare/load-plan.ts';
 import type { Decision } from '../../model/approval/decision.ts';
 import type { Hold } from '../../model/approval/hold.ts';
 import { findPlanDocument, type PlannedLine } from '../../model/approval/plan-document.ts';
-import { lineTraitsOf } from '../../model/op/line-kind.ts';
 import type { ReviewedRun, Run } from '../../model/run/run.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { announceHolds } from '../../reporting/publish/announce-holds.ts';
-import { opOf } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { setHold, updateHold } from '../../store/holds/holds.ts';
-import { readRunLines } from '../../store/runs/run-store.ts';
 import { mergedPullRequests } from '../find-sources.ts';
 import { holdAddress, rejectionHoldId, releasesCommit } from './holds-of-run.ts';
+import { linesUnlikeTip } from './newer-lines.ts';
 import { maxRefusedValues, writtenValues } from './refused-values.ts';
 
 /** Safe to repeat. @param rejections those that count. */
@@ -61,25 +56,7 @@ export async function dropWithdrawnRejections(
 /** A preview also shows what is merged and not yet released. The rejection does not hold that. */
 async function ownLines(ports: Ports, run: ReviewedRun): Promise<PlannedLine[]> {
   const { document } = await findPlanDocument(ports.objects, run.approval.request.digest);
-  const merged = await linesOnDefaultBranch(ports, run);
-  const untouched = (await readRunLines(ports.table, run.id)).flatMap(({ spec }) => {
-    const line = merged.find(({ id }) => id === spec.id);
-    const isSame = line && canonicalJson(line.params) === canonicalJson(spec.params);
-    return isSame && !lineTraitsOf(opOf(ports, line)).runsFiles ? spec.id : [];
-  });
-  return (document?.lines ?? []).filter(({ id }) => !untouched.includes(id));
-}
-
-/** Empty if the default branch has no valid plan. */
-async function linesOnDefaultBranch(ports: Ports, run: Run): Promise<LoadedPlan['lines']> {
-  const commit = await ports.codeHost.defaultTip(run.repository);
-  if (commit === undefined) return [];
-  try {
-    return (await loadPlan(ports, { ...run, commit })).lines;
-  } catch (error) {
-    if (/^(PROVIDER_|CODE_HOST|STORE_)/.test(problemOf(error).code)) throw error;
-    return [];
-  }
+  return document ? linesUnlikeTip(ports, run, document) : [];
 }
 
 /** Activates the holds of the pull requests that the run would release. Returns all holds as they are then. */

@@ -14,7 +14,7 @@ import { environmentPolicy } from '../../policy/policy.ts';
 import { policyPath } from '../../policy/policy-file.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readHead } from '../../store/ledger/head.ts';
-import { parsePolicyText } from '../../store/repositories/load-policy.ts';
+import { fetchPolicyText, parsePolicyText } from '../../store/repositories/load-policy.ts';
 import { recentRuns } from '../../store/runs/latest-runs.ts';
 import { applyRules } from '../rules/apply-rules.ts';
 import { releasesCommit } from './holds-of-run.ts';
@@ -28,13 +28,12 @@ export async function whyRulesAreTooNew(
 ): Promise<string | undefined> {
   if (run.scope !== mainScope) return undefined;
   const released = await lastRelease(ports, run);
-  if (released === run.commit) return undefined;
-  const brought = await policyTextAt(ports, run, run.commit);
-  const current = parseIfValid(ports, brought);
+  const newest = await fetchPolicyText(ports, run.repository);
+  const current = parseIfValid(ports, newest);
   const isAllowedAt = async (commit: string | undefined): Promise<boolean> => {
     if (commit === undefined) return false;
     const text = await policyTextAt(ports, run, commit);
-    if (text === brought) return true;
+    if (text === newest) return true;
     const policy = parseIfValid(ports, text);
     if (!policy || (current && gatesOf(policy, run.environment) !== gatesOf(current, run.environment))) return false;
     return applyRules(ports.registry, policy, document, facts).verdict === 'allow';
@@ -49,7 +48,7 @@ export async function whyRulesAreTooNew(
   }
   return released === undefined
     ? `it is the plan’s first release to ${run.environment}`
-    : `it brings its own rules, windows or promotion order, and the policy of ${last} does not allow it`;
+    : `the policy of ${last} has other rules, windows or another promotion order`;
 }
 
 /** What a release has to pass besides the rules: the environment's windows, and the way that leads to it. */
@@ -61,10 +60,11 @@ function gatesOf(policy: Policy, environment: string): string {
 }
 
 /** The policy's latest change, if it belongs to no pull request and left the plan file alone. */
-async function pushedAlone({ codeHost }: Ports, { repository, commit, plan }: Run): Promise<string | undefined> {
+async function pushedAlone({ codeHost }: Ports, { repository, plan }: Run): Promise<string | undefined> {
   const lastChange = async (upTo: string, path: string): Promise<string | undefined> =>
     codeHost.lastChange?.(upTo, path) ?? (await codeHost.commits?.(repository, { commit: upTo, path }))?.[0]?.sha;
-  const change = await lastChange(commit, policyPath);
+  const tip = await codeHost.defaultTip(repository);
+  const change = tip && (await lastChange(tip, policyPath));
   if (change === undefined || (await codeHost.mergedPullRequest(repository, change)) !== undefined) return undefined;
   for (const path of planSpellings(plan.path)) if ((await lastChange(change, path)) === change) return undefined;
   return change;

@@ -10,7 +10,7 @@ import type { PlanSource } from '../../model/run/run-request.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { assertKnownEnvironment } from '../../policy/known-environment.ts';
 import { environmentPolicy, isProtected, quorumOf } from '../../policy/policy.ts';
-import { isPushed, nearestProtected } from '../../policy/promotion.ts';
+import { isPushed, protectedFrom } from '../../policy/promotion.ts';
 import { barredAuthors, unholdCommand, votersText } from '../../render/text/hold-commands.ts';
 import { holdIdOf, setHold } from '../../store/holds/holds.ts';
 import { listHeads } from '../../store/ledger/head.ts';
@@ -31,7 +31,7 @@ export interface NewHold extends HoldOrigin {
 }
 
 /**
- * Holds an environment, and after an unprotected one the nearest protected ones too. Safe to repeat.
+ * Holds an environment, and the protected ones after it. Safe to repeat.
  * @throws LockkeeperError ENV_UNKNOWN, USAGE, NOT_AN_APPROVER, APPROVER_NOT_A_PERSON, STATE_ROLE, COMMIT_NOT_PUSHED
  */
 export async function recordHold(ports: HoldCommandPorts, place: HeldPlace, request: NewHold): Promise<HoldResult> {
@@ -64,7 +64,7 @@ export async function recordHold(ports: HoldCommandPorts, place: HeldPlace, requ
         cause: { is: 'person', by: request.person, reason },
         ...definedFields({ upstream: held === environment ? undefined : environment, commit: request.commit ?? tip }),
         at: isoNow(ports.clock),
-        authors: distinctLogins([...named, ...unreleased]),
+        authors: unreleased.length === 0 ? [] : distinctLogins([...named, ...unreleased]),
         refused: [],
         votes: [],
       };
@@ -90,7 +90,7 @@ export async function recordHold(ports: HoldCommandPorts, place: HeldPlace, requ
 /** With roles, the other side's environments take no commits from this one. */
 async function heldEnvironments({ table }: HoldCommandPorts, place: HeldPlace): Promise<string[]> {
   const held = [];
-  for (const environment of new Set([place.environment, ...nearestProtected(place.policy, place.environment)]))
+  for (const environment of new Set([place.environment, ...protectedFrom(place.policy, place.environment)]))
     if (!(await sideRefusal(table, useOf({ ...place, environment })))) held.push(environment);
   return held;
 }

@@ -1,3 +1,4 @@
+import { barredAuthorsOf } from '../../approvals/gate/barred-authors.ts';
 import { wakeAfterHold } from '../../approvals/gate/wake-held.ts';
 import { type AuthorSearch, distinctLogins, searchAuthors } from '../../approvals/hold-authors.ts';
 import { type HeldPlace, loadVoters, tallyVotes, voteRefusal } from '../../approvals/hold-voters.ts';
@@ -108,12 +109,14 @@ async function voteOn(
 
 /** A person's hold also keeps back what was merged after it, so lifting it would release that too. */
 async function authorsNow(
-  { codeHost }: HoldCommandPorts,
+  ports: HoldCommandPorts,
   { repository, policy }: HeldPlace,
-  { cause, scope, plan: name, environment, authors }: Hold,
+  hold: Hold,
   search: AuthorSearch,
 ): Promise<readonly string[]> {
-  const tip = cause.is === 'person' && scope === mainScope ? await codeHost.defaultTip(repository) : undefined;
+  const { cause, scope, plan: name, environment } = hold;
+  const authors = await barredAuthorsOf(ports, repository, policy, hold);
+  const tip = cause.is === 'person' && scope === mainScope ? await ports.codeHost.defaultTip(repository) : undefined;
   if (tip === undefined) return authors;
   const plan = policy.plans.find((one) => one.name === name) ?? { name, path: name };
   return distinctLogins([...authors, ...(await search.unreleased(plan, environment, tip))]);

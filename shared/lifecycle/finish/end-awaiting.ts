@@ -1,4 +1,5 @@
-import { holdIfRejected, holdRejected } from '../../approvals/gate/automatic-holds.ts';
+import { holdRejected } from '../../approvals/gate/automatic-holds.ts';
+import { holdIfRejected } from '../../approvals/gate/unread-rejection.ts';
 import type { Problem } from '../../errors/error.ts';
 import type { Decision } from '../../model/approval/decision.ts';
 import type { Freeze } from '../../model/approval/freeze.ts';

@@ -20,6 +20,8 @@ export interface GateFindings {
   readonly objection?: string;
   /** The authors of each undone change that the plan would write again. */
   readonly undoneAuthors?: readonly (readonly string[])[];
+  /** A user chose the commit, and the default branch has newer ones. */
+  readonly trailsTip?: true;
   /** Local runs only: the commit was on its branch, which a local run does not otherwise require. */
   readonly wasOnBranch?: true;
 }

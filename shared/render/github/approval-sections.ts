@@ -79,7 +79,7 @@ const resumedByHand = ' Nothing resumes the run by itself: when the wait is over
 function decisionNotes(report: ShownReport, request: ReportedApprovalRequest, on: GitHubChannel): string[] {
   if (needsNobody(report) || blockingFreeze(report)?.window)
     return [
-      `- To stop the run: ${message(qualifyCommands(`\`lockkeeper cancel ${report.run.slice(0, 12)}\``, placeOf(report)))}`,
+      `- To stop the run: ${message(qualifyCommands(`\`lockkeeper cancel ${report.run.slice(0, 12)}\``, placeOf(report)))}. A later commit can release the same changes. To prevent that, reject the plan instead.`,
     ];
   const expiry = `- Expires ${formatUtc(request.expiresAt)}. Without approval, the run ends and nothing more is ${effectOf(report)}`;
   // Without an installation, nothing receives a comment or a button.

@@ -8,7 +8,7 @@ import { type Candidate, soakEnd } from '../../model/promotion/promotion.ts';
 import { completeCommand, completeCommands } from '../../model/run/complete-commands.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { channelsOf, environmentPolicy, isProtected, slackOf } from '../../policy/policy.ts';
-import { downstreamOf, isPushed, nearestProtected } from '../../policy/promotion.ts';
+import { downstreamOf, isPushed, protectedFrom } from '../../policy/promotion.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import { holdNotice, liftedNotice, type SoakNotice, soakNotice } from '../../render/slack/hold-notice.ts';
 import { liftingText } from '../../render/text/hold-commands.ts';
@@ -111,7 +111,7 @@ export async function showSoakNotices(
 ): Promise<void> {
   if (!ports.chat || !ports.codeHost.channels || state !== 'soaking' || soakMs === 0) return;
   const candidate = { plan: { name: plan.name, path: plan.path }, environment, commit, since, soakMs };
-  const ahead = downstreamOf(policy, environment).flatMap((next) => [next, ...nearestProtected(policy, next)]);
+  const ahead = downstreamOf(policy, environment).flatMap((next) => [next, ...protectedFrom(policy, next)]);
   for (const to of new Set(ahead)) {
     const channel = environmentPolicy(policy, to).slack?.channel;
     if (channel === undefined || !isPushed(policy, plan.name, to)) continue;

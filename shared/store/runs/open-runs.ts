@@ -16,14 +16,15 @@ export const isNewer = (one: Run, other: Run): boolean =>
 
 /**
  * A partial run or a dashboard request supersedes only a run of the same selection or checkbox. A manual removal may
- * still be rejected, so it supersedes only a run of the same kind. If both runs stay open, applying one makes the
- * other's plan stale.
+ * still be rejected, so it supersedes only a run of the same kind. An older commit that a user chose leaves the
+ * release of another commit alone. If both runs stay open, applying one makes the other's plan stale.
  */
 export function canSupersede(newer: Run, older: Run): boolean {
   const [dashboardRequest, selection] = [dashboardRequestOf(newer), selectionOf(newer)];
   // mutation-point: selection.supersede
   if (selection) return isSameSelection(selection, selectionOf(older));
   if (dashboardRequest) return dashboardRequestOf(older)?.box === dashboardRequest.box;
+  if (newer.approval.gate?.trailsTip && followsBranch(older) && older.commit !== newer.commit) return false;
   // mutation-point: request.superseded-by
   return !isRemoval(newer.kind) || followsBranch(newer) || newer.kind === older.kind;
 }

@@ -239,6 +239,13 @@ describe('a hold that is set later', () => {
 });
 
 describe('in a chain', () => {
+  test('a rejection in a protected staging holds production too [SEC-618]', async () => {
+    const chain = createChain(chainPolicy(allow, { protected: true }));
+    await chain.merge('bad');
+    await decide(chain, 'reject', chain.awaiting('staging'));
+    expect(await holdsOf(chain)).toMatchObject([{ state: 'active', upstream: 'staging' }]);
+  });
+
   const three = {
     environments: {
       staging: { commands: {} },
@@ -331,6 +338,17 @@ describe('after a vote has lifted a hold', () => {
 });
 
 describe('a rule', () => {
+  test('does not allow a former tip whose line was changed again, and the newer request stays open [SEC-619]', async () => {
+    const chain = await released();
+    await holdByHand(chain);
+    await chain.merge('old', value('old'));
+    await chain.merge('revert', [...value('one'), { id: 'extra', things: { extra: '1' } }]);
+    const newest = chain.awaiting() as Run;
+    await updateHold(chain.harness.world(), addressOf('production'), 'by-hand', () => ({ state: 'ended' }));
+    expect((await chain.apply('production', 'old')).phase).toBe('awaiting');
+    expect((await chain.harness.run(newest.id)).phase).toBe('awaiting');
+  });
+
   test('does not allow the release that takes its environment out of the chain [SEC-617]', async () => {
     const chain = createChain(chainPolicy(allow));
     await chain.merge('one');
@@ -347,7 +365,7 @@ describe('a rule', () => {
     await holdByHand(chain);
     await chain.merge('was-tip', value('was-tip'));
     commitToChain(harness, 'inner', chain.policy, planOf(value('inner')));
-    commitToChain(harness, 'tip', chain.policy, planOf(value('tip')));
+    commitToChain(harness, 'tip', chain.policy, planOf(value('was-tip')));
     await updateHold(harness.world(), addressOf('production'), 'by-hand', () => ({ state: 'ended' }));
     expect((await chain.apply('production', 'was-tip')).outcome).toBe('complete');
     expect((await chain.apply('production', 'inner')).phase).toBe('awaiting');

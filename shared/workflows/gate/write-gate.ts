@@ -1,7 +1,7 @@
 /** The gate that every apply and removal passes under its lease, just before its first write (P7). */
 
-import { holdIfRejected } from '../../approvals/gate/automatic-holds.ts';
 import { bindingHolds, holdsOfRun, isHeldSinceRequest } from '../../approvals/gate/holds-of-run.ts';
+import { holdIfRejected } from '../../approvals/gate/unread-rejection.ts';
 import { together } from '../../async/together.ts';
 import { closeEarly, findBlockingFreeze } from '../../lifecycle/finish/close-early.ts';
 import {

@@ -21,7 +21,7 @@ steps:
   - push: true
     plan: [{ <<: *banner, values: { BANNER: two } }]
   - merge: rebase
-    expect: { status: awaiting, writes: 0, check: { says: it brings its own rules } }
+    expect: { status: awaiting, writes: 0, check: { says: has other rules } }
   - { command: approve $digest, as: robin }
   - main: true
     plan: [{ <<: *banner, values: { BANNER: three } }]
