@@ -78,9 +78,9 @@ describe('damage', () => {
       (key) => key.includes('/ended/'),
       () => 'null',
     );
-    expect(await failing(damaged)).toEqual(['unreadable none RECEIPT_CORRUPT']);
+    expect(await failing(damaged)).toEqual(['unreadable none RECEIPT_CORRUPT', 'recorded none']);
     const key = harness.bucket.keys().find((one) => one.includes('/ended/')) ?? '';
     harness.bucket.plant(key, harness.bucket.bodies(key).join().replace('"rejected"', '"complete"'));
-    expect(await failing(harness)).toEqual(['rejected none']);
+    expect(await failing(harness)).toEqual(['rejected none', 'recorded none']);
   });
 });

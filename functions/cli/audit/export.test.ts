@@ -30,6 +30,7 @@ describe('the audit trail', () => {
       'preview apply complete verified',
       'production apply complete verified',
       'production apply rejected none',
+      'production hold recorded none',
       'production apply expired none',
       'preview destroy complete verified',
     ]);
@@ -48,7 +49,8 @@ describe('the audit trail', () => {
       decisions: [{ verdict: 'reject', person: 'kim', reason: '=1+1, not today' }],
       changes: [{ ...change, action: 'update', result: 'not_applied' }],
     });
-    expect(records[4]?.changes).toMatchObject([
+    expect(records[3]).toMatchObject({ triggeredBy: 'kim', run: records[2]?.run, hold: { cause: 'rejection' } });
+    expect(records[5]?.changes).toMatchObject([
       { action: 'delete', resource: expect.stringContaining('pr7'), result: 'applied' },
     ]);
   });
@@ -60,9 +62,12 @@ describe('the audit trail', () => {
       { status: 'complete', allowedBy: [], upstream: { environment: 'staging', receipt: staged?.receipt } },
       { status: 'complete', allowedBy: ['banners'], decisions: [], digest: expect.any(String) },
       { status: 'rejected' },
+      { kind: 'hold', hold: { cause: 'rejection' } },
       { status: 'expired' },
       { status: 'failed', denials: [{ rule: 'no debugging' }], error: { code: 'RULE_DENIED' } },
+
       { status: 'complete', hotfixes: [{ by: 'kim', reason: 'Checkout is down', skipped: ['order'] }] },
+      { kind: 'hold_lift', hold: { cause: 'rejection', liftedBy: ['kim'] } },
     ]);
     const { stdout } = await receipt(harness, ['--export', 'csv', '--env', 'production']);
     for (const cells of ['"no debugging"', '"banners"', '"kim","order","Checkout is down"', `"${staged?.receipt}"`])
@@ -99,20 +104,20 @@ describe('the audit trail', () => {
 
   test('is narrowed by a period that includes its start but not its end, and by the scope flags', async () => {
     const harness = await week();
-    const [, approved = '', , expired = ''] = (await exported(harness)).map(({ time }) => time);
+    const [, approved = '', , , expired = ''] = (await exported(harness)).map(({ time }) => time);
     const statuses = async (...flags: string[]) => (await exported(harness, ...flags)).map(({ status }) => status);
-    expect(await statuses('--since', approved, '--until', expired)).toEqual(['complete', 'rejected']);
+    expect(await statuses('--since', approved, '--until', expired)).toEqual(['complete', 'rejected', 'recorded']);
     expect(await statuses('--until', approved.slice(0, 10))).toEqual(['complete']);
     expect(await statuses('--until', approved.replace('Z', '-00:01'))).toEqual(['complete', 'complete']);
     expect(await statuses('--since', '25h')).toEqual(['expired', 'complete']);
-    expect(await statuses('--env', 'production')).toEqual(['complete', 'rejected', 'expired']);
+    expect(await statuses('--env', 'production')).toEqual(['complete', 'rejected', 'recorded', 'expired']);
     expect((await receipt(harness, ['--export', 'jsonl', '--env', 'prod'])).notes).toEqual([
       'No record names the environment prod. The trail has: preview, production.',
       'Exported 0 records.',
     ]);
-    expect(await statuses('--branch', 'main')).toHaveLength(3);
+    expect(await statuses('--branch', 'main')).toHaveLength(4);
     expect(await statuses('--pr', '7')).toHaveLength(2);
-    expect(await statuses('--sha', commitOf('rejected').slice(0, 7))).toEqual(['rejected']);
+    expect(await statuses('--sha', commitOf('rejected').slice(0, 7))).toEqual(['rejected', 'recorded']);
     expect(await receipt(harness, ['--export', 'jsonl', '--since', '2099-01-01'])).toMatchObject({
       exit: 0,
       stdout: '',
@@ -167,7 +172,7 @@ describe('the audit trail', () => {
     test('is the same in CSV', async () => {
       const harness = await week();
       const [header = [], ...rows] = parseCsv((await receipt(harness, ['--export', 'csv'])).stdout);
-      expect(rows.map((row) => row.length)).toEqual(Array(5).fill(header.length));
+      expect(rows.map((row) => row.length)).toEqual(Array(6).fill(header.length));
       const records = rows.map((row) => Object.fromEntries(header.map((name, at) => [name, row[at]])));
       expect(records).toMatchObject(
         (await exported(harness)).map(({ time, run, status, chain }) => ({ time, run, status, chain })),
