@@ -4,6 +4,7 @@ import { problemOf } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import { hasEnded } from '../../model/phase/phase.ts';
+import { hasArrived } from '../../model/promotion/position.ts';
 import { type Candidate, isHeld, nextStepAt } from '../../model/promotion/promotion.ts';
 import type { Run } from '../../model/run/run.ts';
 import { isDamagedRun, parseRun } from '../../model/run/run-codec.ts';
@@ -16,9 +17,11 @@ import { downstreamOf, isInChain, isPushed } from '../../policy/promotion.ts';
 import { maxQueueDelaySeconds } from '../../ports/queue.ts';
 import { announceSoak } from '../../reporting/publish/promotion-events.ts';
 import { showSoakNotices } from '../../reporting/publish/slack-hold.ts';
+import { readLink } from '../../reporting/status/read-link.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { markDirtyIfExists } from '../../store/dashboard/mark-dirty.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
+import { positionOf } from '../../store/promotion/position.ts';
 import { readStage, type Stage, type StageTarget, stageId, updateStage } from '../../store/promotion/stage.ts';
 import { loadPolicy } from '../../store/repositories/load-policy.ts';
 import { createRun, type NewRun, runIdOf } from '../../store/runs/create-run.ts';
@@ -27,7 +30,7 @@ import { readIntactRun, readRun } from '../../store/runs/run-store.ts';
 import { runKey } from '../../table/keys.ts';
 import { isoNow, secondsUntil } from '../../time/timestamps.ts';
 import { completeSoak, ledgerDigest, stopCandidate } from './candidate.ts';
-import { publishNews } from './publish-again.ts';
+import { publishNews, unlessDamaged } from './publish-again.ts';
 import { settleCommits } from './settle-commits.ts';
 import { hasTurn } from './turn.ts';
 
@@ -130,9 +133,14 @@ async function announceCandidate(ports: Ports, at: StageTarget, policy: Policy, 
 }
 
 /** Whether a hotfix took the commit there first. Another run would overwrite its check and its comment. */
-async function isOvertaken({ table }: Ports, next: StageTarget, { commit, stop }: Candidate): Promise<boolean> {
+async function isOvertaken(ports: Ports, next: StageTarget, { commit, stop }: Candidate): Promise<boolean> {
+  const { table } = ports;
   const { admitted } = await readStage(table, next);
-  if (admitted?.commit !== commit) return false;
+  if (admitted?.commit !== commit) {
+    // A later hotfix may have been admitted and rejected.
+    const link = stop && (await unlessDamaged(readLink(ports, next)));
+    return link !== undefined && hasArrived(positionOf(link, commit));
+  }
   if (stop) return true;
   const run = await readIntactRun(table, admitted.run);
   return run?.outcome === 'complete' && (run.approval.hotfixes?.length ?? 0) > 0;

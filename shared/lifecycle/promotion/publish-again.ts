@@ -15,7 +15,7 @@ import { readIntactRun } from '../../store/runs/run-store.ts';
 import { markUnpublished } from '../../store/runs/unpublished.ts';
 
 /** A damaged record of one environment must not stop the work of another. */
-const unlessDamaged = <T>(read: Promise<T>): Promise<T | undefined> =>
+export const unlessDamaged = <T>(read: Promise<T>): Promise<T | undefined> =>
   read.catch((error: unknown) => {
     if (!isUnreadable(problemOf(error).code)) throw error;
     return undefined;
