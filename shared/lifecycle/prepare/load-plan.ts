@@ -4,6 +4,7 @@ import { codedError, type Problem, problemOf } from '../../errors/error.ts';
 import { RetryLater } from '../../errors/retry-later.ts';
 import type { ActiveLine, PlanLine } from '../../model/config/plan.ts';
 import type { Policy } from '../../model/config/policy.ts';
+import { selectionOf } from '../../model/run/purpose.ts';
 import type { Run } from '../../model/run/run.ts';
 import { activateLines } from '../../plan/activate.ts';
 import { planFileAt } from '../../plan/plan-path.ts';
@@ -175,7 +176,7 @@ export async function loadPlanOrEndRun(
   try {
     const loaded = await loadPlan(ports, run);
     assertMayWrite(ports.table, run.environment, protectedEnvironments(ports, run, loaded));
-    const { selection } = run.request.options;
+    const selection = selectionOf(run);
     return selection ? { ...loaded, ...selectLines(ports, run, selection, loaded) } : loaded;
   } catch (error) {
     const problem = goneCommit(ports, run, problemOf(error)) ?? problemOf(error);

@@ -1,4 +1,5 @@
 import { groupOf } from '../../engine/redeploy/with-redeploys.ts';
+import { definedFields } from '../../json/defined-fields.ts';
 import { isWrite, sortEffects } from '../../model/approval/effect.ts';
 import {
   type PlanDocument,
@@ -10,6 +11,7 @@ import {
 import { isKeep, type PlanValue } from '../../model/config/plan.ts';
 import type { DriftItem } from '../../model/ledger/drift.ts';
 import { continuesOnFailure, isLeftOut } from '../../model/run/on-failure.ts';
+import { selectionOf } from '../../model/run/purpose.ts';
 import { keepsResources, type Run } from '../../model/run/run.ts';
 import { isRemoval } from '../../model/run/run-kind.ts';
 import type { LineSpec, RunLine } from '../../model/run/run-line.ts';
@@ -41,7 +43,7 @@ export function buildPlanDocument(
 ): PlanDocument {
   const recipes = !isRemoval(run.kind) && run.plan.recipes !== undefined && { recipes: run.plan.recipes };
   // mutation-point: selection.digest
-  const selection = run.request.options.selection && { selection: run.request.options.selection };
+  const selection = definedFields({ selection: selectionOf(run) });
   return {
     format: planFormat,
     repository: run.repository.id,
