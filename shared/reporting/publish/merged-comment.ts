@@ -1,4 +1,5 @@
 import { sha256 } from '../../json/sha256.ts';
+import { hasPurpose } from '../../model/run/purpose.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import { followsBranch, type Run } from '../../model/run/run.ts';
 import { wasApproved } from '../../model/run/run-approval.ts';
@@ -24,7 +25,7 @@ import { hasFailed } from './slack-failure.ts';
  * @throws LockkeeperError if GitHub cannot name the pull request.
  */
 export async function commentOnMergedPullRequest(ports: OutboxPorts, run: Run, report: RunReport): Promise<void> {
-  if (run.pullRequest !== undefined || !followsBranch(run) || run.request.options.cleanUp) return;
+  if (run.pullRequest !== undefined || !followsBranch(run) || hasPurpose(run, 'clean-up')) return;
   const known = await readPublishedIds(ports, run);
   const { mergedComment } = known;
   const orphans = report.status === 'complete' ? orphansOf(report) : known.orphans;
