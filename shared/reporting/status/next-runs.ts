@@ -3,7 +3,8 @@ import type { Policy } from '../../model/config/policy.ts';
 import { hasEnded, isAwaitingApproval } from '../../model/phase/phase.ts';
 import { isHeldBack } from '../../model/promotion/promotion.ts';
 import type { CurrentRelease, NextRun } from '../../model/run/environment-status.ts';
-import { followsBranch, isDashboardRun, kindOf, type Run } from '../../model/run/run.ts';
+import { traitsOf } from '../../model/run/purpose-traits.ts';
+import { followsBranch, kindOf, type Run } from '../../model/run/run.ts';
 import { isVerification } from '../../model/run/selection.ts';
 import { isPushed } from '../../policy/promotion.ts';
 import { readActiveHolds } from '../../store/holds/holds.ts';
@@ -93,10 +94,6 @@ const nextRun = async (ports: StatusPorts, link: Link, run: Run): Promise<NextRu
 function labelOf(run: Run): string {
   if (hasEnded(run)) return 'Stopped';
   if (isWholeRelease(run)) return 'Next';
-  if (isVerification(run)) return 'Verification';
-  if (isDashboardRun(run)) return 'Dashboard request';
-  const { selection, undo, forget, moveTo } = run.request.options;
-  if (selection) return 'Partial release';
-  const command = forget ? 'forget' : moveTo ? 'move' : undo === undefined ? kindOf(run) : 'undo';
+  const command = run.kind === 'destroy' ? run.kind : traitsOf(run).word;
   return `${command[0]?.toUpperCase()}${command.slice(1)}`;
 }
