@@ -15,8 +15,8 @@ import { isoNow } from '../../time/timestamps.ts';
 import { evaluateDecisions } from '../evaluate-decisions.ts';
 import { approversOfRequest } from '../evaluate-request.ts';
 import { barredAuthorsOf } from './barred-authors.ts';
+import { valuesOfRun } from './declared-values.ts';
 import { holdAddress, holdsOfRun, isShown } from './holds-of-run.ts';
-import { writtenValues } from './refused-values.ts';
 
 /**
  * Lifts the holds that this release answers, and stops refusing the values that it writes. Does nothing for a release
@@ -30,10 +30,12 @@ export async function answerHolds(
 ): Promise<void> {
   const { decisions = [], allowedBy } = run.approval.consumed ?? {};
   if (decisions.length === 0 || allowedBy) return;
-  const approved = writtenValues(document.lines);
+  const holds = await holdsOfRun(ports.table, run);
+  // During a GitHub outage, the plan file's values stay refused.
+  const approved = await valuesOfRun(ports, run, document, ports.codeHost.unverified ? [] : holds);
   const isWhole = !traitsOf(run).isPartial && !document.lines.some(({ leftOut }) => leftOut);
   const lifted = { at: isoNow(ports.clock), by: decisions.map(({ person }) => person.name), run: run.id };
-  for (const hold of await holdsOfRun(ports.table, run)) {
+  for (const hold of holds) {
     if (hold.scope !== run.scope) continue;
     const lifts = isWhole && (await isAnswered(ports, run, policy, hold, decisions));
     const after = await updateHold(ports, holdAddress(run, hold.environment), hold.id, (now) => {

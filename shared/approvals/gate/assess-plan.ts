@@ -15,10 +15,11 @@ import { planFacts } from '../../store/approvals/rule-records.ts';
 import { readHead } from '../../store/ledger/head.ts';
 import { policyIfValid } from '../../store/repositories/load-policy.ts';
 import { applyRules } from '../rules/apply-rules.ts';
+import { valuesOfRun } from './declared-values.ts';
 import { bindingHolds, holdsOfRun, releasesCommit } from './holds-of-run.ts';
 import { linesUnlikeTip } from './newer-lines.ts';
 import { wakeMergedHolds } from './pull-request-holds.ts';
-import { refusing, writtenValues } from './refused-values.ts';
+import { refusing } from './refused-values.ts';
 import { whyRulesAreTooNew } from './released-rules.ts';
 import { wasTip } from './was-tip.ts';
 
@@ -39,7 +40,7 @@ export async function assessPlan(
 ): Promise<Assessment> {
   const holds = await wakeMergedHolds(ports, run, await holdsOfRun(ports.table, run));
   const binding = bindingHolds(run, holds);
-  const refused = refusing(holds, writtenValues(document.lines));
+  const refused = refusing(holds, await valuesOfRun(ports, run, document, holds));
   const concerns = releasesCommit(run) ? await concernsOf(ports, run) : [];
   const trailsTip = await isChosenBehindTip(ports, run);
   const objection =
@@ -68,8 +69,16 @@ export async function assessPlan(
   return { findings, binding };
 }
 
+const fates: Readonly<Record<Hold['cause']['is'], string>> = {
+  person: 'was held',
+  rejection: 'was rejected',
+  'pull-request': 'was rejected',
+  undo: 'was undone',
+  'failed-check': 'failed a check',
+};
+
 const refusedText = (hold: Hold, isShown: boolean): string =>
-  `This plan repeats a change that was ${hold.cause.is === 'undo' ? 'undone' : 'rejected'}${isShown ? '' : `: ${causeText(hold)}`}.`;
+  `This plan repeats a change that ${fates[hold.cause.is]}${isShown ? '' : `: ${causeText(hold)}`}.`;
 
 /** Where a commit came from matters no more once the environment has it. */
 async function concernsOf(ports: Ports, run: Run): Promise<Concern[]> {

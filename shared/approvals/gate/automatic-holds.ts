@@ -19,6 +19,7 @@ import { readHostSnapshot } from '../../store/runs/host-snapshot.ts';
 import { readIntactRun } from '../../store/runs/run-store.ts';
 import { sideRefusal } from '../../store/sides/environment-side.ts';
 import { isoNow } from '../../time/timestamps.ts';
+import { newlyDeclared } from './declared-values.ts';
 import { rejectionHoldId, releasesCommit } from './holds-of-run.ts';
 import { maxRefusedValues, writtenValues } from './refused-values.ts';
 import { wakeAfterHold } from './wake-held.ts';
@@ -124,11 +125,20 @@ async function place(ports: Ports, run: Run, environments: readonly string[], ho
     if (!isWritten && (await sideRefusal(ports.table, { repository, environment, isProtected: true, access: 'write' })))
       continue;
     const where = { plan: run.plan.name, environment, scope: run.scope, at: isoNow(ports.clock), votes: [] };
-    placed.push(
-      await setHold(ports, repository, { ...hold, ...where, ...(!isWritten && { upstream: run.environment }) }),
-    );
+    const ahead = isWritten ? {} : await asSeenFrom(ports, run, hold, environment);
+    placed.push(await setHold(ports, repository, { ...hold, ...where, ...ahead }));
   }
   if (hold.state !== 'active' || placed.length === 0 || ports.mode === 'local') return;
   await wakeAfterHold(ports, repository, environments);
   await announceHolds(ports, run.repository, placed);
+}
+
+async function asSeenFrom(
+  ports: Ports,
+  run: Run,
+  { commit = run.commit }: NewHold,
+  environment: string,
+): Promise<Pick<Hold, 'upstream' | 'refused'>> {
+  const refused = await newlyDeclared(ports, run, commit, environment).catch(ignoreUnreadable);
+  return { upstream: run.environment, refused: refused ?? [] };
 }

@@ -1,4 +1,4 @@
-/** A vote lifts a hold without anybody seeing a plan. Where no refused values stand in, its commit stays in doubt. */
+/** A vote lifts a hold without anybody seeing a plan. Refused values cover neither code nor a person's hold, so its commit stays in doubt. */
 
 import { isOnBranch } from '../../lifecycle/promotion/branch-order.ts';
 import type { Hold } from '../../model/approval/hold.ts';

@@ -5,9 +5,10 @@ import type { Ruling } from '../../model/approval/ruling.ts';
 import { traitsOf } from '../../model/run/purpose-traits.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { Ports } from '../../runtime/ports.ts';
+import { valuesOfRun } from './declared-values.ts';
 import { bindingHolds, holdsOfRun } from './holds-of-run.ts';
 import { whyInDoubt } from './lifted-holds.ts';
-import { refusing, writtenValues } from './refused-values.ts';
+import { refusing } from './refused-values.ts';
 
 /**
  * Sends a plan that rules allow to a person, if the gate objects to it.
@@ -40,8 +41,10 @@ async function whyHeld(ports: Ports, run: Run, document: PlanDocument): Promise<
   if (held) return `${held.environment} is held`;
   if (await isOfRejectedPullRequest(ports, run, holds)) return 'its pull request was rejected';
   // mutation-point: gate.refused-values
-  const isRefused = refusing(holds, writtenValues(document.lines)).length > 0;
-  return isRefused ? 'it repeats a change that was rejected or undone' : whyInDoubt(ports, run, document, holds);
+  const isRefused = refusing(holds, await valuesOfRun(ports, run, document, holds)).length > 0;
+  return isRefused
+    ? 'it repeats a change that was rejected, was undone or failed a check'
+    : whyInDoubt(ports, run, document, holds);
 }
 
 /** A merge preview is judged before it has looked up its pull request. */

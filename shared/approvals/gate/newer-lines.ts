@@ -1,14 +1,13 @@
 /** Compares a run's lines with those at the tip of the default branch. */
 
-import { problemOf } from '../../errors/error.ts';
 import { canonicalJson } from '../../json/canonical-json.ts';
-import { type LoadedPlan, loadPlan } from '../../lifecycle/prepare/load-plan.ts';
 import { isWrite } from '../../model/approval/effect.ts';
 import type { PlanDocument, PlannedLine } from '../../model/approval/plan-document.ts';
 import { lineTraitsOf } from '../../model/op/line-kind.ts';
 import type { Run } from '../../model/run/run.ts';
 import { opOf } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
+import { linesAt } from './declared-values.ts';
 
 /** The writing lines that the tip may define in another way. A line that runs files always may. */
 export async function linesUnlikeTip(
@@ -24,15 +23,4 @@ export async function linesUnlikeTip(
     const isSame = one && other && canonicalJson(one.params) === canonicalJson(other.params);
     return line.effects.some(isWrite) && (!isSame || lineTraitsOf(opOf(ports, line)).runsFiles);
   });
-}
-
-/** Empty if the commit has no valid plan. A local run's own plan file may be uncommitted, so it is not used. */
-async function linesAt(ports: Ports, run: Run, commit: string): Promise<LoadedPlan['lines']> {
-  const { name, path } = run.plan;
-  try {
-    return (await loadPlan(ports, { ...run, plan: { name, path }, commit })).lines;
-  } catch (error) {
-    if (/^(PROVIDER_|CODE_HOST|STORE_)/.test(problemOf(error).code)) throw error;
-    return [];
-  }
 }

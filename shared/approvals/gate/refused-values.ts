@@ -8,7 +8,8 @@ import type { PlannedLine } from '../../model/approval/plan-document.ts';
 /** A hold is one table item. */
 export const maxRefusedValues = 2000;
 
-const digestOf = (...parts: readonly (string | undefined)[]): string => sha256(JSON.stringify(parts)).slice(0, 16);
+export const digestOf = (...parts: readonly (string | undefined)[]): string =>
+  sha256(JSON.stringify(parts)).slice(0, 16);
 
 /**
  * One digest for each attribute that gets a new value, or else one for the effect. Each covers only keyed fingerprints.

@@ -1,14 +1,10 @@
-import { sharedSettingWarnings } from '../../engine/inspect/shared-settings.ts';
 import { combinedError, requestOf } from '../../errors/details.ts';
-import { codedError, type Problem, problemOf } from '../../errors/error.ts';
+import { type Problem, problemOf } from '../../errors/error.ts';
 import { RetryLater } from '../../errors/retry-later.ts';
-import type { ActiveLine, PlanLine } from '../../model/config/plan.ts';
+import type { ActiveLine } from '../../model/config/plan.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import { selectionOf } from '../../model/run/purpose.ts';
 import type { Run } from '../../model/run/run.ts';
-import { activateLines } from '../../plan/activate.ts';
-import { planFileAt } from '../../plan/plan-path.ts';
-import { hostNameWarnings } from '../../plan/url-warnings.ts';
 import { policyDenials } from '../../policy/denials.ts';
 import { unknownLineWarnings } from '../../policy/drift-rules.ts';
 import { isProtected } from '../../policy/policy.ts';
@@ -18,7 +14,7 @@ import { fetchPolicyText, parsePolicyText } from '../../store/repositories/load-
 import { assertMayWrite } from '../../store/sides/environment-side.ts';
 import { closeEarly } from '../finish/close-early.ts';
 import { guardWarnings } from './guard-warnings.ts';
-import { readPlanWithRecipes, recipesDigest } from './load-recipes.ts';
+import { readPlanLines } from './plan-lines.ts';
 import { policyChangeWarnings } from './policy-changed.ts';
 import { unknownRuleOp } from './rule-ops.ts';
 import { type SelectedLines, selectLines } from './select-lines.ts';
@@ -85,65 +81,6 @@ export async function loadPlan(
     policy,
     source,
   };
-}
-
-/** Like {@link loadPlan}, without the policy checks. */
-export async function readPlanLines(
-  ports: Pick<Ports, 'objects' | 'codeHost' | 'variable' | 'registry'>,
-  run: PlanLocation,
-): Promise<Omit<LoadedPlan, 'policy' | 'source'> & { bytes: Uint8Array | string; declared: readonly PlanLine[] }> {
-  const bytes = await planBytes(ports, run);
-  const { plan, problems, warnings } = await readPlanWithRecipes(ports, run.repository, bytes, run.plan.path);
-  if (!plan) throw combinedError(problems);
-  const usesBase = Buffer.from(bytes).includes('ctx.git.base_branch');
-  const context = { ...contextOf(run), ...(usesBase && { baseBranch: await baseBranchOf(ports, run) }) };
-  const lines = activateLines(plan, context, ports.registry, ports.variable);
-  refuseLargeLines(lines);
-  const active = new Set(lines.map(({ id }) => id));
-  const recipes = recipesDigest(lines, plan.recipeApis ?? []);
-  return {
-    bytes,
-    declared: plan.lines,
-    hash: plan.hash,
-    recipes,
-    rollback: plan.rollback,
-    onFailure: plan.onFailure,
-    lines,
-    inactive: plan.lines.map(({ id }) => id).filter((id) => !active.has(id)),
-    warnings: [...warnings, ...hostNameWarnings(plan, context), ...sharedSettingWarnings(ports, plan, lines, context)],
-  };
-}
-
-/** The pull request's target, or else the default branch. A local run has no code host to ask, so it reads a variable. */
-async function baseBranchOf(
-  { codeHost, variable }: Pick<Ports, 'codeHost' | 'variable'>,
-  { repository, pullRequest }: PlanLocation,
-): Promise<string> {
-  const pull = pullRequest === undefined ? undefined : await codeHost.pullRequest(repository, pullRequest);
-  const given = ['LOCKKEEPER_CTX_BASE_BRANCH', 'GITHUB_BASE_REF', 'CI_MERGE_REQUEST_TARGET_BRANCH_NAME'];
-  return pull?.base ?? given.map((name) => variable?.(name)).find(Boolean) ?? repository.defaultBranch;
-}
-
-/** Leaves room for the result in the line's table item. */
-const maxParamsBytes = 200 * 1024;
-
-function refuseLargeLines(lines: readonly ActiveLine[]): void {
-  const large = lines.find((line) => Buffer.byteLength(JSON.stringify(line.params)) > maxParamsBytes);
-  if (!large) return;
-  throw codedError('LINE_TOO_LARGE', `The parameters of line ${large.id} take more than ${maxParamsBytes / 1024} KB.`);
-}
-
-async function planBytes(ports: Pick<Ports, 'objects' | 'codeHost'>, run: PlanLocation): Promise<Uint8Array | string> {
-  if (run.plan.object !== undefined) {
-    const object = await ports.objects.get(run.plan.object);
-    if (object) return object.body;
-  } else {
-    const bytes = await planFileAt(ports.codeHost, run.repository, run.plan.path, run.commit);
-    if (bytes === 'not-a-file')
-      throw codedError('PLAN_MISSING', `${run.plan.path} at commit ${run.commit.slice(0, 7)} is not a regular file.`);
-    if (bytes) return bytes;
-  }
-  throw codedError('PLAN_MISSING', `Commit ${run.commit.slice(0, 7)} has no ${run.plan.path}.`);
 }
 
 /** The protected environments that the run or any of its lines writes to. If there are any, the run requires approval. */

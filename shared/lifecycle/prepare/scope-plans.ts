@@ -16,7 +16,8 @@ import { loadPolicy } from '../../store/repositories/load-policy.ts';
 import type { ScopeAddress } from '../../table/keys.ts';
 import { resolveAccount } from './accounts.ts';
 import { withBranchName } from './default-names.ts';
-import { endsTheRun, readPlanLines } from './load-plan.ts';
+import { endsTheRun } from './load-plan.ts';
+import { readPlanLines } from './plan-lines.ts';
 
 /** `unreadable`: the plan file is invalid, so nothing can be said about it. */
 export type Declared = readonly Declaration[] | 'unreadable';

@@ -17,7 +17,8 @@ import { receiptCodec } from '../../store/receipts/codec.ts';
 import type { Receipt } from '../../store/receipts/receipt.ts';
 import { scopePath } from '../../table/keys.ts';
 import { codeFilesIn } from '../prepare/code-files.ts';
-import { endsTheRun, readPlanLines } from '../prepare/load-plan.ts';
+import { endsTheRun } from '../prepare/load-plan.ts';
+import { readPlanLines } from '../prepare/plan-lines.ts';
 import { type DeclaredLine, declare } from './declare.ts';
 
 export interface EarlierWrites {

@@ -322,6 +322,23 @@ describe('after a vote has lifted a hold', () => {
     expect(chain.commitIn('production')).toBe(live);
   });
 
+  test('a value that failed its check needs a person when it returns, and other values do not [SEC-620]', async () => {
+    const chain = await soaking();
+    chain.commands.next = ['apply-failed'];
+    await chain.merge('two');
+    await liftAll(chain);
+    const releaseOf = async (commit: string, text: string) => {
+      await chain.merge(commit, [smoke, ...linesOf(text)]);
+      await chain.pass(31);
+      return chain.commitIn('production');
+    };
+    const live = [await releaseOf('revert', 'one'), await releaseOf('good', 'good'), await releaseOf('again', 'two')];
+    expect(live).toEqual(['one', 'good', 'good']);
+    expect((await requestOf(chain))?.cautions).toEqual([
+      expect.stringContaining('repeats a change that failed a check'),
+    ]);
+  });
+
   test('a change that failed its check needs a person, even if a later commit passes [SEC-616]', async () => {
     const chain = await soaking();
     chain.commands.next = ['apply-failed'];
