@@ -83,14 +83,14 @@ async function recovery(harness: EmulatorHarness, pull: Pull): Promise<void> {
     lines: async () => undefined,
   };
   const id = await createRun({ table: harness.table, queues, clock: systemClock, ids: ulids() }, ulids().fresh(), {
-    intent: 'recover',
+    purpose: { name: 'recover' },
     repository: { id: String(demo.repositoryId), owner: demo.owner, name: demo.repository, defaultBranch: 'main' },
     plan: { name: 'main', path: 'release.plan.yaml' },
     environment: 'preview',
     scope: `pr-${pull.number}`,
     commit: pull.sha,
     branch: 'life',
-    options: { busy: 'fail', confirmed: true },
+    options: { busy: 'fail' },
   });
   await harness.runOf(pull.sha, (run) => run.id === id && run.phase === 'done');
 }
@@ -274,7 +274,7 @@ async function command(harness: EmulatorHarness, intent: 'plan' | 'apply', commi
     lines: async () => undefined,
   };
   const id = await createRun({ table: harness.table, queues, clock: systemClock, ids: ulids() }, ulids().fresh(), {
-    intent,
+    purpose: { name: intent },
     repository: { id: String(demo.repositoryId), owner: demo.owner, name: demo.repository, defaultBranch: 'main' },
     plan: { name: 'main', path: 'release.plan.yaml', object },
     environment: 'preview',

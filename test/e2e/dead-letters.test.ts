@@ -174,7 +174,7 @@ describe('the sweep', () => {
     const { pull, run } = await openAndRun(harness, 'lost-run', planOf(db('lost-run')));
     const { request, repository, plan, environment, scope, commit, branch } = run;
     const asked = {
-      intent: request.intent,
+      purpose: request.purpose,
       repository,
       plan: { name: plan.name, path: plan.path },
       environment,

@@ -357,7 +357,7 @@ describe('a plan', () => {
     const since = now();
     const { repository, plan, environment, scope, commit, branch, request } = run;
     const asked = {
-      intent: 'plan' as const,
+      purpose: { name: 'plan' } as const,
       repository,
       plan: { name: plan.name, path: plan.path },
       environment,

@@ -489,7 +489,7 @@ export const gateMutants: readonly GateMutant[] = [
   },
   {
     name: 'a plan by comment on an open pull request gets production’s secrets',
-    edits: [setValue('selection.merge-preview', '{ fromBranch: branch }')],
+    edits: [setValue('selection.merge-preview', "{ name: 'local-branch-plan', branch }")],
     test: 'SEC-315',
   },
   {
@@ -521,7 +521,11 @@ export const gateMutants: readonly GateMutant[] = [
     test: 'MUT-409',
   },
   { name: 'an older job undoes a newer one', edits: [setValue('runner.older-job', 'undefined')], test: 'MUT-410' },
-  { name: 'older code accepts a partial run', edits: [skip('selection.run-format')], test: 'MUT-281' },
+  {
+    name: 'older code accepts a partial run',
+    edits: [replace('selection.run-format', 'Math.max($_, 8)', '1')],
+    test: 'MUT-281',
+  },
   { name: 'every round replaces the resource', edits: [skip('selection.replace-once')], test: 'MUT-282' },
   {
     name: 'a targeted apply counts as a release of the stack',

@@ -1,4 +1,5 @@
 import type { RetireRequest } from '../../../events/cli-request.ts';
+import type { ExecRequest } from '../../../events/exec-request.ts';
 import type { HoldAnswer } from '../../../events/hold-command.ts';
 import type { LineCommandRequest } from '../../../events/line-command.ts';
 import type { FreezeChange } from '../../../shared/approvals/set-freeze.ts';
@@ -7,9 +8,9 @@ import type { Decision } from '../../../shared/model/approval/decision.ts';
 import type { Freeze } from '../../../shared/model/approval/freeze.ts';
 import type { HotfixGate } from '../../../shared/model/approval/hotfix.ts';
 import type { ActiveLine } from '../../../shared/model/config/plan.ts';
+import type { CommandOptions } from '../../../shared/model/run/command-purpose.ts';
 import type { RunReport } from '../../../shared/model/run/report.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
-import type { RunOptions } from '../../../shared/model/run/run-request.ts';
 import type { Repository } from '../../../shared/ports/code-host.ts';
 import type { Findings } from '../../../shared/store/scans/findings.ts';
 import type { LocatedScope } from '../checkout/release.ts';
@@ -117,7 +118,8 @@ export type RecordDecision = (
 
 export interface StartRequest extends Selector, Pick<Invocation, 'wait' | 'waitTimeout' | 'to' | 'as'> {
   readonly intent: RunCommand;
-  readonly options: Pick<RunOptions, 'only' | 'orphans' | 'confirmed' | 'exec' | 'selection'> & {
+  readonly options: CommandOptions & {
+    readonly exec?: ExecRequest;
     readonly reconcile: boolean;
     readonly recreate?: string[];
   };

@@ -96,11 +96,10 @@ async function cleanScope(job: CleanUp, address: ScopeAddress): Promise<Outcome 
 
 async function remove(job: CleanUp, sessions: RecoverableSession, removal: Removal): Promise<Outcome> {
   const { ports, polling } = job;
-  const { reason, message, failed } = removal;
-  const { marks, ...run } = removal.run;
+  const { reason, message, failed, run } = removal;
   // After a move to an installation, its sweep would repeat the old run too.
   if (failed?.timers.resumeAt !== undefined) await saveRun(ports, failed, {}, ['since', 'timers.resumeAt']);
-  const id = await createRun(ports, ports.ids.fresh(), { ...run, options: { busy: 'wait', ...marks, ...runAuthor() } });
+  const id = await createRun(ports, ports.ids.fresh(), { ...run, options: { busy: 'wait', ...runAuthor() } });
   const report = await loadRunReport(ports, await followRun(sessions, id, polling));
   if (report.status !== 'superseded') job.onRemoval(report);
   if (report.status === 'complete') return { action: 'removed', reason, message, run: id };

@@ -5,8 +5,8 @@ import { touchesProtectedEnvironment } from '../../../shared/intake/schedule/aba
 import { reviewActivePreview } from '../../../shared/intake/schedule/active-preview.ts';
 import type { Policy } from '../../../shared/model/config/policy.ts';
 import { isWithheld } from '../../../shared/model/run/preview-state.ts';
+import type { PurposeOf } from '../../../shared/model/run/purpose.ts';
 import type { Run, RunTarget } from '../../../shared/model/run/run.ts';
-import type { RunRequest } from '../../../shared/model/run/run-request.ts';
 import { scopeOwner } from '../../../shared/plan/scope.ts';
 import { gitIn } from '../../../shared/platform/git/git.ts';
 import { assumedPullRequest, exclusionOf, previewLimits } from '../../../shared/policy/previews.ts';
@@ -33,7 +33,7 @@ export type KeepReason = 'active' | 'unknown' | 'branch' | 'protected' | 'frozen
 export interface Removal {
   readonly reason: RemovalReason;
   readonly message: string;
-  readonly run: RunTarget & Pick<RunRequest, 'intent'> & { readonly marks: { cleanUp: true } | { previewCheck: true } };
+  readonly run: RunTarget & { readonly purpose: PurposeOf<'clean-up' | 'repeat-destroy' | 'preview-check'> };
   /** An earlier removal that failed, and that this one replaces. */
   readonly failed?: Run | undefined;
 }
@@ -78,13 +78,13 @@ export async function reviewScope(review: Review, address: ScopeAddress): Promis
   // mutation-point: clean-up.closed-only
   if (pull && !pull.open) {
     const message = `It is ${pull.merged ? 'merged' : 'closed'}.`;
-    return { reason: 'closed', message, run: { ...target, intent: 'follow', marks: { cleanUp: true } }, failed };
+    return { reason: 'closed', message, run: { ...target, purpose: { name: 'clean-up' } }, failed };
   }
   if (await findActiveFreeze(ports, { ...target, settings: {} }))
     return { reason: 'frozen', message: `Environment ${address.environment} is frozen.` };
   const isPushed = pull && ![failed?.commit, head.history.at(-1)?.sha].includes(pull.head.sha);
   if (failed && !isPushed) {
-    const run = { ...target, intent: 'destroy', marks: { cleanUp: true } } as const;
+    const run = { ...target, purpose: { name: 'repeat-destroy' } } as const;
     return { reason: 'failed-removal', message: `Run ${failed.id.slice(0, 12)} failed to remove it.`, run, failed };
   }
   if ('branch' in owner)
@@ -105,7 +105,7 @@ async function reviewOpen(review: Review, number: number, facts: ScopeFacts): Pr
   const state = facts.pull
     ? ({ reason: 'active', message: 'It is open.' } as const)
     : ({ reason: 'unknown', message: 'This job has no token to ask whether it is closed.' } as const);
-  const run = { ...target, intent: 'follow', marks: { previewCheck: true } } as const;
+  const run = { ...target, purpose: { name: 'preview-check' } } as const;
   if (isWithheld(known?.preview))
     return commit === target.commit
       ? { reason: 'failed-removal', message: 'Its removal was interrupted.', run }

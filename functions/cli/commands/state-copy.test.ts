@@ -63,7 +63,7 @@ it('keeps a version that knows no marks from starting a run in the old folder [S
   const store = createLocalStore(database, team.context());
   const { repository } = await resolveCheckout(team.folder);
   const place = { environment: 'preview', scope: 'pr-9', commit: 'c', branch: 'b', plan: { name: 'main', path: 'p' } };
-  const run = { ...place, repository, intent: 'apply', options: { busy: 'wait' } } as const;
+  const run = { ...place, repository, purpose: { name: 'apply' }, options: { busy: 'wait' } } as const;
   await team.run('state copy --from local --to local:there');
   await expect(createRun(store, 'old', run)).rejects.toThrow(/state is in the folder \S+there/);
   await expect(createRun(store, 'other', { ...run, repository: { ...repository, id: '6' } })).resolves.toBeDefined();

@@ -4,7 +4,7 @@ import type { Engine, Read } from '../../../shared/drift/format/record.ts';
 import { usageError } from '../../../shared/errors/error.ts';
 import { definedFields } from '../../../shared/json/defined-fields.ts';
 import type { HotfixGate } from '../../../shared/model/approval/hotfix.ts';
-import type { RunOptions } from '../../../shared/model/run/run-request.ts';
+import type { CommandOptions } from '../../../shared/model/run/command-purpose.ts';
 import type { SetupFlags } from './setup-flags.ts';
 
 /** The commands that start a run. */
@@ -129,7 +129,7 @@ export type Input<Needed extends keyof Invocation = never, Optional extends keyo
 /** These commands use only the ledger and receipts, so they need no plan file or pushed commit. */
 export const worksFromLedger = (command: RunCommand): boolean => command !== 'plan' && command !== 'apply';
 
-type LedgerOptions = Pick<RunOptions, 'only' | 'orphans' | 'confirmed'>;
+type LedgerOptions = Pick<CommandOptions, 'only' | 'orphans' | 'confirmed'>;
 
 /** `prune` and `recover` only preview their changes unless `confirmed` is set. @throws LockkeeperError USAGE */
 export function ledgerOptions(flags: Pick<Invocation, 'command' | 'line' | 'all' | 'orphans' | 'yes'>): LedgerOptions {
@@ -150,7 +150,7 @@ export function ledgerOptions(flags: Pick<Invocation, 'command' | 'line' | 'all'
 /** Makes a `plan` or `apply` partial. @throws LockkeeperError USAGE */
 export function selectionOptions(
   flags: Pick<Invocation, 'only' | 'target' | 'replace'>,
-): Pick<RunOptions, 'selection'> {
+): Pick<CommandOptions, 'selection'> {
   const { only, target, replace } = flags;
   if ((only ?? target ?? replace) === undefined) return {};
   const parsed = parseSelection({ only, target, replace: typeof replace === 'object' ? replace : undefined });

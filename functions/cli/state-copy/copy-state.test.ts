@@ -152,7 +152,12 @@ describe('an interrupted copy', () => {
       branch: 'b',
       plan: { name: 'main', path: 'p' },
     };
-    const run = { ...place, repository: source.repository, intent: 'apply', options: { busy: 'wait' } } as const;
+    const run = {
+      ...place,
+      repository: source.repository,
+      purpose: { name: 'apply' },
+      options: { busy: 'wait' },
+    } as const;
     wire.send = async (_kind, write) => createRun(source.parts[0].store, 'late', run).then(write);
     await expect(move(source, target, context)).rejects.toMatchObject({ code: 'RUN_NOT_OVER' });
     expect([await isOpen(source), await target.parts[0].items()]).toEqual([[true], []]);

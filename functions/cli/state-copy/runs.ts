@@ -2,6 +2,7 @@
 
 import { codedError } from '../../../shared/errors/error.ts';
 import { hasEnded, phaseLabels } from '../../../shared/model/phase/phase.ts';
+import type { Purpose } from '../../../shared/model/run/purpose.ts';
 import { traitsOf } from '../../../shared/model/run/purpose-traits.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
 import { decodeRun, encodeRun } from '../../../shared/model/run/run-codec.ts';
@@ -83,19 +84,25 @@ async function copyObject(from: Objects, to: Objects, key: string): Promise<void
 /** A retry then reads the plan from its commit, and not from somebody's working tree. */
 function asHistory(route: Route, run: Run): Run {
   const { plan, request, progress } = run;
-  const { plans: _plans, localUser: _user, beside: _beside, retires: _retires, ...options } = request.options;
+  const { plans: _plans, localUser: _user, beside: _beside, ...options } = request.options;
   const { unpublished: _unpublished, step: _step, report, ...kept } = progress;
-  const moveTo = options.moveTo && { ...options.moveTo, plan: committed(options.moveTo.plan) };
   return {
     ...run,
     repository: route.target.repository,
     plan: committed(plan),
-    request: { ...request, options: { ...options, ...(moveTo && { moveTo }) } },
+    request: { ...request, purpose: purposeInHistory(request.purpose), options },
     progress: { ...kept, ...(report !== undefined && { report: receiptKeyIn(route, report) }) },
     // mutation-point: move.drop-approvals
     approval: {},
     timers: {},
   } as Run;
+}
+
+/** A retry of the copy needs an approval like any other removal. */
+function purposeInHistory(purpose: Purpose): Purpose {
+  if (purpose.name === 'retire') return { name: 'destroy' };
+  if (purpose.name === 'retire-forget') return { name: 'forget' };
+  return purpose.name === 'move' ? { ...purpose, to: { ...purpose.to, plan: committed(purpose.to.plan) } } : purpose;
 }
 
 const committed = ({ name, path }: Run['plan']): Run['plan'] => ({ name, path });

@@ -1,5 +1,7 @@
 import { type Entry, isIntent, isOneTimeEntry } from '../../model/ledger/entry.ts';
-import type { Run, WithOptions } from '../../model/run/run.ts';
+import type { WithPurpose } from '../../model/run/purpose.ts';
+import { purposeIf } from '../../model/run/purpose.ts';
+import type { Run } from '../../model/run/run.ts';
 import { finalizedFence } from '../../store/ledger/created-by-run.ts';
 import type { Head } from '../../store/ledger/head.ts';
 
@@ -9,9 +11,9 @@ const isUpdateOf = (run: string, entry: Entry): boolean =>
   entry.updatedBy === run && !isOneTimeEntry(entry) && !isIntent(entry) && entry.stack === undefined;
 
 /** The updates that `undo --restore` reverts. */
-export function restoredByUndo({ request }: WithOptions): EntryFilter {
-  const { undo, restore } = request.options;
-  return (entry) => restore === true && undo !== undefined && isUpdateOf(undo, entry);
+export function restoredByUndo(run: WithPurpose): EntryFilter {
+  const undo = purposeIf(run, 'undo');
+  return (entry) => undo?.restore === true && isUpdateOf(undo.run, entry);
 }
 
 /** The releases in a cluster that a failed run returns to their previous revision. */

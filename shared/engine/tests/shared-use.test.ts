@@ -10,12 +10,12 @@ import {
   repository,
   scopeOf,
 } from '../../../test/support/harness/harness.ts';
+import type { RunInput } from '../../../test/support/harness/stored-request.ts';
 import { things } from '../../../test/support/ports/example-op.ts';
 import { createRegistry } from '../../adapters/registry.ts';
 import type { Op } from '../../model/op/op.ts';
 import type { ResolvedParams } from '../../model/op/value.ts';
 import type { Run } from '../../model/run/run.ts';
-import type { NewRun } from '../../store/runs/create-run.ts';
 
 const x = [{ id: 'a', things: { x: '1' } }];
 
@@ -23,7 +23,7 @@ async function run(
   harness: Harness,
   commit: string,
   changes: readonly object[] | undefined,
-  more: Partial<NewRun>,
+  more: Partial<RunInput>,
 ): Promise<Run> {
   if (changes) harness.code.commit(commitOf(commit), planPath, planOf(changes));
   harness.clock.advance(1000);
@@ -157,7 +157,7 @@ test('a preview cannot change what an environment uses once policy protects it, 
 });
 
 describe('after the table is lost', () => {
-  const recover = (harness: Harness, where: Partial<NewRun>) =>
+  const recover = (harness: Harness, where: Partial<RunInput>) =>
     run(harness, 'one', undefined, { ...where, intent: 'recover', options: { busy: 'fail', confirmed: true } });
   const isState = ({ pk }: { pk: string }) => pk.startsWith('SCOPE#') || pk.startsWith('CLAIM#');
 

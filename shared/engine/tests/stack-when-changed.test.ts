@@ -225,7 +225,7 @@ test('no pull request gets the cache key of production [SEC-117]', async () => {
   const keyOf = (more: RunUpdate & { id?: string }): string | undefined =>
     deriveCacheKey(keys.sealing, changedRun(run, more), 'plan', clock.now());
   expect(keyOf({ id: 'later', commit: 'later' })).toBe(self.runner.began[0]?.work.cacheKey);
-  expect(keyOf({ request: { purpose: { name: 'merge-preview' } } })).toBeUndefined();
+  expect(keyOf({ request: { purpose: { name: 'merge-preview' }, options: { busy: 'wait' } } })).toBeUndefined();
   const distinct = [
     ...[{}, { scope: 'pr-7' }, { environment: 'preview' }, { repository: { ...repository, id: '2' } }].map(keyOf),
     deriveCacheKey(keys.sealing, run, 'apply', clock.now()),

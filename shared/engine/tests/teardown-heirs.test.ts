@@ -6,11 +6,11 @@ import { answer, putPolicy, runAwaitingApproval } from '../../../test/support/ha
 import { commandLine, createCommandHarness, withCommand } from '../../../test/support/harness/commands.ts';
 import { commitOf, type Harness, planOf, planPath, scopeOf } from '../../../test/support/harness/harness.ts';
 import { createStackHarness, stackLine, withRoot } from '../../../test/support/harness/stacks.ts';
+import type { RunInput } from '../../../test/support/harness/stored-request.ts';
 import { fakeCommands } from '../../../test/support/ports/fake-commands.ts';
 import { toolFailed } from '../../../test/support/ports/fake-stacks.ts';
 import type { Queued } from '../../../test/support/ports/memory-queues.ts';
 import type { CommandWork } from '../../model/iac/command-work.ts';
-import type { NewRun } from '../../store/runs/create-run.ts';
 import { ledgerKey } from '../../table/keys.ts';
 
 function open({ harness } = createCommandHarness()) {
@@ -50,7 +50,7 @@ function open({ harness } = createCommandHarness()) {
 const confirmed = { busy: 'wait', confirmed: true } as const;
 const ofPull = (number: number) => ({ scope: `pr-${number}`, pullRequest: number, branch: `feat-${number}` });
 
-async function reportOf(harness: Harness, run: Partial<NewRun> & { readonly commit: string }) {
+async function reportOf(harness: Harness, run: Partial<RunInput> & { readonly commit: string }) {
   harness.clock.advance(1000);
   const id = await harness.command(run);
   await harness.quiet();
@@ -508,11 +508,11 @@ describe('a pruned command', () => {
       await push(1, [deploy('app', one)]);
       harness.pull(1, 'moved', []);
       harness.code.commit(commitOf('moved'), plans.web, planOf([deploy('web', two)]));
-      const inPlan = (name: string, more: Partial<NewRun> = {}) =>
+      const inPlan = (name: string, more: Partial<RunInput> = {}) =>
         reportOf(harness, {
           commit: 'moved',
           ...ofPull(1),
-          plan: listed.find((plan) => plan.name === name) as NewRun['plan'],
+          plan: listed.find((plan) => plan.name === name) as RunInput['plan'],
           ...more,
         });
       for (const name of order) {

@@ -37,5 +37,6 @@ export async function startCommandExec(
       'Select an open pull request with --pr, and wait for its preview.',
     );
   const exec = { ...request, program: ports.redactor.mask(request.program), principal: person.principal };
-  return createRun(ports, command.id, { ...where, intent: 'plan', commit, options: { busy: 'fail', exec } });
+  const purpose = { name: 'exec', request: exec } as const;
+  return createRun(ports, command.id, { ...where, purpose, commit, options: { busy: 'fail' } });
 }

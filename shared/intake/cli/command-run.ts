@@ -2,6 +2,7 @@ import type { CommandRecord } from '../../../events/command-record.ts';
 import { codedError, usageError } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import type { Policy, PolicyPlan } from '../../model/config/policy.ts';
+import { purposeOfCommand } from '../../model/run/command-purpose.ts';
 import type { RunKind } from '../../model/run/run-kind.ts';
 import type { PlanSource } from '../../model/run/run-request.ts';
 import { planWithPath } from '../../plan/plan-path.ts';
@@ -12,10 +13,11 @@ import type { NewRun } from '../../store/runs/create-run.ts';
 import type { ScopeAddress } from '../../table/keys.ts';
 import { listed, quoted } from '../../text/quoted.ts';
 import { inDefaultScope, plansDefaultScope } from '../requests/branch-plan.ts';
-import { handoverOptions } from '../requests/handover.ts';
+import { moveTargetIn } from '../requests/handover.ts';
 import { formerPlan, listedPlan, storedPlans } from '../requests/stored-plans.ts';
 
-type RunCommand = CommandRecord & { readonly intent: RunKind };
+type CommandKind = Exclude<RunKind, 'drift'>;
+type RunCommand = CommandRecord & { readonly intent: CommandKind };
 
 /**
  * Builds the run for a CLI command: resolves the plan and scope, and checks that the commit is pushed.
@@ -25,7 +27,7 @@ export async function buildCommandRun(
   ports: Ports,
   repository: Repository,
   policy: Policy,
-  given: CommandRecord & { readonly intent: RunKind | 'forget' | 'move' },
+  given: CommandRecord & { readonly intent: CommandKind | 'forget' | 'move' },
 ): Promise<NewRun> {
   const command: RunCommand = {
     ...given,
@@ -34,7 +36,7 @@ export async function buildCommandRun(
   const known = needsNoCommit.has(command.intent)
     ? listedPlan(policy.plans, command.path)
     : requirePlanAt(policy, command.path);
-  const target =
+  const { intent, ...target } =
     command.pullRequest === undefined
       ? await onBranch(ports, repository, command)
       : await onPullRequest(ports, repository, command, command.pullRequest);
@@ -46,15 +48,14 @@ export async function buildCommandRun(
   });
   const plan =
     known ?? (await requireFormerPlan(ports, policy, { repository: repository.id, environment, scope }, command.path));
-  const { only, selection, confirmed, recreate, reconcile } = command;
+  const { only, selection, orphans, confirmed, recreate, reconcile } = command;
+  const verb = given.intent === 'apply' ? intent : given.intent;
+  const to = verb === 'move' ? moveTargetIn(policy, given) : undefined;
   const options = {
     busy: command.intent === 'recover' ? 'fail' : 'wait',
     ...(reconcile && { reconcile }),
-    ...definedFields({ only, selection }),
-    ...(confirmed && { confirmed }),
     ...(recreate && { recreate }),
-    ...(target.intent === 'apply' && { wasOnBranch: true as const }),
-    ...handoverOptions(policy, given.intent, given),
+    ...(intent === 'apply' && { wasOnBranch: true as const }),
   } as const;
   const run: NewRun = {
     repository,
@@ -63,12 +64,16 @@ export async function buildCommandRun(
     scope,
     commit,
     ...target,
+    purpose: purposeOfCommand(verb, definedFields({ only, selection, orphans, confirmed }), to),
     options,
     ...definedFields({ triggeredBy: person.name }),
   };
   // mutation-point: branch-plan.merge-preview
   if (given.intent !== 'plan' || !(await plansDefaultScope(ports, policy, run, plan.name, 'installation'))) return run;
-  return { ...inDefaultScope(run), options: { ...options, afterMerge: true, fromBranch: run.branch } };
+  return {
+    ...inDefaultScope(run),
+    purpose: { name: 'branch-plan', branch: run.branch, ...definedFields({ selection }) },
+  };
 }
 
 /** A plan that left the policy can still be selected where it has state. */
@@ -92,7 +97,7 @@ export function requirePlanAt({ plans }: Policy, path: string): PolicyPlan {
 /** These run kinds use only the ledger and receipts, so they work after the branch is deleted. */
 const needsNoCommit: ReadonlySet<RunKind> = new Set<RunKind>(['destroy', 'prune', 'recover']);
 
-type RunTarget = Pick<NewRun, 'intent' | 'branch'> & { readonly pullRequest?: number };
+type RunTarget = Pick<NewRun, 'branch' | 'pullRequest'> & { readonly intent: CommandKind | 'follow' };
 
 async function onBranch(
   ports: Pick<Ports, 'codeHost'>,

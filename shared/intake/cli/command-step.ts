@@ -10,7 +10,7 @@ import { affectedEnvironments, cancelRun } from '../../lifecycle/control/cancel.
 import { retryRun } from '../../lifecycle/control/retry.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import { commandCodec } from '../../model/event/codec.ts';
-import { traitsOf } from '../../model/run/purpose-traits.ts';
+import { purposeTraits, traitsOf } from '../../model/run/purpose-traits.ts';
 import { isRemoval } from '../../model/run/run-kind.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import type { Repository } from '../../ports/code-host.ts';
@@ -96,7 +96,8 @@ async function start(ports: Ports, recorded: CommandRecord): Promise<string | Ho
   if (intent === 'drift') return startCommandScan(ports, repository, policy, command);
   if (intent !== 'retry' && intent !== 'cancel' && intent !== 'undo' && intent !== 'hotfix') {
     const run = await buildCommandRun(ports, repository, policy, { ...command, intent });
-    if (isRemoval(run.intent)) await authorizeRunRemoval(ports, policy, run, actorOf(command.person));
+    if (isRemoval(purposeTraits[run.purpose.name].intent))
+      await authorizeRunRemoval(ports, policy, run, actorOf(command.person));
     return createRun(ports, command.id, lineCommand ? await withLineCommand(ports, command, run, lineCommand) : run);
   }
   const target = await readRun(ports.table, command.again ?? '');
@@ -153,7 +154,7 @@ async function changeFreeze(
 
 /** Authorizes removal of protected resources before the run is created. The run still requires approval. */
 async function authorizeRunRemoval(ports: Ports, policy: Policy, run: NewRun, by: Actor): Promise<void> {
-  if (run.intent === 'prune' && !run.options.confirmed) return;
+  if (run.purpose.name === 'list-orphans') return;
   const ledger = await readLedger(ports.table, runScope(run));
   await authorizeRemoval(ports, by, run, policy, selectForRemoval({ request: run }, ledger));
 }

@@ -122,7 +122,7 @@ async function startRemoval(
   const owner = scopeOwner(scope);
   const ref = typeof owner === 'object' ? owner : {};
   return createRun(ports, `${id}#${scope}`, {
-    intent: action === 'forget' ? 'prune' : 'destroy',
+    purpose: { name: action === 'forget' ? 'retire-forget' : 'retire' },
     repository,
     plan: await planOfScope(ports, [], address),
     environment,
@@ -131,6 +131,6 @@ async function startRemoval(
     branch: owner === 'default branch' ? repository.defaultBranch : scope,
     ...ref,
     triggeredBy: person.principal,
-    options: { busy: 'wait', retires: true, ...(action === 'forget' && { forget: true, confirmed: true }) },
+    options: { busy: 'wait' },
   });
 }

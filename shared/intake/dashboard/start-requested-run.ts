@@ -84,12 +84,11 @@ export async function startRequestedRun(
   const { start, id, open } = await findCheckboxRun(ports, request, sk);
   if (!open) {
     const { box, digest, at, line } = request;
+    const changes = { box, digest, by, at, requestKey: sk, expiresAt, ...(line === undefined ? {} : { line }) };
     await createRun(ports, start, {
       ...run,
-      options: {
-        busy: 'wait',
-        dashboardRequest: { box, digest, by, at, requestKey: sk, expiresAt, ...(line === undefined ? {} : { line }) },
-      },
+      purpose: { name: `dashboard-${box}`, request: changes },
+      options: { busy: 'wait' },
     });
   }
   await attachToRun(ports, request, sk, id, by);

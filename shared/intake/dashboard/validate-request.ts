@@ -5,7 +5,7 @@ import { findEffects, normalizeWrites } from '../../model/approval/effects-docum
 import { effectsDigest, findPlanDocument } from '../../model/approval/plan-document.ts';
 import type { RowCheckboxKind } from '../../model/dashboard/requested-changes.ts';
 import { hasEnded, isAwaitingApproval } from '../../model/phase/phase.ts';
-import type { Run, RunWithRequest } from '../../model/run/run.ts';
+import type { Run, RunTarget, RunWithRequest } from '../../model/run/run.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { withDependencies } from '../../plan/with-dependencies.ts';
 import type { Repository } from '../../ports/code-host.ts';
@@ -15,7 +15,6 @@ import type { DashboardRequest } from '../../store/dashboard/dashboard-request.t
 import type { Row } from '../../store/dashboard/row.ts';
 import { findActiveFreeze, frozenProblem } from '../../store/freezes/active-freeze.ts';
 import { loadPolicy } from '../../store/repositories/load-policy.ts';
-import type { NewRun } from '../../store/runs/create-run.ts';
 import { readIntactRun } from '../../store/runs/run-store.ts';
 import { rowKey } from '../../table/keys.ts';
 
@@ -23,8 +22,8 @@ import { rowKey } from '../../table/keys.ts';
 export type RowRequest = DashboardRequest & { readonly box: RowCheckboxKind };
 
 export interface AuthorizedRequest {
-  /** The run to create. */
-  readonly run: Omit<NewRun, 'options'>;
+  /** What the run to create acts on. */
+  readonly run: RunTarget;
   /** A run that awaits approval for the same changes. The request approves it instead of starting another. */
   readonly asking?: RunWithRequest;
 }
@@ -80,17 +79,17 @@ async function runOf(
   ports: Pick<Ports, 'codeHost' | 'timing'>,
   { plan, environment }: RowRequest,
   repository: Repository,
-): Promise<Omit<NewRun, 'options'> | Problem> {
+): Promise<RunTarget | Problem> {
   const branch = repository.defaultBranch;
   const commit = await ports.codeHost.branchTip(repository, branch);
   const path = (await loadPolicy(ports, repository)).plans.find(({ name }) => name === plan)?.path;
   if (commit === undefined || path === undefined)
     return { code: 'PLAN_MISSING', message: `Plan ${plan} is no longer in lockkeeper.yaml on ${branch}.` };
-  return { intent: 'follow', repository, plan: { name: plan, path }, environment, scope: mainScope, commit, branch };
+  return { repository, plan: { name: plan, path }, environment, scope: mainScope, commit, branch };
 }
 
 /** The protected environments that the requested lines change, under the current plan and policy. */
-async function protectedOf(ports: Ports, { digest }: RowRequest, run: Omit<NewRun, 'options'>): Promise<string[]> {
+async function protectedOf(ports: Ports, { digest }: RowRequest, run: RunTarget): Promise<string[]> {
   const requested = (await findEffects(ports.objects, digest)).map(({ id }) => id);
   const loaded = await loadPlan(ports, run);
   return protectedEnvironments(ports, run, { ...loaded, lines: withDependencies(loaded.lines, requested) });

@@ -6,8 +6,9 @@ import { selectionToRepeat } from '../../lifecycle/control/retry.ts';
 import { promotionToRepeat } from '../../lifecycle/promotion/branch-order.ts';
 import type { Decision } from '../../model/approval/decision.ts';
 import { hasEnded } from '../../model/phase/phase.ts';
+import { applyPurpose } from '../../model/run/command-purpose.ts';
 import { contextOfRun } from '../../model/run/complete-commands.ts';
-import { hasRequest, type Run } from '../../model/run/run.ts';
+import { followsBranch, hasRequest, type Run } from '../../model/run/run.ts';
 import type { RequestedApproval } from '../../model/run/run-approval.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import { linesBlockedByDrift } from '../../render/github/check-actions.ts';
@@ -107,9 +108,9 @@ async function reconcile(ports: Ports, event: CheckButtonEvent, run: Run): Promi
       await recordLineCommand(ports, run, { verb: 'reconcile', line }, by, start, event.receivedAt);
   });
   if (problem) return problem;
-  const { request, repository, plan, environment, scope, commit, branch, pullRequest } = run;
+  const { repository, plan, environment, scope, commit, branch, pullRequest } = run;
   const fixed = {
-    intent: request.intent,
+    purpose: applyPurpose(followsBranch(run) ? 'follow' : 'apply', await selectionToRepeat(ports, run)),
     repository,
     plan: { name: plan.name, path: plan.path },
     environment,
@@ -122,7 +123,6 @@ async function reconcile(ports: Ports, event: CheckButtonEvent, run: Run): Promi
     ...optionsForLineCommand({ busy: 'wait' }, { verb: 'reconcile', line: '' }),
     reconcile: lines,
     ...promotionToRepeat(run),
-    ...(await selectionToRepeat(ports, run)),
   };
   await createRun(ports, start, { ...fixed, options, retryOf: run.id, ...definedFields({ pullRequest }) });
   return undefined;

@@ -1,7 +1,9 @@
 import type { InboundEventOf } from '../../../events/inbound-event.ts';
 import { authorizeRemoval } from '../../approvals/authorize.ts';
 import { type LockkeeperError, usageError } from '../../errors/error.ts';
+import { definedFields } from '../../json/defined-fields.ts';
 import type { Policy } from '../../model/config/policy.ts';
+import { purposeOfCommand } from '../../model/run/command-purpose.ts';
 import type { PlanSource } from '../../model/run/run-request.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { scopeName } from '../../plan/scope.ts';
@@ -12,7 +14,7 @@ import { loadPolicy } from '../../store/repositories/load-policy.ts';
 import { createRun, type NewRun } from '../../store/runs/create-run.ts';
 import { listed, quoted } from '../../text/quoted.ts';
 import { selectForRemoval } from '../../workflows/release/prepare-removal.ts';
-import { handoverOptions } from '../requests/handover.ts';
+import { moveTargetIn } from '../requests/handover.ts';
 import { listScopeAddresses } from '../requests/scopes.ts';
 import { formerPlan, listedPlan, storedPlans } from '../requests/stored-plans.ts';
 import type { CommentRequest } from './comment-request.ts';
@@ -54,12 +56,9 @@ interface Target {
 async function buildRuns(ports: Ports, { repository, policy, pull, by }: Target, command: Command): Promise<NewRun[]> {
   const { number: pullRequest, head } = pull;
   const scope = scopeName({ pullRequest, branch: head.branch, defaultBranch: repository.defaultBranch });
-  const options = {
-    busy: 'wait',
-    confirmed: true,
-    ...(command.line === undefined ? {} : { only: command.line }),
-    ...handoverOptions(policy, command.verb, command),
-  } as const;
+  const to = command.verb === 'move' ? moveTargetIn(policy, command) : undefined;
+  const limits = definedFields({ only: command.line, orphans: command.orphans });
+  const purpose = purposeOfCommand(command.verb, { ...limits, confirmed: true }, to);
   const environments = new Set(
     (await listScopeAddresses(ports, repository, scope, [])).map(({ environment }) => environment),
   );
@@ -68,12 +67,11 @@ async function buildRuns(ports: Ports, { repository, policy, pull, by }: Target,
     if (command.env !== undefined && command.env !== environment) continue;
     const holders = await findHolders(ports, policy, { repository: repository.id, environment, scope }, command);
     // The receiving plan may have a line with the same id.
-    const [plan, ...others] =
-      holders.length > 1 ? holders.filter(({ name }) => name !== options.moveTo?.plan.name) : holders;
+    const [plan, ...others] = holders.length > 1 ? holders.filter(({ name }) => name !== to?.plan.name) : holders;
     if (plan && others.length > 0) throw ambiguous([plan, ...others]);
     if (plan)
       runs.push({
-        intent: 'prune',
+        purpose,
         repository,
         plan,
         environment,
@@ -82,7 +80,7 @@ async function buildRuns(ports: Ports, { repository, policy, pull, by }: Target,
         branch: head.branch,
         pullRequest,
         triggeredBy: by,
-        options,
+        options: { busy: 'wait' },
       });
   }
   if (runs.length > 0) return runs;

@@ -34,8 +34,8 @@ export async function openScopes(
     if (!(await planFileAt(ports.codeHost, repository, each.path, sha))) continue;
     const run = buildDefaultBranchRun(triggerOf(event), repository, each, sha);
     // mutation-point: selection.merge-preview
-    const limits = { afterMerge: true, fromBranch: branch } as const;
-    scopes.push({ ...run, intent: 'plan', options: { ...run.options, ...limits } });
+    const purpose = { name: 'branch-plan', branch } as const;
+    scopes.push({ ...run, purpose });
   }
   const env = event.comment.only?.env;
   const isAsked = ({ environment }: Pick<NewRun, 'environment'>): boolean => (env ?? environment) === environment;

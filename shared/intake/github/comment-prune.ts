@@ -1,7 +1,7 @@
 import type { CommentCommand } from '../../../events/comment-commands.ts';
 import { authorizeRemoval } from '../../approvals/authorize.ts';
 import { usageError } from '../../errors/error.ts';
-import type { RunOptions } from '../../model/run/run-request.ts';
+import type { Purpose } from '../../model/run/purpose.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
@@ -37,11 +37,10 @@ export async function handlePruneComment(
   const scopes =
     tip === undefined ? await ownScopes(ports, request, pull) : await defaultBranchScopes(ports, request, tip);
   await refuseNamesInText(ports, request, scopes, line);
-  const selection: Pick<RunOptions, 'only' | 'confirmed'> =
-    line === undefined ? (all ? { confirmed: true } : {}) : { only: line, confirmed: true };
+  const purpose: Purpose = line === undefined ? { name: all ? 'prune' : 'list-orphans' } : { name: 'prune', line };
   const prunes = await Promise.all(
     selectScopes(request, target, scopes).map(async (scope) => {
-      const run: NewRun = { ...scope, intent: 'prune', options: { busy: 'wait', ...selection } };
+      const run: NewRun = { ...scope, purpose, options: { busy: 'wait' } };
       return { run, orphans: selectForRemoval({ request: run }, await readLedger(ports.table, runScope(run))) };
     }),
   );
@@ -57,7 +56,7 @@ export async function handlePruneComment(
   // With no orphans anywhere, the runs say so. They first wait for an apply in progress, which may leave some.
   for (const { run, orphans } of withOrphans.length > 0 ? withOrphans : prunes) {
     const problem =
-      selection.confirmed &&
+      purpose.name === 'prune' &&
       (await attempt(async () => authorizeRemoval(ports, by, run, await loadPolicy(ports, repository), orphans)));
     if (problem) refusals.push(refusal(ports, request, problem, {}, prunes.length > 1 ? run : undefined));
     else started.push({ id: await createRun(ports, startOf(request, run), run), run });

@@ -4,6 +4,7 @@ import { authorizeActor } from '../../approvals/authorize.ts';
 import { LockkeeperError, type Problem, usageError } from '../../errors/error.ts';
 import { type LoadedPlan, loadPlan, protectedEnvironments } from '../../lifecycle/prepare/load-plan.ts';
 import { selectLines } from '../../lifecycle/prepare/select-lines.ts';
+import type { Purpose, Selected } from '../../model/run/purpose.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { createRun, type NewRun } from '../../store/runs/create-run.ts';
 import { openScopes } from './comment-merge-preview.ts';
@@ -41,11 +42,16 @@ export async function handleReleaseComment(
       // mutation-point: selection.authorize-replace
       await authorizeActor(ports, by, { repository, policy: loaded.policy, environments });
     }
-    const options = { ...scope.options, selection, replyTo: pull.number };
-    const run: NewRun = { ...scope, intent: verb === 'plan' ? 'plan' : 'follow', options };
+    const run: NewRun = { ...scope, purpose: partialPurpose(verb, scope.purpose, { selection, replyTo: pull.number }) };
     started.push({ id: await createRun(ports, startOf(request, run), run), run });
   }
   return replyOf(request, target, started);
+}
+
+/** A plan of a branch keeps its limits. */
+function partialPurpose(verb: 'plan' | 'apply', whole: Purpose, selected: Selected): Purpose {
+  if (verb === 'apply') return { name: 'partial-release', ...selected };
+  return 'branch' in whole ? { ...whole, ...selected } : { name: 'plan', ...selected };
 }
 
 interface SelectedScope {

@@ -41,7 +41,7 @@ export async function handleRetryComment(ports: Ports, request: CommentRequest):
   );
   const previews = unlisted.filter((preview) => selected.has(preview));
   for (const preview of previews) {
-    const asked = { intent: 'follow', triggeredBy: event.sender.login, options: { busy: 'wait' } } as const;
+    const asked = { purpose: { name: 'release' }, triggeredBy: event.sender.login, options: { busy: 'wait' } } as const;
     await createRun(ports, startOf(request, preview), { ...preview, ...asked });
   }
   const runs = candidates.filter((run) => selected.has(run));

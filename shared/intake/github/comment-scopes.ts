@@ -87,15 +87,16 @@ export async function ownScopes(
   { head, number }: PullRequest,
 ): Promise<NewRun[]> {
   const common = {
+    purpose: { name: 'release' },
     repository: request.repository,
     pullRequest: number,
     triggeredBy: request.event.sender.login,
     options: { busy: 'wait' },
   } as const;
   return newestPerScope(await runsOf(ports, request, head.sha, number)).map(
-    ({ request, plan: { name, path }, environment, scope, commit, branch }) => ({
+    ({ plan: { name, path }, environment, scope, commit, branch }) => ({
       ...common,
-      ...{ intent: request.intent, plan: { name, path }, environment, scope, commit, branch },
+      ...{ plan: { name, path }, environment, scope, commit, branch },
     }),
   );
 }

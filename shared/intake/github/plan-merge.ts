@@ -46,8 +46,7 @@ export async function planMerge(
   for (const each of mergeRuns(policy, repository.defaultBranch)) {
     const run: NewRun = {
       ...buildDefaultBranchRun(trigger, repository, each, commit),
-      intent: 'plan',
-      options: { busy: 'wait', afterMerge: true },
+      purpose: { name: 'merge-preview' },
     };
     if (await trigger.exists?.(run)) continue;
     if (!(await isConcerned(each.plan))) {

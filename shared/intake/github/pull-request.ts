@@ -162,7 +162,7 @@ export function buildPullRequestRun(
   { plan, path, environment }: EventRun,
 ): NewRun {
   return {
-    intent: 'follow',
+    purpose: { name: 'release' },
     repository,
     plan: { name: plan, path },
     environment,

@@ -30,7 +30,7 @@ export const effectiveRuns = (runs: readonly Run[], place: Place): Run[] =>
 /** Whether the commit already has this run, and no later event has undone it. */
 export async function hasRun(table: Table, runs: readonly Run[], wanted: NewRun): Promise<boolean> {
   const { commit, branch } = wanted;
-  if (wanted.options.afterMerge)
+  if (wanted.purpose.name === 'merge-preview')
     return runsAt(runs, wanted).some((run) => hasPurpose(run, 'merge-preview') && run.commit === commit);
   // An unfinished run of a former default branch, or one of another commit that has not started, is about to be superseded.
   const isObsolete = (run: Run): boolean =>

@@ -25,7 +25,7 @@ export function buildDefaultBranchRun(
 ): NewRun {
   const branch = repository.defaultBranch;
   return {
-    intent: 'follow',
+    purpose: { name: 'release' },
     repository,
     plan: { name: plan, path },
     environment,

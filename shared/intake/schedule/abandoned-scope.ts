@@ -49,13 +49,13 @@ export async function destroyIfAbandoned(
   if (touchesProtectedEnvironment(policy, address, ledger))
     return refuse(ports, address, 'the scope has resources in a protected environment');
   const run: NewRun = {
-    intent: 'follow',
+    purpose: { name: 'clean-up' },
     repository,
     plan: await planOfScope(ports, policy.plans, address),
     environment: address.environment,
     scope: address.scope,
     ...left,
-    options: { busy: 'wait', cleanUp: true },
+    options: { busy: 'wait' },
   };
   const id = await createRun(ports, `clean-up#${scope}#${isoNow(ports.clock).slice(0, 10)}`, run);
   ports.log.info('destroying abandoned scope', { ...address, run: id });

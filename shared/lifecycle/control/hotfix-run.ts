@@ -10,9 +10,9 @@ export function startHotfixRun(
   { id, request, repository, plan, environment, scope, commit, branch, pullRequest }: Run,
   hotfix: Hotfix,
 ): Promise<string> {
-  const { intent, options, triggeredBy } = request;
+  const { purpose, options, triggeredBy } = request;
   return createRun(ports, hotfix.start, {
-    ...{ repository, plan, environment, scope, commit, branch, intent, options },
+    ...{ repository, plan, environment, scope, commit, branch, purpose, options },
     ...definedFields({ pullRequest, triggeredBy }),
     retryOf: id,
     approval: { hotfixes: [hotfix] },

@@ -19,8 +19,8 @@ export async function startPreviewCheck(
   await createRun(ports, `${start}#${target.scope}`, {
     ...previewTarget(target),
     ...definedFields({ triggeredBy }),
-    intent: 'follow',
-    options: { busy: 'wait', previewCheck: true },
+    purpose: { name: 'preview-check' },
+    options: { busy: 'wait' },
   });
 }
 

@@ -2,9 +2,9 @@ import { mayHaveApplied } from '../../engine/stacks/targeting.ts';
 import { codedError, type LockkeeperError, usageError } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import { hasEnded, isAwaitingApproval, phaseLabels } from '../../model/phase/phase.ts';
+import type { Purpose, Selected } from '../../model/run/purpose.ts';
 import { hasPurpose, selectedBy } from '../../model/run/purpose.ts';
 import { isDashboardRun, type Run } from '../../model/run/run.ts';
-import type { RunOptions } from '../../model/run/run-request.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { createRun } from '../../store/runs/create-run.ts';
 import { readRunLine } from '../../store/runs/run-store.ts';
@@ -33,33 +33,40 @@ export async function retryRun(
   if (!hasExpired && (await resumeRun(ports, run))) return run.id;
   if (isDashboardRun(run)) throw dashboardRunNotRetryable();
   if (!hasEnded(run)) throw runNotOver(run);
-  const { request, repository, plan, environment, scope, commit, branch, pullRequest } = run;
+  const { repository, plan, environment, scope, commit, branch, pullRequest } = run;
   // `--recreate` is destructive, so a retry never repeats it.
   const { recreate: _said, ...options } = run.request.options;
   const { name, path, object } = plan;
   // Overrides apply only to the run they started.
-  const { adopt: _lift, accept: _acceptance, previewCheck: _check, ...kept } = options;
+  const { adopt: _lift, accept: _acceptance, ...kept } = options;
   return createRun(ports, start, {
-    intent: request.intent,
+    purpose: await purposeToRepeat(ports, run),
     repository,
     plan: { name, path, ...(object === undefined ? {} : { object }) },
     environment,
     scope,
     commit,
     branch,
-    options: { ...kept, ...promotionToRepeat(run), ...(await selectionToRepeat(ports, run)) },
+    options: { ...kept, ...promotionToRepeat(run) },
     retryOf: run.id,
     ...definedFields({ pullRequest, triggeredBy }),
   });
+}
+
+/** Whoever retries a preview check wants the preview, whether or not the policy's result has changed. */
+async function purposeToRepeat(ports: Pick<Ports, 'table'>, run: Run): Promise<Purpose> {
+  const { purpose } = run.request;
+  if (purpose.name === 'preview-check') return { name: 'release' };
+  return 'selection' in purpose ? { ...purpose, ...(await selectionToRepeat(ports, run)) } : purpose;
 }
 
 /** A retry keeps `--only` and `--target`. It drops `--replace` if the earlier run may already have replaced the resources. */
 export async function selectionToRepeat(
   { table }: Pick<Ports, 'table'>,
   { id, request }: Run,
-): Promise<Pick<RunOptions, 'selection' | 'replyTo'>> {
+): Promise<Selected | undefined> {
   const { selection, replyTo } = selectedBy({ request });
-  if (!selection) return {};
+  if (!selection) return undefined;
   const { replace, ...rest } = selection;
   const line = replace && (await readRunLine(table, id, selection.only[0] ?? ''));
   // A line that was interrupted has no result, but its tool may have gone on.

@@ -25,7 +25,7 @@ export async function watchRedeploy(ports: Ports, ended: Run): Promise<void> {
   const lines = isLatest ? await readIntactLinesOfRound(ports.table, ended) : [];
   const statuses = lines.some(({ result }) => result?.buildPending) ? await statusesOf(ports, ended, lines) : [];
   if (statuses.includes('outdated')) {
-    // Permission to overwrite drift was given for the first run only.
+    // Permission to overwrite drift was given for the first run only. A partial run stays partial.
     await retryRun(
       ports,
       { ...ended, request: { ...ended.request, options: { busy: 'wait' } } },

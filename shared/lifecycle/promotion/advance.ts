@@ -8,6 +8,7 @@ import { hasArrived } from '../../model/promotion/position.ts';
 import { type Candidate, isHeld, nextStepAt } from '../../model/promotion/promotion.ts';
 import type { Run } from '../../model/run/run.ts';
 import { isDamagedRun, parseRun } from '../../model/run/run-codec.ts';
+import type { RunOptions } from '../../model/run/run-request.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { isVerification } from '../../model/run/selection.ts';
 import { planFileAt } from '../../plan/plan-path.ts';
@@ -105,16 +106,21 @@ const newsId = ({ run, since, state, stop }: Candidate): string =>
 function releaseOf(
   { repository, environment }: StageTarget,
   { plan, commit, triggeredBy }: Pick<Candidate, 'plan' | 'commit'> & { readonly triggeredBy?: string | undefined },
-  options: Omit<NewRun['options'], 'busy'>,
+  options: Pick<RunOptions, 'promoted'> = {},
 ): NewRun {
   const target = { repository, plan, environment, scope: mainScope, commit, branch: repository.defaultBranch };
-  return { intent: 'follow', ...target, ...definedFields({ triggeredBy }), options: { ...options, busy: 'wait' } };
+  return {
+    purpose: { name: 'release' },
+    ...target,
+    ...definedFields({ triggeredBy }),
+    options: { ...options, busy: 'wait' },
+  };
 }
 
 async function startVerification(ports: Ports, at: StageTarget, candidate: Candidate): Promise<void> {
   if (await readRun(ports.table, candidate.verifier ?? '')) return;
-  const options = { verify: candidate.run, selection: { only: candidate.lines } };
-  await createRun(ports, verifyStart(candidate), releaseOf(at, candidate, options));
+  const purpose = { name: 'verification', run: candidate.run, selection: { only: candidate.lines } } as const;
+  await createRun(ports, verifyStart(candidate), { ...releaseOf(at, candidate), purpose });
   await markDirtyIfExists(ports, at.repository.id);
 }
 

@@ -2,8 +2,8 @@ import { expect } from 'vitest';
 import { putPolicy, wake, writeDecision } from '../../../test/support/harness/approvals.ts';
 import { runUntilIdle, sweepFaults } from '../../../test/support/harness/fault-sweep.ts';
 import { type Harness, repository } from '../../../test/support/harness/harness.ts';
+import type { StoredOptions } from '../../../test/support/harness/stored-request.ts';
 import type { Run } from '../../model/run/run.ts';
-import type { RunOptions } from '../../model/run/run-request.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
 import { scopeKey } from '../../table/keys.ts';
 
@@ -25,7 +25,7 @@ async function settled(harness: Harness, id: string, phase: Run['phase']): Promi
   return harness.run(id);
 }
 
-async function approved(harness: Harness, options: Partial<RunOptions>): Promise<readonly string[]> {
+async function approved(harness: Harness, options: Partial<StoredOptions>): Promise<readonly string[]> {
   const at = { commit: 'one', pullRequest: 7, scope: 'pr-7', branch: 'feat-7' };
   const id = await harness.command({
     ...at,

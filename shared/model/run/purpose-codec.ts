@@ -5,9 +5,10 @@ import { codec, type Stored } from '../../json/codec.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import type { RequestedChanges } from '../dashboard/requested-changes.ts';
 import type { ScanOptions } from '../scan/scan-options.ts';
-import type { MoveTarget, Purpose, PurposeOf } from './purpose.ts';
+import type { MoveTarget, Purpose, PurposeName, PurposeOf, Selected } from './purpose.ts';
+import type { RunOptions, RunRequest } from './run-request.ts';
 
-interface PurposeFlags {
+export interface PurposeFlags {
   readonly selection?: Selection;
   readonly replyTo?: number;
   readonly ticked?: Stored;
@@ -28,10 +29,67 @@ interface PurposeFlags {
   readonly moveTo?: MoveTarget;
 }
 
+/** Refuses a flag among a new run's options, also in a variable, where TypeScript would allow an unknown key. */
+export type NoPurposeFlags = { readonly [Flag in keyof PurposeFlags]?: never };
+
+type Decoded = Pick<RunRequest, 'purpose' | 'options'>;
+
 const requestCodec = codec<RequestedChanges>({ requestKey: 'tick' });
 
+const none = (): PurposeFlags => ({});
+const selectedFlags = ({ selection, replyTo }: Partial<Selected>): PurposeFlags =>
+  definedFields({ selection, replyTo });
+const requestFlags = ({ request }: { readonly request: RequestedChanges }): PurposeFlags => ({
+  ticked: requestCodec.encode(request),
+});
+const lineFlags = (line: string | undefined): PurposeFlags => definedFields({ only: line });
+
+const encoders: { readonly [Name in PurposeName]: (purpose: PurposeOf<Name>) => PurposeFlags } = {
+  release: none,
+  'partial-release': selectedFlags,
+  apply: none,
+  'partial-apply': selectedFlags,
+  'dashboard-apply': requestFlags,
+  'dashboard-repair': requestFlags,
+  'preview-check': () => ({ previewCheck: true }),
+  verification: ({ run, selection }) => ({ verify: run, selection }),
+  plan: selectedFlags,
+  'merge-preview': () => ({ afterMerge: true }),
+  'branch-plan': (purpose) => ({ afterMerge: true, fromBranch: purpose.branch, ...selectedFlags(purpose) }),
+  'local-branch-plan': (purpose) => ({ fromBranch: purpose.branch, ...selectedFlags(purpose) }),
+  exec: ({ request }) => ({ exec: request }),
+  scan: ({ scan }) => ({ scan }),
+  destroy: none,
+  'clean-up': () => ({ cleanUp: true }),
+  'repeat-destroy': () => ({ cleanUp: true }),
+  retire: () => ({ retires: true }),
+  'retire-forget': () => ({ retires: true, forget: true, confirmed: true }),
+  'list-orphans': ({ line }) => lineFlags(line),
+  prune: ({ line }) => ({ ...lineFlags(line), confirmed: true }),
+  undo: ({ run, restore }) => ({ confirmed: true, undo: run, ...definedFields({ restore }) }),
+  forget: ({ line, orphans }) => ({ ...lineFlags(line), confirmed: true, forget: true, ...definedFields({ orphans }) }),
+  move: ({ line, to }) => ({ ...lineFlags(line), confirmed: true, moveTo: to }),
+  'preview-recovery': none,
+  recover: () => ({ confirmed: true }),
+};
+
+const flagsOf = (purpose: Purpose): PurposeFlags => (encoders[purpose.name] as (of: Purpose) => PurposeFlags)(purpose);
+
+export const encodeOptions = ({ purpose, options }: Decoded): Stored => ({ ...options, ...flagsOf(purpose) });
+
+/**
+ * Takes the purpose's flags out of the stored options. Everything else stays among the options and is written back: what a
+ * newer version added, and flags that the purpose ignores.
+ */
+export function decodeOptions(intent: unknown, stored: PurposeFlags): Decoded {
+  const purpose = decodePurpose(intent, stored);
+  const flags = flagsOf(purpose);
+  const options: unknown = Object.fromEntries(Object.entries(stored).filter(([key]) => !Object.hasOwn(flags, key)));
+  return { purpose, options: options as RunOptions };
+}
+
 /** Does not validate. An intent of a newer version is read as a plan: only listings see such a run, and none acts on it. */
-export function decodePurpose(intent: unknown, flags: PurposeFlags): Purpose {
+function decodePurpose(intent: unknown, flags: PurposeFlags): Purpose {
   if (intent === 'follow' || flags.ticked) return decodeFollow(flags);
   if (intent === 'apply') return decodeApply(flags);
   if (intent === 'destroy') return { name: flags.retires ? 'retire' : flags.cleanUp ? 'repeat-destroy' : 'destroy' };

@@ -95,7 +95,7 @@ describe('the run codec', () => {
     const run = parseRun(full);
     expect(run.attributes).toEqual({ pk: 'RUN#r', sk: 'META', item: 'run', format: 1, status: 'open', ttl: 5 });
     expect(run).toMatchObject({
-      request: { intent: 'follow', options: { dashboardRequest: { box: 'apply' } } },
+      request: { intent: 'follow', purpose: { name: 'dashboard-apply', request: { requestKey: 'TICK#1' } } },
       progress: { unpublished: true },
       approval: {
         request: question,

@@ -8,9 +8,9 @@ import { assertReadableItem } from '../../table/damaged.ts';
 import { runPartition } from '../../table/keys.ts';
 import { decisionCodec } from '../approval/decision.ts';
 import { isIdle, type Phase, phaseTraits } from '../phase/phase.ts';
-import { decodePurpose } from './purpose-codec.ts';
+import { decodeOptions, encodeOptions } from './purpose-codec.ts';
 import type { Run, RunCore, RunParts } from './run.ts';
-import type { RunOptions } from './run-request.ts';
+import type { RunRequest } from './run-request.ts';
 
 /**
  * A higher format makes older code refuse a run that it would misread, so the message is retried until newer code takes
@@ -36,8 +36,6 @@ const request = z.object({ q: number, digest: text, expiresAt: number });
 const decisions = z.array(z.object({ verdict: text, person: z.object({ name: text }) }));
 const task = z.object({ token: text, entered: text });
 
-const runOptionsCodec = codec<RunOptions>({ dashboardRequest: ['ticked', codec({ requestKey: 'tick' })] });
-
 const core: Fields<RunCore & Pick<Run, 'phase' | 'outcome'>> = {
   id: name,
   kind: text,
@@ -57,7 +55,7 @@ const core: Fields<RunCore & Pick<Run, 'phase' | 'outcome'>> = {
 const parts: { readonly [Part in keyof RunParts]: Fields<Omit<RunParts[Part], 'purpose'>> } = {
   request: {
     intent: text,
-    options: { is: z.object({}), via: runOptionsCodec },
+    options: z.object({}),
     startedAt: text,
     triggeredBy: text,
     retryOf: text,
@@ -208,13 +206,16 @@ export function decodeRun(item: Stored): Run {
     if (!field) attributes[attribute] = value;
     else ((field.part ? run[field.part] : run) as Stored)[field.name] = field.via ? field.via.decode(value) : value;
   }
-  (run['request'] as Stored)['purpose'] = decodePurpose(item['intent'], item['options'] ?? {});
+  Object.assign(run['request'] as Stored, decodeOptions(item['intent'], item['options'] ?? {}));
   return run as unknown as Run;
 }
 
 /** Any subset of a run's fields. */
 export type RunFields = Partial<RunCore & Pick<Run, 'phase' | 'outcome' | 'attributes'>> & {
   readonly [Part in keyof RunParts]?: Partial<RunParts[Part]>;
+} & {
+  /** Purpose and options share an attribute, so a write sets both. */
+  readonly request?: Pick<RunRequest, 'purpose' | 'options'>;
 };
 
 /** The attributes of a whole run, or of the fields that a write sets. */
@@ -228,6 +229,7 @@ export function encodeRun(run: RunFields): Stored {
       if (value !== undefined) item[as] = via ? via.encode(value as never) : value;
     }
   }
+  if (run.request) item['options'] = encodeOptions(run.request);
   // The setting comes from the plan file, so the format rises only when the run is prepared.
   return run.settings?.onFailure ? { ...item, format: 8 } : item;
 }

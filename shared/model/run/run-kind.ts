@@ -1,4 +1,4 @@
-/** To add a kind, add its name here and fill in the tables that then fail to compile. See docs/architecture.md. */
+/** A kind is a workflow, which several purposes can share. See `purpose.ts`. */
 export type RunKind = 'plan' | 'apply' | 'destroy' | 'prune' | 'recover' | 'drift';
 
 /** The requested kind. `follow` starts as an apply and becomes a destroy if its pull request is closed (P6). */
@@ -10,19 +10,15 @@ interface KindTraits {
    * `remove` deletes resources recorded in the ledger. `repair` changes only the ledger.
    */
   readonly action: 'read' | 'apply' | 'remove' | 'repair';
-  /** The GitHub check that shows the run: the environment's, a separate one named after the kind, or none. */
-  readonly check: 'environment' | 'separate' | 'none';
-  /** The run item format that introduced the kind. Older versions refuse higher formats. */
-  readonly format: number;
 }
 
 export const kindTraits: Readonly<Record<RunKind, KindTraits>> = {
-  plan: { action: 'read', check: 'none', format: 1 },
-  apply: { action: 'apply', check: 'environment', format: 1 },
-  destroy: { action: 'remove', check: 'environment', format: 1 },
-  prune: { action: 'remove', check: 'separate', format: 2 },
-  drift: { action: 'read', check: 'none', format: 4 },
-  recover: { action: 'repair', check: 'none', format: 2 },
+  plan: { action: 'read' },
+  apply: { action: 'apply' },
+  destroy: { action: 'remove' },
+  prune: { action: 'remove' },
+  drift: { action: 'read' },
+  recover: { action: 'repair' },
 };
 
 export const initialKind = (intent: RunIntent): RunKind => (intent === 'follow' ? 'apply' : intent);
@@ -34,5 +30,4 @@ const traitsOf = (kind?: RunIntent): KindTraits | undefined =>
 export const isReadOnly = (kind?: RunIntent): boolean => traitsOf(kind)?.action === 'read';
 export const appliesPlan = (kind?: RunIntent): boolean => traitsOf(kind)?.action === 'apply';
 export const isRemoval = (kind?: RunIntent): boolean => traitsOf(kind)?.action === 'remove';
-export const hasSeparateCheck = (kind?: RunKind): boolean => traitsOf(kind)?.check === 'separate';
 export const isScan = (kind?: RunIntent): boolean => kind === 'drift';

@@ -3,6 +3,7 @@ import { type IdlePhase, phaseTraits, type WorkingPhase } from '../phase/phase.t
 import type { AsOf } from '../scan/scan-options.ts';
 import type { WithPurpose } from './purpose.ts';
 import { dashboardRequestOf } from './purpose.ts';
+import { traitsOf } from './purpose-traits.ts';
 import type { RunStatus } from './report.ts';
 import type { RequestedApproval, RunApproval } from './run-approval.ts';
 import { initialKind, isScan, type RunKind } from './run-kind.ts';
@@ -49,11 +50,6 @@ export interface RunCore extends RunTarget {
   readonly round: number;
   /** Changes with each write, for compare-and-swap (P2). */
   readonly version: string;
-}
-
-/** A run, or one that is about to be created. */
-export interface WithOptions {
-  readonly request: Pick<RunRequest, 'options'>;
 }
 
 interface WithRequest {
@@ -110,8 +106,7 @@ export const needsEffects = ({ settings, kind }: Run): boolean =>
   (settings.gated ?? settings.ruled ?? settings.reviewsOnce) === true || isScan(kind);
 
 /** Whether the run is a `forget` or `move`, which changes only the ledger. */
-export const keepsResources = ({ request }: WithOptions): boolean =>
-  request.options.forget === true || request.options.moveTo !== undefined;
+export const keepsResources = (run: WithPurpose): boolean => traitsOf(run).keepsResources;
 
 export const isCancelled = ({ progress }: Run): boolean => progress.stopping?.cause === 'cancelled';
 

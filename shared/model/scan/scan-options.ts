@@ -1,6 +1,6 @@
 export type ScanCause = 'schedule' | 'person' | 'push';
 
-/** How a scan was started: `RunOptions.scan`. */
+/** How a scan was started. */
 export interface ScanOptions {
   readonly by: ScanCause;
   /** The scheduled time (ISO 8601), request id or pushed commit. The run id is derived from this, the plan and the environment. */

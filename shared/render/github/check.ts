@@ -2,7 +2,7 @@ import type { Problem } from '../../errors/error.ts';
 import { type CommandContext, completeCommand } from '../../model/run/complete-commands.ts';
 import { isWithheld } from '../../model/run/preview-state.ts';
 import type { RunReport } from '../../model/run/report.ts';
-import { hasSeparateCheck, isReadOnly, type RunKind } from '../../model/run/run-kind.ts';
+import { isReadOnly, type RunKind } from '../../model/run/run-kind.ts';
 import type { CheckAction, CheckConclusion } from '../../ports/code-host.ts';
 import { asciiJson, code, jsonBlock, message, plain, prose } from '../text/escape.ts';
 import { count } from '../text/labels.ts';
@@ -195,7 +195,7 @@ function stillManagedText(resources: number, scope: string, ofPullRequest: boole
 /** One check per plan and environment. The default plan name, `main`, is omitted. */
 export function checkName(plan: string, environment: string, kind?: RunKind): string {
   const parts = plan === 'main' ? ['lockkeeper', environment] : ['lockkeeper', plan, environment];
-  if (kind && hasSeparateCheck(kind)) parts.push(kind);
+  if (kind === 'prune') parts.push(kind);
   return parts.map((part) => plain(part, 60)).join(' / ');
 }
 

@@ -1,8 +1,11 @@
 import { sha256 } from '../../json/sha256.ts';
+import type { Purpose } from '../../model/run/purpose.ts';
+import type { NoPurposeFlags } from '../../model/run/purpose-codec.ts';
+import { purposeTraits } from '../../model/run/purpose-traits.ts';
 import type { RunTarget } from '../../model/run/run.ts';
 import type { RunApproval } from '../../model/run/run-approval.ts';
 import { encodeRun } from '../../model/run/run-codec.ts';
-import { initialKind, isScan, kindTraits } from '../../model/run/run-kind.ts';
+import { isScan } from '../../model/run/run-kind.ts';
 import type { RunRequest } from '../../model/run/run-request.ts';
 import { absent } from '../../ports/condition.ts';
 import type { BasePorts } from '../../runtime/ports.ts';
@@ -13,7 +16,10 @@ import { queueStep } from './phase.ts';
 import { runTtl } from './run-log.ts';
 
 export type NewRun = RunTarget &
-  Omit<RunRequest, 'startedAt' | 'purpose'> & { readonly approval?: Pick<RunApproval, 'hotfixes'> };
+  Omit<RunRequest, 'startedAt' | 'intent'> & {
+    readonly options: NoPurposeFlags;
+    readonly approval?: Pick<RunApproval, 'hotfixes'>;
+  };
 
 /** Derives the run id from its trigger, so a duplicate event cannot start a second run (P6). */
 export const runIdOf = (
@@ -34,23 +40,21 @@ export async function createRun(
   const now = ports.clock.now();
   const startedAt = isoTime(now);
   const due = { status: 'open', since: startedAt };
+  const { intent } = purposeTraits[run.purpose.name];
   // Scans are frequent, so they are indexed separately from other runs.
-  const listed = { repo: run.repository.id, order: `${isScan(run.intent) ? 'scan' : 'run'}#${startedAt}` };
-  const attributes = { item: 'run', format: formatOf(run), ttl: runTtl(now), ...due, ...listed };
-  const item = encodeRun({ ...run, id, phase: 'preparing', round: 1, request: { ...run, startedAt }, attributes });
+  const listed = { repo: run.repository.id, order: `${isScan(intent) ? 'scan' : 'run'}#${startedAt}` };
+  const attributes = { item: 'run', format: formatOf(run.purpose), ttl: runTtl(now), ...due, ...listed };
+  const request = { ...run, intent, startedAt };
+  const item = encodeRun({ ...run, id, phase: 'preparing', round: 1, request, attributes });
   await write(ports, runKey(id), (writeId) => ({ put: { ...item, version: writeId } }), absent);
   await queueStep(ports, { id, repository: run.repository });
   return id;
 }
 
 /** The lowest format that older versions either handle correctly or refuse. See `run-codec.ts`. */
-function formatOf({ intent, options }: NewRun): number {
-  if (options.verify !== undefined) return 9;
+function formatOf(purpose: Purpose): number {
+  const { format } = purposeTraits[purpose.name];
   // mutation-point: selection.run-format
-  if (options.selection) return 8;
-  if (options.exec || options.previewCheck) return 7;
-  if (options.forget || options.moveTo) return 6;
-  if (options.restore) return 5;
-  const ofOptions = options.dashboardRequest ? 4 : options.afterMerge || options.undo !== undefined ? 3 : 1;
-  return Math.max(ofOptions, kindTraits[initialKind(intent)].format);
+  if ('selection' in purpose) return Math.max(format, 8);
+  return 'restore' in purpose ? 5 : format;
 }

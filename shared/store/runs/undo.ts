@@ -1,7 +1,9 @@
 import { LockkeeperError, usageError } from '../../errors/error.ts';
 import { type Entry, isOneTimeEntry, isOrphan } from '../../model/ledger/entry.ts';
 import { hasEnded, phaseLabels } from '../../model/phase/phase.ts';
-import { keepsResources, type Run, type WithOptions } from '../../model/run/run.ts';
+import type { WithPurpose } from '../../model/run/purpose.ts';
+import { purposeIf } from '../../model/run/purpose.ts';
+import { keepsResources, type Run } from '../../model/run/run.ts';
 import { appliesPlan } from '../../model/run/run-kind.ts';
 import type { RunOptions } from '../../model/run/run-request.ts';
 import type { BasePorts } from '../../runtime/ports.ts';
@@ -30,13 +32,7 @@ export function buildUndoRun(run: Run, { busy = 'wait', restore, localUser }: Un
   }
   const { repository, plan, environment, scope, commit, branch, pullRequest } = run;
   const { name, path } = plan;
-  const options = {
-    busy,
-    confirmed: true,
-    undo: run.id,
-    ...(restore && { restore }),
-    ...(localUser && { localUser }),
-  } as const;
+  const purpose = { name: 'undo', run: run.id, ...(restore && { restore }) } as const;
   const where = {
     repository,
     plan: { name, path },
@@ -46,7 +42,7 @@ export function buildUndoRun(run: Run, { busy = 'wait', restore, localUser }: Un
     branch,
     ...(pullRequest === undefined ? {} : { pullRequest }),
   };
-  return { intent: 'prune', ...where, options };
+  return { purpose, ...where, options: { busy, ...(localUser && { localUser }) } };
 }
 
 /** Creates and queues an undo run and returns its id. `start` is the command or event id, used to deduplicate. @throws LockkeeperError RUN_NOT_OVER, USAGE. */
@@ -66,9 +62,9 @@ export async function undoRun(
 }
 
 /** Selects orphans, everything for `forget` and `move` or, for an undo, the entries that the run created. Replacements from `--recreate` are kept, since the resource existed before that run. */
-export function pruneFilter({ request }: WithOptions): (entry: Entry) => boolean {
-  const { undo, orphans } = request.options;
-  if (keepsResources({ request }) && !orphans) return () => true;
+export function pruneFilter(run: WithPurpose): (entry: Entry) => boolean {
+  if (keepsResources(run) && !purposeIf(run, 'forget')?.orphans) return () => true;
+  const undo = purposeIf(run, 'undo')?.run;
   if (undo === undefined) return isOrphan;
   return (entry) =>
     entry.run === undo && entry.createdBy !== 'adopted' && entry.replaces?.run !== undo && !isOneTimeEntry(entry);

@@ -20,14 +20,14 @@ export function startScan(
   { repository, plan, environment, commit, scan }: NewScan,
 ): Promise<string> {
   return createRun(ports, JSON.stringify(['scan', repository.id, scan.by, scan.slot]), {
-    intent: 'drift',
+    purpose: { name: 'scan', scan },
     repository,
     plan,
     environment,
     scope: mainScope,
     commit,
     branch: repository.defaultBranch,
-    options: { busy: 'fail', scan },
+    options: { busy: 'fail' },
     ...(scan.person === undefined ? {} : { triggeredBy: scan.person }),
   });
 }

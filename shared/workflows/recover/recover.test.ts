@@ -7,6 +7,7 @@ import {
   repository,
   scopeOf,
 } from '../../../test/support/harness/harness.ts';
+import type { StoredOptions } from '../../../test/support/harness/stored-request.ts';
 import { consistencyViolations } from '../../../test/support/invariants/consistency.ts';
 import { things } from '../../../test/support/ports/example-op.ts';
 import { step } from '../../adapters/manual/step.ts';
@@ -14,7 +15,6 @@ import { createRegistry } from '../../adapters/registry.ts';
 import { confirmStep, findStep } from '../../intake/requests/confirm-line.ts';
 import type { Op } from '../../model/op/op.ts';
 import type { Run } from '../../model/run/run.ts';
-import type { RunOptions } from '../../model/run/run-request.ts';
 import type { Item } from '../../ports/table.ts';
 import { grantLease, readLease } from '../../store/lease/lease.ts';
 import { readHead } from '../../store/ledger/head.ts';
@@ -37,7 +37,7 @@ async function released(): Promise<Harness> {
   return harness;
 }
 
-async function recover(harness: Harness, options: Partial<RunOptions> = { confirmed: true }): Promise<Run> {
+async function recover(harness: Harness, options: Partial<StoredOptions> = { confirmed: true }): Promise<Run> {
   const id = await harness.command({ ...at, intent: 'recover', options: { busy: 'fail', ...options } });
   await harness.quiet();
   return harness.run(id);

@@ -17,9 +17,10 @@ import type { Policy } from '../../model/config/policy.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
 import type { HeldLease } from '../../model/ledger/held-lease.ts';
 import { isKeptAfterMerge } from '../../model/op/after-merge.ts';
-import { hasPurpose } from '../../model/run/purpose.ts';
+import type { WithPurpose } from '../../model/run/purpose.ts';
+import { hasPurpose, removedLine } from '../../model/run/purpose.ts';
+import { traitsOf } from '../../model/run/purpose-traits.ts';
 import { keepsResources, type Run } from '../../model/run/run.ts';
-import type { RunRequest } from '../../model/run/run-request.ts';
 import type { RunSettings } from '../../model/run/run-settings.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { enterPhase } from '../../store/runs/enter-phase.ts';
@@ -36,24 +37,21 @@ import { approvalSettings } from './plan-for-approval.ts';
  * with `--restore`). Includes the lines that an interrupted `move` has already emptied.
  */
 export function selectForRemoval(
-  {
-    id,
-    kind,
-    request,
-  }: Partial<Pick<Run, 'id' | 'kind'>> & { readonly request: Pick<RunRequest, 'intent' | 'options'> },
+  run: Partial<Pick<Run, 'id'>> & WithPurpose,
   ledger: readonly LedgerLine[],
 ): LedgerLine[] {
-  const isPrune = (kind ?? request.intent) === 'prune';
-  const { only } = request.options;
-  const lines = isPrune && only !== undefined ? withWaitingTeardowns(ledger, only) : ledger;
-  const [removes, restores] = [pruneFilter({ request }), restoredByUndo({ request })];
+  const { id } = run;
+  const isPrune = traitsOf(run).intent === 'prune';
+  const only = removedLine(run);
+  const lines = only !== undefined ? withWaitingTeardowns(ledger, only) : ledger;
+  const [removes, restores] = [pruneFilter(run), restoredByUndo(run)];
   return lines
     .map((line) =>
       isPrune ? { ...line, entries: line.entries.filter((entry) => removes(entry) || restores(entry)) } : line,
     )
     .filter(
       ({ entries, undoOutcome }) =>
-        entries.length > 0 || (request.options.moveTo !== undefined && id !== undefined && undoOutcome?.run === id),
+        entries.length > 0 || (hasPurpose(run, 'move') && id !== undefined && undoOutcome?.run === id),
     );
 }
 

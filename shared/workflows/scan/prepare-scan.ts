@@ -51,7 +51,7 @@ export async function prepareScan(ports: Ports, initial: Run): Promise<void> {
   // Store the selection, so that the findings are treated as partial.
   if (scan && wanted && !scan.lines)
     run = await saveRunOrRetry(ports, run, {
-      request: { options: { ...run.request.options, scan: { ...scan, lines: wanted } } },
+      request: { purpose: { name: 'scan', scan: { ...scan, lines: wanted } }, options: run.request.options },
     });
   const lines = wanted === undefined ? loaded.lines : withDependencies(loaded.lines, wanted);
   const predecessor = (await predecessorOf(ports, run)) ?? (await sourceOfMoves(ports, run, loaded));

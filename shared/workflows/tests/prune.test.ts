@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { answer } from '../../../test/support/harness/approvals.ts';
 import { createHarness, type Harness, mona, scopeOf } from '../../../test/support/harness/harness.ts';
+import type { StoredOptions } from '../../../test/support/harness/stored-request.ts';
 import { consistencyViolations } from '../../../test/support/invariants/consistency.ts';
 import { LockkeeperError } from '../../errors/error.ts';
-import type { RunOptions } from '../../model/run/run-request.ts';
 import { readHead } from '../../store/ledger/head.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
 
@@ -23,7 +23,7 @@ async function withOrphans(): Promise<Harness> {
   return harness;
 }
 
-async function prune(harness: Harness, options: Partial<RunOptions> = {}) {
+async function prune(harness: Harness, options: Partial<StoredOptions> = {}) {
   const id = await harness.command({ ...at, intent: 'prune', options: { busy: 'wait', confirmed: true, ...options } });
   await harness.quiet();
   return harness.run(id);

@@ -82,8 +82,8 @@ import { listedPlan, storedPlans } from '../../../shared/intake/requests/stored-
 import { definedFields } from '../../../shared/json/defined-fields.ts';
 import { cancelRun } from '../../../shared/lifecycle/control/cancel.ts';
 import { retryRun } from '../../../shared/lifecycle/control/retry.ts';
+import { purposeOfCommand } from '../../../shared/model/run/command-purpose.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
-import type { RunOptions } from '../../../shared/model/run/run-request.ts';
 import { scopeName } from '../../../shared/plan/scope.ts';
 import { loginForPrincipal } from '../../../shared/policy/policy.ts';
 import { policyFrom, readPolicy } from '../../../shared/policy/read.ts';
@@ -101,6 +101,7 @@ import { queueStep } from '../../../shared/store/runs/phase.ts';
 import { undoRun } from '../../../shared/store/runs/undo.ts';
 import { scopeKey, scopePath } from '../../../shared/table/keys.ts';
 import { stackAs } from '../../support/harness/cli-api.ts';
+import type { StoredOptions } from '../../support/harness/stored-request.ts';
 import { assertEncoded } from '../../support/invariants/stored-names.ts';
 import {
   drainQueues,
@@ -399,7 +400,7 @@ async function startLocally(
   where: ReturnType<typeof resolveTarget>,
   step: Step,
   lineCommand?: LineCommandRequest,
-  more: Pick<RunOptions, 'exec' | 'localUser'> = {},
+  more: Pick<StoredOptions, 'exec' | 'localUser'> = {},
 ): Promise<CommandResult> {
   const { command: intent, reconcile, local } = invocation;
   const store = storeOf(fixture);
@@ -428,18 +429,18 @@ async function startLocally(
       runIdOf(begin, { plan, environment }),
       ruling,
     );
+  const [{ moveTo, ...plans }, { exec, ...author }] = [ofPlans, more];
+  const flags = { ...ledgerOptions(invocation), ...selectionOptions(invocation) };
   const options = {
     reconcile,
     busy: 'fail',
-    ...ofPlans,
-    ...ledgerOptions(invocation),
+    ...plans,
     ...recreated(invocation),
-    ...selectionOptions(invocation),
     ...(local && beside ? { beside } : {}),
-    ...more,
+    ...author,
   } as const;
   const id = await createRun(store, begin, {
-    intent: intent === 'forget' || intent === 'move' ? 'prune' : intent,
+    purpose: exec ? { name: 'exec', request: exec } : purposeOfCommand(intent, flags, moveTo),
     repository,
     plan,
     scope,

@@ -99,11 +99,11 @@ async function liveOf(
     const scope = scopeName({ ...where, pullRequest: where.pullRequest, defaultBranch: repository.defaultBranch });
     const plan = { name: 'main', path: planPath, object };
     const id = await createRun(store, slot, {
-      intent: 'drift',
+      purpose: { name: 'scan', scan },
       repository,
       plan,
       scope,
-      options: { busy: 'fail', scan },
+      options: { busy: 'fail' },
       ...where,
     });
     await drainQueues(fixture, step);

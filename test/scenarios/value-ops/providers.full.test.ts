@@ -88,6 +88,18 @@ describe('netlify.env', () => {
       { settings: { netlify: { ignoreCommand: true } } },
     ));
 
+  it('keeps the selection of a partial run when the sweep repeats it for a cancelled rebuild', () =>
+    check(
+      op,
+      [
+        opened,
+        { edit: [{ 'netlify.finish': {} }, op.set(null)] },
+        { command: 'apply --only it', except: { replay: 'the sweep follows the rebuild and retries the run' } },
+        { schedule: 15, expect: { codes: ['REDEPLOY_FAILED'], report: { selection: { only: ['it'] } } } },
+      ],
+      { settings: { netlify: { ignoreCommand: true } } },
+    ));
+
   it('rebuilds its own Deploy Preview once after a write, even if the response is lost (P8)', async () => {
     const { netlify } = await play(op, [
       opened,

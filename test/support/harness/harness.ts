@@ -25,7 +25,7 @@ import { ResponseLost } from '../../../shared/ports/table.ts';
 import { createRedactor } from '../../../shared/redact/redactor.ts';
 import type { Ports, Timing } from '../../../shared/runtime/ports.ts';
 import type { SecretReference } from '../../../shared/secrets/reference.ts';
-import { createRun, type NewRun } from '../../../shared/store/runs/create-run.ts';
+import { createRun } from '../../../shared/store/runs/create-run.ts';
 import { readRun, readRunLines } from '../../../shared/store/runs/run-store.ts';
 import { scopeKey } from '../../../shared/table/keys.ts';
 import { unansweredHost, wrappedHost } from '../faults/code-host.ts';
@@ -43,6 +43,8 @@ import { type MemoryTable, memoryTable } from '../ports/memory-table.ts';
 import { type MemoryToolRunner, memoryToolRunner } from '../ports/memory-tool-runner.ts';
 import { type ReceivedMessage, retryOrDeadLetter } from '../ports/redelivery.ts';
 import { stackKeys } from '../ports/test-keys.ts';
+import type { RunInput } from './stored-request.ts';
+import { newRunOf } from './stored-request.ts';
 
 /** Production timing, scaled down. */
 const testTiming: Timing = {
@@ -106,7 +108,7 @@ export interface Harness {
   release(number: number, commit: string, changes: readonly object[], more?: PlanSettings): Promise<Run>;
   close(number: number, commit: string): Promise<Run>;
   /** Starts a run as the CLI does. */
-  command(run: Partial<NewRun> & { readonly commit: string; readonly start?: string }): Promise<string>;
+  command(run: Partial<RunInput> & { readonly commit: string; readonly start?: string }): Promise<string>;
 
   /** Delivers one message, with retries and dead-lettering as in SQS. */
   deliver(message: Queued): Promise<void>;
@@ -441,7 +443,7 @@ export function createHarness(mode: Ports['mode'] = 'installation', parts: Harne
       return run(id);
     },
     async command({ commit, start = ids.fresh(), ...more }) {
-      const fixed: NewRun = {
+      const fixed: RunInput = {
         intent: 'apply',
         repository,
         plan: { name: 'main', path: planPath },
@@ -451,7 +453,11 @@ export function createHarness(mode: Ports['mode'] = 'installation', parts: Harne
         branch: 'x',
         options: { busy: 'fail' },
       };
-      return createRun({ table: memory.table, queues: queues.queues, ids, clock }, start, { ...fixed, ...more });
+      return createRun(
+        { table: memory.table, queues: queues.queues, ids, clock },
+        start,
+        newRunOf({ ...fixed, ...more }),
+      );
     },
     deliver,
     quiet,

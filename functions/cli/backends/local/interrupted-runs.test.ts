@@ -44,7 +44,7 @@ function start(): Promise<string> {
   const repository = { id: 'r', owner: 'o', name: 'n', defaultBranch: 'main' };
   const plan = { name: 'main', path: 'release.plan.yaml' };
   return createRun(store, store.ids.fresh(), {
-    intent: 'apply',
+    purpose: { name: 'apply' },
     repository,
     plan,
     environment: 'preview',

@@ -14,6 +14,7 @@ import {
 import { sha256 } from '../../../../shared/json/sha256.ts';
 import { putByDigest } from '../../../../shared/model/approval/put-by-digest.ts';
 import { defaultPlanPath } from '../../../../shared/model/config/plan.ts';
+import type { MoveTarget } from '../../../../shared/model/run/purpose.ts';
 import type { Run } from '../../../../shared/model/run/run.ts';
 import type { PlanSource, RunOptions } from '../../../../shared/model/run/run-request.ts';
 import { planSpellings, planWithPath } from '../../../../shared/plan/plan-path.ts';
@@ -167,15 +168,14 @@ export async function storePlans(
   return { plans: await Promise.all(currentPlans(known, selected).map((plan) => withFile(store, known, plan))) };
 }
 
-/** The run options that concern plans. @throws LockkeeperError PLAN_MISSING if a `move` has no file to move to. */
+/** The run options that concern plans, and where a `move` transfers to. @throws LockkeeperError PLAN_MISSING if a `move` has no file to move to. */
 export async function planOptions(
   store: Store,
   known: KnownPlans,
   plan: PlanSource,
   { intent, to, as }: Pick<StartRequest, 'intent' | 'to' | 'as'>,
-): Promise<Partial<RunOptions>> {
-  if (intent !== 'move')
-    return { ...(await storePlans(store, known, [plan])), ...(intent === 'forget' && { forget: true }) };
+): Promise<Pick<RunOptions, 'plans'> & { readonly moveTo?: MoveTarget }> {
+  if (intent !== 'move') return storePlans(store, known, [plan]);
   const receiver = await withFile(store, known, selectReceiver(known, to ?? ''));
   if (receiver.object === undefined) throw noReceiver(receiver.path);
   const moveTo = { plan: receiver, ...(as === undefined ? {} : { line: as }) };

@@ -2,7 +2,9 @@ import { confirmStep, findStep } from '../../../../shared/intake/requests/confir
 import { optionsForLineCommand } from '../../../../shared/intake/requests/record-line-command.ts';
 import { definedFields } from '../../../../shared/json/defined-fields.ts';
 import { type ActiveLine, defaultPlanPath } from '../../../../shared/model/config/plan.ts';
+import { purposeOfCommand } from '../../../../shared/model/run/command-purpose.ts';
 import { flagsForPlan } from '../../../../shared/model/run/move-command.ts';
+import type { MoveTarget, Purpose } from '../../../../shared/model/run/purpose.ts';
 import type { PlanSource, RunOptions } from '../../../../shared/model/run/run-request.ts';
 import { assertEnvironmentDeclared } from '../../../../shared/plan/activate.ts';
 import { systemClock } from '../../../../shared/platform/clock.ts';
@@ -84,12 +86,14 @@ export async function startLocalRun(request: StartRequest, context: LocalContext
     const neverWaits = intent === 'plan' || intent === 'recover';
     const busy = neverWaits ? 'fail' : request.wait ? 'wait' : await chooseBusyPolicy(sessions, scope, reporter.note);
     const bypassed = target.local ? await configuredInstallation(release.folder) : undefined;
+    const { moveTo, ...plans } = await planOptions(store, known, plan, request);
+    const { reconcile, recreate } = request.options;
     const options: RunOptions = {
-      ...request.options,
-      ...(await planOptions(store, known, plan, request)),
+      reconcile,
+      ...plans,
       ...runAuthor(sessions, context),
       busy,
-      ...definedFields({ beside: bypassed, fromBranch }),
+      ...definedFields({ recreate, beside: bypassed }),
     };
     const where = { repository: release.repository.id, scope: held, environment };
     const warnings = await stateWarnings(store, { ...target, command: intent }, where);
@@ -102,7 +106,7 @@ export async function startLocalRun(request: StartRequest, context: LocalContext
     const pending = await listPendingApprovals(store, release.repository.id);
     const id = await createRun(store, key, {
       ...(await runSource(store, release, plan, file)),
-      intent: intent === 'forget' || intent === 'move' ? 'prune' : intent,
+      purpose: localPurpose(request, fromBranch, moveTo),
       options: lineCommand ? optionsForLineCommand(options, lineCommand) : options,
     });
 
@@ -118,6 +122,13 @@ export async function startLocalRun(request: StartRequest, context: LocalContext
     for (const text of notes) reporter.note(text);
     return { ...outcome, report: withWarnings(outcome.report, warnings) };
   });
+}
+
+function localPurpose({ intent, options }: StartRequest, branch?: string, moveTo?: MoveTarget): Purpose {
+  const { exec, selection } = options;
+  if (exec) return { name: 'exec', request: exec };
+  if (branch !== undefined) return { name: 'local-branch-plan', branch, ...definedFields({ selection }) };
+  return purposeOfCommand(intent, options, moveTo);
 }
 
 /** A destroy without `--plan` covers only the default plan. */
@@ -142,9 +153,9 @@ export async function startLocalScan(request: ScanRequest, context: LocalContext
     const known = await findKnownPlans(store, release, { cwd: context.cwd, stateDir: context.target.stateDir });
     const plan = selectPlan(known, request.plan);
     const scan = { by: 'person', slot, ...(request.line === undefined ? {} : { lines: [request.line] }) } as const;
-    const options: RunOptions = { ...(await storePlans(store, known, [plan])), busy: 'fail', scan };
+    const options: RunOptions = { ...(await storePlans(store, known, [plan])), busy: 'fail' };
     const source = await runSource(store, release, { ...plan, name: holderOf(known, plan) }, file);
-    const id = await createRun(store, slot, { ...source, intent: 'drift', options });
+    const id = await createRun(store, slot, { ...source, purpose: { name: 'scan', scan }, options });
     const run = await followRun(sessions, id, polling);
     return { run, findings: await readFindings(sessions.current().store, run) };
   });

@@ -78,7 +78,7 @@ export function createLocalWriter(
     const known = await findKnownPlans(store(), { ...run, folder }, context);
     const options = { ...run.request.options, ...(await storePlans(store(), known, [run.plan])) };
     return (
-      (await saveRun(store(), run, { request: { options } })) ??
+      (await saveRun(store(), run, { request: { purpose: run.request.purpose, options } })) ??
       withCurrentPlans((await readRun(store().table, run.id)) as Run)
     );
   }

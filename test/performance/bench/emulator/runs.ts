@@ -78,7 +78,7 @@ export async function openBench({
     const earlier = harness.sim.requests().length;
     const started = performance.now();
     const id = await createRun(world, ulids().fresh(), {
-      intent,
+      purpose: { name: intent },
       repository: { id: String(demo.repositoryId), owner: demo.owner, name: demo.repository, defaultBranch: 'main' },
       plan: { name: 'main', path: 'release.plan.yaml', object },
       environment: 'preview',

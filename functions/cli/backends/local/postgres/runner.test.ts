@@ -49,7 +49,7 @@ function sharedState() {
   }
   async function newRun({ store }: StartedRunner, where: object = {}): Promise<Run> {
     const source = { plan: { name: 'main', path: 'release.plan.yaml' }, commit: 'c1', branch: 'topic' };
-    const run = { ...place, ...source, intent: 'apply', options: { busy: 'wait' }, ...where } as const;
+    const run = { ...place, ...source, purpose: { name: 'apply' }, options: { busy: 'wait' }, ...where } as const;
     return (await readRun(table, await createRun(store, store.ids.fresh(), run))) as Run;
   }
   return { clock, table, storeOn, newRunner, newRun };
@@ -119,8 +119,8 @@ test('[MUT-407] a takeover cancels only a run of its own scope and environment w
 });
 
 const handovers = {
-  forget: { forget: true },
-  move: { moveTo: { plan: { name: 'data', path: 'data.plan.yaml' } } },
+  forget: { name: 'forget' },
+  move: { name: 'move', to: { plan: { name: 'data', path: 'data.plan.yaml' } } },
 };
 
 test.each([
@@ -133,10 +133,7 @@ test.each([
 ] as const)('%s begins by %s the %s of a stopped runner', async (intent, action, word) => {
   const { clock, table, newRunner, newRun } = sharedState();
   const [dead, next] = [newRunner(), newRunner()];
-  const { id } = await newRun(dead, {
-    intent: 'prune',
-    options: { busy: 'wait', confirmed: true, ...handovers[word] },
-  });
+  const { id } = await newRun(dead, { purpose: handovers[word] });
   clock.advance(runClaimMs + 1);
   const stop = new AbortController();
   const runner = { serve: (run: Run) => next.serve(run).finally(() => stop.abort()) };
