@@ -107,7 +107,7 @@ export const tools = {
   status: {
     title: 'Show what is released',
     description:
-      'Show the commit in each environment of the default branch (`current`), and what the next one waits for (`next`).',
+      'Show the commit in each environment of the default branch (`current`), any holds (`releaseHolds`), and what the next one waits for (`next`).',
     effect: 'reads-state',
     input: optional({ env: name.describe('Environment. Default: all.') }),
   },

@@ -54,7 +54,8 @@ async function outlookOf(ports: StatusPorts, { run: id, digest, waits }: NextRun
   const why = waits.map(({ text }) => text).join(' ');
   const kinds = waits.map(({ reason }) => waitKinds[reason]);
   if (kinds.includes('stopped')) return `is not released. ${why}`;
-  if (id === undefined) return `is next. ${why} Rules and approvals then decide as usual.`;
+  if (id === undefined)
+    return `is next. ${why.replace(/^Commit \w+ /, 'It ')} Rules and approvals then decide as usual.`;
   const run = digest === undefined ? undefined : await readIntactRun(ports.table, id);
   if (!run || !isAwaitingApproval(run)) return `is on its way. ${why}`;
   const outcome = await foresee(run);

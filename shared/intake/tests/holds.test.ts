@@ -206,6 +206,22 @@ it('follows a plan that is renamed [SEC-637]', async () => {
   expect((await holdsOf(harness)).map(({ plan, state }) => `${plan} ${state}`)).toEqual(['main active', 'shop active']);
 });
 
+it('is offered in Slack once when a soak begins, even if Slack’s answer is lost', async () => {
+  configure(harness, chain);
+  const policy = await harness.code.host.file(repository, 'lockkeeper.yaml', harness.code.tips.get('main') ?? '');
+  harness.code.commit(commitOf('one'), 'lockkeeper.yaml', Buffer.from(policy as Uint8Array).toString());
+  harness.fates.plan(0, 'lost', (call) => call === 'chat.post');
+  await harness.push('one', [{ id: 'a', things: { a: '1' } }], { environments: ['staging', 'production'] });
+  await harness.quiet();
+  await harness.sweep();
+  expect([harness.fates.met(), postsOf(harness)]).toEqual([
+    expect.stringContaining('chat.post'),
+    [expect.stringContaining('is soaking in staging')],
+  ]);
+  await presses(harness, members.robin, 'Hold');
+  expect(await holdsOf(harness)).toMatchObject([{ commit: commitOf('one'), cause: { by: { through: 'slack' } } }]);
+});
+
 it('ends when its repository is retired', async () => {
   await command(harness, 'kim', 'hold production');
   harness.code.host.repository = async () => undefined;

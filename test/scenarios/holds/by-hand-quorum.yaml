@@ -38,6 +38,8 @@ steps:
   - command: unhold production
     as: robin
     expect: { exit: 0, says: [robin voted to lift it, 1 more approver] }
+  - command: status
+    expect: { says: [Blocked, Wrong region, robin voted to lift it] }
   - minutes: 1
   - comment: /lockkeeper unhold production
     as: alex
