@@ -12,7 +12,7 @@ interface KindTraits {
   readonly action: 'read' | 'apply' | 'remove' | 'repair';
 }
 
-export const kindTraits: Readonly<Record<RunKind, KindTraits>> = {
+const kindTraits: Readonly<Record<RunKind, KindTraits>> = {
   plan: { action: 'read' },
   apply: { action: 'apply' },
   destroy: { action: 'remove' },
