@@ -21,6 +21,7 @@ const layers = {
     'text time async errors input json redact yaml ports http table secrets drift model runtime plan policy iac store render engine reporting approvals lifecycle workflows intake dispatch adapters platform',
   'shared/adapters': 'definition params http http-api',
   'shared/adapters/http-api': '. resource',
+  'shared/approvals': 'rules conftest gate',
   'shared/drift': 'format readers',
   'shared/engine': 'values inspect apply remove stacks commands redeploy restore kinds jobs',
   'shared/iac': 'values diff checkout definition * . usage',
@@ -37,7 +38,7 @@ const layers = {
   'shared/reporting': 'report status publish dashboard drift',
   'shared/store':
     'ledger runs tool-jobs lease receipts repositories approvals overrides freezes previews dashboard scans promotion sides moves',
-  'shared/workflows': 'promotion release approval',
+  'shared/workflows': 'promotion gate release approval',
   infra: 'constructs simulator local * . cdk',
   'infra/adapter-testing': 'contract memory',
   'infra/local': 'process template wire iam data-plane lambda events * aws resources',

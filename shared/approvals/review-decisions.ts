@@ -14,7 +14,7 @@ import { queueStep } from '../store/runs/phase.ts';
 import { readCurrentReport } from '../store/runs/reports.ts';
 import { readRun, saveRun } from '../store/runs/run-store.ts';
 import { evaluateApprovalRequest } from './evaluate-request.ts';
-import { dropWithdrawnRejections, holdRejectedPreview } from './gate/pull-request-holds.ts';
+import { dropWithdrawnRejections, holdRejectedPreview } from './pull-request-holds.ts';
 
 /** Shows on the preview's check who has decided, and wakes the releases that have taken its decisions over. */
 export async function showReviewDecisions(ports: Ports, run: ReviewedRun): Promise<void> {

@@ -3,9 +3,9 @@
  * refuses what the commit's plan file newly declares for it.
  */
 
+import { readPlanLines } from '../../engine/plan-file/plan-lines.ts';
 import { problemOf } from '../../errors/error.ts';
 import { canonicalJson } from '../../json/canonical-json.ts';
-import { readPlanLines } from '../../lifecycle/prepare/plan-lines.ts';
 import { isWrite } from '../../model/approval/effect.ts';
 import type { Hold } from '../../model/approval/hold.ts';
 import type { PlanDocument } from '../../model/approval/plan-document.ts';

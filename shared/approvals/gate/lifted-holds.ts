@@ -1,12 +1,12 @@
 /** A vote lifts a hold without anybody seeing a plan. Refused values cover neither code nor a person's hold, so its commit stays in doubt. */
 
-import { isOnBranch } from '../../lifecycle/promotion/branch-order.ts';
 import type { Hold } from '../../model/approval/hold.ts';
 import type { PlanDocument } from '../../model/approval/plan-document.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { Ports } from '../../runtime/ports.ts';
-import { isReleased } from './barred-authors.ts';
+import { isOnBranch } from '../../store/repositories/branch-order.ts';
 import { releasesCommit } from './holds-of-run.ts';
+import { isReleased } from './is-released.ts';
 import { linesUnlikeTip } from './newer-lines.ts';
 
 /** Why no rule may release the commit of a lifted hold, as a phrase. Undefined if the run releases no such commit. */

@@ -1,9 +1,9 @@
-import { mayTrailTip } from '../../lifecycle/promotion/branch-order.ts';
 import { isHeldBack } from '../../model/promotion/promotion.ts';
 import { traitsOf } from '../../model/run/purpose-traits.ts';
 import { followsBranch, type Run } from '../../model/run/run.ts';
 import { mainScope } from '../../plan/scope.ts';
 import type { Ports } from '../../runtime/ports.ts';
+import { mayTrailTip } from '../../store/repositories/branch-order.ts';
 import { recentRuns } from '../../store/runs/latest-runs.ts';
 
 /**

@@ -1,5 +1,5 @@
 import type { InboundEventOf } from '../../../events/inbound-event.ts';
-import { readPlanLines } from '../../lifecycle/prepare/plan-lines.ts';
+import { readPlanLines } from '../../engine/plan-file/plan-lines.ts';
 import { planFileAt } from '../../plan/plan-path.ts';
 import { mergeRuns } from '../../policy/after-merge.ts';
 import { policyOf, runsFor } from '../../policy/policy.ts';

@@ -1,6 +1,6 @@
+import { readPlanLines } from '../../engine/plan-file/plan-lines.ts';
 import { lineOfProblem } from '../../errors/details.ts';
 import { type Problem, problemOf } from '../../errors/error.ts';
-import { readPlanLines } from '../../lifecycle/prepare/plan-lines.ts';
 import { credentialVariables } from '../../lifecycle/prepare/store-secrets.ts';
 import type { ActiveLine } from '../../model/config/plan.ts';
 import type { Policy } from '../../model/config/policy.ts';

@@ -1,6 +1,7 @@
 import type { LineCommandRequest } from '../../../events/line-command.ts';
 import { authorizeActor } from '../../approvals/authorize.ts';
-import { loadPlan, type PlanLocation } from '../../lifecycle/prepare/load-plan.ts';
+import type { PlanLocation } from '../../engine/plan-file/plan-lines.ts';
+import { loadPlan } from '../../lifecycle/prepare/load-plan.ts';
 import type { RunOptions } from '../../model/run/run-request.ts';
 import { environmentsOf, runScope } from '../../model/run/run-scope.ts';
 import { contextOf } from '../../runtime/line-call.ts';

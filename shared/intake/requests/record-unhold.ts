@@ -1,4 +1,4 @@
-import { barredAuthorsOf } from '../../approvals/gate/barred-authors.ts';
+import { barredAuthorsOf } from '../../approvals/barred-authors.ts';
 import { wakeAfterHold } from '../../approvals/gate/wake-held.ts';
 import { type AuthorSearch, distinctLogins, searchAuthors } from '../../approvals/hold-authors.ts';
 import { type HeldPlace, loadVoters, tallyVotes, voteRefusal } from '../../approvals/hold-voters.ts';

@@ -6,9 +6,9 @@ import type { Purpose, Selected } from '../../model/run/purpose.ts';
 import { hasPurpose, selectedBy } from '../../model/run/purpose.ts';
 import { isDashboardRun, type Run } from '../../model/run/run.ts';
 import type { Ports } from '../../runtime/ports.ts';
+import { promotionToRepeat } from '../../store/repositories/branch-order.ts';
 import { createRun } from '../../store/runs/create-run.ts';
 import { readRunLine } from '../../store/runs/run-store.ts';
-import { promotionToRepeat } from '../promotion/branch-order.ts';
 import { resumeRun } from './resume.ts';
 
 /**

@@ -1,5 +1,5 @@
 import { holdRejected } from '../../approvals/gate/automatic-holds.ts';
-import { holdIfRejected } from '../../approvals/gate/unread-rejection.ts';
+import { holdIfRejected } from '../../approvals/unread-rejection.ts';
 import type { Problem } from '../../errors/error.ts';
 import type { Decision } from '../../model/approval/decision.ts';
 import type { Freeze } from '../../model/approval/freeze.ts';

@@ -9,9 +9,9 @@ import { mainScope } from '../../plan/scope.ts';
 import type { Repository, TipQuery } from '../../ports/code-host.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import type { Head } from '../../store/ledger/head.ts';
+import { isOnBranch, mayTrailTip } from '../../store/repositories/branch-order.ts';
 import { latestRuns } from '../../store/runs/latest-runs.ts';
 import { isNewer, otherOpenRuns } from '../../store/runs/open-runs.ts';
-import { isOnBranch, mayTrailTip } from '../promotion/branch-order.ts';
 
 /** What a run should do, given the current state of its branch or pull request (P6). */
 export type CommitVerdict = { readonly is: 'apply' | 'destroy' } | OutdatedVerdict;

@@ -1,6 +1,7 @@
 /** A default name contains the scope. When a pull request takes over its branch's scope, the resources keep the names that they have. */
 
 import { declarationOf, declaresKey, matchesPattern } from '../../engine/inspect/declaration.ts';
+import type { PlanLocation } from '../../engine/plan-file/plan-lines.ts';
 import type { ActiveLine } from '../../model/config/plan.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
 import type { Run } from '../../model/run/run.ts';
@@ -9,7 +10,6 @@ import { scopeName } from '../../plan/scope.ts';
 import { contextOf, opOf } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
-import type { PlanLocation } from './load-plan.ts';
 
 /** The line with the default name of its pull request's branch. Other defaults, such as a flag's context key, are read by the app and follow the scope. */
 export function withBranchName(

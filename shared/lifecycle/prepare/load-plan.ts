@@ -1,3 +1,4 @@
+import { type PlanLines, type PlanLocation, readPlanLines } from '../../engine/plan-file/plan-lines.ts';
 import { combinedError, requestOf } from '../../errors/details.ts';
 import { type Problem, problemOf } from '../../errors/error.ts';
 import { RetryLater } from '../../errors/retry-later.ts';
@@ -14,30 +15,16 @@ import { fetchPolicyText, parsePolicyText } from '../../store/repositories/load-
 import { assertMayWrite } from '../../store/sides/environment-side.ts';
 import { closeEarly } from '../finish/close-early.ts';
 import { guardWarnings } from './guard-warnings.ts';
-import { readPlanLines } from './plan-lines.ts';
 import { policyChangeWarnings } from './policy-changed.ts';
 import { unknownRuleOp } from './rule-ops.ts';
 import { type SelectedLines, selectLines } from './select-lines.ts';
 
-export interface LoadedPlan extends SelectedLines {
-  readonly hash: string;
-  /** Digest of what recipes contribute to the lines. */
-  readonly recipes?: string | undefined;
-  readonly rollback?: 'restore' | undefined;
-  readonly onFailure?: 'continue' | undefined;
-  /** Ids of the lines for other environments. */
-  readonly inactive: readonly string[];
-  readonly warnings: readonly Problem[];
+export interface LoadedPlan extends SelectedLines, Omit<PlanLines, 'bytes' | 'declared' | 'lines'> {
   /** The current policy of the default branch. */
   readonly policy: Policy;
   /** The text of both files. */
   readonly source: { readonly plan: string; readonly policy?: string };
 }
-
-export type PlanLocation = Pick<
-  Run,
-  'repository' | 'plan' | 'environment' | 'scope' | 'commit' | 'branch' | 'pullRequest'
->;
 
 /**
  * Reads the plan file at the run's commit, validates it against policy and returns its active lines.

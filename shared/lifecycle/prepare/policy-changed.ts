@@ -1,10 +1,10 @@
+import type { PlanLocation } from '../../engine/plan-file/plan-lines.ts';
 import type { Problem } from '../../errors/error.ts';
 import { policyPath } from '../../policy/policy-file.ts';
 import { readPolicy } from '../../policy/read.ts';
 import type { FileContent } from '../../ports/code-host.ts';
 import { count } from '../../render/text/labels.ts';
 import type { Ports } from '../../runtime/ports.ts';
-import type { PlanLocation } from './load-plan.ts';
 import { unknownRuleOp } from './rule-ops.ts';
 
 /** Warns reviewers that a pull request changes the policy, and of any errors in it. The change takes effect only after the merge. */

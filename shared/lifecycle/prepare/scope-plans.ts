@@ -1,6 +1,7 @@
 /** The plans that share a run's repository, environment and scope: what each declares, and what its ledger holds. */
 
 import { type Declaration, declarationOf } from '../../engine/inspect/declaration.ts';
+import { readPlanLines } from '../../engine/plan-file/plan-lines.ts';
 import type { Code } from '../../errors/codes.ts';
 import { problemOf } from '../../errors/error.ts';
 import { canonicalJson } from '../../json/canonical-json.ts';
@@ -17,7 +18,6 @@ import type { ScopeAddress } from '../../table/keys.ts';
 import { resolveAccount } from './accounts.ts';
 import { withBranchName } from './default-names.ts';
 import { endsTheRun } from './load-plan.ts';
-import { readPlanLines } from './plan-lines.ts';
 
 /** `unreadable`: the plan file is invalid, so nothing can be said about it. */
 export type Declared = readonly Declaration[] | 'unreadable';

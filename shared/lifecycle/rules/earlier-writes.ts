@@ -3,6 +3,7 @@
  * approval, so it could rename a line or edit its code unseen.
  */
 
+import { readPlanLines } from '../../engine/plan-file/plan-lines.ts';
 import { LockkeeperError } from '../../errors/error.ts';
 import type { Declaration } from '../../model/approval/plan-facts.ts';
 import { type Entry, entryOf } from '../../model/ledger/entry.ts';
@@ -18,7 +19,6 @@ import type { Receipt } from '../../store/receipts/receipt.ts';
 import { scopePath } from '../../table/keys.ts';
 import { codeFilesIn } from '../prepare/code-files.ts';
 import { endsTheRun } from '../prepare/load-plan.ts';
-import { readPlanLines } from '../prepare/plan-lines.ts';
 import { type DeclaredLine, declare } from './declare.ts';
 
 export interface EarlierWrites {

@@ -1,4 +1,4 @@
-import { answerHolds } from '../../approvals/gate/answer-holds.ts';
+import { answerHolds } from '../../approvals/answer-holds.ts';
 import { holdUndone } from '../../approvals/gate/automatic-holds.ts';
 import { markUsedHotfixes } from '../../approvals/used-hotfixes.ts';
 import { closeEarly } from '../../lifecycle/finish/close-early.ts';
@@ -27,11 +27,11 @@ import { isStale, recordRecipeChanged, recordStale } from '../../store/approvals
 import { dropNotes, type Head } from '../../store/ledger/head.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
 import { saveRunOrRetry } from '../../store/runs/run-store.ts';
+import { endIfRejectedMeanwhile, logBreakGlass } from '../gate/consume-approval.ts';
+import { replan } from '../gate/replan.ts';
 import { passWriteGate } from '../gate/write-gate.ts';
 import { type ApprovedWork, loadApprovedWork } from './approved-work.ts';
-import { endIfRejectedMeanwhile, logBreakGlass } from './consume-approval.ts';
 import { beginRecheck, needsRecheck } from './recheck.ts';
-import { replan } from './replan.ts';
 
 /**
  * The approval check: ensures that only the approved plan is applied (P7). Under the lease it checks, in order: this round's `plan.stale`

@@ -1,6 +1,6 @@
 /** Lets approvers decide on a merge preview's plan before the merge (P7). */
 
-import { assessPlan } from '../../approvals/gate/assess-plan.ts';
+import { assessPlan } from '../../approvals/assess-plan.ts';
 import { storeTerms } from '../../approvals/plan-terms.ts';
 import { recordFacts } from '../../lifecycle/rules/gather-facts.ts';
 import { wouldWrite } from '../../model/approval/plan-document.ts';

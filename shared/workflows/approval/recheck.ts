@@ -20,8 +20,8 @@ import { planStateKey } from '../../store/runs/plan-state.ts';
 import { logEvent } from '../../store/runs/run-log.ts';
 import { freedStep, saveRunOrRetry } from '../../store/runs/run-store.ts';
 import { isoNow } from '../../time/timestamps.ts';
+import { approvalProgress, endIfRejectedMeanwhile, logBreakGlass } from '../gate/consume-approval.ts';
 import { type ApprovedWork, loadApprovedWork } from './approved-work.ts';
-import { approvalProgress, endIfRejectedMeanwhile, logBreakGlass } from './consume-approval.ts';
 
 /**
  * A recheck plans every line again under the lease, in its own round, before anything is applied. If the changes match, the run returns to the

@@ -1,6 +1,6 @@
+import { assessPlan } from '../../approvals/assess-plan.ts';
 import { carryDecisions, carryNothing } from '../../approvals/carry-decisions.ts';
 import { compareWithRequested, staleRequestProblem } from '../../approvals/compare-requested.ts';
-import { assessPlan } from '../../approvals/gate/assess-plan.ts';
 import { decryptSecretsAndOutputs } from '../../engine/values/run-secrets.ts';
 import type { Problem } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';

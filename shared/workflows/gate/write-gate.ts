@@ -1,7 +1,7 @@
 /** The gate that every apply and removal passes under its lease, just before its first write (P7). */
 
 import { bindingHolds, holdsOfRun, isHeldSinceRequest } from '../../approvals/gate/holds-of-run.ts';
-import { holdIfRejected } from '../../approvals/gate/unread-rejection.ts';
+import { holdIfRejected } from '../../approvals/unread-rejection.ts';
 import { together } from '../../async/together.ts';
 import { closeEarly, findBlockingFreeze } from '../../lifecycle/finish/close-early.ts';
 import {
@@ -22,9 +22,9 @@ import { ensureHead, type Head } from '../../store/ledger/head.ts';
 import { otherOpenRuns } from '../../store/runs/open-runs.ts';
 import { freezeKey } from '../../table/keys.ts';
 import { readAhead } from '../../table/read-ahead.ts';
-import { consumeApproval } from '../approval/consume-approval.ts';
-import { replan } from '../approval/replan.ts';
 import { passPromotionGate } from '../promotion/gate.ts';
+import { consumeApproval } from './consume-approval.ts';
+import { replan } from './replan.ts';
 
 /** What a run is about to write. A removal has no plan, and one that needs no approval has not kept the policy. */
 export interface GatedWork {

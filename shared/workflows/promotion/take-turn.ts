@@ -2,18 +2,18 @@
 
 import type { Problem } from '../../errors/error.ts';
 import { wakeStage } from '../../lifecycle/promotion/advance.ts';
-import { isOnBranch } from '../../lifecycle/promotion/branch-order.ts';
 import { hasTurn } from '../../lifecycle/promotion/turn.ts';
 import { hasEnded } from '../../model/phase/phase.ts';
 import { isHeld } from '../../model/promotion/promotion.ts';
 import { traitsOf } from '../../model/run/purpose-traits.ts';
-import { type Run } from '../../model/run/run.ts';
+import type { Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readHead } from '../../store/ledger/head.ts';
 import { progressOf } from '../../store/promotion/position.ts';
 import { readStage, type Stage, updateStage } from '../../store/promotion/stage.ts';
 import { waitText } from '../../store/promotion/waiting.ts';
+import { isOnBranch } from '../../store/repositories/branch-order.ts';
 import { readIntactRun } from '../../store/runs/run-store.ts';
 import { isoNow } from '../../time/timestamps.ts';
 import { hotfixHint } from './evidence.ts';

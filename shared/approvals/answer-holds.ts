@@ -1,22 +1,22 @@
 /** What a person's approval does to the holds that its request showed (P7). */
 
-import { isOnBranch } from '../../lifecycle/promotion/branch-order.ts';
-import type { Decision } from '../../model/approval/decision.ts';
-import { type Hold, isActive } from '../../model/approval/hold.ts';
-import type { PlanDocument } from '../../model/approval/plan-document.ts';
-import type { Policy } from '../../model/config/policy.ts';
-import { traitsOf } from '../../model/run/purpose-traits.ts';
-import type { RunWithRequest } from '../../model/run/run.ts';
-import { mainScope } from '../../plan/scope.ts';
-import { announceHolds } from '../../reporting/publish/announce-holds.ts';
-import type { Ports } from '../../runtime/ports.ts';
-import { updateHold } from '../../store/holds/holds.ts';
-import { isoNow } from '../../time/timestamps.ts';
-import { evaluateDecisions } from '../evaluate-decisions.ts';
-import { approversOfRequest } from '../evaluate-request.ts';
+import type { Decision } from '../model/approval/decision.ts';
+import { type Hold, isActive } from '../model/approval/hold.ts';
+import type { PlanDocument } from '../model/approval/plan-document.ts';
+import type { Policy } from '../model/config/policy.ts';
+import { traitsOf } from '../model/run/purpose-traits.ts';
+import type { RunWithRequest } from '../model/run/run.ts';
+import { mainScope } from '../plan/scope.ts';
+import { announceHolds } from '../reporting/publish/announce-holds.ts';
+import type { Ports } from '../runtime/ports.ts';
+import { updateHold } from '../store/holds/holds.ts';
+import { isOnBranch } from '../store/repositories/branch-order.ts';
+import { isoNow } from '../time/timestamps.ts';
 import { barredAuthorsOf } from './barred-authors.ts';
-import { valuesOfRun } from './declared-values.ts';
-import { holdAddress, holdsOfRun, isShown } from './holds-of-run.ts';
+import { evaluateDecisions } from './evaluate-decisions.ts';
+import { approversOfRequest } from './evaluate-request.ts';
+import { valuesOfRun } from './gate/declared-values.ts';
+import { holdAddress, holdsOfRun, isShown } from './gate/holds-of-run.ts';
 
 /**
  * Lifts the holds that this release answers, and stops refusing the values that it writes. Does nothing for a release

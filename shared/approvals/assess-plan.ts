@@ -1,27 +1,27 @@
 /** Finds out what stands against a plan, before anybody is asked about it (P7). */
 
-import { definedFields } from '../../json/defined-fields.ts';
-import { isOnBranch } from '../../lifecycle/promotion/branch-order.ts';
-import type { GateFindings } from '../../model/approval/gate-findings.ts';
-import { causeText, type Hold, holdText, isActive } from '../../model/approval/hold.ts';
-import type { PlanDocument } from '../../model/approval/plan-document.ts';
-import { type Concern, concernText, distinctConcerns, objectionOf } from '../../model/promotion/concern.ts';
-import type { Run } from '../../model/run/run.ts';
-import { isRemoval } from '../../model/run/run-kind.ts';
-import { runScope } from '../../model/run/run-scope.ts';
-import { mainScope } from '../../plan/scope.ts';
-import type { Ports } from '../../runtime/ports.ts';
-import { planFacts } from '../../store/approvals/rule-records.ts';
-import { readHead } from '../../store/ledger/head.ts';
-import { policyIfValid } from '../../store/repositories/load-policy.ts';
-import { applyRules } from '../rules/apply-rules.ts';
-import { valuesOfRun } from './declared-values.ts';
-import { bindingHolds, holdsOfRun, releasesCommit } from './holds-of-run.ts';
-import { linesUnlikeTip } from './newer-lines.ts';
+import { definedFields } from '../json/defined-fields.ts';
+import type { GateFindings } from '../model/approval/gate-findings.ts';
+import { causeText, type Hold, holdText, isActive } from '../model/approval/hold.ts';
+import type { PlanDocument } from '../model/approval/plan-document.ts';
+import { type Concern, concernText, distinctConcerns, objectionOf } from '../model/promotion/concern.ts';
+import type { Run } from '../model/run/run.ts';
+import { isRemoval } from '../model/run/run-kind.ts';
+import { runScope } from '../model/run/run-scope.ts';
+import { mainScope } from '../plan/scope.ts';
+import type { Ports } from '../runtime/ports.ts';
+import { planFacts } from '../store/approvals/rule-records.ts';
+import { readHead } from '../store/ledger/head.ts';
+import { isOnBranch } from '../store/repositories/branch-order.ts';
+import { policyIfValid } from '../store/repositories/load-policy.ts';
+import { valuesOfRun } from './gate/declared-values.ts';
+import { bindingHolds, holdsOfRun, releasesCommit } from './gate/holds-of-run.ts';
+import { linesUnlikeTip } from './gate/newer-lines.ts';
+import { refusing } from './gate/refused-values.ts';
+import { whyRulesAreTooNew } from './gate/released-rules.ts';
+import { wasTip } from './gate/was-tip.ts';
 import { wakeMergedHolds } from './pull-request-holds.ts';
-import { refusing } from './refused-values.ts';
-import { whyRulesAreTooNew } from './released-rules.ts';
-import { wasTip } from './was-tip.ts';
+import { applyRules } from './rules/apply-rules.ts';
 
 /** They are stored in the run's item. */
 const maxCautions = 10;

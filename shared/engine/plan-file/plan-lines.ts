@@ -1,22 +1,42 @@
 /** Reads the lines of a plan file at a commit, without judging them by the policy. */
 
-import { sharedSettingWarnings } from '../../engine/inspect/shared-settings.ts';
 import { combinedError } from '../../errors/details.ts';
-import { codedError } from '../../errors/error.ts';
+import { codedError, type Problem } from '../../errors/error.ts';
 import type { ActiveLine, PlanLine } from '../../model/config/plan.ts';
+import type { Run } from '../../model/run/run.ts';
 import { activateLines } from '../../plan/activate.ts';
 import { planFileAt } from '../../plan/plan-path.ts';
 import { hostNameWarnings } from '../../plan/url-warnings.ts';
 import { contextOf } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
-import type { LoadedPlan, PlanLocation } from './load-plan.ts';
+import { sharedSettingWarnings } from '../inspect/shared-settings.ts';
 import { readPlanWithRecipes, recipesDigest } from './load-recipes.ts';
 
-/** Like {@link loadPlan}, without the policy checks. */
+export type PlanLocation = Pick<
+  Run,
+  'repository' | 'plan' | 'environment' | 'scope' | 'commit' | 'branch' | 'pullRequest'
+>;
+
+export interface PlanLines {
+  readonly bytes: Uint8Array | string;
+  readonly declared: readonly PlanLine[];
+  /** Those of the declared lines that the environment has. */
+  readonly lines: readonly ActiveLine[];
+  readonly hash: string;
+  /** Digest of what recipes contribute to the lines. */
+  readonly recipes?: string | undefined;
+  readonly rollback?: 'restore' | undefined;
+  readonly onFailure?: 'continue' | undefined;
+  /** Ids of the lines for other environments. */
+  readonly inactive: readonly string[];
+  readonly warnings: readonly Problem[];
+}
+
+/** @throws LockkeeperError with the first error; `details.problems` lists all. */
 export async function readPlanLines(
   ports: Pick<Ports, 'objects' | 'codeHost' | 'variable' | 'registry'>,
   run: PlanLocation,
-): Promise<Omit<LoadedPlan, 'policy' | 'source'> & { bytes: Uint8Array | string; declared: readonly PlanLine[] }> {
+): Promise<PlanLines> {
   const bytes = await planBytes(ports, run);
   const { plan, problems, warnings } = await readPlanWithRecipes(ports, run.repository, bytes, run.plan.path);
   if (!plan) throw combinedError(problems);

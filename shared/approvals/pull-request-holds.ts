@@ -1,18 +1,18 @@
 /** A rejection on a pull request outlives pushes and re-runs. Its hold is dormant until a release contains the merge. */
 
-import { definedFields } from '../../json/defined-fields.ts';
-import type { Decision } from '../../model/approval/decision.ts';
-import type { Hold } from '../../model/approval/hold.ts';
-import { findPlanDocument, type PlannedLine } from '../../model/approval/plan-document.ts';
-import type { ReviewedRun, Run } from '../../model/run/run.ts';
-import { mainScope } from '../../plan/scope.ts';
-import { announceHolds } from '../../reporting/publish/announce-holds.ts';
-import type { Ports } from '../../runtime/ports.ts';
-import { setHold, updateHold } from '../../store/holds/holds.ts';
-import { mergedPullRequests } from '../find-sources.ts';
-import { holdAddress, rejectionHoldId, releasesCommit } from './holds-of-run.ts';
-import { linesUnlikeTip } from './newer-lines.ts';
-import { maxRefusedValues, writtenValues } from './refused-values.ts';
+import { definedFields } from '../json/defined-fields.ts';
+import type { Decision } from '../model/approval/decision.ts';
+import type { Hold } from '../model/approval/hold.ts';
+import { findPlanDocument, type PlannedLine } from '../model/approval/plan-document.ts';
+import type { ReviewedRun, Run } from '../model/run/run.ts';
+import { mainScope } from '../plan/scope.ts';
+import { announceHolds } from '../reporting/publish/announce-holds.ts';
+import type { Ports } from '../runtime/ports.ts';
+import { setHold, updateHold } from '../store/holds/holds.ts';
+import { mergedPullRequests } from './find-sources.ts';
+import { holdAddress, rejectionHoldId, releasesCommit } from './gate/holds-of-run.ts';
+import { linesUnlikeTip } from './gate/newer-lines.ts';
+import { maxRefusedValues, writtenValues } from './gate/refused-values.ts';
 
 /** Safe to repeat. @param rejections those that count. */
 export async function holdRejectedPreview(

@@ -1,8 +1,8 @@
-import { hasRequest, type Run, requestKeyOf } from '../../model/run/run.ts';
-import type { Ports } from '../../runtime/ports.ts';
-import { readDecisions } from '../../store/approvals/decision.ts';
-import { evaluateApprovalRequest } from '../evaluate-request.ts';
-import { holdRejected } from './automatic-holds.ts';
+import { hasRequest, type Run, requestKeyOf } from '../model/run/run.ts';
+import type { Ports } from '../runtime/ports.ts';
+import { readDecisions } from '../store/approvals/decision.ts';
+import { evaluateApprovalRequest } from './evaluate-request.ts';
+import { holdRejected } from './gate/automatic-holds.ts';
 
 /** For a request that is replaced or cancelled before its run has read a rejection. */
 export async function holdIfRejected(ports: Ports, run: Run): Promise<void> {
