@@ -50,7 +50,9 @@ function upcomingWaits(link: Link, position: Position): Wait[] | undefined {
     case 'ended':
       return undefined;
     case 'ready':
-      return [{ reason: 'ready', text: passed ? `${passed}, and can be applied.` : 'Is next.' }, ...manualWaits(link)];
+      return [
+        { reason: 'ready', text: passed ? `${passed}, and can be applied. ${manualText(link)}`.trim() : 'Is next.' },
+      ];
     case 'queued':
       return [waitOf(position.behind, `${passed ? `${passed}. ` : ''}${waitText(position.behind)}`)];
     case 'absent':
@@ -60,16 +62,16 @@ function upcomingWaits(link: Link, position: Position): Wait[] | undefined {
       return [waitOf(position)];
     default: {
       const byHand = position.in === link.upstream?.environment ? withoutTimerText(position, link.environment) : '';
-      return [waitOf(position, `${waitText(position)} ${byHand}`.trim()), ...manualWaits(link)];
+      return [waitOf(position, `${waitText(position)} ${byHand || manualText(link)}`.trim())];
     }
   }
 }
 
 /** On an installation, where the other environments get their releases unasked. */
-const manualWaits = (link: Link): Wait[] =>
+const manualText = (link: Link): string =>
   !link.isPushed && isAutomatic({ ...link, isPushed: true })
-    ? [{ reason: 'manual', text: `${unpushedText(link.environment)}, so somebody must apply it.` }]
-    : [];
+    ? `${unpushedText(link.environment)}, so somebody must apply it.`
+    : '';
 
 const holdWaits = ({ holds }: Link): Wait[] =>
   holds.slice(-1).map((hold) => ({ reason: 'hold', text: `${holdText(hold)} A release needs a new approval.` }));
