@@ -3,6 +3,7 @@ import type { Backend } from './backends/backend.ts';
 import { checkTarget } from './backends/check-target.ts';
 import { currentCommand } from './backends/current-command.ts';
 import { withOtherStateHint } from './backends/other-state.ts';
+import { sharingOf } from './backends/shared-job.ts';
 import type { CommandSpec } from './command-specs/spec.ts';
 import { type CommandName, commandTable } from './command-table.ts';
 import type { CommandHandler } from './commands/command.ts';
@@ -42,7 +43,12 @@ export async function execute<Name extends CommandName>(
         { command: name, input: input as Input, access, backend },
         context,
       );
-    const done = await handler(input, { ...context, backend, execute: execute as FrontEndContext['execute'] });
+    const sharing = sharingOf(input, context.environment);
+    const done = await handler(sharing ? { ...input, sharing } : input, {
+      ...context,
+      backend,
+      execute: execute as FrontEndContext['execute'],
+    });
     const explained = done.report?.lines.some(({ adapter }) => adapter === 'command')
       ? await (await import('./queries/failed-commands.ts')).withFailedCommands(done, backend)
       : done;

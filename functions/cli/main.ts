@@ -4,7 +4,7 @@ import { type Problem, problemOf } from '../../shared/errors/error.ts';
 import { orUndefined } from '../../shared/errors/or-undefined.ts';
 import { createRedactor } from '../../shared/redact/redactor.ts';
 import { resolveProjectFolder, resolveStartFolder } from './checkout/project-folder.ts';
-import { unwrapStateVariables } from './checkout/state-variables.ts';
+import { stateUrlOf, unwrapStateVariables } from './checkout/state-variables.ts';
 import { buildProgram, findCommandName, parseCommandLine } from './command-line.ts';
 import type { CommandName } from './command-table.ts';
 import type { Context } from './model/context.ts';
@@ -109,7 +109,9 @@ function reportFailure(command: CommandName | null, console: Console, json: bool
 }
 
 function reportInterrupt(argv: readonly string[], console: Console, json: boolean, interrupted: Interrupted): number {
-  const problem = withHintFlags(interruptedProblem(interrupted), argv);
+  const parsed = orUndefined(() => parseCommandLine(argv, packageVersion()));
+  const isShared = parsed && 'invocation' in parsed && stateUrlOf(parsed.invocation, process.env) !== undefined;
+  const problem = withHintFlags(interruptedProblem(interrupted, isShared), argv);
   if (json) console.document(failureEnvelope(findCommandName(argv), problem));
   else console.note(`${problem.message} ${problem.hint}`);
   return interruptedExit;

@@ -1,4 +1,5 @@
 import type { Person } from '../../../shared/model/approval/decision.ts';
+import type { Policy } from '../../../shared/model/config/policy.ts';
 import { gitCodeHost } from '../../../shared/platform/git/code-host.ts';
 import { isProtected } from '../../../shared/policy/policy.ts';
 import { protectedFrom } from '../../../shared/policy/promotion.ts';
@@ -6,7 +7,7 @@ import { loadPolicy } from '../../../shared/store/repositories/load-policy.ts';
 import type { HoldChange } from '../backends/backend.ts';
 import { fetchMissing } from '../checkout/fetch-missing.ts';
 import { resolveCheckout } from '../checkout/release.ts';
-import { approvingUser, assertJobMayApprove, jobUser } from '../ci/job-user.ts';
+import { approvingUser, assertJobMayApprove, isScheduledJob, jobUser } from '../ci/job-user.ts';
 import type { Context } from '../model/context.ts';
 
 /**
@@ -14,12 +15,29 @@ import type { Context } from '../model/context.ts';
  * @throws LockkeeperError NOT_AN_APPROVER if a protected environment is affected and the job is not the default branch's.
  */
 export async function holdingUser(verb: HoldChange['verb'], held: string, context: Context): Promise<Person> {
-  const { environment, cwd, reporter } = context;
+  const { environment } = context;
+  const { policy, defaultBranch } = await currentPolicy(context);
+  if (protectedFrom(policy, held).length > 0)
+    assertJobMayApprove(environment, defaultBranch, verb === 'hold' ? 'set a hold' : 'lift a hold');
+  const needsReview = verb === 'unhold' && isProtected(policy, held);
+  return needsReview ? approvingUser({ environment: held }, context) : jobUser(environment);
+}
+
+/**
+ * Checks a job that freezes, unfreezes or declares a hotfix. Its user need not be an approver: a schedule has none.
+ * @param action completes "A pull request's job cannot".
+ * @throws LockkeeperError NOT_AN_APPROVER if the environment is protected, and the job is neither the default branch's nor scheduled.
+ */
+export async function assertJobMayChangeGate(action: string, gated: string, context: Context): Promise<void> {
+  const { policy, defaultBranch } = await currentPolicy(context);
+  if (isProtected(policy, gated) && !isScheduledJob(context.environment))
+    assertJobMayApprove(context.environment, defaultBranch, action);
+}
+
+/** A job's checkout may lack the default branch, or show it as it was. */
+async function currentPolicy({ cwd, reporter }: Context): Promise<{ policy: Policy; defaultBranch: string }> {
   const { folder, repository } = await resolveCheckout(cwd);
   await fetchMissing({ folder, repository, sha: 'HEAD' }, reporter.note, 'refresh');
   const policy = await loadPolicy({ codeHost: gitCodeHost(folder) }, repository);
-  if (protectedFrom(policy, held).length > 0)
-    assertJobMayApprove(environment, repository.defaultBranch, verb === 'hold' ? 'set a hold' : 'lift a hold');
-  const needsReview = verb === 'unhold' && isProtected(policy, held);
-  return needsReview ? approvingUser({ environment: held }, context) : jobUser(environment);
+  return { policy, defaultBranch: repository.defaultBranch };
 }

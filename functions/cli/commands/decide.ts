@@ -26,8 +26,7 @@ type Verdict = Decision['verdict'];
 export function decideCommand(verdict: VerdictCommand): CommandHandler<Input<'digest', 'wait' | 'waitTimeout'>> {
   return async (input, context) => {
     const { backend, reporter, environment } = context;
-    const inJob = isSharedJob(input, environment);
-    const ci = inJob ? await import('./ci-decision.ts') : undefined;
+    const ci = isSharedJob(input, environment) ? await import('./ci-decision.ts') : undefined;
     await ci?.checkJob(verdict, context);
     return backend.write('decide', async (writer) => {
       const person = ci ? await ci.prepareDecision(verdict, input, writer, context) : writer.user;
@@ -45,7 +44,7 @@ export function decideCommand(verdict: VerdictCommand): CommandHandler<Input<'di
       const decided = await writer.waitForDecision(request);
       if (decided.phase === 'awaiting') await ci?.assertCounted(writer.store, request, person);
       const { report, timeout } = await writer.outcomeOf(decided, input);
-      const plain = decisionResult(verdict, report, { ...input, inJob });
+      const plain = decisionResult(verdict, report, input);
       const result = ci ? ci.withNextJob(plain, digest) : plain;
       return timeout ? withTimeout(result, problemWithFlags(timeout, input, report)) : result;
     });

@@ -7,6 +7,7 @@ import { freezeText } from '../../../shared/store/freezes/active-freeze.ts';
 import { maxFreezeDays, readFreeze } from '../../../shared/store/freezes/freeze.ts';
 import { parseUntil } from '../../../shared/store/overrides/until.ts';
 import type { FreezeOutcome } from '../backends/backend.ts';
+import { isSharedJob } from '../backends/shared-job.ts';
 import type { FreezeCommand, Input, Invocation } from '../model/input.ts';
 import type { CommandResult } from '../model/result.ts';
 import { type HintFlags, withFlags } from '../output/next-command.ts';
@@ -14,12 +15,18 @@ import type { CommandHandler } from './command.ts';
 
 /** `freeze` and `unfreeze`. */
 export function freezeCommand(command: FreezeCommand): CommandHandler<Input<'env', 'until' | 'reason'>> {
-  return (input, { backend, redactor }) =>
-    backend.write('operate', async (writer) => {
+  return async (input, context) => {
+    const { backend, redactor } = context;
+    if (isSharedJob(input, context.environment)) {
+      const action = command === 'freeze' ? 'set a freeze' : 'end a freeze';
+      await (await import('./ci-hold.ts')).assertJobMayChangeGate(action, input.env, context);
+    }
+    return backend.write('operate', async (writer) => {
       const change = parseFreezeChange({ ...input, command }, writer.store.clock.now(), redactor.mask);
       const before = await readFreeze(writer.store, writer.repository.id, input.env);
       return freezeResult(input.env, { ...(await writer.setFreeze(input, change)), before }, input);
     });
+  };
 }
 
 /** `mask` removes secrets from the reason, which other users can read. @throws LockkeeperError USAGE for an invalid `until`. */
@@ -63,15 +70,17 @@ export function freezeResult(
   };
 }
 
+function reachText({ sim, installation, sharing }: HintFlags): string {
+  if (installation !== undefined) return '';
+  return sharing
+    ? ' This affects every job and user of this state database.'
+    : ` This affects only ${sim ? 'simulated' : 'local'} runs in this folder. To freeze an installation, use --stack.`;
+}
+
 function frozenRows(current: Freeze, before: Freeze | undefined, flags: HintFlags): string[] {
-  const { sim, installation } = flags;
-  const localNote =
-    installation === undefined
-      ? ` This affects only ${sim ? 'simulated' : 'local'} runs in this folder. To freeze an installation, use --stack.`
-      : '';
   const same = before && before.until === current.until && before.reason === current.reason && before.by === current.by;
   return [
-    `${freezeText(current)} New applies are blocked until then; you can still plan and approve.${localNote}`,
+    `${freezeText(current)} New applies are blocked until then; you can still plan and approve.${reachText(flags)}`,
     ...(before && !same ? [`This replaces the previous freeze: ${freezeText(before)}`] : []),
     `To lift the freeze, run ${withFlags(`\`lockkeeper unfreeze ${current.environment}\``, flags)}.`,
   ];

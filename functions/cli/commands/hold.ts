@@ -21,7 +21,7 @@ export function holdCommand(verb: HoldChange['verb']): CommandHandler<HoldInput>
     const inJob = isSharedJob(input, context.environment);
     const jobUser = inJob ? await (await import('./ci-hold.ts')).holdingUser(verb, input.env, context) : undefined;
     return context.backend.write('operate', async (writer) =>
-      holdResult(input.env, await writer.changeHolds(change, jobUser), { ...input, inJob }),
+      holdResult(input.env, await writer.changeHolds(change, jobUser), input),
     );
   };
 }
@@ -45,7 +45,7 @@ export function parseHoldChange(
 }
 
 export function holdResult(environment: string, { holds, texts }: HoldAnswer, flags: HintFlags): CommandResult {
-  const isOwnFolder = flags.installation === undefined && !flags.inJob && holds.some(({ lifted }) => !lifted);
+  const isOwnFolder = flags.installation === undefined && !flags.sharing && holds.some(({ lifted }) => !lifted);
   const notes = texts.map((text) => withFlags(plain(text, 2000), flags));
   const where = isOwnFolder ? ['This does not affect an installation. To hold one, use --stack.'] : [];
   return {

@@ -1,15 +1,18 @@
 import { findRun } from '../../../shared/store/runs/find-run.ts';
+import { isSharedJob } from '../backends/shared-job.ts';
 import type { Input } from '../model/input.ts';
 import { runResult } from '../output/run-result.ts';
 import { loadRunReport } from '../runs/run-report.ts';
 import type { CommandHandler } from './command.ts';
 
 /** @throws LockkeeperError NOT_FOUND, USAGE, RUN_OVER, NOT_AN_APPROVER */
-export const hotfixCommand: CommandHandler<Input<'run', 'reason' | 'skip'>> = (input, { backend, redactor }) =>
-  backend.write('operate', async (writer) => {
+export const hotfixCommand: CommandHandler<Input<'run', 'reason' | 'skip'>> = (input, context) =>
+  context.backend.write('operate', async (writer) => {
     await writer.resumeRuns();
     const target = await findRun(writer.store, writer.repository.id, input.run);
-    const reason = redactor.mask(input.reason ?? '');
+    if (isSharedJob(input, context.environment))
+      await (await import('./ci-hold.ts')).assertJobMayChangeGate('declare a hotfix', target.environment, context);
+    const reason = context.redactor.mask(input.reason ?? '');
     const run = await writer.hotfix(target, { reason, ...(input.skip && { skip: input.skip }) });
     return runResult(await loadRunReport(writer.store, run), input);
   });

@@ -2,7 +2,6 @@ import type { LineCommandRequest } from '../../../events/line-command.ts';
 import { usageError } from '../../../shared/errors/error.ts';
 import { listed } from '../../../shared/text/quoted.ts';
 import type { PlanChoice } from '../backends/backend.ts';
-import { isSharedJob } from '../backends/shared-job.ts';
 import {
   buildLineCommand,
   type Input,
@@ -37,7 +36,7 @@ type RunInput = Input<
 
 /** `plan`, `apply`, `destroy`, `prune`, `forget`, `move` and `recover`: starts a run and waits until it pauses or finishes. */
 export function runCommand(intent: RunCommand, lineCommand?: LineCommandRequest): CommandHandler<RunInput> {
-  return async (input, { backend, environment }) => {
+  return async (input, { backend }) => {
     const { reconcile = false, recreate } = input;
     const options = {
       reconcile,
@@ -49,7 +48,7 @@ export function runCommand(intent: RunCommand, lineCommand?: LineCommandRequest)
     const plans = worksFromLedger(intent) ? coveredPlans(intent, input, await backend.plansInScope(input)) : [];
     return forEachPlan(input, plans, async (selected) => {
       const { report, facts, timeout } = await backend.run({ ...selected, ...target, intent, options, lineCommand });
-      const result = runResult(report, { ...selected, inJob: isSharedJob(input, environment) }, facts);
+      const result = runResult(report, selected, facts);
       return timeout ? withTimeout(result, problemWithFlags(timeout, input, report)) : result;
     });
   };

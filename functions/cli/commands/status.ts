@@ -49,7 +49,7 @@ export async function status(
   policy: Policy,
   plan?: string,
 ): Promise<CommandResult> {
-  const found = await readStatus(store, repository.id, policy);
+  const found = await readStatus({ ...store, isShared: flags.sharing !== undefined }, repository.id, policy);
   // The state of the other role's environments would read as empty.
   const hidden: string[] = [];
   for (const environment of new Set([...found.map((one) => one.environment), ...(flags.env ? [flags.env] : [])])) {

@@ -4,6 +4,7 @@ import type { RunReport } from '../../../shared/model/run/report.ts';
 import { checkTarget } from '../backends/check-target.ts';
 import { isFolderHeld } from '../backends/local/lock/lock-file.ts';
 import { findStateFolder } from '../backends/local/state/state-folder.ts';
+import { sharingOf } from '../backends/shared-job.ts';
 import { knownPolicy } from '../checkout/known-policy.ts';
 import { localGit } from '../checkout/local-git.ts';
 import { declaredEnvironments } from '../checkout/plan-file.ts';
@@ -61,7 +62,7 @@ async function decide(verdict: VerdictCommand, input: Input<'digest'>, context: 
   } catch (error) {
     // Ctrl-C also disconnects the browser, so only the terminal can say that a run is unfinished.
     if (error instanceof Interrupted) {
-      const { message, hint } = interruptedProblem(error);
+      const { message, hint } = interruptedProblem(error, sharingOf(input, context.environment) !== undefined);
       context.reporter.note(withFlags(`${message} ${hint}`, input));
     }
     throw error;

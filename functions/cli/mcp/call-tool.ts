@@ -1,5 +1,6 @@
 import type { CallToolResult } from '@modelcontextprotocol/server';
 import { problemOf } from '../../../shared/errors/error.ts';
+import { sharingOf } from '../backends/shared-job.ts';
 import type { Context, FrontEndContext } from '../model/context.ts';
 import type { Input } from '../model/input.ts';
 import { Interrupted, interruptedProblem } from '../model/interrupted.ts';
@@ -66,7 +67,9 @@ async function runCommand(
     return firstPage(envelopeWithFlags(buildEnvelope(tool, await execute(tool, input, context)), input));
   } catch (error) {
     const problem = problemWithFlags(
-      error instanceof Interrupted ? interruptedProblem(error) : problemOf(error),
+      error instanceof Interrupted
+        ? interruptedProblem(error, sharingOf(flags, context.environment) !== undefined)
+        : problemOf(error),
       flags,
     );
     if (error instanceof Interrupted) context.reporter.note(`${problem.message} ${problem.hint}`);

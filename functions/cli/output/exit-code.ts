@@ -50,7 +50,7 @@ function approvalProblem(report: RunReport, flags?: HintFlags): Problem | undefi
       message: `${capitalize(plan)} ${needsNobody(report) ? 'needs no approval' : 'is approved'}, but ${message}`,
       hint: expiresDuringFreeze(report)
         ? `The plan expires at ${formatUtc(approvalRequest?.expiresAt ?? '')}, before the freeze ends. To end the freeze early, run \`lockkeeper unfreeze ${freeze.environment}\`. Otherwise, ${retryApprovalHint(report)}`
-        : `${flags ? `${afterFreezeText(flags, freeze)} ` : ''}${soonerText(freeze, run)}`,
+        : `${flags ? `${afterFreezeText(flags, freeze, run)} ` : ''}${soonerText(freeze, run)}`,
     };
   }
   if (status === 'awaiting') {

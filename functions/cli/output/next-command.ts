@@ -21,8 +21,8 @@ import type { Envelope } from './envelope.ts';
 /** The flags that a suggested command must repeat to act on the same state, and the arguments that fill its placeholders. */
 export type HintFlags = Pick<Invocation, 'sim' | 'stateDir' | 'installation' | 'local'> &
   Partial<Pick<Invocation, 'env' | 'branch' | 'pr' | 'plan' | 'command' | 'run' | 'line' | 'digest' | 'unmanaged'>> & {
-    /** The command runs in a CI job with shared state, where another job approves. */
-    readonly inJob?: boolean;
+    /** Set if the state is in PostgreSQL: the command runs in a CI job, where another job approves, or elsewhere. */
+    readonly sharing?: 'job' | 'terminal' | undefined;
   };
 
 export interface DecisionCommands {
@@ -39,9 +39,15 @@ export function decisionCommands(digest: string, given: HintFlags): DecisionComm
 }
 
 /** An installation resumes runs by itself. Local runs advance only while a command is running. */
-export function afterFreezeText({ installation, inJob }: HintFlags, freeze: Freeze | undefined): string {
+export function afterFreezeText(
+  { installation, sharing, command }: HintFlags,
+  freeze: Freeze | undefined,
+  run: string,
+): string {
   const when = freeze?.window ? 'once the window is open' : 'after the freeze';
-  if (inJob) return `Nothing resumes the run by itself. ${capitalize(when)}, run this job again.`;
+  const isRepeatable = sharing === 'job' && command !== 'hotfix' && command !== 'withdraw';
+  const how = isRepeatable ? 'this job again' : `\`lockkeeper retry ${run.slice(0, digits)}\``;
+  if (sharing) return `Nothing resumes the run by itself. ${capitalize(when)}, run ${how}.`;
   return installation === undefined
     ? `${capitalize(when)}, the next apply in this folder resumes the run.`
     : `The run resumes automatically ${when}.`;

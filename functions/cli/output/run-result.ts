@@ -40,7 +40,7 @@ export function runResult(report: RunReport, flags: HintFlags, facts?: PlanFacts
         listsUnmanaged: flags.unmanaged,
         asTyped: (text) => withFlags(text, flags, report),
         ...(commands
-          ? { commands, goesOn: afterFreezeText(flags, report.frozen), ...approverOption(pending, flags) }
+          ? { commands, goesOn: afterFreezeText(flags, report.frozen, report.run), ...approverOption(pending, flags) }
           : {}),
       }) +
       (report.status === 'partial' && !waitsForManualStep(report) ? resumeHint(report, flags) : '') +
@@ -97,11 +97,14 @@ const deferredHint = ({ lines }: RunReport): string =>
 /** Local runs cannot verify identity, so the policy's approvers are shown but not enforced. */
 function approverOption(
   request: NonNullable<RunReport['approvalRequest']>,
-  { installation, inJob }: HintFlags,
+  { installation, sharing }: HintFlags,
 ): { decides: string } {
   if (installation !== undefined) return { decides: approversText(request) };
   const { approvers } = request;
-  if (inJob) return { decides: `${approvers?.join(', ') || 'whoever the CI host allows'}, through the approval job` };
+  if (sharing) {
+    const who = `${approvers?.join(', ') || 'whoever the CI host allows'}, through the approval job`;
+    return { decides: sharing === 'job' ? who : `${who}. Outside CI, your own approval is enough` };
+  }
   if (!approvers || approvers.length === 0) return { decides: 'you (a local run needs only your approval)' };
   return { decides: `${approvers.join(', ')} by policy, but a local run needs only your approval` };
 }

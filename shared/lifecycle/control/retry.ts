@@ -86,6 +86,11 @@ function runNotOver(run: Run): LockkeeperError {
   if (!isAwaitingApproval(run))
     return codedError('RUN_NOT_OVER', `Run ${short} is still running (${phaseLabels[run.phase]}).`);
   const digest = run.approval.request?.digest.slice(0, 12) ?? '';
+  const { partial, request } = run.approval;
+  if (partial?.q === request.q && partial.by.length >= partial.required) {
+    const message = `Run ${short} needs no more approvals, but is still waiting, for example for a freeze to end or a window to open.`;
+    return codedError('RUN_NOT_OVER', message, 'Run `lockkeeper status` to see what it waits for.');
+  }
   const hint = `Run \`lockkeeper approve ${digest}\` or \`lockkeeper reject ${digest}\` first.`;
   return codedError('RUN_NOT_OVER', `Run ${short} is waiting for approval of plan ${digest}.`, hint);
 }

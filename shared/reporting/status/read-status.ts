@@ -51,7 +51,10 @@ export async function readStatus(ports: StatusPorts, repository: string, policy:
   const held = holds
     .filter(({ plan }) => policy.plans.some(({ name }) => name === plan))
     .map(({ plan, environment }) => ({ repository, plan, environment, scope: mainScope }));
-  const isLocal = recent.some(({ request }) => request.options.localUser !== undefined);
+  const isLocal =
+    !ports.isShared &&
+    (recent.some(({ request }) => request.options.localUser !== undefined) ||
+      holds.some(({ cause }) => cause.is === 'person' && cause.by.through === 'machine' && !cause.by.ci));
   const scopes = inPromotionOrder([...new Map([...found, ...held].map((at) => [scopeKey(at), at])).values()], policy);
   const runsByScope = Map.groupBy(runs, runScope);
   const isWanted = new Set([...wanted, ...held].map(scopeKey));

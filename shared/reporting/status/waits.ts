@@ -17,11 +17,14 @@ import { findActiveFreeze, freezeText } from '../../store/freezes/active-freeze.
 import { noEnd } from '../../store/freezes/freeze.ts';
 import { readCurrentReport } from '../../store/runs/reports.ts';
 
-export type StatusPorts = Pick<Ports, 'table' | 'objects' | 'clock'>;
+export type StatusPorts = Pick<Ports, 'table' | 'objects' | 'clock'> & {
+  /** Runners share the state, so CI jobs approve and the policy's quorum applies. */
+  readonly isShared?: boolean;
+};
 
 export async function waitsOf(ports: StatusPorts, run: Run): Promise<Wait[]> {
   if (hasEnded(run)) return [stoppedWait(run, await findReport(ports, run))];
-  if (isAwaitingApproval(run)) return approvalWaits(run, await findActiveFreeze(ports, run));
+  if (isAwaitingApproval(run)) return approvalWaits(run, await findActiveFreeze(ports, run), ports);
   if (isWaitingForEvent(run)) return [eventWait(await findReport(ports, run))];
   const reason = run.phase === 'preparing' || run.phase === 'planning' ? 'planning' : 'applying';
   const ahead = runAhead(run);
@@ -36,7 +39,11 @@ export const freezeWait = (freeze: Freeze): Wait => ({
   ...(freeze.until !== noEnd && { until: freeze.until }),
 });
 
-function approvalWaits({ id, approval, settings, request }: RunWithRequest, freeze: Freeze | undefined): Wait[] {
+function approvalWaits(
+  { id, approval, settings, request }: RunWithRequest,
+  freeze: Freeze | undefined,
+  { isShared }: StatusPorts,
+): Wait[] {
   const evaluated = approval.partial?.q === approval.request.q ? approval.partial : undefined;
   const { by, required, allowedBy, waitsFor }: Approvals = evaluated ?? { by: [], required: settings.required ?? 1 };
   const approved = by.length > 0 ? ` Approved by ${by.join(', ')}.` : '';
@@ -51,9 +58,13 @@ function approvalWaits({ id, approval, settings, request }: RunWithRequest, free
   const needs = (waitsFor ?? [{ missing: required - by.length }]).map(({ missing, approvers, rule }) => {
     const approvals = count(missing, by.length > 0 ? 'more approval' : 'approval');
     const cause = rule === undefined ? '' : ` (${ruleNames([rule])})`;
-    return `${approvals} from ${approversText(approvers ?? settings.approvers)}${cause}`;
+    const listed = approvers ?? settings.approvers;
+    return `${approvals} from ${isShared && !listed ? 'whoever the CI host allows' : approversText(listed)}${cause}`;
   });
-  const text = isLocal ? 'Needs approval. In a local run, yours is enough.' : `Needs ${needs.join(', and ')}.${given}`;
+  const text =
+    isLocal && !isShared
+      ? 'Needs approval. In a local run, yours is enough.'
+      : `Needs ${needs.join(', and ')}.${given}`;
   return [{ reason: 'approval', text }, ...(frozen ? [frozen] : [])];
 }
 
@@ -90,7 +101,7 @@ function stopReason({ outcome, progress }: Run): WaitReason {
 }
 
 /** Reports expire, and the run item says enough without one. */
-async function findReport(ports: StatusPorts, run: Run): Promise<RunReport | undefined> {
+export async function findReport(ports: StatusPorts, run: Run): Promise<RunReport | undefined> {
   try {
     return await readCurrentReport(ports, run);
   } catch (error) {

@@ -22,7 +22,8 @@ const stored = z.object({
   reason: z.string().min(1),
   /** When the freeze ends (ISO 8601, UTC). */
   until: z.iso.datetime(),
-  by: actorSchema,
+  /** `ci` is what the host reported about the user's job. Older versions ignore it. */
+  by: actorSchema.extend({ ci: z.unknown().optional() }),
   at: z.iso.datetime(),
   /** Set by `unfreeze`. */
   lifted: z.literal(true).optional(),
@@ -135,7 +136,9 @@ const lastCommand = stored.partial({ reason: true, until: true });
 export function freezeEventOf(item: Readonly<Record<string, unknown>> | undefined): GateEvent | undefined {
   const found = Number(item?.['format']) > format ? undefined : lastCommand.safeParse(item).data;
   if (!found) return undefined;
-  const { start: id, environment, at, by, reason, until, lifted } = found;
+  const { start: id, environment, at, reason, until, lifted } = found;
+  const { ci, ...actor } = found.by;
+  const by = ci === undefined ? actor : { ...actor, through: 'ci' };
   if (lifted) return { kind: 'unfreeze', id, environment, at, by };
   return until === undefined ? undefined : { kind: 'freeze', id, environment, at, by, reason, until };
 }

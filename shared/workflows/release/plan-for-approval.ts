@@ -64,9 +64,9 @@ export async function planForApproval(
   });
 }
 
-/** Combines the approval settings of the protected environments; the shortest expiry wins. Local runs need only one approval. */
+/** Combines the approval settings of the protected environments; the shortest expiry wins. A run in a state folder needs only one approval. */
 export async function approvalSettings(
-  ports: Pick<Ports, 'mode' | 'codeHost' | 'table'>,
+  ports: Pick<Ports, 'mode' | 'codeHost' | 'table' | 'stateDatabase'>,
   policy: Policy,
   protects: readonly string[],
   run: Run,
@@ -92,7 +92,7 @@ export async function approvalSettings(
     ...optional,
     ...(channels && { channels }),
     ...quorumOf(policy, protects),
-    ...(ports.mode === 'local' && { required: 1 }),
+    ...(ports.mode === 'local' && !ports.stateDatabase && { required: 1 }),
     ...(onlyWaits && { required: 0 }),
     ...(await currentWindows(ports, run, policy, protects)),
   };

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { expect } from 'vitest';
 import type { CommandResult } from '../../../functions/cli/model/result.ts';
 import { renderComment } from '../../../shared/render/github/comment.ts';
+import { freezeEventOf } from '../../../shared/store/freezes/freeze.ts';
 import { digestOf, type JobOptions, onStateServer, planFile, planOf, startRunners, stateKey } from './runners.ts';
 
 const { test, server } = onStateServer();
@@ -197,4 +198,42 @@ test('production’s runner leaves the last check of a soak to a runner of stagi
   await run(/`lockkeeper (.*?)`/.exec(problem?.hint ?? '')?.[1] ?? '');
   expect(readFileSync(log, 'utf8')).toBe('\n\n');
   expect((await run('apply --env production')).report).toMatchObject({ status: 'awaiting' });
+});
+
+test('a job freezes under its user’s name, and is told who must approve and what resumes the run', async () => {
+  const runners = await startRunners(server());
+  const production = { approvers: ['kim', 'robin', 'alex'].map((github) => ({ github })), required: 2 };
+  const policy = JSON.stringify({ version: 1, environments: { production } });
+  runners.push('main', { [planFile]: planOf('a'), 'lockkeeper.yaml': policy });
+  const [folder, notes] = [runners.clone(), [] as string[]];
+  const gitlab = { GITLAB_CI: 'true', CI_JOB_MANUAL: 'true', CI_DEFAULT_BRANCH: 'main', CI_COMMIT_REF_NAME: 'main' };
+  const job = (user: string, line: string, more: JobOptions['variables'] = {}): Promise<CommandResult> =>
+    runners.run(line, { folder, notes, variables: { ...gitlab, GITLAB_USER_LOGIN: user, ...more } });
+  const lastEvent = async () => freezeEventOf((await runners.items()).find(({ sk }) => sk === 'FREEZE'));
+  const textOf = ({ text }: CommandResult): string => text({ paint: (_tone, part) => part, colour: false, width: 400 });
+  const freeze = 'freeze production --until 1h --reason sale';
+
+  const applied = await job('kim', 'apply --env production');
+  const [digest, run] = [digestOf(applied), applied.report?.run.slice(0, 12)];
+  expect(textOf(await job('kim', 'status'))).toContain('Needs 2 approvals from kim, robin, or alex.');
+  expect(textOf(applied)).toMatch(/kim, robin, alex, through the approval job\n.*0 of 2/);
+
+  expect(textOf(await job('robin', freeze))).toMatch(/by robin: sale\..* every job and user of this state database/);
+  expect(await lastEvent()).toMatchObject({ kind: 'freeze', by: { name: 'robin', through: 'ci' } });
+  const ofBranch = { CI_COMMIT_REF_NAME: 'feature' };
+  for (const line of ['unfreeze production', freeze, `hotfix ${run} --reason down`])
+    await expect(job('sam', line, { ...ofBranch, CI_MERGE_REQUEST_IID: '3' })).rejects.toThrow(/pull request’s job/);
+  await expect(job('sam', 'unfreeze production', ofBranch)).rejects.toThrow(/default branch can end a freeze/);
+
+  await job('robin', `approve ${digest}`);
+  await job('nightly', 'unfreeze production', { ...ofBranch, CI_PIPELINE_SOURCE: 'schedule' });
+  expect(await lastEvent()).toMatchObject({ kind: 'unfreeze', by: { name: 'nightly', through: 'ci' } });
+  expect(notes.at(-1)).toMatch(/^The apply of production.* still needs approval/);
+
+  await job('sam', freeze);
+  expect((await job('alex', `approve ${digest}`)).problem?.hint).toContain('Nothing resumes the run by itself');
+  await expect(job('kim', `retry ${run}`)).rejects.toThrow(/needs no more approvals/);
+  expect(textOf(await job('alex', `withdraw ${digest}`))).toMatch(/through the approval job\n.*1 of 2/);
+
+  expect(runners.live()).toEqual([]);
 });

@@ -50,7 +50,7 @@ import {
 } from './select-plan.ts';
 import { stateWarnings, withWarnings } from './state-warnings.ts';
 import { type LocalStorage, localPollMs } from './storage.ts';
-import { attribution, localUser, runAuthor } from './writer.ts';
+import { actingUser, attribution, localUser, runAuthor } from './writer.ts';
 
 interface LocalContext extends Context {
   readonly storage: LocalStorage;
@@ -99,7 +99,8 @@ export async function startLocalRun(request: StartRequest, context: LocalContext
     const warnings = await stateWarnings(store, { ...target, command: intent }, where);
     warnings.push(...(await sharedRoleWarnings(sessions.current(), release)));
     const key = store.ids.fresh();
-    const override = lineCommand && overrideForLineCommand(lineCommand, localUser(), isoNow(store.clock));
+    const override =
+      lineCommand && overrideForLineCommand(lineCommand, actingUser(sessions, context), isoNow(store.clock));
     if (override)
       await recordOverrideForRun(store, scope, key, runIdOf(key, { plan, environment: release.environment }), override);
     throwIfInterrupted(polling.signal);
@@ -172,7 +173,7 @@ export async function confirmManualStep(selector: Selector, line: string, contex
     if ('done' in step) {
       const how = step.done.how === 'confirmed' ? `confirmed by ${step.done.by ?? 'a user'}` : 'verified';
       context.reporter.note(`Line ${line} was already ${how} at ${formatUtc(step.done.at)}. Nothing to confirm.`);
-    } else await confirmStep(store, scope, step, attribution(store));
+    } else await confirmStep(store, scope, step, attribution(store, actingUser(sessions, context)));
     const run = await followRun(sessions, 'done' in step ? step.run : step.run.id, polling);
     return { report: await loadRunReport(sessions.current().store, run) };
   });

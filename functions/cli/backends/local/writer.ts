@@ -1,5 +1,6 @@
 import { userInfo } from 'node:os';
 import { setTimeout } from 'node:timers/promises';
+import { isHeldSinceRequest } from '../../../../shared/approvals/gate/holds-of-run.ts';
 import { setFreeze } from '../../../../shared/approvals/set-freeze.ts';
 import { submitDecision } from '../../../../shared/approvals/submit-decision.ts';
 import { withdrawDecisionByDigest } from '../../../../shared/approvals/withdraw-decision.ts';
@@ -8,6 +9,7 @@ import { RetryLater } from '../../../../shared/errors/retry-later.ts';
 import { recordHotfix } from '../../../../shared/intake/requests/record-hotfix.ts';
 import { cancelRun } from '../../../../shared/lifecycle/control/cancel.ts';
 import { retryRun } from '../../../../shared/lifecycle/control/retry.ts';
+import type { Person } from '../../../../shared/model/approval/decision.ts';
 import { phaseLabels } from '../../../../shared/model/phase/phase.ts';
 import { purposeIf } from '../../../../shared/model/run/purpose.ts';
 import type { RunReport } from '../../../../shared/model/run/report.ts';
@@ -18,14 +20,16 @@ import { runScope } from '../../../../shared/model/run/run-scope.ts';
 import { gitCodeHost } from '../../../../shared/platform/git/code-host.ts';
 import { plannedText } from '../../../../shared/render/text/outcome.ts';
 import { findActiveFreeze } from '../../../../shared/store/freezes/active-freeze.ts';
+import type { Actor } from '../../../../shared/store/overrides/override.ts';
 import { loadPolicy } from '../../../../shared/store/repositories/load-policy.ts';
 import { createRun } from '../../../../shared/store/runs/create-run.ts';
 import { logEvent } from '../../../../shared/store/runs/run-log.ts';
 import { readRun, saveRun } from '../../../../shared/store/runs/run-store.ts';
 import { buildUndoRun } from '../../../../shared/store/runs/undo.ts';
 import { isoNow } from '../../../../shared/time/timestamps.ts';
-import { ciActor } from '../../checkout/ci-variables.ts';
+import { ciActor, inCi } from '../../checkout/ci-variables.ts';
 import type { Checkout } from '../../checkout/release.ts';
+import { jobUser } from '../../ci/job-user.ts';
 import type { Context } from '../../model/context.ts';
 import type { Target } from '../../model/input.ts';
 import { throwIfInterrupted } from '../../model/interrupted.ts';
@@ -52,8 +56,19 @@ export function runAuthor(sessions?: RecoverableSession, context?: Context): Pic
   return { localUser: actor ?? orUndefined(() => localUser().name) ?? `uid ${process.getuid?.()}` };
 }
 
+/** Who gives a command: in a CI job with shared state, the user that the host reports. */
+export const actingUser = (
+  sessions: RecoverableSession,
+  { environment }: Pick<Context, 'environment'>,
+): Person & Actor =>
+  sessions.current().runner && inCi(environment) ? { ...jobUser(environment), through: 'machine' } : localUser();
+
 /** Records who made a change and when, under a fresh idempotency key. */
-export const attribution = ({ ids, clock }: Store) => ({ by: localUser(), start: ids.fresh(), at: isoNow(clock) });
+export const attribution = ({ ids, clock }: Store, by: Actor = localUser()) => ({
+  by,
+  start: ids.fresh(),
+  at: isoNow(clock),
+});
 
 /** Writes directly to the local state. */
 export function createLocalWriter(
@@ -64,6 +79,7 @@ export function createLocalWriter(
   const { note, progress } = context.reporter;
   const polling = { progress, signal: context.signal, everyMs: localPollMs };
   const store = (): Store => sessions.current().store;
+  const user = () => actingUser(sessions, context);
   /** On PostgreSQL, only the run that a command names tells which scope's interrupted runs are its to finish. */
   async function takeOver(run: Run, intent: string): Promise<Run> {
     if (sessions.current().runner) {
@@ -100,7 +116,7 @@ export function createLocalWriter(
     },
     // Looked up on demand: a container's user may have no name, and retry and undo need none.
     get user() {
-      return localUser();
+      return user();
     },
     repository,
     resumeRuns: (exceptDigest) => resumeInterruptedRuns(sessions, polling, note, exceptDigest),
@@ -115,7 +131,7 @@ export function createLocalWriter(
       if (intent === 'cancel') {
         if (run.phase === 'done' && isCancelled(run))
           note(`Run ${run.id.slice(0, 12)} was already cancelled. Showing its result.`);
-        await cancelRun(store(), run, { name: localUser().name });
+        await cancelRun(store(), run, { name: user().name });
         return run.id;
       }
       if (intent === 'retry' && wasContinued(named, run)) return run.id;
@@ -131,35 +147,42 @@ export function createLocalWriter(
       return createRun(store(), store().ids.fresh(), { ...undo, options: { ...undo.options, ...options } });
     },
     async withdraw(digest) {
-      const run = await withdrawDecisionByDigest(store(), repository.id, digest, localUser());
-      await logEvent(store(), run, 'withdrawn', { detail: `by ${localUser().name}` });
+      const run = await withdrawDecisionByDigest(store(), repository.id, digest, user());
+      await logEvent(store(), run, 'withdrawn', { detail: `by ${user().name}` });
       return followRun(sessions, run.id, polling, run.approval.request?.q);
     },
     async hotfix(run, request) {
       const ports = { ...store(), codeHost: gitCodeHost(folder), mode: 'local', redactor: context.redactor } as const;
-      const { by: person, ...origin } = attribution(store());
+      // A job may declare a hotfix as a local user does, so only its user's name is recorded.
+      const { by: person, ...origin } = attribution(store(), { name: user().name, through: 'machine' });
       const policy = await loadPolicy(ports, repository);
       const id = await betweenSteps(run, (now) => recordHotfix(ports, policy, now, { ...request, person, ...origin }));
       return followRun(sessions, id, polling, id === run.id ? run.approval.request?.q : undefined);
     },
-    changeHolds: (change, jobUser) =>
-      changeLocalHolds(sessions, { repository, folder }, context, polling, change, jobUser ?? localUser()),
+    changeHolds: (change, voter) =>
+      changeLocalHolds(sessions, { repository, folder }, context, polling, change, voter ?? user()),
     async setFreeze({ env: environment }, change) {
       const policy = await loadPolicy({ codeHost: gitCodeHost(folder) }, repository);
       const approved = await listDecidedRuns(store(), repository.id);
       // Record the freeze before resuming any run, so that it blocks those runs too.
-      const current = await setFreeze(store(), { policy, repository, environment }, change, attribution(store()));
+      const current = await setFreeze(
+        store(),
+        { policy, repository, environment },
+        change,
+        attribution(store(), user()),
+      );
       if (sessions.current().runner) {
         // Such a run needs the checkout and credentials of its own scope.
         for (const run of approved.filter((one) => one.environment === environment && change === 'thaw'))
-          note(
-            `The approved ${await describeRun(store(), run)} is still waiting. To apply it, run \`lockkeeper approve ${run.approval.request?.digest.slice(0, 12)}\`, or run its job again.`,
-          );
+          note(await stillWaitingText(store(), run));
         return { current, resumed: [] };
       }
       // The user who lifts a freeze may not know what was approved, so announce it before applying.
       for (const run of approved)
-        if (!(await findActiveFreeze(store(), run))) note(`Resuming the approved ${await describeRun(store(), run)}.`);
+        if (!(await findActiveFreeze(store(), run)))
+          note(
+            `Resuming the ${(await isApproved(store(), run)) ? 'approved ' : ''}${await describeRun(store(), run)}.`,
+          );
       await resumeInterruptedRuns(sessions, polling, note);
       const resumed: RunReport[] = [];
       for (const run of approved) {
@@ -181,6 +204,20 @@ function wasContinued(before: Run, after: Run): boolean {
   if (before.phase === 'done' || before.phase === 'waiting') return false;
   if (after.phase === 'awaiting') return before.phase !== 'awaiting' || before.round !== after.round;
   return after.phase === 'waiting' || after.outcome === 'complete' || after.outcome === 'rejected';
+}
+
+/** Whether the run's last step found enough approvals, and no hold has voided them since. */
+async function isApproved({ table }: Store, run: Run): Promise<boolean> {
+  const { partial, request } = run.approval;
+  const hasQuorum = partial !== undefined && partial.q === request?.q && partial.by.length >= partial.required;
+  return hasQuorum && !(await isHeldSinceRequest(table, run));
+}
+
+async function stillWaitingText(store: Store, run: Run): Promise<string> {
+  const what = await describeRun(store, run);
+  return (await isApproved(store, run))
+    ? `The approved ${what} is still waiting. To apply it, run \`lockkeeper approve ${run.approval.request?.digest.slice(0, 12)}\`, or run its job again.`
+    : `The ${what} still needs approval. See \`lockkeeper status\`.`;
 }
 
 async function describeRun(store: Store, run: Run): Promise<string> {

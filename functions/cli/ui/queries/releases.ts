@@ -14,7 +14,7 @@ const tones: Readonly<Record<StatusRow['kind'], Tone>> = {
 };
 
 export async function listReleases({ store, repository, flags }: View, policy: Policy): Promise<ReleaseView[]> {
-  const all = await readStatus(store, repository.id, policy);
+  const all = await readStatus({ ...store, isShared: flags.sharing !== undefined }, repository.id, policy);
   return all.map((status) => ({
     title: statusTitle(status, all),
     rows: statusRows(status).map(({ label, kind, commit, run, digest, text }) => ({

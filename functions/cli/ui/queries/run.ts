@@ -75,7 +75,12 @@ const unmanagedView = (found: RunReport['drift']): RunView['unmanaged'] =>
 
 const interruption = ({ id }: Run, flags: View['flags']): Pick<RunView, 'badge' | 'notes'> => ({
   badge: { text: 'interrupted', tone: 'warn' },
-  notes: [withFlags(`No process is working on this run. ${interruptedProblem(new Interrupted(id)).hint}`, flags)],
+  notes: [
+    withFlags(
+      `No process is working on this run. ${interruptedProblem(new Interrupted(id), flags.sharing !== undefined).hint}`,
+      flags,
+    ),
+  ],
 });
 
 const tones = { bad: 'bad', open: 'warn', done: 'good', same: 'neutral' } as const;
