@@ -1,5 +1,6 @@
 /** What a person's approval does to the holds that its request showed (P7). */
 
+import { publishSoakAgain } from '../lifecycle/promotion/publish-again.ts';
 import type { Decision } from '../model/approval/decision.ts';
 import { type Hold, isActive } from '../model/approval/hold.ts';
 import type { PlanDocument } from '../model/approval/plan-document.ts';
@@ -43,7 +44,9 @@ export async function answerHolds(
       if (lifts && isActive(now)) return { refused, state: 'ended', lifted };
       return refused.length < now.refused.length ? { refused } : undefined;
     });
-    if (after?.lifted?.run === run.id && ports.mode !== 'local') await announceHolds(ports, run.repository, [after]);
+    if (after?.lifted?.run !== run.id || ports.mode === 'local') continue;
+    await announceHolds(ports, run.repository, [after]);
+    if (after.scope === mainScope) await publishSoakAgain(ports, policy, run);
   }
 }
 

@@ -68,6 +68,10 @@ export const codes = {
     'the run changes a protected environment and needs approval',
     'Review the plan, then run `lockkeeper approve <digest>` or `lockkeeper reject <digest>`.',
   ),
+  ENV_HELD: refused(
+    'a warning of `plan`: the environment is held, so an apply needs a new approval',
+    'Apply and have the plan approved, or vote to lift the hold with `lockkeeper unhold <environment>`.',
+  ),
   FROZEN: refused(
     'the environment is frozen or outside its release window, so new applies are blocked',
     'Wait, or end a freeze with `lockkeeper unfreeze <environment>`. If the run has ended, run `lockkeeper retry <run>`.',

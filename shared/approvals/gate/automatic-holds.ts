@@ -2,6 +2,7 @@
 
 import { problemOf } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
+import { publishSoakAgain } from '../../lifecycle/promotion/publish-again.ts';
 import type { Decision } from '../../model/approval/decision.ts';
 import type { Hold } from '../../model/approval/hold.ts';
 import { findPlanDocument } from '../../model/approval/plan-document.ts';
@@ -131,6 +132,12 @@ async function place(ports: Ports, run: Run, environments: readonly string[], ho
   if (hold.state !== 'active' || placed.length === 0 || ports.mode === 'local') return;
   await wakeAfterHold(ports, repository, environments);
   await announceHolds(ports, run.repository, placed);
+  // A failed check updates its commit's messages itself.
+  const shown = placed.filter(
+    (one) => one.state === 'active' && one.scope === mainScope && one.cause.is !== 'failed-check',
+  );
+  const current = shown.length > 0 ? await policyIfReadable(ports, run) : undefined;
+  if (current) for (const { environment } of shown) await publishSoakAgain(ports, current, { ...run, environment });
 }
 
 async function asSeenFrom(

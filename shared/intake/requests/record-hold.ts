@@ -11,7 +11,7 @@ import { mainScope } from '../../plan/scope.ts';
 import { assertKnownEnvironment } from '../../policy/known-environment.ts';
 import { environmentPolicy, isProtected, quorumOf } from '../../policy/policy.ts';
 import { isPushed, protectedFrom } from '../../policy/promotion.ts';
-import { barredAuthors, unholdCommand, votersText } from '../../render/text/hold-commands.ts';
+import { barredAuthors, liveText, unholdCommand, votersText } from '../../render/text/hold-commands.ts';
 import { holdIdOf, setHold } from '../../store/holds/holds.ts';
 import { listHeads } from '../../store/ledger/head.ts';
 import { recentRuns } from '../../store/runs/latest-runs.ts';
@@ -20,6 +20,7 @@ import type { ScopeAddress } from '../../table/keys.ts';
 import { shellQuote } from '../../text/shell-quote.ts';
 import { isoNow } from '../../time/timestamps.ts';
 import { type HoldCommandPorts, type HoldOrigin, type HoldResult, placeName, useOf } from './hold-command.ts';
+import { findLiveCommit } from './live-commit.ts';
 
 export interface NewHold extends HoldOrigin {
   /** As the user typed it. */
@@ -49,22 +50,25 @@ export async function recordHold(ports: HoldCommandPorts, place: HeldPlace, requ
   const environments = await heldEnvironments(ports, place);
   const search = searchAuthors(ports, repository);
   const named = request.commit === undefined ? [] : await search.ofCommit(request.commit);
+  const commit = request.commit ?? tip;
   const id = holdIdOf(request.start);
   const holds: Hold[] = [];
   // The protected environments come first, in case the command is cut short.
   for (const held of environments.toReversed())
     for (const plan of plans) {
       const unreleased = tip === undefined ? [] : await search.unreleased(plan, held, tip);
+      const at = { repository: repository.id, plan: plan.name, environment: held, scope: mainScope };
+      const live = commit === undefined ? undefined : await findLiveCommit(ports, repository, at, commit);
       const created: Hold = {
         id,
         plan: plan.name,
         environment: held,
         scope: mainScope,
         state: 'active',
-        cause: { is: 'person', by: request.person, reason },
-        ...definedFields({ upstream: held === environment ? undefined : environment, commit: request.commit ?? tip }),
+        cause: { is: 'person', by: request.person, reason, ...(live && { live }) },
+        ...definedFields({ upstream: held === environment ? undefined : environment, commit }),
         at: isoNow(ports.clock),
-        authors: unreleased.length === 0 ? [] : distinctLogins([...named, ...unreleased]),
+        authors: unreleased.length === 0 ? [] : distinctLogins([...(live ? [] : named), ...unreleased]),
         refused: [],
         votes: [],
       };
@@ -78,6 +82,7 @@ export async function recordHold(ports: HoldCommandPorts, place: HeldPlace, requ
     const authors = ports.mode === 'local' ? [] : distinctLogins(own.flatMap((one) => barredAuthors(policy, one)));
     return [
       `${placeName(policy, own)} is held${name === environment ? '' : ` too, because it comes after ${environment}`}. Nothing is released there without a new approval.`,
+      ...liveTexts(own),
       `To lift the hold, ${votersText(missingOf(own[0]), authors)} must run \`${unholdCommand(name)}\`.`,
     ];
   });
@@ -86,6 +91,13 @@ export async function recordHold(ports: HoldCommandPorts, place: HeldPlace, requ
     texts: [...texts, ...runs.filter((run) => isUnderWay(run, holds)).map(underWayText)],
   };
 }
+
+/** Each plan has a release of its own, and some may not have the commit yet. */
+const liveTexts = (holds: readonly Hold[]): string[] =>
+  holds.flatMap((one) => {
+    const text = liveText(one);
+    return text === undefined ? [] : [holds.length > 1 ? `Plan ${one.plan}: ${text}` : text];
+  });
 
 /** With roles, the other side's environments take no commits from this one. */
 async function heldEnvironments({ table }: HoldCommandPorts, place: HeldPlace): Promise<string[]> {

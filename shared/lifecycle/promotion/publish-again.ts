@@ -6,6 +6,8 @@ import { hasEnded, isAwaitingApproval } from '../../model/phase/phase.ts';
 import { type Candidate, isHeld, isHeldBack } from '../../model/promotion/promotion.ts';
 import type { Run } from '../../model/run/run.ts';
 import { mainScope } from '../../plan/scope.ts';
+import { environmentPolicy } from '../../policy/policy.ts';
+import { isWholeRelease } from '../../reporting/status/current-release.ts';
 import { readLink, readUpstream } from '../../reporting/status/read-link.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import type { StageAddress, StageTarget } from '../../store/promotion/stage.ts';
@@ -28,11 +30,34 @@ export async function publishAgain(ports: Ports, run: Run): Promise<void> {
   if (hasEnded(run) || isAwaitingApproval(run)) await queueStep(ports, run);
 }
 
-/** A hold that is set or lifted during a soak changes what the upstream check may promise. */
+/** A hold that is set or lifted during a soak changes what the upstream check may promise, and the environment's own. */
 export async function publishSoakAgain(ports: Ports, policy: Policy, at: StageAddress): Promise<void> {
   const candidate = (await unlessDamaged(readUpstream(ports.table, policy, at)))?.stage.candidate;
   const applied = candidate && isHeld(candidate) ? await readIntactRun(ports.table, candidate.run) : undefined;
   if (applied) await publishAgain(ports, applied);
+  if (!environmentPolicy(policy, at.environment).after || ports.mode === 'local') return;
+  for (const run of heldBackRuns(await recentRuns(ports.table, at.repository.id), at)) await publishAgain(ports, run);
+}
+
+const maxHeldBack = 5;
+
+/** The runs that promotion held back since the last release, and whose commits have no later run. @param recent newest first. */
+function heldBackRuns(recent: readonly Run[], { plan, environment }: StageAddress): Run[] {
+  const own = recent.filter(
+    (run) =>
+      run.plan.name === plan.name && run.environment === environment && run.scope === mainScope && isWholeRelease(run),
+  );
+  const released = own.find(({ outcome }) => outcome === 'complete')?.commit;
+  const since =
+    released === undefined
+      ? own
+      : own.slice(
+          0,
+          own.findLastIndex(({ commit }) => commit === released),
+        );
+  return since
+    .filter((run) => isHeldBack(run) && own.find(({ commit }) => commit === run.commit) === run)
+    .slice(0, maxHeldBack);
 }
 
 /** Updates the messages that a candidate's new state outdates: of its own apply, and of the environments that wait for it. */

@@ -7,7 +7,13 @@ const { person } = decision.shape;
 
 /** Names and reasons are masked user input. Escape them for display. */
 const cause = z.discriminatedUnion('is', [
-  z.object({ is: z.literal('person'), by: person, reason: z.string() }),
+  z.object({
+    is: z.literal('person'),
+    by: person,
+    reason: z.string(),
+    /** Set if the environment had the commit already. `run` is its release, if that is the last one and wrote something. */
+    live: z.object({ run: z.string().optional() }).optional(),
+  }),
   z.object({ is: z.literal('rejection'), run: z.string(), by: z.string(), reason: z.string().optional() }),
   /** A rejection of a pull request's merge preview. */
   z.object({ is: z.literal('pull-request'), pullRequest: z.int(), by: z.string(), reason: z.string().optional() }),
@@ -48,6 +54,10 @@ export type HoldCause = Hold['cause'];
 
 export const isActive = ({ state }: Pick<Hold, 'state'>): boolean => state === 'active';
 
+/** Whether the hold came too late for its commit. */
+export const isOfLiveCommit = ({ cause }: Pick<Hold, 'cause'>): boolean =>
+  cause.is === 'person' && cause.live !== undefined;
+
 type Described = Pick<Hold, 'environment' | 'cause' | 'upstream' | 'commit'>;
 
 /** For example `production is held: robin rejected commit 1f0e3da (wrong price).` Escape it for display. */
@@ -60,8 +70,10 @@ export function causeText({ cause, upstream, commit }: Described): string {
   const reason = 'reason' in cause ? cause.reason?.replace(/\.+$/, '').replaceAll('`', "'") : undefined;
   const why = reason ? ` (${reason})` : '';
   switch (cause.is) {
-    case 'person':
-      return `${cause.by.name} stopped ${commit === undefined ? 'releases' : what}${where}${why}`;
+    case 'person': {
+      const stopped = commit === undefined ? 'releases' : cause.live ? `the releases after ${what}` : what;
+      return `${cause.by.name} stopped ${stopped}${upstream === undefined ? '' : ` by holding ${upstream}`}${why}`;
+    }
     case 'rejection':
       return `${cause.by} rejected ${what}${where}${why}`;
     case 'pull-request':

@@ -33,6 +33,8 @@ export type CurrentRelease = { readonly text: string } & (
 );
 
 export interface PartialRelease extends AppliedCommit {
+  /** The run that this one undid. */
+  readonly undoes?: string;
   readonly text: string;
 }
 

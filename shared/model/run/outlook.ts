@@ -14,6 +14,8 @@ export interface Destination {
 export interface Outlook {
   /** In the run's own environment. */
   readonly here: Position;
+  /** The holds on the run's own environment. */
+  readonly holds: readonly Hold[];
   readonly successor?: Successor;
   readonly next: readonly Destination[];
 }

@@ -28,6 +28,8 @@ export interface ReleaseHold extends HoldFacts {
   /** Who has voted to lift it. Their eligibility is checked again with each vote. */
   readonly votes: readonly string[];
   readonly required: number;
+  /** The environment has `commit` already, so the hold stops only later releases. */
+  readonly live?: true;
   /** Says all of that, and how to lift it. */
   readonly text: string;
 }

@@ -1,7 +1,7 @@
 /** Slack messages and buttons that set and lift holds. */
 
 import { type HoldTarget, holdButtonIds, type UnholdTarget } from '../../../events/slack.ts';
-import { causeText, type Hold, isActive } from '../../model/approval/hold.ts';
+import { causeText, type Hold, isActive, isOfLiveCommit } from '../../model/approval/hold.ts';
 import { type Candidate, soakEnd } from '../../model/promotion/promotion.ts';
 import type { ChatMessage } from '../../ports/chat.ts';
 import type { Repository } from '../../ports/code-host.ts';
@@ -42,15 +42,18 @@ export interface HoldNotice {
   readonly holds: readonly [Hold, ...Hold[]];
 }
 
+/** If one plan still lacks the commit, the hold did stop it. */
+export const leadingHold = (holds: HoldNotice['holds']): Hold => holds.find((one) => !isOfLiveCommit(one)) ?? holds[0];
+
 /**
  * Shows a hold, until it is lifted with its votes and a button.
- * @param lifting a plain sentence on who must vote, and whether they can do so in Slack.
+ * @param lifting plain sentences on what the hold stops and who must vote, and whether they can do so in Slack.
  */
 export function holdNotice(
   { id, repository, holds }: HoldNotice,
   lifting: { readonly text: string; readonly hasButton: boolean },
 ): ChatMessage {
-  const [first] = holds;
+  const first = leadingHold(holds);
   const active = holds.filter(isActive);
   const title = `${placeOf(first.environment, repository)} ${active.length > 0 ? 'is' : 'was'} held`;
   const cause = `${mrkdwn(causeText(first), 900)}.`;
@@ -75,7 +78,7 @@ export function holdNotice(
 /** An edit notifies nobody, so the end of a hold gets a message of its own. */
 export function liftedNotice({ id, repository, holds }: HoldNotice): ChatMessage {
   const title = `A hold on ${placeOf(holds[0].environment, repository)} was lifted`;
-  const cause = `It was set because ${mrkdwn(causeText(holds[0]), 900)}.`;
+  const cause = `It was set because ${mrkdwn(causeText(leadingHold(holds)), 900)}.`;
   return {
     text: title,
     blocks: [section(`✅ *${title}*\n${plansOf(holds)}. ${liftedText(holds)}`, id), context(cause)],

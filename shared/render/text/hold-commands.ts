@@ -33,6 +33,14 @@ export const votersOf = ({ votes }: Hold): string[] => [
   ...new Map(votes.map(({ person }) => [person.name.toLowerCase(), person.name])).values(),
 ];
 
+/** For a hold that came too late for its commit. Undefined for any other. */
+export function liveText({ cause, commit, environment }: Hold): string | undefined {
+  if (cause.is !== 'person' || !cause.live || commit === undefined) return undefined;
+  const { run } = cause.live;
+  const undo = run === undefined ? '' : `, or run \`lockkeeper undo ${run.slice(0, 12)} --restore\``;
+  return `Commit ${commit.slice(0, 7)} is already live in ${environment}, so the hold stops only later releases. To take it back, merge a revert and approve its release${undo}.`;
+}
+
 /** For a refusal that a user gets while trying to stop a commit. */
 export const holdHint = (environment: string): string =>
   `To keep the commit out of ${environment}, run \`lockkeeper hold ${shellQuote(environment)} --reason "why"\`.`;

@@ -66,10 +66,13 @@ export function withCurrentProblem(report: ShownReport): ShownReport {
   return { ...rest, problem: { code: 'PROMOTION_PENDING', message: waitText(here), hint, details: { upstream } } };
 }
 
-function hereTexts(report: ShownReport, { here, successor }: Outlook): string[] {
+function hereTexts(report: ShownReport, { here, holds, successor }: Outlook): string[] {
   const settled = settledPosition(report);
   if (settled?.is === 'withdrawn') return [withdrawnText];
   if (settled) return [`This commit reached ${report.environment} with the release of ${settled.release.slice(0, 7)}.`];
+  // An approval request shows its holds itself.
+  if (report.problem?.code === 'PROMOTION_PENDING' && here.is !== 'released')
+    return holds.slice(0, maxHolds).map((hold) => `${holdText(hold)} A release needs a new approval.`);
   if (report.status !== 'awaiting' || report.started || here.is !== 'open' || here.isHotfix) return [];
   return [...(here.obstacle ? [obstacleText(here.obstacle)] : []), ...(successor ? [successorText(successor)] : [])];
 }

@@ -20,6 +20,7 @@ export interface StatusRow {
 const maxTextLength = 600;
 
 export function statusRows({ current, partial, holds, releaseHolds = [], next }: EnvironmentStatus): StatusRow[] {
+  const released = current.state === 'released' ? current.commit : undefined;
   const rows: StatusRow[] = [
     current.state === 'released'
       ? { label: 'Current', kind: 'released', commit: current.commit, run: current.run, text: current.text }
@@ -27,10 +28,10 @@ export function statusRows({ current, partial, holds, releaseHolds = [], next }:
     ...partial.map(({ commit, run, text }): StatusRow => ({ label: 'Since then', kind: 'waiting', commit, run, text })),
     ...holds.map(({ reason, text }): StatusRow => ({ label: 'Held', kind: waitKinds[reason], text })),
     ...releaseHolds.map(
-      ({ commit, run, text }): StatusRow => ({
+      ({ commit, run, live, text }): StatusRow => ({
         label: 'Blocked',
         kind: 'stopped',
-        ...definedFields({ commit, run }),
+        ...definedFields({ commit: live || commit === released ? undefined : commit, run }),
         text,
       }),
     ),

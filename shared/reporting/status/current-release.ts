@@ -65,6 +65,10 @@ export async function readCurrentRelease(
   return ending(read === 0 ? unreadable : never);
 }
 
+/** The last complete release, unless it has been undone. */
+export const liveRelease = ({ current, partial }: Contents): AppliedCommit | undefined =>
+  current.state === 'released' && !partial.some(({ undoes }) => undoes === current.run) ? current : undefined;
+
 const released = (applied: AppliedCommit): Contents['current'] => ({
   state: 'released',
   ...applied,
@@ -75,10 +79,11 @@ const released = (applied: AppliedCommit): Contents['current'] => ({
 function partialReleases(receipts: readonly Receipt[], release: Receipt | undefined): PartialRelease[] {
   const partial: PartialRelease[] = [];
   for (const [index, receipt] of receipts.entries()) {
-    const { commit, run, finishedAt: at } = receipt;
+    const { commit, run, finishedAt: at, undoes } = receipt;
     const isPruned = release && prunedPartOf(release, receipts[index + 1] ?? release, receipt);
     const text = isPruned ? `Resources of this release were pruned at ${formatUtc(at)}.` : partialText(receipt);
-    if (text && !partial.some((one) => one.run === run)) partial.push({ commit, run, at, text });
+    if (text && !partial.some((one) => one.run === run))
+      partial.push({ commit, run, at, text, ...(undoes !== undefined && { undoes }) });
   }
   return partial.slice(0, maxPartialListed);
 }

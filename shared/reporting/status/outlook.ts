@@ -45,6 +45,7 @@ async function readOutlook(ports: StatusPorts, run: Run, report: RunReport): Pro
   const link = { ...stored, runs: oldestFirst([...others, ...(isWholeRelease(run) ? [shown] : [])]) };
   return {
     here: positionOf(link, run.commit),
+    holds: link.holds,
     ...definedFields({ successor: successorOf(link, run) }),
     next: soak ? await readDestinations(ports, run, soak, { environment: run.environment, stage: link.stage }) : [],
   };

@@ -9,11 +9,12 @@ import { mainScope } from '../../plan/scope.ts';
 import { environmentsIn, isProtected, quorumOf } from '../../policy/policy.ts';
 import type { Table } from '../../ports/table.ts';
 import { plain } from '../../render/text/escape.ts';
-import { barredAuthors, liftingText, unholdCommand, votersOf } from '../../render/text/hold-commands.ts';
+import { barredAuthors, liftingText, liveText, unholdCommand, votersOf } from '../../render/text/hold-commands.ts';
 import { listHolds } from '../../store/holds/holds.ts';
 import { inBatches } from '../../table/in-batches.ts';
 import type { ScopeAddress } from '../../table/keys.ts';
 import { formatUtc } from '../../time/timestamps.ts';
+import { liveRelease } from './current-release.ts';
 
 /**
  * The default branch's holds in these scopes' environments, and in the protected ones, which may have no scope yet.
@@ -38,7 +39,7 @@ export async function readReleaseHolds(
 /** Leaves room in the row for the command. */
 const maxCauseLength = 280;
 
-/** @param isLocal the state is not an installation's, so a user outside CI needs no second vote. */
+/** @param isLocal the state is a folder's, whose user needs no second vote. */
 export function withReleaseHolds(
   status: EnvironmentStatus,
   holds: readonly Hold[],
@@ -46,19 +47,31 @@ export function withReleaseHolds(
   isLocal: boolean,
 ): EnvironmentStatus {
   const own = holds.filter(({ plan, environment }) => plan === status.plan && environment === status.environment);
-  return own.length === 0 ? status : { ...status, releaseHolds: own.map((one) => releaseHoldOf(policy, one, isLocal)) };
+  return own.length === 0
+    ? status
+    : { ...status, releaseHolds: own.map((one) => releaseHoldOf(policy, asOfNow(one, status), isLocal)) };
+}
+
+/** The held commit may have gone live since, and its release may no longer be the one to undo. */
+function asOfNow(one: Hold, status: EnvironmentStatus): Hold {
+  const { cause, commit } = one;
+  if (cause.is !== 'person') return one;
+  const release = liveRelease(status);
+  const isLive = release !== undefined && (release.commit === commit || cause.live !== undefined);
+  const run = cause.live?.run === release?.run ? release?.run : undefined;
+  return { ...one, cause: { ...cause, live: isLive ? { run } : undefined } };
 }
 
 function releaseHoldOf(policy: Policy, one: Hold, isLocal: boolean): ReleaseHold {
-  const { cause } = one;
-  const isOwnVoteEnough = cause.is === 'person' ? cause.by.through === 'machine' && !cause.by.ci : isLocal;
-  const lifting = isOwnVoteEnough ? `To lift it, run \`${unholdCommand(one.environment)}\`.` : liftingText(policy, one);
+  const lifting = isLocal ? `To lift it, run \`${unholdCommand(one.environment)}\`.` : liftingText(policy, one);
+  const live = liveText(one);
   return {
     id: one.id,
     ...factsOfHold(one),
     authors: barredAuthors(policy, one),
     votes: votersOf(one),
     required: quorumOf(policy, [one.environment]).required,
-    text: `On hold since ${formatUtc(one.at)}: ${plain(causeText(one), maxCauseLength)}. ${lifting}`,
+    ...(live !== undefined && { live: true }),
+    text: `On hold since ${formatUtc(one.at)}: ${plain(causeText(one), live ? maxCauseLength / 2 : maxCauseLength)}. ${live ? `${live} ` : ''}${lifting}`,
   };
 }

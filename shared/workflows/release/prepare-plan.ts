@@ -1,3 +1,4 @@
+import { holdsOfRun } from '../../approvals/gate/holds-of-run.ts';
 import type { Problem } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import { closeEarly } from '../../lifecycle/finish/close-early.ts';
@@ -9,11 +10,13 @@ import { prepareRules } from '../../lifecycle/rules/plan-ruling.ts';
 import { sourceOfMoves } from '../../lifecycle/transfer/follow-moves.ts';
 import { predecessorOf } from '../../lifecycle/transfer/transfer-ownership.ts';
 import type { Freeze } from '../../model/approval/freeze.ts';
+import { type Hold, holdText, isActive } from '../../model/approval/hold.ts';
 import { plannedBranch } from '../../model/run/purpose.ts';
 import { traitsOf } from '../../model/run/purpose-traits.ts';
 import type { Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { windowsOf } from '../../policy/windows.ts';
+import { unholdCommand } from '../../render/text/hold-commands.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { findActiveFreeze, frozenProblem } from '../../store/freezes/active-freeze.ts';
 import { readHead } from '../../store/ledger/head.ts';
@@ -45,6 +48,9 @@ export async function preparePlan(base: Ports, run: Run): Promise<void> {
   const before = predecessor ? { predecessor: scopeKey(predecessor) } : {};
   const protection = protects.length > 0 ? { protects } : {};
   const rules = await prepareRules(ports, run, loaded.policy, protects);
+  const review = await reviewSettings(ports, run, loaded, protects);
+  // A merge preview that can be approved shows its holds with its request.
+  const holds = review.reviewsOnce ? [] : (await holdsOfRun(ports.table, run, protects)).filter(isActive);
   await prepareLines(ports, run, loaded, {
     kind: 'plan',
     warnings: [
@@ -54,11 +60,12 @@ export async function preparePlan(base: Ports, run: Run): Promise<void> {
       ...(await promotionWarnings(ports, run, loaded)),
       ...rules.warnings,
       ...(freeze ? [freezeWarning(freeze)] : []),
+      ...holds.slice(0, maxHoldWarnings).map(holdWarning),
     ],
     settings: {
       ...before,
       ...protection,
-      ...(await reviewSettings(ports, run, loaded, protects)),
+      ...review,
       ...rules.settings,
     },
   });
@@ -67,6 +74,14 @@ export async function preparePlan(base: Ports, run: Run): Promise<void> {
 const freezeWarning = (freeze: Freeze): Problem => ({
   ...frozenProblem(freeze),
   ...(freeze.window?.opens && { hint: 'An apply that starts before then waits for the window.' }),
+});
+
+const maxHoldWarnings = 3;
+
+const holdWarning = (hold: Hold): Problem => ({
+  code: 'ENV_HELD',
+  message: holdText(hold),
+  hint: `An apply needs a new approval, whatever the rules allow. To vote to lift the hold, run \`${unholdCommand(hold.environment)}\`.`,
 });
 
 async function staleWarnings(ports: Ports, run: Run): Promise<Problem[]> {

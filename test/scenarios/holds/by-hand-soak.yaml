@@ -32,7 +32,13 @@ steps:
     expect: { code: RUN_OVER, says: [lockkeeper hold production --reason] }
   - click: Hold
     as: robin
-    expect: { whisper: [production is held], holdNotice: [robin stopped commit, Lift hold] }
+    expect:
+      whisper: [production is held, "!already live"]
+      holdNotice: [robin stopped commit, Lift hold]
+      summaries: { lockkeeper / production: [["!is held"], [Not promoted yet, production is held]] }
+  - command: plan --env production
+    as: kim
+    expect: { codes: [ENV_HELD], says: [ENV_HELD, robin stopped commit] }
   - command: status --env production
     expect: { says: [Blocked, robin stopped commit, 1 approver other than kim, lockkeeper unhold production] }
   - schedule: 61

@@ -45,7 +45,7 @@ steps:
       ran: [./smoke]
       summaries:
         lockkeeper / staging: [[Soaking until, "!does not go on"]]
-        lockkeeper / production: [[Not promoted yet, is soaking in staging, "!failed"]]
+        lockkeeper / production: [[Not promoted yet, is soaking in staging, production is held, "!Merge a fix"]]
   - schedule: 30
     expect: { runs: [] }
   - schedule: 30

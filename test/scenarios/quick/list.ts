@@ -17,6 +17,8 @@ export const quickGroups = {
     'decisions/undone-before-its-end.yaml',
     'decisions/withdrawn-too-late.yaml',
     'holds/by-hand-quorum.yaml',
+    'holds/by-hand-soak.yaml',
+    'holds/by-hand-too-late.yaml',
     'policy/changed-by-a-pull-request.yaml',
     'policy/freeze-by-an-outsider.yaml',
     'policy/warnings.yaml',

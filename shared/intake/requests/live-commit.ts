@@ -1,0 +1,37 @@
+import { isUnreadable, problemOf } from '../../errors/error.ts';
+import type { Repository } from '../../ports/code-host.ts';
+import { liveRelease, readCurrentRelease } from '../../reporting/status/current-release.ts';
+import { findReport } from '../../reporting/status/waits.ts';
+import { wroteNothing } from '../../store/dashboard/run-outcome.ts';
+import { readIntactHead } from '../../store/ledger/head.ts';
+import { readIntactRun } from '../../store/runs/run-store.ts';
+import { type ScopeAddress, scopeKey } from '../../table/keys.ts';
+import type { HoldCommandPorts } from './hold-command.ts';
+
+interface LiveCommit {
+  /** The run that an undo would have to name. */
+  readonly run?: string;
+}
+
+/** Undefined unless the scope's release contains the commit. A damaged record must not prevent a hold. */
+export const findLiveCommit: typeof readLiveCommit = (...given) =>
+  readLiveCommit(...given).catch((error: unknown) => {
+    if (!isUnreadable(problemOf(error).code)) throw error;
+    return undefined;
+  });
+
+async function readLiveCommit(
+  ports: HoldCommandPorts,
+  repository: Repository,
+  at: ScopeAddress,
+  commit: string,
+): Promise<LiveCommit | undefined> {
+  const head = await readIntactHead(ports.table, scopeKey(at));
+  const last = head?.settled && (await readIntactRun(ports.table, head.settled.run));
+  const release = liveRelease(await readCurrentRelease(ports.objects, at, head, last ? [last] : []));
+  if (!release) return undefined;
+  if (release.commit !== commit)
+    return (await ports.codeHost.ancestry(repository, commit, release.commit)) === 'behind' ? {} : undefined;
+  const report = last?.id === release.run ? await findReport(ports, last) : undefined;
+  return report && !wroteNothing(report) ? { run: release.run } : {};
+}
