@@ -1,6 +1,5 @@
 /** What a person's approval does to the holds that its request showed (P7). */
 
-import { publishSoakAgain } from '../lifecycle/promotion/publish-again.ts';
 import type { Decision } from '../model/approval/decision.ts';
 import { type Hold, isActive } from '../model/approval/hold.ts';
 import type { PlanDocument } from '../model/approval/plan-document.ts';
@@ -9,6 +8,7 @@ import { traitsOf } from '../model/run/purpose-traits.ts';
 import type { RunWithRequest } from '../model/run/run.ts';
 import { mainScope } from '../plan/scope.ts';
 import { announceHolds } from '../reporting/publish/announce-holds.ts';
+import { publishSoakAgain } from '../reporting/publish/publish-again.ts';
 import type { Ports } from '../runtime/ports.ts';
 import { updateHold } from '../store/holds/holds.ts';
 import { isOnBranch } from '../store/repositories/branch-order.ts';

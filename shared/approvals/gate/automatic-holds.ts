@@ -2,7 +2,6 @@
 
 import { problemOf } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
-import { publishSoakAgain } from '../../lifecycle/promotion/publish-again.ts';
 import type { Decision } from '../../model/approval/decision.ts';
 import type { Hold } from '../../model/approval/hold.ts';
 import { findPlanDocument } from '../../model/approval/plan-document.ts';
@@ -13,6 +12,7 @@ import { mainScope } from '../../plan/scope.ts';
 import { alwaysProtected } from '../../policy/policy.ts';
 import { protectedFrom } from '../../policy/promotion.ts';
 import { announceHolds } from '../../reporting/publish/announce-holds.ts';
+import { publishSoakAgain } from '../../reporting/publish/publish-again.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { holdIdOf, setHold } from '../../store/holds/holds.ts';
 import { loadPolicy } from '../../store/repositories/load-policy.ts';

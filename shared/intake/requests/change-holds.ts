@@ -3,9 +3,9 @@
 import { evaluateApprovalRequest } from '../../approvals/evaluate-request.ts';
 import type { HeldPlace } from '../../approvals/hold-voters.ts';
 import { codedError } from '../../errors/error.ts';
-import { publishSoakAgain } from '../../lifecycle/promotion/publish-again.ts';
 import type { PlanSource } from '../../model/run/run-request.ts';
 import { announceHolds } from '../../reporting/publish/announce-holds.ts';
+import { publishSoakAgain } from '../../reporting/publish/publish-again.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { listHolds } from '../../store/holds/holds.ts';
 import { listed, quoted } from '../../text/quoted.ts';

@@ -17,6 +17,7 @@ import { environmentPolicy } from '../../policy/policy.ts';
 import { downstreamOf, isInChain, isPushed } from '../../policy/promotion.ts';
 import { maxQueueDelaySeconds } from '../../ports/queue.ts';
 import { announceSoak } from '../../reporting/publish/promotion-events.ts';
+import { publishNews, unlessDamaged } from '../../reporting/publish/publish-again.ts';
 import { showSoakNotices } from '../../reporting/publish/slack-hold.ts';
 import { readLink } from '../../reporting/status/read-link.ts';
 import type { Ports } from '../../runtime/ports.ts';
@@ -31,7 +32,6 @@ import { readIntactRun, readRun } from '../../store/runs/run-store.ts';
 import { runKey } from '../../table/keys.ts';
 import { isoNow, secondsUntil } from '../../time/timestamps.ts';
 import { completeSoak, ledgerDigest, stopCandidate } from './candidate.ts';
-import { publishNews, unlessDamaged } from './publish-again.ts';
 import { settleCommits } from './settle-commits.ts';
 import { hasTurn } from './turn.ts';
 

@@ -6,6 +6,7 @@ import type { Fate, Revert } from '../../model/promotion/position.ts';
 import type { Run } from '../../model/run/run.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { allDownstreamOf } from '../../policy/promotion.ts';
+import { publishAgain } from '../../reporting/publish/publish-again.ts';
 import { isWholeRelease } from '../../reporting/status/current-release.ts';
 import { isLeftBehind } from '../../reporting/status/outlook.ts';
 import { oldestFirst, readLink, readUpstream } from '../../reporting/status/read-link.ts';
@@ -15,7 +16,6 @@ import { candidatesBefore, fateOf, wasReplaced } from '../../store/promotion/pos
 import { readStage, type Stage, type StageTarget, stageScope, updateStage } from '../../store/promotion/stage.ts';
 import { recentRuns } from '../../store/runs/latest-runs.ts';
 import { isoNow } from '../../time/timestamps.ts';
-import { publishAgain } from './publish-again.ts';
 
 /** Each commit that is looked at costs up to two requests to the code host. */
 const maxCommits = 30;

@@ -7,14 +7,14 @@ import { type Candidate, isHeld, isHeldBack } from '../../model/promotion/promot
 import type { Run } from '../../model/run/run.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { environmentPolicy } from '../../policy/policy.ts';
-import { isWholeRelease } from '../../reporting/status/current-release.ts';
-import { readLink, readUpstream } from '../../reporting/status/read-link.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import type { StageAddress, StageTarget } from '../../store/promotion/stage.ts';
 import { recentRuns } from '../../store/runs/latest-runs.ts';
 import { queueStep } from '../../store/runs/phase.ts';
 import { readIntactRun } from '../../store/runs/run-store.ts';
 import { markUnpublished } from '../../store/runs/unpublished.ts';
+import { isWholeRelease } from '../status/current-release.ts';
+import { readLink, readUpstream } from '../status/read-link.ts';
 
 /** A damaged record of one environment must not stop the work of another. */
 export const unlessDamaged = <T>(read: Promise<T>): Promise<T | undefined> =>
@@ -36,28 +36,28 @@ export async function publishSoakAgain(ports: Ports, policy: Policy, at: StageAd
   const applied = candidate && isHeld(candidate) ? await readIntactRun(ports.table, candidate.run) : undefined;
   if (applied) await publishAgain(ports, applied);
   if (!environmentPolicy(policy, at.environment).after || ports.mode === 'local') return;
-  for (const run of heldBackRuns(await recentRuns(ports.table, at.repository.id), at)) await publishAgain(ports, run);
+  for (const run of await heldBackRuns(ports, at)) await publishAgain(ports, run);
 }
 
 const maxHeldBack = 5;
 
-/** The runs that promotion held back since the last release, and whose commits have no later run. @param recent newest first. */
-function heldBackRuns(recent: readonly Run[], { plan, environment }: StageAddress): Run[] {
-  const own = recent.filter(
+/** The newest runs that promotion held back since the last release. A commit's other run, such as a hotfix, has taken over its check. */
+async function heldBackRuns(ports: Ports, at: StageAddress): Promise<Run[]> {
+  const recent = (await recentRuns(ports.table, at.repository.id)).filter(
     (run) =>
-      run.plan.name === plan.name && run.environment === environment && run.scope === mainScope && isWholeRelease(run),
+      run.plan.name === at.plan.name &&
+      run.environment === at.environment &&
+      run.scope === mainScope &&
+      isWholeRelease(run),
   );
-  const released = own.find(({ outcome }) => outcome === 'complete')?.commit;
-  const since =
-    released === undefined
-      ? own
-      : own.slice(
-          0,
-          own.findLastIndex(({ commit }) => commit === released),
-        );
-  return since
-    .filter((run) => isHeldBack(run) && own.find(({ commit }) => commit === run.commit) === run)
-    .slice(0, maxHeldBack);
+  // The index may lag.
+  const link = await unlessDamaged(readLink(ports, at));
+  const admitted = new Set(
+    [...recent, ...(link?.runs ?? [])].filter((run) => !isHeldBack(run)).map(({ commit }) => commit),
+  );
+  const end = recent.findLastIndex(({ commit }) => commit === link?.released);
+  const waiting = recent.slice(0, end < 0 ? undefined : end).filter(({ commit }) => !admitted.has(commit));
+  return waiting.filter((run) => waiting.find(({ commit }) => commit === run.commit) === run).slice(0, maxHeldBack);
 }
 
 /** Updates the messages that a candidate's new state outdates: of its own apply, and of the environments that wait for it. */
