@@ -68,7 +68,6 @@ export const waitKinds = {
   soak: 'waiting',
   verify: 'waiting',
   ready: 'waiting',
-  manual: 'waiting',
   hold: 'waiting',
   window: 'waiting',
   freeze: 'waiting',

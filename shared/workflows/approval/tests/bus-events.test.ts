@@ -48,11 +48,12 @@ test('a rejection and an expiry are announced, and a preview is not', async () =
   await harness.sweep(8 * 24 * 60);
   expect(eventTypesOf(harness)).toEqual([
     'approval.requested',
+    'hold.set',
     'approval.rejected',
     'approval.requested',
     'approval.expired',
   ]);
-  expect(detailsOf(harness)[1]).toMatchObject({ decisions: [{ verdict: 'reject', person: 'kim' }] });
+  expect(detailsOf(harness)[2]).toMatchObject({ decisions: [{ verdict: 'reject', person: 'kim' }] });
 });
 
 test('rules announce what they allow and deny, and ask nobody', async () => {
@@ -121,8 +122,8 @@ test('a step that crashes after publishing repeats the event under the same id',
   const crash = new Error('died');
   harness.memory.faults.fail((call) => JSON.stringify(call).includes('"outcome":"rejected"'), crash, 1);
   await harness.quiet();
-  const [, first, second] = eventsOf(harness);
-  expect(first).toMatchObject({ 'detail-type': 'approval.rejected' });
+  const [first, second] = eventsOf(harness).filter((event) => event['detail-type'] === 'approval.rejected');
+  expect(first).toBeDefined();
   expect(second).toEqual(first);
 });
 

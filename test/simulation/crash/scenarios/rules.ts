@@ -36,7 +36,11 @@ export const deniedThenAllowed = (files: Files): Omit<CrashScenario, 'name' | 'a
     await pushWithRules(simulator, files, 'four', next);
     return { commit: 'four', things: ['a', 'b'] };
   },
-  before: (simulator) => inProduction(simulator, first),
+  async before(simulator) {
+    await inProduction(simulator, first);
+    // Rules count once a released commit has them.
+    for (const [path, text] of Object.entries(files)) simulator.harness.code.commit(commitOf('one'), path, text);
+  },
   async play(simulator) {
     await pushWithRules(simulator, files, 'two', [...next, { id: 'c', things: { c: '1' } }]);
     await simulator.runUntilIdle();
