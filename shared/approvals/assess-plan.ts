@@ -113,7 +113,10 @@ async function checkAgeOfRules(
 ): Promise<string | undefined> {
   if (!run.settings.ruled || isRemoval(run.kind)) return undefined;
   const [policy, facts] = [await policyIfValid(ports, run.repository), await planFacts.read(ports, run.id, digest)];
-  if (!facts || (policy && applyRules(ports.registry, policy, document, facts).verdict !== 'allow')) return undefined;
+  if (!facts) return undefined;
+  // Shown only if a rule is merged while the request waits.
+  if (policy && applyRules(ports.registry, policy, document, facts).verdict !== 'allow')
+    return 'the rule is newer than the plan';
   return whyRulesAreTooNew(ports, run, document, facts);
 }
 

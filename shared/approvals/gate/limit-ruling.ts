@@ -21,7 +21,8 @@ export async function limitRuling(
   ruling: Ruling,
   objection: string | undefined = findingsOf(run.approval)?.objection,
 ): Promise<Ruling> {
-  if (ruling.verdict !== 'allow' || !wouldWrite(document)) return ruling;
+  // During a GitHub outage rules allow nothing anyway, and looking for objections would block a break-glass approval.
+  if (ruling.verdict !== 'allow' || !wouldWrite(document) || ports.codeHost.unverified) return ruling;
   // mutation-point: rules.after-rejection
   const why = (await whyHeld(ports, run, document)) ?? objection;
   if (why === undefined) return ruling;

@@ -355,6 +355,20 @@ describe('after a vote has lifted a hold', () => {
 });
 
 describe('a rule', () => {
+  test('does not release a request that was waiting when it was merged', async () => {
+    const other = { rules: allow.rules.map((rule) => ({ ...rule, match: { line: 'other' } })) };
+    const chain = createChain(chainPolicy(other));
+    for (const commit of ['one', 'two']) {
+      if (chain.awaiting()) await decide(chain);
+      await chain.merge(commit);
+      await chain.pass(31);
+    }
+    chain.policy = chainPolicy(allow);
+    await chain.merge('rule', [smoke, ...linesOf('two')]);
+    await chain.pass(16);
+    expect([chain.commitIn('production'), chain.awaiting()?.commit]).toEqual(['one', commitOf('two')]);
+  });
+
   test('does not allow a former tip whose line was changed again, and the newer request stays open [SEC-619]', async () => {
     const chain = await released();
     await holdByHand(chain);
