@@ -9,7 +9,7 @@ import { playHistory } from './play.ts';
 import { play, searchHistories, seedsFrom, traceText } from './search.ts';
 
 test('generated histories break no rule while production has gates', async () => {
-  expect(Object.keys(await searchHistories('gates', seedsFrom(1, 6)))).toEqual(
+  expect(Object.keys(await searchHistories('gates', [...seedsFrom(1, 6), 11]))).toEqual(
     expect.arrayContaining(['released with an approval', 'released without a request', 'waited for the window']),
   );
 });

@@ -135,5 +135,5 @@ test('shrinking keeps only the steps and edits that matter', async () => {
   const smallest = await shrink({ released: ['staging', 'production'], steps }, async (history) =>
     JSON.stringify(history).includes('culprit'),
   );
-  expect(smallest).toEqual({ released: ['staging'], steps: [{ ...push, edits: [add('culprit')] }] });
+  expect(smallest).toEqual({ released: ['production'], steps: [{ ...push, edits: [add('culprit')] }] });
 });

@@ -351,11 +351,10 @@ export function createOracle(repositories: readonly Repository[], initial: Resou
     const isJudged = isLive(scope.branch) && actor.scope === scopeOf(scope.branch) && !ending;
     if (!isJudged || report.status !== 'complete')
       for (const [key, guarding] of guards) if (guarding === scope) guards.delete(key);
-    if (!isJudged) return;
+    // A dashboard request leaves other changes, even in its own lines, and is stale once its checkbox is.
+    if (!isJudged || report.dashboardRequest) return;
     if (report.status === 'stale' && commit === scope.branch.tip)
       throw new Violation('tip-stale', `${describe(actor, scope)} calls the branch's tip stale`);
-    // A dashboard request leaves other changes, even in its own lines.
-    if (report.dashboardRequest) return;
     const isCovered = ({ line }: Declared): boolean => !report.selection || report.lines.some(({ id }) => id === line);
     if (report.selection) count(`partial ${report.status}`);
     if (report.selection && report.drift.some(({ kind }) => kind === 'orphan'))

@@ -209,13 +209,17 @@ export async function playHistory(
     },
   ];
 
-  /** Waits for production to reach the tip, then takes the gates out of the policy, since they deny removals. */
-  async function liftGates(repository: Repository, behind: () => string[]): Promise<void> {
-    for (let round = 0; round < maxQuietRounds && (round < 2 || behind().length > 0); round += 1) {
+  /** Waits for production to reach the tip. */
+  async function catchUp(behind: () => string[]): Promise<void> {
+    for (let round = 0; round < maxQuietRounds && (round < released.length || behind().length > 0); round += 1) {
       await host.pass?.(40);
       await deliver(undefined);
     }
     if (behind().length > 0) throw new Violation('not-converged', `${behind().join(', ')} never took the tip`);
+  }
+
+  /** Takes the gates out of the policy, since they deny removals. */
+  async function liftGates(repository: Repository): Promise<void> {
     trace.push('lifting the gates');
     await users.tidyUp(repository);
     await deliver(undefined);
@@ -225,7 +229,9 @@ export async function playHistory(
 
   async function removeAllScopes(): Promise<void> {
     await deliver(undefined);
-    if (gates) await liftGates(repositories[0] as Repository, gates.behind);
+    if (gates) await catchUp(gates.behind);
+    if (history.keepsScopes) return;
+    if (gates) await liftGates(repositories[0] as Repository);
     trace.push('removing all scopes');
     for (const repository of repositories) await performAll(repository, repository.branches.slice(1).flatMap(abandon));
     await deliver(undefined);

@@ -6,7 +6,7 @@ import { playHistory } from './play.ts';
 import { historyOf, seedsFrom, traceText } from './search.ts';
 import { type VariantName, variants } from './variants.ts';
 
-/** A move, with the choices that matter. `deliver` is not matched, but replaces the step's own. */
+/** A move, or a move with the choices that its purpose needs. */
 type Pattern = MoveName | Partial<Step>;
 
 interface Source {
@@ -18,15 +18,19 @@ interface Source {
 
 const from = (on: Source['on'], ...moves: Source['moves']): Source => ({ on, moves });
 
-const inProduction = (move: MoveName): Pattern => ({ move, environment: 'production' });
+const inProduction = (move: MoveName): Pattern => ({ move, environment: 'production', by: 'alex' });
 
 const sources: Readonly<Record<PurposeName, Source>> = {
   release: from('gates', 'push'),
   'partial-release': from('gates', 'merge', { move: 'only', via: 'comment' }),
   apply: from('gates', 'apply'),
   'partial-apply': from('gates', 'only'),
-  'dashboard-apply': from('gates', 'push', inProduction('scan'), inProduction('tick')),
-  'dashboard-repair': from('gates', inProduction('drift'), inProduction('scan'), inProduction('tick')),
+  'dashboard-apply': from('gates', inProduction('restore'), { move: 'tick', environment: 'production', by: 'robin' }),
+  'dashboard-repair': from('gates', inProduction('drift'), inProduction('scan'), {
+    move: 'tick',
+    environment: 'production',
+    by: 'robin',
+  }),
   'preview-check': from('previews', 'open', 'idle'),
   verification: from('gates', 'wait'),
   plan: from('gates', 'plan'),
@@ -55,19 +59,16 @@ export const purposesOn = (...wanted: VariantName[]): PurposeName[] =>
 const [seedsRead, maxPlayed] = [1000, 60];
 const generated = new Map<VariantName, History[]>();
 
-const matches = (step: Step, { deliver: _deliver, ...wanted }: Partial<Step>): boolean =>
-  Object.entries(wanted).every(([key, value]) => step[key as keyof Step] === value);
-
-/** The first release, and then only the steps that match, delivered in order. Nothing, if the history lacks one of them. */
+/** The first release, and then only the steps with these moves, each delivered in full. Nothing, if the history lacks one of them. */
 function excerptOf(history: History, patterns: readonly Pattern[]): History[] {
   const { steps, released, gated } = history;
   const kept = new Map(steps.slice(0, gated ? released.length + 1 : 1).map((step) => [step, step]));
   let next = 0;
   for (const pattern of patterns.map((one): Partial<Step> => (typeof one === 'string' ? { move: one } : one))) {
-    next = steps.findIndex((step, index) => index >= next && matches(step, pattern)) + 1;
+    next = steps.findIndex(({ move }, index) => index >= next && move === pattern.move) + 1;
     if (next === 0) return [];
-    const { lost: _lost, order: _order, ...step } = steps[next - 1] as Step;
-    kept.set(steps[next - 1] as Step, { ...step, deliver: pattern.deliver ?? 'all' });
+    const { lost: _lost, order: _order, deliver: _deliver, ...step } = steps[next - 1] as Step;
+    kept.set(steps[next - 1] as Step, { ...step, ...pattern });
   }
   return [{ ...history, steps: steps.slice(0, next).flatMap((step) => kept.get(step) ?? []) }];
 }

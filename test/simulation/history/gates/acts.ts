@@ -13,7 +13,14 @@ export interface Decision {
 export type Act =
   | Decision
   | { readonly did: 'hotfix'; readonly by: Person; readonly environment: string; readonly commit: Commit | undefined }
-  | { readonly did: 'hold'; readonly by: Person; readonly environment: string; readonly plans: readonly string[] }
+  | {
+      readonly did: 'hold';
+      readonly by: Person;
+      readonly environment: string;
+      readonly plans: readonly string[];
+      /** A comment or button names a commit, and is refused if a force push has removed that. */
+      readonly namesCommit: boolean;
+    }
   | {
       readonly did: 'tick' | 'unhold' | 'freeze' | 'unfreeze';
       readonly by: Person;

@@ -134,17 +134,16 @@ export function createGateOracle(
     released.set(plan, actor);
   }
 
-  /** The same line must have written the resource before. */
+  /** The same line must have written the resource before. A removal can update too, by restoring a value. */
   function isCovered({ does, commit, plan }: Actor, write: Write): boolean {
     const writer = writers.get(write.key);
     const line = writer && lineOf(write.key, writer.commit, writer.plan);
     const isRuled = repository.tips.some((tip) => hasAllowRule(repository, tip));
     return (
-      (does === 'apply' || does === 'undo') &&
       isRuled &&
       matchesAllowRule(write) &&
       line !== undefined &&
-      (does === 'undo' || line === lineOf(write.key, commit, plan))
+      (does !== 'apply' || line === lineOf(write.key, commit, plan))
     );
   }
 
@@ -282,9 +281,9 @@ export function createGateOracle(
     if (report.status === 'cancelled' || (!isWhole && mayDisturb)) disturbed.add(plan);
     if (!isWhole || !['complete', 'failed', 'rejected', 'cancelled'].includes(report.status)) return;
     if (report.problem?.code === 'PROMOTION_PENDING') return;
-    // A user's apply of another commit that came to nothing leaves the release alone.
-    if (commit !== main.tip && actor.purpose === 'apply' && report.status !== 'complete') return;
-    verdicts.set(`${environment} ${plan}`, result);
+    // What a user's apply of another commit comes to says nothing about the tip.
+    const isAside = commit !== main.tip && actor.purpose === 'apply';
+    if (!isAside) verdicts.set(`${environment} ${plan}`, result);
     if (report.status !== 'complete') return;
     if (environment === 'production') return void taken.push(actor);
     if (currentStay(actor)?.commit === commit) return;

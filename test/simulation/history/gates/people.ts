@@ -7,7 +7,7 @@
 import type { Actor, Resources, Result } from '../hosts/host.ts';
 import { freezeMinutes, minute } from '../model/gates.ts';
 import { isApprover, type Person } from '../model/people.ts';
-import type { Commit, Repository } from '../model/repository.ts';
+import { type Commit, contains, type Repository } from '../model/repository.ts';
 import type { Act, Decision } from './acts.ts';
 import {
   declaredIn,
@@ -123,7 +123,9 @@ export function createPeople(repository: Repository, now: () => number): People 
     if (act.did === 'reject' && !hasWritten(act.on.actor.run)) reject(entry as Typed<Decision>);
     if (act.did === 'withdraw' && !wasTyped((one) => one.did === 'approve' && isSame(one, act), since))
       for (const approval of approvals) if (isSame(approval.act, act)) approval.withdrawn ??= turn();
-    if (act.did === 'hold' && !wasTyped(({ did }) => did === 'unhold' || did === 'approve', since))
+    const mayBeRefused =
+      act.did === 'hold' && act.namesCommit && !repository.tips.every((tip) => contains(repository.main.tip, tip));
+    if (act.did === 'hold' && !mayBeRefused && !wasTyped(({ did }) => did === 'unhold' || did === 'approve', since))
       vetoes.push({
         why: `${act.by} put a hold on ${act.environment}`,
         values: new Set(),

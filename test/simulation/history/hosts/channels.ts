@@ -93,7 +93,7 @@ export function openChannels({ harness, cloud, github, place, shaOf, announce }:
       const from = issues.body(number);
       const boxes = from.split('\n').filter((line) => line.startsWith('- [ ]'));
       const own = boxes.filter((line) => line.includes(`env="${environment}"`));
-      const box = own[pick % own.length] ?? boxes.at(-1);
+      const box = own[pick % own.length] ?? boxes.find((line) => line.includes('lockkeeper:rescan'));
       if (box === undefined) return undefined;
       clock.advance(minute);
       issues.edit(number, sender, (body) => body.replace(box, () => box.replace('- [ ]', '- [x]')));

@@ -10,13 +10,13 @@ const chain = ['staging', 'production'];
 const longChain = ['staging', 'canary', 'production'];
 
 export function chooseGates(random: Random): { released: string[]; gates: Gates } {
-  const released = random.one([['production'], ['production'], chain, chain, chain, longChain, longChain]);
+  const released = random.one([['production'], ['production'], ['production'], chain, chain, chain, longChain]);
   const gates = {
     allows: random.chance(0.85),
     window: random.chance(0.5),
-    review: random.chance(0.7),
+    review: random.chance(0.8),
     verify: released.length > 1 && random.chance(0.6),
-    previews: random.chance(0.25),
+    previews: random.chance(0.15),
     dashboard: random.chance(0.2),
     slack: random.chance(0.2),
   };
@@ -28,23 +28,23 @@ const sequels: Partial<Record<MoveName, readonly MoveName[]>> = {
   open: ['review', 'review', 'veto'],
   propose: ['review', 'veto', 'veto', 'amend', 'amend', 'merge'],
   proposeRule: ['review', 'merge', 'merge'],
-  amend: ['mergeCommit', 'mergeCommit', 'review', 'veto'],
-  review: ['merge', 'merge', 'mergeCommit', 'retract', 'veto'],
-  veto: ['merge', 'merge', 'rerun', 'touch', 'retract', 'review', 'only'],
+  amend: ['mergeCommit', 'mergeCommit', 'mergeCommit', 'review'],
+  review: ['merge', 'merge', 'merge', 'mergeCommit', 'retract', 'veto'],
+  veto: ['merge', 'merge', 'merge', 'rerun', 'touch', 'retract', 'review'],
   retract: ['merge'],
-  merge: ['wait', 'wait', 'only', 'hotfix', 'touch', 'hold'],
-  mergeCommit: ['applyInner', 'applyInner', 'wait'],
+  merge: ['wait', 'only', 'only', 'hotfix', 'touch', 'hold'],
+  mergeCommit: ['applyInner', 'applyInner', 'applyInner', 'wait'],
   push: ['wait', 'reject', 'hotfix'],
-  tune: ['wait', 'wait', 'hotfix', 'touch', 'hold', 'freeze'],
-  touch: ['merge', 'hotfix', 'wait'],
-  rerun: ['merge', 'wait'],
-  wait: ['wait', 'reject', 'approve', 'restore', 'only', 'apply', 'hotfix', 'tune', 'propose'],
+  tune: ['wait', 'wait', 'hotfix', 'touch', 'touch', 'hold', 'freeze'],
+  touch: ['hotfix', 'hotfix', 'wait'],
+  rerun: ['wait'],
+  wait: ['reject', 'approve', 'restore', 'only', 'apply', 'hotfix', 'tune', 'propose'],
   approve: ['wait', 'withdraw', 'cancel', 'rewind', 'reject'],
   reject: ['only', 'retry', 'rerun', 'touch', 'revert', 'apply', 'unhold'],
   restore: ['touch', 'rerun', 'retry', 'only', 'revert', 'unhold'],
-  apply: ['approve', 'rewind', 'wait'],
+  apply: ['approve', 'rewind', 'rewind', 'wait'],
   only: ['approve', 'rewind', 'wait'],
-  rewind: ['applyRemoved', 'wait'],
+  rewind: ['applyRemoved', 'wait', 'wait'],
   applyInner: ['wait', 'hotfix'],
   hotfix: ['wait', 'wait', 'approve', 'reject'],
   hold: ['wait', 'wait', 'only', 'hotfix', 'unhold'],
@@ -54,6 +54,9 @@ const sequels: Partial<Record<MoveName, readonly MoveName[]>> = {
   scan: ['tick'],
 };
 
+/** These leave a pull request open and undecided, so its merge usually follows. */
+const beforeMerge: ReadonlySet<MoveName> = new Set(['touch', 'rerun', 'push', 'rebase']);
+
 /** A move that follows from the last step, on its branch if it can. */
 export function chooseSequel(
   random: Random,
@@ -62,14 +65,15 @@ export function chooseSequel(
   allowed: readonly MoveName[],
 ): Pick<Step, 'move' | 'branch'> | undefined {
   const state = branches.find(({ name }) => name === last.branch)?.state;
-  const fitting = (sequels[last.move] ?? []).filter((move) => allowed.includes(move));
+  const usual = state === 'open' && beforeMerge.has(last.move) ? (['merge'] as const) : (sequels[last.move] ?? []);
+  const fitting = usual.filter((move) => allowed.includes(move));
   const all = fitting.flatMap((move) => {
     const { on } = moves[move];
     if (state && on.includes(state)) return { move, branch: last.branch };
     if (on.includes('new')) return { move, branch: `topic-${branches.length}` };
     return on.includes('default') ? { move, branch: 'main' } : [];
   });
-  return all.length > 0 && random.chance(0.75) ? random.one(all) : undefined;
+  return all.length > 0 && random.chance(0.85) ? random.one(all) : undefined;
 }
 
 const decisions: ReadonlySet<MoveName> = new Set([

@@ -1,5 +1,5 @@
 /** The ways to start and to stop a write that only histories with gates use. */
-import { values } from './lines.ts';
+import { type Line, values } from './lines.ts';
 import {
   type Action,
   byPlayer,
@@ -20,21 +20,24 @@ const proposals: readonly string[] = [...values, 'four', 'five', 'six'];
 
 /** Pushes only another value of a variable, which a rule may allow. */
 const pushValue =
-  (next: (value: string, pick: number) => string | undefined): Move['perform'] =>
+  (
+    next: (value: string, pick: number) => string | undefined,
+    more: (pick: number) => Partial<Line> = () => ({}),
+  ): Move['perform'] =>
   (repository, branch, step) => {
     const { pick = 0 } = step;
     const lines = branch.tip.tree.flatMap((plan) => plan.lines).filter(({ kind }) => kind === 'variables');
     const line = lines[pick % lines.length];
     const value = line && next(line.value ?? '', pick);
     return line && value
-      ? push(repository, branch, { ...step, edits: [{ edit: 'change', id: line.id, to: { value } }] })
+      ? push(repository, branch, { ...step, edits: [{ edit: 'change', id: line.id, to: { value, ...more(pick) } }] })
       : [];
   };
 
-const pushProposal = pushValue((value, pick) => proposals.filter((one) => one !== value)[pick % 5]);
+const another = (value: string, pick: number): string | undefined => proposals.filter((one) => one !== value)[pick % 5];
 
 function propose(repository: Repository, branch: Branch, step: Choices): Action[] {
-  const pushed = pushProposal(repository, branch, step);
+  const pushed = pushValue(another)(repository, branch, step);
   return [...(pushed.length > 0 ? pushed : push(repository, branch, step)), ...open(repository, branch)];
 }
 
@@ -65,7 +68,7 @@ export const gateMoves = table({
     perform: (_, __, { pick = 0 }) => [{ minutes: [10, 25, 35, 35, 50, 80][pick % 6] ?? 0 }],
   },
   tune: {
-    weight: 9,
+    weight: 18,
     on: ['default'],
     gated: true,
     perform: pushValue((value) => values[(values.indexOf(value) + 1) % values.length]),
@@ -73,7 +76,7 @@ export const gateMoves = table({
   /** Pushes a commit that changes no plan. */
   touch: { weight: 3, on: ['default', 'default', 'open'], gated: true, perform: push },
   /** Opens a pull request with another value of a variable. */
-  propose: { weight: 14, on: ['new'], gated: true, perform: propose },
+  propose: { weight: 30, on: ['new'], gated: true, perform: propose },
   /** The same pull request also adds the `allow` rule. */
   proposeRule: {
     weight: 14,
@@ -86,7 +89,13 @@ export const gateMoves = table({
       return actions;
     },
   },
-  amend: { weight: 3, on: ['open'], gated: true, perform: pushProposal },
+  /** Replaces a pull request's value, and often adds a variable too, which no rule allows. */
+  amend: {
+    weight: 3,
+    on: ['open'],
+    gated: true,
+    perform: pushValue(another, (pick) => (pick < 6 ? { extra: true } : {})),
+  },
   /** Merges with a merge commit, so that the pull request's own commits are on `main`. */
   mergeCommit: {
     weight: 3,

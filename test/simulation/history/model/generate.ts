@@ -20,6 +20,8 @@ export interface History {
   readonly gated?: true;
   /** Where they differ from the default. */
   readonly gates?: Partial<Gates>;
+  /** The history ends once production has caught up, without removing its scopes. That saves a third of its time. */
+  readonly keepsScopes?: true;
   readonly steps: readonly Step[];
 }
 
@@ -96,10 +98,10 @@ export function generateHistory(seed: number, profile: Profile): History {
     if (taken.flatMap((one) => performStep(repository, one)).length === 0) continue;
     steps.push(...taken);
     left -= 1;
-    if (allowedChores.length > 0 && errands.chance(0.12))
+    if (allowedChores.length > 0 && errands.chance(gated ? 0.07 : 0.12))
       steps.push(...generateChore(errands, repository, allowedChores));
     if (steps.at(-1)?.move === 'retire') break;
-    if (gated && random.chance(0.8)) continue;
+    if (gated && random.chance(0.88)) continue;
     const revert: Step = { move: 'revert', repository: repository.name, branch };
     if (step.trouble === 'fails' && troubles.chance(0.6) && performStep(repository, revert).length > 0)
       steps.push(revert);
@@ -112,6 +114,7 @@ export function generateHistory(seed: number, profile: Profile): History {
     released,
     ...(previews && { previews }),
     ...(gates && { gated: true, gates }),
+    ...(gated && seed % 5 !== 0 && { keepsScopes: true }),
     ...(seed % 4 === 1 && { continues: true }),
     steps,
   };

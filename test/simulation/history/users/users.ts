@@ -196,7 +196,13 @@ export function createUsers(host: Host, inbox: Inbox, journal: Journal): Users {
         words: ['hold', environment, '--reason', 'errors'],
         comment: { on: pullFor(situation), words: ['hold', '--env', environment, 'errors'] },
         button: { label: 'Hold', about: `"environment":"${environment}","plan":"${plan}"` },
-        act: (via) => ({ did: 'hold', by, environment, plans: via === 'slack' ? [plan] : plans }),
+        act: (via) => ({
+          did: 'hold',
+          by,
+          environment,
+          plans: via === 'slack' ? [plan] : plans,
+          namesCommit: via !== undefined,
+        }),
       },
     );
   }
