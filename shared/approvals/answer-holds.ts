@@ -17,7 +17,7 @@ import { barredAuthorsOf } from './barred-authors.ts';
 import { evaluateDecisions } from './evaluate-decisions.ts';
 import { approversOfRequest } from './evaluate-request.ts';
 import { valuesOfRun } from './gate/declared-values.ts';
-import { holdAddress, holdsOfRun, isShown } from './gate/holds-of-run.ts';
+import { holdAddress, holdsOfRun, isShown, releasesCommit } from './gate/holds-of-run.ts';
 
 /**
  * Lifts the holds that this release answers, and stops refusing the values that it writes. Does nothing for a release
@@ -34,7 +34,7 @@ export async function answerHolds(
   const holds = await holdsOfRun(ports.table, run);
   // During a GitHub outage, the plan file's values stay refused.
   const approved = await valuesOfRun(ports, run, document, ports.codeHost.unverified ? [] : holds);
-  const isWhole = !traitsOf(run).isPartial && !document.lines.some(({ leftOut }) => leftOut);
+  const isWhole = releasesCommit(run) && !traitsOf(run).isPartial && !document.lines.some(({ leftOut }) => leftOut);
   const lifted = { at: isoNow(ports.clock), by: decisions.map(({ person }) => person.name), run: run.id };
   for (const hold of holds) {
     if (hold.scope !== run.scope) continue;

@@ -16,8 +16,9 @@ import { isOnBranch } from '../store/repositories/branch-order.ts';
 import { policyIfValid } from '../store/repositories/load-policy.ts';
 import { valuesOfRun } from './gate/declared-values.ts';
 import { bindingHolds, holdsOfRun, releasesCommit } from './gate/holds-of-run.ts';
+import { isReleased } from './gate/is-released.ts';
 import { linesUnlikeTip } from './gate/newer-lines.ts';
-import { refusing } from './gate/refused-values.ts';
+import { isRefusedExactly, refusing } from './gate/refused-values.ts';
 import { whyRulesAreTooNew } from './gate/released-rules.ts';
 import { wasTip } from './gate/was-tip.ts';
 import { wakeMergedHolds } from './pull-request-holds.ts';
@@ -40,7 +41,8 @@ export async function assessPlan(
 ): Promise<Assessment> {
   const holds = await wakeMergedHolds(ports, run, await holdsOfRun(ports.table, run));
   const binding = bindingHolds(run, holds);
-  const refused = refusing(holds, await valuesOfRun(ports, run, document, holds));
+  const values = await valuesOfRun(ports, run, document, holds);
+  const refused = refusing(holds, values);
   const concerns = releasesCommit(run) ? await concernsOf(ports, run) : [];
   const trailsTip = await isChosenBehindTip(ports, run);
   const objection =
@@ -48,10 +50,13 @@ export async function assessPlan(
     (trailsTip ? await checkNewerCommits(ports, run, document) : undefined) ??
     (await checkAgeOfRules(ports, run, document, digest));
   const cautions = [
-    ...refused.map((one) => refusedText(one, binding.includes(one))),
+    ...refused.map((one) => refusedText(one, values, binding.includes(one))),
     ...concerns.map((one) => concernText(one, run.commit, run.branch)),
   ];
-  const undoneAuthors = refused.flatMap(({ undoneAuthors = [] }) => undoneAuthors);
+  const heldAuthors = [
+    ...refused.flatMap(({ undoneAuthors = [] }) => undoneAuthors),
+    ...(await unlistedAuthors(ports, run, [...binding, ...refused])),
+  ];
   const findings: GateFindings = {
     q,
     holds: binding.map((one) => ({
@@ -63,22 +68,36 @@ export async function assessPlan(
     cautions: [...new Set(cautions)].slice(0, maxCautions),
     ...definedFields({ objection }),
     ...(trailsTip && { trailsTip }),
-    ...(undoneAuthors.length > 0 && { undoneAuthors }),
+    ...(heldAuthors.length > 0 && { heldAuthors }),
     ...((await isOnLocalBranch(ports, run)) && { wasOnBranch: true }),
   };
   return { findings, binding };
 }
 
+/** A CI job cannot list the authors of the commits that it releases, but the holds know who started their runs. */
+async function unlistedAuthors(ports: Ports, run: Run, holds: readonly Hold[]): Promise<(readonly string[])[]> {
+  if (run.approval.unreleased || !releasesCommit(run)) return [];
+  const authors: (readonly string[])[] = [];
+  for (const hold of new Set(holds)) {
+    const isIncluded =
+      hold.commit !== undefined &&
+      hold.cause.is !== 'person' &&
+      (await isOnBranch(ports, run, hold.commit, run.commit));
+    if (isIncluded && !(await isReleased(ports, run.repository, hold))) authors.push(hold.authors);
+  }
+  return authors;
+}
+
 const fates: Readonly<Record<Hold['cause']['is'], string>> = {
-  person: 'was held',
+  person: 'was rejected',
   rejection: 'was rejected',
   'pull-request': 'was rejected',
   undo: 'was undone',
   'failed-check': 'failed a check',
 };
 
-const refusedText = (hold: Hold, isShown: boolean): string =>
-  `This plan repeats a change that ${fates[hold.cause.is]}${isShown ? '' : `: ${causeText(hold)}`}.`;
+const refusedText = (hold: Hold, values: ReadonlySet<string>, isShown: boolean): string =>
+  `This plan ${isRefusedExactly(hold, values) ? 'repeats' : 'may repeat'} a change that ${fates[hold.cause.is]}${isShown ? '' : `: ${causeText(hold)}`}.`;
 
 /** Where a commit came from matters no more once the environment has it. */
 async function concernsOf(ports: Ports, run: Run): Promise<Concern[]> {

@@ -92,10 +92,12 @@ export async function approversOfRequest(
   // Locally nobody is verified, so a review rule asks for the local user's approval like any other plan.
   const target = { ...decidedRun(run), reviews: ports.mode === 'local' && !isByCi ? [] : reviews };
   const known = withCarriedApprovals(await loadEligibleApprovers(ports, policy, target, people), decisions);
-  const locally = isByCi ? reportedApprovers(known, policy, run, people) : { ...known, required: 1 };
+  const locally = isByCi
+    ? reportedApprovers(known, policy, run, people)
+    : { ...known, required: (ports.stateDatabase && run.settings.required) || 1 };
   const eligible = ports.mode === 'local' ? locally : known;
-  const undone = findingsOf(run.approval)?.undoneAuthors ?? [];
-  return { ...eligible, earlierAuthors: [...(eligible.earlierAuthors ?? []), ...undone] };
+  const held = findingsOf(run.approval)?.heldAuthors ?? [];
+  return { ...eligible, earlierAuthors: [...(eligible.earlierAuthors ?? []), ...held] };
 }
 
 /** The run asks only because its unprotected environment was held, and that hold is gone. */

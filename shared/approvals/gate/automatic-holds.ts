@@ -126,8 +126,20 @@ async function place(ports: Ports, run: Run, environments: readonly string[], ho
     if (!isWritten && (await sideRefusal(ports.table, { repository, environment, isProtected: true, access: 'write' })))
       continue;
     const where = { plan: run.plan.name, environment, scope: run.scope, at: isoNow(ports.clock), votes: [] };
-    const ahead = isWritten ? {} : await asSeenFrom(ports, run, hold, environment);
-    placed.push(await setHold(ports, repository, { ...hold, ...where, ...ahead }));
+    const declared =
+      hold.commit === undefined
+        ? []
+        : await newlyDeclared(ports, run, hold.commit, environment).catch(ignoreUnreadable);
+    // Another environment's resources have other addresses.
+    const refused = [...(declared ?? []), ...(isWritten ? hold.refused : [])].slice(0, maxRefusedValues);
+    placed.push(
+      await setHold(ports, repository, {
+        ...hold,
+        ...where,
+        refused,
+        ...(!isWritten && { upstream: run.environment }),
+      }),
+    );
   }
   if (hold.state !== 'active' || placed.length === 0 || ports.mode === 'local') return;
   await wakeAfterHold(ports, repository, environments);
@@ -138,14 +150,4 @@ async function place(ports: Ports, run: Run, environments: readonly string[], ho
   );
   const current = shown.length > 0 ? await policyIfReadable(ports, run) : undefined;
   if (current) for (const { environment } of shown) await publishSoakAgain(ports, current, { ...run, environment });
-}
-
-async function asSeenFrom(
-  ports: Ports,
-  run: Run,
-  { commit = run.commit }: NewHold,
-  environment: string,
-): Promise<Pick<Hold, 'upstream' | 'refused'>> {
-  const refused = await newlyDeclared(ports, run, commit, environment).catch(ignoreUnreadable);
-  return { upstream: run.environment, refused: refused ?? [] };
 }

@@ -1,23 +1,24 @@
 /**
- * A value that fails in one environment has another address in the next, which has not planned it yet. So a hold there
- * refuses what the commit's plan file newly declares for it.
+ * A hold also refuses what its commit newly declares in the plan file. Effects alone would miss a value that has not been
+ * planned for the environment yet, and one that a stack's replacement writes.
  */
 
-import { readPlanLines } from '../../engine/plan-file/plan-lines.ts';
+import { type PlanLocation, readPlanLines } from '../../engine/plan-file/plan-lines.ts';
 import { problemOf } from '../../errors/error.ts';
 import { canonicalJson } from '../../json/canonical-json.ts';
 import { isWrite } from '../../model/approval/effect.ts';
 import type { Hold } from '../../model/approval/hold.ts';
 import type { PlanDocument } from '../../model/approval/plan-document.ts';
 import type { ActiveLine } from '../../model/config/plan.ts';
-import type { Run } from '../../model/run/run.ts';
+import { kindOf, type Run } from '../../model/run/run.ts';
+import { isRemoval } from '../../model/run/run-kind.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readHead } from '../../store/ledger/head.ts';
 import { digestOf, maxRefusedValues, writtenValues } from './refused-values.ts';
 
 /** Empty if the commit has no valid plan. A local run's own plan file may be uncommitted, so it is not used. */
-export async function linesAt(ports: Ports, run: Run, commit: string): Promise<readonly ActiveLine[]> {
+export async function linesAt(ports: Ports, run: PlanLocation, commit: string): Promise<readonly ActiveLine[]> {
   const { name, path } = run.plan;
   try {
     return (await readPlanLines(ports, { ...run, plan: { name, path }, commit })).lines;
@@ -37,7 +38,12 @@ const valuesIn = (lines: readonly ActiveLine[]): string[] =>
   lines.flatMap(({ adapter, op, params }) => leavesOf(params, [adapter, op]));
 
 /** What `commit` declares for `environment`, and the commit that the run's own environment had before it did not. */
-export async function newlyDeclared(ports: Ports, run: Run, commit: string, environment: string): Promise<string[]> {
+export async function newlyDeclared(
+  ports: Ports,
+  run: PlanLocation,
+  commit: string,
+  environment: string,
+): Promise<string[]> {
   const history = (await readHead(ports.table, runScope(run)))?.history ?? [];
   const own = history.findIndex(({ sha }) => sha === commit);
   const before = (own === -1 ? history : history.slice(0, own)).at(-1)?.sha;
@@ -56,7 +62,7 @@ export async function valuesOfRun(
   holds: readonly Hold[],
 ): Promise<Set<string>> {
   const written = writtenValues(lines);
-  if (!holds.some(({ upstream, refused }) => upstream !== undefined && refused.length > 0)) return written;
+  if (!holds.some(({ refused }) => refused.length > 0) || isRemoval(kindOf(run))) return written;
   const writing = new Set(lines.filter(({ effects }) => effects.some(isWrite)).map(({ id }) => id));
   const declared = (await linesAt(ports, run, run.commit)).filter(({ id }) => writing.has(id));
   return new Set([...written, ...valuesIn(declared)]);

@@ -9,7 +9,7 @@ import { isRemoval } from '../../model/run/run-kind.ts';
 import { mainScope } from '../../plan/scope.ts';
 import type { Table } from '../../ports/table.ts';
 import { accountOf } from '../../store/approvals/decision.ts';
-import { type HoldAddress, holdIdOf, readHolds } from '../../store/holds/holds.ts';
+import { type HoldAddress, holdIdOf, listHolds } from '../../store/holds/holds.ts';
 
 export const holdAddress = (
   { repository, plan }: Pick<Run, 'repository' | 'plan'>,
@@ -23,6 +23,17 @@ export const rejectionHoldId = (run: string, { person, at, from }: Decision): st
 /** A release whose pull request is closed has become a destroy. */
 export const releasesCommit = (run: Run): boolean => traitsOf(run).releasesCommit && !isRemoval(kindOf(run));
 
+/** A plan that is newer than a hold on its whole environment has no item of its own, so another plan's stands in. */
+async function holdsOfPlan(
+  table: Pick<Table, 'query'>,
+  { repository, plan, environment }: HoldAddress,
+): Promise<Hold[]> {
+  const all = await listHolds(table, repository, environment);
+  const general = all.filter((one) => isActive(one) && one.cause.is === 'person' && one.cause.everyPlan);
+  const own = all.filter((one) => one.plan === plan);
+  return [...new Map([...general, ...own].map((one) => [one.id, one])).values()];
+}
+
 /**
  * The holds, in every state, of the environments that the run writes to. Makes no request for a preview that writes
  * to no protected environment.
@@ -34,23 +45,30 @@ export async function holdsOfRun(
 ): Promise<Hold[]> {
   if (run.scope !== mainScope && protects.length === 0) return [];
   const environments = [...new Set([run.environment, ...protects])];
-  const holds = await Promise.all(environments.map((one) => readHolds(table, holdAddress(run, one))));
+  const holds = await Promise.all(environments.map((one) => holdsOfPlan(table, holdAddress(run, one))));
   return holds
     .flat()
     .filter(({ scope, environment }) => scope === run.scope || (scope === mainScope && protects.includes(environment)));
 }
 
-/** A removal releases nothing, so no hold binds it. A plan stands for its release. */
+/** A preview's removal is never held, and neither is one that needs no approval. */
+const canBeHeld = (run: Run): boolean =>
+  releasesCommit(run) ||
+  (isRemoval(kindOf(run)) && run.scope === mainScope && (run.settings.protects ?? []).length > 0);
+
+/** A plan stands for its release. An undo is not bound by the hold that it sets. */
 export function bindingHolds(run: Run, holds: readonly Hold[]): Hold[] {
+  if (!canBeHeld(run) && kindOf(run) !== 'plan') return [];
   const { review } = run.approval;
   const isDue = ({ state, cause }: Hold): boolean =>
     state === 'dormant' && cause.is === 'pull-request' && cause.pullRequest === review?.pullRequest;
-  return releasesCommit(run) || kindOf(run) === 'plan' ? holds.filter((one) => isActive(one) || isDue(one)) : [];
+  const isOwn = ({ cause }: Hold): boolean => cause.is === 'undo' && cause.run === run.id;
+  return holds.filter((one) => (isActive(one) && !isOwn(one)) || isDue(one));
 }
 
 /** Whether a hold was set after the run's request was made. Nothing that was decided on that request then counts. */
 export async function isHeldSinceRequest(table: Pick<Table, 'query'>, run: Run): Promise<boolean> {
-  if (!releasesCommit(run)) return false;
+  if (!canBeHeld(run)) return false;
   return bindingHolds(run, await holdsOfRun(table, run)).some((one) => !isShown(run, one));
 }
 

@@ -2,6 +2,7 @@
 
 import type { Hold } from '../../model/approval/hold.ts';
 import type { PlanDocument } from '../../model/approval/plan-document.ts';
+import { purposeIf } from '../../model/run/purpose.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { isOnBranch } from '../../store/repositories/branch-order.ts';
@@ -16,14 +17,23 @@ export async function whyInDoubt(
   document: PlanDocument,
   holds: readonly Hold[],
 ): Promise<string | undefined> {
+  if (
+    purposeIf(run, 'undo')?.restore &&
+    holds.some(({ cause, refused }) => cause.is === 'failed-check' && refused.length > 0)
+  )
+    return 'it may restore a value that failed a check';
   if (!releasesCommit(run)) return undefined;
+  // A replacement's effect does not equal that of the update that was rejected.
+  const replaces = document.lines.some(({ effects }) => effects.some(({ action }) => action === 'replace'));
   for (const hold of holds) {
     const { cause, upstream, commit, lifted } = hold;
     if (!lifted || lifted.run !== undefined || commit === undefined) continue;
-    if ((cause.is !== 'person' && upstream === undefined) || !(await isUnreleased(ports, run, hold, commit))) continue;
+    const isCoveredByValues = cause.is !== 'person' && upstream === undefined && !replaces;
+    if (isCoveredByValues || !(await isUnreleased(ports, run, hold, commit))) continue;
     const subject = `it contains commit ${commit.slice(0, 7)}, which`;
     if (cause.is === 'failed-check') return `${subject} failed a check in ${upstream}`;
-    if (cause.is !== 'person') return `${subject} was ${cause.is === 'undo' ? 'undone' : 'rejected'} in ${upstream}`;
+    if (cause.is !== 'person')
+      return `${subject} was ${cause.is === 'undo' ? 'undone' : 'rejected'} in ${upstream ?? hold.environment}`;
     // Approvers often lift a hold because the fix is merged, while the held commit is still ahead of it in the chain.
     if ((await linesUnlikeTip(ports, run, document)).length > 0)
       return `${subject} was held, and ${run.branch} has changed since`;

@@ -11,6 +11,9 @@ export const maxRefusedValues = 2000;
 export const digestOf = (...parts: readonly (string | undefined)[]): string =>
   sha256(JSON.stringify(parts)).slice(0, 16);
 
+/** Marks an effect without a value, such as a command's run. Another change can have the same one. */
+const vague = '~';
+
 /**
  * One digest for each attribute that gets a new value, or else one for the effect. Each covers only keyed fingerprints.
  */
@@ -20,7 +23,7 @@ function valuesOf({ address, action, paths, after }: Effect): string[] {
   const changed = action === 'delete' ? [] : paths.filter(isNew);
   return changed.length > 0
     ? changed.map(({ path, after, waitsFor }) => digestOf(address, path, waitsFor ?? after?.mac))
-    : [digestOf(address, action, after?.mac)];
+    : [after ? digestOf(address, after.mac) : `${vague}${digestOf(address, action)}`];
 }
 
 /** Beside the effects on a stack's resources, the one that runs its tool is the same in every plan. */
@@ -37,3 +40,7 @@ export const writtenValues = (lines: readonly PlannedLine[]): Set<string> =>
 /** The holds, in any state, that refuse one of these values. */
 export const refusing = (holds: readonly Hold[], values: ReadonlySet<string>): Hold[] =>
   holds.filter(({ refused }) => refused.some((value) => values.has(value)));
+
+/** Whether a value matches, and not only what is done to a resource. */
+export const isRefusedExactly = ({ refused }: Hold, values: ReadonlySet<string>): boolean =>
+  refused.some((value) => !value.startsWith(vague) && values.has(value));

@@ -1,8 +1,10 @@
 /** `/lockkeeper hold`, `/lockkeeper unhold`, and a `reject` that has no request to act on. */
 
+import { newlyDeclared } from '../../approvals/gate/declared-values.ts';
 import { LockkeeperError, type Problem, usageError } from '../../errors/error.ts';
 import { isActive } from '../../model/approval/hold.ts';
 import type { Policy } from '../../model/config/policy.ts';
+import type { PlanSource } from '../../model/run/run-request.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { environmentPolicy, environmentsIn, isProtected } from '../../policy/policy.ts';
 import { isPushed } from '../../policy/promotion.ts';
@@ -18,6 +20,7 @@ import { listed } from '../../text/quoted.ts';
 import { isoTime } from '../../time/timestamps.ts';
 import { holdAndAnnounce, voteAndAnnounce } from '../requests/change-holds.ts';
 import { answerOf, type HoldResult } from '../requests/hold-command.ts';
+import type { NewHold } from '../requests/record-hold.ts';
 import { listedPlan } from '../requests/stored-plans.ts';
 import { findMergeCommit } from './comment-hotfix.ts';
 import { attempt, type CommentRequest } from './comment-request.ts';
@@ -40,7 +43,7 @@ export async function handleHoldComment(ports: Ports, request: CommentRequest): 
       'This pull request’s commit is not on its way to any environment. It may be released already.',
       'To stop later releases, post the comment again with --env. To take a release back, undo its run.',
     );
-  return hold(ports, request, policy, environments, merged?.commit, request.posted.reason ?? '');
+  return hold(ports, request, policy, environments, { commit: merged?.commit, reason: request.posted.reason ?? '' });
 }
 
 /** Turns a `reject` without a digest into a hold. Returns undefined if the commit has a request, or is going nowhere. */
@@ -55,7 +58,14 @@ export async function holdInsteadOfRejecting(ports: Ports, request: CommentReque
   const reason = /[\p{L}\p{N}]/u.test(posted.reason ?? '') ? posted.reason : undefined;
   const why = reason ?? `rejected on pull request #${event.comment.pullRequest}`;
   const lead = `Commit ${commit.slice(0, 7)} has no approval request to reject yet, so Lockkeeper set a hold.`;
-  return hold(ports, request, policy, environments, commit, why, [lead]);
+  const refuse = (plan: PlanSource, environment: string): Promise<string[]> =>
+    newlyDeclared(
+      ports,
+      { repository, plan, environment, scope: mainScope, commit, branch: repository.defaultBranch },
+      commit,
+      environment,
+    );
+  return hold(ports, request, policy, environments, { commit, reason: why, refuse }, [lead]);
 }
 
 export async function handleUnholdComment(ports: Ports, request: CommentRequest): Promise<string> {
@@ -78,12 +88,11 @@ function hold(
   request: CommentRequest,
   policy: Policy,
   environments: readonly string[],
-  commit: string | undefined,
-  reason: string,
+  what: Pick<NewHold, 'commit' | 'reason' | 'refuse'>,
   lead: readonly string[] = [],
 ): Promise<string> {
   const { event, repository } = request;
-  const asked = { person: personOf(request), start: event.id, plan: event.comment.only?.plan, commit, reason };
+  const asked = { person: personOf(request), start: event.id, plan: event.comment.only?.plan, ...what };
   const set = (environment: string) => holdAndAnnounce(ports, { repository, policy, environment }, asked);
   return inEach(ports, request, environments, set, lead);
 }

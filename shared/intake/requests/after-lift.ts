@@ -57,7 +57,9 @@ async function outlookOf(ports: StatusPorts, { run: id, digest, waits }: NextRun
   if (id === undefined)
     return `is next. ${why.replace(/^Commit \w+ /, 'It ')} Rules and approvals then decide as usual.`;
   const run = digest === undefined ? undefined : await readIntactRun(ports.table, id);
-  if (!run || !isAwaitingApproval(run)) return `is on its way. ${why}`;
+  // The lift has woken the run, so what it waited for a moment ago may no longer hold.
+  if (!run || !isAwaitingApproval(run))
+    return 'is released once a rule or its approvers allow it. Run `lockkeeper status` to follow it.';
   const outcome = await foresee(run);
   const show = `\`lockkeeper show ${run.approval.request.digest.slice(0, 12)}\``;
   if (!outcome) return `is released once a rule or its approvers allow it. See ${show}.`;

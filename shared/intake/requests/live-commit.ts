@@ -1,9 +1,9 @@
 import { isUnreadable, problemOf } from '../../errors/error.ts';
+import { isOneTimeEntry } from '../../model/ledger/entry.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import { liveRelease, readCurrentRelease } from '../../reporting/status/current-release.ts';
-import { findReport } from '../../reporting/status/waits.ts';
-import { wroteNothing } from '../../store/dashboard/run-outcome.ts';
 import { readIntactHead } from '../../store/ledger/head.ts';
+import { readLedger } from '../../store/ledger/ledger-line.ts';
 import { readIntactRun } from '../../store/runs/run-store.ts';
 import { type ScopeAddress, scopeKey } from '../../table/keys.ts';
 import type { HoldCommandPorts } from './hold-command.ts';
@@ -32,6 +32,11 @@ async function readLiveCommit(
   if (!release) return undefined;
   if (release.commit !== commit)
     return (await ports.codeHost.ancestry(repository, commit, release.commit)) === 'behind' ? {} : undefined;
-  const report = last?.id === release.run ? await findReport(ports, last) : undefined;
-  return report && !wroteNothing(report) ? { run: release.run } : {};
+  // Undoing the first release would delete everything.
+  if (last?.id !== release.run || (head?.history.length ?? 0) < 2) return {};
+  const written = (await readLedger(ports.table, scopeKey(at)))
+    .flatMap(({ entries }) => entries)
+    .filter(({ run, updatedBy }) => run === release.run || updatedBy === release.run);
+  const canBeUndone = written.length > 0 && written.every((entry) => !entry.stack && !isOneTimeEntry(entry));
+  return canBeUndone ? { run: release.run } : {};
 }

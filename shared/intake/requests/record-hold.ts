@@ -11,7 +11,7 @@ import { mainScope } from '../../plan/scope.ts';
 import { assertKnownEnvironment } from '../../policy/known-environment.ts';
 import { environmentPolicy, isProtected, quorumOf } from '../../policy/policy.ts';
 import { isPushed, protectedFrom } from '../../policy/promotion.ts';
-import { barredAuthors, liveText, unholdCommand, votersText } from '../../render/text/hold-commands.ts';
+import { barredAuthors, howToLift, liveText, votersText } from '../../render/text/hold-commands.ts';
 import { holdIdOf, setHold } from '../../store/holds/holds.ts';
 import { listHeads } from '../../store/ledger/head.ts';
 import { recentRuns } from '../../store/runs/latest-runs.ts';
@@ -29,6 +29,8 @@ export interface NewHold extends HoldOrigin {
   readonly plan?: PlanSource | undefined;
   /** Default: the tip of the default branch. */
   readonly commit?: string | undefined;
+  /** For a hold that stands for a rejection: the values that it refuses. */
+  readonly refuse?: ((plan: PlanSource, environment: string) => Promise<string[]>) | undefined;
 }
 
 /**
@@ -65,11 +67,17 @@ export async function recordHold(ports: HoldCommandPorts, place: HeldPlace, requ
         environment: held,
         scope: mainScope,
         state: 'active',
-        cause: { is: 'person', by: request.person, reason, ...(live && { live }) },
+        cause: {
+          is: 'person',
+          by: request.person,
+          reason,
+          ...(live && { live }),
+          ...(!request.plan && { everyPlan: true }),
+        },
         ...definedFields({ upstream: held === environment ? undefined : environment, commit }),
         at: isoNow(ports.clock),
         authors: unreleased.length === 0 ? [] : distinctLogins([...(live ? [] : named), ...unreleased]),
-        refused: [],
+        refused: (await request.refuse?.(plan, held)) ?? [],
         votes: [],
       };
       holds.push(await setHold(ports, repository.id, created));
@@ -83,7 +91,7 @@ export async function recordHold(ports: HoldCommandPorts, place: HeldPlace, requ
     return [
       `${placeName(policy, own)} is held${name === environment ? '' : ` too, because it comes after ${environment}`}. Nothing is released there without a new approval.`,
       ...liveTexts(own),
-      `To lift the hold, ${votersText(missingOf(own[0]), authors)} must run \`${unholdCommand(name)}\`.`,
+      `To lift the hold, ${votersText(missingOf(own[0]), authors)} must ${howToLift(policy, name)}.`,
     ];
   });
   return {

@@ -5,10 +5,11 @@ import { type HeldPlace, loadVoters, tallyVotes, voteRefusal } from '../../appro
 import { LockkeeperError, type Problem } from '../../errors/error.ts';
 import type { Person } from '../../model/approval/decision.ts';
 import { causeText, type Hold, isActive } from '../../model/approval/hold.ts';
+import type { Policy } from '../../model/config/policy.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { assertKnownEnvironment } from '../../policy/known-environment.ts';
 import { environmentsIn } from '../../policy/policy.ts';
-import { unholdCommand, votersText } from '../../render/text/hold-commands.ts';
+import { howToLift, unholdCommand, votersText } from '../../render/text/hold-commands.ts';
 import { listHolds, updateHold } from '../../store/holds/holds.ts';
 import { checkSide } from '../../store/sides/environment-side.ts';
 import { isoNow } from '../../time/timestamps.ts';
@@ -53,11 +54,11 @@ export async function recordUnhold(ports: HoldCommandPorts, place: HeldPlace, vo
   const newer = open.filter((one) => !vote.covers(one) && isActive(one));
   const texts = [
     ...byCause(outcomes, ({ hold }) => hold.id).flatMap((group) =>
-      byCause(group, outcomeText).map((same) =>
+      byCause(group, (one) => outcomeText(policy, one)).map((same) =>
         about(
           place,
           same.map(({ hold }) => hold),
-          outcomeText(same[0]),
+          outcomeText(policy, same[0]),
         ),
       ),
     ),
@@ -131,9 +132,9 @@ function about({ policy }: HeldPlace, holds: readonly Hold[], text: string): str
   return `Hold on ${placeName(policy, holds)}${scope}: ${causeText(first)}. ${text}`;
 }
 
-function outcomeText(outcome: Outcome): string {
+function outcomeText(policy: Policy, outcome: Outcome): string {
   if ('refusal' in outcome) return `This vote does not count. ${outcome.refusal.message}`;
   const { hold, by, missing, barred } = outcome;
   if (missing === 0) return `Lifted${by.length > 0 ? ` by ${by.join(', ')}` : ''}.`;
-  return `${by.join(', ')} voted to lift it. ${votersText(missing, barred, true)} must run \`${unholdCommand(hold.environment)}\`.`;
+  return `${by.join(', ')} voted to lift it. ${votersText(missing, barred, true)} must ${howToLift(policy, hold.environment)}.`;
 }

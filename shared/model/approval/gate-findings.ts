@@ -18,8 +18,8 @@ export interface GateFindings {
   readonly cautions: readonly string[];
   /** Why no `allow` rule may release this commit, as a phrase without a full stop. */
   readonly objection?: string;
-  /** The authors of each undone change that the plan would write again. */
-  readonly undoneAuthors?: readonly (readonly string[])[];
+  /** The authors of each held change that the plan writes, and that is not among its unreleased commits. */
+  readonly heldAuthors?: readonly (readonly string[])[];
   /** A user chose the commit, and the default branch has newer ones. */
   readonly trailsTip?: true;
   /** Local runs only: the commit was on its branch, which a local run does not otherwise require. */

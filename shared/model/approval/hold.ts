@@ -11,8 +11,10 @@ const cause = z.discriminatedUnion('is', [
     is: z.literal('person'),
     by: person,
     reason: z.string(),
-    /** Set if the environment had the commit already. `run` is its release, if that is the last one and wrote something. */
+    /** Set if the environment had the commit already. `run` is its release, if that is the last one and can be undone. */
     live: z.object({ run: z.string().optional() }).optional(),
+    /** No plan was named, so it also binds those that are added while it lasts. */
+    everyPlan: z.literal(true).optional(),
   }),
   z.object({ is: z.literal('rejection'), run: z.string(), by: z.string(), reason: z.string().optional() }),
   /** A rejection of a pull request's merge preview. */

@@ -2,11 +2,20 @@
 
 import type { Hold } from '../../model/approval/hold.ts';
 import type { Policy } from '../../model/config/policy.ts';
-import { quorumOf } from '../../policy/policy.ts';
+import { channelsOf, quorumOf } from '../../policy/policy.ts';
 import { shellQuote } from '../../text/shell-quote.ts';
 import { count } from './labels.ts';
 
 export const unholdCommand = (environment: string): string => `lockkeeper unhold ${shellQuote(environment)}`;
+
+/** What approvers must do. Votes need a channel with commands, and `approval_channels` may allow none. */
+export function howToLift(policy: Policy, environment: string): string {
+  const channels = channelsOf(policy, [environment]);
+  if (channels?.includes('aws') ?? true) return `run \`${unholdCommand(environment)}\``;
+  if (channels?.includes('comment'))
+    return `comment \`/lockkeeper unhold --env ${shellQuote(environment)}\` on a pull request`;
+  return channels?.includes('slack') ? 'press Lift hold in Slack' : 'approve the next release that changes something';
+}
 
 const maxNamedAuthors = 5;
 
@@ -25,7 +34,7 @@ export const barredAuthors = (policy: Policy, { environment, authors }: Hold): r
 export function liftingText(policy: Policy, one: Hold): string {
   const voters = votersOf(one);
   const missing = Math.max(1, quorumOf(policy, [one.environment]).required - voters.length);
-  const needed = `${votersText(missing, barredAuthors(policy, one), voters.length > 0)} must run \`${unholdCommand(one.environment)}\`.`;
+  const needed = `${votersText(missing, barredAuthors(policy, one), voters.length > 0)} must ${howToLift(policy, one.environment)}.`;
   return voters.length > 0 ? `${voters.join(', ')} voted to lift it. ${needed}` : `To lift it, ${needed}`;
 }
 

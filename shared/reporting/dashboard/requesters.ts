@@ -54,13 +54,16 @@ export async function readRequesters(
 /**
  * Records each dashboard request as an approval, which is possible only once the run has a plan digest. Idempotent, and does not restore
  * withdrawn approvals.
+ * @param since a hold's time (ISO 8601). Earlier requests do not count.
  */
 export async function recordRequesterApprovals(
   ports: Pick<BasePorts, 'table' | 'ids'>,
   run: Pick<Run, 'id' | 'request'>,
   request: Pick<ApprovalRequest, 'digest' | 'q'>,
+  since = '',
 ): Promise<void> {
   for (const { login, at, requestKey } of await readRequesters(ports.table, run)) {
+    if (at < since) continue;
     const person = { name: login, through: throughDashboard } as const;
     await recordDecision(ports, { ...request, run: run.id }, { verdict: 'approve', person, at, eventId: requestKey });
   }

@@ -1,6 +1,7 @@
 import { codedError } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import { findingsOf, reportedFindings } from '../../model/approval/gate-findings.ts';
+import type { Ruling } from '../../model/approval/ruling.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import { reportJson, reportOfJson } from '../../model/run/report-codec.ts';
 import { reportedHotfixes } from '../../model/run/reported-hotfixes.ts';
@@ -45,7 +46,21 @@ export function withApprovalProgress(report: RunReport, approval: RunApproval): 
   // A hold may have been lifted since.
   const { heldBy: _asAsked, ...asked } = report.approvalRequest;
   const approvalRequest = { ...asked, ...reportedFindings(findingsOf(approval)), ...approved, ...expiry };
-  return { ...report, ...rejected, approvalRequest, ...frozenOf(approval), ...reportedHotfixes(approval, true) };
+  return {
+    ...report,
+    ...rejected,
+    ...liftedRuling(report.ruling, approvalRequest.allowedBy),
+    approvalRequest,
+    ...frozenOf(approval),
+    ...reportedHotfixes(approval, true),
+  };
+}
+
+/** The report has the ruling from the time of its request, when a hold may have stood against the rules. */
+function liftedRuling(ruling: Ruling | undefined, allowedBy: readonly string[] | undefined): Pick<RunReport, 'ruling'> {
+  if (ruling?.verdict !== 'review' || !allowedBy) return {};
+  const effects = ruling.effects.filter(({ verdict }) => verdict === 'allow');
+  return { ruling: { ...ruling, verdict: 'allow', effects, reviews: [], allowedBy } };
 }
 
 function frozenOf(approval: RunApproval): Pick<RunReport, 'frozen'> {

@@ -73,9 +73,13 @@ export async function processApprovalRequest(
   // Create the request if a crash after the phase swap prevented it.
   if (!request)
     return (await publishApprovalRequest(ports, parked)) ? processApprovalRequest(ports, parked, task) : undefined;
-  // A checkbox may have been selected before the hold.
-  if (isDashboardRun(parked) && !findingsOf(parked.approval)?.holds.length)
-    await recordRequesterApprovals(ports, parked, { q, digest });
+  if (isDashboardRun(parked)) {
+    const newestHold = bindingHolds(parked, await holdsOfRun(ports.table, parked))
+      .map(({ at }) => at)
+      .sort()
+      .at(-1);
+    await recordRequesterApprovals(ports, parked, { q, digest }, newestHold);
+  }
   const newer = await newerOpenRun(ports, parked);
   // mutation-point: request.newer-run
   if (newer) return endAwaitingRun(ports, parked, 'superseded', { problem: supersededProblem(newer) });

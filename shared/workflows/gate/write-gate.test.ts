@@ -119,11 +119,15 @@ describe('a rejection', () => {
     expect(chain.commitIn('production')).toBe('bad');
   });
 
-  test('is not lifted by its author’s approval of somebody else’s change [SEC-603]', async () => {
+  test('is neither released nor lifted by its author’s approval [SEC-603]', async () => {
     const chain = await released();
     chain.harness.code.authors.set(commitOf('bad'), ['robin']);
     await chain.merge('bad', [...value('bad'), { id: 'extra', things: { extra: '1' } }]);
     await decide(chain, 'reject');
+    await chain.merge('readme', value('bad'));
+    await approveAs(chain, robin);
+    expect(chain.commitIn('production')).toBe('one');
+    await chain.merge('revert', value('one'));
     await chain.merge('next', value('next'));
     await approveAs(chain, robin);
     expect([chain.commitIn('production'), await statesOf(chain)]).toEqual(['next', ['rejection active']]);
@@ -169,6 +173,19 @@ test('an undo holds its value, and its author cannot approve it again alone [SEC
   expect([chain.commitIn('production'), await statesOf(chain)]).toEqual(['one', ['undo active']]);
   await decide(chain);
   expect([chain.commitIn('production'), await statesOf(chain)]).toEqual(['bad', ['undo ended']]);
+});
+
+test.each([
+  [{ everyPlan: true } as const, 'one'],
+  [{}, 'two'],
+])('a hold of another plan binds a newer one only if it named none: %o [SEC-622]', async (reach, live) => {
+  const chain = await released();
+  await holdByHand(chain, 'staging');
+  const [hold] = (await holdsOf(chain, 'staging')) as [Hold];
+  const general = { ...hold, plan: 'older', environment: 'production', cause: { ...hold.cause, ...reach } };
+  await setHold(chain.harness.world(), repository.id, general);
+  await chain.merge('two', value('two'));
+  expect(chain.commitIn('production')).toBe(live);
 });
 
 describe('a hold that is set later', () => {
@@ -222,19 +239,22 @@ describe('a hold that is set later', () => {
     expect([chain.commitIn('production'), chain.awaiting()?.approval.partial?.by]).toEqual(['one', ['robin']]);
   });
 
-  test('does not keep a removal from its approval', async () => {
-    const chain = await released(direct({}));
-    await chain.harness.command({
-      intent: 'destroy',
-      commit: 'one',
-      environment: 'production',
-      scope: 'main',
-      branch: 'main',
-    });
-    await chain.settle();
-    await holdByHand(chain);
-    await decide(chain);
-    expect(chain.commitIn('production')).toBeUndefined();
+  test.each([
+    ['main', 'one'],
+    ['branch-x', undefined],
+  ])('voids the approval of a removal only in the default branch’s scope: %s [SEC-621]', async (scope, left) => {
+    const chain = createChain(direct({}));
+    const target = { commit: 'one', environment: 'production', scope, branch: 'main' };
+    commitToChain(chain.harness, 'one', chain.policy, planOf(value('one')));
+    for (const intent of ['apply', 'destroy'] as const) {
+      await chain.harness.command({ ...target, intent });
+      await chain.settle();
+      if (intent === 'destroy') await holdByHand(chain);
+      await decide(chain);
+    }
+    expect(chain.commitIn('production')).toBe(left);
+    if (chain.awaiting()) await decide(chain);
+    expect([chain.commitIn('production'), await statesOf(chain)]).toEqual([undefined, ['person active']]);
   });
 });
 

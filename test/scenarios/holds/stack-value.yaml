@@ -6,7 +6,7 @@ policy:
     production:
       approvers: [{ github: robin, aws: "arn:aws:iam::111122223333:user/robin" }]
       stacks: {}
-      rules: [{ name: things, match: { type: thing, action: update }, then: allow }]
+      rules: [{ name: things, match: { type: thing, action: [update, replace] }, then: allow }]
 plan: [&net { id: net, adapter: terraform, op: root, path: infra/net, variables: { a: "1" } }]
 steps:
   - { main: true, files: { infra/net/main.tf: "# one" } }
@@ -16,6 +16,10 @@ steps:
   - { command: reject $digest, as: robin }
   - minutes: 1
   - { command: unhold production, as: robin }
+  - command: apply --env production --branch main --only net --replace thing.a
+    as: robin
+    expect: { status: awaiting }
+  - minutes: 1
   - main: true
     plan: [{ <<: *net, variables: { a: "3" } }]
     expect: { status: complete, lines: { net: applied } }

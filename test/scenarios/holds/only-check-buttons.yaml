@@ -1,0 +1,13 @@
+name: Where no channel has commands, a hold says to approve the next release
+rules: [P7]
+policy:
+  version: 1
+  events: { pull_request: [] }
+  environments:
+    production: { approval_channels: [check], approvers: [{ github: robin }] }
+plan: [{ id: banner, adapter: vercel, op: env, target: production, values: { BANNER: one } }]
+steps:
+  - main: true
+  - { press: reject, as: robin }
+  - command: status --env production
+    expect: { says: [approve the next release, "!lockkeeper unhold"] }
