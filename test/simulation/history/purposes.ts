@@ -1,7 +1,8 @@
 /** Which moves start a run of each purpose. A new purpose does not compile without a row, and its test fails until a move really starts it. */
 import type { PurposeName } from '../../../shared/model/run/purpose.ts';
 import type { History } from './model/generate.ts';
-import type { MoveName, Step } from './model/moves.ts';
+import { type MoveName, performStep, type Step } from './model/moves.ts';
+import { createRepository } from './model/repository.ts';
 import { playHistory } from './play.ts';
 import { historyOf, seedsFrom, traceText } from './search.ts';
 import { type VariantName, variants } from './variants.ts';
@@ -70,7 +71,17 @@ function excerptOf(history: History, patterns: readonly Pattern[]): History[] {
     const { lost: _lost, order: _order, deliver: _deliver, ...step } = steps[next - 1] as Step;
     kept.set(steps[next - 1] as Step, { ...step, ...pattern });
   }
-  return [{ ...history, steps: steps.slice(0, next).flatMap((step) => kept.get(step) ?? []) }];
+  const excerpt = { ...history, steps: steps.slice(0, next).flatMap((step) => kept.get(step) ?? []) };
+  return isCoherent(excerpt) ? [excerpt] : [];
+}
+
+/** Whether each step does something, and does not name a branch whose opening was left out. */
+function isCoherent(history: History): boolean {
+  const repository = createRepository('storefront', history);
+  return history.steps.every(
+    (step) =>
+      step.repository === repository.name && (performStep(repository, step).length > 0 || step.move === 'retire'),
+  );
 }
 
 /** Plays excerpts of generated histories, the shortest first, until the purpose's move starts such a run. @throws Error if one breaks a rule. */

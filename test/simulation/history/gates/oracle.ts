@@ -281,9 +281,10 @@ export function createGateOracle(
     if (report.status === 'cancelled' || (!isWhole && mayDisturb)) disturbed.add(plan);
     if (!isWhole || !['complete', 'failed', 'rejected', 'cancelled'].includes(report.status)) return;
     if (report.problem?.code === 'PROMOTION_PENDING') return;
-    // What a user's apply of another commit comes to says nothing about the tip.
-    const isAside = commit !== main.tip && actor.purpose === 'apply';
-    if (!isAside) verdicts.set(`${environment} ${plan}`, result);
+    // A user's apply of another commit, or a release that ends after the tip's, says nothing about the tip.
+    const where = `${environment} ${plan}`;
+    const isAside = commit !== main.tip && (actor.purpose === 'apply' || verdicts.get(where)?.commit === main.tip);
+    if (!isAside) verdicts.set(where, result);
     if (report.status !== 'complete') return;
     if (environment === 'production') return void taken.push(actor);
     if (currentStay(actor)?.commit === commit) return;

@@ -35,7 +35,7 @@ interface Approval extends Typed<Decision> {
 }
 
 /** Nothing that it names may go live on a rule, or on an approval from before `since`. */
-export interface Veto {
+interface Veto {
   readonly why: string;
   readonly values: Set<Value>;
   /** A hold names every value of its plans. */
