@@ -101,10 +101,17 @@ describe('a release to production from a terminal', () => {
     const { run, digest } = await requestApproval();
     await me.run('reject', digest, '--sim');
     const { exit, stdout, stderr } = await me.run('receipt', '--sim', '--export', 'jsonl', '--since', '1h');
-    expect({ exit, stderr }).toEqual({ exit: 0, stderr: expect.stringContaining('Exported 1 record from') });
+    expect({ exit, stderr }).toEqual({ exit: 0, stderr: expect.stringContaining('Exported 2 records from') });
     const { username } = userInfo();
     const decisions = [{ verdict: 'reject', person: username, through: 'local' }];
-    expect(JSON.parse(stdout)).toMatchObject({ run, digest, status: 'rejected', triggeredBy: username, decisions });
+    const records = stdout
+      .trim()
+      .split('\n')
+      .map((line) => JSON.parse(line));
+    expect(records.toSorted((a, b) => a.kind.localeCompare(b.kind))).toMatchObject([
+      { kind: 'apply', run, digest, status: 'rejected', triggeredBy: username, decisions },
+      { kind: 'hold' },
+    ]);
     expect(await me.json('receipt', '--sim', '--env', 'production')).toMatchObject({
       document: { error: { code: 'NOT_FOUND' } },
     });

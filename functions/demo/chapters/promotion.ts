@@ -1,3 +1,4 @@
+import { approveByCli } from '../actions/approvals.ts';
 import { extendPolicy, planWithBanner, promotionSettings, stagingLines, withStaging } from '../actions/gates.ts';
 import { productionVariables, pushToMain, runIn } from '../actions/production.ts';
 import { failureOf, reportOf, short } from '../actions/pull-requests.ts';
@@ -31,16 +32,20 @@ export const promotion: Chapter = {
     page.show('lockkeeper status', status.split('\n').filter(Boolean));
 
     const fixed = await pushToMain(context, 'Shorten the banner', planWithBanner(context, 'Summer sale'));
-    const run = await runIn(context, 'production', fixed, ({ outcome }) => outcome !== 'skipped');
+    const asking = await runIn(context, 'production', fixed, ({ outcome }) => outcome !== 'skipped');
+    await untilIdle(context);
+    const [hold] = (await reportOf(context, asking)).approvalRequest?.heldBy ?? [];
+    checkEqual(hold?.cause, 'failed-check', 'the request for the fix shows the hold');
+    await approveByCli(context, 'robin', asking);
+    const run = await runIn(context, 'production', fixed, ({ outcome }) => outcome === 'complete');
     page.run(run, 'promoted');
-    checkEqual(run.outcome, 'complete', 'the promoted run is complete');
     const { checks = [], since = '', soakedAt = '' } = (await reportOf(context, run)).promotion?.from ?? {};
     checkEqual(checks.length, 2, 'the receipt links to the smoke tests before and after the soak');
     check(Date.parse(soakedAt) - Date.parse(since) >= 600_000, 'the commit soaked in full', { since, soakedAt });
     checkEqual(productionVariables(context)['BANNER'], 'Summer sale', 'production has the fixed banner');
     page.step(
       `kim shortens it in ${short(fixed)}`,
-      'Staging passes the test, soaks for 10 minutes and passes it again; then production applies the commit',
+      'Staging passes the test, soaks for 10 minutes and passes it again. The failure still holds production, so robin approves the fix',
     );
   },
 };
