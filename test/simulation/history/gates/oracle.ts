@@ -90,6 +90,8 @@ export function createGateOracle(
   const asked = new Map<string, number>();
   const approvals: Result[] = [];
   const unhealthy = new Set<string>();
+  /** The applies that have written to staging. */
+  const staged: Actor[] = [];
 
   function count(what: string): void {
     seen[what] = (seen[what] ?? 0) + 1;
@@ -301,7 +303,13 @@ export function createGateOracle(
     if (actor.scope !== 'main' || actor.does === 'read') return;
     if (report.problem?.code === 'RULE_DENIED') count('denied');
     if (report.status === 'awaiting') asked.set(actor.run, now());
-    if (report.status === 'failed' && unhealthy.delete(actor.run)) people.failed(actor.commit, actor.plan, live);
+    const before = staged
+      .filter(({ plan, commit }) => plan === actor.plan && commit !== actor.commit)
+      .map(({ commit }) => commit);
+    if (report.status === 'failed' && unhealthy.delete(actor.run))
+      people.failed(actor.commit, actor.plan, live, before);
+    if (actor.environment === 'staging' && actor.does === 'apply' && ['complete', 'failed'].includes(report.status))
+      staged.push(actor);
     const release = releases.get(actor.run);
     if (release?.wrote && report.status !== 'awaiting') count(`released ${consentOf(result, release)}`);
     trackProgress(result);

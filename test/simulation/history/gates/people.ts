@@ -58,7 +58,8 @@ export interface People {
   settled(hasWritten: (run: string) => boolean): void;
   /** An undo has taken these values back, or a check has failed with them. */
   undone(values: readonly Value[], environment: string): void;
-  failed(commit: Commit | undefined, plan: string, live: Resources): void;
+  /** @param applied the commits that staging had before. Lifting the hold frees their values, but not the new ones. */
+  failed(commit: Commit | undefined, plan: string, live: Resources, applied: readonly (Commit | undefined)[]): void;
   /** Who approved the run itself, or this change on another request, after `since`. */
   approversOf(actor: Actor, started: Turn, value?: Value, since?: Turn): Person[];
   hotfixersOf(actor: Actor): Person[];
@@ -172,17 +173,14 @@ export function createPeople(repository: Repository, now: () => number): People 
     undone(values, environment) {
       vetoes.push({ why: `it was undone in ${environment}`, values: new Set(values), since: turn(), from: turn() });
     },
-    failed(commit, plan, live) {
+    failed(commit, plan, live, applied) {
       const values = declaredIn(repository, commit, plan)
         .filter((one) => !isLiveIn(live, one))
         .map(declaredValue);
-      vetoes.push({
-        why: 'it failed its check in staging',
-        values: new Set(values),
-        since: turn(),
-        from: turn(),
-        liftable: true,
-      });
+      const known = new Set(applied.flatMap((one) => declaredIn(repository, one, plan)).map(declaredValue));
+      const veto = { why: 'it failed its check in staging', since: turn(), from: turn() };
+      vetoes.push({ ...veto, values: new Set(values), liftable: true });
+      vetoes.push({ ...veto, values: new Set(values.filter((value) => !known.has(value))) });
     },
     hotfixersOf: ({ commit }) =>
       typed.flatMap(({ act }) =>
