@@ -11,9 +11,11 @@ import { runScope } from '../model/run/run-scope.ts';
 import { mainScope } from '../plan/scope.ts';
 import type { Ports } from '../runtime/ports.ts';
 import { planFacts } from '../store/approvals/rule-records.ts';
+import { setHold } from '../store/holds/holds.ts';
 import { readHead } from '../store/ledger/head.ts';
 import { isOnBranch } from '../store/repositories/branch-order.ts';
 import { policyIfValid } from '../store/repositories/load-policy.ts';
+import { recentRuns } from '../store/runs/latest-runs.ts';
 import { valuesOfRun } from './gate/declared-values.ts';
 import { bindingHolds, holdsOfRun, releasesCommit } from './gate/holds-of-run.ts';
 import { isReleased } from './gate/is-released.ts';
@@ -26,6 +28,8 @@ import { applyRules } from './rules/apply-rules.ts';
 
 /** They are stored in the run's item. */
 const maxCautions = 10;
+/** Each costs two calls of git. */
+const maxUnlistedChanges = 25;
 
 export interface Assessment {
   readonly findings: GateFindings;
@@ -39,13 +43,15 @@ export async function assessPlan(
   q: number,
   { document, digest }: { readonly document: PlanDocument; readonly digest: string },
 ): Promise<Assessment> {
-  const holds = await wakeMergedHolds(ports, run, await holdsOfRun(ports.table, run));
+  const holds = await wakeMergedHolds(ports, run, await adoptHolds(ports, run, await holdsOfRun(ports.table, run)));
   const binding = bindingHolds(run, holds);
   const values = await valuesOfRun(ports, run, document, holds);
   const refused = refusing(holds, values);
   const concerns = releasesCommit(run) ? await concernsOf(ports, run) : [];
   const trailsTip = await isChosenBehindTip(ports, run);
   const objection =
+    // A vote lifts a hold on releases, and the voters may not know of a removal.
+    (isRemoval(run.kind) && binding.length > 0 ? 'it was requested during a hold' : undefined) ??
     concerns.map(objectionOf).find(Boolean) ??
     (trailsTip ? await checkNewerCommits(ports, run, document) : undefined) ??
     (await checkAgeOfRules(ports, run, document, digest));
@@ -74,18 +80,37 @@ export async function assessPlan(
   return { findings, binding };
 }
 
-/** A CI job cannot list the authors of the commits that it releases, but the holds know who started their runs. */
+/** A new plan gets its own copy of a hold on the whole environment, so that `status` shows it and its authors cannot lift it. */
+async function adoptHolds(ports: Ports, run: Run, holds: readonly Hold[]): Promise<Hold[]> {
+  const own: Hold[] = [];
+  for (const hold of holds) {
+    const adopts = hold.plan !== run.plan.name && releasesCommit(run);
+    own.push(adopts ? await setHold(ports, run.repository.id, { ...hold, plan: run.plan.name, votes: [] }) : hold);
+  }
+  return own;
+}
+
+/** A CI job cannot list the authors of the commits that it releases. Whoever started their runs stands in. */
 async function unlistedAuthors(ports: Ports, run: Run, holds: readonly Hold[]): Promise<(readonly string[])[]> {
   if (run.approval.unreleased || !releasesCommit(run)) return [];
-  const authors: (readonly string[])[] = [];
-  for (const hold of new Set(holds)) {
-    const isIncluded =
-      hold.commit !== undefined &&
-      hold.cause.is !== 'person' &&
-      (await isOnBranch(ports, run, hold.commit, run.commit));
-    if (isIncluded && !(await isReleased(ports, run.repository, hold))) authors.push(hold.authors);
+  const earlier = ports.stateDatabase ? await recentRuns(ports.table, run.repository.id) : [];
+  const asked = earlier.filter(
+    (one) => runScope(one) === runScope(run) && one.approval.gate && releasesCommit(one) && one.outcome !== 'complete',
+  );
+  const changes = [
+    ...holds.filter(({ cause }) => cause.is !== 'person'),
+    ...asked.map(({ commit, request: { options } }) => ({
+      commit,
+      authors: options.localUser ? [options.localUser] : [],
+    })),
+  ];
+  const at = { plan: run.plan.name, environment: run.environment, scope: run.scope };
+  const found: (readonly string[])[] = [];
+  for (const { commit, authors } of changes.slice(0, maxUnlistedChanges)) {
+    const isIncluded = commit !== undefined && (await isOnBranch(ports, run, commit, run.commit));
+    if (isIncluded && !(await isReleased(ports, run.repository, { ...at, commit }))) found.push(authors);
   }
-  return authors;
+  return found;
 }
 
 const fates: Readonly<Record<Hold['cause']['is'], string>> = {

@@ -17,11 +17,9 @@ export async function whyInDoubt(
   document: PlanDocument,
   holds: readonly Hold[],
 ): Promise<string | undefined> {
-  if (
-    purposeIf(run, 'undo')?.restore &&
-    holds.some(({ cause, refused }) => cause.is === 'failed-check' && refused.length > 0)
-  )
-    return 'it may restore a value that failed a check';
+  // A restore's effects do not show which value it writes.
+  if (purposeIf(run, 'undo')?.restore && holds.some(({ refused }) => refused.length > 0))
+    return 'it may restore a value that was rejected, was undone or failed a check';
   if (!releasesCommit(run)) return undefined;
   // A replacement's effect does not equal that of the update that was rejected.
   const replaces = document.lines.some(({ effects }) => effects.some(({ action }) => action === 'replace'));

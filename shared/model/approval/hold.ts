@@ -77,7 +77,7 @@ export function causeText({ cause, upstream, commit }: Described): string {
       return `${cause.by.name} stopped ${stopped}${upstream === undefined ? '' : ` by holding ${upstream}`}${why}`;
     }
     case 'rejection':
-      return `${cause.by} rejected ${what}${where}${why}`;
+      return `${cause.by} rejected ${commit === undefined ? `run ${cause.run.slice(0, 12)}` : what}${where}${why}`;
     case 'pull-request':
       return `${cause.by} rejected pull request #${cause.pullRequest} before its merge${why}`;
     case 'undo':

@@ -12,6 +12,8 @@ const actorOf = (person: Person): GateEvent['by'] => ({
 /** What a hold tells of its history, oldest first: that it was set, its current votes, and that it was lifted. */
 export function holdEvents(one: Hold): GateEvent[] {
   const { id, plan, environment, scope, cause, commit, authors, votes, lifted } = one;
+  // A rejected removal or repair only refuses values. Its run is in the trail already.
+  if (one.state === 'ended' && !lifted && votes.length === 0 && commit === undefined) return [];
   const common = { environment, plan, hold: id, scope, cause: cause.is, summary: causeText(one), commit };
   const by = 'by' in cause ? cause.by : undefined;
   const set: GateEvent = {

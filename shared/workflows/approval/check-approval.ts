@@ -14,6 +14,7 @@ import type { HeldLease } from '../../model/ledger/held-lease.ts';
 import { purposeIf } from '../../model/run/purpose.ts';
 import type { RunWithRequest } from '../../model/run/run.ts';
 import { type ConsumedApproval, wasApproved } from '../../model/run/run-approval.ts';
+import { isRemoval } from '../../model/run/run-kind.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { announceApproval } from '../../reporting/publish/approval-events.ts';
 import { announceHotfixes } from '../../reporting/publish/promotion-events.ts';
@@ -45,7 +46,11 @@ export async function checkApproval(ports: Ports, run: RunWithRequest): Promise<
   if (!held) return;
   // mutation-point: approval.stale-check
   if (await isStale(ports, run)) return replan(ports, run);
-  const gate = await passWriteGate(ports, run, { lease: held.lease, loadWork: () => loadApprovedWork(ports, run) });
+  const gate = await passWriteGate(ports, run, {
+    lease: held.lease,
+    removes: isRemoval(run.kind),
+    loadWork: () => loadApprovedWork(ports, run),
+  });
   if (gate.is === 'open' && gate.consumed)
     await checkPlan(ports, gate.run, { ...held, head: gate.head, going: gate.work }, gate.consumed);
 }

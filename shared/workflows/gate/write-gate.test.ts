@@ -185,7 +185,7 @@ test.each([
   const general = { ...hold, plan: 'older', environment: 'production', cause: { ...hold.cause, ...reach } };
   await setHold(chain.harness.world(), repository.id, general);
   await chain.merge('two', value('two'));
-  expect(chain.commitIn('production')).toBe(live);
+  expect([chain.commitIn('production'), (await holdsOf(chain)).length]).toEqual([live, live === 'one' ? 1 : 0]);
 });
 
 describe('a hold that is set later', () => {
@@ -311,6 +311,32 @@ describe('in a chain', () => {
 });
 
 describe('after a vote has lifted a hold', () => {
+  test('a removal that asked during the hold still needs its approval', async () => {
+    const rules = allow.rules.map((rule) => ({ ...rule, match: { line: 'production' } }));
+    const chain = await released(direct({ rules }));
+    await holdByHand(chain);
+    await chain.harness.command({
+      intent: 'destroy',
+      commit: 'one',
+      environment: 'production',
+      scope: 'main',
+      branch: 'main',
+    });
+    await chain.settle();
+    await liftAll(chain);
+    await chain.pass(16);
+    expect([chain.commitIn('production'), chain.awaiting()?.kind]).toEqual(['one', 'destroy']);
+  });
+
+  test('a restore needs a person while a value is refused', async () => {
+    const chain = await rejected();
+    await liftAll(chain);
+    await chain.merge('three', value('three'));
+    await undoRun(chain.harness.world(), chain.runs('production').at(-1) as Run, { restore: true });
+    await chain.settle();
+    expect([chain.commitIn('production'), chain.awaiting()?.kind]).toEqual(['three', 'prune']);
+  });
+
   async function soaking(): Promise<Chain> {
     const chain = createChain(chainPolicy(allow));
     await chain.merge('one');

@@ -13,9 +13,8 @@ import {
 import type { LoadedPlan } from '../../lifecycle/prepare/load-plan.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import type { HeldLease } from '../../model/ledger/held-lease.ts';
-import { followsBranch, hasRequest, kindOf, type Run, type RunWithRequest } from '../../model/run/run.ts';
+import { followsBranch, hasRequest, type Run, type RunWithRequest } from '../../model/run/run.ts';
 import { type ConsumedApproval, hasBegun } from '../../model/run/run-approval.ts';
-import { isRemoval } from '../../model/run/run-kind.ts';
 import { runAddress } from '../../model/run/run-scope.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { ensureHead, type Head } from '../../store/ledger/head.ts';
@@ -50,6 +49,8 @@ export type GateVerdict<R extends Run, W extends GatedWork> =
 
 export interface AtGate<W extends GatedWork> {
   readonly lease: HeldLease;
+  /** Not always the run's `kind`, which is still `destroy` if a pull request was reopened just now. */
+  readonly removes: boolean;
   /** The caller has read the branch or pull request under this lease. */
   readonly isCommitChecked?: boolean;
   /** Called once the commit is known to be current. Returns undefined if it has ended the run. */
@@ -66,14 +67,16 @@ const stopped = { is: 'stopped' } as const;
 export async function passWriteGate<R extends Run, W extends GatedWork>(
   ports: Ports,
   initial: R,
-  { lease, isCommitChecked = false, loadWork }: AtGate<W>,
+  { lease, removes, isCommitChecked = false, loadWork }: AtGate<W>,
 ): Promise<GateVerdict<R, W>> {
+  // A run with a request waits out a freeze instead, and a closed preview is removed anyway.
+  const endsIfFrozen = !hasRequest(initial) && !(removes && followsBranch(initial));
   // The head is created before GitHub is asked, so that a later close of the pull request finds the scope and destroys it.
   const [head, table] = await together([
     ensureHead(ports, runAddress(initial), lease),
-    readAhead(ports, isUnasked(initial) ? [freezeKey(initial.repository.id, initial.environment)] : []),
+    readAhead(ports, endsIfFrozen ? [freezeKey(initial.repository.id, initial.environment)] : []),
   ]);
-  const commit = await checkCommit(ports, initial, head, isCommitChecked);
+  const commit = await checkCommit(ports, initial, head, { removes, isCommitChecked });
   if (commit.is === 'destroy') return { is: 'destroy' };
   if (commit.is === 'superseded' || commit.is === 'stale') {
     await closeEarly(ports, initial, commit.is, commit.why);
@@ -96,22 +99,23 @@ export async function passWriteGate<R extends Run, W extends GatedWork>(
   // mutation-point: gate.unprotected-hold
   if (work.loaded && run.round === 1 && bindingHolds(run, await holdsOfRun(ports.table, run)).length > 0)
     return { is: 'held' };
-  const freeze = isUnasked(run) ? await findBlockingFreeze({ ...ports, table }, run) : undefined;
+  const freeze = endsIfFrozen ? await findBlockingFreeze({ ...ports, table }, run) : undefined;
   if (!freeze) return open;
   await closeEarly(ports, run, 'failed', freeze.message, freeze);
   return stopped;
 }
 
-/** Whether a freeze ends the run. One that has a request waits instead, and a closed preview is removed anyway. */
-const isUnasked = (run: Run): boolean => !hasRequest(run) && !(isRemoval(kindOf(run)) && followsBranch(run));
-
 /** Only an apply without a request can still become a destroy. */
-async function checkCommit(ports: Ports, run: Run, head: Head, isChecked: boolean): Promise<CommitVerdict> {
+async function checkCommit(
+  ports: Ports,
+  run: Run,
+  head: Head,
+  { removes, isCommitChecked }: Pick<AtGate<GatedWork>, 'removes' | 'isCommitChecked'>,
+): Promise<CommitVerdict> {
   const current = { is: 'apply' } as const;
-  const removes = isRemoval(kindOf(run));
-  if (removes && isChecked) return current;
+  if (removes && isCommitChecked) return current;
   if (removes || hasRequest(run)) return (await checkStillCurrent(ports, run, head)) ?? current;
-  const verdict = isChecked ? current : await checkBranchState(ports, run);
+  const verdict = isCommitChecked ? current : await checkBranchState(ports, run);
   return verdict.is === 'apply' ? ((await checkScopeHistory(ports, run, head)) ?? verdict) : verdict;
 }
 

@@ -101,7 +101,12 @@ async function applyWithoutApproval(base: Ports, waiting: Run, loaded: LoadedPla
   const leased = withLeaseTtl(waiting, loaded.policy);
   const held = await takeLease(base, leased);
   if (!held) return;
-  const atGate = { lease: held.lease, isCommitChecked: held.lease.fence === earlyFence, loadWork: () => ({ loaded }) };
+  const atGate = {
+    lease: held.lease,
+    removes: false,
+    isCommitChecked: held.lease.fence === earlyFence,
+    loadWork: () => ({ loaded }),
+  };
   // All three follow the fencing, and only the first writes. An incomplete ledger matters only if the run goes on to apply.
   const [gate, [verified], table] = await together([
     passWriteGate(base, waiting, atGate),

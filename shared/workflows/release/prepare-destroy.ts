@@ -54,7 +54,7 @@ export async function destroyUnderLease(ports: Ports, initial: Run, held: Grante
   const ledger = await readLedger(ports.table, scope);
   const gate = await removalGate(ports, initial, ledger);
   if (gate.is === 'asked') return prepareRemovalForApproval(ports, initial, 'destroy', ledger, gate);
-  const atGate = { lease: held.lease, isCommitChecked: true, loadWork: () => ({}) };
+  const atGate = { lease: held.lease, removes: true, isCommitChecked: true, loadWork: () => ({}) };
   const passed = await passWriteGate(ports, { ...initial, kind: 'destroy' }, atGate);
   if (passed.is !== 'open') return;
   const { head } = passed;

@@ -50,7 +50,11 @@ export async function preparePrune(ports: Ports, initial: Run): Promise<void> {
     return closeEarly(ports, initial, 'complete', 'Nothing is left to undo.');
   const gate = await removalGate(ports, initial, wanted);
   if (gate.is === 'asked') return prepareRemovalForApproval(ports, initial, 'prune', ledger, gate);
-  const passed = await passWriteGate(ports, { ...initial, kind: 'prune' }, { lease: held.lease, loadWork: () => ({}) });
+  const passed = await passWriteGate(
+    ports,
+    { ...initial, kind: 'prune' },
+    { lease: held.lease, removes: true, loadWork: () => ({}) },
+  );
   if (passed.is !== 'open') return;
   const missing = wanted.length === 0 && only !== undefined ? nothingToRemove(initial, only, ledger) : undefined;
   const problem = missing ?? (gate.is === 'refused' ? gate.problem : undefined);

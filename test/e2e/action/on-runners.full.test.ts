@@ -234,6 +234,19 @@ describe.skipIf(!isInstalled('postgres'))('the Action on PostgreSQL state', () =
     expect([(await approve(digest, 'ada', job)).exit, live()]).toEqual([0, production]);
   });
 
+  it('does not let an author approve her change alone in a colleague’s later pipeline [SEC-623]', async () => {
+    const { plan, step, push, approve, live } = await startRepository({
+      approvers: [{ github: 'kim' }, { github: 'ada' }],
+    });
+    await plan();
+    push('main', { 'README.md': 'Newer' });
+    const inputs = { command: 'apply', environment: 'production', 'if-approval-required': 'continue' };
+    const digest = (await step(inputs, 'main', { GITHUB_ACTOR: 'lee' })).outputs['digest'] as string;
+    await approve(digest, 'kim');
+    expect(live()).toEqual([]);
+    expect([(await approve(digest, 'ada')).exit, live()]).toEqual([0, production]);
+  });
+
   it('holds and votes as the reported user, and never in a pull request’s job [SEC-636]', async () => {
     const approvers = ['kim', 'robin', 'ada'].map((github) => ({ github }));
     const { plan, run, github, root, clone } = await startRepository({ required: 2, approvers });

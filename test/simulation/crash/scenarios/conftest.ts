@@ -2,7 +2,6 @@ import { policyPath } from '../../../../shared/policy/policy-file.ts';
 import { conftestOn } from '../../../support/harness/conftest.ts';
 import { policies } from '../../../support/tools/conftest/policies.ts';
 import type { CrashScenario } from '../scenario.ts';
-import { first, inProduction } from './approval.ts';
 import { deniedThenAllowed } from './rules.ts';
 
 /** The rule allows every plan here, so only Conftest stands in the way. */
@@ -14,12 +13,14 @@ environments:
       - { name: things, match: { address: "thing:*" }, then: allow }
 `;
 
+const story = deniedThenAllowed({ [policyPath]: policy, 'policy/main.rego': policies.denyCreate.rego });
+
 export const conftest: CrashScenario = {
-  ...deniedThenAllowed({ [policyPath]: policy, 'policy/main.rego': policies.denyCreate.rego }),
+  ...story,
   name: 'conftest',
   about: 'Conftest denies one push to production, and finds nothing in the next, which a rule releases.',
   async before(simulator) {
     conftestOn(simulator.harness);
-    await inProduction(simulator, first);
+    await story.before?.(simulator);
   },
 };
