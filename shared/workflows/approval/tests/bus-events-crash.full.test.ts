@@ -30,7 +30,11 @@ const decided = (verdict: 'approve' | 'reject', event: string) => async (harness
   await writeDecision(harness, run, verdict);
   await wake(harness, run);
   await settle(harness);
-  expect(eventTypesOf(harness).sort()).toEqual([event, 'approval.requested']);
+  expect(eventTypesOf(harness).sort()).toEqual([
+    event,
+    'approval.requested',
+    ...(verdict === 'reject' ? ['hold.set'] : []),
+  ]);
   expect(recordsOf(harness)).toHaveLength(verdict === 'reject' ? 1 : 0);
 };
 
