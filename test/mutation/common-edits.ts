@@ -12,7 +12,7 @@ export const captureOriginalAfterWrite: readonly Edit[] = [
 ];
 
 export const trustEventOverLiveState: readonly Edit[] = [
-  replace('pull-request.closed-run', '$_($_, $_, $target)', "{ ...$$, intent: 'destroy' }"),
+  replace('pull-request.closed-run', '$_($_, $_, $target)', "{ ...$$, purpose: { name: 'destroy' } }"),
   insertBefore('pull-request.read-live-state', "return { is: 'apply' };"),
   // Otherwise the sweep removes the preview afterwards.
   skip('sweep.closed-pull-requests'),

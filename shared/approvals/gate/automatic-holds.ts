@@ -142,7 +142,7 @@ async function place(ports: Ports, run: Run, environments: readonly string[], ho
     );
   }
   if (hold.state !== 'active' || placed.length === 0 || ports.mode === 'local') return;
-  await wakeAfterHold(ports, repository, environments);
+  await wakeAfterHold(ports, repository, environments, run);
   await announceHolds(ports, run.repository, placed);
   // A failed check updates its commit's messages itself.
   const shown = placed.filter(

@@ -4,15 +4,19 @@ import { listPendingApprovals } from '../../store/approvals/find-request.ts';
 import { markDirtyIfExists } from '../../store/dashboard/mark-dirty.ts';
 import { queueStep } from '../../store/runs/phase.ts';
 
-/** Has the waiting runs and the dashboard show the change. After a crash, the repeated command or the sweep does. */
+/**
+ * Has the waiting runs and the dashboard show the change. After a crash, the repeated command or the sweep does.
+ * @param cause the run that sets the hold, which needs no message.
+ */
 export async function wakeAfterHold(
   ports: BasePorts,
   repository: string,
   environments: readonly string[],
+  cause?: Pick<Run, 'id'>,
 ): Promise<void> {
   await markDirtyIfExists(ports, repository);
   for (const { run } of await listPendingApprovals(ports, repository))
-    if (isWokenBy(run, environments)) await queueStep(ports, run);
+    if (run.id !== cause?.id && isWokenBy(run, environments)) await queueStep(ports, run);
 }
 
 export const isWokenBy = ({ environment, settings }: Run, environments: readonly string[]): boolean =>

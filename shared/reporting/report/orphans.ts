@@ -7,7 +7,7 @@ import { identityHash } from '../../model/ledger/identity.ts';
 import { orphanedDependants } from '../../model/ledger/orphaned-dependants.ts';
 import { type Successors, successorsIn } from '../../model/ledger/successor.ts';
 import { traitsOf } from '../../model/run/purpose-traits.ts';
-import { type Run } from '../../model/run/run.ts';
+import type { Run } from '../../model/run/run.ts';
 import type { RunLine } from '../../model/run/run-line.ts';
 import { isPartialRun } from '../../model/run/selection.ts';
 import { contextOf } from '../../runtime/line-call.ts';
