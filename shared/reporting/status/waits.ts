@@ -101,7 +101,7 @@ function stopReason({ outcome, progress }: Run): WaitReason {
 }
 
 /** Reports expire, and the run item says enough without one. */
-export async function findReport(ports: StatusPorts, run: Run): Promise<RunReport | undefined> {
+async function findReport(ports: StatusPorts, run: Run): Promise<RunReport | undefined> {
   try {
     return await readCurrentReport(ports, run);
   } catch (error) {
