@@ -162,7 +162,7 @@ const webhooksOf = (chapters: readonly ChapterResult[]): number => {
     moved: 7,
     review: 4,
     rule: 1,
-    promotion: 2,
+    promotion: 3,
     drift: 2,
     stack: 4,
     sharing: 4,
