@@ -70,6 +70,16 @@ export const isUnreadable = (code: Code | undefined): boolean =>
   code === 'KEY_CHANGED' ||
   code === 'STATE_MOVED';
 
+/** Undefined if `work` fails with such a code. Use it where one damaged scope must not stop the work on others. */
+export async function unlessUnreadable<T>(work: () => Promise<T>): Promise<T | undefined> {
+  try {
+    return await work();
+  } catch (error) {
+    if (!isUnreadable(problemOf(error).code)) throw error;
+    return undefined;
+  }
+}
+
 /** Converts a thrown value to a problem. Errors without a code become INTERNAL, unless the disk caused them. */
 export function problemOf(thrown: unknown): Problem {
   if (thrown instanceof LockkeeperError) return thrown.problem;

@@ -1,4 +1,4 @@
-import { isUnreadable, problemOf } from '../../errors/error.ts';
+import { unlessUnreadable } from '../../errors/error.ts';
 import { isOneTimeEntry } from '../../model/ledger/entry.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import { liveRelease, readCurrentRelease } from '../../reporting/status/current-release.ts';
@@ -14,11 +14,7 @@ interface LiveCommit {
 }
 
 /** Undefined unless the scope's release contains the commit. A damaged record must not prevent a hold. */
-export const findLiveCommit: typeof readLiveCommit = (...given) =>
-  readLiveCommit(...given).catch((error: unknown) => {
-    if (!isUnreadable(problemOf(error).code)) throw error;
-    return undefined;
-  });
+export const findLiveCommit: typeof readLiveCommit = (...given) => unlessUnreadable(() => readLiveCommit(...given));
 
 async function readLiveCommit(
   ports: HoldCommandPorts,

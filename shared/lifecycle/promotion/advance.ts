@@ -1,6 +1,6 @@
 /** The step of a promotion record: ends a soak that is due, and starts the runs whose turn has come (P14). */
 
-import { problemOf } from '../../errors/error.ts';
+import { problemOf, unlessUnreadable } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import { hasEnded } from '../../model/phase/phase.ts';
@@ -17,7 +17,7 @@ import { environmentPolicy } from '../../policy/policy.ts';
 import { downstreamOf, isInChain, isPushed } from '../../policy/promotion.ts';
 import { maxQueueDelaySeconds } from '../../ports/queue.ts';
 import { announceSoak } from '../../reporting/publish/promotion-events.ts';
-import { publishNews, unlessDamaged } from '../../reporting/publish/publish-again.ts';
+import { publishNews } from '../../reporting/publish/publish-again.ts';
 import { showSoakNotices } from '../../reporting/publish/slack-hold.ts';
 import { readLink } from '../../reporting/status/read-link.ts';
 import type { Ports } from '../../runtime/ports.ts';
@@ -144,7 +144,7 @@ async function isOvertaken(ports: Ports, next: StageTarget, { commit, stop }: Ca
   const { admitted } = await readStage(table, next);
   if (admitted?.commit !== commit) {
     // A later hotfix may have been admitted and rejected.
-    const link = stop && (await unlessDamaged(readLink(ports, next)));
+    const link = stop && (await unlessUnreadable(() => readLink(ports, next)));
     return link !== undefined && hasArrived(positionOf(link, commit));
   }
   if (stop) return true;

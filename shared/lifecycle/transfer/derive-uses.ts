@@ -1,7 +1,7 @@
 /** Older versions recorded no uses. The first run that writes derives them from receipts, before it does anything else (P10). */
 
 import { together } from '../../async/together.ts';
-import { isUnreadable, problemOf } from '../../errors/error.ts';
+import { unlessUnreadable } from '../../errors/error.ts';
 import { type Entry, entryOf, type LedgerLine } from '../../model/ledger/entry.ts';
 import type { Identity } from '../../model/ledger/identity.ts';
 import { hasPurpose } from '../../model/run/purpose.ts';
@@ -82,19 +82,10 @@ async function liveScopes({ table }: Pick<Ports, 'table'>, repository: string): 
     .map(({ address }) => scopeKey(address as ScopeAddress));
 }
 
+/** One damaged scope must not stop every run of the installation. Its own runs report the damage. */
 async function linesOf({ table }: Pick<Ports, 'table'>, scopes: readonly string[]): Promise<LedgerLine[]> {
   const ledgers = await inBatches(scopes, (scope) => unlessUnreadable(() => readLedger(table, scope)));
   return ledgers.flatMap((ledger = []) => ledger);
-}
-
-/** One damaged scope must not stop every run of the installation. Its own runs report the damage. */
-async function unlessUnreadable<T>(work: () => Promise<T>): Promise<T | undefined> {
-  try {
-    return await work();
-  } catch (error) {
-    if (!isUnreadable(problemOf(error).code)) throw error;
-    return undefined;
-  }
 }
 
 /** A resource that a line found matching, but that its scope's ledger did not have. */

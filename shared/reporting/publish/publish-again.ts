@@ -1,6 +1,6 @@
 /** Keeps checks, comments and cards true when the chain changes after their run has published them. */
 
-import { isUnreadable, problemOf } from '../../errors/error.ts';
+import { unlessUnreadable } from '../../errors/error.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import { hasEnded, isAwaitingApproval } from '../../model/phase/phase.ts';
 import { type Candidate, isHeld, isHeldBack } from '../../model/promotion/promotion.ts';
@@ -16,13 +16,6 @@ import { markUnpublished } from '../../store/runs/unpublished.ts';
 import { isWholeRelease } from '../status/current-release.ts';
 import { readLink, readUpstream } from '../status/read-link.ts';
 
-/** A damaged record of one environment must not stop the work of another. */
-export const unlessDamaged = <T>(read: Promise<T>): Promise<T | undefined> =>
-  read.catch((error: unknown) => {
-    if (!isUnreadable(problemOf(error).code)) throw error;
-    return undefined;
-  });
-
 /** The run's own step publishes, so that it cannot race with the run. One that is at work does so when it pauses. */
 export async function publishAgain(ports: Ports, run: Run): Promise<void> {
   if (ports.mode === 'local') return;
@@ -32,7 +25,7 @@ export async function publishAgain(ports: Ports, run: Run): Promise<void> {
 
 /** A hold that is set or lifted during a soak changes what the upstream check may promise, and the environment's own. */
 export async function publishSoakAgain(ports: Ports, policy: Policy, at: StageAddress): Promise<void> {
-  const candidate = (await unlessDamaged(readUpstream(ports.table, policy, at)))?.stage.candidate;
+  const candidate = (await unlessUnreadable(() => readUpstream(ports.table, policy, at)))?.stage.candidate;
   const applied = candidate && isHeld(candidate) ? await readIntactRun(ports.table, candidate.run) : undefined;
   if (applied) await publishAgain(ports, applied);
   if (!environmentPolicy(policy, at.environment).after || ports.mode === 'local') return;
@@ -51,7 +44,7 @@ async function heldBackRuns(ports: Ports, at: StageAddress): Promise<Run[]> {
       isWholeRelease(run),
   );
   // The index may lag.
-  const link = await unlessDamaged(readLink(ports, at));
+  const link = await unlessUnreadable(() => readLink(ports, at));
   const admitted = new Set(
     [...recent, ...(link?.runs ?? [])].filter((run) => !isHeldBack(run)).map(({ commit }) => commit),
   );
@@ -73,7 +66,7 @@ export async function publishNews(
   if (applied) await publishAgain(ports, applied);
   const recent = isRestarted ? await recentRuns(ports.table, at.repository.id) : [];
   for (const environment of downstream) {
-    const { runs = [] } = (await unlessDamaged(readLink(ports, { ...at, environment }))) ?? {};
+    const { runs = [] } = (await unlessUnreadable(() => readLink(ports, { ...at, environment }))) ?? {};
     const waiting = runs.filter(
       (run) => run.settings.promotion?.from && (isAwaitingApproval(run) || (!hasEnded(run) && !run.approval.consumed)),
     );

@@ -1,6 +1,6 @@
 import { together } from '../../async/together.ts';
 import { detailsOf } from '../../errors/details.ts';
-import { isUnreadable, problemOf } from '../../errors/error.ts';
+import { unlessUnreadable } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import { hasArrived } from '../../model/promotion/position.ts';
 import type { PlannedSoak } from '../../model/promotion/promotion.ts';
@@ -23,12 +23,8 @@ export const isLeftBehind = (run: Run, status: RunReport['status'] | undefined =
 export async function withOutlook(ports: StatusPorts, run: Run, report: ShownReport): Promise<ShownReport> {
   if (report.outlook || run.scope !== mainScope) return report;
   if (!run.settings.promotion && !isLeftBehind(run, report.status)) return report;
-  try {
-    return { ...report, outlook: await readOutlook(ports, run, report) };
-  } catch (error) {
-    if (!isUnreadable(problemOf(error).code)) throw error;
-    return report;
-  }
+  const outlook = await unlessUnreadable(() => readOutlook(ports, run, report));
+  return outlook ? { ...report, outlook } : report;
 }
 
 async function readOutlook(ports: StatusPorts, run: Run, report: RunReport): Promise<Outlook> {

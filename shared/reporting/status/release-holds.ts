@@ -1,6 +1,6 @@
 /** The holds that `status` shows. */
 
-import { isUnreadable, problemOf } from '../../errors/error.ts';
+import { unlessUnreadable } from '../../errors/error.ts';
 import { causeText, type Hold, isActive } from '../../model/approval/hold.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import type { EnvironmentStatus } from '../../model/run/environment-status.ts';
@@ -28,12 +28,9 @@ export async function readReleaseHolds(
   const guarded = environmentsIn(policy).filter((environment) => isProtected(policy, environment));
   const environments = [...new Set([...scopes.map(({ environment }) => environment), ...guarded])];
   const holds = await inBatches(environments, (environment) =>
-    listHolds(table, repository, environment).catch((error: unknown) => {
-      if (!isUnreadable(problemOf(error).code)) throw error;
-      return [];
-    }),
+    unlessUnreadable(() => listHolds(table, repository, environment)),
   );
-  return holds.flat().filter((one) => isActive(one) && one.scope === mainScope);
+  return holds.flatMap((some = []) => some).filter((one) => isActive(one) && one.scope === mainScope);
 }
 
 /** Leaves room in the row for the command. */
