@@ -9,6 +9,7 @@ import { planWithPath } from '../../plan/plan-path.ts';
 import { scopeName } from '../../plan/scope.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import type { Ports } from '../../runtime/ports.ts';
+import { isOnBranch } from '../../store/repositories/branch-order.ts';
 import type { NewRun } from '../../store/runs/create-run.ts';
 import type { ScopeAddress } from '../../table/keys.ts';
 import { listed, quoted } from '../../text/quoted.ts';
@@ -142,8 +143,7 @@ async function assertPushed(
   tip: string | undefined,
   where: string,
 ): Promise<void> {
-  if (tip === commit) return;
-  if (tip !== undefined && (await ports.codeHost.ancestry(repository, commit, tip)) === 'behind') return;
+  if (tip !== undefined && (await isOnBranch(ports, { repository }, commit, tip))) return;
   const message = `Commit ${commit.slice(0, 7)} is not on ${where} of ${repository.owner}/${repository.name}.`;
   throw codedError('COMMIT_NOT_PUSHED', message);
 }

@@ -13,6 +13,7 @@ import type { Ports } from '../../runtime/ports.ts';
 import { listPendingApprovals } from '../../store/approvals/find-request.ts';
 import { listHolds } from '../../store/holds/holds.ts';
 import { readIntactHead } from '../../store/ledger/head.ts';
+import { isOnBranch } from '../../store/repositories/branch-order.ts';
 import { loadPolicy } from '../../store/repositories/load-policy.ts';
 import { recentRuns } from '../../store/runs/latest-runs.ts';
 import { scopeKey } from '../../table/keys.ts';
@@ -141,7 +142,7 @@ async function headedFor(
     );
     const released = head?.history.findLast(({ partial }) => !partial)?.sha;
     if (commit === undefined || released === undefined) return true;
-    return released !== commit && (await codeHost.ancestry(repository, commit, released)) !== 'behind';
+    return !(await isOnBranch({ codeHost }, { repository }, commit, released));
   }
   const ahead = new Set<string>();
   for (const environment of environmentsIn(policy))

@@ -14,6 +14,7 @@ import { isPushed, protectedFrom } from '../../policy/promotion.ts';
 import { barredAuthors, howToLift, liveText, votersText } from '../../render/text/hold-commands.ts';
 import { holdIdOf, setHold } from '../../store/holds/holds.ts';
 import { listHeads } from '../../store/ledger/head.ts';
+import { isOnBranch } from '../../store/repositories/branch-order.ts';
 import { recentRuns } from '../../store/runs/latest-runs.ts';
 import { checkSide, sideRefusal } from '../../store/sides/environment-side.ts';
 import type { ScopeAddress } from '../../table/keys.ts';
@@ -146,7 +147,7 @@ async function assertOnDefaultBranch(
   tip: string | undefined,
 ): Promise<void> {
   const isOn = async (end: string | undefined): Promise<boolean> =>
-    end !== undefined && (end === commit || (await codeHost.ancestry(repository, commit, end)) === 'behind');
+    end !== undefined && isOnBranch({ codeHost }, { repository }, commit, end);
   if ((await isOn(tip)) || (await isOn(await codeHost.branchTip(repository, repository.defaultBranch)))) return;
   throw codedError(
     'COMMIT_NOT_PUSHED',
