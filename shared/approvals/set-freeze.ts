@@ -3,11 +3,10 @@ import type { Policy } from '../model/config/policy.ts';
 import { assertKnownEnvironment } from '../policy/known-environment.ts';
 import { isProtected } from '../policy/policy.ts';
 import type { Objects } from '../ports/objects.ts';
-import { listPendingApprovals } from '../store/approvals/find-request.ts';
-import { type DashboardPorts, markDirtyIfExists } from '../store/dashboard/mark-dirty.ts';
+import type { DashboardPorts } from '../store/dashboard/mark-dirty.ts';
 import { type FreezeOrigin, freeze, unfreeze } from '../store/freezes/freeze.ts';
-import { queueStep } from '../store/runs/phase.ts';
 import { checkSide } from '../store/sides/environment-side.ts';
+import { wakeAfterHold } from './gate/wake-held.ts';
 
 /** A freeze's unparsed end time and reason, or `thaw` to unfreeze. */
 export type FreezeChange = { readonly until: string; readonly reason: string } | 'thaw';
@@ -35,9 +34,6 @@ export async function setFreeze(
       ? undefined
       : await freeze(ports, repository.id, environment, origin, change.until, change.reason);
   if (change === 'thaw') await unfreeze(ports, repository.id, environment, origin);
-  await markDirtyIfExists(ports, repository.id);
-  for (const { run } of await listPendingApprovals(ports, repository.id)) {
-    if (run.environment === environment || run.settings.protects?.includes(environment)) await queueStep(ports, run);
-  }
+  await wakeAfterHold(ports, repository.id, [environment]);
   return created;
 }

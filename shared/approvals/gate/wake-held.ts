@@ -1,15 +1,15 @@
 import type { Run } from '../../model/run/run.ts';
-import type { BasePorts } from '../../runtime/ports.ts';
 import { listPendingApprovals } from '../../store/approvals/find-request.ts';
-import { markDirtyIfExists } from '../../store/dashboard/mark-dirty.ts';
+import { type DashboardPorts, markDirtyIfExists } from '../../store/dashboard/mark-dirty.ts';
 import { queueStep } from '../../store/runs/phase.ts';
 
 /**
- * Has the waiting runs and the dashboard show the change. After a crash, the repeated command or the sweep does.
+ * Updates the dashboard and wakes the waiting runs after a hold or a freeze has changed. After a crash, the repeated
+ * command or the sweep does so.
  * @param cause the run that sets the hold, which needs no message.
  */
 export async function wakeAfterHold(
-  ports: BasePorts,
+  ports: DashboardPorts,
   repository: string,
   environments: readonly string[],
   cause?: Pick<Run, 'id'>,
