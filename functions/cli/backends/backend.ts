@@ -89,7 +89,7 @@ export interface Writer extends State {
   outcomeOf(run: Run, flags: Pick<Invocation, 'wait' | 'waitTimeout'>): Promise<RunOutcome>;
 }
 
-/** `plan` and `sha` are as the user typed them. */
+/** The arguments of `hold` or `unhold`. The backend looks up `plan`, and expands `sha` if it is abbreviated. */
 export interface HoldChange {
   readonly verb: 'hold' | 'unhold';
   readonly environment: string;

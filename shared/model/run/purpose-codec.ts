@@ -88,7 +88,10 @@ export function decodeOptions(intent: unknown, stored: PurposeFlags): Decoded {
   return { purpose, options: options as RunOptions };
 }
 
-/** Does not validate. An intent of a newer version is read as a plan: only listings see such a run, and none acts on it. */
+/**
+ * Trusts the stored fields. An intent that only a newer version knows is decoded as `plan`, which is safe because this
+ * version lists such a run but never executes it.
+ */
 function decodePurpose(intent: unknown, flags: PurposeFlags): Purpose {
   if (intent === 'follow' || flags.ticked) return decodeFollow(flags);
   if (intent === 'apply') return decodeApply(flags);

@@ -27,7 +27,10 @@ function offsetsAt(windows: readonly ReleaseWindow[], at: number): Offsets {
   return new Map([...new Set(windows.map(({ zone }) => zone))].map((zone) => [zone, utcOffset(zone, at) - base]));
 }
 
-/** Every way in which the zones stand to each other in a year. The year is fixed, so that warnings do not come and go. */
+/**
+ * The distinct offsets between the windows' time zones that daylight saving causes over a year. It always samples the
+ * same year, so that a warning does not depend on today's date.
+ */
 export function seasonsOf(windows: readonly ReleaseWindow[]): Offsets[] {
   if (windows.every(({ zone }) => zone === mainZone(windows))) return [new Map()];
   const weeks = Array.from({ length: 52 }, (_, week) => Date.UTC(2026, 0, 1) + week * weekMinutes * minuteMs);

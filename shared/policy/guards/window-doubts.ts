@@ -111,7 +111,7 @@ const opensAlike = (
 ): boolean =>
   seasons.every((offsets) => JSON.stringify(openSpans(one, offsets)) === JSON.stringify(openSpans(other, offsets)));
 
-/** The entries that can all be removed together. Of two equal ones, that is the later. */
+/** Indexes of the entries that can be removed without changing the open hours. Of two duplicates, the first is kept. */
 function idleEntries(windows: readonly ReleaseWindow[], seasons: readonly Offsets[]): Set<number> {
   const idle = new Set<number>();
   const isOnlyAllow = (at: number): boolean =>

@@ -79,7 +79,7 @@ function hereTexts(report: ShownReport, { here, holds, successor }: Outlook): st
 
 const withdrawnText = 'A force push removed this commit from the branch, so it is not released.';
 
-/** Environments in the same state share a sentence. */
+/** Says what happens to the commit in each later environment. Those with the same answer are named together. */
 function nextTexts(report: ShownReport, { next }: Outlook, quote: Quote, say: Quote): string[] {
   if (report.status !== 'complete' && report.status !== 'failed') return [];
   const isUnpushed = ({ environment }: Destination): boolean =>

@@ -136,7 +136,10 @@ export function createGateOracle(
     released.set(plan, actor);
   }
 
-  /** The same line must have written the resource before. A removal can update too, by restoring a value. */
+  /**
+   * Whether the `allow` rule may release this write. An apply must use the line that last wrote the resource. Other runs
+   * need not: an undo updates a resource when it restores a value.
+   */
   function isCovered({ does, commit, plan }: Actor, write: Write): boolean {
     const writer = writers.get(write.key);
     const line = writer && lineOf(write.key, writer.commit, writer.plan);
