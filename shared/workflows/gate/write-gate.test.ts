@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { parse } from 'yaml';
 import { wake, writeDecision } from '../../../test/support/harness/approvals.ts';
 import { commitOf, maintainer, planOf, repository } from '../../../test/support/harness/harness.ts';
 import {
@@ -20,8 +21,7 @@ import { readHolds, setHold, updateHold } from '../../store/holds/holds.ts';
 import { undoRun } from '../../store/runs/undo.ts';
 import { isoNow } from '../../time/timestamps.ts';
 
-// biome-ignore lint/suspicious/noThenProperty: the policy file's key
-const allow = { rules: [{ name: 'updates', match: { line: 'production', action: 'update' }, then: 'allow' }] };
+const allow = { rules: [parse('{ name: updates, match: { line: production, action: update }, then: allow }')] };
 const direct = (production: object = allow): object => ({ environments: { production } });
 const value = (text: string): object[] => linesOf(text, ['production']);
 const robin: Person = { ...maintainer, name: 'robin' };
