@@ -1,10 +1,12 @@
 /** Invariants on states, transitions and idle states. */
 
+import type { Hold } from '../../../shared/model/approval/hold.ts';
 import type { PlanStale } from '../../../shared/model/run/report.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
 import type { RunLine } from '../../../shared/model/run/run-line.ts';
 import type { Item } from '../../../shared/ports/table.ts';
 import type { ApprovalRequest } from '../../../shared/store/approvals/approval-request.ts';
+import { holdPrefix } from '../../../shared/table/keys.ts';
 import { storedRun } from '../../support/harness/stored-run.ts';
 import { enough } from './on-write.ts';
 import { type ModelState, quiet, runOfCommit } from './state.ts';
@@ -15,6 +17,7 @@ export interface Snapshot {
   readonly questions: readonly ApprovalRequest[];
   /** By run and round. */
   readonly stops: ReadonlyMap<string, PlanStale>;
+  readonly holds: readonly Hold[];
   readonly log: number;
 }
 
@@ -22,15 +25,17 @@ export function takeSnapshot({ harness }: ModelState): Snapshot {
   const runs = new Map<string, Run>();
   const questions: ApprovalRequest[] = [];
   const stops = new Map<string, PlanStale>();
+  const holds: Hold[] = [];
   for (const item of harness.memory.each() as readonly Item[]) {
     if (item['item'] === 'run') runs.set(item['id'] as string, storedRun(item));
     else if (item.sk.startsWith('QUESTION#')) questions.push(item as unknown as ApprovalRequest);
+    else if (item.sk.startsWith(holdPrefix)) holds.push(item as unknown as Hold);
     else if (item.sk.startsWith('STALE#')) {
       const key = `${item.pk.slice('RUN#'.length)} ${String(item['round'])}`;
       stops.set(stops.has(key) ? `${key} once more` : key, item as unknown as PlanStale);
     }
   }
-  return { runs, questions, stops, log: harness.logged.length };
+  return { runs, questions, stops, holds, log: harness.logged.length };
 }
 
 const named = (run: string): string => (run === runOfCommit('two') ? 'run two' : 'run one');
@@ -78,6 +83,10 @@ function stopsOnce(before: Snapshot, after: Snapshot): string[] {
   return [...many, ...rewritten, ...strange];
 }
 
+/** P7: a hold that the run's request does not show sends it back to planning, although nothing is stale. */
+const isHeldUnshown = ({ approval }: Run, { holds }: Snapshot): boolean =>
+  holds.some(({ id, state }) => state === 'active' && !approval.gate?.holds.some((shown) => shown.id === id));
+
 /** P7: an approved round is replaced only after its stale record is written. */
 function stopFirst({ past }: ModelState, before: Snapshot, after: Snapshot): string[] {
   return [...after.runs].flatMap(([id, now]) => {
@@ -93,23 +102,24 @@ function stopFirst({ past }: ModelState, before: Snapshot, after: Snapshot): str
       return [];
     // A run about to wait restarts the approval check if its deployment has already arrived (P5).
     if (past.deployed && ['applying', 'settling'].includes(was.phase) && now.phase === 'guarding') return [];
-    return after.stops.has(`${id} ${was.round}`)
+    return after.stops.has(`${id} ${was.round}`) || isHeldUnshown(was, after)
       ? []
       : [`P7: ${named(id)} plans again, and no plan.stale says why [unrecorded-stale]`];
   });
 }
 
-/** I12: each later approval request has its own stale record and a newer plan. */
-function questionPerStop({ runs, stops, questions }: Snapshot): string[] {
+/** I12: each later approval request has its own stale record and a newer plan, or its own hold. */
+function questionPerStop({ runs, stops, questions, holds }: Snapshot): string[] {
   return [...runs].flatMap(([id, { approval }]) => {
     const mine = [...stops].filter(([key]) => key.startsWith(id)).map(([, stop]) => stop);
     const asked = questions.filter((one) => one.run === id);
+    const held = holds.filter(({ cause }) => 'run' in cause && cause.run !== id).length;
     const many =
-      (approval.request?.q ?? 0) > mine.length + 1
+      (approval.request?.q ?? 0) > mine.length + held + 1
         ? [`I12: ${named(id)} is at question ${approval.request?.q} after ${mine.length} stops`]
         : [];
     const strange = asked.filter(({ q, digest }) => q > 1 && !mine.some(({ replanned }) => replanned === digest));
-    return [...many, ...strange.map(({ q }) => `I12: no stale plan of ${named(id)} leads to request ${q}`)];
+    return [...many, ...strange.slice(held).map(({ q }) => `I12: no stale plan of ${named(id)} leads to request ${q}`)];
   });
 }
 
