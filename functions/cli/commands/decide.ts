@@ -4,6 +4,7 @@ import { LockkeeperError } from '../../../shared/errors/error.ts';
 import type { Decision } from '../../../shared/model/approval/decision.ts';
 import { phaseLabels } from '../../../shared/model/phase/phase.ts';
 import type { RunReport } from '../../../shared/model/run/report.ts';
+import { plain } from '../../../shared/render/text/escape.ts';
 import { formatUtc } from '../../../shared/render/text/labels.ts';
 import { nextStepHint } from '../../../shared/store/approvals/closed-request.ts';
 import {
@@ -75,17 +76,19 @@ export async function recordOrFindDecision(
     if (!before && unknown && decision.verdict === 'reject')
       throw new LockkeeperError(await withHoldHint(store.table, repository, error.problem));
     if (!before) throw error;
-    if (before.decision.verdict !== decision.verdict) throw conflictingDecisionError(before);
+    if (before.decision.verdict !== decision.verdict) throw conflictingDecisionError(before, decision.person.name);
+    const { name } = before.decision.person;
     note(
-      `You already ${verdictPastTense[decision.verdict]} plan ${before.digest.slice(0, 12)} at ${formatUtc(before.decision.at)}. Showing the result.`,
+      `${name === decision.person.name ? 'You' : plain(name)} already ${verdictPastTense[decision.verdict]} plan ${before.digest.slice(0, 12)} at ${formatUtc(before.decision.at)}. Showing the result.`,
     );
     return before;
   }
 }
 
-function conflictingDecisionError({ run, digest, decision }: PreviousDecision): LockkeeperError {
+function conflictingDecisionError({ run, digest, decision }: PreviousDecision, asker: string): LockkeeperError {
+  const who = decision.person.name === asker ? 'you' : plain(decision.person.name);
   const state = run.phase === 'done' ? `which has ended as ${run.outcome}` : `which is ${phaseLabels[run.phase]}`;
-  const message = `Plan ${digest.slice(0, 12)} is no longer awaiting approval: you ${verdictPastTense[decision.verdict]} it at ${formatUtc(decision.at)} in run ${run.id.slice(0, 12)}, ${state}.`;
+  const message = `Plan ${digest.slice(0, 12)} is no longer awaiting approval: ${who} ${verdictPastTense[decision.verdict]} it at ${formatUtc(decision.at)} in run ${run.id.slice(0, 12)}, ${state}.`;
   const hint = nextStepHint(run);
   return new LockkeeperError({ code: 'QUESTION_UNKNOWN', message, ...(hint === undefined ? {} : { hint }) });
 }
