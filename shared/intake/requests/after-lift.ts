@@ -6,6 +6,7 @@ import { isActive } from '../../model/approval/hold.ts';
 import { isAwaitingApproval } from '../../model/phase/phase.ts';
 import { type NextRun, waitKinds } from '../../model/run/environment-status.ts';
 import type { RunWithRequest } from '../../model/run/run.ts';
+import { isRemoval } from '../../model/run/run-kind.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { ruleNames } from '../../render/text/approval-text.ts';
 import { readStatus } from '../../reporting/status/read-status.ts';
@@ -40,9 +41,14 @@ export async function withOutlook(
       const of = policy.plans.length > 1 ? ` of plan ${plan}` : '';
       coming.push(`Commit ${one.commit.slice(0, 7)}${of} ${await outlookOf(ports, one, foresee)}`);
     }
+  const removals = statuses.flatMap(({ next }) => next.filter(({ kind }) => isRemoval(kind)));
   const texts = [
     `${placeName(policy, free)} is no longer held.${coming.length === 0 ? ' No commit is waiting.' : ''}`,
     ...coming,
+    ...removals.map(
+      ({ label }) =>
+        `The ${label.toLowerCase()} is waiting, and this vote does not approve it. See \`lockkeeper status\`.`,
+    ),
     ...(free.some(({ refused }) => refused.length > 0)
       ? ['A value that was rejected or undone still needs a person’s approval.']
       : []),
