@@ -8,6 +8,7 @@ import { findPlanDocument } from '../../model/approval/plan-document.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import { hasPurpose } from '../../model/run/purpose.ts';
 import type { Run, RunWithRequest } from '../../model/run/run.ts';
+import { runScope } from '../../model/run/run-scope.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { alwaysProtected } from '../../policy/policy.ts';
 import { protectedFrom } from '../../policy/promotion.ts';
@@ -15,6 +16,7 @@ import { announceHolds } from '../../reporting/publish/announce-holds.ts';
 import { publishSoakAgain } from '../../reporting/publish/publish-again.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { holdIdOf, setHold } from '../../store/holds/holds.ts';
+import { readHead } from '../../store/ledger/head.ts';
 import { loadPolicy } from '../../store/repositories/load-policy.ts';
 import { readHostSnapshot } from '../../store/runs/host-snapshot.ts';
 import { readIntactRun } from '../../store/runs/run-store.ts';
@@ -116,10 +118,17 @@ async function valuesOfPlan({ objects }: Ports, digest: string | undefined): Pro
   return [...writtenValues(document?.lines ?? [])].slice(0, maxRefusedValues);
 }
 
+async function isLastRelease({ table }: Ports, run: Run): Promise<boolean> {
+  const last = (await readHead(table, runScope(run)))?.history.at(-1);
+  return last?.sha === run.commit && !last.partial;
+}
+
 /** Also wakes the runs that wait there, so that their requests show the hold. After a crash, the sweep wakes them. */
 async function place(ports: Ports, run: Run, environments: readonly string[], hold: NewHold): Promise<void> {
   const repository = run.repository.id;
   const placed: Hold[] = [];
+  // The plan file of a commit that is already live is not what its second release was rejected for.
+  const isRepeat = hold.cause.is === 'rejection' && (await isLastRelease(ports, run));
   for (const environment of new Set(environments)) {
     const isWritten = environment === run.environment || run.settings.protects?.includes(environment);
     // The other database role's environment takes no commit from this one (P16).
@@ -127,7 +136,7 @@ async function place(ports: Ports, run: Run, environments: readonly string[], ho
       continue;
     const where = { plan: run.plan.name, environment, scope: run.scope, at: isoNow(ports.clock), votes: [] };
     const declared =
-      hold.commit === undefined
+      hold.commit === undefined || isRepeat
         ? []
         : await newlyDeclared(ports, run, hold.commit, environment).catch(ignoreUnreadable);
     // Another environment's resources have other addresses.

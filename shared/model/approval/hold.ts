@@ -81,7 +81,7 @@ export function causeText({ cause, upstream, commit }: Described): string {
     case 'pull-request':
       return `${cause.by} rejected pull request #${cause.pullRequest} before its merge${why}`;
     case 'undo':
-      return `${cause.by ?? 'somebody'} undid ${what}${where}`;
+      return `${cause.by ?? 'somebody'} ran an undo of ${what}${where}`;
     case 'failed-check':
       return `${what} failed the ${cause.lines.length === 1 ? 'check' : 'checks'} ${cause.lines.join(', ')}${where}`;
   }

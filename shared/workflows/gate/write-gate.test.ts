@@ -133,6 +133,15 @@ describe('a rejection', () => {
     expect([chain.commitIn('production'), await statesOf(chain)]).toEqual(['next', ['rejection active']]);
   });
 
+  test('of a live commit’s second release refuses only what that release would write', async () => {
+    const chain = createChain(direct());
+    await chain.merge('one', [{ id: 'production', things: { production: 'one', other: '1' } }]);
+    await decide(chain);
+    chain.harness.provider.remove('production');
+    await decide(chain, 'reject', await chain.apply('production', 'one'));
+    expect(await holdsOf(chain)).toMatchObject([{ state: 'active', refused: [expect.any(String)] }]);
+  });
+
   test('counts even if a newer commit replaces its request first', async () => {
     const chain = await released();
     await chain.merge('bad', [...value('bad'), { id: 'extra', things: { extra: '1' } }]);
