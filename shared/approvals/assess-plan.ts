@@ -15,21 +15,18 @@ import { setHold } from '../store/holds/holds.ts';
 import { readHead } from '../store/ledger/head.ts';
 import { isOnBranch } from '../store/repositories/branch-order.ts';
 import { policyIfValid } from '../store/repositories/load-policy.ts';
-import { recentRuns } from '../store/runs/latest-runs.ts';
 import { valuesOfRun } from './gate/declared-values.ts';
 import { bindingHolds, holdsOfRun, releasesCommit } from './gate/holds-of-run.ts';
-import { isReleased } from './gate/is-released.ts';
 import { linesUnlikeTip } from './gate/newer-lines.ts';
 import { isRefusedExactly, refusing } from './gate/refused-values.ts';
 import { whyRulesAreTooNew } from './gate/released-rules.ts';
+import { authorsOfIncluded, startedChanges } from './gate/unlisted-authors.ts';
 import { wasTip } from './gate/was-tip.ts';
 import { wakeMergedHolds } from './pull-request-holds.ts';
 import { applyRules } from './rules/apply-rules.ts';
 
 /** They are stored in the run's item. */
 const maxCautions = 10;
-/** Each costs two calls of git. */
-const maxUnlistedChanges = 25;
 
 export interface Assessment {
   readonly findings: GateFindings;
@@ -90,34 +87,17 @@ async function adoptHolds(ports: Ports, run: Run, holds: readonly Hold[]): Promi
   return own;
 }
 
-/** A CI job cannot list the authors of the commits that it releases. Whoever started their runs stands in. */
-async function unlistedAuthors(ports: Ports, run: Run, holds: readonly Hold[]): Promise<(readonly string[])[]> {
+async function unlistedAuthors(ports: Ports, run: Run, holds: readonly Hold[]): Promise<string[][]> {
   if (run.approval.unreleased || !releasesCommit(run)) return [];
-  const earlier = ports.stateDatabase ? await recentRuns(ports.table, run.repository.id) : [];
-  const asked = earlier.filter(
-    (one) => runScope(one) === runScope(run) && one.approval.gate && releasesCommit(one) && one.outcome !== 'complete',
-  );
-  const changes = [
-    ...holds.filter(({ cause }) => cause.is !== 'person'),
-    ...asked.map(({ commit, request: { options } }) => ({
-      commit,
-      authors: options.localUser ? [options.localUser] : [],
-    })),
-  ];
-  const at = { plan: run.plan.name, environment: run.environment, scope: run.scope };
-  const found: (readonly string[])[] = [];
-  for (const { commit, authors } of changes.slice(0, maxUnlistedChanges)) {
-    const isIncluded = commit !== undefined && (await isOnBranch(ports, run, commit, run.commit));
-    if (isIncluded && !(await isReleased(ports, run.repository, { ...at, commit }))) found.push(authors);
-  }
-  return found;
+  const asked = ports.stateDatabase ? await startedChanges(ports, run, ({ approval }) => Boolean(approval.gate)) : [];
+  return authorsOfIncluded(ports, run, [...holds.filter(({ cause }) => cause.is !== 'person'), ...asked]);
 }
 
 const fates: Readonly<Record<Hold['cause']['is'], string>> = {
   person: 'was rejected',
   rejection: 'was rejected',
   'pull-request': 'was rejected',
-  undo: 'was undone',
+  undo: 'an undo was meant to remove',
   'failed-check': 'failed a check',
 };
 

@@ -1,8 +1,10 @@
+import type { Person } from '../model/approval/decision.ts';
 import type { Hotfix, HotfixGate } from '../model/approval/hotfix.ts';
 import type { Policy } from '../model/config/policy.ts';
 import type { Run } from '../model/run/run.ts';
 import { type ApproverPorts, decidedRun, loadEligibleApprovers } from './eligible-approvers.ts';
 import { among, checkEligibility, type Eligibility } from './evaluate-decisions.ts';
+import { reportedApprovers } from './reported-approvers.ts';
 
 /**
  * The hotfix that lets the run skip a gate, if its approver is still eligible. Makes no request for a run without one.
@@ -33,8 +35,11 @@ export async function hotfixEligibility(
 ): Promise<Eligibility> {
   const protects = run.settings.protects?.length ? run.settings.protects : undefined;
   const target = { ...decidedRun(run), protects, unreleased: undefined };
-  const eligible = await loadEligibleApprovers(ports, policy, target, [person]);
-  const eligibility = checkEligibility(person, 'approve', eligible);
+  const known = await loadEligibleApprovers(ports, policy, target, [person]);
+  const eligible = ports.mode === 'local' && person.ci ? reportedApprovers(known, policy, run, [person]) : known;
+  // No reviewer stands between a job's user and its hotfix, so that user is the one who declares it.
+  const declarer: Person = person.ci ? { ...person, ci: { ...person.ci, role: 'starter' } } : person;
+  const eligibility = checkEligibility(declarer, 'approve', eligible);
   if (!eligibility.allowed || eligible.allowSelf) return eligibility;
   // mutation-point: hotfix.earlier-authors
   const changes = run.approval.unreleased?.changeAuthors ?? earlierAuthors;

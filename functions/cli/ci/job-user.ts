@@ -28,12 +28,6 @@ export function assertJobMayApprove(environment: Environment, knownDefault: stri
     throw refusal(`Only a job of the default branch can ${action}, and this one runs for ${branch}.`, hint);
 }
 
-/** Whether the host started the job on a schedule, which may name any branch. */
-export const isScheduledJob = (environment: Environment): boolean =>
-  ['GITHUB_EVENT_NAME', 'CI_PIPELINE_SOURCE', 'BUILDKITE_SOURCE', 'BUILD_REASON', 'TRAVIS_EVENT_TYPE'].some((name) =>
-    /^(schedule|cron)$/i.test(environment[name] ?? ''),
-  );
-
 const refusal = (message: string, hint: string): LockkeeperError => codedError('NOT_AN_APPROVER', message, hint);
 
 /** The user in the job's variables. GitLab names whoever started a manual job, and otherwise the pipeline's user. */

@@ -7,7 +7,7 @@ import { loadPolicy } from '../../../shared/store/repositories/load-policy.ts';
 import type { HoldChange } from '../backends/backend.ts';
 import { fetchMissing } from '../checkout/fetch-missing.ts';
 import { resolveCheckout } from '../checkout/release.ts';
-import { approvingUser, assertJobMayApprove, isScheduledJob, jobUser } from '../ci/job-user.ts';
+import { approvingUser, assertJobMayApprove, jobUser } from '../ci/job-user.ts';
 import type { Context } from '../model/context.ts';
 
 /**
@@ -23,19 +23,8 @@ export async function holdingUser(verb: HoldChange['verb'], held: string, contex
   return needsReview ? approvingUser({ environment: held }, context) : jobUser(environment);
 }
 
-/**
- * Checks a job that freezes, unfreezes or declares a hotfix. Its user need not be an approver: a schedule has none.
- * @param action completes "A pull request's job cannot".
- * @throws LockkeeperError NOT_AN_APPROVER if the environment is protected, and the job is neither the default branch's nor scheduled.
- */
-export async function assertJobMayChangeGate(action: string, gated: string, context: Context): Promise<void> {
-  const { policy, defaultBranch } = await currentPolicy(context);
-  if (isProtected(policy, gated) && !isScheduledJob(context.environment))
-    assertJobMayApprove(context.environment, defaultBranch, action);
-}
-
 /** A job's checkout may lack the default branch, or show it as it was. */
-async function currentPolicy({ cwd, reporter }: Context): Promise<{ policy: Policy; defaultBranch: string }> {
+export async function currentPolicy({ cwd, reporter }: Context): Promise<{ policy: Policy; defaultBranch: string }> {
   const { folder, repository } = await resolveCheckout(cwd);
   await fetchMissing({ folder, repository, sha: 'HEAD' }, reporter.note, 'refresh');
   const policy = await loadPolicy({ codeHost: gitCodeHost(folder) }, repository);

@@ -7,7 +7,6 @@ import { freezeText } from '../../../shared/store/freezes/active-freeze.ts';
 import { maxFreezeDays, readFreeze } from '../../../shared/store/freezes/freeze.ts';
 import { parseUntil } from '../../../shared/store/overrides/until.ts';
 import type { FreezeOutcome } from '../backends/backend.ts';
-import { isSharedJob } from '../backends/shared-job.ts';
 import type { FreezeCommand, Input, Invocation } from '../model/input.ts';
 import type { CommandResult } from '../model/result.ts';
 import { type HintFlags, withFlags } from '../output/next-command.ts';
@@ -15,18 +14,12 @@ import type { CommandHandler } from './command.ts';
 
 /** `freeze` and `unfreeze`. */
 export function freezeCommand(command: FreezeCommand): CommandHandler<Input<'env', 'until' | 'reason'>> {
-  return async (input, context) => {
-    const { backend, redactor } = context;
-    if (isSharedJob(input, context.environment)) {
-      const action = command === 'freeze' ? 'set a freeze' : 'end a freeze';
-      await (await import('./ci-hold.ts')).assertJobMayChangeGate(action, input.env, context);
-    }
-    return backend.write('operate', async (writer) => {
+  return (input, { backend, redactor }) =>
+    backend.write('operate', async (writer) => {
       const change = parseFreezeChange({ ...input, command }, writer.store.clock.now(), redactor.mask);
       const before = await readFreeze(writer.store, writer.repository.id, input.env);
       return freezeResult(input.env, { ...(await writer.setFreeze(input, change)), before }, input);
     });
-  };
 }
 
 /** `mask` removes secrets from the reason, which other users can read. @throws LockkeeperError USAGE for an invalid `until`. */

@@ -10,8 +10,8 @@ export const hotfixCommand: CommandHandler<Input<'run', 'reason' | 'skip'>> = (i
   context.backend.write('operate', async (writer) => {
     await writer.resumeRuns();
     const target = await findRun(writer.store, writer.repository.id, input.run);
-    if (isSharedJob(input, context.environment))
-      await (await import('./ci-hold.ts')).assertJobMayChangeGate('declare a hotfix', target.environment, context);
+    // Fetches the approvers as they are now.
+    if (isSharedJob(input, context.environment)) await (await import('./ci-hold.ts')).currentPolicy(context);
     const reason = context.redactor.mask(input.reason ?? '');
     const run = await writer.hotfix(target, { reason, ...(input.skip && { skip: input.skip }) });
     return runResult(await loadRunReport(writer.store, run), input);

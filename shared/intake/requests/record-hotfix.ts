@@ -1,11 +1,13 @@
 import { hotfixEligibility } from '../../approvals/find-hotfix.ts';
 import { findUnreleased } from '../../approvals/find-unreleased.ts';
+import { authorsOfIncluded, startedChanges } from '../../approvals/gate/unlisted-authors.ts';
 import { planInputsOf } from '../../approvals/plan-inputs.ts';
 import { storedReason } from '../../approvals/stored-reason.ts';
 import { codedError, type LockkeeperError, usageError } from '../../errors/error.ts';
 import { RetryLater } from '../../errors/retry-later.ts';
 import { startHotfixRun } from '../../lifecycle/control/hotfix-run.ts';
 import { loadPlan } from '../../lifecycle/prepare/load-plan.ts';
+import type { Person } from '../../model/approval/decision.ts';
 import type { Hotfix, HotfixGate } from '../../model/approval/hotfix.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import { type Phase, phaseLabels } from '../../model/phase/phase.ts';
@@ -92,7 +94,7 @@ async function authorizedHotfix(
       `Run ${run.id.slice(0, 12)} was held back by the promotion order, so skipping the window is not enough.`,
       'Leave out --skip, or wait until the commit is promoted.',
     );
-  const hotfix = { ...request, reason, skips, ...(await earlierAuthorsOf(ports, run)) };
+  const hotfix = { ...request, reason, skips, ...(await earlierAuthorsOf(ports, run, request.person)) };
   const eligibility = await hotfixEligibility(ports, run, policy, hotfix);
   if (!eligibility.allowed)
     throw codedError(eligibility.code, `A hotfix needs someone who may approve the run. ${eligibility.why}`);
@@ -100,7 +102,11 @@ async function authorizedHotfix(
 }
 
 /** A run lists its unreleased commits only when it plans for an approval. */
-async function earlierAuthorsOf(ports: HotfixPorts, run: Run): Promise<Pick<Hotfix, 'earlierAuthors'>> {
+async function earlierAuthorsOf(ports: HotfixPorts, run: Run, person: Person): Promise<Pick<Hotfix, 'earlierAuthors'>> {
+  if (person.ci && appliesPlan(kindOf(run))) {
+    const started = await startedChanges(ports, run, (one) => Boolean(one.approval.gate) || isHeldBack(one));
+    return { earlierAuthors: await authorsOfIncluded(ports, run, started) };
+  }
   if (run.approval.unreleased || !appliesPlan(kindOf(run)) || !('registry' in ports && ports.codeHost.commits))
     return {};
   const unreleased = await findUnreleased(ports, run, planInputsOf(ports, await loadPlan(ports, run)));

@@ -200,13 +200,14 @@ test('production’s runner leaves the last check of a soak to a runner of stagi
   expect((await run('apply --env production')).report).toMatchObject({ status: 'awaiting' });
 });
 
+const gitlab = { GITLAB_CI: 'true', CI_JOB_MANUAL: 'true', CI_DEFAULT_BRANCH: 'main', CI_COMMIT_REF_NAME: 'main' };
+
 test('a job freezes under its user’s name, and is told who must approve and what resumes the run', async () => {
   const runners = await startRunners(server());
   const production = { approvers: ['kim', 'robin', 'alex'].map((github) => ({ github })), required: 2 };
   const policy = JSON.stringify({ version: 1, environments: { production } });
   runners.push('main', { [planFile]: planOf('a'), 'lockkeeper.yaml': policy });
   const [folder, notes] = [runners.clone(), [] as string[]];
-  const gitlab = { GITLAB_CI: 'true', CI_JOB_MANUAL: 'true', CI_DEFAULT_BRANCH: 'main', CI_COMMIT_REF_NAME: 'main' };
   const job = (user: string, line: string, more: JobOptions['variables'] = {}): Promise<CommandResult> =>
     runners.run(line, { folder, notes, variables: { ...gitlab, GITLAB_USER_LOGIN: user, ...more } });
   const lastEvent = async () => freezeEventOf((await runners.items()).find(({ sk }) => sk === 'FREEZE'));
@@ -220,13 +221,9 @@ test('a job freezes under its user’s name, and is told who must approve and wh
 
   expect(textOf(await job('robin', freeze))).toMatch(/by robin: sale\..* every job and user of this state database/);
   expect(await lastEvent()).toMatchObject({ kind: 'freeze', by: { name: 'robin', through: 'ci' } });
-  const ofBranch = { CI_COMMIT_REF_NAME: 'feature' };
-  for (const line of ['unfreeze production', freeze, `hotfix ${run} --reason down`])
-    await expect(job('sam', line, { ...ofBranch, CI_MERGE_REQUEST_IID: '3' })).rejects.toThrow(/pull request’s job/);
-  await expect(job('sam', 'unfreeze production', ofBranch)).rejects.toThrow(/default branch can end a freeze/);
 
   await job('robin', `approve ${digest}`);
-  await job('nightly', 'unfreeze production', { ...ofBranch, CI_PIPELINE_SOURCE: 'schedule' });
+  await job('nightly', 'unfreeze production', { CI_COMMIT_REF_NAME: 'v1.2.0', CI_COMMIT_TAG: 'v1.2.0' });
   expect(await lastEvent()).toMatchObject({ kind: 'unfreeze', by: { name: 'nightly', through: 'ci' } });
   expect(notes.at(-1)).toMatch(/^The apply of production.* still needs approval/);
 
@@ -236,4 +233,31 @@ test('a job freezes under its user’s name, and is told who must approve and wh
   expect(textOf(await job('alex', `withdraw ${digest}`))).toMatch(/through the approval job\n.*1 of 2/);
 
   expect(runners.live()).toEqual([]);
+});
+
+test('a job’s hotfix needs an approver who started no unreleased commit [SEC-624]', async () => {
+  const { push, run, live } = await startRunners(server());
+  const approvers = ['kim', 'robin', 'alex'].map((github) => ({ github }));
+  const policy = { version: 1, environments: { production: { approvers, after: { environment: 'staging' } } } };
+  const planWith = (name: string) =>
+    JSON.stringify({ ...JSON.parse(planOf(name)), environments: ['staging', 'production'] });
+  const notes: string[] = [];
+  const job = (user: string, line: string, more = {}) =>
+    run(line, { notes, variables: { ...gitlab, GITLAB_USER_LOGIN: user, ...more } });
+  push('main', { [planFile]: planWith('a'), 'lockkeeper.yaml': JSON.stringify(policy) });
+  await job('kim', 'apply --env production');
+  push('main', { [planFile]: planWith('b') });
+  const { report } = await job('alex', 'apply --env production');
+  expect(report?.problem?.code).toBe('PROMOTION_PENDING');
+
+  const hotfix = `hotfix ${report?.run} --reason down`;
+  await expect(job('sam', hotfix)).rejects.toThrow(/sam is not an approver/);
+  await expect(job('alex', hotfix)).rejects.toThrow(/alex wrote the commit or started the run/);
+  await expect(job('kim', hotfix)).rejects.toThrow(/kim wrote or merged an earlier change/);
+  const digest = digestOf(await job('robin', hotfix, { CI_JOB_MANUAL: 'false' }));
+  expect((await job('robin', `approve ${digest}`)).report).toMatchObject({ hotfixes: [{ by: 'robin' }] });
+  expect(live()).toContain('b.production-main');
+
+  await job('kim', `approve ${digest}`);
+  expect(notes.at(-1)).toMatch(/^robin already approved plan/);
 });

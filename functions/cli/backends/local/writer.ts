@@ -153,10 +153,9 @@ export function createLocalWriter(
     },
     async hotfix(run, request) {
       const ports = { ...store(), codeHost: gitCodeHost(folder), mode: 'local', redactor: context.redactor } as const;
-      // A job may declare a hotfix as a local user does, so only its user's name is recorded.
-      const { by: person, ...origin } = attribution(store(), { name: user().name, through: 'machine' });
+      const [person, { start, at }] = [user(), attribution(store(), user())];
       const policy = await loadPolicy(ports, repository);
-      const id = await betweenSteps(run, (now) => recordHotfix(ports, policy, now, { ...request, person, ...origin }));
+      const id = await betweenSteps(run, (now) => recordHotfix(ports, policy, now, { ...request, person, start, at }));
       return followRun(sessions, id, polling, id === run.id ? run.approval.request?.q : undefined);
     },
     changeHolds: (change, voter) =>

@@ -1,0 +1,39 @@
+/** A CI job cannot list the authors of the commits that it releases. Whoever started their runs stands in. */
+
+import type { Hold } from '../../model/approval/hold.ts';
+import type { Run } from '../../model/run/run.ts';
+import { runScope } from '../../model/run/run-scope.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { isOnBranch } from '../../store/repositories/branch-order.ts';
+import { recentRuns } from '../../store/runs/latest-runs.ts';
+import { releasesCommit } from './holds-of-run.ts';
+import { isReleased } from './is-released.ts';
+
+type AuthorPorts = Pick<Ports, 'table' | 'codeHost'>;
+type Change = Pick<Hold, 'commit' | 'authors'>;
+
+/** Each costs two calls of git. */
+const maxUnlistedChanges = 25;
+
+/** The commits whose release to the run's scope was started, and did not complete. */
+export async function startedChanges(
+  { table }: AuthorPorts,
+  run: Run,
+  counts: (earlier: Run) => boolean,
+): Promise<Change[]> {
+  return (await recentRuns(table, run.repository.id))
+    .filter((one) => runScope(one) === runScope(run) && releasesCommit(one) && one.outcome !== 'complete')
+    .filter(counts)
+    .map(({ commit, request: { options } }) => ({ commit, authors: options.localUser ? [options.localUser] : [] }));
+}
+
+/** The authors of each of these changes that the run would release. */
+export async function authorsOfIncluded(ports: AuthorPorts, run: Run, changes: readonly Change[]): Promise<string[][]> {
+  const at = { plan: run.plan.name, environment: run.environment, scope: run.scope };
+  const found: string[][] = [];
+  for (const { commit, authors } of changes.slice(0, maxUnlistedChanges)) {
+    const isIncluded = commit !== undefined && (await isOnBranch(ports, run, commit, run.commit));
+    if (isIncluded && !(await isReleased(ports, run.repository, { ...at, commit }))) found.push(authors);
+  }
+  return found;
+}
