@@ -49,6 +49,11 @@ describe('stack effects describe the whole change', () => {
     }
   });
 
+  test('a move never hides a deletion', () => {
+    const [change] = stackChanges(identity.key, planOf(['delete'], 'thing.old'));
+    expect([change?.kind, change?.as, change?.label]).toEqual(['delete', undefined, 'thing.a (was thing.old)']);
+  });
+
   test('forget and delete are distinct', () => {
     const [approved, fresh] = [planOf(['create', 'forget']), planOf(['create', 'delete'])];
     const back = approvedChanges(identity.key, stackEffects(identity, approved).effects);

@@ -136,7 +136,9 @@ function shownOf(stack: string, change: StackChange): ShownChange | undefined {
     };
   if (action === 'import' || action === 'forget' || action === 'move') return { ...base, kind: 'update', as: action };
   const kind = action === 'create' || action === 'delete' ? action : 'update';
-  return { ...base, kind, ...(change.previousAddress === undefined ? {} : { as: 'move' as const }) };
+  // `count = 0` moves a resource and deletes it. The label names the move.
+  const isMove = change.previousAddress !== undefined && kind !== 'delete';
+  return { ...base, kind, ...(isMove && { as: 'move' as const }) };
 }
 
 const labelOf = ({ address, previousAddress }: StackChange): string =>
