@@ -11,19 +11,29 @@ export const maxRefusedValues = 2000;
 export const digestOf = (...parts: readonly (string | undefined)[]): string =>
   sha256(JSON.stringify(parts)).slice(0, 16);
 
-/** Marks an effect without a value, such as a command's run. Another change can have the same one. */
+/** Marks a value that another change can have too, such as a command's run. */
 const vague = '~';
+
+/** The index that `count` or `for_each` adds to a stack's resource, as an effect's address spells it. */
+const instanceKey = /\[(?:\d+|\\".*?\\")\]/g;
 
 /**
  * One digest for each attribute that gets a new value, or else one for the effect. Each covers only keyed fingerprints.
  */
 function valuesOf({ address, action, paths, after }: Effect): string[] {
+  // A resource is lost whether it is deleted or replaced, and whichever index it has been given.
+  const loss = `${vague}${digestOf(address.replace(instanceKey, ''), 'loss')}`;
+  const done = `${vague}${digestOf(address, action)}`;
+  if (action === 'delete') return [done, loss];
   const isNew = (path: PathEffect): boolean =>
     path.after ? path.after.mac !== path.before?.mac : path.waitsFor !== undefined;
-  const changed = action === 'delete' ? [] : paths.filter(isNew);
-  return changed.length > 0
-    ? changed.map(({ path, after, waitsFor }) => digestOf(address, path, waitsFor ?? after?.mac))
-    : [after ? digestOf(address, after.mac) : `${vague}${digestOf(address, action)}`];
+  // A repeatable command has no earlier form to differ from.
+  const markOf = (before: unknown): string => (action === 'run' && !before ? vague : '');
+  const changed = paths
+    .filter(isNew)
+    .map((one) => `${markOf(one.before)}${digestOf(address, one.path, one.waitsFor ?? one.after?.mac)}`);
+  const whole = after ? digestOf(address, after.mac) : done;
+  return [...(changed.length > 0 ? changed : [whole]), ...(action === 'replace' ? [loss] : [])];
 }
 
 /** Beside the effects on a stack's resources, the one that runs its tool is the same in every plan. */
