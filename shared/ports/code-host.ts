@@ -126,8 +126,11 @@ export interface CodeHost {
   isTip?(query: TipQuery): Promise<boolean>;
   /** Only in a CI job that shares its state: one of `others` that was pushed after the commit. */
   newerCommit?(query: NewerQuery): Promise<string | undefined>;
-  /** Only in a CI job: whether the remote shows that a force push has taken the commit off its branch. */
-  isRemoved?(query: Pick<TipQuery, 'commit' | 'branch'>): Promise<boolean>;
+  /**
+   * Only in a CI job: whether the remote shows that a force push has taken the commit off its branch.
+   * @param wasPushed asked about a commit that is ahead of the branch, as one that the job has made is.
+   */
+  isRemoved?(query: Pick<TipQuery, 'commit' | 'branch'>, wasPushed: () => Promise<boolean>): Promise<boolean>;
   /** Only on a checkout outside CI: the newest commit on the first-parent line of `commit` that changed the path. */
   lastChange?(commit: string, path: string): Promise<string | undefined>;
   /** The commit a branch points to; undefined where the branch is gone. */

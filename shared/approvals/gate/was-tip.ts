@@ -20,7 +20,8 @@ export async function wasTip(ports: Pick<Ports, 'codeHost' | 'table'>, run: Run)
     );
   if (hasSeenTip(run) || ((await codeHost.defaultTip(run.repository)) ?? run.commit) === run.commit) return true;
   return (await recentRuns(table, run.repository.id)).some(
-    (other) => other.commit === run.commit && other.scope === mainScope && hasSeenTip(other),
+    (other) =>
+      other.commit === run.commit && other.scope === mainScope && (other.approval.gate?.atTip || hasSeenTip(other)),
   );
 }
 

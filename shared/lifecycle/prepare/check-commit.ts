@@ -1,4 +1,5 @@
 import { codedError, type Problem } from '../../errors/error.ts';
+import type { GateFindings } from '../../model/approval/gate-findings.ts';
 import { hasEnded } from '../../model/phase/phase.ts';
 import { hasPurpose } from '../../model/run/purpose.ts';
 import { followsBranch, type Run } from '../../model/run/run.ts';
@@ -10,7 +11,7 @@ import type { Repository, TipQuery } from '../../ports/code-host.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import type { Head } from '../../store/ledger/head.ts';
 import { isOnBranch, mayTrailTip } from '../../store/repositories/branch-order.ts';
-import { latestRuns } from '../../store/runs/latest-runs.ts';
+import { latestRuns, recentRuns } from '../../store/runs/latest-runs.ts';
 import { isNewer, otherOpenRuns } from '../../store/runs/open-runs.ts';
 
 /** What a run should do, given the current state of its branch or pull request (P6). */
@@ -27,7 +28,7 @@ export interface OutdatedVerdict {
 }
 
 /** Decides from the current branch or pull request, because events arrive late, twice and out of order. The verdict is authoritative only under the lease. */
-export async function checkBranchState(ports: Pick<Ports, 'codeHost'>, run: Run): Promise<CommitVerdict> {
+export async function checkBranchState(ports: Pick<Ports, 'codeHost' | 'table'>, run: Run): Promise<CommitVerdict> {
   if (run.request.intent === 'destroy') return { is: 'destroy' };
   const former = await checkDefaultBranch(ports, run);
   if (former) return former;
@@ -85,15 +86,31 @@ async function checkDefaultBranch(ports: Pick<Ports, 'codeHost'>, run: Run): Pro
 }
 
 /** A commit that a user chose need not be the tip, but a force push withdraws it like any other. */
-async function checkOnBranch(ports: Pick<Ports, 'codeHost'>, run: Run): Promise<CommitVerdict> {
+async function checkOnBranch(ports: Pick<Ports, 'codeHost' | 'table'>, run: Run): Promise<CommitVerdict> {
   const { codeHost } = ports;
   const removed = { is: 'superseded', why: `Commit ${run.commit.slice(0, 7)} is no longer on ${run.branch}.` } as const;
-  if (codeHost.isRemoved) return run.scope === mainScope && (await codeHost.isRemoved(run)) ? removed : { is: 'apply' };
+  if (codeHost.isRemoved) {
+    const wasPushed = (): Promise<boolean> => hasSeen(ports, run, (gate) => gate.atTip ?? gate.trailsTip);
+    return run.scope === mainScope && (await codeHost.isRemoved(run, wasPushed)) ? removed : { is: 'apply' };
+  }
   // A local run may apply a commit under the name of a branch that never had it.
-  if (!run.request.options.wasOnBranch && !run.approval.gate?.wasOnBranch) return { is: 'apply' };
+  const { options, retryOf } = run.request;
+  const isKnown = options.wasOnBranch ?? run.approval.gate?.wasOnBranch;
+  if (!isKnown && !(retryOf && (await hasSeen(ports, run, (gate) => gate.wasOnBranch)))) return { is: 'apply' };
   const tip = await codeHost.branchTip(run.repository, run.branch);
   // mutation-point: gate.on-branch
   return tip !== undefined && (await isOnBranch(ports, run, run.commit, tip)) ? { is: 'apply' } : removed;
+}
+
+/** Whether this run or an earlier one of its commit and branch has made the finding. */
+async function hasSeen(
+  { table }: Pick<Ports, 'table'>,
+  run: Run,
+  finding: (gate: GateFindings) => true | undefined,
+): Promise<boolean> {
+  return [run, ...(await recentRuns(table, run.repository.id))].some(
+    ({ commit, branch, approval: { gate } }) => commit === run.commit && branch === run.branch && gate && finding(gate),
+  );
 }
 
 /** The clean-up destroys only if the code host confirms that the pull request is closed or the branch deleted. */

@@ -22,6 +22,8 @@ export interface GateFindings {
   readonly heldAuthors?: readonly (readonly string[])[];
   /** A user chose the commit, and the default branch has newer ones. */
   readonly trailsTip?: true;
+  /** The commit was the default branch's tip. */
+  readonly atTip?: true;
   /** Local runs only: the commit was on its branch, which a local run does not otherwise require. */
   readonly wasOnBranch?: true;
 }

@@ -9,13 +9,20 @@ import { isRealTip } from './real-tip.ts';
 import { isRemoved } from './removed-commit.ts';
 import { isUnpushed } from './unpushed.ts';
 
+interface GitHostOptions {
+  readonly isCiJob?: boolean;
+  readonly sharesState?: boolean;
+  /** The commit and branch that the CI host started the job for. */
+  readonly builds?: { readonly sha?: string | undefined; readonly branch?: string | undefined } | undefined;
+}
+
 /**
  * Implements CodeHost with a local git repository. There are no accounts, pull requests, comments or checks.
  * @throws LockkeeperError GIT_FAILED if a required git command fails.
  */
 export function gitCodeHost(
   folder: string,
-  { isCiJob = false, sharesState = false }: { readonly isCiJob?: boolean; readonly sharesState?: boolean } = {},
+  { isCiJob = false, sharesState = false, builds }: GitHostOptions = {},
 ): CodeHost {
   const git = gitIn(folder);
   return {
@@ -32,8 +39,10 @@ export function gitCodeHost(
         newerCommit: (query: NewerQuery) => newerCommit(gitIn(folder, { environment: remoteAccess() }), query),
       }),
     ...(isCiJob && {
-      isRemoved: (query: Pick<TipQuery, 'commit' | 'branch'>) =>
-        isRemoved(gitIn(folder, { environment: remoteAccess() }), query),
+      isRemoved: (query: Pick<TipQuery, 'commit' | 'branch'>, wasPushed: () => Promise<boolean>) =>
+        isRemoved(gitIn(folder, { environment: remoteAccess() }), query, async () =>
+          builds?.sha === query.commit && builds.branch === query.branch ? true : wasPushed(),
+        ),
     }),
     // A job cannot tell a rebased pull request from commits that were pushed one by one.
     ...(!isCiJob && {

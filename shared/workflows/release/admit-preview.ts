@@ -51,7 +51,10 @@ export async function admitPreview(ports: Ports, run: Run): Promise<AdmittedRun 
   if (!held) return undefined;
   if (ports.mode === 'local') return admitOnRunner(ports, run, run.pullRequest, policy, held);
   const pull = await ports.codeHost.pullRequest(run.repository, run.pullRequest);
-  const verdict = await checkBranchState({ codeHost: { ...ports.codeHost, pullRequest: async () => pull } }, run);
+  const verdict = await checkBranchState(
+    { ...ports, codeHost: { ...ports.codeHost, pullRequest: async () => pull } },
+    run,
+  );
   if (verdict.is === 'superseded') return void (await closeEarly(ports, run, verdict.is, verdict.why));
   if (verdict.is === 'destroy' || !pull) return void (await prepareDestroy(ports, run));
   return admitUnderLease(ports, run, policy, pull, held);
@@ -72,7 +75,10 @@ async function admitOnRunner(
   const needsLabels = rules.label !== undefined || rules.drafts === false;
   const asks = followsBranch(run) || needsLabels || hasPaths(policy, run);
   const found = asks ? await ports.codeHost.pullRequest(run.repository, number) : undefined;
-  const verdict = await checkBranchState({ codeHost: { ...ports.codeHost, pullRequest: async () => found } }, run);
+  const verdict = await checkBranchState(
+    { ...ports, codeHost: { ...ports.codeHost, pullRequest: async () => found } },
+    run,
+  );
   if (verdict.is === 'superseded') return void (await closeEarly(ports, run, verdict.is, verdict.why));
   if (verdict.is === 'destroy') return void (await prepareDestroy(ports, run));
   if (!found && needsLabels && !hasPurpose(run, 'preview-check'))

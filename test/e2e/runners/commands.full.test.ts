@@ -235,6 +235,26 @@ test('a job freezes under its user’s name, and is told who must approve and wh
   expect(runners.live()).toEqual([]);
 });
 
+test('a job does not release a commit after main was set back to its parent [SEC-626]', async () => {
+  const { push, run, live, root, clone } = await startRunners(server());
+  const plan = (name: string) =>
+    JSON.stringify({ ...JSON.parse(planOf(name)), environments: ['staging', 'production'] });
+  push('main', { [planFile]: plan('a') });
+  const commit = push('main', { [planFile]: plan('b') });
+  const digest = digestOf(await run('apply --env production'));
+  const folder = clone({ commit });
+  execFileSync('git', ['-C', folder, 'fetch', '--quiet', '--unshallow', 'origin', commit]);
+  execFileSync('git', ['-C', join(root, 'shop'), 'reset', '--quiet', '--hard', 'HEAD~']);
+  const ofCommit = { ...gitlab, CI_COMMIT_SHA: commit, CI_COMMIT_BRANCH: 'main' };
+  for (const [line, variables] of [
+    [`approve ${digest}`, {}],
+    ['apply --env production', {}],
+    ['apply --env staging', ofCommit],
+  ] as const)
+    expect([line, (await run(line, { folder, variables })).report?.status]).toEqual([line, 'superseded']);
+  expect(live()).toEqual([]);
+});
+
 test('a job’s hotfix needs an approver who started no unreleased commit [SEC-624]', async () => {
   const { push, run, live } = await startRunners(server());
   const approvers = ['kim', 'robin', 'alex'].map((github) => ({ github }));

@@ -10,7 +10,7 @@ import { createRedactor } from '../../../../../shared/redact/redactor.ts';
 import type { Ports } from '../../../../../shared/runtime/ports.ts';
 import type { Keys } from '../../../../../shared/secrets/key-ring.ts';
 import { createOpBinder } from '../../../../runtime/settings.ts';
-import { inCi } from '../../../checkout/ci-variables.ts';
+import { ciFacts, inCi } from '../../../checkout/ci-variables.ts';
 import { policyInWorkingTree } from '../../../checkout/listed-plans.ts';
 import { withoutStateVariables } from '../../../checkout/state-variables.ts';
 import type { Context } from '../../../model/context.ts';
@@ -63,7 +63,7 @@ export async function openJobPorts(
   const direct = directFetch();
   const checkout = postgres
     ? runnerHost(gitFolder, context)
-    : gitCodeHost(gitFolder, { isCiJob: inCi(context.environment) });
+    : gitCodeHost(gitFolder, { isCiJob: inCi(context.environment), builds: ciFacts(context.environment) });
   const codeHost = withFetchedCommits(checkout, gitFolder, context.reporter);
   const shared: Omit<Ports, 'redactor' | 'bindOp' | 'secrets'> = {
     ...store,

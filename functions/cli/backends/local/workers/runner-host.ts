@@ -2,7 +2,7 @@ import { gitCodeHost } from '../../../../../shared/platform/git/code-host.ts';
 import { remoteOf, tipOf } from '../../../../../shared/platform/git/default-tip.ts';
 import { type Git, gitIn } from '../../../../../shared/platform/git/git.ts';
 import type { CodeHost } from '../../../../../shared/ports/code-host.ts';
-import { inCi } from '../../../checkout/ci-variables.ts';
+import { ciFacts, inCi } from '../../../checkout/ci-variables.ts';
 import { localGit } from '../../../checkout/local-git.ts';
 import { hostedAddress } from '../../../checkout/repository.ts';
 import { readPullRequest } from '../../../ci/pull-requests.ts';
@@ -11,7 +11,7 @@ import type { Context } from '../../../model/context.ts';
 /** The checkout of a runner on PostgreSQL state, with the pull requests that the rules for previews need. */
 export function runnerHost(folder: string, context: Context): CodeHost {
   const isCiJob = inCi(context.environment);
-  const host = gitCodeHost(folder, { isCiJob, sharesState: true });
+  const host = gitCodeHost(folder, { isCiJob, sharesState: true, builds: ciFacts(context.environment) });
   return {
     ...host,
     pullRequest: async (_repository, number) =>
