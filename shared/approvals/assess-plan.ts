@@ -17,6 +17,7 @@ import { isOnBranch } from '../store/repositories/branch-order.ts';
 import { policyIfValid } from '../store/repositories/load-policy.ts';
 import { valuesOfRun } from './gate/declared-values.ts';
 import { bindingHolds, holdsOfRun, releasesCommit } from './gate/holds-of-run.ts';
+import { liftedOnUnreleased } from './gate/lifted-holds.ts';
 import { linesUnlikeTip } from './gate/newer-lines.ts';
 import { isRefusedExactly, refusing } from './gate/refused-values.ts';
 import { whyRulesAreTooNew } from './gate/released-rules.ts';
@@ -31,6 +32,10 @@ const maxCautions = 10;
 export interface Assessment {
   readonly findings: GateFindings;
   readonly binding: readonly Hold[];
+  /** The holds, in any state, that refuse one of the plan's values or were set on a commit that it releases. */
+  readonly related: readonly Hold[];
+  /** Whether the commit has failed a check or skipped an environment, which no pull request can have shown. */
+  readonly hasConcern: boolean;
 }
 
 /** Safe to repeat. @param q the number of the request that is about to be made. */
@@ -45,7 +50,9 @@ export async function assessPlan(
   const values = await valuesOfRun(ports, run, document, holds);
   const refused = refusing(holds, values);
   const concerns = releasesCommit(run) ? await concernsOf(ports, run) : [];
-  const trailsTip = await isChosenBehindTip(ports, run);
+  const tip = isChosen(run) ? await ports.codeHost.defaultTip(run.repository) : undefined;
+  const atTip = tip === run.commit;
+  const trailsTip = tip !== undefined && !atTip && (await isOnBranch(ports, run, run.commit, tip));
   const objection =
     // A vote lifts a hold on releases, and the voters may not know of a removal.
     (isRemoval(run.kind) && binding.length > 0 ? 'it was requested during a hold' : undefined) ??
@@ -71,10 +78,13 @@ export async function assessPlan(
     cautions: [...new Set(cautions)].slice(0, maxCautions),
     ...definedFields({ objection }),
     ...(trailsTip && { trailsTip }),
+    ...(atTip && { atTip }),
     ...(heldAuthors.length > 0 && { heldAuthors }),
     ...((await isOnLocalBranch(ports, run)) && { wasOnBranch: true }),
   };
-  return { findings, binding };
+  const related = [...refused, ...(run.settings.reviewsOnce ? await liftedOnUnreleased(ports, run, holds) : [])];
+  const hasConcern = concerns.some((one) => one.is !== 'never-tip' && objectionOf(one));
+  return { findings, binding, related, hasConcern };
 }
 
 /** A new plan gets its own copy of a hold on the whole environment, so that `status` shows it and its authors cannot lift it. */
@@ -116,11 +126,7 @@ async function concernsOf(ports: Ports, run: Run): Promise<Concern[]> {
   return last?.sha === run.commit && !last.partial ? [] : all;
 }
 
-async function isChosenBehindTip({ codeHost }: Ports, run: Run): Promise<boolean> {
-  if (run.request.intent !== 'apply' || run.scope !== mainScope) return false;
-  const tip = await codeHost.defaultTip(run.repository);
-  return tip !== undefined && tip !== run.commit && isOnBranch({ codeHost }, run, run.commit, tip);
-}
+const isChosen = (run: Run): boolean => run.request.intent === 'apply' && run.scope === mainScope;
 
 /** Promotion releases older commits in order. A user must not pick one whose change has been taken back since. */
 async function checkNewerCommits(ports: Ports, run: Run, document: PlanDocument): Promise<string | undefined> {

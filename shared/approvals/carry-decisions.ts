@@ -27,8 +27,10 @@ import {
 } from '../store/approvals/carried-decisions.ts';
 import { readShownRequest } from '../store/approvals/previous-request.ts';
 import { registerRequest } from '../store/approvals/review.ts';
+import type { Assessment } from './assess-plan.ts';
 import { evaluateApprovalRequest } from './evaluate-request.ts';
 import { type Candidate, findPreviews, previousCandidate } from './find-sources.ts';
+import { isShown } from './gate/holds-of-run.ts';
 import { readTerms, storeTerms } from './plan-terms.ts';
 
 type Shown = Pick<ReportedApprovalRequest, 'difference' | 'notes'>;
@@ -56,7 +58,7 @@ export async function carryDecisions(
   run: RunWithRequest,
   document: PlanDocument,
   lines: readonly RunLine[],
-  holds: readonly Hold[],
+  assessment: Assessment,
 ): Promise<CarriedRequest> {
   const { request } = run.approval;
   if (!takesPart(run)) return { approval: { request } };
@@ -66,7 +68,9 @@ export async function carryDecisions(
   // In this order, a preview that another run has just taken is found through that run.
   const previews = await findPreviews(ports, run);
   const previous = await registerRequest(ports, run);
-  const candidates = [...previews, ...previousCandidate(ports, run, previous)].map((one) => underHolds(one, holds));
+  const candidates = [...previews, ...previousCandidate(ports, run, previous)].map((one) =>
+    underHolds(one, assessment),
+  );
   // mutation-point: once.same-terms
   const same = lines.some(runsUncommitted) ? [] : candidates.filter((one) => one.run.approval.terms === digest);
   const taken: Taken[] = [];
@@ -99,11 +103,18 @@ export async function carryDecisions(
 }
 
 /** A hold voids approvals. A later approval on a rejected pull request answers only that pull request's own hold. */
-function underHolds(candidate: Candidate, holds: readonly Hold[]): Candidate {
-  const { review } = candidate.run.approval;
+function underHolds(candidate: Candidate, { binding, related, hasConcern }: Assessment): Candidate {
+  const { run } = candidate;
+  const { review } = run.approval;
+  const isOwn = ({ cause }: Hold): boolean => cause.is === 'pull-request' && cause.pullRequest === review?.pullRequest;
   // mutation-point: gate.no-carry
-  const carries = holds.every(({ cause }) => cause.is === 'pull-request' && cause.pullRequest === review?.pullRequest);
-  return carries ? candidate : { ...candidate, lapsed: candidate.lapsed ?? 'held' };
+  const carries = binding.every(isOwn);
+  // Lifting a hold does not revive an approval that was given without knowing of it.
+  const knew = related.every((one) => isOwn(one) || isShown(run, one) || one.at < run.request.startedAt);
+  if (candidate.lapsed) return candidate;
+  if (!carries) return { ...candidate, lapsed: 'held' };
+  if (!knew) return { ...candidate, lapsed: 'refused' };
+  return review && hasConcern ? { ...candidate, lapsed: 'concern' } : candidate;
 }
 
 /** Whether 0.2.0 recorded a rejection of the request, or of one before it, and no release has started since. */
@@ -130,6 +141,8 @@ const lapses: Readonly<Record<NonNullable<Candidate['lapsed']>, string>> = {
   changed: 'the pull request was pushed to, reopened or given another base branch afterwards',
   rejected: 'the plan was rejected',
   held: 'the environment is held',
+  refused: 'the change was held, rejected or undone afterwards',
+  concern: 'the commit has failed a check or skipped an environment since',
 };
 
 /** Copies a request's approvals. Rejections follow whenever the decisions are read. */

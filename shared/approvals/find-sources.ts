@@ -16,7 +16,7 @@ type Authorship = NonNullable<Decision['from']>['as'];
 export interface Candidate {
   readonly run: RunWithRequest;
   /** Why its approvals are void. Its rejections are not. */
-  readonly lapsed?: 'expired' | 'changed' | 'rejected' | 'held' | undefined;
+  readonly lapsed?: 'expired' | 'changed' | 'rejected' | 'held' | 'refused' | 'concern' | undefined;
   /** What an approver was to the plan when they decided. */
   authorshipOf(login: string): Promise<Authorship>;
 }

@@ -20,7 +20,7 @@ export function searchAuthors(
   const known = new Map<string, Promise<readonly string[]>>();
   const starters = async (commit: string): Promise<string[]> =>
     (await recentRuns(ports.table, repository.id)).flatMap((run) =>
-      run.commit === commit && run.scope === mainScope && run.kind === 'apply'
+      run.commit === commit && run.scope === mainScope && run.kind === 'apply' && run.request.retryOf === undefined
         ? (run.request.options.localUser ?? [])
         : [],
     );

@@ -7,7 +7,7 @@ import type { Hold } from '../../model/approval/hold.ts';
 import { findPlanDocument } from '../../model/approval/plan-document.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import { hasPurpose } from '../../model/run/purpose.ts';
-import type { Run, RunWithRequest } from '../../model/run/run.ts';
+import { followsBranch, type Run, type RunWithRequest } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { alwaysProtected } from '../../policy/policy.ts';
@@ -15,7 +15,7 @@ import { protectedFrom } from '../../policy/promotion.ts';
 import { announceHolds } from '../../reporting/publish/announce-holds.ts';
 import { publishSoakAgain } from '../../reporting/publish/publish-again.ts';
 import type { Ports } from '../../runtime/ports.ts';
-import { holdIdOf, setHold } from '../../store/holds/holds.ts';
+import { holdIdOf, readActiveHolds, setHold } from '../../store/holds/holds.ts';
 import { readHead } from '../../store/ledger/head.ts';
 import { loadPolicy } from '../../store/repositories/load-policy.ts';
 import { readHostSnapshot } from '../../store/runs/host-snapshot.ts';
@@ -23,7 +23,7 @@ import { readIntactRun } from '../../store/runs/run-store.ts';
 import { sideRefusal } from '../../store/sides/environment-side.ts';
 import { isoNow } from '../../time/timestamps.ts';
 import { newlyDeclared } from './declared-values.ts';
-import { rejectionHoldId, releasesCommit } from './holds-of-run.ts';
+import { holdAddress, rejectionHoldId, releasesCommit } from './holds-of-run.ts';
 import { maxRefusedValues, writtenValues } from './refused-values.ts';
 import { wakeAfterHold } from './wake-held.ts';
 
@@ -74,7 +74,7 @@ export async function holdFailedCheck(
   const policy = await policyIfReadable(ports, run);
   const ahead = policy ? protectedFrom(policy, run.environment) : [...downstream, alwaysProtected];
   const environments = ahead.filter((one) => one !== run.environment);
-  await place(ports, run, environments, {
+  await place(ports, run, await notHeldForFailure(ports, run, environments), {
     id: holdIdOf(run.id),
     state: 'active',
     cause: { is: 'failed-check', run: run.id, lines: [...lines] },
@@ -82,6 +82,16 @@ export async function holdFailedCheck(
     authors: [...new Set((await changeAuthors(ports, run)).flat())],
     refused: [],
   });
+}
+
+/** A commit that fails again keeps its one hold. */
+async function notHeldForFailure({ table }: Ports, run: Run, environments: readonly string[]): Promise<string[]> {
+  const isSame = ({ cause, commit, upstream }: Hold): boolean =>
+    cause.is === 'failed-check' && cause.run !== run.id && commit === run.commit && upstream === run.environment;
+  const found: string[] = [];
+  for (const one of environments)
+    if (!(await readActiveHolds(table, holdAddress(run, one))).some(isSame)) found.push(one);
+  return found;
 }
 
 /** The protected environments that the run writes to, or that its commit goes on to. */
@@ -108,9 +118,18 @@ async function changeAuthors(ports: Ports, run: Run): Promise<string[][]> {
   const authors =
     (await readHostSnapshot(ports, run))?.authors ??
     (await ports.codeHost.authorsOf(run.repository, run.commit).catch(ignoreUnreadable));
-  const { triggeredBy, options } = run.request;
-  const own = [...(authors ?? []), triggeredBy, options.localUser].filter((login) => login !== undefined);
+  // Whoever repeats or picks a colleague's commit has not written it.
+  const first = await firstAttempt(ports, run);
+  const { triggeredBy, options } = first.request;
+  const pusher = followsBranch(first) || authors === undefined ? triggeredBy : undefined;
+  const own = [...(authors ?? []), pusher, options.localUser].filter((login) => login !== undefined);
   return [own, ...(run.approval.unreleased?.changeAuthors ?? [])].map((logins) => [...new Set(logins)]);
+}
+
+async function firstAttempt(ports: Ports, run: Run): Promise<Run> {
+  const { retryOf } = run.request;
+  const before = retryOf === undefined ? undefined : await readIntactRun(ports.table, retryOf);
+  return before ? firstAttempt(ports, before) : run;
 }
 
 async function valuesOfPlan({ objects }: Ports, digest: string | undefined): Promise<string[]> {

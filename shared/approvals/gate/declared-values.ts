@@ -37,16 +37,20 @@ function leavesOf(value: unknown, path: readonly string[]): string[] {
 const valuesIn = (lines: readonly ActiveLine[]): string[] =>
   lines.flatMap(({ adapter, op, params }) => leavesOf(params, [adapter, op]));
 
-/** What `commit` declares for `environment`, and the commit that the run's own environment had before it did not. */
+/**
+ * What `commit` declares for `environment`, and an earlier commit did not.
+ * @param since default: the commit that the run's own environment had before it.
+ */
 export async function newlyDeclared(
   ports: Ports,
   run: PlanLocation,
   commit: string,
   environment: string,
+  since?: string,
 ): Promise<string[]> {
   const history = (await readHead(ports.table, runScope(run)))?.history ?? [];
   const own = history.findIndex(({ sha }) => sha === commit);
-  const before = (own === -1 ? history : history.slice(0, own)).at(-1)?.sha;
+  const before = since ?? (own === -1 ? history : history.slice(0, own)).at(-1)?.sha;
   const there = { ...run, environment };
   const known = new Set(before === undefined ? [] : valuesIn(await linesAt(ports, there, before)));
   return valuesIn(await linesAt(ports, there, commit))

@@ -39,6 +39,15 @@ export async function whyInDoubt(
   return undefined;
 }
 
+/** The lifted holds whose commit the run would release. */
+export async function liftedOnUnreleased(ports: Ports, run: Run, holds: readonly Hold[]): Promise<Hold[]> {
+  const found: Hold[] = [];
+  for (const hold of holds)
+    if (hold.lifted && hold.commit !== undefined && (await isUnreleased(ports, run, hold, hold.commit)))
+      found.push(hold);
+  return found;
+}
+
 async function isUnreleased(ports: Ports, run: Run, hold: Hold, commit: string): Promise<boolean> {
   const { unreleased } = run.approval;
   if (unreleased && !unreleased.omitted) return unreleased.commits.some(({ sha }) => sha === commit);

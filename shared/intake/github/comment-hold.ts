@@ -4,6 +4,7 @@ import { newlyDeclared } from '../../approvals/gate/declared-values.ts';
 import { LockkeeperError, type Problem, usageError } from '../../errors/error.ts';
 import { isActive } from '../../model/approval/hold.ts';
 import type { Policy } from '../../model/config/policy.ts';
+import { followsBranch, type Run } from '../../model/run/run.ts';
 import type { PlanSource } from '../../model/run/run-request.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { environmentPolicy, environmentsIn, isProtected } from '../../policy/policy.ts';
@@ -59,14 +60,23 @@ export async function holdInsteadOfRejecting(ports: Ports, request: CommentReque
   const reason = /[\p{L}\p{N}]/u.test(posted.reason ?? '') ? posted.reason : undefined;
   const why = reason ?? `rejected on pull request #${event.comment.pullRequest}`;
   const lead = `Commit ${commit.slice(0, 7)} has no approval request to reject yet, so Lockkeeper set a hold.`;
+  const since = tipBefore(await recentRuns(ports.table, repository.id), commit);
   const refuse = (plan: PlanSource, environment: string): Promise<string[]> =>
     newlyDeclared(
       ports,
       { repository, plan, environment, scope: mainScope, commit, branch: repository.defaultBranch },
       commit,
       environment,
+      since,
     );
   return hold(ports, request, policy, environments, { commit, reason: why, refuse }, [lead]);
+}
+
+/** The commit of the push before this one's. What that declares is not this pull request's change. @param runs newest first. */
+function tipBefore(runs: readonly Run[], commit: string): string | undefined {
+  const pushed = runs.filter((run) => run.scope === mainScope && followsBranch(run)).map((run) => run.commit);
+  const oldestFirst = [...new Set(pushed.toReversed())];
+  return oldestFirst[oldestFirst.indexOf(commit) - 1];
 }
 
 export async function handleUnholdComment(ports: Ports, request: CommentRequest): Promise<string> {

@@ -86,9 +86,9 @@ async function requestApproval(
     ports.clock.now() + (run.settings.expiresMs ?? 0);
   const asking = { ...run, approval: { ...run.approval, request: { q, digest, expiresAt } } };
   const assessed = wouldWrite(document) ? await assessPlan(ports, run, q, { document, digest }) : undefined;
-  const carried = await (needsNoApproval
+  const carried = await (needsNoApproval || !assessed
     ? carryNothing(ports, asking)
-    : carryDecisions(ports, asking, document, lines, assessed?.binding ?? []));
+    : carryDecisions(ports, asking, document, lines, assessed));
   const approval = { ...carried.approval, ...definedFields({ gate: assessed?.findings }) };
   const { request } = approval;
   const requesting = { ...run, approval: { ...run.approval, ...approval } };

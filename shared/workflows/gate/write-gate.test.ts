@@ -13,6 +13,7 @@ import {
 } from '../../../test/support/harness/promotion.ts';
 import { hotfixEligibility } from '../../approvals/find-hotfix.ts';
 import { startHotfixRun } from '../../lifecycle/control/hotfix-run.ts';
+import { retryRun } from '../../lifecycle/control/retry.ts';
 import type { Person } from '../../model/approval/decision.ts';
 import type { Hold } from '../../model/approval/hold.ts';
 import type { Run } from '../../model/run/run.ts';
@@ -300,6 +301,30 @@ describe('in a chain', () => {
       'one',
       expect.stringContaining('failed the check smoke in staging'),
     ]);
+  });
+
+  test('a retry that fails again adds neither a hold nor an author', async () => {
+    const chain = createChain(chainPolicy(allow));
+    chain.commands.next = ['apply-failed', 'apply-failed'];
+    await chain.merge('bad');
+    const held = await holdsOf(chain);
+    await retryRun(chain.harness.world(), chain.runs('staging')[0] as Run, 'again', 'robin');
+    await chain.settle();
+    expect(chain.runs('staging').map(({ outcome }) => outcome)).toEqual(['failed', 'failed']);
+    expect([held.length, await holdsOf(chain)]).toEqual([1, held]);
+  });
+
+  test('the fix of a rejected plan does not repeat it by running the same check', async () => {
+    const chain = createChain(chainPolicy({}, { protected: true }));
+    await chain.merge('one');
+    await decide(chain, 'approve', chain.awaiting('staging'));
+    await chain.pass(31);
+    await chain.merge('bad');
+    await decide(chain, 'reject', chain.awaiting('staging'));
+    await chain.merge('fix');
+    const { approvalRequest } = await chain.harness.report(String(chain.awaiting('staging')?.id));
+    expect(approvalRequest?.heldBy).toHaveLength(1);
+    expect(String(approvalRequest?.cautions)).not.toContain('plan repeats');
   });
 
   test('a hotfix that skipped an environment needs a person further down, who is told [SEC-608]', async () => {
