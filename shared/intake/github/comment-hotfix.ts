@@ -4,7 +4,7 @@ import type { Policy } from '../../model/config/policy.ts';
 import { isAwaitingApproval } from '../../model/phase/phase.ts';
 import { isHeldBack } from '../../model/promotion/promotion.ts';
 import { traitsOf } from '../../model/run/purpose-traits.ts';
-import type { Run } from '../../model/run/run.ts';
+import { followsBranch, type Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { startedText } from '../../render/github/comment-reply.ts';
@@ -110,7 +110,11 @@ export async function findMergeCommit(
   recent: readonly Run[],
   pullRequest: number,
 ): Promise<string | undefined> {
-  const releases = new Map(recent.filter(({ scope }) => scope === mainScope).map((run) => [run.commit, run]));
+  // GitHub also names the pull request for its head and its inner commits, which a preview or a user may have run.
+  const pushedFirst = recent
+    .filter((run) => run.scope === mainScope && !traitsOf(run).isUnmerged)
+    .toSorted((one, other) => Number(followsBranch(other)) - Number(followsBranch(one)));
+  const releases = new Map(pushedFirst.map((run) => [run.commit, run]));
   for (const { repository, commit } of [...releases.values()].slice(0, maxCommitsSearched))
     if ((await ports.codeHost.mergedPullRequest(repository, commit)) === pullRequest) return commit;
   return undefined;
