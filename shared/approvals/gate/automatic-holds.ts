@@ -108,7 +108,7 @@ async function policyIfReadable(ports: Ports, run: Run): Promise<Policy | undefi
   return loadPolicy(ports, run.repository).catch(ignoreUnreadable);
 }
 
-function ignoreUnreadable(error: unknown): undefined {
+export function ignoreUnreadable(error: unknown): undefined {
   if (!/^(PROVIDER_|CODE_HOST|GIT_FAILED|POLICY_INVALID)/.test(problemOf(error).code)) throw error;
   return undefined;
 }
