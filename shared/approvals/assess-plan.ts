@@ -76,7 +76,13 @@ export async function assessPlan(
       text: isActive(one) ? holdText(one) : `${causeText(one)}.`,
     })),
     cautions: [...new Set(cautions)].slice(0, maxCautions),
-    ...definedFields({ objection }),
+    ...definedFields({
+      objection,
+      lastHoldAt: holds
+        .map(({ at }) => at)
+        .sort()
+        .at(-1),
+    }),
     ...(trailsTip && { trailsTip }),
     ...(atTip && { atTip }),
     ...(heldAuthors.length > 0 && { heldAuthors }),

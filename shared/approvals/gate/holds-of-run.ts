@@ -4,11 +4,11 @@ import type { Decision } from '../../model/approval/decision.ts';
 import { findingsOf } from '../../model/approval/gate-findings.ts';
 import { type Hold, isActive } from '../../model/approval/hold.ts';
 import { traitsOf } from '../../model/run/purpose-traits.ts';
-import { kindOf, type Run } from '../../model/run/run.ts';
+import { hasRequest, kindOf, type Run, requestKeyOf } from '../../model/run/run.ts';
 import { isRemoval } from '../../model/run/run-kind.ts';
 import { mainScope } from '../../plan/scope.ts';
 import type { Table } from '../../ports/table.ts';
-import { accountOf } from '../../store/approvals/decision.ts';
+import { accountOf, readDecisions } from '../../store/approvals/decision.ts';
 import { type HoldAddress, holdIdOf, listHolds } from '../../store/holds/holds.ts';
 
 export const holdAddress = (
@@ -62,14 +62,27 @@ export function bindingHolds(run: Run, holds: readonly Hold[]): Hold[] {
   const { review } = run.approval;
   const isDue = ({ state, cause }: Hold): boolean =>
     state === 'dormant' && cause.is === 'pull-request' && cause.pullRequest === review?.pullRequest;
-  const isOwn = ({ cause }: Hold): boolean => cause.is === 'undo' && cause.run === run.id;
-  return holds.filter((one) => (isActive(one) && !isOwn(one)) || isDue(one));
+  return holds.filter((one) => (isActive(one) && !isOwnUndo(run, one.cause)) || isDue(one));
 }
 
+const isOwnUndo = ({ id }: Run, cause: Hold['cause']): boolean => cause.is === 'undo' && cause.run === id;
+
 /** Whether a hold was set after the run's request was made. Nothing that was decided on that request then counts. */
-export async function isHeldSinceRequest(table: Pick<Table, 'query'>, run: Run): Promise<boolean> {
+export async function isHeldSinceRequest(table: Table, run: Run): Promise<boolean> {
   if (!canBeHeld(run)) return false;
-  return bindingHolds(run, await holdsOfRun(table, run)).some((one) => !isShown(run, one));
+  const holds = await holdsOfRun(table, run);
+  return bindingHolds(run, holds).some((one) => !isShown(run, one)) || isApprovedBeforeLift(table, run, holds);
+}
+
+/** In CI, a hold can be set and lifted without a step of this run in between. */
+async function isApprovedBeforeLift(table: Table, run: Run, holds: readonly Hold[]): Promise<boolean> {
+  const findings = findingsOf(run.approval);
+  if (!findings || !hasRequest(run)) return false;
+  const lifts = holds
+    .filter(({ at, votes, cause }) => at > (findings.lastHoldAt ?? '') && votes.length > 0 && !isOwnUndo(run, cause))
+    .flatMap(({ lifted }) => lifted?.at ?? []);
+  const decisions = lifts.length === 0 ? [] : await readDecisions(table, requestKeyOf(run));
+  return decisions.some(({ verdict, at }) => verdict === 'approve' && lifts.some((lift) => at <= lift));
 }
 
 export const isShown = ({ approval }: Run, hold: Hold): boolean =>

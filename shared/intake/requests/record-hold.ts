@@ -5,7 +5,7 @@ import { storedReason } from '../../approvals/stored-reason.ts';
 import { codedError, usageError } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import type { Hold } from '../../model/approval/hold.ts';
-import type { Run } from '../../model/run/run.ts';
+import { hasRequest, type Run } from '../../model/run/run.ts';
 import type { PlanSource } from '../../model/run/run-request.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { assertKnownEnvironment } from '../../policy/known-environment.ts';
@@ -158,7 +158,8 @@ async function assertOnDefaultBranch(
 
 const isUnderWay = (run: Run, holds: readonly Hold[]): boolean =>
   run.kind === 'apply' &&
-  run.phase === 'applying' &&
+  // A run with a request passes the gate again after its wait.
+  (run.phase === 'applying' || (run.phase === 'waiting' && !hasRequest(run))) &&
   holds.some(
     ({ plan, environment, scope }) => plan === run.plan.name && environment === run.environment && scope === run.scope,
   );

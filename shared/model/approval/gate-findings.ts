@@ -14,6 +14,8 @@ export interface GateFindings {
   readonly q: number;
   /** The approvals of this request answer these holds. Any other hold needs a new request. */
   readonly holds: readonly ShownHold[];
+  /** When the newest hold that existed then, in any state, was set. ISO 8601. */
+  readonly lastHoldAt?: string;
   /** What approvers should know about the commit, one sentence each. */
   readonly cautions: readonly string[];
   /** Why no `allow` rule may release this commit, as a phrase without a full stop. */

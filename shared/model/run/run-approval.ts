@@ -67,7 +67,7 @@ export interface ConsumedApproval extends RequestedApproval {
 export const wasApproved = ({ decisions, allowedBy }: Pick<ConsumedApproval, 'decisions' | 'allowedBy'>): boolean =>
   decisions.length > 0 || allowedBy !== undefined;
 
-/** Whether an earlier round has started applying under the latest request. Such a run finishes, whatever was set since. */
+/** Whether an earlier round has started applying under the latest request. No freeze or window stops such a run. */
 export const hasBegun = ({
   round,
   approval: { consumed, request },

@@ -212,6 +212,24 @@ describe('a hold that is set later', () => {
     expect([chain.commitIn('production'), await statesOf(chain)]).toEqual(['two', ['person ended']]);
   });
 
+  test('voids an approval even if it is lifted before the run’s next step', async () => {
+    const chain = await released(direct({}));
+    await chain.merge('two', value('two'));
+    await writeDecision(chain.harness, chain.awaiting() as Run, 'approve');
+    await holdByHand(chain);
+    const at = isoNow(chain.harness.clock);
+    const lifted = {
+      state: 'ended',
+      votes: [{ person: robin, at }],
+      lifted: { at, by: ['robin'] },
+    } satisfies Partial<Hold>;
+    await updateHold(chain.harness.world(), addressOf('production'), 'by-hand', () => lifted);
+    await chain.pass(16);
+    expect([chain.commitIn('production'), chain.awaiting()?.approval.request?.q]).toEqual(['one', 2]);
+    await decide(chain);
+    expect(chain.commitIn('production')).toBe('two');
+  });
+
   test('stops an unprotected apply that waits for the lease, until it is lifted [SEC-606]', async () => {
     const chain = createChain({ events: { push: ['staging'] }, environments: { staging: {} } });
     const { harness } = chain;

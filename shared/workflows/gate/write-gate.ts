@@ -119,7 +119,7 @@ async function checkCommit(
   return verdict.is === 'apply' ? ((await checkScopeHistory(ports, run, head)) ?? verdict) : verdict;
 }
 
-/** A hold voids whatever was decided before it, so the run plans again, and its new request shows the hold. */
+/** A hold voids whatever was decided before it, so the run plans again, and its new request shows the hold. That also stops a run that resumes after a wait. */
 async function passApproval(
   ports: Ports,
   run: RunWithRequest,
@@ -140,5 +140,5 @@ async function mustAskAgain(ports: Ports, run: RunWithRequest): Promise<boolean>
   const { consumed, request, gate } = run.approval;
   const isEmpty =
     consumed?.q === request.q && gate?.q !== request.q && consumed.decisions.length === 0 && !consumed.allowedBy;
-  return !isEmpty && !hasBegun(run) && isHeldSinceRequest(ports.table, run);
+  return !isEmpty && isHeldSinceRequest(ports.table, run);
 }

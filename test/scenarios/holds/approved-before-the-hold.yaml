@@ -21,7 +21,7 @@ steps:
   - { open: sale, plan: &sale [*db, { <<: *banner, values: { BANNER: sale } }] }
   - { comment: /lockkeeper approve $digest, as: robin }
   - merge: squash
-  - { comment: /lockkeeper hold errors are up, as: robin }
+  - { comment: /lockkeeper hold errors are up, as: robin, expect: { comment: production is held } }
   - minutes: 1
   - { comment: /lockkeeper unhold, as: robin }
   - schedule: 61
