@@ -212,7 +212,7 @@ describe('a hold that is set later', () => {
     expect([chain.commitIn('production'), await statesOf(chain)]).toEqual(['two', ['person ended']]);
   });
 
-  test('voids an approval even if it is lifted before the run’s next step', async () => {
+  test('voids an approval even if it is lifted before the run’s next step [SEC-625]', async () => {
     const chain = await released(direct({}));
     await chain.merge('two', value('two'));
     await writeDecision(chain.harness, chain.awaiting() as Run, 'approve');

@@ -1,4 +1,4 @@
-name: An approval from before a hold or a rejection does not count after the lift [SEC-625]
+name: An approval from before a hold or a rejection does not count after the lift
 rules: [I7, P7]
 policy:
   version: 1
