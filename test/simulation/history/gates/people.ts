@@ -139,6 +139,14 @@ export function createPeople(repository: Repository, now: () => number): People 
       frozenUntil = at + freezeMinutes * minute;
   }
 
+  /** A checkbox approves its row's request, which can be made between the click and its delivery. */
+  function approveByLateTicks(on: Result): void {
+    if (on.actor.environment !== 'production' || pullRequestOf(on) !== undefined) return;
+    for (const { act, ...when } of typed)
+      if (act.did === 'tick' && act.environment === 'production' && when.turn > settledAt)
+        approvals.push({ ...when, act: { did: 'approve', by: act.by, on }, values: new Set() });
+  }
+
   function approversOf(actor: Actor, started: Turn, value?: Value, since: Turn = 0): Person[] {
     const isCarried = ({ values }: Approval): boolean =>
       repository.gates.review && value !== undefined && values.has(value);
@@ -155,8 +163,10 @@ export function createPeople(repository: Repository, now: () => number): People 
     approversOf,
     reported(result, live) {
       const { report } = result;
-      if (report.approvalRequest && !proposals.has(nameOf(result)))
+      if (report.approvalRequest && !proposals.has(nameOf(result))) {
         proposals.set(nameOf(result), proposalOf(result, live));
+        approveByLateTicks(result);
+      }
       const rejectedBy = report.review && 'pullRequest' in report.review ? (report.review.rejectedBy ?? []) : [];
       for (const entry of unanswered)
         if (
