@@ -1,14 +1,13 @@
 import type { Unreleased, UnreleasedCommit } from '../model/approval/unreleased.ts';
 import type { Run, RunTarget } from '../model/run/run.ts';
-import { isDashboardRun } from '../model/run/run.ts';
 import { runScope } from '../model/run/run-scope.ts';
-import { isPartialRun } from '../model/run/selection.ts';
 import { planSpellings } from '../plan/plan-path.ts';
 import { recipeFolder } from '../plan/recipes/schema.ts';
 import { type CommitQuery, type ListedCommit, maxListedCommits } from '../ports/code-host.ts';
 import type { Ports } from '../runtime/ports.ts';
 import { readHead } from '../store/ledger/head.ts';
 import { recentRuns } from '../store/runs/latest-runs.ts';
+import { appliesIn, releasedCommit } from '../store/runs/released-commit.ts';
 import { readCurrentReport } from '../store/runs/reports.ts';
 
 type UnreleasedPorts = Pick<Ports, 'codeHost' | 'table' | 'objects' | 'redactor'>;
@@ -34,11 +33,7 @@ export async function findUnreleased(
 ): Promise<Unreleased | undefined> {
   if (!ports.codeHost.commits) return undefined;
   const earlier = await earlierApplies(ports, run);
-  const since = await lastRelease(
-    ports,
-    run,
-    earlier.filter((one) => !isPartialRun(one)),
-  );
+  const since = releasedCommit(await readHead(ports.table, runScope(run)), earlier);
   const base = since ?? (run.branch === run.repository.defaultBranch ? undefined : run.repository.defaultBranch);
   const compared =
     base === run.commit
@@ -77,29 +72,7 @@ const list = async (
 
 /** The scope's other applies. If one is not listed, its rejection is not shown, and a commit that it applied in part counts as released. */
 async function earlierApplies({ table }: UnreleasedPorts, run: Release): Promise<Run[]> {
-  const listed = await recentRuns(table, run.repository.id);
-  return listed.filter(
-    (one) =>
-      one.id !== run.id &&
-      (one.request.intent === 'follow' || one.request.intent === 'apply') &&
-      runScope(one) === runScope(run),
-  );
-}
-
-/** A scope's history also has commits that were applied only in part, for example before a later round was rejected. */
-async function lastRelease(
-  { table }: UnreleasedPorts,
-  run: Release,
-  earlier: readonly Run[],
-): Promise<string | undefined> {
-  const isReleased = (commit: string): boolean => {
-    const applies = earlier.filter((one) => one.commit === commit && !isDashboardRun(one));
-    return applies.length === 0
-      ? !earlier.some((one) => one.commit === commit)
-      : applies.some(({ outcome }) => outcome === 'complete');
-  };
-  return (await readHead(table, runScope(run)))?.history.findLast(({ sha, partial }) => !partial && isReleased(sha))
-    ?.sha;
+  return appliesIn(runScope(run), await recentRuns(table, run.repository.id)).filter(({ id }) => id !== run.id);
 }
 
 /** Goes back to the scope's first run or the plan file's latest change, whichever is older. */

@@ -8,7 +8,6 @@ import { findPlanDocument } from '../../model/approval/plan-document.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import { hasPurpose } from '../../model/run/purpose.ts';
 import { followsBranch, type Run, type RunWithRequest } from '../../model/run/run.ts';
-import { runScope } from '../../model/run/run-scope.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { alwaysProtected } from '../../policy/policy.ts';
 import { protectedFrom } from '../../policy/promotion.ts';
@@ -16,14 +15,15 @@ import { announceHolds } from '../../reporting/publish/announce-holds.ts';
 import { publishSoakAgain } from '../../reporting/publish/publish-again.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { holdIdOf, readActiveHolds, setHold } from '../../store/holds/holds.ts';
-import { readHead } from '../../store/ledger/head.ts';
 import { loadPolicy } from '../../store/repositories/load-policy.ts';
 import { readHostSnapshot } from '../../store/runs/host-snapshot.ts';
+import { recentRuns } from '../../store/runs/latest-runs.ts';
 import { readIntactRun } from '../../store/runs/run-store.ts';
 import { sideRefusal } from '../../store/sides/environment-side.ts';
 import { isoNow } from '../../time/timestamps.ts';
 import { newlyDeclared } from './declared-values.ts';
 import { holdAddress, rejectionHoldId, releasesCommit } from './holds-of-run.ts';
+import { readReleasedCommit } from './is-released.ts';
 import { maxRefusedValues, writtenValues } from './refused-values.ts';
 import { wakeAfterHold } from './wake-held.ts';
 
@@ -119,17 +119,16 @@ async function changeAuthors(ports: Ports, run: Run): Promise<string[][]> {
     (await readHostSnapshot(ports, run))?.authors ??
     (await ports.codeHost.authorsOf(run.repository, run.commit).catch(ignoreUnreadable));
   // Whoever repeats or picks a colleague's commit has not written it.
-  const first = await firstAttempt(ports, run);
+  const first = await firstRelease(ports, run);
   const { triggeredBy, options } = first.request;
   const pusher = followsBranch(first) || authors === undefined ? triggeredBy : undefined;
   const own = [...(authors ?? []), pusher, options.localUser].filter((login) => login !== undefined);
   return [own, ...(run.approval.unreleased?.changeAuthors ?? [])].map((logins) => [...new Set(logins)]);
 }
 
-async function firstAttempt(ports: Ports, run: Run): Promise<Run> {
-  const { retryOf } = run.request;
-  const before = retryOf === undefined ? undefined : await readIntactRun(ports.table, retryOf);
-  return before ? firstAttempt(ports, before) : run;
+async function firstRelease({ table }: Ports, run: Run): Promise<Run> {
+  const isOfCommit = (one: Run): boolean => one.commit === run.commit && one.scope === run.scope && releasesCommit(one);
+  return (await recentRuns(table, run.repository.id)).findLast(isOfCommit) ?? run;
 }
 
 async function valuesOfPlan({ objects }: Ports, digest: string | undefined): Promise<string[]> {
@@ -137,17 +136,14 @@ async function valuesOfPlan({ objects }: Ports, digest: string | undefined): Pro
   return [...writtenValues(document?.lines ?? [])].slice(0, maxRefusedValues);
 }
 
-async function isLastRelease({ table }: Ports, run: Run): Promise<boolean> {
-  const last = (await readHead(table, runScope(run)))?.history.at(-1);
-  return last?.sha === run.commit && !last.partial;
-}
-
 /** Also wakes the runs that wait there, so that their requests show the hold. After a crash, the sweep wakes them. */
 async function place(ports: Ports, run: Run, environments: readonly string[], hold: NewHold): Promise<void> {
   const repository = run.repository.id;
   const placed: Hold[] = [];
   // The plan file of a commit that is already live is not what its second release was rejected for.
-  const isRepeat = hold.cause.is === 'rejection' && (await isLastRelease(ports, run));
+  const isRepeat =
+    hold.cause.is === 'rejection' &&
+    (await readReleasedCommit(ports, run.repository, { ...run, plan: run.plan.name })) === run.commit;
   for (const environment of new Set(environments)) {
     const isWritten = environment === run.environment || run.settings.protects?.includes(environment);
     // The other database role's environment takes no commit from this one (P16).

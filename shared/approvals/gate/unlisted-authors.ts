@@ -7,7 +7,7 @@ import type { Ports } from '../../runtime/ports.ts';
 import { isOnBranch } from '../../store/repositories/branch-order.ts';
 import { recentRuns } from '../../store/runs/latest-runs.ts';
 import { releasesCommit } from './holds-of-run.ts';
-import { isReleased } from './is-released.ts';
+import { readReleasedCommit } from './is-released.ts';
 
 type AuthorPorts = Pick<Ports, 'table' | 'codeHost'>;
 type Change = Pick<Hold, 'commit' | 'authors'>;
@@ -29,11 +29,13 @@ export async function startedChanges(
 
 /** The authors of each of these changes that the run would release. */
 export async function authorsOfIncluded(ports: AuthorPorts, run: Run, changes: readonly Change[]): Promise<string[][]> {
-  const at = { plan: run.plan.name, environment: run.environment, scope: run.scope };
+  if (changes.length === 0) return [];
+  const released = await readReleasedCommit(ports, run.repository, { ...run, plan: run.plan.name });
   const found: string[][] = [];
   for (const { commit, authors } of changes.slice(0, maxUnlistedChanges)) {
     const isIncluded = commit !== undefined && (await isOnBranch(ports, run, commit, run.commit));
-    if (isIncluded && !(await isReleased(ports, run.repository, { ...at, commit }))) found.push(authors);
+    if (isIncluded && !(released !== undefined && (await isOnBranch(ports, run, commit, released))))
+      found.push(authors);
   }
   return found;
 }

@@ -1,6 +1,7 @@
 /** `/lockkeeper hold`, `/lockkeeper unhold`, and a `reject` that has no request to act on. */
 
 import { newlyDeclared } from '../../approvals/gate/declared-values.ts';
+import { isReleased } from '../../approvals/gate/is-released.ts';
 import { LockkeeperError, type Problem, usageError } from '../../errors/error.ts';
 import { isActive } from '../../model/approval/hold.ts';
 import type { Policy } from '../../model/config/policy.ts';
@@ -13,11 +14,8 @@ import { holdReplyText } from '../../render/github/comment-reply.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { listPendingApprovals } from '../../store/approvals/find-request.ts';
 import { listHolds } from '../../store/holds/holds.ts';
-import { readIntactHead } from '../../store/ledger/head.ts';
-import { isOnBranch } from '../../store/repositories/branch-order.ts';
 import { loadPolicy } from '../../store/repositories/load-policy.ts';
 import { recentRuns } from '../../store/runs/latest-runs.ts';
-import { scopeKey } from '../../table/keys.ts';
 import { listed } from '../../text/quoted.ts';
 import { isoTime } from '../../time/timestamps.ts';
 import { holdAndAnnounce, voteAndAnnounce } from '../requests/change-holds.ts';
@@ -138,7 +136,7 @@ async function mergedCommit(
 
 /** The protected environments that have yet to release the commit, or else the unprotected ones. */
 async function headedFor(
-  { table, codeHost }: Ports,
+  ports: Ports,
   { event, repository }: CommentRequest,
   policy: Policy,
   commit: string | undefined,
@@ -146,13 +144,7 @@ async function headedFor(
   const named = listedPlan(policy.plans, event.comment.only?.plan ?? '');
   async function lacksCommit(plan: string, environment: string): Promise<boolean> {
     if (!isPushed(policy, plan, environment) && !environmentPolicy(policy, environment).after) return false;
-    const head = await readIntactHead(
-      table,
-      scopeKey({ repository: repository.id, plan, environment, scope: mainScope }),
-    );
-    const released = head?.history.findLast(({ partial }) => !partial)?.sha;
-    if (commit === undefined || released === undefined) return true;
-    return !(await isOnBranch({ codeHost }, { repository }, commit, released));
+    return !(await isReleased(ports, repository, { plan, environment, scope: mainScope, commit }));
   }
   const ahead = new Set<string>();
   for (const environment of environmentsIn(policy))
