@@ -44,6 +44,11 @@ export function decideCommand(verdict: VerdictCommand): CommandHandler<Input<'di
       const request = { run: run.id, q, digest };
       const decided = await writer.waitForDecision(request);
       if (decided.phase === 'awaiting') await ci?.assertCounted(writer.store, request, person);
+      const asked = decided.approval.request ?? request;
+      if (decided.phase === 'awaiting' && asked.q > q && asked.digest === digest)
+        reporter.note(
+          'The run has asked anew for the same plan, as it does after a hold. No earlier approval counts, so approve it again.',
+        );
       const { report, timeout } = await writer.outcomeOf(decided, input);
       const plain = decisionResult(verdict, report, input);
       const result = ci ? ci.withNextJob(plain, digest) : plain;

@@ -1,4 +1,4 @@
-import { hasEnded, isAwaitingApproval, isIdle, phaseLabels } from '../../model/phase/phase.ts';
+import { hasEnded, isAwaitingApproval, phaseLabels } from '../../model/phase/phase.ts';
 import { isDashboardRun, type Run } from '../../model/run/run.ts';
 import type { BasePorts } from '../../runtime/ports.ts';
 import { latestRuns } from '../runs/latest-runs.ts';
@@ -28,7 +28,7 @@ export async function explainClosedRequestInRun(store: Reads, run: Run, prefix: 
     const name = short(run.approval.request.digest);
     if (run.approval.review)
       return `Plan ${name} was a preview of pull request #${run.approval.review.pullRequest}, which has a newer preview or a release now.`;
-    return isIdle(run)
+    return hasEnded(run)
       ? `Plan ${name} is no longer waiting for approval: run ${short(run.id)} has ended as ${run.outcome}.${supersededReason(run)}`
       : `Plan ${name} has already been decided: run ${short(run.id)} is ${phaseLabels[run.phase]}.`;
   }
