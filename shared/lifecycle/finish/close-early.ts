@@ -17,6 +17,7 @@ import { saveRunOrRetry } from '../../store/runs/run-store.ts';
 import { isoNow } from '../../time/timestamps.ts';
 import { endRun } from './end-run.ts';
 import { finalizeRun } from './finalize.ts';
+import { hasWritten } from './has-written.ts';
 
 /** Ends a run before any line of its round has started. If earlier rounds applied approved changes, finalizes the run so they get a receipt. */
 export async function closeEarly(
@@ -73,8 +74,8 @@ export async function finalizeAs(
   await finalizeRun(ports, settling);
 }
 
-/** The freeze that stops a run that needs no approval. Later rounds continue, so a release is not left half applied. */
+/** The freeze that stops a run that needs no approval. One that has written continues, so a release is not left half applied. */
 export async function findBlockingFreeze(ports: Ports, run: Run): Promise<Problem | undefined> {
-  const freeze = run.round > 1 ? undefined : await findActiveFreeze(ports, run);
+  const freeze = run.round > 1 && (await hasWritten(ports, run)) ? undefined : await findActiveFreeze(ports, run);
   return freeze && frozenProblem(freeze, run);
 }

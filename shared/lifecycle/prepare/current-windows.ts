@@ -7,7 +7,7 @@ import { isRemoval } from '../../model/run/run-kind.ts';
 import type { RunSettings } from '../../model/run/run-settings.ts';
 import { windowsOf } from '../../policy/windows.ts';
 import type { Ports } from '../../runtime/ports.ts';
-import { hasApplied } from '../finish/close-early.ts';
+import { hasWritten } from '../finish/has-written.ts';
 
 /**
  * The windows that bind a run under this policy, as a change to its settings. None binds a hotfix, or a run that has
@@ -30,5 +30,5 @@ export async function currentWindows(
 /** The ledger alone does not tell, because a run takes over the lines of another plan before it asks for approval. */
 async function hasStartedWriting(ports: Pick<Ports, 'table'>, run: Run): Promise<boolean> {
   const wasLetThrough = run.approval.consumed !== undefined || run.progress.appliedUnder !== undefined;
-  return run.round > 1 && wasLetThrough && hasApplied(ports, run);
+  return run.round > 1 && wasLetThrough && hasWritten(ports, run);
 }

@@ -13,6 +13,7 @@ import { type LineSpec, usesToolJob } from '../../model/run/run-line.ts';
 import { runAddress } from '../../model/run/run-scope.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { declarations } from '../../store/approvals/rule-records.ts';
+import { writerOf } from '../../store/ledger/written-by.ts';
 import { receiptKey } from '../../store/receipts/chain.ts';
 import { receiptCodec } from '../../store/receipts/codec.ts';
 import type { Receipt } from '../../store/receipts/receipt.ts';
@@ -27,12 +28,6 @@ export interface EarlierWrites {
   /** What the line declared in that release. Undefined if that can no longer be told. */
   declarationIn(receipt: Receipt, line: LineSpec): Promise<Declaration | undefined>;
 }
-
-/** The run that last wrote the entry's resource. A resource that was adopted because it already matched has none. */
-export const writerOf = ({ command, action, manual, updatedBy, createdBy, run, use }: Entry): string | undefined =>
-  use
-    ? undefined
-    : (command?.last?.run ?? action?.run ?? updatedBy ?? (manual || createdBy === 'lockkeeper' ? run : undefined));
 
 export function earlierWrites(ports: Ports, run: Run): EarlierWrites {
   const receipts = remembered((writer) => receiptsOfRun(ports, run, writer));

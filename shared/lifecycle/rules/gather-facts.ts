@@ -16,11 +16,12 @@ import { environmentPolicy } from '../../policy/policy.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { declarations, planFacts } from '../../store/approvals/rule-records.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
+import { writerOf } from '../../store/ledger/written-by.ts';
 import type { Receipt } from '../../store/receipts/receipt.ts';
 import { policyIfValid } from '../../store/repositories/load-policy.ts';
 import { inBatches } from '../../table/in-batches.ts';
 import { declare } from './declare.ts';
-import { type EarlierWrites, earlierWrites, writerOf } from './earlier-writes.ts';
+import { type EarlierWrites, earlierWrites } from './earlier-writes.ts';
 
 /** Stores the facts of a plan that needs approval, and what its lines declare, for later releases to compare with. */
 export async function recordFacts(

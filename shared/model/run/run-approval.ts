@@ -67,7 +67,7 @@ export interface ConsumedApproval extends RequestedApproval {
 export const wasApproved = ({ decisions, allowedBy }: Pick<ConsumedApproval, 'decisions' | 'allowedBy'>): boolean =>
   decisions.length > 0 || allowedBy !== undefined;
 
-/** Whether an earlier round has started applying under the latest request. No freeze or window stops such a run. */
+/** Whether an earlier round has started applying under the latest request. It may only have waited. */
 export const hasBegun = ({
   round,
   approval: { consumed, request },

@@ -17,3 +17,9 @@ export function writtenByLine(run: string, ledger: readonly LedgerLine[]): Reado
   ]);
   return new Map(lines.filter(([, labels]) => labels.length > 0));
 }
+
+/** The run that last wrote the entry's resource. A resource that was adopted because it already matched has none. */
+export const writerOf = ({ command, action, manual, updatedBy, createdBy, run, use }: Entry): string | undefined =>
+  use
+    ? undefined
+    : (command?.last?.run ?? action?.run ?? updatedBy ?? (manual || createdBy === 'lockkeeper' ? run : undefined));

@@ -143,6 +143,23 @@ describe('a rejection', () => {
     expect(await holdsOf(chain)).toMatchObject([{ state: 'active', refused: [expect.any(String)] }]);
   });
 
+  test('does not make an author of whoever started the commit again', async () => {
+    const chain = await released();
+    await chain.merge('two', [...value('two'), { id: 'extra', things: { extra: '1' } }]);
+    chain.harness.clock.advance(1000);
+    const again = {
+      intent: 'follow',
+      commit: 'two',
+      environment: 'production',
+      scope: 'main',
+      branch: 'main',
+    } as const;
+    const id = await chain.harness.command({ ...again, triggeredBy: 'robin' });
+    await chain.settle();
+    await decide(chain, 'reject', await chain.harness.run(id));
+    expect(await holdsOf(chain)).toMatchObject([{ authors: expect.not.arrayContaining(['robin']) }]);
+  });
+
   test('counts even if a newer commit replaces its request first', async () => {
     const chain = await released();
     await chain.merge('bad', [...value('bad'), { id: 'extra', things: { extra: '1' } }]);

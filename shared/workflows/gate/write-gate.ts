@@ -1,22 +1,29 @@
 /** The gate that every apply and removal passes under its lease, just before its first write (P7). */
 
+import { denialOf } from '../../approvals/apply-ruling.ts';
+import { evaluateApprovalRequest } from '../../approvals/evaluate-request.ts';
 import { bindingHolds, holdsOfRun, isHeldSinceRequest } from '../../approvals/gate/holds-of-run.ts';
+import { judgePlan } from '../../approvals/judge-plan.ts';
 import { holdIfRejected } from '../../approvals/unread-rejection.ts';
 import { together } from '../../async/together.ts';
 import { closeEarly, findBlockingFreeze } from '../../lifecycle/finish/close-early.ts';
+import { hasWritten } from '../../lifecycle/finish/has-written.ts';
 import {
   type CommitVerdict,
   checkBranchState,
   checkScopeHistory,
   checkStillCurrent,
 } from '../../lifecycle/prepare/check-commit.ts';
+import { currentWindows } from '../../lifecycle/prepare/current-windows.ts';
 import type { LoadedPlan } from '../../lifecycle/prepare/load-plan.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import type { HeldLease } from '../../model/ledger/held-lease.ts';
 import { followsBranch, hasRequest, type Run, type RunWithRequest } from '../../model/run/run.ts';
-import { type ConsumedApproval, hasBegun } from '../../model/run/run-approval.ts';
+import { type ConsumedApproval, hasBegun, wasApproved } from '../../model/run/run-approval.ts';
+import { changedRun } from '../../model/run/run-change.ts';
 import { runAddress } from '../../model/run/run-scope.ts';
 import type { Ports } from '../../runtime/ports.ts';
+import { findActiveFreeze } from '../../store/freezes/active-freeze.ts';
 import { ensureHead, type Head } from '../../store/ledger/head.ts';
 import { otherOpenRuns } from '../../store/runs/open-runs.ts';
 import { freezeKey } from '../../table/keys.ts';
@@ -132,7 +139,26 @@ async function passApproval(
   }
   // mutation-point: gate.held-since-request
   if (await mustAskAgain(ports, run)) return void (await replan(ports, run));
+  if (await isStoppedSinceWait(ports, run, work)) return void (await replan(ports, run));
   return consumeApproval(ports, run, lease, work);
+}
+
+/**
+ * Whether a run that resumes, such as after a manual step, has to plan again. One that has written finishes unless a
+ * rule now denies its plan, so that no half release is left.
+ */
+async function isStoppedSinceWait(
+  ports: Ports,
+  run: RunWithRequest,
+  { policy, protects }: Required<Pick<GatedWork, 'policy' | 'protects'>>,
+): Promise<boolean> {
+  const { consumed } = run.approval;
+  if (!consumed || !hasBegun(run)) return false;
+  if (await hasWritten(ports, run))
+    return !ports.codeHost.unverified && denialOf(await judgePlan(ports, run, policy, consumed.digest)) !== undefined;
+  const current = changedRun(run, { settings: await currentWindows(ports, run, policy, protects) });
+  if (await findActiveFreeze(ports, current)) return true;
+  return wasApproved(consumed) && (await evaluateApprovalRequest(ports, current, policy)).verdict !== 'approve';
 }
 
 /** A plan without changes has consumed its request at once, and releases nothing. */
