@@ -142,6 +142,9 @@ function misspelledTarget(glob: string, { environment }: Candidates): Mistake | 
 }
 
 function stackAddressMistake(glob: string): Mistake | undefined {
+  // A stack at the repository's root does have addresses such as `./aws_s3_bucket.logs`.
+  if (/^\.?\/[\w-]+(\/|$)/.test(glob))
+    return { why: 'a stack’s address starts with its `path`', fix: write(glob.replace(/^\.?\//, '')) };
   const [, first = ''] = /^(module|\w+_\w+)\./i.exec(glob) ?? [];
   if (/[A-Z]/.test(first)) return { why: caseCounts, fix: write(glob.replace(first, first.toLowerCase())) };
   if (/^[a-z]+_[a-z0-9_]+\.[\w-]+\[[a-z_][\w-]*\]/i.test(glob))
