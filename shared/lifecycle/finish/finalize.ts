@@ -37,7 +37,7 @@ import {
   withCommit,
 } from '../../store/ledger/head.ts';
 import { countManagedResources } from '../../store/ledger/managed.ts';
-import { writtenByLine } from '../../store/ledger/written-by.ts';
+import { writtenBy, writtenByLine } from '../../store/ledger/written-by.ts';
 import { receiptKey, storeReceipt } from '../../store/receipts/chain.ts';
 import { storeReport } from '../../store/runs/reports.ts';
 import { logEvent } from '../../store/runs/run-log.ts';
@@ -259,7 +259,12 @@ async function recordReceiptAndEnd(
   const history =
     isRemoval(run.kind) || !traitsOf(run).recordsHistory || isOvertaken(run, head)
       ? head.history
-      : withCommit(head.history, run.commit, report.finishedAt, report.selection && true);
+      : withCommit(
+          withoutUnfinished(head.history, run, report, ledger),
+          run.commit,
+          report.finishedAt,
+          report.selection && true,
+        );
   const path = scopePath(runAddress(run));
   const snapshot = ledgerForReceipt(ledger);
   const { triggeredBy } = run.request;
@@ -297,6 +302,19 @@ async function recordReceiptAndEnd(
     await archiveHead(ports, runAddress(run), saved);
   await clearAppliedDrift(ports, run, report, ledger);
   await endRun(ports, run, report, key, lines);
+}
+
+/** A release that is completed by a later round or a retry counts from then, not from its first attempt. */
+function withoutUnfinished(
+  history: Head['history'],
+  run: Run,
+  { status, selection }: RunReport,
+  ledger: readonly LedgerLine[],
+): Head['history'] {
+  const isLate = status === 'complete' && !selection && (run.round > 1 || run.request.retryOf !== undefined);
+  return isLate && history.at(-1)?.sha === run.commit && writtenBy(run.id, ledger).length > 0
+    ? history.slice(0, -1)
+    : history;
 }
 
 /** Whether another run has finalized since this run last wrote, making that run's commit the latest applied. */

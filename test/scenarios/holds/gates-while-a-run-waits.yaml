@@ -28,8 +28,10 @@ steps:
   - command: confirm dns --env production --branch main
     as: robin
     expect: { status: awaiting, vercel: { MODE@production: one } }
+  - minutes: 60
   - { command: unfreeze production, as: robin }
   - { command: approve $digest, as: robin, expect: { vercel: { MODE@production: two } } }
+  - { command: status --env production, expect: { says: "Released at 2026-02-02 11:02" } }
   - main: true
     plan: [*db, *kept, *dns, { <<: *dns, id: mail }, { <<: *mode, values: { MODE: three }, depends_on: [mail] }]
   - schedule: 61
