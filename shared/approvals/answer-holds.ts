@@ -39,7 +39,9 @@ export async function answerHolds(
   for (const hold of holds) {
     if (hold.scope !== run.scope) continue;
     const lifts = isWhole && (await isAnswered(ports, run, policy, hold, decisions));
-    const after = await updateHold(ports, holdAddress(run, hold.environment), hold.id, (now) => {
+    // Another plan's hold is listed for its values, or stands in for one that this plan has yet to get.
+    const plan = isActive(hold) ? run.plan.name : hold.plan;
+    const after = await updateHold(ports, { ...holdAddress(run, hold.environment), plan }, hold.id, (now) => {
       const refused = now.refused.filter((value) => !approved.has(value));
       if (lifts && isActive(now)) return { refused, state: 'ended', lifted };
       return refused.length < now.refused.length ? { refused } : undefined;

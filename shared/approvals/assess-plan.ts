@@ -97,7 +97,7 @@ export async function assessPlan(
 async function adoptHolds(ports: Ports, run: Run, holds: readonly Hold[]): Promise<Hold[]> {
   const own: Hold[] = [];
   for (const hold of holds) {
-    const adopts = hold.plan !== run.plan.name && releasesCommit(run);
+    const adopts = hold.plan !== run.plan.name && isActive(hold) && releasesCommit(run);
     own.push(adopts ? await setHold(ports, run.repository.id, { ...hold, plan: run.plan.name, votes: [] }) : hold);
   }
   return own;

@@ -24,6 +24,7 @@ import { isoNow } from '../../time/timestamps.ts';
 import { newlyDeclared } from './declared-values.ts';
 import { holdAddress, rejectionHoldId, releasesCommit } from './holds-of-run.ts';
 import { readReleasedCommit } from './is-released.ts';
+import { linesUnlikeTip } from './newer-lines.ts';
 import { maxRefusedValues, writtenValues } from './refused-values.ts';
 import { wakeAfterHold } from './wake-held.ts';
 
@@ -35,14 +36,17 @@ export async function holdRejected(ports: Ports, run: RunWithRequest, counted: r
   if (!rejection) return;
   const isRelease = releasesCommit(run) && !hasPurpose(run, 'dashboard-repair');
   const own = run.scope === mainScope ? [run.environment] : [];
-  await place(ports, run, [...own, ...(await guardedFrom(ports, run, isRelease))], {
+  const environments = [...own, ...(await guardedFrom(ports, run, isRelease))];
+  const hold: NewHold = {
     id: rejectionHoldId(run.id, rejection),
     state: isRelease ? 'active' : 'ended',
     cause: { is: 'rejection', run: run.id, by: rejection.person.name, ...definedFields({ reason: rejection.reason }) },
     ...(isRelease && { commit: run.commit }),
     authors: [...new Set((await changeAuthors(ports, run)).flat())],
     refused: await valuesOfPlan(ports, run.approval.request.digest),
-  });
+  };
+  await refuseAfterMerge(ports, run, environments, hold, run.approval.request.digest);
+  await place(ports, run, environments, hold);
 }
 
 /** Call before the undo's first write. @param undone the id of the run that it undoes. */
@@ -53,7 +57,7 @@ export async function holdUndone(ports: Ports, run: Run, undone: string): Promis
   const undoneAuthors = release ? await changeAuthors(ports, release) : [];
   const { triggeredBy, options } = run.request;
   const by = triggeredBy ?? options.localUser;
-  await place(ports, run, environments, {
+  const hold: NewHold = {
     id: holdIdOf(run.id),
     state: 'active',
     cause: { is: 'undo', run: run.id, undone, ...(by !== undefined && { by: ports.redactor.mask(by) }) },
@@ -61,7 +65,9 @@ export async function holdUndone(ports: Ports, run: Run, undone: string): Promis
     authors: [...new Set(undoneAuthors.flat())],
     undoneAuthors,
     refused: await valuesOfPlan(ports, release?.approval.request?.digest),
-  });
+  };
+  await refuseAfterMerge(ports, run, environments, hold, release?.approval.request?.digest);
+  await place(ports, run, environments, hold);
 }
 
 /** @param downstream the environments that wait for this one, in case the policy cannot be read. */
@@ -136,6 +142,40 @@ async function valuesOfPlan({ objects }: Ports, digest: string | undefined): Pro
   return [...writtenValues(document?.lines ?? [])].slice(0, maxRefusedValues);
 }
 
+/**
+ * A hold outside the default branch binds only its own scope. What that branch changes is refused in the default
+ * branch's scope as well, so that it needs a person after the merge.
+ */
+async function refuseAfterMerge(
+  ports: Ports,
+  run: Run,
+  written: readonly string[],
+  { commit, ...hold }: NewHold,
+  digest: string | undefined,
+): Promise<void> {
+  if (run.scope === mainScope || commit === undefined) return;
+  const { codeHost, table } = ports;
+  const { document } = digest === undefined ? {} : await findPlanDocument(ports.objects, digest);
+  const lines = document && ((await linesUnlikeTip(ports, run, document).catch(ignoreUnreadable)) ?? document.lines);
+  const tip = await codeHost.defaultTip(run.repository).catch(ignoreUnreadable);
+  const since = tip && ((await codeHost.mergeBase(run.repository, commit, tip).catch(ignoreUnreadable)) ?? tip);
+  const policy = await policyIfReadable(ports, run);
+  for (const environment of new Set(written.flatMap((one) => [one, ...(policy ? protectedFrom(policy, one) : [])]))) {
+    const isWritten = written.includes(environment);
+    if (!isWritten && (await isOtherSide(table, run, environment))) continue;
+    const declared = await newlyDeclared(ports, run, commit, environment, since).catch(ignoreUnreadable);
+    const refused = [...(declared ?? []), ...(isWritten ? writtenValues(lines ?? []) : [])].slice(0, maxRefusedValues);
+    const where = { plan: run.plan.name, environment, scope: mainScope, at: isoNow(ports.clock), votes: [] };
+    const id = holdIdOf(`${hold.id} ${mainScope}`);
+    if (refused.length > 0) await setHold(ports, run.repository.id, { ...hold, ...where, id, state: 'ended', refused });
+  }
+}
+
+/** The other database role's environment takes no commit from this one (P16). */
+const isOtherSide = async (table: Ports['table'], { repository }: Run, environment: string): Promise<boolean> =>
+  (await sideRefusal(table, { repository: repository.id, environment, isProtected: true, access: 'write' })) !==
+  undefined;
+
 /** Also wakes the runs that wait there, so that their requests show the hold. After a crash, the sweep wakes them. */
 async function place(ports: Ports, run: Run, environments: readonly string[], hold: NewHold): Promise<void> {
   const repository = run.repository.id;
@@ -146,9 +186,7 @@ async function place(ports: Ports, run: Run, environments: readonly string[], ho
     (await readReleasedCommit(ports, run.repository, { ...run, plan: run.plan.name })) === run.commit;
   for (const environment of new Set(environments)) {
     const isWritten = environment === run.environment || run.settings.protects?.includes(environment);
-    // The other database role's environment takes no commit from this one (P16).
-    if (!isWritten && (await sideRefusal(ports.table, { repository, environment, isProtected: true, access: 'write' })))
-      continue;
+    if (!isWritten && (await isOtherSide(ports.table, run, environment))) continue;
     const where = { plan: run.plan.name, environment, scope: run.scope, at: isoNow(ports.clock), votes: [] };
     const declared =
       hold.commit === undefined || isRepeat

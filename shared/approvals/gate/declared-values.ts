@@ -15,7 +15,7 @@ import { isRemoval } from '../../model/run/run-kind.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readHead } from '../../store/ledger/head.ts';
-import { digestOf, maxRefusedValues, writtenValues } from './refused-values.ts';
+import { declaredMark, digestOf, maxRefusedValues, writtenValues } from './refused-values.ts';
 
 /** Empty if the commit has no valid plan. A local run's own plan file may be uncommitted, so it is not used. */
 export async function linesAt(ports: Ports, run: PlanLocation, commit: string): Promise<readonly ActiveLine[]> {
@@ -30,7 +30,7 @@ export async function linesAt(ports: Ports, run: PlanLocation, commit: string): 
 
 function leavesOf(value: unknown, path: readonly string[]): string[] {
   if (typeof value !== 'object' || value === null || Array.isArray(value))
-    return [digestOf(...path, canonicalJson(value))];
+    return [`${declaredMark}${digestOf(...path, canonicalJson(value))}`];
   return Object.entries(value).flatMap(([key, member]) => leavesOf(member, [...path, key]));
 }
 

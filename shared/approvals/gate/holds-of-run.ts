@@ -10,6 +10,7 @@ import { mainScope } from '../../plan/scope.ts';
 import type { Table } from '../../ports/table.ts';
 import { accountOf, readDecisions } from '../../store/approvals/decision.ts';
 import { type HoldAddress, holdIdOf, listHolds } from '../../store/holds/holds.ts';
+import { acrossPlans } from './refused-values.ts';
 
 export const holdAddress = (
   { repository, plan }: Pick<Run, 'repository' | 'plan'>,
@@ -23,7 +24,10 @@ export const rejectionHoldId = (run: string, { person, at, from }: Decision): st
 /** A release whose pull request is closed has become a destroy. */
 export const releasesCommit = (run: Run): boolean => traitsOf(run).releasesCommit && !isRemoval(kindOf(run));
 
-/** A plan that is newer than a hold on its whole environment has no item of its own, so another plan's stands in. */
+/**
+ * A plan that is newer than a hold on its whole environment has no item of its own, so another plan's stands in. Any
+ * other hold of another plan binds nothing here, but still refuses its values.
+ */
 async function holdsOfPlan(
   table: Pick<Table, 'query'>,
   { repository, plan, environment }: HoldAddress,
@@ -31,7 +35,11 @@ async function holdsOfPlan(
   const all = await listHolds(table, repository, environment);
   const general = all.filter((one) => isActive(one) && one.cause.is === 'person' && one.cause.everyPlan);
   const own = all.filter((one) => one.plan === plan);
-  return [...new Map([...general, ...own].map((one) => [one.id, one])).values()];
+  const foreign = all
+    .filter((one) => one.plan !== plan)
+    .map(({ lifted: _lifted, ...one }): Hold => ({ ...one, state: 'ended', refused: acrossPlans(one.refused) }))
+    .filter(({ refused }) => refused.length > 0);
+  return [...new Map([...foreign, ...general, ...own].map((one) => [one.id, one])).values()];
 }
 
 /**

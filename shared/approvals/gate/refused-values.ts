@@ -14,6 +14,9 @@ export const digestOf = (...parts: readonly (string | undefined)[]): string =>
 /** Marks a value that another change can have too, such as a command's run. */
 const vague = '~';
 
+/** Marks a parameter in a plan file. It names no resource, so another plan's line can have it by chance. */
+export const declaredMark = '=';
+
 /** The index that `count` or `for_each` adds to a stack's resource, as an effect's address spells it. */
 const instanceKey = /\[(?:\d+|\\".*?\\")\]/g;
 
@@ -46,6 +49,10 @@ function writesOf({ effects }: PlannedLine): Effect[] {
 
 export const writtenValues = (lines: readonly PlannedLine[]): Set<string> =>
   new Set(lines.flatMap(writesOf).flatMap(valuesOf));
+
+/** The values that mean the same in every plan: a value of one resource. */
+export const acrossPlans = (refused: readonly string[]): string[] =>
+  refused.filter((value) => !value.startsWith(vague) && !value.startsWith(declaredMark));
 
 /** The holds, in any state, that refuse one of these values. */
 export const refusing = (holds: readonly Hold[], values: ReadonlySet<string>): Hold[] =>

@@ -3,6 +3,7 @@
 import { type HoldTarget, holdButtonIds, type UnholdTarget } from '../../../events/slack.ts';
 import { causeText, type Hold, isActive, isOfLiveCommit } from '../../model/approval/hold.ts';
 import { type Candidate, soakEnd } from '../../model/promotion/promotion.ts';
+import { mainScope } from '../../plan/scope.ts';
 import type { ChatMessage } from '../../ports/chat.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import { plain } from '../text/escape.ts';
@@ -34,6 +35,10 @@ const placeOf = (environment: string, { owner, name }: Repository): string =>
 const plansOf = (holds: readonly Hold[]): string =>
   `${holds.length === 1 ? 'Plan' : 'Plans'} ${mrkdwn(holds.map(({ plan }) => plan).join(', '), 500)}`;
 
+/** A hold outside the default branch stops no release of that branch. */
+const heldPlace = ({ environment, scope }: Hold, repository: Repository): string =>
+  `${scope === mainScope ? '' : `${mrkdwn(scope, 100)} of `}${placeOf(environment, repository)}`;
+
 export interface HoldNotice {
   /** The block id used to find the message again. */
   readonly id: string;
@@ -55,7 +60,7 @@ export function holdNotice(
 ): ChatMessage {
   const first = leadingHold(holds);
   const active = holds.filter(isActive);
-  const title = `${placeOf(first.environment, repository)} ${active.length > 0 ? 'is' : 'was'} held`;
+  const title = `${heldPlace(first, repository)} ${active.length > 0 ? 'is' : 'was'} held`;
   const cause = `${mrkdwn(causeText(first), 900)}.`;
   const target = { repository: repository.id, environment: first.environment, hold: first.id };
   const next = [
@@ -77,7 +82,7 @@ export function holdNotice(
 
 /** An edit notifies nobody, so the end of a hold gets a message of its own. */
 export function liftedNotice({ id, repository, holds }: HoldNotice): ChatMessage {
-  const title = `A hold on ${placeOf(holds[0].environment, repository)} was lifted`;
+  const title = `A hold on ${heldPlace(holds[0], repository)} was lifted`;
   const cause = `It was set because ${mrkdwn(causeText(leadingHold(holds)), 900)}.`;
   return {
     text: title,

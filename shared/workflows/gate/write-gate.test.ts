@@ -215,6 +215,21 @@ test.each([
   expect([chain.commitIn('production'), (await holdsOf(chain)).length]).toEqual([live, live === 'one' ? 1 : 0]);
 });
 
+test('a value that another plan’s release was rejected for needs a person, once', async () => {
+  const [hold] = (await holdsOf(await rejected())) as [Hold];
+  const chain = await released();
+  await setHold(chain.harness.world(), repository.id, { ...hold, plan: 'other' });
+  await chain.merge('good', value('good'));
+  await chain.merge('bad', value('bad'));
+  expect([chain.commitIn('production'), (await requestOf(chain))?.heldBy]).toEqual(['good', undefined]);
+  await decide(chain);
+  await chain.merge('better', value('better'));
+  await chain.merge('back', value('bad'));
+  expect([chain.commitIn('production'), chain.awaiting()]).toEqual(['bad', undefined]);
+  const [other] = await readHolds(chain.harness.memory.table, { ...addressOf('production'), plan: 'other' });
+  expect(other?.state).toBe('active');
+});
+
 describe('a hold that is set later', () => {
   test('voids an approval, and the next request shows it [SEC-605]', async () => {
     const chain = await released(direct({}));
