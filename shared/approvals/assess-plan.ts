@@ -65,6 +65,10 @@ export async function assessPlan(
   ];
   const heldAuthors = [
     ...refused.flatMap(({ undoneAuthors = [] }) => undoneAuthors),
+    // A rejection on another branch names no commit of this one, and a CI job cannot list the authors.
+    ...(run.approval.unreleased ? [] : refused.filter((one) => !one.commit && isRefusedExactly(one, values))).map(
+      ({ authors }) => authors,
+    ),
     ...(await unlistedAuthors(ports, run, [...binding, ...refused])),
   ];
   const findings: GateFindings = {

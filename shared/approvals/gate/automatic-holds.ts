@@ -163,7 +163,9 @@ async function refuseAfterMerge(
   for (const environment of new Set(written.flatMap((one) => [one, ...(policy ? protectedFrom(policy, one) : [])]))) {
     const isWritten = written.includes(environment);
     if (!isWritten && (await isOtherSide(table, run, environment))) continue;
-    const declared = await newlyDeclared(ports, run, commit, environment, since).catch(ignoreUnreadable);
+    const declared = await newlyDeclared(ports, run, commit, environment, { since, isUnplanned: !isWritten }).catch(
+      ignoreUnreadable,
+    );
     const refused = [...(declared ?? []), ...(isWritten ? writtenValues(lines ?? []) : [])].slice(0, maxRefusedValues);
     const where = { plan: run.plan.name, environment, scope: mainScope, at: isoNow(ports.clock), votes: [] };
     const id = holdIdOf(`${hold.id} ${mainScope}`);
@@ -191,7 +193,9 @@ async function place(ports: Ports, run: Run, environments: readonly string[], ho
     const declared =
       hold.commit === undefined || isRepeat
         ? []
-        : await newlyDeclared(ports, run, hold.commit, environment).catch(ignoreUnreadable);
+        : await newlyDeclared(ports, run, hold.commit, environment, { isUnplanned: !isWritten }).catch(
+            ignoreUnreadable,
+          );
     // Another environment's resources have other addresses.
     const refused = [...(declared ?? []), ...(isWritten ? hold.refused : [])].slice(0, maxRefusedValues);
     placed.push(

@@ -77,8 +77,12 @@ const isOwnUndo = ({ id }: Run, cause: Hold['cause']): boolean => cause.is === '
 
 /** Whether a hold was set after the run's request was made. Nothing that was decided on that request then counts. */
 export async function isHeldSinceRequest(table: Table, run: Run): Promise<boolean> {
+  return canBeHeld(run) && isHeldBy(table, run, await holdsOfRun(table, run));
+}
+
+/** Like {@link isHeldSinceRequest}, for the holds of the run. */
+export async function isHeldBy(table: Table, run: Run, holds: readonly Hold[]): Promise<boolean> {
   if (!canBeHeld(run)) return false;
-  const holds = await holdsOfRun(table, run);
   return bindingHolds(run, holds).some((one) => !isShown(run, one)) || isApprovedBeforeLift(table, run, holds);
 }
 

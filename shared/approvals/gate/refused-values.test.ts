@@ -23,6 +23,17 @@ test.each([
   expect(valuesOf(address, ...actions).some((one) => refused.includes(one))).toBe(isCovered);
 });
 
+test('a stack’s resource is recognized by its value after it has moved', () => {
+  const valuesAt = (address: string, mac: string) => {
+    const changes = [{ address, type: 'thing', actions: ['update'] as const, paths: [], after: { key: 'k', mac } }];
+    const { effects } = stackEffects(identity, { changes, drift: [], outputs: {}, version: '1.11.4' });
+    return [...writtenValues([{ effects } as PlannedLine])];
+  };
+  const isRefused = (mac: string) =>
+    valuesAt('module.m.thing.a', mac).some((one) => valuesAt('thing.a', 'bad').includes(one));
+  expect([isRefused('bad'), isRefused('good')]).toEqual([true, false]);
+});
+
 test('approving the deletion of one instance does not answer the rejection of another', () => {
   expect(valuesOf('thing.a[1]', 'delete')).not.toEqual(expect.arrayContaining(valuesOf('thing.a[0]', 'delete')));
 });

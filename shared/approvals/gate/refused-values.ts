@@ -4,6 +4,7 @@ import { sha256 } from '../../json/sha256.ts';
 import { type Effect, isWrite, type PathEffect } from '../../model/approval/effect.ts';
 import type { Hold } from '../../model/approval/hold.ts';
 import type { PlannedLine } from '../../model/approval/plan-document.ts';
+import type { LineSpec } from '../../model/run/run-line.ts';
 
 /** A hold is one table item. */
 export const maxRefusedValues = 2000;
@@ -47,8 +48,21 @@ function writesOf({ effects }: PlannedLine): Effect[] {
     : writes;
 }
 
+/** A stack's fingerprints have a key of its own, so they identify a resource that has moved to a module or another name. */
+function unaddressedValues({ effects }: PlannedLine): string[] {
+  if (!effects.some(({ action }) => action === 'run')) return [];
+  return effects
+    .filter(({ action }) => ['create', 'update', 'replace', 'delete'].includes(action))
+    .flatMap(({ action, before, after }) => (action === 'delete' ? before && `lost ${before.mac}` : after?.mac) ?? [])
+    .map((one) => `${vague}${digestOf(one)}`);
+}
+
 export const writtenValues = (lines: readonly PlannedLine[]): Set<string> =>
-  new Set(lines.flatMap(writesOf).flatMap(valuesOf));
+  new Set([...lines.flatMap(writesOf).flatMap(valuesOf), ...lines.flatMap(unaddressedValues)]);
+
+/** The files that a line runs. A command's are those of the whole commit. */
+export const codeValues = ({ codeFiles }: Pick<LineSpec, 'codeFiles'>): string[] =>
+  codeFiles === undefined ? [] : [`${vague}${digestOf('code', codeFiles)}`];
 
 /** The values that mean the same in every plan: a value of one resource. */
 export const acrossPlans = (refused: readonly string[]): string[] =>

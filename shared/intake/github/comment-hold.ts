@@ -65,7 +65,7 @@ export async function holdInsteadOfRejecting(ports: Ports, request: CommentReque
       { repository, plan, environment, scope: mainScope, commit, branch: repository.defaultBranch },
       commit,
       environment,
-      since,
+      { since, isUnplanned: true },
     );
   return hold(ports, request, policy, environments, { commit, reason: why, refuse }, [lead]);
 }

@@ -1,4 +1,4 @@
-import { isHeldSinceRequest } from '../../approvals/gate/holds-of-run.ts';
+import { isOpposedSinceRequest } from '../../approvals/gate/opposed-since-request.ts';
 import { isAwaitingApproval, phaseTraits } from '../../model/phase/phase.ts';
 import { isRechecking, needsNoApprover, type Run, type RunWithRequest } from '../../model/run/run.ts';
 import type { Ports } from '../../runtime/ports.ts';
@@ -25,11 +25,7 @@ export const isFromOldExecution = (run: Run, { execution }: StateMachineTask): b
  * Handles a state machine task under the step claim. Tasks can arrive late, twice or out of order: one that matches the run's phase is stored,
  * and any other is completed so the execution catches up. `processApprovalRequest` stores the RequestApproval token.
  */
-export async function receiveTask(
-  ports: Pick<Ports, 'machine' | 'table' | 'clock' | 'ids'>,
-  run: Run,
-  task: StateMachineTask,
-): Promise<Run> {
+export async function receiveTask(ports: Ports, run: Run, task: StateMachineTask): Promise<Run> {
   if (isFromOldExecution(run, task)) return completeTask(ports, run, task, 'done');
   const expected = isRechecking(run) ? 'guard' : phaseTraits[run.phase].task;
   if (task.step === expected) return expected === 'ask' ? run : storeTaskToken(ports, run, task);
@@ -50,10 +46,10 @@ async function completeTask(
 }
 
 /** Tests only that an approval exists, may not be needed, or has to be asked for again. The approval check validates it. */
-async function hasApproval(ports: Pick<Ports, 'table'>, run: RunWithRequest): Promise<boolean> {
+async function hasApproval(ports: Ports, run: RunWithRequest): Promise<boolean> {
   const { q, digest } = run.approval.request;
   if (needsNoApprover(run) || run.settings.ruled || run.settings.heldOnly) return true;
-  if (await isHeldSinceRequest(ports.table, run)) return true;
+  if (await isOpposedSinceRequest(ports, run)) return true;
   return (await readDecisions(ports.table, { q, digest, run: run.id })).some(({ verdict }) => verdict === 'approve');
 }
 

@@ -1,4 +1,5 @@
 import { together } from '../../async/together.ts';
+import { codeFilesIn } from '../../engine/stacks/code-files.ts';
 import { savedPlanOf } from '../../engine/stacks/effects.ts';
 import { kubeconfigSecret } from '../../engine/stacks/inputs.ts';
 import { targetingOf } from '../../engine/stacks/targeting.ts';
@@ -28,7 +29,6 @@ import { loadPolicy } from '../../store/repositories/load-policy.ts';
 import type { PhaseLine } from '../../store/runs/phase.ts';
 import { readRunLines } from '../../store/runs/run-store.ts';
 import { clusterLimits } from './cluster-limits.ts';
-import { codeFilesIn } from './code-files.ts';
 import { neighbourManifests } from './neighbour-manifests.ts';
 import { declaresDestroy, readableCheckouts, teardownsIn, withCommandSettings } from './prepare-commands.ts';
 import { protectedByPolicy } from './protected-by-policy.ts';

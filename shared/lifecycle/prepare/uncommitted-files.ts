@@ -1,5 +1,6 @@
 /** Tells the approver of a protected local run about files that are not in its commit, and keeps the approval to those files. */
 import { recreateCommand } from '../../engine/inspect/recreate-advice.ts';
+import { filesOfStack } from '../../engine/stacks/stack-files.ts';
 import { LockkeeperError, type Problem } from '../../errors/error.ts';
 import { openCheckout, type UncommittedFile } from '../../iac/checkout/checkout.ts';
 import { digestFiles, expand } from '../../iac/checkout/file-sets.ts';
@@ -14,7 +15,6 @@ import { recordFilesChanged } from '../../store/approvals/stale-plans.ts';
 import type { PhaseLine } from '../../store/runs/phase.ts';
 import { readRunLines } from '../../store/runs/run-store.ts';
 import { foreignText } from '../../text/foreign-text.ts';
-import { filesOfStack } from './watch-stacks.ts';
 
 const maxNamedFiles = 10;
 

@@ -4,6 +4,7 @@
  */
 
 import { readPlanLines } from '../../engine/plan-file/plan-lines.ts';
+import { codeFilesIn } from '../../engine/stacks/code-files.ts';
 import { LockkeeperError } from '../../errors/error.ts';
 import type { Declaration } from '../../model/approval/plan-facts.ts';
 import { type Entry, entryOf } from '../../model/ledger/entry.ts';
@@ -18,7 +19,6 @@ import { receiptKey } from '../../store/receipts/chain.ts';
 import { receiptCodec } from '../../store/receipts/codec.ts';
 import type { Receipt } from '../../store/receipts/receipt.ts';
 import { scopePath } from '../../table/keys.ts';
-import { codeFilesIn } from '../prepare/code-files.ts';
 import { endsTheRun } from '../prepare/load-plan.ts';
 import { type DeclaredLine, declare } from './declare.ts';
 

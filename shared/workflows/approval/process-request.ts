@@ -1,6 +1,7 @@
 import type { DecisionOutcome } from '../../approvals/evaluate-decisions.ts';
 import { evaluateApprovalRequest, lockCountedDecisions } from '../../approvals/evaluate-request.ts';
-import { bindingHolds, holdsOfRun, isHeldSinceRequest, isSameHold } from '../../approvals/gate/holds-of-run.ts';
+import { bindingHolds, holdsOfRun, isSameHold } from '../../approvals/gate/holds-of-run.ts';
+import { isOpposedSinceRequest } from '../../approvals/gate/opposed-since-request.ts';
 import { canonicalJson } from '../../json/canonical-json.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import { approvalExpiredProblem, endAwaitingRun } from '../../lifecycle/finish/end-awaiting.ts';
@@ -98,7 +99,8 @@ export async function processApprovalRequest(
   // A new hold sends the run to the approval check, which asks again.
   const waits =
     isUndecided &&
-    (run.approval.request.expiresAt <= ports.clock.now() || !(await isHeldSinceRequest(ports.table, run)));
+    (run.approval.request.expiresAt <= ports.clock.now() ||
+      !(await ignoreHostErrors(ports, run, () => isOpposedSinceRequest(ports, run))));
   // mutation-point: request.expiry
   if (waits && run.approval.request.expiresAt <= ports.clock.now()) {
     const kept = verdict === undefined ? {} : { problem: approvalExpiredProblem(run, freeze) };

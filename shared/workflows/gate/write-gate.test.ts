@@ -230,6 +230,35 @@ test('a value that another plan’s release was rejected for needs a person, onc
   expect(other?.state).toBe('active');
 });
 
+test('a value that is rejected elsewhere after its approval needs a new one', async () => {
+  const [hold] = (await holdsOf(await rejected())) as [Hold];
+  const chain = await released(direct({}));
+  await chain.merge('bad', value('bad'));
+  await writeDecision(chain.harness, chain.awaiting() as Run, 'approve');
+  await setHold(chain.harness.world(), repository.id, { ...hold, state: 'ended', commit: undefined });
+  await chain.pass(16);
+  expect([chain.commitIn('production'), (await requestOf(chain))?.cautions]).toEqual([
+    'one',
+    [expect.stringContaining('repeats a change that was rejected')],
+  ]);
+  await decide(chain);
+  expect(chain.commitIn('production')).toBe('bad');
+});
+
+test('a value that failed upstream is refused in another plan too', async () => {
+  const failing = createChain(chainPolicy(allow));
+  await failing.merge('one');
+  await failing.pass(31);
+  failing.commands.next = ['apply-failed'];
+  await failing.merge('bad');
+  await failing.pass(16);
+  const [hold] = (await holdsOf(failing)) as [Hold];
+  const chain = await released();
+  await setHold(chain.harness.world(), repository.id, { ...hold, plan: 'other' });
+  for (const next of ['good', 'bad']) await chain.merge(next, value(next));
+  expect(chain.commitIn('production')).toBe('good');
+});
+
 describe('a hold that is set later', () => {
   test('voids an approval, and the next request shows it [SEC-605]', async () => {
     const chain = await released(direct({}));

@@ -2,7 +2,8 @@
 
 import { denialOf } from '../../approvals/apply-ruling.ts';
 import { evaluateApprovalRequest } from '../../approvals/evaluate-request.ts';
-import { bindingHolds, holdsOfRun, isHeldSinceRequest } from '../../approvals/gate/holds-of-run.ts';
+import { bindingHolds, holdsOfRun } from '../../approvals/gate/holds-of-run.ts';
+import { isOpposedSinceRequest } from '../../approvals/gate/opposed-since-request.ts';
 import { judgePlan } from '../../approvals/judge-plan.ts';
 import { holdIfRejected } from '../../approvals/unread-rejection.ts';
 import { together } from '../../async/together.ts';
@@ -166,5 +167,5 @@ async function mustAskAgain(ports: Ports, run: RunWithRequest): Promise<boolean>
   const { consumed, request, gate } = run.approval;
   const isEmpty =
     consumed?.q === request.q && gate?.q !== request.q && consumed.decisions.length === 0 && !consumed.allowedBy;
-  return !isEmpty && isHeldSinceRequest(ports.table, run);
+  return !isEmpty && isOpposedSinceRequest(ports, run);
 }

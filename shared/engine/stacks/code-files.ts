@@ -9,7 +9,7 @@ import type { LineSpec } from '../../model/run/run-line.ts';
 import { planSpellings } from '../../plan/plan-path.ts';
 import { policyPath } from '../../policy/policy-file.ts';
 import type { Ports } from '../../runtime/ports.ts';
-import { watchStack } from './watch-stacks.ts';
+import { watchStack } from './stack-files.ts';
 
 type CodeLine = Pick<LineSpec, 'adapter' | 'op' | 'params' | 'stack'>;
 
