@@ -92,6 +92,8 @@ describe('a deny rule that can match nothing gets a warning [SEC-653]', () => {
     ['address: "aws_instance.web[blue]"', 'Write `aws_instance.web["blue"]`'],
     ['address: Module.db', 'Write `module.db`'],
     ['address: infra/', 'Write `infra`'],
+    ['address: infra/main.tf', 'Write `infra`'],
+    ['address: resource.aws_s3_bucket.logs', 'Write `aws_s3_bucket.logs`'],
     ['address: ./infra/aws_s3_bucket.logs', 'Write `infra/aws_s3_bucket.logs`'],
     ['address: "env:${ctx.env}:*"', 'no variables'],
     ['address: "env:prod:*"', 'Write `env:production:*`'],

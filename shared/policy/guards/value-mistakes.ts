@@ -145,6 +145,10 @@ function stackAddressMistake(glob: string): Mistake | undefined {
   // A stack at the repository's root does have addresses such as `./aws_s3_bucket.logs`.
   if (/^\.?\/[\w-]+(\/|$)/.test(glob))
     return { why: 'a stack’s address starts with its `path`', fix: write(glob.replace(/^\.?\//, '')) };
+  if (/\/(main|variables|outputs)\.tf$/.test(glob))
+    return { why: 'it is a file, not a resource', fix: write(glob.replace(/\/[^/]*$/, '')) };
+  if (/^resource\.\w+_\w+\./.test(glob))
+    return { why: 'a resource’s address starts with its type', fix: write(glob.slice('resource.'.length)) };
   const [, first = ''] = /^(module|\w+_\w+)\./i.exec(glob) ?? [];
   if (/[A-Z]/.test(first)) return { why: caseCounts, fix: write(glob.replace(first, first.toLowerCase())) };
   if (/^[a-z]+_[a-z0-9_]+\.[\w-]+\[[a-z_][\w-]*\]/i.test(glob))
