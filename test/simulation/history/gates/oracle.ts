@@ -284,6 +284,7 @@ export function createGateOracle(
     if (actor.purpose === 'verification' && report.status !== 'failed') return;
     const mayDisturb = environment !== 'production' || actor.does === 'destroy';
     if (report.status === 'cancelled' || (!isWhole && mayDisturb)) disturbed.add(plan);
+    if (report.movesTo !== undefined && mayDisturb) disturbed.add(report.movesTo);
     if (!isWhole || !['complete', 'failed', 'rejected', 'cancelled'].includes(report.status)) return;
     if (report.problem?.code === 'PROMOTION_PENDING') return;
     // A user's apply of another commit, or a release that ends after the tip's, says nothing about the tip.
