@@ -35,7 +35,9 @@ export async function linesAt(ports: Ports, run: PlanLocation, commit: string): 
 const isMap = (value: unknown): value is object => typeof value === 'object' && value !== null && !Array.isArray(value);
 
 function leavesOf(value: unknown, path: readonly string[]): string[] {
-  if (!isMap(value)) return [digestOf(...path, canonicalJson(value))];
+  // A list's item is the same value at any position.
+  const items = Array.isArray(value) ? value.map((one) => digestOf(...path, '[]', canonicalJson(one))) : [];
+  if (!isMap(value)) return [digestOf(...path, canonicalJson(value)), ...items];
   return Object.entries(value).flatMap(([key, member]) => leavesOf(member, [...path, key]));
 }
 

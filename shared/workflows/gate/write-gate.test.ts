@@ -12,6 +12,7 @@ import {
   smoke,
 } from '../../../test/support/harness/promotion.ts';
 import { hotfixEligibility } from '../../approvals/find-hotfix.ts';
+import { newlyDeclared } from '../../approvals/gate/declared-values.ts';
 import { startHotfixRun } from '../../lifecycle/control/hotfix-run.ts';
 import { retryRun } from '../../lifecycle/control/retry.ts';
 import type { Person } from '../../model/approval/decision.ts';
@@ -243,6 +244,23 @@ test('a value that is rejected elsewhere after its approval needs a new one', as
   ]);
   await decide(chain);
   expect(chain.commitIn('production')).toBe('bad');
+});
+
+test('a rejected item of a list is refused at any position', async () => {
+  const chain = await released();
+  const listing = async (commit: string, ...ranges: string[]) => {
+    const line = { id: 'net', adapter: 'command', op: 'run', run: './net', when_changed: ranges };
+    commitToChain(chain.harness, commit, chain.policy, planOf([line]));
+    return commitOf(commit);
+  };
+  const [run] = chain.runs('production') as [Run];
+  const added = async (commit: string, since: string) =>
+    newlyDeclared(chain.harness.world(), run, commit, 'production', { since });
+  const [first, second] = [await listing('first', 'a'), await listing('second', 'a', 'b')];
+  const refused = await added(await listing('bad', 'a', 'open'), first);
+  const overlap = async (commit: string) => (await added(commit, second)).filter((one) => refused.includes(one));
+  expect(await overlap(await listing('again', 'a', 'b', 'open'))).toHaveLength(1);
+  expect(await overlap(await listing('other', 'a', 'b', 'c'))).toEqual([]);
 });
 
 test('a value that failed upstream is refused in another plan too', async () => {
