@@ -55,7 +55,7 @@ function runOver(run: Run): LockkeeperError {
   const { id, outcome, environment, settings } = run;
   const message = `Run ${id.slice(0, 12)} has already ended (${outcome ?? 'done'}) and cannot be cancelled.`;
   if (isHeldBack(run)) return codedError('RUN_OVER', message, holdHint(environment));
-  const undo = `Run \`lockkeeper undo ${id.slice(0, 12)}\` to remove what it created.`;
+  const undo = `Run \`lockkeeper undo ${id.slice(0, 12)}\` to remove what it created. With \`--restore\`, that also takes back its updates.`;
   const ahead = outcome === 'complete' ? (settings.promotion?.soak?.for ?? []) : [];
   return codedError('RUN_OVER', message, [...ahead.map(holdHint), undo].join(' '));
 }

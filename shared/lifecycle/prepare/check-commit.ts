@@ -215,7 +215,9 @@ async function checkJobOrder(ports: Pick<Ports, 'codeHost' | 'table'>, run: Run,
     others.length > 0 ? await ports.codeHost.newerCommit({ commit, branch, pullRequest, others }) : undefined;
   if (newer === undefined) return { is: 'apply' };
   const why = `Commit ${newer.slice(0, 7)} was pushed after ${commit.slice(0, 7)}, and its job has already run in this scope.`;
-  return { is: 'stale', why };
+  if (!open.some((other) => other.commit === newer)) return { is: 'stale', why };
+  const hint = 'Its run is still open. Run `lockkeeper status` to see what it waits for.';
+  return { is: 'stale', why, problem: { code: 'STALE', message: why, hint, details: { waiting: newer } } };
 }
 
 async function isTip(

@@ -40,6 +40,7 @@ export async function settleCommits(ports: Ports, at: StageTarget, policy: Polic
     const later = allDownstreamOf(policy, at.environment);
     const survey = await surveyOf(ports, at, released);
     await settleIn(ports, at, policy, survey, 'own');
+    for (const run of overtakenRuns(survey, at)) await publishAgain(ports, run);
     for (const environment of later) await settleIn(ports, { ...at, environment }, policy, survey, 'later');
     const found = later.length > 0 && settled ? await findReverts(ports, at, head, settled, released) : [];
     await updateStage(ports, at, ({ reverts = [] }) => {
@@ -51,6 +52,18 @@ export async function settleCommits(ports: Ports, at: StageTarget, policy: Polic
     if (!/^(PROVIDER_|CODE_HOST|GIT_FAILED|RECEIPT_)/.test(code)) throw error;
     ports.log.warn('could not find out which commits a release contains', { environment: at.environment, code });
   }
+}
+
+/** A hotfix can release a commit that has failed in an earlier environment, whose messages say that it goes no further. */
+function overtakenRuns({ released, runs }: Survey, { environment }: StageTarget): Run[] {
+  const ofCommit = Map.groupBy(
+    runs.filter(({ commit }) => commit === released),
+    (run) => run.environment,
+  );
+  if (!ofCommit.get(environment)?.some(({ approval }) => approval.hotfixes?.length)) return [];
+  return [...ofCommit.values()]
+    .flatMap((own) => own.slice(-1))
+    .filter((run) => run.environment !== environment && run.outcome === 'failed');
 }
 
 async function surveyOf(ports: Ports, { repository, plan }: StageTarget, released: string): Promise<Survey> {

@@ -1,5 +1,6 @@
 /** Says why a run has not released its commit. Uses only stored state, because the CLI cannot ask GitHub. */
 
+import type { Problem } from '../../errors/error.ts';
 import { hasCode } from '../../errors/error.ts';
 import type { Approvals } from '../../model/approval/approvals.ts';
 import type { Freeze } from '../../model/approval/freeze.ts';
@@ -89,11 +90,15 @@ function stoppedWait(run: Run, report: RunReport | undefined): Wait {
   const rejections = (report?.decisions ?? []).filter(({ verdict }) => verdict === 'reject');
   const details = [
     ...rejections.map(({ person, reason }) => `${person} rejected it${reason ? `: ${reason}` : ''}`),
-    ...(problem ? [completeCommands(problem.message, contextOfRun(run))] : []),
+    ...(problem ? [completeCommands(pastText(problem), contextOfRun(run))] : []),
   ];
   const title = report ? outcomeOf(report).title : `The run ended as ${run.outcome}`;
   return { reason: stopReason(run), text: [title, ...details].map(sentence).join(' ') };
 }
+
+/** The freeze may have ended since. */
+const pastText = ({ code, message }: Problem): string =>
+  code === 'FROZEN' ? `At that time: ${message} The run needs a retry after that` : message;
 
 function stopReason({ outcome, progress }: Run): WaitReason {
   if (progress.problem?.code === 'RULE_DENIED') return 'denied';

@@ -66,6 +66,6 @@ export function nextStepHint(run: Pick<Run, 'id' | 'phase' | 'outcome' | 'reques
     case 'stale':
       return 'Run `lockkeeper runs` to list pending approvals.';
     default:
-      return `Run \`lockkeeper receipt ${id}\` to see its changes, or \`lockkeeper undo ${id}\` to remove what it created.`;
+      return `Run \`lockkeeper receipt ${id}\` to see its changes, or \`lockkeeper undo ${id}\` to remove what it created. With \`--restore\`, that also takes back its updates.`;
   }
 }

@@ -87,7 +87,7 @@ export async function passWriteGate<R extends Run, W extends GatedWork>(
   const commit = await checkCommit(ports, initial, head, { removes, isCommitChecked });
   if (commit.is === 'destroy') return { is: 'destroy' };
   if (commit.is === 'superseded' || commit.is === 'stale') {
-    await closeEarly(ports, initial, commit.is, commit.why);
+    await closeEarly(ports, initial, commit.is, commit.why, commit.problem);
     return stopped;
   }
   const work = await loadWork();

@@ -45,7 +45,8 @@ export async function prepareApply(base: Ports, run: Run): Promise<void> {
   const earlyFence = await takeLeaseEarly(base, run);
   const { files: ports, state } = await prefetchForStep(base, { ...run, plan: run.plan.path });
   const early = await checkBranchState(state, run);
-  if (early.is === 'superseded' || early.is === 'stale') return closeEarly(ports, run, early.is, early.why);
+  if (early.is === 'superseded' || early.is === 'stale')
+    return closeEarly(ports, run, early.is, early.why, early.problem);
   if (early.is === 'destroy') return prepareDestroy(ports, run);
   if (isDashboardRun(run)) return prepareRequestedRun(ports, run);
   const admitted = await admitPreview(ports, run);
@@ -93,7 +94,9 @@ async function chooseGate(
   if (!isGated) return applyWithoutApproval(ports, run, loaded, earlyFence);
   // Do not request approval, or supersede other runs, for a commit that the approval check would refuse.
   const outdated = await checkScopeHistory(ports, run, await readHead(ports.table, runScope(run)));
-  await (outdated ? closeEarly(ports, run, outdated.is, outdated.why) : prepareForApproval(ports, run, loaded, guard));
+  await (outdated
+    ? closeEarly(ports, run, outdated.is, outdated.why, outdated.problem)
+    : prepareForApproval(ports, run, loaded, guard));
 }
 
 /** Prepares an apply that needs no approval. */

@@ -22,6 +22,6 @@ export async function prepareRequestedRun(ports: Ports, initial: Run): Promise<v
   const freeze = run.round === 1 ? await findActiveFreeze(ports, { ...run, settings: { protects } }) : undefined;
   if (freeze) return closeEarly(ports, run, 'failed', 'The environment is frozen.', frozenProblem(freeze));
   const past = await checkScopeHistory(ports, run, await readHead(ports.table, runScope(run)));
-  if (past) return closeEarly(ports, run, past.is, past.why);
+  if (past) return closeEarly(ports, run, past.is, past.why, past.problem);
   await prepareForApproval(ports, run, loaded, guard, effectsByLine(effects));
 }

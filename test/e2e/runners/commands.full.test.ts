@@ -168,7 +168,11 @@ test('an older job that runs late neither undoes a newer one nor ends its reques
 
   push('main', { [planFile]: planOf('two') });
   const digest = digestOf(await run('apply --env production'));
-  expect((await run('apply --env production', { commit: first })).report).toMatchObject({ status: 'stale' });
+  const late = await run('apply --env production', { commit: first });
+  expect([late.report?.status, markdownOf(late)]).toEqual([
+    'stale',
+    expect.stringContaining('Newer commit is waiting'),
+  ]);
   await run(`approve ${digest}`);
   expect(live()).toEqual(['newer.preview-pr-1', 'test-preview-pr-1', 'test-production-main', 'two.production-main']);
 });
