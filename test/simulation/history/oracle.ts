@@ -226,8 +226,9 @@ export function createOracle(repositories: readonly Repository[], initial: Resou
     };
     changes.push(change);
     if (foreign.has(before.id)) {
-      // A stack has no adoption, and in a protected environment the approval is one.
-      if (actor.adopts || isStack(key) || requests.has(actor.run)) adopted.add(before.id);
+      // A stack has no adoption, and in a protected environment the approval is one, also on the pull request.
+      const isReviewed = isProtected(by) && actor.repository.gated && actor.repository.gates.review;
+      if (actor.adopts || isStack(key) || requests.has(actor.run) || isReviewed) adopted.add(before.id);
       if (deleted || !adopted.has(before.id))
         throw new Violation(
           'foreign-touched',

@@ -215,12 +215,9 @@ export function createGateOracle(
     const [here, there] = [declaredIn(repository, commit, plan, environment), declaredIn(repository, commit, plan)];
     for (const { key } of writes) {
       const [was, is] = [counterparts.get(key), there[here.findIndex((one) => one.key === key)]];
-      if (
-        does === 'undo' &&
-        was !== undefined &&
-        !there.some((one) => declaredValue(one) === was && isLiveIn(live, one))
-      )
-        people.undone([was], environment);
+      // Undoing an older release can delete a resource whose value came later. Nobody has said no to that value.
+      const undone = does === 'undo' ? there.find((one) => declaredValue(one) === was) : undefined;
+      if (undone && !isLiveIn(live, undone)) people.undone([declaredValue(undone)], environment);
       if (does === 'apply' && is && !actor.rollsBack) counterparts.set(key, declaredValue(is));
       else counterparts.delete(key);
     }
