@@ -1,6 +1,7 @@
 /** Slack's messages about holds and soaks. They go through the outbox, because no run would repeat a failed post. */
 
 import { failedRequest } from '../../errors/details.ts';
+import { unlessUnreadable } from '../../errors/error.ts';
 import { sha256 } from '../../json/sha256.ts';
 import { type Hold, isActive } from '../../model/approval/hold.ts';
 import type { Policy } from '../../model/config/policy.ts';
@@ -18,6 +19,7 @@ import { loadPolicy } from '../../store/repositories/load-policy.ts';
 import { blockIdOf, cardPurpose, postOnce, readPosted } from '../../store/runs/post-once.ts';
 import { noticeOutboxKey } from '../../table/outbox-keys.ts';
 import { shellQuote } from '../../text/shell-quote.ts';
+import { readLink } from '../status/read-link.ts';
 import { type OutboxItem, type OutboxPorts, submit } from './outbox.ts';
 import { unlessSlackIsOff } from './published.ts';
 
@@ -105,7 +107,7 @@ function unlessDeleted(error: unknown): void {
 
 /** Once for each commit, tells each environment ahead that has a channel of its own. */
 export async function showSoakNotices(
-  ports: HoldNoticePorts,
+  ports: HoldNoticePorts & Pick<Ports, 'objects'>,
   repository: Repository,
   policy: Policy,
   { plan, environment, commit, since, soakMs, state }: Candidate,
@@ -116,6 +118,9 @@ export async function showSoakNotices(
   for (const to of new Set(ahead)) {
     const channel = environmentPolicy(policy, to).slack?.channel;
     if (channel === undefined || !isPushed(policy, plan.name, to)) continue;
+    // A hotfix may have taken it there already.
+    if ((await unlessUnreadable(() => readLink(ports, { repository, plan, environment: to })))?.released === commit)
+      continue;
     const soak = { candidate, to, channel, hasButton: acceptsSlack(policy, to) };
     const request = { type: 'soak' as const, repository, soak };
     const key = noticeOutboxKey(repository.id, soakOwner(repository, soak).id);
