@@ -15,6 +15,7 @@ import { announceHolds } from '../../reporting/publish/announce-holds.ts';
 import { publishSoakAgain } from '../../reporting/publish/publish-again.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { holdIdOf, readActiveHolds, setHold } from '../../store/holds/holds.ts';
+import { readStage } from '../../store/promotion/stage.ts';
 import { loadPolicy } from '../../store/repositories/load-policy.ts';
 import { readHostSnapshot } from '../../store/runs/host-snapshot.ts';
 import { recentRuns } from '../../store/runs/latest-runs.ts';
@@ -80,14 +81,17 @@ export async function holdFailedCheck(
   const policy = await policyIfReadable(ports, run);
   const ahead = policy ? protectedFrom(policy, run.environment) : [...downstream, alwaysProtected];
   const environments = ahead.filter((one) => one !== run.environment);
-  await place(ports, run, await notHeldForFailure(ports, run, environments), {
+  // A commit in between may have left without a verdict.
+  const passed = (await readStage(ports.table, run)).soaked.findLast(({ commit }) => commit !== run.commit);
+  const hold: NewHold = {
     id: holdIdOf(run.id),
     state: 'active',
     cause: { is: 'failed-check', run: run.id, lines: [...lines] },
     commit: run.commit,
     authors: [...new Set((await changeAuthors(ports, run)).flat())],
     refused: [],
-  });
+  };
+  await place(ports, run, await notHeldForFailure(ports, run, environments), hold, passed?.commit);
 }
 
 /** A commit that fails again keeps its one hold. */
@@ -179,7 +183,13 @@ const isOtherSide = async (table: Ports['table'], { repository }: Run, environme
   undefined;
 
 /** Also wakes the runs that wait there, so that their requests show the hold. After a crash, the sweep wakes them. */
-async function place(ports: Ports, run: Run, environments: readonly string[], hold: NewHold): Promise<void> {
+async function place(
+  ports: Ports,
+  run: Run,
+  environments: readonly string[],
+  hold: NewHold,
+  since?: string,
+): Promise<void> {
   const repository = run.repository.id;
   const placed: Hold[] = [];
   // The plan file of a commit that is already live is not what its second release was rejected for.
@@ -193,7 +203,7 @@ async function place(ports: Ports, run: Run, environments: readonly string[], ho
     const declared =
       hold.commit === undefined || isRepeat
         ? []
-        : await newlyDeclared(ports, run, hold.commit, environment, { isUnplanned: !isWritten }).catch(
+        : await newlyDeclared(ports, run, hold.commit, environment, { since, isUnplanned: !isWritten }).catch(
             ignoreUnreadable,
           );
     // Another environment's resources have other addresses.

@@ -6,7 +6,6 @@
 import { type PlanLocation, readPlanLines } from '../../engine/plan-file/plan-lines.ts';
 import { codeFilesIn } from '../../engine/stacks/code-files.ts';
 import { hasCode, problemOf } from '../../errors/error.ts';
-import { canonicalJson } from '../../json/canonical-json.ts';
 import { isWrite } from '../../model/approval/effect.ts';
 import type { Hold } from '../../model/approval/hold.ts';
 import type { PlanDocument } from '../../model/approval/plan-document.ts';
@@ -19,7 +18,8 @@ import { opOf } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readHead } from '../../store/ledger/head.ts';
 import { readRunLines } from '../../store/runs/run-store.ts';
-import { codeValues, declaredMark, digestOf, maxRefusedValues, writtenValues } from './refused-values.ts';
+import { removedFrom, valuesIn } from './line-values.ts';
+import { codeValues, maxRefusedValues, removalMark, writtenValues } from './refused-values.ts';
 
 /** Empty if the commit has no valid plan. A local run's own plan file may be uncommitted, so it is not used. */
 export async function linesAt(ports: Ports, run: PlanLocation, commit: string): Promise<readonly ActiveLine[]> {
@@ -32,30 +32,11 @@ export async function linesAt(ports: Ports, run: PlanLocation, commit: string): 
   }
 }
 
-const isMap = (value: unknown): value is object => typeof value === 'object' && value !== null && !Array.isArray(value);
-
-function leavesOf(value: unknown, path: readonly string[]): string[] {
-  // A list's item is the same value at any position.
-  const items = Array.isArray(value) ? value.map((one) => digestOf(...path, '[]', canonicalJson(one))) : [];
-  if (!isMap(value)) return [digestOf(...path, canonicalJson(value)), ...items];
-  return Object.entries(value).flatMap(([key, member]) => leavesOf(member, [...path, key]));
-}
-
-/** Each parameter by itself, and each member of a map together with the provider and parameters that say where it goes. */
-function valuesIn(lines: readonly ActiveLine[]): string[] {
-  return lines.flatMap(({ adapter, op, provider, params }) => {
-    const [maps, plain] = [true, false].map((wanted) =>
-      Object.fromEntries(Object.entries(params).filter(([, value]) => isMap(value) === wanted)),
-    );
-    const placed = leavesOf(maps, [adapter, op, canonicalJson([provider, plain])]);
-    return [...leavesOf(params, [adapter, op]).map((one) => `${declaredMark}${one}`), ...placed];
-  });
-}
-
+/** A partial release has brought only some of its commit's values. */
 async function commitBefore({ table }: Ports, run: PlanLocation, commit: string): Promise<string | undefined> {
   const history = (await readHead(table, runScope(run)))?.history ?? [];
   const own = history.findIndex(({ sha }) => sha === commit);
-  return (own === -1 ? history : history.slice(0, own)).at(-1)?.sha;
+  return (own === -1 ? history : history.slice(0, own)).findLast(({ partial }) => !partial)?.sha;
 }
 
 /** The files that a commit's stacks and commands run. Empty if they cannot be read. */
@@ -80,7 +61,7 @@ interface Comparison {
   readonly isUnplanned?: boolean;
 }
 
-/** What `commit` declares for `environment`, and an earlier commit did not. */
+/** What `commit` adds to the lines of `environment`, or takes out of them. */
 export async function newlyDeclared(
   ports: Ports,
   run: PlanLocation,
@@ -89,13 +70,18 @@ export async function newlyDeclared(
   { since, isUnplanned }: Comparison = {},
 ): Promise<string[]> {
   const there = { ...run, environment };
-  async function declaredAt(one: string): Promise<string[]> {
-    const lines = await linesAt(ports, there, one);
-    return [...(isUnplanned ? await codeAt(ports, there, one, lines) : []), ...valuesIn(lines)];
-  }
+  const valuesAt = async (one: string, lines: readonly ActiveLine[]): Promise<string[]> => [
+    ...(isUnplanned ? await codeAt(ports, there, one, lines) : []),
+    ...valuesIn(lines),
+  ];
   const before = since ?? (await commitBefore(ports, run, commit));
-  const known = new Set(before === undefined ? [] : await declaredAt(before));
-  return [...new Set(await declaredAt(commit))].filter((value) => !known.has(value)).slice(0, maxRefusedValues);
+  const [earlier, lines] = [
+    before === undefined ? [] : await linesAt(ports, there, before),
+    await linesAt(ports, there, commit),
+  ];
+  const known = new Set(before === undefined ? [] : await valuesAt(before, earlier));
+  const added = (await valuesAt(commit, lines)).filter((value) => !known.has(value));
+  return [...new Set([...removedFrom(earlier, lines), ...added])].slice(0, maxRefusedValues);
 }
 
 /** The values that a plan writes, in each form that one of these holds may refuse. */
@@ -110,5 +96,8 @@ export async function valuesOfRun(
   const writing = new Set(lines.filter(({ effects }) => effects.some(isWrite)).map(({ id }) => id));
   const declared = (await linesAt(ports, run, run.commit)).filter(({ id }) => writing.has(id));
   const code = (await readRunLines(ports.table, run.id)).filter(({ spec }) => writing.has(spec.id));
-  return new Set([...written, ...valuesIn(declared), ...code.flatMap(({ spec }) => codeValues(spec))]);
+  const refusesRemoval = holds.some(({ refused }) => refused.some((one) => one.startsWith(removalMark)));
+  const before = refusesRemoval ? await commitBefore(ports, run, run.commit) : undefined;
+  const removed = before === undefined ? [] : removedFrom(await linesAt(ports, run, before), declared);
+  return new Set([...written, ...valuesIn(declared), ...removed, ...code.flatMap(({ spec }) => codeValues(spec))]);
 }

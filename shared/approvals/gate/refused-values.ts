@@ -18,6 +18,9 @@ const vague = '~';
 /** Marks a parameter in a plan file. It names no resource, so another plan's line can have it by chance. */
 export const declaredMark = '=';
 
+/** Marks what a line has lost. Replacing a list's item loses one too. */
+export const removalMark: string = `${vague}-`;
+
 /** The index that `count` or `for_each` adds to a stack's resource, as an effect's address spells it. */
 const instanceKey = /\[(?:\d+|\\".*?\\")\]/g;
 

@@ -11,6 +11,7 @@ import { mainScope } from '../../plan/scope.ts';
 import { environmentPolicy, environmentsIn, isProtected } from '../../policy/policy.ts';
 import { isPushed } from '../../policy/promotion.ts';
 import { holdReplyText } from '../../render/github/comment-reply.ts';
+import { isWholeRelease } from '../../reporting/status/current-release.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { listPendingApprovals } from '../../store/approvals/find-request.ts';
 import { listHolds } from '../../store/holds/holds.ts';
@@ -58,22 +59,28 @@ export async function holdInsteadOfRejecting(ports: Ports, request: CommentReque
   const reason = /[\p{L}\p{N}]/u.test(posted.reason ?? '') ? posted.reason : undefined;
   const why = reason ?? `rejected on pull request #${event.comment.pullRequest}`;
   const lead = `Commit ${commit.slice(0, 7)} has no approval request to reject yet, so Lockkeeper set a hold.`;
-  const since = tipBefore(await recentRuns(ports.table, repository.id), commit);
+  const runs = await recentRuns(ports.table, repository.id);
   const refuse = (plan: PlanSource, environment: string): Promise<string[]> =>
     newlyDeclared(
       ports,
       { repository, plan, environment, scope: mainScope, commit, branch: repository.defaultBranch },
       commit,
       environment,
-      { since, isUnplanned: true },
+      { since: commitBefore(runs, plan, commit), isUnplanned: true },
     );
   return hold(ports, request, policy, environments, { commit, reason: why, refuse }, [lead]);
 }
 
-/** The commit of the push before this one's. What that declares is not this pull request's change. @param runs newest first. */
-function tipBefore(runs: readonly Run[], commit: string): string | undefined {
-  const pushed = runs.filter((run) => run.scope === mainScope && followsBranch(run)).map((run) => run.commit);
-  const oldestFirst = [...new Set(pushed.toReversed())];
+/**
+ * What a rejected commit is compared with. Once an environment has taken it, it stands for the commits that came with it.
+ * Until then it stands only for its own push.
+ * @param runs newest first.
+ */
+function commitBefore(runs: readonly Run[], plan: PlanSource, commit: string): string | undefined {
+  const own = runs.filter((run) => run.scope === mainScope && run.plan.name === plan.name && isWholeRelease(run));
+  const taken = own.filter(({ outcome }) => outcome === 'complete');
+  const peers = taken.some((run) => run.commit === commit) ? taken : own.filter(followsBranch);
+  const oldestFirst = [...new Set(peers.map((run) => run.commit).toReversed())];
   return oldestFirst[oldestFirst.indexOf(commit) - 1];
 }
 

@@ -12,7 +12,6 @@ import {
   smoke,
 } from '../../../test/support/harness/promotion.ts';
 import { hotfixEligibility } from '../../approvals/find-hotfix.ts';
-import { newlyDeclared } from '../../approvals/gate/declared-values.ts';
 import { startHotfixRun } from '../../lifecycle/control/hotfix-run.ts';
 import { retryRun } from '../../lifecycle/control/retry.ts';
 import type { Person } from '../../model/approval/decision.ts';
@@ -246,21 +245,26 @@ test('a value that is rejected elsewhere after its approval needs a new one', as
   expect(chain.commitIn('production')).toBe('bad');
 });
 
-test('a rejected item of a list is refused at any position', async () => {
-  const chain = await released();
-  const listing = async (commit: string, ...ranges: string[]) => {
-    const line = { id: 'net', adapter: 'command', op: 'run', run: './net', when_changed: ranges };
-    commitToChain(chain.harness, commit, chain.policy, planOf([line]));
-    return commitOf(commit);
-  };
-  const [run] = chain.runs('production') as [Run];
-  const added = async (commit: string, since: string) =>
-    newlyDeclared(chain.harness.world(), run, commit, 'production', { since });
-  const [first, second] = [await listing('first', 'a'), await listing('second', 'a', 'b')];
-  const refused = await added(await listing('bad', 'a', 'open'), first);
-  const overlap = async (commit: string) => (await added(commit, second)).filter((one) => refused.includes(one));
-  expect(await overlap(await listing('again', 'a', 'b', 'open'))).toHaveLength(1);
-  expect(await overlap(await listing('other', 'a', 'b', 'c'))).toEqual([]);
+test('a failed check refuses a value that a partial release brought to staging', async () => {
+  const chain = createChain(chainPolicy(allow));
+  await chain.merge('one');
+  await chain.pass(31);
+  await decide(chain);
+  commitToChain(
+    chain.harness,
+    'bad',
+    chain.policy,
+    planOf([smoke, ...linesOf('bad')], { environments: ['staging', 'production'] }),
+  );
+  await chain.apply('staging', 'bad', { selection: { only: ['staging'] } });
+  chain.commands.next = ['apply-failed'];
+  await chain.merge('readme', [smoke, ...linesOf('bad')]);
+  await chain.merge('fix');
+  await chain.pass(31);
+  await decide(chain);
+  await chain.merge('again', [smoke, ...linesOf('bad')]);
+  await chain.pass(31);
+  expect([chain.commitIn('staging'), chain.commitIn('production')]).toEqual(['bad', 'fix']);
 });
 
 test('a value that failed upstream is refused in another plan too', async () => {
@@ -398,6 +402,21 @@ describe('in a chain', () => {
       'one',
       expect.stringContaining('failed the check smoke in staging'),
     ]);
+  });
+
+  test('Slack offers no hold for a commit that a hotfix has released before its soak', async () => {
+    const chain = createChain(chainPolicy({ slack: { channel: 'C0RELEASES' } }));
+    chain.harness.code.people.set('robin', 'maintain');
+    await chain.merge('one');
+    await chain.merge('two');
+    const hotfix = { person: robin, reason: 'It is down', skips: ['order'], at: '', start: 'fix' } as const;
+    await startHotfixRun(chain.harness.world(), chain.runs('production').at(-1) as Run, hotfix);
+    await chain.settle();
+    await decide(chain);
+    await chain.pass(46);
+    const posts = chain.harness.slack.state.channels.flatMap(({ messages }) => messages.map(({ text }) => text));
+    expect([chain.commitIn('staging'), chain.commitIn('production')]).toEqual(['two', 'two']);
+    expect(posts.filter((text) => text.includes('is soaking'))).toHaveLength(1);
   });
 
   test('a retry that fails again adds neither a hold nor an author', async () => {
