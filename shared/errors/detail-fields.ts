@@ -55,6 +55,8 @@ export const fieldsByCode = {
   DEPENDENCY_BLOCKED: { failed: text },
   /** `upstream`: the environment that the commit has not passed. `stopped`: it failed there, or its soak is void. */
   PROMOTION_PENDING: { upstream: text, stopped: flag },
+  /** `waiting`: the newer commit, if its run is still open. */
+  STALE: { waiting: text },
   /** `by`: the id of the newer run. */
   SUPERSEDED: { by: text },
   /** `missing`: the parameter is `keep`, and this clause says which resource is not there to keep. */

@@ -41,7 +41,7 @@ function outcomeOfStatus(report: RunReport): Outcome {
     return { glyph: '⏭️', title: `${ofKind(report, 'Superseded')}, ${appliedSummary(report)}` };
   if (status === 'stale' && kind === 'plan') return { glyph: '⏭️', title: 'No merge result to plan' };
   if (status === 'stale') {
-    const state = report.problem?.details?.['waiting'] ? 'is waiting' : 'already applied';
+    const state = detailsOf(report.problem, 'STALE').waiting ? 'is waiting' : 'already applied';
     return { glyph: '⏭️', title: `Newer commit ${state}, ${appliedSummary(report)}` };
   }
   if (status === 'fenced-out') return { glyph: '❌', title: 'Lease lost, another run took over' };
