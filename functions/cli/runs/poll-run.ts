@@ -139,11 +139,13 @@ export async function remainsAwaiting(store: Store, run: RunWithRequest): Promis
   if (expiresAt <= store.clock.now()) return false;
   const approvals = run.approval.partial?.q === q ? run.approval.partial : undefined;
   if (!(await hasDecision(store, run))) return approvals === undefined || approvals.by.length === 0;
-  const counting = (await readDecisions(store.table, requestKeyOf(run))).filter(({ ignored }) => ignored === undefined);
-  // A rejection ends a run that has its approvals, too.
-  const isRejected = counting.some(({ verdict }) => verdict === 'reject');
+  const decisions = await readDecisions(store.table, requestKeyOf(run));
+  const counting = decisions.filter(({ ignored }) => ignored === undefined);
+  // A run that has its approvals must still take note of a rejection or a withdrawal.
+  const isOutdated =
+    counting.some(({ verdict }) => verdict === 'reject') || decisions.length < (approvals?.by.length ?? 0);
   if (approvals && approvals.by.length >= approvals.required)
-    return !isRejected && run.approval.freeze?.q === q && (await findActiveFreeze(store, run)) !== undefined;
+    return !isOutdated && run.approval.freeze?.q === q && (await findActiveFreeze(store, run)) !== undefined;
   // A hotfix does not release a run whose approvals are too few, or do not count.
   if (!approvals?.by.length) return counting.length === 0;
   // CI jobs can add up approvals, so a local decision may be one that the run has yet to count.

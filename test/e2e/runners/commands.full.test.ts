@@ -235,6 +235,7 @@ test('a job freezes under its user’s name, and is told who must approve and wh
   expect((await job('alex', `approve ${digest}`)).problem?.hint).toContain('Nothing resumes the run by itself');
   await expect(job('kim', `retry ${run}`)).rejects.toThrow(/needs no more approvals/);
   expect(textOf(await job('alex', `withdraw ${digest}`))).toMatch(/through the approval job\n.*1 of 2/);
+  expect(textOf(await job('kim', 'status'))).toContain('Needs 1 more approval');
   await job('alex', `approve ${digest}`);
   expect((await job('kim', `reject ${digest}`)).report).toMatchObject({ status: 'rejected' });
 
