@@ -28,7 +28,7 @@ export function valuesIn(lines: readonly ActiveLine[]): string[] {
   });
 }
 
-/** The members of maps, whatever their values, and the plain items of lists. */
+/** The members of maps, whatever their values, and the items of lists. */
 function partsOf(value: unknown, path: readonly string[]): string[] {
   if (isMap(value))
     return Object.entries(value).flatMap(([key, member]) => [
@@ -36,9 +36,7 @@ function partsOf(value: unknown, path: readonly string[]): string[] {
       ...partsOf(member, [...path, key]),
     ]);
   if (!Array.isArray(value)) return [];
-  return value.flatMap((one) =>
-    typeof one === 'object' ? partsOf(one, [...path, '[]']) : [digestOf(...path, '[]', textOf(one))],
-  );
+  return value.flatMap((one) => [digestOf(...path, '[]', textOf(one)), ...partsOf(one, [...path, '[]'])]);
 }
 
 /** What the lines have lost since their earlier form. */

@@ -1,17 +1,15 @@
 /** `/lockkeeper hold`, `/lockkeeper unhold`, and a `reject` that has no request to act on. */
 
 import { newlyDeclared } from '../../approvals/gate/declared-values.ts';
-import { isReleased } from '../../approvals/gate/is-released.ts';
+import { isReleased, readReleasedCommit } from '../../approvals/gate/is-released.ts';
 import { LockkeeperError, type Problem, usageError } from '../../errors/error.ts';
 import { isActive } from '../../model/approval/hold.ts';
 import type { Policy } from '../../model/config/policy.ts';
-import { followsBranch, type Run } from '../../model/run/run.ts';
 import type { PlanSource } from '../../model/run/run-request.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { environmentPolicy, environmentsIn, isProtected } from '../../policy/policy.ts';
 import { isPushed } from '../../policy/promotion.ts';
 import { holdReplyText } from '../../render/github/comment-reply.ts';
-import { isWholeRelease } from '../../reporting/status/current-release.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { listPendingApprovals } from '../../store/approvals/find-request.ts';
 import { listHolds } from '../../store/holds/holds.ts';
@@ -59,29 +57,19 @@ export async function holdInsteadOfRejecting(ports: Ports, request: CommentReque
   const reason = /[\p{L}\p{N}]/u.test(posted.reason ?? '') ? posted.reason : undefined;
   const why = reason ?? `rejected on pull request #${event.comment.pullRequest}`;
   const lead = `Commit ${commit.slice(0, 7)} has no approval request to reject yet, so Lockkeeper set a hold.`;
-  const runs = await recentRuns(ports.table, repository.id);
-  const refuse = (plan: PlanSource, environment: string): Promise<string[]> =>
+  // As with a rejected request, that is all that the commit would write there, also for earlier commits.
+  const refuse = async (plan: PlanSource, environment: string): Promise<string[]> =>
     newlyDeclared(
       ports,
       { repository, plan, environment, scope: mainScope, commit, branch: repository.defaultBranch },
       commit,
       environment,
-      { since: commitBefore(runs, plan, commit), isUnplanned: true },
+      {
+        since: await readReleasedCommit(ports, repository, { plan: plan.name, environment, scope: mainScope }),
+        isUnplanned: true,
+      },
     );
   return hold(ports, request, policy, environments, { commit, reason: why, refuse }, [lead]);
-}
-
-/**
- * What a rejected commit is compared with. Once an environment has taken it, it stands for the commits that came with it.
- * Until then it stands only for its own push.
- * @param runs newest first.
- */
-function commitBefore(runs: readonly Run[], plan: PlanSource, commit: string): string | undefined {
-  const own = runs.filter((run) => run.scope === mainScope && run.plan.name === plan.name && isWholeRelease(run));
-  const taken = own.filter(({ outcome }) => outcome === 'complete');
-  const peers = taken.some((run) => run.commit === commit) ? taken : own.filter(followsBranch);
-  const oldestFirst = [...new Set(peers.map((run) => run.commit).toReversed())];
-  return oldestFirst[oldestFirst.indexOf(commit) - 1];
 }
 
 export async function handleUnholdComment(ports: Ports, request: CommentRequest): Promise<string> {

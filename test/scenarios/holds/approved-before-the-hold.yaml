@@ -13,7 +13,14 @@ policy:
 secrets: { READ_KEY: canary-read-only-key-0001 }
 plan: &one
   - &db { id: db, adapter: neon, op: branch, name: staging, environments: [staging] }
-  - &banner { id: banner, adapter: vercel, op: env, target: production, values: { BANNER: one }, environments: [production] }
+  - &banner {
+      id: banner,
+      adapter: vercel,
+      op: env,
+      target: production,
+      values: { BANNER: one },
+      environments: [production],
+    }
 steps:
   - main: true
   - schedule: 61

@@ -20,7 +20,14 @@ steps:
     plan:
       - *db
       - *kept
-      - &dns { id: dns, adapter: manual, op: step, title: DNS, instructions: Add the record., environments: [production] }
+      - &dns {
+          id: dns,
+          adapter: manual,
+          op: step,
+          title: DNS,
+          instructions: Add the record.,
+          environments: [production],
+        }
       - { <<: *mode, values: { MODE: two }, depends_on: [dns] }
   - schedule: 61
   - { command: approve $digest, as: robin, expect: { status: partial } }

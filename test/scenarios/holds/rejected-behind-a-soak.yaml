@@ -1,4 +1,4 @@
-name: Rejecting a merged pull request refuses none of the values that were merged before it
+name: Rejecting a merged pull request also refuses the unreleased values that were merged before it
 rules: [I7, P14]
 policy:
   version: 1
@@ -11,7 +11,14 @@ policy:
       rules: [{ name: texts, match: { line: texts, action: update }, then: allow }]
 plan:
   - &db { id: db, adapter: neon, op: branch, name: staging, environments: [staging] }
-  - &texts { id: texts, adapter: vercel, op: env, target: production, values: { TOP: one, END: one }, environments: [production] }
+  - &texts {
+      id: texts,
+      adapter: vercel,
+      op: env,
+      target: production,
+      values: { TOP: one, END: one },
+      environments: [production],
+    }
 steps:
   - main: true
   - schedule: 61
@@ -23,4 +30,5 @@ steps:
   - { main: true, plan: *good }
   - { command: unhold production, as: robin }
   - schedule: 61
-    expect: { vercel: { TOP@production: two, END@production: one } }
+    expect: { vercel: { TOP@production: one } }
+  - { command: approve $digest, as: robin, expect: { vercel: { TOP@production: two, END@production: one } } }
