@@ -1,4 +1,5 @@
 import { setTimeout } from 'node:timers/promises';
+import { isHeldSinceRequest } from '../../../shared/approvals/gate/holds-of-run.ts';
 import { isPlanLine } from '../../../shared/engine/redeploy/line-results.ts';
 import { codedError, type LockkeeperError } from '../../../shared/errors/error.ts';
 import { isCancelled, type Run, type RunWithRequest, requestKeyOf } from '../../../shared/model/run/run.ts';
@@ -141,11 +142,16 @@ export async function remainsAwaiting(store: Store, run: RunWithRequest): Promis
   if (!(await hasDecision(store, run))) return approvals === undefined || approvals.by.length === 0;
   const decisions = await readDecisions(store.table, requestKeyOf(run));
   const counting = decisions.filter(({ ignored }) => ignored === undefined);
-  // A run that has its approvals must still take note of a rejection or a withdrawal.
+  // A run that has its approvals must still take note of a rejection, a withdrawal or a hold.
   const isOutdated =
     counting.some(({ verdict }) => verdict === 'reject') || decisions.length < (approvals?.by.length ?? 0);
   if (approvals && approvals.by.length >= approvals.required)
-    return !isOutdated && run.approval.freeze?.q === q && (await findActiveFreeze(store, run)) !== undefined;
+    return (
+      !isOutdated &&
+      run.approval.freeze?.q === q &&
+      (await findActiveFreeze(store, run)) !== undefined &&
+      !(await isHeldSinceRequest(store.table, run))
+    );
   // A hotfix does not release a run whose approvals are too few, or do not count.
   if (!approvals?.by.length) return counting.length === 0;
   // CI jobs can add up approvals, so a local decision may be one that the run has yet to count.

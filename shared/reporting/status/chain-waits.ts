@@ -1,5 +1,6 @@
 /** Turns a commit's position into the waits that `status` lists. */
 
+import { findingsOf } from '../../model/approval/gate-findings.ts';
 import { holdText } from '../../model/approval/hold.ts';
 import { isAwaitingApproval } from '../../model/phase/phase.ts';
 import type { Position, Progress, Turn } from '../../model/promotion/position.ts';
@@ -77,8 +78,14 @@ const holdWaits = ({ holds }: Link): Wait[] =>
   holds.slice(-1).map((hold) => ({ reason: 'hold', text: `${holdText(hold)} A release needs a new approval.` }));
 
 /** Adds to the waits of a request what its chain says: that it has lost its evidence, is held, or has a successor. */
-export function chainWaitsOf(link: Link, run: Run, own: readonly Wait[]): Pick<NextRun, 'waits' | 'newer'> {
-  if (!isAwaitingApproval(run) || !appliesPlan(kindOf(run))) return { waits: own };
+export function chainWaitsOf(link: Link, run: Run, given: readonly Wait[]): Pick<NextRun, 'waits' | 'newer'> {
+  if (!isAwaitingApproval(run) || !appliesPlan(kindOf(run))) return { waits: given };
+  // In CI, no step asks anew until a job runs.
+  const shown = findingsOf(run.approval)?.holds ?? [];
+  const isVoid =
+    !given.some(({ reason }) => reason === 'approval') &&
+    link.holds.some(({ id }) => !shown.some((one) => one.id === id));
+  const own = isVoid ? [{ reason: 'approval', text: 'Needs a new approval: no earlier one counts.' } as const] : given;
   const held = own.some(({ reason }) => reason === 'approval') ? holdWaits(link) : [];
   const position = positionOf({ ...link, runs: [run] }, run.commit);
   if (position.is !== 'open' || position.isHotfix) return { waits: [...own, ...held] };

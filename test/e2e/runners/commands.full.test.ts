@@ -237,6 +237,11 @@ test('a job freezes under its user’s name, and is told who must approve and wh
   expect(textOf(await job('alex', `withdraw ${digest}`))).toMatch(/through the approval job\n.*1 of 2/);
   expect(textOf(await job('kim', 'status'))).toContain('Needs 1 more approval');
   await job('alex', `approve ${digest}`);
+  await job('robin', 'hold production --reason errors');
+  expect(textOf(await job('kim', 'status'))).toContain('Needs a new approval');
+  await job('robin', `approve ${digest}`);
+  expect(notes.at(-1)).toContain('approve it again');
+  for (const approver of ['robin', 'alex']) await job(approver, `approve ${digest}`);
   expect((await job('kim', `reject ${digest}`)).report).toMatchObject({ status: 'rejected' });
 
   expect(runners.live()).toEqual([]);
