@@ -17,7 +17,9 @@ import { runScope } from '../../model/run/run-scope.ts';
 import { opOf } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readHead } from '../../store/ledger/head.ts';
+import { recentRuns } from '../../store/runs/latest-runs.ts';
 import { readRunLines } from '../../store/runs/run-store.ts';
+import { releasesCommit } from './holds-of-run.ts';
 import { removedFrom, valuesIn } from './line-values.ts';
 import { codeValues, maxRefusedValues, removalMark, writtenValues } from './refused-values.ts';
 
@@ -32,11 +34,25 @@ export async function linesAt(ports: Ports, run: PlanLocation, commit: string): 
   }
 }
 
-/** A partial release has brought only some of its commit's values. */
-async function commitBefore({ table }: Ports, run: PlanLocation, commit: string): Promise<string | undefined> {
+/** Each costs a read of the plan file. */
+const maxPartialReleases = 3;
+
+/** The commits whose lines the scope had before this one: its last whole release, if any, and the partial ones since. */
+async function commitsBefore({ table }: Ports, run: PlanLocation, commit: string): Promise<(string | undefined)[]> {
   const history = (await readHead(table, runScope(run)))?.history ?? [];
   const own = history.findIndex(({ sha }) => sha === commit);
-  return (own === -1 ? history : history.slice(0, own)).findLast(({ partial }) => !partial)?.sha;
+  const earlier = own === -1 ? history : history.slice(0, own);
+  const whole = earlier.findLastIndex(({ partial }) => !partial);
+  return [earlier[whole], ...earlier.slice(whole + 1).slice(-maxPartialReleases)].map((one) => one?.sha);
+}
+
+/** The commit that was released or pushed before this one, to any environment. */
+async function pushedBefore({ table }: Ports, run: PlanLocation, commit: string): Promise<string[]> {
+  const runs = (await recentRuns(table, run.repository.id)).filter(
+    (one) => one.scope === run.scope && releasesCommit(one),
+  );
+  const oldestFirst = [...new Set(runs.map((one) => one.commit).toReversed())];
+  return oldestFirst.slice(0, Math.max(0, oldestFirst.indexOf(commit))).slice(-1);
 }
 
 /** The files that a commit's stacks and commands run. Empty if they cannot be read. */
@@ -55,13 +71,16 @@ async function codeAt(
 }
 
 interface Comparison {
-  /** Default: the commit that the run's own environment had before. */
+  /** Default: the commits that the run's own environment had before. */
   readonly since?: string | undefined;
   /** Nothing has been planned for the environment, so no effects tell what a change of files would do there. */
   readonly isUnplanned?: boolean;
 }
 
-/** What `commit` adds to the lines of `environment`, or takes out of them. */
+/**
+ * What `commit` adds to the lines of `environment`, or takes out of them. Without a plan, that includes its own change
+ * back to a value that the environment still has, because a commit in between may replace that value first.
+ */
 export async function newlyDeclared(
   ports: Ports,
   run: PlanLocation,
@@ -74,14 +93,19 @@ export async function newlyDeclared(
     ...(isUnplanned ? await codeAt(ports, there, one, lines) : []),
     ...valuesIn(lines),
   ];
-  const before = since ?? (await commitBefore(ports, run, commit));
-  const [earlier, lines] = [
-    before === undefined ? [] : await linesAt(ports, there, before),
-    await linesAt(ports, there, commit),
-  ];
-  const known = new Set(before === undefined ? [] : await valuesAt(before, earlier));
-  const added = (await valuesAt(commit, lines)).filter((value) => !known.has(value));
-  return [...new Set([...removedFrom(earlier, lines), ...added])].slice(0, maxRefusedValues);
+  const baselines = new Set([
+    ...(since === undefined ? await commitsBefore(ports, run, commit) : [since]),
+    ...(isUnplanned ? await pushedBefore(ports, run, commit) : []),
+  ]);
+  const lines = await linesAt(ports, there, commit);
+  const [values, changed] = [await valuesAt(commit, lines), new Set<string>()];
+  for (const before of baselines) {
+    const earlier = before === undefined ? [] : await linesAt(ports, there, before);
+    const known = new Set(before === undefined ? [] : await valuesAt(before, earlier));
+    for (const one of [...removedFrom(earlier, lines), ...values.filter((value) => !known.has(value))])
+      changed.add(one);
+  }
+  return [...changed].slice(0, maxRefusedValues);
 }
 
 /** The values that a plan writes, in each form that one of these holds may refuse. */
@@ -97,7 +121,8 @@ export async function valuesOfRun(
   const declared = (await linesAt(ports, run, run.commit)).filter(({ id }) => writing.has(id));
   const code = (await readRunLines(ports.table, run.id)).filter(({ spec }) => writing.has(spec.id));
   const refusesRemoval = holds.some(({ refused }) => refused.some((one) => one.startsWith(removalMark)));
-  const before = refusesRemoval ? await commitBefore(ports, run, run.commit) : undefined;
-  const removed = before === undefined ? [] : removedFrom(await linesAt(ports, run, before), declared);
+  const removed: string[] = [];
+  for (const before of refusesRemoval ? await commitsBefore(ports, run, run.commit) : [])
+    if (before !== undefined) removed.push(...removedFrom(await linesAt(ports, run, before), declared));
   return new Set([...written, ...valuesIn(declared), ...removed, ...code.flatMap(({ spec }) => codeValues(spec))]);
 }

@@ -13,6 +13,12 @@ function changed(before: object, after: object) {
 }
 
 const ports = (...all: number[]) => ({ rules: all.map((port) => ({ port })) });
+const group = (...cidrs: string[]) => ({
+  ingress: [
+    { port: 22, cidrs },
+    { port: 443, cidrs: ['bad'] },
+  ],
+});
 const ingress = (...cidrs: string[]) => ({ ingress: [{ port: 22, cidrs }] });
 
 test.each([
@@ -25,6 +31,7 @@ test.each([
   ['as the removal of an item', [ingress('x', 'y'), ingress('x')], [ingress('z', 'y'), ingress('z')], true],
   ['as the removal of another member', [{ a: 1, guard: 1 }, { a: 1 }], [{ a: 1, guard: 1 }, { guard: 1 }], false],
   ['as the removal of a map from a list', [ports(22, 443), ports(22)], [ports(22, 443, 80), ports(22, 80)], true],
+  ['beside an item that has it', [group('x'), group('x', 'bad')], [group('x', 'y'), group('x', 'y', 'bad')], true],
 ] as const)('a rejected change that returns %s', (_how, rejected, later, isRefused) => {
   const refused = changed(rejected[0], rejected[1]);
   expect(changed(later[0], later[1]).some((one) => refused.includes(one))).toBe(isRefused);

@@ -9,11 +9,21 @@ const isMap = (value: unknown): value is object => typeof value === 'object' && 
 /** A provider gets the same text for `0` and `"0"`. */
 const textOf = (value: unknown): string => (typeof value === 'object' ? canonicalJson(value) : String(value));
 
+/** An item's contents count for the whole list, and for the item that its plain members name, such as the rule of one port. */
+function pathsInto(item: unknown, path: readonly string[]): string[][] {
+  const names = Object.entries(isMap(item) ? item : {}).filter(([, member]) => typeof member !== 'object');
+  const isNested = isMap(item) && names.length < Object.keys(item).length;
+  return [[...path, '[]'], ...(isNested ? [[...path, canonicalJson(Object.fromEntries(names))]] : [])];
+}
+
 /** A list's item has no position. It is a value, and so is everything inside it. */
 function leavesOf(value: unknown, path: readonly string[]): string[] {
   if (isMap(value)) return Object.entries(value).flatMap(([key, member]) => leavesOf(member, [...path, key]));
   if (!Array.isArray(value)) return [digestOf(...path, textOf(value))];
-  const items = value.flatMap((one) => [digestOf(...path, '[]', textOf(one)), ...leavesOf(one, [...path, '[]'])]);
+  const items = value.flatMap((one) => [
+    digestOf(...path, '[]', textOf(one)),
+    ...pathsInto(one, path).flatMap((inner) => leavesOf(one, inner)),
+  ]);
   return [digestOf(...path, textOf(value)), ...items];
 }
 
@@ -36,7 +46,10 @@ function partsOf(value: unknown, path: readonly string[]): string[] {
       ...partsOf(member, [...path, key]),
     ]);
   if (!Array.isArray(value)) return [];
-  return value.flatMap((one) => [digestOf(...path, '[]', textOf(one)), ...partsOf(one, [...path, '[]'])]);
+  return value.flatMap((one) => [
+    digestOf(...path, '[]', textOf(one)),
+    ...pathsInto(one, path).flatMap((inner) => partsOf(one, inner)),
+  ]);
 }
 
 /** What the lines have lost since their earlier form. */

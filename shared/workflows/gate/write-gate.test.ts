@@ -12,6 +12,8 @@ import {
   smoke,
 } from '../../../test/support/harness/promotion.ts';
 import { hotfixEligibility } from '../../approvals/find-hotfix.ts';
+import { newlyDeclared } from '../../approvals/gate/declared-values.ts';
+import { removalMark } from '../../approvals/gate/refused-values.ts';
 import { startHotfixRun } from '../../lifecycle/control/hotfix-run.ts';
 import { retryRun } from '../../lifecycle/control/retry.ts';
 import type { Person } from '../../model/approval/decision.ts';
@@ -265,6 +267,24 @@ test('a failed check refuses a value that a partial release brought to staging',
   await chain.merge('again', [smoke, ...linesOf('bad')]);
   await chain.pass(31);
   expect([chain.commitIn('staging'), chain.commitIn('production')]).toEqual(['bad', 'fix']);
+});
+
+test('a rejection refuses the removal of what a partial release added', async () => {
+  const chain = await released();
+  const having = (...names: string[]) => [
+    { id: 'production', things: Object.fromEntries(names.map((one) => [one, 'one'])) },
+  ];
+  const commit = (name: string, lines: object[]) => commitToChain(chain.harness, name, chain.policy, planOf(lines));
+  commit('more', having('production', 'b'));
+  await decide(chain, 'approve', await chain.apply('production', 'more', { selection: { only: ['production'] } }));
+  commit('less', having('production'));
+  const refused = await newlyDeclared(
+    chain.harness.world(),
+    chain.runs('production')[0] as Run,
+    commitOf('less'),
+    'production',
+  );
+  expect(refused.filter((one) => one.startsWith(removalMark))).toHaveLength(1);
 });
 
 test('a value that failed upstream is refused in another plan too', async () => {
