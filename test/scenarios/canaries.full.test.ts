@@ -87,7 +87,8 @@ const everything = (fixture: ScenarioFixture): string[] =>
 it('most scenarios sent the canaries to Vercel, and every sink was searched (I1)', () => {
   expect(played).toBeGreaterThanOrEqual(50);
   expect(carried / played).toBeGreaterThan(0.6);
-  expect(quoting / played).toBeGreaterThan(0.4);
+  // Not a share: a scenario without a preview has no push for Vercel to refuse.
+  expect(quoting).toBeGreaterThanOrEqual(145);
   expect([...tally.keys()].sort()).toEqual([
     'GitHub',
     'Slack',

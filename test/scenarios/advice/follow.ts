@@ -142,6 +142,9 @@ function refusals(
   if (code !== undefined && conditional && !misdirected.includes(code)) return [];
   if (code !== undefined)
     return [`refused with ${code}: ${(seen.outcome.problem ?? seen.run?.progress.problem)?.message ?? ''}`];
+  // A vote starts no run, so its answer shows that it was heard.
+  const reply = fixture.house.sim.stateOf('github').repositories[0]?.comments.at(-1)?.body ?? '';
+  if (verb === 'unhold' && /Lifted by|voted to lift it/.test(reply)) return [];
   return seen.outcome.http !== undefined && seen.runs.length === 0 ? ['the comment was ignored'] : [];
 }
 
