@@ -12,8 +12,9 @@ import { runScope } from '../../model/run/run-scope.ts';
 import { planWithPath } from '../../plan/plan-path.ts';
 import { count } from '../../render/text/labels.ts';
 import type { Ports } from '../../runtime/ports.ts';
-import { listHeads } from '../../store/ledger/head.ts';
+import { listHeads, readHead } from '../../store/ledger/head.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
+import { isOnBranch } from '../../store/repositories/branch-order.ts';
 import { inBatches } from '../../table/in-batches.ts';
 import { type ScopeAddress, scopeKey } from '../../table/keys.ts';
 import { shellQuote } from '../../text/shell-quote.ts';
@@ -161,6 +162,24 @@ async function declaringLines(
     return declaring?.isCertain ? [{ plan, line: declaring.line }] : [];
   });
   return found.flat();
+}
+
+/**
+ * Plans are promoted separately, so an older commit's release can come after the commit that moved one of its lines.
+ * @param moves between the run's plan and one other.
+ * @returns why the run must not take the line back, if that is so.
+ */
+export async function checkTakeBack(
+  { ports, run, plans }: MoveSearch,
+  moves: readonly Move[],
+): Promise<string | undefined> {
+  const move = moves.find(({ to }) => to.plan === run.plan.name);
+  const last = move && (await readHead(ports.table, scopeKey(plans.address(move.from.plan))))?.history.at(-1)?.sha;
+  if (!move || last === undefined || last === run.commit || !(await isOnBranch(ports, run, run.commit, last)))
+    return undefined;
+  const tip = await ports.codeHost.branchTip(run.repository, run.branch);
+  if (tip === undefined || !(await isOnBranch(ports, run, last, tip))) return undefined;
+  return `Commit ${run.commit.slice(0, 7)} is older than ${last.slice(0, 7)}, which plan ${move.from.plan} has applied. That plan manages ${move.entry.label} now.`;
 }
 
 /** Warns of plans that left the policy and still manage resources, since no run would mention them again. */

@@ -15,12 +15,14 @@ import type { LoadedPlan } from '../prepare/load-plan.ts';
 import { plansOfRun, type ScopePlans, scopePlans } from '../prepare/scope-plans.ts';
 import { type BothWays, withOtherPlan } from './between-plans.ts';
 import { carryHolds } from './carry-holds.ts';
-import { beginMoveSearch, findMoves, leftBehindWarnings, type Move } from './find-moves.ts';
+import { beginMoveSearch, checkTakeBack, findMoves, leftBehindWarnings, type Move } from './find-moves.ts';
 import { transferLine } from './transfer-line.ts';
 
 export interface FollowedMoves {
   readonly run: Run;
   readonly warnings: readonly Problem[];
+  /** Why the run is stale, if it would take a resource back from a plan that has applied a newer commit. */
+  readonly stale?: string;
 }
 
 /**
@@ -41,6 +43,7 @@ export async function followMoves(
     ...(await findMoves(search)).map(otherOf),
   ]);
   let run: Run | undefined = initial;
+  let stale: string | undefined;
   for (const name of due) {
     if (await mustFailIfBusy(ports, run)) return { run, warnings: [] };
     run = await withOtherPlan(
@@ -49,6 +52,8 @@ export async function followMoves(
       plans.listed.find((plan) => plan.name === name) ?? { name },
       async (transfers) => {
         const moves = (await isCurrent()) ? (await findMoves(search)).filter((move) => otherOf(move) === name) : [];
+        stale = await checkTakeBack(search, moves);
+        if (stale !== undefined) return;
         for (const [from, to] of new Map(moves.map((move) => [move.from.plan, move.to.plan])))
           await carryHolds(ports, initial, { from, to, isRenamed: !plans.listed.some((plan) => plan.name === from) });
         for (const group of Map.groupBy(moves, ({ from, to }) => JSON.stringify([from, to])).values())
@@ -60,9 +65,10 @@ export async function followMoves(
       },
     );
     if (!run) return undefined;
+    if (stale !== undefined) break;
   }
   if (due.size > 0) await releaseAndWake(ports, run);
-  return { run, warnings: await leftBehindWarnings(search) };
+  return stale === undefined ? { run, warnings: await leftBehindWarnings(search) } : { run, warnings: [], stale };
 }
 
 /** A run that does not wait for its own lease goes on, and fails when it asks for it. */

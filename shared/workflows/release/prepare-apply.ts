@@ -70,6 +70,7 @@ async function loadAndApply(
     scopePlans(ports, run, loaded.policy, run.commit, [...loaded.lines, ...(loaded.leftOut ?? [])]),
     isCurrent,
   );
+  if (moved?.stale !== undefined) return closeEarly(ports, moved.run, 'stale', moved.stale);
   if (moved && (await acceptsOptions(ports, moved.run, loaded)))
     await chooseGate(
       ports,
