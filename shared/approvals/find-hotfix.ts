@@ -37,7 +37,7 @@ export async function hotfixEligibility(
   const target = { ...decidedRun(run), protects, unreleased: undefined };
   const known = await loadEligibleApprovers(ports, policy, target, [person]);
   const eligible = ports.mode === 'local' && person.ci ? reportedApprovers(known, policy, run, [person]) : known;
-  // No reviewer stands between a job's user and its hotfix, so that user is the one who declares it.
+  // A CI host has no review for a hotfix, so it counts as declared by whoever started the job.
   const declarer: Person = person.ci ? { ...person, ci: { ...person.ci, role: 'starter' } } : person;
   const eligibility = checkEligibility(declarer, 'approve', eligible);
   if (!eligibility.allowed || eligible.allowSelf) return eligibility;

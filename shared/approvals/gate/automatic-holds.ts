@@ -128,7 +128,7 @@ async function changeAuthors(ports: Ports, run: Run): Promise<string[][]> {
   const authors =
     (await readHostSnapshot(ports, run))?.authors ??
     (await ports.codeHost.authorsOf(run.repository, run.commit).catch(ignoreUnreadable));
-  // Whoever repeats or picks a colleague's commit has not written it.
+  // Retrying a colleague's commit, or applying it with --sha, does not make a user its author.
   const first = await firstRelease(ports, run);
   const { triggeredBy, options } = first.request;
   const pusher = followsBranch(first) || authors === undefined ? triggeredBy : undefined;
@@ -167,14 +167,34 @@ async function refuseAfterMerge(
   for (const environment of new Set(written.flatMap((one) => [one, ...(policy ? protectedFrom(policy, one) : [])]))) {
     const isWritten = written.includes(environment);
     if (!isWritten && (await isOtherSide(table, run, environment))) continue;
-    const declared = await newlyDeclared(ports, run, commit, environment, { since, isUnplanned: !isWritten }).catch(
-      ignoreUnreadable,
-    );
-    const refused = [...(declared ?? []), ...(isWritten ? writtenValues(lines ?? []) : [])].slice(0, maxRefusedValues);
+    const planned = isWritten ? [...writtenValues(lines ?? [])] : undefined;
+    const refused = await refusedIn(ports, run, environment, { commit, since, planned });
     const where = { plan: run.plan.name, environment, scope: mainScope, at: isoNow(ports.clock), votes: [] };
     const id = holdIdOf(`${hold.id} ${mainScope}`);
     if (refused.length > 0) await setHold(ports, run.repository.id, { ...hold, ...where, id, state: 'ended', refused });
   }
+}
+
+interface Refusal {
+  /** Without one, the plan file is not read. */
+  readonly commit: string | undefined;
+  /** The commit to compare it with, if not those that the run's environment had before. */
+  readonly since: string | undefined;
+  /** The values of the effects, if the environment has been planned. */
+  readonly planned: readonly string[] | undefined;
+}
+
+async function refusedIn(
+  ports: Ports,
+  run: Run,
+  environment: string,
+  { commit, since, planned }: Refusal,
+): Promise<string[]> {
+  const declared =
+    commit === undefined
+      ? []
+      : await newlyDeclared(ports, run, commit, environment, { since, isUnplanned: !planned }).catch(ignoreUnreadable);
+  return [...new Set([...(planned ?? []), ...(declared ?? [])])].slice(0, maxRefusedValues);
 }
 
 /** The other database role's environment takes no commit from this one (P16). */
@@ -200,14 +220,13 @@ async function place(
     const isWritten = environment === run.environment || run.settings.protects?.includes(environment);
     if (!isWritten && (await isOtherSide(ports.table, run, environment))) continue;
     const where = { plan: run.plan.name, environment, scope: run.scope, at: isoNow(ports.clock), votes: [] };
-    const declared =
-      hold.commit === undefined || isRepeat
-        ? []
-        : await newlyDeclared(ports, run, hold.commit, environment, { since, isUnplanned: !isWritten }).catch(
-            ignoreUnreadable,
-          );
     // Another environment's resources have other addresses.
-    const refused = [...(declared ?? []), ...(isWritten ? hold.refused : [])].slice(0, maxRefusedValues);
+    const planned = isWritten ? hold.refused : undefined;
+    const refused = await refusedIn(ports, run, environment, {
+      commit: isRepeat ? undefined : hold.commit,
+      since,
+      planned,
+    });
     placed.push(
       await setHold(ports, repository, {
         ...hold,

@@ -20,8 +20,8 @@ import { readHead } from '../../store/ledger/head.ts';
 import { recentRuns } from '../../store/runs/latest-runs.ts';
 import { readRunLines } from '../../store/runs/run-store.ts';
 import { releasesCommit } from './holds-of-run.ts';
-import { removedFrom, valuesIn } from './line-values.ts';
-import { codeValues, maxRefusedValues, removalMark, writtenValues } from './refused-values.ts';
+import { removalsIn, removedFrom, valuesIn } from './line-values.ts';
+import { codeValues, maxRefusedValues, writtenValues } from './refused-values.ts';
 
 /** Empty if the commit has no valid plan. A local run's own plan file may be uncommitted, so it is not used. */
 export async function linesAt(ports: Ports, run: PlanLocation, commit: string): Promise<readonly ActiveLine[]> {
@@ -102,7 +102,7 @@ export async function newlyDeclared(
   for (const before of baselines) {
     const earlier = before === undefined ? [] : await linesAt(ports, there, before);
     const known = new Set(before === undefined ? [] : await valuesAt(before, earlier));
-    for (const one of [...removedFrom(earlier, lines), ...values.filter((value) => !known.has(value))])
+    for (const one of [...values.filter((value) => !known.has(value)), ...removedFrom(earlier, lines)])
       changed.add(one);
   }
   return [...changed].slice(0, maxRefusedValues);
@@ -116,13 +116,13 @@ export async function valuesOfRun(
   holds: readonly Hold[],
 ): Promise<Set<string>> {
   const written = writtenValues(lines);
-  if (!holds.some(({ refused }) => refused.length > 0) || isRemoval(kindOf(run))) return written;
+  const refused = holds.flatMap((one) => one.refused);
+  if (refused.length === 0 || isRemoval(kindOf(run))) return written;
   const writing = new Set(lines.filter(({ effects }) => effects.some(isWrite)).map(({ id }) => id));
   const declared = (await linesAt(ports, run, run.commit)).filter(({ id }) => writing.has(id));
-  const code = (await readRunLines(ports.table, run.id)).filter(({ spec }) => writing.has(spec.id));
-  const refusesRemoval = holds.some(({ refused }) => refused.some((one) => one.startsWith(removalMark)));
-  const removed: string[] = [];
-  for (const before of refusesRemoval ? await commitsBefore(ports, run, run.commit) : [])
-    if (before !== undefined) removed.push(...removedFrom(await linesAt(ports, run, before), declared));
-  return new Set([...written, ...valuesIn(declared), ...removed, ...code.flatMap(({ spec }) => codeValues(spec))]);
+  const runsFiles = declared.some((line) => lineTraitsOf(opOf(ports, line)).runsFiles);
+  const code = (runsFiles ? await readRunLines(ports.table, run.id) : [])
+    .filter(({ spec }) => writing.has(spec.id))
+    .flatMap(({ spec }) => codeValues(spec));
+  return new Set([...written, ...valuesIn(declared), ...removalsIn(declared, refused), ...code]);
 }

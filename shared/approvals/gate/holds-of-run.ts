@@ -80,7 +80,7 @@ export async function isHeldSinceRequest(table: Table, run: Run): Promise<boolea
   return canBeHeld(run) && isHeldBy(table, run, await holdsOfRun(table, run));
 }
 
-/** Like {@link isHeldSinceRequest}, for the holds of the run. */
+/** {@link isHeldSinceRequest} for a caller that has already read the run's holds. */
 export async function isHeldBy(table: Table, run: Run, holds: readonly Hold[]): Promise<boolean> {
   if (!canBeHeld(run)) return false;
   return bindingHolds(run, holds).some((one) => !isShown(run, one)) || isApprovedBeforeLift(table, run, holds);

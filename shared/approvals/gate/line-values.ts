@@ -1,62 +1,104 @@
 /** The values in a plan file's lines, as digests that do not depend on how they are typed or ordered. */
 
 import { canonicalJson } from '../../json/canonical-json.ts';
+import { isPlainMap } from '../../json/json-value.ts';
 import type { ActiveLine } from '../../model/config/plan.ts';
 import { declaredMark, digestOf, removalMark } from './refused-values.ts';
 
-const isMap = (value: unknown): value is object => typeof value === 'object' && value !== null && !Array.isArray(value);
+/** A member of a map or an item of a list, at any depth. An item's path has no index. */
+interface Part {
+  readonly path: readonly string[];
+  readonly value: unknown;
+  readonly isItem: boolean;
+}
 
 /** A provider gets the same text for `0` and `"0"`. */
 const textOf = (value: unknown): string => (typeof value === 'object' ? canonicalJson(value) : String(value));
 
-/** An item's contents count for the whole list, and for the item that its plain members name, such as the rule of one port. */
-function pathsInto(item: unknown, path: readonly string[]): string[][] {
-  const names = Object.entries(isMap(item) ? item : {}).filter(([, member]) => typeof member !== 'object');
-  const isNested = isMap(item) && names.length < Object.keys(item).length;
-  return [[...path, '[]'], ...(isNested ? [[...path, canonicalJson(Object.fromEntries(names))]] : [])];
-}
+const isScalar = ([, value]: readonly [string, unknown]): boolean => typeof value !== 'object';
 
-/** A list's item has no position. It is a value, and so is everything inside it. */
-function leavesOf(value: unknown, path: readonly string[]): string[] {
-  if (isMap(value)) return Object.entries(value).flatMap(([key, member]) => leavesOf(member, [...path, key]));
-  if (!Array.isArray(value)) return [digestOf(...path, textOf(value))];
-  const items = value.flatMap((one) => [
-    digestOf(...path, '[]', textOf(one)),
-    ...pathsInto(one, path).flatMap((inner) => leavesOf(one, inner)),
-  ]);
-  return [digestOf(...path, textOf(value)), ...items];
-}
-
-/** Each parameter by itself, and each member of a map together with the provider and parameters that say where it goes. */
-export function valuesIn(lines: readonly ActiveLine[]): string[] {
-  return lines.flatMap(({ adapter, op, provider, params }) => {
-    const [maps, plain] = [true, false].map((wanted) =>
-      Object.fromEntries(Object.entries(params).filter(([, value]) => isMap(value) === wanted)),
-    );
-    const placed = leavesOf(maps, [adapter, op, canonicalJson([provider, plain])]);
-    return [...leavesOf(params, [adapter, op]).map((one) => `${declaredMark}${one}`), ...placed];
+/**
+ * What is nested in an item is also listed under each of the item's scalars. So a CIDR in the rule with `port: 22` differs
+ * from the same CIDR in the rule with `port: 443`.
+ * @param isNamed the path has such a scalar already. A second would multiply the number of parts.
+ */
+function partsOf(whole: unknown, outer: readonly string[], isNamed = false): Part[] {
+  if (isPlainMap(whole))
+    return Object.entries(whole).flatMap(([key, value]) => {
+      const path = [...outer, key];
+      return [{ path, value, isItem: false }, ...partsOf(value, path, isNamed)];
+    });
+  if (!Array.isArray(whole)) return [];
+  return whole.flatMap((value) => {
+    const path = [...outer, '[]'];
+    const members = isPlainMap(value) && !isNamed ? Object.entries(value) : [];
+    const nested = Object.fromEntries(members.filter((one) => !isScalar(one)));
+    const named = members
+      .filter(isScalar)
+      .flatMap(([key, name]) => partsOf(nested, [...path, key, textOf(name)], true));
+    return [{ path, value, isItem: true }, ...partsOf(value, path, isNamed), ...named];
   });
 }
 
-/** The members of maps, whatever their values, and the items of lists. */
-function partsOf(value: unknown, path: readonly string[]): string[] {
-  if (isMap(value))
-    return Object.entries(value).flatMap(([key, member]) => [
-      digestOf(...path, key),
-      ...partsOf(member, [...path, key]),
-    ]);
-  if (!Array.isArray(value)) return [];
-  return value.flatMap((one) => [
-    digestOf(...path, '[]', textOf(one)),
-    ...pathsInto(one, path).flatMap((inner) => partsOf(one, inner)),
-  ]);
+/** Numbers each repetition, so that a second copy of a value differs from the first. */
+function digestsOf(facts: readonly (readonly string[])[]): string[] {
+  const repetitions = Map.groupBy(facts, (fact) => digestOf(...fact));
+  return [...repetitions].flatMap(([digest, all]) => all.map((_, n) => (n === 0 ? digest : digestOf(digest, `${n}`))));
 }
+
+const valuesOf = (whole: unknown, outer: readonly string[]): string[] =>
+  digestsOf(
+    partsOf(whole, outer)
+      .filter(({ value, isItem }) => isItem || !isPlainMap(value))
+      .map(({ path, value }) => [...path, textOf(value)]),
+  );
+
+const paramsWhere = ({ params }: ActiveLine, test: (value: unknown) => boolean): Record<string, unknown> =>
+  Object.fromEntries(Object.entries(params).filter(([, value]) => test(value)));
+
+/** Where a line's maps go, such as the project and target of its variables. */
+const placeOf = (line: ActiveLine): string =>
+  canonicalJson([line.adapter, line.op, line.provider, paramsWhere(line, (value) => !isPlainMap(value))]);
+
+/** Each value without its line's place. Those in maps also with it, which identifies them in another plan. */
+export const valuesIn = (lines: readonly ActiveLine[]): string[] =>
+  lines.flatMap((line) => [
+    ...valuesOf(line.params, [line.adapter, line.op]).map((one) => `${declaredMark}${one}`),
+    ...valuesOf(paramsWhere(line, isPlainMap), [placeOf(line)]),
+  ]);
+
+/** What a line can lose: an item, or a member whatever its value. A member that is `null` is lost. */
+const contentsOf = ({ params }: ActiveLine): Set<string> =>
+  new Set(
+    digestsOf(
+      partsOf(params, [])
+        .filter(({ value }) => value !== null)
+        .map(({ path, value, isItem }) => (isItem ? [...path, textOf(value)] : path)),
+    ),
+  );
+
+/** A removal names its line by id and by place, so that changing either one does not hide it. */
+const prefixesOf = (line: ActiveLine): string[] =>
+  [line.id, placeOf(line)].map((name) => `${removalMark}${digestOf(name).slice(0, 8)}`);
 
 /** What the lines have lost since their earlier form. */
 export function removedFrom(earlier: readonly ActiveLine[], lines: readonly ActiveLine[]): string[] {
-  return lines.flatMap(({ id, adapter, op, params }) => {
-    const kept = new Set(partsOf(params, [adapter, op]));
-    const before = partsOf(earlier.find((one) => one.id === id)?.params, [adapter, op]);
-    return before.filter((one) => !kept.has(one)).map((one) => `${removalMark}${one}`);
+  const gone = earlier.filter(({ id }) => !lines.some((line) => line.id === id));
+  return lines.flatMap((line) => {
+    const before = earlier.find(({ id }) => id === line.id) ?? gone.find((one) => placeOf(one) === placeOf(line));
+    const kept = contentsOf(line);
+    const lost = before ? [...contentsOf(before)].filter((one) => !kept.has(one)) : [];
+    return prefixesOf(line).flatMap((prefix) => lost.map((one) => `${prefix}${one}`));
+  });
+}
+
+/** The refused removals that these lines have, whichever commit made them. */
+export function removalsIn(lines: readonly ActiveLine[], refused: readonly string[]): string[] {
+  const removals = refused.filter((one) => one.startsWith(removalMark));
+  return (removals.length === 0 ? [] : lines).flatMap((line) => {
+    const contents = contentsOf(line);
+    return prefixesOf(line).flatMap((prefix) =>
+      removals.filter((one) => one.startsWith(prefix) && !contents.has(one.slice(prefix.length))),
+    );
   });
 }

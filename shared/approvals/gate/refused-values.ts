@@ -67,7 +67,7 @@ export const writtenValues = (lines: readonly PlannedLine[]): Set<string> =>
 export const codeValues = ({ codeFiles }: Pick<LineSpec, 'codeFiles'>): string[] =>
   codeFiles === undefined ? [] : [`${vague}${digestOf('code', codeFiles)}`];
 
-/** The values that mean the same in every plan: a value of one resource. */
+/** Keeps the digests that name a resource. Only those can be compared with another plan's. */
 export const acrossPlans = (refused: readonly string[]): string[] =>
   refused.filter((value) => !value.startsWith(vague) && !value.startsWith(declaredMark));
 
