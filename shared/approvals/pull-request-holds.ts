@@ -3,16 +3,17 @@
 import { definedFields } from '../json/defined-fields.ts';
 import type { Decision } from '../model/approval/decision.ts';
 import type { Hold } from '../model/approval/hold.ts';
-import { findPlanDocument, type PlannedLine } from '../model/approval/plan-document.ts';
+import { findPlanDocument } from '../model/approval/plan-document.ts';
 import type { ReviewedRun, Run } from '../model/run/run.ts';
 import { mainScope } from '../plan/scope.ts';
 import { announceHolds } from '../reporting/publish/announce-holds.ts';
 import type { Ports } from '../runtime/ports.ts';
 import { setHold, updateHold } from '../store/holds/holds.ts';
 import { mergedPullRequests } from './find-sources.ts';
+import { branchPoint, newlyDeclared } from './gate/declared-values.ts';
 import { holdAddress, rejectionHoldId, releasesCommit } from './gate/holds-of-run.ts';
 import { linesUnlikeTip } from './gate/newer-lines.ts';
-import { maxRefusedValues, writtenValues } from './gate/refused-values.ts';
+import { declaredMark, maxRefusedValues, writtenValues } from './gate/refused-values.ts';
 
 /** Safe to repeat. @param rejections those that count. */
 export async function holdRejectedPreview(
@@ -22,7 +23,7 @@ export async function holdRejectedPreview(
 ): Promise<void> {
   if (rejections.length === 0) return;
   const { pullRequest, authors } = run.approval.review;
-  const refused = [...writtenValues(await ownLines(ports, run))].slice(0, maxRefusedValues);
+  const refused = (await ownValues(ports, run)).slice(0, maxRefusedValues);
   for (const one of rejections)
     await setHold(ports, run.repository.id, {
       id: rejectionHoldId(run.id, one),
@@ -54,9 +55,13 @@ export async function dropWithdrawnRejections(
 }
 
 /** A preview also shows what is merged and not yet released. The rejection does not hold that. */
-async function ownLines(ports: Ports, run: ReviewedRun): Promise<PlannedLine[]> {
+async function ownValues(ports: Ports, run: ReviewedRun): Promise<string[]> {
   const { document } = await findPlanDocument(ports.objects, run.approval.request.digest);
-  return document ? linesUnlikeTip(ports, run, document) : [];
+  const written = writtenValues(document ? await linesUnlikeTip(ports, run, document) : []);
+  const since = await branchPoint(ports, run, run.commit);
+  const declared = await newlyDeclared(ports, run, run.commit, run.environment, { since });
+  // An unrelated pull request can add the same bare parameter, such as `target: production`.
+  return [...written, ...declared.filter((one) => !one.startsWith(declaredMark))];
 }
 
 /** Activates the holds of the pull requests that the run would release. Returns all holds as they are then. */

@@ -22,7 +22,7 @@ import { recentRuns } from '../../store/runs/latest-runs.ts';
 import { readIntactRun } from '../../store/runs/run-store.ts';
 import { sideRefusal } from '../../store/sides/environment-side.ts';
 import { isoNow } from '../../time/timestamps.ts';
-import { newlyDeclared } from './declared-values.ts';
+import { branchPoint, newlyDeclared } from './declared-values.ts';
 import { holdAddress, rejectionHoldId, releasesCommit } from './holds-of-run.ts';
 import { readReleasedCommit } from './is-released.ts';
 import { linesUnlikeTip } from './newer-lines.ts';
@@ -158,15 +158,13 @@ async function refuseAfterMerge(
   digest: string | undefined,
 ): Promise<void> {
   if (run.scope === mainScope || commit === undefined) return;
-  const { codeHost, table } = ports;
   const { document } = digest === undefined ? {} : await findPlanDocument(ports.objects, digest);
   const lines = document && ((await linesUnlikeTip(ports, run, document).catch(ignoreUnreadable)) ?? document.lines);
-  const tip = await codeHost.defaultTip(run.repository).catch(ignoreUnreadable);
-  const since = tip && ((await codeHost.mergeBase(run.repository, commit, tip).catch(ignoreUnreadable)) ?? tip);
+  const since = await branchPoint(ports, run, commit).catch(ignoreUnreadable);
   const policy = await policyIfReadable(ports, run);
   for (const environment of new Set(written.flatMap((one) => [one, ...(policy ? protectedFrom(policy, one) : [])]))) {
     const isWritten = written.includes(environment);
-    if (!isWritten && (await isOtherSide(table, run, environment))) continue;
+    if (!isWritten && (await isOtherSide(ports.table, run, environment))) continue;
     const planned = isWritten ? [...writtenValues(lines ?? [])] : undefined;
     const refused = await refusedIn(ports, run, environment, { commit, since, planned });
     const where = { plan: run.plan.name, environment, scope: mainScope, at: isoNow(ports.clock), votes: [] };

@@ -108,6 +108,12 @@ export async function newlyDeclared(
   return [...changed].slice(0, maxRefusedValues);
 }
 
+/** The commit of the default branch that `commit` builds on, or that branch's tip if they share none. */
+export async function branchPoint({ codeHost }: Ports, run: Run, commit: string): Promise<string | undefined> {
+  const tip = await codeHost.defaultTip(run.repository);
+  return tip && ((await codeHost.mergeBase(run.repository, commit, tip)) ?? tip);
+}
+
 /** The values that a plan writes, in each form that one of these holds may refuse. */
 export async function valuesOfRun(
   ports: Ports,

@@ -31,6 +31,7 @@ const image = (tag: string) => list({ name: 'app', tag });
 test.each([
   ['in quotes', [{ a: 1 }, { a: 0 }, { a: 2 }, { a: '0' }], true],
   ['as another value', [{ a: 1 }, { a: 0 }, { a: 2 }, { a: 3 }], false],
+  ['in a list of one', [{ a: 'x' }, { a: 'bad' }, { a: 'y' }, list('bad')], true],
   ['later in its list', [list('x'), list('x', 'bad'), list('x', 'y'), list('x', 'y', 'bad')], true],
   ['in a nested list', [ingress('x'), ingress('x', 'bad'), ingress('x', 'y'), ingress('x', 'y', 'bad')], true],
   ['as another item', [ingress('x'), ingress('x', 'bad'), ingress('x', 'y'), ingress('x', 'y', 'z')], false],

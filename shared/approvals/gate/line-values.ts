@@ -5,7 +5,7 @@ import { isPlainMap } from '../../json/json-value.ts';
 import type { ActiveLine } from '../../model/config/plan.ts';
 import { declaredMark, digestOf, removalMark } from './refused-values.ts';
 
-/** A member of a map or an item of a list, at any depth. An item's path has no index. */
+/** A member of a map or an item of a list, at any depth. An item has the path of its list. */
 interface Part {
   readonly path: readonly string[];
   readonly value: unknown;
@@ -30,13 +30,12 @@ function partsOf(whole: unknown, outer: readonly string[], isNamed = false): Par
     });
   if (!Array.isArray(whole)) return [];
   return whole.flatMap((value) => {
-    const path = [...outer, '[]'];
     const members = isPlainMap(value) && !isNamed ? Object.entries(value) : [];
     const nested = Object.fromEntries(members.filter((one) => !isScalar(one)));
     const named = members
       .filter(isScalar)
-      .flatMap(([key, name]) => partsOf(nested, [...path, key, textOf(name)], true));
-    return [{ path, value, isItem: true }, ...partsOf(value, path, isNamed), ...named];
+      .flatMap(([key, name]) => partsOf(nested, [...outer, key, textOf(name)], true));
+    return [{ path: outer, value, isItem: true }, ...partsOf(value, outer, isNamed), ...named];
   });
 }
 
