@@ -21,7 +21,7 @@ import { liftedOnUnreleased } from './gate/lifted-holds.ts';
 import { linesUnlikeTip } from './gate/newer-lines.ts';
 import { isRefusedExactly, refusing } from './gate/refused-values.ts';
 import { whyRulesAreTooNew } from './gate/released-rules.ts';
-import { authorsOfIncluded, startedChanges } from './gate/unlisted-authors.ts';
+import { authorsOfCopied, authorsOfIncluded, startedChanges } from './gate/unlisted-authors.ts';
 import { wasTip } from './gate/was-tip.ts';
 import { wakeMergedHolds } from './pull-request-holds.ts';
 import { applyRules } from './rules/apply-rules.ts';
@@ -65,10 +65,7 @@ export async function assessPlan(
   ];
   const heldAuthors = [
     ...refused.flatMap(({ undoneAuthors = [] }) => undoneAuthors),
-    // A rejection on another branch names no commit of this one, and a CI job cannot list the authors.
-    ...(run.approval.unreleased ? [] : refused.filter((one) => !one.commit && isRefusedExactly(one, values))).map(
-      ({ authors }) => authors,
-    ),
+    ...(run.approval.unreleased ? [] : await authorsOfCopied(ports, run, refused, values)),
     ...(await unlistedAuthors(ports, run, [...binding, ...refused])),
   ];
   const findings: GateFindings = {

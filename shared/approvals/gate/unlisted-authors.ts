@@ -8,6 +8,7 @@ import { isOnBranch } from '../../store/repositories/branch-order.ts';
 import { recentRuns } from '../../store/runs/latest-runs.ts';
 import { releasesCommit } from './holds-of-run.ts';
 import { readReleasedCommit } from './is-released.ts';
+import { isRefusedExactly } from './refused-values.ts';
 
 type AuthorPorts = Pick<Ports, 'table' | 'codeHost'>;
 type Change = Pick<Hold, 'commit' | 'authors'>;
@@ -25,6 +26,26 @@ export async function startedChanges(
     .filter((one) => runScope(one) === runScope(run) && releasesCommit(one) && one.outcome !== 'complete')
     .filter(counts)
     .map(({ commit, request: { options } }) => ({ commit, authors: options.localUser ? [options.localUser] : [] }));
+}
+
+/**
+ * The authors of refused changes that the run writes without containing their commit: it was on another branch, or a
+ * force push has rewritten it.
+ */
+export async function authorsOfCopied(
+  ports: AuthorPorts,
+  run: Run,
+  refused: readonly Hold[],
+  values: ReadonlySet<string>,
+): Promise<string[][]> {
+  const found: string[][] = [];
+  for (const hold of refused) {
+    const { commit, authors } = hold;
+    const isCopied =
+      commit === undefined ? isRefusedExactly(hold, values) : !(await isOnBranch(ports, run, commit, run.commit));
+    if (isCopied) found.push(authors);
+  }
+  return found;
 }
 
 /** The authors of each of these changes that the run would release. */

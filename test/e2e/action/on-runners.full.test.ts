@@ -32,7 +32,7 @@ async function startRepository(settings: object = {}) {
     'lockkeeper.yaml': JSON.stringify({ version: 1, environments: { production } }),
   });
   const tips: Record<string, string> = {};
-  const push = (branch: string, files: Record<string, string>): string => (tips[branch] = runners.push(branch, files));
+  const push: typeof runners.push = (branch, ...rest) => (tips[branch] = runners.push(branch, ...rest));
   push('main', { 'release.plan.yaml': planOf('a'), ...policyOf(settings) });
   let jobs = 100;
 
@@ -240,6 +240,21 @@ describe.skipIf(!isInstalled('postgres'))('the Action on PostgreSQL state', () =
     });
     await plan();
     push('main', { 'README.md': 'Newer' });
+    const inputs = { command: 'apply', environment: 'production', 'if-approval-required': 'continue' };
+    const digest = (await step(inputs, 'main', { GITHUB_ACTOR: 'lee' })).outputs['digest'] as string;
+    await approve(digest, 'kim');
+    expect(live()).toEqual([]);
+    expect([(await approve(digest, 'ada')).exit, live()]).toEqual([0, production]);
+  });
+
+  it('does not let an author approve her rejected change alone after a force push', async () => {
+    const { plan, step, push, approve, run, live } = await startRepository({
+      approvers: [{ github: 'kim' }, { github: 'ada' }],
+    });
+    push('main', { 'README.md': 'First' });
+    const job = { GITLAB_CI: 'true', CI_COMMIT_REF_NAME: 'main', CI_JOB_MANUAL: 'true', GITLAB_USER_LOGIN: 'ada' };
+    await run(`reject ${await plan()}`, { variables: job });
+    push('main', { 'README.md': 'Rewritten' }, 'amend');
     const inputs = { command: 'apply', environment: 'production', 'if-approval-required': 'continue' };
     const digest = (await step(inputs, 'main', { GITHUB_ACTOR: 'lee' })).outputs['digest'] as string;
     await approve(digest, 'kim');
