@@ -11,7 +11,7 @@ const mutant = (name: string, test: number, edit: GateMutant['edits'][number]): 
 /** Removed safeguards of the write gate and of the holds that it sets. */
 export const writeGateMutants: readonly GateMutant[] = [
   mutant('a rejection sets no hold', 600, skip('gate.hold-rejected')),
-  mutant('a rule allows a refused value again', 602, setValue('gate.refused-values', 'false')),
+  mutant('a rule allows a refused value again', 602, setValue('gate.refused-values', '[]')),
   mutant('an author’s approval lifts a hold', 603, replace('gate.lift-without-authors', 'await $_', '[]')),
   mutant('an approval outlives a later hold', 605, skip('gate.held-since-request')),
   mutant('an unprotected environment ignores a late hold', 606, skip('gate.unprotected-hold')),

@@ -24,18 +24,25 @@ import { removalsIn, removedFrom, valuesIn } from './line-values.ts';
 import { codeValues, maxRefusedValues, writtenValues } from './refused-values.ts';
 
 /** Empty if the commit has no valid plan. A local run's own plan file may be uncommitted, so it is not used. */
-export async function linesAt(ports: Ports, run: PlanLocation, commit: string): Promise<readonly ActiveLine[]> {
+export const linesAt = async (ports: Ports, run: PlanLocation, commit: string): Promise<readonly ActiveLine[]> =>
+  (await linesIfValid(ports, run, commit)) ?? [];
+
+async function linesIfValid(
+  ports: Ports,
+  run: PlanLocation,
+  commit: string,
+): Promise<readonly ActiveLine[] | undefined> {
   const { name, path } = run.plan;
   try {
     return (await readPlanLines(ports, { ...run, plan: { name, path }, commit })).lines;
   } catch (error) {
     if (/^(PROVIDER_|CODE_HOST|STORE_)/.test(problemOf(error).code)) throw error;
-    return [];
+    return hasCode(error, 'PLAN_MISSING', 'ENV_UNKNOWN') ? [] : undefined;
   }
 }
 
 /** Each costs a read of the plan file. */
-const maxPartialReleases = 3;
+const maxEarlierCommits = 3;
 
 /** The commits whose lines the scope had before this one: its last whole release, if any, and the partial ones since. */
 async function commitsBefore({ table }: Ports, run: PlanLocation, commit: string): Promise<(string | undefined)[]> {
@@ -43,16 +50,19 @@ async function commitsBefore({ table }: Ports, run: PlanLocation, commit: string
   const own = history.findIndex(({ sha }) => sha === commit);
   const earlier = own === -1 ? history : history.slice(0, own);
   const whole = earlier.findLastIndex(({ partial }) => !partial);
-  return [earlier[whole], ...earlier.slice(whole + 1).slice(-maxPartialReleases)].map((one) => one?.sha);
+  return [earlier[whole], ...earlier.slice(whole + 1).slice(-maxEarlierCommits)].map((one) => one?.sha);
 }
 
-/** The commit that was released or pushed before this one, to any environment. */
-async function pushedBefore({ table }: Ports, run: PlanLocation, commit: string): Promise<string[]> {
-  const runs = (await recentRuns(table, run.repository.id)).filter(
+/** The last commit with a valid plan that was released or pushed before this one, to any environment. */
+async function pushedBefore(ports: Ports, run: PlanLocation, commit: string): Promise<string[]> {
+  const runs = (await recentRuns(ports.table, run.repository.id)).filter(
     (one) => one.scope === run.scope && releasesCommit(one),
   );
   const oldestFirst = [...new Set(runs.map((one) => one.commit).toReversed())];
-  return oldestFirst.slice(0, Math.max(0, oldestFirst.indexOf(commit))).slice(-1);
+  const earlier = oldestFirst.slice(0, Math.max(0, oldestFirst.indexOf(commit)));
+  for (const one of earlier.slice(-maxEarlierCommits).toReversed())
+    if (await linesIfValid(ports, run, one)) return [one];
+  return [];
 }
 
 /** The files that a commit's stacks and commands run. Empty if they cannot be read. */
@@ -95,7 +105,7 @@ export async function newlyDeclared(
   ];
   const baselines = new Set([
     ...(since === undefined ? await commitsBefore(ports, run, commit) : [since]),
-    ...(isUnplanned ? await pushedBefore(ports, run, commit) : []),
+    ...(isUnplanned ? await pushedBefore(ports, there, commit) : []),
   ]);
   const lines = await linesAt(ports, there, commit);
   const [values, changed] = [await valuesAt(commit, lines), new Set<string>()];
@@ -125,10 +135,11 @@ export async function valuesOfRun(
   const refused = holds.flatMap((one) => one.refused);
   if (refused.length === 0 || isRemoval(kindOf(run))) return written;
   const writing = new Set(lines.filter(({ effects }) => effects.some(isWrite)).map(({ id }) => id));
-  const declared = (await linesAt(ports, run, run.commit)).filter(({ id }) => writing.has(id));
+  const plan = await linesAt(ports, run, run.commit);
+  const declared = plan.filter(({ id }) => writing.has(id));
   const runsFiles = declared.some((line) => lineTraitsOf(opOf(ports, line)).runsFiles);
   const code = (runsFiles ? await readRunLines(ports.table, run.id) : [])
     .filter(({ spec }) => writing.has(spec.id))
     .flatMap(({ spec }) => codeValues(spec));
-  return new Set([...written, ...valuesIn(declared), ...removalsIn(declared, refused), ...code]);
+  return new Set([...written, ...valuesIn(declared), ...removalsIn(plan, writing, refused), ...code]);
 }

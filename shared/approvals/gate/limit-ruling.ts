@@ -8,7 +8,7 @@ import type { Ports } from '../../runtime/ports.ts';
 import { valuesOfRun } from './declared-values.ts';
 import { bindingHolds, holdsOfRun } from './holds-of-run.ts';
 import { whyInDoubt } from './lifted-holds.ts';
-import { refusing } from './refused-values.ts';
+import { isRefusedExactly, refusing } from './refused-values.ts';
 
 /**
  * Sends a plan that rules allow to a person, if the gate objects to it.
@@ -41,11 +41,12 @@ async function whyHeld(ports: Ports, run: Run, document: PlanDocument): Promise<
   const held = bindingHolds(run, holds).find(isActive);
   if (held) return `${held.environment} is held`;
   if (await isOfRejectedPullRequest(ports, run, holds)) return 'its pull request was rejected';
+  const values = await valuesOfRun(ports, run, document, holds);
   // mutation-point: gate.refused-values
-  const isRefused = refusing(holds, await valuesOfRun(ports, run, document, holds)).length > 0;
-  return isRefused
-    ? 'it repeats a change that was rejected, was undone or failed a check'
-    : whyInDoubt(ports, run, document, holds);
+  const refused = refusing(holds, values);
+  if (refused.length === 0) return whyInDoubt(ports, run, document, holds);
+  const repeats = refused.some((one) => isRefusedExactly(one, values)) ? 'repeats' : 'may repeat';
+  return `it ${repeats} a change that was rejected, was undone or failed a check`;
 }
 
 /** A merge preview is judged before it has looked up its pull request. */

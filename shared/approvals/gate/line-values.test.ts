@@ -5,7 +5,10 @@ import { removalsIn, removedFrom, valuesIn } from './line-values.ts';
 const lines = (variables: object, id = 'net', path = 'infra') =>
   [{ id, adapter: 'terraform', op: 'root', provider: {}, params: { path, variables } }] as unknown as ActiveLine[];
 
-const writes = (later: ActiveLine[], refused: string[]) => [...valuesIn(later), ...removalsIn(later, refused)];
+const writes = (later: ActiveLine[], refused: string[]) => [
+  ...valuesIn(later),
+  ...removalsIn(later, new Set(later.map(({ id }) => id)), refused),
+];
 
 function refusedBy(before: ActiveLine[], after: ActiveLine[]) {
   const known = valuesIn(before);
@@ -63,6 +66,12 @@ test.each([
   ['id and folder', lines({ a: 3 }, 'network', 'network'), false],
 ] as const)('a rejected removal in a line with another %s', (_what, later, expected) => {
   expect(isStopped(lines({ a: 1, guard: 1 }), lines({ a: 1 }), lines({ a: 2, guard: 1 }), later)).toBe(expected);
+});
+
+test('a rejected removal does not concern another line in the same place', () => {
+  const withSibling = (own: object, flag: number) => [...lines(own), ...lines({ flag }, 'flags')];
+  const [before, rejected] = [withSibling({ a: 1, guard: 1 }, 1), withSibling({ a: 1 }, 1)];
+  expect(isStopped(before, rejected, [], withSibling({ a: 1, guard: 1 }, 2))).toBe(false);
 });
 
 test('a removal is refused if its commit also renames the line', () => {

@@ -76,28 +76,41 @@ const contentsOf = ({ params }: ActiveLine): Set<string> =>
     ),
   );
 
-/** A removal names its line by id and by place, so that changing either one does not hide it. */
-const prefixesOf = (line: ActiveLine): string[] =>
-  [line.id, placeOf(line)].map((name) => `${removalMark}${digestOf(name).slice(0, 8)}`);
+const shortDigest = (text: string): string => digestOf(text).slice(0, 8);
 
-/** What the lines have lost since their earlier form. */
+/** What the lines have lost since their earlier form. Each loss names its line by id and by place. */
 export function removedFrom(earlier: readonly ActiveLine[], lines: readonly ActiveLine[]): string[] {
   const gone = earlier.filter(({ id }) => !lines.some((line) => line.id === id));
   return lines.flatMap((line) => {
     const before = earlier.find(({ id }) => id === line.id) ?? gone.find((one) => placeOf(one) === placeOf(line));
-    const kept = contentsOf(line);
-    const lost = before ? [...contentsOf(before)].filter((one) => !kept.has(one)) : [];
-    return prefixesOf(line).flatMap((prefix) => lost.map((one) => `${prefix}${one}`));
+    if (!before) return [];
+    const [kept, name] = [
+      contentsOf(line),
+      [removalMark, shortDigest(before.id), shortDigest(placeOf(line))].join(' '),
+    ];
+    return [...contentsOf(before)].filter((one) => !kept.has(one)).map((one) => `${name} ${one}`);
   });
 }
 
-/** The refused removals that these lines have, whichever commit made them. */
-export function removalsIn(lines: readonly ActiveLine[], refused: readonly string[]): string[] {
+/**
+ * The refused removals that a plan's writing lines have, whichever commit made them. Once the plan has no line with a
+ * removal's id, the lines in its place stand in.
+ */
+export function removalsIn(
+  plan: readonly ActiveLine[],
+  writing: ReadonlySet<string>,
+  refused: readonly string[],
+): string[] {
   const removals = refused.filter((one) => one.startsWith(removalMark));
-  return (removals.length === 0 ? [] : lines).flatMap((line) => {
-    const contents = contentsOf(line);
-    return prefixesOf(line).flatMap((prefix) =>
-      removals.filter((one) => one.startsWith(prefix) && !contents.has(one.slice(prefix.length))),
-    );
-  });
+  if (removals.length === 0) return [];
+  const ids = new Set(plan.map(({ id }) => shortDigest(id)));
+  return plan
+    .filter(({ id }) => writing.has(id))
+    .flatMap((line) => {
+      const [ownId, ownPlace, contents] = [shortDigest(line.id), shortDigest(placeOf(line)), contentsOf(line)];
+      return removals.filter((one) => {
+        const [, id = '', place, lost = ''] = one.split(' ');
+        return (ids.has(id) ? id === ownId : place === ownPlace) && !contents.has(lost);
+      });
+    });
 }

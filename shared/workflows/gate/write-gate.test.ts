@@ -284,7 +284,7 @@ test('a rejection refuses the removal of what a partial release added', async ()
     commitOf('less'),
     'production',
   );
-  expect(refused.filter((one) => one.startsWith(removalMark))).toHaveLength(2);
+  expect(refused.filter((one) => one.startsWith(removalMark))).toHaveLength(1);
 });
 
 test('a value that failed upstream is refused in another plan too', async () => {
