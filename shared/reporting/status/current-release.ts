@@ -5,7 +5,7 @@ import { traitsOf } from '../../model/run/purpose-traits.ts';
 import type { Run } from '../../model/run/run.ts';
 import { appliesPlan, isRemoval } from '../../model/run/run-kind.ts';
 import type { Objects } from '../../ports/objects.ts';
-import { formatUtc } from '../../render/text/labels.ts';
+import { count, formatUtc } from '../../render/text/labels.ts';
 import { appliedSummary, failureSummary } from '../../render/text/progress-summary.ts';
 import { wroteNothing } from '../../store/dashboard/run-outcome.ts';
 import type { Head } from '../../store/ledger/head.ts';
@@ -92,14 +92,22 @@ function partialReleases(receipts: readonly Receipt[], release: Receipt | undefi
 function partialText(receipt: Receipt): string | undefined {
   const { kind, status, selection, dashboardRequest, undoes, finishedAt } = receipt;
   const at = formatUtc(finishedAt);
-  if (undoes !== undefined)
-    return wroteNothing(receipt) ? undefined : `Run ${undoes.slice(0, 12)} was undone at ${at}.`;
+  if (undoes !== undefined) return wroteNothing(receipt) ? undefined : undoText(receipt, undoes.slice(0, 12));
   if (kind === 'destroy') return wroteNothing(receipt) ? undefined : `Destroyed in part at ${at}.`;
   if (receipt.promotion?.verifies !== undefined) return undefined;
   if (!appliesPlan(kind) || dashboardRequest?.box === 'repair' || !leftChanges(receipt)) return undefined;
   if (status !== 'complete')
     return `Applied in part at ${at}: ${(status === 'failed' ? failureSummary : appliedSummary)(receipt)}.`;
   return `Applied in part at ${at}: ${selection ? `only ${selection.only.join(', ')}` : 'one row of the dashboard'}.`;
+}
+
+function undoText({ status, notUndone, restores, finishedAt }: Receipt, run: string): string {
+  const at = formatUtc(finishedAt);
+  const rest = notUndone.length > 0 ? `: ${count(notUndone.length, 'update')} not undone` : '';
+  if (status !== 'complete')
+    return `The undo of run ${run} ${status === 'failed' ? 'failed' : 'stopped'} at ${at}${rest}.`;
+  if (rest) return `Run ${run} was undone in part at ${at}${rest}.`;
+  return `Run ${run} was undone at ${at}${restores ? '' : ', apart from any updates'}.`;
 }
 
 /** A commit that was not released in full can still make orphans of what the last release declares. */

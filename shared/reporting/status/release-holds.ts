@@ -46,7 +46,7 @@ export function withReleaseHolds(
   const own = holds.filter(({ plan, environment }) => plan === status.plan && environment === status.environment);
   return own.length === 0
     ? status
-    : { ...status, releaseHolds: own.map((one) => releaseHoldOf(policy, asOfNow(one, status), isLocal)) };
+    : { ...status, releaseHolds: own.map((one) => releaseHoldOf(policy, one, status, isLocal)) };
 }
 
 /** The held commit may have gone live since, and its release may no longer be the one to undo. */
@@ -59,9 +59,9 @@ function asOfNow(one: Hold, status: EnvironmentStatus): Hold {
   return { ...one, cause: { ...cause, live: isLive ? { run } : undefined } };
 }
 
-function releaseHoldOf(policy: Policy, one: Hold, isLocal: boolean): ReleaseHold {
+function releaseHoldOf(policy: Policy, one: Hold, status: EnvironmentStatus, isLocal: boolean): ReleaseHold {
   const lifting = isLocal ? `To lift it, run \`${unholdCommand(one.environment)}\`.` : liftingText(policy, one);
-  const live = liveText(one);
+  const live = liveText(asOfNow(one, status));
   return {
     id: one.id,
     ...factsOfHold(one),

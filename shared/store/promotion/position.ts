@@ -59,7 +59,9 @@ export function positionOf(link: Link, commit: string): Position {
   const open = own.findLast((run) => !hasEnded(run));
   if (open) return { is: 'open', run: open.id, isHotfix: skipsOrder(open), ...definedFields({ obstacle }) };
   if (fate) return { is: 'withdrawn' };
-  const last = own.findLast((run) => !wasReplaced(run)) ?? own.at(-1);
+  // A run that was held back says less than a later one that found the commit stale.
+  const isStale = own.at(-1)?.outcome === 'stale';
+  const last = own.findLast((run) => !wasReplaced(run) && !(isStale && isHeldBack(run))) ?? own.at(-1);
   if (last?.outcome === 'complete' && link.released) return { is: 'contained', release: link.released };
   if (obstacle) return obstacle;
   // A hotfix that has ended does not stand in the way of the commit's ordinary release.
