@@ -39,6 +39,13 @@ const retriesExhausted = (what: string): Problem => ({
   message: `${what} crashed repeatedly and reached the retry limit.`,
 });
 
+const commandGivenUp: Problem = {
+  code: 'INTERRUPTED',
+  message:
+    'The installation gave up on the command after repeated failures, such as a GitHub outage. It may have had no effect.',
+  hint: 'Check `lockkeeper status`, then run the command again.',
+};
+
 /** How long a line rests before it is tried again beside a tool job that may be running, in seconds. */
 const retrySeconds = 10;
 
@@ -117,8 +124,7 @@ export async function handleDeadStep(ports: BasePorts, message: ControlMessage):
     });
   // The line also polls its tool job.
   if (message.format === controlFormat.toolEnded) return ports.log.error('tool job completion was dead-lettered');
-  if (isCommandId(message.run))
-    return storeCommandResult(ports, message.run, 'died', { problem: retriesExhausted('The command') });
+  if (isCommandId(message.run)) return storeCommandResult(ports, message.run, 'died', { problem: commandGivenUp });
   if (isClickId(message.run)) return handleDeadClick(ports, message.run);
   const item = await ports.table.get(runKey(message.run));
   if (item?.['kind'] === 'intake') return handleDeadEvent(ports, message.run);

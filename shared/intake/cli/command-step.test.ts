@@ -241,5 +241,8 @@ test('GitHub failures are retried, and a dead-lettered command gets a result', a
     throw new Error('GitHub is unavailable');
   };
   await harness.quiet();
-  expect(await readCommand(id)).toMatchObject({ status: 'died', problem: { code: 'INTERRUPTED' } });
+  expect(await readCommand(id)).toMatchObject({
+    status: 'died',
+    problem: { code: 'INTERRUPTED', hint: expect.stringContaining('run the command again') },
+  });
 });
