@@ -65,7 +65,7 @@ export async function assessPlan(
   ];
   const heldAuthors = [
     ...refused.flatMap(({ undoneAuthors = [] }) => undoneAuthors),
-    ...(run.approval.unreleased ? [] : await authorsOfCopied(ports, run, refused, values)),
+    ...(run.approval.unreleased ? [] : await authorsOfCopied(ports, run, [...binding, ...refused], values)),
     ...(await unlistedAuthors(ports, run, [...binding, ...refused])),
   ];
   const findings: GateFindings = {

@@ -29,21 +29,23 @@ export async function startedChanges(
 }
 
 /**
- * The authors of refused changes that the run writes without containing their commit: it was on another branch, or a
- * force push has rewritten it.
+ * The authors of held changes that the run may write under another commit id: those whose value it repeats, and those
+ * whose commit it does not contain, as after a rebase.
+ * @param holds those that bind the run or refuse one of its values.
  */
 export async function authorsOfCopied(
   ports: AuthorPorts,
   run: Run,
-  refused: readonly Hold[],
+  holds: readonly Hold[],
   values: ReadonlySet<string>,
 ): Promise<string[][]> {
   const found: string[][] = [];
-  for (const hold of refused) {
-    const { commit, authors } = hold;
-    const isCopied =
-      commit === undefined ? isRefusedExactly(hold, values) : !(await isOnBranch(ports, run, commit, run.commit));
-    if (isCopied) found.push(authors);
+  for (const hold of holds) {
+    const { commit, authors, cause } = hold;
+    const isRewritten = commit !== undefined && !(await isOnBranch(ports, run, commit, run.commit));
+    // A person's hold lists the authors of several changes.
+    if (isRewritten || isRefusedExactly(hold, values))
+      found.push(...(cause.is === 'person' ? authors.map((one) => [one]) : [authors]));
   }
   return found;
 }

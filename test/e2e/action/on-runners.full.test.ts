@@ -247,13 +247,14 @@ describe.skipIf(!isInstalled('postgres'))('the Action on PostgreSQL state', () =
     expect([(await approve(digest, 'ada')).exit, live()]).toEqual([0, production]);
   });
 
-  it('does not let an author approve her rejected change alone after a force push', async () => {
+  it.each(['rejected', 'held'])('does not let an author approve her %s change alone after a rebase', async (how) => {
     const { plan, step, push, approve, run, live } = await startRepository({
       approvers: [{ github: 'kim' }, { github: 'ada' }],
     });
     push('main', { 'README.md': 'First' });
     const job = { GITLAB_CI: 'true', CI_COMMIT_REF_NAME: 'main', CI_JOB_MANUAL: 'true', GITLAB_USER_LOGIN: 'ada' };
-    await run(`reject ${await plan()}`, { variables: job });
+    const first = await plan();
+    await run(how === 'held' ? 'hold production --reason errors' : `reject ${first}`, { variables: job });
     push('main', { 'README.md': 'Rewritten' }, 'amend');
     const inputs = { command: 'apply', environment: 'production', 'if-approval-required': 'continue' };
     const digest = (await step(inputs, 'main', { GITHUB_ACTOR: 'lee' })).outputs['digest'] as string;
