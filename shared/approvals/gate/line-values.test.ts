@@ -63,8 +63,9 @@ test.each([
 test.each([
   ['id', lines({ a: 3 }, 'network'), true],
   ['folder', lines({ a: 3 }, 'net', 'network'), true],
+  ['id, and an heir to the old one', [...lines({ a: 3 }, 'network'), ...lines({ guard: 1 }, 'net', 'dns')], true],
   ['id and folder', lines({ a: 3 }, 'network', 'network'), false],
-] as const)('a rejected removal in a line with another %s', (_what, later, expected) => {
+])('a rejected removal in a line with another %s', (_what, later, expected) => {
   expect(isStopped(lines({ a: 1, guard: 1 }), lines({ a: 1 }), lines({ a: 2, guard: 1 }), later)).toBe(expected);
 });
 

@@ -93,8 +93,8 @@ export function removedFrom(earlier: readonly ActiveLine[], lines: readonly Acti
 }
 
 /**
- * The refused removals that a plan's writing lines have, whichever commit made them. Once the plan has no line with a
- * removal's id, the lines in its place stand in.
+ * The refused removals that a plan's writing lines have, whichever commit made them. If no line has both the id and the
+ * place of a removal, it concerns every line that has either.
  */
 export function removalsIn(
   plan: readonly ActiveLine[],
@@ -102,15 +102,15 @@ export function removalsIn(
   refused: readonly string[],
 ): string[] {
   const removals = refused.filter((one) => one.startsWith(removalMark));
-  if (removals.length === 0) return [];
-  const ids = new Set(plan.map(({ id }) => shortDigest(id)));
-  return plan
-    .filter(({ id }) => writing.has(id))
-    .flatMap((line) => {
-      const [ownId, ownPlace, contents] = [shortDigest(line.id), shortDigest(placeOf(line)), contentsOf(line)];
-      return removals.filter((one) => {
-        const [, id = '', place, lost = ''] = one.split(' ');
-        return (ids.has(id) ? id === ownId : place === ownPlace) && !contents.has(lost);
-      });
-    });
+  const lines = (removals.length === 0 ? [] : plan).map((line) => ({
+    id: shortDigest(line.id),
+    place: shortDigest(placeOf(line)),
+    contents: writing.has(line.id) ? contentsOf(line) : undefined,
+  }));
+  return removals.filter((one) => {
+    const [, id, place, lost = ''] = one.split(' ');
+    const alike = lines.filter((line) => line.id === id || line.place === place);
+    const same = alike.find((line) => line.id === id && line.place === place);
+    return (same ? [same] : alike).some(({ contents }) => contents && !contents.has(lost));
+  });
 }

@@ -15,7 +15,7 @@ export const digestOf = (...parts: readonly (string | undefined)[]): string =>
 /** Marks a value that another change can have too, such as a command's run. */
 const vague = '~';
 
-/** Marks a parameter in a plan file. It names no resource, so another plan's line can have it by chance. */
+/** Marks a parameter in a plan file. It names no resource, so another line can have it by chance. */
 export const declaredMark = '=';
 
 /** Marks what a line has lost. Replacing a list's item loses one too. */
@@ -67,14 +67,15 @@ export const writtenValues = (lines: readonly PlannedLine[]): Set<string> =>
 export const codeValues = ({ codeFiles }: Pick<LineSpec, 'codeFiles'>): string[] =>
   codeFiles === undefined ? [] : [`${vague}${digestOf('code', codeFiles)}`];
 
+const isExact = (value: string): boolean => !value.startsWith(vague) && !value.startsWith(declaredMark);
+
 /** Keeps the digests that name a resource. Only those can be compared with another plan's. */
-export const acrossPlans = (refused: readonly string[]): string[] =>
-  refused.filter((value) => !value.startsWith(vague) && !value.startsWith(declaredMark));
+export const acrossPlans = (refused: readonly string[]): string[] => refused.filter(isExact);
 
 /** The holds, in any state, that refuse one of these values. */
 export const refusing = (holds: readonly Hold[], values: ReadonlySet<string>): Hold[] =>
   holds.filter(({ refused }) => refused.some((value) => values.has(value)));
 
-/** Whether a value matches, and not only what is done to a resource. */
+/** Whether the same value goes to the same place. Any other match may be chance. */
 export const isRefusedExactly = ({ refused }: Hold, values: ReadonlySet<string>): boolean =>
-  refused.some((value) => !value.startsWith(vague) && values.has(value));
+  refused.some((value) => isExact(value) && values.has(value));
