@@ -7,14 +7,18 @@ import type { Table } from '../ports/table.ts';
 import { holdHint } from '../render/text/hold-commands.ts';
 import { recentRuns } from '../store/runs/latest-runs.ts';
 
-/** A rejection that found no request may be meant for a commit that promotion has yet to bring. Says how to stop that. */
+/** A rejection that found no request may be meant for an expired one, or a commit that promotion has yet to bring. Says how to stop that. */
 export async function withHoldHint(table: Table, repository: string, problem: Problem): Promise<Problem> {
   if (problem.code !== 'QUESTION_UNKNOWN') return problem;
   const releases = (await recentRuns(table, repository)).filter(
     ({ scope, request }) => scope === mainScope && (request.intent === 'follow' || request.intent === 'apply'),
   );
   const newest = [...Map.groupBy(releases, runScope).values()].flatMap((runs) => runs.slice(0, 1));
-  const waiting = [...new Set(newest.filter(isHeldBack).map(({ environment }) => environment))].sort();
+  const waiting = [
+    ...new Set(
+      newest.filter((run) => isHeldBack(run) || run.outcome === 'expired').map(({ environment }) => environment),
+    ),
+  ].sort();
   if (waiting.length === 0) return problem;
   return { ...problem, hint: [problem.hint ?? codes[problem.code].hint, ...waiting.map(holdHint)].join(' ') };
 }
