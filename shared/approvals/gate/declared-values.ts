@@ -14,6 +14,7 @@ import { lineTraitsOf } from '../../model/op/line-kind.ts';
 import { kindOf, type Run } from '../../model/run/run.ts';
 import { isRemoval } from '../../model/run/run-kind.ts';
 import { runScope } from '../../model/run/run-scope.ts';
+import { mainScope } from '../../plan/scope.ts';
 import { opOf } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readHead } from '../../store/ledger/head.ts';
@@ -27,7 +28,8 @@ import { codeValues, maxRefusedValues, writtenValues } from './refused-values.ts
 export const linesAt = async (ports: Ports, run: PlanLocation, commit: string): Promise<readonly ActiveLine[]> =>
   (await linesIfValid(ports, run, commit)) ?? [];
 
-async function linesIfValid(
+/** Undefined if the plan file is invalid, and empty if there is none for the environment. */
+export async function linesIfValid(
   ports: Ports,
   run: PlanLocation,
   commit: string,
@@ -81,7 +83,7 @@ async function codeAt(
 }
 
 interface Comparison {
-  /** Default: the commits that the run's own environment had before. */
+  /** A commit of the default branch. Without one that has a valid plan, those that the run's environment had before. */
   readonly since?: string | undefined;
   /** Nothing has been planned for the environment, so no effects tell what a change of files would do there. */
   readonly isUnplanned?: boolean;
@@ -103,8 +105,10 @@ export async function newlyDeclared(
     ...(isUnplanned ? await codeAt(ports, there, one, lines) : []),
     ...valuesIn(lines),
   ];
+  const isComparable = since !== undefined && (await linesIfValid(ports, there, since)) !== undefined;
+  const released = since === undefined ? run : { ...run, scope: mainScope };
   const baselines = new Set([
-    ...(since === undefined ? await commitsBefore(ports, run, commit) : [since]),
+    ...(isComparable ? [since] : await commitsBefore(ports, released, commit)),
     ...(isUnplanned ? await pushedBefore(ports, there, commit) : []),
   ]);
   const lines = await linesAt(ports, there, commit);

@@ -6,6 +6,7 @@ import { purposeIf } from '../../model/run/purpose.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { isOnBranch } from '../../store/repositories/branch-order.ts';
+import { linesIfValid } from './declared-values.ts';
 import { releasesCommit } from './holds-of-run.ts';
 import { isReleased } from './is-released.ts';
 import { linesUnlikeTip } from './newer-lines.ts';
@@ -32,6 +33,7 @@ export async function whyInDoubt(
     if (cause.is === 'failed-check') return `${subject} failed a check in ${upstream}`;
     if (cause.is !== 'person')
       return `${subject} was ${cause.is === 'undo' ? 'undone' : 'rejected'} in ${upstream ?? hold.environment}`;
+    if (!(await linesIfValid(ports, run, commit))) return `${subject} was held while its plan file was invalid`;
     // Approvers often lift a hold because the fix is merged, while the held commit is still ahead of it in the chain.
     if ((await linesUnlikeTip(ports, run, document)).length > 0)
       return `${subject} was held, and ${run.branch} has changed since`;

@@ -1,6 +1,6 @@
 /** `/lockkeeper hold`, `/lockkeeper unhold`, and a `reject` that has no request to act on. */
 
-import { newlyDeclared } from '../../approvals/gate/declared-values.ts';
+import { linesIfValid, newlyDeclared } from '../../approvals/gate/declared-values.ts';
 import { isReleased, readReleasedCommit } from '../../approvals/gate/is-released.ts';
 import { LockkeeperError, type Problem, usageError } from '../../errors/error.ts';
 import { isActive } from '../../model/approval/hold.ts';
@@ -69,7 +69,25 @@ export async function holdInsteadOfRejecting(ports: Ports, request: CommentReque
         isUnplanned: true,
       },
     );
-  return hold(ports, request, policy, environments, { commit, reason: why, refuse }, [lead]);
+  const unread = await unreadPlanTexts(ports, request, policy, commit, environments[0] as string);
+  return hold(ports, request, policy, environments, { commit, reason: why, refuse }, [lead, ...unread]);
+}
+
+async function unreadPlanTexts(
+  ports: Ports,
+  { repository }: CommentRequest,
+  { plans }: Policy,
+  commit: string,
+  environment: string,
+): Promise<string[]> {
+  const at = { repository, environment, scope: mainScope, commit, branch: repository.defaultBranch };
+  const texts: string[] = [];
+  for (const plan of plans)
+    if (!(await linesIfValid(ports, { ...at, plan }, commit)))
+      texts.push(
+        `Its ${plan.path} is invalid, so the hold cannot remember its values. Reject the commit that repairs the file too, if it keeps them.`,
+      );
+  return texts;
 }
 
 export async function handleUnholdComment(ports: Ports, request: CommentRequest): Promise<string> {
