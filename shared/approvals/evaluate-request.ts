@@ -135,12 +135,8 @@ async function findIgnoreReason(
   decision: Decision,
 ): Promise<DecisionOutcome['ignored'][number] | undefined> {
   const { request } = run.approval;
-  const target = {
-    ...decidedRun(run),
-    reviews: request && (await matchedReviews(ports, run, policy, request.digest)),
-  };
-  const eligible = await loadEligibleApprovers(ports, policy, target, [decision.person]);
-  return evaluateDecisions([decision], withCarriedApprovals(eligible, [decision])).ignored[0];
+  const reviews = request && (await matchedReviews(ports, run, policy, request.digest));
+  return evaluateDecisions([decision], await approversOfRequest(ports, run, policy, [decision], reviews)).ignored[0];
 }
 
 /** Marks an ineligible decision as ignored, so a valid one can replace it. Returns whether it is ignored. */
