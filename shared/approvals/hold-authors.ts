@@ -4,6 +4,7 @@ import type { Repository } from '../ports/code-host.ts';
 import type { Ports } from '../runtime/ports.ts';
 import { recentRuns } from '../store/runs/latest-runs.ts';
 import { findUnreleased } from './find-unreleased.ts';
+import { isReleased } from './gate/is-released.ts';
 
 /** Finds who wrote what a hold keeps back. */
 export interface AuthorSearch {
@@ -45,7 +46,10 @@ export function searchAuthors(
       };
       // The plan is not loaded, so any commit may have changed what it does.
       const found = await findUnreleased({ ...ports, codeHost }, target, { recipes: true, stacks: true });
-      return found?.commits.length === 0 ? [] : [...(found?.authors ?? []), ...(await ofCommit(commit))];
+      const isLive = found
+        ? found.commits.length === 0
+        : await isReleased(ports, repository, { ...target, plan: plan.name });
+      return isLive ? [] : [...(found?.authors ?? []), ...(await ofCommit(commit))];
     },
   };
 }

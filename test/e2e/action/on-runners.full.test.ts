@@ -86,6 +86,10 @@ async function startRepository(settings: object = {}) {
   return { ...runners, github, tips, push, step, plan, approve, setPolicy };
 }
 
+const gitlabJob = (user: string) => ({
+  variables: { GITLAB_CI: 'true', CI_COMMIT_REF_NAME: 'main', CI_JOB_MANUAL: 'true', GITLAB_USER_LOGIN: user },
+});
+
 const refused = (code: string, text: string): object => ({
   outputs: { 'error-code': code },
   log: expect.stringContaining(text),
@@ -252,15 +256,22 @@ describe.skipIf(!isInstalled('postgres'))('the Action on PostgreSQL state', () =
       approvers: [{ github: 'kim' }, { github: 'ada' }],
     });
     push('main', { 'README.md': 'First' });
-    const job = { GITLAB_CI: 'true', CI_COMMIT_REF_NAME: 'main', CI_JOB_MANUAL: 'true', GITLAB_USER_LOGIN: 'ada' };
     const first = await plan();
-    await run(how === 'held' ? 'hold production --reason errors' : `reject ${first}`, { variables: job });
+    await run(how === 'held' ? 'hold production --reason errors' : `reject ${first}`, gitlabJob('ada'));
     push('main', { 'README.md': 'Rewritten' }, 'amend');
     const inputs = { command: 'apply', environment: 'production', 'if-approval-required': 'continue' };
     const digest = (await step(inputs, 'main', { GITHUB_ACTOR: 'lee' })).outputs['digest'] as string;
     await approve(digest, 'kim');
     expect(live()).toEqual([]);
     expect([(await approve(digest, 'ada')).exit, live()]).toEqual([0, production]);
+  });
+
+  it('lets the author of the live commit lift a hold', async () => {
+    const { plan, approve, run } = await startRepository({ approvers: [{ github: 'kim' }, { github: 'ada' }] });
+    await approve(await plan(), 'ada');
+    await run('hold production --reason errors', gitlabJob('ada'));
+    const { document } = await run('unhold production', gitlabJob('kim'));
+    expect(document).toMatchObject({ releaseHolds: [{ lifted: true }] });
   });
 
   it('holds and votes as the reported user, and never in a pull request’s job [SEC-636]', async () => {
