@@ -85,7 +85,7 @@ async function codeAt(
 interface Comparison {
   /** A commit of the default branch. Without one that has a valid plan, those that the run's environment had before. */
   readonly since?: string | undefined;
-  /** Nothing has been planned for the environment, so no effects tell what a change of files would do there. */
+  /** Nothing has been planned for the environment, so other commits may still come before this one. */
   readonly isUnplanned?: boolean;
 }
 
@@ -102,7 +102,7 @@ export async function newlyDeclared(
 ): Promise<string[]> {
   const there = { ...run, environment };
   const valuesAt = async (one: string, lines: readonly ActiveLine[]): Promise<string[]> => [
-    ...(isUnplanned ? await codeAt(ports, there, one, lines) : []),
+    ...(await codeAt(ports, there, one, lines)),
     ...valuesIn(lines),
   ];
   const isComparable = since !== undefined && (await linesIfValid(ports, there, since)) !== undefined;
