@@ -4,11 +4,13 @@ import { definedFields } from '../json/defined-fields.ts';
 import type { GateFindings } from '../model/approval/gate-findings.ts';
 import { causeText, type Hold, holdText, isActive } from '../model/approval/hold.ts';
 import type { PlanDocument } from '../model/approval/plan-document.ts';
+import { lineTraitsOf } from '../model/op/line-kind.ts';
 import { type Concern, concernText, distinctConcerns, objectionOf } from '../model/promotion/concern.ts';
 import type { Run } from '../model/run/run.ts';
 import { isRemoval } from '../model/run/run-kind.ts';
 import { runScope } from '../model/run/run-scope.ts';
 import { mainScope } from '../plan/scope.ts';
+import { opOf } from '../runtime/line-call.ts';
 import type { Ports } from '../runtime/ports.ts';
 import { planFacts } from '../store/approvals/rule-records.ts';
 import { setHold } from '../store/holds/holds.ts';
@@ -21,7 +23,7 @@ import { liftedOnUnreleased } from './gate/lifted-holds.ts';
 import { linesUnlikeTip } from './gate/newer-lines.ts';
 import { isRefusedExactly, refusing } from './gate/refused-values.ts';
 import { whyRulesAreTooNew } from './gate/released-rules.ts';
-import { authorsOfCopied, authorsOfIncluded, startedChanges } from './gate/unlisted-authors.ts';
+import { authorsOfCopied, authorsOfIncluded, startedChanges, unreleasedStarters } from './gate/unlisted-authors.ts';
 import { wasTip } from './gate/was-tip.ts';
 import { wakeMergedHolds } from './pull-request-holds.ts';
 import { applyRules } from './rules/apply-rules.ts';
@@ -66,7 +68,7 @@ export async function assessPlan(
   const heldAuthors = [
     ...refused.flatMap(({ undoneAuthors = [] }) => undoneAuthors),
     ...(run.approval.unreleased ? [] : await authorsOfCopied(ports, run, [...binding, ...refused], values)),
-    ...(await unlistedAuthors(ports, run, [...binding, ...refused])),
+    ...(await unlistedAuthors(ports, run, document, [...binding, ...refused])),
   ];
   const findings: GateFindings = {
     q,
@@ -104,10 +106,19 @@ async function adoptHolds(ports: Ports, run: Run, holds: readonly Hold[]): Promi
   return own;
 }
 
-async function unlistedAuthors(ports: Ports, run: Run, holds: readonly Hold[]): Promise<string[][]> {
+async function unlistedAuthors(
+  ports: Ports,
+  run: Run,
+  { lines }: PlanDocument,
+  holds: readonly Hold[],
+): Promise<string[][]> {
   if (run.approval.unreleased || !releasesCommit(run)) return [];
   const asked = ports.stateDatabase ? await startedChanges(ports, run, ({ approval }) => Boolean(approval.gate)) : [];
-  return authorsOfIncluded(ports, run, [...holds.filter(({ cause }) => cause.is !== 'person'), ...asked]);
+  const runsFiles = lines.some((line) => lineTraitsOf(opOf(ports, line)).runsFiles);
+  return [
+    ...(await authorsOfIncluded(ports, run, [...holds.filter(({ cause }) => cause.is !== 'person'), ...asked])),
+    ...(ports.stateDatabase ? await unreleasedStarters(ports, run, runsFiles) : []),
+  ];
 }
 
 const fates: Readonly<Record<Hold['cause']['is'], string>> = {

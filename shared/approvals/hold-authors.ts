@@ -5,6 +5,7 @@ import type { Ports } from '../runtime/ports.ts';
 import { recentRuns } from '../store/runs/latest-runs.ts';
 import { findUnreleased } from './find-unreleased.ts';
 import { isReleased } from './gate/is-released.ts';
+import { unreleasedStarters } from './gate/unlisted-authors.ts';
 
 /** Finds who wrote what a hold keeps back. */
 export interface AuthorSearch {
@@ -49,7 +50,9 @@ export function searchAuthors(
       const isLive = found
         ? found.commits.length === 0
         : await isReleased(ports, repository, { ...target, plan: plan.name });
-      return isLive ? [] : [...(found?.authors ?? []), ...(await ofCommit(commit))];
+      if (isLive) return [];
+      const earlier = found?.authors ?? (await unreleasedStarters(ports, target, true)).flat();
+      return [...earlier, ...(await ofCommit(commit))];
     },
   };
 }

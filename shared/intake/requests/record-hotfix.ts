@@ -1,6 +1,6 @@
 import { hotfixEligibility } from '../../approvals/find-hotfix.ts';
 import { findUnreleased } from '../../approvals/find-unreleased.ts';
-import { authorsOfIncluded, startedChanges } from '../../approvals/gate/unlisted-authors.ts';
+import { authorsOfIncluded, startedChanges, unreleasedStarters } from '../../approvals/gate/unlisted-authors.ts';
 import { planInputsOf } from '../../approvals/plan-inputs.ts';
 import { storedReason } from '../../approvals/stored-reason.ts';
 import { codedError, type LockkeeperError, usageError } from '../../errors/error.ts';
@@ -105,7 +105,9 @@ async function authorizedHotfix(
 async function earlierAuthorsOf(ports: HotfixPorts, run: Run, person: Person): Promise<Pick<Hotfix, 'earlierAuthors'>> {
   if (person.ci && appliesPlan(kindOf(run))) {
     const started = await startedChanges(ports, run, (one) => Boolean(one.approval.gate) || isHeldBack(one));
-    return { earlierAuthors: await authorsOfIncluded(ports, run, started) };
+    // The plan is not loaded, so any commit may have changed what it does.
+    const elsewhere = await unreleasedStarters(ports, run, true);
+    return { earlierAuthors: [...(await authorsOfIncluded(ports, run, started)), ...elsewhere] };
   }
   if (run.approval.unreleased || !appliesPlan(kindOf(run)) || !('registry' in ports && ports.codeHost.commits))
     return {};

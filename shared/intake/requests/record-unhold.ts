@@ -1,4 +1,6 @@
 import { barredAuthorsOf } from '../../approvals/barred-authors.ts';
+import { isReleased } from '../../approvals/gate/is-released.ts';
+import { startedCommits } from '../../approvals/gate/unlisted-authors.ts';
 import { wakeAfterHold } from '../../approvals/gate/wake-held.ts';
 import { type AuthorSearch, distinctLogins, searchAuthors } from '../../approvals/hold-authors.ts';
 import { type HeldPlace, loadVoters, tallyVotes, voteRefusal } from '../../approvals/hold-voters.ts';
@@ -96,7 +98,9 @@ async function voteOn(
       place,
       votes.map((one) => one.person),
     );
-    const refusal = voteRefusal(person, voters, authors);
+    const refusal =
+      voteRefusal(person, voters, authors) ??
+      (person.ci && !voters.allowSelf ? await unknownAuthorRefusal(ports, place, before) : undefined);
     const tally = tallyVotes(votes, voters, authors);
     outcome = refusal ? { hold: before, refusal } : { hold: before, ...tally, barred: voters.allowSelf ? [] : authors };
     if (refusal) return undefined;
@@ -121,6 +125,23 @@ async function authorsNow(
   if (tip === undefined) return authors;
   const plan = policy.plans.find((one) => one.name === name) ?? { name, path: name };
   return distinctLogins([...authors, ...(await search.unreleased(plan, environment, tip))]);
+}
+
+/** CI learns a commit's author from its first run. Until then, the voter may be that author. */
+async function unknownAuthorRefusal(
+  ports: HoldCommandPorts,
+  { repository }: HeldPlace,
+  hold: Hold,
+): Promise<Problem | undefined> {
+  const commit = hold.cause.is === 'person' ? await ports.codeHost.defaultTip(repository) : undefined;
+  if (commit === undefined || (await isReleased(ports, repository, { ...hold, commit }))) return undefined;
+  if ((await startedCommits(ports, { repository, scope: mainScope })).some((one) => one.commit === commit))
+    return undefined;
+  return {
+    code: 'NOT_AN_APPROVER',
+    message: `Commit ${commit.slice(0, 7)} has had no run, so Lockkeeper cannot tell whether the voter is its author.`,
+    hint: `Run that commit’s apply job, which releases nothing to ${hold.environment} during the hold. Then vote again.`,
+  };
 }
 
 const byCause = <T>(all: readonly T[], keyOf: (one: T) => string): [T, ...T[]][] =>
