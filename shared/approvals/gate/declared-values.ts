@@ -1,10 +1,9 @@
 /**
- * A hold also refuses what its commit newly declares in the plan file. Effects alone would miss a value that has not been
+ * A hold also refuses what its commit newly declares, in the plan file or a stack's files. Effects alone would miss a value that has not been
  * planned for the environment yet, and one that a stack's replacement writes.
  */
 
 import { type PlanLocation, readPlanLines } from '../../engine/plan-file/plan-lines.ts';
-import { codeFilesIn } from '../../engine/stacks/code-files.ts';
 import { hasCode, problemOf } from '../../errors/error.ts';
 import { isWrite } from '../../model/approval/effect.ts';
 import type { Hold } from '../../model/approval/hold.ts';
@@ -20,9 +19,12 @@ import type { Ports } from '../../runtime/ports.ts';
 import { readHead } from '../../store/ledger/head.ts';
 import { recentRuns } from '../../store/runs/latest-runs.ts';
 import { readRunLines } from '../../store/runs/run-store.ts';
+import { codeAt } from './commit-code.ts';
+import { editedWords, hasEdit, type WordsOfLines } from './file-words.ts';
 import { releasesCommit } from './holds-of-run.ts';
+import { changesIn } from './line-changes.ts';
 import { removalsIn, removedFrom, valuesIn } from './line-values.ts';
-import { codeValues, maxRefusedValues, writtenValues } from './refused-values.ts';
+import { codeValues, maxRefusedValues, wordMark, writtenValues } from './refused-values.ts';
 
 /** Empty if the commit has no valid plan. A local run's own plan file may be uncommitted, so it is not used. */
 export const linesAt = async (ports: Ports, run: PlanLocation, commit: string): Promise<readonly ActiveLine[]> =>
@@ -67,19 +69,10 @@ async function pushedBefore(ports: Ports, run: PlanLocation, commit: string): Pr
   return [];
 }
 
-/** The files that a commit's stacks and commands run. Empty if they cannot be read. */
-async function codeAt(
-  ports: Ports,
-  run: PlanLocation,
-  commit: string,
-  lines: readonly ActiveLine[],
-): Promise<string[]> {
-  const running = lines.filter((line) => lineTraitsOf(opOf(ports, line)).runsFiles);
-  if (running.length === 0) return [];
-  const archive = await ports.codeHost.archive(run.repository, commit).catch((error: unknown) => {
-    if (!hasCode(error, 'SOURCE_TOO_LARGE', 'PROVIDER_NOT_FOUND', 'GIT_FAILED')) throw error;
-  });
-  return archive ? running.map(codeFilesIn(ports, run, archive)).flatMap(codeValues) : [];
+interface Contents {
+  readonly lines: readonly ActiveLine[];
+  readonly words: WordsOfLines;
+  readonly values: ReadonlySet<string>;
 }
 
 interface Comparison {
@@ -101,25 +94,29 @@ export async function newlyDeclared(
   { since, isUnplanned }: Comparison = {},
 ): Promise<string[]> {
   const there = { ...run, environment };
-  const valuesAt = async (one: string, lines: readonly ActiveLine[]): Promise<string[]> => [
-    ...(await codeAt(ports, there, one, lines)),
-    ...valuesIn(lines),
-  ];
+  async function contentsAt(one: string | undefined): Promise<Contents> {
+    const lines = one === undefined ? [] : await linesAt(ports, there, one);
+    const { digests, words } = await codeAt(ports, there, one, lines);
+    return { lines, words, values: new Set([...digests, ...valuesIn(lines)]) };
+  }
   const isComparable = since !== undefined && (await linesIfValid(ports, there, since)) !== undefined;
   const released = since === undefined ? run : { ...run, scope: mainScope };
   const baselines = new Set([
     ...(isComparable ? [since] : await commitsBefore(ports, released, commit)),
     ...(isUnplanned ? await pushedBefore(ports, there, commit) : []),
   ]);
-  const lines = await linesAt(ports, there, commit);
-  const [values, changed] = [await valuesAt(commit, lines), new Set<string>()];
-  for (const before of baselines) {
-    const earlier = before === undefined ? [] : await linesAt(ports, there, before);
-    const known = new Set(before === undefined ? [] : await valuesAt(before, earlier));
-    for (const one of [...values.filter((value) => !known.has(value)), ...removedFrom(earlier, lines)])
-      changed.add(one);
+  const now = await contentsAt(commit);
+  const [declared, edited]: [string[][], string[][]] = [[], []];
+  for (const baseline of baselines) {
+    const before = await contentsAt(baseline);
+    declared.push(
+      [...now.values].filter((one) => !before.values.has(one)),
+      removedFrom(before.lines, now.lines),
+    );
+    edited.push(editedWords(before, now));
   }
-  return [...changed].slice(0, maxRefusedValues);
+  // Words are the most, and the least exact, so the limit drops them first.
+  return [...new Set([...declared, ...edited].flat())].slice(0, maxRefusedValues);
 }
 
 /** The commit of the default branch that `commit` builds on, or that branch's tip if they share none. */
@@ -145,5 +142,8 @@ export async function valuesOfRun(
   const code = (runsFiles ? await readRunLines(ports.table, run.id) : [])
     .filter(({ spec }) => writing.has(spec.id))
     .flatMap(({ spec }) => codeValues(spec));
-  return new Set([...written, ...valuesIn(declared), ...removalsIn(plan, writing, refused), ...code]);
+  const edits = changesIn(wordMark, plan, refused).filter(({ line }) => writing.has(line.id));
+  const { words } = await codeAt(ports, run, run.commit, [...new Set(edits.map(({ line }) => line))]);
+  const edited = edits.filter((one) => hasEdit(words, one)).map(({ value }) => value);
+  return new Set([...written, ...valuesIn(declared), ...removalsIn(plan, writing, refused), ...code, ...edited]);
 }

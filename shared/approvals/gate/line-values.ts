@@ -3,7 +3,8 @@
 import { canonicalJson } from '../../json/canonical-json.ts';
 import { isPlainMap } from '../../json/json-value.ts';
 import type { ActiveLine } from '../../model/config/plan.ts';
-import { declaredMark, digestOf, removalMark } from './refused-values.ts';
+import { changesIn, changesOf, placeOf } from './line-changes.ts';
+import { declaredMark, digestsOf, removalMark } from './refused-values.ts';
 
 /** A member of a map or an item of a list, at any depth. An item has the path of its list. */
 interface Part {
@@ -39,12 +40,6 @@ function partsOf(whole: unknown, outer: readonly string[], isNamed = false): Par
   });
 }
 
-/** Numbers each repetition, so that a second copy of a value differs from the first. */
-function digestsOf(facts: readonly (readonly string[])[]): string[] {
-  const repetitions = Map.groupBy(facts, (fact) => digestOf(...fact));
-  return [...repetitions].flatMap(([digest, all]) => all.map((_, n) => (n === 0 ? digest : digestOf(digest, `${n}`))));
-}
-
 const valuesOf = (whole: unknown, outer: readonly string[]): string[] =>
   digestsOf(
     partsOf(whole, outer)
@@ -52,18 +47,14 @@ const valuesOf = (whole: unknown, outer: readonly string[]): string[] =>
       .map(({ path, value }) => [...path, textOf(value)]),
   );
 
-const paramsWhere = ({ params }: ActiveLine, test: (value: unknown) => boolean): Record<string, unknown> =>
-  Object.fromEntries(Object.entries(params).filter(([, value]) => test(value)));
-
-/** Where a line's maps go, such as the project and target of its variables. */
-const placeOf = (line: ActiveLine): string =>
-  canonicalJson([line.adapter, line.op, line.provider, paramsWhere(line, (value) => !isPlainMap(value))]);
+const mapsOf = ({ params }: ActiveLine): Record<string, unknown> =>
+  Object.fromEntries(Object.entries(params).filter(([, value]) => isPlainMap(value)));
 
 /** Each value without its line's place. Those in maps also with it, which identifies them in another plan. */
 export const valuesIn = (lines: readonly ActiveLine[]): string[] =>
   lines.flatMap((line) => [
     ...valuesOf(line.params, [line.adapter, line.op]).map((one) => `${declaredMark}${one}`),
-    ...valuesOf(paramsWhere(line, isPlainMap), [placeOf(line)]),
+    ...valuesOf(mapsOf(line), [placeOf(line)]),
   ]);
 
 /** What a line can lose: an item, or a member whatever its value. A member that is `null` is lost. */
@@ -76,41 +67,22 @@ const contentsOf = ({ params }: ActiveLine): Set<string> =>
     ),
   );
 
-const shortDigest = (text: string): string => digestOf(text).slice(0, 8);
-
-/** What the lines have lost since their earlier form. Each loss names its line by id and by place. */
-export function removedFrom(earlier: readonly ActiveLine[], lines: readonly ActiveLine[]): string[] {
-  const gone = earlier.filter(({ id }) => !lines.some((line) => line.id === id));
-  return lines.flatMap((line) => {
-    const before = earlier.find(({ id }) => id === line.id) ?? gone.find((one) => placeOf(one) === placeOf(line));
-    if (!before) return [];
-    const [kept, name] = [
-      contentsOf(line),
-      [removalMark, shortDigest(before.id), shortDigest(placeOf(line))].join(' '),
-    ];
-    return [...contentsOf(before)].filter((one) => !kept.has(one)).map((one) => `${name} ${one}`);
+/** What the lines have lost since their earlier form. */
+export const removedFrom = (earlier: readonly ActiveLine[], lines: readonly ActiveLine[]): string[] =>
+  changesOf(removalMark, earlier, lines, (before, line) => {
+    const kept = contentsOf(line);
+    return before ? [...contentsOf(before)].filter((one) => !kept.has(one)) : [];
   });
-}
 
-/**
- * The refused removals that a plan's writing lines have, whichever commit made them. If no line has both the id and the
- * place of a removal, it concerns every line that has either.
- */
+/** The refused removals that a plan's writing lines have, whichever commit made them. */
 export function removalsIn(
   plan: readonly ActiveLine[],
   writing: ReadonlySet<string>,
   refused: readonly string[],
 ): string[] {
-  const removals = refused.filter((one) => one.startsWith(removalMark));
-  const lines = (removals.length === 0 ? [] : plan).map((line) => ({
-    id: shortDigest(line.id),
-    place: shortDigest(placeOf(line)),
-    contents: writing.has(line.id) ? contentsOf(line) : undefined,
-  }));
-  return removals.filter((one) => {
-    const [, id, place, lost = ''] = one.split(' ');
-    const alike = lines.filter((line) => line.id === id || line.place === place);
-    const same = alike.find((line) => line.id === id && line.place === place);
-    return (same ? [same] : alike).some(({ contents }) => contents && !contents.has(lost));
+  const removals = changesIn(removalMark, plan, refused).filter(({ line }) => writing.has(line.id));
+  return [...Map.groupBy(removals, ({ line }) => line)].flatMap(([line, own]) => {
+    const contents = contentsOf(line);
+    return own.filter(({ digest }) => !contents.has(digest)).map(({ value }) => value);
   });
 }

@@ -12,6 +12,12 @@ export const maxRefusedValues = 2000;
 export const digestOf = (...parts: readonly (string | undefined)[]): string =>
   sha256(JSON.stringify(parts)).slice(0, 16);
 
+/** Numbers each repetition, so that a second copy of a value differs from the first. */
+export function digestsOf(facts: readonly (readonly string[])[]): string[] {
+  const repetitions = Map.groupBy(facts, (fact) => digestOf(...fact));
+  return [...repetitions].flatMap(([digest, all]) => all.map((_, n) => (n === 0 ? digest : digestOf(digest, `${n}`))));
+}
+
 /** Marks a value that another change can have too, such as a command's run. */
 const vague = '~';
 
@@ -20,6 +26,9 @@ export const declaredMark = '=';
 
 /** Marks what a line has lost. Replacing a list's item loses one too. */
 export const removalMark: string = `${vague}-`;
+
+/** Marks an edit of a stack's files. */
+export const wordMark: string = `${vague}w`;
 
 /** The index that `count` or `for_each` adds to a stack's resource, as an effect's address spells it. */
 const instanceKey = /\[(?:\d+|\\".*?\\")\]/g;

@@ -9,7 +9,7 @@ import type { LineSpec } from '../../model/run/run-line.ts';
 import { planSpellings } from '../../plan/plan-path.ts';
 import { policyPath } from '../../policy/policy-file.ts';
 import type { Ports } from '../../runtime/ports.ts';
-import { watchStack } from './stack-files.ts';
+import { filesOfStack, watchStack } from './stack-files.ts';
 
 type CodeLine = Pick<LineSpec, 'adapter' | 'op' | 'params' | 'stack'>;
 
@@ -28,10 +28,7 @@ export function codeFilesIn(
     const { stack, command } = registry.find(line.adapter, line.op) ?? {};
     if (!stack && !command) return {};
     try {
-      tree ??= withEmptyFiles(sourceTree(openCheckout(archive)), [
-        policyPath,
-        ...planSpellings(posix.normalize(plan.path)),
-      ]);
+      tree ??= codeTree(plan, archive);
       if (stack) {
         const watched = watchStack(tree, stack, line);
         return 'digest' in watched ? { codeFiles: watched.digest } : {};
@@ -39,14 +36,40 @@ export function codeFilesIn(
       whole ??= digestFiles(tree, tree.files.keys());
       return tree.gaps.size === 0 ? { codeFiles: whole } : {};
     } catch (error) {
-      if (error instanceof TarError || error instanceof LockkeeperError) return {};
+      if (isUnreadable(error)) return {};
       throw error;
     }
   };
 }
 
-function withEmptyFiles(tree: SourceTree, paths: readonly string[]): SourceTree {
-  for (const file of paths.flatMap((path) => tree.files.get(path) ?? []))
+/** Gives the contents of the files that {@link codeFilesIn} compares for a stack. Undefined for any other line, or if they cannot be told. */
+export function stackFilesIn(
+  { registry }: Pick<Ports, 'registry'>,
+  { plan }: Pick<Run, 'plan'>,
+  archive: Uint8Array,
+): (line: CodeLine) => Uint8Array[] | undefined {
+  let tree: SourceTree | undefined;
+  return (line) => {
+    const { stack } = registry.find(line.adapter, line.op) ?? {};
+    if (!stack) return undefined;
+    try {
+      tree ??= codeTree(plan, archive);
+      const { files } = tree;
+      const paths = filesOfStack(tree, stack, line);
+      return paths && [...paths].flatMap((path) => files.get(path)?.body ?? []);
+    } catch (error) {
+      if (isUnreadable(error)) return undefined;
+      throw error;
+    }
+  };
+}
+
+const isUnreadable = (error: unknown): boolean => error instanceof TarError || error instanceof LockkeeperError;
+
+function codeTree(plan: Run['plan'], archive: Uint8Array): SourceTree {
+  const tree = sourceTree(openCheckout(archive));
+  const emptied = [policyPath, ...planSpellings(posix.normalize(plan.path))];
+  for (const file of emptied.flatMap((path) => tree.files.get(path) ?? []))
     tree.files.set(file.path, { ...file, body: new Uint8Array() });
   return tree;
 }

@@ -17,7 +17,11 @@ export function watchStack(tree: SourceTree, op: StackOp, spec: Pick<LineSpec, '
 }
 
 /** The paths of those files. Undefined if they cannot be told. */
-export function filesOfStack(tree: SourceTree, op: StackOp, spec: LineSpec): ReadonlySet<string> | undefined {
+export function filesOfStack(
+  tree: SourceTree,
+  op: StackOp,
+  spec: Pick<LineSpec, 'params' | 'stack'>,
+): ReadonlySet<string> | undefined {
   const found = findWatched(tree, ...usageOf(op, spec));
   return 'paths' in found ? found.paths : undefined;
 }

@@ -17,6 +17,6 @@ steps:
   - { main: true, files: { infra/net/main.tf: "# safe" }, plan: [{ <<: *net, variables: { a: "3" } }] }
   - { command: approve $digest, as: robin }
   - main: true
-    files: *risky
+    files: { <<: *risky, infra/net/README.md: Notes }
     plan: [{ <<: *net, variables: { a: "4" } }]
     expect: { status: awaiting, check: { says: may repeat a change that was rejected } }
