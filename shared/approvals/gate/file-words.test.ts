@@ -16,6 +16,8 @@ const editsIn = (text: string, refused: string[]) =>
 
 const block = (name: string, body: string) => `resource "thing" "${name}" {\n${body}\n}\n`;
 
+const pair = (a: number, b: number) => block('a', `public = ${a}`) + block('b', `public = ${b}`);
+
 test.each([
   [
     'in a resource that has been created since',
@@ -35,6 +37,14 @@ test.each([
     true,
   ],
   ['as the removal of a setting', ['n = 1\nguard = true', 'n = 1', 'n = 2\nguard = true', 'n = 2'], true],
+  [
+    'as a comment',
+    ['n = 1\nguard = true', 'n = 1\n# guard = true', 'n = 2\nguard = true', 'n = 3\n/* guard = true */'],
+    true,
+  ],
+  ['after a comment has named it', ['a = "x"', 'a = "open"', 'a = "y" // never open', 'a = "open"\nn = 1'], true],
+  ['with a hash in its text', ['a = "x"', 'a = "x #open"', 'a = "x"', 'a = "x #open"\nn = 1'], true],
+  ['from another resource', [pair(1, 0), pair(0, 1), `${pair(1, 0)}n = 1`, `${pair(0, 1)}n = 2`], true],
   ['in YAML', ['hosts:\n- a', 'hosts:\n- a\n- evil', 'hosts:\n- b', 'hosts: [b, evil]'], true],
   ['in JSON', ['{"a": 1, "b": 0}', '{"a": 0, "b": 0}', '{"a": 2, "b": 0}', '{"a":0,"b":3}'], true],
   ['as another value', ['tag = "v1"', 'tag = "v2"', 'tag = "v1"', 'tag = "v3"'], false],

@@ -1,6 +1,6 @@
 /**
  * The values in a stack's own files. A plan has one fingerprint for a whole resource, which any other edit changes. So the
- * files are read as words, whatever their language.
+ * files are read as words, whatever their language. That recognizes a value that returns, not one that is disguised.
  */
 
 import type { ActiveLine } from '../../model/config/plan.ts';
@@ -8,7 +8,7 @@ import { changesOf, type LineChange } from './line-changes.ts';
 import { digestOf, digestsOf, wordMark } from './refused-values.ts';
 
 export interface Words {
-  /** Each word, by itself and with the setting that it follows. */
+  /** Each word, by itself, with the setting that it follows, and with that setting's block. */
   readonly values: ReadonlySet<string>;
   /** The settings: words before `=` or `:`. */
   readonly names: ReadonlySet<string>;
@@ -20,24 +20,53 @@ export type WordsOfLines = ReadonlyMap<string, Words>;
 /** Bounds the time that a step spends on hashing. The smallest files come first. */
 const maxBytes = 1024 * 1024;
 
-const wordOrBlockEnd = /([\p{L}\p{N}_./@*+-]+)(["']?[ \t]*[=:])?|\}/gu;
+/** A quoted text, which stays, or a comment in the style of HCL, YAML or a Pulumi language. */
+const textOrComment = /("(?:[^"\\\n]|\\.){0,1000}"|'[^'\n]{0,1000}')|(?<!\S)(?:(?:#|\/\/).*|\/\*[\s\S]*?(?:\*\/|$))/g;
 
-export function wordsIn(files: readonly Uint8Array[]): Words {
-  const [settings, names]: [[string, string][], [string][]] = [[], []];
-  let bytes = 0;
-  for (const file of files.toSorted((one, other) => one.length - other.length)) {
-    bytes += file.length;
-    if (bytes > maxBytes) break;
-    let name = '';
-    for (const [, word, assigns] of file.includes(0) ? [] : new TextDecoder().decode(file).matchAll(wordOrBlockEnd)) {
-      if (word !== undefined && !assigns) settings.push([name, word]);
-      else name = word ?? '';
-      if (assigns) names.push([name]);
+const wordOrBrace = /([\p{L}\p{N}_./@*+-]+)(["']?[ \t]*[=:])?|[{}]/gu;
+
+interface Word {
+  readonly word: string;
+  readonly isName: boolean;
+  /** The setting that it follows. */
+  readonly name: string;
+  /** The words that open its outermost block, such as a resource's type and name. */
+  readonly block: string;
+}
+
+function* readWords(file: Uint8Array): Generator<Word> {
+  const text = file.includes(0) ? '' : new TextDecoder().decode(file).replace(textOrComment, '$1');
+  let [name, block, depth] = ['', '', 0];
+  for (const line of text.split('\n')) {
+    // Without braces, as in YAML, a block starts with a line that is not indented.
+    if (depth === 0 && /^[^\s}\]-]/.test(line)) block = /^[^{=:]{0,200}/.exec(line)?.[0].trim() ?? '';
+    for (const [token, word, assigns] of line.matchAll(wordOrBrace)) {
+      if (word === undefined) depth = Math.max(0, depth + (token === '{' ? 1 : -1));
+      if (token === '}') name = '';
+      if (word !== undefined) yield { word, isName: assigns !== undefined, name, block };
+      if (word !== undefined && assigns) name = word;
     }
   }
-  const bare = [...new Set(settings.map(([, word]) => word))].map((word) => digestOf(word));
-  const named = digestsOf(settings.filter(([name]) => name !== ''));
-  return { values: new Set([...bare, ...named]), names: new Set(digestsOf(names)) };
+}
+
+export function wordsIn(files: readonly Uint8Array[]): Words {
+  let bytes = 0;
+  const read: Uint8Array[] = [];
+  for (const file of files.toSorted((one, other) => one.length - other.length)) {
+    bytes += file.length;
+    if (bytes <= maxBytes) read.push(file);
+  }
+  const all = read.flatMap((file) => [...readWords(file)]);
+  const values = all.filter(({ isName }) => !isName);
+  const bare = [...new Set(values.map(({ word }) => word))].map((word) => digestOf(word));
+  const named = values
+    .filter(({ name }) => name !== '')
+    .flatMap(({ block, name, word }) => [
+      [name, word],
+      [block, name, word],
+    ]);
+  const names = all.filter(({ isName }) => isName).flatMap(({ block, word }) => [[word], [block, word]]);
+  return { values: new Set([...bare, ...digestsOf(named)]), names: new Set(digestsOf(names)) };
 }
 
 interface Commit {
