@@ -88,7 +88,7 @@ export async function assessPlan(
     }),
     ...(trailsTip && { trailsTip }),
     ...(atTip && { atTip }),
-    ...(heldAuthors.length > 0 && { heldAuthors }),
+    ...(heldAuthors.length > 0 && { heldAuthors: [...new Map(heldAuthors.map((one) => [one.join(), one])).values()] }),
     ...((await isOnLocalBranch(ports, run)) && { wasOnBranch: true }),
   };
   const related = [...refused, ...(run.settings.reviewsOnce ? await liftedOnUnreleased(ports, run, holds) : [])];

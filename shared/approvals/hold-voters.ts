@@ -80,7 +80,7 @@ export function voteRefusal(
     return undefined;
   return {
     code: 'NOT_AN_APPROVER',
-    message: `${person.name} wrote, opened or merged a commit that the hold keeps back, and may not lift it.`,
+    message: `${person.name} ${person.ci ? 'started a run of' : 'wrote, opened or merged'} a commit that the hold keeps back, and may not lift it.`,
     hint: 'Ask another approver. If all of them are authors, add an approver or set `allow_self` in lockkeeper.yaml.',
   };
 }

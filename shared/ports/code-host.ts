@@ -133,6 +133,8 @@ export interface CodeHost {
   isRemoved?(query: Pick<TipQuery, 'commit' | 'branch'>, wasPushed: () => Promise<boolean>): Promise<boolean>;
   /** Only on a checkout outside CI: the newest commit on the first-parent line of `commit` that changed the path. */
   lastChange?(commit: string, path: string): Promise<string | undefined>;
+  /** Only on a checkout: the commits that `commit` has and `since` lacks, parents first. Undefined if it is too shallow. */
+  history?(commit: string, since: string | undefined): Promise<string[] | undefined>;
   /** The commit a branch points to; undefined where the branch is gone. */
   branchTip(repository: Repository, branch: string): Promise<string | undefined>;
   /**

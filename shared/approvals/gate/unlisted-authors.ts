@@ -1,6 +1,7 @@
 /** A CI job cannot list the authors of the commits that it releases. Whoever started their runs stands in. */
 
 import { isDeepStrictEqual } from 'node:util';
+import { hasCode } from '../../errors/error.ts';
 import type { Hold } from '../../model/approval/hold.ts';
 import type { Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
@@ -19,30 +20,17 @@ type Change = Pick<Hold, 'commit' | 'authors'>;
 /** Each costs two calls of git. */
 const maxUnlistedChanges = 25;
 
-/** Bounds the calls of git for an environment that is far behind. */
-const maxStartedCommits = 100;
-
 type Release = Pick<Run, 'repository' | 'plan' | 'environment' | 'scope' | 'commit'>;
 
-interface StartedCommit {
-  readonly commit: string;
-  readonly authors: string[];
-}
+const starterOf = (run: Run | undefined): string[] =>
+  run?.request.options.localUser ? [run.request.options.localUser] : [];
 
-/** The commits that have had a run in the scope, of any plan and environment, oldest first. Each has its first starter. */
-export async function startedCommits(
-  { table }: AuthorPorts,
-  { repository, scope }: Pick<Run, 'repository' | 'scope'>,
-): Promise<StartedCommit[]> {
-  const runs = (await recentRuns(table, repository.id)).filter((one) => one.scope === scope && releasesCommit(one));
-  return [...Map.groupBy(runs.toReversed(), ({ commit }) => commit)].map(([commit, [first]]) => ({
-    commit,
-    authors: first?.request.options.localUser ? [first.request.options.localUser] : [],
-  }));
-}
+/** Each commit's runs, of any kind, plan, environment and scope. Both are oldest first. */
+export const runsByCommit = async ({ table }: AuthorPorts, repository: string): Promise<Map<string, Run[]>> =>
+  Map.groupBy((await recentRuns(table, repository)).toReversed(), ({ commit }) => commit);
 
 /**
- * The starters of each commit that a release would bring, even if its pipeline never reached this plan or environment.
+ * For each commit that a release would bring, who started its first run, as in a pull request, and its first in the scope.
  * @param isAnyFile whether the plan runs files. Otherwise only a commit that changed the plan file counts.
  */
 export async function unreleasedStarters(
@@ -50,32 +38,45 @@ export async function unreleasedStarters(
   release: Release,
   isAnyFile: boolean,
 ): Promise<string[][]> {
-  const { repository, plan } = release;
+  const { repository, plan, scope } = release;
   const released = await readReleasedCommit(ports, repository, { ...release, plan: plan.name });
-  const started = await startedCommits(ports, release);
-  const fileAt = async (commit: string | undefined): Promise<FileContent> =>
-    isAnyFile || commit === undefined ? undefined : planFileAt(ports.codeHost, repository, plan.path, commit);
-  const found: string[][] = [];
-  let before = await fileAt(released);
-  for (const { commit, authors } of started
-    .slice(started.findIndex((one) => one.commit === released) + 1)
-    .slice(-maxStartedCommits)) {
-    if (!(await isBrought(ports, release, commit, released))) continue;
+  const runs = await runsByCommit(ports, repository.id);
+  const firstInScope = (commit: string): Run | undefined => runs.get(commit)?.find((one) => one.scope === scope);
+  const startersOf = (commit: string): string[] => [
+    ...starterOf(runs.get(commit)?.[0]),
+    ...starterOf(firstInScope(commit)),
+  ];
+  const history = await ports.codeHost.history?.(release.commit, released);
+  if (!history) {
+    // Without the history, only the order of the runs tells what is new.
+    const started = [...runs.keys()].filter(firstInScope);
+    return started.slice(started.indexOf(released ?? '') + 1).map(startersOf);
+  }
+  const commits = history.filter((commit) => runs.has(commit));
+  return (isAnyFile ? commits : await changingPlan(ports, release, released, commits)).map(startersOf);
+}
+
+/** The commits whose plan file differs from that of the one before. */
+async function changingPlan(
+  { codeHost }: AuthorPorts,
+  { repository, plan }: Release,
+  released: string | undefined,
+  commits: readonly string[],
+): Promise<string[]> {
+  const fileAt = (commit: string): Promise<FileContent> => planFileAt(codeHost, repository, plan.path, commit);
+  let before = released === undefined ? undefined : await fileAt(released).catch(ignoreMissingCommit);
+  const found: string[] = [];
+  for (const commit of commits) {
     const file = await fileAt(commit);
-    if (isAnyFile || !isDeepStrictEqual(file, before)) found.push(authors);
+    if (!isDeepStrictEqual(file, before)) found.push(commit);
     before = file;
   }
   return found;
 }
 
-const isBrought = async (
-  ports: AuthorPorts,
-  release: Release,
-  commit: string,
-  released: string | undefined,
-): Promise<boolean> =>
-  (await isOnBranch(ports, release, commit, release.commit)) &&
-  !(released !== undefined && (await isOnBranch(ports, release, commit, released)));
+function ignoreMissingCommit(error: unknown): undefined {
+  if (!hasCode(error, 'GIT_FAILED')) throw error;
+}
 
 /** The commits whose release to the run's scope was started, and did not complete. */
 export async function startedChanges(
@@ -86,7 +87,7 @@ export async function startedChanges(
   return (await recentRuns(table, run.repository.id))
     .filter((one) => runScope(one) === runScope(run) && releasesCommit(one) && one.outcome !== 'complete')
     .filter(counts)
-    .map(({ commit, request: { options } }) => ({ commit, authors: options.localUser ? [options.localUser] : [] }));
+    .map((one) => ({ commit: one.commit, authors: starterOf(one) }));
 }
 
 /**
@@ -116,7 +117,10 @@ export async function authorsOfIncluded(ports: AuthorPorts, run: Run, changes: r
   if (changes.length === 0) return [];
   const released = await readReleasedCommit(ports, run.repository, { ...run, plan: run.plan.name });
   const found: string[][] = [];
-  for (const { commit, authors } of changes.slice(0, maxUnlistedChanges))
-    if (commit !== undefined && (await isBrought(ports, run, commit, released))) found.push(authors);
+  for (const { commit, authors } of changes.slice(0, maxUnlistedChanges)) {
+    const isIncluded = commit !== undefined && (await isOnBranch(ports, run, commit, run.commit));
+    if (isIncluded && !(released !== undefined && (await isOnBranch(ports, run, commit, released))))
+      found.push(authors);
+  }
   return found;
 }

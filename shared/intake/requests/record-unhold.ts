@@ -1,6 +1,6 @@
 import { barredAuthorsOf } from '../../approvals/barred-authors.ts';
 import { isReleased } from '../../approvals/gate/is-released.ts';
-import { startedCommits } from '../../approvals/gate/unlisted-authors.ts';
+import { runsByCommit } from '../../approvals/gate/unlisted-authors.ts';
 import { wakeAfterHold } from '../../approvals/gate/wake-held.ts';
 import { type AuthorSearch, distinctLogins, searchAuthors } from '../../approvals/hold-authors.ts';
 import { type HeldPlace, loadVoters, tallyVotes, voteRefusal } from '../../approvals/hold-voters.ts';
@@ -135,12 +135,11 @@ async function unknownAuthorRefusal(
 ): Promise<Problem | undefined> {
   const commit = hold.cause.is === 'person' ? await ports.codeHost.defaultTip(repository) : undefined;
   if (commit === undefined || (await isReleased(ports, repository, { ...hold, commit }))) return undefined;
-  if ((await startedCommits(ports, { repository, scope: mainScope })).some((one) => one.commit === commit))
-    return undefined;
+  if ((await runsByCommit(ports, repository.id)).has(commit)) return undefined;
   return {
     code: 'NOT_AN_APPROVER',
     message: `Commit ${commit.slice(0, 7)} has had no run, so Lockkeeper cannot tell whether the voter is its author.`,
-    hint: `Run that commit’s apply job, which releases nothing to ${hold.environment} during the hold. Then vote again.`,
+    hint: `Ask its author to run its apply job, which releases nothing to ${hold.environment} during the hold. Whoever starts that job counts as the author.`,
   };
 }
 

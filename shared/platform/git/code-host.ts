@@ -58,6 +58,7 @@ export function gitCodeHost(
           `:(top,literal)${path}`,
         )) || undefined,
     }),
+    history: async (commit, since) => (git.inRepository() ? historyOf(git, commit, since) : undefined),
     isUnpushed: (branch) => isUnpushed(git, branch),
     defaultTip: (repository) => defaultTip(git, repository.defaultBranch),
     comment: async () => undefined,
@@ -84,6 +85,23 @@ async function ancestryOf(git: Git, commit: string, base: string): Promise<Ances
   if (ahead === undefined || behind === undefined || Number.isNaN(ahead) || Number.isNaN(behind)) return 'unknown';
   if (ahead > 0 && behind > 0) return 'diverged';
   return ahead > 0 ? 'ahead' : 'behind';
+}
+
+/** A `since` that the checkout lacks, as after a force push, excludes nothing. */
+async function historyOf(git: Git, commit: string, since: string | undefined): Promise<string[] | undefined> {
+  const isShallow = (await git.line('rev-parse', '--is-shallow-repository')) === 'true';
+  if (isShallow && (since === undefined || !['same', 'behind'].includes(await ancestryOf(git, since, commit))))
+    return undefined;
+  const range = since === undefined ? [commit] : [commit, `^${since}`];
+  const listed = await git.line(
+    'rev-list',
+    '--topo-order',
+    '--max-count=10000',
+    '--ignore-missing',
+    '--end-of-options',
+    ...range,
+  );
+  return (listed ?? '').split('\n').filter(Boolean).toReversed();
 }
 
 /** Reads a file at a commit, cut short if it exceeds every limit. Uses `ls-tree` first, because `cat-file` fails the same way for a missing path and a broken repository. */

@@ -266,17 +266,22 @@ describe.skipIf(!isInstalled('postgres'))('the Action on PostgreSQL state', () =
     expect([(await approve(digest, 'ada')).exit, live()]).toEqual([0, production]);
   });
 
-  it('does not let an author approve her change alone if its pipeline reached only another environment', async () => {
-    const { step, push, approve, live } = await startRepository({ approvers: [{ github: 'kim' }, { github: 'ada' }] });
-    await step({ command: 'apply' });
-    push('main', { 'README.md': 'Newer' });
-    const inputs = { command: 'apply', environment: 'production', 'if-approval-required': 'continue' };
-    const digest = (await step(inputs, 'main', { GITHUB_ACTOR: 'lee' })).outputs['digest'] as string;
-    await approve(digest, 'kim');
-    expect(live()).not.toEqual(expect.arrayContaining(production));
-    await approve(digest, 'ada');
-    expect(live()).toEqual(expect.arrayContaining(production));
-  });
+  it.each([{ command: 'apply' }, { command: 'plan', environment: 'production' }])(
+    'does not let an author approve her change alone if its pipeline ran only $command',
+    async (first) => {
+      const { step, push, approve, live } = await startRepository({
+        approvers: [{ github: 'kim' }, { github: 'ada' }],
+      });
+      await step(first);
+      push('main', { 'README.md': 'Newer' });
+      const inputs = { command: 'apply', environment: 'production', 'if-approval-required': 'continue' };
+      const digest = (await step(inputs, 'main', { GITHUB_ACTOR: 'lee' })).outputs['digest'] as string;
+      await approve(digest, 'kim');
+      expect(live()).not.toEqual(expect.arrayContaining(production));
+      await approve(digest, 'ada');
+      expect(live()).toEqual(expect.arrayContaining(production));
+    },
+  );
 
   it('does not let an author lift a hold before her commit’s run, or behind a colleague’s commit', async () => {
     const { plan, approve, run, step, push } = await startRepository({
