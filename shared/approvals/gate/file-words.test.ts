@@ -16,6 +16,7 @@ const editsIn = (text: string, refused: string[]) =>
 
 const block = (name: string, body: string) => `resource "thing" "${name}" {\n${body}\n}\n`;
 
+const script = (a: string) => `run = <<EOT\npurge --paths /*\nEOT\na = "${a}"\nb = "*/*"`;
 const pair = (a: number, b: number) => block('a', `public = ${a}`) + block('b', `public = ${b}`);
 
 test.each([
@@ -43,6 +44,8 @@ test.each([
     true,
   ],
   ['after a comment has named it', ['a = "x"', 'a = "open"', 'a = "y" // never open', 'a = "open"\nn = 1'], true],
+  ['below a path with a star', [script('x'), script('open'), script('y'), `${script('open')}\nn = 1`], true],
+  ['as a long comment', ['guard = 1', '/*\nguard = 1\n*/', 'guard = 2', 'n = 1\n/*\nguard = 2\n*/'], true],
   ['with a hash in its text', ['a = "x"', 'a = "x #open"', 'a = "x"', 'a = "x #open"\nn = 1'], true],
   ['from another resource', [pair(1, 0), pair(0, 1), `${pair(1, 0)}n = 1`, `${pair(0, 1)}n = 2`], true],
   ['in YAML', ['hosts:\n- a', 'hosts:\n- a\n- evil', 'hosts:\n- b', 'hosts: [b, evil]'], true],

@@ -20,8 +20,12 @@ export type WordsOfLines = ReadonlyMap<string, Words>;
 /** Bounds the time that a step spends on hashing. The smallest files come first. */
 const maxBytes = 1024 * 1024;
 
-/** A quoted text, which stays, or a comment in the style of HCL, YAML or a Pulumi language. */
-const textOrComment = /("(?:[^"\\\n]|\\.){0,1000}"|'[^'\n]{0,1000}')|(?<!\S)(?:(?:#|\/\/).*|\/\*[\s\S]*?(?:\*\/|$))/g;
+/**
+ * A quoted text, which stays, or a comment in the style of HCL, YAML or a Pulumi language. A comment of several lines must
+ * start its line, since a path in a script can end like its opening.
+ */
+const textOrComment =
+  /("(?:[^"\\\n]|\\.){0,1000}"|'[^'\n]{0,1000}')|(?<!\S)(?:(?:#|\/\/).*|\/\*.{0,1000}?\*\/)|^[ \t]*\/\*[\s*][\s\S]{0,20000}?\*\//gm;
 
 const wordOrBrace = /([\p{L}\p{N}_./@*+-]+)(["']?[ \t]*[=:])?|[{}]/gu;
 
