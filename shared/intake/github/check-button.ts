@@ -1,5 +1,6 @@
 import type { CheckButton } from '../../../events/check-button.ts';
 import type { InboundEventOf } from '../../../events/inbound-event.ts';
+import { holdLateRejection } from '../../approvals/unread-rejection.ts';
 import type { Problem } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import { selectionToRepeat } from '../../lifecycle/control/retry.ts';
@@ -71,6 +72,9 @@ async function decide(
   if (request && hasRequest(run) && (await openRequestOf(ports, run)))
     return recordGitHubDecision(ports, event, run, request, verb, 'check');
   if (request && !run.approval.review && (await hasSameDecision(ports, event, run, request, verb))) return undefined;
+  const person = { name: event.sender.login, through: 'github', via: 'check' } as const;
+  if (request && (await holdLateRejection(ports, run, { verdict: verb, person, at: event.receivedAt })))
+    return undefined;
   const staleMessage =
     samePlan && !request
       ? `This button belongs to an earlier approval request. Plan ${digest} has a new request.`

@@ -2,13 +2,16 @@ import type { InboundEventOf } from '../../../events/inbound-event.ts';
 import { whyIgnored } from '../../approvals/evaluate-request.ts';
 import { withHoldHint } from '../../approvals/hold-instead.ts';
 import { storedReason } from '../../approvals/stored-reason.ts';
+import { holdLateRejection } from '../../approvals/unread-rejection.ts';
 import type { Problem } from '../../errors/error.ts';
 import { selectedBy } from '../../model/run/purpose.ts';
+import { hasRequest } from '../../model/run/run.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import { formatUtc } from '../../render/text/labels.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { listRequestsForPlan } from '../../store/approvals/approval-request.ts';
 import { findPendingApproval, findPreviousDecision, type PendingApproval } from '../../store/approvals/find-request.ts';
+import { latestRuns } from '../../store/runs/latest-runs.ts';
 import { isoTime } from '../../time/timestamps.ts';
 import { recordGitHubDecision } from '../requests/submit-decision.ts';
 import { unlessTransient } from '../requests/transient.ts';
@@ -26,11 +29,29 @@ export async function handleDecisionComment(
   const problem = await decide(ports, request, decision);
   if (!problem) return undefined;
   const isRejection = decision.verdict === 'reject';
+  if (isRejection && problem.code === 'QUESTION_UNKNOWN' && (await countsLate(ports, request, decision)))
+    return undefined;
   return refusal(
     ports,
     request,
     isRejection ? await withHoldHint(ports.table, request.repository.id, problem) : problem,
   );
+}
+
+async function countsLate(
+  ports: Ports,
+  { event, repository, posted }: CommentRequest,
+  { verdict, digest }: CommentDecision,
+): Promise<boolean> {
+  const runs = (await latestRuns(ports, repository.id)).filter(hasRequest);
+  // GitHub's times are whole seconds.
+  const at = isoTime(Math.min(Date.parse(posted.at) + 999, Date.parse(event.receivedAt)));
+  const run = runs.find(
+    ({ approval, request }) => approval.request.digest.startsWith(digest.toLowerCase()) && request.startedAt <= at,
+  );
+  if (!run || (await checkPullRequest(ports, event, { ...run.approval.request, run }, repository))) return false;
+  const reason = posted.reason && storedReason(ports, posted.reason);
+  return holdLateRejection(ports, run, { verdict, person: personOf(event), at, ...(reason && { reason }) });
 }
 
 async function decide(

@@ -1,9 +1,10 @@
 import { controlFormat } from '../../../events/control-format.ts';
 import { holdClick, type SlackClick, slackClick } from '../../../events/slack-click.ts';
 import { whyIgnored } from '../../approvals/evaluate-request.ts';
+import { holdLateRejection } from '../../approvals/unread-rejection.ts';
 import { hasCode, type Problem, problemOf } from '../../errors/error.ts';
 import { slackClickCodec } from '../../model/event/codec.ts';
-import { hasRequest, type Run } from '../../model/run/run.ts';
+import { hasRequest, type Run, type RunWithRequest } from '../../model/run/run.ts';
 import { loginForSlackMember } from '../../policy/policy.ts';
 import type { Chat } from '../../ports/chat.ts';
 import { decisionRecordedText, refusalText } from '../../render/slack/replies.ts';
@@ -13,7 +14,7 @@ import { maskProblem } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { explainClosedRequestInRun } from '../../store/approvals/closed-request.ts';
 import { openRequestOf } from '../../store/approvals/find-request.ts';
-import { loadPolicy } from '../../store/repositories/load-policy.ts';
+import { loadPolicy, policyIfValid } from '../../store/repositories/load-policy.ts';
 import { queueStep } from '../../store/runs/phase.ts';
 import { readRun } from '../../store/runs/run-store.ts';
 import { deliveryKey } from '../../table/keys.ts';
@@ -62,7 +63,7 @@ async function decide(ports: Ports, chat: Chat, click: SlackClick, run: Run | un
   // mutation-point: slack.open-request
   const open = await openRequestOf(ports, run);
   // mutation-point: slack.match-request
-  if (open?.q !== q || open.digest !== digest) return refuseStale(ports, click, run);
+  if (open?.q !== q || open.digest !== digest) return answerClosed(ports, click, run);
   if (open.expiresAt <= ports.clock.now()) return refuseExpired(ports, run, open.expiresAt);
   const policy = await orProblem(() => loadPolicy(ports, run.repository));
   if ('code' in policy) return policy;
@@ -77,6 +78,16 @@ async function decide(ports: Ports, chat: Chat, click: SlackClick, run: Run | un
     { verdict: click.verdict, person, eventId: click.id, at: click.receivedAt },
   );
   return 'code' in current ? current : whyIgnored(ports, run, current);
+}
+
+async function answerClosed(ports: Ports, click: SlackClick, run: RunWithRequest): Promise<Problem | undefined> {
+  const { verdict, user, receivedAt: at } = click;
+  const mayCount = verdict === 'reject' && run.approval.request.q === click.approvalRequest.q;
+  const policy = mayCount ? await policyIfValid(ports, run.repository) : undefined;
+  const name = policy && loginForSlackMember(policy, user);
+  const counts =
+    name && (await holdLateRejection(ports, run, { verdict, at, person: { name, through: 'slack', principal: user } }));
+  return counts ? undefined : refuseStale(ports, click, run);
 }
 
 /** Also wakes the run, whose step closes the card. */
