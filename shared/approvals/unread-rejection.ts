@@ -1,11 +1,12 @@
 import type { Decision } from '../model/approval/decision.ts';
-import { hasRequest, type Run, requestKeyOf } from '../model/run/run.ts';
+import { hasRequest, isReviewed, type Run, requestKeyOf } from '../model/run/run.ts';
 import type { Ports } from '../runtime/ports.ts';
+import { readApprovalRequest } from '../store/approvals/approval-request.ts';
 import { readDecisions } from '../store/approvals/decision.ts';
-import { readCurrentReport } from '../store/runs/reports.ts';
+import { readIntactRun } from '../store/runs/run-store.ts';
 import { evaluateApprovalRequest, whyIgnored } from './evaluate-request.ts';
 import { holdRejected, ignoreUnreadable } from './gate/automatic-holds.ts';
-import { releasesCommit } from './gate/holds-of-run.ts';
+import { holdRejectedPreview } from './pull-request-holds.ts';
 
 /** For a request that is replaced or cancelled before its run has read a rejection. */
 export async function holdIfRejected(ports: Ports, run: Run): Promise<void> {
@@ -20,16 +21,19 @@ export async function holdIfRejected(ports: Ports, run: Run): Promise<void> {
 }
 
 /**
- * For a rejection that was given while its request was open, and arrives after a newer commit or the expiry has closed it.
- * Safe to repeat.
+ * For a rejection that was given while the run's request was open, and is read after a push, a cancel or the expiry has
+ * closed it. Safe to repeat.
  * @returns whether it counts, and has set a hold.
  */
 export async function holdLateRejection(ports: Ports, run: Run, decision: Decision): Promise<boolean> {
-  const isLapsed = run.outcome === 'superseded' || run.outcome === 'expired';
-  if (decision.verdict !== 'reject' || !isLapsed || !hasRequest(run) || !releasesCommit(run)) return false;
-  if (run.approval.consumed?.q === run.approval.request.q) return false;
-  const { finishedAt } = await readCurrentReport(ports, run);
-  if (finishedAt === undefined || decision.at >= finishedAt || (await whyIgnored(ports, run, decision))) return false;
-  await holdRejected(ports, run, [decision]);
+  if (decision.verdict !== 'reject' || !hasRequest(run) || run.outcome === 'rejected') return false;
+  const { digest, q } = run.approval.request;
+  const { state, closedAt = '', takenBy } = (await readApprovalRequest(ports.table, digest, run.id, q)) ?? {};
+  if (state !== 'closed' || decision.at >= closedAt) return false;
+  // A plan that has passed the approval check is past rejecting.
+  const release = takenBy === undefined ? undefined : await readIntactRun(ports.table, takenBy);
+  if (run.approval.consumed?.q === q || release?.approval.consumed) return false;
+  if (await whyIgnored(ports, run, decision)) return false;
+  await (isReviewed(run) ? holdRejectedPreview(ports, run, [decision]) : holdRejected(ports, run, [decision]));
   return true;
 }

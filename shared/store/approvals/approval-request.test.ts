@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { countingIds } from '../../../test/support/ports/counting-ids.ts';
+import { manualClock } from '../../../test/support/ports/manual-clock.ts';
 import { memoryTable } from '../../../test/support/ports/memory-table.ts';
 import {
   type ApprovalRequest,
@@ -21,7 +22,7 @@ const question: ApprovalRequest = {
 
 async function opened() {
   const memory = memoryTable();
-  const writer = { table: memory.table, ids: countingIds() };
+  const writer = { table: memory.table, ids: countingIds(), clock: manualClock() };
   await openApprovalRequest(writer, question, { repository: '7', environment: 'production', scope: 'main' });
   return { memory, writer };
 }

@@ -3,8 +3,10 @@ import { number, oneOf, record, text } from '../../json/shape.ts';
 import { damagedRunItem } from '../../model/run/run-line-codec.ts';
 import { absent, all, any, below, equal, lacks, present } from '../../ports/condition.ts';
 import type { Item, Key, Table } from '../../ports/table.ts';
+import type { BasePorts } from '../../runtime/ports.ts';
 import { approvalRequestKey, planPartition } from '../../table/keys.ts';
 import { type Writer, write } from '../../table/write.ts';
+import { isoNow } from '../../time/timestamps.ts';
 
 /** A request to approve one plan digest for one run. `q` numbers the run's requests; each decision belongs to exactly one. */
 export interface ApprovalRequest {
@@ -13,6 +15,8 @@ export interface ApprovalRequest {
   readonly digest: string;
   readonly state: 'open' | 'closed';
   readonly askedAt: string;
+  /** When it was last closed. Absent in requests from older versions. */
+  readonly closedAt?: string;
   /** Epoch ms. */
   readonly expiresAt: number;
   /** Set once `expiresAt` has been moved for a release window. */
@@ -49,7 +53,7 @@ export async function openApprovalRequest(
 
 const isRequest = record(
   { run: text, q: number, digest: text, state: oneOf('open', 'closed'), askedAt: text, expiresAt: number },
-  { originalExpiresAt: number, token: text, entered: text, report: text, takenBy: text },
+  { originalExpiresAt: number, token: text, entered: text, report: text, takenBy: text, closedAt: text },
 );
 
 /** @throws LockkeeperError RECEIPT_CORRUPT if the request is stored, but damaged. */
@@ -99,13 +103,13 @@ export async function moveExpiry(writer: Writer, request: ApprovalRequest, expir
 
 /** Closes the request when its run starts applying or ends, so that its approvals cannot be reused. */
 export async function closeApprovalRequest(
-  writer: Writer,
+  writer: Writer & Pick<BasePorts, 'clock'>,
   request: Pick<ApprovalRequest, 'digest' | 'run' | 'q'>,
 ): Promise<void> {
   await write(
     writer,
     approvalRequestKey(request.digest, request.run, request.q),
-    { set: { state: 'closed' }, remove: ['repo', 'order'] },
+    { set: { state: 'closed', closedAt: isoNow(writer.clock) }, remove: ['repo', 'order'] },
     all(present, equal('state', 'open')),
   );
 }

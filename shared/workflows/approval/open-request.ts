@@ -56,14 +56,20 @@ export async function publishApprovalRequest(ports: Ports, run: RunWithRequest):
 }
 
 /** Reopens a request that the approval check closed before parking the run again. */
-export async function reopenForDecisions(ports: Pick<Ports, 'table' | 'ids'>, run: RunWithRequest): Promise<boolean> {
+export async function reopenForDecisions(
+  ports: Pick<Ports, 'table' | 'ids' | 'clock'>,
+  run: RunWithRequest,
+): Promise<boolean> {
   const { q, digest } = run.approval.request;
   await reopenApprovalRequest(ports, { q, digest, run: run.id }, runAddress(run));
   return closeUnlessAwaiting(ports, run);
 }
 
 /** If the run ended or proceeded while the request was being written, closes the request. Returns whether it is still open. */
-async function closeUnlessAwaiting(ports: Pick<Ports, 'table' | 'ids'>, run: RunWithRequest): Promise<boolean> {
+async function closeUnlessAwaiting(
+  ports: Pick<Ports, 'table' | 'ids' | 'clock'>,
+  run: RunWithRequest,
+): Promise<boolean> {
   const { q, digest } = run.approval.request;
   const now = await readRun(ports.table, run.id);
   const { request, consumed } = now && !hasEnded(now) ? now.approval : {};

@@ -40,3 +40,10 @@ steps:
   - schedule: 20
   - command: status
     expect: { says: [robin rejected commit] }
+  - { command: unhold production, as: robin }
+  - { <<: *crash, press: reject }
+  - { minutes: 1, except: *open }
+  - { command: cancel $run, as: robin, except: *open, expect: { runs: [cancelled] } }
+  - schedule: 20
+  - command: status
+    expect: { says: [robin rejected commit] }
