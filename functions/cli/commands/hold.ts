@@ -44,13 +44,15 @@ export function parseHoldChange(
   return { verb, environment, plan: named, sha, reason: maskUrlPasswords(mask(reason)).slice(0, 1000).toWellFormed() };
 }
 
+const ownFolderText =
+  'This affects only local runs in this folder. To hold an installation, use --stack. To hold CI, set LOCKKEEPER_STATE_URL and LOCKKEEPER_STATE_KEY.';
+
 export function holdResult(environment: string, { holds, texts }: HoldAnswer, flags: HintFlags): CommandResult {
   const isOwnFolder = flags.installation === undefined && !flags.sharing && holds.some(({ lifted }) => !lifted);
-  const notes = texts.map((text) => withFlags(plain(text, 2000), flags));
-  const where = isOwnFolder ? ['This does not affect an installation. To hold one, use --stack.'] : [];
+  const notes = [...texts.map((text) => withFlags(plain(text, 2000), flags)), ...(isOwnFolder ? [ownFolderText] : [])];
   return {
     exit: 0,
     document: { environment, releaseHolds: holds, notes },
-    text: ({ columns }) => wrapLines(`${[...notes, ...where].join('\n')}\n`, columns),
+    text: ({ columns }) => wrapLines(`${notes.join('\n')}\n`, columns),
   };
 }
