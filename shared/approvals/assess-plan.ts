@@ -23,6 +23,7 @@ import { liftedOnUnreleased } from './gate/lifted-holds.ts';
 import { linesUnlikeTip } from './gate/newer-lines.ts';
 import { isRefusedExactly, refusing } from './gate/refused-values.ts';
 import { whyRulesAreTooNew } from './gate/released-rules.ts';
+import { whyUnlikeCommit } from './gate/uncommitted-source.ts';
 import { authorsOfCopied, authorsOfIncluded, startedChanges, unreleasedStarters } from './gate/unlisted-authors.ts';
 import { wasTip } from './gate/was-tip.ts';
 import { wakeMergedHolds } from './pull-request-holds.ts';
@@ -59,6 +60,7 @@ export async function assessPlan(
     // A vote lifts a hold on releases, and the voters may not know of a removal.
     (isRemoval(run.kind) && binding.length > 0 ? 'it was requested during a hold' : undefined) ??
     concerns.map(objectionOf).find(Boolean) ??
+    (await whyUnlikeCommit(ports, run)) ??
     (trailsTip ? await checkNewerCommits(ports, run, document) : undefined) ??
     (await checkAgeOfRules(ports, run, document, digest));
   const cautions = [

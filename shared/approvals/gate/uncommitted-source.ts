@@ -1,0 +1,21 @@
+import { isDeepStrictEqual } from 'node:util';
+import { readPlanLines } from '../../engine/plan-file/plan-lines.ts';
+import type { Run } from '../../model/run/run.ts';
+import { runsUncommitted } from '../../model/run/uncommitted.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { readRunLines } from '../../store/runs/run-store.ts';
+import { linesAt } from './declared-values.ts';
+import { releasesCommit } from './holds-of-run.ts';
+
+/** Rules speak of a commit, but a local run takes its files from the checkout. Says how those differ, as a phrase. */
+export async function whyUnlikeCommit(ports: Ports, run: Run): Promise<string | undefined> {
+  if (ports.mode !== 'local' || !run.settings.ruled) return undefined;
+  if ((await readRunLines(ports.table, run.id)).some(runsUncommitted)) return 'it uses uncommitted files';
+  if (run.plan.object === undefined || !releasesCommit(run)) return undefined;
+  const [own, committed] = [(await readPlanLines(ports, run)).lines, await linesAt(ports, run, run.commit)];
+  const definitions = (lines: typeof own): unknown =>
+    lines.map(({ id, adapter, op, provider, params }) => [id, adapter, op, provider, params]);
+  return isDeepStrictEqual(definitions(own), definitions(committed))
+    ? undefined
+    : `${run.plan.path} differs from commit ${run.commit.slice(0, 7)}`;
+}
