@@ -9,12 +9,20 @@ policy:
       rules: [{ name: net, match: { line: net }, then: allow, including: [code] }]
 plan: [&net { id: net, adapter: terraform, op: root, path: infra/net, variables: { a: "1" } }]
 steps:
-  - { main: true, files: { infra/net/main.tf: "# one" } }
+  - { main: true, files: { infra/net/main.tf: 'locals { mode = "one" }' } }
   - { command: approve $digest, as: robin }
   - { command: hold production --reason "Look first", as: robin }
-  - { main: true, files: &risky { infra/net/main.tf: "# risky" }, plan: [{ <<: *net, variables: { a: "2" } }] }
+  - {
+      main: true,
+      files: &risky { infra/net/main.tf: 'locals { mode = "risky" }' },
+      plan: [{ <<: *net, variables: { a: "2" } }],
+    }
   - { command: reject $digest, as: robin }
-  - { main: true, files: { infra/net/main.tf: "# safe" }, plan: [{ <<: *net, variables: { a: "3" } }] }
+  - {
+      main: true,
+      files: { infra/net/main.tf: 'locals { mode = "safe" }' },
+      plan: [{ <<: *net, variables: { a: "3" } }],
+    }
   - { command: approve $digest, as: robin }
   - main: true
     files: { <<: *risky, infra/net/README.md: Notes }
