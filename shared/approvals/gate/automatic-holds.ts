@@ -178,7 +178,7 @@ interface Refusal {
   readonly commit: string | undefined;
   /** The commit to compare it with, if not those that the run's environment had before. */
   readonly since: string | undefined;
-  /** The values of the effects, if the environment has been planned. */
+  /** Digests of the values that the plan would write. Undefined if no plan was made for this environment. */
   readonly planned: readonly string[] | undefined;
 }
 

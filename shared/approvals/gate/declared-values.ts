@@ -115,7 +115,7 @@ export async function newlyDeclared(
     );
     edited.push(editedWords(before, now));
   }
-  // Words are the most, and the least exact, so the limit drops them first.
+  // Words from a stack's files are the least exact, so they come last and are the first to be cut.
   return [...new Set([...declared, ...edited].flat())].slice(0, maxRefusedValues);
 }
 

@@ -8,7 +8,7 @@ import { changesOf, type LineChange } from './line-changes.ts';
 import { digestOf, digestsOf, wordMark } from './refused-values.ts';
 
 export interface Words {
-  /** Each word, by itself, with the setting that it follows, and with that setting's block. */
+  /** Digests of each word in three forms: `true`, `public = true`, and `public = true` in a given top-level block. */
   readonly values: ReadonlySet<string>;
   /** The settings: words before `=` or `:`. */
   readonly names: ReadonlySet<string>;

@@ -5,7 +5,7 @@ import { isPlainMap } from '../../json/json-value.ts';
 import type { ActiveLine } from '../../model/config/plan.ts';
 import { digestOf } from './refused-values.ts';
 
-/** Where a line's maps go, such as the project and target of its variables. */
+/** A line's place is what it writes to: its op, its provider and its parameters other than maps, such as `target`. */
 export function placeOf({ adapter, op, provider, params }: ActiveLine): string {
   const plain = Object.entries(params).filter(([, value]) => !isPlainMap(value));
   return canonicalJson([adapter, op, provider, Object.fromEntries(plain)]);
@@ -29,7 +29,7 @@ export function changesOf(
 }
 
 export interface LineChange {
-  /** As the hold has it. */
+  /** The entry in the hold's `refused` list. */
   readonly value: string;
   readonly digest: string;
   readonly line: ActiveLine;

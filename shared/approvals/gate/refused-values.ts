@@ -27,7 +27,7 @@ export const declaredMark = '=';
 /** Marks what a line has lost. Replacing a list's item loses one too. */
 export const removalMark: string = `${vague}-`;
 
-/** Marks an edit of a stack's files. */
+/** Prefix of a digest for a word that was added to a stack's files, or a setting that was removed from them. */
 export const wordMark: string = `${vague}w`;
 
 /** The index that `count` or `for_each` adds to a stack's resource, as an effect's address spells it. */

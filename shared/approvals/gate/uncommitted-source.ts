@@ -7,7 +7,7 @@ import { readRunLines } from '../../store/runs/run-store.ts';
 import { linesAt } from './declared-values.ts';
 import { releasesCommit } from './holds-of-run.ts';
 
-/** Rules speak of a commit, but a local run takes its files from the checkout. Says how those differ, as a phrase. */
+/** A rule may allow only committed files, but a local run reads the checkout. Returns how the two differ, if they do. */
 export async function whyUnlikeCommit(ports: Ports, run: Run): Promise<string | undefined> {
   if (ports.mode !== 'local' || !run.settings.ruled) return undefined;
   if ((await readRunLines(ports.table, run.id)).some(runsUncommitted)) return 'it uses uncommitted files';

@@ -105,7 +105,7 @@ export async function authorsOfCopied(
   for (const hold of holds) {
     const { commit, authors, cause } = hold;
     const isRewritten = commit !== undefined && !(await isOnBranch(ports, run, commit, run.commit));
-    // A person's hold lists the authors of several changes.
+    // A hold that a user set can cover several commits, so each of its authors counts separately.
     if (isRewritten || isRefusedExactly(hold, values))
       found.push(...(cause.is === 'person' ? authors.map((one) => [one]) : [authors]));
   }
