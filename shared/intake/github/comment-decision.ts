@@ -15,7 +15,7 @@ import { latestRuns } from '../../store/runs/latest-runs.ts';
 import { isoTime } from '../../time/timestamps.ts';
 import { recordGitHubDecision } from '../requests/submit-decision.ts';
 import { unlessTransient } from '../requests/transient.ts';
-import { type CommentRequest, refusal } from './comment-request.ts';
+import { type CommentRequest, refusal, writtenAt } from './comment-request.ts';
 
 type CommentEvent = InboundEventOf<'issue_comment'>;
 type CommentDecision = NonNullable<CommentEvent['comment']['answered']>;
@@ -44,8 +44,7 @@ async function countsLate(
   { verdict, digest }: CommentDecision,
 ): Promise<boolean> {
   const runs = (await latestRuns(ports, repository.id)).filter(hasRequest);
-  // GitHub's times are whole seconds.
-  const at = isoTime(Math.min(Date.parse(posted.at) + 999, Date.parse(event.receivedAt)));
+  const at = writtenAt({ event, posted });
   const run = runs.find(
     ({ approval, request }) => approval.request.digest.startsWith(digest.toLowerCase()) && request.startedAt <= at,
   );

@@ -16,13 +16,12 @@ import { listHolds } from '../../store/holds/holds.ts';
 import { loadPolicy } from '../../store/repositories/load-policy.ts';
 import { recentRuns } from '../../store/runs/latest-runs.ts';
 import { listed } from '../../text/quoted.ts';
-import { isoTime } from '../../time/timestamps.ts';
 import { holdAndAnnounce, voteAndAnnounce } from '../requests/change-holds.ts';
 import { answerOf, type HoldResult } from '../requests/hold-command.ts';
 import type { NewHold } from '../requests/record-hold.ts';
 import { listedPlan } from '../requests/stored-plans.ts';
 import { findMergeCommit } from './comment-hotfix.ts';
-import { attempt, type CommentRequest } from './comment-request.ts';
+import { attempt, type CommentRequest, writtenAt } from './comment-request.ts';
 
 const personOf = ({ event }: CommentRequest) =>
   ({ name: event.sender.login, through: 'github', via: 'comment' }) as const;
@@ -91,11 +90,10 @@ async function unreadPlanTexts(
 }
 
 export async function handleUnholdComment(ports: Ports, request: CommentRequest): Promise<string> {
-  const { event, repository, posted } = request;
+  const { event, repository } = request;
   const { env, plan } = event.comment.only ?? {};
   const policy = await loadPolicy(ports, repository);
-  // GitHub's times are whole seconds, and it may deliver a comment long after it was written.
-  const at = isoTime(Math.min(Date.parse(posted.at) + 999, Date.parse(event.receivedAt)));
+  const at = writtenAt(request);
   const environments = env === undefined ? await heldEnvironments(ports, request, policy, at) : [env];
   if (environments.length === 0)
     return holdReplyText(event, ['No environment is held. Nothing changed.'], ports.installation);

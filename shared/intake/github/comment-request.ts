@@ -7,6 +7,7 @@ import { commandName } from '../../render/github/comment-reply.ts';
 import { refusedCommandText } from '../../render/github/refused-command.ts';
 import { maskProblem } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
+import { isoTime } from '../../time/timestamps.ts';
 import { unlessTransient } from '../requests/transient.ts';
 import type { VerifiedComment } from '../requests/verify-comment.ts';
 
@@ -18,6 +19,10 @@ export interface CommentRequest {
   /** Whether the author has write access. */
   readonly canPush: boolean;
 }
+
+/** The latest time at which the comment can have been written. GitHub's times are whole seconds, and it may deliver much later. */
+export const writtenAt = ({ event, posted }: Pick<CommentRequest, 'event' | 'posted'>): string =>
+  isoTime(Math.min(Date.parse(posted.at) + 999, Date.parse(event.receivedAt)));
 
 /** Returns the reason if the action is refused. Rethrows transient errors, so that the event is retried. */
 export async function attempt(action: () => Promise<unknown>): Promise<Problem | undefined> {
