@@ -1,7 +1,7 @@
 /** Reads the files that a commit's stacks and commands run, in the forms that a hold can refuse. */
 
 import type { PlanLocation } from '../../engine/plan-file/plan-lines.ts';
-import { codeFilesIn, stackFilesIn } from '../../engine/stacks/code-files.ts';
+import { codeFilesIn } from '../../engine/stacks/code-files.ts';
 import { hasCode } from '../../errors/error.ts';
 import type { ActiveLine } from '../../model/config/plan.ts';
 import { lineTraitsOf } from '../../model/op/line-kind.ts';
@@ -31,10 +31,10 @@ export async function codeAt(
           if (!hasCode(error, 'SOURCE_TOO_LARGE', 'PROVIDER_NOT_FOUND', 'GIT_FAILED')) throw error;
         });
   if (!archive) return { digests: [], words: new Map() };
-  const filesOf = stackFilesIn(ports, run, archive);
+  const { digestOf, contentsOf } = codeFilesIn(ports, run, archive);
   const words = running.flatMap((line) => {
-    const files = filesOf(line);
+    const files = contentsOf(line);
     return files ? [[line.id, wordsIn(files)] as const] : [];
   });
-  return { digests: running.map(codeFilesIn(ports, run, archive)).flatMap(codeValues), words: new Map(words) };
+  return { digests: running.map(digestOf).flatMap(codeValues), words: new Map(words) };
 }

@@ -171,7 +171,7 @@ export async function withRunSource(
   const archivesOf = (spec: LineSpec): Uint8Array[] => (archive && usesToolJob(spec) ? [archive] : []);
   const checked = protects.length > 0 ? await withUncommittedFiles(ports, run, lines, archivesOf) : lines;
   const watched = archive ? withWatchedFiles(ports, checked, archive) : checked;
-  const codeOf = archive && ruled && codeFilesIn(ports, run, archive);
+  const codeOf = archive && ruled && codeFilesIn(ports, run, archive).digestOf;
   return {
     sources: { ...run.settings.sources, [run.commit]: source },
     lines: codeOf ? watched.map((line) => ({ ...line, spec: { ...line.spec, ...codeOf(line.spec) } })) : watched,

@@ -34,7 +34,9 @@ export function earlierWrites(ports: Ports, run: Run): EarlierWrites {
   const stored = remembered((writer) => declarations.read(ports, writer));
   const plans = remembered((commit) => unlessGone(readPlanLines(ports, { ...run, commit, plan: committed(run) })));
   const files = remembered((commit) =>
-    unlessGone(ports.codeHost.archive(run.repository, commit).then((archive) => codeFilesIn(ports, run, archive))),
+    unlessGone(
+      ports.codeHost.archive(run.repository, commit).then((archive) => codeFilesIn(ports, run, archive).digestOf),
+    ),
   );
 
   /** For a release that ran without rules, or whose record has expired. */
