@@ -3,7 +3,7 @@
  * planned for the environment yet, and one that a stack's replacement writes.
  */
 
-import { type PlanLocation, readPlanLines } from '../../engine/plan-file/plan-lines.ts';
+import { type PlanLines, type PlanLocation, readPlanLines } from '../../engine/plan-file/plan-lines.ts';
 import { hasCode, problemOf } from '../../errors/error.ts';
 import { isWrite } from '../../model/approval/effect.ts';
 import type { Hold } from '../../model/approval/hold.ts';
@@ -30,18 +30,24 @@ import { codeValues, maxRefusedValues, wordMark, writtenValues } from './refused
 export const linesAt = async (ports: Ports, run: PlanLocation, commit: string): Promise<readonly ActiveLine[]> =>
   (await linesIfValid(ports, run, commit)) ?? [];
 
-/** Undefined if the plan file is invalid, and empty if there is none for the environment. */
-export async function linesIfValid(
+export const linesIfValid = async (
   ports: Ports,
   run: PlanLocation,
   commit: string,
-): Promise<readonly ActiveLine[] | undefined> {
+): Promise<readonly ActiveLine[] | undefined> => (await planIfValid(ports, run, commit))?.lines;
+
+/** Undefined if the plan file is invalid, and without lines if there is none for the environment. */
+export async function planIfValid(
+  ports: Ports,
+  run: PlanLocation,
+  commit: string,
+): Promise<Pick<PlanLines, 'lines' | 'rollback' | 'onFailure'> | undefined> {
   const { name, path } = run.plan;
   try {
-    return (await readPlanLines(ports, { ...run, plan: { name, path }, commit })).lines;
+    return await readPlanLines(ports, { ...run, plan: { name, path }, commit });
   } catch (error) {
     if (/^(PROVIDER_|CODE_HOST|STORE_)/.test(problemOf(error).code)) throw error;
-    return hasCode(error, 'PLAN_MISSING', 'ENV_UNKNOWN') ? [] : undefined;
+    return hasCode(error, 'PLAN_MISSING', 'ENV_UNKNOWN') ? { lines: [] } : undefined;
   }
 }
 

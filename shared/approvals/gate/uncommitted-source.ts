@@ -4,7 +4,7 @@ import type { Run } from '../../model/run/run.ts';
 import { runsUncommitted } from '../../model/run/uncommitted.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readRunLines } from '../../store/runs/run-store.ts';
-import { linesAt } from './declared-values.ts';
+import { planIfValid } from './declared-values.ts';
 import { releasesCommit } from './holds-of-run.ts';
 
 /** A rule may allow only committed files, but a local run reads the checkout. Returns how the two differ, if they do. */
@@ -12,10 +12,9 @@ export async function whyUnlikeCommit(ports: Ports, run: Run): Promise<string | 
   if (ports.mode !== 'local' || !run.settings.ruled) return undefined;
   if ((await readRunLines(ports.table, run.id)).some(runsUncommitted)) return 'it uses uncommitted files';
   if (run.plan.object === undefined || !releasesCommit(run)) return undefined;
-  const [own, committed] = [(await readPlanLines(ports, run)).lines, await linesAt(ports, run, run.commit)];
-  const definitions = (lines: typeof own): unknown =>
-    lines.map(({ id, adapter, op, provider, params }) => [id, adapter, op, provider, params]);
-  return isDeepStrictEqual(definitions(own), definitions(committed))
+  const [own, committed] = [await readPlanLines(ports, run), await planIfValid(ports, run, run.commit)];
+  const meaningOf = (plan: typeof committed): unknown => [plan?.lines, plan?.rollback, plan?.onFailure];
+  return isDeepStrictEqual(meaningOf(own), meaningOf(committed))
     ? undefined
     : `${run.plan.path} differs from commit ${run.commit.slice(0, 7)}`;
 }

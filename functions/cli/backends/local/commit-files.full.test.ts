@@ -110,13 +110,17 @@ describe('a protected run', () => {
     expect([(await run('apply --env production')).exit, ran()]).toEqual([0, 'create;create;alter;']);
   });
 
-  it('is allowed by a rule only with the plan file of its commit', async () => {
+  it.each([
+    ['cat ', 'cat -u '],
+    [',"depends_on":["url"]', ''],
+    ['"version":1', '"version":1,"on_failure":"continue"'],
+  ])('is allowed by a rule only with the plan file of its commit, not with %j as %j', async (from, to) => {
     const { run, commit, git, folder, ran, approve } = await project('command', 'allow');
     await approve(await run('apply --env production'));
     const tip = commit({ notes: 'one' });
     git('push', '--quiet', 'origin', 'main');
     git('switch', '--quiet', '--create', 'topic');
-    commit({ 'release.plan.yaml': readFileSync(join(folder, 'release.plan.yaml'), 'utf8').replace('cat ', 'cat -u ') });
+    commit({ 'release.plan.yaml': readFileSync(join(folder, 'release.plan.yaml'), 'utf8').replace(from, to) });
     const asked = await run(`apply --env production --branch main --sha ${tip}`);
     expect([asked.problem?.code, ran()]).toEqual(['ENV_NOT_APPROVED', 'create;']);
     expect(JSON.stringify(asked.report)).toContain('release.plan.yaml differs from commit');
