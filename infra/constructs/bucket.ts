@@ -14,10 +14,10 @@ const toolFolders = ['tools', 'plans/saved', 'runs/details'] as const;
 
 /**
  * Key prefixes the line worker reads: tool job mailboxes, saved plans, the lists of wide stacks, and the files that name
- * a `destroy` command's target. It writes tool output (`words`) but never reads it.
+ * a `destroy` command's target. It writes tool output (`words`) and the digests of planned values, but never reads them.
  */
 export const lineFoldersRead = [...toolFolders, 'teardown'] as const;
-export const lineFoldersWritten = [...toolFolders, 'words', 'unsaved-state'] as const;
+export const lineFoldersWritten = [...toolFolders, 'words', 'unsaved-state', 'plans/values'] as const;
 
 /**
  * Versioned bucket for receipts, plan documents, drift reports, run logs and tool job files. Retained when the CloudFormation stack is

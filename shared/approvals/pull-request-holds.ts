@@ -13,7 +13,8 @@ import { mergedPullRequests } from './find-sources.ts';
 import { branchPoint, newlyDeclared } from './gate/declared-values.ts';
 import { holdAddress, rejectionHoldId, releasesCommit } from './gate/holds-of-run.ts';
 import { linesUnlikeTip } from './gate/newer-lines.ts';
-import { declaredMark, maxRefusedValues, writtenValues } from './gate/refused-values.ts';
+import { valuesToRefuse } from './gate/planned-values.ts';
+import { declaredMark, maxRefusedValues } from './gate/refused-values.ts';
 
 /** Safe to repeat. @param rejections those that count. */
 export async function holdRejectedPreview(
@@ -57,7 +58,7 @@ export async function dropWithdrawnRejections(
 /** A preview also shows what is merged and not yet released. The rejection does not hold that. */
 async function ownValues(ports: Ports, run: ReviewedRun): Promise<string[]> {
   const { document } = await findPlanDocument(ports.objects, run.approval.request.digest);
-  const written = writtenValues(document ? await linesUnlikeTip(ports, run, document) : []);
+  const written = await valuesToRefuse(ports, document ? await linesUnlikeTip(ports, run, document) : []);
   const since = await branchPoint(ports, run, run.commit);
   const declared = await newlyDeclared(ports, run, run.commit, run.environment, { since });
   // An unrelated pull request can add the same bare parameter, such as `target: production`.

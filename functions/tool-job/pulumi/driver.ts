@@ -53,6 +53,7 @@ export function pulumiDriver(job: StackContext): StackDriver {
     return {
       changes: planned.changes,
       ...(planned.diff ? { diff: planned.diff } : {}),
+      ...(planned.attributes && { attributes: planned.attributes }),
       drift,
       ...savedPlan(planned),
       outputs: known,

@@ -1,7 +1,6 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
-import { fullDiff } from '../../../shared/iac/diff/full-diff.ts';
 import { replacedSecrets } from '../../../shared/iac/diff/replaced-secrets.ts';
 import { valuesOfSteps } from '../../../shared/iac/pulumi/change.ts';
 import { destroyPreviewArgs, previewArgs, streamingEnvironment } from '../../../shared/iac/pulumi/commands.ts';
@@ -22,6 +21,7 @@ import type { StackPlan } from '../../../shared/model/iac/tool-work.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { ToolFailed } from '../diagnostics/tool-failed.ts';
 import type { ToolExit } from '../process/run-tool.ts';
+import { type DescribedValues, describeValues } from '../stack/describe-values.ts';
 import type { StackContext } from '../stack/driver.ts';
 import { callFailed, logMessage, parseOrFail, pulumi } from './call.ts';
 import { stackOf } from './prepare.ts';
@@ -31,9 +31,8 @@ import { hideStateSecrets } from './state.ts';
 const maxPlanBytes = 16 * 1024 * 1024;
 
 /** A preview, with the path of its saved plan if there is one. */
-export interface SavedPreview extends Preview {
+export interface SavedPreview extends Preview, DescribedValues {
   readonly file?: string;
-  readonly diff?: string;
 }
 
 /**
@@ -77,7 +76,7 @@ export async function preview(
     const replaced = replacedSecrets(values.values(), job.log.mask);
     job.log.addSecret(replaced);
     const found = replaced.length === 0 ? first : build();
-    const diff = job.work.diff ? { diff: fullDiff(found.changes, values, job.log.mask) } : {};
+    const diff = job.work.diff ? describeValues(job, found.changes, values) : {};
     return { ...found, ...diff, ...saved };
   });
 }

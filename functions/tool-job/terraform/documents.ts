@@ -2,7 +2,6 @@ import type { DriftFields } from '../../../shared/drift/format/record.ts';
 import { markState, objectsOfState } from '../../../shared/drift/readers/terraform.ts';
 import { markPlan, readTerraformPlan } from '../../../shared/drift/readers/terraform-plan.ts';
 import { readTerraformState } from '../../../shared/drift/readers/terraform-state.ts';
-import { fullDiff } from '../../../shared/iac/diff/full-diff.ts';
 import { replacedSecrets } from '../../../shared/iac/diff/replaced-secrets.ts';
 import { changesOfPlan, valuesOfPlan } from '../../../shared/iac/terraform/changes.ts';
 import { UnsupportedPlanError } from '../../../shared/iac/values/unsupported-plan.ts';
@@ -14,6 +13,7 @@ import { UnreadableError } from '../../../shared/json/unreadable.ts';
 import type { StackChange, StackPlan } from '../../../shared/model/iac/tool-work.ts';
 import { ToolFailed } from '../diagnostics/tool-failed.ts';
 import { packPlanJson } from '../process/plan-json.ts';
+import { type DescribedValues, describeValues } from '../stack/describe-values.ts';
 import type { StackContext } from '../stack/driver.ts';
 import { maskDrift } from '../stack/mask-drift.ts';
 import { readerContext } from '../stack/reader-context.ts';
@@ -45,11 +45,8 @@ export function readPlan(bytes: Uint8Array, job: StackContext): PlanDocument {
 }
 
 /** The complete diff of a plan that `readPlan` has read, if the job was asked for it. */
-export const diffOf = (
-  { work, log }: StackContext,
-  json: Json,
-  changes: readonly StackChange[],
-): Pick<StackPlan, 'diff'> => (work.diff ? { diff: fullDiff(changes, valuesOfPlan(json), log.mask) } : {});
+export const diffOf = (job: StackContext, json: Json, changes: readonly StackChange[]): DescribedValues =>
+  job.work.diff ? describeValues(job, changes, valuesOfPlan(json)) : {};
 
 /** The JSON of a plan that `readPlan` has read, if the job was asked for it. */
 export function jsonOf({ work, log }: StackContext, { bytes, json, changes }: PlanDocument): Pick<StackPlan, 'json'> {

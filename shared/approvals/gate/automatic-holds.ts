@@ -26,7 +26,8 @@ import { branchPoint, newlyDeclared } from './declared-values.ts';
 import { holdAddress, rejectionHoldId, releasesCommit } from './holds-of-run.ts';
 import { readReleasedCommit } from './is-released.ts';
 import { linesUnlikeTip } from './newer-lines.ts';
-import { maxRefusedValues, writtenValues } from './refused-values.ts';
+import { valuesToRefuse } from './planned-values.ts';
+import { maxRefusedValues } from './refused-values.ts';
 import { wakeAfterHold } from './wake-held.ts';
 
 type NewHold = Omit<Hold, 'plan' | 'environment' | 'scope' | 'at' | 'votes'>;
@@ -141,9 +142,9 @@ async function firstRelease({ table }: Ports, run: Run): Promise<Run> {
   return (await recentRuns(table, run.repository.id)).findLast(isOfCommit) ?? run;
 }
 
-async function valuesOfPlan({ objects }: Ports, digest: string | undefined): Promise<string[]> {
-  const { document } = digest === undefined ? {} : await findPlanDocument(objects, digest);
-  return [...writtenValues(document?.lines ?? [])].slice(0, maxRefusedValues);
+async function valuesOfPlan(ports: Ports, digest: string | undefined): Promise<string[]> {
+  const { document } = digest === undefined ? {} : await findPlanDocument(ports.objects, digest);
+  return valuesToRefuse(ports, document?.lines ?? []);
 }
 
 /**
@@ -165,7 +166,7 @@ async function refuseAfterMerge(
   for (const environment of new Set(written.flatMap((one) => [one, ...(policy ? protectedFrom(policy, one) : [])]))) {
     const isWritten = written.includes(environment);
     if (!isWritten && (await isOtherSide(ports.table, run, environment))) continue;
-    const planned = isWritten ? [...writtenValues(lines ?? [])] : undefined;
+    const planned = isWritten ? await valuesToRefuse(ports, lines ?? []) : undefined;
     const refused = await refusedIn(ports, run, environment, { commit, since, planned });
     const where = { plan: run.plan.name, environment, scope: mainScope, at: isoNow(ports.clock), votes: [] };
     const id = holdIdOf(`${hold.id} ${mainScope}`);

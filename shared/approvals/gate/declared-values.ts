@@ -24,6 +24,7 @@ import { editedWords, hasEdit, type WordsOfLines } from './file-words.ts';
 import { releasesCommit } from './holds-of-run.ts';
 import { changesIn } from './line-changes.ts';
 import { removalsIn, removedFrom, valuesIn } from './line-values.ts';
+import { plannedValues } from './planned-values.ts';
 import { codeValues, maxRefusedValues, wordMark, writtenValues } from './refused-values.ts';
 
 /** Empty if the commit has no valid plan. A local run's own plan file may be uncommitted, so it is not used. */
@@ -138,9 +139,9 @@ export async function valuesOfRun(
   { lines }: PlanDocument,
   holds: readonly Hold[],
 ): Promise<Set<string>> {
-  const written = writtenValues(lines);
   const refused = holds.flatMap((one) => one.refused);
-  if (refused.length === 0 || isRemoval(kindOf(run))) return written;
+  if (refused.length === 0 || isRemoval(kindOf(run))) return writtenValues(lines);
+  const written = await plannedValues(ports, lines);
   const writing = new Set(lines.filter(({ effects }) => effects.some(isWrite)).map(({ id }) => id));
   const plan = await linesAt(ports, run, run.commit);
   const declared = plan.filter(({ id }) => writing.has(id));

@@ -1,6 +1,6 @@
 /**
- * The values in a stack's own files. A plan has one fingerprint for a whole resource, which any other edit changes. So the
- * files are read as words, whatever their language. That recognizes a value that returns, not one that is disguised.
+ * The values in a stack's own files, for an environment that has no plan of them yet and for a resource that is renamed.
+ * The files are read as words, whatever their language. That recognizes a value that returns, not one that is disguised.
  */
 
 import type { ActiveLine } from '../../model/config/plan.ts';

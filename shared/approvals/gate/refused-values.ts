@@ -21,6 +21,8 @@ export function digestsOf(facts: readonly (readonly string[])[]): string[] {
 /** Marks a value that another change can have too, such as a command's run. */
 const vague = '~';
 
+export const asVague = (digest: string): string => `${vague}${digest}`;
+
 /** Marks a parameter in a plan file. It names no resource, so another line can have it by chance. */
 export const declaredMark = '=';
 

@@ -10,6 +10,7 @@ import { clusterNotes, type PlannedStatus, setupNote } from '../../model/run/rep
 import { isDashboardRun, needsEffects } from '../../model/run/run.ts';
 import { isScan } from '../../model/run/run-kind.ts';
 import type { EncryptedArtifact, JobOutcome, LineResult, RunLine, StackResult } from '../../model/run/run-line.ts';
+import { storeAttributeDigests } from '../../store/approvals/attribute-records.ts';
 import { shownCommand } from '../../text/shell-quote.ts';
 import type { InspectContext } from '../inspect/context.ts';
 import { declaredBy } from '../inspect/declaration.ts';
@@ -225,6 +226,8 @@ async function plannedResult(
   if (refused) return { result: { ...emptyResult, status: 'blocked', problem: refused, stack } };
   const entry = entryOf(job.ledger, identity);
   const saved = writes && run.settings.gated ? await storeSavedPlan(job, plan) : undefined;
+  if (writes && plan.attributes && needsEffects(run) && !isScan(run.kind))
+    await storeAttributeDigests(requireToolPorts(ports), effects, plan.attributes);
   const changes = stackChanges(identity.key, plan);
   const notes = {
     ...toolResult.notes,

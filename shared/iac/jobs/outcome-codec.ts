@@ -9,6 +9,7 @@ import { codec } from '../../json/codec.ts';
 import { tryParseJson } from '../../json/try-parse.ts';
 import { maxSampled } from '../../model/iac/state-facts.ts';
 import { type JobOutcome, type JobResult, type StackResult, toolWarnings } from '../../model/iac/tool-work.ts';
+import { maxAttributeDigests } from '../diff/attribute-digests.ts';
 
 const text = z.string().max(4096);
 const scalar = z.union([z.string(), z.number(), z.boolean()]);
@@ -60,8 +61,11 @@ const drift = z.looseObject({ address: text, status: z.enum(statuses) });
 
 const kept = z.array(z.object({ address: text, reason: text })).optional();
 
+const digests = z.array(z.string().regex(/^[0-9a-f]{16}$/)).max(maxAttributeDigests);
+
 const plan = z.object({
   diff: z.string().optional(),
+  attributes: z.object({ changed: digests, created: digests, displaced: digests }).optional(),
   json: z.base64().optional(),
   changes: z.array(change),
   drift: z.array(drift),

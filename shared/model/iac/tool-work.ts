@@ -273,9 +273,21 @@ export interface ToolFailure {
 export const hasUnsavedWrites = ({ unsavedState, killed, diagnostics }: ToolFailure): boolean =>
   unsavedState !== undefined || killed === true || diagnostics.some(({ kind }) => kind === 'not-recorded');
 
+/** Keyed digests of a plan's values. Each covers one resource's address, an attribute and its value. */
+export interface AttributeDigests {
+  /** The values that existing resources gain, and the attributes and items that they lose. */
+  readonly changed: readonly string[];
+  /** The values of new resources. */
+  readonly created: readonly string[];
+  /** The items that a list loses while it gains as many others. */
+  readonly displaced: readonly string[];
+}
+
 export interface StackPlan {
   /** The complete diff as text, masked. Only for those who may read tool output. */
   readonly diff?: string;
+  /** Present with `diff`. */
+  readonly attributes?: AttributeDigests;
   /** The tool's own JSON of the plan, packed and in base64. Unmasked. */
   readonly json?: string;
   readonly changes: readonly StackChange[];

@@ -1,6 +1,7 @@
 /** An in-memory infrastructure tool that creates one resource per variable, with configurable failures. */
 
 import { createHash } from 'node:crypto';
+import { attributeDigests } from '../../../shared/iac/diff/attribute-digests.ts';
 import { decryptObject } from '../../../shared/iac/jobs/encrypted-object.ts';
 import { unapprovedAddresses, unownedAddresses, unownedDeletions } from '../../../shared/iac/values/compare-changes.ts';
 import { findTargetError } from '../../../shared/iac/values/targeting.ts';
@@ -212,8 +213,19 @@ function planOf(self: FakeStacks, work: ToolWork, state: FakeState): StackPlan {
         : [],
     ),
   );
+  const sidesOf = (address: string) => {
+    const [before, after] = [state.live.get(address), desired.get(address)].map((value) => value && { value });
+    return [address, { before, after, unknown: undefined, sensitive: [] }] as const;
+  };
+  const values = new Map(changes.map(({ address }) => sidesOf(address)));
   return {
     changes,
+    ...(work.diff && {
+      attributes: attributeDigests(changes, values, {
+        id: 'stack',
+        key: Buffer.from(work.fingerprintKey.key, 'base64'),
+      }),
+    }),
     drift,
     ...(state.serial > 0 ? { state: { lineage: state.lineage, serial: state.serial } } : {}),
     saved: { bytes: bytes.toString('base64'), sha256: sha256(bytes) },

@@ -1,6 +1,5 @@
 import { createMasking } from '../../../../shared/drift/format/masking.ts';
 import { buildReading } from '../../../../shared/drift/readers/parsing/reading.ts';
-import { fullDiff } from '../../../../shared/iac/diff/full-diff.ts';
 import { replacedSecrets } from '../../../../shared/iac/diff/replaced-secrets.ts';
 import type { Comparison } from '../../../../shared/iac/kubernetes/compare-object.ts';
 import type { KubeObject } from '../../../../shared/iac/kubernetes/object.ts';
@@ -9,6 +8,7 @@ import { findingOf, runtimeFindings } from '../../../../shared/iac/kubernetes/ob
 import { secretValues, throughBase64 } from '../../../../shared/iac/kubernetes/secret-data.ts';
 import type { StackPlan } from '../../../../shared/model/iac/tool-work.ts';
 import { createToolLog } from '../../diagnostics/tool-log.ts';
+import { describeValues } from '../../stack/describe-values.ts';
 import type { StackContext } from '../../stack/driver.ts';
 import { maskDrift } from '../../stack/mask-drift.ts';
 import { readerContext } from '../../stack/reader-context.ts';
@@ -18,7 +18,7 @@ export function describeObjects(
   job: StackContext,
   objects: readonly Comparison[],
   dependents: readonly KubeObject[] = [],
-): Pick<StackPlan, 'changes' | 'drift' | 'diff'> {
+): Pick<StackPlan, 'changes' | 'drift' | 'diff' | 'attributes'> {
   const { work, log } = job;
   const mask = throughBase64(log.mask);
   const context = readerContext(job);
@@ -46,5 +46,5 @@ export function describeObjects(
   masking.mark([work.mask, work.secretVariables.map((name) => work.variables[name])]);
   const source = { engine: 'kubernetes', read: 'live-read', evidence: { tool: work.tool }, masking } as const;
   const drift = maskDrift(buildReading(findings, source, context).records, mask);
-  return { changes, drift, ...(work.diff && { diff: fullDiff(changes, values, mask) }) };
+  return { changes, drift, ...(work.diff && describeValues(job, changes, values, mask)) };
 }

@@ -1,0 +1,19 @@
+import { attributeDigests } from '../../../shared/iac/diff/attribute-digests.ts';
+import type { Mask, ResourceValues } from '../../../shared/iac/diff/attributes.ts';
+import { fullDiff } from '../../../shared/iac/diff/full-diff.ts';
+import type { StackChange, StackPlan } from '../../../shared/model/iac/tool-work.ts';
+import type { StackContext } from './driver.ts';
+import { readerContext } from './reader-context.ts';
+
+export type DescribedValues = Pick<StackPlan, 'diff' | 'attributes'>;
+
+/** The complete diff and the digests of its values. @param values by address. */
+export const describeValues = (
+  job: StackContext,
+  changes: readonly StackChange[],
+  values: ReadonlyMap<string, ResourceValues>,
+  mask: Mask = job.log.mask,
+): DescribedValues => ({
+  diff: fullDiff(changes, values, mask),
+  attributes: attributeDigests(changes, values, readerContext(job).key),
+});

@@ -1,0 +1,32 @@
+/** The values of a plan's effects, with those of each attribute of its stacks' resources. */
+
+import type { PlannedLine } from '../../model/approval/plan-document.ts';
+import type { AttributeDigests } from '../../model/iac/tool-work.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { readAttributeDigests } from '../../store/approvals/attribute-records.ts';
+import { asVague, maxRefusedValues, writtenValues } from './refused-values.ts';
+
+type BucketPorts = Pick<Ports, 'objects'>;
+
+async function digestsOfStacks(ports: BucketPorts, lines: readonly PlannedLine[]): Promise<AttributeDigests[]> {
+  const found = await Promise.all(lines.map(({ effects }) => readAttributeDigests(ports, effects)));
+  return found.filter((one) => one !== undefined);
+}
+
+/** What a hold on these lines refuses. Leaves room for what their commit declares. */
+export async function valuesToRefuse(ports: BucketPorts, lines: readonly PlannedLine[]): Promise<string[]> {
+  const stacks = await digestsOfStacks(ports, lines);
+  // A new resource shares its defaults with the corrected one.
+  const attributes = [
+    ...stacks.flatMap(({ changed }) => changed),
+    ...stacks.flatMap(({ created }) => created.map(asVague)),
+  ];
+  return [...writtenValues(lines), ...attributes.slice(0, maxRefusedValues / 2)].slice(0, maxRefusedValues);
+}
+
+/** What these lines write, in each form that {@link valuesToRefuse} can have given it. */
+export async function plannedValues(ports: BucketPorts, lines: readonly PlannedLine[]): Promise<string[]> {
+  const stacks = await digestsOfStacks(ports, lines);
+  const attributes = stacks.flatMap(({ changed, created, displaced }) => [...changed, ...created, ...displaced]);
+  return [...writtenValues(lines), ...attributes, ...attributes.map(asVague)];
+}
