@@ -36,8 +36,9 @@ export async function withOutlook(
     (one) => one.environment === environment && free.some(({ plan }) => plan === one.plan),
   );
   const coming: string[] = [];
-  for (const { plan, next } of statuses)
+  for (const { plan, next, current } of statuses)
     for (const one of next.filter(({ kind }) => kind === 'apply')) {
+      if (one.label === 'Stopped' && current.state === 'released' && current.commit === one.commit) continue;
       const of = policy.plans.length > 1 ? ` of plan ${plan}` : '';
       coming.push(`Commit ${one.commit.slice(0, 7)}${of} ${await outlookOf(ports, one, foresee)}`);
     }

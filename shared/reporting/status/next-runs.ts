@@ -49,7 +49,7 @@ export async function readNext(
   runs: readonly Run[],
   isListed: boolean,
 ): Promise<NextRun[]> {
-  const started = await together(unreleased(runs).map((run) => nextRun(ports, link, run)));
+  const started = await together(unreleased(runs, link).map((run) => nextRun(ports, link, run)));
   const coming = isListed ? comingCommits(link) : [];
   return [...started, ...coming.flatMap((commit) => upcomingCommit(link, commit, positionOf(link, commit)) ?? [])];
 }
@@ -71,11 +71,15 @@ function comingCommits(link: Link): string[] {
   return [...new Set(commits)].filter((commit): commit is string => commit !== undefined && commit !== overtaken);
 }
 
-function unreleased(runs: readonly Run[]): Run[] {
+function unreleased(runs: readonly Run[], { released }: Link): Run[] {
+  // Such as a `recreate` or `reconcile`, which has left the commit where it was.
+  const isRefusedRepeat = ({ commit, outcome }: Run): boolean =>
+    commit === released && (outcome === 'rejected' || outcome === 'expired');
   const newest = runs.findLast(
     (run) =>
       (isWholeRelease(run) || isVerification(run)) &&
       !wasReplaced(run) &&
+      !isRefusedRepeat(run) &&
       run.outcome !== 'skipped' &&
       !isHeldBack(run),
   );
