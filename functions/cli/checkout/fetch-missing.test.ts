@@ -18,3 +18,14 @@ test('a checkout of only the head commit gets its merge base with the default br
 
   expect(git(folder, 'merge-base', 'HEAD', 'origin/main')).toBe(base);
 });
+
+test('a checkout of only the default branch’s tip gets the commits before it', async () => {
+  const [origin, folder] = [scratchFolder(), scratchFolder()];
+  const released = commitFiles(origin, { base: '1' });
+  commitFiles(origin, { later: '1' });
+  git(folder, 'clone', '--quiet', '--depth=1', `file://${origin}`, '.');
+
+  await fetchMissing(await resolveRelease({ plan: 'release.plan.yaml' }, {}, folder), () => undefined);
+
+  expect(git(folder, 'rev-parse', 'HEAD^')).toBe(released);
+});

@@ -35,8 +35,11 @@ export async function fetchMissing(
         : `Could not fetch ${what} from origin: ${fetched.stderr}`,
     );
   }
+  if (!(await isShallow(folder))) return;
   // Without a merge base, as in a checkout of one commit, the default branch's changes look like the pull request's.
-  if ((await isShallow(folder)) && (await has(tracking)) && !(await git(folder, 'merge-base', sha, tracking)).ok)
+  const lacksBase = (await has(tracking)) && !(await git(folder, 'merge-base', sha, tracking)).ok;
+  // Rules and holds compare a commit with those that were released before it.
+  if (lacksBase || !(await has(`${sha}^`)))
     await gitFetch(folder, '--no-recurse-submodules', `--deepen=${depth}`, 'origin', sha);
 }
 
