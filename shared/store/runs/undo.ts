@@ -3,6 +3,7 @@ import { type Entry, isOneTimeEntry, isOrphan } from '../../model/ledger/entry.t
 import { hasEnded, phaseLabels } from '../../model/phase/phase.ts';
 import type { WithPurpose } from '../../model/run/purpose.ts';
 import { purposeIf } from '../../model/run/purpose.ts';
+import { traitsOf } from '../../model/run/purpose-traits.ts';
 import { keepsResources, type Run } from '../../model/run/run.ts';
 import { appliesPlan } from '../../model/run/run-kind.ts';
 import type { RunOptions } from '../../model/run/run-request.ts';
@@ -27,7 +28,7 @@ export function buildUndoRun(run: Run, { busy = 'wait', restore, localUser }: Un
     throw new LockkeeperError({ code: 'RUN_NOT_OVER', message, hint: `Run \`lockkeeper cancel ${short}\` first.` });
   }
   if (!appliesPlan(run.kind)) {
-    const message = `Run ${short} is a ${run.kind ?? run.request.intent} run and created nothing to undo.`;
+    const message = `Run ${short} (${run.kind === 'destroy' ? run.kind : traitsOf(run).word}) is no apply, and created nothing to undo.`;
     throw usageError(message, 'Run `lockkeeper runs` to find the id of an apply.');
   }
   const { repository, plan, environment, scope, commit, branch, pullRequest } = run;
