@@ -294,6 +294,10 @@ export const codes = {
     'a protected environment shares its database role with previews',
     'Run `lockkeeper state init` with the URL of the database’s administrator.',
   ),
+  OTHER_RUN_ENDED: note(
+    'another run wrote or failed during a local command or CI job, such as one that had waited',
+    'Run `lockkeeper receipt <run>` for that run. The report of the command covers only its own.',
+  ),
   STATE_EPHEMERAL: note(
     'local state in CI is lost when the job ends',
     'Keep the state in PostgreSQL with LOCKKEEPER_STATE_URL, use --stack, or save the state folder between jobs.',

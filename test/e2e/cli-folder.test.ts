@@ -327,3 +327,29 @@ describe('a run', () => {
     });
   });
 });
+
+it('warns that the last check of a hotfixed commit has failed during an apply', async () => {
+  const broken = join(me.folder, '.git/broken');
+  me.git('branch', '--move', 'main');
+  me.plan(`version: 1
+environments: [staging, production]
+changes:
+  - { id: smoke, adapter: command, op: run, run: "test ! -f ${broken}", repeatable: true, environments: [staging] }
+  - { id: url, adapter: clerk, op: redirect_allow, url: "https://shop.example.test/", environments: [production] }
+`);
+  const production = { after: { environment: 'staging', soak: '1m', verify: ['smoke'] } };
+  const policy = { version: 1, environments: { staging: { commands: {} }, production } };
+  writeFileSync(join(me.folder, 'lockkeeper.yaml'), JSON.stringify(policy));
+  me.git('add', '--all');
+  me.git('-c', 'user.name=A', '-c', 'user.email=a@example.test', 'commit', '--message', 'plan');
+  await me.run('apply', '--env', 'staging');
+  const refused = await me.json('apply', '--env', 'production');
+  const { run } = refused.document['receipt'] as { run: string };
+  const asked = await me.json('hotfix', run, '--reason', 'first');
+  expect((await me.run('approve', String(asked.document['digest']))).exit).toBe(0);
+
+  writeFileSync(broken, '');
+  clock.advance(61_000);
+  const { stdout } = await me.run('apply', '--env', 'production');
+  expect(stdout).toMatch(/The last check of commit \w+ in staging has just failed/);
+});

@@ -17,6 +17,7 @@ const exempt: readonly string[] = Object.values({
     'WRITE_FAILED',
     'STATE_MISSING',
     'STATE_EPHEMERAL',
+    'OTHER_RUN_ENDED',
     'STATE_REQUIRED',
     'GIT_FAILED',
     'FILES_UNCOMMITTED',

@@ -19,8 +19,8 @@ export const latestScans = (store: Pick<BasePorts, 'table'>, repository: string)
 const maxRunsSearched = 500;
 
 /** A repository's latest runs, newest first, from an index that may lag. */
-export const recentRuns = async (table: Table, repository: string): Promise<Run[]> =>
-  (await listIndexed(table, repository, 'run#', maxRunsSearched)).filter(isIntact).map(decodeRun);
+export const recentRuns = async (table: Table, repository: string, limit = maxRunsSearched): Promise<Run[]> =>
+  (await listIndexed(table, repository, 'run#', limit)).filter(isIntact).map(decodeRun);
 
 const isIntact = (item: Item): boolean => !isDamagedRun(item);
 

@@ -129,6 +129,12 @@ it('leaves an interrupted apply alone for a read-only caller, and resumes it whe
 
   const joined = await reader.write('operate', () => backend.run({ ...request, wait: true }));
   expect([joined.report.status, sim.writes().length]).toEqual(['complete', 2]);
+  expect(joined.report.warnings).toMatchObject([
+    {
+      code: 'OTHER_RUN_ENDED',
+      message: expect.stringMatching(/ended as complete during this command. It changed `url` and `later`/),
+    },
+  ]);
 });
 
 it.each([

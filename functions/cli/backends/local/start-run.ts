@@ -36,6 +36,7 @@ import type { ScanOutcome, ScanRequest, StartRequest } from '../backend.ts';
 import { planSourceNotes, supersededNotes } from './approval-notes.ts';
 import { placeOfRun } from './branch-plan.ts';
 import { chooseBusyPolicy, resumeInterruptedRuns } from './interrupted-runs.ts';
+import { type OtherRuns, watchOtherRuns } from './other-runs.ts';
 import { accessOf, checkRole, sharedRoleWarnings } from './postgres/role.ts';
 import type { Takeover } from './postgres/take-over.ts';
 import {
@@ -68,61 +69,71 @@ export async function startLocalRun(request: StartRequest, context: LocalContext
   if (lineCommand) overrideForLineCommand(lineCommand, localUser(), isoNow(systemClock));
   if (inCi(environment)) await fetchMissing(checkout, reporter.note);
 
-  return withResumedState({ ...checkout, intent, ...leaseTimeout(request) }, context, async (sessions, polling) => {
-    const { store } = sessions.current();
-    const { release, known, fromBranch } = await placeOfRun(store, request, checkout, {
-      cwd,
-      stateDir: target.stateDir,
-    });
-    const selected = selectPlan(known, request.plan);
-    const holder = holderOf(known, selected);
-    const plan = intent === 'recover' ? { ...selected, name: holder } : selected;
-    const scope = locateScope(release, plan.name).key;
-    const held = locateScope(release, holder).key;
-    const declared = file ? undefined : declaredEnvironments(cwd, plan.path).declared;
-    // A scope that has state stays valid after its environment is removed from the plan file.
-    if (declared && !(await hasHead(store.table, held)))
-      assertEnvironmentDeclared({ environments: declared }, release.environment);
-    const neverWaits = intent === 'plan' || intent === 'recover';
-    const busy = neverWaits ? 'fail' : request.wait ? 'wait' : await chooseBusyPolicy(sessions, scope, reporter.note);
-    const bypassed = target.local ? await configuredInstallation(release.folder) : undefined;
-    const { moveTo, ...plans } = await planOptions(store, known, plan, request);
-    const { reconcile, recreate } = request.options;
-    const options: RunOptions = {
-      reconcile,
-      ...plans,
-      ...runAuthor(sessions, context),
-      busy,
-      ...definedFields({ recreate, beside: bypassed }),
-    };
-    const where = { repository: release.repository.id, scope: held, environment };
-    const warnings = await stateWarnings(store, { ...target, command: intent }, where);
-    warnings.push(...(await sharedRoleWarnings(sessions.current(), release)));
-    const key = store.ids.fresh();
-    const override =
-      lineCommand && overrideForLineCommand(lineCommand, actingUser(sessions, context), isoNow(store.clock));
-    if (override)
-      await recordOverrideForRun(store, scope, key, runIdOf(key, { plan, environment: release.environment }), override);
-    throwIfInterrupted(polling.signal);
-    const pending = await listPendingApprovals(store, release.repository.id);
-    const id = await createRun(store, key, {
-      ...(await runSource(store, release, plan, file)),
-      purpose: localPurpose(request, fromBranch, moveTo),
-      options: lineCommand ? optionsForLineCommand(options, lineCommand) : options,
-    });
+  return withResumedState(
+    { ...checkout, intent, ...leaseTimeout(request) },
+    context,
+    async (sessions, polling, otherRuns) => {
+      const { store } = sessions.current();
+      const { release, known, fromBranch } = await placeOfRun(store, request, checkout, {
+        cwd,
+        stateDir: target.stateDir,
+      });
+      const selected = selectPlan(known, request.plan);
+      const holder = holderOf(known, selected);
+      const plan = intent === 'recover' ? { ...selected, name: holder } : selected;
+      const scope = locateScope(release, plan.name).key;
+      const held = locateScope(release, holder).key;
+      const declared = file ? undefined : declaredEnvironments(cwd, plan.path).declared;
+      // A scope that has state stays valid after its environment is removed from the plan file.
+      if (declared && !(await hasHead(store.table, held)))
+        assertEnvironmentDeclared({ environments: declared }, release.environment);
+      const neverWaits = intent === 'plan' || intent === 'recover';
+      const busy = neverWaits ? 'fail' : request.wait ? 'wait' : await chooseBusyPolicy(sessions, scope, reporter.note);
+      const bypassed = target.local ? await configuredInstallation(release.folder) : undefined;
+      const { moveTo, ...plans } = await planOptions(store, known, plan, request);
+      const { reconcile, recreate } = request.options;
+      const options: RunOptions = {
+        reconcile,
+        ...plans,
+        ...runAuthor(sessions, context),
+        busy,
+        ...definedFields({ recreate, beside: bypassed }),
+      };
+      const where = { repository: release.repository.id, scope: held, environment };
+      const warnings = await stateWarnings(store, { ...target, command: intent }, where);
+      warnings.push(...(await sharedRoleWarnings(sessions.current(), release)));
+      const key = store.ids.fresh();
+      const override =
+        lineCommand && overrideForLineCommand(lineCommand, actingUser(sessions, context), isoNow(store.clock));
+      if (override)
+        await recordOverrideForRun(
+          store,
+          scope,
+          key,
+          runIdOf(key, { plan, environment: release.environment }),
+          override,
+        );
+      throwIfInterrupted(polling.signal);
+      const pending = await listPendingApprovals(store, release.repository.id);
+      const id = await createRun(store, key, {
+        ...(await runSource(store, release, plan, file)),
+        purpose: localPurpose(request, fromBranch, moveTo),
+        options: lineCommand ? optionsForLineCommand(options, lineCommand) : options,
+      });
 
-    const paused = await followRun(sessions, id, { ...polling, ...leaseTimeout(request) });
-    const outcome = await awaitOutcome(sessions, paused, polling, request, { providerPollMs: localEventPollMs });
-    const sourceNotes = await planSourceNotes(outcome.report, release, file, cwd);
-    const notes = [...(await supersededNotes(sessions.current().store, id, pending)), ...sourceNotes];
-    const { runner } = sessions.current();
-    const earlier = pending.filter(({ run }) => !runner || isSamePlace(run, release)).map(({ run }) => run.id);
-    if (!context.readOnly) await finishSuperseded(sessions, earlier, polling);
-    if (intent === 'destroy' && !request.planGiven && request.plan === defaultPlanPath)
-      notes.push(...otherPlanNotes(known, plan, release, target));
-    for (const text of notes) reporter.note(text);
-    return { ...outcome, report: withWarnings(outcome.report, warnings) };
-  });
+      const paused = await followRun(sessions, id, { ...polling, ...leaseTimeout(request) });
+      const outcome = await awaitOutcome(sessions, paused, polling, request, { providerPollMs: localEventPollMs });
+      const sourceNotes = await planSourceNotes(outcome.report, release, file, cwd);
+      const notes = [...(await supersededNotes(sessions.current().store, id, pending)), ...sourceNotes];
+      const { runner } = sessions.current();
+      const earlier = pending.filter(({ run }) => !runner || isSamePlace(run, release)).map(({ run }) => run.id);
+      if (!context.readOnly) await finishSuperseded(sessions, earlier, polling);
+      if (intent === 'destroy' && !request.planGiven && request.plan === defaultPlanPath)
+        notes.push(...otherPlanNotes(known, plan, release, target));
+      for (const text of notes) reporter.note(text);
+      return { ...outcome, report: withWarnings(outcome.report, [...warnings, ...(await otherRuns(id))]) };
+    },
+  );
 }
 
 function localPurpose({ intent, options }: StartRequest, branch?: string, moveTo?: MoveTarget): Purpose {
@@ -183,7 +194,7 @@ export async function confirmManualStep(selector: Selector, line: string, contex
 function withResumedState<T>(
   next: Checkout & Takeover & Pick<PollOptions, 'leaseSeconds'>,
   { storage, reporter, signal, readOnly }: LocalContext,
-  use: (sessions: RecoverableSession, polling: PollOptions) => Promise<T>,
+  use: (sessions: RecoverableSession, polling: PollOptions, otherRuns: OtherRuns) => Promise<T>,
 ): Promise<T> {
   return storage.write(next.folder, async (sessions) => {
     const polling = { progress: reporter.progress, signal, everyMs: localPollMs };
@@ -194,8 +205,10 @@ function withResumedState<T>(
       ...(sessions.current().runner && definedFields({ leaseSeconds: next.leaseSeconds })),
     };
     await checkRole(sessions.current().store, next, accessOf(next.intent));
-    if (!readOnly) await resumeInterruptedRuns(sessions, limited, reporter.note, undefined, next);
-    return use(sessions, polling);
+    if (readOnly) return use(sessions, polling, async () => []);
+    const otherRuns = await watchOtherRuns(sessions, next);
+    await resumeInterruptedRuns(sessions, limited, reporter.note, undefined, next);
+    return use(sessions, polling, otherRuns);
   });
 }
 
