@@ -39,6 +39,25 @@ const commonKinds = [
   ...'Pod PodDisruptionBudget Role RoleBinding Secret Service ServiceAccount StatefulSet StorageClass'.split(' '),
 ];
 
+const shortKinds: Readonly<Record<string, string>> = {
+  cj: 'CronJob',
+  cm: 'ConfigMap',
+  crd: 'CustomResourceDefinition',
+  deploy: 'Deployment',
+  ds: 'DaemonSet',
+  hpa: 'HorizontalPodAutoscaler',
+  ing: 'Ingress',
+  netpol: 'NetworkPolicy',
+  ns: 'Namespace',
+  pdb: 'PodDisruptionBudget',
+  pv: 'PersistentVolume',
+  pvc: 'PersistentVolumeClaim',
+  sa: 'ServiceAccount',
+  sc: 'StorageClass',
+  sts: 'StatefulSet',
+  svc: 'Service',
+};
+
 export function typeMistake(glob: string, { shapes, hasNoStack }: Candidates): Mistake | undefined {
   const [stacks, others] = [
     shapes.filter(({ kind }) => kind === 'stack'),
@@ -87,6 +106,8 @@ function stackTypeMistake(glob: string): Mistake | undefined {
   if (/^outputs?$/i.test(glob) && glob !== 'output')
     return { why: 'a stack’s outputs have the type `output`', fix: write('output') };
   const [name = ''] = glob.replace(/\*$/, '').split('.', 1);
+  const long = Object.hasOwn(shortKinds, glob) ? shortKinds[glob] : undefined;
+  if (long) return { why: 'a Kubernetes kind has no short name here', fix: write(long) };
   const kind = commonKinds.find((one) =>
     [one, `${one}s`, `${one}es`].some((form) => form.toLowerCase() === name.toLowerCase()),
   );
@@ -175,9 +196,31 @@ export function pathMistake(written: string, { shapes, lines }: Candidates): Mis
       why: `the attributes of ${listed(opsIn(shapes), 'and', 4)} are ${listed(forms, 'and', 12)}${didYouMean(glob, forms)}`,
       fix: 'Write the attribute as `lockkeeper plan` shows it.',
     };
-  if (!/^[\w-]+\//.test(glob) && !/^\.\.?\//.test(written)) return undefined;
+  if (!/^[\w-]+\//.test(glob) && !/^\.\.?\//.test(written)) return otherPathSyntax(written);
   return {
     why: '`path` names an attribute, not a file or folder',
     fix: 'Join attributes with dots, as in `spec.replicas`. For a stack’s folder, use `address`.',
   };
 }
+
+/** A JSON pointer, or brackets as jq, JSONPath and Kustomize use them. */
+function otherPathSyntax(written: string): Mistake | undefined {
+  const dotted = written.startsWith('/') ? fromPointer(written) : written.replace(/^\{(.*)\}$/, '$1');
+  const meant = dotted.replace(/\["(?:[^"\\]|\\.)*"\]|\[([^\]]*)\]/g, (whole, inside: string | undefined) => {
+    if (inside === undefined || /^[\d*]+$/.test(inside)) return whole;
+    const [, key] = /^'?([A-Za-z_][\w./-]*)'?$/.exec(inside) ?? [];
+    return key === undefined ? '[*]' : `["${key}"]`;
+  });
+  if (meant === written) return undefined;
+  return {
+    why: 'a path joins attributes with dots, and brackets hold only an index, `*` or a key in double quotes',
+    fix: write(meant),
+  };
+}
+
+const fromPointer = (pointer: string): string =>
+  pointer
+    .slice(1)
+    .split('/')
+    .map((step) => (step === '-' ? '*' : step.replaceAll('~1', '/')))
+    .join('.');
