@@ -8,8 +8,11 @@ export interface Part {
   readonly path: readonly string[];
   readonly value: unknown;
   readonly isItem: boolean;
-  /** Its path includes a scalar of the item that contains it. */
-  readonly isNamed: boolean;
+  /**
+   * `nested`: it is inside an item, and its path does not say which. `named`: its path includes a scalar of that item.
+   * Absent outside items.
+   */
+  readonly within?: 'nested' | 'named' | undefined;
 }
 
 /** A provider gets the same text for `0` and `"0"`. */
@@ -17,26 +20,33 @@ const textOf = (value: unknown): string => (typeof value === 'object' ? canonica
 
 const isScalar = ([, value]: readonly [string, unknown]): boolean => typeof value !== 'object';
 
-/**
- * What is nested in an item is also listed under each of the item's scalars. So a CIDR in the rule with `port: 22` differs
- * from the same CIDR in the rule with `port: 443`.
- * @param isNamed the path has such a scalar already. A second would multiply the number of parts.
- */
-export function partsOf(whole: unknown, outer: readonly string[] = [], isNamed = false): Part[] {
+export function partsOf(whole: unknown, outer: readonly string[] = [], within?: Part['within']): Part[] {
   if (isPlainMap(whole))
     return Object.entries(whole).flatMap(([key, value]) => {
       const path = [...outer, key];
-      return [{ path, value, isItem: false, isNamed }, ...partsOf(value, path, isNamed)];
+      return [{ path, value, isItem: false, within }, ...partsOf(value, path, within)];
     });
   if (!Array.isArray(whole)) return [];
-  return whole.flatMap((value) => {
-    const members = isPlainMap(value) && !isNamed ? Object.entries(value) : [];
-    const nested = Object.fromEntries(members.filter((one) => !isScalar(one)));
-    const named = members
-      .filter(isScalar)
-      .flatMap(([key, name]) => partsOf(nested, [...outer, key, textOf(name)], true));
-    return [{ path: outer, value, isItem: true, isNamed }, ...partsOf(value, outer, isNamed), ...named];
-  });
+  return whole.flatMap((value) => [{ path: outer, value, isItem: true, within }, ...partsInItem(value, outer, within)]);
+}
+
+/**
+ * What is nested in an item is also listed under each of the item's scalars. So a CIDR in the rule with `port: 22` differs
+ * from the same CIDR in the rule with `port: 443`.
+ */
+function partsInItem(item: unknown, list: readonly string[], within: Part['within']): Part[] {
+  if (!isPlainMap(item)) return partsOf(item, list, within);
+  // A pair such as an environment variable: its value means nothing without its name.
+  const { name, ...rest } = item;
+  if (typeof name === 'string' && 'value' in rest) return partsOf(rest, [...list, name], within);
+  // A second scalar in the path would multiply the number of parts.
+  if (within === 'named') return partsOf(item, list, within);
+  const members = Object.entries(item);
+  const nested = Object.fromEntries(members.filter((one) => !isScalar(one)));
+  return [
+    ...partsOf(item, list, 'nested'),
+    ...members.filter(isScalar).flatMap(([key, value]) => partsOf(nested, [...list, key, textOf(value)], 'named')),
+  ];
 }
 
 /** Each part with its value. A member that is a map counts only through its own members. */

@@ -29,6 +29,7 @@ const group = (...cidrs: string[]) => list({ port: 22, cidrs }, { port: 443, cid
 const described = (note: string, ssh: string[], web: string[]) =>
   list({ port: 22, note, cidrs: ssh }, { port: 443, note, cidrs: web });
 const pairs = (...first: string[]) => list(first, ['bad']);
+const on = (name: string) => ({ name, value: 'true' });
 const image = (tag: string) => list({ name: 'app', tag });
 
 test.each([
@@ -39,6 +40,12 @@ test.each([
   ['in a nested list', [ingress('x'), ingress('x', 'bad'), ingress('x', 'y'), ingress('x', 'y', 'bad')], true],
   ['as another item', [ingress('x'), ingress('x', 'bad'), ingress('x', 'y'), ingress('x', 'y', 'z')], false],
   ['as another value of an item', [image('v1'), image('v2'), image('v3'), image('v4')], false],
+  ['as another variable', [list(), list(on('DEBUG')), list(), list(on('METRICS'))], false],
+  [
+    'as the same variable',
+    [list(), list(on('DEBUG')), list(on('A')), list(on('A'), { ...on('DEBUG'), note: 'x' })],
+    true,
+  ],
   ['as the removal of a member', [{ a: 1, guard: 1 }, { a: 1 }, { a: 2, guard: 2 }, { a: 2 }], true],
   ['as a member that is null', [{ a: 1, guard: 1 }, { a: 1 }, { a: 2, guard: 2 }, { a: 2, guard: null }], true],
   ['as the removal of an item', [ingress('x', 'y'), ingress('x'), ingress('z', 'y'), ingress('z')], true],

@@ -1,22 +1,27 @@
 /** The values in a plan file's lines, as digests that do not depend on how they are typed or ordered. */
 
 import { isPlainMap } from '../../json/json-value.ts';
-import { contentFact, partsOf, valueFacts } from '../../json/value-parts.ts';
+import { contentFact, type Part, partsOf, valueFacts } from '../../json/value-parts.ts';
 import type { ActiveLine } from '../../model/config/plan.ts';
 import { changesIn, changesOf, placeOf } from './line-changes.ts';
-import { declaredMark, digestsOf, removalMark } from './refused-values.ts';
+import { asVague, declaredMark, digestsOf, removalMark } from './refused-values.ts';
 
-const valuesOf = (whole: unknown, outer: readonly string[]): string[] => digestsOf(valueFacts(partsOf(whole, outer)));
+const valuesOf = (parts: readonly Part[]): string[] => digestsOf(valueFacts(parts));
 
 const mapsOf = ({ params }: ActiveLine): Record<string, unknown> =>
   Object.fromEntries(Object.entries(params).filter(([, value]) => isPlainMap(value)));
 
 /** Each value without its line's place. Those in maps also with it, which identifies them in another plan. */
 export const valuesIn = (lines: readonly ActiveLine[]): string[] =>
-  lines.flatMap((line) => [
-    ...valuesOf(line.params, [line.adapter, line.op]).map((one) => `${declaredMark}${one}`),
-    ...valuesOf(mapsOf(line), [placeOf(line)]),
-  ]);
+  lines.flatMap((line) => {
+    const placed = partsOf(mapsOf(line), [placeOf(line)]);
+    return [
+      ...valuesOf(partsOf(line.params, [line.adapter, line.op])).map((one) => `${declaredMark}${one}`),
+      ...valuesOf(placed.filter(({ within }) => !within)),
+      // Another item of the list can have it by chance.
+      ...valuesOf(placed.filter(({ within }) => within)).map(asVague),
+    ];
+  });
 
 /** What a line can lose. A member that is `null` is lost. */
 const contentsOf = ({ params }: ActiveLine): Set<string> =>

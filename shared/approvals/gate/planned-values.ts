@@ -16,10 +16,9 @@ async function digestsOfStacks(ports: BucketPorts, lines: readonly PlannedLine[]
 /** What a hold on these lines refuses. Leaves room for what their commit declares. */
 export async function valuesToRefuse(ports: BucketPorts, lines: readonly PlannedLine[]): Promise<string[]> {
   const stacks = await digestsOfStacks(ports, lines);
-  // A new resource shares its defaults with the corrected one.
   const attributes = [
     ...stacks.flatMap(({ changed }) => changed),
-    ...stacks.flatMap(({ created }) => created.map(asVague)),
+    ...stacks.flatMap(({ uncertain }) => uncertain.map(asVague)),
   ];
   return [...writtenValues(lines), ...attributes.slice(0, maxRefusedValues / 2)].slice(0, maxRefusedValues);
 }
@@ -27,6 +26,6 @@ export async function valuesToRefuse(ports: BucketPorts, lines: readonly Planned
 /** What these lines write, in each form that {@link valuesToRefuse} can have given it. */
 export async function plannedValues(ports: BucketPorts, lines: readonly PlannedLine[]): Promise<string[]> {
   const stacks = await digestsOfStacks(ports, lines);
-  const attributes = stacks.flatMap(({ changed, created, displaced }) => [...changed, ...created, ...displaced]);
+  const attributes = stacks.flatMap(({ changed, uncertain, displaced }) => [...changed, ...uncertain, ...displaced]);
   return [...writtenValues(lines), ...attributes, ...attributes.map(asVague)];
 }

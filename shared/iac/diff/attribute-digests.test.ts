@@ -18,10 +18,10 @@ function digestsOf([before, after, unknown]: Sides, more: Partial<StackChange> =
 }
 
 function repeats(rejected: Sides, later: Sides, more?: Partial<StackChange>): boolean {
-  const { changed, created } = digestsOf(rejected);
+  const { changed, uncertain } = digestsOf(rejected);
   return Object.values(digestsOf(later, more))
     .flat()
-    .some((one) => [...changed, ...created].includes(one));
+    .some((one) => [...changed, ...uncertain].includes(one));
 }
 
 const policy = (...Statement: Json[]) => ({ policy: JSON.stringify({ Statement }) });
@@ -86,6 +86,11 @@ test.each<[string, Sides, Sides]>([
       { a: 1, b: 9 },
     ],
   ],
+  [
+    'the value under another name',
+    [{ env: [] }, { env: [{ name: 'DEBUG', value: 'true' }] }],
+    [{ env: [] }, { env: [{ name: 'METRICS', value: 'true' }] }],
+  ],
   ['another image', [pod('v1'), pod('v2')], [pod('v1'), pod('v3')]],
   ['another replacement of an item', [{ cidrs: ['a'] }, { cidrs: ['all'] }], [{ cidrs: ['a'] }, { cidrs: ['b'] }]],
   ['a new value for a removed attribute', [{ kms: 'k' }, {}], [{ kms: 'k' }, { kms: 'new' }]],
@@ -107,6 +112,12 @@ test.each<[string, Sides, Sides]>([
   ],
 ])('does not refuse %s', (_, rejected, later) => expect(repeats(rejected, later)).toBe(false));
 
+test('is not certain of a value inside an item', () => {
+  const [one, other] = [22, 443].map((port) => digestsOf([{ rules: [] }, { rules: [{ port, protocol: 'tcp' }] }]));
+  const shared = (kind: 'changed' | 'uncertain') => one?.[kind].filter((digest) => other?.[kind].includes(digest));
+  expect([shared('changed')?.length, shared('uncertain')?.length]).toEqual([0, 1]);
+});
+
 test('follows a resource that moves, and no other', () => {
   const sides: Sides = [{ n: 1 }, { n: 9 }];
   const moved = repeats(sides, sides, { address: 'thing.b', previousAddress: 'thing.a' });
@@ -123,6 +134,6 @@ test('keeps the updates of a plan that has too many values', () => {
     ['thing.a', { before: undefined, after: many, unknown: undefined, sensitive: [] }],
     ['thing.b', { before: { n: 1 }, after: { n: 2 }, unknown: undefined, sensitive: [] }],
   ]);
-  const { changed, created } = attributeDigests(changes, values, key);
-  expect([changed.length, created.length]).toEqual([1, maxAttributeDigests - 1]);
+  const { changed, uncertain } = attributeDigests(changes, values, key);
+  expect([changed.length, uncertain.length]).toEqual([1, maxAttributeDigests - 1]);
 });

@@ -24,8 +24,8 @@ export function attributeDigests(
   values: ReadonlyMap<string, ResourceValues>,
   key: FingerprintKey,
 ): AttributeDigests {
-  const found = { changed: new Set<string>(), created: new Set<string>(), displaced: new Set<string>() };
-  const hasRoom = (): boolean => found.changed.size + found.created.size + found.displaced.size < maxAttributeDigests;
+  const found = { changed: new Set<string>(), uncertain: new Set<string>(), displaced: new Set<string>() };
+  const hasRoom = (): boolean => found.changed.size + found.uncertain.size + found.displaced.size < maxAttributeDigests;
   const writing = changes.filter(
     ({ type, actions }) => type !== 'output' && (actions.includes('create') || actions.includes('update')),
   );
@@ -33,11 +33,11 @@ export function attributeDigests(
     const own = hasRoom() ? values.get(change.address) : undefined;
     const facts = own ? factsOf(change, own) : {};
     const addresses = [change.address, change.previousAddress].filter((one) => one !== undefined);
-    for (const kind of ['changed', 'created', 'displaced'] as const)
+    for (const kind of ['changed', 'uncertain', 'displaced'] as const)
       for (const fact of (facts[kind] ?? []).flatMap((one) => addresses.map((address) => [address, ...one])))
         if (hasRoom()) found[kind].add(fingerprint(key, JSON.stringify(fact)).mac.slice(0, 16));
   }
-  return { changed: [...found.changed], created: [...found.created], displaced: [...found.displaced] };
+  return { changed: [...found.changed], uncertain: [...found.uncertain], displaced: [...found.displaced] };
 }
 
 function factsOf(change: StackChange, { before, after, unknown }: ResourceValues): Facts {
@@ -45,22 +45,27 @@ function factsOf(change: StackChange, { before, after, unknown }: ResourceValues
   const [was, is] = [differing(before, known), differing(known, before)].map((side) =>
     partsOf(withEmbeddedJson(toPlainJson(side ?? {}))).filter(({ value }) => value !== null),
   ) as [Part[], Part[]];
-  const gained = surplus(valueFacts(is), valueFacts(was), (fact) => fact).map((fact) => ['+', ...fact]);
-  if (isCreation(change)) return { created: gained };
+  const gained = (isWanted: (part: Part) => boolean): Fact[] =>
+    surplus(valueFacts(is.filter(isWanted)), valueFacts(was.filter(isWanted)), (fact) => fact).map((fact) => [
+      '+',
+      ...fact,
+    ]);
+  if (isCreation(change)) return { uncertain: gained(() => true) };
   const lost = surplus(was.filter(canBeLost), is.filter(canBeLost), contentFact);
   const items = (parts: readonly Part[]): Part[] => parts.filter(({ isItem }) => isItem);
   const shrunk = new Set(surplus(items(was), items(is), ({ path }) => path).map(({ path }) => JSON.stringify(path)));
   const isRemoved = ({ isItem, path }: Part): boolean => !isItem || shrunk.has(JSON.stringify(path));
   const lossOf = (part: Part): Fact => ['-', ...contentFact(part)];
   return {
-    changed: [...gained, ...lost.filter(isRemoved).map(lossOf)],
+    uncertain: gained(({ within }) => within !== undefined),
+    changed: [...gained(({ within }) => !within), ...lost.filter(isRemoved).map(lossOf)],
     displaced: lost.filter((part) => !isRemoved(part)).map(lossOf),
   };
 }
 
 /** Providers write an unset attribute as null, `""` or `[]`, and change between these. */
-const canBeLost = ({ value, isNamed }: Part): boolean =>
-  !isNamed && value !== '' && (typeof value !== 'object' || Object.keys(value ?? {}).length > 0);
+const canBeLost = ({ value, within }: Part): boolean =>
+  within !== 'named' && value !== '' && (typeof value !== 'object' || Object.keys(value ?? {}).length > 0);
 
 /** The elements of `all` that `others` has fewer of. */
 function surplus<T>(all: readonly T[], others: readonly T[], factOf: (one: T) => Fact): T[] {

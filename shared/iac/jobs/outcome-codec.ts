@@ -65,7 +65,7 @@ const digests = z.array(z.string().regex(/^[0-9a-f]{16}$/)).max(maxAttributeDige
 
 const plan = z.object({
   diff: z.string().optional(),
-  attributes: z.object({ changed: digests, created: digests, displaced: digests }).optional(),
+  attributes: z.object({ changed: digests, uncertain: digests, displaced: digests }).optional(),
   json: z.base64().optional(),
   changes: z.array(change),
   drift: z.array(drift),

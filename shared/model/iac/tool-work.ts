@@ -277,8 +277,8 @@ export const hasUnsavedWrites = ({ unsavedState, killed, diagnostics }: ToolFail
 export interface AttributeDigests {
   /** The values that existing resources gain, and the attributes and items that they lose. */
   readonly changed: readonly string[];
-  /** The values of new resources. */
-  readonly created: readonly string[];
+  /** Values that an unrelated change can have too: those of new resources, and those inside a list's items. */
+  readonly uncertain: readonly string[];
   /** The items that a list loses while it gains as many others. */
   readonly displaced: readonly string[];
 }
