@@ -1,10 +1,13 @@
 import type { CodedProblem } from '../../errors/error.ts';
 import { hasEnded, isAwaitingApproval, isWaitingForEvent } from '../../model/phase/phase.ts';
+import { traitsOf } from '../../model/run/purpose-traits.ts';
 import type { Run } from '../../model/run/run.ts';
+import { isRemoval } from '../../model/run/run-kind.ts';
 import { runAddress, runScope } from '../../model/run/run-scope.ts';
 import { all, equal, lacks, present } from '../../ports/condition.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { addOpenRun, dropOpenRuns, ensureHead, readHead } from '../../store/ledger/head.ts';
+import { isOnBranch } from '../../store/repositories/branch-order.ts';
 import { canSupersede, isNewer, newerOpenRun, otherOpenRuns } from '../../store/runs/open-runs.ts';
 import { queueStep } from '../../store/runs/phase.ts';
 import { readIntactRun } from '../../store/runs/run-store.ts';
@@ -32,6 +35,23 @@ export async function supersedeOlderRuns(ports: Ports, by: Run): Promise<void> {
     by,
     openRuns.filter((id) => !staying.has(id)),
   );
+}
+
+/** For a manual run without changes: ends only the waiting releases of earlier commits, which it has made stale. */
+export async function supersedeEarlierCommits(ports: Ports, by: Run): Promise<void> {
+  const openRuns = (await readHead(ports.table, runScope(by)))?.openRuns ?? [];
+  const earlier: string[] = [];
+  for (const other of await otherOpenRuns(ports, by, openRuns)) {
+    const isRelease = isAwaitingApproval(other) && traitsOf(other).releasesCommit && !isRemoval(other.kind);
+    if (
+      isRelease &&
+      other.commit !== by.commit &&
+      canSupersede(by, other) &&
+      (await isOnBranch(ports, by, other.commit, by.commit))
+    )
+      earlier.push(other.id);
+  }
+  await endOpenRuns(ports, by, earlier);
 }
 
 /** Ends all other paused runs of a scope. Call under that scope's lease. */

@@ -1,6 +1,6 @@
 import { removalGate } from '../../approvals/removal-gate.ts';
 import { closeEarly } from '../../lifecycle/finish/close-early.ts';
-import { supersedeOlderRuns, supersedeOpenRuns } from '../../lifecycle/finish/supersede.ts';
+import { supersedeEarlierCommits, supersedeOlderRuns, supersedeOpenRuns } from '../../lifecycle/finish/supersede.ts';
 import { type LoadedPlan, loadPlanOrEndRun, protectedEnvironments } from '../../lifecycle/prepare/load-plan.ts';
 import { effectsByLine, loadRequestedPlan } from '../../lifecycle/prepare/load-requested-plan.ts';
 import { prepareLines } from '../../lifecycle/prepare/prepare-lines.ts';
@@ -54,8 +54,8 @@ async function loadApprovedApply(ports: Ports, run: Run): Promise<ApprovedWork |
     plan: (again, protects) =>
       planForApproval(ports, again, loaded, protects, requestedPlan && effectsByLine(requestedPlan.effects)),
     async takeScope({ lease, head, decided }) {
-      // A manual run with no changes supersedes nothing. An event-driven run always defines the scope's desired state.
-      if (decided || followsBranch(run)) await supersedeOlderRuns(ports, run);
+      // An event-driven run always defines the scope's desired state.
+      await (decided || followsBranch(run) ? supersedeOlderRuns : supersedeEarlierCommits)(ports, run);
       if (head.tombstone) await saveHead(ports, runScope(run), lease, head, {}, ['tombstone']);
     },
     prepare(saved, lease, approved) {

@@ -8,7 +8,7 @@ import {
   wake,
   writeDecision,
 } from '../../../../test/support/harness/approvals.ts';
-import { commitOf, createHarness, type Harness, planPath } from '../../../../test/support/harness/harness.ts';
+import { commitOf, createHarness, type Harness, planOf, planPath } from '../../../../test/support/harness/harness.ts';
 import { approvedRun, deployedTo, nextRun } from '../../../../test/support/harness/rounds.ts';
 import type { Queued } from '../../../../test/support/ports/memory-queues.ts';
 import { LockkeeperError } from '../../../errors/error.ts';
@@ -66,6 +66,16 @@ describe('a run of an older commit supersedes nothing', () => {
 });
 
 describe('an obsolete approval request (P6)', () => {
+  test('ends when a user applies a later commit without changes', async () => {
+    const harness = createHarness();
+    const tip = await tipAsked(harness);
+    harness.code.commit(commitOf('revert'), planPath, planOf(one));
+    harness.code.history.push(...['one', 'two', 'revert'].map(commitOf));
+    await harness.command({ commit: 'revert', environment: 'production', scope: 'main', branch: 'main' });
+    await harness.quiet();
+    expect([(await harness.run(tip)).outcome, openQuestions(harness)]).toEqual(['superseded', []]);
+  });
+
   test('is replaced by a destroy request when its pull request closes', async () => {
     const harness = createHarness();
     const production = (value: string) => [{ id: 'a', things: { prod: value }, environment: 'production' }];
