@@ -69,7 +69,7 @@ export const codes = {
     'Review the plan, then run `lockkeeper approve <digest>` or `lockkeeper reject <digest>`.',
   ),
   ENV_HELD: refused(
-    'a warning of `plan`: the environment is held, so an apply needs a new approval',
+    'a warning of `plan` and `undo`: the environment is held, so an apply needs a new approval',
     'Apply and have the plan approved, or vote to lift the hold with `lockkeeper unhold <environment>`.',
   ),
   FROZEN: refused(

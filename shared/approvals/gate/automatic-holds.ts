@@ -6,7 +6,7 @@ import type { Decision } from '../../model/approval/decision.ts';
 import type { Hold } from '../../model/approval/hold.ts';
 import { findPlanDocument } from '../../model/approval/plan-document.ts';
 import type { Policy } from '../../model/config/policy.ts';
-import { hasPurpose } from '../../model/run/purpose.ts';
+import { hasPurpose, purposeIf } from '../../model/run/purpose.ts';
 import { followsBranch, type Run, type RunWithRequest } from '../../model/run/run.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { alwaysProtected } from '../../policy/policy.ts';
@@ -28,6 +28,7 @@ import { readReleasedCommit } from './is-released.ts';
 import { linesUnlikeTip } from './newer-lines.ts';
 import { valuesToRefuse } from './planned-values.ts';
 import { maxRefusedValues } from './refused-values.ts';
+import { notHeldForUndo, warnOfHolds } from './undo-holds.ts';
 import { wakeAfterHold } from './wake-held.ts';
 
 type NewHold = Omit<Hold, 'plan' | 'environment' | 'scope' | 'at' | 'votes'>;
@@ -51,11 +52,17 @@ export async function holdRejected(ports: Ports, run: RunWithRequest, counted: r
   await place(ports, run, environments, hold);
 }
 
-/** Call before the undo's first write. @param undone the id of the run that it undoes. */
-export async function holdUndone(ports: Ports, run: Run, undone: string): Promise<void> {
-  const environments = await guardedFrom(ports, run, true);
-  if (environments.length === 0) return;
+/**
+ * Call before the undo's first write. Returns the saved run. Does nothing for any other run.
+ * @param writes false if it can take nothing back. It still speaks against the release.
+ */
+export async function holdUndone<R extends Run>(ports: Ports, run: R, writes: boolean): Promise<R> {
+  const undone = purposeIf(run, 'undo')?.run;
+  const guarded = undone === undefined ? [] : await guardedFrom(ports, run, true);
+  if (undone === undefined || guarded.length === 0) return run;
   const release = await readIntactRun(ports.table, undone);
+  const environments = await notHeldForUndo(ports, run, guarded, { release, writes });
+  if (environments.length === 0) return run;
   const undoneAuthors = release ? await changeAuthors(ports, release) : [];
   const { triggeredBy, options } = run.request;
   const by = triggeredBy ?? options.localUser;
@@ -69,7 +76,7 @@ export async function holdUndone(ports: Ports, run: Run, undone: string): Promis
     refused: await valuesOfPlan(ports, release?.approval.request?.digest),
   };
   await refuseAfterMerge(ports, run, environments, hold, release?.approval.request?.digest);
-  await place(ports, run, environments, hold);
+  return warnOfHolds(ports, run, await place(ports, run, environments, hold), writes);
 }
 
 /** @param downstream the environments that wait for this one, in case the policy cannot be read. */
@@ -208,7 +215,7 @@ async function place(
   environments: readonly string[],
   hold: NewHold,
   since?: string,
-): Promise<void> {
+): Promise<Hold[]> {
   const repository = run.repository.id;
   const placed: Hold[] = [];
   // The plan file of a commit that is already live is not what its second release was rejected for.
@@ -235,7 +242,7 @@ async function place(
       }),
     );
   }
-  if (hold.state !== 'active' || placed.length === 0 || ports.mode === 'local') return;
+  if (hold.state !== 'active' || placed.length === 0 || ports.mode === 'local') return placed;
   await wakeAfterHold(ports, repository, environments, run);
   await announceHolds(ports, run.repository, placed);
   // A failed check updates its commit's messages itself.
@@ -244,4 +251,5 @@ async function place(
   );
   const current = shown.length > 0 ? await policyIfReadable(ports, run) : undefined;
   if (current) for (const { environment } of shown) await publishSoakAgain(ports, current, { ...run, environment });
+  return placed;
 }

@@ -3,6 +3,7 @@
 import type { Decision } from '../../model/approval/decision.ts';
 import { findingsOf } from '../../model/approval/gate-findings.ts';
 import { type Hold, isActive } from '../../model/approval/hold.ts';
+import { purposeIf } from '../../model/run/purpose.ts';
 import { traitsOf } from '../../model/run/purpose-traits.ts';
 import { hasRequest, kindOf, type Run, requestKeyOf } from '../../model/run/run.ts';
 import { isRemoval } from '../../model/run/run-kind.ts';
@@ -64,7 +65,7 @@ const canBeHeld = (run: Run): boolean =>
   releasesCommit(run) ||
   (isRemoval(kindOf(run)) && run.scope === mainScope && (run.settings.protects ?? []).length > 0);
 
-/** A plan stands for its release. An undo is not bound by the hold that it sets. */
+/** A plan stands for its release. An undo is not bound by the hold that an undo of the same run has set. */
 export function bindingHolds(run: Run, holds: readonly Hold[]): Hold[] {
   if (!canBeHeld(run) && kindOf(run) !== 'plan') return [];
   const { review } = run.approval;
@@ -73,7 +74,8 @@ export function bindingHolds(run: Run, holds: readonly Hold[]): Hold[] {
   return holds.filter((one) => (isActive(one) && !isOwnUndo(run, one.cause)) || isDue(one));
 }
 
-const isOwnUndo = ({ id }: Run, cause: Hold['cause']): boolean => cause.is === 'undo' && cause.run === id;
+export const isOwnUndo = (run: Run, cause: Hold['cause']): boolean =>
+  cause.is === 'undo' && cause.undone === purposeIf(run, 'undo')?.run;
 
 /** Whether a hold was set after the run's request was made. Nothing that was decided on that request then counts. */
 export async function isHeldSinceRequest(table: Table, run: Run): Promise<boolean> {

@@ -7,7 +7,7 @@ import type { Run } from '../../model/run/run.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { isOnBranch } from '../../store/repositories/branch-order.ts';
 import { linesIfValid } from './declared-values.ts';
-import { releasesCommit } from './holds-of-run.ts';
+import { isOwnUndo, releasesCommit } from './holds-of-run.ts';
 import { isReleased } from './is-released.ts';
 import { linesUnlikeTip } from './newer-lines.ts';
 
@@ -19,7 +19,10 @@ export async function whyInDoubt(
   holds: readonly Hold[],
 ): Promise<string | undefined> {
   // A restore's effects do not show which value it writes.
-  if (purposeIf(run, 'undo')?.restore && holds.some(({ refused }) => refused.length > 0))
+  if (
+    purposeIf(run, 'undo')?.restore &&
+    holds.some(({ refused, cause }) => refused.length > 0 && !isOwnUndo(run, cause))
+  )
     return 'it may restore a value that was rejected, was undone or failed a check';
   if (!releasesCommit(run)) return undefined;
   // A replacement's effect does not equal that of the update that was rejected.

@@ -11,7 +11,6 @@ import {
   wouldWrite,
 } from '../../model/approval/plan-document.ts';
 import type { HeldLease } from '../../model/ledger/held-lease.ts';
-import { purposeIf } from '../../model/run/purpose.ts';
 import type { RunWithRequest } from '../../model/run/run.ts';
 import { type ConsumedApproval, wasApproved } from '../../model/run/run-approval.ts';
 import { isRemoval } from '../../model/run/run-kind.ts';
@@ -101,14 +100,13 @@ async function startApprovedLines(
   await closeOrigins(ports, run);
   await publishStart(ports, run);
   await logBreakGlass(ports, run, consumed);
-  const saved = await saveRunOrRetry(ports, run, {
+  const started = await saveRunOrRetry(ports, run, {
     approval: { ...(await markUsedHotfixes(ports, run, approvedWork.policy)), consumed },
     ...(tookOver === undefined ? {} : { progress: { tookOver } }),
   });
-  if (await endIfRejectedMeanwhile(ports, saved, run.approval.consumed, approvedWork.policy)) return;
-  await answerHolds(ports, saved, approvedWork.policy, document);
-  const undo = wouldWrite(document) && purposeIf(saved, 'undo');
-  if (undo) await holdUndone(ports, saved, undo.run);
+  if (await endIfRejectedMeanwhile(ports, started, run.approval.consumed, approvedWork.policy)) return;
+  await answerHolds(ports, started, approvedWork.policy, document);
+  const saved = await holdUndone(ports, started, wouldWrite(document));
   await announceApproval(ports, saved, consumed);
   await announceHotfixes(ports, saved, saved.approval);
   await postHotfixNotice(ports, saved);

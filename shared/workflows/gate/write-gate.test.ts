@@ -189,6 +189,22 @@ describe('a rejection', () => {
   });
 });
 
+test('undos of one release share a hold, even if the first takes nothing back', async () => {
+  const chain = await released();
+  const { harness } = chain;
+  await chain.merge('bad', value('bad'));
+  const release = chain.runs('production').at(-1) as Run;
+  const plain = await undoRun(harness.world(), release);
+  await chain.settle();
+  expect([(await harness.run(plain)).progress.warnings, await statesOf(chain)]).toMatchObject([
+    [{ code: 'ENV_HELD', hint: expect.stringContaining('--restore') }],
+    ['undo active'],
+  ]);
+  const restore = await undoRun(harness.world(), release, { restore: true });
+  await chain.settle();
+  expect([(await harness.run(restore)).outcome, await statesOf(chain)]).toEqual(['complete', ['undo active']]);
+});
+
 test('an undo holds its value, and its author cannot approve it again alone [SEC-604]', async () => {
   const chain = await released();
   const { harness } = chain;

@@ -47,7 +47,7 @@ export async function preparePrune(ports: Ports, initial: Run): Promise<void> {
   const isEmpty = wanted.length + leftByUndo(initial, ledger).length === 0;
   // A run that already requested approval must replan to complete its stale record.
   if (isEmpty && undo && !undo.restore && initial.settings.protects === undefined)
-    return closeEarly(ports, initial, 'complete', 'Nothing is left to undo.');
+    return closeEarly(ports, await holdUndone(ports, initial, false), 'complete', 'Nothing is left to undo.');
   const gate = await removalGate(ports, initial, wanted);
   if (gate.is === 'asked') return prepareRemovalForApproval(ports, initial, 'prune', ledger, gate);
   const passed = await passWriteGate(
@@ -61,9 +61,7 @@ export async function preparePrune(ports: Ports, initial: Run): Promise<void> {
   if (problem) return closeEarly(ports, initial, 'failed', problem.message, problem);
   const run = await setRunKind(ports, initial, 'prune', held.tookOver);
   await dropNotes(ports, scope, passed.head.notes);
-  const undone = !isEmpty && purposeIf(run, 'undo');
-  if (undone) await holdUndone(ports, run, undone.run);
-  await startRemoval(ports, run, ledger, held.lease);
+  await startRemoval(ports, await holdUndone(ports, run, wanted.length > 0), ledger, held.lease);
 }
 
 /** Read-only, so no lease is needed. */

@@ -1,0 +1,60 @@
+/** Whether an undo sets a hold, and what its report says of that. */
+
+import { hasCode } from '../../errors/error.ts';
+import { type Hold, isActive } from '../../model/approval/hold.ts';
+import { purposeIf } from '../../model/run/purpose.ts';
+import type { Run } from '../../model/run/run.ts';
+import { undoCommand } from '../../render/text/labels.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { readHolds } from '../../store/holds/holds.ts';
+import { readCurrentReport } from '../../store/runs/reports.ts';
+import { saveRunOrRetry } from '../../store/runs/run-store.ts';
+import { listed } from '../../text/quoted.ts';
+import { holdAddress, isOwnUndo } from './holds-of-run.ts';
+
+/**
+ * An environment keeps one hold for all undos of a release. After its lift, only an undo that writes sets another.
+ * @param release the undone run, unless it has expired.
+ */
+export async function notHeldForUndo(
+  ports: Ports,
+  run: Run,
+  environments: readonly string[],
+  { release, writes }: { readonly release: Run | undefined; readonly writes: boolean },
+): Promise<string[]> {
+  if (!writes && release && !(await hasChanged(ports, release))) return [];
+  const suffices = (one: Hold): boolean =>
+    isOwnUndo(run, one.cause) && one.cause.is === 'undo' && one.cause.run !== run.id && (isActive(one) || !writes);
+  const found: string[] = [];
+  for (const one of environments)
+    if (!(await readHolds(ports.table, holdAddress(run, one))).some(suffices)) found.push(one);
+  return found;
+}
+
+async function hasChanged(ports: Ports, release: Run): Promise<boolean> {
+  try {
+    const { lines, notUndone } = await readCurrentReport(ports, release);
+    return notUndone.length > 0 || lines.some(({ status }) => status === 'applied');
+  } catch (error) {
+    if (hasCode(error, 'RECEIPT_CORRUPT')) return true;
+    throw error;
+  }
+}
+
+/** Returns the run with a warning that names the held environments. */
+export async function warnOfHolds<R extends Run>(
+  ports: Ports,
+  run: R,
+  holds: readonly Hold[],
+  writes: boolean,
+): Promise<R> {
+  const [undo, { warnings = [] }] = [purposeIf(run, 'undo'), run.progress];
+  if (!undo || holds.length === 0 || warnings.some(({ code }) => code === 'ENV_HELD')) return run;
+  const restore = writes || undo.restore ? '' : ` To take back updated values, run \`${undoCommand(undo)} --restore\`.`;
+  const warning = {
+    code: 'ENV_HELD',
+    message: `This undo holds ${listed(holds.map(({ environment }) => environment))}, so the next release there needs approval.`,
+    hint: `Revert the commit too.${restore}`,
+  } as const;
+  return { ...run, ...(await saveRunOrRetry<Run>(ports, run, { progress: { warnings: [...warnings, warning] } })) };
+}
