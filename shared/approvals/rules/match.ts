@@ -64,9 +64,13 @@ const isAt = (glob: string, names: readonly string[], { inStack }: Subject): boo
   matchesAny([glob], names) ||
   (inStack !== undefined && matchesAny([`${glob}.*`, `${glob}[*`, `${glob} (deposed *`], names.slice(0, 2)));
 
+const moduleIndex = /(\bmodule\.[\w-]+)\[(?:\d+|"(?:[^"\\]|\\.)*")\]/g;
+
 function mayBeAt(glob: string, subject: Subject): boolean {
   const { resource, placeholders } = subject;
-  if (placeholders.length === 0) return placesOf(subject).some((names) => isAt(glob, names, subject));
+  // A module gains an index with `count` or `for_each`.
+  const spellings = placesOf(subject).flatMap((names) => [names, names.map((one) => one.replace(moduleIndex, '$1'))]);
+  if (placeholders.length === 0) return spellings.some((names) => isAt(glob, names, subject));
   return mayStartWith(glob, resource.slice(0, Math.min(...placeholders.map((mark) => resource.indexOf(mark)))));
 }
 

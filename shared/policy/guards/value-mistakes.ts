@@ -172,12 +172,16 @@ function stackAddressMistake(glob: string): Mistake | undefined {
     return { why: 'a resource’s address starts with its type', fix: write(glob.slice('resource.'.length)) };
   const [, first = ''] = /^(module|\w+_\w+)\./i.exec(glob) ?? [];
   if (/[A-Z]/.test(first)) return { why: caseCounts, fix: write(glob.replace(first, first.toLowerCase())) };
-  if (/^[a-z]+_[a-z0-9_]+\.[\w-]+\[[a-z_][\w-]*\]/i.test(glob))
-    return { why: 'a key needs quotes', fix: write(glob.replace(/\[([\w-]+)\]/, '["$1"]')) };
+  const keyed = glob.replace(/\[(?:([a-z_][\w-]*)|'([^']*)')\]/gi, '["$1$2"]');
+  if (first !== '' && keyed !== glob) return { why: 'a key needs double quotes', fix: write(keyed) };
   return /.\/$/.test(glob)
     ? { why: 'a stack’s address ends without a slash', fix: write(glob.slice(0, -1)) }
     : undefined;
 }
+
+/** A place in Terraform's JSON plan, as in a Rego policy, or the address of a resource of a common provider. */
+const beforeAttribute =
+  /^(?:.*\bchange\.(?:after|before)\.|(?:module\.[^.]+\.)*(?:aws|azurerm|google|kubernetes|helm|cloudflare|terraform)_\w+\.[a-z_][^.]*\.)(?=.)/;
 
 export function pathMistake(written: string, { shapes, lines }: Candidates): Mistake | undefined {
   const glob = normalizedPath(written);
@@ -195,6 +199,12 @@ export function pathMistake(written: string, { shapes, lines }: Candidates): Mis
     return {
       why: `the attributes of ${listed(opsIn(shapes), 'and', 4)} are ${listed(forms, 'and', 12)}${didYouMean(glob, forms)}`,
       fix: 'Write the attribute as `lockkeeper plan` shows it.',
+    };
+  const attribute = written.replace(beforeAttribute, '');
+  if (attribute !== written)
+    return {
+      why: 'a path starts at the resource’s own attributes',
+      fix: `Write ${quoted(attribute)}, and name the resource with \`address\`.`,
     };
   if (!/^[\w-]+\//.test(glob) && !/^\.\.?\//.test(written)) return otherPathSyntax(written);
   return {
