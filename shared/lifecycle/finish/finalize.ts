@@ -256,8 +256,14 @@ async function recordReceiptAndEnd(
 ): Promise<void> {
   const scope = runScope(run);
   const report = ports.redactor.maskJson(unmasked);
+  // It must not make a waiting release of an earlier commit stale.
+  const isEmptyPart =
+    traitsOf(run).releasesCommit &&
+    report.selection &&
+    report.lines.every(({ status }) => status === 'unchanged') &&
+    run.round === 1;
   const history =
-    isRemoval(run.kind) || !traitsOf(run).recordsHistory || isOvertaken(run, head)
+    isRemoval(run.kind) || !traitsOf(run).recordsHistory || isEmptyPart || isOvertaken(run, head)
       ? head.history
       : withCommit(
           withoutUnfinished(head.history, run, report, ledger),

@@ -200,7 +200,16 @@ export async function checkCommitAge(ports: Pick<Ports, 'codeHost'>, run: Run, h
     (await ports.codeHost.ancestry(run.repository, run.commit, last.sha)) === 'behind';
   if (!isOlder || (await isTip(ports, run, last))) return { is: 'apply' };
   const older = `Commit ${run.commit.slice(0, 7)} is older than ${last.sha.slice(0, 7)}, which is already applied in this scope.`;
-  return { is: 'stale', why: older };
+  return staleAfter(last, older);
+}
+
+/** After a partial release, the older commit's other changes may be released nowhere. */
+function staleAfter(last: Head['history'][number] | undefined, why: string): CommitVerdict {
+  if (!last?.partial) return { is: 'stale', why };
+  const commit = last.sha.slice(0, 7);
+  const message = `${why} Only a part of ${commit} was applied, so other changes may still be unreleased.`;
+  const hint = `Apply ${commit} or a later commit without \`--only\` and \`--target\`.`;
+  return { is: 'stale', why, problem: { code: 'STALE', message, hint } };
 }
 
 /** CI jobs start in any order, and can be run again. An older one must neither undo a newer one nor end its request. */
@@ -215,7 +224,7 @@ async function checkJobOrder(ports: Pick<Ports, 'codeHost' | 'table'>, run: Run,
     others.length > 0 ? await ports.codeHost.newerCommit({ commit, branch, pullRequest, others }) : undefined;
   if (newer === undefined) return { is: 'apply' };
   const why = `Commit ${newer.slice(0, 7)} was pushed after ${commit.slice(0, 7)}, and its job has already run in this scope.`;
-  if (!open.some((other) => other.commit === newer)) return { is: 'stale', why };
+  if (!open.some((other) => other.commit === newer)) return staleAfter(head.history.at(-1), why);
   const hint = 'Its run is still open. Run `lockkeeper status` to see what it waits for.';
   return { is: 'stale', why, problem: { code: 'STALE', message: why, hint, details: { waiting: newer } } };
 }

@@ -65,6 +65,30 @@ describe('a run of an older commit supersedes nothing', () => {
   });
 });
 
+test.each([
+  ['changed nothing', '1', { outcome: 'complete' }],
+  ['wrote', '2', { outcome: 'stale', progress: { problem: { message: expect.stringContaining('Only a part of') } } }],
+])('a waiting apply after a partial one of a later commit that %s', async (_, b, ended) => {
+  const harness = createHarness();
+  const plan = (values: Record<string, string>) =>
+    Object.entries(values).map(([id, value]) => ({ id, things: { [id]: value } }));
+  const apply = async (commit: string, values: Record<string, string>, only?: string[]) => {
+    harness.clock.advance(1000);
+    harness.code.commit(commitOf(commit), planPath, planOf(plan(values)));
+    harness.code.history.push(commitOf(commit));
+    harness.code.tips.set('main', commitOf(commit));
+    const options = { busy: 'wait', ...(only && { selection: { only } }) } as const;
+    const id = await harness.command({ commit, environment: 'production', scope: 'main', branch: 'main', options });
+    await harness.quiet();
+    return harness.run(id);
+  };
+  await answer(harness, await apply('one', { a: '1', b: '1' }));
+  const waiting = await apply('two', { a: '2', b: '1' });
+  const part = await apply('three', { a: '2', b }, ['b']);
+  if (part.phase === 'awaiting') await answer(harness, part);
+  expect(await answer(harness, waiting)).toMatchObject(ended);
+});
+
 describe('an obsolete approval request (P6)', () => {
   test('ends when a user applies a later commit without changes', async () => {
     const harness = createHarness();
