@@ -101,6 +101,8 @@ export interface HoldChange {
 export interface RunAction {
   readonly intent: 'retry' | 'cancel' | 'undo';
   readonly restore?: true;
+  /** In a CI job: who undoes a run, and so sets a hold. */
+  readonly jobUser?: Decision['person'] | undefined;
 }
 
 /** Identifies an approval request: `q` is its sequence number within the run. */

@@ -1,6 +1,8 @@
 import type { RunReport } from '../../../shared/model/run/report.ts';
+import { mainScope } from '../../../shared/plan/scope.ts';
 import { findRun } from '../../../shared/store/runs/find-run.ts';
 import type { RunAction } from '../backends/backend.ts';
+import { isSharedJob } from '../backends/shared-job.ts';
 import type { Input } from '../model/input.ts';
 import { asSuccess, type CommandResult } from '../model/result.ts';
 import type { HintFlags } from '../output/next-command.ts';
@@ -11,13 +13,17 @@ import type { CommandHandler } from './command.ts';
 
 /** `retry`, `cancel` and `undo`. @throws LockkeeperError NOT_FOUND, USAGE, RUN_NOT_OVER, RUN_OVER, NOT_AN_APPROVER */
 export function runActionCommand(intent: RunAction['intent']): CommandHandler<Input<'run', 'restore'>> {
-  return (input, { backend }) =>
-    backend.write('operate', async (writer) => {
+  return (input, context) =>
+    context.backend.write('operate', async (writer) => {
       const target = await findRun(writer.store, writer.repository.id, input.run);
+      const setsHold = intent === 'undo' && target.scope === mainScope && isSharedJob(input, context.environment);
+      const jobUser = setsHold
+        ? await (await import('./ci-hold.ts')).holdingUser('undo', target.environment, context)
+        : undefined;
       // An interrupted run may be the one to cancel, so it must not be finished first.
       if (intent !== 'cancel') await writer.resumeRuns();
       const run = await writer.waitForRun(
-        await writer.submit(target, { intent, ...(input.restore && { restore: true }) }),
+        await writer.submit(target, { intent, ...(input.restore && { restore: true }), ...(jobUser && { jobUser }) }),
       );
       const report = await loadRunReport(writer.store, run);
       const facts = input.installation === undefined ? undefined : await planFacts(writer.store, run);

@@ -330,6 +330,11 @@ describe.skipIf(!isInstalled('postgres'))('the Action on PostgreSQL state', () =
         /pull request’s job cannot/,
       );
     await expect(job(hold, 'lee')).rejects.toThrow(/lee is not an approver/);
+    const { runs } = (await job('runs', 'lee')).document as { runs: { run: string }[] };
+    const undo = `undo ${runs[0]?.run}`;
+    await expect(job(undo, 'lee')).rejects.toThrow(/lee is not an approver/);
+    await expect(job(undo, 'robin', { GITHUB_EVENT_NAME: 'issue_comment' })).rejects.toThrow(/cannot undo a release/);
+    await expect(job(undo, 'robin')).rejects.toThrow(/it has not ended/);
     await job(hold, 'kim');
     github.reviews = [];
     await expect(job('unhold production', 'robin')).rejects.toThrow(/Nobody reviewed this job/);

@@ -1,6 +1,7 @@
 import { userInfo } from 'node:os';
 import { setTimeout } from 'node:timers/promises';
 import { isHeldSinceRequest } from '../../../../shared/approvals/gate/holds-of-run.ts';
+import { authorizeHold } from '../../../../shared/approvals/hold-voters.ts';
 import { setFreeze } from '../../../../shared/approvals/set-freeze.ts';
 import { submitDecision } from '../../../../shared/approvals/submit-decision.ts';
 import { withdrawDecisionByDigest } from '../../../../shared/approvals/withdraw-decision.ts';
@@ -125,7 +126,15 @@ export function createLocalWriter(
     outcomeOf: (run, flags) => awaitOutcome(sessions, run, polling, flags, { providerPollMs: localEventPollMs }),
     decide: async (_store, run, request, decision) =>
       submitDecision(store(), decision.verdict === 'approve' ? await withCurrentPlans(run) : run, request, decision),
-    async submit(named, { intent, restore }) {
+    async submit(named, { intent, restore, jobUser }) {
+      if (jobUser) {
+        const ports = { ...store(), codeHost: gitCodeHost(folder), mode: 'local' } as const;
+        await authorizeHold(
+          ports,
+          { repository, policy: await loadPolicy(ports, repository), environment: named.environment },
+          jobUser,
+        );
+      }
       const run =
         intent === 'cancel' ? named : await takeOver(named, intent === 'retry' ? named.request.intent : 'prune');
       if (intent === 'cancel') {
