@@ -53,7 +53,8 @@ export async function holdRejected(ports: Ports, run: RunWithRequest, counted: r
 }
 
 /**
- * Call before the undo's first write. Returns the saved run. Does nothing for any other run.
+ * Call when an undo begins, since its commit must not go on while it waits, and again once it is approved, since that hold
+ * may have been lifted. Returns the saved run. Does nothing for any other run.
  * @param writes false if it can take nothing back. It still speaks against the release.
  */
 export async function holdUndone<R extends Run>(ports: Ports, run: R, writes: boolean): Promise<R> {
@@ -61,13 +62,14 @@ export async function holdUndone<R extends Run>(ports: Ports, run: R, writes: bo
   const guarded = undone === undefined ? [] : await guardedFrom(ports, run, true);
   if (undone === undefined || guarded.length === 0) return run;
   const release = await readIntactRun(ports.table, undone);
-  const environments = await notHeldForUndo(ports, run, guarded, { release, writes });
+  const id = holdIdOf(run.approval.consumed ? `${run.id} approved` : run.id);
+  const environments = await notHeldForUndo(ports, run, guarded, { id, release, writes });
   if (environments.length === 0) return run;
   const undoneAuthors = release ? await changeAuthors(ports, release) : [];
   const { triggeredBy, options } = run.request;
   const by = triggeredBy ?? options.localUser;
   const hold: NewHold = {
-    id: holdIdOf(run.id),
+    id,
     state: 'active',
     cause: { is: 'undo', run: run.id, undone, ...(by !== undefined && { by: ports.redactor.mask(by) }) },
     commit: release?.commit ?? run.commit,

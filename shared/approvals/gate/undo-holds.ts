@@ -12,19 +12,25 @@ import { saveRunOrRetry } from '../../store/runs/run-store.ts';
 import { listed } from '../../text/quoted.ts';
 import { holdAddress, isOwnUndo } from './holds-of-run.ts';
 
+interface Undo {
+  /** Of the hold that it would set. */
+  readonly id: string;
+  /** The undone run, unless it has expired. */
+  readonly release: Run | undefined;
+  readonly writes: boolean;
+}
+
 /**
  * An environment keeps one hold for all undos of a release. After its lift, only an undo that writes sets another.
- * @param release the undone run, unless it has expired.
  */
 export async function notHeldForUndo(
   ports: Ports,
   run: Run,
   environments: readonly string[],
-  { release, writes }: { readonly release: Run | undefined; readonly writes: boolean },
+  { id, release, writes }: Undo,
 ): Promise<string[]> {
   if (!writes && release && !(await hasChanged(ports, release))) return [];
-  const suffices = (one: Hold): boolean =>
-    isOwnUndo(run, one.cause) && one.cause.is === 'undo' && one.cause.run !== run.id && (isActive(one) || !writes);
+  const suffices = (one: Hold): boolean => isOwnUndo(run, one.cause) && one.id !== id && (isActive(one) || !writes);
   const found: string[] = [];
   for (const one of environments)
     if (!(await readHolds(ports.table, holdAddress(run, one))).some(suffices)) found.push(one);

@@ -189,6 +189,20 @@ describe('a rejection', () => {
   });
 });
 
+test('an undo holds while it waits for approval, and again if that hold is lifted', async () => {
+  const chain = await released();
+  await chain.merge('bad', [...value('bad'), { id: 'extra', things: { extra: '1' } }]);
+  await decide(chain);
+  await undoRun(chain.harness.world(), chain.runs('production').at(-1) as Run, { restore: true });
+  await chain.settle();
+  expect([chain.awaiting()?.kind, await statesOf(chain)]).toEqual(['prune', ['undo active']]);
+  const [{ id }] = (await holdsOf(chain)) as [Hold];
+  await updateHold(chain.harness.world(), addressOf('production'), id, () => ({ state: 'ended' }));
+  chain.harness.clock.advance(1000);
+  await decide(chain);
+  expect(await statesOf(chain)).toEqual(['undo ended', 'undo active']);
+});
+
 test('undos of one release share a hold, even if the first takes nothing back', async () => {
   const chain = await released();
   const { harness } = chain;

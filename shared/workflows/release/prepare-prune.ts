@@ -45,23 +45,24 @@ export async function preparePrune(ports: Ports, initial: Run): Promise<void> {
   const [only, undo] = [removedLine(initial), purposeIf(initial, 'undo')];
   const wanted = selectForRemoval(initial, ledger);
   const isEmpty = wanted.length + leftByUndo(initial, ledger).length === 0;
+  const undoing = await holdUndone(ports, initial, wanted.length > 0);
   // A run that already requested approval must replan to complete its stale record.
   if (isEmpty && undo && !undo.restore && initial.settings.protects === undefined)
-    return closeEarly(ports, await holdUndone(ports, initial, false), 'complete', 'Nothing is left to undo.');
-  const gate = await removalGate(ports, initial, wanted);
-  if (gate.is === 'asked') return prepareRemovalForApproval(ports, initial, 'prune', ledger, gate);
+    return closeEarly(ports, undoing, 'complete', 'Nothing is left to undo.');
+  const gate = await removalGate(ports, undoing, wanted);
+  if (gate.is === 'asked') return prepareRemovalForApproval(ports, undoing, 'prune', ledger, gate);
   const passed = await passWriteGate(
     ports,
-    { ...initial, kind: 'prune' },
+    { ...undoing, kind: 'prune' },
     { lease: held.lease, removes: true, loadWork: () => ({}) },
   );
   if (passed.is !== 'open') return;
   const missing = wanted.length === 0 && only !== undefined ? nothingToRemove(initial, only, ledger) : undefined;
   const problem = missing ?? (gate.is === 'refused' ? gate.problem : undefined);
-  if (problem) return closeEarly(ports, initial, 'failed', problem.message, problem);
-  const run = await setRunKind(ports, initial, 'prune', held.tookOver);
+  if (problem) return closeEarly(ports, undoing, 'failed', problem.message, problem);
+  const run = await setRunKind(ports, undoing, 'prune', held.tookOver);
   await dropNotes(ports, scope, passed.head.notes);
-  await startRemoval(ports, await holdUndone(ports, run, wanted.length > 0), ledger, held.lease);
+  await startRemoval(ports, run, ledger, held.lease);
 }
 
 /** Read-only, so no lease is needed. */
