@@ -181,7 +181,7 @@ function stackAddressMistake(glob: string): Mistake | undefined {
 
 /** A place in Terraform's JSON plan, as in a Rego policy, or the address of a resource of a common provider. */
 const beforeAttribute =
-  /^(?:.*\bchange\.(?:after|before)\.|(?:module\.[^.]+\.)*(?:aws|azurerm|google|kubernetes|helm|cloudflare|terraform)_\w+\.[a-z_][^.]*\.)(?=.)/;
+  /^(?:.*\bchange\.(?:after|before)\.|(?:module\.[^.]+\.)*(?:aws|azurerm|google|kubernetes|helm|terraform)_\w+\.[a-z_][^.]*\.)(?=.)/;
 
 export function pathMistake(written: string, { shapes, lines }: Candidates): Mistake | undefined {
   const glob = normalizedPath(written);
