@@ -21,6 +21,8 @@ export interface EligibleApprovers {
   readonly allowSelf: boolean;
   /** GitHub logins for whom approving would be self-approval: the commit's authors and committer, and the user who started the run. */
   readonly own: readonly string[];
+  /** What else those users can do than ask another approver. */
+  readonly ownAdvice?: string;
   /** The authors of each earlier plan change that the run would release too. */
   readonly earlierAuthors?: readonly (readonly string[])[];
   /** GitHub login that policy maps an AWS principal to at present. */
@@ -94,7 +96,7 @@ export function checkEligibility(
     return verdict === 'reject'
       ? { allowed: true }
       : notAllowed(
-          `${person.name} wrote the commit or started the run, and may not approve it. That includes whoever opened, queued or merged its pull request. Ask another approver.`,
+          `${person.name} wrote the commit or started the run, and may not approve it. That includes whoever opened, queued or merged its pull request. ${eligible.ownAdvice ?? 'Ask another approver.'}`,
         );
   }
   const own = checkEnvironments(person.name, eligible);

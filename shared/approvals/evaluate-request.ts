@@ -5,6 +5,7 @@ import type { Decision } from '../model/approval/decision.ts';
 import { findingsOf } from '../model/approval/gate-findings.ts';
 import type { RequiredReview } from '../model/approval/ruling.ts';
 import type { Policy } from '../model/config/policy.ts';
+import { hasPurpose } from '../model/run/purpose.ts';
 import { needsNoApprover, type Run, type RunWithRequest, requestKeyOf } from '../model/run/run.ts';
 import { isRemoval } from '../model/run/run-kind.ts';
 import { runsUncommitted } from '../model/run/uncommitted.ts';
@@ -25,7 +26,9 @@ import { reportedApprovers } from './reported-approvers.ts';
 import { evaluateUnprotected } from './window-gate.ts';
 
 /** A denied removal has no commit to revert. */
-const keepHint = 'To remove it, first edit the rule on the default branch. Releases are not affected.';
+const keepHint = 'To remove it, first edit the rule on the default branch.';
+
+const undoAdvice = 'Ask another approver. If there is none, have the commit’s author start the undo again.';
 
 /**
  * Evaluates the run's plan against the rules, and its decisions against the currently eligible approvers. Logs each ignored decision once.
@@ -97,7 +100,8 @@ export async function approversOfRequest(
     : { ...known, required: (ports.stateDatabase && run.settings.required) || 1 };
   const eligible = ports.mode === 'local' ? locally : known;
   const held = findingsOf(run.approval)?.heldAuthors ?? [];
-  return { ...eligible, earlierAuthors: [...(eligible.earlierAuthors ?? []), ...held] };
+  const advice = hasPurpose(run, 'undo') && { ownAdvice: undoAdvice };
+  return { ...eligible, ...advice, earlierAuthors: [...(eligible.earlierAuthors ?? []), ...held] };
 }
 
 /** The run asks only because its unprotected environment was held, and that hold is gone. */

@@ -26,7 +26,7 @@ steps:
     expect: { code: RULE_DENIED, kind: destroy, status: failed, writes: 0, neon: [live] }
   - command: destroy --env production --branch main
     as: alex
-    expect: { exit: 1, code: RULE_DENIED, says: [keep data, live, Releases are not affected], writes: 0, managed: 1 }
+    expect: { exit: 1, code: RULE_DENIED, says: [keep data, live, first edit the rule], writes: 0, managed: 1 }
   - main: true
     plan: []
   - command: prune db --env production --branch main
