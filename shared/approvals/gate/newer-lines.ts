@@ -10,12 +10,18 @@ import type { Ports } from '../../runtime/ports.ts';
 import { linesAt } from './declared-values.ts';
 
 /** The writing lines that the tip may define in another way. A line that runs files always may. */
-export async function linesUnlikeTip(
+export const linesUnlikeTip = async (
+  ports: Ports,
+  run: Run,
+  document: Pick<PlanDocument, 'lines'>,
+): Promise<PlannedLine[]> => linesUnlike(ports, run, document, await ports.codeHost.defaultTip(run.repository));
+
+export async function linesUnlike(
   ports: Ports,
   run: Run,
   { lines }: Pick<PlanDocument, 'lines'>,
+  tip: string | undefined,
 ): Promise<PlannedLine[]> {
-  const tip = await ports.codeHost.defaultTip(run.repository);
   if (tip === undefined || tip === run.commit) return [];
   const [own, newest] = [await linesAt(ports, run, run.commit), await linesAt(ports, run, tip)];
   return lines.filter((line) => {

@@ -4,10 +4,12 @@ import { denialOf } from '../../approvals/apply-ruling.ts';
 import { evaluateApprovalRequest } from '../../approvals/evaluate-request.ts';
 import { bindingHolds, holdsOfRun } from '../../approvals/gate/holds-of-run.ts';
 import { isOpposedSinceRequest } from '../../approvals/gate/opposed-since-request.ts';
+import { overtakenBy } from '../../approvals/gate/overtaken.ts';
 import { judgePlan } from '../../approvals/judge-plan.ts';
 import { holdIfRejected } from '../../approvals/unread-rejection.ts';
 import { together } from '../../async/together.ts';
 import { closeEarly, findBlockingFreeze } from '../../lifecycle/finish/close-early.ts';
+import { endAwaitingRun } from '../../lifecycle/finish/end-awaiting.ts';
 import { hasWritten } from '../../lifecycle/finish/has-written.ts';
 import {
   type CommitVerdict,
@@ -140,8 +142,16 @@ async function passApproval(
   }
   // mutation-point: gate.held-since-request
   if (await mustAskAgain(ports, run)) return void (await replan(ports, run));
+  const newer = await overtakenBy(ports, run);
+  if (newer !== undefined) return void (await endOvertaken(ports, run, newer));
   if (await isStoppedSinceWait(ports, run, work)) return void (await replan(ports, run));
   return consumeApproval(ports, run, lease, work);
+}
+
+function endOvertaken(ports: Ports, run: RunWithRequest, newer: string): Promise<void> {
+  const message = `Commit ${newer.slice(0, 7)} is now the tip of ${run.branch}, and may change the same lines.`;
+  const problem = { code: 'SUPERSEDED', message, hint: `Apply ${newer.slice(0, 7)} instead.` } as const;
+  return endAwaitingRun(ports, run, 'superseded', { problem });
 }
 
 /**

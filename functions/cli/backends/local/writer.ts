@@ -197,10 +197,12 @@ export function createLocalWriter(
         if (await findActiveFreeze(store(), run)) continue;
         // If another process serves the state, it stops as soon as no command is waiting.
         const ended = await followRun(sessions, run.id, polling, run.approval.request?.q);
+        const report = await loadRunReport(store(), ended);
+        const why = report.status === 'superseded' && report.problem ? ` ${report.problem.message}` : '';
         note(
-          `Run ${run.id.slice(0, 12)}, which the freeze had blocked, is now ${ended.outcome ?? phaseLabels[ended.phase]}.`,
+          `Run ${run.id.slice(0, 12)}, which the freeze had blocked, is now ${ended.outcome ?? phaseLabels[ended.phase]}.${why}`,
         );
-        resumed.push(await loadRunReport(store(), ended));
+        resumed.push(report);
       }
       return { current, resumed };
     },
