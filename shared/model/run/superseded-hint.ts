@@ -14,6 +14,10 @@ export function supersededHint(run: Run, problem: Problem): string | undefined {
         : 'find it with `lockkeeper runs`, and declare another';
     return `The hotfix ended with this run, so the later run waits like any other. If it cannot wait, an approver can ${how}.`;
   }
-  const isOwnWork = isRemoval(kindOf(run)) ? !followsBranch(run) : isPartialRun(run) && !isVerification(run);
+  const { recreate, reconcile, adopt, accept } = run.request.options;
+  const isLineCommand = Boolean(recreate?.length || reconcile || adopt || accept);
+  const isOwnWork = isRemoval(kindOf(run))
+    ? !followsBranch(run)
+    : isLineCommand || (isPartialRun(run) && !isVerification(run));
   return isOwnWork ? 'This run is not resumed. If its changes are still needed, repeat its command.' : undefined;
 }
