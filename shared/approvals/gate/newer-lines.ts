@@ -3,11 +3,15 @@
 import { canonicalJson } from '../../json/canonical-json.ts';
 import { isWrite } from '../../model/approval/effect.ts';
 import type { PlanDocument, PlannedLine } from '../../model/approval/plan-document.ts';
+import type { ActiveLine } from '../../model/config/plan.ts';
 import { lineTraitsOf } from '../../model/op/line-kind.ts';
 import type { Run } from '../../model/run/run.ts';
 import { opOf } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { linesAt } from './declared-values.ts';
+
+const definitionOf = ({ adapter, op, provider, params }: ActiveLine): string =>
+  canonicalJson([adapter, op, provider, params]);
 
 /** The writing lines that the tip may define in another way. A line that runs files always may. */
 export const linesUnlikeTip = async (
@@ -26,7 +30,7 @@ export async function linesUnlike(
   const [own, newest] = [await linesAt(ports, run, run.commit), await linesAt(ports, run, tip)];
   return lines.filter((line) => {
     const [one, other] = [own, newest].map((all) => all.find(({ id }) => id === line.id));
-    const isSame = one && other && canonicalJson(one.params) === canonicalJson(other.params);
+    const isSame = one && other && definitionOf(one) === definitionOf(other);
     return line.effects.some(isWrite) && (!isSame || lineTraitsOf(opOf(ports, line)).runsFiles);
   });
 }
