@@ -6,7 +6,7 @@ import { type RunWithRequest, requestKeyOf } from '../../model/run/run.ts';
 import { hasBegun } from '../../model/run/run-approval.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readDecisions } from '../../store/approvals/decision.ts';
-import { isOnBranch } from '../../store/repositories/branch-order.ts';
+import { newerTips } from '../../store/repositories/branch-order.ts';
 import { linesUnlike } from './newer-lines.ts';
 
 /**
@@ -14,19 +14,15 @@ import { linesUnlike } from './newer-lines.ts';
  * nobody watching: after a freeze or window, or by a rule. A commit that came through a chain keeps its turn.
  */
 export async function overtakenBy(ports: Ports, run: RunWithRequest): Promise<string | undefined> {
-  const { codeHost } = ports;
   const { request, freeze, hotfixes } = run.approval;
   const keepsTurn = run.settings.promotion?.from !== undefined || hotfixes !== undefined;
-  if (!findingsOf(run.approval)?.atTip || hasBegun(run) || keepsTurn || codeHost.unverified) return undefined;
+  if (!findingsOf(run.approval)?.atTip || hasBegun(run) || keepsTurn || ports.codeHost.unverified) return undefined;
   const isApproved = async (): Promise<boolean> =>
     (await readDecisions(ports.table, requestKeyOf(run))).some(
       ({ verdict, ignored }) => verdict === 'approve' && ignored === undefined,
     );
   if (freeze?.q !== request.q && (await isApproved())) return undefined;
-  // Locally, the newer commit may not be pushed yet.
-  const own = ports.mode === 'local' ? await codeHost.branchTip(run.repository, run.branch) : undefined;
-  for (const tip of new Set([await codeHost.defaultTip(run.repository), own])) {
-    if (tip === undefined || tip === run.commit || !(await isOnBranch(ports, run, run.commit, tip))) continue;
+  for (const tip of await newerTips(ports, run)) {
     const { document } = await findPlanDocument(ports.objects, request.digest);
     if (document && (await linesUnlike(ports, run, document, tip)).length > 0) return tip;
   }

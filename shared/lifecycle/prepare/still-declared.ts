@@ -16,6 +16,7 @@ import { orphaned } from '../../reporting/report/orphans.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readHead } from '../../store/ledger/head.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
+import { newerTips } from '../../store/repositories/branch-order.ts';
 import type { PhaseLine } from '../../store/runs/phase.ts';
 import { inBatches } from '../../table/in-batches.ts';
 import { scopeKey } from '../../table/keys.ts';
@@ -33,14 +34,30 @@ export async function refuseStillDeclared(
   lines: readonly PhaseLine[],
   selected: readonly LedgerLine[],
 ): Promise<PhaseLine[]> {
+  let checked = await refuseDeclaredAt(ports, run, lines, selected);
+  // Any command can resume a local run after a freeze or window, with the plan files that it had before.
+  const { plans, ...options } = run.request.options;
+  for (const tip of plans && run.approval.freeze ? await newerTips(ports, run) : [])
+    checked = await refuseDeclaredAt(ports, { ...run, request: { ...run.request, options } }, checked, selected, tip);
+  return checked;
+}
+
+/** @param tip whose plan files count, instead of the run's own or its branch's. */
+async function refuseDeclaredAt(
+  ports: Ports,
+  run: Run,
+  lines: readonly PhaseLine[],
+  selected: readonly LedgerLine[],
+  tip?: string,
+): Promise<PhaseLine[]> {
   const isPrune = hasPurpose(run, 'prune', 'list-orphans');
   if (selected.length === 0 || followsBranch(run) || keepsResources(run) || ports.codeHost.unverified)
     return [...lines];
   // A local run has its plan files in `options.plans`. What is committed may be older than what was applied.
-  if (ports.codeHost.channels === undefined && !run.request.options.plans) return [...lines];
+  if (ports.codeHost.channels === undefined && !run.request.options.plans && !tip) return [...lines];
   const listed = await plansOfRun(ports, run);
   const asked = listed.filter(({ name }) => isPrune || name !== run.plan.name);
-  const commit = asked.length === 0 ? undefined : await currentCommit(ports, run);
+  const commit = asked.length === 0 ? undefined : (tip ?? (await currentCommit(ports, run)));
   if (commit === undefined) return [...lines];
   const plans = scopePlans(ports, run, { plans: listed }, commit);
   const own = isPrune ? [] : await plans.declared(run.plan.name);

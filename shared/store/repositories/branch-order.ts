@@ -1,5 +1,6 @@
 import { followsBranch, type Run } from '../../model/run/run.ts';
 import type { RunOptions } from '../../model/run/run-request.ts';
+import { mainScope } from '../../plan/scope.ts';
 import type { Ports } from '../../runtime/ports.ts';
 
 /** Whether promotion or a hotfix chose the run's commit, which then stays current when the branch moves on (P6). */
@@ -11,6 +12,17 @@ export const mayTrailTip = ({ request, settings, approval }: Run): boolean =>
 /** Lets a repeated release keep its place. The gate still refuses it once a newer one was admitted. */
 export const promotionToRepeat = (run: Run): Pick<RunOptions, 'promoted'> =>
   followsBranch(run) && mayTrailTip(run) ? { promoted: true } : {};
+
+/** The tips that the run's branch has moved on to. Locally, one may not be pushed yet. */
+export async function newerTips(ports: Pick<Ports, 'codeHost' | 'mode'>, run: Run): Promise<string[]> {
+  const { codeHost, mode } = ports;
+  const shared = run.scope === mainScope ? await codeHost.defaultTip(run.repository) : undefined;
+  const own = mode === 'local' ? await codeHost.branchTip(run.repository, run.branch) : undefined;
+  const found: string[] = [];
+  for (const tip of new Set([shared, own]))
+    if (tip !== undefined && tip !== run.commit && (await isOnBranch(ports, run, run.commit, tip))) found.push(tip);
+  return found;
+}
 
 /** Whether `commit` is `tip` or one of its ancestors. After a force push, it may be neither. */
 export const isOnBranch = async (

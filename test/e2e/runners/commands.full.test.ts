@@ -38,7 +38,7 @@ test('a plan that awaits approval goes on on a runner with another commit, and a
   const rejected = await run('apply --env production');
   expect((await run(`reject ${digestOf(rejected)}`)).report).toMatchObject({ status: 'rejected' });
   const digest = digestOf(await run('apply --env production'));
-  push('main', { [planFile]: planOf('unapproved') });
+  push('main', { [planFile]: planOf('app', 'unapproved') });
   await run('freeze production --until 2h --reason audit');
   expect((await run(`approve ${digest}`)).report).toMatchObject({ status: 'awaiting' });
   const notes: string[] = [];

@@ -21,7 +21,13 @@ async function project(production: string) {
   const sim = await startSim();
   const team = openTeam(
     { ...planOf('old'), 'lockkeeper.yaml': `{ version: 1, environments: { production: { ${production} } } }` },
-    { PATH: process.env['PATH'], CLERK_API_URL: sim.urls.clerk, CLERK_SECRET_KEY: 'canary-clerk-key' },
+    {
+      PATH: process.env['PATH'],
+      CLERK_API_URL: sim.urls.clerk,
+      CLERK_SECRET_KEY: 'canary-clerk-key',
+      VERCEL_API_URL: sim.urls.vercel,
+      VERCEL_TOKEN: 'canary-vercel-token',
+    },
   );
   onTestFinished(() => sim.stop().then(() => team.remove()));
   const apply = () => team.run('apply --env production');
@@ -59,4 +65,35 @@ it.each([
   push(files);
   await run('unhold production');
   expect(isLive()).toBe(isApplied);
+});
+
+it.each([
+  ['declares its resource again', planOf('old', 'bad'), true],
+  ['is unrelated', { notes: 'one' }, false],
+])('an approved prune that waited out a freeze, after a commit that %s', async (_, files, isKept) => {
+  const { run, push, apply, approve, isLive } = await project('');
+  push(planOf('old', 'bad'));
+  await approve();
+  push(planOf('old'));
+  await apply();
+  const { document } = await run('prune bad --env production');
+  await run('freeze production --until 1h --reason test');
+  await run(`approve ${document['digest']}`);
+  push(files);
+  await run('unfreeze production');
+  expect(isLive()).toBe(isKept);
+});
+
+it('a waiting apply ends if the tip has changed only its provider block', async () => {
+  const { run, push, approve, notes } = await project('');
+  const withProject = (project: string) => {
+    const line = { id: 'env', adapter: 'vercel', op: 'env', target: 'production', values: { A: '1' } };
+    return { 'release.plan.yaml': JSON.stringify({ version: 1, providers: { vercel: { project } }, changes: [line] }) };
+  };
+  await run('freeze production --until 1h --reason test');
+  push(withProject('storefront'));
+  await approve();
+  push(withProject('other'));
+  await run('unfreeze production');
+  expect(notes.join()).toContain('is now superseded');
 });
