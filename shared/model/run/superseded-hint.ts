@@ -1,6 +1,6 @@
 import { detailsOf } from '../../errors/details.ts';
 import type { Problem } from '../../errors/error.ts';
-import { followsBranch, kindOf, type Run } from './run.ts';
+import { followsBranch, isDashboardRun, kindOf, type Run } from './run.ts';
 import { isRemoval } from './run-kind.ts';
 import { isPartialRun, isVerification } from './selection.ts';
 
@@ -14,6 +14,7 @@ export function supersededHint(run: Run, problem: Problem): string | undefined {
         : 'find it with `lockkeeper runs`, and declare another';
     return `The hotfix ended with this run, so the later run waits like any other. If it cannot wait, an approver can ${how}.`;
   }
+  if (isDashboardRun(run)) return 'This request is not resumed. If it is still needed, select its checkbox again.';
   const { recreate, reconcile, adopt, accept } = run.request.options;
   const isLineCommand = Boolean(recreate?.length || reconcile || adopt || accept);
   const isOwnWork = isRemoval(kindOf(run))
