@@ -6,7 +6,7 @@ import { type RunWithRequest, requestKeyOf } from '../../model/run/run.ts';
 import { hasBegun } from '../../model/run/run-approval.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readDecisions } from '../../store/approvals/decision.ts';
-import { newerTips } from '../../store/repositories/branch-order.ts';
+import { isOnBranch, otherTips } from '../../store/repositories/branch-order.ts';
 import { linesUnlike } from './newer-lines.ts';
 
 /**
@@ -22,7 +22,8 @@ export async function overtakenBy(ports: Ports, run: RunWithRequest): Promise<st
       ({ verdict, ignored }) => verdict === 'approve' && ignored === undefined,
     );
   if (freeze?.q !== request.q && (await isApproved())) return undefined;
-  for (const tip of await newerTips(ports, run)) {
+  for (const tip of await otherTips(ports, run)) {
+    if (!(await isOnBranch(ports, run, run.commit, tip))) continue;
     const { document } = await findPlanDocument(ports.objects, request.digest);
     if (document && (await linesUnlike(ports, run, document, tip)).length > 0) return tip;
   }

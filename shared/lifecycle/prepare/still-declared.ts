@@ -16,7 +16,7 @@ import { orphaned } from '../../reporting/report/orphans.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readHead } from '../../store/ledger/head.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
-import { newerTips } from '../../store/repositories/branch-order.ts';
+import { otherTips } from '../../store/repositories/branch-order.ts';
 import type { PhaseLine } from '../../store/runs/phase.ts';
 import { inBatches } from '../../table/in-batches.ts';
 import { scopeKey } from '../../table/keys.ts';
@@ -35,9 +35,9 @@ export async function refuseStillDeclared(
   selected: readonly LedgerLine[],
 ): Promise<PhaseLine[]> {
   let checked = await refuseDeclaredAt(ports, run, lines, selected);
-  // Any command can resume a local run after a freeze or window, with the plan files that it had before.
+  // A local run may come from an old checkout, or have waited while its branch moved.
   const { plans, ...options } = run.request.options;
-  for (const tip of plans && run.approval.freeze ? await newerTips(ports, run) : [])
+  for (const tip of plans && selected.length > 0 ? await otherTips(ports, run) : [])
     checked = await refuseDeclaredAt(ports, { ...run, request: { ...run.request, options } }, checked, selected, tip);
   return checked;
 }

@@ -13,14 +13,14 @@ export const mayTrailTip = ({ request, settings, approval }: Run): boolean =>
 export const promotionToRepeat = (run: Run): Pick<RunOptions, 'promoted'> =>
   followsBranch(run) && mayTrailTip(run) ? { promoted: true } : {};
 
-/** The tips that the run's branch has moved on to. Locally, one may not be pushed yet. */
-export async function newerTips(ports: Pick<Ports, 'codeHost' | 'mode'>, run: Run): Promise<string[]> {
+/** The tips of the run's branch that its commit does not contain. Locally, one may not be pushed yet. */
+export async function otherTips(ports: Pick<Ports, 'codeHost' | 'mode'>, run: Run): Promise<string[]> {
   const { codeHost, mode } = ports;
   const shared = run.scope === mainScope ? await codeHost.defaultTip(run.repository) : undefined;
   const own = mode === 'local' ? await codeHost.branchTip(run.repository, run.branch) : undefined;
   const found: string[] = [];
   for (const tip of new Set([shared, own]))
-    if (tip !== undefined && tip !== run.commit && (await isOnBranch(ports, run, run.commit, tip))) found.push(tip);
+    if (tip !== undefined && !(await isOnBranch(ports, run, tip, run.commit))) found.push(tip);
   return found;
 }
 

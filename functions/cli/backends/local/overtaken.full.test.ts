@@ -67,22 +67,60 @@ it.each([
   expect(isLive()).toBe(isApplied);
 });
 
-it.each([
-  ['declares its resource again', planOf('old', 'bad'), true],
-  ['is unrelated', { notes: 'one' }, false],
-])('an approved prune that waited out a freeze, after a commit that %s', async (_, files, isKept) => {
-  const { run, push, apply, approve, isLive } = await project('');
-  push(planOf('old', 'bad'));
-  await approve();
-  push(planOf('old'));
-  await apply();
-  const { document } = await run('prune bad --env production');
-  await run('freeze production --until 1h --reason test');
-  await run(`approve ${document['digest']}`);
-  push(files);
-  await run('unfreeze production');
-  expect(isLive()).toBe(isKept);
+type Project = Awaited<ReturnType<typeof project>>;
+
+async function withOrphan(): Promise<Project> {
+  const team = await project('');
+  team.push(planOf('old', 'bad'));
+  await team.approve();
+  team.push(planOf('old'));
+  await team.apply();
+  return team;
+}
+
+function forcePush({ git }: Project): void {
+  git('reset', '--quiet', '--hard', 'HEAD^');
+  git(
+    '-c',
+    'user.name=a',
+    '-c',
+    'user.email=a@example.test',
+    'commit',
+    '--quiet',
+    '--allow-empty',
+    '--message',
+    'other',
+  );
+  git('push', '--quiet', '--force', 'origin', 'main');
+}
+
+it.each<[string, (team: Project) => void, boolean]>([
+  ['a commit that declares its resource again', ({ push }) => push(planOf('old', 'bad')), true],
+  ['such an edit of the working tree', ({ write }) => write(planOf('old', 'bad')), true],
+  ['a force push that removes its commit', forcePush, true],
+  ['an unrelated commit', ({ push }) => push({ notes: 'one' }), false],
+])('an approved prune that waited out a freeze, after %s', async (_, change, isKept) => {
+  const team = await withOrphan();
+  const { document } = await team.run('prune bad --env production');
+  await team.run('freeze production --until 1h --reason test');
+  await team.run(`approve ${document['digest']}`);
+  change(team);
+  await team.run('unfreeze production');
+  expect(team.isLive()).toBe(isKept);
 });
+
+it.each(['before', 'after'])(
+  'a prune in an old checkout keeps what the tip declares since %s its request',
+  async (when) => {
+    const { run, push, git, isLive } = await withOrphan();
+    const prune = () => run('prune bad --env production --branch main');
+    const asked = when === 'after' ? await prune() : undefined;
+    push(planOf('old', 'bad'));
+    git('switch', '--quiet', '--detach', 'HEAD^');
+    const { report } = asked ? await run(`approve ${asked.document['digest']}`) : await prune();
+    expect([isLive(), JSON.stringify(report)]).toEqual([true, expect.stringContaining('RESOURCE_IN_USE')]);
+  },
+);
 
 it('a waiting apply ends if the tip has changed only its provider block', async () => {
   const { run, push, approve, notes } = await project('');

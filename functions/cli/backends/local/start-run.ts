@@ -35,6 +35,7 @@ import { localEventPollMs } from '../../runs/wait-for-events.ts';
 import type { ScanOutcome, ScanRequest, StartRequest } from '../backend.ts';
 import { planSourceNotes, supersededNotes } from './approval-notes.ts';
 import { placeOfRun } from './branch-plan.ts';
+import { refreshBlockedRemovals } from './current-plans.ts';
 import { chooseBusyPolicy, resumeInterruptedRuns } from './interrupted-runs.ts';
 import { type OtherRuns, watchOtherRuns } from './other-runs.ts';
 import { accessOf, checkRole, sharedRoleWarnings } from './postgres/role.ts';
@@ -67,7 +68,8 @@ export async function startLocalRun(request: StartRequest, context: LocalContext
   const lineIds = file ? activate(file, checkout, context).map(({ id }) => id) : [];
   if (lineCommand) assertLineExists(lineCommand.line, lineIds);
   if (lineCommand) overrideForLineCommand(lineCommand, localUser(), isoNow(systemClock));
-  if (inCi(environment)) await fetchMissing(checkout, reporter.note);
+  // An old pipeline's checkout shows the default branch as it was.
+  if (inCi(environment)) await fetchMissing(checkout, reporter.note, intent === 'prune' ? 'refresh' : 'if-missing');
 
   return withResumedState(
     { ...checkout, intent, ...leaseTimeout(request) },
@@ -193,7 +195,7 @@ export async function confirmManualStep(selector: Selector, line: string, contex
 /** Opens the storage and finishes interrupted runs before calling `use`, unless the command only reads. */
 function withResumedState<T>(
   next: Checkout & Takeover & Pick<PollOptions, 'leaseSeconds'>,
-  { storage, reporter, signal, readOnly }: LocalContext,
+  { storage, reporter, signal, readOnly, cwd, target }: LocalContext,
   use: (sessions: RecoverableSession, polling: PollOptions, otherRuns: OtherRuns) => Promise<T>,
 ): Promise<T> {
   return storage.write(next.folder, async (sessions) => {
@@ -207,6 +209,7 @@ function withResumedState<T>(
     await checkRole(sessions.current().store, next, accessOf(next.intent));
     if (readOnly) return use(sessions, polling, async () => []);
     const otherRuns = await watchOtherRuns(sessions, next);
+    await refreshBlockedRemovals(sessions, next, { cwd, stateDir: target.stateDir }, next);
     await resumeInterruptedRuns(sessions, limited, reporter.note, undefined, next);
     return use(sessions, polling, otherRuns);
   });

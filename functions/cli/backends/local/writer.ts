@@ -14,8 +14,7 @@ import type { Person } from '../../../../shared/model/approval/decision.ts';
 import { phaseLabels } from '../../../../shared/model/phase/phase.ts';
 import { purposeIf } from '../../../../shared/model/run/purpose.ts';
 import type { RunReport } from '../../../../shared/model/run/report.ts';
-import { isCancelled, keepsResources, type Run } from '../../../../shared/model/run/run.ts';
-import { isRemoval } from '../../../../shared/model/run/run-kind.ts';
+import { isCancelled, type Run } from '../../../../shared/model/run/run.ts';
 import type { RunOptions } from '../../../../shared/model/run/run-request.ts';
 import { runScope } from '../../../../shared/model/run/run-scope.ts';
 import { gitCodeHost } from '../../../../shared/platform/git/code-host.ts';
@@ -25,7 +24,7 @@ import type { Actor } from '../../../../shared/store/overrides/override.ts';
 import { loadPolicy } from '../../../../shared/store/repositories/load-policy.ts';
 import { createRun } from '../../../../shared/store/runs/create-run.ts';
 import { logEvent } from '../../../../shared/store/runs/run-log.ts';
-import { readRun, saveRun } from '../../../../shared/store/runs/run-store.ts';
+import { readRun } from '../../../../shared/store/runs/run-store.ts';
 import { buildUndoRun } from '../../../../shared/store/runs/undo.ts';
 import { isoNow } from '../../../../shared/time/timestamps.ts';
 import { ciActor, inCi } from '../../checkout/ci-variables.ts';
@@ -43,6 +42,7 @@ import { loadRunReport } from '../../runs/run-report.ts';
 import { localEventPollMs } from '../../runs/wait-for-events.ts';
 import type { Writer } from '../backend.ts';
 import { changeLocalHolds } from './change-holds.ts';
+import { refreshBlockedRemovals, withCurrentPlans } from './current-plans.ts';
 import { chooseBusyPolicy, resumeInterruptedRuns } from './interrupted-runs.ts';
 import { takeOverScope } from './postgres/take-over.ts';
 import { currentPlanOf, findKnownPlans, storePlans } from './select-plan.ts';
@@ -89,16 +89,7 @@ export function createLocalWriter(
     }
     return (await readRun(store().table, run.id)) ?? run;
   }
-  /** A plan may have declared a resource again while its removal waited for approval, so the run checks the files as they are now. */
-  async function withCurrentPlans(run: Run): Promise<Run> {
-    if (!isRemoval(run.request.intent) || keepsResources(run) || run.phase !== 'awaiting') return run;
-    const known = await findKnownPlans(store(), { ...run, folder }, context);
-    const options = { ...run.request.options, ...(await storePlans(store(), known, [run.plan])) };
-    return (
-      (await saveRun(store(), run, { request: { purpose: run.request.purpose, options } })) ??
-      withCurrentPlans((await readRun(store().table, run.id)) as Run)
-    );
-  }
+  const refreshRemovals = (): Promise<void> => refreshBlockedRemovals(sessions, { repository, folder }, context);
   /** Repeats a write that gives way to a running step, as a queue would. */
   async function betweenSteps<T>(run: Run, save: (current: Run) => Promise<T>): Promise<T> {
     for (let current = run; ; current = (await readRun(store().table, run.id)) as Run) {
@@ -120,12 +111,18 @@ export function createLocalWriter(
       return user();
     },
     repository,
-    resumeRuns: (exceptDigest) => resumeInterruptedRuns(sessions, polling, note, exceptDigest),
+    resumeRuns: (exceptDigest) =>
+      refreshRemovals().then(() => resumeInterruptedRuns(sessions, polling, note, exceptDigest)),
     waitForRun: (id) => followRun(sessions, id, polling),
     waitForDecision: ({ run, q }) => followRun(sessions, run, polling, q),
     outcomeOf: (run, flags) => awaitOutcome(sessions, run, polling, flags, { providerPollMs: localEventPollMs }),
     decide: async (_store, run, request, decision) =>
-      submitDecision(store(), decision.verdict === 'approve' ? await withCurrentPlans(run) : run, request, decision),
+      submitDecision(
+        store(),
+        decision.verdict === 'approve' ? await withCurrentPlans(store(), run, folder, context) : run,
+        request,
+        decision,
+      ),
     async submit(named, { intent, restore, jobUser }) {
       if (jobUser) {
         const ports = { ...store(), codeHost: gitCodeHost(folder), mode: 'local' } as const;
@@ -172,6 +169,7 @@ export function createLocalWriter(
     async setFreeze({ env: environment }, change) {
       const policy = await loadPolicy({ codeHost: gitCodeHost(folder) }, repository);
       const approved = await listDecidedRuns(store(), repository.id);
+      await refreshRemovals();
       // Record the freeze before resuming any run, so that it blocks those runs too.
       const current = await setFreeze(
         store(),
