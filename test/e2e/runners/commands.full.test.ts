@@ -49,6 +49,18 @@ test('a plan that awaits approval goes on on a runner with another commit, and a
   expect(live()).toEqual(['app.production-main', 'test-production-main']);
 });
 
+test('a job whose checkout shows an old default branch is bound by the current policy', async () => {
+  const { push, run, live, clone } = await startRunners(server());
+  const commit = push('main', { [planFile]: planOf('app') });
+  const folder = clone({ commit });
+  // As `actions/checkout` leaves it.
+  execFileSync('git', ['-C', folder, 'update-ref', 'refs/remotes/origin/main', commit]);
+  const rules = '[{ name: stop, match: { op: neon.branch }, then: deny }]';
+  push('main', { 'lockkeeper.yaml': `{ version: 1, environments: { production: { rules: ${rules} } } }` });
+  const { report } = await run('apply --env production', { folder });
+  expect([report?.problem?.code, live()]).toEqual(['RULE_DENIED', []]);
+});
+
 test('a run that waits for a person goes on on a fresh runner', async () => {
   const { push, run, live } = await startRunners(server());
   const plan = JSON.parse(planOf('app'));

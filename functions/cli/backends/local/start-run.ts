@@ -68,8 +68,8 @@ export async function startLocalRun(request: StartRequest, context: LocalContext
   const lineIds = file ? activate(file, checkout, context).map(({ id }) => id) : [];
   if (lineCommand) assertLineExists(lineCommand.line, lineIds);
   if (lineCommand) overrideForLineCommand(lineCommand, localUser(), isoNow(systemClock));
-  // An old pipeline's checkout shows the default branch as it was.
-  if (inCi(environment)) await fetchMissing(checkout, reporter.note, intent === 'prune' ? 'refresh' : 'if-missing');
+  // An old pipeline's checkout shows the default branch and its policy as they were.
+  if (inCi(environment)) await fetchMissing(checkout, reporter.note, intent === 'plan' ? 'if-missing' : 'refresh');
 
   return withResumedState(
     { ...checkout, intent, ...leaseTimeout(request) },
@@ -178,6 +178,7 @@ export async function startLocalScan(request: ScanRequest, context: LocalContext
 /** Records a manual step as done and resumes its run. @throws LockkeeperError USAGE if no run has asked for that step. */
 export async function confirmManualStep(selector: Selector, line: string, context: LocalContext): Promise<RunOutcome> {
   const release = await resolveRelease(selector, context.environment, context.cwd);
+  if (inCi(context.environment)) await fetchMissing(release, context.reporter.note, 'refresh');
   return withResumedState({ ...release, intent: 'apply' }, context, async (sessions, polling) => {
     const { store } = sessions.current();
     const known = await findKnownPlans(store, release, { cwd: context.cwd, stateDir: context.target.stateDir });

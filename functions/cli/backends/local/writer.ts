@@ -28,6 +28,7 @@ import { readRun } from '../../../../shared/store/runs/run-store.ts';
 import { buildUndoRun } from '../../../../shared/store/runs/undo.ts';
 import { isoNow } from '../../../../shared/time/timestamps.ts';
 import { ciActor, inCi } from '../../checkout/ci-variables.ts';
+import { fetchMissing } from '../../checkout/fetch-missing.ts';
 import type { Checkout } from '../../checkout/release.ts';
 import { jobUser } from '../../ci/job-user.ts';
 import type { Context } from '../../model/context.ts';
@@ -124,6 +125,8 @@ export function createLocalWriter(
         decision,
       ),
     async submit(named, { intent, restore, jobUser }) {
+      if (intent === 'retry' && inCi(context.environment))
+        await fetchMissing({ folder, repository, sha: named.commit }, note, 'refresh');
       if (jobUser) {
         const ports = { ...store(), codeHost: gitCodeHost(folder), mode: 'local' } as const;
         await authorizeHold(
