@@ -166,7 +166,8 @@ describe('renderTerminal', () => {
           colour: false,
           width: 1_000_000,
         });
-        expect(text).not.toMatch(/[^\P{Cc}\n]|\p{Cf}/u);
+        // These format characters have a glyph, and are kept.
+        expect(text).not.toMatch(/[^\P{Cc}\n]|[^\P{Cf}\u0600-\u0605\u06DD\u070F\u08E2]/u);
         expect(text.split('\n')).toHaveLength(12);
       }),
     );

@@ -222,7 +222,8 @@ it('escapes untrusted names in approval requests, stops and decisions', () => {
         decisions: [{ ...approval, person: text }],
       });
       const shown = terminal(report, 1_000_000);
-      expect(shown).not.toMatch(/[^\P{Cc}\n]|\p{Cf}/u);
+      // These format characters have a glyph, and are kept.
+      expect(shown).not.toMatch(/[^\P{Cc}\n]|[^\P{Cf}\u0600-\u0605\u06DD\u070F\u08E2]/u);
       expect(shown.split('\n')).toHaveLength(
         terminal(asks({ stops: [stop], decisions: [approval] }), 1_000_000).split('\n').length,
       );
