@@ -1,8 +1,7 @@
+import { releasesCommit } from '../../approvals/gate/holds-of-run.ts';
 import type { CodedProblem } from '../../errors/error.ts';
 import { hasEnded, isAwaitingApproval, isWaitingForEvent } from '../../model/phase/phase.ts';
-import { traitsOf } from '../../model/run/purpose-traits.ts';
 import type { Run } from '../../model/run/run.ts';
-import { isRemoval } from '../../model/run/run-kind.ts';
 import { runAddress, runScope } from '../../model/run/run-scope.ts';
 import { all, equal, lacks, present } from '../../ports/condition.ts';
 import type { Ports } from '../../runtime/ports.ts';
@@ -42,9 +41,9 @@ export async function supersedeEarlierCommits(ports: Ports, by: Run): Promise<vo
   const openRuns = (await readHead(ports.table, runScope(by)))?.openRuns ?? [];
   const earlier: string[] = [];
   for (const other of await otherOpenRuns(ports, by, openRuns)) {
-    const isRelease = isAwaitingApproval(other) && traitsOf(other).releasesCommit && !isRemoval(other.kind);
     if (
-      isRelease &&
+      isAwaitingApproval(other) &&
+      releasesCommit(other) &&
       other.commit !== by.commit &&
       canSupersede(by, other) &&
       (await isOnBranch(ports, by, other.commit, by.commit))
