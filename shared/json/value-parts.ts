@@ -15,7 +15,7 @@ export interface Part {
   readonly within?: 'nested' | 'named' | undefined;
 }
 
-/** A provider gets the same text for `0` and `"0"`. */
+/** Treats `0` and `"0"` as one value, since both reach a provider as the same text. */
 const textOf = (value: unknown): string => (typeof value === 'object' ? canonicalJson(value) : String(value));
 
 const isScalar = ([, value]: readonly [string, unknown]): boolean => typeof value !== 'object';
@@ -53,6 +53,6 @@ function partsInItem(item: unknown, list: readonly string[], within: Part['withi
 export const valueFacts = (parts: readonly Part[]): string[][] =>
   parts.filter(({ value, isItem }) => isItem || !isPlainMap(value)).map(({ path, value }) => [...path, textOf(value)]);
 
-/** What can be removed: an item, or a member whatever its value. */
+/** Identifies a part in order to detect its removal: a list's item by its value, and a map's member by its path alone. */
 export const contentFact = ({ path, value, isItem }: Part): readonly string[] =>
   isItem ? [...path, textOf(value)] : path;

@@ -65,7 +65,10 @@ const canBeHeld = (run: Run): boolean =>
   releasesCommit(run) ||
   (isRemoval(kindOf(run)) && run.scope === mainScope && (run.settings.protects ?? []).length > 0);
 
-/** A plan stands for its release. An undo is not bound by the hold that an undo of the same run has set. */
+/**
+ * The holds that stop this run. A `plan` run gets those that would stop its apply. An undo ignores the hold that was
+ * set by undoing the same release.
+ */
 export function bindingHolds(run: Run, holds: readonly Hold[]): Hold[] {
   if (!canBeHeld(run) && kindOf(run) !== 'plan') return [];
   const { review } = run.approval;

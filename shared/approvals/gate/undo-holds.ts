@@ -1,4 +1,4 @@
-/** Whether an undo sets a hold, and what its report says of that. */
+/** Decides which environments an undo puts on hold, and adds a warning about them to its report. */
 
 import { hasCode } from '../../errors/error.ts';
 import { type Hold, isActive } from '../../model/approval/hold.ts';

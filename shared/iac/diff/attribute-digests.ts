@@ -63,7 +63,7 @@ function factsOf(change: StackChange, { before, after, unknown }: ResourceValues
   };
 }
 
-/** Providers write an unset attribute as null, `""` or `[]`, and change between these. */
+/** Losing an empty value is no removal: providers report an unset attribute as null, `""` or `[]` interchangeably. */
 const canBeLost = ({ value, within }: Part): boolean =>
   within !== 'named' && value !== '' && (typeof value !== 'object' || Object.keys(value ?? {}).length > 0);
 
