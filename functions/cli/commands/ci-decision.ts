@@ -17,7 +17,7 @@ export async function checkJob(verdict: VerdictCommand, { environment, cwd }: Co
   if (verdict === 'approve') assertJobMayApprove(environment, (await resolveCheckout(cwd)).repository.defaultBranch);
 }
 
-/** Finds out who decides, and fetches the plan's commit and the current policy. @throws LockkeeperError */
+/** Finds out who decides, and fetches the plan's commit. @throws LockkeeperError */
 export async function prepareDecision(
   verdict: VerdictCommand,
   { digest, env }: Input<'digest'>,
@@ -35,8 +35,7 @@ export async function prepareDecision(
       `Pass the digest from the job that planned ${env}.`,
     );
   const { folder } = await resolveCheckout(context.cwd);
-  // A job can wait for days, and its checkout shows the default branch as it was when the pipeline began.
-  await fetchMissing({ folder, repository: run.repository, sha: run.commit }, context.reporter.note, 'refresh');
+  await fetchMissing({ folder, repository: run.repository, sha: run.commit }, context.reporter.note);
   if (verdict === 'reject') return jobUser(context.environment);
   return approvingUser({ environment: run.environment, digest: open.digest }, context);
 }

@@ -1,10 +1,8 @@
 import type { Person } from '../../../shared/model/approval/decision.ts';
-import type { Policy } from '../../../shared/model/config/policy.ts';
 import { gitCodeHost } from '../../../shared/platform/git/code-host.ts';
 import { isProtected } from '../../../shared/policy/policy.ts';
 import { protectedFrom } from '../../../shared/policy/promotion.ts';
 import { loadPolicy } from '../../../shared/store/repositories/load-policy.ts';
-import { fetchMissing } from '../checkout/fetch-missing.ts';
 import { resolveCheckout } from '../checkout/release.ts';
 import { approvingUser, assertJobMayApprove, jobUser } from '../ci/job-user.ts';
 import type { Context } from '../model/context.ts';
@@ -17,16 +15,9 @@ const deeds = { hold: 'set a hold', unhold: 'lift a hold', undo: 'undo a release
  */
 export async function holdingUser(verb: keyof typeof deeds, held: string, context: Context): Promise<Person> {
   const { environment } = context;
-  const { policy, defaultBranch } = await currentPolicy(context);
-  if (protectedFrom(policy, held).length > 0) assertJobMayApprove(environment, defaultBranch, deeds[verb]);
+  const { folder, repository } = await resolveCheckout(context.cwd);
+  const policy = await loadPolicy({ codeHost: gitCodeHost(folder) }, repository);
+  if (protectedFrom(policy, held).length > 0) assertJobMayApprove(environment, repository.defaultBranch, deeds[verb]);
   const needsReview = verb === 'unhold' && isProtected(policy, held);
   return needsReview ? approvingUser({ environment: held }, context) : jobUser(environment);
-}
-
-/** A job's checkout may lack the default branch, or show it as it was. */
-export async function currentPolicy({ cwd, reporter }: Context): Promise<{ policy: Policy; defaultBranch: string }> {
-  const { folder, repository } = await resolveCheckout(cwd);
-  await fetchMissing({ folder, repository, sha: 'HEAD' }, reporter.note, 'refresh');
-  const policy = await loadPolicy({ codeHost: gitCodeHost(folder) }, repository);
-  return { policy, defaultBranch: repository.defaultBranch };
 }

@@ -26,7 +26,7 @@ export async function cleanUpCommand(input: CleanUpInput, context: Context): Pro
   const { cwd, reporter, signal, redactor } = context;
   // Only the repository matters, whose default branch a CI job may know better than its checkout.
   const checkout = await resolveRelease({ plan: input.plan, branch: 'HEAD' }, context.environment, cwd);
-  await fetchMissing(checkout, reporter.note);
+  await fetchMissing(checkout, reporter.note, 'refresh');
   const codeHost = runnerHost(checkout.folder, context);
   const policy = await loadPolicy({ codeHost }, checkout.repository);
   const polling = { progress: reporter.progress, signal, everyMs: localPollMs, leaseSeconds: defaultWaitSeconds };

@@ -19,10 +19,10 @@ export function holdCommand(verb: HoldChange['verb']): CommandHandler<HoldInput>
   return async (input, context) => {
     const change = parseHoldChange(verb, input, context.redactor.mask);
     const inJob = isSharedJob(input, context.environment);
-    const jobUser = inJob ? await (await import('./ci-hold.ts')).holdingUser(verb, input.env, context) : undefined;
-    return context.backend.write('operate', async (writer) =>
-      holdResult(input.env, await writer.changeHolds(change, jobUser), input),
-    );
+    return context.backend.write('operate', async (writer) => {
+      const jobUser = inJob ? await (await import('./ci-hold.ts')).holdingUser(verb, input.env, context) : undefined;
+      return holdResult(input.env, await writer.changeHolds(change, jobUser), input);
+    });
   };
 }
 

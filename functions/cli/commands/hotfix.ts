@@ -1,5 +1,4 @@
 import { findRun } from '../../../shared/store/runs/find-run.ts';
-import { isSharedJob } from '../backends/shared-job.ts';
 import type { Input } from '../model/input.ts';
 import { runResult } from '../output/run-result.ts';
 import { loadRunReport } from '../runs/run-report.ts';
@@ -10,8 +9,6 @@ export const hotfixCommand: CommandHandler<Input<'run', 'reason' | 'skip'>> = (i
   context.backend.write('operate', async (writer) => {
     await writer.resumeRuns();
     const target = await findRun(writer.store, writer.repository.id, input.run);
-    // Fetches the approvers as they are now.
-    if (isSharedJob(input, context.environment)) await (await import('./ci-hold.ts')).currentPolicy(context);
     const reason = context.redactor.mask(input.reason ?? '');
     const run = await writer.hotfix(target, { reason, ...(input.skip && { skip: input.skip }) });
     return runResult(await loadRunReport(writer.store, run), input);

@@ -111,6 +111,16 @@ test('an idle preview expires without a token, and a push brings it back', async
   expect(live()).toEqual(['test-preview-pr-1']);
 });
 
+test('a repeated clean-up job follows the current policy, not that of its checkout', async () => {
+  const { open, setPolicy, clone, run, live, wait } = await repository(limits({ idle: '1d' }));
+  await open(1);
+  const folder = clone({});
+  setPolicy(limits({ idle: '7d' }));
+  await wait('25 h');
+  expect(outcomes(await run('clean-up', { folder }))).toEqual(['pr-1 kept unknown']);
+  expect(live()).toEqual(['test-preview-pr-1']);
+});
+
 test('a push keeps a preview even if its job has not run, or it arrives during the clean-up', async () => {
   const { open, push, host, cleanUp, live, wait } = await repository(limits({ idle: '1d' }));
   await open(1);

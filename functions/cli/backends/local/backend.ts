@@ -2,6 +2,8 @@ import { posix } from 'node:path';
 import { usageError } from '../../../../shared/errors/error.ts';
 import { defaultPlanPath } from '../../../../shared/model/config/plan.ts';
 import { assertNotMoved } from '../../../../shared/store/moves/move-mark.ts';
+import { inCi } from '../../checkout/ci-variables.ts';
+import { fetchMissing } from '../../checkout/fetch-missing.ts';
 import { isFile } from '../../checkout/plan-name.ts';
 import { locateScope, resolveCheckout, resolveScope } from '../../checkout/release.ts';
 import { withoutStateVariables } from '../../checkout/state-variables.ts';
@@ -57,6 +59,8 @@ export function createLocalBackend(options: StorageOptions, context: Context): B
     },
     async write(_purpose, use) {
       const checkout = await resolveCheckout(cwd, environment);
+      // A job can wait for days, and its checkout shows the default branch as it was when the pipeline began.
+      if (inCi(environment)) await fetchMissing({ ...checkout, sha: 'HEAD' }, context.reporter.note, 'refresh');
       return storage.write(checkout.folder, async (sessions) => {
         await assertNotMoved(sessions.current().store.table, checkout.repository.id);
         return use(createLocalWriter(sessions, checkout, { ...context, ...project }));

@@ -126,7 +126,7 @@ export function createLocalWriter(
       ),
     async submit(named, { intent, restore, jobUser }) {
       if (intent === 'retry' && inCi(context.environment))
-        await fetchMissing({ folder, repository, sha: named.commit }, note, 'refresh');
+        await fetchMissing({ folder, repository, sha: named.commit }, note);
       if (jobUser) {
         const ports = { ...store(), codeHost: gitCodeHost(folder), mode: 'local' } as const;
         await authorizeHold(
