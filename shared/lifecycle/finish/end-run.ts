@@ -28,6 +28,7 @@ import { addOpenRun, readHead } from '../../store/ledger/head.ts';
 import { storeEndedRun } from '../../store/receipts/ended-run.ts';
 import { deleteRunSecrets } from '../../store/runs/delete-secrets.ts';
 import { deployWaitsOf, firstPollAfter, longestDeployWait } from '../../store/runs/deploy-wait.ts';
+import { olderAwaitingRun } from '../../store/runs/open-runs.ts';
 import { queueStep } from '../../store/runs/phase.ts';
 import { logEvent } from '../../store/runs/run-log.ts';
 import { freedStep, readRunLines, saveRunOrRetry } from '../../store/runs/run-store.ts';
@@ -92,7 +93,15 @@ export async function endRun(
   await rescanAfterRun(ports, run, report);
   await startQueuedPreviews(ports, run, report);
   await wakeStageAfter(ports, run);
+  await wakeOutdatedRun(ports, run, report);
   await queueAddressPolls(ports, ended, lines);
+}
+
+/** A release that fails before its request has superseded nothing. The earlier commit's run finds that it is outdated, at the latest in a sweep. */
+async function wakeOutdatedRun(ports: Ports, run: Run, { status }: RunReport): Promise<void> {
+  if (status !== 'failed' || !followsBranch(run) || !ports.codeHost.deliveries) return;
+  const older = await olderAwaitingRun(ports, run);
+  if (older && older.commit !== run.commit) await queueStep(ports, older);
 }
 
 /** Seconds after the round. Most builds finish long before the next sweep. */
