@@ -141,6 +141,7 @@ test('rules that can match get no warning', () => {
     'type: ["aws_iam_*", "aws:iam/*", "ClusterRole*", output, Certificate.cert-manager.io, "Secret.*", external]',
     'type: ["azure-native:storage:StorageAccount", "kubernetes:apps/v1:Deployment", "*role*", fly_machines.app]',
     'address: [module.db, "module.db[*].*", \'a_b.c["x, y?"]\', "a.b (deposed *", "my infra/*", "./a_b.c", "*copy*"]',
+    `address: ['aws_route.to["hosts[a]"]', 'module.zone["a\\"[b]"]']`,
     'address: ["env:production:*:FLAG_*", "env:*", "branch:main", "command:.*", "action:POST /purge", "shop/web@*"]',
     'address: ["step:Rotate the key, then wait – twice?", "*rotate the key*", "urn:pulumi:prod::shop::a:b:C$d:e:F::g"]',
     'address: [\'/hooks[kind="a",url="b"]\', "redirect:https://a.example/?next=1,2", "Deployment.apps/shop/web"]',

@@ -172,7 +172,9 @@ function stackAddressMistake(glob: string): Mistake | undefined {
     return { why: 'a resource’s address starts with its type', fix: write(glob.slice('resource.'.length)) };
   const [, first = ''] = /^(module|\w+_\w+)\./i.exec(glob) ?? [];
   if (/[A-Z]/.test(first)) return { why: caseCounts, fix: write(glob.replace(first, first.toLowerCase())) };
-  const keyed = glob.replace(/\[(?:([a-z_][\w-]*)|'([^']*)')\]/gi, '["$1$2"]');
+  const keyed = glob.replace(/\["(?:[^"\\]|\\.)*"\]|\[(?:([a-z_][\w-]*)|'([^']*)')\]/gi, (key, bare, single) =>
+    key.startsWith('["') ? key : `["${bare ?? single}"]`,
+  );
   if (first !== '' && keyed !== glob) return { why: 'a key needs double quotes', fix: write(keyed) };
   return /.\/$/.test(glob)
     ? { why: 'a stack’s address ends without a slash', fix: write(glob.slice(0, -1)) }
