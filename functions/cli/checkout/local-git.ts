@@ -1,6 +1,6 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
-import { withoutCredentials } from '../../../shared/redact/credentials.ts';
+import { offlineGitEnvironment } from '../../../shared/platform/git/environment.ts';
 import { type Facts, withoutEmpty } from './facts.ts';
 
 const run = promisify(execFile);
@@ -14,7 +14,7 @@ export interface LocalGit {
 
 /** Returns undefined if git is missing, fails or prints nothing. */
 async function git(folder: string, ...args: string[]): Promise<string | undefined> {
-  const options = { timeout: 10_000, encoding: 'utf8', env: withoutCredentials(process.env) } as const;
+  const options = { timeout: 10_000, encoding: 'utf8', env: offlineGitEnvironment() } as const;
   try {
     return (await run('git', ['-C', folder, ...args], options)).stdout.trim() || undefined;
   } catch {
@@ -27,7 +27,7 @@ export async function localGit(folder: string): Promise<LocalGit | undefined> {
   const root = await git(folder, 'rev-parse', '--show-toplevel');
   if (root === undefined) return undefined;
   const [branch, sha, defaultBranch, remote] = await Promise.all([
-    git(folder, 'symbolic-ref', '--short', '--quiet', 'HEAD'),
+    branchOf(folder, 'HEAD', 'refs/heads/'),
     git(folder, 'rev-parse', '--verify', '--quiet', 'HEAD'),
     defaultBranchOf(folder),
     remoteOf(folder),
@@ -43,12 +43,18 @@ export const fullSha = (folder: string, sha: string): Promise<string | undefined
 export const committedFile = (folder: string, sha: string, path: string): Promise<string | undefined> =>
   git(folder, 'show', `${sha}:./${path}`);
 
+/** Git's own short name is `heads/main` if a tag is also named `main`. */
+async function branchOf(folder: string, symbolic: string, prefix: string): Promise<string | undefined> {
+  const ref = await git(folder, 'symbolic-ref', '--quiet', symbolic);
+  return ref?.startsWith(prefix) ? ref.slice(prefix.length) : ref;
+}
+
 /** Uses origin's HEAD if known. Otherwise `main`, unless only `master` exists. */
 async function defaultBranchOf(folder: string): Promise<string> {
-  const head = await git(folder, 'symbolic-ref', '--short', '--quiet', 'refs/remotes/origin/HEAD');
-  if (head !== undefined) return head.replace(/^origin\//, '');
+  const head = await branchOf(folder, 'refs/remotes/origin/HEAD', 'refs/remotes/origin/');
+  if (head !== undefined) return head;
   const refs = ['refs/heads/main', 'refs/heads/master', 'refs/remotes/origin/main'];
-  const known = await git(folder, 'for-each-ref', '--format=%(refname:short)', ...refs);
+  const known = await git(folder, 'for-each-ref', '--format=%(refname:lstrip=2)', ...refs);
   const names = known?.split('\n') ?? [];
   return names.includes('master') && !names.some((name) => /(^|\/)main$/.test(name)) ? 'master' : 'main';
 }

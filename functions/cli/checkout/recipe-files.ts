@@ -8,8 +8,8 @@ import { maxBytes } from '../../../shared/input/limits.ts';
 import { type RecipeRead, readRecipe } from '../../../shared/plan/read-recipe.ts';
 import type { RecipeFiles } from '../../../shared/plan/recipe-catalog.ts';
 import { namePattern, recipeFolder, recipePath } from '../../../shared/plan/recipes/schema.ts';
+import { offlineGitEnvironment } from '../../../shared/platform/git/environment.ts';
 import { readFileUpTo } from '../../../shared/platform/read-limited.ts';
-import { withoutCredentials } from '../../../shared/redact/credentials.ts';
 import { repositoryRoot } from './project-folder.ts';
 
 /** For `validate`: the recipes as they will be once the working tree is merged. */
@@ -34,7 +34,7 @@ const defaultBranches = ['origin/HEAD', 'origin/main', 'main', 'origin/master', 
 /** One git process tries every usual name of the default branch. */
 function onDefaultBranch(folder: string, provider: string): Buffer | undefined {
   const input = defaultBranches.map((branch) => `${branch}:${recipePath(provider)}\n`).join('');
-  const options = { input, timeout: 10_000, maxBuffer: 2 * maxBytes.recipe, env: withoutCredentials(process.env) };
+  const options = { input, timeout: 10_000, maxBuffer: 2 * maxBytes.recipe, env: offlineGitEnvironment() };
   // Output beyond the buffer is a copy on another branch, or the rest of a file that is refused for its size.
   const { status, stdout, error } = spawnSync('git', ['-C', folder, 'cat-file', '--batch'], options);
   const hasOutput = status === 0 || (error as NodeJS.ErrnoException | undefined)?.code === 'ENOBUFS';

@@ -2,7 +2,8 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, realpathSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { offlineGitEnvironment } from '../../../shared/platform/git/environment.ts';
 import type { Invocation } from '../model/input.ts';
 import { resolveCheckout, resolveRelease, resolveScope } from './release.ts';
 
@@ -38,6 +39,22 @@ const release = (flags: Partial<Invocation> = {}, environment: Record<string, st
   resolveRelease({ ...invocation, ...flags }, environment, from);
 
 describe('resolveRelease', () => {
+  it('does not mistake a branch for a tag of the same name', async () => {
+    repository('master');
+    git('tag', 'master');
+    expect(await release()).toMatchObject({ branch: 'master', scope: 'main' });
+  });
+
+  it('reads git although a setting in its variables holds a token', async () => {
+    const head = repository();
+    vi.stubEnv('GIT_CONFIG_COUNT', '1');
+    vi.stubEnv('GIT_CONFIG_KEY_0', 'url.https://job:canary-token@git.example.test/.insteadOf');
+    vi.stubEnv('GIT_CONFIG_VALUE_0', 'https://job:canary-token@old.example.test/');
+    onTestFinished(() => void vi.unstubAllEnvs());
+    expect(await release()).toMatchObject({ branch: 'feat/x', sha: head });
+    expect(JSON.stringify(offlineGitEnvironment())).not.toContain('canary-token');
+  });
+
   it('reads the branch and commit from git, and defaults to preview', async () => {
     const head = repository();
     mkdirSync(join(folder, 'apps'));

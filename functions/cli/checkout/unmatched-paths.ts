@@ -5,8 +5,8 @@ import type { Problem } from '../../../shared/errors/error.ts';
 import { orUndefined } from '../../../shared/errors/or-undefined.ts';
 import type { Policy } from '../../../shared/model/config/policy.ts';
 import { messageRuleAdvice, singleValueRules } from '../../../shared/model/iac/rego-heads.ts';
+import { offlineGitEnvironment } from '../../../shared/platform/git/environment.ts';
 import { matchesPaths } from '../../../shared/policy/path-patterns.ts';
-import { withoutCredentials } from '../../../shared/redact/credentials.ts';
 import { capitalize, quoted } from '../../../shared/text/quoted.ts';
 import { repositoryRoot } from './project-folder.ts';
 
@@ -65,7 +65,7 @@ export function booleanRuleWarnings(cwd: string, { environments }: Policy): Prob
 /** Includes files that are not committed yet, or are outside a sparse checkout. */
 function listFiles(root: string): string[] | undefined {
   const list = ['-C', root, 'ls-files', '-z', '--cached', '--others', '--exclude-standard'];
-  const options = { timeout: 30_000, maxBuffer: 64 * 1024 * 1024, env: withoutCredentials(process.env) };
+  const options = { timeout: 30_000, maxBuffer: 64 * 1024 * 1024, env: offlineGitEnvironment() };
   const { status, stdout } = spawnSync('git', list, { ...options, encoding: 'utf8' });
   return status === 0 ? stdout.split('\0').filter(Boolean) : undefined;
 }

@@ -5,8 +5,8 @@ import { isAbsolute, join, relative, sep } from 'node:path';
 import { problemOf } from '../../../shared/errors/error.ts';
 import { orUndefined } from '../../../shared/errors/or-undefined.ts';
 import { defaultTip } from '../../../shared/platform/git/default-tip.ts';
+import { offlineGitEnvironment } from '../../../shared/platform/git/environment.ts';
 import { gitIn } from '../../../shared/platform/git/git.ts';
-import { withoutCredentials } from '../../../shared/redact/credentials.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import type { PluginFile } from './import-plugin.ts';
 
@@ -75,7 +75,7 @@ async function baselineOf(root: string, defaultBranch: string, planFile: string 
 
 /** Module hooks cannot wait for a promise. Empty if git fails. */
 function gitNow(root: string, ...args: string[]): string {
-  const options = { cwd: root, env: withoutCredentials(process.env), timeout: 10_000, stdio: 'pipe' } as const;
+  const options = { cwd: root, env: offlineGitEnvironment(), timeout: 10_000, stdio: 'pipe' } as const;
   return orUndefined(() => String(execFileSync('git', ['--literal-pathspecs', ...args], options)).trim()) ?? '';
 }
 

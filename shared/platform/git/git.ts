@@ -2,8 +2,8 @@ import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { LockkeeperError, permanentError } from '../../errors/error.ts';
-import { withoutCredentials } from '../../redact/credentials.ts';
 import { foreignText } from '../../text/foreign-text.ts';
+import { offlineGitEnvironment } from './environment.ts';
 
 /** `yes` is true for exit code 0 and false for 1. Other exit codes throw. */
 interface GitResult {
@@ -43,7 +43,7 @@ export function gitIn(folder: string, { environment, settings = [], input }: Git
     args: readonly string[],
   ): Promise<GitResult> =>
     new Promise((succeed, fail) => {
-      const env = { ...withoutCredentials(process.env), ...environment };
+      const env = { ...offlineGitEnvironment(), ...environment };
       const options = { timeout, maxBuffer, encoding: 'buffer', env } as const;
       const child = execFile('git', ['-C', folder, ...settings, ...args], options, (error, bytes, stderr) => {
         if (error === null) return succeed({ yes: true, bytes });
