@@ -8,6 +8,7 @@ import { type NextRun, waitKinds } from '../../model/run/environment-status.ts';
 import type { RunWithRequest } from '../../model/run/run.ts';
 import { isRemoval } from '../../model/run/run-kind.ts';
 import { mainScope } from '../../plan/scope.ts';
+import { isProtected } from '../../policy/policy.ts';
 import { ruleNames } from '../../render/text/approval-text.ts';
 import { readStatus } from '../../reporting/status/read-status.ts';
 import type { StatusPorts } from '../../reporting/status/waits.ts';
@@ -50,12 +51,15 @@ export async function withOutlook(
       ({ label }) =>
         `The ${label.toLowerCase()} is waiting, and this vote does not approve it. See \`lockkeeper status\`.`,
     ),
-    ...(free.some(({ refused }) => refused.length > 0)
-      ? ['A value that was rejected or undone still needs a person’s approval.']
-      : []),
+    ...(free.some(({ refused }) => refused.length > 0) ? [refusedText(policy, environment)] : []),
   ];
   return { ...result, texts: [...result.texts, ...texts] };
 }
+
+const refusedText = (policy: HeldPlace['policy'], environment: string): string =>
+  isProtected(policy, environment)
+    ? 'A value that was rejected or undone still needs a person’s approval.'
+    : `${environment} is not protected, so a release can now write any value there without approval, even one that was rejected.`;
 
 async function outlookOf(ports: StatusPorts, { run: id, digest, waits }: NextRun, foresee: Foresee): Promise<string> {
   const why = waits.map(({ text }) => text).join(' ');
