@@ -131,6 +131,8 @@ export interface CodeHost {
    * @param wasPushed asked about a commit that is ahead of the branch, as one that the job has made is.
    */
   isRemoved?(query: Pick<TipQuery, 'commit' | 'branch'>, wasPushed: () => Promise<boolean>): Promise<boolean>;
+  /** Only in a CI job: fetches the default branch, so that later reads see what was pushed meanwhile. Never fails. */
+  refresh?(repository: Repository): Promise<void>;
   /** Only on a checkout outside CI: the newest commit on the first-parent line of `commit` that changed the path. */
   lastChange?(commit: string, path: string): Promise<string | undefined>;
   /** Only on a checkout: the commits that `commit` has and `since` lacks, parents first. Undefined if it is too shallow. */

@@ -29,3 +29,15 @@ test('a checkout of only the default branch’s tip gets the commits before it',
 
   expect(git(folder, 'rev-parse', 'HEAD^')).toBe(released);
 });
+
+test('a refresh leaves a deep checkout its history', async () => {
+  const [origin, folder] = [scratchFolder(), scratchFolder()];
+  commitFiles(origin, { base: '1' });
+  for (let at = 0; at < 56; at++) git(origin, 'commit', '--quiet', '--allow-empty', '--message', `Change ${at}`);
+  git(folder, 'clone', '--quiet', '--depth=55', `file://${origin}`, '.');
+  const tip = commitFiles(origin, { later: '1' });
+
+  await fetchMissing(await resolveRelease({ plan: 'release.plan.yaml' }, {}, folder), () => undefined, 'refresh');
+
+  expect([git(folder, 'rev-parse', 'origin/main'), git(folder, 'rev-list', '--count', tip)]).toEqual([tip, '56']);
+});

@@ -25,7 +25,9 @@ export async function fetchMissing(
     ...((await has(sha)) ? [] : [sha]),
   ];
   for (const refspec of missing) {
-    const limit = (await isShallow(folder)) ? [`--depth=${depth}`] : [];
+    // A limit would cut the history that the checkout has beyond it.
+    const isDeep = refspec !== sha && (await has(`${tracking}~${depth}`));
+    const limit = !isDeep && (await isShallow(folder)) ? [`--depth=${depth}`] : [];
     const fetched = await gitFetch(folder, '--no-recurse-submodules', ...limit, 'origin', refspec);
     if (fetched.ok && hasBranch && refspec !== sha) continue;
     const what = refspec === sha ? `commit ${sha.slice(0, 7)}` : defaultBranch;
@@ -41,6 +43,14 @@ export async function fetchMissing(
   // Rules and holds compare a commit with those that were released before it.
   if (lacksBase || !(await has(`${sha}^`)))
     await gitFetch(folder, '--no-recurse-submodules', `--deepen=${depth}`, 'origin', sha);
+}
+
+/** Brings a default branch that was fetched before up to date, without cutting a shallow history. Returns why that failed, if it did. */
+export async function fetchNewCommits(folder: string, branch: string): Promise<string | undefined> {
+  const tracking = `refs/remotes/origin/${branch}`;
+  if (!(await git(folder, 'rev-parse', '--verify', '--quiet', tracking)).ok) return undefined;
+  const fetched = await gitFetch(folder, '--no-recurse-submodules', 'origin', `+refs/heads/${branch}:${tracking}`);
+  return fetched.ok ? undefined : fetched.stderr;
 }
 
 /** Fetches a commit by its id if the checkout lacks it. Hosts serve one for a while after it has left every branch. A failure is only noted. */

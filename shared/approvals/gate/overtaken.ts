@@ -4,28 +4,38 @@ import { findingsOf } from '../../model/approval/gate-findings.ts';
 import { findPlanDocument } from '../../model/approval/plan-document.ts';
 import { type RunWithRequest, requestKeyOf } from '../../model/run/run.ts';
 import { hasBegun } from '../../model/run/run-approval.ts';
+import { runScope } from '../../model/run/run-scope.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readDecisions } from '../../store/approvals/decision.ts';
+import { readLedger } from '../../store/ledger/ledger-line.ts';
+import { writtenByLine } from '../../store/ledger/written-by.ts';
 import { isOnBranch, otherTips } from '../../store/repositories/branch-order.ts';
 import { linesUnlike } from './newer-lines.ts';
 
 /**
- * The newer commit that may have taken back a change of a run that was planned at the tip, and would now write with
- * nobody watching: after a freeze or window, or by a rule. A commit that came through a chain keeps its turn.
+ * The newer commit that may have taken back a change since it was planned, if the run would now write it by a rule or
+ * after a wait. A commit that came through a chain keeps its turn.
+ * @param hasWritten whether the run would leave half a release. One that a person approved then finishes.
  */
-export async function overtakenBy(ports: Ports, run: RunWithRequest): Promise<string | undefined> {
+export async function overtakenBy(ports: Ports, run: RunWithRequest, hasWritten: boolean): Promise<string | undefined> {
   const { request, freeze, hotfixes } = run.approval;
   const keepsTurn = run.settings.promotion?.from !== undefined || hotfixes !== undefined;
-  if (!findingsOf(run.approval)?.atTip || hasBegun(run) || keepsTurn || ports.codeHost.unverified) return undefined;
-  const isApproved = async (): Promise<boolean> =>
-    (await readDecisions(ports.table, requestKeyOf(run))).some(
-      ({ verdict, ignored }) => verdict === 'approve' && ignored === undefined,
-    );
-  if (freeze?.q !== request.q && (await isApproved())) return undefined;
+  const { atTip, trailsTip, objection } = findingsOf(run.approval) ?? {};
+  const wasLikeTip = atTip || (trailsTip && run.settings.ruled && objection === undefined);
+  if (!wasLikeTip || keepsTurn || ports.codeHost.unverified) return undefined;
+  const hasWaited = hasBegun(run) ? !hasWritten : freeze?.q === request.q;
+  if (!hasWaited && (await isApproved(ports, run))) return undefined;
   for (const tip of await otherTips(ports, run)) {
     if (!(await isOnBranch(ports, run, run.commit, tip))) continue;
     const { document } = await findPlanDocument(ports.objects, request.digest);
-    if (document && (await linesUnlike(ports, run, document, tip)).length > 0) return tip;
+    const written = hasWritten ? writtenByLine(run.id, await readLedger(ports.table, runScope(run))) : undefined;
+    const lines = document?.lines.filter(({ id }) => !written?.has(id)) ?? [];
+    if ((await linesUnlike(ports, run, { lines }, tip)).length > 0) return tip;
   }
   return undefined;
 }
+
+const isApproved = async ({ table }: Ports, run: RunWithRequest): Promise<boolean> =>
+  (await readDecisions(table, requestKeyOf(run))).some(
+    ({ verdict, ignored }) => verdict === 'approve' && ignored === undefined,
+  );

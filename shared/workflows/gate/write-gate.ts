@@ -86,6 +86,8 @@ export async function passWriteGate<R extends Run, W extends GatedWork>(
     ensureHead(ports, runAddress(initial), lease),
     readAhead(ports, endsIfFrozen ? [freezeKey(initial.repository.id, initial.environment)] : []),
   ]);
+  // A run without a request has not planned or waited since its job fetched.
+  if (hasRequest(initial)) await ports.codeHost.refresh?.(initial.repository);
   const commit = await checkCommit(ports, initial, head, { removes, isCommitChecked });
   if (commit.is === 'destroy') return { is: 'destroy' };
   if (commit.is === 'superseded' || commit.is === 'stale') {
@@ -142,9 +144,10 @@ async function passApproval(
   }
   // mutation-point: gate.held-since-request
   if (await mustAskAgain(ports, run)) return void (await replan(ports, run));
-  const newer = await overtakenBy(ports, run);
+  const isHalfDone = hasBegun(run) && (await hasWritten(ports, run));
+  const newer = await overtakenBy(ports, run, isHalfDone);
   if (newer !== undefined) return void (await endOvertaken(ports, run, newer));
-  if (await isStoppedSinceWait(ports, run, work)) return void (await replan(ports, run));
+  if (await isStoppedSinceWait(ports, run, work, isHalfDone)) return void (await replan(ports, run));
   return consumeApproval(ports, run, lease, work);
 }
 
@@ -162,10 +165,11 @@ async function isStoppedSinceWait(
   ports: Ports,
   run: RunWithRequest,
   { policy, protects }: Required<Pick<GatedWork, 'policy' | 'protects'>>,
+  isHalfDone: boolean,
 ): Promise<boolean> {
   const { consumed } = run.approval;
   if (!consumed || !hasBegun(run)) return false;
-  if (await hasWritten(ports, run))
+  if (isHalfDone)
     return !ports.codeHost.unverified && denialOf(await judgePlan(ports, run, policy, consumed.digest)) !== undefined;
   const current = changedRun(run, { settings: await currentWindows(ports, run, policy, protects) });
   if (await findActiveFreeze(ports, current)) return true;

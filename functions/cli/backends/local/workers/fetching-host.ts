@@ -1,5 +1,5 @@
 import type { CodeHost } from '../../../../../shared/ports/code-host.ts';
-import { fetchCommit } from '../../../checkout/fetch-missing.ts';
+import { fetchCommit, fetchNewCommits } from '../../../checkout/fetch-missing.ts';
 import type { Reporter } from '../../../model/context.ts';
 
 /** A removal needs the commit that was applied, which a new clone, a force push or `git gc` may have left out. */
@@ -13,6 +13,24 @@ export function withFetchedCommits(host: CodeHost, folder: string, { note }: Rep
       fetches.set(commit, fetched);
       await fetched;
       return host.archive(repository, commit, only);
+    },
+  };
+}
+
+/** A job can plan or wait for a long time, while its default branch gets a revert or a new rule. */
+export function withRefresh(host: CodeHost, folder: string, { note }: Reporter): CodeHost {
+  let pending: Promise<void> | undefined;
+  async function fetchBranch(branch: string): Promise<void> {
+    const failure = await fetchNewCommits(folder, branch);
+    // A remote that does not answer would delay every attempt of the step, so a failed fetch is not repeated.
+    if (failure === undefined) pending = undefined;
+    else note(`Could not fetch ${branch} from origin before writing, so its newest commits are unknown: ${failure}`);
+  }
+  return {
+    ...host,
+    refresh({ defaultBranch }) {
+      pending ??= fetchBranch(defaultBranch);
+      return pending;
     },
   };
 }

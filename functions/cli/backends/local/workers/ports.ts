@@ -15,7 +15,7 @@ import { policyInWorkingTree } from '../../../checkout/listed-plans.ts';
 import { withoutStateVariables } from '../../../checkout/state-variables.ts';
 import type { Context } from '../../../model/context.ts';
 import { createLocalLog, type LocalStore } from '../state/store.ts';
-import { withFetchedCommits } from './fetching-host.ts';
+import { withFetchedCommits, withRefresh } from './fetching-host.ts';
 import { loadKeys, openSecretsFile } from './key-file.ts';
 import { localRoles } from './roles.ts';
 import { runnerHost } from './runner-host.ts';
@@ -64,7 +64,8 @@ export async function openJobPorts(
   const checkout = postgres
     ? runnerHost(gitFolder, context)
     : gitCodeHost(gitFolder, { isCiJob: inCi(context.environment), builds: ciFacts(context.environment) });
-  const codeHost = withFetchedCommits(checkout, gitFolder, context.reporter);
+  const fetching = withFetchedCommits(checkout, gitFolder, context.reporter);
+  const codeHost = inCi(context.environment) ? withRefresh(fetching, gitFolder, context.reporter) : fetching;
   const shared: Omit<Ports, 'redactor' | 'bindOp' | 'secrets'> = {
     ...store,
     registry,
