@@ -11,6 +11,8 @@ export interface PullRequest {
   readonly open: boolean;
   /** Set if it is known to be merged. */
   readonly merged?: true;
+  /** The last commit that its merge added to the target branch. Prefetches leave it out. */
+  readonly mergedAs?: string;
   readonly head: { readonly sha: string; readonly branch: string; readonly fork: boolean };
   /** The target branch, if it was fetched. */
   readonly base?: string;

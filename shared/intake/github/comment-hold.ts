@@ -13,6 +13,7 @@ import { holdReplyText } from '../../render/github/comment-reply.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { listPendingApprovals } from '../../store/approvals/find-request.ts';
 import { listHolds } from '../../store/holds/holds.ts';
+import { isOnBranch } from '../../store/repositories/branch-order.ts';
 import { loadPolicy } from '../../store/repositories/load-policy.ts';
 import { recentRuns } from '../../store/runs/latest-runs.ts';
 import { listed } from '../../text/quoted.ts';
@@ -136,12 +137,16 @@ async function inEach(
   return holdReplyText(event, answerOf({ holds: [], texts }).texts, ports.installation);
 }
 
-/** Undefined while the pull request is not merged. It has no `commit` if no recent run has that commit. */
+/** Undefined while the pull request is not merged. It may have no `commit` if the default branch lacks its merge. */
 async function mergedCommit(
   ports: Ports,
   { event: { comment }, repository }: CommentRequest,
 ): Promise<{ readonly commit: string | undefined } | undefined> {
-  if (!(await ports.codeHost.pullRequest(repository, comment.pullRequest))?.merged) return undefined;
+  const { merged, mergedAs } = (await ports.codeHost.pullRequest(repository, comment.pullRequest)) ?? {};
+  if (!merged) return undefined;
+  // No run has the commit if its push is late, or if a merge queue pushed several at once.
+  const tip = mergedAs && (await ports.codeHost.defaultTip(repository));
+  if (mergedAs && tip && (await isOnBranch(ports, { repository }, mergedAs, tip))) return { commit: mergedAs };
   return { commit: await findMergeCommit(ports, await recentRuns(ports.table, repository.id), comment.pullRequest) };
 }
 

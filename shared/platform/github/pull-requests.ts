@@ -67,11 +67,12 @@ async function pullRequestsContaining(api: RepositoryApi, commit: string): Promi
 }
 
 function pullRequestOf(pull: z.infer<typeof pullResponse>): PullRequest {
-  const { number, state, head, base, user, merged_at, draft, labels = [] } = pull;
+  const { number, state, head, base, user, merged_at, merge_commit_sha, draft, labels = [] } = pull;
   return {
     number,
     open: state === 'open',
     ...(merged_at && { merged: true }),
+    ...(merged_at && merge_commit_sha && { mergedAs: merge_commit_sha }),
     head: { sha: head.sha, branch: head.ref, fork: head.repo === null || head.repo.id !== base.repo.id },
     base: base.ref,
     ...(draft && { draft }),
