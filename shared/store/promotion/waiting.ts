@@ -17,7 +17,7 @@ export function waitText(wait: Progress | Turn): string {
     case 'soaking':
       return `${subject} is soaking in ${wait.in} until ${shownTime(Date.parse(wait.until))}.`;
     case 'due':
-      return `${subject} has soaked in ${wait.in}${wait.hasChecks ? ', and its last check has yet to run there' : ''}.`;
+      return `${subject} has soaked in ${wait.in}${wait.hasChecks ? ', and its last check has yet to finish there' : ''}.`;
     case 'verifying':
       return `${subject} is being verified in ${wait.in}.`;
     case 'stopped':
@@ -32,7 +32,7 @@ export function withoutTimerText(wait: Progress, next: string): string {
   if ((wait.is !== 'soaking' && wait.is !== 'due') || wait.driver === 'installation') return '';
   const apply = `apply the commit to ${next}`;
   if (wait.is === 'due' && wait.verifier !== undefined)
-    return `Run \`lockkeeper retry ${wait.verifier.slice(0, 12)}\` in a job of ${wait.in}, then ${apply}.`;
+    return `Unless that check is running, run \`lockkeeper retry ${wait.verifier.slice(0, 12)}\` in a job of ${wait.in}. Then ${apply}.`;
   const start = `Nothing starts by itself: ${apply}${wait.is === 'soaking' ? ' after that time' : ''}.`;
   if (!wait.hasChecks) return start;
   return wait.driver === 'folder'

@@ -74,9 +74,9 @@ export async function awaitEvidence(ports: Ports, run: Run, after: AfterPolicy, 
 
 /** A runner executes no job of another environment (P15), and has none of its credentials. */
 function awaitsItsRunner({ commit }: Run, upstream: string, { candidate }: Stage): Finding {
-  const message = `Commit ${commit.slice(0, 7)} has soaked in ${upstream}, and its last check has yet to run there.`;
+  const message = `Commit ${commit.slice(0, 7)} has soaked in ${upstream}, and its last check has yet to finish there.`;
   const command = `lockkeeper retry ${candidate?.verifier?.slice(0, 12)}`;
-  const hint = `Run \`${command}\` in a job of ${upstream}, which runs the check. Then apply again.`;
+  const hint = `Unless that check is running, run \`${command}\` in a job of ${upstream}. Then apply again.`;
   return { is: 'missing', problem: { code: 'PROMOTION_PENDING', message, hint } };
 }
 
