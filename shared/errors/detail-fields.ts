@@ -58,7 +58,8 @@ export const fieldsByCode = {
   /** `waiting`: the newer commit, if its run is still open. */
   STALE: { waiting: text },
   /** `by`: the id of the newer run. */
-  SUPERSEDED: { by: text },
+  /** `by` is a run. `tip` is a newer commit, which may never get one. */
+  SUPERSEDED: { by: text, tip: text },
   /** `missing`: the parameter is `keep`, and this clause says which resource is not there to keep. */
   PARAM_INVALID: { param: text, missing: text },
   /** The first changed resource, and `edits` if there are several. `ways` are the commands that resolve the drift. */

@@ -1,4 +1,5 @@
 import { together } from '../../async/together.ts';
+import { detailsOf } from '../../errors/details.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import { hasEnded, isAwaitingApproval } from '../../model/phase/phase.ts';
 import { isHeldBack } from '../../model/promotion/promotion.ts';
@@ -78,7 +79,7 @@ function unreleased(runs: readonly Run[], { released }: Link): Run[] {
   const newest = runs.findLast(
     (run) =>
       (isWholeRelease(run) || isVerification(run)) &&
-      !wasReplaced(run) &&
+      (!wasReplaced(run) || detailsOf(run.progress.problem, 'SUPERSEDED').tip !== undefined) &&
       !isRefusedRepeat(run) &&
       run.outcome !== 'skipped' &&
       !isHeldBack(run),

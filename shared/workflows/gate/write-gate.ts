@@ -146,14 +146,15 @@ async function passApproval(
   if (await mustAskAgain(ports, run)) return void (await replan(ports, run));
   const isHalfDone = hasBegun(run) && (await hasWritten(ports, run));
   const newer = await overtakenBy(ports, run, isHalfDone);
-  if (newer !== undefined) return void (await endOvertaken(ports, run, newer));
+  if (newer) return void (await (newer.asksAgain ? replan(ports, run) : endOvertaken(ports, run, newer.tip)));
   if (await isStoppedSinceWait(ports, run, work, isHalfDone)) return void (await replan(ports, run));
   return consumeApproval(ports, run, lease, work);
 }
 
 function endOvertaken(ports: Ports, run: RunWithRequest, newer: string): Promise<void> {
   const message = `Commit ${newer.slice(0, 7)} is now the tip of ${run.branch}, and may change the same lines.`;
-  const problem = { code: 'SUPERSEDED', message, hint: `Apply ${newer.slice(0, 7)} instead.` } as const;
+  const hint = `Apply ${newer.slice(0, 7)} instead.`;
+  const problem = { code: 'SUPERSEDED', message, hint, details: { tip: newer } } as const;
   return endAwaitingRun(ports, run, 'superseded', { problem });
 }
 

@@ -5,7 +5,7 @@ import { digestOf, onStateServer, planFile, planOf, startRunners } from './runne
 const { test, server } = onStateServer();
 
 const policyOf = (...rules: string[]) => ({
-  'lockkeeper.yaml': `{ version: 1, environments: { production: { rules: [${rules.join(', ')}] } } }`,
+  'lockkeeper.yaml': `{ version: 1, environments: { production: { commands: {}, rules: [${rules.join(', ')}] } } }`,
 });
 const allow = '{ name: all, match: { address: ["redirect:*example*", "step:DNS"] }, then: allow }';
 const deny = '{ name: stop, match: { line: app }, then: deny }';
@@ -39,6 +39,8 @@ for (const [what, files, trails, outcome] of [
     push('main', files);
     sim.control.release();
     expect([(await job).report?.status, has('app')]).toEqual([outcome, outcome === 'complete']);
+    const { environments } = (await run('status --env production')).document;
+    expect(environments).toMatchObject([{ next: outcome === 'complete' ? [] : [{ label: 'Stopped', commit }] }]);
   });
 
 /** `late` waits for a manual step. The others do not. */
@@ -66,3 +68,26 @@ for (const [by, first, files, outcome] of [
     const { report } = await run('confirm dns --env production');
     expect([report?.status, has('late')]).toEqual([outcome, outcome === 'complete']);
   });
+
+test('a command that a rule allows asks for approval if any commit arrives while it plans', async () => {
+  const rule = '{ name: all, match: { line: seed }, then: allow, including: [code] }';
+  const { push, run, sim } = await released(policyOf(rule));
+  const withCommand = (script: string) => {
+    const plan = JSON.parse(planOf('base'));
+    plan.changes.push({ id: 'seed', adapter: 'command', op: 'run', run: 'sh seed.sh', environments: ['production'] });
+    return { [planFile]: JSON.stringify(plan), 'seed.sh': script };
+  };
+  push('main', withCommand('echo one'));
+  await run(`approve ${digestOf(await run(apply))}`);
+  push('main', withCommand('echo two'));
+  expect((await run(apply)).report?.status).toBe('complete');
+  push('main', withCommand('echo three'));
+  sim.control.rule({ provider: 'clerk', on: 'GET /redirect_urls', times: 1, hold: true });
+  const job = run(apply);
+  expect(await Promise.race([sim.control.untilHeld(), job])).toBeUndefined();
+  push('main', { notes: 'a commit that starts no job' });
+  sim.control.release();
+  const asked = await job;
+  expect([asked.exit, asked.report?.status]).toEqual([2, 'awaiting']);
+  expect((await run(`approve ${digestOf(asked)}`)).report?.status).toBe('complete');
+});
