@@ -129,7 +129,7 @@ describe('an obsolete approval request (P6)', () => {
     expect(openQuestions(harness)).toEqual([]);
   });
 
-  test('closes at the next sweep if a later push cannot be planned', async () => {
+  test('closes at once if a later push cannot be planned', async () => {
     const harness = createHarness();
     const asked = await harness.push('one', one);
     await harness.quiet();
@@ -137,8 +137,6 @@ describe('an obsolete approval request (P6)', () => {
     harness.code.commit(commitOf('two'), planPath, 'version: 7');
     await harness.push('two');
     await harness.quiet();
-    expect(openQuestions(harness)).toEqual([asked]);
-    await harness.sweep();
     expect(await harness.run(asked)).toMatchObject({ phase: 'done', outcome: 'superseded' });
     expect([openQuestions(harness), harness.provider.names()]).toEqual([[], []]);
   });
