@@ -10,8 +10,8 @@ import { opOf } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { linesAt } from './declared-values.ts';
 
-const definitionOf = ({ adapter, op, provider, params }: ActiveLine): string =>
-  canonicalJson([adapter, op, provider, params]);
+const definitionOf = ({ adapter, op, provider, params, needs }: ActiveLine): string =>
+  canonicalJson([adapter, op, provider, params, needs]);
 
 /** The writing lines that the tip may define in another way. A line that runs files always may. */
 export const linesUnlikeTip = async (

@@ -122,6 +122,26 @@ it.each(['before', 'after'])(
   },
 );
 
+it('a waiting apply ends if the tip has only put a step before its line', async () => {
+  const { run, push, approve, isLive } = await project('');
+  await run('freeze production --until 1h --reason test');
+  push(planOf('old', 'bad'));
+  await approve();
+  const plan = JSON.parse(planOf('old', 'bad')['release.plan.yaml']);
+  plan.changes[1].depends_on = ['dns'];
+  plan.changes.push({
+    id: 'dns',
+    adapter: 'manual',
+    op: 'step',
+    title: 'DNS',
+    instructions: 'Add it.',
+    environments: ['production'],
+  });
+  push({ 'release.plan.yaml': JSON.stringify(plan) });
+  await run('unfreeze production');
+  expect(isLive()).toBe(false);
+});
+
 it('a waiting apply ends if the tip has changed only its provider block', async () => {
   const { run, push, approve, notes } = await project('');
   const withProject = (project: string) => {
