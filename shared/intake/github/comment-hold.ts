@@ -36,6 +36,11 @@ export async function handleHoldComment(ports: Ports, request: CommentRequest): 
       'This pull request is not merged, so it has no commit to hold.',
       'To stop its change, reject its plan. To hold an environment, post the comment again with --env.',
     );
+  if (env === undefined && merged?.commit === undefined)
+    throw usageError(
+      `This pull request’s merge is not on ${request.repository.defaultBranch}, so no hold was set.`,
+      'Comment on the pull request that brings it there. To hold an environment, post the comment again with --env.',
+    );
   const environments = env === undefined ? await headedFor(ports, request, policy, merged?.commit) : [env];
   if (environments.length === 0)
     throw usageError(

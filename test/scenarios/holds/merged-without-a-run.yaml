@@ -26,3 +26,11 @@ steps:
     on: feat
     as: robin
     expect: { comment: [already] }
+  - { command: unhold production, as: robin }
+  - { open: develop, files: { DEVELOP.md: unrelated } }
+  - { open: stacked, files: { OTHER.md: unrelated } }
+  - base: develop
+  - merge: true
+  - comment: /lockkeeper hold it is wrong
+    as: robin
+    expect: { comment: [merge is not on main, --env] }
