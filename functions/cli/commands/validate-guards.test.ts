@@ -96,6 +96,7 @@ describe('a deny rule that can match nothing gets a warning [SEC-653]', () => {
     ['address: resource.aws_s3_bucket.logs', 'Write `aws_s3_bucket.logs`'],
     ['address: ./infra/aws_s3_bucket.logs', 'Write `infra/aws_s3_bucket.logs`'],
     ['address: "env:${ctx.env}:*"', 'no variables'],
+    ['address: "env:production:main:BANNER"', 'Write `env:production:*:BANNER`'],
     ['address: "env:prod:*"', 'Write `env:production:*`'],
     ['address: "env:production:*:banner"', 'has `env:production:*:BANNER`'],
     ['address: "env:production:BANNER"', 'has `env:production:*:BANNER`'],

@@ -126,7 +126,7 @@ export function addressMistake(glob: string, candidates: Candidates): Mistake | 
   const hasOwnForm = shapes.some(({ kind, addresses }) => kind !== 'stack' && !addresses);
   const meant = fits || !hasStacks || hasNoStack || glob.includes(':') ? meantAddress(glob, addresses) : undefined;
   if (meant) return { why: `the plan has ${quoted(meant)}`, fix: 'Write the whole address, in the same letter case.' };
-  if (fits || hasOwnForm) return fits ? misspelledTarget(glob, candidates) : undefined;
+  if (fits || hasOwnForm) return fits ? (branchOfProduction(glob) ?? misspelledTarget(glob, candidates)) : undefined;
   if (hasStacks && !hasOpPrefix(glob)) return stackAddressMistake(glob) ?? otherName(glob, candidates);
   const alike = forms.filter((form) => form.split(':')[0] === glob.split(':')[0]?.toLowerCase());
   return {
@@ -153,6 +153,11 @@ const meantAddress = (glob: string, addresses: readonly string[]): string | unde
   inOtherCase(glob, addresses) ??
   inOtherCase(`*:${glob}`, addresses) ??
   inOtherCase(glob.replace(/^(env:[^:]+):(?=[^:*][^:]*$)/, '$1:*:'), addresses);
+
+function branchOfProduction(glob: string): Mistake | undefined {
+  const general = glob.replace(/^env:production:[^:*]+:/, 'env:production:*:');
+  return general === glob ? undefined : { why: 'a production variable belongs to no branch', fix: write(general) };
+}
 
 /** Providers also have targets of other names, so only a near miss of the environment is reported. */
 function misspelledTarget(glob: string, { environment }: Candidates): Mistake | undefined {
