@@ -96,9 +96,11 @@ function stoppedWait(run: Run, report: RunReport | undefined): Wait {
   return { reason: stopReason(run), text: [title, ...details].map(sentence).join(' ') };
 }
 
-/** The freeze may have ended since. */
-const pastText = ({ code, message }: Problem): string =>
-  code === 'FROZEN' ? `At that time: ${message} The run needs a retry after that` : message;
+/** The freeze may have ended since, or the branch moved on. */
+function pastText({ code, message }: Problem): string {
+  if (code === 'FROZEN') return `At that time: ${message} The run needs a retry after that`;
+  return code === 'SUPERSEDED' ? `At that time: ${message}` : message;
+}
 
 function stopReason({ outcome, progress }: Run): WaitReason {
   if (progress.problem?.code === 'RULE_DENIED') return 'denied';
