@@ -140,7 +140,7 @@ function whyNotCovered({ match, including = [] }: Rule, subject: Subject, bindin
   const what = subject.inStack ? 'stack' : 'resource';
   // mutation-point: rules.binding
   if (!binding.managed && !namesResource(match, subject))
-    return `line ${subject.line} has not written this ${what} before, and the rule’s \`address\` does not name it`;
+    return `line ${subject.line} has not written this ${what} in a finished release, and the rule’s \`address\` does not name it`;
   if (!binding.managed && !binding.knownAccount) return 'no earlier release wrote to this provider account';
   // mutation-point: rules.opt-in
   const missing = [...new Set([...subject.novel, ...binding.novel])].filter((one) => !including.includes(one));

@@ -20,7 +20,7 @@ steps:
     expect:
       status: awaiting
       writes: 0
-      check: { says: ["line banner has not written this resource before", "allowed by rule"] }
+      check: { says: ["line banner has not written this resource in a finished release", "allowed by rule"] }
       card: ["the plan needs approval", NODE_OPTIONS]
   - minutes: 1
   # The ids are swapped. Nothing changes at the provider, so nobody is asked.

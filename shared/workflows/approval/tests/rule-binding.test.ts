@@ -41,7 +41,7 @@ test('[SEC-353] a release without changes cannot hand a resource to an allowed l
   const changed = await release(harness, 'three', [{ id: 'banner', things: { url: 'theirs' } }]);
 
   expect([renamed.status, changed.status]).toEqual(['complete', 'awaiting']);
-  expect(reasonOf(changed)).toContain('line banner has not written this resource before');
+  expect(reasonOf(changed)).toContain('line banner has not written this resource in a finished release');
 });
 
 test('[SEC-354] a line may keep its secrets, but not move one to another parameter', async () => {
