@@ -296,7 +296,7 @@ export const codes = {
   ),
   OTHER_RUN_ENDED: note(
     'another run wrote or failed during a local command or CI job, such as one that had waited',
-    'Run `lockkeeper receipt <run>` for that run. The report of the command covers only its own.',
+    'The report of the command covers only its own run.',
   ),
   STATE_EPHEMERAL: note(
     'local state in CI is lost when the job ends',

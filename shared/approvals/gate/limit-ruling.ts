@@ -39,7 +39,7 @@ async function whyHeld(ports: Ports, run: Run, document: PlanDocument): Promise<
   if (run.approval.afterRejection) return 'an earlier plan was rejected';
   const holds = await holdsOfRun(ports.table, run);
   const held = bindingHolds(run, holds).find(isActive);
-  if (held) return `${held.environment} is held`;
+  if (held) return `it was planned while ${held.environment} was held`;
   if (await isOfRejectedPullRequest(ports, run, holds)) return 'its pull request was rejected';
   const values = await valuesOfRun(ports, run, document, holds);
   // mutation-point: gate.refused-values
