@@ -219,3 +219,24 @@ test('[SEC-377] production’s allow rules cover no plan of a branch or pull req
     judge(['match: { address: "env:production:*:FLAG" }, then: allow'], line, { scope }).verdict;
   expect(['main', 'pr-7', 'branch-feat'].map(verdictIn)).toEqual(['allow', 'review', 'review']);
 });
+
+describe('a new or changed Helm hook', () => {
+  const image = 'spec.template.spec.containers[0].image';
+  const release = { ...stack('Deployment.apps/web/app', 'update', [image]), adapter: 'helm', op: 'release' };
+  const withHook = (action: 'create' | 'update', ...paths: string[]): Setting => ({
+    hookChanges: [{ address: 'Job.batch/web/migrate', action, paths }],
+  });
+
+  test('is denied like any other object', () =>
+    expect([{}, withHook('create')].map((one) => isDenied('{ type: Job }', release, one))).toEqual([false, true]));
+
+  test.each([
+    ['{ type: Deployment }', withHook('update', image), false],
+    [`{ path: "${image}" }`, withHook('update', image), true],
+    [`{ path: "${image}" }`, withHook('update', image, 'spec.template.spec.containers[0].args[0]'), false],
+    [`{ path: "${image}" }`, withHook('create'), false],
+    ['{ line: infra }', withHook('create'), true],
+  ])('needs an allow rule that covers it: %s', (match, setting, expected) =>
+    expect(isAllowed(match, release, setting)).toBe(expected),
+  );
+});

@@ -26,7 +26,7 @@ export function lineFacts(run: Run, { spec, result }: RunLine, held: LedgerLine 
       formerOps: Object.fromEntries(removed.entries.map((entry) => [addressOfEntry(entry), opsOf(entry)])),
     }),
     ...(unknown.length > 0 && { unknown: Object.fromEntries(unknown) }),
-    ...definedFields({ unplanned: whyUnplanned(result) }),
+    ...definedFields({ unplanned: whyUnplanned(result), hookChanges: result?.hookChanges }),
   };
 }
 

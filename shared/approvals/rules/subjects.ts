@@ -82,7 +82,21 @@ export function subjectsOf(
     };
   });
   const detailed = new Set(subjects.filter(({ inStack }) => inStack).map(({ recordedAs }) => recordedAs));
-  return subjects.filter(({ inStack, recordedAs }) => inStack || !detailed.has(recordedAs));
+  const own = subjects.filter(({ inStack, recordedAs }) => inStack || !detailed.has(recordedAs));
+  return [...own, ...hookSubjects(own, facts)];
+}
+
+/** A Helm line is one stack, and its hooks change only together with it. */
+function hookSubjects(subjects: readonly Subject[], { hookChanges = [] }: LineFacts): Subject[] {
+  const sibling = subjects.find(({ inStack }) => inStack);
+  if (!sibling?.inStack) return [];
+  const { line, ops, recordedAs, inStack } = sibling;
+  return hookChanges.map(({ address, action, paths }) => ({
+    ...{ line, ops, recordedAs, action, paths, actions: [action], types: typesOf(address) },
+    resource: `${inStack.stack}/${address}`,
+    inStack: { stack: inStack.stack, address },
+    ...{ implied: [], unknown: [], placeholders: [], novel: [] },
+  }));
 }
 
 function placeInStack(stack: string, resource: string, { does = [] }: Effect): NonNullable<Subject['inStack']> {

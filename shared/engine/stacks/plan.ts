@@ -1,5 +1,6 @@
 import type { Problem } from '../../errors/error.ts';
 import { savedPlansPrefix, storeEncryptedObject } from '../../iac/jobs/stored-object.ts';
+import { definedFields } from '../../json/defined-fields.ts';
 import { isWrite } from '../../model/approval/effect.ts';
 import { isJobOpen } from '../../model/iac/tool-record.ts';
 import type { StackPlan } from '../../model/iac/tool-work.ts';
@@ -238,6 +239,7 @@ async function plannedResult(
     ...emptyResult,
     status: statusOf(plan, entry),
     changes: run.settings.ruled ? withUnknowns(identity.key, plan, changes) : changes,
+    ...(run.settings.ruled && definedFields({ hookChanges: plan.hookChanges })),
     ...stored.result,
     ...(needsEffects(run) ? { effects, ...(unchangedEffects.length > 0 ? { unchangedEffects } : {}) } : {}),
     ...(Object.keys(notes).length > 0 && { notes }),

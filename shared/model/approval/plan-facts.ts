@@ -1,4 +1,5 @@
 import type { OptIn, RuleAction } from '../config/rule.ts';
+import type { HookChange } from '../iac/cluster-work.ts';
 
 /** What rules need to know about a plan besides its document, by line id. It is no part of the digest, and holds no values. */
 export type PlanFacts = Readonly<Record<string, LineFacts>>;
@@ -16,6 +17,7 @@ export interface LineFacts {
   readonly firstAction?: RuleAction;
   /** The attributes of a stack's resources whose configured value is known only after the apply, by resource key. */
   readonly unknown?: Readonly<Record<string, readonly string[]>>;
+  readonly hookChanges?: readonly HookChange[];
   /** By the address of a resource or a whole stack. Absent if no `allow` rule could match the line when it was planned. */
   readonly bindings?: Readonly<Record<string, Binding>>;
 }

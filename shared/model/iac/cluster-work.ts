@@ -69,5 +69,13 @@ export interface Hook {
   readonly events: readonly string[];
 }
 
+/** A Helm hook that differs from the last release's. It is none of the plan's changes, since it may not run now, but rules judge it. */
+export interface HookChange {
+  readonly address: string;
+  readonly action: 'create' | 'update';
+  /** Empty if the hook is new, or if too many of its attributes differ. */
+  readonly paths: readonly string[];
+}
+
 /** Starts the name of a manifests line's variable that is an entry of its `images`. */
 export const imagePrefix = 'image:';

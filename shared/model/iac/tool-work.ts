@@ -2,7 +2,7 @@ import type { DriftFields } from '../../drift/format/record.ts';
 import type { Fingerprint } from '../../secrets/fingerprint.ts';
 import type { CloudIdentities } from '../config/cloud-access.ts';
 import type { Scalar } from '../config/plan.ts';
-import type { ClusterWork, Hook, KeptObject } from './cluster-work.ts';
+import type { ClusterWork, Hook, HookChange, KeptObject } from './cluster-work.ts';
 import type { StateFacts } from './state-facts.ts';
 
 export type Tool = 'terraform' | 'tofu' | 'terragrunt' | 'pulumi' | 'helm' | 'kubectl';
@@ -302,6 +302,7 @@ export interface StackPlan {
   /** Why the changes marked `unvalidated` are, such as "the namespace does not exist yet". */
   readonly unvalidated?: string;
   readonly hooks?: readonly Hook[];
+  readonly hookChanges?: readonly HookChange[];
   readonly kept?: readonly KeptObject[];
 }
 

@@ -6,7 +6,7 @@ import type { CloudAccess } from '../config/cloud-access.ts';
 import type { ClusterLimits } from '../config/cluster-limits.ts';
 import type { FieldParams, Params, ProviderBlock, RecipeRef, Scalar } from '../config/plan.ts';
 import type { CommandsPolicy } from '../config/policy.ts';
-import type { Neighbour } from '../iac/cluster-work.ts';
+import type { HookChange, Neighbour } from '../iac/cluster-work.ts';
 import type { EncryptedArtifact } from '../iac/encrypted-artifact.ts';
 import type { StateFacts } from '../iac/state-facts.ts';
 import type { RetryHistory, ToolRecord } from '../iac/tool-record.ts';
@@ -188,6 +188,8 @@ export interface LineResult {
   readonly effects?: readonly Effect[];
   /** Unchanged resources, for the plan document. */
   readonly unchangedEffects?: readonly Effect[];
+  /** Only in a plan that rules judge. */
+  readonly hookChanges?: readonly HookChange[];
   /** Drift that a user has accepted, by resource. */
   readonly accepted?: readonly AcceptedDrift[];
   /** Differences that policy ignores, as `key` or `key#path`. */

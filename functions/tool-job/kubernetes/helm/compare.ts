@@ -32,6 +32,8 @@ export interface Compared extends PlannedObjects {
   readonly removal: Removal;
   /** Those that an install, upgrade or uninstall would run. */
   readonly hooks: readonly Hook[];
+  /** Those of the last revision that succeeded, for any event. */
+  readonly releasedHooks: readonly KubeObject[];
 }
 
 const noContents: Contents = { objects: [], hooks: [], crds: [] };
@@ -57,7 +59,8 @@ export async function compare(release: Release, rendering: Rendering | undefined
   const baseline = isManual ? installed.findLast(isOurRevision) : effective.find(hasSucceeded);
   const attempts = (await Promise.all(effective.map(stored))).map(({ objects }) => objects);
   const recorded = attempts.flat();
-  const previous = (isManual ? [] : attempts).reduce(stillDeclared, (await stored(baseline)).objects);
+  const released = await stored(baseline);
+  const previous = (isManual ? [] : attempts).reduce(stillDeclared, released.objects);
   const [wanted, declared] = [byAddress(desired), byAddress(previous)];
   const unlisted = await searchIfLost(release, installed);
   const known = byAddress([...unlisted.objects, ...previous, ...recorded]);
@@ -84,7 +87,7 @@ export async function compare(release: Release, rendering: Rendering | undefined
       return wanted.has(address) ? isOurs(release, live) || declared.has(address) : deleted.has(address);
     },
   });
-  return { ...planned, contents, removal, hooks: hooksOf(contents.hooks, operation) };
+  return { ...planned, contents, removal, hooks: hooksOf(contents.hooks, operation), releasedHooks: released.hooks };
 }
 
 /** An install that follows the loss starts a history without the earlier objects, and deletes them only if it succeeds. */

@@ -6,6 +6,7 @@ import { readOutputs, usedSources } from '../rollout/outputs.ts';
 import { wouldWait } from '../rollout/wait.ts';
 import { type Compared, compare } from './compare.ts';
 import { hasSucceeded, inputsOf, installation, isOurRevision, isUnchecked } from './history.ts';
+import { describeHooks } from './hook-changes.ts';
 import { type Inputs, inputsDigest } from './inputs.ts';
 import { keyed, keyedLabel, type Release, stateOf, withRevision } from './release.ts';
 import { render } from './render.ts';
@@ -99,6 +100,7 @@ export async function planRelease(release: Release, inputs?: Inputs, earlier?: S
     outputs,
     saved: { bytes: bytes.toString('base64'), sha256: sha256(bytes) },
     ...(hooks.length > 0 && { hooks: hooks.map((hook) => ({ ...hook, address: log.mask(hook.address) })) }),
+    ...(inputs && changes.length > 0 && describeHooks(job, compared)),
     ...(compared.removal.kept.length > 0 && { kept: compared.removal.kept }),
   };
   return { plan, saved, compared };

@@ -52,8 +52,16 @@ describe.skipIf(!hasCluster())('a Helm release', { timeout: 600_000 }, () => {
     const plan = await shop.plan({ ...chart, values: { to: 1 } });
     expect(summary(plan)).toEqual([`create CustomResourceDefinition widgets.${group}`, 'create Widget one']);
     expect(plan.hooks).toEqual([{ address: `ConfigMap/${shop.namespace}/migrate`, events: ['pre-install'] }]);
+    const address = `ConfigMap/${shop.namespace}/migrate`;
+    expect(plan.hookChanges).toEqual([{ address, action: 'create', paths: [] }]);
     expect(await shop.applySaved(plan, chart)).toMatchObject({ did: 'applied' });
+    expect((await shop.plan({ ...chart, values: { to: 1, unused: 1 } })).hookChanges).toBeUndefined();
+    const digestsOf = async (values: Record<string, number>) =>
+      (await shop.plan({ ...chart, values, work: { diff: true } })).attributes?.changed;
+    const refused = await digestsOf({ to: 2 });
+    expect([refused?.length, await digestsOf({ to: 2, unused: 1 })]).toEqual([1, refused]);
     const second = await shop.release({ ...chart, values: { to: 2 } });
+    expect(second.plan?.hookChanges).toEqual([{ address, action: 'update', paths: ['data.to'] }]);
     expect([summary(second), second.plan?.hooks?.[0]?.events]).toEqual([['update Release shop'], ['pre-upgrade']]);
     expect([await shop.data('migrate'), await shop.data('test')]).toEqual([{ to: '2' }, undefined]);
 

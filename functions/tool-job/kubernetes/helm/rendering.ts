@@ -79,6 +79,10 @@ const eventsOf = ({ metadata }: KubeObject): string[] | undefined =>
 
 export const isHook = (object: KubeObject): boolean => eventsOf(object) !== undefined;
 
+/** Only `helm test` runs such a hook. */
+export const isTestOnly = (hook: KubeObject): boolean =>
+  (eventsOf(hook) ?? []).every((event) => event.startsWith('test'));
+
 /** The hooks that an operation runs. @param operation such as `upgrade`, or one event such as `pre-upgrade`. */
 export const hooksOf = (hooks: readonly KubeObject[], operation: string): Hook[] =>
   hooks.flatMap((hook) => {

@@ -1,0 +1,67 @@
+/** Hooks are none of a plan's changes, since one may not run now. Rules and holds still need to know how they differ from the last release's. */
+
+import { attributeDigests, maxAttributeDigests } from '../../../../shared/iac/diff/attribute-digests.ts';
+import { attributeDiffs, type ResourceValues } from '../../../../shared/iac/diff/attributes.ts';
+import { contentOf } from '../../../../shared/iac/kubernetes/compare-object.ts';
+import { addressOf, type KubeObject } from '../../../../shared/iac/kubernetes/object.ts';
+import { formatAttributePath } from '../../../../shared/json/attribute-path.ts';
+import type { HookChange } from '../../../../shared/model/iac/cluster-work.ts';
+import type { AttributeDigests, StackPlan } from '../../../../shared/model/iac/tool-work.ts';
+import { createToolLog } from '../../diagnostics/tool-log.ts';
+import type { StackContext } from '../../stack/driver.ts';
+import { readerContext } from '../../stack/reader-context.ts';
+import type { Compared } from './compare.ts';
+import { isTestOnly } from './rendering.ts';
+
+/** They are stored in the line's item. */
+const maxPaths = 20;
+
+interface ChangedHook extends HookChange {
+  readonly type: string;
+  readonly values: ResourceValues;
+}
+
+/** Covers every event, because a hook that is new in an install would count as unchanged when an upgrade first runs it. */
+export function describeHooks(
+  job: StackContext,
+  { contents, releasedHooks, plan }: Compared,
+): Pick<StackPlan, 'hookChanges' | 'attributes'> {
+  const earlier = Map.groupBy(releasedHooks, addressOf);
+  const changed = contents.hooks
+    .filter((hook) => !isTestOnly(hook))
+    .map((hook) => compareHook(hook, earlier.get(addressOf(hook)) ?? []))
+    .filter(({ action, paths }) => action === 'create' || paths.length > 0);
+  if (changed.length === 0) return {};
+  // The job's log also masks the plain words in Secrets, which would hide a name from a rule.
+  const { mask: maskInputs } = createToolLog(job.work);
+  const hookChanges = changed.map(({ address, action, paths }) => ({
+    address: maskInputs(address),
+    action,
+    paths: paths.length > maxPaths ? [] : paths.map((path) => job.log.mask(path)),
+  }));
+  return { hookChanges, ...(plan.attributes && { attributes: withDigests(job, plan.attributes, changed) }) };
+}
+
+/** @param namesakes several hooks can share a name, each for other events. The most similar one counts. */
+function compareHook(hook: KubeObject, namesakes: readonly KubeObject[]): ChangedHook {
+  const against = (before: KubeObject | undefined): ChangedHook => {
+    const values = { before: before && contentOf(before), after: contentOf(hook), unknown: undefined, sensitive: [] };
+    const diffs = before ? attributeDiffs(values).filter(({ changed }) => changed) : [];
+    const paths = diffs.map(({ segments }) => formatAttributePath(segments));
+    return { address: addressOf(hook), type: hook.kind, action: before ? 'update' : 'create', paths, values };
+  };
+  return namesakes.map(against).sort((a, b) => a.paths.length - b.paths.length)[0] ?? against(undefined);
+}
+
+function withDigests(job: StackContext, own: AttributeDigests, hooks: readonly ChangedHook[]): AttributeDigests {
+  const all = hooks.map(({ address, type, action, values }) =>
+    attributeDigests(
+      [{ address, type, actions: [action], paths: [] }],
+      new Map([[address, values]]),
+      readerContext(job).key,
+    ),
+  );
+  const merged = (kind: keyof AttributeDigests): string[] =>
+    [own, ...all].flatMap((one) => one[kind]).slice(0, maxAttributeDigests);
+  return { changed: merged('changed'), uncertain: merged('uncertain'), displaced: merged('displaced') };
+}
