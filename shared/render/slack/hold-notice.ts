@@ -12,7 +12,7 @@ import { code, link, message, mrkdwn, slackDate } from './mrkdwn.ts';
 
 export function holdButton(target: HoldTarget): object {
   const name = plain(target.environment, 60);
-  const text = `Nothing is released to ${name} until its approvers approve anew or lift the hold.`;
+  const text = `This plan is not released to ${name} until its approvers approve anew or lift the hold.`;
   const confirm = { title: 'Hold this commit?', text, yes: 'Hold', no: 'Cancel' };
   return button({ id: holdButtonIds.hold, label: 'Hold', value: JSON.stringify(target), style: 'danger', confirm });
 }
