@@ -220,6 +220,13 @@ test('[SEC-377] production’s allow rules cover no plan of a branch or pull req
   expect(['main', 'pr-7', 'branch-feat'].map(verdictIn)).toEqual(['allow', 'review', 'review']);
 });
 
+test('a rule on a Secret’s stringData matches its data', () => {
+  const secret = stack('Secret/web/app', 'update', ['data.pw']);
+  const paths = ['stringData.pw', 'stringData', 'stringData.user'];
+  expect(paths.map((path) => isDenied(`{ path: ${path} }`, secret))).toEqual([true, true, false]);
+  expect(paths.map((path) => isAllowed(`{ path: ${path} }`, secret))).toEqual([true, true, false]);
+});
+
 describe('a new or changed Helm hook', () => {
   const image = 'spec.template.spec.containers[0].image';
   const release = { ...stack('Deployment.apps/web/app', 'update', [image]), adapter: 'helm', op: 'release' };

@@ -26,7 +26,7 @@ function mayMatchAs(match: RuleMatch, subject: Subject): boolean {
     matchesAny(match.type, subject.types) &&
     matchesAny(action, [...subject.actions, ...subject.implied]) &&
     (address?.some((glob) => mayBeAt(glob, subject)) ?? true) &&
-    (path?.some((glob) => mayChange(normalizedPath(glob), subject)) ?? true)
+    (path?.some((glob) => mayChange(pathIn(subject, glob), subject)) ?? true)
   );
 }
 
@@ -39,7 +39,11 @@ export function fullyMatches(match: RuleMatch, subject: Subject): boolean {
     matchesAny(match.type, subject.types) &&
     subject.actions.every(isListed) &&
     (address === undefined || placesOf(subject).every((names) => address.some((glob) => isAt(glob, names, subject)))) &&
-    (path === undefined || changesOnly(path.map(normalizedPath), subject))
+    (path === undefined ||
+      changesOnly(
+        path.map((glob) => pathIn(subject, glob)),
+        subject,
+      ))
   );
 }
 
@@ -78,6 +82,12 @@ function mayBeAt(glob: string, subject: Subject): boolean {
 function mayStartWith(glob: string, prefix: string): boolean {
   const [start = ''] = glob.split('*', 1);
   return start.startsWith(prefix) || (start !== glob && prefix.startsWith(start));
+}
+
+/** A Kubernetes Secret's `stringData` is planned as `data`. */
+function pathIn({ types }: Subject, glob: string): string {
+  const path = normalizedPath(glob);
+  return types.includes('Secret') ? path.replace(/^stringData(?![\w-])/, 'data') : path;
 }
 
 const isWithin = (glob: string, path: string): boolean => matchesAny([glob, `${glob}.*`], [path]);
