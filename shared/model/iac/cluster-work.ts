@@ -73,7 +73,7 @@ export interface Hook {
 export interface HookChange {
   readonly address: string;
   readonly action: 'create' | 'update';
-  /** Empty if the hook is new, or if too many of its attributes differ. */
+  /** Empty if the hook is new or has left the chart, or if too many of its attributes differ. */
   readonly paths: readonly string[];
 }
 

@@ -12,7 +12,7 @@ async function released(rules: string) {
   const planOf = (tag: string) => {
     const [kubeconfig, mode] = [{ secret: 'env://CLUSTER' }, { secret: 'env://MODE' }];
     const line = { id: 'app', adapter: 'helm', op: 'release', chart: 'app', name: 'shop', namespace, kubeconfig };
-    const changes = [{ ...line, values: { tag, mode }, environments: ['production'] }];
+    const changes = [{ ...line, values: { tag, mode }, wait: false, environments: ['production'] }];
     return { 'release.plan.yaml': JSON.stringify({ version: 1, changes }) };
   };
   const team = openTeam(
@@ -35,7 +35,9 @@ async function released(rules: string) {
   await team.run(`approve ${(await team.run('apply --env production')).document['digest']}`);
   const mode = async () =>
     (await cluster.api.get(`/api/v1/namespaces/${namespace}/configmaps/migrate`))?.data?.['mode'];
-  return { run: team.run, release, mode };
+  const claim = async () =>
+    (await cluster.api.get(`/api/v1/namespaces/${namespace}/persistentvolumeclaims/orders`))?.metadata.uid;
+  return { run: team.run, release, mode, claim };
 }
 
 const wrong = { MODE: 'canary-wrong-mode' };
@@ -47,6 +49,20 @@ describe.skipIf(!hasCluster())('a Helm hook', { timeout: 600_000 }, () => {
     const { report } = await release('three', wrong);
     expect([report?.status, await mode()]).toEqual(['awaiting', 'canary-first-mode']);
     expect(JSON.stringify(report)).not.toContain(wrong.MODE);
+    expect((await release('four', {}, { 'app/templates/hook.yaml': '' })).report?.status).toBe('awaiting');
+  });
+
+  it('never costs a volume claim', async () => {
+    const { run, release, claim } = await released('{ name: none, match: { line: other }, then: allow }');
+    const spec = 'spec: { accessModes: [ReadWriteOnce], resources: { requests: { storage: 1Gi } } }';
+    const files = (text: string) => ({ 'app/templates/claim.yaml': text });
+    const asHook = hook('PersistentVolumeClaim', 'orders', spec);
+    const asked = await release('two', {}, files(asHook.replace(/, annotations: \{.*?\}/, '')));
+    await run(`approve ${asked.document['digest']}`);
+    const uid = await claim();
+    const { report } = await release('three', {}, files(asHook));
+    expect([report?.status, uid, await claim()]).toEqual(['failed', expect.any(String), uid]);
+    expect(JSON.stringify(report)).toContain('to run it as a hook, but it holds data');
   });
 
   it('is denied by its kind, and does not bring back a rejected value', async () => {

@@ -26,11 +26,18 @@ export function describeHooks(
   job: StackContext,
   { contents, releasedHooks, plan }: Compared,
 ): Pick<StackPlan, 'hookChanges' | 'attributes'> {
-  const earlier = Map.groupBy(releasedHooks, addressOf);
-  const changed = contents.hooks
-    .filter((hook) => !isTestOnly(hook))
-    .map((hook) => compareHook(hook, earlier.get(addressOf(hook)) ?? []))
-    .filter(({ action, paths }) => action === 'create' || paths.length > 0);
+  const earlier = Map.groupBy(
+    releasedHooks.filter((hook) => !isTestOnly(hook)),
+    addressOf,
+  );
+  const next = contents.hooks.filter((hook) => !isTestOnly(hook));
+  const staying = Map.groupBy(next, addressOf);
+  const changed = [
+    ...next
+      .map((hook) => compareHook(hook, earlier.get(addressOf(hook)) ?? []))
+      .filter(({ action, paths }) => action === 'create' || paths.length > 0),
+    ...[...earlier].flatMap(([address, hooks]) => hooks.slice(staying.get(address)?.length ?? 0).map(removedHook)),
+  ];
   if (changed.length === 0) return {};
   // The job's log also masks the plain words in Secrets, which would hide a name from a rule.
   const { mask: maskInputs } = createToolLog(job.work);
@@ -52,6 +59,12 @@ function compareHook(hook: KubeObject, namesakes: readonly KubeObject[]): Change
   };
   return namesakes.map(against).sort((a, b) => a.paths.length - b.paths.length)[0] ?? against(undefined);
 }
+
+/** It is no deletion: Helm leaves the object, and a hook that is named after its revision would be one in every release. */
+const removedHook = (hook: KubeObject): ChangedHook => ({
+  ...{ address: addressOf(hook), type: hook.kind, action: 'update', paths: [] },
+  values: { before: contentOf(hook), after: {}, unknown: undefined, sensitive: [] },
+});
 
 function withDigests(job: StackContext, own: AttributeDigests, hooks: readonly ChangedHook[]): AttributeDigests {
   const all = hooks.map(({ address, type, action, values }) =>

@@ -7,6 +7,7 @@ import { wouldWait } from '../rollout/wait.ts';
 import { type Compared, compare } from './compare.ts';
 import { hasSucceeded, inputsOf, installation, isOurRevision, isUnchecked } from './history.ts';
 import { describeHooks } from './hook-changes.ts';
+import { rejectLossByHook } from './hook-losses.ts';
 import { type Inputs, inputsDigest } from './inputs.ts';
 import { keyed, keyedLabel, type Release, stateOf, withRevision } from './release.ts';
 import { render } from './render.ts';
@@ -84,6 +85,8 @@ export async function planRelease(release: Release, inputs?: Inputs, earlier?: S
     ...change,
     after: keyed(job, [location, base, label, change.address]),
   }));
+
+  if (changes.length > 0) rejectLossByHook(release, compared);
 
   const next = inputs && rendering && { inputs, rendering };
   const saved: SavedRelease = { format: 1, location, base, ...(next && { next }), observed: observedIn(compared) };
