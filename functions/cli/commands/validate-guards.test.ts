@@ -97,6 +97,8 @@ describe('a deny rule that can match nothing gets a warning [SEC-653]', () => {
     ['address: ./infra/aws_s3_bucket.logs', 'Write `infra/aws_s3_bucket.logs`'],
     ['address: "env:${ctx.env}:*"', 'no variables'],
     ['address: "env:production:main:BANNER"', 'Write `env:production:*:BANNER`'],
+    ['type: Deployment.v1.apps', 'Write `Deployment.apps`'],
+    ['op: helm.release, path: values.tag', 'not a chart’s value'],
     ['address: "env:prod:*"', 'Write `env:production:*`'],
     ['address: "env:production:*:banner"', 'has `env:production:*:BANNER`'],
     ['address: "env:production:BANNER"', 'has `env:production:*:BANNER`'],

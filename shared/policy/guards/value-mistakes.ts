@@ -100,6 +100,8 @@ function stackTypeMistake(glob: string): Mistake | undefined {
   if (glob.includes(':')) return undefined;
   if (/_.*\.|^(?:module|data)\./.test(glob))
     return { why: 'it is an address, not a type', fix: write(`address: ${glob}`) };
+  const unversioned = glob.replace(/^([A-Z]\w*)\.v\d+(?:(?:alpha|beta)\d+)?(?=\.|$)/, '$1');
+  if (unversioned !== glob) return { why: 'a Kubernetes type has no version', fix: write(unversioned) };
   if (glob.includes('/'))
     return glob.startsWith('*') ? undefined : { why: 'only a type of Pulumi’s has `/`', fix: byTool };
   if (/_/.test(glob) && /[A-Z]/.test(glob)) return { why: caseCounts, fix: write(glob.toLowerCase()) };
@@ -206,6 +208,11 @@ export function pathMistake(written: string, { shapes, lines }: Candidates): Mis
     return {
       why: `the attributes of ${listed(opsIn(shapes), 'and', 4)} are ${listed(forms, 'and', 12)}${didYouMean(glob, forms)}`,
       fix: 'Write the attribute as `lockkeeper plan` shows it.',
+    };
+  if (/^\.?values\./i.test(written) && opsIn(shapes).join() === 'helm.release')
+    return {
+      why: 'a path names an attribute of a rendered object, not a chart’s value',
+      fix: 'Write the attribute as `lockkeeper plan` shows it, such as `spec.replicas`.',
     };
   const attribute = written.replace(beforeAttribute, '');
   if (attribute !== written)
