@@ -48,7 +48,10 @@ export const planRemovalLine: LineJob = async (ports, run, line, secrets) => {
   const rest = undo?.restore
     ? precededBy(removal, { ...restore, left: [...restore.left, ...kept] })
     : { ...removal, left: [...removal.left, ...dangling] };
-  const result = { ...resultOf(stack ? precededBy(rest, stack) : rest), ...(stack?.stack && { stack: stack.stack }) };
+  const result = {
+    ...resultOf(stack ? precededBy(rest, stack) : rest, stack?.notes),
+    ...(stack?.stack && { stack: stack.stack }),
+  };
   return { result: result.stack ? result : limitSize(line, result) };
 };
 
@@ -60,8 +63,9 @@ const precededBy = (removal: Removal, first: Pick<Removal, 'effects' | 'changes'
   left: [...first.left, ...removal.left],
 });
 
-function resultOf({ effects, changes, left, edited, manual }: Removal): LineResult {
+function resultOf({ effects, changes, left, edited, manual }: Removal, ofStack?: LineResult['notes']): LineResult {
   const notes = {
+    ...ofStack,
     ...(left.length > 0 ? { leaves: left.join(', ') } : {}),
     ...(edited.length > 0 && {
       edited: `${edited.join(', ')}: changed outside Lockkeeper, but would still be deleted`,

@@ -8,7 +8,7 @@ import type { Removal } from '../remove/removal.ts';
 import { newestFirst } from '../remove/removal-effects.ts';
 import { emptyResult } from '../values/job-outcomes.ts';
 import { secretInIdentity } from '../values/secret-in-identity.ts';
-import { keptTexts } from './cluster-notes.ts';
+import { keptTexts, planNotes } from './cluster-notes.ts';
 import { stackChanges, stackEffects } from './effects.ts';
 import { destroyableAddresses, withEarlierJob } from './entry.ts';
 import { exclusionText } from './excluded.ts';
@@ -31,6 +31,7 @@ import { awaitsPush, unsavedText } from './unsaved.ts';
 /** The stack's part of a line's removal plan. */
 export type PlannedRemoval = Pick<Removal, 'effects' | 'changes' | 'left'> & {
   readonly stack?: NonNullable<LineResult['stack']>;
+  readonly notes?: NonNullable<LineResult['notes']>;
 };
 
 /**
@@ -100,5 +101,6 @@ export async function planStackRemoval(
   const stack = { key: resolved.identity.key, ...toolResult.stack, version: plan.version, ...(saved ? { saved } : {}) };
   const unsaved = plan.changes.length === 0 && !awaitsPush(known) ? unsavedText(known) : undefined;
   const left = keptTexts(plan.kept).concat(unsaved ?? []);
-  return { effects, changes: stackChanges(resolved.identity.key, plan), left, stack };
+  const notes = plan.hooks && { notes: planNotes({ changes: plan.changes, hooks: plan.hooks }) };
+  return { effects, changes: stackChanges(resolved.identity.key, plan), left, stack, ...notes };
 }

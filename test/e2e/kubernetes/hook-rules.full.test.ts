@@ -52,6 +52,19 @@ describe.skipIf(!hasCluster())('a Helm hook', { timeout: 600_000 }, () => {
     expect((await release('four', {}, { 'app/templates/hook.yaml': '' })).report?.status).toBe('awaiting');
   });
 
+  it('is listed by the destroy that would run it', async () => {
+    const { run, release } = await released(
+      '{ name: app, match: { line: app, action: [create, update] }, then: allow, including: [code] }',
+    );
+    const last = hook('ConfigMap', 'farewell', '').replace('pre-install,pre-upgrade', 'pre-delete');
+    await release('two', {}, { 'app/templates/last.yaml': last });
+    const { report } = await run('destroy --env production');
+    expect([report?.status, report?.lines[0]?.notes?.['hooks']]).toEqual([
+      'awaiting',
+      expect.stringContaining('farewell (pre-delete)'),
+    ]);
+  });
+
   it('never costs a volume claim', async () => {
     const { run, release, claim } = await released('{ name: none, match: { line: other }, then: allow }');
     const spec = 'spec: { accessModes: [ReadWriteOnce], resources: { requests: { storage: 1Gi } } }';
