@@ -57,7 +57,7 @@ export const clusterParams = {
   delete_crds: z
     .boolean()
     .optional()
-    .describe('Delete CRDs too, and with them every object of their kinds. Default: `false`.'),
+    .describe('Delete CRDs too, unless an object of their kind stays. Default: `false`.'),
   delete_volumes: z
     .boolean()
     .optional()

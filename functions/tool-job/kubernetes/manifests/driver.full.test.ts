@@ -49,6 +49,20 @@ describe.skipIf(!hasCluster())('a manifests line in a real cluster', { timeout: 
     expect(await cluster.api.get(line.path())).toBeUndefined();
   });
 
+  it('keeps a CRD while an object of its kind stays, despite delete_crds', async () => {
+    const line = await openLineFixture();
+    const group = `${line.namespace}.example.test`;
+    const cache = object(`${group}/v1/Cache`, 'pages');
+    const kept = { ...cache, metadata: { name: 'pages', annotations: { 'helm.sh/resource-policy': 'keep' } } };
+    const [other, options] = [configMap('other', {}), { line: { deletesCrds: true } }];
+    await line.apply([definition(group), cache, other], options);
+    expect(summary(await line.plan([other], options))).toHaveLength(2);
+    await line.apply([definition(group), kept, other], options);
+    const outcome = await line.apply([other], options);
+    expect(outcome.kept).toContainEqual({ address: expect.stringContaining(group), reason: 'it holds `Cache/pages`' });
+    expect(await line.cluster.api.get(`/apis/${group}/v1/namespaces/${line.namespace}/caches/pages`)).toBeDefined();
+  });
+
   it('explains a time-out without the secret that the cluster repeats, and restores the revision before', async () => {
     const line = await openLineFixture();
     const { api } = line.cluster;

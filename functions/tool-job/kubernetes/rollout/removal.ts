@@ -11,6 +11,7 @@ import { isNamespace, isVolume, reasonToKeep } from '../../../../shared/iac/kube
 import type { KeptObject } from '../../../../shared/model/iac/cluster-work.ts';
 import { foreignText } from '../../../../shared/text/foreign-text.ts';
 import { type DependentClaim, dependentClaims, detachClaims } from './claims.ts';
+import { reasonToKeepCrd } from './crds.ts';
 import { stillThere, waitUntilGone } from './gone.ts';
 import { holdsText, type IsRecord, readNamespace, reasonToKeepNamespace } from './namespaces.ts';
 import type { Rollout } from './rollout.ts';
@@ -41,6 +42,7 @@ export async function planRemoval(
   const staying = (): KubeObject[] => [...reasons].flatMap(([object, reason]) => (reason ? [object] : []));
   // mutation-point: rollout.keeps
   for (const object of leaving.filter((one) => !isNamespace(one))) reasons.set(object, reasonToKeep(object, cluster));
+  for (const crd of deleted().filter(isCrd)) reasons.set(crd, await reasonToKeepCrd(rollout, crd, deleted()));
   const claims = await dependentClaims(rollout, deleted());
   const listed = byAddress(leaving);
   for (const { claim, reason } of claims) if (!listed.has(addressOf(claim))) reasons.set(claim, reason);
