@@ -1,9 +1,7 @@
 /** Deleting a CRD deletes every object of its kind, in every namespace. */
-import { orUndefined } from '../../../../shared/errors/or-undefined.ts';
 import { definedKindOf, type KubeObject, listAt, textAt } from '../../../../shared/iac/kubernetes/object.ts';
-import { parseJson } from '../../../../shared/json/parse-json.ts';
 import { holdsText } from './namespaces.ts';
-import type { Rollout } from './rollout.ts';
+import { listObjects, type Rollout } from './rollout.ts';
 
 /**
  * Completes "kept because …". Undefined if the CRD takes nothing along that the removal does not delete anyway.
@@ -16,14 +14,13 @@ export async function reasonToKeepCrd(
 ): Promise<string | undefined> {
   const served = (await kubectl.kinds()).get(definedKindOf(crd));
   if (!served) return undefined;
-  const { exit, stdout } = await kubectl.call(['get', served.resource, '--all-namespaces', '--output=json']);
-  const list = exit === 0 ? orUndefined(() => parseJson(stdout)) : undefined;
-  if (list === undefined) return 'the objects of its kind cannot be listed';
+  const { objects, errors } = await listObjects(kubectl, [served.resource], undefined);
+  if (errors !== undefined) return 'the objects of its kind cannot be listed';
   const uids = new Set(deleted.map(({ metadata }) => metadata.uid));
   const goesAnyway = (object: KubeObject): boolean => {
     const owners = listAt(object, 'metadata', 'ownerReferences').map((owner) => textAt(owner, 'uid'));
     return uids.has(object.metadata.uid) || (owners.length > 0 && owners.every((uid) => uids.has(uid)));
   };
-  const remaining = (listAt(list, 'items') as readonly KubeObject[]).filter((object) => !goesAnyway(object));
+  const remaining = objects.filter((object) => !goesAnyway(object));
   return remaining.length === 0 ? undefined : holdsText(job, remaining);
 }

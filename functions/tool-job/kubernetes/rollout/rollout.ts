@@ -38,14 +38,19 @@ export interface Listing {
   readonly errors?: string;
 }
 
-/** Lists several kinds in one process. @param resources such as `replicasets.apps`. */
+/**
+ * Lists several kinds in one process.
+ * @param resources such as `replicasets.apps`.
+ * @param namespace undefined for the whole cluster.
+ */
 export async function listObjects(
   kubectl: Kubectl,
   resources: readonly string[],
-  namespace: string,
+  namespace: string | undefined,
   options: Pick<ToolCall, 'readsBack'> = {},
 ): Promise<Listing> {
-  const args = ['get', resources.join(), `--namespace=${namespace}`, '--output=json'];
+  const where = namespace === undefined ? '--all-namespaces' : `--namespace=${namespace}`;
+  const args = ['get', resources.join(), where, '--output=json'];
   const { exit, stdout, stderr } = await kubectl.call(args, options);
   const list = orUndefined(() => parseJson(stdout));
   const objects = listAt(list, 'items') as readonly KubeObject[];
