@@ -58,7 +58,7 @@ export const fieldsByCode = {
   /** `waiting`: the newer commit, if its run is still open. */
   STALE: { waiting: text },
   /** `by`: the id of the newer run. */
-  /** `by` is a run. `tip` is a newer commit, which may never get one. */
+  /** `by`: the run that replaced this one. `tip`: the newer commit that ended it, which may have no run. */
   SUPERSEDED: { by: text, tip: text },
   /** `missing`: the parameter is `keep`, and this clause says which resource is not there to keep. */
   PARAM_INVALID: { param: text, missing: text },

@@ -16,7 +16,7 @@ import { linesUnlike } from './newer-lines.ts';
 
 export interface Overtaking {
   readonly tip: string;
-  /** Only files may differ, and the tip may get no run. A new plan finds the same objection, and asks a person. */
+  /** Plan again and ask a person instead of ending the run: the tip may not affect its stacks or commands, and may start no run. */
   readonly asksAgain: boolean;
 }
 

@@ -86,7 +86,7 @@ export function subjectsOf(
   return [...own, ...hookSubjects(own, facts)];
 }
 
-/** A Helm line is one stack, and its hooks change only together with it. */
+/** A Helm line has one release, so its hooks take their line and release from any other changed object. */
 function hookSubjects(subjects: readonly Subject[], { hookChanges = [] }: LineFacts): Subject[] {
   const sibling = subjects.find(({ inStack }) => inStack);
   if (!sibling?.inStack) return [];

@@ -69,7 +69,7 @@ export interface Hook {
   readonly events: readonly string[];
 }
 
-/** A Helm hook that differs from the last release's. It is none of the plan's changes, since it may not run now, but rules judge it. */
+/** A Helm hook that is new, changed or removed since the last release. Rules check it, although the plan does not list it as a change. */
 export interface HookChange {
   readonly address: string;
   readonly action: 'create' | 'update';

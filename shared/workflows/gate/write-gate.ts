@@ -86,7 +86,7 @@ export async function passWriteGate<R extends Run, W extends GatedWork>(
     ensureHead(ports, runAddress(initial), lease),
     readAhead(ports, endsIfFrozen ? [freezeKey(initial.repository.id, initial.environment)] : []),
   ]);
-  // A run without a request has not planned or waited since its job fetched.
+  // Planning and approval take time, and the default branch may have moved since the CI job fetched it.
   if (hasRequest(initial)) await ports.codeHost.refresh?.(initial.repository);
   const commit = await checkCommit(ports, initial, head, { removes, isCommitChecked });
   if (commit.is === 'destroy') return { is: 'destroy' };

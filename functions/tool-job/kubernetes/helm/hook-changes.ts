@@ -1,4 +1,4 @@
-/** Hooks are none of a plan's changes, since one may not run now. Rules and holds still need to know how they differ from the last release's. */
+/** Compares a chart's hooks with the last release's, for rules and holds. A plan does not list hooks as changes, because this release may not run them. */
 
 import { attributeDigests, maxAttributeDigests } from '../../../../shared/iac/diff/attribute-digests.ts';
 import { attributeDiffs, type ResourceValues } from '../../../../shared/iac/diff/attributes.ts';
@@ -60,7 +60,7 @@ function compareHook(hook: KubeObject, namesakes: readonly KubeObject[]): Change
   return namesakes.map(against).sort((a, b) => a.paths.length - b.paths.length)[0] ?? against(undefined);
 }
 
-/** It is no deletion: Helm leaves the object, and a hook that is named after its revision would be one in every release. */
+/** Counts as an update: Helm leaves the object, and a hook named after its revision would otherwise be a deletion in every release. */
 const removedHook = (hook: KubeObject): ChangedHook => ({
   ...{ address: addressOf(hook), type: hook.kind, action: 'update', paths: [] },
   values: { before: contentOf(hook), after: {}, unknown: undefined, sensitive: [] },

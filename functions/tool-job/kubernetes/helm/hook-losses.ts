@@ -1,4 +1,4 @@
-/** Helm deletes whatever has a hook's name when it runs the hook, whatever would keep that object otherwise. */
+/** Before Helm runs a hook, it deletes the existing object of that name, even one that Lockkeeper would keep. */
 
 import { addressOf, byAddress, isCrd, type KubeObject } from '../../../../shared/iac/kubernetes/object.ts';
 import { isNamespace, isVolume, reasonToKeep } from '../../../../shared/iac/kubernetes/rollout/retention.ts';
