@@ -57,8 +57,7 @@ export const fieldsByCode = {
   PROMOTION_PENDING: { upstream: text, stopped: flag },
   /** `waiting`: the newer commit, if its run is still open. */
   STALE: { waiting: text },
-  /** `by`: the id of the newer run. */
-  /** `by`: the run that replaced this one. `tip`: the newer commit that ended it, which may have no run. */
+  /** `by`: the id of the newer run. `tip`: the newer commit that replaced this run's commit. It may have no run of its own. */
   SUPERSEDED: { by: text, tip: text },
   /** `missing`: the parameter is `keep`, and this clause says which resource is not there to keep. */
   PARAM_INVALID: { param: text, missing: text },

@@ -16,7 +16,10 @@ import { linesUnlike } from './newer-lines.ts';
 
 export interface Overtaking {
   readonly tip: string;
-  /** Plan again and ask a person instead of ending the run: the tip may not affect its stacks or commands, and may start no run. */
+  /**
+   * Plan again and ask for approval instead of ending the run. The newer commit may not affect this run's stacks or commands,
+   * and may start no run of its own, so ending this one could leave the change unreleased.
+   */
   readonly asksAgain: boolean;
 }
 

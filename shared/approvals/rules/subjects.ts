@@ -86,7 +86,7 @@ export function subjectsOf(
   return [...own, ...hookSubjects(own, facts)];
 }
 
-/** A Helm line has one release, so its hooks take their line and release from any other changed object. */
+/** Lets rules match changed Helm hooks. All objects of a Helm line share one release, so the line and release are copied from any of its subjects. */
 function hookSubjects(subjects: readonly Subject[], { hookChanges = [] }: LineFacts): Subject[] {
   const sibling = subjects.find(({ inStack }) => inStack);
   if (!sibling?.inStack) return [];

@@ -60,7 +60,10 @@ function compareHook(hook: KubeObject, namesakes: readonly KubeObject[]): Change
   return namesakes.map(against).sort((a, b) => a.paths.length - b.paths.length)[0] ?? against(undefined);
 }
 
-/** Counts as an update: Helm leaves the object, and a hook named after its revision would otherwise be a deletion in every release. */
+/**
+ * A removed hook counts as an update, because Helm does not delete its object.
+ * Otherwise a hook with the revision number in its name would show as a deletion in every release.
+ */
 const removedHook = (hook: KubeObject): ChangedHook => ({
   ...{ address: addressOf(hook), type: hook.kind, action: 'update', paths: [] },
   values: { before: contentOf(hook), after: {}, unknown: undefined, sensitive: [] },
