@@ -70,6 +70,8 @@ async function commit(cwd: string, ...options: string[]): Promise<void> {
 beforeAll(async () => {
   await run(folder, 'git', 'init', '--bare', origin);
   await commit(root, '--git-dir', origin, '--work-tree', root);
+  // npm clones three times, and git would pack loose objects for each.
+  await run(origin, 'git', 'repack', '-adq', '--window=0');
   await run(folder, 'git', 'clone', origin, clone);
   symlinkSync(join(root, 'node_modules'), join(clone, 'node_modules'));
 });
