@@ -158,4 +158,9 @@ describe('the GitHub workflows', () => {
     const { scripts } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
     expect(Object.keys(scripts)).toEqual(expect.arrayContaining(long));
   });
+
+  it('install the tools that the long searches use', () => {
+    expect(ci({ part: 'searches' }).asked).toContain('tools CI=true');
+    expect(JSON.stringify(workflow('long.yml').jobs.part.steps)).toContain('setup-micromamba');
+  });
 });
