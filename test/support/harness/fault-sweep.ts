@@ -1,8 +1,9 @@
-/** Injects one fault at a time at every port call of a scenario. */
+/** Injects one fault at a time at the port calls of a scenario. */
 import { describe, expect, test } from 'vitest';
 import { canonical } from '../../simulation/model/canonical.ts';
 import type { PortFault } from '../faults/injector.ts';
 import { consistencyViolations } from '../invariants/consistency.ts';
+import { isDrawn } from '../search-size.ts';
 import { createHarness, type Harness, type HarnessOptions } from './harness.ts';
 
 /** Only a lost provider request or response may fail a run. Other faults must only cost time. */
@@ -24,6 +25,14 @@ export async function runUntilIdle(harness: Harness): Promise<void> {
 const only = process.env['SWEEP_ONLY']?.split(':');
 
 const changes = (name: string): boolean => /write|put|control|lines|send|start|succeed/.test(name);
+
+const faults = ['before', 'after', 'lost', 'unsent'] as const;
+
+/** Calls to our own stores. They are most of a scenario, and each scenario repeats the same ones for every line and step. */
+const isFrequent = (name: string): boolean => /^(table|objects|queues)\./.test(name);
+
+/** Each frequent call gets one of these before a merge, in turn. */
+const inTurn: readonly PortFault[] = ['lost', 'before', 'unsent'];
 
 /** Allows for hundreds of repetitions on a busy machine. */
 const slowest = 600_000;
@@ -79,7 +88,7 @@ function sharedSteps(first: SharedStep['next'], scenario: readonly Part[]): Shar
 }
 
 /**
- * Runs each scenario without faults, then with each fault at each call. A list of steps resumes from a snapshot before the affected step, and
+ * Runs each scenario without faults, then with each fault at each call, or a sample before a merge. A list of steps resumes from a snapshot before the affected step, and
  * stops early when it reaches a state that was already checked. A function gets a new harness for each fault, so it may change what
  * `Harness.keep` does not cover.
  */
@@ -92,24 +101,38 @@ export function sweepFaults(
   describe.each(Object.entries(scenarios))(`%s, ${what}`, async (name, scenario) => {
     const baseline = await runOnce(scenario, sharedSteps(beginnings, [scenario].flat()), parts);
 
-    test.each(['before', 'after', 'lost', 'unsent'] as const)('%s', { timeout: slowest }, async (fate: PortFault) => {
+    test.each(faults)('%s', { timeout: slowest }, async (fate: PortFault) => {
       const broken: string[] = [];
-      for (const [at, call] of baseline.calls.entries()) {
-        // Skip equivalent faults: a crash after a call equals one before the next, reads change nothing, and an unsent read equals a lost one.
-        const [last, next] = [baseline.calls[at - 1], baseline.calls[at + 1]];
-        if (fate === 'after' && next?.life === call.life) continue;
-        if (fate === 'before' && last?.life === call.life && !changes(last.name)) continue;
-        if (fate === 'unsent' && !changes(call.name)) continue;
-        if (only && (!name.includes(only[2] ?? '') || only[0] !== fate || Number(only[1]) !== at)) continue;
-        await baseline.tell(at, fate).catch((error: Error) => broken.push(`${at} ${error.message}`));
+      for (const at of baseline.calls.keys()) {
+        const isWanted = only
+          ? name.includes(only[2] ?? '') && only[0] === fate && Number(only[1]) === at
+          : isInjected(baseline.calls, at, fate);
+        if (isWanted) await baseline.tell(at, fate).catch((error: Error) => broken.push(`${at} ${error.message}`));
       }
       expect(broken).toEqual([]);
     });
   });
 }
 
+/** Leaves out equivalent faults: a crash after a call equals one before the next, reads change nothing, and an unsent read equals a lost one. */
+export function isInjected(calls: readonly Call[], at: number, fate: PortFault): boolean {
+  const [last, call, next] = [calls[at - 1], calls[at] as Call, calls[at + 1]];
+  if (fate === 'after') return next?.life !== call.life;
+  if (fate === 'unsent' && !changes(call.name)) return false;
+  const follows = fate === 'before' && last?.life === call.life;
+  if (follows && !changes(last.name)) return false;
+  // A crash before a call tests the write that precedes it.
+  const tested = follows ? at - 1 : at;
+  return !isFrequent((calls[tested] as Call).name) || isDrawn(tested + inTurn.indexOf(fate), inTurn.length);
+}
+
+interface Call {
+  readonly name: string;
+  readonly life: number;
+}
+
 interface PlayedScenario {
-  readonly calls: readonly { readonly name: string; readonly life: number }[];
+  readonly calls: readonly Call[];
   /** Reruns with one fault. @throws Error naming the call if the scenario fails. */
   tell(at: number, fate: PortFault): Promise<void>;
 }
@@ -147,6 +170,9 @@ async function runOnce(
     return known !== undefined && (lenient || !known.lenient);
   }
 
+  /** The latest step whose snapshot is usable. A snapshot only shortens the ports' logs, so a fault spoils those of later steps. */
+  let intact = scenario.length - 1;
+
   return {
     calls,
     async tell(at, fate) {
@@ -155,6 +181,8 @@ async function runOnce(
       const { ends } = steps[from] as SharedStep;
       const known = ends.get(`${fate} ${at}`);
       if (known && isSeen(from, known)) return;
+      if (from > intact) await replay(harness, scenario.slice(0, from), places[0] as Checkpoint);
+      intact = from;
       if (typeof given === 'function') harness = await begun();
       else place.back();
       harness.fates.plan(at - place.calls, fate);
@@ -180,10 +208,14 @@ async function runOnce(
 async function expectRepeatable(harness: Harness, scenario: readonly Part[], start: Checkpoint): Promise<void> {
   const names = (): string[] => harness.fates.calls.map(({ name }) => name);
   const first = names();
+  await replay(harness, scenario, start);
+  expect(names(), 'the calls after a return to the snapshot').toEqual(first);
+}
+
+async function replay(harness: Harness, parts: readonly Part[], start: Checkpoint): Promise<void> {
   start.back();
   let run = start.run;
-  for (const part of scenario) run = String(await part(harness, run));
-  expect(names(), 'the calls after a return to the snapshot').toEqual(first);
+  for (const part of parts) run = String(await part(harness, run));
 }
 
 function keep(harness: Harness, extra: ExtraState | undefined): () => void {
