@@ -1,5 +1,6 @@
 /** `npm run test:load`. Exits 1 if a limit is exceeded and 2 for invalid arguments. */
 import { parseArgs } from 'node:util';
+import { growth } from '../bench/domain/growth.ts';
 import { atMost, type Row, tableOf } from '../bench/row.ts';
 import { busyOrganisation } from '../github/busy-organisation.ts';
 import { sendOne } from './bad/bad.ts';
@@ -13,6 +14,7 @@ const parts: Readonly<Record<string, Part>> = {
   webhooks,
   github: busyOrganisation,
   plans: largePlans,
+  growth: { about: 'requests per line in plans of up to 10,000 lines', measure: () => growth(10_000) },
   ledger: largeLedger,
   bad: badInput,
 };
