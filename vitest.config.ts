@@ -12,6 +12,7 @@ import { largeYoungGeneration } from './test/support/young-generation.ts';
 const coverage = process.argv.includes('--coverage');
 const once = process.argv.includes('run');
 const quick = process.argv.includes('--project=quick:*');
+const slow = process.argv.includes('--project=full:*');
 
 // Child processes share a compile cache to start faster. It is off for coverage, which cached code makes less precise.
 if (!coverage) process.env['NODE_COMPILE_CACHE'] ??= join(import.meta.dirname, 'node_modules', '.cache', 'node');
@@ -93,7 +94,8 @@ export default defineConfig({
     pool: 'forks',
     sequence: { sequencer: LongFirst },
     // Each worker has to load and warm up the product, and end-to-end tests start processes of their own.
-    maxWorkers: Math.max(2, availableParallelism() - 1),
+    // Those often wait, so on two cores the slow suite gets a third worker.
+    maxWorkers: Math.max(slow ? 3 : 2, availableParallelism() - 1),
     globalSetup: ['test/e2e/built.ts'],
     reporters: [quick ? new QuietReporter() : 'default', ciReporter()],
     silent: quick && 'passed-only',
