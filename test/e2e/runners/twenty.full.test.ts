@@ -1,10 +1,11 @@
 import { expect } from 'vitest';
 import { problemOf } from '../../../shared/errors/error.ts';
+import { searchSize } from '../../support/search-size.ts';
 import { type Job, onStateServer, planFile, planOf, startRunners } from './runners.ts';
 
 const { test, server } = onStateServer('pgbouncer');
 
-const branches = Array.from({ length: 20 }, (_, index) => `pr-${index + 1}`);
+const branches = Array.from({ length: searchSize({ short: 12, long: 20 }) }, (_, index) => `pr-${index + 1}`);
 const [killed, others] = [branches.slice(0, 3), branches.slice(3)];
 
 /** Only the killed runners write to Vercel, where a rule can keep them from finishing. */
@@ -15,7 +16,7 @@ function planWithVariable(project: string): string {
   return JSON.stringify(plan);
 }
 
-test('20 pull requests at once, with killed runners and a crashed server, leak, duplicate and lose nothing', async () => {
+test(`${branches.length} pull requests at once, with killed runners and a crashed server, leak, duplicate and lose nothing`, async () => {
   const { sim, url, push, clone, run, start, live, items, statuses, expireClaims } = await startRunners(
     server(),
     await server().startPooler(),
@@ -65,7 +66,7 @@ test('20 pull requests at once, with killed runners and a crashed server, leak, 
   expect(live()).toEqual(open.flatMap((on) => [`app.preview-${on}`, `test-preview-${on}`]).sort());
   expect(variables()).toBe(2);
   const creates = sim.writes().filter(({ method, path }) => method === 'POST' && path.endsWith('/branches'));
-  expect(creates.filter(({ status = 0 }) => status < 300)).toHaveLength(20);
+  expect(creates.filter(({ status = 0 }) => status < 300)).toHaveLength(branches.length);
 
   await withFaults('destroy', { 'pr-2': hangs('DELETE', 2), 'pr-3': hangs('DELETE', 2) });
   const unfinished = branches.filter((on) => killed.includes(on) || live().includes(`test-preview-${on}`));

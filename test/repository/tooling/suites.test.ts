@@ -32,6 +32,13 @@ test('every test file runs in exactly one of npm test and npm run test:full', ()
   expect([...quick, ...full].sort()).toEqual(all.sort());
 });
 
+test('npm run test:searches runs every file that draws a sample', () => {
+  const draws = /\b(searchSize|isDrawn|sweepFaults)\(/;
+  const sampled = [...quick, ...full].filter((file) => draws.test(readFileSync(join(root, file), 'utf8')));
+  expect(sampled).toContain('test/aws/small-account.full.test.ts');
+  expect(filesOf('test:searches')).toEqual(expect.arrayContaining(sampled));
+});
+
 test('npm test includes an end-to-end release and the upgrade tests', () => {
   expect(quick).toEqual(expect.arrayContaining(['test/e2e/cli.test.ts', 'test/upgrade/upgrade.test.ts']));
 });

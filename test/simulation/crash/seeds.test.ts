@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { searchSize } from '../../support/search-size.ts';
 import { playSeed } from './seeds.ts';
 import { stepText } from './simulator.ts';
 
@@ -11,13 +12,14 @@ test('a seed always produces the same calls', async () => {
 
 test('I1 to I12 hold with concurrency, 30 s of clock skew, faults and long pauses', async () => {
   const broken: string[] = [];
+  const seeds = searchSize({ short: 24, long: 60 });
   let mixed = 0;
-  for (let seed = 0; seed < 60; seed += 1) {
+  for (let seed = 0; seed < seeds; seed += 1) {
     const played = await playSeed(seed);
     const workers = played.trace.map(({ call }) => call.worker);
     if (workers.some((worker, at) => at > 0 && worker < (workers[at - 1] as number))) mixed += 1;
     broken.push(...played.broken.map((sentence) => `seed ${seed}: ${sentence}`));
   }
   expect(broken).toEqual([]);
-  expect(mixed).toBeGreaterThan(40);
+  expect(mixed).toBeGreaterThan((seeds * 2) / 3);
 });

@@ -1,10 +1,12 @@
 import { beforeAll, expect, test } from 'vitest';
+import { searchSize } from '../../support/search-size.ts';
 import { collectScript } from '../../support/spare-time/collect.ts';
 import type { Explored } from './explore.ts';
 import { settings } from './settings.ts';
 import { formatTrace } from './trace.ts';
 
 const slowest = 600_000;
+const fewest = searchSize({ short: 12_000, long: 50_000 });
 
 let seen: { readonly worlds: number; readonly seconds: number; readonly explored: readonly Explored[] };
 
@@ -21,7 +23,7 @@ test.each(settings.map(({ name }) => name))(
   },
 );
 
-test('covers at least 50,000 states, ten moves deep, with many actors', () => {
+test(`covers at least ${fewest} states, ten moves deep, with many actors`, () => {
   const { worlds, explored, seconds } = seen;
   console.log(
     explored
@@ -32,7 +34,7 @@ test('covers at least 50,000 states, ten moves deep, with many actors', () => {
       .join('\n'),
   );
   console.log(`${worlds} distinct states in ${seconds.toFixed(0)} s of a processor`);
-  expect(worlds).toBeGreaterThanOrEqual(50_000);
+  expect(worlds).toBeGreaterThanOrEqual(fewest);
   expect(Math.max(...explored.map(({ depth }) => depth))).toBeGreaterThanOrEqual(10);
   expect(new Set(explored.flatMap(({ actors }) => actors)).size).toBeGreaterThanOrEqual(4);
 });

@@ -52,7 +52,7 @@ export interface Setting {
   readonly begins?: 'asking' | 'approved' | 'waiting';
   /** The functions that may crash or stall. Default: all. */
   readonly faulty?: 'control' | 'lines';
-  /** The state limit in tests. */
+  /** The state limit in `npm run test:searches`. */
   readonly states: number;
   readonly budget: Budget;
 }
