@@ -53,8 +53,9 @@ export const fullPatterns: readonly string[] = [
 export const longPatterns: readonly string[] = [
   'test/scenarios/{quick/!(list),others.full,canaries.full}.test.ts',
   'test/e2e/{cli,stories/*.full}.test.ts',
-  'test/simulation/{property/{preview,protected},crash/crash,interleaving/interleave}.test.ts',
-  'test/{aws/small-account.full,contract/workload.full,e2e/install.full,e2e/mutants,e2e/kubernetes/differential.full}.test.ts',
+  'test/simulation/{property/{preview,protected},crash/crash,interleaving/interleave,model/promotion.full}.test.ts',
+  'test/{aws/small-account.full,contract/workload.full,e2e/install.full,e2e/mutants,mutation/gate-mutants}.test.ts',
+  'test/e2e/kubernetes/{differential,example,hook-rules}.full.test.ts',
 ];
 
 /** The files that match, relative to the repository root and with forward slashes. */

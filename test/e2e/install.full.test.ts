@@ -42,10 +42,10 @@ const env = {
 };
 const run = (cwd: string, command: string, ...args: string[]) => promisify(execFile)(command, args, { cwd, env });
 
-/** npm can wait for a stalled download without end, so an installation gets five minutes and a second attempt. */
+/** npm can wait for a stalled download without end, so an installation gets nine minutes and a second attempt. */
 async function install(cwd: string, ...args: string[]): Promise<void> {
   const attempt = () =>
-    promisify(execFile)('npm', ['install', ...args], { cwd, env, timeout: 300_000, killSignal: 'SIGKILL' });
+    promisify(execFile)('npm', ['install', ...args], { cwd, env, timeout: 540_000, killSignal: 'SIGKILL' });
   await attempt().catch((error: { killed?: boolean }) => (error.killed ? attempt() : Promise.reject(error)));
 }
 

@@ -6,7 +6,7 @@ import type { GateResult } from './run-gate.ts';
 let results: Readonly<Record<string, GateResult>>;
 beforeAll(async () => {
   results = await runScript('test/mutation/run-gate.ts');
-}, 600_000);
+});
 
 test.each(gateMutants.map((mutant) => [mutant.name, mutant.test]))(
   '%s: fails %s, which passes without the mutant',
