@@ -1,7 +1,7 @@
 /** Injects one fault at a time at the port calls of a scenario. */
 import { describe, expect, test } from 'vitest';
 import { canonical } from '../../simulation/model/canonical.ts';
-import type { PortFault } from '../faults/injector.ts';
+import type { FaultInjector, PortFault } from '../faults/injector.ts';
 import { consistencyViolations } from '../invariants/consistency.ts';
 import { isDrawn } from '../search-size.ts';
 import { createHarness, type Harness, type HarnessOptions } from './harness.ts';
@@ -126,10 +126,7 @@ export function isInjected(calls: readonly Call[], at: number, fate: PortFault):
   return !isFrequent((calls[tested] as Call).name) || isDrawn(tested + inTurn.indexOf(fate), inTurn.length);
 }
 
-interface Call {
-  readonly name: string;
-  readonly life: number;
-}
+type Call = FaultInjector['calls'][number];
 
 interface PlayedScenario {
   readonly calls: readonly Call[];
