@@ -70,7 +70,7 @@ async function commit(cwd: string, ...options: string[]): Promise<void> {
 beforeAll(async () => {
   await run(folder, 'git', 'init', '--bare', origin);
   await commit(root, '--git-dir', origin, '--work-tree', root);
-  // npm clones three times, and git would pack loose objects for each.
+  // npm clones this repository three times. Packing it once saves git from doing so for each clone.
   await run(origin, 'git', 'repack', '-adq', '--window=0');
   await run(folder, 'git', 'clone', origin, clone);
   symlinkSync(join(root, 'node_modules'), join(clone, 'node_modules'));

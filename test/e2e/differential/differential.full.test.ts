@@ -19,7 +19,7 @@ const tools = ['terraform', 'tofu'];
 
 describe.skipIf(missing.length > 0).each(tools)('Lockkeeper does what %s does by hand', (tool) => {
   let situations = 0;
-  /** Declares a test. Before a merge the tools take turns. */
+  /** Declares a test. Before a merge, tests alternate between Terraform and OpenTofu. At night each runs with both. */
   function compare(situation: string, play: TestFunction): void {
     situations += 1;
     if (isDrawn(situations + tools.indexOf(tool), tools.length)) it.concurrent(situation, play);

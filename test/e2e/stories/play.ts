@@ -5,7 +5,7 @@ import { partOf, type Row, type StoryName } from './row.ts';
 import { rows } from './rows.ts';
 import { playInOrder, stories } from './stories.ts';
 
-/** Before a merge the rows take turns with the tours. At night every row plays every story, each in its own repository. */
+/** Before a merge, each kind of line runs either the production stories or the preview stories. At night it runs all, each in its own repository. */
 const areSeparate = searchSize({ short: 0, long: 1 }) === 1;
 
 const tours = ['production', 'preview'] as const;

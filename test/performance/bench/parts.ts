@@ -49,7 +49,7 @@ export const parts: Readonly<Record<string, Part>> = {
   transitions: { gates: true, measure: transitions },
   github: { gates: true, measure: githubRequests },
   time: { gates: true, measure: timeAgainstBound },
-  // 10,000 lines take minutes, so `npm run test:load` checks them.
+  // A plan of 10,000 lines takes minutes, so `--check` leaves that size to the nightly `npm run test:load`.
   growth: { gates: true, measure: ({ check }) => growth(check ? 1000 : 10_000) },
   emulator: { gates: true, measure: requestsPerLine },
   'side-by-side': { gates: false, measure: sideBySide },

@@ -1,4 +1,4 @@
-/** Injects one fault at a time at the port calls of a scenario. */
+/** Repeats a scenario, and each time makes one call to a store or service fail. */
 import { describe, expect, test } from 'vitest';
 import { canonical } from '../../simulation/model/canonical.ts';
 import type { FaultInjector, PortFault } from '../faults/injector.ts';
@@ -28,7 +28,7 @@ const changes = (name: string): boolean => /write|put|control|lines|send|start|s
 
 const faults = ['before', 'after', 'lost', 'unsent'] as const;
 
-/** Calls to our own stores. They are most of a scenario, and each scenario repeats the same ones for every line and step. */
+/** Calls to the table, bucket and queues. Most calls are of this kind, so only a sample of them fails before a merge. */
 const isFrequent = (name: string): boolean => /^(table|objects|queues)\./.test(name);
 
 /** Each frequent call gets one of these before a merge, in turn. */
@@ -88,9 +88,9 @@ function sharedSteps(first: SharedStep['next'], scenario: readonly Part[]): Shar
 }
 
 /**
- * Runs each scenario without faults, then with each fault at each call, or a sample before a merge. A list of steps resumes from a snapshot before the affected step, and
- * stops early when it reaches a state that was already checked. A function gets a new harness for each fault, so it may change what
- * `Harness.keep` does not cover.
+ * Runs each scenario without faults, then with each fault that `isInjected` selects. A list of steps resumes from a snapshot before the
+ * affected step, and stops early when it reaches a state that was already checked. A function gets a new harness for each fault, so it may
+ * change what `Harness.keep` does not cover.
  */
 export function sweepFaults(
   what: string,
@@ -114,7 +114,10 @@ export function sweepFaults(
   });
 }
 
-/** Leaves out equivalent faults: a crash after a call equals one before the next, reads change nothing, and an unsent read equals a lost one. */
+/**
+ * Leaves out equivalent faults: a crash after a call equals one before the next, reads change nothing, and an unsent read equals a lost one.
+ * Before a merge it also leaves out two in three faults at frequent calls.
+ */
 export function isInjected(calls: readonly Call[], at: number, fate: PortFault): boolean {
   const [last, call, next] = [calls[at - 1], calls[at] as Call, calls[at + 1]];
   if (fate === 'after') return next?.life !== call.life;
@@ -167,7 +170,10 @@ async function runOnce(
     return known !== undefined && (lenient || !known.lenient);
   }
 
-  /** The latest step whose snapshot is usable. A snapshot only shortens the ports' logs, so a fault spoils those of later steps. */
+  /**
+   * The last step whose snapshot is still valid. Restoring a snapshot truncates the recorded calls and writes, but does not rewrite them.
+   * So after a fault in one step, a later step's snapshot would keep what that fault recorded.
+   */
   let intact = scenario.length - 1;
 
   return {
