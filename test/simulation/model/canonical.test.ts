@@ -32,6 +32,23 @@ test('restoring a snapshot restores its hash', async () => {
   expect(canonical(harness)).toBe(name);
 });
 
+test('a snapshot restores its own hash and logs after another branch has run', async () => {
+  const stage = createModelState(settingOf('a test', nothing), () => []);
+  const { harness } = stage;
+  const { memory, bucket, queues, states, provider, fates, logged } = harness;
+  const logs = [memory.calls, memory.writes, bucket.calls, queues.sent, states.started, provider.calls, fates.calls];
+  const seen = () => ({ hash: canonical(harness), logs: [...logs, logged].map((log) => [...log]) });
+  const toStart = harness.keep();
+  await push(stage, 'one');
+  await quiet(stage);
+  const [expected, toBranch] = [seen(), harness.keep()];
+  expect(states.started).toHaveLength(1);
+  toStart();
+  await harness.sweepOnce();
+  toBranch();
+  expect(seen()).toEqual(expected);
+});
+
 test.each<[string, (stage: ModelState) => unknown]>([
   ['a message more', ({ harness }) => harness.sweepOnce()],
   [

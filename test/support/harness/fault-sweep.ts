@@ -170,12 +170,6 @@ async function runOnce(
     return known !== undefined && (lenient || !known.lenient);
   }
 
-  /**
-   * The last step whose snapshot is still valid. Restoring a snapshot truncates the recorded calls and writes, but does not rewrite them.
-   * So after a fault in one step, a later step's snapshot would keep what that fault recorded.
-   */
-  let intact = scenario.length - 1;
-
   return {
     calls,
     async tell(at, fate) {
@@ -184,8 +178,6 @@ async function runOnce(
       const { ends } = steps[from] as SharedStep;
       const known = ends.get(`${fate} ${at}`);
       if (known && isSeen(from, known)) return;
-      if (from > intact) await replay(harness, scenario.slice(0, from), places[0] as Checkpoint);
-      intact = from;
       if (typeof given === 'function') harness = await begun();
       else place.back();
       harness.fates.plan(at - place.calls, fate);
@@ -211,14 +203,10 @@ async function runOnce(
 async function expectRepeatable(harness: Harness, scenario: readonly Part[], start: Checkpoint): Promise<void> {
   const names = (): string[] => harness.fates.calls.map(({ name }) => name);
   const first = names();
-  await replay(harness, scenario, start);
-  expect(names(), 'the calls after a return to the snapshot').toEqual(first);
-}
-
-async function replay(harness: Harness, parts: readonly Part[], start: Checkpoint): Promise<void> {
   start.back();
   let run = start.run;
-  for (const part of parts) run = String(await part(harness, run));
+  for (const part of scenario) run = String(await part(harness, run));
+  expect(names(), 'the calls after a return to the snapshot').toEqual(first);
 }
 
 function keep(harness: Harness, extra: ExtraState | undefined): () => void {

@@ -35,6 +35,7 @@ import { exampleRegistry } from '../ports/example-op.ts';
 import { type ExampleProvider, exampleProvider, unansweredRequest } from '../ports/example-provider.ts';
 import { type FakeCodeHost, fakeCodeHost } from '../ports/fake-code-host.ts';
 import { type FakeSlack, fakeSlack } from '../ports/fake-slack.ts';
+import { keepLogs } from '../ports/keep-logs.ts';
 import { type ManualClock, manualClock } from '../ports/manual-clock.ts';
 import { type MemoryObjects, memoryObjects } from '../ports/memory-objects.ts';
 import { type MemoryQueues, memoryQueues, type Queued } from '../ports/memory-queues.ts';
@@ -373,13 +374,14 @@ export function createHarness(mode: Ports['mode'] = 'installation', parts: Harne
       code.keep(),
       slack.keep(),
       runner.keep(),
+      keepLogs(logged, fate.calls),
     ];
-    const [now, said, called] = [clock.now(), logged.length, fate.calls.length];
+    const now = clock.now();
     return () => {
       for (const back of parts) back();
       clock.set(now);
-      logged.length = said;
-      fate.forget(called);
+      // Cancels the scheduled fault.
+      fate.forget(fate.calls.length);
     };
   }
 

@@ -4,6 +4,7 @@ import type { ProviderHttp, ProviderRequest } from '../../../shared/http/request
 import type { Clock } from '../../../shared/ports/clock.ts';
 import { createFaults, type Faults } from '../faults/store-faults.ts';
 import { copyOf } from './copy.ts';
+import { keepLogs } from './keep-logs.ts';
 
 /** A resource at the example provider. `busy`: polls remaining until it is ready. */
 export const thing = z.object({
@@ -146,22 +147,14 @@ export function exampleProvider(
     writes,
     calls,
     keep() {
-      const kept = {
-        things: [...things],
-        deployments: [...deployments],
-        builds: builds.length,
-        writes: writes.length,
-        calls: calls.length,
-        count,
-      };
+      const kept = { things: [...things], deployments: [...deployments], count };
+      const logs = keepLogs(builds, writes, calls);
       return () => {
         things.clear();
         deployments.clear();
         for (const [id, one] of kept.things) things.set(id, one);
         for (const [sha, state] of kept.deployments) deployments.set(sha, state);
-        builds.length = kept.builds;
-        writes.length = kept.writes;
-        calls.length = kept.calls;
+        logs();
         count = kept.count;
       };
     },

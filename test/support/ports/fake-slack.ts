@@ -6,6 +6,7 @@ import type { Message, SlackState } from '../../../infra/simulator/slack/state.t
 import { slackChat } from '../../../shared/platform/slack/chat.ts';
 import type { Chat } from '../../../shared/ports/chat.ts';
 import { copyOf } from './copy.ts';
+import { keepLogs } from './keep-logs.ts';
 import type { ManualClock } from './manual-clock.ts';
 
 /** The real Slack client, connected in process to the simulator's routes. */
@@ -36,11 +37,11 @@ export function fakeSlack(clock: ManualClock): FakeSlack {
     below: (ts) => (channel?.messages ?? []).filter(({ thread }) => thread === ts),
     keep() {
       const { source } = cloud.state;
-      const [messages, { moment }, called] = [copyOf(channel?.messages ?? []), source, fake.calls.length];
+      const [messages, { moment }, logs] = [copyOf(channel?.messages ?? []), source, keepLogs(fake.calls)];
       return () => {
         channel?.messages.splice(0, Infinity, ...copyOf(messages));
         source.moment = moment;
-        fake.calls.length = called;
+        logs();
       };
     },
     chat: slackChat({

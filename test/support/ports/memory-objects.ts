@@ -3,6 +3,7 @@ import type { Clock } from '../../../shared/ports/clock.ts';
 import type { Objects, PutResult, StoredObject } from '../../../shared/ports/objects.ts';
 import { createFaults, type Faults, unanswered } from '../faults/store-faults.ts';
 import { assertEncoded } from '../invariants/stored-names.ts';
+import { keepLogs } from './keep-logs.ts';
 
 type ObjectsCall = { readonly op: 'get' | 'put' | 'versions'; readonly key: string };
 
@@ -79,11 +80,11 @@ export function memoryObjects(clock: Pick<Clock, 'now'> = { now: () => 0 }): Mem
     calls,
     keep() {
       const kept = [...stored];
-      const [called, versions] = [calls.length, count];
+      const [logs, versions] = [keepLogs(calls), count];
       return () => {
         stored.clear();
         for (const [key, bodies] of kept) stored.set(key, bodies);
-        calls.length = called;
+        logs();
         count = versions;
       };
     },

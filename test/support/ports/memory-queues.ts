@@ -3,6 +3,7 @@ import type { LineMessage } from '../../../events/line-message.ts';
 import type { Clock } from '../../../shared/ports/clock.ts';
 import type { Queues } from '../../../shared/ports/queue.ts';
 import { createFaults, type Faults, unanswered } from '../faults/store-faults.ts';
+import { keepLogs } from './keep-logs.ts';
 
 /** A queued message, visible from `at`. */
 export type Queued = { readonly at: number } & (
@@ -70,14 +71,7 @@ export function memoryQueues(clock: Pick<Clock, 'now'> = { now: () => 0 }): Memo
       const times = lying.filter((one) => queue === undefined || one.queue === queue).map((one) => one.at);
       return times.length === 0 ? undefined : Math.min(...times);
     },
-    keep() {
-      const kept = [...lying];
-      const count = sent.length;
-      return () => {
-        lying.splice(0, lying.length, ...kept);
-        sent.length = count;
-      };
-    },
+    keep: () => keepLogs(lying, sent),
     faults,
   };
 }

@@ -1,4 +1,5 @@
 import type { StateMachine } from '../../../shared/ports/state-machine.ts';
+import { keepLogs } from './keep-logs.ts';
 
 type Step = 'ask' | 'guard' | 'replan';
 
@@ -115,7 +116,8 @@ export function memoryStateMachine(send: SendState, now: () => number): MemorySt
       tokens.clear();
     },
     keep() {
-      const kept = { open: [...open], used: [...used], tokens: [...tokens], started: started.length, count };
+      const kept = { open: [...open], used: [...used], tokens: [...tokens], count };
+      const logs = keepLogs(started);
       return () => {
         open.clear();
         used.clear();
@@ -123,7 +125,7 @@ export function memoryStateMachine(send: SendState, now: () => number): MemorySt
         for (const [name, step] of kept.open) open.set(name, step);
         for (const name of kept.used) used.add(name);
         for (const [token, waiting] of kept.tokens) tokens.set(token, waiting);
-        started.length = kept.started;
+        logs();
         count = kept.count;
       };
     },

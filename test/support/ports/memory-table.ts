@@ -6,6 +6,7 @@ import { indexes } from '../../../shared/table/indexes.ts';
 import { createFaults, type Faults } from '../faults/store-faults.ts';
 import { assertEncoded } from '../invariants/stored-names.ts';
 import { copyOf, frozenCopyOf } from './copy.ts';
+import { keepLogs } from './keep-logs.ts';
 import { byBytes, storedItems } from './stored-items.ts';
 
 export interface WriteCall {
@@ -107,11 +108,10 @@ export function memoryTable(): MemoryTable {
     each: stored.each,
     keep() {
       const back = stored.keep();
-      const [called, wrote, read] = [calls.length, writes.length, itemsRead];
+      const [logs, read] = [keepLogs(calls, writes), itemsRead];
       return () => {
         back();
-        calls.length = called;
-        writes.length = wrote;
+        logs();
         itemsRead = read;
       };
     },

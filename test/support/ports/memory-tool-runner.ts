@@ -8,6 +8,7 @@ import type { Clock } from '../../../shared/ports/clock.ts';
 import type { Objects } from '../../../shared/ports/objects.ts';
 import type { ToolJobRequest, ToolJobState, ToolPurpose, ToolRunner } from '../../../shared/ports/tool-runner.ts';
 import { copyOf } from './copy.ts';
+import { keepLogs } from './keep-logs.ts';
 import { type BuildMachine, endBuild, type MemoryBuild, newBuild, stepBuild } from './memory-builds.ts';
 
 /** `dies`: the process crashes. `works`: the tool is called again at the next step. */
@@ -256,12 +257,13 @@ export function memoryToolRunner(objects: Objects, clock: Pick<Clock, 'now'>): M
       for (const process of [...living]) await stepOf(process);
     },
     keep() {
-      const kept = { living: living.map((one) => ({ ...one })), began: began.length, count, random };
+      const kept = { living: living.map((one) => ({ ...one })), count, random };
+      const logs = keepLogs(began);
       const keptBuilds = copyOf(builds);
       return () => {
         builds = copyOf(keptBuilds);
         living = kept.living.map((one) => ({ ...one }));
-        began.length = kept.began;
+        logs();
         ({ count, random } = kept);
       };
     },
