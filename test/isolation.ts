@@ -50,7 +50,8 @@ const startsManyPrograms = new RegExp(
   [
     '^test/e2e/(runners/|action/on-runners)',
     '^test/simulation/history/(cli|postgres|tofu)',
-    '^functions/cli/(plugins/(load|protection)|backends/(find-pull-request|local/select-plan)|clean-up/review-scope)',
+    '^functions/cli/(plugins/(load|protection)|backends/find-pull-request|clean-up/review-scope)',
+    String.raw`^functions/cli/backends/local/(select-plan|(overtaken|commit-files)\.full)`,
     String.raw`^functions/tool-job/terraform/\w+\.full`,
   ].join('|'),
 );
