@@ -14,6 +14,7 @@ import type {
 } from '../../shared/model/iac/tool-work.ts';
 import { openDownloadCache } from './cache/download-cache.ts';
 import type { CacheStore } from './cache/store.ts';
+import { openUnpackedCache, type UnpackedPlace } from './cache/unpacked.ts';
 import { unpackSource } from './checkout/source.ts';
 import { publicDiagnostic } from './diagnostics/public-diagnostic.ts';
 import { ToolFailed } from './diagnostics/tool-failed.ts';
@@ -32,6 +33,7 @@ export interface JobRuntime {
   /** Reads an encrypted object from the bucket. Returns undefined if it does not exist. */
   readonly object: (name: string) => Promise<string | undefined>;
   readonly cacheStore?: CacheStore;
+  readonly unpackedPlace?: UnpackedPlace | undefined;
   readonly ask?: JobContext['ask'];
   /** The job's `PATH`. */
   readonly path: string;
@@ -108,6 +110,10 @@ function createContext(
     cacheStore && work.cacheKey
       ? openDownloadCache({ store: cacheStore, key: work.cacheKey, staging: own, log: reporting.log, signal: ending })
       : undefined;
+  const unpacked =
+    runtime.unpackedPlace && work.cacheKey
+      ? openUnpackedCache(runtime.unpackedPlace, { key: work.cacheKey, log: reporting.log, signal: ending })
+      : undefined;
   const install: JobContext['install'] = async (program, version) =>
     void installed.add(await installTool(program, version, { folder: inFolder('tool'), ending, cache }));
   const load: JobContext['load'] = (object, cause, what) => loadVerifiedObject(object, runtime, cause, what);
@@ -122,6 +128,7 @@ function createContext(
     began,
     sleep,
     cache,
+    unpacked,
     load,
     ask: runtime.ask ?? (async () => undefined),
     checkOut: async () => unpackSource(await load(work.source, 'source-unusable', "the commit's files"), source),

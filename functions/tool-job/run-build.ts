@@ -1,4 +1,7 @@
+import { randomUUID } from 'node:crypto';
+import { join } from 'node:path';
 import { advanceBuild, type BuildPace, codeBuildPace, openBuild } from '../../shared/iac/jobs/serve-build.ts';
+import { createPrivateFolder, type PrivateFolder } from './process/private-folder.ts';
 import { type RunJobOptions, runJob } from './run-job.ts';
 
 export interface BuildTimings extends BuildPace {
@@ -20,6 +23,11 @@ export async function runBuild(options: RunJobOptions, timings: Partial<BuildTim
   const pace = { ...codeBuildPace, listMs: 500, ...timings };
   const running = new Set<string>();
   const shutdown = new AbortController();
+  let shared: PrivateFolder | undefined;
+  function buildFolder(): string {
+    shared ??= createPrivateFolder(options.tmp, undefined, `lockkeeper-downloads-${randomUUID()}`);
+    return join(shared.path, 'unpacked');
+  }
   const host = {
     objects,
     pace,
@@ -29,7 +37,7 @@ export async function runBuild(options: RunJobOptions, timings: Partial<BuildTim
       running.add(token);
       // A job that fails writes no result. Its worker learns of that from `exit`.
       const end = (): void => void running.delete(token);
-      runJob({ ...options, place: { ...place, token }, shutdown: shutdown.signal }).then(end, end);
+      runJob({ ...options, place: { ...place, token }, buildFolder, shutdown: shutdown.signal }).then(end, end);
     },
   };
   // A job that has work listens for these signals too, and stops its tool.
@@ -50,5 +58,6 @@ export async function runBuild(options: RunJobOptions, timings: Partial<BuildTim
     }
   } finally {
     process.off('SIGTERM', onSignal).off('SIGINT', onSignal);
+    await shared?.remove();
   }
 }

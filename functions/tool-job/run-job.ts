@@ -1,3 +1,4 @@
+import { join } from 'node:path';
 import { retry } from '../../shared/async/retry.ts';
 import type { JobEnvironment } from '../../shared/iac/jobs/job-environment.ts';
 import { type JobMailbox, openJobMailbox } from '../../shared/iac/jobs/job-mailbox.ts';
@@ -25,6 +26,8 @@ export interface RunJobOptions {
   readonly tmp: string;
   /** Keeps cached downloads here instead of in the bucket. */
   readonly cacheFolder?: string | undefined;
+  /** A shared build's folder for unpacked downloads. Unused if there is a `cacheFolder`. */
+  readonly buildFolder?: () => string;
   readonly times?: Partial<JobTimings>;
   /** Aborts when the job's shared build is told to end. The job then takes no more work. */
   readonly shutdown?: AbortSignal;
@@ -55,6 +58,7 @@ export async function runJob({
   fetchesTool = false,
   tmp,
   cacheFolder,
+  buildFolder,
   times,
   shutdown,
 }: RunJobOptions): Promise<'answered' | 'nothing'> {
@@ -79,6 +83,10 @@ export async function runJob({
       folder: createPrivateFolder(tmp, times?.guardGraceMs, await jobFolderName(work, object)),
       object,
       cacheStore: cacheFolder === undefined ? bucketStore(objects, place.purpose) : folderStore(cacheFolder),
+      unpackedPlace:
+        cacheFolder === undefined
+          ? buildFolder && { lasts: 'build', folder: buildFolder }
+          : { lasts: 'days', folder: () => join(cacheFolder, 'unpacked') },
       path,
       fetchesTool,
       began: isoNow(clock),

@@ -52,15 +52,16 @@ const chunkSize = 1024 * 1024;
 /** How long a job's claim to upload an entry keeps other jobs from uploading it too. */
 const uploadMs = 2 * 60_000;
 
+export const entryName = (key: string, { label, id }: CacheEntry): string =>
+  createHmac('sha256', key)
+    .update(JSON.stringify([process.platform, process.arch, label, id]))
+    .digest('hex');
+
 export function openDownloadCache({ store, key, staging, log, signal }: CacheOptions): DownloadCache {
   const indexKey = encryptionKey(key, randomBytes);
-  const nameOf = ({ label, id }: CacheEntry): string =>
-    createHmac('sha256', key)
-      .update(JSON.stringify([process.platform, process.arch, label, id]))
-      .digest('hex');
 
   async function restore(entry: CacheEntry): Promise<string | undefined> {
-    const name = nameOf(entry);
+    const name = entryName(key, entry);
     const body = await store.get(name);
     if (body === undefined) return undefined;
     const { parts, metadata } = JSON.parse(decrypt(indexKey, body, name)) as Index;
@@ -76,7 +77,7 @@ export function openDownloadCache({ store, key, staging, log, signal }: CacheOpt
   }
 
   async function save(entry: CacheEntry, metadata = ''): Promise<void> {
-    const name = nameOf(entry);
+    const name = entryName(key, entry);
     if (!lstatSync(entry.folder, { throwIfNoEntry: false })?.isDirectory()) return;
     // The stacks of one run miss the same providers together. A lost race only repeats the upload.
     if (Number(await store.get(`${name}.upload`)) > Date.now()) return;

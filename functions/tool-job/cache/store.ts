@@ -22,7 +22,7 @@ export function bucketStore(objects: Pick<Objects, 'get' | 'put'>, purpose: Tool
   };
 }
 
-const lifetimeMs = 2 * 24 * 3_600_000;
+export const lifetimeMs = 2 * 24 * 3_600_000;
 
 /** For local runs, whose bucket is the state database. Each write removes expired files. */
 export function folderStore(folder: string): CacheStore {

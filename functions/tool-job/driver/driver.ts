@@ -10,6 +10,7 @@ import type {
   ToolWarning,
 } from '../../../shared/model/iac/tool-work.ts';
 import type { DownloadCache } from '../cache/download-cache.ts';
+import type { UnpackedCache } from '../cache/unpacked.ts';
 import type { ToolLog } from '../diagnostics/tool-log.ts';
 import type { RunTool } from '../process/run-tool.ts';
 
@@ -34,6 +35,8 @@ export interface JobScope<Work> {
   /** Collects tool output and masks secrets in it. */
   readonly log: ToolLog;
   readonly cache?: DownloadCache | undefined;
+  /** Absent where no other job would find what this one keeps. */
+  readonly unpacked?: UnpackedCache | undefined;
   /** Adds a warning to the run's report. */
   readonly warn: (warning: ToolWarning) => void;
 }

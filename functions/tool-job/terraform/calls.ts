@@ -7,9 +7,19 @@ import { isSuccess, type ToolCall, type ToolExit } from '../process/run-tool.ts'
 import type { StackContext } from '../stack/driver.ts';
 import { callFailed, collectEvents, type StreamResult } from './call-result.ts';
 import { type PlanDocument, readState, type StateDocument } from './documents.ts';
+import type { ToolDiagnostic } from './events.ts';
+import { lockedProviders, withoutProviders } from './locked-providers.ts';
+import { withRuntimeSettings } from './runtime-settings.ts';
 import { variableFiles } from './variable-files.ts';
 
 export type CallOptions = Pick<ToolCall, 'readsBack' | 'environment'>;
+
+/** Providers whose files are in place, but which the tool has not yet verified. */
+export interface AssumedProviders {
+  readonly addresses: readonly string[];
+  /** Installs them after all. @param errors what the tool said about them. @throws ToolFailed `init-failed` */
+  install(errors: string): Promise<void>;
+}
 
 /** Runs the tool in the root module's workspace, with the variables that each command needs. */
 export interface Calls {
@@ -20,6 +30,8 @@ export interface Calls {
   readonly shown: Map<string, PlanDocument>;
   /** Runs a command that emits JSON events. */
   readonly stream: (args: readonly string[]) => Promise<StreamResult>;
+  /** Makes `init` pass over these providers. */
+  assumeInstalled(providers: AssumedProviders): void;
   /** Returns the state's lineage and serial, or undefined if there is no state yet. @throws ToolFailed if the state cannot be read. */
   pullState(defaultCause: ToolFailureCause): Promise<StateVersion | undefined>;
   /** The text of the state as last pulled. The first call pulls it, and the next `pullState` reuses that. @throws ToolFailed as `pullState` does. */
@@ -35,15 +47,8 @@ export interface Calls {
   showState(fellBackFrom?: string): Promise<StateDocument | undefined>;
 }
 
-/**
- * These commands start no provider and need little memory. Go's default makes them collect garbage repeatedly while they start, which is a
- * quarter of their time.
- */
-const startUpSettings = (
-  [command]: readonly string[],
-  own: Readonly<Record<string, string>>,
-): Record<string, string> =>
-  (command === 'init' || command === 'state') && own['GOGC'] === undefined ? { GOGC: '400' } : {};
+/** How the tool says that a provider is missing, altered, of the wrong version or unable to start. */
+const providerErrors = /Required plugins are not installed|Failed to load plugin schemas|dependency\s+lock\s+file/;
 
 /** @param dataDir `TF_DATA_DIR`, which becomes part of `path.module` in fetched modules. */
 export function terraformCalls(job: StackContext, version: string, dataDir: string): Calls {
@@ -52,13 +57,40 @@ export function terraformCalls(job: StackContext, version: string, dataDir: stri
   const data = resolve(root, dataDir);
   const environment = { ...terraformEnvironment(work.root), TF_DATA_DIR: dataDir };
   const varFiles = variableFiles(job);
-  const call: Calls['call'] = (args, more = {}) =>
-    run({
-      program,
-      args: withEarlyVariables(args, varFiles, program, version),
-      ...more,
-      environment: { ...startUpSettings(args, work.environment), ...environment, ...more.environment },
-    });
+  let assumed: AssumedProviders | undefined;
+  function unusedProviders([command, subcommand]: readonly string[]): readonly string[] {
+    if (command === 'init') return assumed?.addresses ?? [];
+    const needsNone = (command === 'workspace' || subcommand === 'pull') && !work.environment['TF_REATTACH_PROVIDERS'];
+    return needsNone ? lockedProviders(job).map(({ address }) => address) : [];
+  }
+  const start = (args: readonly string[], more: CallOptions & Pick<ToolCall, 'lines'>): Promise<ToolExit> =>
+    withRuntimeSettings(args, work.environment, (settings) =>
+      run({
+        program,
+        args: withEarlyVariables(args, varFiles, program, version),
+        ...more,
+        environment: { ...settings, ...withoutProviders(unusedProviders(args)), ...environment, ...more.environment },
+      }),
+    );
+  /** Whether a command failed for a provider that `init` passed over, and `init` has now installed it. */
+  async function reinstalled(end: ToolExit, diagnostics: readonly ToolDiagnostic[] = []): Promise<boolean> {
+    const providers = assumed;
+    if (providers === undefined || end.end !== 'exited' || end.exit === 0) return false;
+    const errors = [end.stderr, ...diagnostics.flatMap(({ summary, detail }) => [summary, detail])].join('\n');
+    if (!providerErrors.test(errors)) return false;
+    assumed = undefined;
+    await providers.install(errors);
+    return true;
+  }
+  // Only commands that write nothing are repeated. One of them comes before every apply.
+  const call: Calls['call'] = async (args, more = {}) => {
+    const end = await start(args, more);
+    return args[0] === 'show' && !more.readsBack && (await reinstalled(end)) ? start(args, more) : end;
+  };
+  const stream: Calls['stream'] = async (args) => {
+    const result = await collectEvents((lines) => start(args, { lines }), log);
+    return args[0] === 'plan' && (await reinstalled(result.end, result.diagnostics)) ? stream(args) : result;
+  };
   let pulled: { readonly text: string | undefined; readonly isUnused?: true } | undefined;
   async function pull(defaultCause: ToolFailureCause): Promise<string> {
     const end = await call(statePullArgs);
@@ -74,7 +106,10 @@ export function terraformCalls(job: StackContext, version: string, dataDir: stri
     data,
     call,
     shown: new Map(),
-    stream: (args) => collectEvents((lines) => run({ program, args, environment, lines }), log),
+    stream,
+    assumeInstalled(providers) {
+      assumed = providers;
+    },
     pullState: async (defaultCause) => remember(pulled?.isUnused ? pulled.text : await pull(defaultCause)),
     async pulledText() {
       pulled ??= { text: await pull('plan-failed'), isUnused: true };

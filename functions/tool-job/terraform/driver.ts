@@ -15,12 +15,13 @@ import { applyPlan, skipApply } from './apply.ts';
 import type { StreamResult } from './call-result.ts';
 import { type Calls, terraformCalls } from './calls.ts';
 import { rejectIgnoredFiles } from './ignored-files.ts';
+import { lockFileOf } from './locked-providers.ts';
 import { createPlan } from './plan.ts';
 import { planAhead } from './plan-ahead.ts';
 import { contentOf, plannedState } from './planned-state.ts';
 import { detectVersion, type PreparedRoot, prepareRoot } from './prepare.ts';
 import { withCachedProviders } from './provider-cache.ts';
-import { lockFileOf, rejectChangedInputs, rejectPlanOfSpareFolder, type SavePlan, watchPlan } from './saved-plan.ts';
+import { rejectChangedInputs, rejectPlanOfSpareFolder, type SavePlan, watchPlan } from './saved-plan.ts';
 import { deleteWorkspace, workspaceOf } from './workspace.ts';
 
 /** Terraform and OpenTofu, which take the same arguments and write the same documents. */

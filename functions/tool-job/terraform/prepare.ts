@@ -71,11 +71,26 @@ function dropCommittedSelection(job: StackContext, { data }: Calls): void {
 }
 
 /** Without `-upgrade`, `init` keeps the locked versions and verifies their checksums. It may add this platform's hashes, which later commands need. */
-async function init(job: StackContext, { call }: Calls, options: CallOptions): Promise<ToolExit> {
+function init(job: StackContext, calls: Calls, options: CallOptions): Promise<ToolExit> {
   const files = (job.work.backendConfig ?? []).map((part, index) =>
     typeof part === 'string' ? lineFile(job, part) : privateJson(job, `backend-${index}.json`, part),
   );
-  const end = await call([...initArgs, ...files.map((file) => `-backend-config=${file}`)], options);
+  return callLogged(job, calls, [...initArgs, ...files.map((file) => `-backend-config=${file}`)], options);
+}
+
+/** Runs `init` once more, in a prepared root. @throws ToolFailed `init-failed` */
+export async function runInit(job: StackContext, calls: Calls, args: readonly string[]): Promise<void> {
+  const end = await callLogged(job, calls, args, {});
+  if (!isSuccess(end)) throw initFailed(job, end);
+}
+
+async function callLogged(
+  job: StackContext,
+  { call }: Calls,
+  args: readonly string[],
+  options: CallOptions,
+): Promise<ToolExit> {
+  const end = await call(args, options);
   if (end.end === 'exited') for (const text of [end.stdout.toString('utf8'), end.stderr]) job.log.append(text);
   return end;
 }

@@ -1,58 +1,109 @@
-/** Caches each provider that the lock file pins. `init` checks a restored one against the lock file, and downloads it again if it differs. */
-import { existsSync, realpathSync, writeFileSync } from 'node:fs';
+/**
+ * Caches each provider that the lock file pins. The tool checks a cached one against the lock file before every command that runs it, so
+ * `init` need not. If that check fails, `init` runs again and downloads it.
+ */
+import { existsSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { initArgs } from '../../../shared/iac/terraform/commands.ts';
 import { optionalText } from '../../../shared/platform/terraform-files.ts';
 import type { CacheEntry } from '../cache/download-cache.ts';
+import type { UnpackedCache } from '../cache/unpacked.ts';
 import type { StackContext } from '../stack/driver.ts';
 import { jobFolder } from '../stack/stack-folder.ts';
 import type { Calls } from './calls.ts';
-import { lockFileOf } from './saved-plan.ts';
+import { type LockedProvider, lockedProviders, lockFileOf } from './locked-providers.ts';
+import { runInit } from './prepare.ts';
 
-interface LockedProvider extends CacheEntry {
-  /** Its text in the lock file. */
-  readonly block: string;
-}
+type CachedProvider = LockedProvider & CacheEntry;
 
 const platform = `${process.platform}_${process.arch === 'x64' ? 'amd64' : process.arch}`;
-const providerBlock = /^provider "(\w[\w.:-]*\/\w[\w-]*\/\w[\w-]*)" \{\s*version\s*=\s*"(\d[\w.+-]*)"[^}]*\}/gm;
 
 /** The id is the list of accepted checksums, so an entry serves only lock files that would accept its download. */
-const lockedProviders = (lock: string, data: string): LockedProvider[] =>
-  [...lock.matchAll(providerBlock)].map(([block, address = '', version = '']) => ({
-    block,
-    label: `${address} ${version}`,
-    id: (block.match(/"\w+:[\w+/=]+"/g) ?? []).sort().join(','),
-    folder: join(data, 'providers', address, version, platform),
+const providersOf = (job: StackContext, { data }: Calls): CachedProvider[] =>
+  lockedProviders(job).map((provider) => ({
+    ...provider,
+    label: `${provider.address} ${provider.version}`,
+    id: provider.hashes,
+    folder: join(data, 'providers', provider.address, provider.version, platform),
   }));
 
+/** Whether `init` may pass over cached providers. Terragrunt runs `init` and its hooks by itself, and `-upgrade` chooses versions anew. */
+const canSkipInstall = ({ runsScripts, work: { environment } }: StackContext): boolean =>
+  !runsScripts &&
+  environment['TF_REATTACH_PROVIDERS'] === undefined &&
+  !/-upgrade/.test(`${environment['TF_CLI_ARGS']} ${environment['TF_CLI_ARGS_init']}`);
+
+/** The tool verifies an unpacked provider only by a checksum of this kind, and not at all if the lock file has no checksum. */
+const isVerifiable = ({ id }: CacheEntry, hashes: string): boolean => id !== '' && hashes.includes('"h1:');
+
 /** Restores providers before `init`, and saves the missing ones after it, before any of them has run. */
-export async function withCachedProviders<T>(job: StackContext, { data }: Calls, init: () => Promise<T>): Promise<T> {
+export async function withCachedProviders<T>(job: StackContext, calls: Calls, init: () => Promise<T>): Promise<T> {
   const { cache } = job;
-  if (!cache || existsSync(join(data, 'providers'))) return init();
-  const readLock = (): string => optionalText(lockFileOf(job));
-  const missing = new Map<string, CacheEntry>();
-  await Promise.all(
-    lockedProviders(readLock(), data).map(async (provider) => {
-      const { label, id, block } = provider;
-      const hashes = await cache.restore(provider);
-      if (hashes === undefined) missing.set(label, provider);
-      // A lock file from another platform can verify only the zip. Add the checksum that `init` derived from that zip.
-      else if (hashes !== id)
-        writeFileSync(
-          lockFileOf(job),
-          readLock().replace(block, block.replace(/hashes\s*=\s*\[[^\]]*\]/, `hashes = [${hashes}]`)),
-        );
-    }),
-  );
-  const result = await init();
-  await Promise.all(
-    lockedProviders(readLock(), data).map(async ({ label, id: hashes }) => {
-      const entry = missing.get(label);
-      if (!entry || !existsSync(entry.folder)) return;
-      // Terragrunt links providers from the job's home folder. A link to a mirror outside the job needs no cache.
-      const folder = realpathSync(entry.folder);
-      if (folder.startsWith(`${jobFolder(job)}/`)) await cache.save({ ...entry, folder }, hashes);
-    }),
-  );
-  return result;
+  if (!cache || existsSync(join(calls.data, 'providers'))) return init();
+  const skips = canSkipInstall(job);
+  const unpacked = skips ? job.unpacked : undefined;
+  // Packing a provider takes longer than a plan, and serves nobody where the unpacked one lasts.
+  const packed = unpacked?.lasts === 'days' ? undefined : cache;
+  const providers = providersOf(job, calls);
+  const release = await unpacked?.claim(providers);
+
+  async function restore(provider: CachedProvider): Promise<CachedProvider[]> {
+    const linked = unpacked?.link(provider);
+    const hashes = linked ?? (await packed?.restore(provider));
+    if (hashes === undefined) return [];
+    acceptHashes(job, provider, hashes);
+    if (linked === undefined && isVerifiable(provider, hashes)) await unpacked?.keep(provider, hashes, 'copy');
+    return [provider];
+  }
+
+  async function save(provider: CachedProvider, hashes: string): Promise<void> {
+    // Terragrunt links providers from the job's home folder. A link to a mirror outside the job needs no copy.
+    const entry = { ...provider, folder: realpathSync(provider.folder) };
+    const isOwn = entry.folder.startsWith(`${jobFolder(job)}/`);
+    if (isVerifiable(entry, hashes)) await unpacked?.keep(entry, hashes, isOwn ? 'copy' : 'link');
+    if (isOwn) await packed?.save(entry, hashes);
+  }
+
+  try {
+    const restored = (await Promise.all(providers.map(restore))).flat();
+    const missing = providers.filter((provider) => !restored.includes(provider));
+    if (missing.length === 0) release?.();
+    if (skips && restored.length > 0) skipInstall(job, calls, restored, unpacked);
+    const result = await init();
+    const installed = new Map(lockedProviders(job).map(({ address, hashes }) => [address, hashes]));
+    await Promise.all(
+      missing.filter(({ folder }) => existsSync(folder)).map((one) => save(one, installed.get(one.address) ?? '')),
+    );
+    return result;
+  } finally {
+    release?.();
+  }
+}
+
+/** A lock file from another platform can verify only the zip. Adds the checksum that `init` derived from that zip. */
+function acceptHashes(job: StackContext, { block, id }: CachedProvider, hashes: string): void {
+  if (hashes === id) return;
+  const accepting = block.replace(/hashes\s*=\s*\[[^\]]*\]/, `hashes = [${hashes}]`);
+  writeFileSync(lockFileOf(job), optionalText(lockFileOf(job)).replace(block, accepting));
+}
+
+function skipInstall(
+  job: StackContext,
+  calls: Calls,
+  restored: readonly CachedProvider[],
+  unpacked: UnpackedCache | undefined,
+): void {
+  const lock = optionalText(lockFileOf(job));
+  calls.assumeInstalled({
+    addresses: restored.map(({ address }) => address),
+    async install(errors) {
+      const altered = restored.filter(({ label }) => errors.replace(/\s+/g, ' ').includes(`package for ${label} `));
+      await Promise.all(altered.map((provider) => unpacked?.drop(provider)));
+      job.log.append('The cached providers cannot be used. Installing them again.');
+      // `init` would write through a link, into the cache or a mirror.
+      for (const { folder } of restored) rmSync(folder, { recursive: true, force: true });
+      writeFileSync(lockFileOf(job), lock);
+      await runInit(job, calls, [...initArgs, '-backend=false', '-get=false']);
+    },
+  });
 }

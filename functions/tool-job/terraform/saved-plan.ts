@@ -12,9 +12,8 @@ import { type PlanBundle, packBundle, unpackBundle } from '../stack/plan-bundle.
 import { changedFiles, modulesDigest, snapshotFiles } from '../stack/plan-files.ts';
 import { folderTaken, isInSpareFolder, jobFolder } from '../stack/stack-folder.ts';
 import type { Calls } from './calls.ts';
+import { lockFileOf } from './locked-providers.ts';
 import { overrideFile } from './workspace.ts';
-
-export const lockFileOf = ({ root }: StackContext): string => join(root, '.terraform.lock.hcl');
 
 /** Turns the tool's plan file and its JSON form into the bytes that are stored. */
 export type SavePlan = (plan: Buffer, json: Json) => Buffer;
