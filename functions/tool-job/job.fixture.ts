@@ -65,9 +65,11 @@ interface PathOptions {
 
 export interface JobFixtureOptions {
   readonly times?: Partial<JobTimings>;
+  /** Where unpacked downloads are kept: as on a user's machine, or as in a shared build. Both use `cache` in the fixture's folder. */
+  readonly unpacks?: 'locally' | 'in a build' | undefined;
 }
 
-export function openJobFixture({ times = {} }: JobFixtureOptions = {}): JobFixture {
+export function openJobFixture({ times = {}, unpacks }: JobFixtureOptions = {}): JobFixture {
   const folder = mkdtempSync(join(tmpdir(), 'lockkeeper-jobs-'));
   const tmp = join(folder, 'jobs');
   mkdirSync(tmp);
@@ -97,6 +99,8 @@ export function openJobFixture({ times = {} }: JobFixtureOptions = {}): JobFixtu
       path: [...programs, path].join(':'),
       tmp,
       times: { lookMs: 20, graceMs: 300_000, ...times },
+      ...(unpacks === 'locally' && { cacheFolder: join(folder, 'cache') }),
+      ...(unpacks === 'in a build' && { buildFolder: () => join(folder, 'cache', 'unpacked') }),
     });
     for (;;) {
       const hello = await readHello(end, box);

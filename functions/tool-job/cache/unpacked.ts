@@ -1,12 +1,12 @@
 /**
- * Keeps downloads unpacked on the job's machine, for jobs to use in place. The job's cache key names an entry and authenticates its
- * metadata, but not its files: only a download that the tool verifies before each use belongs here.
+ * Keeps downloads unpacked on the job's machine, for jobs to use in place. The job's cache key names and authenticates an entry's
+ * index, which is written last, but not its files: only a download that the tool verifies before each use belongs here.
  */
-import { randomBytes } from 'node:crypto';
+import { randomBytes, randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { constants, existsSync, mkdirSync, readFileSync, symlinkSync, utimesSync } from 'node:fs';
-import { cp, mkdir, mkdtemp, readdir, rename, rm, stat, symlink, writeFile } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { cp, mkdir, readdir, rename, rm, stat, writeFile } from 'node:fs/promises';
+import { dirname, isAbsolute, join, resolve } from 'node:path';
 import { orUndefined } from '../../../shared/errors/or-undefined.ts';
 import { decrypt, encrypt } from '../../../shared/secrets/encryption.ts';
 import { encryptionKey } from '../../../shared/secrets/keys.ts';
@@ -25,6 +25,7 @@ export interface UnpackedCache extends Pick<UnpackedPlace, 'lasts'> {
   link(entry: CacheEntry): string | undefined;
   /** Caches the entry's folder whole or not at all. @param how `link` refers to a folder that outlives the job. */
   keep(entry: CacheEntry, metadata: string, how: 'copy' | 'link'): Promise<void>;
+  /** Makes the entry a miss. Its files stay until they expire, because other jobs may be running them. */
   drop(entry: CacheEntry): Promise<void>;
   /**
    * Waits for the other jobs of this process that are fetching one of the entries. Later jobs then wait for those that are still missing.
@@ -32,6 +33,14 @@ export interface UnpackedCache extends Pick<UnpackedPlace, 'lasts'> {
    */
   claim(entries: readonly CacheEntry[]): Promise<() => void>;
 }
+
+interface Index {
+  /** A folder beside the index, or an absolute path. */
+  readonly files: string;
+  readonly metadata: string;
+}
+
+const copying = { recursive: true, verbatimSymlinks: true, mode: constants.COPYFILE_FICLONE };
 
 /** By entry name. Settles when the job that fetches the entry has cached it or given up. */
 const fetching = new Map<string, Promise<void>>();
@@ -46,42 +55,42 @@ export function openUnpackedCache(
   { key, log, signal }: Pick<CacheOptions, 'key' | 'log' | 'signal'>,
 ): UnpackedCache {
   const indexKey = encryptionKey(key, randomBytes);
-  const pathOf = (entry: CacheEntry): string => join(folder(), entryName(key, entry));
+  const indexOf = (entry: CacheEntry): string => join(folder(), entryName(key, entry));
 
-  const find = (entry: CacheEntry): string | undefined =>
-    orUndefined(() =>
-      existsSync(join(pathOf(entry), 'files'))
-        ? decrypt(indexKey, readFileSync(join(pathOf(entry), 'index'), 'utf8'), entryName(key, entry))
-        : undefined,
+  function find(entry: CacheEntry): Index | undefined {
+    const index = orUndefined(
+      (): Index => JSON.parse(decrypt(indexKey, readFileSync(indexOf(entry), 'utf8'), entryName(key, entry))),
     );
+    return index && existsSync(resolve(folder(), index.files)) ? index : undefined;
+  }
 
   function link(entry: CacheEntry): string | undefined {
-    const metadata = find(entry);
-    if (metadata === undefined) return undefined;
+    const index = find(entry);
+    if (index === undefined) return undefined;
+    const files = resolve(folder(), index.files);
     // An entry expires two days after its last use, so never under a running job.
-    utimesSync(pathOf(entry), new Date(), new Date());
+    for (const path of [indexOf(entry), ...(isAbsolute(index.files) ? [] : [files])])
+      utimesSync(path, new Date(), new Date());
     mkdirSync(dirname(entry.folder), { recursive: true });
-    symlinkSync(join(pathOf(entry), 'files'), entry.folder);
+    symlinkSync(files, entry.folder);
     log.append(`Linked ${entry.label} from the cache.`);
-    return metadata;
+    return index.metadata;
   }
 
   async function keep(entry: CacheEntry, metadata: string, how: 'copy' | 'link'): Promise<void> {
     await mkdir(folder(), { recursive: true, mode: 0o700 });
     await removeExpired(folder());
     if (find(entry) !== undefined) return;
-    const partial = await mkdtemp(join(folder(), 'partial-'));
+    const files = how === 'link' ? entry.folder : randomUUID();
+    const partial = join(folder(), randomUUID());
     try {
-      const files = join(partial, 'files');
-      if (how === 'link') await symlink(entry.folder, files);
-      else await cp(entry.folder, files, { recursive: true, verbatimSymlinks: true, mode: constants.COPYFILE_FICLONE });
-      await writeFile(join(partial, 'index'), encrypt(indexKey, metadata, entryName(key, entry)));
-      // Another process may have been faster, and its jobs may be running that copy.
-      if (find(entry) !== undefined) return;
-      if (existsSync(pathOf(entry))) await remove(pathOf(entry));
-      await rename(partial, pathOf(entry));
-    } finally {
-      await remove(partial);
+      if (how === 'copy') await cp(entry.folder, join(folder(), files), copying);
+      const index = JSON.stringify({ files, metadata } satisfies Index);
+      await writeFile(partial, encrypt(indexKey, index, entryName(key, entry)));
+      await rename(partial, indexOf(entry));
+    } catch (error) {
+      await Promise.all([partial, ...(how === 'copy' ? [join(folder(), files)] : [])].map(remove));
+      throw error;
     }
   }
 
@@ -95,11 +104,11 @@ export function openUnpackedCache(
       ]);
     const missing = entries.filter((entry) => find(entry) === undefined).map((entry) => entryName(key, entry));
     const own = missing.filter((name) => !fetching.has(name));
-    const { promise, resolve } = Promise.withResolvers<void>();
+    const { promise, resolve: release } = Promise.withResolvers<void>();
     for (const name of own) fetching.set(name, promise);
     return () => {
       for (const name of own) if (fetching.get(name) === promise) fetching.delete(name);
-      resolve();
+      release();
     };
   }
 
@@ -109,7 +118,7 @@ export function openUnpackedCache(
     link: (entry) => orUndefined(() => link(entry)),
     keep: (entry, metadata, how) =>
       keep(entry, metadata, how).catch(() => log.append(`Could not cache ${entry.label}.`)),
-    drop: (entry) => remove(pathOf(entry)),
+    drop: (entry) => remove(indexOf(entry)),
   };
 }
 

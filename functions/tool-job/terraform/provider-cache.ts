@@ -97,8 +97,9 @@ function skipInstall(
   calls.assumeInstalled({
     addresses: restored.map(({ address }) => address),
     async install(errors) {
-      const altered = restored.filter(({ label }) => errors.replace(/\s+/g, ' ').includes(`package for ${label} `));
-      await Promise.all(altered.map((provider) => unpacked?.drop(provider)));
+      // A lock file that contradicts the configuration says nothing against the cache.
+      const faulty = errors.includes('Inconsistent dependency') ? [] : restored;
+      await Promise.all(faulty.flatMap((one) => (errors.includes(one.address) ? (unpacked?.drop(one) ?? []) : [])));
       job.log.append('The cached providers cannot be used. Installing them again.');
       // `init` would write through a link, into the cache or a mirror.
       for (const { folder } of restored) rmSync(folder, { recursive: true, force: true });

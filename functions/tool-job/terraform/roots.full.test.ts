@@ -1,19 +1,18 @@
 /** Real tools in situations that the differential test cannot compare with a run by hand. */
 import { execFileSync } from 'node:child_process';
-import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer, type RequestListener } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { zipSync } from 'fflate';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { sha256 } from '../../../shared/json/sha256.ts';
 import type { StackPlan, Tool, ToolOutcome, ToolWork } from '../../../shared/model/iac/tool-work.ts';
 import { missingForRoots } from '../../../test/support/installed-tools.ts';
 import { frugalGo } from '../../../test/support/tools/frugal-go.ts';
 import { openJobFixture, workOn } from '../job.fixture.ts';
+import { macLockFile, publishProvider } from './provider.fixture.ts';
 
 const quiet = { PATH: process.env['PATH'] ?? '', CHECKPOINT_DISABLE: '1' };
 const mirror = process.env['PROVIDER_MIRROR'];
@@ -47,19 +46,6 @@ function openRoot(tool: Tool) {
   }
   return { folder: fixture.folder, files, job, plan, apply, providersFrom };
 }
-
-/** Writes a small zip that starts the real provider into the mirror `packed`. */
-function publishProvider(folder: string, provider: string, comment = ''): Uint8Array {
-  const launcher = Buffer.from(`#!/bin/sh\nexec ${mirror}/${provider}/*/*/terraform-provider-archive*\n${comment}`);
-  const zip = zipSync({ 'terraform-provider-archive': [launcher, { os: 3, attrs: 0o755 << 16 }] });
-  mkdirSync(join(folder, 'packed', provider), { recursive: true });
-  const platform = `${process.platform}_${process.arch === 'x64' ? 'amd64' : process.arch}`;
-  writeFileSync(join(folder, 'packed', provider, `terraform-provider-archive_2.0.0_${platform}.zip`), zip);
-  return zip;
-}
-
-const macLockFile = (provider: string, zh: string): string =>
-  `provider "${provider}" {\n version = "2.0.0"\n hashes = ["h1:${createHash('sha256').update('darwin').digest('base64')}", "zh:${zh}"]\n}\n`;
 
 const expectApplied = (outcome: ToolOutcome, more: object = {}): void =>
   expect(outcome, outcome.did === 'failed' ? `${outcome.message}\n${outcome.toolOutput}` : '').toMatchObject({
@@ -323,7 +309,7 @@ for (const tool of ['terraform', 'tofu', 'terragrunt'] as const) {
       const cached = await job(work);
       expect(cached, cached.toolOutput).toMatchObject({
         did: 'planned',
-        toolOutput: expect.stringContaining('Using previously-installed hashicorp/archive'),
+        toolOutput: expect.stringContaining(`Restored ${provider} 2.0.0 from the cache.`),
       });
       expect(await job({ ...work, cacheKey: 'b'.repeat(44) })).toMatchObject({ cause: 'init-failed' });
     },
