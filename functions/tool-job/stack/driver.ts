@@ -73,7 +73,9 @@ export interface StackDriver {
 
 /** What a stack's job needs from one tool. */
 export interface StackSupport {
-  open(job: StackContext & Pick<JobContext, 'home' | 'runIn' | 'load'> & { readonly tree: SourceTree }): StackDriver;
+  open(
+    job: StackContext & Pick<JobContext, 'home' | 'runIn' | 'load' | 'ending'> & { readonly tree: SourceTree },
+  ): StackDriver;
   /** Runs before the tool is installed. @throws ToolFailed `source-unusable` */
   checkSource?(tree: SourceTree, source: string, work: ToolWork): void;
   /** For a wrapper: the tool that it will run, which is installed too. */

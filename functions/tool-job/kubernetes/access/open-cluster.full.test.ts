@@ -26,6 +26,7 @@ async function jobFor(line: Partial<ClusterWork> = {}, more: Partial<ToolWork> =
     ...{ work, folder, source: folder, root: folder, machine: 'temporary', began: '', log: createToolLog(work) },
     run: () => expect.unreachable('The policy’s environment is not for these tools.'),
     runIn: (cwd, own) => createProcessRunner({ ...options, cwd, environment: { ...own, PATH, HOME: folder } }),
+    ending: options.ending,
     sleep: async () => undefined,
     warn: (warning) => void warnings.push(warning),
   };

@@ -17,14 +17,16 @@ import { ToolFailed } from '../../diagnostics/tool-failed.ts';
 import type { JobContext } from '../../driver/driver.ts';
 import type { RunTool } from '../../process/run-tool.ts';
 import type { StackContext } from '../../stack/driver.ts';
+import type { DirectReads } from './direct-reads.ts';
 import { type NamespaceFacts, readNamespaces } from './read-namespaces.ts';
 import { signIn } from './sign-in.ts';
 
-export type ClusterJob = StackContext & Pick<JobContext, 'runIn'>;
+export type ClusterJob = StackContext & Pick<JobContext, 'runIn' | 'ending'>;
 
 export interface Cluster {
   /** Runs `helm` or `kubectl` in the checkout, signed in, and with the line's namespace as the default. */
   readonly run: RunTool;
+  readonly direct: DirectReads;
   /** The UID of the `kube-system` namespace. */
   readonly uid: string;
   /** The line's `StateFacts.location`. */
@@ -38,7 +40,7 @@ export interface Cluster {
   labelNamespaces(): Promise<void>;
 }
 
-interface Session extends Pick<Cluster, 'run' | 'uid'> {
+interface Session extends Pick<Cluster, 'run' | 'direct' | 'uid'> {
   readonly job: ClusterJob;
   readonly line: ClusterWork;
   readonly limits: ClusterLimits;
@@ -57,17 +59,18 @@ export async function openCluster(job: ClusterJob): Promise<Cluster> {
   const { cluster: line, destroys } = job.work;
   if (!line) throw new ToolFailed({ cause: 'bad-credentials', message: 'The line has no kubeconfig.' });
   const { limits = { environment: line.isProtected ? 'production' : 'preview' } } = line;
-  const { run, names } = await signIn(job, line);
+  const { run, direct, names } = await signIn(job, line);
   // Unless the policy lists a UID, which only the cluster can tell, a server that it does not allow gets no request.
   if (!destroys && limits.clusters?.every((one) => one.includes(':'))) deny(job, clusterRefusal(limits, names));
   const first = [...new Set(['kube-system', line.namespace])].filter(isNamespaceName);
-  const known = await readNamespaces(run, job.log, first);
+  const known = await readNamespaces({ run, direct }, job.log, first);
   const uid = known.get('kube-system')?.uid;
   if (uid === undefined) throw unreadable('kube-system', 'whose UID identifies the cluster');
-  const session = { job, line, limits, run, uid, names: [...names, uid], known, used: new Set<string>() };
+  const session = { job, line, limits, run, direct, uid, names: [...names, uid], known, used: new Set<string>() };
   if (!destroys) await checkLimits(session, []);
   return {
     run,
+    direct,
     uid,
     location: releaseLocation(uid, line.namespace, line.name),
     checkLimits: async (objects) => (objects.length === 0 ? undefined : checkLimits(session, objects)),
@@ -86,7 +89,7 @@ const unreadable = (namespace: string, why: string): ToolFailed =>
   });
 
 async function checkLimits(session: Session, objects: readonly PlacedObject[]): Promise<void> {
-  const { job, line, limits, run, uid, names, known, used } = session;
+  const { job, line, limits, uid, names, known, used } = session;
   const namespaces = [...new Set([line.namespace, ...objects.flatMap((one) => namespaceOf(one) ?? [])])];
   const refuse = (namespace: string, refusal: string | undefined): void => {
     const user = namespace === line.namespace ? undefined : objects.find((one) => namespaceOf(one) === namespace);
@@ -98,7 +101,8 @@ async function checkLimits(session: Session, objects: readonly PlacedObject[]): 
   for (const namespace of namespaces) used.add(namespace);
   const guarded = line.isProtected ? [] : namespaces.filter((one) => !isGranted(limits, one));
   const unread = guarded.filter((one) => !known.has(one) && isNamespaceName(one));
-  if (unread.length > 0) for (const [name, facts] of await readNamespaces(run, job.log, unread)) known.set(name, facts);
+  if (unread.length > 0)
+    for (const [name, facts] of await readNamespaces(session, job.log, unread)) known.set(name, facts);
   for (const namespace of guarded) {
     const { isLabelled = false, isForbidden } = known.get(namespace) ?? {};
     refuse(namespace, reservationRefusal(limits, namespace, { uid, isLabelled }));

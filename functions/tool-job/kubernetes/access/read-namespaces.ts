@@ -4,6 +4,7 @@ import { tryParseJson } from '../../../../shared/json/try-parse.ts';
 import { ToolFailed } from '../../diagnostics/tool-failed.ts';
 import type { ToolLog } from '../../diagnostics/tool-log.ts';
 import type { RunTool } from '../../process/run-tool.ts';
+import type { DirectReads } from './direct-reads.ts';
 
 export interface NamespaceFacts {
   /** Absent if the namespace does not exist, or cannot be read. */
@@ -37,25 +38,33 @@ const failures: readonly (readonly [RegExp, 'bad-credentials' | 'unreachable', s
   [/^/, 'unreachable', 'The cluster does not answer. Check that its API server can be reached from where jobs run.'],
 ];
 
-/** Reads namespaces in one process. @param names valid names. @throws ToolFailed `bad-credentials`, `unreachable` */
+function factsOf(names: readonly string[], printed: unknown, stderr = ''): Map<string, NamespaceFacts> {
+  const { items = [] } = answer.safeParse(printed).data ?? {};
+  return new Map(
+    names.map((name) => {
+      const { uid, labels = {} } = items.find(({ metadata }) => metadata.name === name)?.metadata ?? {};
+      const isForbidden = stderr.includes(`namespaces "${name}" is forbidden`);
+      return [name, { uid, isLabelled: protectedLabel in labels, isForbidden }];
+    }),
+  );
+}
+
+/** Reads namespaces, in at most one process. @param names valid names. @throws ToolFailed `bad-credentials`, `unreachable` */
 export async function readNamespaces(
-  run: RunTool,
+  { run, direct }: { readonly run: RunTool; readonly direct: DirectReads },
   log: ToolLog,
   names: readonly string[],
 ): Promise<Map<string, NamespaceFacts>> {
+  const items = await direct.get(
+    names.map((name) => ({ apiVersion: 'v1', kind: 'Namespace', plural: 'namespaces', name })),
+  );
+  if (items) return factsOf(names, { items });
   const args = ['get', 'namespaces', '--ignore-not-found', '--output=json', '--request-timeout=15s', '--', ...names];
   const exit = await run({ program: 'kubectl', args });
   if (exit.end === 'timed-out' || exit.end === 'stopped')
     throw new ToolFailed({ cause: exit.end, message: 'The job ended while it read the cluster. Nothing was changed.' });
   if (exit.end !== 'exited') throw new ToolFailed({ cause: 'tool-missing', message: 'kubectl could not be run.' });
-  const { items = [] } = answer.safeParse(tryParseJson(String(exit.stdout))).data ?? {};
-  const facts = new Map(
-    names.map((name) => {
-      const { uid, labels = {} } = items.find(({ metadata }) => metadata.name === name)?.metadata ?? {};
-      const isForbidden = exit.stderr.includes(`namespaces "${name}" is forbidden`);
-      return [name, { uid, isLabelled: protectedLabel in labels, isForbidden }];
-    }),
-  );
+  const facts = factsOf(names, tryParseJson(String(exit.stdout)), exit.stderr);
   // One namespace may be forbidden while the read of another fails, which must not count as "it does not exist".
   const errors = exit.stderr
     .split('\n')

@@ -5,6 +5,7 @@ import { systemClock } from '../../../../shared/platform/clock.ts';
 import type { JobContext } from '../../driver/driver.ts';
 import type { RunTool } from '../../process/run-tool.ts';
 import type { StackContext } from '../../stack/driver.ts';
+import { type DirectReads, openDirectReads } from './direct-reads.ts';
 import { describeEks } from './eks.ts';
 import { withFreshToken } from './fresh-token.ts';
 import { type Connection, kubeconfigText, readKubeconfig, secretsOf } from './kubeconfig.ts';
@@ -16,27 +17,29 @@ import { toolEnvironment } from './tool-environment.ts';
  * @throws ToolFailed `bad-credentials`, `unreachable`
  */
 export async function signIn(
-  job: StackContext & Pick<JobContext, 'runIn'>,
+  job: StackContext & Pick<JobContext, 'runIn' | 'ending'>,
   { access, namespace }: ClusterWork,
-): Promise<{ readonly run: RunTool; readonly names: readonly string[] }> {
+): Promise<{ readonly run: RunTool; readonly direct: DirectReads; readonly names: readonly string[] }> {
   const folder = join(job.folder, 'cluster');
   mkdirSync(folder, { recursive: true, mode: 0o700 });
-  const run = job.runIn(job.root, toolEnvironment(job.work.environment, folder));
-  const write = (connection: Connection): void =>
+  const variables = toolEnvironment(job.work.environment, folder);
+  const run = job.runIn(job.root, variables);
+  function connect(connection: Connection): DirectReads {
     writeFileSync(join(folder, 'kubeconfig'), kubeconfigText(connection, namespace), { mode: 0o600 });
+    return openDirectReads(connection, variables, job.ending);
+  }
   if ('kubeconfig' in access) {
     const connection = readKubeconfig(access.kubeconfig);
     job.log.addSecret(secretsOf(connection));
-    write(connection);
-    return { run, names: [connection.cluster.server] };
+    return { run, direct: connect(connection), names: [connection.cluster.server] };
   }
   const { arn, cluster, token } = await describeEks(job, access.eks, systemClock.now);
   const tokenFile = join(folder, 'token');
-  write({ cluster, user: { tokenFile } });
+  const direct = connect({ cluster, user: { tokenFile } });
   function issue(): string {
     const issued = token();
     job.log.addSecret(issued);
     return issued;
   }
-  return { run: withFreshToken(run, tokenFile, issue, systemClock.now), names: [cluster.server, arn] };
+  return { run: withFreshToken(run, tokenFile, issue, systemClock.now), direct, names: [cluster.server, arn] };
 }

@@ -9,6 +9,7 @@ import { maxUnpackedBytes } from '../../../../shared/iac/checkout/tar-file.ts';
 import { listed } from '../../../../shared/text/quoted.ts';
 import { ToolFailed } from '../../diagnostics/tool-failed.ts';
 import { endedEarly } from '../../stack/ended-early.ts';
+import type { DirectReads } from '../access/direct-reads.ts';
 import type { Helm } from './call.ts';
 
 /** A revision as Helm stores it, and as it prints a dry run. Other fields are kept for when it is written back. */
@@ -41,8 +42,15 @@ export type Labels = Readonly<Record<string, string>>;
 export const labelsOf = (revision: Revision): Labels => revision.secret.metadata.labels;
 
 /** Oldest first. Also works after a cancellation. @throws ToolFailed `plan-failed`, `not-understood` */
-export async function readRevisions({ run, log }: Helm, name: string): Promise<Revision[]> {
-  const args = ['get', 'secrets', '--selector', `owner=helm,name=${name}`, '--output', 'json'];
+export async function readRevisions(
+  { run, log }: Helm,
+  direct: DirectReads,
+  { name, namespace }: { readonly name: string; readonly namespace: string },
+): Promise<Revision[]> {
+  const selector = `owner=helm,name=${name}`;
+  const items = await direct.list({ apiVersion: 'v1', kind: 'Secret', plural: 'secrets', namespace }, selector);
+  if (items) return parseRevisions(JSON.stringify({ items }), name);
+  const args = ['get', 'secrets', '--selector', selector, '--output', 'json'];
   const end = await run({ program: 'kubectl', args, readsBack: true });
   if (end.end !== 'exited') throw endedEarly(end.end, 'kubectl get', {});
   if (end.exit !== 0) {

@@ -8,6 +8,7 @@ import { ToolFailed } from '../../diagnostics/tool-failed.ts';
 import type { ToolLog } from '../../diagnostics/tool-log.ts';
 import type { ProcessOutput, RunTool, ToolCall } from '../../process/run-tool.ts';
 import { endedEarly } from '../../stack/ended-early.ts';
+import { type DirectReads, noDirectReads } from '../access/direct-reads.ts';
 
 type CallOptions = Pick<ToolCall, 'input' | 'readsBack'>;
 
@@ -25,11 +26,17 @@ export interface Kubectl {
   locate(objects: readonly KubeObject[], namespace: string): Promise<KubeObject[]>;
   /** Masks the data of the Secrets among the objects in the job's output. */
   hideSecrets(objects: Iterable<KubeObject>): void;
+  readonly direct: DirectReads;
   readonly log: ToolLog;
 }
 
 /** @param cause of the failures that are not about the connection. */
-export function createKubectl(run: RunTool, log: ToolLog, cause: ToolFailureCause = 'plan-failed'): Kubectl {
+export function createKubectl(
+  run: RunTool,
+  log: ToolLog,
+  cause: ToolFailureCause = 'plan-failed',
+  direct: DirectReads = noDirectReads,
+): Kubectl {
   let known: Promise<Kinds> | undefined;
 
   async function call(args: readonly string[], options: CallOptions = {}): Promise<ProcessOutput> {
@@ -67,6 +74,7 @@ export function createKubectl(run: RunTool, log: ToolLog, cause: ToolFailureCaus
     },
     locate: async (objects, namespace) => locateObjects(objects, namespace, await kinds()),
     hideSecrets: (objects) => log.addSecret([...objects].map(secretValues)),
+    direct,
     log,
   };
 }

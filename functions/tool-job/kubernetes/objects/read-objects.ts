@@ -10,6 +10,7 @@ import {
 } from '../../../../shared/iac/kubernetes/object.ts';
 import { splitErrors, unservedIn } from '../../../../shared/iac/kubernetes/server-errors.ts';
 import type { ToolCall } from '../../process/run-tool.ts';
+import type { Collection } from '../access/direct-reads.ts';
 import { inBatches } from './batches.ts';
 import { type Kubectl, objectsOf } from './client.ts';
 
@@ -31,12 +32,17 @@ export async function readObjects(
   const kinds = await kubectl.kinds();
   const [live, forbidden, unserved] = [new Map<string, KubeObject>(), new Set<string>(), new Set<string>()];
 
-  async function read(batch: readonly ObjectRef[]): Promise<void> {
-    const args = ['get', '--filename=-', '--ignore-not-found', '--show-managed-fields', '--output=json'];
-    const output = await kubectl.call(args, { ...options, input: serializeObjects(batch.map(refOf)) });
-    const found = objectsOf(output);
+  function keep(found: readonly KubeObject[]): void {
     kubectl.hideSecrets(found);
     for (const object of found) live.set(addressOf(object), object);
+  }
+
+  async function read(batch: readonly ObjectRef[]): Promise<void> {
+    const direct = await kubectl.direct.get(batch.map((ref) => placeOf(ref, kinds)));
+    if (direct) return keep(direct);
+    const args = ['get', '--filename=-', '--ignore-not-found', '--show-managed-fields', '--output=json'];
+    const output = await kubectl.call(args, { ...options, input: serializeObjects(batch.map(refOf)) });
+    keep(objectsOf(output));
     if (output.exit === 0) return;
     const errors = splitErrors(output.stderr);
     const denied = new Set(errors.map(deniedIn));
@@ -56,6 +62,13 @@ export async function readObjects(
     read,
   );
   return { live, forbidden, unserved };
+}
+
+function placeOf(ref: ObjectRef, kinds: Kinds): Collection & { readonly name: string } {
+  const { apiVersion, kind, metadata } = ref;
+  const { resource = '', namespaced } = kinds.get(groupKindOf(ref)) ?? {};
+  const namespace = namespaced ? (metadata.namespace ?? '') : undefined;
+  return { apiVersion, kind, plural: resource.split('.')[0] ?? '', namespace, name: metadata.name };
 }
 
 const requestOf = (ref: ObjectRef, kinds: Kinds): string =>
