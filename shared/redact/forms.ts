@@ -1,3 +1,4 @@
+import { remembering } from '../text/remembering.ts';
 import {
   base64Forms,
   flattenedForms,
@@ -33,7 +34,13 @@ export interface SecretForms {
 /** Even the shortest such form or fragment has `&#` or two percent escapes in a row. */
 export const mayBeFullyEscaped = (text: string): boolean => /&#|%..%/.test(text);
 
-export function formsOf(value: string): SecretForms {
+/** Each job registers its secrets anew, and a kubeconfig or a private key has thousands of forms. */
+const remembered = remembering(computeForms, 8);
+
+export const formsOf = (value: string): SecretForms =>
+  (value.length >= 256 && value.length <= 32_768 ? remembered : computeForms)(value);
+
+function computeForms(value: string): SecretForms {
   const lines = value.split(/\r\n|\r|\n/).filter((line) => line.length >= minLineLength);
   // Python's configuration files, and so Alembic, need each `%` doubled.
   const parts = [...new Set([value, value.replaceAll('%', '%%'), ...flattenedForms(value), ...lines])];

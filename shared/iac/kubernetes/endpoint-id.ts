@@ -2,6 +2,7 @@ import { parse } from 'yaml';
 import { z } from 'zod';
 import type { ClusterAccess } from '../../model/iac/cluster-work.ts';
 import { shortDigest } from '../../model/iac/state-facts.ts';
+import { remembering } from '../../text/remembering.ts';
 
 const kubeconfig = z.object({
   'current-context': z.string().nullish(),
@@ -20,7 +21,10 @@ export function endpointId(access: ClusterAccess): string | undefined {
   return server && shortDigest(server.replace(/\/+$/, ''));
 }
 
-function serverOf(text: string): string | undefined {
+/** A line is resolved again at every poll of its job. */
+const serverOf = remembering(readServer, 4);
+
+function readServer(text: string): string | undefined {
   try {
     const { 'current-context': current, contexts, clusters } = kubeconfig.parse(parse(text, { logLevel: 'error' }));
     const context = contexts?.find(({ name }) => name === current) ?? contexts?.[0];
