@@ -17,11 +17,32 @@ export async function endDetached(jobId: string): Promise<void> {
   }
 }
 
+/** Every process, with its `jobIdVariable` as `name=value`. */
+type Marks = ReadonlyMap<number, readonly string[]>;
+
+let latest: Promise<unknown> = Promise.resolve();
+let upcoming: Promise<Marks> | undefined;
+
+/** Jobs that end together share a search, but never one that began before they asked. */
+function searchProcesses(): Promise<Marks> {
+  upcoming ??= latest.then(async () => {
+    upcoming = undefined;
+    const marks = new Map<number, string[]>();
+    for (const pid of (await readdir('/proc').catch(() => [])).map(Number).filter(Number.isInteger))
+      marks.set(
+        pid,
+        (await procFile(pid, 'environ')).split('\0').filter((one) => one.startsWith(jobIdVariable)),
+      );
+    return marks;
+  });
+  latest = upcoming;
+  return upcoming;
+}
+
 async function processesOf(jobId: string): Promise<number[]> {
-  const pids = (await readdir('/proc').catch(() => [])).map(Number).filter(Number.isInteger);
-  const found = new Set<number>();
-  for (const pid of pids)
-    if ((await procFile(pid, 'environ')).split('\0').includes(`${jobIdVariable}=${jobId}`)) found.add(pid);
+  const marks = await searchProcesses();
+  const pids = [...marks.keys()];
+  const found = new Set(pids.filter((pid) => marks.get(pid)?.includes(`${jobIdVariable}=${jobId}`)));
   if (found.size === 0) return [];
   // A daemon may start its workers without its variables.
   const parents = new Map<number, number>();
