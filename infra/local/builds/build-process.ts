@@ -10,6 +10,8 @@ export interface BuildProcess {
   terminate(): void;
   /** Kills the process group. */
   kill(): void;
+  /** Writes the whole standard input of a script that `takesInput`. */
+  input?(text: string): void;
 }
 
 /** Starts the build program for an entry point. */
@@ -44,8 +46,10 @@ export function buildProgram({ programs, s3, path, onLine }: ProgramOptions): Bu
         AWS_ENDPOINT_URL_S3: s3(),
         ...variables,
       },
-      stdio: ['ignore', 'ignore', 'pipe'],
+      stdio: ['pipe', 'ignore', 'pipe'],
     });
+    child.stdin.on('error', () => undefined);
+    if (!program.takesInput) child.stdin.end();
     if (onLine) createInterface(child.stderr).on('line', onLine);
     child.stderr.resume();
     const guard = startWatchdog(child);
@@ -53,7 +57,13 @@ export function buildProgram({ programs, s3, path, onLine }: ProgramOptions): Bu
       child.on('error', () => resolve(null));
       child.on('close', (code) => resolve(code));
     }).finally(() => guard.release());
-    return { pid: child.pid, ended, terminate: () => void child.kill('SIGTERM'), kill: () => killGroup(child) };
+    return {
+      pid: child.pid,
+      ended,
+      terminate: () => void child.kill('SIGTERM'),
+      kill: () => killGroup(child),
+      input: (text) => void child.stdin.end(text),
+    };
   };
 }
 
@@ -84,6 +94,7 @@ function startWatchdog({ pid }: ChildProcess): { release(): void } {
 export interface BuildScript {
   readonly file: string;
   readonly execArgv?: readonly string[];
+  readonly takesInput?: boolean;
   /** For Node.js itself, such as its compile cache. */
   readonly variables?: Readonly<Record<string, string>>;
 }

@@ -9,6 +9,8 @@ export const bucketVariable = 'BUCKET_NAME';
 export const cacheFolderVariable = 'LOCKKEEPER_TOOL_CACHE';
 /** Set for a local job whose mailbox is in PostgreSQL. The bucket is then the database's URL. */
 export const sideVariable = 'LOCKKEEPER_TOOL_SIDE';
+/** Set for a local process that was started ahead of its job. The other variables then arrive on standard input, as JSON. */
+export const spareVariable = 'LOCKKEEPER_TOOL_SPARE';
 /** Set by CodeBuild and its emulator. */
 const jobVariable = 'CODEBUILD_BUILD_ID';
 

@@ -1,7 +1,9 @@
+import { registry } from '../../../../shared/adapters/registry.ts';
 import { confirmStep, findStep } from '../../../../shared/intake/requests/confirm-line.ts';
 import { optionsForLineCommand } from '../../../../shared/intake/requests/record-line-command.ts';
 import { definedFields } from '../../../../shared/json/defined-fields.ts';
 import { type ActiveLine, defaultPlanPath } from '../../../../shared/model/config/plan.ts';
+import { lineTraitsOf } from '../../../../shared/model/op/line-kind.ts';
 import { purposeOfCommand } from '../../../../shared/model/run/command-purpose.ts';
 import { flagsForPlan } from '../../../../shared/model/run/move-command.ts';
 import type { MoveTarget, Purpose } from '../../../../shared/model/run/purpose.ts';
@@ -52,6 +54,7 @@ import {
 } from './select-plan.ts';
 import { stateWarnings, withWarnings } from './state-warnings.ts';
 import { type LocalStorage, localPollMs } from './storage.ts';
+import { startSpareProcess } from './workers/job-program.ts';
 import { actingUser, attribution, localUser, runAuthor } from './writer.ts';
 
 interface LocalContext extends Context {
@@ -65,12 +68,14 @@ export async function startLocalRun(request: StartRequest, context: LocalContext
   const { cwd, environment, reporter, target } = context;
   const file = worksFromLedger(intent) ? undefined : readPlanFile(cwd, request.plan);
   const checkout = await resolveRelease(request, environment, cwd);
-  const lineIds = file ? activate(file, checkout, context).map(({ id }) => id) : [];
+  const lines = file ? activate(file, checkout, context) : [];
+  const lineIds = lines.map(({ id }) => id);
   if (lineCommand) assertLineExists(lineCommand.line, lineIds);
   if (lineCommand) overrideForLineCommand(lineCommand, localUser(), isoNow(systemClock));
   // An old pipeline's checkout shows the default branch and its policy as they were.
   if (inCi(environment)) await fetchMissing(checkout, reporter.note, intent === 'plan' ? 'if-missing' : 'refresh');
 
+  const endSpare = lines.some(runsFiles) ? startSpareProcess(environment) : undefined;
   return withResumedState(
     { ...checkout, intent, ...leaseTimeout(request) },
     context,
@@ -135,7 +140,12 @@ export async function startLocalRun(request: StartRequest, context: LocalContext
       for (const text of notes) reporter.note(text);
       return { ...outcome, report: withWarnings(outcome.report, [...warnings, ...(await otherRuns(id))]) };
     },
-  );
+  ).finally(endSpare);
+}
+
+function runsFiles({ adapter, op }: ActiveLine): boolean {
+  const found = registry.find(adapter, op);
+  return found !== undefined && lineTraitsOf(found).runsFiles;
 }
 
 function localPurpose({ intent, options }: StartRequest, branch?: string, moveTo?: MoveTarget): Purpose {

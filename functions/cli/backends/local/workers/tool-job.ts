@@ -1,6 +1,7 @@
 /** Entry point of a local tool job. Its bucket is the state database. */
 
-import { sideVariable } from '../../../../../shared/iac/jobs/job-environment.ts';
+import { text } from 'node:stream/consumers';
+import { sideVariable, spareVariable } from '../../../../../shared/iac/jobs/job-environment.ts';
 import { systemClock } from '../../../../../shared/platform/clock.ts';
 import { openDatabase } from '../../../../../shared/platform/sqlite/database.ts';
 import { sqliteObjects } from '../../../../../shared/platform/sqlite/objects.ts';
@@ -32,6 +33,11 @@ async function openShared(url: string, environment: NodeJS.ProcessEnv): Promise<
 
 // A job must outlive the CLI long enough to stop its tool.
 process.stderr.on('error', () => undefined);
+if (process.env[spareVariable] !== undefined) {
+  const variables = await text(process.stdin);
+  if (variables === '') process.exit();
+  Object.assign(process.env, JSON.parse(variables));
+}
 const isShared = process.env[sideVariable] !== undefined;
 await startJob(isShared ? openShared : (file) => announcing(sqliteObjects(openDatabase(file), systemClock)), {
   listMs: isShared ? 100 : 20,

@@ -1,12 +1,9 @@
 import { execFile } from 'node:child_process';
-import { getCompileCacheDir } from 'node:module';
 import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { controlHeader } from '../../../../../events/control-codec.ts';
-import { type BuildProgram, buildProgram } from '../../../../../infra/local/builds/build-process.ts';
+import type { BuildProgram } from '../../../../../infra/local/builds/build-process.ts';
 import { type BuildStatus, createBuilds } from '../../../../../infra/local/builds/builds.ts';
-import { siblingScript } from '../../../../../infra/local/process/program.ts';
 import {
   bucketVariable,
   cacheFolderVariable,
@@ -22,6 +19,7 @@ import type { ToolJobDetails, ToolJobState, ToolRunner } from '../../../../../sh
 import type { Context } from '../../../model/context.ts';
 import { databaseFile } from '../migration/migrate.ts';
 import type { LocalStore } from '../state/store.ts';
+import { jobProgram } from './job-program.ts';
 
 export interface PostgresPlace {
   readonly url: string;
@@ -65,13 +63,8 @@ export function localToolRunner(
     return child;
   };
   const builds = createBuilds(launch, undefined, log, () => store.clock?.now() ?? Date.now());
-  // Jobs start faster with the CLI's compile cache.
   const storage = {
-    ...definedFields({
-      NODE_COMPILE_CACHE: getCompileCacheDir(),
-      [sideVariable]: store.postgres?.side,
-      NODE_EXTRA_CA_CERTS: store.postgres && environment['NODE_EXTRA_CA_CERTS'],
-    }),
+    ...definedFields({ [sideVariable]: store.postgres?.side }),
     [bucketVariable]: store.postgres?.url ?? databaseFile(folder),
     [cacheFolderVariable]: join(folder, 'cache'),
   };
@@ -116,11 +109,6 @@ export function localToolRunner(
     stop: async (job) => void builds.stopBuild(job),
     close: () => builds.stop(graceMs),
   };
-}
-
-function jobProgram(environment: Context['environment'], onLine: (line: string) => void): BuildProgram {
-  const file = fileURLToPath(siblingScript(import.meta.url, 'tool-job.ts', 'tool-job.mjs'));
-  return buildProgram({ programs: { 'tool-job': { file } }, s3: () => '', path: environment['PATH'] ?? '', onLine });
 }
 
 /** The first line that the tool prints about its version. Empty if it is not installed. */
