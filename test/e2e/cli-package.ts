@@ -57,6 +57,5 @@ const importingFirst = (filter: RegExp, file: string): Plugin => ({
 
 const plugins: Plugin[] = [
   withTimingFromFile,
-  importingFirst(/functions.cli.start\.ts$/, 'test/e2e/resolve-chunks.ts'),
   importingFirst(/workers.tool-job\.ts$/, 'test/support/tools/frugal-cluster-tools.ts'),
 ];

@@ -12,11 +12,8 @@ import { policyInWorkingTree } from './listed-plans.ts';
 export async function configuredInstallation(folder: string): Promise<string | undefined> {
   const root = await git(folder, 'rev-parse', '--show-toplevel');
   const top = root.ok ? root.text.trim() : folder;
-  const texts = [
-    policyInWorkingTree(top),
-    await fileAt(top, 'HEAD', policyPath),
-    await fileAt(top, 'refs/remotes/origin/HEAD', policyPath),
-  ];
+  const committed = ['HEAD', 'refs/remotes/origin/HEAD'].map((commit) => fileAt(top, commit, policyPath));
+  const texts = [policyInWorkingTree(top), ...(await Promise.all(committed))];
   return texts
     .flatMap((text) => (text === undefined ? [] : [installationIn(text)]))
     .find((installation) => installation !== undefined);
