@@ -14,7 +14,7 @@ const usage = `usage: npm run bench -- [--check] [--json] [--record] [--write] [
 Measures the CLI's wall time and memory, and what a line costs on AWS.
   --check     measures only counts and simulated time, and exits 1 when one misses its budget
   --only      one part, or several
-  --checkout  measures the CLI of another checkout, in the parts terragrunt, terraform, start-up, scale and postgres
+  --checkout  measures the CLI of another checkout, in the parts aws, terragrunt, helm, terraform, start-up, scale and postgres
   --runs      runs per measurement, in the same parts
   --json      as JSON
   --record    records the bundle sizes that --check compares against

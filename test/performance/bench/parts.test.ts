@@ -6,6 +6,7 @@ const names = (only: readonly string[], check: boolean): string[] => chosenParts
 test('--check skips the parts that measure wall-clock time or have no budget', () => {
   const skipped = names([], false).filter((name) => !names([], true).includes(name));
   expect(skipped).toEqual([
+    'aws',
     'terragrunt',
     'helm',
     'terraform',

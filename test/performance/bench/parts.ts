@@ -1,4 +1,5 @@
 import { githubRequests } from '../github/push-cost.ts';
+import { withAwsProvider } from './cli/aws-provider.ts';
 import { againstHelm } from './cli/helm.ts';
 import { remoteState } from './cli/remote-state.ts';
 import { againstTerragrunt } from './cli/terragrunt.ts';
@@ -28,6 +29,7 @@ interface Part {
 
 /** What is measured, in this order. Timings come first, before anything has warmed or filled the process. */
 export const parts: Readonly<Record<string, Part>> = {
+  aws: { gates: false, measure: withAwsProvider },
   terragrunt: { gates: false, measure: againstTerragrunt },
   helm: { gates: false, measure: againstHelm },
   terraform: { gates: false, measure: againstTerraform },

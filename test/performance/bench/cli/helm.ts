@@ -13,9 +13,9 @@ type Side = 'Lockkeeper' | 'Helm';
 const sides: readonly Side[] = ['Lockkeeper', 'Helm'];
 const names = Array.from({ length: 10 }, (_, index) => `app${index}`);
 const steps = [
-  { name: 'install', tag: 'one' },
-  { name: 'upgrade', tag: 'two' },
-  { name: 'unchanged', tag: 'two' },
+  { name: 'install', tag: 'one', target: 1.5 },
+  { name: 'upgrade', tag: 'two', target: 2 },
+  { name: 'unchanged', tag: 'two', target: 2 },
 ];
 
 const template = `apiVersion: v1
@@ -49,9 +49,9 @@ export async function againstHelm({ checkout, runs = 3 }: CliOptions): Promise<R
   const timed: Record<Side, number[][]> = { Lockkeeper: [], Helm: [] };
   for (let run = 0; run < runs; run += 1)
     for (const side of sides) timed[side].push(await playSteps(side, cluster, checkout));
-  return steps.map(({ name }, step) => {
+  return steps.map(({ name, target }, step) => {
     const seconds = (side: Side): number => median(timed[side].map((run) => run[step] ?? Number.NaN));
-    return atMost(`against Helm: ${name}`, 2, {
+    return atMost(`against Helm: ${name}`, target, {
       value: seconds('Lockkeeper') / seconds('Helm'),
       digits: 2,
       unit: ' ×',

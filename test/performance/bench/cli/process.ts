@@ -22,11 +22,16 @@ export const timeProcess: Measure = (command, cwd, variables) => watch(peakMegab
 /** Its memory is the highest sample of the process and all its descendants together. Pages that they share count once. */
 export const weighProcessTree: Measure = (command, cwd, variables) => watch(treeMegabytes, command, cwd, variables);
 
+/** Like `weighProcessTree`, but samples so seldom that the time of a long command stays valid. */
+export const timeProcessTree: Measure = (command, cwd, variables) =>
+  watch(treeMegabytes, command, cwd, variables, 1_000);
+
 async function watch(
   megabytesOf: (pid: number) => number,
   [program = '', ...args]: readonly string[],
   cwd: string,
   variables: Record<string, string> = {},
+  sampleMs = 20,
 ): Promise<Usage> {
   const began = performance.now();
   const child = spawn(program, args, {
@@ -44,7 +49,7 @@ async function watch(
   };
   child.stdout.on('data', keep);
   child.stderr.on('data', keep);
-  const sampler = setInterval(sample, 20);
+  const sampler = setInterval(sample, sampleMs);
   const [exit] = await once(child, 'close').finally(() => clearInterval(sampler));
   if (exit !== 0) throw new Error(`${program} ${args.join(' ')} exited with ${exit}:\n${tail}`);
   return { seconds: (performance.now() - began) / 1000, megabytes };

@@ -33,8 +33,8 @@ const withProvider = `resource "local_file" "x" {\n count = ${perRoot}\n filenam
 
 const everyday: readonly Step[] = [
   { name: 'first apply', command: 'apply', target: 2 },
-  { name: 'unchanged apply', command: 'apply', target: 1.5 },
-  { name: 'plan', command: 'plan', target: 1.5 },
+  { name: 'unchanged apply', command: 'apply', target: 1.3 },
+  { name: 'plan', command: 'plan', target: 1.3 },
 ];
 
 const oneOfMany: Workload = {
@@ -85,7 +85,7 @@ export async function againstTerragrunt({ checkout, runs = 3 }: CliOptions): Pro
 
 const sides: readonly Side[] = ['Lockkeeper', 'Terragrunt'];
 
-const pathOf = (tool: string): string =>
+export const pathOf = (tool: string): string =>
   spawnSync('sh', ['-c', `command -v ${tool}`], { encoding: 'utf8' }).stdout.trim();
 
 function rowOf({ name, target }: Step, usageOf: (side: Side) => Usage): Row[] {

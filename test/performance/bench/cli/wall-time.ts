@@ -13,8 +13,8 @@ export interface CliOptions {
 }
 
 const comparisons = [
-  { lines: 5, target: 4, defaultRuns: 5 },
-  { lines: 200, target: 1.5, defaultRuns: 5 },
+  { lines: 5, target: 3, defaultRuns: 5 },
+  { lines: 200, target: 1.3, defaultRuns: 5 },
   { lines: 1_000, target: 0.5, defaultRuns: 3 },
   { lines: 200, otherRequestsMs: latencyMs, defaultRuns: 3 },
 ];
