@@ -91,7 +91,9 @@ describe('a stack of a pull request', () => {
     expect(diffs).toEqual([{ line: 'net', diff: expect.stringContaining('+ input = "ip-1-1"') }]);
     expect(JSON.stringify(diffs)).not.toContain('CANARY');
     for (const { environment } of tool.calls()) {
-      const names = Object.keys(environment).filter((name) => !/^(TF_|CHECKPOINT_|GOGC$|PWD$|SHLVL$|_$)/.test(name));
+      const names = Object.keys(environment).filter(
+        (name) => !/^(TF_|CHECKPOINT_|GOGC|GOMEMLIMIT$|PWD$|SHLVL$|_$)/.test(name),
+      );
       expect(names.sort()).toEqual([
         'AWS_ACCESS_KEY_ID',
         'AWS_SECRET_ACCESS_KEY',
