@@ -15,7 +15,7 @@ import { variableFiles } from './variable-files.ts';
 export type CallOptions = Pick<ToolCall, 'readsBack' | 'environment'>;
 
 /** Providers whose files are in place, but which the tool has not yet verified. */
-export interface AssumedProviders {
+interface AssumedProviders {
   readonly addresses: readonly string[];
   /** Installs them after all. @param errors what the tool said about them. @throws ToolFailed `init-failed` */
   install(errors: string): Promise<void>;

@@ -18,23 +18,25 @@ type CachedProvider = LockedProvider & CacheEntry;
 
 const platform = `${process.platform}_${process.arch === 'x64' ? 'amd64' : process.arch}`;
 
-/** The id is the list of accepted checksums, so an entry serves only lock files that would accept its download. */
+/**
+ * The id is the list of accepted checksums, so an entry serves only lock files that would accept its download. Without any, the tool would
+ * verify nothing.
+ */
 const providersOf = (job: StackContext, { data }: Calls): CachedProvider[] =>
-  lockedProviders(job).map((provider) => ({
-    ...provider,
-    label: `${provider.address} ${provider.version}`,
-    id: provider.hashes,
-    folder: join(data, 'providers', provider.address, provider.version, platform),
-  }));
+  lockedProviders(job)
+    .filter(({ hashes }) => hashes !== '')
+    .map((provider) => ({
+      ...provider,
+      label: `${provider.address} ${provider.version}`,
+      id: provider.hashes,
+      folder: join(data, 'providers', provider.address, provider.version, platform),
+    }));
 
 /** Whether `init` may pass over cached providers. Terragrunt runs `init` and its hooks by itself, and `-upgrade` chooses versions anew. */
 const canSkipInstall = ({ runsScripts, work: { environment } }: StackContext): boolean =>
   !runsScripts &&
   environment['TF_REATTACH_PROVIDERS'] === undefined &&
   !/-upgrade/.test(`${environment['TF_CLI_ARGS']} ${environment['TF_CLI_ARGS_init']}`);
-
-/** The tool verifies an unpacked provider only by a checksum of this kind, and not at all if the lock file has no checksum. */
-const isVerifiable = ({ id }: CacheEntry, hashes: string): boolean => id !== '' && hashes.includes('"h1:');
 
 /** Restores providers before `init`, and saves the missing ones after it, before any of them has run. */
 export async function withCachedProviders<T>(job: StackContext, calls: Calls, init: () => Promise<T>): Promise<T> {
@@ -52,7 +54,7 @@ export async function withCachedProviders<T>(job: StackContext, calls: Calls, in
     const hashes = linked ?? (await packed?.restore(provider));
     if (hashes === undefined) return [];
     acceptHashes(job, provider, hashes);
-    if (linked === undefined && isVerifiable(provider, hashes)) await unpacked?.keep(provider, hashes, 'copy');
+    if (linked === undefined) await unpacked?.keep(provider, hashes, 'copy');
     return [provider];
   }
 
@@ -60,7 +62,7 @@ export async function withCachedProviders<T>(job: StackContext, calls: Calls, in
     // Terragrunt links providers from the job's home folder. A link to a mirror outside the job needs no copy.
     const entry = { ...provider, folder: realpathSync(provider.folder) };
     const isOwn = entry.folder.startsWith(`${jobFolder(job)}/`);
-    if (isVerifiable(entry, hashes)) await unpacked?.keep(entry, hashes, isOwn ? 'copy' : 'link');
+    await unpacked?.keep(entry, hashes, isOwn ? 'copy' : 'link');
     if (isOwn) await packed?.save(entry, hashes);
   }
 

@@ -73,12 +73,26 @@ describe.skipIf(missingForRoots().length > 0)('cached providers', () => {
   });
 
   it('a lock file without checksums and `-upgrade` get none', async () => {
-    const { job, files, environment, cached, provider } = openRoot('terraform');
+    const { job, files, environment, cached, provider } = openRoot('terraform', 'in a build');
     await job({ environment: { ...environment, TF_CLI_ARGS_init: '-upgrade' } });
     files['stack/.terraform.lock.hcl'] = `provider "${provider}" {\n version = "2.0.0"\n}\n`;
+    await job();
     expect(await job()).toMatchObject(planned(installed));
     expect(cached()).toEqual([]);
   });
+
+  it.each(['terraform', 'tofu'] as const)(
+    '%s applies a plan whose lock file lists one that is unused',
+    async (tool) => {
+      const { job, files, saved } = openRoot(tool);
+      await job();
+      files['stack/main.tf'] = 'resource "terraform_data" "a" {}';
+      const outcome = await job();
+      const { plan } = outcome.did === 'planned' ? outcome : expect.fail();
+      const approved = { plan: await saved(plan), changes: plan.changes };
+      expect(await job({ do: 'apply', cacheKey: applyKey, approved })).toMatchObject({ did: 'applied' });
+    },
+  );
 
   it('a mirror is used in place, and never written to', async () => {
     const { job, files, folder, provider, cached, alter, hasRun } = openRoot('terraform');
