@@ -22,7 +22,7 @@ function setUp() {
   return { place, open, entry, indexes, age };
 }
 
-test('links an entry only for its own key, and ignores an index from another [SEC-118]', async () => {
+test('links an entry only for its own key, and ignores an index from another [SEC-659]', async () => {
   const { place, open, entry, indexes } = setUp();
   await open('pull request').keep(entry('other'), 'CANARY', 'copy');
   const [foreign = ''] = indexes();

@@ -37,7 +37,7 @@ const planned = (output: RegExp) => ({ did: 'planned', toolOutput: expect.string
 
 describe.skipIf(missingForRoots().length > 0)('cached providers', () => {
   it.each(['terraform', 'tofu'] as const)(
-    '%s never runs an altered one, to plan or to apply [SEC-118]',
+    '%s never runs an altered one, to plan or to apply [SEC-660]',
     async (tool) => {
       const { job, cached, alter, hasRun, saved, folder } = openRoot(tool);
       expect(await job()).toMatchObject(planned(installed));
