@@ -5,6 +5,7 @@ import type { ToolExit } from '../process/run-tool.ts';
 import { endedEarly } from '../stack/ended-early.ts';
 import { diagnosticText, isStale, parseLockHolder, summarizeDiagnostics } from './diagnostics.ts';
 import { diagnosticsInText, parseEvent, type ToolDiagnostic } from './events.ts';
+import { collectProvisionerOutput } from './provisioner-output.ts';
 
 /** The result of a command that emits JSON events. */
 export interface StreamResult {
@@ -28,6 +29,7 @@ export async function collectEvents(
   const diagnostics: ToolDiagnostic[] = [];
   const finished = new Map<string, StackAction[]>();
   let [isQuiet, hasChanges] = [true, false];
+  const provisioners = collectProvisionerOutput(log);
   const end = await run((line) => {
     const event = parseEvent(line);
     if (event?.event === 'progress') {
@@ -37,14 +39,17 @@ export async function collectEvents(
     isQuiet &&= event !== undefined && 'action' in event;
     if (event === undefined) return log.append(line);
     if (event.event === 'message') return log.append(event.message);
+    if (event.event === 'printed') return provisioners.take(event.address, event.line);
     if (event.event === 'diagnostic') {
       log.append(diagnosticText(event.diagnostic));
       if (diagnostics.length < maxDiagnostics) diagnostics.push(event.diagnostic);
       return;
     }
+    provisioners.flush(event.address);
     log.append(`${event.address}: ${event.action} ${event.event}`);
     if (event.event === 'done') finished.set(event.address, [...(finished.get(event.address) ?? []), event.action]);
   });
+  provisioners.flush();
   if (end.end === 'exited') log.append(end.stderr);
   return { end, diagnostics, finished, hasChanges, isQuiet: isQuiet && end.end === 'exited' && end.stderr === '' };
 }

@@ -21,6 +21,8 @@ export type ToolEvent =
   | { readonly event: 'begun' | 'done' | 'broken'; readonly address: string; readonly action: StackAction }
   /** Progress whose text holds no value. `changes`: the plan changes something, or found something changed. */
   | { readonly event: 'progress'; readonly message: string; readonly changes: boolean }
+  /** A line that a provisioner printed. */
+  | { readonly event: 'printed'; readonly address: string; readonly line: string }
   | { readonly event: 'message'; readonly message: string };
 
 /** Returns undefined for lines that are not JSON events, such as plain text from a provider. */
@@ -49,6 +51,11 @@ function parseProgress(type: string | undefined, message: string, value: Json): 
     case 'refresh_complete':
       // An id can hold a secret.
       return { event: 'progress', message: message.replace(/ \[\w+=.*$/s, ''), changes: false };
+    case 'provision_progress': {
+      const hook = valueAt(value, ['hook']);
+      const [address, line] = [textOf(valueAt(hook, ['resource']), 'addr'), textOf(hook, 'output')];
+      return address === undefined || line === undefined ? undefined : { event: 'printed', address, line };
+    }
     case 'outputs': {
       const outputs = valueAt(value, ['outputs']);
       const changes = !isMap(outputs) || Object.values(outputs).some((one) => textOf(one, 'action') !== 'noop');

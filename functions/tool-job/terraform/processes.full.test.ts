@@ -1,5 +1,6 @@
 /** Which processes a job starts with real tools, and that leaving one out changes no result. */
 import { spawnSync } from 'node:child_process';
+import { createHash } from 'node:crypto';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
@@ -64,6 +65,29 @@ describe.each(['terraform', 'tofu'] as const)('%s', (tool) => {
     expect(first.outcome).toMatchObject({ did: 'applied', outputs, state, resources, differs: [] });
     expect(again.outcome).toMatchObject({ did: 'applied', outputs, state, resources, changes: [], plan: { outputs } });
     expect(again.outcome.toolOutput).toContain('terraform_data.b[0]: Refreshing state...\n');
+  });
+
+  withTool('a secret that two provisioners wrap at the same time is masked', async () => {
+    const secret = createHash('shake256', { outputLength: 200 }).update('CANARY').digest('hex');
+    const main = `variable "key" {}
+      resource "terraform_data" "a" {
+        count = 2
+        provisioner "local-exec" {
+          command     = "echo begun; printf %s $KEY | base64 | while read -r line; do echo $line; sleep 0.01; done"
+          environment = { KEY = var.key }
+        }
+      }`;
+    const { outcome } = await openRoot(tool).job(main, {
+      ...applies,
+      variables: { key: secret },
+      secretVariables: ['key'],
+    });
+    expect(outcome.toolOutput).toMatch(/terraform_data\.a\[1\]: provisioner output:\n.*\nbegun\n\[REDACTED\]/);
+    expect(
+      btoa(secret)
+        .match(/.{12}/g)
+        ?.filter((part) => outcome.toolOutput.includes(part)),
+    ).toEqual([]);
   });
 
   withTool('a state that the last apply left is recognized without a pull, and any other is read', async () => {

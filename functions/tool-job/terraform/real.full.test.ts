@@ -374,9 +374,11 @@ describe.each(there)('a job with the real %s', (tool) => {
       await work(main, { do: 'plan-and-apply', environment: { GIVEN: 'yes', PATH: '/nowhere' } }),
     );
     expect(outcome).toMatchObject({ did: 'applied' });
-    const seen = /\(local-exec\): (CHECKPOINT.*)/.exec(outcome.toolOutput)?.[1]?.split(' ') ?? [];
+    const seen = /^(CHECKPOINT.*)/m.exec(outcome.toolOutput)?.[1]?.split(' ') ?? [];
     const ours = ['CHECKPOINT_DISABLE', 'GIVEN', 'HOME', 'LOCKKEEPER_JOB_ID', 'PATH', 'TMPDIR'];
-    expect(seen.filter((name) => name !== '' && !/^(TF_|_$|PWD$|SHLVL$|OLDPWD$)/.test(name))).toEqual(ours);
+    expect(seen.filter((name) => name !== '' && !/^(TF_|GOGC$|GOMEMLIMIT$|_$|PWD$|SHLVL$|OLDPWD$)/.test(name))).toEqual(
+      ours,
+    );
   });
 
   it('rejects a state that would be lost with the job', async () => {
