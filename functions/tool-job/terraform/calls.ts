@@ -1,5 +1,5 @@
 import { resolve } from 'node:path';
-import { showArgs, statePullArgs, terraformEnvironment } from '../../../shared/iac/terraform/commands.ts';
+import { initArgs, showArgs, statePullArgs, terraformEnvironment } from '../../../shared/iac/terraform/commands.ts';
 import { parseStateVersion } from '../../../shared/iac/terraform/state-version.ts';
 import { withEarlyVariables } from '../../../shared/iac/terraform/variables.ts';
 import type { StateVersion, ToolFailureCause } from '../../../shared/model/iac/tool-work.ts';
@@ -8,7 +8,7 @@ import type { StackContext } from '../stack/driver.ts';
 import { callFailed, collectEvents, type StreamResult } from './call-result.ts';
 import { type PlanDocument, readState, type StateDocument } from './documents.ts';
 import type { ToolDiagnostic } from './events.ts';
-import { lockedProviders, withoutProviders } from './locked-providers.ts';
+import { canGoWithoutProviders, lockedProviders, withoutProviders } from './locked-providers.ts';
 import { withRuntimeSettings } from './runtime-settings.ts';
 import { variableFiles } from './variable-files.ts';
 
@@ -17,8 +17,13 @@ export type CallOptions = Pick<ToolCall, 'readsBack' | 'environment'>;
 /** Providers whose files are in place, but which the tool has not yet verified. */
 interface AssumedProviders {
   readonly addresses: readonly string[];
-  /** Installs them after all. @param errors what the tool said about them. @throws ToolFailed `init-failed` */
-  install(errors: string): Promise<void>;
+  /**
+   * Installs them after all.
+   * @param errors what the tool said about them.
+   * @param init the call that initialized the root, to be repeated.
+   * @throws ToolFailed `init-failed`
+   */
+  install(errors: string, init: Parameters<Calls['call']>): Promise<void>;
 }
 
 /** Runs the tool in the root module's workspace, with the variables that each command needs. */
@@ -58,9 +63,10 @@ export function terraformCalls(job: StackContext, version: string, dataDir: stri
   const environment = { ...terraformEnvironment(work.root), TF_DATA_DIR: dataDir };
   const varFiles = variableFiles(job);
   let assumed: AssumedProviders | undefined;
+  let lastInit: Parameters<Calls['call']> = [initArgs];
   function unusedProviders([command, subcommand]: readonly string[]): readonly string[] {
     if (command === 'init') return assumed?.addresses ?? [];
-    const needsNone = (command === 'workspace' || subcommand === 'pull') && !work.environment['TF_REATTACH_PROVIDERS'];
+    const needsNone = (command === 'workspace' || subcommand === 'pull') && canGoWithoutProviders(job);
     return needsNone ? lockedProviders(job).map(({ address }) => address) : [];
   }
   const start = (args: readonly string[], more: CallOptions & Pick<ToolCall, 'lines'>): Promise<ToolExit> =>
@@ -79,12 +85,13 @@ export function terraformCalls(job: StackContext, version: string, dataDir: stri
     const errors = [end.stderr, ...diagnostics.flatMap(({ summary, detail }) => [summary, detail])].join('\n');
     if (!providerErrors.test(errors)) return false;
     assumed = undefined;
-    await providers.install(errors);
+    await providers.install(errors, lastInit);
     return true;
   }
   // Only commands that write nothing are repeated. One of them comes before every apply.
   const call: Calls['call'] = async (args, more = {}) => {
     const end = await start(args, more);
+    if (args[0] === 'init' && isSuccess(end)) lastInit = [args, more];
     return args[0] === 'show' && !more.readsBack && (await reinstalled(end)) ? start(args, more) : end;
   };
   const stream: Calls['stream'] = async (args) => {

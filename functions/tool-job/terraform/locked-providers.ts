@@ -24,6 +24,10 @@ export const lockedProviders = (job: Pick<StackContext, 'root'>): LockedProvider
     hashes: (block.match(/"\w+:[\w+/=]+"/g) ?? []).sort().join(','),
   }));
 
+/** Terragrunt's hooks inherit the tool's variables, and may need the providers. */
+export const canGoWithoutProviders = ({ runsScripts, work }: StackContext): boolean =>
+  !runsScripts && work.environment['TF_REATTACH_PROVIDERS'] === undefined;
+
 /** No process has this id and nothing listens at this address, so a command that tried to use the provider would fail. */
 const nowhere = {
   Protocol: 'grpc',

@@ -79,8 +79,13 @@ function init(job: StackContext, calls: Calls, options: CallOptions): Promise<To
 }
 
 /** Runs `init` once more, in a prepared root. @throws ToolFailed `init-failed` */
-export async function runInit(job: StackContext, calls: Calls, args: readonly string[]): Promise<void> {
-  const end = await callLogged(job, calls, args, {});
+export async function runInit(
+  job: StackContext,
+  calls: Calls,
+  args: readonly string[],
+  options: CallOptions = {},
+): Promise<void> {
+  const end = await callLogged(job, calls, args, options);
   if (!isSuccess(end)) throw initFailed(job, end);
 }
 

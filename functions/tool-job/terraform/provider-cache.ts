@@ -4,14 +4,13 @@
  */
 import { existsSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { initArgs } from '../../../shared/iac/terraform/commands.ts';
 import { optionalText } from '../../../shared/platform/terraform-files.ts';
 import type { CacheEntry } from '../cache/download-cache.ts';
 import type { UnpackedCache } from '../cache/unpacked.ts';
 import type { StackContext } from '../stack/driver.ts';
 import { jobFolder } from '../stack/stack-folder.ts';
 import type { Calls } from './calls.ts';
-import { type LockedProvider, lockedProviders, lockFileOf } from './locked-providers.ts';
+import { canGoWithoutProviders, type LockedProvider, lockedProviders, lockFileOf } from './locked-providers.ts';
 import { runInit } from './prepare.ts';
 
 type CachedProvider = LockedProvider & CacheEntry;
@@ -32,11 +31,10 @@ const providersOf = (job: StackContext, { data }: Calls): CachedProvider[] =>
       folder: join(data, 'providers', provider.address, provider.version, platform),
     }));
 
-/** Whether `init` may pass over cached providers. Terragrunt runs `init` and its hooks by itself, and `-upgrade` chooses versions anew. */
-const canSkipInstall = ({ runsScripts, work: { environment } }: StackContext): boolean =>
-  !runsScripts &&
-  environment['TF_REATTACH_PROVIDERS'] === undefined &&
-  !/-upgrade/.test(`${environment['TF_CLI_ARGS']} ${environment['TF_CLI_ARGS_init']}`);
+/** Whether `init` may pass over cached providers. With `-upgrade` it chooses their versions anew. */
+const canSkipInstall = (job: StackContext): boolean =>
+  canGoWithoutProviders(job) &&
+  !['TF_CLI_ARGS', 'TF_CLI_ARGS_init'].some((name) => job.work.environment[name]?.includes('-upgrade'));
 
 /** Restores providers before `init`, and saves the missing ones after it, before any of them has run. */
 export async function withCachedProviders<T>(job: StackContext, calls: Calls, init: () => Promise<T>): Promise<T> {
@@ -98,7 +96,7 @@ function skipInstall(
   const lock = optionalText(lockFileOf(job));
   calls.assumeInstalled({
     addresses: restored.map(({ address }) => address),
-    async install(errors) {
+    async install(errors, init) {
       // A lock file that contradicts the configuration says nothing against the cache.
       const faulty = errors.includes('Inconsistent dependency') ? [] : restored;
       await Promise.all(faulty.flatMap((one) => (errors.includes(one.address) ? (unpacked?.drop(one) ?? []) : [])));
@@ -106,7 +104,7 @@ function skipInstall(
       // `init` would write through a link, into the cache or a mirror.
       for (const { folder } of restored) rmSync(folder, { recursive: true, force: true });
       writeFileSync(lockFileOf(job), lock);
-      await runInit(job, calls, [...initArgs, '-backend=false', '-get=false']);
+      await runInit(job, calls, ...init);
     },
   });
 }

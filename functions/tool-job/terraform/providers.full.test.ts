@@ -12,7 +12,7 @@ import { launcherOf, macLockFile, platform, publishProvider } from './provider.f
 const [planKey, applyKey] = ['a'.repeat(44), 'b'.repeat(44)];
 const [installed, linked] = [/Installing hashicorp\/archive/, /Linked .*archive 2\.0\.0 from the cache/];
 
-function openRoot(tool: 'terraform' | 'tofu', unpacks: JobFixtureOptions['unpacks'] = 'locally') {
+function openRoot(tool: 'terraform' | 'tofu' | 'terragrunt', unpacks: JobFixtureOptions['unpacks'] = 'locally') {
   const fixture = openJobFixture({ unpacks });
   const { folder } = fixture;
   const provider = `registry.${tool === 'terraform' ? 'terraform.io' : 'opentofu.org'}/hashicorp/archive`;
@@ -93,6 +93,32 @@ describe.skipIf(missingForRoots().length > 0)('cached providers', () => {
       expect(await job({ do: 'apply', cacheKey: applyKey, approved })).toMatchObject({ did: 'applied' });
     },
   );
+
+  it('one is installed again for an encrypted state in a named workspace', async () => {
+    const { job, files, folder, cached, alter } = openRoot('tofu');
+    files['stack/backend.tf'] = `terraform {
+      backend "local" { workspace_dir = "${folder}/states" }
+      encryption {
+        key_provider "pbkdf2" "key" {
+          passphrase = "a passphrase for a test"
+          iterations = 200000
+        }
+        method "aes_gcm" "main" { keys = key_provider.pbkdf2.key }
+        state { method = method.aes_gcm.main }
+      }
+    }`;
+    const root = { path: 'stack', varFiles: [], stack: 'blue' };
+    expect(await job({ root, do: 'plan-and-apply' })).toMatchObject({ did: 'applied' });
+    alter(cached());
+    expect(await job({ root })).toMatchObject({ ...planned(/Installing them again/), plan: { changes: [] } });
+  });
+
+  it('Terragrunt’s hooks are not told to do without it', async () => {
+    const { job, files } = openRoot('terragrunt');
+    const hook = 'commands = ["init", "state"]\nexecute = ["sh", "-c", "! env | grep TF_REATTACH"]';
+    files['stack/terragrunt.hcl'] = `terraform {\nbefore_hook "check" {\n${hook}\n}\n}`;
+    expect(await job()).toMatchObject({ did: 'planned' });
+  });
 
   it('a mirror is used in place, and never written to', async () => {
     const { job, files, folder, provider, cached, alter, hasRun } = openRoot('terraform');
