@@ -2,6 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { optionalText } from '../../../../shared/platform/terraform-files.ts';
 import { median } from '../median.ts';
 import { atMost, type Row } from '../row.ts';
 import { timeProcessTree, type Usage, usageText } from './process.ts';
@@ -108,13 +109,16 @@ function playSteps(checkout: string, env: Variables, lock: string | undefined): 
       }).map(([name, text]) => [`${root}/${name}`, text]);
     const preview = { stacks: { env }, protected: step.isGated === true };
     const changes = roots.map((id) => ({ id, adapter: 'terraform', op: 'root', path: id }));
-    commitFiles(folder, {
+    const files = Object.entries({
       '.gitignore': '.lockkeeper\n.state\n.terraform*/\n.terragrunt-cache\n',
       'lockkeeper.yaml': JSON.stringify({ version: 1, environments: { preview } }),
       'release.plan.yaml': JSON.stringify({ version: 1, changes }),
       'step.txt': step.name,
       ...Object.fromEntries(roots.flatMap(filesOf)),
     });
+    // Terragrunt runs `init` again for a file that was only touched.
+    const isNew = ([path, text]: [string, string]): boolean => optionalText(join(folder, path)) !== text;
+    commitFiles(folder, Object.fromEntries(files.filter(isNew)));
     const usage = await timeProcessTree(['sh', '-ec', `${functions}; ${step[side]}`], folder, variables);
     const found = roots.flatMap((root) => readFileSync(stateOf(root), 'utf8').match(/"index_key"/g) ?? []).length;
     if (found !== roots.length * step.resources) throw new Error(`${side} left ${found} resources after ${step.name}.`);

@@ -52,19 +52,6 @@ export const pagesOf = (record: BenchRecord): Readonly<Record<string, string>> =
 
 Measured on ${record.date}: ${record.machine}, Node.js ${record.node}. [results.json](results.json) has every figure.
 
-## With the AWS provider
-
-${comparison(record.rows, 'AWS provider', 'Six roots')}
-
-The same roots without a committed \`.terraform.lock.hcl\`:
-
-${comparison(record.rows, 'AWS provider, no lock file', 'Six roots')}
-
-The same roots through \`lockkeeper\` and \`terragrunt run --all\`, with one Terraform binary and local state files. Each has ten \`terraform_data\` resources and loads
-\`hashicorp/aws\` 6.46 from a mirror on disk, for a data source that sends no request. The steps run in this order in a new repository, once, and the tools take turns at each step.
-The last step adds a resource to every root: Lockkeeper plans it in a protected environment and applies it after \`approve\`, and Terragrunt runs \`plan -out\`, \`show -json\` and \`apply\`.
-Memory is the peak of the whole process tree, sampled every second, with shared pages counted once.
-
 ## Against Terragrunt
 
 ${comparison(record.rows, 'against Terragrunt', 'Terraform roots')}
@@ -165,7 +152,7 @@ and ${dollars(prices.gigabyteSecond)} per GB-second. Excluded: storage, CloudWat
 
 | \`npm run bench --\` | Measures |
 | --- | --- |
-| \`--only aws\` | Roots with the AWS provider, in about half an hour. Needs the tools of \`.ci/tools\` on the \`PATH\`, and conda-forge's \`terraform-provider-aws\` in \`PROVIDER_MIRROR\`. |
+| \`--only aws\` | Roots with the AWS provider, in about 40 minutes. Needs the tools of \`.ci/tools\` on the \`PATH\`, and conda-forge's \`terraform-provider-aws\` in \`PROVIDER_MIRROR\`. |
 | \`--only terragrunt\` | Terraform roots, in about five minutes. Needs the tools of \`.ci/tools\` on the \`PATH\`, and \`PROVIDER_MIRROR\`. |
 | \`--only helm\` | Helm releases, in about three minutes. Needs the tools of \`.ci/tools\` on the \`PATH\`. |
 | \`--only terraform --only start-up --only scale\` | The CLI, in about three minutes. Needs \`terraform\`, and Linux for memory. |
