@@ -7,7 +7,7 @@ import { LockkeeperError } from '../errors/error.ts';
 import type { Fetch, FetchInit, FetchResponse } from './exchange.ts';
 
 /** Below the five seconds after which many servers close an idle connection, because a POST that meets the close cannot be retried. */
-const idleMs = 4_000;
+export const idleMs = 4_000;
 
 /** Sends requests with `node:http`, which needs far less CPU time than the global `fetch`. Reuses connections, and uses no proxy. */
 export function directFetch(lookup?: LookupFunction): Fetch {

@@ -5,7 +5,7 @@
 import { readFileSync } from 'node:fs';
 import { Agent } from 'node:https';
 import { orUndefined } from '../../../../shared/errors/or-undefined.ts';
-import { nodeRequest } from '../../../../shared/http/node-request.ts';
+import { idleMs, nodeRequest } from '../../../../shared/http/node-request.ts';
 import { type KubeObject, listAt, textAt } from '../../../../shared/iac/kubernetes/object.ts';
 import { readBytes } from '../../../../shared/input/read-bytes.ts';
 import { maxInputBytes } from '../../../../shared/json/input-bytes.ts';
@@ -33,8 +33,6 @@ export const noDirectReads: DirectReads = { get: async () => undefined, list: as
 
 const timeoutMs = 5_000;
 const connections = 8;
-/** Below the time after which a server or a load balancer closes an idle connection. */
-const idleMs = 4_000;
 const plainSegment = /^\w[\w.:-]*$/;
 
 /** Undefined if a part would need escaping. */
