@@ -12,7 +12,7 @@ import {
 /** Shorter values would match too much ordinary text. They are counted for a warning but not masked. */
 export const minSecretLength = 4;
 /** A prefix or suffix of a secret is masked on its own from this length. */
-const fragmentLength = 16;
+export const fragmentLength = 16;
 /** Lines of a multi-line secret are masked on their own from this length. */
 const minLineLength = 8;
 

@@ -1,7 +1,8 @@
 import { credentialParts, isCredentialName } from './credentials.ts';
 import { exemptFields } from './exempt-fields.ts';
 import { formsOf, minSecretLength } from './forms.ts';
-import type { Span } from './matcher.ts';
+import { joinSpans, type Span } from './matcher.ts';
+import { pieceSpans } from './pieces.ts';
 import { createScanner } from './scanner.ts';
 import { maskUrlPasswords } from './url-passwords.ts';
 
@@ -20,6 +21,8 @@ export interface Redactor {
   /** Registers the variables that are named like credentials, and the credentials inside the others. */
   registerEnvironment(environment: Readonly<Record<string, string | undefined>>): void;
   mask(text: string): string;
+  /** For the whole output of another program: also masks pieces from the middle of a secret. */
+  maskOutput(text: string): string;
   /**
    * Returns a copy with strings and keys masked, except values of exempt fields. Recurses into arrays, maps, sets and plain objects. Call it
    * before serializing.
@@ -66,6 +69,10 @@ export function createRedactor(exempt: ReadonlySet<string> = exemptFields): Reda
   // mutation-point: redactor.mask
   const mask = (text: string): string => redactSpans(text, scanner.spans(text));
 
+  function maskOutput(text: string): string {
+    return redactSpans(text, joinSpans([...scanner.spans(text), ...pieceSpans(text, registered)]));
+  }
+
   function maskLeaf(value: unknown, key: string | undefined): unknown {
     if (typeof value === 'string' && key !== undefined && displayFields.has(key)) return maskUrlPasswords(mask(value));
     if (typeof value === 'string') return key !== undefined && exempt.has(key) ? value : mask(value);
@@ -109,6 +116,7 @@ export function createRedactor(exempt: ReadonlySet<string> = exemptFields): Reda
     register,
     registerEnvironment,
     mask,
+    maskOutput,
     // The cast is safe because masking preserves the structure.
     maskJson: <T>(value: T): T => maskLeaf(value, undefined) as T,
     contains: (text) => scanner.spans(text).length > 0,

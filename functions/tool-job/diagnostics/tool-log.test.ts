@@ -17,6 +17,14 @@ describe('the tool log', () => {
     expect(log.mask('CANARY-later')).not.toContain('CANARY');
   });
 
+  it('masks a wrapped secret whose lines have a prefix', () => {
+    const log = newLog();
+    const secret = Array.from({ length: 12 }, (_, at) => `CANARY${at + 100}`).join('');
+    log.addSecret(secret);
+    for (const line of btoa(secret).match(/.{36}/g) ?? []) log.append(`[log] ${line}`);
+    expect(log.text().split('\n')).toEqual(Array(4).fill('[log] [REDACTED]'));
+  });
+
   it('keeps the start and end of long output', () => {
     const log = newLog();
     for (let count = 0; count < 100_000; count += 1) log.append(`line ${count}`);

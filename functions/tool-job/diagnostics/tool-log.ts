@@ -44,7 +44,7 @@ export function createToolLog(work: Pick<ToolWork, 'mask' | 'variables' | 'secre
   }
 
   const maskedText = (): string =>
-    masking.maskText([...head, ...(omitted === 0 ? [] : [`… ${omitted} more …`]), ...tail].join('\n'));
+    masking.maskOutput([...head, ...(omitted === 0 ? [] : [`… ${omitted} more …`]), ...tail].join('\n'));
 
   return {
     append,

@@ -14,6 +14,8 @@ export interface Masking {
   mask(fields: DriftFields): DriftFields;
   /** Masks free text, such as a note or an error message. */
   maskText(text: string): string;
+  /** Like `maskText`, for the whole output of a tool. See `Redactor.maskOutput`. */
+  maskOutput(text: string): string;
   /** Masks an address or a path, in which plain words stay. */
   maskName(name: string): string;
 }
@@ -60,6 +62,8 @@ export function createMasking(): Masking {
   }
 
   const maskText = (text: string): string => (cost > maxCost || leaves.has(text) ? placeholder : texts.mask(text));
+  const maskOutput = (text: string): string =>
+    cost > maxCost || leaves.has(text) ? placeholder : texts.maskOutput(text);
   const maskName = (name: string): string =>
     cost > maxCost ? name.replace(nameParts, (part) => (isSecretLooking(part) ? placeholder : part)) : names.mask(name);
 
@@ -136,7 +140,7 @@ export function createMasking(): Masking {
     };
   }
 
-  return { mark, mask, maskText, maskName };
+  return { mark, mask, maskText, maskOutput, maskName };
 }
 
 const isSecretLooking = (text: string): boolean => text.length >= minSecretLengthInName && !plainWords.test(text);

@@ -1,0 +1,49 @@
+import { createHash } from 'node:crypto';
+import { describe, expect, it } from 'vitest';
+import { createRedactor } from './redactor.ts';
+
+const random = (seed: string) => createHash('sha512').update(seed).digest('base64url');
+const token = `CANARY${random('a')}${random('b')}`;
+const password = `CANARY ${random('c').replace(/(.{7})/g, '$1\\&ü!')}`;
+
+function masked(text: string, ...secrets: string[]) {
+  const redactor = createRedactor();
+  for (const secret of secrets) redactor.register(secret);
+  return redactor.maskOutput(text);
+}
+
+const hex = (secret: string) => Buffer.from(secret).toString('hex');
+const wrap = (text: string, width: number) => text.match(new RegExp(`.{${width}}`, 'g')) ?? [];
+
+describe.each([token, password])('a secret in pieces', (secret) => {
+  const encodings = {
+    plain: wrap(secret, 20),
+    Base64: wrap(Buffer.from(secret).toString('base64'), 24),
+    'Base64 after a name': wrap(Buffer.from(`name:${secret}`).toString('base64url'), 40).slice(1),
+    hex: wrap(hex(secret).toUpperCase(), 32),
+    od: wrap(hex(secret), 32).map((line) => wrap(line, 2).join(' ')),
+    xxd: wrap(hex(secret), 32).map((line) => wrap(line, 4).join(' ')),
+  };
+  const frames = {
+    'after a prefix': (line: string) => `[log] ${line}`,
+    'between other lines': (line: string) => `${line}\r\nworking…`,
+    'in JSON': (line: string) => JSON.stringify({ text: line }),
+  };
+  for (const [encoding, lines] of Object.entries(encodings))
+    it.each(Object.entries(frames))(`is masked as ${encoding}, %s`, (_, frame) => {
+      const expected = lines.map(() => frame('[REDACTED]')).join('\n');
+      expect(masked(lines.map(frame).join('\n'), secret).replace(/(\[REDACTED])+/g, '$1')).toBe(expected);
+    });
+});
+
+it('keeps short pieces, indentation, and the host of a URL', () => {
+  const url = 'postgres://shop:CANARY-1@orders.eu-central-1.example.test:5432/shop?sslmode=require';
+  const config = `CANARY-2 ${' '.repeat(20)}name: CANARY-3 and the rest`;
+  const text = `${token.slice(30, 45)}\nCannot reach "orders.eu-central-1.example.test".\n${' '.repeat(20)}name: x`;
+  expect(masked(text, token, url, config)).toBe(text);
+});
+
+it('masks a long piece of a repetitive secret', () => {
+  const secret = `CANARY-${'ab'.repeat(20_000)}-${token}`;
+  expect(masked(`<${'ab'.repeat(100_000)}>`, secret)).toBe('<[REDACTED]>');
+});
