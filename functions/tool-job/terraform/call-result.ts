@@ -46,6 +46,7 @@ export async function collectEvents(
       return;
     }
     provisioners.flush(event.address);
+    if (event.event === 'provisioned') return log.append(event.message);
     log.append(`${event.address}: ${event.action} ${event.event}`);
     if (event.event === 'done') finished.set(event.address, [...(finished.get(event.address) ?? []), event.action]);
   });

@@ -23,6 +23,7 @@ export type ToolEvent =
   | { readonly event: 'progress'; readonly message: string; readonly changes: boolean }
   /** A line that a provisioner printed. */
   | { readonly event: 'printed'; readonly address: string; readonly line: string }
+  | { readonly event: 'provisioned'; readonly address: string; readonly message: string }
   | { readonly event: 'message'; readonly message: string };
 
 /** Returns undefined for lines that are not JSON events, such as plain text from a provider. */
@@ -55,6 +56,11 @@ function parseProgress(type: string | undefined, message: string, value: Json): 
       const hook = valueAt(value, ['hook']);
       const [address, line] = [textOf(valueAt(hook, ['resource']), 'addr'), textOf(hook, 'output')];
       return address === undefined || line === undefined ? undefined : { event: 'printed', address, line };
+    }
+    case 'provision_complete':
+    case 'provision_errored': {
+      const address = textOf(valueAt(value, ['hook', 'resource']), 'addr');
+      return address === undefined ? undefined : { event: 'provisioned', address, message };
     }
     case 'outputs': {
       const outputs = valueAt(value, ['outputs']);

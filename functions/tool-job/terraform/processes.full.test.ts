@@ -83,6 +83,7 @@ describe.each(['terraform', 'tofu'] as const)('%s', (tool) => {
       secretVariables: ['key'],
     });
     expect(outcome.toolOutput).toMatch(/terraform_data\.a\[1\]: provisioner output:\n.*\nbegun\n\[REDACTED\]/);
+    expect(outcome.toolOutput).toMatch(/a\[1\]: provisioner output:.*a\[1\]: \(local-exec\) Provisioning complete/s);
     expect(
       btoa(secret)
         .match(/.{12}/g)
