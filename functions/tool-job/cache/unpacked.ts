@@ -5,7 +5,7 @@
 import { randomBytes, randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { constants, existsSync, mkdirSync, readFileSync, symlinkSync, utimesSync } from 'node:fs';
-import { cp, mkdir, readdir, rename, rm, stat, writeFile } from 'node:fs/promises';
+import { access, cp, mkdir, readdir, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
 import { orUndefined } from '../../../shared/errors/or-undefined.ts';
 import { decrypt, encrypt } from '../../../shared/secrets/encryption.ts';
@@ -84,7 +84,12 @@ export function openUnpackedCache(
     const files = how === 'link' ? entry.folder : randomUUID();
     const partial = join(folder(), randomUUID());
     try {
-      if (how === 'copy') await cp(entry.folder, join(folder(), files), copying);
+      if (how === 'copy') {
+        // On a `noexec` mount, every job would drop the copy and make another.
+        await writeFile(partial, '', { mode: 0o700 });
+        await access(partial, constants.X_OK);
+        await cp(entry.folder, join(folder(), files), copying);
+      }
       const index = JSON.stringify({ files, metadata } satisfies Index);
       await writeFile(partial, encrypt(indexKey, index, entryName(key, entry)));
       await rename(partial, indexOf(entry));
