@@ -12,8 +12,10 @@ import { scratchFolder, writeFiles } from '../../../../test/support/tools/git/re
 import { createToolLog } from '../../diagnostics/tool-log.ts';
 import { workOn } from '../../job.fixture.ts';
 import { createProcessRunner } from '../../process/run-tool.ts';
+import { createKubectl } from '../objects/client.ts';
 import { arn, described, fakeEks } from './eks.fixture.ts';
 import { type ClusterJob, openCluster } from './open-cluster.ts';
+import { signIn } from './sign-in.ts';
 import { toolVersion } from './version.ts';
 
 async function jobFor(line: Partial<ClusterWork> = {}, more: Partial<ToolWork> = {}, PATH = process.env['PATH'] ?? '') {
@@ -40,6 +42,14 @@ const failing = (cause: string, text: string): object => ({
 const configMapIn = (namespace: string) => ({ group: '', kind: 'ConfigMap', name: 'a', namespace });
 
 describe.skipIf(!hasCluster())('opening a cluster', () => {
+  it('keeps the path of the server’s URL in a raw request', async () => {
+    const { login } = await testCluster();
+    const job = await jobFor({ access: { kubeconfig: kubeconfigOf({ ...login, server: `${login.server}/apis/` }) } });
+    const access = await signIn(job, job.work.cluster as ClusterWork);
+    const { stdout } = await createKubectl(access.run, job.log, 'plan-failed', access).raw('/apps');
+    expect(JSON.parse(stdout.toString())).toMatchObject({ kind: 'APIGroup', name: 'apps' });
+  });
+
   it('finds its UID whatever the environment says, and masks the token [SEC-483]', async () => {
     const { uid, login } = await testCluster();
     const job = await jobFor({}, { environment: { KUBECONFIG: 'other', HELM_KUBETOKEN: 'other' } });

@@ -17,16 +17,15 @@ import { ToolFailed } from '../../diagnostics/tool-failed.ts';
 import type { JobContext } from '../../driver/driver.ts';
 import type { RunTool } from '../../process/run-tool.ts';
 import type { StackContext } from '../../stack/driver.ts';
-import type { DirectReads } from './direct-reads.ts';
+import type { ServerAccess } from '../objects/client.ts';
 import { type NamespaceFacts, readNamespaces } from './read-namespaces.ts';
 import { signIn } from './sign-in.ts';
 
 export type ClusterJob = StackContext & Pick<JobContext, 'runIn' | 'ending'>;
 
-export interface Cluster {
+export interface Cluster extends ServerAccess {
   /** Runs `helm` or `kubectl` in the checkout, signed in, and with the line's namespace as the default. */
   readonly run: RunTool;
-  readonly direct: DirectReads;
   /** The UID of the `kube-system` namespace. */
   readonly uid: string;
   /** The line's `StateFacts.location`. */
@@ -59,7 +58,7 @@ export async function openCluster(job: ClusterJob): Promise<Cluster> {
   const { cluster: line, destroys } = job.work;
   if (!line) throw new ToolFailed({ cause: 'bad-credentials', message: 'The line has no kubeconfig.' });
   const { limits = { environment: line.isProtected ? 'production' : 'preview' } } = line;
-  const { run, direct, names } = await signIn(job, line);
+  const { run, direct, serverPath, names } = await signIn(job, line);
   // Unless the policy lists a UID, which only the cluster can tell, a server that it does not allow gets no request.
   if (!destroys && limits.clusters?.every((one) => one.includes(':'))) deny(job, clusterRefusal(limits, names));
   const first = [...new Set(['kube-system', line.namespace])].filter(isNamespaceName);
@@ -71,6 +70,7 @@ export async function openCluster(job: ClusterJob): Promise<Cluster> {
   return {
     run,
     direct,
+    serverPath,
     uid,
     location: releaseLocation(uid, line.namespace, line.name),
     checkLimits: async (objects) => (objects.length === 0 ? undefined : checkLimits(session, objects)),

@@ -5,7 +5,8 @@ import { systemClock } from '../../../../shared/platform/clock.ts';
 import type { JobContext } from '../../driver/driver.ts';
 import type { RunTool } from '../../process/run-tool.ts';
 import type { StackContext } from '../../stack/driver.ts';
-import { type DirectReads, openDirectReads } from './direct-reads.ts';
+import type { ServerAccess } from '../objects/client.ts';
+import { openDirectReads } from './direct-reads.ts';
 import { describeEks } from './eks.ts';
 import { withFreshToken } from './fresh-token.ts';
 import { type Connection, kubeconfigText, readKubeconfig, secretsOf } from './kubeconfig.ts';
@@ -19,27 +20,28 @@ import { toolEnvironment } from './tool-environment.ts';
 export async function signIn(
   job: StackContext & Pick<JobContext, 'runIn' | 'ending'>,
   { access, namespace }: ClusterWork,
-): Promise<{ readonly run: RunTool; readonly direct: DirectReads; readonly names: readonly string[] }> {
+): Promise<ServerAccess & { readonly run: RunTool; readonly names: readonly string[] }> {
   const folder = join(job.folder, 'cluster');
   mkdirSync(folder, { recursive: true, mode: 0o700 });
   const variables = toolEnvironment(job.work.environment, folder);
   const run = job.runIn(job.root, variables);
-  function connect(connection: Connection): DirectReads {
+  function connect(connection: Connection): ServerAccess {
     writeFileSync(join(folder, 'kubeconfig'), kubeconfigText(connection, namespace), { mode: 0o600 });
-    return openDirectReads(connection, variables, job.ending);
+    const serverPath = new URL(connection.cluster.server).pathname.replace(/\/+$/, '');
+    return { direct: openDirectReads(connection, variables, job.ending), serverPath };
   }
   if ('kubeconfig' in access) {
     const connection = readKubeconfig(access.kubeconfig);
     job.log.addSecret(secretsOf(connection));
-    return { run, direct: connect(connection), names: [connection.cluster.server] };
+    return { run, ...connect(connection), names: [connection.cluster.server] };
   }
   const { arn, cluster, token } = await describeEks(job, access.eks, systemClock.now);
   const tokenFile = join(folder, 'token');
-  const direct = connect({ cluster, user: { tokenFile } });
+  const server = connect({ cluster, user: { tokenFile } });
   function issue(): string {
     const issued = token();
     job.log.addSecret(issued);
     return issued;
   }
-  return { run: withFreshToken(run, tokenFile, issue, systemClock.now), direct, names: [cluster.server, arn] };
+  return { run: withFreshToken(run, tokenFile, issue, systemClock.now), ...server, names: [cluster.server, arn] };
 }

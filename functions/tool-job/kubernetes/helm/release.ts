@@ -36,7 +36,8 @@ export interface Release extends Helm, Pick<Cluster, 'location' | 'checkLimits' 
 const secondsToEnd = 600;
 
 export async function openRelease(job: ClusterJob, cluster: ClusterWork, helmVersion: string): Promise<Release> {
-  const { run, direct, location, checkLimits, labelNamespaces } = await openCluster(job);
+  const access = await openCluster(job);
+  const { run, direct, location, checkLimits, labelNamespaces } = access;
   const { log, work } = job;
   const { namespace, name } = cluster;
   const began = epochSeconds(Date.parse(job.began));
@@ -44,7 +45,7 @@ export async function openRelease(job: ClusterJob, cluster: ClusterWork, helmVer
   let read: Promise<Revision[]> | undefined;
   return {
     ...{ job, cluster, helmVersion, run, log, location, checkLimits, labelNamespaces },
-    kubectl: createKubectl(run, log, work.do === 'plan' ? 'plan-failed' : 'apply-failed', direct),
+    kubectl: createKubectl(run, log, work.do === 'plan' ? 'plan-failed' : 'apply-failed', access),
     operator: { owner: keyedLabel(job, 'owner'), began, deadline },
     address: `Release.helm.sh/${namespace}/${name}`,
     revisions() {

@@ -57,7 +57,7 @@ async function template(release: Release, args: readonly string[]): Promise<Docu
   const end = await run({ program: 'helm', args: [...command, '--dry-run=server'] });
   if (isSuccess(end)) return splitManifest(end.stdout.toString('utf8'));
   if (!lacksKind.test(errorsOf(end))) throw helmFailed(log, end, 'Rendering the chart', { cause: 'plan-failed' });
-  const server = await kubectl.call(['get', '--raw', '/version']);
+  const server = await kubectl.raw('/version');
   if (server.exit !== 0) throw kubectl.failure("read the cluster's version", server);
   const version = `--kube-version=${JSON.parse(server.stdout.toString('utf8')).gitVersion}`;
   const served = [...(await kubectl.kinds())].flatMap(([kind, { apiVersion }]) => [

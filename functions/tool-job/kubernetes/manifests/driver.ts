@@ -43,12 +43,7 @@ function manifestsDriver(job: ClusterJob & { readonly tree: SourceTree }): Stack
 
 async function openSession(job: ClusterJob & { readonly tree: SourceTree }): Promise<Session> {
   const access = await openCluster(job);
-  const kubectl = createKubectl(
-    access.run,
-    job.log,
-    job.work.do === 'plan' ? 'plan-failed' : 'apply-failed',
-    access.direct,
-  );
+  const kubectl = createKubectl(access.run, job.log, job.work.do === 'plan' ? 'plan-failed' : 'apply-failed', access);
   const rollout = { job, kubectl, cluster: job.work.cluster as ClusterWork };
   return { ...rollout, access, tree: job.tree, records: await readRecords(rollout), isUnsure: false };
 }

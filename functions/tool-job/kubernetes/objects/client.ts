@@ -10,12 +10,20 @@ import type { ProcessOutput, RunTool, ToolCall } from '../../process/run-tool.ts
 import { endedEarly } from '../../stack/ended-early.ts';
 import { type DirectReads, noDirectReads } from '../access/direct-reads.ts';
 
+export interface ServerAccess {
+  readonly direct: DirectReads;
+  /** The path of the server's URL, as Rancher's have. Usually empty. */
+  readonly serverPath: string;
+}
+
 type CallOptions = Pick<ToolCall, 'input' | 'readsBack'>;
 
 /** Runs kubectl against one cluster. Every method throws `ToolFailed` if the job ends or kubectl is missing. */
 export interface Kubectl {
   /** Returns the output whatever the exit status, and logs nothing. */
   call(args: readonly string[], options?: CallOptions): Promise<ProcessOutput>;
+  /** Gets a path of the API, such as `/version`. */
+  raw(path: string): Promise<ProcessOutput>;
   /** Logs a failed call's stderr and returns the error to throw. @param what such as "read the objects". */
   failure(what: string, output: Pick<ProcessOutput, 'stderr'>): ToolFailed;
   /** The kinds that the cluster serves. Read once. */
@@ -35,7 +43,7 @@ export function createKubectl(
   run: RunTool,
   log: ToolLog,
   cause: ToolFailureCause = 'plan-failed',
-  direct: DirectReads = noDirectReads,
+  { direct, serverPath }: ServerAccess = { direct: noDirectReads, serverPath: '' },
 ): Kubectl {
   let known: Promise<Kinds> | undefined;
 
@@ -67,6 +75,8 @@ export function createKubectl(
 
   return {
     call,
+    // With `--raw`, kubectl leaves out the path of the server's URL.
+    raw: (path) => call(['get', '--raw', serverPath + path]),
     failure,
     kinds,
     forgetKinds() {

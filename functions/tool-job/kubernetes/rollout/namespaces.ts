@@ -128,7 +128,7 @@ function namesIn(text: string, form: RegExp): string | undefined {
  * Groups that the server announces without any kinds. kubectl does not always report an aggregated API that is down.
  */
 async function silentGroups(kubectl: Rollout['kubectl']): Promise<string | undefined> {
-  const { exit, stdout } = await kubectl.call(['get', '--raw', '/apis']);
+  const { exit, stdout } = await kubectl.raw('/apis');
   if (exit !== 0) return 'of the cluster';
   const answering = new Set([...(await kubectl.kinds()).values()].map(groupOf));
   const failing: string[] = [];
@@ -136,7 +136,7 @@ async function silentGroups(kubectl: Rollout['kubectl']): Promise<string | undef
     if (answering.has(textAt(group, 'name') ?? '')) continue;
     // The group may only be newer than our list of kinds, or gone by now.
     const version = textAt(group, 'preferredVersion', 'groupVersion') ?? '';
-    const asked = await kubectl.call(['get', '--raw', `/apis/${version}`]);
+    const asked = await kubectl.raw(`/apis/${version}`);
     if (asked.exit !== 0 && !asked.stderr.includes('(NotFound)')) failing.push(version);
   }
   return failing.length === 0 ? undefined : listed(failing, 'and', 3);
