@@ -135,6 +135,13 @@ async function refusalFor(
         mayDeclare(declaration, recorded, entry) || mayBeMovedCommand(declaration, recorded, line, entry);
       if (!isExact && (isDeliberate || !mayBeSame)) continue;
       if ((await plans.isSameAccount(declaration, entry)) === false) continue;
+      // Applying again would change nothing. Whether both keys lead to one state, only a job can tell.
+      if (isExact && entry.orphan && recorded.some((one) => isAppliedAs(declaration, one)))
+        return inUse(
+          entry,
+          `${where} has been applied to another backend or cluster address since`,
+          forgetHint(line, entry),
+        );
       const move = moveCommand(
         { plan: run.plan.name, line: line.line },
         { plan: plan.name, line: declaration.line },
@@ -152,18 +159,24 @@ async function refusalFor(
 function successorRefusal(
   run: Run,
   states: readonly PlanState[],
-  { line }: LedgerLine,
+  ledger: LedgerLine,
   entry: Entry,
 ): Problem | undefined {
   for (const { plan, successors } of states) {
     const successor = successors.possible(entry);
     if (!successor) continue;
     const where = `line ${successor.line}${plan.name === run.plan.name ? '' : ` of ${plan.path}`}`;
-    const forget = `lockkeeper forget ${entry.orphan ? '--orphans ' : ''}${shellQuote(line)}`;
-    const hint = `Run \`${forget}\`, which leaves it in place. If it is another object, delete it by hand.`;
-    return inUse(entry, `${where} may manage the same object`, hint);
+    return inUse(entry, `${where} may manage the same object`, forgetHint(ledger, entry));
   }
   return undefined;
+}
+
+const isAppliedAs = (declaration: Declaration, entry: Entry): boolean =>
+  !entry.orphan && entry.cleanAt !== undefined && declaresKey(declaration, entry);
+
+function forgetHint({ line }: LedgerLine, { orphan }: Entry): string {
+  const forget = `lockkeeper forget ${orphan ? '--orphans ' : ''}${shellQuote(line)}`;
+  return `Run \`${forget}\`, which leaves it in place. If it is another object, delete it by hand.`;
 }
 
 /** An edit changes a command's key, so a line that has never run counts if it has the same id or folder. */
