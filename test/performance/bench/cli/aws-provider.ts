@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { optionalText } from '../../../../shared/platform/terraform-files.ts';
+import { orUndefined } from '../../../../shared/errors/or-undefined.ts';
 import { median } from '../median.ts';
 import { atMost, type Row } from '../row.ts';
 import { timeProcessTree, type Usage, usageText } from './process.ts';
@@ -55,7 +55,7 @@ data "aws_iam_policy_document" "read" {
 }
 `;
 
-export async function withAwsProvider({ checkout, runs = 1 }: CliOptions): Promise<Row[]> {
+export async function withAwsProvider({ checkout, runs = 3 }: CliOptions): Promise<Row[]> {
   const mirror = process.env['PROVIDER_MIRROR'];
   const hasProvider = mirror !== undefined && existsSync(join(mirror, 'registry.terraform.io/hashicorp/aws'));
   if (!hasProvider || ['terraform', 'terragrunt'].some((tool) => pathOf(tool) === '')) {
@@ -117,7 +117,8 @@ function playSteps(checkout: string, env: Variables, lock: string | undefined): 
       ...Object.fromEntries(roots.flatMap(filesOf)),
     });
     // Terragrunt runs `init` again for a file that was only touched.
-    const isNew = ([path, text]: [string, string]): boolean => optionalText(join(folder, path)) !== text;
+    const isNew = ([path, text]: [string, string]): boolean =>
+      orUndefined(() => readFileSync(join(folder, path), 'utf8')) !== text;
     commitFiles(folder, Object.fromEntries(files.filter(isNew)));
     const usage = await timeProcessTree(['sh', '-ec', `${functions}; ${step[side]}`], folder, variables);
     const found = roots.flatMap((root) => readFileSync(stateOf(root), 'utf8').match(/"index_key"/g) ?? []).length;
