@@ -102,9 +102,10 @@ const schemes = [entities, backslashes, percents] as const;
 /** Levels of nested escaping to decode. */
 const maxEscapeDepth = 3;
 
-const lineBreak = /[ \t]*[\r\n]\s*/g;
+/** The lookbehind keeps a long run of spaces from being searched again at each of them. */
+const lineBreak = /(?<![ \t])[ \t]*[\r\n]\s*/g;
 /** Trailing whitespace may be followed by a line break in the next chunk. */
-const lineBreakOrEnd = /[ \t]*[\r\n]\s*|[ \t]+$/g;
+const lineBreakOrEnd = /(?<![ \t])(?:[ \t]*[\r\n]\s*|[ \t]+$)/g;
 
 /** Separators in `de:ad:be:ef` or `de ad be ef`. */
 const byteSeparator = /(?<=[0-9a-f]{2})[:\- ](?=[0-9a-f]{2}(?![0-9a-f]))/gi;
