@@ -39,8 +39,20 @@ describe.each([token, password])('a secret in pieces', (secret) => {
 it('keeps short pieces, indentation, and the host of a URL', () => {
   const url = 'postgres://shop:CANARY-1@orders.eu-central-1.example.test:5432/shop?sslmode=require';
   const config = `CANARY-2 ${' '.repeat(20)}name: CANARY-3 and the rest`;
-  const text = `${token.slice(30, 45)}\nCannot reach "orders.eu-central-1.example.test".\n${' '.repeat(20)}name: x`;
-  expect(masked(text, token, url, config)).toBe(text);
+  const text = `${token.slice(30, 45)}\nCannot reach "orders.eu-central-1.example.test".\nGet "https://cluster.example.test:6443/api"\n${' '.repeat(20)}name: x`;
+  expect(
+    masked(
+      text,
+      token,
+      url,
+      config,
+      '{"a": "CANARY-4", "server": "https://cluster.example.test:6443", "b": "CANARY-5"}',
+    ),
+  ).toBe(text);
+});
+
+it('masks a secret with colour codes inside', () => {
+  expect(masked(`<${token.replace(/(.{5})(?=.)/g, '$1\u001b[01;31m\u001b[K')}>`, token)).toBe('<[REDACTED]>');
 });
 
 it('masks a long piece of a repetitive secret', () => {

@@ -26,39 +26,55 @@ const maxEqualBlocks = 8;
 
 /** As in a hex dump. */
 const hexSeparator = /(?<=[0-9a-f]{2})[\s:-]+(?=[0-9a-f]{2})/gi;
-const host = /^\W?[a-z\d-]+(?:\.[a-z\d-]+)+(?::\d+)?(?:\/[a-z_]*)?\W?$/;
+const colour = /\p{Cc}\[[\d;]*[mK]/gu;
+const host = /^\W{0,3}(?:https?:\/\/)?[a-z\d-]+(?:\.[a-z\d-]+)+(?::\d+)?(?:\/[a-z_]*)?\W?$/;
 
 const sourcesOf = (secret: string): Source[] => [
   { text: secret, least: fragmentLength },
-  ...base64Forms(secret).map((text) => ({ text, least: Math.floor((fragmentLength * 4) / 3) })),
+  ...[...new Set(base64Forms(secret))].map((text) => ({ text, least: Math.floor((fragmentLength * 4) / 3) })),
   ...[hexForm(secret), hexForm(secret).toUpperCase()].map((text) => ({ text, least: fragmentLength * 2 })),
 ];
 
+const isLong = (secret: string): boolean => secret.length > fragmentLength;
+
+/** For one text and any number of secrets. */
 export function pieceSpans(text: string, secrets: Iterable<string>): Span[] {
-  const long = [...secrets].filter((secret) => secret.length > fragmentLength);
+  const long = [...secrets].filter(isLong);
   if (long.length === 0 || text.length < fragmentLength) return [];
-  const views = [
-    ...decodingsOf(text).flatMap(({ view, joined }) => (joined ? [] : [view])),
-    ...[decodeView(identityView(text), hexSeparator, () => '') ?? []].flat(),
-  ];
-  const blocks = blocksIn(views, long);
-  return joinSpans(
+  const views = viewsOf(text);
+  const present = new Set<string>();
+  for (const view of views)
+    for (let at = 0; at + blockLength <= view.text.length; at++) present.add(view.text.slice(at, at + blockLength));
+  return spansIn(
+    views,
+    blocksOf(long, (block) => present.has(block)),
+  );
+}
+
+/** For many texts and a few secrets. */
+export function createPieceFinder(secrets: Iterable<string>): (text: string) => Span[] {
+  const blocks = blocksOf([...secrets].filter(isLong), () => true);
+  return (text) => (blocks.size === 0 || text.length < fragmentLength ? [] : spansIn(viewsOf(text), blocks));
+}
+
+const viewsOf = (text: string): DecodedView[] => [
+  ...decodingsOf(text).flatMap(({ view, joined }) => (joined ? [] : [view])),
+  ...[hexSeparator, colour].flatMap((pattern) => decodeView(identityView(text), pattern, () => '') ?? []),
+];
+
+const spansIn = (views: readonly DecodedView[], blocks: ReadonlyMap<string, readonly Block[]>): Span[] =>
+  joinSpans(
     views.flatMap((view) =>
       piecesIn(view.text, blocks).map(({ start, end }) => ({ start: view.startOf(start), end: view.endOf(end - 1) })),
     ),
   );
-}
 
-/** The blocks of the secrets that occur in a view. */
-function blocksIn(views: readonly DecodedView[], secrets: readonly string[]): Map<string, Block[]> {
-  const present = new Set<string>();
-  for (const { text } of views)
-    for (let at = 0; at + blockLength <= text.length; at++) present.add(text.slice(at, at + blockLength));
+function blocksOf(secrets: readonly string[], isWanted: (block: string) => boolean): Map<string, Block[]> {
   const blocks = new Map<string, Block[]>();
   for (const source of secrets.flatMap(sourcesOf))
     for (let offset = 0; offset + blockLength <= source.text.length; offset += blockLength) {
       const block = source.text.slice(offset, offset + blockLength);
-      if (!present.has(block)) continue;
+      if (!isWanted(block)) continue;
       const equal = blocks.get(block) ?? [];
       if (equal.length < maxEqualBlocks) blocks.set(block, [...equal, { source, offset }]);
     }

@@ -126,7 +126,7 @@ export function createRedactor(exempt: ReadonlySet<string> = exemptFields): Reda
   };
 }
 
-function redactSpans(text: string, spans: readonly Span[]): string {
+export function redactSpans(text: string, spans: readonly Span[]): string {
   if (spans.length === 0) return text;
   const parts: string[] = [];
   let at = 0;

@@ -1,5 +1,7 @@
 import { createMasking } from '../../../shared/drift/format/masking.ts';
 import type { ToolWork } from '../../../shared/model/iac/tool-work.ts';
+import { createPieceFinder } from '../../../shared/redact/pieces.ts';
+import { redactSpans } from '../../../shared/redact/redactor.ts';
 
 /** Collects a job's tool output, which is stored encrypted for authorized users to read. */
 export interface ToolLog {
@@ -11,6 +13,8 @@ export interface ToolLog {
   text(): string;
   /** Masks the known secrets in any text. */
   mask(text: string): string;
+  /** For a value in a diff. Also masks pieces of the secrets that the job was given, since a template can cut those unmarked. */
+  maskValue(text: string): string;
 }
 
 const maxCharacters = 256 * 1024;
@@ -43,6 +47,13 @@ export function createToolLog(work: Pick<ToolWork, 'mask' | 'variables' | 'secre
     omitted += count;
   }
 
+  let piecesIn: ReturnType<typeof createPieceFinder> | undefined;
+  function maskValue(text: string): string {
+    piecesIn ??= createPieceFinder(stringsIn([work.mask, work.secretVariables.map((name) => work.variables[name])]));
+    const masked = masking.maskText(text);
+    return redactSpans(masked, piecesIn(masked));
+  }
+
   const maskedText = (): string =>
     masking.maskOutput([...head, ...(omitted === 0 ? [] : [`… ${omitted} more …`]), ...tail].join('\n'));
 
@@ -51,8 +62,16 @@ export function createToolLog(work: Pick<ToolWork, 'mask' | 'variables' | 'secre
     addSecret: (value) => masking.mark(value),
     text: maskedText,
     mask: (text) => masking.maskText(text),
+    maskValue,
   };
 }
+
+const stringsIn = (value: unknown): string[] =>
+  typeof value === 'string'
+    ? [value]
+    : typeof value === 'object' && value
+      ? Object.values(value).flatMap(stringsIn)
+      : [];
 
 /** Tests a text for the secrets that the job was given. Unlike those that it learns from a plan, they are the same before and after an apply. */
 export function holdsInputSecret(work: Parameters<typeof createToolLog>[0]): (text: string) => boolean {

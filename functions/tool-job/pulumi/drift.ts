@@ -43,7 +43,7 @@ async function previewRefresh(job: StackContext, args: readonly string[]): Promi
   const end = await pulumi(job, args, { environment: streamingEnvironment });
   if (end.end !== 'exited') throw callFailed(job, end, { what: 'pulumi refresh --preview-only', cause: 'plan-failed' });
   try {
-    return maskDrift(readPulumiStream(inputBytes(end.stdout), contextOf(job)).records, job.log.mask);
+    return maskDrift(readPulumiStream(inputBytes(end.stdout), contextOf(job)).records, job.log.maskValue);
   } catch (thrown) {
     if (!(thrown instanceof UnreadableError)) throw thrown;
     job.log.append(`pulumi refresh --preview-only: ${thrown.says}`);

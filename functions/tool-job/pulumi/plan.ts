@@ -68,7 +68,7 @@ export async function preview(
   return parseOrFail(what, () => {
     const saved = savesNone ? {} : { file };
     const { key, id } = job.work.fingerprintKey;
-    const display = { key: { id, key: Buffer.from(key, 'base64') }, show: job.work.show, mask: job.log.mask };
+    const display = { key: { id, key: Buffer.from(key, 'base64') }, show: job.work.show, mask: job.log.maskValue };
     const plan = saved.file === undefined ? undefined : readPlanFile(saved.file);
     const build = (): Preview => buildPreview(output ?? parsePreviewOutput(Buffer.of()), display, plan);
     const first = build();

@@ -12,7 +12,7 @@ export const describeValues = (
   job: StackContext,
   changes: readonly StackChange[],
   values: ReadonlyMap<string, ResourceValues>,
-  mask: Mask = job.log.mask,
+  mask: Mask = job.log.maskValue,
 ): DescribedValues => ({
   diff: fullDiff(changes, values, mask),
   attributes: attributeDigests(changes, values, readerContext(job).key),

@@ -34,12 +34,12 @@ export function readPlan(bytes: Uint8Array, job: StackContext): PlanDocument {
     job.log.addSecret(replacedSecrets(valuesOfPlan(json).values(), job.log.mask));
     const { key, show } = readerContext(job);
     const engine = job.work.tool === 'tofu' ? 'tofu' : 'terraform';
-    const changes = changesOfPlan(json, { key, show, mask: job.log.mask });
+    const changes = changesOfPlan(json, { key, show, mask: job.log.maskValue });
     return {
       bytes,
       json,
       changes,
-      drift: maskDrift(readTerraformPlan(json, readerContext(job), { engine }).records, job.log.mask),
+      drift: maskDrift(readTerraformPlan(json, readerContext(job), { engine }).records, job.log.maskValue),
     };
   });
 }

@@ -67,6 +67,17 @@ describe.each(['terraform', 'tofu'] as const)('%s', (tool) => {
     expect(again.outcome.toolOutput).toContain('terraform_data.b[0]: Refreshing state...\n');
   });
 
+  withTool('a piece that the configuration cuts from a secret is in no diff', async () => {
+    const secret = createHash('sha512').update('CANARY').digest('base64url');
+    const main = `variable "key" {}
+      resource "terraform_data" "cut" { input = substr(var.key, 20, 40) }
+      resource "terraform_data" "plain" { input = "a value that is no secret" }`;
+    const secrets = { variables: { key: secret }, secretVariables: ['key'] };
+    const { outcome } = await openRoot(tool).job(main, { ...secrets, diff: true, show: ['*'] });
+    expect(outcome).toMatchObject({ plan: { diff: expect.stringMatching(/"\[REDACTED]".*is no secret/s) } });
+    expect(JSON.stringify(outcome)).not.toContain(secret.slice(30, 50));
+  });
+
   withTool('a secret that two provisioners wrap at the same time is masked', async () => {
     const secret = createHash('shake256', { outputLength: 200 }).update('CANARY').digest('hex');
     const main = `variable "key" {}

@@ -20,7 +20,7 @@ export function describeObjects(
   dependents: readonly KubeObject[] = [],
 ): Pick<StackPlan, 'changes' | 'drift' | 'diff' | 'attributes'> {
   const { work, log } = job;
-  const mask = throughBase64(log.mask);
+  const mask = throughBase64(log.maskValue);
   const context = readerContext(job);
   const changing = objects.filter(({ actions }) => actions.length > 0);
   const values = new Map(changing.map((object) => [object.address, valuesOf(object)]));
@@ -29,7 +29,7 @@ export function describeObjects(
   );
   // mutation-point: objects.mask-secret-data
   log.addSecret(data);
-  log.addSecret(replacedSecrets(values.values(), mask));
+  log.addSecret(replacedSecrets(values.values(), throughBase64(log.mask)));
   // A Secret often holds plain words, such as a user name, which must not garble the names that contain them.
   const names = createMasking();
   names.mark(data);
