@@ -11,11 +11,12 @@ const adopt = { options: { busy: 'fail', adopt: 'app' } } as const;
 
 test('a prune that can read the plan keeps the entry of an earlier address, and its advice removes that', async () => {
   const { harness, clusters, apply, command, shop, entries } = openScope({ ...preview, pullRequest: 7 });
+  await apply([{ ...app, namespace: 'earlier' }]);
   await apply([app]);
   clusters.all.set('alias', clusters.at('one'));
   harness.secrets.set('KUBECONFIG', fakeKubeconfig('alias'));
   await apply([app]);
-  expect(appOf(await command(prune))?.problem?.hint).toContain('lockkeeper forget --orphans app');
+  expect(appOf(await command(prune))?.problem?.hint).toMatch(/forget --orphans app.*also forgets `helm earlier\/shop/);
   await command({ ...prune, options: { ...prune.options, forget: true, orphans: true, only: 'app' } });
   expect(await apply([app])).toMatchObject({ status: 'complete', drift: [] });
   expect([entries().length, shop().revisions.length]).toEqual([1, 1]);

@@ -20,6 +20,7 @@ import { otherTips } from '../../store/repositories/branch-order.ts';
 import type { PhaseLine } from '../../store/runs/phase.ts';
 import { inBatches } from '../../table/in-batches.ts';
 import { scopeKey } from '../../table/keys.ts';
+import { listed as inWords } from '../../text/quoted.ts';
 import { shellQuote } from '../../text/shell-quote.ts';
 import { currentCommit, type Declared, plansOfRun, type ScopePlans, scopePlans } from './scope-plans.ts';
 
@@ -174,9 +175,11 @@ function successorRefusal(
 const isAppliedAs = (declaration: Declaration, entry: Entry): boolean =>
   !entry.orphan && entry.cleanAt !== undefined && declaresKey(declaration, entry);
 
-function forgetHint({ line }: LedgerLine, { orphan }: Entry): string {
-  const forget = `lockkeeper forget ${orphan ? '--orphans ' : ''}${shellQuote(line)}`;
-  return `Run \`${forget}\`, which leaves it in place. If it is another object, delete it by hand.`;
+function forgetHint({ line, entries }: LedgerLine, entry: Entry): string {
+  const others = entries.filter((one) => one !== entry && one.orphan).map(({ label }) => label);
+  const also = others.length === 0 ? '' : ` That also forgets ${inWords(others, 'and', 5)}, and deletes nothing.`;
+  const forget = `lockkeeper forget ${entry.orphan ? '--orphans ' : ''}${shellQuote(line)}`;
+  return `Run \`${forget}\`, which leaves it in place. If it is another object, delete it by hand.${also}`;
 }
 
 /** An edit changes a command's key, so a line that has never run counts if it has the same id or folder. */
