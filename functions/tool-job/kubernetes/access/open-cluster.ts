@@ -17,9 +17,8 @@ import { ToolFailed } from '../../diagnostics/tool-failed.ts';
 import type { JobContext } from '../../driver/driver.ts';
 import type { RunTool } from '../../process/run-tool.ts';
 import type { StackContext } from '../../stack/driver.ts';
-import type { ServerAccess } from '../objects/client.ts';
 import { type NamespaceFacts, readNamespaces } from './read-namespaces.ts';
-import { signIn } from './sign-in.ts';
+import { type ServerAccess, signIn } from './sign-in.ts';
 
 export type ClusterJob = StackContext & Pick<JobContext, 'runIn' | 'ending'>;
 

@@ -5,12 +5,17 @@ import { systemClock } from '../../../../shared/platform/clock.ts';
 import type { JobContext } from '../../driver/driver.ts';
 import type { RunTool } from '../../process/run-tool.ts';
 import type { StackContext } from '../../stack/driver.ts';
-import type { ServerAccess } from '../objects/client.ts';
-import { openDirectReads } from './direct-reads.ts';
+import { type DirectReads, openDirectReads } from './direct-reads.ts';
 import { describeEks } from './eks.ts';
 import { withFreshToken } from './fresh-token.ts';
 import { type Connection, kubeconfigText, readKubeconfig, secretsOf } from './kubeconfig.ts';
 import { toolEnvironment } from './tool-environment.ts';
+
+export interface ServerAccess {
+  readonly direct: DirectReads;
+  /** The path of the server's URL, as Rancher's have. Usually empty. */
+  readonly serverPath: string;
+}
 
 /**
  * Writes the tools' kubeconfig, without contacting the cluster.

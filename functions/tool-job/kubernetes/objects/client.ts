@@ -9,12 +9,7 @@ import type { ToolLog } from '../../diagnostics/tool-log.ts';
 import type { ProcessOutput, RunTool, ToolCall } from '../../process/run-tool.ts';
 import { endedEarly } from '../../stack/ended-early.ts';
 import { type DirectReads, noDirectReads } from '../access/direct-reads.ts';
-
-export interface ServerAccess {
-  readonly direct: DirectReads;
-  /** The path of the server's URL, as Rancher's have. Usually empty. */
-  readonly serverPath: string;
-}
+import type { ServerAccess } from '../access/sign-in.ts';
 
 type CallOptions = Pick<ToolCall, 'input' | 'readsBack'>;
 
