@@ -1,5 +1,5 @@
 /** Plans the removal of a stack for approval. */
-import { savedPlansPrefix, storeEncryptedObject } from '../../iac/jobs/stored-object.ts';
+
 import { unownedAddresses } from '../../iac/values/compare-changes.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
 import type { JobOutcome, LineResult } from '../../model/run/run-line.ts';
@@ -12,12 +12,13 @@ import { keptTexts, planNotes } from './cluster-notes.ts';
 import { stackChanges, stackEffects } from './effects.ts';
 import { destroyableAddresses, withEarlierJob } from './entry.ts';
 import { exclusionText } from './excluded.ts';
-import { requireToolPorts, stackRequest } from './job.ts';
+import { stackRequest } from './job.ts';
 import { findHeir, heirText, judgeDestroy, wasThereBefore } from './keep-state.ts';
 import { lostProblem } from './problem.ts';
 import { relyingScopes } from './relying-scopes.ts';
 import { stackResult } from './result.ts';
 import { runForPlan } from './run.ts';
+import { storeSavedPlan } from './saved-plan.ts';
 import {
   destroyProblem,
   isStackEntry,
@@ -88,16 +89,7 @@ export async function planStackRemoval(
     plan.changes.map(({ address }) => address),
   );
   if (inName) return { result: { ...emptyResult, status: 'error', problem: inName } };
-  const keeps = effects.length > 0 && plan.saved && run.settings.gated;
-  const prefix = `${savedPlansPrefix}${plan.saved?.sha256}/`;
-  const saved =
-    keeps &&
-    (await storeEncryptedObject(
-      requireToolPorts(ports),
-      prefix,
-      ports.ids.fresh(),
-      Buffer.from(plan.saved?.bytes ?? '', 'base64'),
-    ));
+  const saved = effects.length > 0 && run.settings.gated ? await storeSavedPlan(job, resolved, plan) : undefined;
   const stack = { key: resolved.identity.key, ...toolResult.stack, version: plan.version, ...(saved ? { saved } : {}) };
   const unsaved = plan.changes.length === 0 && !awaitsPush(known) ? unsavedText(known) : undefined;
   const left = keptTexts(plan.kept).concat(unsaved ?? []);

@@ -1,5 +1,4 @@
 import type { Problem } from '../../errors/error.ts';
-import { savedPlansPrefix, storeEncryptedObject } from '../../iac/jobs/stored-object.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import { isWrite } from '../../model/approval/effect.ts';
 import { isJobOpen } from '../../model/iac/tool-record.ts';
@@ -10,7 +9,7 @@ import { traitsOf } from '../../model/run/purpose-traits.ts';
 import { clusterNotes, type PlannedStatus, setupNote } from '../../model/run/report.ts';
 import { isDashboardRun, needsEffects } from '../../model/run/run.ts';
 import { isScan } from '../../model/run/run-kind.ts';
-import type { EncryptedArtifact, JobOutcome, LineResult, RunLine, StackResult } from '../../model/run/run-line.ts';
+import type { JobOutcome, LineResult, RunLine, StackResult } from '../../model/run/run-line.ts';
 import { storeAttributeDigests } from '../../store/approvals/attribute-records.ts';
 import { shownCommand } from '../../text/shell-quote.ts';
 import type { InspectContext } from '../inspect/context.ts';
@@ -44,6 +43,7 @@ import { missingOutputs, storeStackOutputs, wantedOutputs } from './outputs.ts';
 import { failureProblem, lostProblem } from './problem.ts';
 import { blockedChanges, stackDrift, stackNames, stackResult } from './result.ts';
 import { runForPlan } from './run.ts';
+import { storeSavedPlan } from './saved-plan.ts';
 import { scannedStack, summarizeDriftRecords } from './scan-result.ts';
 import { isAppliedUpstream, pendingUpstream } from './upstream.ts';
 import { skipIfUnchanged } from './when-changed.ts';
@@ -226,7 +226,7 @@ async function plannedResult(
   const stack = { ...toolResult.stack, key: identity.key, version: plan.version };
   if (refused) return { result: { ...emptyResult, status: 'blocked', problem: refused, stack } };
   const entry = entryOf(job.ledger, identity);
-  const saved = writes && run.settings.gated ? await storeSavedPlan(job, plan) : undefined;
+  const saved = writes && run.settings.gated ? await storeSavedPlan(job, resolved, plan) : undefined;
   if (writes && plan.attributes && needsEffects(run) && !isScan(run.kind))
     await storeAttributeDigests(requireToolPorts(ports), effects, plan.attributes);
   const changes = stackChanges(identity.key, plan);
@@ -270,19 +270,6 @@ async function checkOwnership(
     identity,
   );
   return owner.by === 'other' ? stackOwnedByOther(op, stack, identity, owner, own) : undefined;
-}
-
-async function storeSavedPlan(
-  { ports }: StackPlanContext,
-  { saved }: StackPlan,
-): Promise<EncryptedArtifact | undefined> {
-  if (!saved) return undefined;
-  return storeEncryptedObject(
-    requireToolPorts(ports),
-    `${savedPlansPrefix}${saved.sha256}/`,
-    ports.ids.fresh(),
-    Buffer.from(saved.bytes, 'base64'),
-  );
 }
 
 /** The status describes the stack as a whole: `create` for a first apply, otherwise `update`, even if resources are deleted. */

@@ -126,3 +126,20 @@ test('a skip passes no recorded secret to unreviewed code [SEC-297] [MUT-297]', 
   expect(jobs[0]?.root.path).toBe('infra/net');
   expect(JSON.stringify(jobs)).not.toContain('CANARY-real');
 });
+
+test('a secret that is rotated while its plan awaits approval stays masked, also in the next release', async () => {
+  const self = installation();
+  const { harness, runner } = self;
+  const line = stackLine('net', { a: '1', password });
+  commit(self, 'first', [line]);
+  const id = await harness.command({ commit: 'first', environment: 'production', scope: 'main' });
+  await harness.quiet();
+  harness.secrets.set('PASSWORD', 'CANARY-rotated');
+  const planned = runner.began.length;
+  expect(await answer(harness, await harness.run(id))).toMatchObject({ outcome: 'complete' });
+  await release(self, [stackLine('net', { a: '2', password })]);
+  const jobs = runner.began.slice(planned).map(({ work }) => work);
+  expect(jobs.map((work) => work.do)).toEqual(expect.arrayContaining(['apply', 'plan']));
+  for (const { mask } of jobs) expect(mask).toEqual(expect.arrayContaining(['CANARY-real-PASSWORD', 'CANARY-rotated']));
+  expect(JSON.stringify(harness.memory.items())).not.toContain('CANARY');
+});

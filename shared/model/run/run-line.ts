@@ -71,7 +71,7 @@ export interface LineSpec {
   /** Redeploy lines whose outputs this line needs. */
   readonly awaits?: readonly string[];
   /** Stack lines only. `saved` is the approved plan file. */
-  readonly stack?: StackSpec & { readonly saved?: EncryptedArtifact };
+  readonly stack?: StackSpec & { readonly saved?: SavedPlanArtifact };
   readonly links?: StackLinks;
   /** Command lines, and removals of them. */
   readonly command?: CommandSpec;
@@ -144,11 +144,16 @@ export interface DetailRef extends EncryptedObjectRef {
   readonly bytes: number;
 }
 
+export interface SavedPlanArtifact extends EncryptedArtifact {
+  /** The secret inputs that the plan was made with, encrypted with the long-lived key. Used only for masking. */
+  readonly secrets?: string;
+}
+
 export interface StackResult {
   /** Path and workspace, which identify the stack in its repository. */
   readonly key: string;
   /** The saved plan, if the run requires approval. */
-  readonly saved?: EncryptedArtifact;
+  readonly saved?: SavedPlanArtifact;
   /** Masked tool output and its key. Reading it requires access to both this item and the bucket. */
   readonly toolOutput?: EncryptedObjectRef;
   /** The complete diff of the plan, under the same access rule as `toolOutput`. */

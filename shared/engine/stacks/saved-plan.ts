@@ -1,0 +1,22 @@
+import { savedPlansPrefix, storeEncryptedObject } from '../../iac/jobs/stored-object.ts';
+import type { StackPlan } from '../../model/iac/tool-work.ts';
+import type { SavedPlanArtifact } from '../../model/run/run-line.ts';
+import { encryptPlannedSecrets } from './former-secrets.ts';
+import type { ResolvedStack, StackContext } from './job.ts';
+import { requireToolPorts } from './job.ts';
+
+/** Undefined if the tool saved none. */
+export async function storeSavedPlan(
+  job: StackContext,
+  resolved: ResolvedStack,
+  { saved }: StackPlan,
+): Promise<SavedPlanArtifact | undefined> {
+  if (!saved) return undefined;
+  const stored = await storeEncryptedObject(
+    requireToolPorts(job.ports),
+    `${savedPlansPrefix}${saved.sha256}/`,
+    job.ports.ids.fresh(),
+    Buffer.from(saved.bytes, 'base64'),
+  );
+  return { ...stored, ...encryptPlannedSecrets(job, resolved, stored) };
+}
