@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
+import { createPieceFinder } from './pieces.ts';
 import { createRedactor } from './redactor.ts';
 
 const random = (seed: string) => createHash('sha512').update(seed).digest('base64url');
@@ -58,4 +59,19 @@ it('masks a secret with colour codes inside', () => {
 it('masks a long piece of a repetitive secret', () => {
   const secret = `CANARY-${'ab'.repeat(20_000)}-${token}`;
   expect(masked(`<${'ab'.repeat(100_000)}>`, secret)).toBe('<[REDACTED]>');
+});
+
+it.each(['', 'u', 'uu'])('finds exactly 16 characters in Base64, after "%s"', (prefix) => {
+  for (const at of [30, 31, 32])
+    expect(createPieceFinder([token])(btoa(`${prefix}${token.slice(at, at + 16)}!`))).toHaveLength(1);
+});
+
+it.each([
+  [JSON.stringify({ email: 'deploy@shop.iam.gserviceaccount.com', key: token }), 'reader@blog.iam.gserviceaccount.com'],
+  [`postgres://shop:${token}@db.example.test/storefront_production?sslmode=require`, 'storefront_production'],
+  [`name: arn:aws:eks:eu-central-1:123456789012:cluster/a\ntoken: ${token}`, 'arn:aws:sqs:eu-central-1:123456789012:b'],
+  [`Server=db;Database=storefront_production;Password=${token};`, 'storefront_production'],
+])('in a value, finds only the secret part of %s', (secret, ordinary) => {
+  const piecesIn = createPieceFinder([secret]);
+  expect([piecesIn(ordinary), piecesIn(token.slice(40, 60))]).toEqual([[], [{ start: 0, end: 20 }]]);
 });

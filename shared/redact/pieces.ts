@@ -2,6 +2,7 @@
  * Finds pieces from anywhere in a secret. A program that wraps one and puts other text between the lines leaves such pieces, while the
  * scanner finds only a secret's start and end. This needs the whole text, and also hides more of what merely resembles a secret.
  */
+import { credentialParts } from './credentials.ts';
 import { type DecodedView, decodeView, identityView } from './decoded-view.ts';
 import { decodingsOf } from './decodings.ts';
 import { base64Forms, hexForm } from './encodings.ts';
@@ -24,6 +25,9 @@ const blockLength = fragmentLength / 2;
 /** Bounds the work on a repetitive secret. */
 const maxEqualBlocks = 8;
 
+/** What 16 bytes determine, at the worst alignment. */
+const leastInBase64 = 20;
+
 /** As in a hex dump. */
 const hexSeparator = /(?<=[0-9a-f]{2})[\s:-]+(?=[0-9a-f]{2})/gi;
 const colour = /\p{Cc}\[[\d;]*[mK]/gu;
@@ -31,7 +35,7 @@ const host = /^\W{0,3}(?:https?:\/\/)?[a-z\d-]+(?:\.[a-z\d-]+)+(?::\d+)?(?:\/[a-
 
 const sourcesOf = (secret: string): Source[] => [
   { text: secret, least: fragmentLength },
-  ...[...new Set(base64Forms(secret))].map((text) => ({ text, least: Math.floor((fragmentLength * 4) / 3) })),
+  ...[...new Set(base64Forms(secret))].map((text) => ({ text, least: leastInBase64 })),
   ...[hexForm(secret), hexForm(secret).toUpperCase()].map((text) => ({ text, least: fragmentLength * 2 })),
 ];
 
@@ -51,11 +55,22 @@ export function pieceSpans(text: string, secrets: Iterable<string>): Span[] {
   );
 }
 
-/** For many texts and a few secrets. */
+/** For many texts that people must review, and a few secrets. Of a structured secret, only the credentials and random words count. */
 export function createPieceFinder(secrets: Iterable<string>): (text: string) => Span[] {
-  const blocks = blocksOf([...secrets].filter(isLong), () => true);
+  const blocks = blocksOf([...secrets].flatMap(secretParts).filter(isLong), () => true);
   return (text) => (blocks.size === 0 || text.length < fragmentLength ? [] : spansIn(viewsOf(text), blocks));
 }
+
+/** A URL, a connection string, JSON or several lines. */
+const structured = /^[a-z][\w+.:-]*:\/\/|;[a-z][\w ]*=.*;|": ?["{[]|\n/i;
+
+const isRandom = (word: string): boolean =>
+  word.split(/[-_/]/).some((part) => part.length >= 12 && /\d|[a-z][A-Z]{2}/.test(part) && /[a-z]/i.test(part));
+
+const secretParts = (secret: string): string[] =>
+  structured.test(secret.trim())
+    ? [...credentialParts(secret), ...(secret.match(/[\w+/=-]+/g) ?? []).filter(isRandom)]
+    : [secret];
 
 const viewsOf = (text: string): DecodedView[] => [
   ...decodingsOf(text).flatMap(({ view, joined }) => (joined ? [] : [view])),
