@@ -5,6 +5,7 @@
 
 import { z } from 'zod';
 import { hasCode } from '../../errors/error.ts';
+import { definedFields } from '../../json/defined-fields.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
 import { type Identity, identityHash } from '../../model/ledger/identity.ts';
 import type { StackLine } from '../../model/op/kinds.ts';
@@ -17,7 +18,7 @@ import { readInputs } from './inputs.ts';
 import { nestedSecrets, type ResolvedStack, type StackContext, secretVariables } from './job.ts';
 
 type Keys = Pick<WorkerPorts, 'keys'>;
-type Sealed = { readonly secrets?: string };
+type PlannedKind = 'secrets' | 'credentials';
 
 export const formerSecretsContext = (identity: Identity): string => `secrets of stack ${identityHash(identity)}`;
 
@@ -29,7 +30,7 @@ const secretsOf = (stack: Omit<StackLine, 'tool' | 'root'>): string[] => [
   ...nestedSecrets(stack),
 ];
 
-const plannedSecretsContext = ({ object }: EncryptedArtifact): string => `secrets of ${object}`;
+const plannedContext = (kind: PlannedKind, { object }: EncryptedArtifact): string => `${kind} of ${object}`;
 
 const decryptSecrets = ({ keys }: Keys, sealed: string, context: string): string[] =>
   z.array(z.string()).parse(JSON.parse(decrypt(keys.sealing, sealed, context)));
@@ -40,9 +41,9 @@ function recordedSecrets(ports: Keys, entry: Entry): string[] {
   return ifReadable(() => decryptSecrets(ports, sealed, formerSecretsContext(entry)));
 }
 
-function plannedSecrets(ports: Keys, saved: SavedPlanArtifact | undefined): string[] {
-  const sealed = saved?.secrets;
-  return saved && sealed ? ifReadable(() => decryptSecrets(ports, sealed, plannedSecretsContext(saved))) : [];
+function plannedSecrets(ports: Keys, kind: PlannedKind, saved: SavedPlanArtifact | undefined): string[] {
+  const sealed = saved?.[kind];
+  return saved && sealed ? ifReadable(() => decryptSecrets(ports, sealed, plannedContext(kind, saved))) : [];
 }
 
 function ifReadable(read: () => string[]): string[] {
@@ -65,32 +66,51 @@ export function withFormerSecrets(
   const plain = new Set(
     Object.entries(variables).flatMap(([name, value]) => (names.includes(name) ? [] : [String(value)])),
   );
-  const masks = plannedSecrets(ports, resolved.given.saved)
+  const masks = plannedSecrets(ports, 'secrets', resolved.given.saved)
     .concat(entries.flatMap((entry) => recordedSecrets(ports, entry)))
     .filter((secret) => secret.length >= minSecretLength && !plain.has(secret));
-  for (const secret of masks) ports.redactor.register(secret, 'an earlier secret of a stack');
+  const plannedCredentials = plannedSecrets(ports, 'credentials', resolved.given.saved);
+  for (const secret of [...masks, ...plannedCredentials])
+    ports.redactor.register(secret, 'an earlier secret of a stack');
   // Unmerged code must not receive them.
-  return traitsOf(run).hasReadOnlyAccess ? resolved : { ...resolved, masks };
+  return traitsOf(run).hasReadOnlyAccess ? resolved : { ...resolved, masks, plannedCredentials };
 }
 
 /** Encrypts the current secrets and as many earlier ones as fit. */
-export const encryptFormerSecrets = (job: StackContext, resolved: ResolvedStack): Sealed =>
-  encryptSecrets(job, resolved, formerSecretsContext(resolved.identity));
+export function encryptFormerSecrets(job: StackContext, resolved: ResolvedStack): { readonly secrets?: string } {
+  const all = [...inputSecrets(job, resolved), ...resolved.masks];
+  return definedFields({ secrets: encryptSecrets(job, all, formerSecretsContext(resolved.identity)) });
+}
 
-export const encryptPlannedSecrets = (job: StackContext, resolved: ResolvedStack, saved: EncryptedArtifact): Sealed =>
-  encryptSecrets(job, { ...resolved, masks: [] }, plannedSecretsContext(saved));
+export function encryptPlannedSecrets(
+  job: StackContext,
+  resolved: ResolvedStack,
+  saved: EncryptedArtifact,
+): Pick<SavedPlanArtifact, PlannedKind> {
+  const inputs = inputSecrets(job, resolved);
+  const others = Object.values(secretVariables(job, resolved.given)).filter((value) => !inputs.includes(value));
+  return definedFields({
+    secrets: encryptSecrets(job, inputs, plannedContext('secrets', saved)),
+    credentials: encryptSecrets(job, others, plannedContext('credentials', saved)),
+  });
+}
 
-/** Of the policy's secrets only input variables are kept, not the tool's credentials. */
-function encryptSecrets(job: StackContext, { stack, given, masks }: ResolvedStack, context: string): Sealed {
-  const inputs = Object.entries(secretVariables(job, given)).flatMap(([name, value]) =>
+/** Of the policy's secrets only input variables count, not the tool's credentials. */
+const inputSecrets = (job: StackContext, { stack, given }: ResolvedStack): string[] => [
+  ...secretsOf(stack),
+  ...Object.entries(secretVariables(job, given)).flatMap(([name, value]) =>
     name.startsWith('TF_VAR_') ? [value] : [],
-  );
+  ),
+];
+
+/** Leaves out those that do not fit. Undefined for none. */
+function encryptSecrets({ ports }: StackContext, secrets: readonly string[], context: string): string | undefined {
   let room = maxCharacters;
-  const kept = [...new Set([...secretsOf(stack), ...inputs, ...masks])].filter((secret) => {
+  const kept = [...new Set(secrets)].filter((secret) => {
     const size = Buffer.byteLength(JSON.stringify(secret)) + 1;
     if (size > room) return false;
     room -= size;
     return true;
   });
-  return kept.length === 0 ? {} : { secrets: encrypt(job.ports.keys.sealing, JSON.stringify(kept), context) };
+  return kept.length === 0 ? undefined : encrypt(ports.keys.sealing, JSON.stringify(kept), context);
 }

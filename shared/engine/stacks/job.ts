@@ -36,6 +36,8 @@ export interface ResolvedStack {
   readonly commit: string;
   /** Strings to mask in addition to the secret variables. */
   readonly masks: readonly string[];
+  /** The policy's secrets as the saved plan had them. Masked like `masks`, but never recorded. */
+  readonly plannedCredentials?: readonly string[];
   /** An earlier round of the run has applied the line's saved plan. */
   readonly isSavedApplied?: boolean;
   /** For a line in a cluster: what the run may overwrite. */
@@ -207,7 +209,7 @@ async function buildToolWork(
   const { credentials, identities, tokens } = await accessOfRole(job, given, purpose);
   const secret = { ...secretVariables(job, given), ...credentials };
   const texts = stack.secretVariables.map((name) => String(stack.variables[name]));
-  const others = [...nestedSecrets(stack), ...masks];
+  const others = [...nestedSecrets(stack), ...masks, ...(resolved.plannedCredentials ?? [])];
   return {
     format: 1,
     expects: 'none',

@@ -147,6 +147,8 @@ export interface DetailRef extends EncryptedObjectRef {
 export interface SavedPlanArtifact extends EncryptedArtifact {
   /** The secret inputs that the plan was made with, encrypted with the long-lived key. Used only for masking. */
   readonly secrets?: string;
+  /** Likewise the policy's other secrets, which the ledger never keeps. */
+  readonly credentials?: string;
 }
 
 export interface StackResult {
