@@ -134,12 +134,30 @@ test('a secret that is rotated while its plan awaits approval stays masked, also
   commit(self, 'first', [line]);
   const id = await harness.command({ commit: 'first', environment: 'production', scope: 'main' });
   await harness.quiet();
-  harness.secrets.set('PASSWORD', 'CANARY-rotated');
+  for (const name of ['PASSWORD', 'TOKEN']) harness.secrets.set(name, `CANARY-rotated-${name}`);
   const planned = runner.began.length;
   expect(await answer(harness, await harness.run(id))).toMatchObject({ outcome: 'complete' });
   await release(self, [stackLine('net', { a: '2', password })]);
   const jobs = runner.began.slice(planned).map(({ work }) => work);
   expect(jobs.map((work) => work.do)).toEqual(expect.arrayContaining(['apply', 'plan']));
-  for (const { mask } of jobs) expect(mask).toEqual(expect.arrayContaining(['CANARY-real-PASSWORD', 'CANARY-rotated']));
+  for (const { mask } of jobs)
+    expect(mask).toEqual(expect.arrayContaining(['CANARY-real-PASSWORD', 'CANARY-rotated-PASSWORD']));
+  const applies = jobs.filter((work) => work.do === 'apply');
+  expect(applies.map(({ mask }) => mask.includes('CANARY-real-TOKEN'))).toEqual([true, false]);
+  expect(JSON.stringify(harness.memory.items())).not.toContain('CANARY');
+});
+
+test('a line waits for a sensitive output that changes again, instead of taking an earlier round’s', async () => {
+  const self = installation();
+  const { harness } = self;
+  const net = stackLine('net', { password }, { outputs: ['password'] });
+  commit(self, 'first', [net, stackLine('app', { a: { from: 'net.password' } })]);
+  const id = await harness.command({ commit: 'first', environment: 'production', scope: 'main' });
+  await harness.quiet();
+  harness.secrets.set('PASSWORD', 'CANARY-rotated');
+  for (let run = await harness.run(id); run.phase === 'awaiting'; ) run = await answer(harness, run);
+  expect(await harness.run(id)).toMatchObject({ outcome: 'complete' });
+  const held = ['infra/net', 'infra/app'].flatMap((path) => [...self.state(path).live.values()]);
+  expect(held).toEqual(['CANARY-rotated', 'CANARY-rotated']);
   expect(JSON.stringify(harness.memory.items())).not.toContain('CANARY');
 });

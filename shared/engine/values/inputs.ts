@@ -181,5 +181,9 @@ function decryptOutputs(
   if (redeploy) return { ...decryptOutputs(ports, secrets, line), ...decryptOutputs(ports, secrets, redeploy) };
   const result = line.result as LineResult;
   const known = Object.entries(result.outputs).filter((entry): entry is [string, Scalar] => entry[1] !== null);
-  return { ...Object.fromEntries(known), ...decryptLineOutputs(ports, secrets, line) };
+  // The line keeps earlier rounds' sensitive outputs for masking. A stack's result lists every output that is known now.
+  const sensitive = Object.entries(decryptLineOutputs(ports, secrets, line)).filter(
+    ([name]) => !line.spec.stack || result.outputs[name] === null,
+  );
+  return Object.fromEntries([...known, ...sensitive]);
 }
