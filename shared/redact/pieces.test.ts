@@ -71,7 +71,22 @@ it.each([
   [`postgres://shop:${token}@db.example.test/storefront_production?sslmode=require`, 'storefront_production'],
   [`name: arn:aws:eks:eu-central-1:123456789012:cluster/a\ntoken: ${token}`, 'arn:aws:sqs:eu-central-1:123456789012:b'],
   [`Server=db;Database=storefront_production;Password=${token};`, 'storefront_production'],
+  [`app:${token}@tcp(db:3306)/storefront_production?parseTime=true`, 'storefront_production'],
+  [`host=db dbname=analyticsproduction2024 password=${token} sslmode=require`, 'analyticsproduction2024'],
 ])('in a value, finds only the secret part of %s', (secret, ordinary) => {
   const piecesIn = createPieceFinder([secret]);
   expect([piecesIn(ordinary), piecesIn(token.slice(40, 60))]).toEqual([[], [{ start: 0, end: 20 }]]);
+});
+
+it.each([
+  'https://store.example.test/a?sv=1&sig=@&x=1',
+  'https://api.example.test/?api_key=@',
+  'Server=db;secret=@;User=a',
+  '<db><password>@</password></db>',
+  'MODE=prod\nURL=postgres://app:@@db.example.test/x',
+  '{"user": "a", "password": "@"}',
+  "user: a\npassphrase: '@'",
+])('finds a piece of the credential in %s', (form) => {
+  const credential = 'Xk3-pQ9!mN2-vB7!zR4-tY8!CANARY';
+  expect(createPieceFinder([form.replace('@', credential)])(credential.slice(3, 23))).toHaveLength(1);
 });

@@ -2,12 +2,12 @@
  * Finds pieces from anywhere in a secret. A program that wraps one and puts other text between the lines leaves such pieces, while the
  * scanner finds only a secret's start and end. This needs the whole text, and also hides more of what merely resembles a secret.
  */
-import { credentialParts } from './credentials.ts';
 import { type DecodedView, decodeView, identityView } from './decoded-view.ts';
 import { decodingsOf } from './decodings.ts';
 import { base64Forms, hexForm } from './encodings.ts';
 import { fragmentLength } from './forms.ts';
 import { joinSpans, type Span } from './matcher.ts';
+import { secretParts } from './secret-parts.ts';
 
 /** One encoding of a secret, and the length from which a piece of it counts. */
 interface Source {
@@ -55,22 +55,11 @@ export function pieceSpans(text: string, secrets: Iterable<string>): Span[] {
   );
 }
 
-/** For many texts that people must review, and a few secrets. Of a structured secret, only the credentials and random words count. */
+/** For many texts that people must review, and a few secrets. Only their {@link secretParts} count. */
 export function createPieceFinder(secrets: Iterable<string>): (text: string) => Span[] {
   const blocks = blocksOf([...secrets].flatMap(secretParts).filter(isLong), () => true);
   return (text) => (blocks.size === 0 || text.length < fragmentLength ? [] : spansIn(viewsOf(text), blocks));
 }
-
-/** A URL, a connection string, JSON or several lines. */
-const structured = /^[a-z][\w+.:-]*:\/\/|;[a-z][\w ]*=.*;|": ?["{[]|\n/i;
-
-const isRandom = (word: string): boolean =>
-  word.split(/[-_/]/).some((part) => part.length >= 12 && /\d|[a-z][A-Z]{2}/.test(part) && /[a-z]/i.test(part));
-
-const secretParts = (secret: string): string[] =>
-  structured.test(secret.trim())
-    ? [...credentialParts(secret), ...(secret.match(/[\w+/=-]+/g) ?? []).filter(isRandom)]
-    : [secret];
 
 const viewsOf = (text: string): DecodedView[] => [
   ...decodingsOf(text).flatMap(({ view, joined }) => (joined ? [] : [view])),

@@ -1,0 +1,21 @@
+/** Guesses which parts of a structured secret are secret. The rest, such as a database's name, also occurs in ordinary values. */
+import { credentialParts } from './credentials.ts';
+
+/** A URL, a connection string, JSON, XML or several lines. */
+const structured = /^[a-z][\w+.:-]*:\/\/|@(?:tcp|unix)\(|[; ][a-z][\w ]{0,30}=.*[; ]|": ?["{[]|<\/\w+>|\n/i;
+
+const named =
+  /(?:token|secret|key|sig|signature|pass(?:word|wd|phrase)?|pwd)["']?\s*[:=>]\s*(?:"((?:[^"\\]|\\.)*)"|'([^']*)'|([^\s;&<]+))/gi;
+const beforeHost = /:([^\s:@/]{1,200})@/g;
+
+const isRandom = (word: string): boolean =>
+  word.split(/[-_/]/).some((part) => part.length >= 12 && /[a-z]/i.test(part) && /\d\D|[a-z][A-Z]{2}/.test(part));
+
+/** The whole of a secret that has no structure. */
+export function secretParts(secret: string): string[] {
+  if (!structured.test(secret.trim())) return [secret];
+  const values = [named, beforeHost].flatMap((pattern) =>
+    [...secret.matchAll(pattern)].map((match) => match.slice(1).join('')),
+  );
+  return [...credentialParts(secret), ...values, ...(secret.match(/[\w+/=-]+/g) ?? []).filter(isRandom)];
+}
