@@ -86,7 +86,11 @@ it.each([
   'MODE=prod\nURL=postgres://app:@@db.example.test/x',
   '{"user": "a", "password": "@"}',
   "user: a\npassphrase: '@'",
+  "<?php\nreturn ['password' => '@'];",
+  'MODE=prod\nDB_PASSWORD=@',
+  'user: a\npassword: >-\n  @\nhost: b',
 ])('finds a piece of the credential in %s', (form) => {
-  const credential = 'Xk3-pQ9!mN2-vB7!zR4-tY8!CANARY';
-  expect(createPieceFinder([form.replace('@', credential)])(credential.slice(3, 23))).toHaveLength(1);
+  const spaced = form.includes('://') ? [] : ['several plain words with spaces'];
+  for (const credential of ['Xk3-pQ9!mN2/vB7&zR4-tY8!CANARY', ...spaced])
+    expect(createPieceFinder([form.replace('@', credential)])(credential.slice(3, 23))).toHaveLength(1);
 });
