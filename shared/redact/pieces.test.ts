@@ -73,6 +73,11 @@ it.each([
   [`Server=db;Database=storefront_production;Password=${token};`, 'storefront_production'],
   [`app:${token}@tcp(db:3306)/storefront_production?parseTime=true`, 'storefront_production'],
   [`host=db dbname=analyticsproduction2024 password=${token} sslmode=require`, 'analyticsproduction2024'],
+  [JSON.stringify({ password: token, dsn: 'tcp://db/storefront_production/a', by: 'a@b' }), 'storefront_production'],
+  [`postgres://app:${token}@db/storefront_production?user=app@server`, 'storefront_production'],
+  [`a: b\ndb: {password: ${token}, name: storefront_production}`, 'storefront_production'],
+  [`a=b\nsasl.password=${token} topic.name=storefront_production`, 'storefront_production'],
+  [`secret:\n  name: storefront_production # main\n  password: ${token}`, 'storefront_production'],
 ])('in a value, finds only the secret part of %s', (secret, ordinary) => {
   const piecesIn = createPieceFinder([secret]);
   expect([piecesIn(ordinary), piecesIn(token.slice(40, 60))]).toEqual([[], [{ start: 0, end: 20 }]]);
@@ -88,6 +93,7 @@ it.each([
   "user: a\npassphrase: '@'",
   "<?php\nreturn ['password' => '@'];",
   'MODE=prod\nDB_PASSWORD=@',
+  'secret:\n  password: |2\n    @\nhost: b',
   'user: a\npassword: >-\n  @\nhost: b',
 ])('finds a piece of the credential in %s', (form) => {
   const spaced = form.includes('://') ? [] : ['several plain words with spaces'];

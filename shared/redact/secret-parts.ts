@@ -4,12 +4,12 @@ import { credentialParts } from './credentials.ts';
 /** A URL, a connection string, JSON, XML or several lines. */
 const structured = /^[a-z][\w+.:-]*:\/\/|@(?:tcp|unix)\(|[; ][a-z][\w ]{0,30}=.*[; ]|": ?["{[]|<\/\w+>|\n/i;
 
-const name = /(?:token|secret|key|sig|signature|pass(?:word|wd|phrase)?|pwd)["']?\s*(?:=>|[:=>])\s*/;
+const name = /(?:token|secret|key|sig|signature|pass(?:word|wd|phrase)?|pwd)["']?[ \t]*(?:=>|[:=>])[ \t]*/;
 /** Quoted, a YAML block, or bare up to the next setting or the end of the line. */
 const value =
-  /"((?:[^"\\]|\\.)*)"|'([^']*)'|[>|][+-]?\r?\n(( +).*(?:\r?\n\4.*)*)|(.+?)(?=[;& ][a-z][\w ]{0,30}=|<\/|$)/;
+  /"((?:[^"\\]|\\.)*)"|'([^']*)'|[>|][\d+-]*\r?\n(( +).*(?:\r?\n\4.*)*)|(.+?)(?=[;&, ][a-z][\w. ]{0,30}=|, [a-z]\w*: |<\/|$)/;
 const named = new RegExp(`${name.source}(?:${value.source})`, 'gim');
-const beforeHost = /:(?!\/\/)(\S{1,200})@/g;
+const beforeHost = /:(?!\/\/)([^\s"@]{1,200})@/g;
 
 const isRandom = (word: string): boolean =>
   word.split(/[-_/]/).some((part) => part.length >= 12 && /[a-z]/i.test(part) && /\d\D|[a-z][A-Z]{2}/.test(part));
