@@ -52,6 +52,25 @@ export const pagesOf = (record: BenchRecord): Readonly<Record<string, string>> =
 
 Measured on ${record.date}: ${record.machine}, Node.js ${record.node}. [results.json](results.json) has every figure.
 
+## With the AWS provider
+
+${comparison(record.rows, 'AWS provider', 'Six roots with a lock file')}
+
+${comparison(record.rows, 'AWS provider, no lock file', 'Six roots without one')}
+
+The same roots through \`lockkeeper\` and \`terragrunt run --all\`, with one Terraform binary and local state files. Each root has ten \`terraform_data\` resources and a data source
+of \`hashicorp/aws\` 6.46.0 that calls nothing. The provider comes from a mirror on disk, so nothing is downloaded. The rows run in order in one repository. In the last, each root gains a resource,
+and Terragrunt runs \`plan -out\`, \`show -json\` and \`apply\`. Times are medians of three alternating runs. Memory is the peak of the whole process tree, sampled once a second, with shared pages counted once.
+
+Nearly all the time is Terraform's. Alone, it takes 1.1 s to hash this provider, and 5.7 s for a \`plan\`, or 4.4 s with the [larger heap](../guides/stack-speed.md#what-a-job-runs) that jobs give it.
+That heap adds about 15 % to a process's memory. Without the processor's SHA instructions, a hash takes several times as long.
+
+- A first apply loads the provider in \`plan\`, \`show\` and \`apply\`. Terragrunt saves no plan, and runs only \`apply\`.
+- The plan is the repository's first, and plans never use an apply's cache. So one \`init\` hashes the provider twice while the other roots wait. Terragrunt reuses its folders.
+- Without a lock file nothing is cached, and every job's \`init\` hashes the provider: once per root for a plan, and twice with an approval.
+
+Ratios vary by a tenth or more between runs.
+
 ## Against Terragrunt
 
 ${comparison(record.rows, 'against Terragrunt', 'Terraform roots')}
@@ -60,10 +79,9 @@ The same roots through \`lockkeeper\` and \`terragrunt run --all\`, with one Ter
 unless a row says otherwise. The provider is \`hashicorp/local\`, from a mirror on disk. The 100 roots have \`when_changed\`; Terragrunt runs them all.
 Times are medians of three alternating runs. Memory is the peak of the whole process tree, sampled in a separate run, with shared pages counted once.
 
-The targets are missed because of a fixed cost and because of the checks around an apply. In an unchanged apply of 3.9 s, the CLI takes 0.9 s to load, read git and
-prepare the run. The job process takes 0.7 s to start and receive its work, the 40 Terraform processes 1.9 s, and the results and the receipt 0.4 s.
-Every job runs \`init\` in a fresh checkout, while Terragrunt reuses its folders. A first apply runs six processes per root: it also reads the state before and after,
-and runs \`show\` to check the plan. The longer the tool itself takes, the less this counts, as the rows with a provider show.
+The targets are missed because of a fixed cost, and because every job runs \`init\` in a fresh checkout while Terragrunt reuses its folders. In a trace of an unchanged apply, about 30 % of the time
+passes before the first \`init\`, while the CLI and the job process load, read git and prepare the run. The 20 \`init\` processes take 20 %, the 20 plans 30 %, and the results and the receipt 20 %.
+A first apply runs six processes per root: it also reads the state before and after, and runs \`show\` to check the plan. The longer the tool itself takes, the less this counts.
 
 ## Against Helm
 
@@ -72,7 +90,8 @@ ${comparison(record.rows, 'against Helm', 'Ten releases')}
 One chart with a Deployment, a Service and a Secret, released ten times through \`lockkeeper apply\` and through a shell loop over \`helm upgrade --install --wait\`.
 Times are medians of alternating runs. The API server runs on the same machine, and pods are reported ready at once, so this compares only the tools' overhead.
 
-Lockkeeper starts about ten processes per release, because it also plans, checks for drift and reads the result back. It releases side by side, while the loop waits for each in turn.
+An install misses its target because Lockkeeper starts five processes per release where the loop starts one: it also renders the chart and checks the result with a dry run before it writes.
+The fixed cost of a run adds to that. It releases side by side, while the loop waits for each in turn.
 An unchanged release gets no new revision from Lockkeeper, but does from the loop.
 
 ## Against Terraform
@@ -85,9 +104,9 @@ answered at once, except in the last row. Branches are ready immediately and nee
 Terraform creates \`terraform_data\` resources that each run \`sleep 0.2\`. This compares the tools' overhead; a real provider's rate limits dominate large plans.
 Ratios vary by about a tenth between runs.
 
-At 200 lines, the provider's delays take 0.8 s. Start-up and preparation take about as long, and the receipt and report 0.3 s. The rest is work per line on one thread.
-In a \`node --cpu-prof\` profile, that thread's busy time is about 20 % HTTP, 15 % SQLite with its flushes, 15 % masking and cryptography, 10 % module loading,
-10 % YAML and schemas, and 30 % everything else.
+At 5 lines, start-up explains the rest: in a \`node --cpu-prof\` profile, about 25 % is linking modules, 20 % evaluating them, mostly schemas, and 10 % git.
+At 200 lines, the provider's delays take 0.8 s, and the fixed cost about as long. The rest is work per line on one thread, with no single large part:
+at 1,000 lines, about 15 % is HTTP, 15 % SQLite with its flushes, and 5 to 10 % masking.
 
 ## Start-up and large plans
 
@@ -152,8 +171,8 @@ and ${dollars(prices.gigabyteSecond)} per GB-second. Excluded: storage, CloudWat
 
 | \`npm run bench --\` | Measures |
 | --- | --- |
-| \`--only aws\` | Roots with the AWS provider, in about 40 minutes. Needs the tools of \`.ci/tools\` on the \`PATH\`, and conda-forge's \`terraform-provider-aws\` in \`PROVIDER_MIRROR\`. |
-| \`--only terragrunt\` | Terraform roots, in about five minutes. Needs the tools of \`.ci/tools\` on the \`PATH\`, and \`PROVIDER_MIRROR\`. |
+| \`--only aws\` | Roots with the AWS provider, in about 35 minutes. Needs the tools of \`.ci/tools\` on the \`PATH\`, and conda-forge's \`terraform-provider-aws\` in \`PROVIDER_MIRROR\`. |
+| \`--only terragrunt\` | Terraform roots, in about seven minutes. Needs the tools of \`.ci/tools\` on the \`PATH\`, and \`PROVIDER_MIRROR\`. |
 | \`--only helm\` | Helm releases, in about three minutes. Needs the tools of \`.ci/tools\` on the \`PATH\`. |
 | \`--only terraform --only start-up --only scale\` | The CLI, in about three minutes. Needs \`terraform\`, and Linux for memory. |
 | \`--only postgres\` | State in PostgreSQL, in about a minute. Needs \`postgres\`. |
