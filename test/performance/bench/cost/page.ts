@@ -90,7 +90,7 @@ ${comparison(record.rows, 'against Helm', 'Ten releases')}
 One chart with a Deployment, a Service and a Secret, released ten times through \`lockkeeper apply\` and through a shell loop over \`helm upgrade --install --wait\`.
 Times are medians of alternating runs. The API server runs on the same machine, and pods are reported ready at once, so this compares only the tools' overhead.
 
-An install misses its target because Lockkeeper starts five processes per release where the loop starts one: it also renders the chart and checks the result with a dry run before it writes.
+An install misses its target because Lockkeeper starts five processes per release where the loop starts one: it also packages and renders the chart, and checks the objects before it writes.
 The fixed cost of a run adds to that. It releases side by side, while the loop waits for each in turn.
 An unchanged release gets no new revision from Lockkeeper, but does from the loop.
 
