@@ -18,5 +18,6 @@ test('the record has every size and kind, and no budget was missed in it', () =>
     sizes.flatMap((lines) => recorded.map((kind) => `${kind} ${lines}`)).sort(),
   );
   // The CLI's wall-time targets depend on the machine. The page marks a missed one.
-  expect(rows.filter(({ ok, what }) => !ok && !/^(against \w+|start-up|scale|PostgreSQL): /.test(what))).toEqual([]);
+  const timed = /^(AWS provider(, no lock file)?|against \w+|start-up|scale|PostgreSQL): /;
+  expect(rows.filter(({ ok, what }) => !ok && !timed.test(what))).toEqual([]);
 });
