@@ -12,7 +12,7 @@ import { hasPurpose } from '../../model/run/purpose.ts';
 import { followsBranch, keepsResources, type Run } from '../../model/run/run.ts';
 import type { PlanSource } from '../../model/run/run-request.ts';
 import { runScope } from '../../model/run/run-scope.ts';
-import { orphaned } from '../../reporting/report/orphans.ts';
+import { alsoForgets, orphaned } from '../../reporting/report/orphans.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readHead } from '../../store/ledger/head.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
@@ -20,7 +20,6 @@ import { otherTips } from '../../store/repositories/branch-order.ts';
 import type { PhaseLine } from '../../store/runs/phase.ts';
 import { inBatches } from '../../table/in-batches.ts';
 import { scopeKey } from '../../table/keys.ts';
-import { listed as inWords } from '../../text/quoted.ts';
 import { shellQuote } from '../../text/shell-quote.ts';
 import { currentCommit, type Declared, plansOfRun, type ScopePlans, scopePlans } from './scope-plans.ts';
 
@@ -176,10 +175,8 @@ const isAppliedAs = (declaration: Declaration, entry: Entry): boolean =>
   !entry.orphan && entry.cleanAt !== undefined && declaresKey(declaration, entry);
 
 function forgetHint({ line, entries }: LedgerLine, entry: Entry): string {
-  const others = entries.filter((one) => one !== entry && one.orphan).map(({ label }) => label);
-  const also = others.length === 0 ? '' : ` That also forgets ${inWords(others, 'and', 5)}, and deletes nothing.`;
   const forget = `lockkeeper forget ${entry.orphan ? '--orphans ' : ''}${shellQuote(line)}`;
-  return `Run \`${forget}\`, which leaves it in place. If it is another object, delete it by hand.${also}`;
+  return `Run \`${forget}\`, which leaves it in place. If it is another object, delete it by hand.${alsoForgets(entries, entry)}`;
 }
 
 /** An edit changes a command's key, so a line that has never run counts if it has the same id or folder. */

@@ -5,7 +5,7 @@ import type { DriftItem } from '../../model/ledger/drift.ts';
 import { type Entry, isOneTimeEntry, type LedgerLine } from '../../model/ledger/entry.ts';
 import { identityHash } from '../../model/ledger/identity.ts';
 import { orphanedDependants } from '../../model/ledger/orphaned-dependants.ts';
-import { type Successors, successorsIn } from '../../model/ledger/successor.ts';
+import { isSameRelease, type Successors, successorsIn } from '../../model/ledger/successor.ts';
 import { traitsOf } from '../../model/run/purpose-traits.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { RunLine } from '../../model/run/run-line.ts';
@@ -179,11 +179,16 @@ const isFinal = (entry: Entry): boolean =>
 /** @param isRecorded whether an apply has recorded the orphan. Until then, a prune refuses it. */
 export function orphanDrift(
   { ledger, declared }: { readonly ledger: readonly LedgerLine[]; readonly declared: Successors },
-  { line }: Pick<LedgerLine, 'line'>,
+  { line, entries }: LedgerLine,
   entry: Entry,
   isRecorded = true,
 ): DriftItem {
   const forget = `run \`lockkeeper forget --orphans ${shellQuote(line)}\``;
+  const namesake = isRecorded ? declared.namesake(entry) : undefined;
+  if (namesake && isSameRelease(entry, namesake.entry)) {
+    const message = `${entry.label} is also recorded under an earlier address of its cluster. To drop that entry and keep the release, ${forget}.${alsoForgets(entries, entry)}`;
+    return { ...driftOf({ line }, entry, ''), message };
+  }
   const successor = isRecorded ? declared.possible(entry) : undefined;
   const other = isRecorded ? declared.unknown(entry, line) : undefined;
   const when = isRecorded ? whenToPrune(ledger, line) : 'After the apply, run';
@@ -191,7 +196,18 @@ export function orphanDrift(
     ? `Line ${successor.line} may manage the same object, so a prune keeps it. To stop managing it twice, ${forget}.`
     : `${when} \`lockkeeper prune ${shellQuote(line)}\` to remove it.`;
   const unless = other && !successor ? ` If line ${other.line} has taken it over, ${forget} instead.` : '';
-  return driftOf({ line }, entry, `${advice}${unless}`);
+  const refused = namesake
+    ? ` Line ${namesake.line} now has its name in another backend or cluster, so the prune may keep it and name the steps to take by hand.`
+    : '';
+  return driftOf({ line }, entry, `${advice}${unless}${refused}`);
+}
+
+/** `forget --orphans` takes a whole line. Empty if the line has no other orphan. */
+export function alsoForgets(entries: readonly Entry[], entry: Entry): string {
+  const others = entries
+    .filter((one) => one.orphan && identityHash(one) !== identityHash(entry))
+    .map(({ label }) => label);
+  return others.length === 0 ? '' : ` That also forgets ${listed(others, 'and', 5)}, and deletes nothing.`;
 }
 
 function whenToPrune(ledger: readonly LedgerLine[], line: string): string {
