@@ -13,6 +13,8 @@ import { openCard } from '../../../shared/render/slack/card.ts';
 import { painter } from '../../../shared/render/terminal/paint.ts';
 import { renderTerminal } from '../../../shared/render/terminal/terminal.ts';
 import { answer, putPolicy } from '../../../test/support/harness/approvals.ts';
+import { createClusterHarness, releaseLine } from '../../../test/support/harness/clusters.ts';
+import { commandLine, createCommandHarness } from '../../../test/support/harness/commands.ts';
 import {
   createStackHarness,
   type StackHarness,
@@ -31,7 +33,11 @@ import type { RecoverableSession } from '../model/session.ts';
 import { pollRun } from '../runs/poll-run.ts';
 import type { CommandContext, CommandHandler } from './command.ts';
 
-async function cli({ harness }: StackHarness, { repository }: Run, ...argv: string[]): Promise<string> {
+async function cli(
+  { harness }: Pick<StackHarness, 'harness'>,
+  { repository }: Run,
+  ...argv: string[]
+): Promise<string> {
   const parsed = parseCommandLine(argv, '1');
   if (!('invocation' in parsed)) return parsed.text;
   const { invocation } = parsed;
@@ -179,6 +185,78 @@ test('a failure gives kind, file, line and a command that works, under both of i
   for (const name of ['tool-output', 'words'])
     expect(await cli(self, run, name, run.id, 'net')).toBe('error\n  indented\n');
   await expect(cli(self, run, 'tool-output', run.id, 'nte')).rejects.toThrow('has no line nte');
+});
+
+describe('tool output', () => {
+  function printing({ harness }: StackHarness): void {
+    const { tool } = harness.runner;
+    harness.secrets.set('PIN', 'CANARY-known-secret');
+    putPolicy(harness, stacksPolicy({ secrets: { PIN: 'env://PIN' } }));
+    harness.runner.tool = async (work, at) => {
+      const outcome = await tool(work, at);
+      const toolOutput = `printed by ${work.destroys ? 'destroy' : work.do} CANARY-known-secret`;
+      return typeof outcome === 'string' ? outcome : { ...outcome, toolOutput };
+    };
+  }
+
+  test('of a destroy is shown once and masked, despite a crash or a lost response', () =>
+    withFaults(/LINE#|words\//, async (self) => {
+      printing(self);
+      await self.harness.release(7, 'one', [stackLine('net', { a: '1' })]);
+      const run = await self.harness.close(7, 'one');
+      expect(await cli(self, run, 'tool-output', run.id, 'net')).toBe('printed by destroy [REDACTED]\n');
+      expect(everythingStored(self)).not.toMatch(/printed by|CANARY/);
+    }));
+
+  function numbering({ harness: { runner } }: Pick<StackHarness, 'harness'>): void {
+    const { tool } = runner;
+    let count = 0;
+    runner.tool = async (work, at) => {
+      if (work.root?.path === 'infra/failing') return { format: 1, toolOutput: '', ...toolFailed('init-failed') };
+      const outcome = await tool(work, at);
+      return typeof outcome === 'string'
+        ? outcome
+        : { ...outcome, toolOutput: work.restores ? 'restored' : `job ${++count}` };
+    };
+  }
+
+  test('of a destroy command is shown', async () => {
+    const self = createCommandHarness();
+    numbering(self);
+    await self.harness.release(7, 'one', [commandLine('seed', { destroy: './drop' })]);
+    const run = await self.harness.close(7, 'one');
+    expect(await cli(self, run, 'tool-output', run.id, 'seed')).toBe('job 2\n');
+  });
+
+  test('of a restore follows that of the apply', async () => {
+    const self = createClusterHarness();
+    const { harness } = self;
+    numbering(self);
+    await harness.release(7, 'one', [releaseLine({ a: '1' })]);
+    const failing = stackLine('failing', { a: '1' }, { depends_on: ['app'] });
+    harness.pull(7, 'two', [releaseLine({ a: '2' }), failing], { rollback: 'restore' });
+    const id = await harness.event('synchronize', 7, 'two');
+    await harness.quiet();
+    expect(await cli(self, await harness.run(id), 'tool-output', id, 'app')).toMatch(
+      /^--- Output 1 of 2 ---\njob \d\n\n--- Output 2 of 2 ---\nrestored\n$/,
+    );
+  });
+
+  test('of an earlier stage stays readable after the next', async () => {
+    const self = createStackHarness();
+    const { harness } = self;
+    printing(self);
+    const lines = ['net', 'other'].map((id) => stackLine(id, { a: '1' }));
+    harness.pull(7, 'one', [...lines, stackLine('app', { a: '1' }, { depends_on: ['net'] })]);
+    const id = await harness.command({ commit: 'one', environment: 'production', scope: 'main' });
+    await harness.quiet();
+    const run = await answer(harness, await answer(harness, await harness.run(id)));
+    expect(run.outcome).toBe('complete');
+    for (const line of ['net', 'other', 'app'])
+      expect(await cli(self, run, 'tool-output', id, line)).toMatch(
+        /^--- Output 1 of \d ---\nprinted by plan \[REDACTED]\n\n--- Output 2 of \d ---\nprinted by apply /,
+      );
+  });
 });
 
 describe('a state that the tool could not save', () => {

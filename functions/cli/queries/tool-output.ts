@@ -1,4 +1,5 @@
 import { codedError, usageError } from '../../../shared/errors/error.ts';
+import { jobOutputsOf } from '../../../shared/model/run/job-outputs.ts';
 import { storedToolOutput } from '../../../shared/model/run/run-line.ts';
 import { findRun } from '../../../shared/store/runs/find-run.ts';
 import { readRunLine } from '../../../shared/store/runs/run-store.ts';
@@ -7,7 +8,7 @@ import { diffText, printable, readEncrypted } from '../output/tool-text.ts';
 import type { View } from './view.ts';
 
 /**
- * Shows the end of a line's tool output and its diff, with known secrets masked. Output can hold unknown secrets, so decrypting it needs
+ * Shows what a line's jobs printed and its diff, with known secrets masked. Output can hold unknown secrets, so decrypting it needs
  * access to both the table and the bucket.
  * @throws LockkeeperError NOT_FOUND, USAGE, SEAL_UNREADABLE
  */
@@ -16,23 +17,39 @@ export async function toolOutput({ store, repository, run: wanted, other: line }
   const run = await findRun(store, repository.id, wanted);
   const found = await readRunLine(store.table, run.id, line);
   const stored = found && storedToolOutput(found);
-  const [text = '', diff] = await Promise.all(
-    [stored?.toolOutput, stored?.diff].map(async (encrypted) =>
-      (await readEncrypted(store, encrypted))?.toString('utf8'),
-    ),
+  const outputs = found ? jobOutputsOf(found) : [];
+  const [diff, ...texts] = await Promise.all(
+    [stored?.diff, ...outputs].map(async (encrypted) => (await readEncrypted(store, encrypted))?.toString('utf8')),
   );
-  if (text === '' && diff === undefined) {
+  const jobs = texts.filter((text) => text !== undefined);
+  if (jobs.length === 0 && diff === undefined) {
     const id = run.id.slice(0, 12);
     throw codedError(
       'NOT_FOUND',
       found ? `Run ${id} has no tool output for line ${line}.` : `Run ${id} has no line ${line}.`,
-      `Tool output is kept for 90 days, and only for lines that run a command or a stack. See what the run did with \`lockkeeper log ${id}\`.`,
+      `Tool output is kept for 90 days, and only for lines that ran a command or a stack, if it printed something. See what the run did with \`lockkeeper log ${id}\`.`,
     );
   }
+  // After a rollback, the result still names the output of the apply that failed.
+  const text = texts[outputs.findIndex(({ sha256 }) => sha256 === stored?.toolOutput?.sha256)] ?? jobs.at(-1) ?? '';
   return {
     exit: 0,
-    document: { run: run.id, line, toolOutput: text, ...(diff === undefined ? {} : { diff }) },
+    document: {
+      run: run.id,
+      line,
+      toolOutput: text,
+      ...(jobs.length > 1 && { jobs }),
+      ...(diff === undefined ? {} : { diff }),
+    },
     text: ({ paint }) =>
-      `${printable(text).trimEnd()}\n${diff === undefined ? '' : `\nPlanned changes:\n\n${diffText(diff, paint)}\n`}`,
+      `${jobsText(jobs)}\n${diff === undefined ? '' : `\nPlanned changes:\n\n${diffText(diff, paint)}\n`}`,
   };
 }
+
+const jobsText = (jobs: readonly string[]): string =>
+  jobs
+    .map(
+      (text, at) =>
+        `${jobs.length > 1 ? `--- Output ${at + 1} of ${jobs.length} ---\n` : ''}${printable(text).trimEnd()}`,
+    )
+    .join('\n\n');

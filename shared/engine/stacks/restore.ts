@@ -11,7 +11,7 @@ import { observedState, unknownEntry, unsure } from './entry.ts';
 import { checkStackRunnable, stackRequest } from './job.ts';
 import { failureProblem, lostProblem } from './problem.ts';
 import type { StackApplyContext } from './record.ts';
-import { stackResult } from './result.ts';
+import { keepJobOutput, stackResult } from './result.ts';
 import { runUnderLease } from './run.ts';
 import { resolveFromEntry, type StackUndoContext } from './undo.ts';
 
@@ -77,6 +77,7 @@ export async function restoreRelease(
   };
   const { updatedBy: _updatedBy, ...unwritten } = entry;
   const output = await stackResult(ports, { run: run.id, line: line.spec.id }, resolved, outcome);
+  await keepJobOutput(ports, line, output.stack?.toolOutput);
   const saved = await saveLedgerLine(ports, job.scope, job.lease, run.id, ledger, {
     entries: ledger.entries.map((one) =>
       one === entry ? { ...(outcome?.did === 'applied' ? unwritten : entry), stack } : one,

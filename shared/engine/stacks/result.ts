@@ -12,8 +12,10 @@ import { type StateFacts, stateId } from '../../model/iac/state-facts.ts';
 import type { EncryptedObjectRef, StackPlan, ToolOutcome, ToolWarning } from '../../model/iac/tool-work.ts';
 import type { DriftItem } from '../../model/ledger/drift.ts';
 import { identityHash } from '../../model/ledger/identity.ts';
-import type { LineResult, NamedResource, StackResult, StackSpec } from '../../model/run/run-line.ts';
+import { jobOutputsOf, withJobOutput } from '../../model/run/job-outputs.ts';
+import type { LineResult, NamedResource, RunLine, StackResult, StackSpec } from '../../model/run/run-line.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
+import { saveLine } from '../../store/runs/run-store.ts';
 import { foreignText } from '../../text/foreign-text.ts';
 import { listed } from '../../text/quoted.ts';
 import { inStack, stackChanges } from './effects.ts';
@@ -81,6 +83,15 @@ export const storeToolOutput = (
     ports.ids.fresh(),
     Buffer.from(ports.redactor.mask(toolOutput)),
   );
+
+/** For a job whose output no result will name. Call it before the job's record is closed, so that a crash loses nothing. */
+export async function keepJobOutput(
+  ports: WorkerPorts,
+  line: RunLine,
+  output: EncryptedObjectRef | undefined,
+): Promise<void> {
+  if (output) await saveLine(ports, line, { jobOutputs: withJobOutput(jobOutputsOf(line), output) });
+}
 
 /** Names the stack and, once a plan has found it, its state, to detect conflicts between lines. */
 export function stackNames(

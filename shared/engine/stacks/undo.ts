@@ -33,7 +33,7 @@ import { findHeir, heirText, judgeDestroy, lossOf, lossText, wasThereBefore } fr
 import { failureProblem, lostProblem, wroteNothing } from './problem.ts';
 import { progressNotes } from './progress.ts';
 import { relyingScopes } from './relying-scopes.ts';
-import { stackResult } from './result.ts';
+import { keepJobOutput, stackResult, storeToolOutput } from './result.ts';
 import { judgedRecord, runUnderLease, stateToJudge, type ToolRunStatus } from './run.ts';
 import { forgetCommand } from './state-problem.ts';
 import { afterLaterJob, awaitsPush, unsavedText } from './unsaved.ts';
@@ -116,6 +116,10 @@ async function undoStack(job: StackUndoContext, entry: Entry, isRemoved: (entry:
     return keep(exclusionText(ran.outcome), ran.record);
   if (only && 'outcome' in ran && hasForeignResources(job, only, ran.outcome)) return keep(unknownOrigin, ran.record);
   if (!('outcome' in ran) || ran.outcome.did !== 'applied') return recordFailedDestroy(job, entry, resolved, ran);
+  const { ports, run, line } = job;
+  const { toolOutput } = ran.outcome;
+  if (toolOutput)
+    await keepJobOutput(ports, line, await storeToolOutput(ports, { run: run.id, line: line.spec.id }, toolOutput));
   const leftovers = (ran.outcome.warnings ?? [])
     .filter(({ code }) => code === 'WORKSPACE_KEPT')
     .map(({ message }) => job.ports.redactor.mask(message));

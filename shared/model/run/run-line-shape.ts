@@ -96,6 +96,7 @@ const line: Shape = record(
     scope: text,
     result,
     applied: result,
+    jobOutputs: listOf(encrypted),
     sealed: text,
     pollingSince: number,
     deferredSince: number,

@@ -1,6 +1,7 @@
 import { together } from '../../async/together.ts';
 import { RetryLater } from '../../errors/retry-later.ts';
 import type { LinePhase } from '../../model/phase/phase.ts';
+import { jobOutputsOf } from '../../model/run/job-outputs.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { RunUpdate } from '../../model/run/run-change.ts';
 import { appliesPlan } from '../../model/run/run-kind.ts';
@@ -139,6 +140,7 @@ async function putLine(
     phase === 'rolling-back' && known.result && known.round === round
       ? { applied: withAccount(known, known.result) }
       : {};
+  const jobOutputs = jobOutputsOf(known);
   const remove = [
     ...(result ? [] : ['result']),
     'pollingSince',
@@ -155,6 +157,7 @@ async function putLine(
   const change = {
     set: {
       ...runLineCodec.encode({ spec, round, phase, until: 0, ...scope, ...applied, ...(result && { result }) }),
+      ...(jobOutputs.length > 0 && runLineCodec.encode({ jobOutputs })),
       ...format,
     },
     remove,

@@ -159,7 +159,10 @@ export async function saveLine(
   writer: Writer,
   line: RunLine,
   change: Partial<
-    Pick<RunLine, 'result' | 'applied' | 'sealed' | 'pollingSince' | 'deferredSince' | 'notBefore' | 'poll' | 'until'>
+    Pick<
+      RunLine,
+      'result' | 'applied' | 'jobOutputs' | 'sealed' | 'pollingSince' | 'deferredSince' | 'notBefore' | 'poll' | 'until'
+    >
   >,
 ): Promise<boolean> {
   // mutation-point: line.result-condition

@@ -96,7 +96,7 @@ const dependenciesOf = (line: RunLine, kind: RunKind | undefined): readonly stri
   isRollingBack(line) || isRemoval(kind) ? line.spec.dependants : line.spec.needs;
 
 const hasToolOutput = (line: RunLine | undefined): boolean =>
-  line !== undefined && storedToolOutput(line) !== undefined;
+  line !== undefined && (storedToolOutput(line) ?? line.jobOutputs) !== undefined;
 
 /** Shows only statuses and error codes. Until the round's report is written, one line's text may hold a secret that only another line knows. */
 function liveLines(run: Run, lines: readonly RunLine[], hasWorkers: boolean): LineView[] {

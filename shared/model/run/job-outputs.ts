@@ -1,0 +1,21 @@
+/** A line can run several tool jobs in one run, while its result names the output of at most one. */
+import type { EncryptedObjectRef } from '../iac/tool-work.ts';
+import { type RunLine, storedToolOutput } from './run-line.ts';
+
+/** A run that waits for events can plan again without end. */
+const maxJobOutputs = 20;
+
+/** The outputs of the line's latest jobs, oldest first. */
+export function jobOutputsOf(line: RunLine): readonly EncryptedObjectRef[] {
+  const { jobOutputs = [] } = line;
+  const own = storedToolOutput(line)?.toolOutput;
+  // A result that is carried over names an earlier job's output.
+  return !own || jobOutputs.some(({ object }) => object === own.object) ? jobOutputs : withJobOutput(jobOutputs, own);
+}
+
+/** A repeated step stores the same text again, which then replaces the first copy. */
+export const withJobOutput = (
+  earlier: readonly EncryptedObjectRef[],
+  output: EncryptedObjectRef,
+): readonly EncryptedObjectRef[] =>
+  [...(earlier.at(-1)?.sha256 === output.sha256 ? earlier.slice(0, -1) : earlier), output].slice(-maxJobOutputs);
