@@ -26,15 +26,19 @@ test.each([
   [
     'the same cluster',
     'alias',
-    /^helm web\/shop is also recorded under an earlier address.*`lockkeeper forget --orphans app/,
+    /^helm web\/shop has an entry under an earlier address.*`lockkeeper forget --orphans app/,
   ],
   ['another cluster', 'two', /`lockkeeper prune app.*so the prune may keep it/],
-])('an apply and the list of orphans say what to do after a new address for %s', async (_, host, advice) => {
+])('a plan, an apply and the list of orphans say what to do after a new address for %s', async (_, host, advice) => {
   const { harness, clusters, apply, command } = openScope({ ...preview, pullRequest: 7 });
   await apply([app]);
   clusters.all.set('alias', clusters.at('one'));
   harness.secrets.set('KUBECONFIG', fakeKubeconfig(host));
-  for (const { drift } of [await apply([app]), await command({ intent: 'prune' })])
+  for (const { drift } of [
+    await apply([app], { intent: 'plan' }),
+    await apply([app]),
+    await command({ intent: 'prune' }),
+  ])
     expect(drift).toMatchObject([{ kind: 'orphan', message: expect.stringMatching(advice) }]);
 });
 

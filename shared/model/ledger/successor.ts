@@ -2,7 +2,6 @@
 
 import { orUndefined } from '../../errors/or-undefined.ts';
 import { jsonEquals } from '../../json/json-value.ts';
-import { stackKey } from '../iac/tool-work.ts';
 import type { StoredRequest } from '../op/kinds.ts';
 import type { Aliases, OpRegistry } from '../op/op.ts';
 import { undoRequestsOf } from './action-entry.ts';
@@ -20,8 +19,6 @@ export interface Successors {
   possible(orphan: Entry): Successor | undefined;
   /** An entry that cannot be compared with it, but may have taken it over: a stack, or another op in its own line. */
   unknown(orphan: Entry, line: string): Successor | undefined;
-  /** The stack that has the orphan's name under another backend or cluster address. */
-  namesake(orphan: Entry): Successor | undefined;
 }
 
 interface Named {
@@ -63,22 +60,8 @@ export function successorsIn(registry: OpRegistry, ledger: readonly LedgerLine[]
       const [inLine] = byLine.get(line) ?? [];
       return manual ? undefined : inLine && inLine.entry.adapter !== adapter ? inLine : stacks.find(mayImport);
     },
-    namesake(orphan) {
-      const found = stacks.filter(({ entry }) => entry.adapter === orphan.adapter && nameOf(entry) === nameOf(orphan));
-      return found.find(({ entry }) => isSameRelease(entry, orphan)) ?? found[0];
-    },
   };
 }
-
-function nameOf({ stack }: Entry): string | undefined {
-  if (!stack) return undefined;
-  const { backend: _backend, ...root } = stack.root;
-  return stackKey(root);
-}
-
-/** A release's location names its cluster by UID, whatever the address. */
-export const isSameRelease = ({ stack: a }: Entry, { stack: b }: Entry): boolean =>
-  a?.root.name !== undefined && a.observed?.location !== undefined && a.observed.location === b?.observed?.location;
 
 const overlap = (a: readonly string[] = [], b: readonly string[] = []): boolean => a.some((one) => b.includes(one));
 

@@ -5,7 +5,7 @@ import type { DriftItem } from '../../model/ledger/drift.ts';
 import { type Entry, isOneTimeEntry, type LedgerLine } from '../../model/ledger/entry.ts';
 import { identityHash } from '../../model/ledger/identity.ts';
 import { orphanedDependants } from '../../model/ledger/orphaned-dependants.ts';
-import { isSameRelease, type Successors, successorsIn } from '../../model/ledger/successor.ts';
+import { type Successors, successorsIn } from '../../model/ledger/successor.ts';
 import { traitsOf } from '../../model/run/purpose-traits.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { RunLine } from '../../model/run/run-line.ts';
@@ -14,6 +14,7 @@ import { contextOf } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { listed } from '../../text/quoted.ts';
 import { shellQuote } from '../../text/shell-quote.ts';
+import { findNamesake } from './namesake.ts';
 import { liveDependants, mayBeInTheWay, unfinishedUsers } from './unfinished-users.ts';
 
 export interface Orphans {
@@ -74,7 +75,9 @@ export function findOrphans(
     drift.push(
       ...next
         .filter((entry) => entry.orphan)
-        .map((entry) => orphanDrift({ ledger, declared }, line, entry, marked.has(identityHash(entry)))),
+        .map((entry) =>
+          orphanDrift({ ledger, declared, lines }, { ...line, entries: next }, entry, marked.has(identityHash(entry))),
+        ),
     );
     if (JSON.stringify(next) !== JSON.stringify(line.entries)) entries.set(line.line, next);
   }
@@ -176,17 +179,23 @@ const isFinal = (entry: Entry): boolean =>
   !lacksUndo(entry.action) &&
   !hasDestroyCommand(entry);
 
+interface OrphanContext {
+  readonly ledger: readonly LedgerLine[];
+  readonly declared: Successors;
+  readonly lines: readonly RunLine[];
+}
+
 /** @param isRecorded whether an apply has recorded the orphan. Until then, a prune refuses it. */
 export function orphanDrift(
-  { ledger, declared }: { readonly ledger: readonly LedgerLine[]; readonly declared: Successors },
+  { ledger, declared, lines }: OrphanContext,
   { line, entries }: LedgerLine,
   entry: Entry,
   isRecorded = true,
 ): DriftItem {
   const forget = `run \`lockkeeper forget --orphans ${shellQuote(line)}\``;
-  const namesake = isRecorded ? declared.namesake(entry) : undefined;
-  if (namesake && isSameRelease(entry, namesake.entry)) {
-    const message = `${entry.label} is also recorded under an earlier address of its cluster. To drop that entry and keep the release, ${forget}.${alsoForgets(entries, entry)}`;
+  const namesake = findNamesake(entry, ledger, lines);
+  if (namesake?.isSameRelease) {
+    const message = `${entry.label} has an entry under an earlier address of its cluster. To drop that entry and keep the release, ${forget}${isRecorded ? '' : ' after the apply'}.${alsoForgets(entries, entry)}`;
     return { ...driftOf({ line }, entry, ''), message };
   }
   const successor = isRecorded ? declared.possible(entry) : undefined;

@@ -70,7 +70,7 @@ async function showOrphans(ports: Ports, run: Run): Promise<void> {
   const ledger = await readLedger(ports.table, runScope(run));
   const declared = successorsIn(ports.registry, ledger);
   const drift = ledger.flatMap((line) =>
-    line.entries.filter(isOrphan).map((entry) => orphanDrift({ ledger, declared }, line, entry)),
+    line.entries.filter(isOrphan).map((entry) => orphanDrift({ ledger, declared, lines: [] }, line, entry)),
   );
   const finishedAt = isoNow(ports.clock);
   const report = ports.redactor.maskJson(

@@ -1,0 +1,36 @@
+/** Finds the line that has an orphaned stack's name under another backend or cluster address. Pure. */
+import { stackKey } from '../../model/iac/tool-work.ts';
+import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
+import type { RunLine } from '../../model/run/run-line.ts';
+
+interface Namesake {
+  readonly line: string;
+  /** A release's location names its cluster by UID, whatever the address. */
+  readonly isSameRelease: boolean;
+}
+
+/** @param lines their results count too, because a plan records nothing in the ledger. */
+export function findNamesake(
+  orphan: Entry,
+  ledger: readonly LedgerLine[],
+  lines: readonly RunLine[],
+): Namesake | undefined {
+  if (!orphan.stack) return undefined;
+  const { backend: _backend, ...root } = orphan.stack.root;
+  const location = root.name === undefined ? undefined : orphan.stack.observed?.location;
+  const planned = lines.flatMap(({ spec, result }) =>
+    result?.stack ? [{ ...result.stack, line: spec.id, adapter: spec.adapter }] : [],
+  );
+  const recorded = ledger.flatMap(({ line, entries }) =>
+    entries
+      .filter((entry) => !entry.orphan)
+      .map(({ adapter, key, stack }) => ({ line, adapter, key, observed: stack?.observed })),
+  );
+  const found = [...planned, ...recorded]
+    .filter(
+      ({ adapter, key }) =>
+        adapter === orphan.adapter && key !== orphan.key && `${key}@`.startsWith(`${stackKey(root)}@`),
+    )
+    .map(({ line, observed }) => ({ line, isSameRelease: location !== undefined && observed?.location === location }));
+  return found.find(({ isSameRelease }) => isSameRelease) ?? found[0];
+}
