@@ -220,12 +220,12 @@ describe('tool output', () => {
     };
   }
 
-  test('of a destroy command is shown', async () => {
+  test('of a destroy command that succeeded is not shown, because a rotated secret in it would not be masked', async () => {
     const self = createCommandHarness();
     numbering(self);
     await self.harness.release(7, 'one', [commandLine('seed', { destroy: './drop' })]);
     const run = await self.harness.close(7, 'one');
-    expect(await cli(self, run, 'tool-output', run.id, 'seed')).toBe('job 2\n');
+    await expect(cli(self, run, 'tool-output', run.id, 'seed')).rejects.toThrow('has no tool output');
   });
 
   test('of a restore follows that of the apply', async () => {

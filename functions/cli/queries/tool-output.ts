@@ -27,7 +27,7 @@ export async function toolOutput({ store, repository, run: wanted, other: line }
     throw codedError(
       'NOT_FOUND',
       found ? `Run ${id} has no tool output for line ${line}.` : `Run ${id} has no line ${line}.`,
-      `Tool output is kept for 90 days, and only for lines that ran a command or a stack, if it printed something. See what the run did with \`lockkeeper log ${id}\`.`,
+      `Tool output is kept for 90 days, and only for lines that run a command or a stack. A \`destroy\` command keeps it only if it fails. See what the run did with \`lockkeeper log ${id}\`.`,
     );
   }
   // After a rollback, the result still names the output of the apply that failed.

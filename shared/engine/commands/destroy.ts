@@ -9,7 +9,6 @@ import { saveLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { previousUndoOutcome } from '../apply/intents.ts';
 import { destroyCommandEffect } from '../remove/removal-effects.ts';
 import { sourceProblem } from '../stacks/job.ts';
-import { keepJobOutput } from '../stacks/result.ts';
 import { forgetCommand } from '../stacks/state-problem.ts';
 import type { StackUndoContext } from '../stacks/undo.ts';
 import { unresolvedSecret } from '../values/check-inputs.ts';
@@ -99,7 +98,6 @@ async function runTeardown(job: DestroyJob, due: Due): Promise<Destroyed> {
   if ('later' in ended) return ended;
   const { problem, record } = ended;
   if (problem) return failTeardown(job, { ...due, command: marked }, { ...ended, problem });
-  await keepJobOutput(ports, job.line, ended.stored.toolOutput);
   return finishTeardown(job, due, outcomeOf(job, due), record && { ...record, ended: ports.clock.now() });
 }
 
