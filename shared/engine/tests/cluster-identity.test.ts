@@ -1,5 +1,6 @@
 /** A release is its cluster, namespace and name: who owns it, and what happens when the line changes. */
 import { describe, expect, test } from 'vitest';
+import { answer } from '../../../test/support/harness/approvals.ts';
 import { putClusterPolicy, releaseLine } from '../../../test/support/harness/clusters.ts';
 import { stackLine } from '../../../test/support/harness/stacks.ts';
 import { fakeKubeconfig } from '../../../test/support/ports/fake-clusters.ts';
@@ -40,6 +41,17 @@ test.each([
     await command({ intent: 'prune' }),
   ])
     expect(drift).toMatchObject([{ kind: 'orphan', message: expect.stringMatching(advice) }]);
+});
+
+test('a destroy that needs a second approval names what the first has deleted', async () => {
+  const { harness, apply, releases } = openScope(production);
+  await apply([app]);
+  await apply([{ ...app, namespace: 'next' }]);
+  const id = await harness.command({ commit: 'c2', ...production, ...destroy });
+  await harness.quiet();
+  await answer(harness, await harness.run(id));
+  expect([...releases.keys()]).toEqual(['web/shop']);
+  expect(await harness.report(id)).toMatchObject({ status: 'awaiting', done: ['helm next/shop'] });
 });
 
 describe.each([

@@ -12,7 +12,7 @@ import { recordedRuling } from '../../store/approvals/rule-records.ts';
 import { readStaleRecords } from '../../store/approvals/stale-plans.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
 import { countManagedResources } from '../../store/ledger/managed.ts';
-import { writtenBy, writtenByLine } from '../../store/ledger/written-by.ts';
+import { undoneBy, writtenBy, writtenByLine } from '../../store/ledger/written-by.ts';
 import { isoNow, isoTime } from '../../time/timestamps.ts';
 import { buildReport } from './build-report.ts';
 import { findOrphans } from './orphans.ts';
@@ -31,7 +31,9 @@ export async function storeRequestReport(
   carried?: Pick<ReportedApprovalRequest, 'difference' | 'notes'>,
 ): Promise<string> {
   const ledger = await readLedger(ports.table, runScope(run));
-  const done = run.round > 1 ? writtenBy(run.id, ledger) : [];
+  const undone = isRemoval(run.kind) ? undoneBy(run.id, ledger) : [];
+  const done =
+    run.round > 1 ? [...writtenBy(run.id, ledger).filter((label) => !undone.includes(label)), ...undone] : [];
   // Show approvers the resources that this plan will orphan.
   const drift = isRemoval(run.kind) ? [] : findOrphans(ports, run, ledger, lines).drift;
   const planned = buildReport(run, {

@@ -9,6 +9,12 @@ export function writtenBy(run: string, ledger: readonly LedgerLine[]): string[] 
   return ledger.flatMap(({ entries }) => entries.filter((entry) => isWrittenBy(run, entry)).map(({ label }) => label));
 }
 
+/** Labels of the resources that a run has deleted or restored. */
+export const undoneBy = (run: string, ledger: readonly LedgerLine[]): string[] =>
+  ledger.flatMap(({ undoOutcome }) =>
+    undoOutcome?.run === run ? [...undoOutcome.destroyed, ...(undoOutcome.restored ?? [])] : [],
+  );
+
 /** Like {@link writtenBy}, grouped by line. Omits lines with no such resources. */
 export function writtenByLine(run: string, ledger: readonly LedgerLine[]): ReadonlyMap<string, readonly string[]> {
   const lines = ledger.map(({ line, entries }): [string, string[]] => [
