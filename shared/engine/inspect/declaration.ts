@@ -9,7 +9,7 @@ import {
   type PlanValue,
   type ReleaseContext,
 } from '../../model/config/plan.ts';
-import { stackKey } from '../../model/iac/tool-work.ts';
+import { matchesStackKey, stackKey } from '../../model/iac/tool-work.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
 import type { Identity } from '../../model/ledger/identity.ts';
 import { stackOpOf } from '../../model/op/line-kind.ts';
@@ -89,7 +89,7 @@ function patternOf(one: string, other: string): KeyPattern {
 
 /** Whether the line declares the entry's key. Policy can add a backend to a stack's key. The account is not compared. */
 export const declaresKey = ({ adapter, keys, isStack }: Declaration, entry: Identity): boolean =>
-  adapter === entry.adapter && keys.some((key) => key === entry.key || (isStack && entry.key.startsWith(`${key}@`)));
+  adapter === entry.adapter && keys.some((key) => (isStack ? matchesStackKey(entry.key, key) : key === entry.key));
 
 export const matchesPattern = ({ adapter, patterns }: Declaration, entry: Identity): boolean =>
   adapter === entry.adapter &&

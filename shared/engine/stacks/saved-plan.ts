@@ -2,8 +2,7 @@ import { savedPlansPrefix, storeEncryptedObject } from '../../iac/jobs/stored-ob
 import type { StackPlan } from '../../model/iac/tool-work.ts';
 import type { SavedPlanArtifact } from '../../model/run/run-line.ts';
 import { encryptPlannedSecrets } from './former-secrets.ts';
-import type { ResolvedStack, StackContext } from './job.ts';
-import { requireToolPorts } from './job.ts';
+import { type ResolvedStack, requireToolPorts, type StackContext } from './job.ts';
 
 /** Undefined if the tool saved none. */
 export async function storeSavedPlan(

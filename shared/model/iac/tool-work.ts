@@ -25,6 +25,9 @@ export interface StackRoot {
 export const stackKey = ({ path, name = path, stack, backend }: StackRoot): string =>
   `${name}${stack === undefined ? '' : `#${stack}`}${backend === undefined ? '' : `@${backend}`}`;
 
+/** Whether a stack's key is `base`, with or without a backend added. */
+export const matchesStackKey = (key: string, base: string): boolean => key === base || key.startsWith(`${base}@`);
+
 /** Arguments of `-backend-config`, in order: files relative to the root, and maps of settings. */
 export type BackendConfig = readonly (string | Readonly<Record<string, unknown>>)[];
 

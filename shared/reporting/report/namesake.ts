@@ -1,5 +1,5 @@
 /** Finds the line that has an orphaned stack's name under another backend or cluster address. Pure. */
-import { stackKey } from '../../model/iac/tool-work.ts';
+import { matchesStackKey, stackKey } from '../../model/iac/tool-work.ts';
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
 import type { RunLine } from '../../model/run/run-line.ts';
 
@@ -17,6 +17,7 @@ export function findNamesake(
 ): Namesake | undefined {
   if (!orphan.stack) return undefined;
   const { backend: _backend, ...root } = orphan.stack.root;
+  const base = stackKey(root);
   const location = root.name === undefined ? undefined : orphan.stack.observed?.location;
   const planned = lines.flatMap(({ spec, result }) =>
     result?.stack ? [{ ...result.stack, line: spec.id, adapter: spec.adapter }] : [],
@@ -27,10 +28,7 @@ export function findNamesake(
       .map(({ adapter, key, stack }) => ({ line, adapter, key, observed: stack?.observed })),
   );
   const found = [...planned, ...recorded]
-    .filter(
-      ({ adapter, key }) =>
-        adapter === orphan.adapter && key !== orphan.key && `${key}@`.startsWith(`${stackKey(root)}@`),
-    )
+    .filter(({ adapter, key }) => adapter === orphan.adapter && key !== orphan.key && matchesStackKey(key, base))
     .map(({ line, observed }) => ({ line, isSameRelease: location !== undefined && observed?.location === location }));
   return found.find(({ isSameRelease }) => isSameRelease) ?? found[0];
 }
