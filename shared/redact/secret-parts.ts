@@ -5,7 +5,7 @@ import { credentialParts } from './credentials.ts';
 const structured = /^[a-z][\w+.:-]*:\/\/|@(?:tcp|unix)\(|[; ][a-z][\w ]{0,30}=.*[; ]|": ?["{[]|<\/\w+>|\n/i;
 
 const name = /(?:token|secret|key|sig|signature|pass(?:word|wd|phrase)?|pwd)["']?[ \t]*(?:=>|[:=>])[ \t]*/;
-/** Quoted, a YAML block, or bare up to the next setting or the end of the line. */
+/** A credential's value: a quoted string, a YAML block, or unquoted text up to the next setting or the end of the line. */
 const value =
   /"((?:[^"\\]|\\.)*)"|'([^']*)'|[>|][\d+-]*\r?\n(( +).*(?:\r?\n\4.*)*)|(.+?)(?=[;&, ][a-z][\w. ]{0,30}=|, [a-z]\w*: |<\/|$)/;
 const named = new RegExp(`${name.source}(?:${value.source})`, 'gim');

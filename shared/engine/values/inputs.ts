@@ -181,7 +181,7 @@ function decryptOutputs(
   if (redeploy) return { ...decryptOutputs(ports, secrets, line), ...decryptOutputs(ports, secrets, redeploy) };
   const result = line.result as LineResult;
   const known = Object.entries(result.outputs).filter((entry): entry is [string, Scalar] => entry[1] !== null);
-  // The line keeps earlier rounds' sensitive outputs for masking. A stack's result lists every output that is known now.
+  // Outdated sensitive outputs stay stored for masking. Pass on only those that the stack's current result lists, as null.
   const sensitive = Object.entries(decryptLineOutputs(ports, secrets, line)).filter(
     ([name]) => !line.spec.stack || result.outputs[name] === null,
   );

@@ -1,4 +1,4 @@
-/** A line can run several tool jobs in one run, while its result names the output of at most one. */
+/** Keeps the log of each job that a line runs, such as its plan and its apply. The line's result refers to only one log. */
 import type { EncryptedObjectRef } from '../iac/tool-work.ts';
 import { type RunLine, storedToolOutput } from './run-line.ts';
 

@@ -268,7 +268,7 @@ export interface RunLine {
   readonly result?: LineResult;
   /** The apply's result, kept while the line is rolled back. */
   readonly applied?: LineResult;
-  /** Tool output of earlier rounds and phases, and of a stack's destroy or restore. Read it with `jobOutputsOf`. */
+  /** Logs of the line's earlier jobs in this run, and of a stack's destroy or restore. `jobOutputsOf` adds the result's log. */
   readonly jobOutputs?: readonly EncryptedObjectRef[];
   /** Sensitive outputs, encrypted with the run's key, which is deleted when the round ends. */
   readonly sealed?: string;

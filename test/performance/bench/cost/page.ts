@@ -79,7 +79,7 @@ The same roots through \`lockkeeper\` and \`terragrunt run --all\`, with one Ter
 unless a row says otherwise. The provider is \`hashicorp/local\`, from a mirror on disk. The 100 roots have \`when_changed\`; Terragrunt runs them all.
 Times are medians of three alternating runs. Memory is the peak of the whole process tree, sampled in a separate run, with shared pages counted once.
 
-The targets are missed because of a fixed cost, and because every job runs \`init\` in a fresh checkout while Terragrunt reuses its folders. In a trace of an unchanged apply, about 30 % of the time
+The targets are missed because of Lockkeeper's start-up time, and because every job runs \`init\` in a fresh checkout while Terragrunt reuses its folders. In a trace of an unchanged apply, about 30 % of the time
 passes before the first \`init\`, while the CLI and the job process load, read git and prepare the run. The 20 \`init\` processes take 20 %, the 20 plans 30 %, and the results and the receipt 20 %.
 A first apply runs six processes per root: it also reads the state before and after, and runs \`show\` to check the plan. The longer the tool itself takes, the less this counts.
 
@@ -91,7 +91,7 @@ One chart with a Deployment, a Service and a Secret, released ten times through 
 Times are medians of alternating runs. The API server runs on the same machine, and pods are reported ready at once, so this compares only the tools' overhead.
 
 An install misses its target because Lockkeeper starts five processes per release where the loop starts one: it also packages and renders the chart, and checks the objects before it writes.
-The fixed cost of a run adds to that. It releases side by side, while the loop waits for each in turn.
+Start-up adds to that. Lockkeeper releases side by side, while the loop waits for each in turn.
 An unchanged release gets no new revision from Lockkeeper, but does from the loop.
 
 ## Against Terraform
@@ -105,7 +105,7 @@ Terraform creates \`terraform_data\` resources that each run \`sleep 0.2\`. This
 Ratios vary by about a tenth between runs.
 
 At 5 lines, start-up explains the rest: in a \`node --cpu-prof\` profile, about 25 % is linking modules, 20 % evaluating them, mostly schemas, and 10 % git.
-At 200 lines, the provider's delays take 0.8 s, and the fixed cost about as long. The rest is work per line on one thread, with no single large part:
+At 200 lines, waiting for the API takes 0.8 s, and starting and finishing the run about as long. The rest is work per line on one thread, with no single large part:
 at 1,000 lines, about 15 % is HTTP, 15 % SQLite with its flushes, and 5 to 10 % masking.
 
 ## Start-up and large plans
