@@ -406,6 +406,10 @@ export const codes = {
     'Lockkeeper could not check whether an interrupted create succeeded',
     'Run again when the provider is available.',
   ),
+  ROLLBACK_REFUSED: refused(
+    '`rollback` has no release to return to, can take nothing back, or the environment has changed since it was requested',
+    'Run `lockkeeper status --history` to see the releases.',
+  ),
   ROLLBACK_FAILED: line(
     'a newly created resource could not be rolled back',
     'The listed resources still exist. Run `lockkeeper undo <run>` to remove them.',

@@ -51,6 +51,8 @@ export interface ClusterWork extends ClusterLine {
   readonly reconciles: boolean;
   /** The policy's `drift.ignore` rules for the line. An edit that they cover does not block it. */
   readonly ignores?: readonly { readonly resource?: string; readonly path?: string; readonly reason: string }[];
+  /** The line returns to, or is compared with, an earlier release: no hook or Job may run. */
+  readonly rollsBack?: true;
   /** `lockkeeper adopt` started the run, which has not adopted anything yet. */
   readonly mustAdopt?: true;
   /** The line has written to the cluster before. Its last revision, as far as the ledger knows it. */

@@ -43,6 +43,8 @@ export interface OpCall {
   readonly lastWrites?: ReadonlyMap<string, LastWrite>;
   /** Set when planning an op that {@link Op.promotes}, if an earlier line writes something that needs a new build. */
   readonly redeployPlanned?: true;
+  /** The line returns to, or is compared with, a commit that was live before a newer one. Reset nothing, and prefer what was built then. */
+  readonly rollsBack?: true;
   /** Requests go to the simulator, which may need to be told what a real account would already hold. */
   readonly simulated?: true;
   now(): number;

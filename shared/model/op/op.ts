@@ -146,6 +146,8 @@ export interface Op<L = unknown> {
    * that always exists: it is updated without adoption and never deleted.
    */
   readonly promotes?: string;
+  /** Its writes migrate data or a schema. Like a command, the line does not run in a rollback. */
+  readonly forwardOnly?: true;
   /** How long `apply` may keep returning `done: false`, in ms. Default: ten minutes; at most an hour. */
   readonly longestPollMs?: number;
   /** Checks lines against the provider's settings while the run is prepared. Writes nothing. */

@@ -39,6 +39,10 @@ export interface ResourceChange {
   readonly label: string;
   /** A user asked to delete and recreate the resource. Set by the engine. */
   readonly replaces?: true;
+  /** The update discards the resource's data, so a rollback leaves its line out. */
+  readonly resets?: true;
+  /** A promotion serves a build that exists, so in a rollback it need not wait for the variables. */
+  readonly reusesBuild?: true;
   /** The resource's hash after the change, recorded in its intent. Absent while a value is pending. */
   readonly hash?: string;
   /** The provider hides the live value, so the op reports an update and the engine compares against the last write. */

@@ -6,11 +6,14 @@ import { definedFields } from '../../json/defined-fields.ts';
 import type { RequestedChanges } from '../dashboard/requested-changes.ts';
 import type { ScanOptions } from '../scan/scan-options.ts';
 import type { MoveTarget, Purpose, PurposeName, PurposeOf, Selected } from './purpose.ts';
+import type { RollbackRequest } from './rollback.ts';
 import type { RunOptions, RunRequest } from './run-request.ts';
 
 export interface PurposeFlags {
   readonly selection?: Selection;
   readonly replyTo?: number;
+  readonly rollsBack?: RollbackRequest;
+  readonly repairs?: readonly string[];
   readonly ticked?: Stored;
   readonly previewCheck?: true;
   readonly verify?: string;
@@ -49,6 +52,8 @@ const encoders: { readonly [Name in PurposeName]: (purpose: PurposeOf<Name>) => 
   'partial-release': selectedFlags,
   apply: none,
   'partial-apply': selectedFlags,
+  rollback: ({ name: _name, ...rollsBack }) => ({ rollsBack }),
+  'live-repair': ({ lines }) => ({ repairs: lines }),
   'dashboard-apply': requestFlags,
   'dashboard-repair': requestFlags,
   'preview-check': () => ({ previewCheck: true }),
@@ -110,8 +115,11 @@ function decodeFollow({ selection, replyTo, verify, ticked, cleanUp, previewChec
   return { name: request.box === 'repair' ? 'dashboard-repair' : 'dashboard-apply', request };
 }
 
-const decodeApply = ({ selection, replyTo }: PurposeFlags): Purpose =>
-  selection ? { name: 'partial-apply', selection, ...definedFields({ replyTo }) } : { name: 'apply' };
+function decodeApply({ selection, replyTo, rollsBack, repairs }: PurposeFlags): Purpose {
+  if (rollsBack) return { ...rollsBack, name: 'rollback' };
+  if (repairs) return { name: 'live-repair', lines: repairs };
+  return selection ? { name: 'partial-apply', selection, ...definedFields({ replyTo }) } : { name: 'apply' };
+}
 
 function decodePlan({ exec, afterMerge, fromBranch, selection, replyTo }: PurposeFlags): Purpose {
   if (exec) return { name: 'exec', request: exec };

@@ -14,9 +14,20 @@ export interface PurposeTraits {
    * The GitHub check that shows the run: none, the environment's or the merge preview's. Any other value is the last
    * word in the name of a check of the run's own.
    */
-  readonly check: 'none' | 'environment' | 'after-merge' | 'prune' | 'partial' | 'verify' | 'apply' | 'repair';
+  readonly check:
+    | 'none'
+    | 'environment'
+    | 'after-merge'
+    | 'prune'
+    | 'partial'
+    | 'verify'
+    | 'apply'
+    | 'repair'
+    | 'rollback';
   /** It may write changes of its commit to the providers. */
   readonly releasesCommit: boolean;
+  /** It applies commits that the scope has had before, so it skips promotion and never undoes itself after a failure. */
+  readonly appliesReleased: boolean;
   /** It applies only some lines or changes, so its success does not mean that the commit is released. */
   readonly isPartial: boolean;
   /** Resources that have left the plan file become orphans when it ends. */
@@ -41,6 +52,7 @@ export interface PurposeTraits {
 type Family = Omit<PurposeTraits, 'intent' | 'format' | 'word' | 'check'>;
 
 const removes: Family = {
+  appliesReleased: false,
   releasesCommit: false,
   isPartial: false,
   mayOrphan: false,
@@ -54,6 +66,7 @@ const removes: Family = {
 };
 const repairsLedger: Family = removes;
 const handsOver: Family = { ...removes, keepsResources: true };
+const goesBack: Family = { ...removes, appliesReleased: true, isPartial: true };
 const reads: Family = { ...removes, onlyReads: true };
 const plansMerge: Family = { ...reads, isUnmerged: true, hasReadOnlyAccess: true };
 const releases: Family = {
@@ -71,6 +84,8 @@ export const purposeTraits: Readonly<Record<PurposeName, PurposeTraits>> = {
   'partial-release': { ...releasesLines, intent: 'follow', format: 8, word: 'partial release', check: 'partial' },
   apply: { ...releases, intent: 'apply', format: 1, word: 'apply', check: 'environment' },
   'partial-apply': { ...releasesLines, intent: 'apply', format: 8, word: 'partial release', check: 'partial' },
+  rollback: { ...goesBack, intent: 'apply', format: 10, word: 'rollback', check: 'rollback' },
+  'live-repair': { ...goesBack, intent: 'apply', format: 10, word: 'repair', check: 'repair' },
   'dashboard-apply': { ...releasesChanges, intent: 'follow', format: 4, word: 'dashboard request', check: 'apply' },
   'dashboard-repair': {
     ...releasesChanges,

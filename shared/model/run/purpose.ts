@@ -4,6 +4,7 @@ import type { ExecRequest } from '../../../events/exec-request.ts';
 import type { Selection } from '../../../events/selection.ts';
 import type { RequestedChanges } from '../dashboard/requested-changes.ts';
 import type { ScanOptions } from '../scan/scan-options.ts';
+import type { RollbackRequest } from './rollback.ts';
 import type { PlanSource } from './run-request.ts';
 
 /** What `--only` selected. */
@@ -31,6 +32,10 @@ export type Purpose =
   /** Applies a commit that a user chose. */
   | { readonly name: 'apply' }
   | ({ readonly name: 'partial-apply' } & Selected)
+  /** Returns the default branch's scope to a commit that was released there (P18). */
+  | ({ readonly name: 'rollback' } & RollbackRequest)
+  /** What `reconcile <line>` and `accept <line>` become after a rollback: they apply these lines from their live commits. */
+  | { readonly name: 'live-repair'; readonly lines: readonly string[] }
   /** Applies only the changes of one dashboard checkbox. */
   | { readonly name: 'dashboard-apply'; readonly request: RequestedChanges }
   | { readonly name: 'dashboard-repair'; readonly request: RequestedChanges }

@@ -15,6 +15,7 @@ import type { Side } from '../op/value.ts';
 import type { RunPromotion } from '../promotion/promotion.ts';
 import type { PreviewState } from './preview-state.ts';
 import type { ReportedHotfix } from './reported-hotfixes.ts';
+import type { ReportedRollback } from './rollback.ts';
 import type { RunKind } from './run-kind.ts';
 import type { ReportedSelection } from './selection.ts';
 
@@ -289,6 +290,10 @@ export interface RunReport {
   readonly selection?: ReportedSelection;
   /** The upstream evidence that let the commit in, and the soak that follows here. */
   readonly promotion?: RunPromotion;
+  /** Set for `lockkeeper rollback`. `commit` is the one that it returns to. */
+  readonly rollback?: ReportedRollback;
+  /** The run repairs these lines from their live commits, and releases nothing. */
+  readonly repairs?: readonly string[];
   /** Undo only: the run being undone. */
   readonly undoes?: string;
   /** The undo also restores that run's updates; `notUndone` names those it could not. */

@@ -19,8 +19,9 @@ import type { RunRequest } from './run-request.ts';
  * 6: `forget` and `move` (would delete). 7: `exec` (read as a plan) and preview checks (would apply).
  * 8: `on_failure: continue` (would roll back finished lines) and partial runs (would release every line).
  * 9: verifications (would write the lines that they only read).
+ * 10: rollbacks, and runs of the live commits after one (would run migrations and delete newer resources).
  */
-const latestRunFormat = 9;
+const latestRunFormat = 10;
 
 /** The type of a field's stored value; also its stored name and its value's codec, where they are needed. */
 type Field = z.ZodType | { readonly as?: string; readonly is: z.ZodType; readonly via?: ValueCodec };

@@ -11,6 +11,7 @@ import { wroteNothing } from '../../store/dashboard/run-outcome.ts';
 import type { Head } from '../../store/ledger/head.ts';
 import { receiptsOf } from '../../store/receipts/chain.ts';
 import type { Receipt } from '../../store/receipts/receipt.ts';
+import { leftChanges } from '../../store/receipts/releases.ts';
 import { type ScopeAddress, scopePath } from '../../table/keys.ts';
 
 type Contents = Pick<EnvironmentStatus, 'current' | 'partial'>;
@@ -119,7 +120,3 @@ function prunedPartOf(release: Receipt, before: Receipt, receipt: Receipt): bool
   for (const entry of entriesOf(receipt)) removed.delete(identityHash(entry));
   return entriesOf(release).some((entry) => !isOrphan(entry) && removed.has(identityHash(entry)));
 }
-
-const leftChanges = ({ lines, notUndone, stays = [] }: Receipt): boolean =>
-  notUndone.length + stays.length > 0 ||
-  lines.some(({ status, earlier }) => status === 'applied' || status === 'rollback_failed' || earlier);

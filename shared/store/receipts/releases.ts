@@ -1,0 +1,57 @@
+/** A scope's releases, as its receipts record them. */
+
+import type { RunReport } from '../../model/run/report.ts';
+import { appliesPlan } from '../../model/run/run-kind.ts';
+import type { Objects } from '../../ports/objects.ts';
+import { type ScopeAddress, scopePath } from '../../table/keys.ts';
+import { receiptsOf } from './chain.ts';
+import type { Receipt } from './receipt.ts';
+
+export interface PastRelease {
+  /** That of the run's last round. */
+  readonly receipt: Receipt;
+  /** It applied the whole plan of its commit, or is a rollback that finished. */
+  readonly isComplete: boolean;
+  /** The later rollback or undo that took it back. */
+  readonly takenBackBy?: { readonly run: string; readonly is: 'rollback' | 'undo' };
+}
+
+/** Each receipt holds a copy of the ledger, and costs a request. */
+export const maxReceiptsSearched = 200;
+
+/** Whether the run has left a change at a provider. */
+export const leftChanges = ({ lines, notUndone, stays = [] }: RunReport): boolean =>
+  notUndone.length + stays.length > 0 ||
+  lines.some(({ status, earlier }) => status === 'applied' || status === 'rollback_failed' || earlier);
+
+const releasesSomething = ({ kind, dashboardRequest, promotion, repairs }: Receipt): boolean =>
+  appliesPlan(kind) && dashboardRequest?.box !== 'repair' && promotion?.verifies === undefined && !repairs;
+
+/** A failed line may have written without saying so, such as a Helm upgrade whose pods never became ready. */
+const mayHaveWritten = (receipt: Receipt): boolean =>
+  leftChanges(receipt) || receipt.lines.some(({ status }) => status === 'failed' || status === 'waiting');
+
+/**
+ * Newest first, back to the scope's last destroy. Lists each run that released a whole commit or may have changed
+ * something. Older receipts are fetched only if the caller goes on.
+ */
+export async function* releasesOf(objects: Objects, at: ScopeAddress): AsyncGenerator<PastRelease> {
+  const seen = new Set<string>();
+  const undone = new Map<string, string>();
+  /** By the run that each returns to. A rollback takes back every release between that run and itself. */
+  const rollbacks = new Map<string, Receipt>();
+  let read = 0;
+  for await (const receipt of receiptsOf(objects, scopePath(at))) {
+    const { run, kind, status, undoes, rollback, commit } = receipt;
+    if (++read > maxReceiptsSearched || (kind === 'destroy' && status === 'complete')) return;
+    if (undoes !== undefined && !undone.has(undoes)) undone.set(undoes, run);
+    const isComplete = status === 'complete' && !receipt.selection && !receipt.dashboardRequest;
+    if (seen.has(run) || !releasesSomething(receipt) || !(isComplete || mayHaveWritten(receipt))) continue;
+    seen.add(run);
+    rollbacks.delete(run);
+    const [back, undo] = [[...rollbacks.values()].findLast((one) => one.commit !== commit), undone.get(run)];
+    const takenBackBy = back ? { run: back.run, is: 'rollback' as const } : undo && { run: undo, is: 'undo' as const };
+    yield { receipt, isComplete, ...(takenBackBy && { takenBackBy }) };
+    if (rollback && isComplete) rollbacks.set(rollback.to.run, receipt);
+  }
+}

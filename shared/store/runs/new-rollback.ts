@@ -1,0 +1,138 @@
+/** Chooses the release that a rollback returns to. Every way to ask for one comes here, after authorizing its user. */
+
+import { together } from '../../async/together.ts';
+import { codedError, type LockkeeperError, usageError } from '../../errors/error.ts';
+import { definedFields } from '../../json/defined-fields.ts';
+import type { RollbackRequest } from '../../model/run/rollback.ts';
+import type { PlanSource, RunOptions } from '../../model/run/run-request.ts';
+import { mainScope } from '../../plan/scope.ts';
+import type { Repository } from '../../ports/code-host.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { scopeKey, scopePath } from '../../table/keys.ts';
+import { quoted } from '../../text/quoted.ts';
+import { shellQuote } from '../../text/shell-quote.ts';
+import { readHead } from '../ledger/head.ts';
+import { readLatestReceipt } from '../receipts/chain.ts';
+import type { Receipt } from '../receipts/receipt.ts';
+import { leftChanges, maxReceiptsSearched, type PastRelease, releasesOf } from '../receipts/releases.ts';
+import type { NewRun } from './create-run.ts';
+
+export interface RollbackCommand extends Pick<RollbackRequest, 'include' | 'exclude' | 'replyTo'> {
+  readonly repository: Repository;
+  readonly plan: Pick<PlanSource, 'name' | 'path'>;
+  readonly environment: string;
+  /** The start of a commit's hash or a run's id. Default: the last complete release that was not taken back. */
+  readonly to?: string;
+  /** For a button: the run that it belongs to. If that is a rollback, the default is the commit that it replaced. */
+  readonly of?: string;
+  readonly options: RunOptions;
+  readonly triggeredBy?: string;
+}
+
+/**
+ * The run to pass to `createRun`. Writes nothing.
+ * @throws LockkeeperError USAGE, ROLLBACK_REFUSED.
+ */
+export async function newRollback(
+  { objects, table }: Pick<Ports, 'objects' | 'table'>,
+  command: RollbackCommand,
+): Promise<NewRun> {
+  const { repository, environment, options, triggeredBy, replyTo } = command;
+  const lines = namedLines(command);
+  const at = { repository: repository.id, plan: command.plan.name, environment, scope: mainScope };
+  // A damaged receipt is skipped in a search, which would then go back one release too far.
+  await together([readLatestReceipt(objects, scopePath(at)), readHead(table, scopeKey(at))]);
+  const { newest, target } = await findTarget(releasesOf(objects, at), command);
+  const { run, round, commit, plan } = target;
+  const isRepeat = newest.rollback !== undefined && newest.commit === commit;
+  const from = isRepeat && newest.rollback ? newest.rollback.from : { commit: newest.commit, run: newest.run };
+  // A local release reads the plan file on disk, which may never have been committed.
+  const object = `plans/${plan.hash}.yaml`;
+  const stored = options.localUser !== undefined && (await objects.get(object)) && { object };
+  return {
+    ...{ repository, environment, scope: mainScope, branch: repository.defaultBranch, commit, options },
+    plan: { name: command.plan.name, path: plan.path, ...stored },
+    purpose: {
+      name: 'rollback',
+      to: { run, round, ...definedFields({ planHash: plan.hash }) },
+      from,
+      ...lines,
+      ...definedFields({ replyTo }),
+    },
+    ...definedFields({ triggeredBy }),
+  };
+}
+
+function namedLines({ include = [], exclude = [] }: RollbackCommand): Pick<RollbackRequest, 'include' | 'exclude'> {
+  const both = include.find((line) => exclude.includes(line));
+  if (both !== undefined) throw usageError(`Line ${quoted(both)} is both included and excluded.`, 'Name it once.');
+  const sorted = (lines: readonly string[]) => (lines.length === 0 ? undefined : [...new Set(lines)].sort());
+  return definedFields({ include: sorted(include), exclude: sorted(exclude) });
+}
+
+const refusal = ({ environment }: RollbackCommand, message: string): LockkeeperError =>
+  codedError(
+    'ROLLBACK_REFUSED',
+    message,
+    `Run \`lockkeeper status --history --env ${shellQuote(environment)}\`, and name a complete release with --to.`,
+  );
+
+async function findTarget(
+  releases: AsyncGenerator<PastRelease>,
+  command: RollbackCommand,
+): Promise<{ readonly newest: Receipt; readonly target: Receipt }> {
+  const { environment, plan, to } = command;
+  if (to !== undefined && !/^[0-9a-f]{7,64}$/i.test(to))
+    throw usageError(`${quoted(to)} is not a commit's hash or a run's id.`, 'Give at least its first 7 characters.');
+  const read: PastRelease[] = [];
+  for await (const release of releases) {
+    read.push(release);
+    const target = targetAmong(read, command);
+    if (target) return { newest: (read[0] as PastRelease).receipt, target };
+  }
+  if (read.length === 0)
+    throw codedError(
+      'ROLLBACK_REFUSED',
+      `Plan ${plan.name} has no release in ${environment} to roll back.`,
+      'Check --env and --plan. Only releases of the default branch count.',
+    );
+  if (to === undefined)
+    throw refusal(command, `${environment} has no earlier complete release that was not rolled back.`);
+  throw refusal(
+    command,
+    read.some(({ receipt }) => isNamed(receipt, to))
+      ? `${to.slice(0, 12)} was released to ${environment} only in part.`
+      : `${to.slice(0, 12)} is not a commit or run that was released to ${environment} in its last ${maxReceiptsSearched} runs.`,
+  );
+}
+
+const isNamed = ({ commit, run }: Receipt, start: string): boolean =>
+  [commit, run].some((id) => id.startsWith(start.toLowerCase()));
+
+/** @param read the releases so far, newest first. Undefined if the target is older than these. */
+function targetAmong(read: readonly PastRelease[], command: RollbackCommand): Receipt | undefined {
+  const own = command.of === undefined ? 0 : read.findIndex(({ receipt }) => receipt.run === command.of);
+  const since = read.slice(0, own === -1 ? undefined : own);
+  if (since.some(({ receipt }) => receipt.rollback ?? leftChanges(receipt)))
+    throw refusal(command, `${command.environment} has changed since run ${command.of?.slice(0, 12)}.`);
+  const live = read[own];
+  if (!live) return undefined;
+  const complete = read.filter(({ isComplete }) => isComplete);
+  const wanted = command.to ?? impliedCommit(live, command);
+  const chosen =
+    wanted === undefined
+      ? complete.find(
+          (one) => read.indexOf(one) > own && !one.takenBackBy && one.receipt.commit !== live.receipt.commit,
+        )
+      : complete.find(({ receipt }) => isNamed(receipt, wanted));
+  // A rollback has left lines out, so only the release that it returned to says what its commit was like.
+  const original = chosen?.receipt.rollback?.to.run ?? chosen?.receipt.run;
+  return complete.find(({ receipt }) => receipt.run === original)?.receipt;
+}
+
+/** A command that follows an unfinished rollback, or adds lines to one, means the same commit. */
+function impliedCommit({ receipt, isComplete }: PastRelease, { of, include }: RollbackCommand): string | undefined {
+  if (!receipt.rollback) return undefined;
+  if (!isComplete || include?.length) return receipt.commit;
+  return of === undefined ? undefined : receipt.rollback.from.commit;
+}
