@@ -30,7 +30,7 @@ export async function answerHolds(
   document: PlanDocument,
 ): Promise<void> {
   const { decisions = [], allowedBy } = run.approval.consumed ?? {};
-  if (decisions.length === 0 || allowedBy) return;
+  if (decisions.length === 0 || allowedBy || traitsOf(run).appliesReleased) return;
   const holds = await holdsOfRun(ports.table, run);
   // During a GitHub outage, the plan file's values stay refused.
   const approved = await valuesOfRun(ports, run, document, ports.codeHost.unverified ? [] : holds);

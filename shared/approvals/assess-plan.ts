@@ -6,6 +6,7 @@ import { causeText, type Hold, holdText, isActive } from '../model/approval/hold
 import type { PlanDocument } from '../model/approval/plan-document.ts';
 import { lineTraitsOf } from '../model/op/line-kind.ts';
 import { type Concern, concernText, distinctConcerns, objectionOf } from '../model/promotion/concern.ts';
+import { traitsOf } from '../model/run/purpose-traits.ts';
 import type { Run } from '../model/run/run.ts';
 import { isRemoval } from '../model/run/run-kind.ts';
 import { runScope } from '../model/run/run-scope.ts';
@@ -51,7 +52,7 @@ export async function assessPlan(
   const holds = await wakeMergedHolds(ports, run, await adoptHolds(ports, run, await holdsOfRun(ports.table, run)));
   const binding = bindingHolds(run, holds);
   const values = await valuesOfRun(ports, run, document, holds);
-  const refused = refusing(holds, values);
+  const refused = refusing(holds, values).filter(({ cause }) => cause.is !== 'rollback' || cause.to !== run.commit);
   const concerns = releasesCommit(run) ? await concernsOf(ports, run) : [];
   const tip = isChosen(run) ? await ports.codeHost.defaultTip(run.repository) : undefined;
   const atTip = tip === run.commit;
@@ -128,6 +129,7 @@ const fates: Readonly<Record<Hold['cause']['is'], string>> = {
   rejection: 'was rejected',
   'pull-request': 'was rejected',
   undo: 'an undo was meant to remove',
+  rollback: 'a rollback was meant to remove',
   'failed-check': 'failed a check',
 };
 
@@ -146,7 +148,8 @@ async function concernsOf(ports: Ports, run: Run): Promise<Concern[]> {
   return last?.sha === run.commit && !last.partial ? [] : all;
 }
 
-const isChosen = (run: Run): boolean => run.request.intent === 'apply' && run.scope === mainScope;
+const isChosen = (run: Run): boolean =>
+  run.request.intent === 'apply' && releasesCommit(run) && run.scope === mainScope;
 
 /** Promotion releases older commits in order. A user must not pick one whose change has been taken back since. */
 async function checkNewerCommits(ports: Ports, run: Run, document: PlanDocument): Promise<string | undefined> {
@@ -161,7 +164,7 @@ async function checkAgeOfRules(
   document: PlanDocument,
   digest: string,
 ): Promise<string | undefined> {
-  if (!run.settings.ruled || isRemoval(run.kind)) return undefined;
+  if (!run.settings.ruled || isRemoval(run.kind) || traitsOf(run).appliesReleased) return undefined;
   const [policy, facts] = [await policyIfValid(ports, run.repository), await planFacts.read(ports, run.id, digest)];
   if (!facts) return undefined;
   // Shown only if a rule is merged while the request waits.

@@ -5,6 +5,7 @@ import type { EnvironmentPolicy, Policy } from '../model/config/policy.ts';
 import type { Run } from '../model/run/run.ts';
 import { environmentPolicy, loginForPrincipal, loginForSlackMember, quorumOf } from '../policy/policy.ts';
 import { reviewsOnce } from '../policy/review-once.ts';
+import { isPlainRollback, soloQuorum } from '../policy/solo-rollback.ts';
 import type { CodeHost, Permission, Repository } from '../ports/code-host.ts';
 import { channelRefusal, reviewSessionRefusal } from './channel-rules.ts';
 import type { ApproverList, EligibleApprovers, ReviewQuorum, Team } from './evaluate-decisions.ts';
@@ -25,6 +26,7 @@ export interface DecidedRun {
   readonly unreleased?: Pick<Unreleased, 'changeAuthors'> | undefined;
   /** For a merge preview, its pull request's authors stand in for those of the commit. */
   readonly authors?: readonly string[] | undefined;
+  readonly isPlainRollback?: boolean;
   /** The review rules that the plan matches. */
   readonly reviews?: readonly RequiredReview[] | undefined;
 }
@@ -37,6 +39,7 @@ export const decidedRun = ({ repository, environment, commit, request, settings,
   environment,
   protects: settings.protects,
   unreleased: approval.unreleased,
+  isPlainRollback: isPlainRollback({ request }),
 });
 
 /** Fetches the current GitHub data needed to evaluate these users' decisions. Local users need no lookup. */
@@ -60,6 +63,7 @@ export async function loadEligibleApprovers(
     : [];
   return {
     ...known,
+    ...(run.isPlainRollback && soloQuorum(policy, run.protects ?? [run.environment])),
     own: [...authors, ...(run.triggeredBy === undefined ? [] : [run.triggeredBy])],
     carries: reviewsOnce(policy, run.protects ?? [run.environment]),
     earlierAuthors: run.unreleased?.changeAuthors ?? [],

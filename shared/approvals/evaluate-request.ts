@@ -6,6 +6,7 @@ import { findingsOf } from '../model/approval/gate-findings.ts';
 import type { RequiredReview } from '../model/approval/ruling.ts';
 import type { Policy } from '../model/config/policy.ts';
 import { hasPurpose } from '../model/run/purpose.ts';
+import { traitsOf } from '../model/run/purpose-traits.ts';
 import { needsNoApprover, type Run, type RunWithRequest, requestKeyOf } from '../model/run/run.ts';
 import { isRemoval } from '../model/run/run-kind.ts';
 import { runsUncommitted } from '../model/run/uncommitted.ts';
@@ -28,7 +29,8 @@ import { evaluateUnprotected } from './window-gate.ts';
 /** A denied removal has no commit to revert. */
 const keepHint = 'To remove it, first edit the rule on the default branch.';
 
-const undoAdvice = 'Ask another approver. If there is none, have the commit’s author start the undo again.';
+const restartAdvice = (run: Run): string =>
+  `Ask another approver. If there is none, have the commit’s author start the ${traitsOf(run).word} again.`;
 
 /**
  * Evaluates the run's plan against the rules, and its decisions against the currently eligible approvers. Logs each ignored decision once.
@@ -100,7 +102,7 @@ export async function approversOfRequest(
     : { ...known, required: (ports.stateDatabase && run.settings.required) || 1 };
   const eligible = ports.mode === 'local' ? locally : known;
   const held = findingsOf(run.approval)?.heldAuthors ?? [];
-  const advice = hasPurpose(run, 'undo') && { ownAdvice: undoAdvice };
+  const advice = hasPurpose(run, 'undo', 'rollback') && { ownAdvice: restartAdvice(run) };
   return { ...eligible, ...advice, earlierAuthors: [...(eligible.earlierAuthors ?? []), ...held] };
 }
 

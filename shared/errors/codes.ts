@@ -69,7 +69,7 @@ export const codes = {
     'Review the plan, then run `lockkeeper approve <digest>` or `lockkeeper reject <digest>`.',
   ),
   ENV_HELD: refused(
-    'a warning of `plan` and `undo`: the environment is held, so an apply needs a new approval',
+    'the environment is held, so an apply needs a new approval. It is a warning, except for a `prune` after a rollback',
     'Apply and have the plan approved, or vote to lift the hold with `lockkeeper unhold <environment>`.',
   ),
   FROZEN: refused(
@@ -410,6 +410,10 @@ export const codes = {
     '`rollback` has no release to return to, can take nothing back, or the environment has changed since it was requested',
     'Run `lockkeeper status --history` to see the releases.',
   ),
+  ROLLED_BACK: note(
+    'a scan or repair after a rollback uses the live commit of each line instead of the latest one',
+    'Run `lockkeeper status` to see those commits. The next complete release ends this.',
+  ),
   ROLLBACK_FAILED: line(
     'a newly created resource could not be rolled back',
     'The listed resources still exist. Run `lockkeeper undo <run>` to remove them.',
@@ -527,7 +531,7 @@ export const codes = {
     exit: 0,
     consequence: 'note',
     when: 'the commit is older than the last one applied to this scope',
-    hint: 'The newer commit stays. To go back, revert the newer changes and release the revert. To take back the last release without a commit, find its run with `lockkeeper runs`, and `undo` it with `--restore`.',
+    hint: 'The newer commit stays. To return to an earlier release of the default branch, use `rollback` instead of `apply`. In a preview, push a revert.',
   },
   MERGE_PREVIEW: note(
     'a plan from a branch shows what its merge would change in the default branch’s scope',

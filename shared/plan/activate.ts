@@ -1,5 +1,6 @@
 import { throwProblems } from '../errors/details.ts';
 import { codedError, LockkeeperError, type Problem, problemOf } from '../errors/error.ts';
+import { definedFields } from '../json/defined-fields.ts';
 import {
   type ActiveLine,
   isText,
@@ -124,7 +125,15 @@ function activeLine(
     (entry): entry is [string, string] => typeof entry[1] === 'string',
   );
   const override = shown.length > 0 && { override: Object.fromEntries(shown) };
-  const active = { id: line.id, adapter: line.adapter, op: line.op, params, provider, needs };
+  const active = {
+    id: line.id,
+    adapter: line.adapter,
+    op: line.op,
+    params,
+    provider,
+    needs,
+    ...definedFields({ onRollback: line.onRollback }),
+  };
   return { ...active, secrets: secretsIn(params), ...own, ...declared, ...origin, ...named, ...override };
 }
 

@@ -84,7 +84,14 @@ function parseLine(
   for (const { code, message, path: at, of } of [...validateValues(params, path, 'line'), ...inOverride])
     add(() => ({ code, message: `${opening}${message}`, at: positionOf(at, of) }));
   if (shape.length > 0 && !anyIdSchema.safeParse(entry).success) return undefined;
-  const { id, adapter, op, environments, depends_on: dependsOn = [] } = entry as z.infer<typeof schema>;
+  const {
+    id,
+    adapter,
+    op,
+    environments,
+    depends_on: dependsOn = [],
+    on_rollback: onRollback,
+  } = entry as z.infer<typeof schema>;
   const at = positionOf(path);
   const override = overrides && { provider: (isPlainMap(entry['provider']) ? entry['provider'] : {}) as Params };
   return {
@@ -93,6 +100,7 @@ function parseLine(
     op,
     ...(environments && { environments }),
     dependsOn,
+    ...(onRollback && { onRollback }),
     params: params as Params,
     ...override,
     at,

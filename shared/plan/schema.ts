@@ -25,6 +25,12 @@ export function lineSchema(parameter: z.ZodType) {
       op: z.string().min(1).describe('Operation of the adapter, such as `branch`.'),
       environments: environments.optional().describe('Environments in which the line runs. Default: all.'),
       depends_on: z.array(z.string().min(1)).optional().describe('Ids of lines that must finish first.'),
+      on_rollback: z
+        .enum(['run', 'stay'])
+        .optional()
+        .describe(
+          'What `lockkeeper rollback` does with the line. Default: `stay` for commands, actions and manual steps, otherwise `run`.',
+        ),
     })
     .catchall(parameter);
 }

@@ -35,6 +35,7 @@ export function environmentOf(settings: EnvironmentContent): EnvironmentPolicy {
     allowSelf: settings.allow_self ?? false,
     ...(settings.allow_self === false && { forbidsSelf: true }),
     ...(settings.approve_on_pull_request && { approveOnPullRequest: true }),
+    ...(settings.solo_rollback && { soloRollback: true }),
     ...(recheck !== undefined && { recheck }),
     ciOnly: settings.ci_only ?? false,
     expiresMs: durationMs(settings.expires ?? defaultExpires),

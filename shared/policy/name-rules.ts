@@ -120,6 +120,7 @@ const approvalKeys = [
   'recheck',
   'slack',
   'approve_on_pull_request',
+  'solo_rollback',
 ] as const;
 
 /** Warns about valid settings that are probably mistakes. */

@@ -36,7 +36,8 @@ type NewHold = Omit<Hold, 'plan' | 'environment' | 'scope' | 'at' | 'votes'>;
 /** A rejected removal or repair releases nothing new, so it holds no release. Its changes still need a person. */
 export async function holdRejected(ports: Ports, run: RunWithRequest, counted: readonly Decision[]): Promise<void> {
   const rejection = counted.find(({ verdict }) => verdict === 'reject');
-  if (!rejection) return;
+  // Its values were live before, and the hold that it has set stays.
+  if (!rejection || hasPurpose(run, 'rollback')) return;
   const isRelease = releasesCommit(run) && !hasPurpose(run, 'dashboard-repair');
   const own = run.scope === mainScope ? [run.environment] : [];
   const environments = [...own, ...(await guardedFrom(ports, run, isRelease))];
@@ -115,7 +116,7 @@ async function notHeldForFailure({ table }: Ports, run: Run, environments: reado
 }
 
 /** The protected environments that the run writes to, or that its commit goes on to. */
-async function guardedFrom(ports: Ports, run: Run, goesOn: boolean): Promise<readonly string[]> {
+export async function guardedFrom(ports: Ports, run: Run, goesOn: boolean): Promise<readonly string[]> {
   const protects = run.settings.heldOnly ? [] : (run.settings.protects ?? []);
   if (run.scope !== mainScope || !goesOn) return protects;
   const policy = await policyIfReadable(ports, run);
@@ -134,7 +135,7 @@ export function ignoreUnreadable(error: unknown): undefined {
 }
 
 /** The authors of each change that the run releases, its own commit first. */
-async function changeAuthors(ports: Ports, run: Run): Promise<string[][]> {
+export async function changeAuthors(ports: Ports, run: Run): Promise<string[][]> {
   const authors =
     (await readHostSnapshot(ports, run))?.authors ??
     (await ports.codeHost.authorsOf(run.repository, run.commit).catch(ignoreUnreadable));
@@ -151,7 +152,7 @@ async function firstRelease({ table }: Ports, run: Run): Promise<Run> {
   return (await recentRuns(table, run.repository.id)).findLast(isOfCommit) ?? run;
 }
 
-async function valuesOfPlan(ports: Ports, digest: string | undefined): Promise<string[]> {
+export async function valuesOfPlan(ports: Ports, digest: string | undefined): Promise<string[]> {
   const { document } = digest === undefined ? {} : await findPlanDocument(ports.objects, digest);
   return valuesToRefuse(ports, document?.lines ?? []);
 }
@@ -211,7 +212,7 @@ const isOtherSide = async (table: Ports['table'], { repository }: Run, environme
   undefined;
 
 /** Also wakes the runs that wait there, so that their requests show the hold. After a crash, the sweep wakes them. */
-async function place(
+export async function place(
   ports: Ports,
   run: Run,
   environments: readonly string[],

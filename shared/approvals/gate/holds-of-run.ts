@@ -63,11 +63,12 @@ export async function holdsOfRun(
 /** A preview's removal is never held, and neither is one that needs no approval. */
 const canBeHeld = (run: Run): boolean =>
   releasesCommit(run) ||
+  traitsOf(run).appliesReleased ||
   (isRemoval(kindOf(run)) && run.scope === mainScope && (run.settings.protects ?? []).length > 0);
 
 /**
  * The holds that stop this run. A `plan` run gets those that would stop its apply. An undo ignores the hold that was
- * set by undoing the same release.
+ * set by undoing the same release, and a rollback or its repair those of rollbacks.
  */
 export function bindingHolds(run: Run, holds: readonly Hold[]): Hold[] {
   if (!canBeHeld(run) && kindOf(run) !== 'plan') return [];
@@ -78,7 +79,9 @@ export function bindingHolds(run: Run, holds: readonly Hold[]): Hold[] {
 }
 
 export const isOwnUndo = (run: Run, cause: Hold['cause']): boolean =>
-  cause.is === 'undo' && cause.undone === purposeIf(run, 'undo')?.run;
+  cause.is === 'rollback'
+    ? traitsOf(run).appliesReleased
+    : cause.is === 'undo' && cause.undone === purposeIf(run, 'undo')?.run;
 
 /** Whether a hold was set after the run's request was made. Nothing that was decided on that request then counts. */
 export async function isHeldSinceRequest(table: Table, run: Run): Promise<boolean> {

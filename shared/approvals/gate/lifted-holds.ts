@@ -35,7 +35,7 @@ export async function whyInDoubt(
     const subject = `it contains commit ${commit.slice(0, 7)}, which`;
     if (cause.is === 'failed-check') return `${subject} failed a check in ${upstream}`;
     if (cause.is !== 'person')
-      return `${subject} was ${cause.is === 'undo' ? 'undone' : 'rejected'} in ${upstream ?? hold.environment}`;
+      return `${subject} was ${cause.is === 'undo' ? 'undone' : cause.is === 'rollback' ? 'rolled back' : 'rejected'} in ${upstream ?? hold.environment}`;
     if (!(await linesIfValid(ports, run, commit))) return `${subject} was held while its plan file was invalid`;
     // Approvers often lift a hold because the fix is merged, while the held commit is still ahead of it in the chain.
     if ((await linesUnlikeTip(ports, run, document)).length > 0)

@@ -36,6 +36,8 @@ export async function limitRuling(
 }
 
 async function whyHeld(ports: Ports, run: Run, document: PlanDocument): Promise<string | undefined> {
+  // mutation-point: rollback.no-allow
+  if (traitsOf(run).appliesReleased) return 'it applies an earlier commit';
   if (run.approval.afterRejection) return 'an earlier plan was rejected';
   const holds = await holdsOfRun(ports.table, run);
   const held = bindingHolds(run, holds).find(isActive);

@@ -61,7 +61,11 @@ export function openValues(ports: WorkerPorts, attempt: Holder): SealedValues | 
 }
 
 /** Adds the attempt's outputs to a result. A merge preview plans unreviewed code, so it gets no sensitive one. */
-export function resultWithOutputs(job: InspectContext, attempt: CommandAttempt, result: LineResult): JobOutcome {
+export function resultWithOutputs(
+  job: Pick<InspectContext, 'ports' | 'run' | 'line' | 'op'>,
+  attempt: CommandAttempt,
+  result: LineResult,
+): JobOutcome {
   const { ports, run, line, op } = job;
   const recorded = openValues(ports, attempt)?.outputs ?? {};
   // mutation-point: command.merge-preview-outputs

@@ -10,10 +10,14 @@ import { runApplyJob } from './apply-job.ts';
 import { applyLedgerOnly, planLedgerOnly } from './ledger-only.ts';
 import { runPlanJob, runScanJob } from './plan-job.ts';
 import { planRemovalLine } from './plan-removal.ts';
+import { applyRollbackLine, planRollbackLine } from './rollback-job.ts';
 import { runUndoJob } from './undo-job.ts';
 
 const applyLine: LineJob = (ports, run, line, secrets) =>
-  (line.spec.redeploy ? redeployLine : runApplyJob)(ports, run, line, secrets);
+  (line.spec.redeploy ? redeployLine : line.spec.rollback ? applyRollbackLine : runApplyJob)(ports, run, line, secrets);
+
+const planLine: LineJob = (ports, run, line, secrets) =>
+  (line.spec.rollback ? planRollbackLine : runPlanJob)(ports, run, line, secrets);
 
 const undoLine: LineJob = (ports, run, line, secrets) =>
   (line.spec.redeploy?.afterRestore ? redeployRestored : runUndoJob)(ports, run, line, secrets);
@@ -33,7 +37,7 @@ const unlessLedgerOnly =
 /** The worker's part of each run kind: the job that handles one line, by phase. */
 const lineJobs: Readonly<Record<RunKind, Partial<Record<LinePhase, LineJob>>>> = {
   plan: { planning: runPlanJob },
-  apply: { planning: runPlanJob, applying: applyLine, 'rolling-back': undoLine },
+  apply: { planning: planLine, applying: applyLine, 'rolling-back': undoLine },
   destroy: { planning: planRemovalLine, applying: removeLine },
   prune: {
     planning: unlessLedgerOnly(planRemovalLine, planLedgerOnly),
@@ -46,5 +50,6 @@ const lineJobs: Readonly<Record<RunKind, Partial<Record<LinePhase, LineJob>>>> =
 export const runLineJob: LineJob = (ports, run, line, secrets) => {
   const job = lineJobs[kindOf(run)][line.phase];
   if (!job) throw new Error(`${kindOf(run)} runs have no line job for phase ${line.phase}`);
-  return job(ports, run, line, secrets);
+  const { commit } = line.spec;
+  return job(ports, commit === undefined ? run : { ...run, commit }, line, secrets);
 };

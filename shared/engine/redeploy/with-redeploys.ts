@@ -1,4 +1,5 @@
 import { canonicalJson } from '../../json/canonical-json.ts';
+import { definedFields } from '../../json/defined-fields.ts';
 import type { ActiveLine } from '../../model/config/plan.ts';
 import { declaredOutputs } from '../../model/op/declared-outputs.ts';
 import type { Run, RunTarget } from '../../model/run/run.ts';
@@ -84,8 +85,8 @@ function redeployOf(ports: Registry, run: Run, batch: Batch, lines: readonly Lin
   const first = lines[0] as LineSpec;
   const set = opOf(ports, first).redeploy?.params?.filter((name) => lines.some(({ params }) => params[name] === true));
   const params = Object.fromEntries((set ?? []).map((name) => [name, true]));
-  const { adapter, op, provider, account } = first;
+  const { adapter, op, provider, account, commit, rollsBack } = first;
   const redeploy = { group: groupOf(ports, run, first) as string, lines: batch.lines };
   const spec = { id: batch.id, order, adapter, op, params, provider, needs: [], dependants: [], redeploy };
-  return { spec: { ...spec, ...(account && { account }) }, after: batch.after };
+  return { spec: { ...spec, ...definedFields({ account, commit, rollsBack }) }, after: batch.after };
 }

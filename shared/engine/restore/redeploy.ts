@@ -6,7 +6,7 @@ import { appliesPlan } from '../../model/run/run-kind.ts';
 import type { JobOutcome, LineSpec, RunLine } from '../../model/run/run-line.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
-import { readHead } from '../../store/ledger/head.ts';
+import { liveCommitsOf, readHead } from '../../store/ledger/head.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
 import type { PhaseLine } from '../../store/runs/phase.ts';
 import { readLinesOfRound } from '../../store/runs/run-store.ts';
@@ -74,7 +74,8 @@ export async function redeployRestored(
   if (!lines.every(({ result }) => finished.has(result?.status)))
     return { result: { ...nothing, notes: { redeploy: 'due: the next run deploys it' } } };
   // Rebuilding the commit of an older run would revert the code too.
-  const latest = appliesPlan(run.kind) ? undefined : (await readHead(ports.table, scope))?.history.at(-1)?.sha;
+  const head = appliesPlan(run.kind) ? undefined : await readHead(ports.table, scope);
+  const latest = liveCommitsOf(head)?.commit ?? head?.history.at(-1)?.sha;
   const { stopping: _failure, ...progress } = run.progress;
   return redeployLine(ports, { ...run, progress, commit: latest ?? run.commit }, line, secrets);
 }

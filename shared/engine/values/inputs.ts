@@ -13,12 +13,17 @@ import { leaves, type OutputSource, resolveParams } from '../../plan/resolve.ts'
 import { opOf } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readRunLine } from '../../store/runs/run-store.ts';
+import { plannedOutcome } from './carried-outputs.ts';
 import { decryptLineOutputs } from './encrypted-outputs.ts';
 import { skippedAfter } from './failed-dependency.ts';
 import type { RunSecrets } from './run-secrets.ts';
 
 /** A line that another line depends on, plus the redeploy that provides its external outputs if the dependent waits for those. */
-export type LineDependency = RunLine & { readonly redeploy?: RunLine };
+export type LineDependency = RunLine & {
+  readonly redeploy?: RunLine;
+  /** Its sensitive outputs, if a rollback has yet to apply it. */
+  readonly secret?: Readonly<Record<string, Scalar>> | undefined;
+};
 
 /** The failure of the external event that would have provided the line's outputs. */
 const eventFailureOf = ({ result, redeploy }: LineDependency): Problem | undefined =>
@@ -51,15 +56,18 @@ const isUnusable = ({ result }: RunLine): boolean =>
  * @throws RetryLater if a dependency has not finished yet.
  */
 export async function readDependencies(
-  ports: Pick<Ports, 'table'>,
+  ports: Pick<Ports, 'table' | 'keys' | 'redactor'>,
   run: Run,
   line: RunLine,
   acceptedStatuses = successStatuses,
 ): Promise<DependencyState> {
+  const { precedes = [], follows = [] } = line.spec.rollback ?? {};
   const lines = await together(
-    [...line.spec.needs, ...(line.spec.awaits ?? [])].map((id) => readRunLine(ports.table, run.id, id)),
+    [...line.spec.needs, ...(line.spec.awaits ?? []), ...follows].map((id) => readRunLine(ports.table, run.id, id)),
   );
-  const found = lines.filter((needed) => needed !== undefined);
+  const found = lines
+    .filter((needed) => needed !== undefined)
+    .map((needed) => (precedes.includes(needed.spec.id) ? { ...needed, ...plannedOutcome(ports, needed) } : needed));
   const leftOut = continuesOnFailure(run) && !isRollingBack(run) && found.find(isUnusable);
   if (leftOut) return { state: 'dead', problem: skippedAfter(leftOut) };
   const waiting = found.find((needed) => needed.result?.status === 'waiting');
@@ -79,7 +87,7 @@ export async function readDependencies(
       state: 'dead',
       problem: {
         code: 'DEPENDENCY_BLOCKED',
-        message: `This line depends on line ${id}, which ended with status ${dead?.result?.status ?? 'unknown'}.`,
+        message: `This line ${follows.includes(id) ? 'goes back after' : 'depends on'} line ${id}, which ended with status ${dead?.result?.status ?? 'unknown'}.`,
         details: { line: id },
       },
     };
@@ -91,7 +99,10 @@ export async function readDependencies(
       : undefined;
     return redeploy === undefined ? one : { ...one, redeploy };
   };
-  return { state: 'ready', lines: found.filter((one) => one.spec.redeploy === undefined).map(withRedeploy) };
+  return {
+    state: 'ready',
+    lines: found.filter(({ spec }) => !spec.redeploy && !follows.includes(spec.id)).map(withRedeploy),
+  };
 }
 
 /** Finds a failed external event that would have provided one of the line's inputs. */
@@ -182,7 +193,7 @@ function decryptOutputs(
   const result = line.result as LineResult;
   const known = Object.entries(result.outputs).filter((entry): entry is [string, Scalar] => entry[1] !== null);
   // Outdated sensitive outputs stay stored for masking. Pass on only those that the stack's current result lists, as null.
-  const sensitive = Object.entries(decryptLineOutputs(ports, secrets, line)).filter(
+  const sensitive = Object.entries(line.secret ?? decryptLineOutputs(ports, secrets, line)).filter(
     ([name]) => !line.spec.stack || result.outputs[name] === null,
   );
   return Object.fromEntries([...known, ...sensitive]);

@@ -60,6 +60,7 @@ import { awaitLease } from '../control/run-lease.ts';
 import { recordStageResult } from '../promotion/record-result.ts';
 import { endRun, pauseRun } from './end-run.ts';
 import { clearEmptyLines, markOrphans, resolveScopeIntents } from './finalize-ledger.ts';
+import { withLiveCommits } from './live-commits.ts';
 import { bridgeNeeds, settleNeeds } from './settle-needs.ts';
 
 /**
@@ -262,7 +263,7 @@ async function recordReceiptAndEnd(
     report.selection &&
     report.lines.every(({ status }) => status === 'unchanged') &&
     run.round === 1;
-  const history =
+  const applied =
     isRemoval(run.kind) || !traitsOf(run).recordsHistory || isEmptyPart || isOvertaken(run, head)
       ? head.history
       : withCommit(
@@ -271,6 +272,7 @@ async function recordReceiptAndEnd(
           report.finishedAt,
           report.selection && true,
         );
+  const history = isOvertaken(run, head) ? applied : withLiveCommits(applied, head, run, report, ledger);
   const path = scopePath(runAddress(run));
   const snapshot = ledgerForReceipt(ledger);
   const { triggeredBy } = run.request;

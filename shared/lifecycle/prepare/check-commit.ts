@@ -2,14 +2,16 @@ import { codedError, type Problem } from '../../errors/error.ts';
 import type { GateFindings } from '../../model/approval/gate-findings.ts';
 import { hasEnded } from '../../model/phase/phase.ts';
 import { hasPurpose } from '../../model/run/purpose.ts';
+import { traitsOf } from '../../model/run/purpose-traits.ts';
 import { followsBranch, type Run } from '../../model/run/run.ts';
 import { isRemoval } from '../../model/run/run-kind.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { isPartialRun } from '../../model/run/selection.ts';
+import { rollbackCommand } from '../../model/run/suggested-commands.ts';
 import { mainScope } from '../../plan/scope.ts';
 import type { Repository, TipQuery } from '../../ports/code-host.ts';
 import type { Ports } from '../../runtime/ports.ts';
-import type { Head } from '../../store/ledger/head.ts';
+import { type Head, liveCommitsOf } from '../../store/ledger/head.ts';
 import { isOnBranch, mayTrailTip } from '../../store/repositories/branch-order.ts';
 import { latestRuns, recentRuns } from '../../store/runs/latest-runs.ts';
 import { isNewer, otherOpenRuns } from '../../store/runs/open-runs.ts';
@@ -32,6 +34,8 @@ export async function checkBranchState(ports: Pick<Ports, 'codeHost' | 'table'>,
   if (run.request.intent === 'destroy') return { is: 'destroy' };
   const former = await checkDefaultBranch(ports, run);
   if (former) return former;
+  // What has been live here may come back, even after a force push.
+  if (traitsOf(run).appliesReleased) return { is: 'apply' };
   if (!followsBranch(run)) return run.request.intent === 'apply' ? checkOnBranch(ports, run) : { is: 'apply' };
   if (hasPurpose(run, 'clean-up')) return checkAbandoned(ports, run);
   if (run.pullRequest === undefined) return checkTip(ports, run);
@@ -182,12 +186,20 @@ export async function checkScopeHistory(
   run: Run,
   head: Head | undefined,
 ): Promise<OutdatedVerdict | undefined> {
-  if (!head) return undefined;
-  for (const check of [checkCommitAge, checkJobOrder, checkTombstone]) {
+  if (!head || traitsOf(run).appliesReleased) return undefined;
+  for (const check of [checkRolledBack, checkCommitAge, checkJobOrder, checkTombstone]) {
     const verdict = await check(ports, run, head);
     if (verdict.is === 'superseded' || verdict.is === 'stale') return verdict;
   }
   return undefined;
+}
+
+/** A hold does not stop the later rounds of a run that needed no approval. */
+async function checkRolledBack(_ports: Ports, { round, settings, request }: Run, head: Head): Promise<CommitVerdict> {
+  const live = liveCommitsOf(head);
+  return live && round > 1 && !settings.gated && live.at > request.startedAt
+    ? { is: 'superseded', why: `Run ${live.run} has rolled the environment back.` }
+    : { is: 'apply' };
 }
 
 /** A manual run is stale if its commit is older than the last applied one. The tip never is, since resetting a branch is deliberate. */
@@ -200,7 +212,13 @@ export async function checkCommitAge(ports: Pick<Ports, 'codeHost'>, run: Run, h
     (await ports.codeHost.ancestry(run.repository, run.commit, last.sha)) === 'behind';
   if (!isOlder || (await isTip(ports, run, last))) return { is: 'apply' };
   const older = `Commit ${run.commit.slice(0, 7)} is older than ${last.sha.slice(0, 7)}, which is already applied in this scope.`;
-  return staleAfter(last, older);
+  if (run.scope !== mainScope || last.partial) return staleAfter(last, older);
+  const why = last.live
+    ? `Commit ${run.commit.slice(0, 7)} is older than ${last.sha.slice(0, 7)}, so only a rollback can apply it.`
+    : older;
+  const wasHere = head.history.some(({ sha }) => sha === run.commit);
+  const hint = `To go back, run \`${rollbackCommand(run, wasHere ? run.commit : undefined)}\`.`;
+  return { is: 'stale', why, problem: { code: 'STALE', message: why, hint } };
 }
 
 /** After a partial release, the older commit's other changes may be released nowhere. */
@@ -216,7 +234,9 @@ function staleAfter(last: Head['history'][number] | undefined, why: string): Com
 async function checkJobOrder(ports: Pick<Ports, 'codeHost' | 'table'>, run: Run, head: Head): Promise<CommitVerdict> {
   const { commit, branch, pullRequest } = run;
   if (!ports.codeHost.newerCommit) return { is: 'apply' };
-  const open = (await otherOpenRuns(ports, run, head.openRuns)).filter(({ kind }) => !isRemoval(kind));
+  const open = (await otherOpenRuns(ports, run, head.openRuns)).filter(
+    (one) => !isRemoval(one.kind) && !traitsOf(one).appliesReleased,
+  );
   const known = [...head.history.slice(-1).map(({ sha }) => sha), ...open.map((other) => other.commit)];
   const others = [...new Set(known)].filter((sha) => sha !== commit);
   // mutation-point: runner.older-job

@@ -2,6 +2,7 @@ import { type PlanLines, type PlanLocation, readPlanLines } from '../../engine/p
 import { combinedError, requestOf } from '../../errors/details.ts';
 import { type Problem, problemOf } from '../../errors/error.ts';
 import { RetryLater } from '../../errors/retry-later.ts';
+import { definedFields } from '../../json/defined-fields.ts';
 import type { ActiveLine } from '../../model/config/plan.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import { selectionOf } from '../../model/run/purpose.ts';
@@ -15,29 +16,34 @@ import { fetchPolicyText, parsePolicyText } from '../../store/repositories/load-
 import { assertMayWrite } from '../../store/sides/environment-side.ts';
 import { closeEarly } from '../finish/close-early.ts';
 import { guardWarnings } from './guard-warnings.ts';
+import { readLivePlan } from './live-plan.ts';
+import type { PastLines } from './past-lines.ts';
 import { policyChangeWarnings } from './policy-changed.ts';
+import { readRollbackPlan } from './rollback-plan.ts';
 import { unknownRuleOp } from './rule-ops.ts';
 import { type SelectedLines, selectLines } from './select-lines.ts';
 
 export interface LoadedPlan extends SelectedLines, Omit<PlanLines, 'bytes' | 'declared' | 'lines'> {
   /** The current policy of the default branch. */
   readonly policy: Policy;
+  /** Set if the lines come from commits that the scope has had before. */
+  readonly past?: PastLines;
   /** The text of both files. */
   readonly source: { readonly plan: string; readonly policy?: string };
 }
 
 /**
  * Reads the plan file at the run's commit, validates it against policy and returns its active lines.
+ * @param given replaces that file's lines.
  * @throws LockkeeperError with the first error; `details.problems` lists all.
  */
 export async function loadPlan(
   ports: Pick<Ports, 'objects' | 'codeHost' | 'variable' | 'registry' | 'timing'>,
   run: PlanLocation,
+  given?: PlanLines,
 ): Promise<LoadedPlan> {
-  const { bytes, hash, recipes, rollback, onFailure, lines, inactive, declared, warnings } = await readPlanLines(
-    ports,
-    run,
-  );
+  const { bytes, hash, recipes, rollback, onFailure, lines, inactive, declared, warnings } =
+    given ?? (await readPlanLines(ports, run));
   const text = await fetchPolicyText(ports, run.repository);
   const policy = parsePolicyText(ports, text);
   const denied = policyDenials(ports, policy, run.environment, lines);
@@ -64,7 +70,7 @@ export async function loadPlan(
     onFailure,
     lines,
     inactive,
-    warnings: [...warnings, ...(await policyChangeWarnings(ports, run)), ...policyWarnings, ...ofGuards],
+    warnings: [...warnings, ...(given ? [] : await policyChangeWarnings(ports, run)), ...policyWarnings, ...ofGuards],
     policy,
     source,
   };
@@ -98,7 +104,8 @@ export async function loadPlanOrEndRun(
   beforeEnd?: (problem: Problem) => Promise<void>,
 ): Promise<LoadedPlan | undefined> {
   try {
-    const loaded = await loadPlan(ports, run);
+    const earlier = (await readRollbackPlan(ports, run)) ?? (await readLivePlan(ports, run));
+    const loaded = { ...(await loadPlan(ports, run, earlier)), ...definedFields({ past: earlier?.past }) };
     assertMayWrite(ports.table, run.environment, protectedEnvironments(ports, run, loaded));
     const selection = selectionOf(run);
     return selection ? { ...loaded, ...selectLines(ports, run, selection, loaded) } : loaded;

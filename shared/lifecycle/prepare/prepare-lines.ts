@@ -1,8 +1,10 @@
 import { listCacheKey } from '../../engine/inspect/unmanaged.ts';
 import { orderPromotions } from '../../engine/redeploy/promotions.ts';
 import { withRedeploys } from '../../engine/redeploy/with-redeploys.ts';
+import { inRollbackOrder } from '../../engine/rollback/order.ts';
 import { stateInSecrets } from '../../engine/values/state-database.ts';
 import type { Problem } from '../../errors/error.ts';
+import { definedFields } from '../../json/defined-fields.ts';
 import type { Effect } from '../../model/approval/effect.ts';
 import type { ActiveLine } from '../../model/config/plan.ts';
 import type { DriftPolicy, Policy } from '../../model/config/policy.ts';
@@ -10,7 +12,7 @@ import { type Entry, type LedgerLine, writtenEnvironments } from '../../model/le
 import { needsBeforeApply } from '../../model/ledger/former-needs.ts';
 import type { HeldLease } from '../../model/ledger/held-lease.ts';
 import { declaredOutputs } from '../../model/op/declared-outputs.ts';
-import { purposeIf } from '../../model/run/purpose.ts';
+import { hasPurpose, purposeIf } from '../../model/run/purpose.ts';
 import { traitsOf } from '../../model/run/purpose-traits.ts';
 import type { Run, RunScan } from '../../model/run/run.ts';
 import { isDashboardRun } from '../../model/run/run.ts';
@@ -38,6 +40,7 @@ import { carryFailures } from './carry-failures.ts';
 import { keepDefaultNames } from './default-names.ts';
 import type { LoadedPlan } from './load-plan.ts';
 import { withVerification } from './order-verification.ts';
+import { withPlannedRollback } from './past-lines.ts';
 import { withPreflight } from './preflight.ts';
 import { withCommands } from './prepare-commands.ts';
 import { stackLinks, stackSecrets, withRunSource, withStacks } from './prepare-stacks.ts';
@@ -89,6 +92,7 @@ export async function prepareLines(
     const spec = {
       ...specOf(ports, run, line, order, accounts.get(line.id)),
       ...links.get(line.id),
+      ...loaded.past?.specs.get(line.id),
       ...(referenced
         .get(line.id)
         ?.some(({ output }) => declaredOutputs(opOf(ports, line), line.params)[output]?.once) && {
@@ -106,7 +110,9 @@ export async function prepareLines(
       after: line.needs,
     };
   });
-  const checked = await withPreflight(ports, run, orderPromotions(ports, run, lines), loaded, secrets);
+  const preflighted = await withPreflight(ports, run, orderPromotions(ports, run, lines), loaded, secrets);
+  const goesBack = lease !== undefined && traitsOf(run).appliesReleased;
+  const checked = goesBack ? await withPlannedRollback(ports, run, preflighted) : preflighted;
   const refusal = checked.find(({ spec }) => spec.refusal)?.spec.refusal;
   // A dashboard request is for one set of changes, so it is applied whole or not at all.
   const continues = loaded.onFailure &&
@@ -134,6 +140,7 @@ export async function prepareLines(
       ...rollback,
       ...continues,
       ...coverage,
+      ...definedFields({ added: loaded.past?.added && ports.redactor.maskJson(loaded.past.added) }),
       ...protectedByPolicy(loaded.policy),
     },
     scan: { ...update.scan, ...dashboardFlag(ports, run, loaded.policy), ...scannedFlag(run, loaded.policy) },
@@ -142,7 +149,8 @@ export async function prepareLines(
   };
   const phase = lease ? 'applying' : 'planning';
   const ledgers = lease ? { alsoPut: ledgerLineWriter(ports, run, lease, ledger, loaded, all) } : {};
-  const ordered = withVerification(run, all);
+  const ordered =
+    goesBack && hasPurpose(run, 'rollback') ? inRollbackOrder(ports, run, all) : withVerification(run, all);
   const carried = continues ? await carryFailures(ports, run, phase, ordered) : ordered;
   const entered = await enterPhase(ports, run, { phase, lines: carried, change, fence: lease?.fence ?? 0, ...ledgers });
   if (entered) await recordOpenRun(ports, entered);
@@ -218,8 +226,8 @@ function ledgerLineWriter(
   const declared = new Set([...lines, ...leftOut].map(({ id }) => id));
   const ofPlan = new Map(queued.map(({ spec }) => [spec.id, spec.needs]));
   const needsOf = needsBeforeApply(ledger, ofPlan, (id) => declared.has(id));
-  return async ({ id, adapter, op, needs: planned, writes, redeploy }) => {
-    if (redeploy) return;
+  return async ({ id, adapter, op, needs: planned, writes, redeploy, rollback }) => {
+    if (redeploy || rollback?.planned?.stays) return;
     const scope = runScope(run);
     const found = known.get(id);
     const needs = needsOf.get(id) ?? planned;

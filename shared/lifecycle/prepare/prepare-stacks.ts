@@ -126,7 +126,7 @@ export async function withStacks(
           ...(inexact.length > 0 && { inexact }),
           ...(isInCluster(spec) && inCluster),
           ...neighboursOf(spec),
-          ...definedFields({ saved, observed, targeting }),
+          ...definedFields({ saved, observed, targeting, rollsBack: spec.rollsBack }),
         },
       },
       after,
@@ -163,17 +163,36 @@ export async function withRunSource(
   run: Run,
   lines: readonly PhaseLine[],
   work: 'plan' | 'apply',
-  { ruled, protects = run.settings.protects ?? [] }: RunSettings = {},
+  settings: RunSettings = {},
 ): Promise<Pick<RunSettings, 'sources'> & { readonly lines: readonly PhaseLine[] }> {
+  let sources: RunSettings['sources'];
+  const prepared = new Map<string, PhaseLine>();
+  for (const [commit, own] of Map.groupBy(lines, ({ spec }) => spec.commit ?? run.commit)) {
+    const stored = await withSource(ports, { ...run, commit }, own, work, settings);
+    if (stored.source) sources = { ...run.settings.sources, ...sources, [commit]: stored.source };
+    for (const line of stored.lines) prepared.set(line.spec.id, line);
+  }
+  return { ...definedFields({ sources }), lines: lines.map((line) => prepared.get(line.spec.id) ?? line) };
+}
+
+async function withSource(
+  ports: Ports,
+  run: Run,
+  lines: readonly PhaseLine[],
+  work: 'plan' | 'apply',
+  { ruled, protects = run.settings.protects ?? [] }: RunSettings,
+): Promise<{ readonly source?: CommitSource; readonly lines: readonly PhaseLine[] }> {
   if (!lines.some(({ spec }) => usesToolJob(spec) && spec.deferred === undefined)) return { lines };
   const isKept = work === 'apply' && lines.some(({ spec }) => declaresDestroy(ports, spec));
-  const { source, archive } = await storeSource(ports, run, run.commit, isKept ? teardownPrefix : sourcesPrefix);
+  // Whoever works on the fix has edits in their checkout.
+  const only = lines.some(({ spec }) => spec.commit ?? spec.rollback) ? 'committed' : undefined;
+  const { source, archive } = await storeSource(ports, run, run.commit, isKept ? teardownPrefix : sourcesPrefix, only);
   const archivesOf = (spec: LineSpec): Uint8Array[] => (archive && usesToolJob(spec) ? [archive] : []);
   const checked = protects.length > 0 ? await withUncommittedFiles(ports, run, lines, archivesOf) : lines;
   const watched = archive ? withWatchedFiles(ports, checked, archive) : checked;
   const codeOf = archive && ruled && codeFilesIn(ports, run, archive).digestOf;
   return {
-    sources: { ...run.settings.sources, [run.commit]: source },
+    source,
     lines: codeOf ? watched.map((line) => ({ ...line, spec: { ...line.spec, ...codeOf(line.spec) } })) : watched,
   };
 }
@@ -183,9 +202,10 @@ async function storeSource(
   run: Run,
   commit: string,
   prefix: string = sourcesPrefix,
+  only?: 'committed',
 ): Promise<{ readonly source: CommitSource; readonly archive?: Uint8Array }> {
   try {
-    const archive = await ports.codeHost.archive(run.repository, commit);
+    const archive = await ports.codeHost.archive(run.repository, commit, only);
     return {
       archive,
       source: await storeEncryptedObject(ports, `${prefix}${run.id}/`, ports.ids.fresh(), archive),

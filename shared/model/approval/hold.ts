@@ -21,6 +21,8 @@ const cause = z.discriminatedUnion('is', [
   z.object({ is: z.literal('pull-request'), pullRequest: z.int(), by: z.string(), reason: z.string().optional() }),
   /** `run` undid the run `undone`. */
   z.object({ is: z.literal('undo'), run: z.string(), undone: z.string(), by: z.string().optional() }),
+  /** `run` was asked to return to the commit `to`. */
+  z.object({ is: z.literal('rollback'), run: z.string(), to: z.string(), by: z.string().optional() }),
   z.object({ is: z.literal('failed-check'), run: z.string(), lines: z.array(z.string()) }),
 ]);
 
@@ -41,7 +43,7 @@ export const hold = z.object({
   commit: z.string().optional(),
   /** Logins of those who wrote what is held. Without `allow_self`, they do not count toward lifting it. */
   authors: z.array(z.string()),
-  /** For an undo: the same for each change of the undone release. Each needs an approver who is not among them. */
+  /** For an undo or rollback: the same for each change of the undone release. Each needs an approver who is not among them. */
   undoneAuthors: z.array(z.array(z.string())).optional(),
   /** Digests of the values that were rejected or undone. Writing one needs a person, until one has approved it. */
   refused: z.array(z.string()),
@@ -82,6 +84,8 @@ export function causeText({ cause, upstream, commit }: Described): string {
       return `${cause.by} rejected pull request #${cause.pullRequest} before its merge${why}`;
     case 'undo':
       return `${cause.by ?? 'somebody'} ran an undo of ${what}${where}`;
+    case 'rollback':
+      return `${cause.by ?? 'somebody'} started a rollback of ${what} to ${cause.to.slice(0, 7)}${where}`;
     case 'failed-check':
       return `${what} failed the ${cause.lines.length === 1 ? 'check' : 'checks'} ${cause.lines.join(', ')}${where}`;
   }

@@ -24,6 +24,8 @@ export interface PlanDocument {
   readonly commit: string;
   /** Only for a partial release, so that its approval can never approve another selection or the whole plan. */
   readonly selection?: Selection;
+  /** Only for a rollback, so that its approval can never approve a release of the same commit. */
+  readonly rollback?: { readonly from: string; readonly include?: readonly string[] };
   /** Versions of the non-empty ledger lines, read before planning began. */
   readonly state: readonly LineState[];
   readonly lines: readonly PlannedLine[];

@@ -74,6 +74,7 @@ export interface PlanLine {
   /** Defaults to all environments. */
   readonly environments?: readonly string[];
   readonly dependsOn: readonly string[];
+  readonly onRollback?: 'run' | 'stay';
   readonly params: Params;
   /** Keys that override those of the provider block. */
   readonly provider?: Params;
@@ -129,6 +130,7 @@ export interface ActiveLine {
   readonly needs: readonly string[];
   /** For Terraform and Pulumi lines only: the explicit `depends_on`, if not empty. */
   readonly dependsOn?: readonly string[];
+  readonly onRollback?: 'run' | 'stay';
   /** Secret references the line uses, sorted. */
   readonly secrets: readonly string[];
   /** Names of the credential variables that the provider block refers to. */

@@ -60,6 +60,8 @@ export interface EnvironmentPolicy {
   readonly forbidsSelf?: true;
   /** Decisions carry over from a pull request or an earlier request. Use `reviewsOnce`. */
   readonly approveOnPullRequest?: true;
+  /** One approver is enough for a rollback, even one who started it or wrote its commit. */
+  readonly soloRollback?: true;
   /** The configured value. Use `requiresRecheck` for the effective one. */
   readonly recheck?: boolean;
   /** Runs come from CI and are cheap to repeat. Sets the default for `recheck`. */

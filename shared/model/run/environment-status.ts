@@ -28,9 +28,17 @@ export interface AppliedCommit {
 }
 
 export type CurrentRelease = { readonly text: string } & (
-  | ({ readonly state: 'released' } & AppliedCommit)
+  | ({ readonly state: 'released'; readonly rollback?: CurrentRollback } & AppliedCommit)
   | { readonly state: 'never' | 'destroyed' | 'unknown' }
 );
+
+/** The current commit came back through a rollback. */
+export interface CurrentRollback {
+  /** The last commit that was released in full, unless that is too long ago. */
+  readonly from?: string;
+  /** The lines that have another commit. */
+  readonly lines: Readonly<Record<string, string>>;
+}
 
 export interface PartialRelease extends AppliedCommit {
   /** The run that this one undid. */

@@ -28,6 +28,8 @@ export interface PurposeTraits {
   readonly releasesCommit: boolean;
   /** It applies commits that the scope has had before, so it skips promotion and never undoes itself after a failure. */
   readonly appliesReleased: boolean;
+  /** After a rollback, it takes each line from the commit that is live for it. */
+  readonly usesLiveCommits: boolean;
   /** It applies only some lines or changes, so its success does not mean that the commit is released. */
   readonly isPartial: boolean;
   /** Resources that have left the plan file become orphans when it ends. */
@@ -53,6 +55,7 @@ type Family = Omit<PurposeTraits, 'intent' | 'format' | 'word' | 'check'>;
 
 const removes: Family = {
   appliesReleased: false,
+  usesLiveCommits: false,
   releasesCommit: false,
   isPartial: false,
   mayOrphan: false,
@@ -85,11 +88,12 @@ export const purposeTraits: Readonly<Record<PurposeName, PurposeTraits>> = {
   apply: { ...releases, intent: 'apply', format: 1, word: 'apply', check: 'environment' },
   'partial-apply': { ...releasesLines, intent: 'apply', format: 8, word: 'partial release', check: 'partial' },
   rollback: { ...goesBack, intent: 'apply', format: 10, word: 'rollback', check: 'rollback' },
-  'live-repair': { ...goesBack, intent: 'apply', format: 10, word: 'repair', check: 'repair' },
+  'live-repair': { ...goesBack, usesLiveCommits: true, intent: 'apply', format: 10, word: 'repair', check: 'repair' },
   'dashboard-apply': { ...releasesChanges, intent: 'follow', format: 4, word: 'dashboard request', check: 'apply' },
   'dashboard-repair': {
     ...releasesChanges,
     recordsHistory: false,
+    usesLiveCommits: true,
     intent: 'follow',
     format: 4,
     word: 'dashboard request',
@@ -108,8 +112,8 @@ export const purposeTraits: Readonly<Record<PurposeName, PurposeTraits>> = {
   'merge-preview': { ...plansMerge, intent: 'plan', format: 3, word: 'merge preview', check: 'after-merge' },
   'branch-plan': { ...plansMerge, intent: 'plan', format: 3, word: 'plan', check: 'none' },
   'local-branch-plan': { ...reads, isUnmerged: true, intent: 'plan', format: 1, word: 'plan', check: 'none' },
-  exec: { ...reads, intent: 'plan', format: 7, word: 'exec', check: 'none' },
-  scan: { ...reads, intent: 'drift', format: 4, word: 'scan', check: 'none' },
+  exec: { ...reads, usesLiveCommits: true, intent: 'plan', format: 7, word: 'exec', check: 'none' },
+  scan: { ...reads, usesLiveCommits: true, intent: 'drift', format: 4, word: 'scan', check: 'none' },
   destroy: { ...removes, intent: 'destroy', format: 1, word: 'destroy', check: 'environment' },
   'clean-up': { ...removes, intent: 'follow', format: 1, word: 'clean-up', check: 'environment' },
   'repeat-destroy': { ...removes, intent: 'destroy', format: 1, word: 'destroy', check: 'environment' },

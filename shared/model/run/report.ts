@@ -15,7 +15,7 @@ import type { Side } from '../op/value.ts';
 import type { RunPromotion } from '../promotion/promotion.ts';
 import type { PreviewState } from './preview-state.ts';
 import type { ReportedHotfix } from './reported-hotfixes.ts';
-import type { ReportedRollback } from './rollback.ts';
+import { type ReportedRollback, stayNote } from './rollback.ts';
 import type { RunKind } from './run-kind.ts';
 import type { ReportedSelection } from './selection.ts';
 
@@ -321,6 +321,6 @@ export const clusterNotes = { unvalidated: 'unvalidated', hooks: 'hooks', kept: 
 /** The note on a stack that its own configuration excludes. */
 export const excludedStackNote = 'excluded';
 
-/** A skipped or excluded stack is `unchanged`, but nothing has read its live state. */
+/** A skipped or excluded stack, or a line that a rollback leaves, is `unchanged` whatever its live state. */
 export const isSkippedStack = ({ notes }: Pick<LineReport, 'notes'>): boolean =>
-  (notes?.[skippedStackNote] ?? notes?.[excludedStackNote]) !== undefined;
+  (notes?.[skippedStackNote] ?? notes?.[excludedStackNote] ?? notes?.[stayNote]) !== undefined;

@@ -1,5 +1,9 @@
 /** `lockkeeper rollback` releases an earlier commit again, and deletes nothing unless a user names the line (P18). */
 
+import type { Fingerprint } from '../../secrets/fingerprint.ts';
+import type { Scalar } from '../config/plan.ts';
+import type { Outputs } from '../op/resource.ts';
+
 /** One release of a scope. */
 export interface ReleaseRef {
   readonly commit: string;
@@ -19,17 +23,23 @@ export interface RollbackRequest {
   readonly replyTo?: number;
 }
 
+export const stayReasons = ['destructive', 'forward-only', 'needs-outputs', 'excluded', 'added'] as const;
+
 /** Why a line does not go back. */
 export interface Stay {
   /** What `subjects` lists: resources at risk, files that stay applied, outputs as `line.output`, or resources that were added. */
-  readonly reason: 'destructive' | 'forward-only' | 'needs-outputs' | 'excluded' | 'added';
+  readonly reason: (typeof stayReasons)[number];
   /** The first few. Masked user input: escape it for display. */
   readonly subjects: readonly string[];
   /** How many more there are. */
   readonly more?: number;
 }
 
-export type StayingLine = Stay & { readonly line: string };
+export interface StayingLine extends Stay {
+  readonly line: string;
+  /** Lines that it depends on, and that go back without it. */
+  readonly loses?: readonly string[];
+}
 
 const maxSubjects = 10;
 
@@ -49,9 +59,46 @@ export interface ReportedRollback extends Pick<RollbackRequest, 'from' | 'includ
 export interface LiveCommits extends ReleaseRef {
   /** When the rollback last wrote, ISO 8601. */
   readonly at: string;
+  /** Where that commit's plan file is. A local release may have used an uncommitted one. */
+  readonly plan: { readonly path: string; readonly object?: string };
   /** The lines that have another commit than the rollback's. */
   readonly lines: Readonly<Record<string, string>>;
 }
 
 export const liveCommitOf = ({ commit, lines }: LiveCommits, line: string): string =>
   (Object.hasOwn(lines, line) && lines[line]) || commit;
+
+/** A line's part in a rollback, or in a repair after one. */
+export interface LineRollback {
+  /** `safe` goes back unless that loses something, and `named` even then. The others are only read for their outputs. */
+  readonly role: 'safe' | 'named' | 'forward-only' | 'excluded';
+  /** For `forward-only`: the outputs that the line had in the earlier release. A command's are encrypted. */
+  readonly released?: { readonly run: string; readonly sealed?: string; readonly outputs?: Outputs };
+  /** This and the next two are set while applying. */
+  readonly planned?: PlannedRollback;
+  /** Dependencies that go back after this line. It uses their planned outputs. */
+  readonly precedes?: readonly string[];
+  /** Dependants that go back before this line. */
+  readonly follows?: readonly string[];
+}
+
+/** The outputs of a planned line that lines can use without applying it. */
+export interface CarriedOutputs {
+  /** Outputs that differ between the two commits. */
+  readonly changed: readonly string[];
+  /** The sensitive values. They use the long-lived key, because the run's own is deleted while it awaits approval. */
+  readonly sealed?: string;
+}
+
+/** What a rollback keeps of a line's plan. */
+export interface PlannedRollback {
+  readonly stays?: Stay;
+  readonly carried?: CarriedOutputs;
+  readonly outputs: Readonly<Record<string, Scalar | null>>;
+  readonly structured?: readonly string[];
+  readonly once?: Readonly<Record<string, Fingerprint>>;
+  readonly reusesBuild?: true;
+}
+
+/** The note on a line that stays. */
+export const stayNote = 'stays';

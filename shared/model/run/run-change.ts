@@ -12,7 +12,7 @@ type NoLooseFields = {
 
 /** Fields to set. Each part is merged with the run's. `status` and `since` are the keys of the sweep's index. */
 export type RunUpdate = Omit<RunFields, 'id' | 'version' | 'phase' | 'outcome' | 'attributes'> &
-  NoLooseFields & { readonly status?: string; readonly since?: string };
+  NoLooseFields & { readonly status?: string; readonly since?: string; readonly format?: number };
 
 /** An update that may enter another phase, if the run then has what that phase guarantees. */
 export type RunChange<R extends Run = Run> = RunUpdate &
@@ -27,8 +27,8 @@ export type Removable = Exclude<RunField, 'approval.request' | `request.${string
 /** A change may alter the phase, but never removes the approval request. */
 export type Changed<R extends Run> = [R] extends [RunWithRequest] ? RunWithRequest : Run;
 
-export const encodeChange = ({ status, since, ...fields }: RunFields & RunUpdate): Stored =>
-  encodeRun({ ...fields, attributes: definedFields({ status, since }) });
+export const encodeChange = ({ status, since, format, ...fields }: RunFields & RunUpdate): Stored =>
+  encodeRun({ ...fields, attributes: definedFields({ status, since, format }) });
 
 /** The run as it would be read after the change. Stores nothing. */
 export function changedRun<R extends Run>(
@@ -36,8 +36,12 @@ export function changedRun<R extends Run>(
   change: RunChange<NoInfer<R>>,
   remove: readonly Removable[] = [],
 ): Changed<R> {
-  const { status, since, ...fields } = change;
-  const next: Stored = { ...run, ...fields, attributes: { ...run.attributes, ...definedFields({ status, since }) } };
+  const { status, since, format, ...fields } = change;
+  const next: Stored = {
+    ...run,
+    ...fields,
+    attributes: { ...run.attributes, ...definedFields({ status, since, format }) },
+  };
   for (const part of runParts) if (change[part]) next[part] = { ...run[part], ...change[part] };
   for (const path of remove) {
     const [part = '', name] = (path === 'since' ? 'attributes.since' : path).split('.');

@@ -19,7 +19,7 @@ import type { RunRequest } from './run-request.ts';
  * 6: `forget` and `move` (would delete). 7: `exec` (read as a plan) and preview checks (would apply).
  * 8: `on_failure: continue` (would roll back finished lines) and partial runs (would release every line).
  * 9: verifications (would write the lines that they only read).
- * 10: rollbacks, and runs of the live commits after one (would run migrations and delete newer resources).
+ * 10: rollbacks, and repairs after one (would run migrations and delete newer resources).
  */
 const latestRunFormat = 10;
 
@@ -79,6 +79,7 @@ const parts: { readonly [Part in keyof RunParts]: Fields<Omit<RunParts[Part], 'p
     previewState: z.object({ state: text }),
     merged: text,
     promotion: z.object({}),
+    added: z.array(z.object({ line: text, reason: text, subjects: texts })),
     coverage: z.object({ leftOut: z.object({ count: number, lines: texts }), removed: texts }),
     windows: z.record(text, z.array(z.object({ zone: text, spans: z.array(z.object({ start: number })) }))),
     expiresMs: number,

@@ -51,6 +51,12 @@ const spec = record(
     ),
     passed: text,
     codeFiles: text,
+    commit: text,
+    rollsBack: flag,
+    rollback: record(
+      { role: oneOf('safe', 'named', 'forward-only', 'excluded') },
+      { released: isPlainMap, planned: record({ outputs: isPlainMap }), precedes: texts, follows: texts },
+    ),
   },
 );
 
@@ -79,6 +85,8 @@ const result = record(
     resumeAt: number,
     stack: isPlainMap,
     command: isPlainMap,
+    stays: record({ reason: text, subjects: texts }),
+    carried: record({ changed: texts }, { sealed: text }),
     detail: encrypted,
   },
 );

@@ -18,6 +18,7 @@ import type { LinePhase } from '../phase/phase.ts';
 import type { IgnoreRule } from '../scan/ignored.ts';
 import type { ScannedLine } from '../scan/scanned-line.ts';
 import type { LineStatus, ManualTodo } from './report.ts';
+import type { CarriedOutputs, LineRollback, Stay } from './rollback.ts';
 
 /** The input of a line job, fixed when the run is prepared. */
 export interface LineSpec {
@@ -77,6 +78,11 @@ export interface LineSpec {
   readonly command?: CommandSpec;
   /** For the removal of a command whose teardowns pass to another line: what to report. */
   readonly passed?: string;
+  /** After a rollback: the commit that the line comes from, instead of the run's. */
+  readonly commit?: string;
+  /** A newer commit has been live for the line. Ops and cluster jobs get it under the same name. */
+  readonly rollsBack?: true;
+  readonly rollback?: LineRollback;
   /** Only with rules: the digest of the files that a stack or command can run, if they can be compared. */
   readonly codeFiles?: string;
 }
@@ -128,6 +134,7 @@ export interface StackSpec {
   readonly isProtected?: true;
   /** Set for a line in a cluster. */
   readonly limits?: ClusterLimits;
+  readonly rollsBack?: true;
   /** For a manifests line: the plan's other manifests lines in the same cluster, which its objects can move to. */
   readonly neighbours?: readonly Neighbour[];
   /** In a merge preview: the addresses of secret inputs whose real values it does not get. */
@@ -219,6 +226,9 @@ export interface LineResult {
   readonly resumeAt?: number;
   readonly stack?: StackResult;
   readonly command?: CommandResult;
+  /** Rollbacks only: why the line was left as it is. */
+  readonly stays?: Stay;
+  readonly carried?: CarriedOutputs;
   /** A wide stack's lists. While this is set, the result has only its first changes, and no effects, drift or scan. */
   readonly detail?: DetailRef;
 }

@@ -3,6 +3,7 @@ import type { ApprovalChannel, SlackTarget } from '../config/policy.ts';
 import type { WindowsByEnvironment } from '../config/release-window.ts';
 import type { RunPromotion } from '../promotion/promotion.ts';
 import type { PreviewState } from './preview-state.ts';
+import type { StayingLine } from './rollback.ts';
 import type { EncryptedArtifact } from './run-line.ts';
 import type { Coverage } from './selection.ts';
 
@@ -37,6 +38,8 @@ export interface RunSettings {
   readonly previewState?: PreviewState;
   /** Set once an apply has passed the promotion gate of an environment in a chain. */
   readonly promotion?: RunPromotion;
+  /** Rollbacks only: what the scope has gained since the earlier release. */
+  readonly added?: readonly StayingLine[];
   /** Partial runs only. */
   readonly coverage?: Coverage;
   /** The release windows that bind a gated run, as last read from the policy. Empty if it is exempt from them. */

@@ -1,5 +1,6 @@
 import { shellQuote } from '../../text/shell-quote.ts';
 import { defaultPlanPath } from '../config/plan.ts';
+import type { RollbackRequest } from './rollback.ts';
 import type { Run } from './run.ts';
 
 type RunLocation = Pick<Run, 'environment' | 'pullRequest' | 'branch' | 'plan'>;
@@ -47,3 +48,18 @@ export const driftHint = ({ reconcile, absorb, accept, plan }: SuggestedCommands
 /** Lists the options for an existing resource that Lockkeeper does not manage. */
 export const adoptionHint = ({ adopt }: SuggestedCommands): string =>
   `To adopt and overwrite the resource: \`${adopt}\`. To leave it unchanged, set its value to \`{ keep: true }\`. Or point the line at a different resource.`;
+
+/** A rollback always means the default branch. */
+export function rollbackCommand(
+  { environment, plan }: Pick<RunLocation, 'environment' | 'plan'>,
+  to?: string,
+  { include = [], exclude = [] }: Pick<RollbackRequest, 'include' | 'exclude'> = {},
+): string {
+  return [
+    `lockkeeper rollback --env ${shellQuote(environment)}`,
+    ...(plan.path === defaultPlanPath ? [] : [`--plan ${shellQuote(plan.path)}`]),
+    ...(to === undefined ? [] : [`--to ${to.slice(0, 7)}`]),
+    ...include.map((line) => `--include ${shellQuote(line)}`),
+    ...exclude.map((line) => `--exclude ${shellQuote(line)}`),
+  ].join(' ');
+}

@@ -20,7 +20,15 @@ interface Leaf {
 }
 
 /** Line keys that are not op parameters. */
-const reservedKeys: ReadonlySet<string> = new Set(['id', 'adapter', 'op', 'environments', 'depends_on', 'provider']);
+const reservedKeys: ReadonlySet<string> = new Set([
+  'id',
+  'adapter',
+  'op',
+  'environments',
+  'depends_on',
+  'on_rollback',
+  'provider',
+]);
 
 /**
  * Writes live values into one line of the plan file, preserving comments, order and all other bytes. Each attribute is located by its path or,

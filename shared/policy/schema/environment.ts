@@ -185,6 +185,12 @@ export const environment = z
       .describe(
         'Lets a pull request’s preview of this environment call `http` hosts, run `verify` requests and run infrastructure tools with `stacks.plan_role`. It gets no secrets but `read_secrets`. Default: `false`.',
       ),
+    solo_rollback: z
+      .boolean()
+      .optional()
+      .describe(
+        'One approver may approve a rollback alone, even their own, unless it names lines with `--include`. Default: `false`.',
+      ),
     approve_on_pull_request: z
       .boolean()
       .optional()

@@ -99,6 +99,7 @@ function approvalHeading(report: RunReport): string {
   if (waiting) return `**${waiting}.**`;
   if (blockingFreeze(report)) return '**Approved, but blocked by a freeze.**';
   const removal = removalOf(report);
+  if (report.rollback) return `**Approval required to roll back** to ${code(report.commit.slice(0, 7))}.`;
   if (report.undoes !== undefined)
     return `**Approval required to undo** what run ${code(report.undoes.slice(0, 12))} created${report.restores ? ' and updated' : ''}, as listed below.`;
   return removal === undefined

@@ -226,9 +226,10 @@ function buttons(report: RunReport, planned: readonly PlannedChange[], { asked }
 /** The caller must escape `environment`. */
 function cardTitle(report: RunReport, environment: string): string {
   const removal = removalOf(report);
-  const release = report.selection ? 'Partial release' : 'Release';
+  const release = report.rollback ? 'Rollback' : report.selection ? 'Partial release' : 'Release';
   if (windowTitle(report)) return `${windowTitle(report)} of ${environment}`;
   if (blockingFreeze(report)) return `${removal ?? release} approved, but ${environment} is frozen`;
+  if (report.rollback) return `Approval required to roll back ${environment}`;
   if (report.selection) return `Approval required for a partial release in ${environment}`;
   if (report.undoes !== undefined)
     return `Approval required to undo run ${mrkdwn(report.undoes.slice(0, 12))} in ${environment}`;

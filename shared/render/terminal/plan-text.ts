@@ -9,6 +9,7 @@ import type { PlanWithRequests } from '../../store/approvals/find-plan.ts';
 import { resourceLabelsOf, shortDigest } from '../text/approval-text.ts';
 import { plain } from '../text/escape.ts';
 import { count, driftLabels, forcesText, formatUtc, type StatusStyle } from '../text/labels.ts';
+import { rollbackTexts } from '../text/rollback-text.ts';
 import { selectionTexts } from '../text/selection.ts';
 import { sideText } from '../text/side.ts';
 import { isUnmanaged, unmanagedText } from '../text/unmanaged.ts';
@@ -50,6 +51,7 @@ export function planText(
   const rows = [
     `Plan ${shortDigest(digest)} of ${document.kind ? `a ${document.kind}` : plain(document.plan.path)} in ${plain(document.environment)}, scope ${plain(document.scope)}, commit ${plain(document.commit.slice(0, 7))}`,
     ...selectionTexts(plan.shown?.selection ?? document.selection).map((text) => `  ${text}`),
+    ...(plan.shown ? rollbackTexts(plan.shown) : []).map((text) => `  ${plain(text)}`),
     `  Digest   ${digest}`,
     `  Effects  ${effectsDigest(document)} (digest of the changes only)`,
     `  Ledger   ${state.length === 0 ? 'empty when planned' : `${count(state.length, 'line')} when planned: ${state.map(({ line }) => plain(line)).join(', ')}`}`,

@@ -59,7 +59,7 @@ export function renderTerminal(
   const changeRows = listsAll ? allChangeRows : summaryChangeRows;
   const text = [
     ...wrap(
-      `Lockkeeper ${report.undoes === undefined ? `${removalOf(report)?.toLowerCase() ?? report.kind} of ${plain(report.plan.path)}` : `undo of run ${report.undoes.slice(0, 12)}`} in ${plain(report.environment)}, scope ${plain(report.scope)}, commit ${plain(report.commit.slice(0, 7))}`,
+      `Lockkeeper ${report.undoes === undefined ? `${report.rollback ? 'rollback' : (removalOf(report)?.toLowerCase() ?? report.kind)} of ${plain(report.plan.path)}` : `undo of run ${report.undoes.slice(0, 12)}`} in ${plain(report.environment)}, scope ${plain(report.scope)}, commit ${plain(report.commit.slice(0, 7))}`,
       '  ',
       columns,
     ),

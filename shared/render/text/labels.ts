@@ -1,6 +1,7 @@
 import type { DriftItem, DriftKind } from '../../model/ledger/drift.ts';
 import type { ShownChange, ShownField } from '../../model/op/resource.ts';
 import type { LineReport, LineStatus, RunReport, RunStatus } from '../../model/run/report.ts';
+import { stayNote } from '../../model/run/rollback.ts';
 
 export { formatUtc } from '../../time/timestamps.ts';
 
@@ -63,6 +64,7 @@ export function lineStyle(
   if (line.status === 'destroyed' && !deletedResources(line) && run?.restores) return statusStyles.unchanged;
   if (line.status === 'destroyed' && !deletedResources(line)) return { ...style, glyph: '▫️', word: 'forgotten' };
   if (line.status === 'applied') return { ...style, symbol: appliedSymbol(line) };
+  if (line.notes?.[stayNote] !== undefined) return { ...style, word: 'left out' };
   if (line.status === 'unchanged' && line.earlier) return { ...statusStyles.applied, word: 'already applied' };
   if (run && run.kind !== 'plan' && unsuccessfulStatuses.has(run.status) && plannedStatuses.has(line.status))
     return { glyph: '▫️', symbol: '=', word: `not applied (${style.word})`, tone: 'same' };

@@ -11,6 +11,7 @@ import { type ChangeType, countByChangeType, lineChanges, plannedChanges } from 
 import { withheldTitle } from './preview-state.ts';
 import { appliedSummary, awaited, failureSummary, keptText, tally } from './progress-summary.ts';
 import { settledPosition } from './promotion.ts';
+import { rolledBackTitle } from './rollback-text.ts';
 import type { ShownReport } from './shown-report.ts';
 
 /** A one-line summary of a run. `title` has at most ten words and no user text except line ids. */
@@ -30,7 +31,7 @@ export function outcomeOf(report: ShownReport): Outcome {
 }
 
 function startedOutcome(report: RunReport): Outcome {
-  const removal = removalOf(report);
+  const removal = labelOf(report);
   const doing = removal ? `${removal} in progress` : report.decisions?.length ? 'Approved, applying' : 'Applying';
   return { glyph: '⏳', title: `${doing}: ${[plannedText(report), ...leftOutCounts(report)].join(', ')}` };
 }
@@ -135,6 +136,9 @@ export function removalOf(
   return kind === 'prune' ? 'Prune' : undefined;
 }
 
+/** The label for a removal or a rollback. */
+const labelOf = (report: RunReport): string | undefined => (report.rollback ? 'Rollback' : removalOf(report));
+
 /** What the run does to resources, as in `nothing is deleted`. */
 export const effectOf = (report: RunReport): string =>
   report.forgets ? 'forgotten' : report.movesTo !== undefined ? 'moved' : removalOf(report) ? 'deleted' : 'applied';
@@ -143,7 +147,7 @@ const awaitingTitle = (report: RunReport): string => ofKind(report, 'Waiting for
 
 /** Prefixes a title with the kind of removal, as in `Destroy rejected`. */
 function ofKind(report: RunReport, words: string): string {
-  const removal = removalOf(report);
+  const removal = labelOf(report);
   return removal === undefined ? words : `${removal} ${words[0]?.toLowerCase()}${words.slice(1)}`;
 }
 
@@ -210,12 +214,13 @@ function scanOutcome(report: RunReport): Outcome {
 function applyOutcome(report: RunReport): Outcome {
   const applied = tally(report, 'applied');
   if (report.status === 'failed')
-    return { glyph: '❌', title: `Apply failed${cause(report)}, ${failureSummary(report)}` };
+    return { glyph: '❌', title: `${labelOf(report) ?? 'Apply'} failed${cause(report)}, ${failureSummary(report)}` };
   if (report.status === 'partial')
     return {
       glyph: '⏳',
       title: `${applied === 0 ? 'Nothing new' : count(applied, 'line')} applied, ${[awaited(report), ...leftOutCounts(report)].join(', ')}`,
     };
+  if (report.rollback) return { glyph: '✅', title: rolledBackTitle(report) };
   const before = report.lines.filter(({ status, earlier }) => status === 'unchanged' && earlier).length;
   const unchanged = tally(report, 'unchanged') - before;
   if (applied + before === 0) return { glyph: '✅', title: unchangedTitle(report) };

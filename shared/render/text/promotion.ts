@@ -12,6 +12,7 @@ import {
 } from '../../store/promotion/waiting.ts';
 import { formatUtc } from '../../time/timestamps.ts';
 import { plain } from './escape.ts';
+import { rollbackTexts } from './rollback-text.ts';
 import { selectionTexts } from './selection.ts';
 import type { ShownReport } from './shown-report.ts';
 
@@ -20,6 +21,7 @@ type Quote = (text: string) => string;
 
 /** What a run covers and its place in a chain of environments. A verification's selection is not a user's. */
 export const releaseTexts = (report: ShownReport, quote: Quote = plain, say: Quote = plain): string[] => [
+  ...rollbackTexts(report).map((text) => say(text)),
   ...(report.promotion?.verifies === undefined ? selectionTexts(report.selection, quote) : []),
   ...promotionTexts(report, quote, say),
 ];

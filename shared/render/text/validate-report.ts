@@ -6,6 +6,7 @@ import { codedError } from '../../errors/error.ts';
 import { verdicts } from '../../model/config/rule.ts';
 import type { RunReport, RunStatus } from '../../model/run/report.ts';
 import { reportCodec } from '../../model/run/report-codec.ts';
+import { stayReasons } from '../../model/run/rollback.ts';
 import type { RunKind } from '../../model/run/run-kind.ts';
 import { driftLabels, statusStyles } from './labels.ts';
 
@@ -224,6 +225,15 @@ const report = z.looseObject({
   selection: z
     .looseObject({ only: texts, target: texts.optional(), replace: texts.optional() })
     .extend({ leftOut: z.looseObject({ count: z.number(), lines: texts }).optional() })
+    .optional(),
+  rollback: z
+    .looseObject({
+      ...{ from: z.looseObject({ commit: text }), to: z.looseObject({ commit: text }) },
+      ...{ include: texts.optional(), exclude: texts.optional() },
+      stays: z.array(
+        z.looseObject({ line: text, reason: z.enum(stayReasons), subjects: texts, loses: texts.optional() }),
+      ),
+    })
     .optional(),
   undoes: text.optional(),
   forgets: z.literal(true).optional(),

@@ -3,6 +3,7 @@ import { stackOpOf } from '../../model/op/line-kind.ts';
 import { isHeldBack } from '../../model/promotion/promotion.ts';
 import { hasFailedButWaits } from '../../model/run/on-failure.ts';
 import { dashboardRequestOf } from '../../model/run/purpose.ts';
+import { traitsOf } from '../../model/run/purpose-traits.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import { isDashboardRun, type Run } from '../../model/run/run.ts';
 import { appliesPlan, isReadOnly, isRemoval } from '../../model/run/run-kind.ts';
@@ -31,7 +32,9 @@ export const rowAddressOf = ({ repository, plan, environment }: Run) => ({ repos
 
 /** Scans and plan runs change nothing. A partial run would hide what stays pending, so a scan follows it. */
 export const isShownOnDashboard = (run: Pick<Run, 'scan' | 'kind' | 'request'>): boolean =>
-  run.scan.onDashboard === true && !isReadOnly(run.kind) && !isPartialRun(run);
+  run.scan.onDashboard === true && !isReadOnly(run.kind) && !leavesLinesOut(run);
+
+const leavesLinesOut = (run: Pick<Run, 'request'>): boolean => isPartialRun(run) || traitsOf(run).appliesReleased;
 
 /** Queues an update of the dashboard's table of environments, after a change of the run that no row records. */
 export async function refreshRunStatus(ports: DashboardPorts, run: Run): Promise<void> {
@@ -84,7 +87,7 @@ export async function recordRunEndOnDashboard(
   report: RunReport,
 ): Promise<void> {
   if (isHeldBack({ progress: report }) && run.scope === mainScope) return markDirtyIfExists(ports, run.repository.id);
-  if (isPartialRun(run)) return refreshRunStatus(ports, run);
+  if (leavesLinesOut(run)) return refreshRunStatus(ports, run);
   if (!(await affectsDashboard(ports, run, report))) return;
   const fence = (await readHead(ports.table, runScope(run)))?.settled?.fence ?? 0;
   const asOf = { fence, at: report.finishedAt };

@@ -20,7 +20,7 @@ export async function rescanAfterRun(
   report: RunReport,
 ): Promise<void> {
   const removed = report.status === 'complete' && invalidatesRow(report);
-  const appliedPart = report.selection !== undefined && !wroteNothing(report);
+  const appliedPart = (report.selection ?? report.rollback ?? report.repairs) !== undefined && !wroteNothing(report);
   if (!removed && !appliedPart && !leftStateUnknown(report) && !isBlockedByDrift(run, report)) return;
   if (await affectsDashboard(ports, run, report)) await rescanRow(ports, run);
 }

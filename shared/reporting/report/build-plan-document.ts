@@ -11,7 +11,7 @@ import {
 import { isKeep, type PlanValue } from '../../model/config/plan.ts';
 import type { DriftItem } from '../../model/ledger/drift.ts';
 import { continuesOnFailure, isLeftOut } from '../../model/run/on-failure.ts';
-import { selectionOf } from '../../model/run/purpose.ts';
+import { purposeIf, selectionOf } from '../../model/run/purpose.ts';
 import { keepsResources, type Run } from '../../model/run/run.ts';
 import { isRemoval } from '../../model/run/run-kind.ts';
 import type { LineSpec, RunLine } from '../../model/run/run-line.ts';
@@ -44,6 +44,7 @@ export function buildPlanDocument(
   const recipes = !isRemoval(run.kind) && run.plan.recipes !== undefined && { recipes: run.plan.recipes };
   // mutation-point: selection.digest
   const selection = definedFields({ selection: selectionOf(run) });
+  const back = purposeIf(run, 'rollback');
   return {
     format: planFormat,
     repository: run.repository.id,
@@ -58,6 +59,7 @@ export function buildPlanDocument(
     scope: run.scope,
     commit: run.commit,
     ...selection,
+    ...(back && { rollback: { from: back.from.commit, ...definedFields({ include: back.include }) } }),
     state: [...state].sort((a, b) => (a.line < b.line ? -1 : 1)),
     // mutation-point: plan.sort-lines
     lines: lines

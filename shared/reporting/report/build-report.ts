@@ -17,6 +17,7 @@ import { supersededHint } from '../../model/run/superseded-hint.ts';
 import { previewsIn, withPreviews } from '../../plan/preview-address.ts';
 import { type LineDrift, mergeLineDrift } from './drift-of-lines.ts';
 import { withScopeToRecover } from './recover-hint.ts';
+import { withRollback } from './rollback-report.ts';
 import { collectWarnings } from './warnings.ts';
 
 /** Combines a line's apply result with its rollback result. */
@@ -238,7 +239,7 @@ export function buildReport(run: Run, input: ReportInput): RunReport {
     ...definedFields({ tookOver: run.progress.tookOver }),
     managed: input.managed,
   };
-  return withPreviews(report, previewsIn(report));
+  return withPreviews(withRollback(report, run, input.lines), previewsIn(report));
 }
 
 /** A verification only runs checks, which leave nothing to undo. */

@@ -92,7 +92,7 @@ function masked(ports: Pick<Ports, 'redactor'>, result: LineResult): LineResult 
  */
 export function maskedResult(
   ports: Pick<Ports, 'redactor'>,
-  { outputs, problem, effects, unchangedEffects, scanned, stack, detail, ...rest }: LineResult,
+  { outputs, problem, effects, unchangedEffects, scanned, stack, detail, carried, ...rest }: LineResult,
 ): LineResult {
   const named = {
     ...(effects ? { effects } : {}),
@@ -100,6 +100,7 @@ export function maskedResult(
     ...(scanned ? { scanned: maskScan(ports, scanned) } : {}),
     ...(stack ? { stack } : {}),
     ...(detail ? { detail } : {}),
+    ...(carried ? { carried } : {}),
   };
   return {
     ...ports.redactor.maskJson(rest),

@@ -41,6 +41,8 @@ export function findOrphans(
   // A line that is left out may declare any entry. A whole plan or scan shows what an apply would orphan.
   // mutation-point: selection.no-orphans
   if (onlyReads ? isPartialRun(run) : !mayOrphan) return { entries: new Map(), drift: [] };
+  // What a rollback has left is meant to stay.
+  if (lines.some(({ spec }) => spec.commit)) return { entries: new Map(), drift: [] };
   const byId = new Map(lines.map((line) => [line.spec.id, line]));
   const entries = new Map<string, readonly Entry[]>();
   const drift: DriftItem[] = [];

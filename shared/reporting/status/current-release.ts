@@ -1,3 +1,4 @@
+import { definedFields } from '../../json/defined-fields.ts';
 import { type Entry, isOrphan } from '../../model/ledger/entry.ts';
 import { identityHash } from '../../model/ledger/identity.ts';
 import type { AppliedCommit, EnvironmentStatus, PartialRelease } from '../../model/run/environment-status.ts';
@@ -8,11 +9,12 @@ import type { Objects } from '../../ports/objects.ts';
 import { count, formatUtc } from '../../render/text/labels.ts';
 import { appliedSummary, failureSummary } from '../../render/text/progress-summary.ts';
 import { wroteNothing } from '../../store/dashboard/run-outcome.ts';
-import type { Head } from '../../store/ledger/head.ts';
+import { type Head, liveCommitsOf } from '../../store/ledger/head.ts';
 import { receiptsOf } from '../../store/receipts/chain.ts';
 import type { Receipt } from '../../store/receipts/receipt.ts';
 import { leftChanges } from '../../store/receipts/releases.ts';
 import { type ScopeAddress, scopePath } from '../../table/keys.ts';
+import { listed } from '../../text/quoted.ts';
 
 type Contents = Pick<EnvironmentStatus, 'current' | 'partial'>;
 
@@ -44,9 +46,10 @@ export async function readCurrentRelease(
     return { current: released({ commit: last.commit, run: last.id, at: applied.at }), partial: [] };
 
   const later: Receipt[] = [];
+  let back: Receipt | undefined;
   const ending = (current: Contents['current'], release?: Receipt): Contents => ({
-    current,
-    partial: partialReleases(later, release),
+    current: back ? rolledBack(back, head, release) : current,
+    partial: partialReleases(later, back ?? release),
   });
   const unreadable = unknownRelease('the latest receipt cannot be read');
   let read = 0;
@@ -57,11 +60,16 @@ export async function readCurrentRelease(
     const { commit, run, finishedAt, kind, status } = receipt;
     if (status === 'complete' && kind === 'destroy')
       return ending({ state: 'destroyed', text: `Destroyed at ${formatUtc(finishedAt)}.` });
-    if (status === 'complete' && appliesPlan(kind) && !receipt.selection && !receipt.dashboardRequest) {
+    if (status === 'complete' && receipt.rollback) back ??= receipt;
+    else if (
+      status === 'complete' &&
+      appliesPlan(kind) &&
+      !(receipt.selection ?? receipt.dashboardRequest ?? receipt.repairs)
+    ) {
       const since = receipt.history.findLast(({ sha }) => sha === commit)?.at ?? finishedAt;
       return ending(released({ commit, run, at: since }), receipt);
     }
-    later.push(receipt);
+    if (!back) later.push(receipt);
   }
   return ending(read === 0 ? unreadable : never);
 }
@@ -75,6 +83,26 @@ const released = (applied: AppliedCommit): Contents['current'] => ({
   ...applied,
   text: `Released at ${formatUtc(applied.at)}.`,
 });
+
+const maxNamedLines = 5;
+
+function rolledBack(
+  { commit, run, finishedAt: at, rollback }: Receipt,
+  head: Head,
+  release?: Receipt,
+): Contents['current'] {
+  const live = liveCommitsOf(head);
+  const lines = live?.commit === commit ? live.lines : {};
+  const others = [...Map.groupBy(Object.keys(lines), (id) => lines[id])].map(
+    ([other, ids]) => ` At ${other?.slice(0, 7)}: ${listed(ids, 'and', maxNamedLines)}.`,
+  );
+  const text = `Rolled back from ${rollback?.from.commit.slice(0, 7)} at ${formatUtc(at)}.${others.join('')}`;
+  return { state: 'released', commit, run, at, text, rollback: { ...definedFields({ from: release?.commit }), lines } };
+}
+
+/** How far promotion has brought the environment. A rollback does not make newer commits wait for their turn again. */
+export const promotedCommit = (current: Contents['current']): string | undefined =>
+  current.state === 'released' ? (current.rollback?.from ?? current.commit) : undefined;
 
 /** @param receipts those since the release, newest first. A run has one for each round. */
 function partialReleases(receipts: readonly Receipt[], release: Receipt | undefined): PartialRelease[] {
@@ -96,9 +124,10 @@ function partialText(receipt: Receipt): string | undefined {
   if (undoes !== undefined) return wroteNothing(receipt) ? undefined : undoText(receipt, undoes.slice(0, 12));
   if (kind === 'destroy') return wroteNothing(receipt) ? undefined : `Destroyed in part at ${at}.`;
   if (receipt.promotion?.verifies !== undefined) return undefined;
-  if (!appliesPlan(kind) || dashboardRequest?.box === 'repair' || !leftChanges(receipt)) return undefined;
+  if (!appliesPlan(kind) || dashboardRequest?.box === 'repair' || receipt.repairs || !leftChanges(receipt))
+    return undefined;
   if (status !== 'complete')
-    return `Applied in part at ${at}: ${(status === 'failed' ? failureSummary : appliedSummary)(receipt)}.`;
+    return `${receipt.rollback ? 'Rolled back' : 'Applied'} in part at ${at}: ${(status === 'failed' ? failureSummary : appliedSummary)(receipt)}.`;
   return `Applied in part at ${at}: ${selection ? `only ${selection.only.join(', ')}` : 'one row of the dashboard'}.`;
 }
 

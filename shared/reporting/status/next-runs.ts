@@ -13,7 +13,7 @@ import { candidatesBefore, type Link, positionOf, wasReplaced } from '../../stor
 import { readStage } from '../../store/promotion/stage.ts';
 import type { ScopeAddress } from '../../table/keys.ts';
 import { chainWaitsOf, upcomingCommit } from './chain-waits.ts';
-import { isWholeRelease } from './current-release.ts';
+import { isWholeRelease, promotedCommit } from './current-release.ts';
 import { readUpstream } from './read-link.ts';
 import { type StatusPorts, waitsOf } from './waits.ts';
 
@@ -33,7 +33,7 @@ export async function readScopeLink(
   ]);
   return {
     ...{ environment: at.environment, stage, upstream, holds, now: clock.now() },
-    released: current.state === 'released' ? current.commit : undefined,
+    released: promotedCommit(current),
     runs: runs.filter(isWholeRelease),
     isPushed: isPushed(policy, at.plan, at.environment),
   };

@@ -11,7 +11,7 @@ import { readStage, type StageAddress } from '../../store/promotion/stage.ts';
 import { isNewer } from '../../store/runs/open-runs.ts';
 import { readIntactRun } from '../../store/runs/run-store.ts';
 import { scopeKey } from '../../table/keys.ts';
-import { isWholeRelease, readCurrentRelease } from './current-release.ts';
+import { isWholeRelease, promotedCommit, readCurrentRelease } from './current-release.ts';
 import type { StatusPorts } from './waits.ts';
 
 /** The environments before this one, nearest first, with what the policy asks of each. A valid policy has no cycle. */
@@ -43,7 +43,7 @@ export async function readLink(
   const found = await together([...ids].flatMap((id) => (id === undefined ? [] : [readIntactRun(table, id)])));
   const known = found.filter((run) => run !== undefined);
   const { current } = await readCurrentRelease(ports.objects, address, head, known);
-  const released = current.state === 'released' ? current.commit : undefined;
+  const released = promotedCommit(current);
   const runs = oldestFirst(known.filter(isWholeRelease));
   return {
     environment: at.environment,

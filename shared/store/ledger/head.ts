@@ -2,8 +2,9 @@ import { together } from '../../async/together.ts';
 import { hasCode } from '../../errors/error.ts';
 import { codec } from '../../json/codec.ts';
 import { isPlainMap } from '../../json/json-value.ts';
-import { flag, listOf, number, record, set, text } from '../../json/shape.ts';
+import { flag, listOf, number, record, set, text, textMap } from '../../json/shape.ts';
 import type { HeldLease } from '../../model/ledger/held-lease.ts';
+import type { LiveCommits } from '../../model/run/rollback.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { absent, all, atMost, equal, lacks, present } from '../../ports/condition.ts';
 import type { Item, Table } from '../../ports/table.ts';
@@ -18,7 +19,13 @@ const maxHistory = 50;
 /** A scope's metadata. Fenced and versioned like a ledger line (P5). */
 export interface Head {
   /** Applied commits, oldest first. `partial`: only partial runs applied it, so it does not count as released. */
-  readonly history: readonly { readonly sha: string; readonly at: string; readonly partial?: true }[];
+  readonly history: readonly {
+    readonly sha: string;
+    readonly at: string;
+    readonly partial?: true;
+    /** On the last entry only. A rollback adds no entry, so that every older commit stays stale (P18). */
+    readonly live?: LiveCommits;
+  }[];
   /** Written before a destroy's first delete. Cleared only by an apply of a pull request or branch that currently exists. */
   readonly tombstone?: { readonly run: string; readonly at: string };
   /** The last finalized run and its fence. */
@@ -194,9 +201,14 @@ export function withCommit(history: Head['history'], sha: string, at: string, pa
   return last.partial && !partial ? history.with(-1, { sha, at }) : history;
 }
 
+/** Undefined unless the scope was rolled back after its last complete release. */
+export const liveCommitsOf = (head: Pick<Head, 'history' | 'tombstone'> | undefined): LiveCommits | undefined =>
+  head?.tombstone ? undefined : head?.history.at(-1)?.live;
+
 const finalized = record({ run: text, fence: number });
+const live = record({ run: text, commit: text, at: text, plan: record({ path: text }), lines: textMap });
 const isHead = record(
-  { version: isText, fence: number, history: listOf(record({ sha: text, at: text }, { partial: flag })) },
+  { version: isText, fence: number, history: listOf(record({ sha: text, at: text }, { partial: flag, live })) },
   {
     address: (value) => isAddress(value),
     tombstone: record({ run: text, at: text }),

@@ -46,6 +46,7 @@ export async function newRollback(
   const { run, round, commit, plan } = target;
   const isRepeat = newest.rollback !== undefined && newest.commit === commit;
   const from = isRepeat && newest.rollback ? newest.rollback.from : { commit: newest.commit, run: newest.run };
+  if (newest.run === run) throw refusal(command, `${environment} already has commit ${commit.slice(0, 7)}.`);
   // A local release reads the plan file on disk, which may never have been committed.
   const object = `plans/${plan.hash}.yaml`;
   const stored = options.localUser !== undefined && (await objects.get(object)) && { object };

@@ -1,7 +1,8 @@
-import { hasEnded, isAwaitingApproval } from '../../model/phase/phase.ts';
-import { dashboardRequestOf, selectionOf } from '../../model/run/purpose.ts';
+import { hasEnded, isAwaitingApproval, isWaitingForEvent } from '../../model/phase/phase.ts';
+import { dashboardRequestOf, hasPurpose, selectionOf } from '../../model/run/purpose.ts';
+import { traitsOf } from '../../model/run/purpose-traits.ts';
 import { followsBranch, type Run } from '../../model/run/run.ts';
-import { isRemoval } from '../../model/run/run-kind.ts';
+import { appliesPlan, isRemoval } from '../../model/run/run-kind.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { isSameSelection } from '../../model/run/selection.ts';
 import type { Ports } from '../../runtime/ports.ts';
@@ -20,6 +21,14 @@ export const isNewer = (one: Run, other: Run): boolean =>
  * release of another commit alone. If both runs stay open, applying one makes the other's plan stale.
  */
 export function canSupersede(newer: Run, older: Run): boolean {
+  // A half-done release must not resume after a rollback. Any other may be the fix, and the hold makes it ask again.
+  if (hasPurpose(newer, 'rollback'))
+    return (
+      traitsOf(older).appliesReleased ||
+      (appliesPlan(older.kind) && (isWaitingForEvent(older) || older.progress.appliedUnder !== undefined))
+    );
+  // mutation-point: rollback.outlives-merge
+  if (hasPurpose(older, 'rollback') || hasPurpose(newer, 'live-repair')) return false;
   const [dashboardRequest, selection] = [dashboardRequestOf(newer), selectionOf(newer)];
   // mutation-point: selection.supersede
   if (selection) return isSameSelection(selection, selectionOf(older));

@@ -1,13 +1,19 @@
+import { traitsOf } from '../../model/run/purpose-traits.ts';
 import { isDashboardRun, type Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { isPartialRun } from '../../model/run/selection.ts';
-import type { Head } from '../ledger/head.ts';
+import { type Head, liveCommitsOf } from '../ledger/head.ts';
 
 export const appliesIn = (scope: string, runs: readonly Run[]): Run[] =>
-  runs.filter((one) => (one.request.intent === 'follow' || one.request.intent === 'apply') && runScope(one) === scope);
+  runs.filter(
+    (one) =>
+      (one.request.intent === 'follow' || one.request.intent === 'apply') &&
+      !traitsOf(one).appliesReleased &&
+      runScope(one) === scope,
+  );
 
 /**
- * The commit of a scope's last whole release. Its history also has commits whose run failed, still waits, or was
+ * The commit of a scope's last whole release or rollback. Its history also has commits whose run failed, still waits, or was
  * rejected in a later round.
  * @param applies the scope's recent applies. A commit that has none among them counts as released.
  */
@@ -16,5 +22,5 @@ export function releasedCommit(head: Head | undefined, applies: readonly Run[]):
     const own = applies.filter((one) => one.commit === commit && !isPartialRun(one));
     return own.length === 0 || own.some((one) => one.outcome === 'complete' && !isDashboardRun(one));
   };
-  return head?.history.findLast(({ sha, partial }) => !partial && isReleased(sha))?.sha;
+  return liveCommitsOf(head)?.commit ?? head?.history.findLast(({ sha, partial }) => !partial && isReleased(sha))?.sha;
 }

@@ -7,6 +7,7 @@ import { traitsOf } from '../../model/run/purpose-traits.ts';
 import { keepsResources, type Run } from '../../model/run/run.ts';
 import { appliesPlan } from '../../model/run/run-kind.ts';
 import type { RunOptions } from '../../model/run/run-request.ts';
+import { rollbackCommand } from '../../model/run/suggested-commands.ts';
 import type { BasePorts } from '../../runtime/ports.ts';
 import { createRun, type NewRun } from './create-run.ts';
 
@@ -27,6 +28,12 @@ export function buildUndoRun(run: Run, { busy = 'wait', restore, localUser }: Un
     const message = `Run ${short} cannot be undone because it has not ended (${phaseLabels[run.phase]}).`;
     throw new LockkeeperError({ code: 'RUN_NOT_OVER', message, hint: `Run \`lockkeeper cancel ${short}\` first.` });
   }
+  const back = purposeIf(run, 'rollback');
+  if (back)
+    throw usageError(
+      `Run ${short} is a rollback, which cannot be undone.`,
+      `To return to the commit that it replaced, run \`${rollbackCommand(run, back.from.commit)}\`.`,
+    );
   if (!appliesPlan(run.kind)) {
     const message = `Run ${short} (${run.kind === 'destroy' ? run.kind : traitsOf(run).word}) is no apply, and created nothing to undo.`;
     throw usageError(message, 'Run `lockkeeper runs` to find the id of an apply.');

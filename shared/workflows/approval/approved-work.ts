@@ -8,6 +8,7 @@ import { verifyLedgerComplete } from '../../lifecycle/prepare/verify-ledger.ts';
 import type { Effect } from '../../model/approval/effect.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import type { HeldLease } from '../../model/ledger/held-lease.ts';
+import { hasPurpose } from '../../model/run/purpose.ts';
 import { followsBranch, isDashboardRun, type Run } from '../../model/run/run.ts';
 import { isRemoval } from '../../model/run/run-kind.ts';
 import { runScope } from '../../model/run/run-scope.ts';
@@ -55,7 +56,9 @@ async function loadApprovedApply(ports: Ports, run: Run): Promise<ApprovedWork |
       planForApproval(ports, again, loaded, protects, requestedPlan && effectsByLine(requestedPlan.effects)),
     async takeScope({ lease, head, decided }) {
       // An event-driven run always defines the scope's desired state.
-      await (decided || followsBranch(run) ? supersedeOlderRuns : supersedeEarlierCommits)(ports, run);
+      await (decided || followsBranch(run) || hasPurpose(run, 'rollback')
+        ? supersedeOlderRuns
+        : supersedeEarlierCommits)(ports, run);
       if (head.tombstone) await saveHead(ports, runScope(run), lease, head, {}, ['tombstone']);
     },
     prepare(saved, lease, approved) {

@@ -1,5 +1,6 @@
 import { answerHolds } from '../../approvals/answer-holds.ts';
 import { holdUndone } from '../../approvals/gate/automatic-holds.ts';
+import { holdRolledBack } from '../../approvals/gate/rollback-holds.ts';
 import { markUsedHotfixes } from '../../approvals/used-hotfixes.ts';
 import { closeEarly } from '../../lifecycle/finish/close-early.ts';
 import { takeLease } from '../../lifecycle/prepare/take-lease.ts';
@@ -106,6 +107,7 @@ async function startApprovedLines(
   });
   if (await endIfRejectedMeanwhile(ports, started, run.approval.consumed, approvedWork.policy)) return;
   await answerHolds(ports, started, approvedWork.policy, document);
+  await holdRolledBack(ports, started);
   const saved = await holdUndone(ports, started, wouldWrite(document));
   await announceApproval(ports, saved, consumed);
   await announceHotfixes(ports, saved, saved.approval);

@@ -36,6 +36,7 @@ import { storeReport } from '../../store/runs/reports.ts';
 import { freedStep, saveRunOrRetry } from '../../store/runs/run-store.ts';
 import { isoNow, isoTime } from '../../time/timestamps.ts';
 import { evaluateNewRequest, isDecidedAlready } from './decided-already.ts';
+import { whyNothingGoesBack } from './empty-rollback.ts';
 import { enterApprovalState, publishApprovalRequest } from './open-request.ts';
 import { goesOnWithout, saveBlockedLines } from './plannable-lines.ts';
 import { evaluateRecheck } from './recheck.ts';
@@ -53,6 +54,8 @@ export async function finishPlanning(ports: Ports, run: Run, planned: readonly R
     if (!goesOnWithout(run, lines)) return endFailedPlan(ports, run, lines);
     await saveBlockedLines(ports, planned, lines);
   }
+  const problem = await whyNothingGoesBack(ports, run, lines);
+  if (problem) return endFailedPlan(ports, changedRun(run, { progress: { problem } }), lines);
   const plan = await buildAndStorePlan(ports, run, lines);
   await recordFacts(ports, run, lines, plan);
   const dashboardRequest = dashboardRequestOf(run);

@@ -34,6 +34,7 @@ export async function passPromotionGate<R extends Run>(
   run: R,
   loaded: LoadedPlan,
 ): Promise<R | undefined> {
+  if (loaded.past) return run;
   const verdict = await judge(ports, run, loaded);
   if (verdict.status === 'verifying') return void (await freeStep(ports, run));
   if (verdict.status !== 'passed')

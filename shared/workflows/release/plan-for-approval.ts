@@ -9,12 +9,14 @@ import { transferBeforePlanning } from '../../lifecycle/transfer/transfer-owners
 import type { Effect } from '../../model/approval/effect.ts';
 import { ledgerVersions } from '../../model/approval/plan-document.ts';
 import type { Policy } from '../../model/config/policy.ts';
+import { traitsOf } from '../../model/run/purpose-traits.ts';
 import { needsNoApprover, type Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import type { RunSettings } from '../../model/run/run-settings.ts';
 import { approversOfAll, channelsOf, environmentPolicy, expiresOf, quorumOf, slackOf } from '../../policy/policy.ts';
 import { reviewsOnce } from '../../policy/review-once.ts';
 import { hasRules } from '../../policy/rules-of.ts';
+import { isPlainRollback, soloQuorum } from '../../policy/solo-rollback.ts';
 import { publishStart } from '../../reporting/publish/publish.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
@@ -36,7 +38,7 @@ export async function prepareForApproval(
 ): Promise<void> {
   if (planInputsOf(ports, loaded).stacks && (await waitsForHolder(ports, initial))) return;
   const run = await setRunKind(ports, initial, 'apply', undefined);
-  if (!requestedEffects) await transferBeforePlanning(ports, run);
+  if (!requestedEffects && !traitsOf(run).appliesReleased) await transferBeforePlanning(ports, run);
   const state = ledgerVersions(await readLedger(ports.table, runScope(run)));
   await ports.objects.put(planStateKey(run), JSON.stringify(state), { ifAbsent: true });
   await publishStart(ports, run);
@@ -53,7 +55,9 @@ export async function planForApproval(
   protects: readonly string[],
   requestedEffects?: ReadonlyMap<string, readonly Effect[]>,
 ): Promise<void> {
-  const unreleased = run.approval.unreleased ?? (await findUnreleased(ports, run, planInputsOf(ports, loaded)));
+  const unreleased = loaded.past
+    ? undefined
+    : (run.approval.unreleased ?? (await findUnreleased(ports, run, planInputsOf(ports, loaded))));
   await prepareLines(ports, run, loaded, {
     kind: 'apply',
     warnings: loaded.warnings,
@@ -92,6 +96,7 @@ export async function approvalSettings(
     ...optional,
     ...(channels && { channels }),
     ...quorumOf(policy, protects),
+    ...(isPlainRollback(run) && soloQuorum(policy, protects)),
     ...(ports.mode === 'local' && !ports.stateDatabase && { required: 1 }),
     ...(onlyWaits && { required: 0 }),
     ...(await currentWindows(ports, run, policy, protects)),

@@ -15,6 +15,7 @@ import { followMoves } from '../../lifecycle/transfer/follow-moves.ts';
 import { predecessorOf, transferOwnership } from '../../lifecycle/transfer/transfer-ownership.ts';
 import type { HeldLease } from '../../model/ledger/held-lease.ts';
 import { purposeIf } from '../../model/run/purpose.ts';
+import { traitsOf } from '../../model/run/purpose-traits.ts';
 import { isDashboardRun, type Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { isPartialRun } from '../../model/run/selection.ts';
@@ -36,10 +37,12 @@ import { prepareForApproval } from './plan-for-approval.ts';
 import { prepareDestroy } from './prepare-destroy.ts';
 import { acceptsOptions } from './prepare-plan.ts';
 import { prepareRequestedRun } from './prepare-requested-run.ts';
+import { asLiveRepair, prepareRollback } from './prepare-rollback.ts';
 
 /** Decides how to apply a commit: directly, after approval, or limited to a dashboard request. A closed pull request is destroyed instead. */
 // mutation-point: apply.prepare
-export async function prepareApply(base: Ports, run: Run): Promise<void> {
+export async function prepareApply(base: Ports, requested: Run): Promise<void> {
+  const run = await asLiveRepair(base, requested);
   const verification = purposeIf(run, 'verification');
   if (verification) return prepareVerification(base, run, verification.run);
   const earlyFence = await takeLeaseEarly(base, run);
@@ -48,6 +51,7 @@ export async function prepareApply(base: Ports, run: Run): Promise<void> {
   if (early.is === 'superseded' || early.is === 'stale')
     return closeEarly(ports, run, early.is, early.why, early.problem);
   if (early.is === 'destroy') return prepareDestroy(ports, run);
+  if (traitsOf(run).appliesReleased) return prepareRollback(ports, run);
   if (isDashboardRun(run)) return prepareRequestedRun(ports, run);
   const admitted = await admitPreview(ports, run);
   if (admitted) await loadAndApply(ports, admitted, earlyFence);

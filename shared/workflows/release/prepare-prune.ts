@@ -1,4 +1,5 @@
 import { holdUndone } from '../../approvals/gate/automatic-holds.ts';
+import { whyPruneWaits } from '../../approvals/gate/rollback-holds.ts';
 import { removalGate } from '../../approvals/removal-gate.ts';
 import { leftByUndo } from '../../engine/restore/report.ts';
 import type { Problem } from '../../errors/error.ts';
@@ -40,6 +41,8 @@ export async function preparePrune(ports: Ports, initial: Run): Promise<void> {
   if (hasPurpose(initial, 'list-orphans')) return showOrphans(ports, initial);
   const held = await takeLease(ports, initial);
   if (!held) return;
+  const onHold = await whyPruneWaits(ports, initial);
+  if (onHold) return closeEarly(ports, initial, 'failed', onHold.message, onHold);
   await verifyLedgerComplete(ports, initial);
   const ledger = await readLedger(ports.table, scope);
   const [only, undo] = [removedLine(initial), purposeIf(initial, 'undo')];

@@ -5,6 +5,7 @@ import { runningToolJobs } from '../../lifecycle/finish/finalize.ts';
 import { destroyLines } from '../../lifecycle/prepare/destroy-lines.ts';
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
 import { continuesOnFailure } from '../../model/run/on-failure.ts';
+import { traitsOf } from '../../model/run/purpose-traits.ts';
 import { hasCrashed, isCancelled, type Run } from '../../model/run/run.ts';
 import { appliesPlan } from '../../model/run/run-kind.ts';
 import type { RunLine } from '../../model/run/run-line.ts';
@@ -22,7 +23,7 @@ import { readLinesOfRound } from '../../store/runs/run-store.ts';
 import { stopRecordedJobs } from '../../store/tool-jobs/stop-recorded-jobs.ts';
 
 export async function needsRollback(ports: Pick<Ports, 'table'>, run: Run): Promise<boolean> {
-  if (!appliesPlan(run.kind) || isCancelled(run)) return false;
+  if (!appliesPlan(run.kind) || isCancelled(run) || traitsOf(run).appliesReleased) return false;
   return hasCrashed(run) || mustRollBack(run, await readLinesOfRound(ports.table, run));
 }
 

@@ -1,0 +1,115 @@
+/** The line jobs of `lockkeeper rollback`. Planning decides whether a line goes back, and the apply keeps to that (P18). */
+
+import { hasCode, LockkeeperError } from '../../errors/error.ts';
+import { definedFields } from '../../json/defined-fields.ts';
+import { lineTraitsOf } from '../../model/op/line-kind.ts';
+import { hasFailed, isHeldByDependency } from '../../model/run/on-failure.ts';
+import { hasPurpose } from '../../model/run/purpose.ts';
+import { type CarriedOutputs, type Stay, stayFor, stayNote } from '../../model/run/rollback.ts';
+import type { Run } from '../../model/run/run.ts';
+import type { JobOutcome, LineResult, RunLine } from '../../model/run/run-line.ts';
+import { runScope } from '../../model/run/run-scope.ts';
+import { outputsIn } from '../../plan/references.ts';
+import { opOf } from '../../runtime/line-call.ts';
+import type { WorkerPorts } from '../../runtime/ports.ts';
+import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
+import { unselectedResult } from '../inspect/dashboard-selection.ts';
+import { abandonedBy, changedOutputs, lossesOf } from '../rollback/losses.ts';
+import { recordedBy } from '../rollback/recorded.ts';
+import { carryOutputs, plannedOutcome } from '../values/carried-outputs.ts';
+import { readDependencies } from '../values/inputs.ts';
+import { emptyResult, type LineJob } from '../values/job-outcomes.ts';
+import { hasConsumers } from '../values/outputs.ts';
+import { runApplyJob } from './apply-job.ts';
+import { runPlanJob } from './plan-job.ts';
+
+type Ended = Extract<JobOutcome, { readonly result: LineResult }>;
+
+/** Plans the line from the earlier commit, and withholds its effects if it has to stay. */
+export const planRollbackLine: LineJob = async (ports, run, line, secrets) => {
+  const role = line.spec.rollback?.role;
+  const missing = await missingOutputsOf(ports, run, line);
+  const mayGo = (role === 'safe' || role === 'named') && missing.length === 0;
+  const isRead = mayGo || role === 'forward-only' || hasConsumers(line.spec);
+  const planned = isRead
+    ? await runPlanJob(ports, run, line, secrets).catch((error: unknown) => unlessFinal(error, mayGo))
+    : { result: unselectedResult };
+  if ('later' in planned || planned.result.status === 'skipped') return planned;
+  if (isHeldByDependency(planned.result) || (mayGo && hasFailed(planned.result))) return planned;
+  const op = opOf(ports, line.spec);
+  const ledger = await readLedgerLine(ports.table, runScope(run), line.spec.id);
+  const abandoned = abandonedBy(op, line, planned.result, ledger);
+  const losses = [...abandoned, ...lossesOf(planned.result)];
+  const changed = abandoned.length > 0 ? Object.keys(planned.result.outputs) : changedOutputs(planned.result);
+  const isSame = role === 'forward-only' && planned.result.status === 'unchanged' && missing.length === 0;
+  // mutation-point: rollback.losses
+  if (isSame || (mayGo && (role === 'named' || losses.length === 0)))
+    return { ...planned, result: { ...planned.result, carried: carryOutputs(ports, line, changed, planned.secret) } };
+  const left = lineTraitsOf(op).hasTarget
+    ? { ...withoutOutputs(planned, changed), changed, files: [] }
+    : recordedBy(ports, run, line, ledger);
+  const stay =
+    role === 'excluded' || role === 'forward-only'
+      ? stayFor(role, left.files)
+      : stayFor(mayGo ? 'destructive' : 'needs-outputs', mayGo ? losses : missing);
+  // A repair has no earlier release to compare with.
+  const differing = hasPurpose(run, 'rollback') ? left.changed : [];
+  return staying(run, left, stay, carryOutputs(ports, line, differing, left.secret));
+};
+
+/** A line that stays anyway must not fail the rollback, for example because its provider is down. */
+function unlessFinal(error: unknown, mayGo: boolean): Ended {
+  if (mayGo || !(error instanceof LockkeeperError) || hasCode(error, 'STORE_UNREACHABLE', 'PROVIDER_AGAIN'))
+    throw error;
+  return { result: { ...emptyResult, status: 'error' } };
+}
+
+/** The outputs that the line needs from lines that stay, and that those cannot give as they were. A named line takes today's. */
+async function missingOutputsOf(ports: WorkerPorts, run: Run, line: RunLine): Promise<string[]> {
+  const references = outputsIn(line.spec.params);
+  const needs = references.length === 0 ? undefined : await readDependencies(ports, run, line);
+  if (needs?.state !== 'ready') return [];
+  const missing = references.filter(({ line: id, output }) => {
+    const result = needs.lines.find(({ spec }) => spec.id === id)?.result;
+    if (!result?.stays) return false;
+    const isGiven = Object.hasOwn(result.outputs, output) || result.once?.[output] !== undefined;
+    // mutation-point: rollback.changed-outputs
+    return !isGiven || (line.spec.rollback?.role !== 'named' && result.carried?.changed.includes(output));
+  });
+  return [...new Set(missing.map(({ line: id, output }) => `${id}.${output}`))];
+}
+
+/** A plan has the values that these outputs would get, not those that they keep. */
+function withoutOutputs({ result, secret }: Ended, names: readonly string[]): Ended {
+  const kept = <T>(values: Readonly<Record<string, T>>): Record<string, T> =>
+    Object.fromEntries(Object.entries(values).filter(([name]) => !names.includes(name)));
+  return { result: { ...result, outputs: kept(result.outputs) }, secret: secret && kept(secret) };
+}
+
+const stayNotes: Readonly<Record<Stay['reason'], string>> = {
+  destructive: 'going back would lose something',
+  'forward-only': 'it does not run in a rollback',
+  'needs-outputs': 'it needs an output of a line that stays',
+  excluded: 'it is excluded',
+  added: 'it was added since',
+};
+
+function staying(run: Run, { result, secret }: Ended, stays: Stay, carried?: CarriedOutputs): Ended {
+  const { outputs, structured, once, stack } = result;
+  const log = stack && { key: stack.key, ...definedFields({ toolOutput: stack.toolOutput }) };
+  const isBystander = stays.reason === 'excluded' && !hasPurpose(run, 'rollback');
+  const notes = { [stayNote]: isBystander ? 'only its outputs are read' : stayNotes[stays.reason] };
+  const kept = definedFields({ structured, once, carried, stack: log });
+  return { result: { ...unselectedResult, outputs, stays, notes, ...kept }, secret };
+}
+
+/** A line that stays touches neither its target nor the ledger. It still passes a wait or a failure on to the next line. */
+export const applyRollbackLine: LineJob = async (ports, run, line, secrets) => {
+  const stays = line.spec.rollback?.planned?.stays;
+  if (!stays) return runApplyJob(ports, run, line, secrets);
+  const needs = await readDependencies(ports, run, line);
+  if (needs.state === 'dead') return { result: { ...emptyResult, status: 'skipped' } };
+  if (needs.state === 'waiting')
+    return { result: { ...emptyResult, status: 'waiting', waitingOn: needs.on, waitingFor: needs.event } };
+  return staying(run, plannedOutcome(ports, line), stays);
+};

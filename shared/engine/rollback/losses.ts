@@ -1,0 +1,52 @@
+/** What a line would lose by going back. Old code does not know newer databases, so its plan deletes them. */
+
+import { isOrphan, type LedgerLine } from '../../model/ledger/entry.ts';
+import { identityHash } from '../../model/ledger/identity.ts';
+import { declaredOutputs } from '../../model/op/declared-outputs.ts';
+import { lineTraitsOf } from '../../model/op/line-kind.ts';
+import type { Op } from '../../model/op/op.ts';
+import type { ShownChange } from '../../model/op/resource.ts';
+import type { LineResult, RunLine } from '../../model/run/run-line.ts';
+import { inStack } from '../stacks/effects.ts';
+
+const outputOf = ({ stack }: LineResult, { key }: ShownChange): string | undefined => {
+  const prefix = stack && inStack(stack.key, 'output.');
+  return prefix && key.startsWith(prefix) ? key.slice(prefix.length) : undefined;
+};
+
+/** The outputs of a stack that its plan changes. */
+export const changedOutputs = (result: LineResult): string[] =>
+  result.changes.flatMap((change) => outputOf(result, change) ?? []);
+
+function lossOf({ kind, replaces, resets, adopts, as }: ShownChange): string | undefined {
+  if (kind === 'unchanged') return undefined;
+  if (kind === 'delete') return 'delete';
+  if (replaces) return 'replace';
+  if (resets) return 'reset';
+  // Somebody else has managed the resource since the earlier release.
+  return adopts ? 'overwrite' : as === 'forget' ? 'forget' : undefined;
+}
+
+/** For example `delete aws_db_instance.orders`. */
+export const lossesOf = (result: LineResult): string[] =>
+  result.changes.flatMap((change) => {
+    const loss = outputOf(result, change) === undefined ? lossOf(change) : undefined;
+    return loss ? [`${loss} ${change.label}`] : [];
+  });
+
+/**
+ * The stacks, databases and other holders of credentials that the line would leave for an older or an empty one.
+ * No plan shows that as a replacement, because the newer one only becomes unused.
+ */
+export function abandonedBy(op: Op, { spec }: RunLine, result: LineResult, ledger: LedgerLine | undefined): string[] {
+  const holdsData = result.stack
+    ? result.status === 'create'
+    : op.databases !== undefined || Object.values(declaredOutputs(op, spec.params)).some(({ sensitive }) => sensitive);
+  if (!holdsData || !lineTraitsOf(op).hasTarget) return [];
+  const account = result.account ?? spec.account ?? {};
+  const keys = result.stack ? [result.stack.key] : result.changes.map(({ key }) => key);
+  const wanted = keys.map((key) => identityHash({ adapter: spec.adapter, account, key }));
+  const live = (ledger?.entries ?? []).filter((entry) => !isOrphan(entry));
+  if (wanted.every((identity) => live.some((entry) => identityHash(entry) === identity))) return [];
+  return live.filter((entry) => !wanted.includes(identityHash(entry))).map(({ label }) => `replace ${label}`);
+}

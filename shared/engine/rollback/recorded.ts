@@ -1,0 +1,43 @@
+/** What a command or an action has left behind, when a rollback does not run it. */
+
+import type { Scalar } from '../../model/config/plan.ts';
+import { isOrphan, type LedgerLine } from '../../model/ledger/entry.ts';
+import type { Run } from '../../model/run/run.ts';
+import type { LineResult, RunLine } from '../../model/run/run-line.ts';
+import { opOf } from '../../runtime/line-call.ts';
+import type { WorkerPorts } from '../../runtime/ports.ts';
+import { foreignText } from '../../text/foreign-text.ts';
+import { commandOf } from '../commands/entry.ts';
+import { openValues, resultWithOutputs } from '../commands/values.ts';
+import { unselectedResult } from '../inspect/dashboard-selection.ts';
+
+export interface Recorded {
+  readonly result: LineResult;
+  readonly secret?: Readonly<Record<string, Scalar>> | undefined;
+  /** Outputs that differ from those in the earlier release, such as the tag of an image that the command built. */
+  readonly changed: readonly string[];
+  /** The watched files that are new or edited since then: the migrations that stay applied. */
+  readonly files: readonly string[];
+}
+
+export function recordedBy(ports: WorkerPorts, run: Run, line: RunLine, ledger: LedgerLine | undefined): Recorded {
+  const { released } = line.spec.rollback ?? {};
+  const entries = (ledger?.entries ?? []).filter((entry) => !isOrphan(entry));
+  const last = ledger && commandOf(ledger)?.command.last;
+  if (!last) {
+    const outputs = entries.find(({ action }) => action)?.action?.outputs ?? {};
+    const changed = Object.keys(outputs).filter((name) => outputs[name] !== released?.outputs?.[name]);
+    return { result: { ...unselectedResult, outputs }, changed, files: [] };
+  }
+  const [now, then] = [openValues(ports, last)?.outputs ?? {}, released && openValues(ports, released)?.outputs];
+  const outcome = resultWithOutputs({ ports, run, line, op: opOf(ports, line.spec) }, last, unselectedResult);
+  const earlier = line.spec.command?.files;
+  return {
+    ...('result' in outcome ? outcome : { result: unselectedResult }),
+    changed: Object.keys(now).filter((name) => now[name]?.value !== then?.[name]?.value),
+    files: Object.entries(last.files ?? {})
+      .flatMap(([path, digest]) => (earlier?.[path] === digest ? [] : foreignText(path)))
+      .sort()
+      .reverse(),
+  };
+}

@@ -1,0 +1,147 @@
+/** Reads the plan that a rollback returns to, and gives each line its role. */
+
+import { together } from '../../async/together.ts';
+import { readPlanLines } from '../../engine/plan-file/plan-lines.ts';
+import { codedError, usageError } from '../../errors/error.ts';
+import { definedFields } from '../../json/defined-fields.ts';
+import type { ActiveLine } from '../../model/config/plan.ts';
+import { isOneTimeEntry, isOrphan, type LedgerLine } from '../../model/ledger/entry.ts';
+import { identityHash } from '../../model/ledger/identity.ts';
+import { lineTraitsOf, stackOpOf } from '../../model/op/line-kind.ts';
+import type { Op } from '../../model/op/op.ts';
+import { purposeIf } from '../../model/run/purpose.ts';
+import { type LineRollback, type RollbackRequest, type StayingLine, stayFor } from '../../model/run/rollback.ts';
+import type { Run } from '../../model/run/run.ts';
+import { runAddress, runScope } from '../../model/run/run-scope.ts';
+import { rollbackCommand } from '../../model/run/suggested-commands.ts';
+import { opOf } from '../../runtime/line-call.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { readLedger } from '../../store/ledger/ledger-line.ts';
+import { assertLineExists } from '../../store/overrides/line-command.ts';
+import { receiptKey } from '../../store/receipts/chain.ts';
+import { tryParseOwnReceipt } from '../../store/receipts/codec.ts';
+import { leftChanges, releasesOf } from '../../store/receipts/releases.ts';
+import { scopePath } from '../../table/keys.ts';
+import { foreignText } from '../../text/foreign-text.ts';
+import type { PastPlan } from './past-lines.ts';
+
+/**
+ * Undefined for any other run. The plan's `rollback` and `on_failure` do not apply: restoring would bring the fault back.
+ * @throws LockkeeperError USAGE, ROLLBACK_REFUSED, RECEIPT_CORRUPT, or an error of the plan file.
+ */
+export async function readRollbackPlan(ports: Ports, run: Run): Promise<PastPlan | undefined> {
+  const request = purposeIf(run, 'rollback');
+  if (!request) return undefined;
+  await assertUnchangedSince(ports, run, request);
+  const [plan, released, ledger] = await together([
+    readPlanLines(ports, run),
+    releasedLedger(ports, run, request),
+    readLedger(ports.table, runScope(run)),
+  ]);
+  if (plan.hash !== (request.to.planHash ?? plan.hash))
+    throw codedError(
+      'ROLLBACK_REFUSED',
+      `Run ${request.to.run.slice(0, 12)} released a plan file that differs from the one in commit ${run.commit.slice(0, 7)}, and that is no longer stored.`,
+      'Name another release with --to, or release a revert.',
+    );
+  const ids = plan.lines.map(({ id }) => id);
+  assertNamedLines(run, request, ids, ledger);
+  const specs = plan.lines.map((line) => {
+    const outputs = releasedOutputs(released.find((one) => one.line === line.id));
+    const rollback = { role: roleOf(opOf(ports, line), line, request), ...outputs };
+    return [line.id, { rollsBack: true, rollback }] as const;
+  });
+  return {
+    ...{ ...plan, rollback: undefined, onFailure: undefined },
+    lines: plan.lines.map((line) => withoutUpstream(ports, line)),
+    past: { specs: new Map(specs), added: addedSince(released, ledger, ids) },
+  };
+}
+
+/** The write gate loads the plan again under the lease, so an old request or its retry cannot take back a newer release. */
+async function assertUnchangedSince({ objects }: Ports, run: Run, { from }: RollbackRequest): Promise<void> {
+  for await (const { receipt } of releasesOf(objects, runAddress(run))) {
+    if (receipt.run === from.run) return;
+    // mutation-point: rollback.outdated
+    if (receipt.rollback ? receipt.commit !== run.commit : leftChanges(receipt)) break;
+  }
+  throw codedError(
+    'ROLLBACK_REFUSED',
+    `${run.environment} has changed since this rollback was requested.`,
+    `Check \`lockkeeper status --history\`. To go back anyway, run \`${rollbackCommand(run, run.commit)}\`.`,
+  );
+}
+
+async function releasedLedger({ objects }: Ports, run: Run, { to }: RollbackRequest): Promise<readonly LedgerLine[]> {
+  const key = receiptKey(scopePath(runAddress(run)), to.run, to.round);
+  const receipt = tryParseOwnReceipt((await objects.get(key))?.body ?? '');
+  if (receipt) return receipt.ledger;
+  throw codedError('RECEIPT_CORRUPT', `The receipt ${key} is missing or damaged.`, 'Name another release with --to.');
+}
+
+function assertNamedLines(
+  { commit }: Run,
+  { include = [], exclude = [] }: RollbackRequest,
+  ids: readonly string[],
+  ledger: readonly LedgerLine[],
+): void {
+  const isNewer = (id: string): boolean => !ids.includes(id) && ledger.some(({ line }) => line === id);
+  const newer = include.find(isNewer);
+  if (newer !== undefined)
+    throw usageError(
+      `Commit ${commit.slice(0, 7)} has no line ${newer}, so that line has nothing to go back to.`,
+      'Name lines as that commit does. To remove a newer line, release a commit without it, and then prune it.',
+    );
+  for (const id of [...include, ...exclude]) if (!isNewer(id)) assertLineExists(id, ids);
+}
+
+function roleOf(op: Op, { id, onRollback }: ActiveLine, { include, exclude }: RollbackRequest): LineRollback['role'] {
+  if (include?.includes(id)) return 'named';
+  if (exclude?.includes(id)) return 'excluded';
+  // mutation-point: rollback.forward-only
+  const runs = onRollback ? onRollback === 'run' : lineTraitsOf(op).hasTarget && !op.forwardOnly;
+  return runs ? 'safe' : 'forward-only';
+}
+
+function releasedOutputs(line: LedgerLine | undefined): Pick<LineRollback, 'released'> {
+  const entry = line?.entries.find((one) => !isOrphan(one) && (one.action ?? one.command?.last));
+  if (!entry) return {};
+  const { last } = entry.command ?? {};
+  return {
+    released: {
+      run: last?.run ?? entry.run,
+      ...definedFields({ sealed: last?.sealed, outputs: entry.action?.outputs }),
+    },
+  };
+}
+
+/** A release in a cluster reads no remote state, so it can be planned, and go back, before the stacks that it depends on. */
+function withoutUpstream(ports: Ports, line: ActiveLine): ActiveLine {
+  return stackOpOf(opOf(ports, line))?.inCluster ? { ...line, dependsOn: [] } : line;
+}
+
+/** The list is stored in the run's item. */
+const maxAddedLines = 50;
+
+/** A stack or command that the earlier plan has too speaks for itself when it is planned. */
+function addedSince(
+  released: readonly LedgerLine[],
+  ledger: readonly LedgerLine[],
+  ids: readonly string[],
+): StayingLine[] {
+  const known = new Set(released.flatMap(({ entries }) => entries.filter((one) => !isOrphan(one)).map(identityHash)));
+  const lines = ledger.flatMap(({ line, entries }) => {
+    const added = entries
+      .filter((one) => !isOrphan(one) && !known.has(identityHash(one)))
+      .filter((one) => !ids.includes(line) || !(one.stack || isOneTimeEntry(one)))
+      .flatMap(({ label, command }) => [
+        label,
+        ...Object.keys(command?.last?.files ?? {})
+          .map(foreignText)
+          .sort()
+          .reverse(),
+      ]);
+    return added.length === 0 ? [] : [{ line, ...stayFor('added', added) }];
+  });
+  return lines.slice(0, maxAddedLines);
+}

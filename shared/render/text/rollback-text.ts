@@ -1,0 +1,72 @@
+/** What a rollback takes back and what stays. Plain text with commands in backticks: escape it for display. */
+
+import type { RunReport } from '../../model/run/report.ts';
+import { type ReportedRollback, type Stay, type StayingLine, stayNote } from '../../model/run/rollback.ts';
+import { rollbackCommand } from '../../model/run/suggested-commands.ts';
+import { plain } from './escape.ts';
+import { count } from './labels.ts';
+
+const [maxLines, maxStays] = [10, 12];
+
+const list = (names: readonly string[], more = 0): string =>
+  `${names.map((name) => plain(name, 80).replaceAll('`', "'")).join(', ')}${more > 0 ? ` and ${more} more` : ''}`;
+
+const lineList = (ids: readonly string[]): string => list(ids.slice(0, maxLines), ids.length - maxLines);
+
+const reasons: Readonly<Record<Stay['reason'], (line: string, subjects: string) => string>> = {
+  destructive: (line, subjects) => `${line}, because going back would ${subjects}`,
+  'forward-only': (line, files) => `${line}, which does not run in a rollback${files && `. Still applied: ${files}`}`,
+  'needs-outputs': (line, outputs) => `${line}, because it needs the earlier value of ${outputs}`,
+  excluded: (line) => `${line}, which is excluded`,
+  added: (line, subjects) => `what ${line} has added since (${subjects})`,
+};
+
+function stayText({ line, reason, subjects, more, loses }: StayingLine): string {
+  const risk = loses ? ` Check that it works with the earlier ${lineList(loses)}.` : '';
+  return `Stays: ${reasons[reason](plain(line), list(subjects, more))}.${risk}`;
+}
+
+/** Empty for any other run. */
+export function rollbackTexts(report: RunReport): string[] {
+  const { rollback, environment, lines, status } = report;
+  if (!rollback) return [];
+  const { from, to, stays, include } = rollback;
+  const heading = `Rollback of ${environment} from ${from.commit.slice(0, 7)} to ${to.commit.slice(0, 7)}.`;
+  if (lines.length === 0) return [heading];
+  const done = lines.filter((line) => line.status === 'applied' || line.earlier);
+  const isOpen = status === 'awaiting' || status === 'partial';
+  const due = lines.filter(
+    (line) =>
+      isOpen &&
+      !['applied', 'unchanged'].includes(line.status) &&
+      !stays.some((one) => one.line === line.id && one.reason !== 'added'),
+  );
+  return [
+    [
+      heading,
+      ...(done.length > 0 ? [`Went back: ${lineList(done.map(({ id }) => id))}.`] : []),
+      ...(due.length > 0 ? [`Goes back: ${lineList(due.map(({ id }) => id))}.`] : []),
+    ].join(' '),
+    ...(include ? [`Named with --include, and so allowed to delete or run: ${lineList(include)}.`] : []),
+    ...stays.slice(0, maxStays).map(stayText),
+    ...(stays.length > maxStays ? [`Also staying: ${lineList(stays.slice(maxStays).map(({ line }) => line))}.`] : []),
+    ...includeTexts(report, rollback),
+    `This rollback puts ${environment} on hold, so the next release there needs approval.`,
+  ];
+}
+
+/** Never suggests a migration. */
+function includeTexts(report: RunReport, { to, stays, include = [], exclude = [] }: ReportedRollback): string[] {
+  const line = stays.find(({ reason }) => reason === 'destructive')?.line;
+  if (line === undefined) return [];
+  const command = rollbackCommand(report, to.commit, { include: [...include, line], exclude });
+  return [`To take ${plain(line)} back despite that loss, run \`${command}\`.`];
+}
+
+/** The title of a rollback that has finished. */
+export function rolledBackTitle({ lines, commit }: RunReport): string {
+  const changed = lines.filter(({ status, earlier }) => status === 'applied' || earlier).length;
+  const staying = lines.filter(({ notes }) => notes?.[stayNote]).length;
+  const left = staying === 0 ? '' : `, ${staying} left out`;
+  return `Rolled back to ${commit.slice(0, 7)}: ${changed === 0 ? 'nothing' : count(changed, 'line')} changed${left}`;
+}

@@ -1,0 +1,66 @@
+import type { Problem } from '../../errors/error.ts';
+import { definedFields } from '../../json/defined-fields.ts';
+import { isWrite } from '../../model/approval/effect.ts';
+import { reachable } from '../../model/config/reachable.ts';
+import { hasApprovedWrites } from '../../model/run/approved-work.ts';
+import { hasFailed, isHeldByDependency } from '../../model/run/on-failure.ts';
+import { purposeIf } from '../../model/run/purpose.ts';
+import type { RunReport } from '../../model/run/report.ts';
+import type { RollbackRequest, StayingLine } from '../../model/run/rollback.ts';
+import type { Run } from '../../model/run/run.ts';
+import type { RunLine } from '../../model/run/run-line.ts';
+import { rollbackCommand } from '../../model/run/suggested-commands.ts';
+
+/** Adds to a rollback's report what stays, and advice that does not lead back to the latest commit. Other reports pass. */
+export function withRollback(report: RunReport, run: Run, lines: readonly RunLine[]): RunReport {
+  const request = purposeIf(run, 'rollback');
+  if (!request) return { ...report, ...definedFields({ repairs: purposeIf(run, 'live-repair')?.lines }) };
+  const { from, to, include, exclude } = request;
+  const stays = [...stayingLines(report, lines), ...(run.settings.added ?? [])];
+  const advised = report.lines.map((line) =>
+    line.problem && hasFailed(line) && !isHeldByDependency(line)
+      ? { ...line, problem: { ...line.problem, hint: hintFor(run, request, line.id, line.problem) } }
+      : line,
+  );
+  const own = advised.find(({ problem }) => problem && problem.message === report.problem?.message)?.problem;
+  return {
+    ...report,
+    ...definedFields({ problem: own }),
+    lines: advised,
+    rollback: { from, to: { commit: run.commit, run: to.run }, stays, ...definedFields({ include, exclude }) },
+  };
+}
+
+function stayingLines(report: RunReport, lines: readonly RunLine[]): StayingLine[] {
+  const wentBack = new Set(report.lines.filter(({ earlier }) => earlier).map(({ id }) => id));
+  const byId = new Map(lines.map((line) => [line.spec.id, line]));
+  const goesBack = ({ spec, result }: RunLine): boolean =>
+    wentBack.has(spec.id) || hasApprovedWrites(spec) || result?.effects?.some(isWrite) === true;
+  return lines.flatMap(({ spec, result }) => {
+    const stay = result?.stays ?? spec.rollback?.planned?.stays;
+    if (!stay) return [];
+    const needs = stay.reason === 'forward-only' ? [] : [...reachable(spec.needs, (id) => byId.get(id)?.spec.needs)];
+    const loses = needs
+      .flatMap((id) => byId.get(id) ?? [])
+      .filter(goesBack)
+      .map((one) => one.spec.id);
+    return [{ line: spec.id, ...stay, ...(loses.length > 0 && { loses }) }];
+  });
+}
+
+function hintFor(run: Run, request: RollbackRequest, line: string, { code, hint }: Problem): string {
+  const { include = [], exclude = [] } = request;
+  const reconcile = run.request.options.reconcile === true ? ' --reconcile' : '';
+  const without = rollbackCommand(run, run.commit, {
+    include: include.filter((id) => id !== line),
+    exclude: [...exclude, line],
+  });
+  const same = rollbackCommand(run, run.commit, request);
+  // The usual commands apply the latest commit.
+  const usual = hint === undefined || /`lockkeeper (?:apply|adopt|recreate|reconcile)/.test(hint) ? '' : `${hint} `;
+  const again =
+    code === 'DRIFT_CHANGED'
+      ? `To overwrite the change: \`${same} --reconcile\`.`
+      : `${usual}To try again: \`${same}${reconcile}\`.`;
+  return `${again} To go back without this line: \`${without}${reconcile}\`.`;
+}

@@ -1,0 +1,210 @@
+import { describe, expect, test } from 'vitest';
+import { commandLine } from '../../../test/support/harness/commands.ts';
+import { commitOf } from '../../../test/support/harness/harness.ts';
+import { createRollbacks, setting } from '../../../test/support/harness/rollbacks.ts';
+import { stackLine } from '../../../test/support/harness/stacks.ts';
+import { rollbackTexts } from '../../render/text/rollback-text.ts';
+
+describe.each(['production', 'staging'])('a rollback of %s', (environment) => {
+  test('takes values back, keeps what was added, and runs no migration', async () => {
+    const { release, rollBack, harness, commands } = createRollbacks(environment);
+    const migrate = commandLine('migrate', { when_changed: ['db/*'] });
+    await release('one', [migrate, setting('price', 1)], { 'db/1.sql': 'a' });
+    const two = [migrate, { id: 'price', things: { price: 2, tax: 7 } }, setting('cache', 'on')];
+    await release('two', two, { 'db/1.sql': 'a', 'db/2.sql': 'b' });
+
+    const report = await rollBack();
+
+    expect(report).toMatchObject({ status: 'complete', commit: commitOf('one'), drift: [] });
+    expect(harness.provider.names()).toEqual(['cache=on', 'price=1', 'tax=7']);
+    expect(commands.ran()).toHaveLength(2);
+    expect(report.rollback?.stays).toEqual([
+      { line: 'migrate', reason: 'forward-only', subjects: ['db/2.sql'] },
+      { line: 'cache', reason: 'added', subjects: ['thing cache'] },
+      { line: 'price', reason: 'added', subjects: ['thing tax'] },
+    ]);
+  });
+
+  test('leaves out a stack that would delete, and the lines that need its changed outputs, until it is named', async () => {
+    const { release, rollBack, harness, stack } = createRollbacks(environment);
+    const plan = (n: number, more = {}) => [
+      stackLine('net', { size: `s${n}`, host: 'db', ...more }, { outputs: ['size', 'host'] }),
+      { id: 'pool', things: { pool: n, size: { from: 'net.size' } } },
+      { id: 'app', things: { app: n, host: { from: 'net.host' } } },
+    ];
+    await release('one', plan(1));
+    await release('two', plan(2, { orders: 'rows' }));
+
+    const { rollback } = await rollBack();
+
+    expect(stack('net')).toMatchObject({ 'thing.size': 's2', 'thing.orders': 'rows' });
+    expect(harness.provider.names()).toEqual(['app=1', 'host=db', 'pool=2', 'size=s2']);
+    expect(rollback?.stays).toEqual([
+      { line: 'net', reason: 'destructive', subjects: ['delete thing.orders'] },
+      { line: 'pool', reason: 'needs-outputs', subjects: ['net.size'] },
+    ]);
+
+    await rollBack({ include: ['net'] });
+
+    expect(stack('net')).toEqual({ 'thing.size': 's1', 'thing.host': 'db' });
+    expect(harness.provider.names()).toEqual(['app=1', 'host=db', 'pool=1', 'size=s1']);
+  });
+
+  test('leaves out a stack whose deletion shows only after the stack before it has gone back', async () => {
+    const { release, rollBack, stack } = createRollbacks(environment);
+    await release('one', [stackLine('net', { size: 's1' }), stackLine('db', { a: 'x' }, { depends_on: ['net'] })]);
+    await release('two', [
+      stackLine('net', { size: 's2' }),
+      stackLine('db', { a: 'x', b: 'y' }, { depends_on: ['net'] }),
+    ]);
+
+    const report = await rollBack();
+
+    expect([stack('net'), stack('db')]).toEqual([{ 'thing.size': 's1' }, { 'thing.a': 'x', 'thing.b': 'y' }]);
+    expect(report).toMatchObject({ status: 'complete', rollback: { stays: [{ line: 'db', loses: ['net'] }] } });
+  });
+});
+
+test('a rollback in which every differing line stays is refused', async () => {
+  const { release, rollBack, stack } = createRollbacks();
+  await release('one', [stackLine('net', { disk: 'new:1' })]);
+  await release('two', [stackLine('net', { disk: 'new:2' })]);
+
+  const report = await rollBack();
+
+  expect(report).toMatchObject({ status: 'failed', problem: { code: 'ROLLBACK_REFUSED' } });
+  expect(rollbackTexts(report)).toContain('Stays: net, because going back would replace thing.disk.');
+  expect(stack('net')).toEqual({ 'thing.disk': 'new:2' });
+});
+
+test('a rollback does not point the app at the database that a newer one has replaced', async () => {
+  const { release, rollBack, harness } = createRollbacks();
+  const plan = (name: string) => [
+    { id: 'db', things: { [name]: 'rows' } },
+    setting('url', { from: 'db.token' }),
+    setting('banner', name),
+  ];
+  await release('one', plan('old'));
+  await release('two', plan('new'));
+
+  const { rollback } = await rollBack();
+
+  expect(harness.provider.find('url')?.value).toBe(`token-of-${harness.provider.find('new')?.id}`);
+  expect(harness.provider.find('banner')?.value).toBe('old');
+  expect(rollback?.stays[0]).toEqual({ line: 'db', reason: 'destructive', subjects: ['replace thing new'] });
+});
+
+test('a command runs from the earlier commit if it opts in, and any line can opt out', async () => {
+  const { release, rollBack, commands, harness } = createRollbacks();
+  const plan = (n: string) => [
+    commandLine('deploy', { env: { V: n }, on_rollback: 'run' }),
+    setting('schema', n, { on_rollback: 'stay' }),
+  ];
+  await release('one', plan('1'));
+  await release('two', plan('2'));
+
+  await rollBack();
+
+  expect(commands.ran()).toEqual(['./deploy V=1', './deploy V=2', './deploy V=1']);
+  expect(harness.provider.names()).toEqual(['schema=2']);
+});
+
+test('a line is not called rolled back while it would get the newer image from a command', async () => {
+  const { release, rollBack, commands, harness } = createRollbacks();
+  const plan = (n: string) => [
+    commandLine('build', { env: { V: n }, outputs: { image: {}, registry: {} } }),
+    { id: 'app', things: { app: n, image: { from: 'build.image' } } },
+    { id: 'pull', things: { pull: n, registry: { from: 'build.registry' } } },
+  ];
+  commands.writes.push({ image: 'v1', registry: 'r' }, { image: 'v2', registry: 'r' });
+  await release('one', plan('1'));
+  await release('two', plan('2'));
+
+  const { rollback } = await rollBack();
+
+  expect(harness.provider.names()).toEqual(['app=2', 'image=v2', 'pull=1', 'registry=r']);
+  expect(rollback?.stays[1]).toEqual({ line: 'app', reason: 'needs-outputs', subjects: ['build.image'] });
+});
+
+test('a sensitive output of a line that stays reaches its user, and is stored only encrypted', async () => {
+  const { release, rollBack, harness } = createRollbacks();
+  await release('one', [setting('db', 1), setting('url', `one \${lines.db.token}`)]);
+  await release('two', [setting('db', 2), setting('url', `two \${lines.db.token}`)]);
+
+  await rollBack({ exclude: ['db'] });
+
+  expect(harness.provider.names()).toEqual(['db=2', 'url=one token-of-id-1']);
+  const stored = [harness.memory.items(), harness.bucket.bodies(), harness.logged, [...harness.code.checks.values()]];
+  expect(JSON.stringify(stored)).not.toContain('token-of-');
+});
+
+describe('order', () => {
+  const written = ({ harness }: ReturnType<typeof createRollbacks>, n: number) =>
+    harness.provider.writes
+      .slice(-n)
+      .map(({ path }) => harness.provider.things().find(({ id }) => path.endsWith(id))?.name);
+  const chain = (n: number) => [
+    setting('limit', n),
+    commandLine('migrate', { env: { V: `${n}` }, depends_on: ['limit'] }),
+    setting('code', n, { depends_on: ['migrate'] }),
+    setting('flag', n, { depends_on: ['code'] }),
+  ];
+
+  test('is the reverse of the release, also across a line that stays', async () => {
+    const world = createRollbacks();
+    await world.release('one', chain(1));
+    await world.release('two', chain(2));
+    expect(written(world, 3)).toEqual(['limit', 'code', 'flag']);
+
+    await world.rollBack();
+
+    expect(written(world, 3)).toEqual(['flag', 'code', 'limit']);
+  });
+
+  test('brings back what the old code needs before that code', async () => {
+    const world = createRollbacks();
+    await world.release('one', chain(1));
+    await world.release('two', chain(2));
+    world.harness.provider.remove('limit');
+
+    await world.rollBack();
+
+    expect(written(world, 3).at(-1)).toBe('code');
+  });
+
+  test('keeps the setting if the old code fails to go live, and does not undo what has gone back', async () => {
+    const { release, rollBack, commands, harness, stack } = createRollbacks();
+    const plan = (n: string) => [
+      stackLine('net', { access: n, host: 'db' }, { outputs: ['host'] }),
+      commandLine('deploy', { env: { V: n, HOST: { from: 'net.host' } }, on_rollback: 'run' }),
+      setting('flag', n),
+    ];
+    await release('one', plan('1'), {}, { rollback: 'restore' });
+    await release('two', plan('2'), {}, { rollback: 'restore' });
+    commands.next.push('apply-failed');
+
+    const failed = await rollBack();
+
+    expect(failed.status).toBe('failed');
+    expect(commands.ran().at(-1)).toMatch(/HOST=db/);
+    expect([stack('net')['thing.access'], harness.provider.names()]).toEqual(['2', ['flag=1']]);
+
+    expect(await rollBack()).toMatchObject({ status: 'complete', commit: commitOf('one') });
+    expect(stack('net')['thing.access']).toBe('1');
+  });
+});
+
+test('a hand edit stops the rollback, whose advice does not apply the latest commit', async () => {
+  const { release, rollBack, harness } = createRollbacks();
+  await release('one', [setting('price', 1)]);
+  await release('two', [setting('price', 2)]);
+  harness.provider.edit('price', '9');
+
+  const { lines } = await rollBack();
+  await rollBack({ options: { busy: 'wait', reconcile: true } });
+
+  expect(lines[0]?.problem?.hint).toContain(
+    `rollback --env production --to ${commitOf('one').slice(0, 7)} --reconcile`,
+  );
+  expect(harness.provider.names()).toEqual(['price=1']);
+});
