@@ -36,6 +36,7 @@ export const runRequest = commandRecord
     freeze: true,
     hotfix: true,
     hold: true,
+    rollback: true,
   })
   .extend({ ...sender, intent: commandRecord.shape.intent.exclude(['exec']) })
   .refine(({ intent, freeze }) => (intent === 'freeze') === (freeze !== undefined), {
@@ -49,6 +50,10 @@ export const runRequest = commandRecord
   .refine(({ intent, hold }) => (intent === 'hold' || intent === 'unhold') === (hold !== undefined), {
     path: ['hold'],
     error: 'is required for the hold and unhold intents and not allowed otherwise',
+  })
+  .refine(({ intent, rollback }) => (intent === 'rollback') === (rollback !== undefined), {
+    path: ['rollback'],
+    error: 'is required for the rollback intent and not allowed otherwise',
   })
   .refine(({ intent, restore }) => restore === undefined || intent === 'undo', {
     path: ['restore'],

@@ -3,6 +3,7 @@ import { execRequest } from './exec-request.ts';
 import { holdAnswer, holdRequest } from './hold-command.ts';
 import { lineCommand } from './line-command.ts';
 import type { Renamed } from './renamed.ts';
+import { rollbackFlags } from './rollback-command.ts';
 import { selection } from './selection.ts';
 
 const name = z.string().min(1).max(512);
@@ -25,10 +26,10 @@ const problem = z.strictObject({
 export const commandRecord = z.strictObject({
   /**
    * Format 2 marks a line command or intent that a format 1 reader would mistake for an apply. Format 3 is for `forget`
-   * and `move`, format 5 for `exec`, format 6 for a partial run, format 7 for `hotfix`, and format 8 for `hold`
-   * and `unhold`.
+   * and `move`, format 5 for `exec`, format 6 for a partial run, format 7 for `hotfix`, format 8 for `hold`
+   * and `unhold`, and format 9 for `rollback`.
    */
-  format: z.literal([1, 2, 3, 5, 6, 7, 8]),
+  format: z.literal([1, 2, 3, 5, 6, 7, 8, 9]),
   kind: z.literal('command'),
   id: z.string().regex(/^command:[0-9A-Za-z]{20,64}$/),
   intent: z.enum([
@@ -49,6 +50,7 @@ export const commandRecord = z.strictObject({
     'hotfix',
     'hold',
     'unhold',
+    'rollback',
   ]),
   /** The run that `retry` runs again, `cancel` stops, `undo` undoes, or `hotfix` releases. */
   again: name.optional(),
@@ -84,6 +86,7 @@ export const commandRecord = z.strictObject({
   hotfix: z.strictObject({ reason: z.string().max(1000), skip: z.enum(['order', 'window']).optional() }).optional(),
   /** For `hold` and `unhold`. */
   hold: holdRequest.optional(),
+  rollback: z.optional(rollbackFlags),
   /** For `exec`, which only `POST /cli/exec` records. */
   exec: execRequest.optional(),
   /** The caller's AWS principal. An older CLI also writes the GitHub login that the policy maps it to. */

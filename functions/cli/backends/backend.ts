@@ -2,6 +2,7 @@ import type { RetireRequest } from '../../../events/cli-request.ts';
 import type { ExecRequest } from '../../../events/exec-request.ts';
 import type { HoldAnswer } from '../../../events/hold-command.ts';
 import type { LineCommandRequest } from '../../../events/line-command.ts';
+import type { RollbackFlags } from '../../../events/rollback-command.ts';
 import type { FreezeChange } from '../../../shared/approvals/set-freeze.ts';
 import type { submitDecision } from '../../../shared/approvals/submit-decision.ts';
 import type { Decision } from '../../../shared/model/approval/decision.ts';
@@ -81,6 +82,8 @@ export interface Writer extends State {
   setFreeze(selector: Selector & { readonly env: string }, change: FreezeChange): Promise<FreezeOutcome>;
   /** Sets a hold, or votes to lift holds. @param jobUser takes the user's place in a CI job. */
   changeHolds(change: HoldChange, jobUser?: Decision['person']): Promise<HoldAnswer>;
+  /** Starts a rollback, and waits until it pauses or finishes. @param jobUser takes the user's place in a CI job. */
+  rollBack(request: RollbackStart, jobUser?: Decision['person']): Promise<Run>;
   /** Waits until the run pauses or finishes. @throws Interrupted */
   waitForRun(id: string): Promise<Run>;
   /** Like `waitForRun`, after the run has processed the user's decision. @throws LockkeeperError NOT_AN_APPROVER */
@@ -98,10 +101,15 @@ export interface HoldChange {
   readonly reason: string;
 }
 
+export interface RollbackStart extends Pick<Invocation, 'wait' | 'waitTimeout'> {
+  readonly environment: string;
+  readonly flags: RollbackFlags;
+}
+
 export interface RunAction {
   readonly intent: 'retry' | 'cancel' | 'undo';
   readonly restore?: true;
-  /** In a CI job: who undoes a run, and so sets a hold. */
+  /** In a CI job: who undoes a run or repeats a rollback, and so sets a hold. */
   readonly jobUser?: Decision['person'] | undefined;
 }
 

@@ -1,9 +1,8 @@
-import { digestFile, flag, jobOutput, repeatable, waiting } from './parameters.ts';
+import { digestFile, flag, jobOutput, reconcile, repeatable, waiting } from './parameters.ts';
 import type { CommandSpec } from './spec.ts';
 
 const group = 'Main commands:';
 
-const reconcile = flag('--reconcile', 'overwrite changes made outside Lockkeeper').default(false);
 const recreate = repeatable('--recreate <line>', 'delete and recreate the resources of this line');
 
 const selection = [

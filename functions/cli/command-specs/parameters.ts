@@ -16,6 +16,8 @@ export const required = (usage: string, help: string): Option => flag(usage, hel
 export const repeatable = (usage: string, help: string): Option =>
   flag(usage, `${help} (repeatable)`).argParser<string[]>((value, earlier = []) => [...earlier, value]);
 
+export const reconcile = flag('--reconcile', 'overwrite changes made outside Lockkeeper').default(false);
+
 export const markdown = flag('--format <format>', 'print the result as Markdown').choices(['markdown']);
 export const jobOutput = [markdown, flag('--comment', 'in CI: report in one comment on the pull request')];
 export const digestFile = flag(

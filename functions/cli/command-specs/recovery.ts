@@ -1,9 +1,38 @@
-import { flag, jobOutput, line, required, run } from './parameters.ts';
+import {
+  digestFile,
+  flag,
+  jobOutput,
+  line,
+  markdown,
+  reconcile,
+  repeatable,
+  required,
+  run,
+  waiting,
+} from './parameters.ts';
 import type { CommandSpec } from './spec.ts';
 
 const group = 'Recovery and cleanup:';
 
 export const recoveryCommands = {
+  rollback: {
+    group,
+    summary: 'Return an environment to an earlier release, and hold it',
+    details:
+      'Needs --env, and works from any branch. Lines that would delete something or run a command stay as they are. ' +
+      'Protected environments require approval first.',
+    options: [
+      flag('--to <commit|run>', 'release to return to (default: the last complete one that was not rolled back)'),
+      repeatable('--include <line>', 'take this line back even if it deletes something or runs a command'),
+      repeatable('--exclude <line>', 'leave this line as it is'),
+      reconcile,
+      ...waiting,
+      markdown,
+      digestFile,
+    ],
+    examples: ['--env production', '--env production --to 3f2a9c8 --stack Lockkeeper'],
+    load: async () => (await import('../commands/rollback.ts')).rollbackCommand,
+  },
   cancel: {
     group,
     summary: 'Stop a run before its next change',

@@ -7,10 +7,10 @@ import { resolveCheckout } from '../checkout/release.ts';
 import { approvingUser, assertJobMayApprove, jobUser } from '../ci/job-user.ts';
 import type { Context } from '../model/context.ts';
 
-const deeds = { hold: 'set a hold', unhold: 'lift a hold', undo: 'undo a release' } as const;
+const deeds = { hold: 'set a hold', unhold: 'lift a hold', undo: 'undo a release', rollback: 'roll back' } as const;
 
 /**
- * Who sets or lifts a hold in a CI job with shared state, or undoes a release. A vote counts as an approval would.
+ * Who sets or lifts a hold in a CI job with shared state, or takes a release back. A vote counts as an approval would.
  * @throws LockkeeperError NOT_AN_APPROVER if a protected environment is affected and the job is not the default branch's.
  */
 export async function holdingUser(verb: keyof typeof deeds, held: string, context: Context): Promise<Person> {

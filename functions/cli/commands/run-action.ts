@@ -1,3 +1,4 @@
+import { hasPurpose } from '../../../shared/model/run/purpose.ts';
 import type { RunReport } from '../../../shared/model/run/report.ts';
 import { mainScope } from '../../../shared/plan/scope.ts';
 import { findRun } from '../../../shared/store/runs/find-run.ts';
@@ -16,9 +17,13 @@ export function runActionCommand(intent: RunAction['intent']): CommandHandler<In
   return (input, context) =>
     context.backend.write('operate', async (writer) => {
       const target = await findRun(writer.store, writer.repository.id, input.run);
-      const setsHold = intent === 'undo' && target.scope === mainScope && isSharedJob(input, context.environment);
+      const verb = intent === 'retry' && hasPurpose(target, 'rollback') ? 'rollback' : intent;
+      const setsHold =
+        (verb === 'undo' || verb === 'rollback') &&
+        target.scope === mainScope &&
+        isSharedJob(input, context.environment);
       const jobUser = setsHold
-        ? await (await import('./ci-hold.ts')).holdingUser('undo', target.environment, context)
+        ? await (await import('./ci-hold.ts')).holdingUser(verb, target.environment, context)
         : undefined;
       // An interrupted run may be the one to cancel, so it must not be finished first.
       if (intent !== 'cancel') await writer.resumeRuns();

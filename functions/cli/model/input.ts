@@ -54,7 +54,7 @@ export interface Invocation extends SetupFlags {
   readonly plan: string;
   /** `plan` was chosen, although it may equal the default. */
   readonly planGiven?: true;
-  /** For `move`: the receiving plan, given like `plan`, and the line's id there. */
+  /** For `move`: the receiving plan, given like `plan`, and the line's id there. For `rollback`: a commit or run. */
   readonly to?: string;
   readonly as?: string;
   readonly env?: string;
@@ -74,6 +74,12 @@ export interface Invocation extends SetupFlags {
   /** For a partial `plan` or `apply`, with `replace`. */
   readonly only?: readonly string[];
   readonly target?: readonly string[];
+  /** For `rollback`: the lines that go back in any case, and those that stay. */
+  readonly include?: readonly string[];
+  readonly exclude?: readonly string[];
+  /** For `status`: list the releases, and how many for each environment. */
+  readonly history?: boolean;
+  readonly limit?: number;
   readonly local: boolean;
   /** From `--stack`: the installation's name, which is that of its CloudFormation stack. */
   readonly installation?: string;

@@ -3,6 +3,7 @@ import type { HoldAnswer } from '../../../events/hold-command.ts';
 import type { LineCommandRequest } from '../../../events/line-command.ts';
 import { type RetireCommand, retireCommand } from '../../../events/retire-command.ts';
 import { authorizeActor, authorizeRemoval } from '../../approvals/authorize.ts';
+import { authorizeHold } from '../../approvals/hold-voters.ts';
 import { setFreeze } from '../../approvals/set-freeze.ts';
 import { codedError, LockkeeperError, type Problem, problemOf } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
@@ -10,6 +11,7 @@ import { affectedEnvironments, cancelRun } from '../../lifecycle/control/cancel.
 import { retryRun } from '../../lifecycle/control/retry.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import { commandCodec } from '../../model/event/codec.ts';
+import { hasPurpose } from '../../model/run/purpose.ts';
 import { purposeTraits, traitsOf } from '../../model/run/purpose-traits.ts';
 import { isRemoval } from '../../model/run/run-kind.ts';
 import { runScope } from '../../model/run/run-scope.ts';
@@ -29,6 +31,7 @@ import { selectForRemoval } from '../../workflows/release/prepare-removal.ts';
 import { confirmLine } from '../requests/confirm-line.ts';
 import { recordHotfix } from '../requests/record-hotfix.ts';
 import { optionsForLineCommand, recordLineCommand } from '../requests/record-line-command.ts';
+import { startRollback } from '../requests/start-rollback.ts';
 import { identifyCaller, resolveCommandRepository } from './command-caller.ts';
 import { startCommandExec } from './command-exec.ts';
 import { answerHoldCommand } from './command-hold.ts';
@@ -93,6 +96,11 @@ async function start(ports: Ports, recorded: CommandRecord): Promise<string | Ho
   if (intent === 'freeze' || intent === 'unfreeze') return changeFreeze(ports, repository, policy, command);
   if (intent === 'hold' || intent === 'unhold')
     return answerHoldCommand(ports, { repository, policy, by: actorOf(command.person) }, command);
+  if (intent === 'rollback') {
+    const { id, environment, person, rollback = {} } = command;
+    const origin = { person: actorOf(person), start: id };
+    return (await startRollback(ports, { repository, policy, environment }, origin, rollback)).id;
+  }
   if (intent === 'drift') return startCommandScan(ports, repository, policy, command);
   if (intent !== 'retry' && intent !== 'cancel' && intent !== 'undo' && intent !== 'hotfix') {
     const run = await buildCommandRun(ports, repository, policy, { ...command, intent });
@@ -100,6 +108,12 @@ async function start(ports: Ports, recorded: CommandRecord): Promise<string | Ho
       await authorizeRunRemoval(ports, policy, run, actorOf(command.person));
     return createRun(ports, command.id, lineCommand ? await withLineCommand(ports, command, run, lineCommand) : run);
   }
+  return actOnRun(ports, repository, policy, command);
+}
+
+/** `retry`, `cancel`, `undo` and `hotfix`. */
+async function actOnRun(ports: Ports, repository: Repository, policy: Policy, command: CommandRecord): Promise<string> {
+  const { intent } = command;
   const target = await readRun(ports.table, command.again ?? '');
   if (target?.repository.id !== repository.id)
     throw codedError('NOT_FOUND', `Run ${command.again} was not found in this repository.`);
@@ -120,6 +134,8 @@ async function start(ports: Ports, recorded: CommandRecord): Promise<string | Ho
   }
   if (traitsOf(target).retires) throw new LockkeeperError(stillReachable(repository));
   if (isRemoval(target.request.intent)) await authorizeRunRemoval(ports, policy, { ...target, ...target.request }, by);
+  if (hasPurpose(target, 'rollback'))
+    await authorizeHold(ports, { repository, policy, environment: target.environment }, by);
   return retryRun(ports, target, command.id, command.person.name);
 }
 

@@ -20,11 +20,19 @@ export async function resumeInterruptedRuns(
   exceptDigest?: string,
   next?: Takeover,
 ): Promise<void> {
-  if (sessions.current().runner) {
-    if (!next) return;
-    await takeOverScope(sessions, next, polling, note);
-    return wakeAwaitingRuns(sessions, polling, note, exceptDigest, next);
-  }
+  const { runner, holds } = sessions.current();
+  await finishInterruptedRuns(sessions, polling, note, next);
+  if (runner ? next : holds) await wakeAwaitingRuns(sessions, polling, note, exceptDigest, runner && next);
+}
+
+/** Like `resumeInterruptedRuns`, but leaves the runs that await approval alone. */
+export async function finishInterruptedRuns(
+  sessions: RecoverableSession,
+  polling: PollOptions,
+  note: (text: string) => void,
+  next?: Takeover,
+): Promise<void> {
+  if (sessions.current().runner) return next && takeOverScope(sessions, next, polling, note);
   if (!sessions.current().holds) return;
   for (const run of await listActiveRuns(sessions.current().store)) {
     note(
@@ -36,7 +44,6 @@ export async function resumeInterruptedRuns(
         `The interrupted run failed. To see why and what it rolled back, run \`lockkeeper receipt ${run.id.slice(0, 12)}\`.`,
       );
   }
-  await wakeAwaitingRuns(sessions, polling, note, exceptDigest);
 }
 
 /** Chooses whether a new run waits or fails if the scope's lease is held. A lease older than this session has no live holder, so it is worth waiting for. */

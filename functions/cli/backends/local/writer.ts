@@ -47,6 +47,7 @@ import { refreshBlockedRemovals, withCurrentPlans } from './current-plans.ts';
 import { chooseBusyPolicy, resumeInterruptedRuns } from './interrupted-runs.ts';
 import { takeOverScope } from './postgres/take-over.ts';
 import { currentPlanOf, findKnownPlans, storePlans } from './select-plan.ts';
+import { fetchRollbackCommits, startLocalRollback } from './start-rollback.ts';
 import { localPollMs } from './storage.ts';
 import { wakeAwaitingRuns } from './wake-awaiting.ts';
 
@@ -91,6 +92,12 @@ export function createLocalWriter(
     return (await readRun(store().table, run.id)) ?? run;
   }
   const refreshRemovals = (): Promise<void> => refreshBlockedRemovals(sessions, { repository, folder }, context);
+  const fetchCommitsOf = (run: Run): Promise<void> =>
+    fetchRollbackCommits(folder, run.commit, run.request.purpose, note);
+  async function authorizeJobUser(environment: string, person: Person): Promise<void> {
+    const ports = { ...store(), codeHost: gitCodeHost(folder), mode: 'local' } as const;
+    await authorizeHold(ports, { repository, policy: await loadPolicy(ports, repository), environment }, person);
+  }
   /** Repeats a write that gives way to a running step, as a queue would. */
   async function betweenSteps<T>(run: Run, save: (current: Run) => Promise<T>): Promise<T> {
     for (let current = run; ; current = (await readRun(store().table, run.id)) as Run) {
@@ -117,24 +124,27 @@ export function createLocalWriter(
     waitForRun: (id) => followRun(sessions, id, polling),
     waitForDecision: ({ run, q }) => followRun(sessions, run, polling, q),
     outcomeOf: (run, flags) => awaitOutcome(sessions, run, polling, flags, { providerPollMs: localEventPollMs }),
-    decide: async (_store, run, request, decision) =>
-      submitDecision(
-        store(),
-        decision.verdict === 'approve' ? await withCurrentPlans(store(), run, folder, context) : run,
+    async decide(_store, run, request, decision) {
+      if (decision.verdict === 'reject') return submitDecision(store(), run, request, decision);
+      await fetchCommitsOf(run);
+      return submitDecision(store(), await withCurrentPlans(store(), run, folder, context), request, decision);
+    },
+    async rollBack(request, jobUser) {
+      if (jobUser) await authorizeJobUser(request.environment, jobUser);
+      return startLocalRollback(
+        sessions,
+        { repository, folder },
+        context,
+        polling,
         request,
-        decision,
-      ),
+        runAuthor(sessions, context),
+      );
+    },
     async submit(named, { intent, restore, jobUser }) {
       if (intent === 'retry' && inCi(context.environment))
         await fetchMissing({ folder, repository, sha: named.commit }, note);
-      if (jobUser) {
-        const ports = { ...store(), codeHost: gitCodeHost(folder), mode: 'local' } as const;
-        await authorizeHold(
-          ports,
-          { repository, policy: await loadPolicy(ports, repository), environment: named.environment },
-          jobUser,
-        );
-      }
+      if (jobUser) await authorizeJobUser(named.environment, jobUser);
+      if (intent === 'retry') await fetchCommitsOf(named);
       const run =
         intent === 'cancel' ? named : await takeOver(named, intent === 'retry' ? named.request.intent : 'prune');
       if (intent === 'cancel') {
@@ -161,6 +171,7 @@ export function createLocalWriter(
       return followRun(sessions, run.id, polling, run.approval.request?.q);
     },
     async hotfix(run, request) {
+      await fetchCommitsOf(run);
       const ports = { ...store(), codeHost: gitCodeHost(folder), mode: 'local', redactor: context.redactor } as const;
       const [person, { start, at }] = [user(), attribution(store(), user())];
       const policy = await loadPolicy(ports, repository);

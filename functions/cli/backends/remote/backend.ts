@@ -16,7 +16,7 @@ import { leaseTimeout, type PollOptions } from '../../runs/poll-run.ts';
 import type { Backend, State, Writer } from '../backend.ts';
 import { noteIfMoved } from '../moved-state.ts';
 import { withAwsErrors } from './aws-problem.ts';
-import { type CommandRequest, sendCommand, waitForCommand, waitForRunId } from './command.ts';
+import { anyCheckout, type CommandRequest, sendCommand, waitForCommand, waitForRunId } from './command.ts';
 import { decideThroughApi, sendWithdrawal, waitAfterDecision } from './decisions.ts';
 import { holdCommandRequest, waitForHoldAnswer } from './hold.ts';
 import { identifyApprover, identifyCaller, identifyUser } from './identity.ts';
@@ -168,6 +168,13 @@ function createWriter(
       });
       const request = holdCommandRequest(remote, verb, environment, hold);
       return waitForHoldAnswer(store, await sendCommand(installation, request), polling);
+    },
+    async rollBack({ environment, flags, ...waiting }) {
+      const { owner, name, root } = remote;
+      const rollback = { ...flags, ...(flags.plan && { plan: planReference(root, context.cwd, flags.plan) }) };
+      const request = { ...anyCheckout, owner, name, intent: 'rollback', environment, rollback } as const;
+      const id = await waitForRunId(store, await sendCommand(installation, request), polling);
+      return waitForRemoteRun(installation, id, { ...polling, ...leaseTimeout(waiting) });
     },
     async setFreeze(selector, change) {
       const release = await resolveRelease(selector, context.environment, context.cwd);

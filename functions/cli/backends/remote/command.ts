@@ -3,6 +3,7 @@ import type { z } from 'zod';
 import type { OutputsRequest, RunRequest } from '../../../../events/cli-request.ts';
 import { type CommandRecord, commandRecord } from '../../../../events/command-record.ts';
 import { codedError } from '../../../../shared/errors/error.ts';
+import { defaultPlanPath } from '../../../../shared/model/config/plan.ts';
 import { commandCodec } from '../../../../shared/model/event/codec.ts';
 import { commandIdOf, commandKey } from '../../../../shared/table/keys.ts';
 import { Interrupted } from '../../model/interrupted.ts';
@@ -12,6 +13,9 @@ import { installationError } from './api.ts';
 import type { Installation } from './installation.ts';
 
 export type CommandRequest = Omit<RunRequest, 'requestId'> & Partial<Pick<OutputsRequest, 'exec'>>;
+
+/** Every request has a plan, a branch and a commit. Holds and rollbacks ignore them, so they work from any checkout. */
+export const anyCheckout = { path: defaultPlanPath, branch: 'HEAD', commit: '0'.repeat(40), reconcile: false } as const;
 
 /** Sends a command to the installation, which records it under the caller's AWS principal. Returns the command's id. */
 export async function sendCommand({ api, store }: Installation, { exec, ...request }: CommandRequest): Promise<string> {

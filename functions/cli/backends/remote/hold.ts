@@ -1,21 +1,17 @@
 import type { HoldAnswer, HoldRequest } from '../../../../events/hold-command.ts';
 import { codedError } from '../../../../shared/errors/error.ts';
-import { defaultPlanPath } from '../../../../shared/model/config/plan.ts';
 import type { Remote } from '../../checkout/remote.ts';
 import type { Store } from '../../model/session.ts';
 import type { PollOptions } from '../../runs/poll-run.ts';
 import type { HoldChange } from '../backend.ts';
-import { type CommandRequest, waitForCommand } from './command.ts';
-
-/** Every request has a plan, a branch and a commit. A hold ignores them, so it works from any checkout. */
-const unused = { path: defaultPlanPath, branch: 'HEAD', commit: '0'.repeat(40), reconcile: false } as const;
+import { anyCheckout, type CommandRequest, waitForCommand } from './command.ts';
 
 export const holdCommandRequest = (
   { owner, name }: Pick<Remote, 'owner' | 'name'>,
   intent: HoldChange['verb'],
   environment: string,
   hold: HoldRequest,
-): CommandRequest => ({ ...unused, owner, name, intent, environment, hold });
+): CommandRequest => ({ ...anyCheckout, owner, name, intent, environment, hold });
 
 /** @throws LockkeeperError if the installation refused the command. */
 export async function waitForHoldAnswer(

@@ -1,0 +1,62 @@
+import { onlyReleasedPlan } from '../../../../shared/intake/requests/start-rollback.ts';
+import { definedFields } from '../../../../shared/json/defined-fields.ts';
+import type { Purpose } from '../../../../shared/model/run/purpose.ts';
+import type { Run } from '../../../../shared/model/run/run.ts';
+import type { RunOptions } from '../../../../shared/model/run/run-request.ts';
+import { runScope } from '../../../../shared/model/run/run-scope.ts';
+import { mainScope } from '../../../../shared/plan/scope.ts';
+import { createRun } from '../../../../shared/store/runs/create-run.ts';
+import { newRollback } from '../../../../shared/store/runs/new-rollback.ts';
+import { fetchCommit } from '../../checkout/fetch-missing.ts';
+import type { Checkout } from '../../checkout/release.ts';
+import type { Context } from '../../model/context.ts';
+import type { Target } from '../../model/input.ts';
+import { throwIfInterrupted } from '../../model/interrupted.ts';
+import type { RecoverableSession } from '../../model/session.ts';
+import { followRun, leaseTimeout, type PollOptions } from '../../runs/poll-run.ts';
+import type { RollbackStart } from '../backend.ts';
+import { chooseBusyPolicy, finishInterruptedRuns } from './interrupted-runs.ts';
+import { checkRole } from './postgres/role.ts';
+import { findKnownPlans, holderOf, selectPlan, storePlans } from './select-plan.ts';
+
+/** Starts a rollback in the local state, and waits until it pauses or finishes. */
+export async function startLocalRollback(
+  sessions: RecoverableSession,
+  { repository, folder }: Checkout,
+  context: Context & Pick<Target, 'stateDir'>,
+  unlimited: PollOptions,
+  { environment, flags: { plan: given, reconcile, ...flags }, ...waiting }: RollbackStart,
+  author: Pick<RunOptions, 'localUser'>,
+): Promise<Run> {
+  const { note } = context.reporter;
+  const polling = { ...unlimited, ...leaseTimeout(waiting) };
+  const place = { repository, folder, environment, scope: mainScope };
+  await checkRole(sessions.current().store, place, 'write');
+  // A release that only waits, as for the end of a freeze, is not woken: it would be written just before the hold.
+  await finishInterruptedRuns(sessions, polling, note, { ...place, intent: 'apply' });
+  const { store } = sessions.current();
+  const known = await findKnownPlans(store, place, context);
+  const selected = selectPlan(known, given ?? onlyReleasedPlan(known.listed, known.stored, environment));
+  const plan = { ...selected, name: holderOf(known, selected) };
+  const options: RunOptions = {
+    busy: waiting.wait ? 'wait' : await chooseBusyPolicy(sessions, runScope({ ...place, plan }), note),
+    ...author,
+    ...(await storePlans(store, known, [plan])),
+    ...definedFields({ reconcile }),
+  };
+  const run = await newRollback(store, { repository, plan, environment, options, ...definedFields(flags) });
+  await fetchRollbackCommits(folder, run.commit, run.purpose, note);
+  throwIfInterrupted(polling.signal);
+  return followRun(sessions, await createRun(store, store.ids.fresh(), run), polling);
+}
+
+/** A rollback reads the commit that it returns to and the one that it replaces. A shallow clone may have neither. */
+export async function fetchRollbackCommits(
+  folder: string,
+  commit: string,
+  purpose: Purpose,
+  note: (text: string) => void,
+): Promise<void> {
+  if (purpose.name !== 'rollback') return;
+  for (const sha of [purpose.from.commit, commit]) await fetchCommit(folder, sha, note);
+}

@@ -1,0 +1,56 @@
+import { parseRollbackFlags, type RollbackFlags } from '../../../events/rollback-command.ts';
+import { type LockkeeperError, usageError } from '../../../shared/errors/error.ts';
+import { definedFields } from '../../../shared/json/defined-fields.ts';
+import type { RollbackStart } from '../backends/backend.ts';
+import { isSharedJob } from '../backends/shared-job.ts';
+import { chosenPlan } from '../model/chosen-plan.ts';
+import type { Input } from '../model/input.ts';
+import { problemWithFlags } from '../output/next-command.ts';
+import { runResult, withTimeout } from '../output/run-result.ts';
+import type { CommandHandler } from './command.ts';
+
+type RollbackInput = Input<never, 'to' | 'include' | 'exclude' | 'reconcile' | 'wait' | 'waitTimeout'> &
+  Pick<RollbackFlags, 'of'>;
+
+/** @throws LockkeeperError USAGE, PLAN_MISSING, ROLLBACK_REFUSED, NOT_AN_APPROVER, STATE_ROLE */
+export const rollbackCommand: CommandHandler<RollbackInput> = (input, context) => {
+  const request = parseRollback(input);
+  return context.backend.write('operate', async (writer) => {
+    if (input.branch !== undefined && input.branch !== writer.repository.defaultBranch) throw otherScope('--branch');
+    const jobUser = isSharedJob(input, context.environment)
+      ? await (await import('./ci-hold.ts')).holdingUser('rollback', request.environment, context)
+      : undefined;
+    const { report, timeout } = await writer.outcomeOf(await writer.rollBack(request, jobUser), input);
+    const result = runResult(report, input);
+    return timeout ? withTimeout(result, problemWithFlags(timeout, input, report)) : result;
+  });
+};
+
+/** Only flags say what goes back. The checkout's branch and commit, and CI's variables, do not. */
+function parseRollback(input: RollbackInput): RollbackStart {
+  const { env: environment, to, include, exclude, of, wait, waitTimeout } = input;
+  if (!environment)
+    throw usageError(
+      'A rollback needs --env.',
+      'Run `lockkeeper status --history` to see each environment’s releases.',
+    );
+  if (input.sha !== undefined)
+    throw usageError('A rollback does not take --sha.', 'Name the commit to return to with --to.');
+  if (input.pr !== undefined) throw otherScope('--pr');
+  const parsed = parseRollbackFlags({
+    plan: chosenPlan(input),
+    to,
+    include,
+    exclude,
+    of,
+    reconcile: input.reconcile || undefined,
+  });
+  if ('fault' in parsed) throw usageError(parsed.fault, 'Run `lockkeeper rollback --help`.');
+  return { environment, ...parsed, ...definedFields({ wait, waitTimeout }) };
+}
+
+const otherScope = (flag: string): LockkeeperError =>
+  usageError(
+    'Only releases of the default branch can be rolled back.',
+    `Leave out ${flag}. To take a preview back, push a revert to its branch.`,
+  );

@@ -1,0 +1,96 @@
+/** What the ways to ask for a rollback share. */
+
+import type { RollbackFlags } from '../../../events/rollback-command.ts';
+import { authorizeHold, type HeldPlace } from '../../approvals/hold-voters.ts';
+import { codedError, usageError } from '../../errors/error.ts';
+import { definedFields } from '../../json/defined-fields.ts';
+import type { PlanSource } from '../../model/run/run-request.ts';
+import { mainScope } from '../../plan/scope.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { createRun, type NewRun, runIdOf } from '../../store/runs/create-run.ts';
+import { newRollback } from '../../store/runs/new-rollback.ts';
+import { queueStep } from '../../store/runs/phase.ts';
+import { readRun } from '../../store/runs/run-store.ts';
+import { listed, quoted } from '../../text/quoted.ts';
+import type { HoldOrigin } from './hold-command.ts';
+import { formerPlan, listedPlan, type StoredPlan, storedPlans } from './stored-plans.ts';
+
+export interface StartedRollback {
+  readonly id: string;
+  readonly run: NewRun;
+}
+
+/**
+ * Authorizes the user as for a hold, which a rollback sets, and starts the run. Safe to repeat.
+ * @throws LockkeeperError NOT_AN_APPROVER, APPROVER_NOT_A_PERSON, PLAN_MISSING, USAGE, ROLLBACK_REFUSED
+ */
+export async function startRollback(
+  ports: Ports,
+  place: HeldPlace,
+  { person, start, replyTo }: HoldOrigin & { readonly replyTo?: number },
+  { plan: given, reconcile, ...flags }: RollbackFlags,
+): Promise<StartedRollback> {
+  const { repository, policy, environment } = place;
+  const stored = await storedPlans(ports, { repository: repository.id, environment, scope: mainScope });
+  // The first delivery's run may have changed the history, so a duplicate must not choose a release again.
+  const earlier = await findStartedRollback(ports, start, environment, stored);
+  if (earlier) return earlier;
+  await authorizeHold(ports, place, person);
+  const run = await newRollback(ports, {
+    repository,
+    environment,
+    plan: namedPlan(policy.plans, stored, given ?? onlyReleasedPlan(policy.plans, stored, environment)),
+    options: { busy: 'wait', ...(reconcile && { reconcile }) },
+    triggeredBy: person.name,
+    ...definedFields({ ...flags, replyTo }),
+  });
+  return { id: await createRun(ports, start, run), run };
+}
+
+/** Also queues its step, in case the first delivery was cut short. */
+export async function findStartedRollback(
+  ports: Ports,
+  start: string,
+  environment: string,
+  plans: readonly { readonly name: string }[],
+): Promise<StartedRollback | undefined> {
+  for (const plan of plans) {
+    const run = await readRun(ports.table, runIdOf(start, { plan, environment }));
+    if (!run) continue;
+    await queueStep(ports, run);
+    return { id: run.id, run: { ...run, ...run.request } };
+  }
+  return undefined;
+}
+
+/**
+ * The name of the plan that a rollback without `--plan` means. Each plan has its own history, so none is picked from several.
+ * @throws LockkeeperError ROLLBACK_REFUSED, USAGE
+ */
+export function onlyReleasedPlan(
+  plans: readonly PlanSource[],
+  stored: readonly StoredPlan[],
+  environment: string,
+): string {
+  const released = stored.filter(({ hasReceipt }) => hasReceipt);
+  const current = released.filter(({ name, active }) => active || plans.some((plan) => plan.name === name));
+  const [name, ...others] = (current.length > 0 ? current : released).map((plan) => plan.name).sort();
+  if (name === undefined)
+    throw codedError(
+      'ROLLBACK_REFUSED',
+      `The environment ${quoted(environment)} has no release to roll back.`,
+      'Run `lockkeeper status` to list the environments. Only releases of the default branch count.',
+    );
+  if (others.length === 0) return name;
+  throw usageError(
+    `Several plans have releases in ${environment}: ${listed([name, ...others])}.`,
+    'Roll back one at a time with --plan. `lockkeeper status --history` lists the releases of each.',
+  );
+}
+
+function namedPlan(plans: readonly PlanSource[], stored: readonly StoredPlan[], nameOrPath: string): PlanSource {
+  const found = listedPlan(plans, nameOrPath) ?? formerPlan(plans, stored, nameOrPath);
+  if (found) return found;
+  const message = `There is no plan ${quoted(nameOrPath)}. lockkeeper.yaml lists ${listed(plans.map(({ name }) => name))}.`;
+  throw codedError('PLAN_MISSING', message, 'Pass the name or file of a plan to --plan.');
+}
