@@ -11,7 +11,6 @@ export const soloQuorum = (
   policy: Policy,
   environments: readonly string[],
 ): { readonly required: 1; readonly allowSelf: true } | undefined =>
-  // mutation-point: rollback.solo
   environments.length > 0 && environments.every((one) => environmentPolicy(policy, one).soloRollback)
     ? { required: 1, allowSelf: true }
     : undefined;

@@ -11,6 +11,7 @@ import { helmMutants } from './helm-mutants.ts';
 import { moveMutants } from './move-mutants.ts';
 import { promotionMutants } from './promotion-mutants.ts';
 import { reviewOnceMutants } from './review-once-mutants.ts';
+import { rollbackMutants } from './rollback-mutants.ts';
 import { rolloutMutants } from './rollout-mutants.ts';
 import { ruleMutants } from './rule-mutants.ts';
 import { sharedBuildMutants } from './shared-build-mutants.ts';
@@ -43,6 +44,7 @@ export const gateMutants: readonly GateMutant[] = [
   ...promotionMutants,
   ...windowMutants,
   ...writeGateMutants,
+  ...rollbackMutants,
   ...ruleMutants,
   ...sideMutants,
   ...moveMutants,

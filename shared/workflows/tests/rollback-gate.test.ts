@@ -82,7 +82,7 @@ describe('the target', () => {
 });
 
 describe('approval', () => {
-  test('comes from a person, whatever the allow rules say', async () => {
+  test('comes from a person, whatever the allow rules say [MUT-4904]', async () => {
     const { ask, runs, price } = await released(2, 'production', allowAll);
     expect(runs()[1]?.approval.consumed?.allowedBy).toEqual(['prices']);
 
@@ -113,7 +113,7 @@ describe('approval', () => {
     expect(world.price()).toBe(price);
   });
 
-  test('survives merges that arrive meanwhile, which no rule releases', async () => {
+  test('survives merges that arrive meanwhile, which no rule releases [MUT-4905]', async () => {
     const { ask, merge, harness, price } = await released(2, 'production', allowAll);
     const back = await ask();
     await merge('readme', [setting('price', 2)]);
@@ -124,7 +124,7 @@ describe('approval', () => {
     expect([price(), (await harness.run(next.id)).phase]).toEqual(['1', 'awaiting']);
   });
 
-  test('is void once a newer release has changed the environment', async () => {
+  test('is void once a newer release has changed the environment [MUT-4906]', async () => {
     const { ask, release, harness, price } = await released(2);
     const back = await ask();
     await release('3', [setting('price', 3)]);
@@ -154,7 +154,7 @@ describe('afterwards', () => {
     expect(liveCommitsOf(await readHead(harness.memory.table, scopeOf('main', environment)))).toBeUndefined();
   });
 
-  test('a commit that was soaking asks, and the rollback itself needs no soak', async () => {
+  test('a commit that was soaking asks, and the rollback itself needs no soak [MUT-4907]', async () => {
     const rules = [rule('{ name: all, match: { line: production, action: update }, then: allow }')];
     const chain = createChain(chainPolicy({ rules }));
     for (const commit of ['1', '2']) {
@@ -185,7 +185,7 @@ describe('afterwards', () => {
     expect([(await harness.run(waiting.id)).outcome, harness.provider.names()]).toEqual(['superseded', ['price=1']]);
   });
 
-  test('prune keeps the newer resources, even once a revert has made them orphans', async () => {
+  test('prune keeps the newer resources, even once a revert has made them orphans [MUT-4908]', async () => {
     const { release, rollBack, command, harness } = await released(1, 'staging');
     await release('2', [setting('price', 2), setting('orders', 'rows')]);
     await rollBack();
@@ -209,7 +209,7 @@ describe('afterwards', () => {
     ]);
   });
 
-  test('status, scans and repairs use the live commit of each line', async () => {
+  test('status, scans and repairs use the live commit of each line [MUT-4909]', async () => {
     const { release, rollBack, merge, command, approved, harness, holds } = createRollbacks();
     await release('1', [setting('price', 1), stackLine('net', { a: 'x' })]);
     await release('2', [setting('price', 2), stackLine('net', { a: 'x', b: 'y' }), setting('cache', 2)]);

@@ -65,7 +65,7 @@ describe.each(['production', 'staging'])('a rollback of %s', (environment) => {
   });
 });
 
-test('a rollback in which every differing line stays is refused', async () => {
+test('a rollback in which every differing line stays is refused [MUT-4900]', async () => {
   const { release, rollBack, stack } = createRollbacks();
   await release('one', [stackLine('net', { disk: 'new:1' })]);
   await release('two', [stackLine('net', { disk: 'new:2' })]);
@@ -94,7 +94,7 @@ test('a rollback does not point the app at the database that a newer one has rep
   expect(rollback?.stays[0]).toEqual({ line: 'db', reason: 'destructive', subjects: ['replace thing new'] });
 });
 
-test('a command runs from the earlier commit if it opts in, and any line can opt out', async () => {
+test('a command runs from the earlier commit if it opts in, and any line can opt out [MUT-4902]', async () => {
   const { release, rollBack, commands, harness } = createRollbacks();
   const plan = (n: string) => [
     commandLine('deploy', { env: { V: n }, on_rollback: 'run' }),
@@ -109,7 +109,7 @@ test('a command runs from the earlier commit if it opts in, and any line can opt
   expect(harness.provider.names()).toEqual(['schema=2']);
 });
 
-test('a line is not called rolled back while it would get the newer image from a command', async () => {
+test('a line is not called rolled back while it would get the newer image from a command [MUT-4901]', async () => {
   const { release, rollBack, commands, harness } = createRollbacks();
   const plan = (n: string) => [
     commandLine('build', { env: { V: n }, outputs: { image: {}, registry: {} } }),
@@ -150,7 +150,7 @@ describe('order', () => {
     setting('flag', n, { depends_on: ['code'] }),
   ];
 
-  test('is the reverse of the release, also across a line that stays', async () => {
+  test('is the reverse of the release, also across a line that stays [MUT-4903]', async () => {
     const world = createRollbacks();
     await world.release('one', chain(1));
     await world.release('two', chain(2));
