@@ -30,14 +30,14 @@ export function documentOfScan({ run, findings }: ScanOutcome, request: ReadRequ
   return records === document.records ? document : { ...document, ...driftDocument(records, version) };
 }
 
-/** Adds notes about policy settings that had no effect. */
+/** Adds notes about policy settings that had no effect, and about a rollback. */
 function withNotes(
   document: ReadDocument,
   { progress: { warnings = [] } }: Run,
   { unmatched = [] }: Pick<Findings, 'unmatched'>,
 ): ReadDocument {
   const policyNotes = warnings
-    .filter((one) => one.code === 'POLICY_DOUBTFUL' && !isGuardWarning(one))
+    .filter((one) => one.code === 'ROLLED_BACK' || (one.code === 'POLICY_DOUBTFUL' && !isGuardWarning(one)))
     .map(({ message }) => message);
   const unmatchedNotes = unmatched.map(
     (name) =>

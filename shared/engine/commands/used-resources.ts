@@ -3,7 +3,7 @@ import type { UsedResources } from '../../model/ledger/teardown.ts';
 import { outputsIn } from '../../plan/references.ts';
 import { opOf } from '../../runtime/line-call.ts';
 import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
-import { readRunLine } from '../../store/runs/run-store.ts';
+import { readProducer } from '../values/carried-outputs.ts';
 import { isSensitive } from '../values/production-outputs.ts';
 import type { CommandContext } from './inputs.ts';
 
@@ -12,7 +12,7 @@ export async function readUsedResources({ ports, run, scope, line }: CommandCont
   const found = new Map<string, UsedResources['by']>();
   const queue = outputsIn(line.spec.params).map((used) => ({ ...used, isDirect: true }));
   for (const { line: id, output, isDirect } of queue) {
-    const producer = await readRunLine(ports.table, run.id, id);
+    const producer = await readProducer(ports, run.id, id);
     if (!producer || found.get(id) === 'credentials') continue;
     const isSecret = isSensitive(opOf(ports, producer.spec), producer, output);
     if (isSecret || isDirect) found.set(id, isSecret ? 'credentials' : 'names');

@@ -4,6 +4,7 @@ import { hasCertainWrites, notApplied } from '../../model/run/approved-work.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { JobOutcome, RunLine } from '../../model/run/run-line.ts';
 import { environmentsOf, runScope } from '../../model/run/run-scope.ts';
+import { protectedIn } from '../../model/run/run-settings.ts';
 import { deadline } from '../../runtime/deadline.ts';
 import { bindLineOp, opOf } from '../../runtime/line-call.ts';
 import type { Ports, WorkerPorts } from '../../runtime/ports.ts';
@@ -125,7 +126,9 @@ async function ensureLedgerLine(
   if (found) return found;
   const { id, adapter, op, needs, writes } = line.spec;
   const written = writes === undefined ? {} : { writes };
-  const isProtected = environmentsOf(run, written).some((environment) => run.settings.protects?.includes(environment));
+  const isProtected = environmentsOf(run, written).some((environment) =>
+    protectedIn(run.settings).includes(environment),
+  );
   // mutation-point: apply.insert-deadline
   guard.beforeWrite(ports.timing.storeTimeout);
   await createLedgerLine(ports, scope, lease, run.id, {

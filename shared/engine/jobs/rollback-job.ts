@@ -16,7 +16,7 @@ import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { unselectedResult } from '../inspect/dashboard-selection.ts';
 import { abandonedBy, changedOutputs, lossesOf } from '../rollback/losses.ts';
 import { recordedBy } from '../rollback/recorded.ts';
-import { carryOutputs, plannedOutcome } from '../values/carried-outputs.ts';
+import { asUnchanged, carryOutputs, plannedOutcome } from '../values/carried-outputs.ts';
 import { readDependencies } from '../values/inputs.ts';
 import { emptyResult, type LineJob } from '../values/job-outcomes.ts';
 import { hasConsumers } from '../values/outputs.ts';
@@ -100,7 +100,8 @@ function staying(run: Run, { result, secret }: Ended, stays: Stay, carried?: Car
   const isBystander = stays.reason === 'excluded' && !hasPurpose(run, 'rollback');
   const notes = { [stayNote]: isBystander ? 'only its outputs are read' : stayNotes[stays.reason] };
   const kept = definedFields({ structured, once, carried, stack: log });
-  return { result: { ...unselectedResult, outputs, stays, notes, ...kept }, secret };
+  const changes = stack ? [] : asUnchanged(result.changes.filter(({ kind }) => kind !== 'create'));
+  return { result: { status: 'unchanged', changes, outputs, stays, notes, ...kept }, secret };
 }
 
 /** A line that stays touches neither its target nor the ledger. It still passes a wait or a failure on to the next line. */

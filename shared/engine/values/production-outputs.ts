@@ -27,8 +27,8 @@ import type { WorkerPorts } from '../../runtime/ports.ts';
 import { readHolding } from '../../store/lease/protected-holder.ts';
 import { ownRank } from '../../store/lease/uses.ts';
 import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
-import { readRunLine } from '../../store/runs/run-store.ts';
 import { inBatches } from '../../table/in-batches.ts';
+import { readProducer } from './carried-outputs.ts';
 import { readDependencies, resolveLine } from './inputs.ts';
 import type { RunSecrets } from './run-secrets.ts';
 
@@ -62,7 +62,7 @@ export async function checkProductionOutputs(check: Check, params: Params): Prom
   const queue = outputsIn(params).map((used) => ({ ...used, given: `${used.line}.${used.output}` }));
   const followed = new Set<string>();
   for (const { line: id, output, given } of queue) {
-    const line = await readRunLine(ports.table, run.id, id);
+    const line = await readProducer(ports, run.id, id);
     const refuse = (finding: Finding) => ({ problem: refusal(run, given, `${id}.${output}`, finding), sources });
     if (!line?.result) return refuse({ production: `Line ${id} has no result to check.` });
     const op = opOf(ports, line.spec);

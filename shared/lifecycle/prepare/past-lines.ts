@@ -35,7 +35,10 @@ export async function withPlannedRollback(
 
 function plannedOf(line: RunLine): PlannedRollback | undefined {
   if (!isPlanning(line) || !line.result) return line.spec.rollback?.planned;
-  const { outputs, stays, carried, structured, once, changes } = line.result;
+  const { outputs, stays, carried, structured, once, changes, stack } = line.result;
   const reusesBuild = changes.find((change) => change.reusesBuild)?.reusesBuild;
-  return { outputs, ...definedFields({ stays, carried, structured, once, reusesBuild }) };
+  const owner = stack
+    ? { stack: { key: stack.key } }
+    : { resources: changes.map(({ key, label }) => ({ key, label })) };
+  return { outputs, ...owner, ...definedFields({ stays, carried, structured, once, reusesBuild }) };
 }

@@ -97,6 +97,9 @@ export interface PlannedRollback {
   readonly outputs: Readonly<Record<string, Scalar | null>>;
   readonly structured?: readonly string[];
   readonly once?: Readonly<Record<string, Fingerprint>>;
+  /** The stack or the resources that the outputs belong to, for the checks on credentials. */
+  readonly stack?: { readonly key: string };
+  readonly resources?: readonly { readonly key: string; readonly label: string }[];
   readonly reusesBuild?: true;
 }
 

@@ -59,3 +59,6 @@ export interface RunSettings {
 
 /** A commit's source archive, or the error that prevented creating it. */
 export type CommitSource = EncryptedArtifact | { readonly problem: Problem };
+
+/** The environments that the policy protects among those that the run writes to. A hold asks for approval, and protects nothing. */
+export const protectedIn = ({ heldOnly, protects = [] }: RunSettings): readonly string[] => (heldOnly ? [] : protects);

@@ -6,6 +6,7 @@ import { type Entry, entryOf, type LedgerLine } from '../../model/ledger/entry.t
 import type { Identity } from '../../model/ledger/identity.ts';
 import type { Run } from '../../model/run/run.ts';
 import { environmentsOf } from '../../model/run/run-scope.ts';
+import { protectedIn } from '../../model/run/run-settings.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { alwaysProtected } from '../../policy/policy.ts';
 import type { Table } from '../../ports/table.ts';
@@ -38,7 +39,7 @@ const rankIn = (scope: string, isProtected: boolean): Rank => (!isProtected ? 0 
 export const ownRank = (run: Run, line: Pick<LedgerLine, 'writes' | 'wrote'>): Rank =>
   rankIn(
     run.scope,
-    environmentsOf(run, line).some((name) => name === alwaysProtected || run.settings.protects?.includes(name)),
+    environmentsOf(run, line).some((name) => name === alwaysProtected || protectedIn(run.settings).includes(name)),
   );
 
 type PolicyOfRun = Pick<Run, 'repository' | 'settings'>;

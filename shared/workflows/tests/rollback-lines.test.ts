@@ -138,6 +138,23 @@ test('a sensitive output of a line that stays reaches its user, and is stored on
   expect(JSON.stringify(stored)).not.toContain('token-of-');
 });
 
+test.each([{}, { exclude: ['db'] }])(
+  'a deploy script in staging gets a credential from a line that does not go first (%j)',
+  async (asked) => {
+    const { release, rollBack, commands } = createRollbacks('staging');
+    const plan = (n: string) => [
+      setting('db', 1),
+      commandLine('deploy', { env: { URL: { from: 'db.token' }, V: n }, on_rollback: 'run' }),
+    ];
+    await release('one', plan('1'));
+    await release('two', plan('2'));
+
+    expect((await rollBack(asked)).status).toBe('complete');
+    expect(commands.ran().at(-1)).toBe('./deploy URL=token-of-id-1 V=1');
+    expect((await release('fix', plan('3'))).outcome).toBe('complete');
+  },
+);
+
 describe('order', () => {
   const written = ({ harness }: ReturnType<typeof createRollbacks>, n: number) =>
     harness.provider.writes

@@ -28,6 +28,7 @@ export const quickGroups = {
     'review-once/withdrawn.yaml',
     'review/literal-both-sides.yaml',
     'review/literal-http.yaml',
+    'rollback/settings-and-database.yaml',
     'rules/denied-before-merge.yaml',
     'rules/denied-recreate.yaml',
     'rules/ineffective-guards.yaml',
