@@ -29,11 +29,14 @@ export async function readLivePlan(ports: Ports, run: Run): Promise<PastPlan | u
   if (!live && repaired)
     throw usageError(`${run.environment} has had a release since this repair was requested.`, 'Run the command again.');
   if (!live) return undefined;
+  // A stored plan file expires, and `state copy` may leave it behind.
+  const { object, path } = live.plan;
+  const source = object !== undefined && (await ports.objects.get(object)) ? live.plan : { path };
   const read = (commit: string): Promise<PlanLines> =>
     readPlanLines(ports, {
       ...run,
       commit,
-      plan: { name: run.plan.name, path: run.plan.path, ...(commit === live.commit && live.plan) },
+      plan: { name: run.plan.name, path: run.plan.path, ...(commit === live.commit && source) },
     });
   const base = await read(live.commit);
   const found: ActiveLine[] = [];
