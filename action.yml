@@ -6,7 +6,7 @@ branding:
 
 inputs:
   command:
-    description: validate, plan, apply, destroy, approve, drift or clean-up.
+    description: validate, plan, apply, destroy, approve, rollback, drift or clean-up.
     default: validate
   stack:
     description: CloudFormation stack of the installation. Without it, every command but validate needs LOCKKEEPER_STATE_URL and LOCKKEEPER_STATE_KEY in env.
@@ -18,12 +18,12 @@ inputs:
   aws-region:
     description: Region of the installation. Defaults to AWS_REGION.
   environment:
-    description: Lockkeeper environment. Defaults to preview, and to all environments for validate.
+    description: Lockkeeper environment. Defaults to preview, and to all environments for validate. Required for rollback.
   working-directory:
     description: Folder to start in, relative to the workspace.
     default: .
   plan:
-    description: Plan file, relative to working-directory.
+    description: Plan file, relative to working-directory. For rollback in a repository with several plans, a plan's name.
     default: release.plan.yaml
   pr:
     description: Pull request number. Defaults to that of the event.
@@ -37,8 +37,17 @@ inputs:
     description: With one stack line in only, the addresses to release, one per row.
   replace:
     description: With one stack line in only, the addresses to replace, one per row.
+  to:
+    description: For rollback, the commit or run to return to. Defaults to the last complete release that was not rolled back.
+  include:
+    description: For rollback, the ids of the lines that go back even if they delete something or run a command, one per row.
+  exclude:
+    description: For rollback, the ids of the lines that stay as they are, one per row.
+  reconcile:
+    description: Whether rollback overwrites changes made outside Lockkeeper.
+    default: "false"
   wait:
-    description: Whether apply and approve wait for deployments and other events.
+    description: Whether apply, rollback and approve wait for deployments and other events.
     default: "false"
   if-approval-required:
     description: What the step does if the run needs approval. One of fail, continue or, with stack, wait.

@@ -68,3 +68,21 @@ it('reads one line or address from each row, and only for plan and apply', () =>
     '`only`: it needs the command plan or apply',
   );
 });
+
+it('passes the inputs of a rollback, and refuses them for another command', () => {
+  const inputs = {
+    command: 'rollback',
+    environment: 'production',
+    to: '3f2a9c8',
+    include: 'a, b\nc',
+    reconcile: 'true',
+  };
+  expect(read(inputs).invocation).toMatchObject({
+    env: 'production',
+    to: '3f2a9c8',
+    include: ['a', 'b', 'c'],
+    reconcile: true,
+  });
+  expect(() => read({ ...inputs, environment: '' })).toThrow(/`environment`: rollback needs it/);
+  expect(() => read({ ...inputs, command: 'apply' })).toThrow(/`to`: it needs the command rollback/);
+});

@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { type LockkeeperError, usageError } from '../../../shared/errors/error.ts';
 import { definedFields } from '../../../shared/json/defined-fields.ts';
 import { defaultPlanPath } from '../../../shared/model/config/plan.ts';
-import { ciFacts } from '../checkout/ci-variables.ts';
+import { ciFacts, isForkEvent } from '../checkout/ci-variables.ts';
 import { planReference } from '../checkout/plan-name.ts';
 import { repositoryRoot, resolveProjectFolder } from '../checkout/project-folder.ts';
 import { parseCommandLine } from '../command-line.ts';
@@ -18,7 +18,9 @@ const seconds = z.coerce.number('expected a number of seconds').int().positive()
 
 /** Repeats the defaults of action.yml, because GitHub applies a default only to an omitted input, not to an empty one. */
 export const inputSchema = z.object({
-  command: z.enum(['validate', 'plan', 'apply', 'destroy', 'approve', 'drift', 'clean-up']).default('validate'),
+  command: z
+    .enum(['validate', 'plan', 'apply', 'destroy', 'approve', 'rollback', 'drift', 'clean-up'])
+    .default('validate'),
   stack: text,
   'role-to-assume': z.string().startsWith('arn:', 'expected the ARN of an IAM role').optional(),
   'role-duration-seconds': seconds.min(900, 'the minimum is 900').max(43_200, 'the maximum is 43200').default(3600),
@@ -32,6 +34,10 @@ export const inputSchema = z.object({
   only: text,
   target: text,
   replace: text,
+  to: text,
+  include: text,
+  exclude: text,
+  reconcile: boolean.default(false),
   wait: boolean.default(false),
   'if-approval-required': z.enum(['fail', 'continue', 'wait']).default('fail'),
   'wait-timeout': seconds.default(defaultWaitSeconds),
@@ -63,7 +69,7 @@ export function readStep({ environment, cwd, version }: Pick<Context, 'environme
   const given = { stack, env, plan: plan === defaultPlanPath ? undefined : plan, pr, branch, sha };
   const flags = Object.entries(definedFields(given)).map(([name, value]) => `--${name}=${value}`);
   const { invocation } = parseCommandLine(
-    [command, ...flags, ...selectionFlags(inputs), ...ownArguments(inputs)],
+    [command, ...flags, ...selectionFlags(inputs), ...rollbackFlags(inputs), ...ownArguments(inputs)],
     version,
   ) as {
     invocation: Invocation;
@@ -71,6 +77,9 @@ export function readStep({ environment, cwd, version }: Pick<Context, 'environme
   // An expression that came out empty looks like an omitted input, and would select the workflow's own branch.
   if (command === 'destroy' && !(invocation.pr ?? branch ?? ciFacts(environment).pullRequest))
     throw inputError('pr', 'destroy needs `pr` or `branch`, because this event has no pull request');
+  // Such a job may hold credentials, and its event can be caused by anyone.
+  if (command === 'rollback' && isForkEvent(environment))
+    throw inputError('command', 'a job for a fork’s pull request cannot roll back');
   const project = resolveProjectFolder(folder, invocation);
   const root = repositoryRoot(folder);
   const path = planReference(root, project.cwd, project.invocation.plan);
@@ -98,6 +107,21 @@ function selectionFlags(inputs: Inputs): string[] {
       throw inputError(name, 'it needs the command plan or apply');
     return values.map((value) => `--${name}=${value}`);
   });
+}
+
+/** Ids may also be separated by commas or spaces, because the form that starts a workflow has one row for each input. */
+function rollbackFlags(inputs: Inputs): string[] {
+  const { command, environment, to, reconcile } = inputs;
+  if (command !== 'rollback') {
+    const stray = (['to', 'include', 'exclude', 'reconcile'] as const).find((name) => inputs[name]);
+    if (stray) throw inputError(stray, 'it needs the command rollback');
+    return [];
+  }
+  if (environment === undefined) throw inputError('environment', 'rollback needs it');
+  const lines = (['include', 'exclude'] as const).flatMap((name) =>
+    (inputs[name]?.match(/[^\s,]+/g) ?? []).map((id) => `--${name}=${id}`),
+  );
+  return [...(to === undefined ? [] : [`--to=${to}`]), ...lines, ...(reconcile ? ['--reconcile'] : [])];
 }
 
 function readInputs(environment: Context['environment']): Inputs {

@@ -91,7 +91,7 @@ async function runStep(workspace: Context, console: Console): Promise<StepOutcom
 
 /** GitHub gives a fork's job no secrets or OIDC token, and gives Dependabot's jobs only Dependabot's own secrets. */
 function skipReason({ inputs: { command, stack } }: Step, environment: Context['environment']): StepOutcome['skipped'] {
-  if (command === 'validate' || command === 'approve') return undefined;
+  if (command === 'validate' || command === 'approve' || command === 'rollback') return undefined;
   if (isForkEvent(environment)) return 'fork';
   const hasState = stack !== undefined || stateUrlOf({}, environment) !== undefined;
   const isDependabots = environment['GITHUB_ACTOR'] === 'dependabot[bot]' && ciFacts(environment).pullRequest;

@@ -347,6 +347,34 @@ describe.skipIf(!isInstalled('postgres'))('the Action on PostgreSQL state', () =
     expect(await vote('ada')).toMatchObject({ releaseHolds: [{ lifted: true, votes: ['ada', 'robin'] }] });
   });
 
+  it('rolls back for an approver, to a commit that neither shallow clone has', async () => {
+    const { step, plan, approve, push, live, run } = await startRepository({
+      approvers: ['robin', 'ada'].map((github) => ({ github })),
+    });
+    await approve(await plan(), 'robin');
+    push('main', { 'release.plan.yaml': planOf('b') });
+    await approve(await plan(), 'robin');
+    const outsideCi = { variables: { CI: undefined } };
+    await run(`approve ${(await run('prune --all --env production', outsideCi)).document['digest']}`, outsideCi);
+    expect(live()).not.toContain('a.production-main');
+    for (let count = 0; count < 52; count++) push('main', { 'notes.md': String(count) });
+    const rollBack = (actor: string, event = 'workflow_dispatch') =>
+      step({ command: 'rollback', environment: 'production' }, 'main', {
+        GITHUB_ACTOR: actor,
+        GITHUB_EVENT_NAME: event,
+      });
+
+    expect(await rollBack('kim')).toMatchObject(refused('NOT_AN_APPROVER', 'kim is not an approver'));
+    expect(await rollBack('ada', 'issue_comment')).toMatchObject(refused('NOT_AN_APPROVER', 'cannot roll back'));
+    const asked = await rollBack('ada');
+    expect(asked.outputs, asked.log).toMatchObject({ status: 'awaiting' });
+    await expect(run(`retry ${asked.outputs['run']}`, gitlabJob('kim'))).rejects.toThrow(/kim is not an approver/);
+    const done = await approve(asked.outputs['digest'] as string, 'robin');
+    expect(done.outputs, done.log).toMatchObject({ status: 'complete' });
+    for (const { log } of [asked, done]) expect(log).toContain('Fetched commit');
+    expect(live()).toContain('a.production-main');
+  });
+
   it('takes the user of GitLab’s manual job, and refuses their own release only if the policy says so', async () => {
     const { plan, approve, tips, setPolicy } = await startRepository({ allow_self: false });
     const digest = await plan();
