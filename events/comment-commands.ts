@@ -1,4 +1,4 @@
-import { parseRelease } from './comment-release.ts';
+import { parseRelease, parseRollback } from './comment-release.ts';
 import { type CommandLine, findCommandLine } from './comment-text.ts';
 import type { InboundEventOf } from './inbound-event.ts';
 import type { LineCommandRequest } from './line-command.ts';
@@ -51,11 +51,13 @@ export function parseComment(body: string): ParsedComment | undefined {
   const [, first = '', rest = ''] = /^(\S*)\s*(.*)$/s.exec(line.text.trim()) ?? [];
   const verb = bare(first).toLowerCase();
   if (['', 'help', '--help', '-h'].includes(verb)) return unclear('help');
-  const isRelease = verb === 'plan' || verb === 'apply';
+  const isRelease = verb === 'plan' || verb === 'apply' || verb === 'rollback';
   if (!isRelease && !flagsOf.has(verb)) return unclear('verb');
   if (line.place === 'mention' || (line.place === 'later' && !harmlessVerbs.includes(verb)))
     return unclear('place', verb);
-  if (isRelease) return rest === '--help' ? unclear('help') : { command: parseRelease(verb, rest), more: line.more };
+  if (isRelease && rest === '--help') return unclear('help');
+  if (isRelease)
+    return { command: verb === 'rollback' ? parseRollback(rest) : parseRelease(verb, rest), more: line.more };
   if (verb === 'hold') return parseHold(rest, line);
   return verb === 'reject' ? parseRejection(rest, line) : { ...parseArguments(verb, rest), more: line.more };
 }

@@ -1,13 +1,12 @@
-/** Reads the flags of `/lockkeeper plan` and `/lockkeeper apply`. */
+/** Reads the flags of `/lockkeeper plan`, `apply` and `rollback`. */
 
 import type { InboundEventOf } from './inbound-event.ts';
+import { parseRollbackFlags } from './rollback-command.ts';
 import { parseSelection } from './selection.ts';
 
 type Comment = InboundEventOf<'issue_comment'>['comment'];
-type Command = Pick<Comment, 'release' | 'only'>;
 
-const repeatable: readonly string[] = ['only', 'target', 'replace'];
-const single: readonly string[] = ['plan', 'env'];
+const placeFlags: readonly string[] = ['plan', 'env'];
 
 /** A value is in quotes or backticks, or bare. An instance key such as `["a b"]` needs no quotes around the address. */
 const key = String.raw`\["(?:[^"\\]|\\.)*"\]`;
@@ -19,27 +18,54 @@ const flag = new RegExp(String.raw`(?:--?|[—–])([a-z]+)(?:=|\s+)(?:${value})
 /** Bounds the work of the pattern. The longest valid selection with addresses is shorter. */
 const maxLength = 32_000;
 
-/** Anything but known flags is refused, because it could be meant to limit the release. */
-export function parseRelease(verb: 'plan' | 'apply', typed: string): Command {
-  const refuse = (fault: string): Command => ({ release: { verb, fault } });
-  if (typed.length > maxLength) return refuse('It is too long.');
+interface Grammar {
+  readonly repeatable: readonly string[];
+  readonly single: readonly string[];
+}
+
+type ReadFlags =
+  | { readonly flags: Readonly<Record<string, string[]>>; readonly place: Pick<Comment, 'only'> }
+  | { readonly fault: string };
+
+/** Anything but known flags is refused, because it could be meant to limit the command. */
+function readFlags(typed: string, { repeatable, single }: Grammar): ReadFlags {
+  if (typed.length > maxLength) return { fault: 'It is too long.' };
   const text = straightQuotes(typed);
   const flags: Record<string, string[]> = {};
   let end = 0;
   for (const [whole, written = '', inSingle, inBackticks, inDouble, bare = ''] of text.matchAll(flag)) {
     const name = written.toLowerCase();
     if (!repeatable.includes(name) && (!single.includes(name) || name in flags))
-      return refuse('It has a flag that is unknown or repeated.');
+      return { fault: 'It has a flag that is unknown or repeated.' };
     flags[name] = [...(flags[name] ?? []), inSingle ?? inBackticks ?? inDouble?.replaceAll('\\"', '"') ?? bare];
     end += whole.length;
   }
-  if (end < text.length) return refuse('It has text that is not a flag with one value, or an unclosed quote.');
-  const places = single.flatMap((name) => (flags[name] ?? []).map((place) => [name, place] as const));
-  if (places.some(([, place]) => !/^.{1,512}$/.test(place))) return refuse('--plan or --env has no valid value.');
-  if (!repeatable.some((name) => name in flags)) return refuse('It needs --only with the id of a line.');
+  if (end < text.length) return { fault: 'It has text that is not a flag with one value, or an unclosed quote.' };
+  const places = placeFlags.flatMap((name) => (flags[name] ?? []).map((place) => [name, place] as const));
+  if (places.some(([, place]) => !/^.{1,512}$/.test(place))) return { fault: '--plan or --env has no valid value.' };
+  return { flags, place: places.length > 0 ? { only: Object.fromEntries(places) } : {} };
+}
+
+export function parseRelease(verb: 'plan' | 'apply', typed: string): Pick<Comment, 'release' | 'only'> {
+  const repeatable = ['only', 'target', 'replace'];
+  const read = readFlags(typed, { repeatable, single: placeFlags });
+  if ('fault' in read) return { release: { verb, ...read } };
+  if (!repeatable.some((name) => name in read.flags))
+    return { release: { verb, fault: 'It needs --only with the id of a line.' } };
+  return { release: { verb, ...parseSelection(read.flags) }, ...read.place };
+}
+
+/** The only flag without a value. A word after it, as in `--reconcile db`, must not become another flag's value. */
+const reconcileFlag = /(?<!\S)(?:--?|[—–])reconcile(?:\s+(?=[-—–])|$)/i;
+
+export function parseRollback(typed: string): Pick<Comment, 'rollback' | 'only'> {
+  const rest = typed.replace(reconcileFlag, '');
+  const read = readFlags(rest, { repeatable: ['include', 'exclude'], single: [...placeFlags, 'to'] });
+  if ('fault' in read) return { rollback: read };
+  const { to: [to] = [], include, exclude } = read.flags;
   return {
-    release: { verb, ...parseSelection(flags) },
-    ...(places.length > 0 && { only: Object.fromEntries(places) }),
+    rollback: parseRollbackFlags({ to, include, exclude, reconcile: rest !== typed || undefined }),
+    ...read.place,
   };
 }
 

@@ -1,5 +1,6 @@
 import type { CheckButton } from '../../../events/check-button.ts';
 import type { InboundEventOf } from '../../../events/inbound-event.ts';
+import { authorizeHold } from '../../approvals/hold-voters.ts';
 import { holdLateRejection } from '../../approvals/unread-rejection.ts';
 import type { Problem } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
@@ -8,6 +9,8 @@ import type { Decision } from '../../model/approval/decision.ts';
 import { hasEnded } from '../../model/phase/phase.ts';
 import { applyPurpose } from '../../model/run/command-purpose.ts';
 import { contextOfRun } from '../../model/run/complete-commands.ts';
+import { hasPurpose } from '../../model/run/purpose.ts';
+import { traitsOf } from '../../model/run/purpose-traits.ts';
 import { followsBranch, hasRequest, type Run } from '../../model/run/run.ts';
 import type { RequestedApproval } from '../../model/run/run-approval.ts';
 import type { Repository } from '../../ports/code-host.ts';
@@ -21,6 +24,7 @@ import { explainClosedRequestInRun } from '../../store/approvals/closed-request.
 import { accountOf, readDecisions } from '../../store/approvals/decision.ts';
 import { openRequestOf } from '../../store/approvals/find-request.ts';
 import { promotionToRepeat } from '../../store/repositories/branch-order.ts';
+import { loadPolicy } from '../../store/repositories/load-policy.ts';
 import { createRun } from '../../store/runs/create-run.ts';
 import { readCurrentReport } from '../../store/runs/reports.ts';
 import { readRun } from '../../store/runs/run-store.ts';
@@ -107,14 +111,23 @@ async function reconcile(ports: Ports, event: CheckButtonEvent, run: Run): Promi
     return { code: 'USAGE', message, hint: 'Re-run the check.' };
   }
   const by = { name: event.sender.login, through: 'github' } as const;
+  const { repository, plan, environment, scope, commit, branch, pullRequest } = run;
   const problem = await attempt(async () => {
+    if (hasPurpose(run, 'rollback'))
+      await authorizeHold(
+        ports,
+        { repository, policy: await loadPolicy(ports, repository), environment },
+        { ...by, via: 'check' },
+      );
     for (const line of lines)
       await recordLineCommand(ports, run, { verb: 'reconcile', line }, by, start, event.receivedAt);
   });
   if (problem) return problem;
-  const { repository, plan, environment, scope, commit, branch, pullRequest } = run;
   const fixed = {
-    purpose: applyPurpose(followsBranch(run) ? 'follow' : 'apply', await selectionToRepeat(ports, run)),
+    // As a plain apply, an earlier commit would run its commands and delete newer resources.
+    purpose: traitsOf(run).appliesReleased
+      ? run.request.purpose
+      : applyPurpose(followsBranch(run) ? 'follow' : 'apply', await selectionToRepeat(ports, run)),
     repository,
     plan: { name: plan.name, path: plan.path },
     environment,

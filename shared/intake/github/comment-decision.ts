@@ -4,10 +4,11 @@ import { withHoldHint } from '../../approvals/hold-instead.ts';
 import { storedReason } from '../../approvals/stored-reason.ts';
 import { holdLateRejection } from '../../approvals/unread-rejection.ts';
 import type { Problem } from '../../errors/error.ts';
-import { selectedBy } from '../../model/run/purpose.ts';
+import { hasPurpose, selectedBy } from '../../model/run/purpose.ts';
 import { hasRequest } from '../../model/run/run.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import { formatUtc } from '../../render/text/labels.ts';
+import { pullRequestOfOwnComment } from '../../reporting/publish/partial-comment.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { listRequestsForPlan } from '../../store/approvals/approval-request.ts';
 import { findPendingApproval, findPreviousDecision, type PendingApproval } from '../../store/approvals/find-request.ts';
@@ -20,7 +21,7 @@ import { type CommentRequest, refusal, writtenAt } from './comment-request.ts';
 type CommentEvent = InboundEventOf<'issue_comment'>;
 type CommentDecision = NonNullable<CommentEvent['comment']['answered']>;
 
-/** Handles `/lockkeeper approve|reject <digest>` for this pull request, its merge commit or its partial runs. */
+/** Handles `/lockkeeper approve|reject <digest>` for this pull request, its merge commit, or the partial runs and rollbacks that it shows. */
 export async function handleDecisionComment(
   ports: Ports,
   request: CommentRequest,
@@ -132,6 +133,7 @@ async function checkPullRequest(
   const at =
     run.pullRequest ??
     run.approval.review?.pullRequest ??
+    (hasPurpose(run, 'rollback') ? await pullRequestOfOwnComment(ports, run) : undefined) ??
     (await ports.codeHost.mergedPullRequest(repository, run.commit));
   if (at === comment.pullRequest) return undefined;
   const where =

@@ -45,7 +45,7 @@ export async function handleHoldComment(ports: Ports, request: CommentRequest): 
   if (environments.length === 0)
     throw usageError(
       'This pull request’s commit is not on its way to any environment. It may be released already.',
-      'To stop later releases, post the comment again with --env. To take a release back, undo its run.',
+      'To stop later releases, post the comment again with --env. To take a release back, post `/lockkeeper rollback`.',
     );
   return hold(ports, request, policy, environments, { commit: merged?.commit, reason: request.posted.reason ?? '' });
 }
@@ -143,7 +143,7 @@ async function inEach(
 }
 
 /** Undefined while the pull request is not merged. It may have no `commit` if the default branch lacks its merge. */
-async function mergedCommit(
+export async function mergedCommit(
   ports: Ports,
   { event: { comment }, repository }: CommentRequest,
 ): Promise<{ readonly commit: string | undefined } | undefined> {

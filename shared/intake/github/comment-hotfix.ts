@@ -3,6 +3,7 @@ import { usageError } from '../../errors/error.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import { isAwaitingApproval } from '../../model/phase/phase.ts';
 import { isHeldBack } from '../../model/promotion/promotion.ts';
+import { hasPurpose, purposeIf } from '../../model/run/purpose.ts';
 import { traitsOf } from '../../model/run/purpose-traits.ts';
 import { followsBranch, type Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
@@ -81,7 +82,7 @@ async function nothingWaits(ports: Ports, policy: Policy, { event, repository }:
   );
 }
 
-/** Each scope's newest run of the merge commit, or of the head while the pull request is open. */
+/** Each scope's newest run of the merge commit, or of the head while the pull request is open. A rollback counts where it was requested. */
 async function newestRuns(ports: Ports, { event, repository, posted }: CommentRequest): Promise<Run[]> {
   const { pullRequest, only: { plan, env } = {} } = event.comment;
   const recent = await recentRuns(ports.table, repository.id);
@@ -92,7 +93,7 @@ async function newestRuns(ports: Ports, { event, repository, posted }: CommentRe
   const writtenBy = Date.parse(posted.at) + 1000;
   const ofCommit = recent.filter(
     (run) =>
-      run.commit === commit &&
+      (hasPurpose(run, 'rollback') ? purposeIf(run, 'rollback')?.replyTo === pullRequest : run.commit === commit) &&
       (run.request.intent === 'follow' || run.request.intent === 'apply') &&
       Date.parse(run.request.startedAt) <= writtenBy &&
       (env === undefined || env === run.environment) &&

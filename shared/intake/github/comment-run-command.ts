@@ -1,9 +1,11 @@
 import type { InboundEventOf } from '../../../events/inbound-event.ts';
 import { authorizeActor } from '../../approvals/authorize.ts';
+import { authorizeHold } from '../../approvals/hold-voters.ts';
 import { givenBefore, withdrawDecisionByDigest } from '../../approvals/withdraw-decision.ts';
 import { codedError } from '../../errors/error.ts';
 import { affectedEnvironments, cancelRun } from '../../lifecycle/control/cancel.ts';
 import { retryRun } from '../../lifecycle/control/retry.ts';
+import { hasPurpose } from '../../model/run/purpose.ts';
 import { followsBranch } from '../../model/run/run.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import type { Ports } from '../../runtime/ports.ts';
@@ -48,6 +50,12 @@ async function actOnRun(
   // Like "Re-run" on its check, retrying an event's run needs only write access.
   const environments = verb === 'retry' && followsBranch(run) ? [] : affectedEnvironments(run);
   await authorizeActor(ports, { name: sender.login, through: 'github' }, { repository, policy, environments });
+  if (verb === 'retry' && hasPurpose(run, 'rollback'))
+    await authorizeHold(
+      ports,
+      { repository, policy, environment: run.environment },
+      { name: sender.login, through: 'github', via: 'comment' },
+    );
   if (verb === 'retry') return void (await retryRun(ports, run, id, sender.login));
   if (verb === 'undo') {
     const undo = { start: id, restore: comment.runCommand?.restore, triggeredBy: sender.login };

@@ -18,6 +18,7 @@ import { handlePruneComment } from './comment-prune.ts';
 import { handleReleaseComment } from './comment-release.ts';
 import { attempt, type CommentRequest, refusal } from './comment-request.ts';
 import { handleRetryComment } from './comment-retry.ts';
+import { handleRollbackComment } from './comment-rollback.ts';
 import { handleRunComment } from './comment-run-command.ts';
 
 /** Handles a `/lockkeeper` comment. One that is not obeyed gets one reply, if its author can push or approve. */
@@ -71,6 +72,7 @@ async function execute(ports: Ports, request: CommentRequest): Promise<string | 
   if (runCommand) return handleRunComment(ports, request, runCommand);
   if (comment.hold) return (comment.hold.verb === 'hold' ? handleHoldComment : handleUnholdComment)(ports, request);
   if (comment.hotfix) return handleHotfixComment(ports, request, comment.hotfix);
+  if (comment.rollback) return handleRollbackComment(ports, request, comment.rollback);
   if (!request.canPush) return refusal(ports, request, noWriteAccess(sender.login));
   if (release) return handleReleaseComment(ports, request, release);
   if (handover) return handleHandoverComment(ports, request, handover);

@@ -15,7 +15,13 @@ import { listed, quoted } from '../../text/quoted.ts';
 import type { HoldOrigin } from './hold-command.ts';
 import { formerPlan, listedPlan, type StoredPlan, storedPlans } from './stored-plans.ts';
 
-export interface StartedRollback {
+interface RollbackOrigin extends HoldOrigin {
+  readonly replyTo?: number;
+  /** Called with the run before it is created. Throw to refuse it. */
+  readonly check?: (run: NewRun) => Promise<void>;
+}
+
+interface StartedRollback {
   readonly id: string;
   readonly run: NewRun;
 }
@@ -27,7 +33,7 @@ export interface StartedRollback {
 export async function startRollback(
   ports: Ports,
   place: HeldPlace,
-  { person, start, replyTo }: HoldOrigin & { readonly replyTo?: number },
+  { person, start, replyTo, check }: RollbackOrigin,
   { plan: given, reconcile, ...flags }: RollbackFlags,
 ): Promise<StartedRollback> {
   const { repository, policy, environment } = place;
@@ -44,11 +50,12 @@ export async function startRollback(
     triggeredBy: person.name,
     ...definedFields({ ...flags, replyTo }),
   });
+  await check?.(run);
   return { id: await createRun(ports, start, run), run };
 }
 
 /** Also queues its step, in case the first delivery was cut short. */
-export async function findStartedRollback(
+async function findStartedRollback(
   ports: Ports,
   start: string,
   environment: string,

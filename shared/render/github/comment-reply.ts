@@ -27,6 +27,7 @@ export function renderReply(key: string, texts: readonly string[]): Comment {
 /** The verb and its main argument, such as `approve 3f2a9c81e4d0`. */
 export function commandName(command: CommentCommand): string {
   if (command.hotfix) return 'hotfix';
+  if (command.rollback) return 'rollback';
   if (command.hold) return command.hold.verb;
   if (command.answered?.digest === noDigest) return command.answered.verdict;
   const { answered, runCommand, lineCommand, handover, prune, release, unclear } = command;
@@ -55,6 +56,7 @@ const help = `Start a new comment with \`/lockkeeper\` and one of these:
 | \`retry\`, \`retry RUN\` | Retries every failed plan, or one run |
 | \`plan --only LINE\`, \`apply --only LINE\` | Plans or releases some lines and what they depend on |
 | \`apply --only LINE --target ADDRESS\` | Releases part of one stack. \`--replace ADDRESS\` replaces a resource. |
+| \`rollback --env NAME\` | Takes back the latest release, if it brought this pull request. \`--to COMMIT\` returns to any earlier one. Also takes \`--plan\`, \`--include LINE\`, \`--exclude LINE\` and \`--reconcile\`. |
 | \`cancel RUN\` | Stops a run |
 | \`undo RUN\` | Deletes what a run created. \`--restore\` also restores what it changed. |
 | \`prune\`, \`prune LINE\`, \`prune --all\` | Lists the resources that left the plan, or deletes them |
@@ -121,7 +123,8 @@ export function holdReplyText(
 
 /** On a merged pull request the result may appear elsewhere, so the reply names the runs. */
 export function startedText({ sender, comment }: InboundEventOf<'issue_comment'>, runs: readonly NamedRun[]): string {
-  const where = comment.release ? 'below' : 'on each run’s commit or on the pull request that merged it';
+  const where =
+    (comment.release ?? comment.rollback) ? 'below' : 'on each run’s commit or on the pull request that merged it';
   const accepted = `${prose(sender.login)}’s ${code(commandName(comment))} was accepted.`;
   return `${accepted} Results and approval requests appear ${where}.\n\n${runList(runs)}\n`;
 }

@@ -1,4 +1,5 @@
-import { selectedBy } from '../../model/run/purpose.ts';
+import { purposeIf, selectedBy } from '../../model/run/purpose.ts';
+import { traitsOf } from '../../model/run/purpose-traits.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import type { Run } from '../../model/run/run.ts';
 import { partialCommentMarker, renderComment } from '../../render/github/comment.ts';
@@ -8,12 +9,24 @@ import { tryPublish, withInstallationName } from './published.ts';
 import { isPublished } from './run-check.ts';
 
 /**
- * Reports a partial run on the pull request whose comment started it, or whose preview it changes. The comment with
- * the result of the whole plan stays as it is. Returns false if the comment could not be stored.
+ * Reports a partial run, a rollback or a repair in a comment of its own, so the one with the result of the whole plan
+ * stays as it is. Returns false if the comment could not be stored.
  */
-export async function showPartialComment(ports: Ports, run: Run, report: RunReport): Promise<boolean> {
-  const pullRequest = selectedBy(run).replyTo ?? (isPublished(ports, run) ? run.pullRequest : undefined);
-  if (pullRequest === undefined) return true;
-  const comment = renderComment(withInstallationName(ports, report), { marker: partialCommentMarker(run.id) });
-  return tryPublish(ports, run, () => postComment(ports, run.repository, pullRequest, comment));
+export function showPartialComment(ports: Ports, run: Run, report: RunReport): Promise<boolean> {
+  return tryPublish(ports, run, async () => {
+    const pullRequest = await pullRequestOfOwnComment(ports, run);
+    if (pullRequest === undefined) return;
+    const comment = renderComment(withInstallationName(ports, report), { marker: partialCommentMarker(run.id) });
+    await postComment(ports, run.repository, pullRequest, comment);
+  });
+}
+
+/** The pull request whose comment started the run. Otherwise the one whose preview it changes, or whose commit it takes back or repairs. */
+export async function pullRequestOfOwnComment(ports: Pick<Ports, 'codeHost'>, run: Run): Promise<number | undefined> {
+  const rollback = purposeIf(run, 'rollback');
+  const { replyTo } = rollback ?? selectedBy(run);
+  if (replyTo !== undefined || !isPublished(ports, run)) return replyTo;
+  if (!traitsOf(run).appliesReleased) return run.pullRequest;
+  const takenBack = rollback && (await ports.codeHost.mergedPullRequest(run.repository, rollback.from.commit));
+  return takenBack ?? ports.codeHost.mergedPullRequest(run.repository, run.commit);
 }

@@ -68,7 +68,7 @@ export async function publishOnce(ports: Ports, run: Run, result: RunReport): Pr
 }
 
 const showOnPullRequest = async (ports: Ports, run: Run, report: ShownReport): Promise<boolean> =>
-  isPartialRun(run) && !isVerification(run)
+  (isPartialRun(run) && !isVerification(run)) || traitsOf(run).appliesReleased
     ? showPartialComment(ports, run, report)
     : !isPublished(ports, run) || isDashboardRun(run) || showComment(ports, run, report);
 
