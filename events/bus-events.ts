@@ -22,6 +22,9 @@ const ofRun = {
   run: text,
   kind: text.describe('The run kind, such as apply, destroy or prune.'),
   triggeredBy: text.optional(),
+  rollsBack: text
+    .optional()
+    .describe('In a rollback, the commit that it takes back. `commit` is the one that it returns to.'),
   truncated: z.literal(true).optional().describe('A long list or text was cut to fit the event.'),
 };
 
@@ -48,13 +51,13 @@ const ofHold = {
   environment: text,
   scope: text,
   hold: text.describe('The id of the hold. The holds that one cause sets on several plans or environments share it.'),
-  cause: text.describe('person, rejection, pull-request, undo or failed-check.'),
+  cause: text.describe('person, rejection, pull-request, undo, rollback or failed-check.'),
   at: time.describe('When the hold was set.'),
-  by: text.optional().describe('Who set it, rejected or undid.'),
+  by: text.optional().describe('Who set it, rejected, undid or rolled back.'),
   through: through.optional(),
   reason: text.optional(),
   commit: text.optional(),
-  run: text.optional().describe('The run that was rejected, undid or failed.'),
+  run: text.optional().describe('The run that was rejected, undid, rolled back or failed.'),
   pullRequest: z.int().optional(),
   upstream: text.optional().describe('The earlier environment in which the cause arose.'),
   truncated: ofRun.truncated,

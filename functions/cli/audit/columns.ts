@@ -62,4 +62,7 @@ export const columns: Readonly<Record<string, (record: AuditRecord) => Cell>> = 
   hold_summary: ({ hold }) => hold?.summary,
   hold_authors: ({ hold }) => list(hold?.authors),
   hold_lifted_by: ({ hold }) => list(hold?.liftedBy),
+  rollback_from: ({ rollback }) => rollback?.from.commit,
+  rollback_included: ({ rollback }) => list(rollback?.include),
+  rollback_stays: ({ rollback }) => list(rollback?.stays.map(({ line, reason }) => `${line} (${reason})`)),
 };

@@ -4,6 +4,7 @@ import type { Evidence } from '../../../shared/model/promotion/promotion.ts';
 import { channelOf } from '../../../shared/model/run/decision-channel.ts';
 import type { LineReport, LineStatus, ReportedDecision, RunReport } from '../../../shared/model/run/report.ts';
 import type { ReportedHotfix } from '../../../shared/model/run/reported-hotfixes.ts';
+import type { ReportedRollback } from '../../../shared/model/run/rollback.ts';
 import type { ReportedSelection } from '../../../shared/model/run/selection.ts';
 import type { AuditedReport } from '../../../shared/store/receipts/ended-run.ts';
 import { isoTime } from '../../../shared/time/timestamps.ts';
@@ -52,7 +53,8 @@ export interface AuditRecord {
   readonly changes?: readonly AuditChange[];
   readonly error?: { readonly code: string; readonly message: string };
   /** How much of its plan a run covered. Absent for a removal that no dashboard request started. */
-  readonly extent?: 'whole' | 'partial' | 'verification' | 'dashboard';
+  readonly extent?: 'whole' | 'partial' | 'verification' | 'dashboard' | 'rollback' | 'repair';
+  readonly rollback?: ReportedRollback;
   readonly selection?: ReportedSelection;
   /** The apply whose `verify` lines a verification repeated. */
   readonly verifies?: string;
@@ -98,6 +100,7 @@ export function auditRecord(entry: TrailEntry, report: AuditedReport): AuditReco
     ...definedFields({
       extent: extentOf(report),
       selection: report.selection,
+      rollback: report.rollback,
       verifies: report.promotion?.verifies,
       dashboardRequest: report.dashboardRequest?.box,
     }),
@@ -134,10 +137,19 @@ function upstreamOf(evidence: Evidence): NonNullable<AuditRecord['upstream']> {
 }
 
 /** The command that a user would name, since several are stored as a prune. */
-const kindOf = ({ kind, undoes, forgets, movesTo }: RunReport): string =>
-  undoes ? 'undo' : forgets ? 'forget' : movesTo ? 'move' : kind;
+const kindOf = ({ kind, undoes, forgets, movesTo, rollback }: RunReport): string =>
+  rollback ? 'rollback' : undoes ? 'undo' : forgets ? 'forget' : movesTo ? 'move' : kind;
 
-function extentOf({ kind, selection, promotion, dashboardRequest }: RunReport): AuditRecord['extent'] {
+function extentOf({
+  kind,
+  selection,
+  promotion,
+  dashboardRequest,
+  rollback,
+  repairs,
+}: RunReport): AuditRecord['extent'] {
+  if (rollback) return 'rollback';
+  if (repairs) return 'repair';
   if (dashboardRequest) return 'dashboard';
   if (promotion?.verifies !== undefined) return 'verification';
   if (selection) return 'partial';

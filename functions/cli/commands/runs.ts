@@ -3,6 +3,7 @@ import { codes } from '../../../shared/errors/codes.ts';
 import { definedFields } from '../../../shared/json/defined-fields.ts';
 import { hasPurpose } from '../../../shared/model/run/purpose.ts';
 import type { LineReport } from '../../../shared/model/run/report.ts';
+import type { ReleaseRef } from '../../../shared/model/run/rollback.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
 import { damagedRunHint } from '../../../shared/model/run/run-codec.ts';
 import { isVerification } from '../../../shared/model/run/selection.ts';
@@ -39,6 +40,10 @@ export interface ListedRun {
   readonly startedAt: string;
   /** The id of the run that this run undoes. */
   readonly undoes?: string;
+  /** The release that this rollback takes back. `commit` is the one that it returns to. */
+  readonly rollsBack?: ReleaseRef;
+  /** The lines that the run repairs after a rollback. */
+  readonly repairs?: readonly string[];
   /** A prune that only changes the ledger: it forgets resources, or moves them to this plan. */
   readonly forgets?: true;
   readonly movesTo?: string;
@@ -56,6 +61,8 @@ export const listedRun = ({ id, kind, request, ...run }: Run): ListedRun => ({
   run: id,
   kind: kind ?? request.intent,
   ...(request.purpose.name === 'undo' && { undoes: request.purpose.run }),
+  ...(request.purpose.name === 'rollback' && { rollsBack: request.purpose.from }),
+  ...(request.purpose.name === 'live-repair' && { repairs: request.purpose.lines }),
   ...('selection' in request.purpose && { selection: { only: request.purpose.selection.only } }),
   ...(hasPurpose({ request }, 'forget', 'retire-forget') && { forgets: true }),
   ...(request.purpose.name === 'move' && { movesTo: request.purpose.to.plan.name }),
@@ -164,6 +171,8 @@ function commandOf(
   run: Omit<ListedRun, 'run' | 'environment' | 'scope' | 'commit' | 'phase' | 'status' | 'startedAt'>,
 ): string {
   const { kind, undoes, forgets, movesTo, exec, selection, verifies } = run;
+  if (run.rollsBack) return 'rollback';
+  if (run.repairs) return 'repair';
   if (verifies) return 'verify';
   if (selection) return `${kind} --only`;
   return exec ? 'exec' : forgets ? 'forget' : movesTo ? 'move' : undoes === undefined ? kind : 'undo';

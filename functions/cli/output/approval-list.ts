@@ -40,7 +40,9 @@ export const toListedApproval = ({ digest, expiresAt, run }: PendingApproval, fr
 
 /** An undo, forget or move is stored as a prune, but is shown to users under its own name. */
 export const runKindOf = ({ kind, request }: Pick<Run, 'kind' | 'request'>): string =>
-  request.intent === 'prune' ? traitsOf({ request }).word : (kind ?? request.intent);
+  request.intent === 'prune' || traitsOf({ request }).appliesReleased
+    ? traitsOf({ request }).word
+    : (kind ?? request.intent);
 
 function approvalsOf({ approval, settings }: Run): Pick<ListedApproval, 'approvals' | 'approved'> {
   const { partial, request } = approval;

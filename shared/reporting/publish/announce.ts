@@ -4,6 +4,7 @@ import { definedFields } from '../../json/defined-fields.ts';
 import { isPlainMap } from '../../json/json-value.ts';
 import { leadingItems } from '../../json/leading-items.ts';
 import { sha256 } from '../../json/sha256.ts';
+import { purposeIf } from '../../model/run/purpose.ts';
 import { kindOf, type Run } from '../../model/run/run.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import { maskUrlPasswords } from '../../redact/url-passwords.ts';
@@ -29,6 +30,7 @@ type FromRun =
   | 'pullRequest'
   | 'run'
   | 'kind'
+  | 'rollsBack'
   | 'triggeredBy';
 
 /** An event has at most three lists and a few texts, so these keep it far below EventBridge's 256 KB. */
@@ -94,7 +96,11 @@ function aboutRun(run: Run): Pick<BusEventDetail<'approval.requested'>, FromRun>
     commit,
     run: run.id,
     kind: kindOf(run),
-    ...definedFields({ pullRequest, triggeredBy: request.triggeredBy }),
+    ...definedFields({
+      pullRequest,
+      triggeredBy: request.triggeredBy,
+      rollsBack: purposeIf(run, 'rollback')?.from.commit,
+    }),
   };
 }
 
