@@ -48,4 +48,11 @@ export const holdClick = slackClick.omit({ verdict: true, question: true }).exte
 });
 export type HoldClick = z.infer<typeof holdClick>;
 
+/** A click on Roll back. `of` is the run that the message showed. */
+export const rollbackClick = holdClick.omit({ hold: true }).extend({
+  format: z.literal(3),
+  rollback: z.strictObject({ environment: name, plan: name, of: name }),
+});
+export type RollbackClick = z.infer<typeof rollbackClick>;
+
 export type SlackClick = Renamed<z.infer<typeof slackClick>, { question: 'approvalRequest' }>;

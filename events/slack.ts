@@ -40,6 +40,12 @@ export type HoldTarget = z.infer<typeof holdTarget>;
 export const unholdTarget = z.object({ repository, environment: name, hold: name });
 export type UnholdTarget = z.infer<typeof unholdTarget>;
 
+export const rollbackButtonId = 'lockkeeper-rollback';
+
+/** The value of a Roll back button: the release that its message showed. */
+export const rollbackTarget = z.object({ repository, environment: name, plan: name, of: name });
+export type RollbackTarget = z.infer<typeof rollbackTarget>;
+
 /** Identifies the approval request and the plan digest shown with the button. */
 export const buttonValue = z.object({
   repository,

@@ -1,6 +1,14 @@
 import type { APIGatewayProxyEventV2 } from 'aws-lambda';
-import { blockActions, buttonValue, holdButtonIds, holdTarget, unholdTarget } from '../../events/slack.ts';
-import type { HoldClick, SlackClick } from '../../events/slack-click.ts';
+import {
+  blockActions,
+  buttonValue,
+  holdButtonIds,
+  holdTarget,
+  rollbackButtonId,
+  rollbackTarget,
+  unholdTarget,
+} from '../../events/slack.ts';
+import type { HoldClick, RollbackClick, SlackClick } from '../../events/slack-click.ts';
 import { decodeUtf8 } from '../../shared/input/decode.ts';
 import { formatSize, maxBytes } from '../../shared/input/limits.ts';
 import { tryParseJson } from '../../shared/json/try-parse.ts';
@@ -14,7 +22,10 @@ export interface AdmissionRules {
   readonly clock: { readonly now: () => number };
 }
 
-type Button = Pick<SlackClick, 'verdict' | 'repository' | 'approvalRequest'> | Pick<HoldClick, 'repository' | 'hold'>;
+type Button =
+  | Pick<SlackClick, 'verdict' | 'repository' | 'approvalRequest'>
+  | Pick<HoldClick, 'repository' | 'hold'>
+  | Pick<RollbackClick, 'repository' | 'rollback'>;
 
 export type Click = Pick<SlackClick, 'team' | 'user' | 'channel' | 'message'> & Button;
 
@@ -85,6 +96,11 @@ function parseButton(id: string, value: unknown): Button | undefined {
   if (verdict && request) {
     const { repository, ...approvalRequest } = request;
     return { verdict, repository: { id: repository }, approvalRequest };
+  }
+  const release = id === rollbackButtonId ? rollbackTarget.safeParse(value).data : undefined;
+  if (release) {
+    const { repository, ...rollback } = release;
+    return { repository: { id: repository }, rollback };
   }
   const held = id === holdButtonIds.hold ? holdTarget.safeParse(value).data : undefined;
   const lifted = id === holdButtonIds.unhold ? unholdTarget.safeParse(value).data : undefined;

@@ -25,8 +25,8 @@ export async function handleInteraction(ports: InteractionPorts, event: APIGatew
     }
     const delivery = await recordAndQueue(ports, verdict.body, verdict.click);
     const { click } = verdict;
-    const about = 'hold' in click ? { user: click.user } : { run: click.approvalRequest.run, user: click.user };
-    const button = 'hold' in click ? click.hold.verb : click.verdict;
+    const about = { ...('verdict' in click && { run: click.approvalRequest.run }), user: click.user };
+    const button = 'hold' in click ? click.hold.verb : 'rollback' in click ? 'rollback' : click.verdict;
     if (delivery === undefined) ports.log.warn('ignored a duplicate slack click', about);
     else ports.log.info('slack click recorded and queued', { delivery, ...about, verdict: button });
     return { statusCode: 200 };

@@ -4,7 +4,7 @@ import { cardsIn, deliverTo, newestCard, press } from '../../functions/demo/harn
 import { everyItem, everyVersion } from '../../functions/demo/harness/stored.ts';
 import { advanceUntil } from '../../functions/demo/harness/until.ts';
 import { textOf } from '../../infra/simulator/slack/block-kit.ts';
-import { buttonsOf } from '../../infra/simulator/slack/press.ts';
+import { decisionButtonsOf } from '../../infra/simulator/slack/press.ts';
 import type { Run } from '../../shared/model/run/run.ts';
 import { planOf } from './harness/actions.ts';
 import { type EmulatorHarness, openEmulatorHarness } from './harness/harness.ts';
@@ -43,7 +43,7 @@ describe('a Slack approval request', () => {
     expect(await press(harness, { user: 'U0000ROBIN', button: 'Approve' })).toBe(200);
     expect((await harness.runOf(run.commit, (one) => one.phase === 'done')).outcome).toBe('complete');
     const shown = await advanceUntil(harness.emulator, 'the end on the card', () =>
-      buttonsOf(cardsIn(harness)[0]?.blocks ?? []).length === 0 &&
+      decisionButtonsOf(cardsIn(harness)[0]?.blocks ?? []).length === 0 &&
       textOf(cardsIn(harness)[0]?.blocks).includes('applied')
         ? cardsIn(harness)[0]
         : undefined,

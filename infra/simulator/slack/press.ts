@@ -10,7 +10,7 @@ export interface SlackRequest {
 
 export interface Press {
   readonly user: string;
-  readonly button: 'Approve' | 'Reject' | 'Hold' | 'Lift hold';
+  readonly button: 'Approve' | 'Reject' | 'Hold' | 'Lift hold' | 'Roll back' | 'Undo rollback';
   /** Message timestamp. Defaults to the newest message with that button. */
   readonly ts?: string;
   readonly channel?: string;
@@ -41,6 +41,10 @@ export const buttonsOf = (blocks: readonly unknown[]): Record<string, unknown>[]
   blocks
     .map(objectOf)
     .flatMap((block) => (block?.['type'] === 'actions' ? ((block['elements'] as Json[] | undefined) ?? []) : []));
+
+/** Approve and Reject, which only an open request has. */
+export const decisionButtonsOf = (blocks: readonly unknown[]): Record<string, unknown>[] =>
+  buttonsOf(blocks).filter((button) => /-(approve|reject)$/.test(String(button['action_id'])));
 
 let clicks = 0;
 

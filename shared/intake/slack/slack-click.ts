@@ -1,5 +1,5 @@
 import { controlFormat } from '../../../events/control-format.ts';
-import { holdClick, type SlackClick, slackClick } from '../../../events/slack-click.ts';
+import { holdClick, rollbackClick, type SlackClick, slackClick } from '../../../events/slack-click.ts';
 import { whyIgnored } from '../../approvals/evaluate-request.ts';
 import { holdLateRejection } from '../../approvals/unread-rejection.ts';
 import { hasCode, type Problem, problemOf } from '../../errors/error.ts';
@@ -23,6 +23,7 @@ import { unlessTransient } from '../requests/transient.ts';
 import { otherWorkspace, replyToClick, unlinkedAccount } from './click-reply.ts';
 import { closeClick } from './close-click.ts';
 import { handleHoldClick } from './hold-click.ts';
+import { handleRollbackClick } from './rollback-click.ts';
 
 /**
  * Processes a Slack click (P6): identifies the user, records the decision and sends an ephemeral reply. The run updates the card itself.
@@ -33,11 +34,17 @@ export async function clickStep(ports: Ports, id: string): Promise<void> {
   if (!item) return ports.log.warn('the message refers to an unknown record', { run: id });
   const { pk: _pk, sk: _sk, ...attributes } = item;
   const click =
-    attributes['format'] === 2 ? holdClick.parse(attributes) : slackClickCodec.decode(slackClick.parse(attributes));
+    attributes['format'] === 2
+      ? holdClick.parse(attributes)
+      : attributes['format'] === 3
+        ? rollbackClick.parse(attributes)
+        : slackClickCodec.decode(slackClick.parse(attributes));
   if (click.status !== 'recorded') return;
   // Slack may have been disconnected since the click was stored.
-  if (ports.chat)
-    await ('hold' in click ? handleHoldClick(ports, ports.chat, click) : handle(ports, ports.chat, click));
+  const { chat } = ports;
+  if (chat && click.format === 1) await handle(ports, chat, click);
+  if (chat && click.format === 2) await handleHoldClick(ports, chat, click);
+  if (chat && click.format === 3) await handleRollbackClick(ports, chat, click);
   await closeClick(ports, id, 'done');
 }
 

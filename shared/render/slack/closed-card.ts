@@ -1,12 +1,13 @@
-/** Slack cards for closed approval requests. They keep the list of changes but have no buttons. */
+/** Slack cards for closed approval requests. They keep the list of changes but cannot be decided. */
 
+import { type RollbackTarget, rollbackButtonId } from '../../../events/slack.ts';
 import { codes } from '../../errors/codes.ts';
 import { everyProblem } from '../../errors/details.ts';
 import type { Problem } from '../../errors/error.ts';
 import type { LineReport } from '../../model/run/report.ts';
 import type { ChatBlock, ChatMessage } from '../../ports/chat.ts';
 import type { Repository } from '../../ports/code-host.ts';
-import { decisionTexts } from '../text/approval-text.ts';
+import { decisionTexts, offersChannel } from '../text/approval-text.ts';
 import { plain } from '../text/escape.ts';
 import { deletedResources, lineStyle } from '../text/labels.ts';
 import { failedLines, isProblemOf, outcomeOf, removalOf } from '../text/outcome.ts';
@@ -19,9 +20,10 @@ import {
 } from '../text/planned-changes.ts';
 import { promotionTexts } from '../text/promotion.ts';
 import { expiryHints, qualifyReport } from '../text/qualify-commands.ts';
+import { rollbackOffer } from '../text/rollback-offer.ts';
 import type { ShownReport } from '../text/shown-report.ts';
 import { isWide } from '../text/values-hint.ts';
-import { context, rowsThatFit, section, sections } from './block-kit.ts';
+import { actions, button, context, rowsThatFit, section, sections } from './block-kit.ts';
 import type { CardContext } from './card.ts';
 import { fallback, footer, nameOf, sourceLine } from './frame.ts';
 import { code, link, message, mrkdwn } from './mrkdwn.ts';
@@ -47,12 +49,32 @@ export function endedCard(report: ShownReport, card: CardContext): ChatMessage {
   const rows = report.lines.flatMap((line) => resultRows(line, report));
   // One wide stack must not push another line's deletions off the card.
   const ordered = report.lines.some(isWide) ? rows.toSorted((a, b) => Number(b.destroys) - Number(a.destroys)) : rows;
-  return closed(
+  const shown = closed(
     report,
     card,
     outcomeOf(report),
     ordered.map(({ text }) => text),
   );
+  return { ...shown, blocks: [...(shown.blocks ?? []), ...rollbackActions(report, card)] };
+}
+
+function rollbackActions(report: ShownReport, card: CardContext): ChatBlock[] {
+  const offer = rollbackOffer(report);
+  if (!offer || !offersChannel(report, 'slack')) return [];
+  const { repository, environment, plan, run } = report;
+  const value = JSON.stringify({
+    repository: repository.id,
+    environment,
+    plan: plan.name,
+    of: run,
+  } satisfies RollbackTarget);
+  const confirm = { ...offer, yes: offer.label, no: 'Cancel' };
+  return [
+    actions(
+      `${card.id}:rollback`,
+      button({ id: rollbackButtonId, label: offer.label, value, style: 'danger', confirm }),
+    ),
+  ];
 }
 
 /** Says that a commit of the default branch started no run. */

@@ -53,7 +53,7 @@ export function reminder(id: string, expiresAt: number, mention: string | undefi
 /** Tells the user why their click was refused. */
 export const refusalText = (why: string): string => `⛔ ${message(why, 1000)}`;
 
-/** @param texts plain sentences on what a Hold or Lift hold click did. */
+/** @param texts plain sentences on what a Hold, Lift hold or Roll back click did. */
 export const holdRecordedText = (texts: readonly string[]): string =>
   texts.map((text) => message(text, 1000)).join('\n');
 

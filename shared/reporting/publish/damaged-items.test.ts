@@ -1,7 +1,7 @@
 /** What GitHub and Slack show after a run's item, or the record of its card, is damaged. */
 import { beforeEach, describe, expect, test } from 'vitest';
 import { textOf } from '../../../infra/simulator/slack/block-kit.ts';
-import { buttonsOf } from '../../../infra/simulator/slack/press.ts';
+import { decisionButtonsOf } from '../../../infra/simulator/slack/press.ts';
 import { damagesOf } from '../../../test/support/faults/damage.ts';
 import { answer, runAwaitingApproval, wake } from '../../../test/support/harness/approvals.ts';
 import { commandLine, createCommandHarness } from '../../../test/support/harness/commands.ts';
@@ -21,7 +21,7 @@ beforeEach(() => {
 });
 
 const set = (key: Key, fields: Record<string, unknown>) => harness.memory.table.write(key, { set: fields }, present);
-const cards = () => harness.slack.cards().map(({ blocks }) => [textOf(blocks), buttonsOf(blocks).length]);
+const cards = () => harness.slack.cards().map(({ blocks }) => [textOf(blocks), decisionButtonsOf(blocks).length]);
 const checks = () => [...harness.code.checks.values()].filter(({ name }) => !name.endsWith('after merge'));
 const thrown = () => harness.logged.filter(({ level }) => level === 'thrown');
 async function sweepLater(): Promise<void> {

@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, test } from 'vitest';
 import type { ControlMessage } from '../../../events/control-message.ts';
 import { textOf } from '../../../infra/simulator/slack/block-kit.ts';
-import { buttonsOf, pressed, signed } from '../../../infra/simulator/slack/press.ts';
+import { decisionButtonsOf, pressed, signed } from '../../../infra/simulator/slack/press.ts';
 import {
   answer,
   putPolicy,
@@ -38,7 +38,7 @@ beforeEach(() => {
 const asked = (commit = 'one', what: readonly object[] = changes, more: object = {}): Promise<Run> =>
   runAwaitingApproval(harness, what, commit, more);
 const textOfCard = (at = 0): string => textOf(harness.slack.cards()[at]?.blocks);
-const buttonsOfCard = (at = 0) => buttonsOf(harness.slack.cards()[at]?.blocks ?? []);
+const buttonsOfCard = (at = 0) => decisionButtonsOf(harness.slack.cards()[at]?.blocks ?? []);
 const now = async (run: Run): Promise<Run> => harness.run(run.id);
 /** Logged warnings and errors. */
 const complaints = () =>

@@ -11,7 +11,7 @@ import { advanceUntil, untilWaiting } from '../../../functions/demo/harness/unti
 import { entries } from '../../../infra/bundle.ts';
 import type { HandlerLoader } from '../../../infra/local/lambda/runner.ts';
 import { advanceClock } from '../../../infra/local/process/clock.ts';
-import { buttonsOf, payloadOf, signed } from '../../../infra/simulator/slack/press.ts';
+import { decisionButtonsOf, payloadOf, signed } from '../../../infra/simulator/slack/press.ts';
 import { type Phase, phaseTraits } from '../../../shared/model/phase/phase.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
 import { dynamoWrites, sqs } from '../../../shared/platform/aws/aws-clients.ts';
@@ -153,7 +153,7 @@ async function everyFunctionActsOn(run: Run): Promise<void> {
   });
   expect((await sim.control.deliver(harness.webhookUrl, comment, harness.webhookSecret)).status).toBe(202);
   const card = cardsIn(harness).at(-1);
-  button = buttonsOf(card?.blocks ?? []).find(({ value }) => value !== undefined) ?? button;
+  button = decisionButtonsOf(card?.blocks ?? []).find(({ value }) => value !== undefined) ?? button;
   const click = payloadOf({
     user: 'U0STRANGER',
     team: 'T0000ACME',

@@ -1,0 +1,58 @@
+/** What the buttons that act on an environment share: Hold, Lift hold and Roll back. */
+
+import type { HoldClick, RollbackClick } from '../../../events/slack-click.ts';
+import type { HeldPlace } from '../../approvals/hold-voters.ts';
+import { codedError, LockkeeperError } from '../../errors/error.ts';
+import type { Person } from '../../model/approval/decision.ts';
+import { completeCommands } from '../../model/run/complete-commands.ts';
+import { loginForSlackMember } from '../../policy/policy.ts';
+import type { Chat } from '../../ports/chat.ts';
+import { holdRecordedText, refusalText } from '../../render/slack/replies.ts';
+import { maskProblem } from '../../runtime/line-call.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { assertNotMoved } from '../../store/moves/move-mark.ts';
+import { recordedNames } from '../../store/repositories/known-repository.ts';
+import { loadPolicy } from '../../store/repositories/load-policy.ts';
+import { findOnCodeHost } from '../requests/find-repository.ts';
+import { isServed } from '../requests/is-served.ts';
+import { unlessTransient } from '../requests/transient.ts';
+import { otherWorkspace, replyToClick, unlinkedAccount } from './click-reply.ts';
+
+type Click = HoldClick | RollbackClick;
+
+export interface ClickOrigin extends Omit<HeldPlace, 'environment'> {
+  readonly person: Person;
+}
+
+/** Identifies the user, acts, and answers with the plain sentences that `act` returns or with its refusal. */
+export async function answerClick(
+  ports: Ports,
+  chat: Chat,
+  click: Click,
+  act: (origin: ClickOrigin) => Promise<readonly string[]>,
+): Promise<void> {
+  const complete = (text: string): string => completeCommands(text, { installation: ports.installation });
+  let text: string;
+  try {
+    text = holdRecordedText((await act(await identify(ports, chat, click))).map(complete));
+  } catch (error) {
+    const { code, message, hint = '' } = maskProblem(ports, unlessTransient(error));
+    ports.log.info('refused a Slack click', { delivery: click.id, code });
+    text = refusalText(code === 'ROLLBACK_REFUSED' ? `${message} ${complete(hint)}` : message);
+  }
+  await replyToClick(ports, chat, click, text);
+}
+
+async function identify(ports: Ports, chat: Chat, click: Click): Promise<ClickOrigin> {
+  const { user } = click;
+  if ((await chat.team()) !== click.team) throw new LockkeeperError(otherWorkspace);
+  const [known] = await recordedNames(ports.table, click.repository.id);
+  const repository = known && (await findOnCodeHost(ports, known));
+  if (!repository || !(await isServed(ports, repository)))
+    throw codedError('NOT_FOUND', 'This installation no longer serves the repository.');
+  await assertNotMoved(ports.table, repository.id);
+  const policy = await loadPolicy(ports, repository);
+  const name = loginForSlackMember(policy, user);
+  if (name === undefined) throw new LockkeeperError(unlinkedAccount(user, repository));
+  return { repository, policy, person: { name, through: 'slack', principal: user } };
+}

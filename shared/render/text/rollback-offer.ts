@@ -1,0 +1,30 @@
+import type { RunReport } from '../../model/run/report.ts';
+import { appliesPlan } from '../../model/run/run-kind.ts';
+import { mainScope } from '../../plan/scope.ts';
+import { leftChanges } from '../../store/receipts/releases.ts';
+import { plain } from './escape.ts';
+
+/** A button and its confirmation, in plain text that fits Slack's dialog. */
+export interface RollbackOffer {
+  readonly label: string;
+  readonly title: string;
+  readonly text: string;
+}
+
+const consequence = 'A protected environment asks for approval first. Any other changes at once.';
+
+/** Undefined unless the run is a finished release of the default branch. Whether it is still the latest is checked at the click. */
+export function rollbackOffer(report: RunReport): RollbackOffer | undefined {
+  const { kind, scope, status, commit, rollback, repairs, promotion, dashboardRequest } = report;
+  if (!appliesPlan(kind) || scope !== mainScope || repairs || promotion?.verifies || dashboardRequest?.box === 'repair')
+    return undefined;
+  const isHalfDone = (status === 'failed' || status === 'cancelled') && !rollback && leftChanges(report);
+  if (status !== 'complete' && !isHalfDone) return undefined;
+  const name = plain(report.environment, 60);
+  if (rollback) {
+    const text = `${name} returns to commit ${rollback.from.commit.slice(0, 7)}, which this rollback took back, and is held. ${consequence}`;
+    return { label: 'Undo rollback', title: 'Undo this rollback?', text };
+  }
+  const text = `${name} returns to the last complete release before commit ${commit.slice(0, 7)}, and is held. ${consequence}`;
+  return { label: 'Roll back', title: 'Roll back this release?', text };
+}
