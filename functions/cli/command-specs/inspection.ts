@@ -1,4 +1,4 @@
-import { digest, flag, line, parsePositiveInteger, run } from './parameters.ts';
+import { between, digest, flag, line, parsePositiveInteger, run } from './parameters.ts';
 import type { CommandSpec } from './spec.ts';
 
 const group = 'Inspection:';
@@ -18,7 +18,13 @@ export const inspectionCommands = {
     group,
     summary: 'Show the commit in each environment, and what the next one waits for',
     details: 'Covers every plan on the default branch. Exits with 0 whatever it finds.',
-    examples: ['', '--env production --stack Lockkeeper --json'],
+    options: [
+      flag('--history', 'list the past releases instead, newest first'),
+      flag('--limit <number>', 'with --history: releases for each environment (default: 10)').argParser(
+        between(1, 200),
+      ),
+    ],
+    examples: ['', '--env production --stack Lockkeeper --json', '--history --env production'],
     access: 'read',
     load: async () => (await import('../commands/status.ts')).statusCommand,
   },

@@ -1,12 +1,11 @@
 import type { HoldAnswer } from '../../../events/hold-command.ts';
 import { usageError } from '../../../shared/errors/error.ts';
-import { defaultPlanPath } from '../../../shared/model/config/plan.ts';
-import { planSpellings } from '../../../shared/plan/plan-path.ts';
 import { maskUrlPasswords } from '../../../shared/redact/url-passwords.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
 import { wrapLines } from '../../../shared/render/text/wrap.ts';
 import type { HoldChange } from '../backends/backend.ts';
 import { isSharedJob } from '../backends/shared-job.ts';
+import { chosenPlan } from '../model/chosen-plan.ts';
 import type { Input } from '../model/input.ts';
 import type { CommandResult } from '../model/result.ts';
 import { type HintFlags, withFlags } from '../output/next-command.ts';
@@ -29,16 +28,10 @@ export function holdCommand(verb: HoldChange['verb']): CommandHandler<HoldInput>
 /** Only flags narrow a hold. The checkout's branch and commit, and CI's variables, do not. */
 export function parseHoldChange(
   verb: HoldChange['verb'],
-  {
-    env: environment,
-    plan,
-    planGiven,
-    sha,
-    reason = '',
-  }: Pick<HoldInput, 'env' | 'plan' | 'planGiven' | 'sha' | 'reason'>,
+  { env: environment, sha, reason = '', ...selector }: Pick<HoldInput, 'env' | 'plan' | 'planGiven' | 'sha' | 'reason'>,
   mask: (text: string) => string,
 ): HoldChange {
-  const named = planGiven || !planSpellings(defaultPlanPath).includes(plan) ? plan : undefined;
+  const named = chosenPlan(selector);
   if (verb === 'unhold' && sha !== undefined)
     throw usageError('unhold votes on every hold of a plan, whatever its commit.', 'Leave out --sha.');
   return { verb, environment, plan: named, sha, reason: maskUrlPasswords(mask(reason)).slice(0, 1000).toWellFormed() };

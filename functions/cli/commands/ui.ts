@@ -9,16 +9,18 @@ import { knownPolicy } from '../checkout/known-policy.ts';
 import { localGit } from '../checkout/local-git.ts';
 import { declaredEnvironments } from '../checkout/plan-file.ts';
 import { stateUrlOf } from '../checkout/state-variables.ts';
-import type { Input, VerdictCommand } from '../model/input.ts';
+import type { Input } from '../model/input.ts';
 import { Interrupted, interruptedProblem } from '../model/interrupted.ts';
 import type { CommandResult } from '../model/result.ts';
 import { withFlags } from '../output/next-command.ts';
 import { loadPlugins } from '../plugins/load.ts';
+import { commitSources } from '../queries/release-history.ts';
 import { openDriftInput } from '../ui/drift-input.ts';
 import { createRoutes } from '../ui/routes.ts';
 import { startUiServer } from '../ui/server.ts';
-import type { CommandContext } from './command.ts';
+import type { CommandContext, CommandHandler } from './command.ts';
 import { decideCommand } from './decide.ts';
+import { rollbackCommand } from './rollback.ts';
 
 /** Serves the web console until the context's signal aborts. @throws LockkeeperError if the state, the drift file or the port cannot be opened. */
 export async function uiCommand(
@@ -31,7 +33,12 @@ export async function uiCommand(
   if (file === undefined) await backend.read(async () => undefined);
   const routes = createRoutes({
     read: backend.read,
-    decide: (verdict, digest) => decide(verdict, { ...input, digest }, context),
+    decide: (verdict, digest) => perform(verdict, decideCommand(verdict), { ...input, digest }, context),
+    rollBack({ id, environment, plan }) {
+      const { pr: _pr, branch: _branch, sha: _sha, ...target } = input;
+      return perform('rollback', rollbackCommand, { ...target, env: environment, plan: plan.name, of: id }, context);
+    },
+    ...commitSources(context),
     async lacksWorkers() {
       const isInFolder = input.installation === undefined && stateUrlOf(input, context.environment) === undefined;
       const folder = isInFolder ? findStateFolder(cwd, input.stateDir, input.sim) : undefined;
@@ -49,16 +56,22 @@ export async function uiCommand(
     exit: 0,
     document: { url },
     text: () =>
-      `The Lockkeeper console is running. Press Ctrl-C to stop.\n\n  ${url}\n\nKeep this address private: it can approve plans as you.\n`,
+      `The Lockkeeper console is running. Press Ctrl-C to stop.\n\n  ${url}\n\nKeep this address private: it can approve plans and roll back as you.\n`,
     stopped: (signal.aborted ? Promise.resolve() : once(signal, 'abort')).then(server.close),
   };
 }
 
-async function decide(verdict: VerdictCommand, input: Input<'digest'>, context: CommandContext): Promise<RunReport> {
+/** Runs a command that writes, with the checks that it gets on the command line. */
+async function perform<I extends Input>(
+  command: string,
+  handler: CommandHandler<I>,
+  input: I,
+  context: CommandContext,
+): Promise<RunReport> {
   await checkTarget(input, context.cwd, 'write');
-  await loadPlugins({ command: verdict, input, access: 'write', backend: context.backend }, context);
+  await loadPlugins({ command, input, access: 'write', backend: context.backend }, context);
   try {
-    return (await decideCommand(verdict)(input, context)).document['receipt'] as RunReport;
+    return (await handler(input, context)).document['receipt'] as RunReport;
   } catch (error) {
     // Ctrl-C also disconnects the browser, so only the terminal can say that a run is unfinished.
     if (error instanceof Interrupted) {

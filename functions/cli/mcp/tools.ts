@@ -109,7 +109,11 @@ export const tools = {
     description:
       'Show the commit in each environment of the default branch (`current`), any holds (`releaseHolds`), and what the next one waits for (`next`).',
     effect: 'reads-state',
-    input: optional({ env: name.describe('Environment. Default: all.') }),
+    input: optional({
+      env: name.describe('Environment. Default: all.'),
+      history: z.boolean().describe('List the past `releases` instead. Only a person can roll back to one.'),
+      limit: z.int().min(1).max(200).describe('With `history`: releases for each environment. Default: 10.'),
+    }),
   },
   runs: {
     title: 'List runs',

@@ -251,3 +251,9 @@ describe('drift', () => {
       await expect(open(text)).rejects.toMatchObject({ code: 'DRIFT_INPUT_INVALID' });
   });
 });
+
+test('a preview’s run cannot be rolled back', async () => {
+  const { id: run } = await harness.release(7, 'one', planOf('1'));
+  expect((await ui.get('run', { run })).rollback).toBeUndefined();
+  await expect(ui.post('rollback', { run })).rejects.toMatchObject({ code: 'USAGE' });
+});

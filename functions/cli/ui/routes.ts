@@ -1,18 +1,25 @@
 import { LockkeeperError, problemOf, usageError } from '../../../shared/errors/error.ts';
+import { hasEnded } from '../../../shared/model/phase/phase.ts';
 import type { RunReport } from '../../../shared/model/run/report.ts';
+import type { Run } from '../../../shared/model/run/run.ts';
 import { systemClock } from '../../../shared/platform/clock.ts';
 import { outcomeOf } from '../../../shared/render/text/outcome.ts';
+import { rollbackOffer } from '../../../shared/render/text/rollback-offer.ts';
+import { maxReceiptsSearched } from '../../../shared/store/receipts/releases.ts';
+import { findRun } from '../../../shared/store/runs/find-run.ts';
 import type { Backend } from '../backends/backend.ts';
 import type { VerdictCommand } from '../model/input.ts';
 import { type HintFlags, problemWithFlags, withFlags } from '../output/next-command.ts';
 import { toolOutput } from '../queries/tool-output.ts';
 import type { View } from '../queries/view.ts';
+import { loadRunReport } from '../runs/run-report.ts';
 import type { DriftInput } from './drift-input.ts';
 import type { Actions, Badge, Queries, SessionView } from './model/views.ts';
 import { approvalView, toolDiffs } from './queries/approval.ts';
 import { plainScreen, statusBadge } from './queries/display.ts';
 import { listScans, scanView } from './queries/drift.ts';
 import { driftFileHint, parseDriftFile } from './queries/drift-file.ts';
+import { historyView } from './queries/history.ts';
 import { overview, type Project } from './queries/overview.ts';
 import { receiptsView } from './queries/receipts.ts';
 import { runView } from './queries/run.ts';
@@ -24,6 +31,8 @@ export interface UiSource extends Project {
   readonly read: Backend['read'];
   /** Runs `approve` or `reject`, and returns the run's report once it pauses or finishes. */
   decide(verdict: VerdictCommand, digest: string): Promise<RunReport>;
+  /** Runs `rollback` if that run is still the latest release, and returns the report likewise. */
+  rollBack(release: Run): Promise<RunReport>;
   /** Whether no process executes runs at the moment. Only local state can be without workers. */
   lacksWorkers?(): Promise<boolean>;
   readonly flags: HintFlags;
@@ -43,6 +52,7 @@ export function createRoutes(source: UiSource): Routes {
   const queries: Handlers<Queries> = {
     session: () => sessionView(source),
     overview: () => read((view) => overview(view, source, cache)),
+    history: (query) => read((view) => historyView(view, source, query.get('all') ? maxReceiptsSearched : undefined)),
     run: (query) => read((view) => runView(view, required(query, 'run'), source.lacksWorkers)),
     'tool-output': (query) =>
       read(async (view) =>
@@ -59,6 +69,7 @@ export function createRoutes(source: UiSource): Routes {
   const actions: Handlers<Actions> = {
     approve: (query) => decide(source, 'approve', required(query, 'digest')),
     reject: (query) => decide(source, 'reject', required(query, 'digest')),
+    rollback: (query) => rollBack(source, required(query, 'run')),
     'open-drift': (query, body) => parseDriftFile(required(query, 'name'), body),
   };
   const under = (method: string, handlers: Record<string, Handler<unknown>>) =>
@@ -116,4 +127,14 @@ async function decide(source: UiSource, verdict: VerdictCommand, digest: string)
     ? 'Lockkeeper had to plan again. Review the new plan.'
     : `Your decision was recorded. ${outcomeOf(report).title}.`;
   return { text, tone: statusBadge(report.status).tone };
+}
+
+async function rollBack(source: UiSource, id: string): Promise<Actions['rollback']> {
+  const release = await source.read(async ({ store, repository }) => {
+    const run = await findRun(store, repository.id, id);
+    if (hasEnded(run) && rollbackOffer(await loadRunReport(store, run))) return run;
+    throw usageError(`Run ${run.id.slice(0, 12)} is not a finished release of the default branch.`, 'Reload the page.');
+  });
+  const report = await source.rollBack(release);
+  return { run: report.run, text: `${outcomeOf(report).title}.`, tone: statusBadge(report.status).tone };
 }

@@ -169,6 +169,7 @@ async function browse(view: View, names: readonly string[], params: Record<strin
   const routes = createRoutes({
     read: (use) => use(view),
     decide: () => expect.fail('a query decides nothing'),
+    rollBack: () => expect.fail('a query rolls nothing back'),
     flags: view.flags,
   });
   for (const name of names)
@@ -205,7 +206,7 @@ async function looks(): Promise<void> {
   expect(trail).toMatchObject({ entries: [{ chain: 'verified' }], faults: [] });
   for (const look of [runs, log, receiptOfRun]) await look(view);
   await status(view, policyOf());
-  await browse(view, ['overview', 'run', 'scopes', 'receipts'], { ...address, run: run.id });
+  await browse(view, ['overview', 'history', 'run', 'scopes', 'receipts'], { ...address, run: run.id });
   showMissing = () => showPlan({ ...view, digest: 'f'.repeat(64) }).catch((error: unknown) => error);
   await showMissing();
 }

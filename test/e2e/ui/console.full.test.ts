@@ -14,7 +14,7 @@ import { launchBrowser } from '../../support/ui/browser.ts';
 import { serveUi } from '../../support/ui/serve.ts';
 import { caller, type Running } from '../cli-caller.ts';
 import { packCli } from '../cli-package.ts';
-import { ask, planOf, removeVariable, variables } from '../production.ts';
+import { ask, cloud, planOf, removeVariable, variables } from '../production.ts';
 
 let browser: Browser;
 let page: Page;
@@ -120,6 +120,45 @@ test('the packaged CLI takes a release from approval to receipt and drift, by ke
   expect(await ui.ended).toMatchObject({ exit: 0 });
   await press('link', 'Runs');
   await see('The console is not responding');
+});
+
+test('the packaged CLI rolls a release back from the history, and refuses the button afterwards', async () => {
+  const me = caller((await packCli(localTiming)).main);
+  onTestFinished(me.remove);
+  let run = '';
+  for (const mode of ['steady', 'faulty']) {
+    me.plan(planOf(mode));
+    me.git('add', 'release.plan.yaml');
+    me.git('commit', '--message', `Use the <b>${mode}</b> mode (#7)`);
+    const asked = await ask(me);
+    await me.run('approve', asked.digest, '--sim');
+    run = asked.run.slice(0, 12);
+  }
+  const ui = me.start('ui', '--sim', '--json');
+  onTestFinished(() => void ui.child.kill('SIGINT'));
+  await page.goto(await addressOf(ui));
+  await see('Use the <b>faulty</b> mode');
+  await page.screenshot({ path: '/tmp/entry-0.png' });
+  await page.keyboard.type('gh');
+  await see('Use the <b>steady</b> mode');
+  await press('link', run);
+  await press('button', 'Roll back');
+  await page.screenshot({ path: '/tmp/entry-1.png' });
+  await audit('Roll back this release?');
+  await press('button', 'Start rollback');
+  await press('link', 'Review plan');
+  await press('button', 'Approve');
+  await press('button', 'Approve plan');
+  await see('Your decision was recorded');
+  expect(cloud(me)).toContain('steady');
+
+  await page.keyboard.type('gh');
+  await audit('Taken back by run');
+  await page.screenshot({ path: '/tmp/entry-2.png', fullPage: true });
+  await press('link', run);
+  await press('button', 'Roll back');
+  await press('button', 'Start rollback');
+  await see('production has changed since');
 });
 
 test('a console follows a run in another process, and both say when Ctrl-C interrupts it', async () => {

@@ -7,6 +7,8 @@ import { createRoutes } from '../../../functions/cli/ui/routes.ts';
 import { startUiServer } from '../../../functions/cli/ui/server.ts';
 import { bundleUi } from '../../../infra/bundle-ui.ts';
 import { createRedactor } from '../../../shared/redact/redactor.ts';
+import { createRun } from '../../../shared/store/runs/create-run.ts';
+import { newRollback } from '../../../shared/store/runs/new-rollback.ts';
 import { localUser } from '../harness/approvals.ts';
 import { type Harness, repository } from '../harness/harness.ts';
 import { type UiClient, uiClient } from './client.ts';
@@ -33,6 +35,13 @@ export async function serveUi(harness: Harness): Promise<UiClient & { readonly u
       );
       await harness.quiet();
       return harness.report(run.id);
+    },
+    async rollBack({ id: of, plan, environment }) {
+      const ports = harness.world();
+      const run = await newRollback(ports, { repository, plan, environment, of, options: { busy: 'wait' } });
+      const id = await createRun(ports, ports.ids.fresh(), run);
+      await harness.quiet();
+      return harness.report(id);
     },
     flags: { sim: true, local: false, stateDir: '.lockkeeper' },
   });

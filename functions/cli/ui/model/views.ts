@@ -82,9 +82,30 @@ export interface ReleaseView {
 export interface ReleaseRow {
   readonly badge: Badge;
   readonly commit: string | undefined;
+  readonly subject: string | undefined;
   readonly run: string | undefined;
   readonly digest: string | undefined;
   readonly text: string;
+}
+
+export interface PastReleaseView {
+  readonly run: string;
+  readonly commit: string;
+  readonly at: string;
+  readonly subject: string;
+  readonly author: string | undefined;
+  readonly pullRequest: { readonly number: number; readonly url: string | undefined } | undefined;
+  readonly badges: readonly Badge[];
+  readonly details: string;
+}
+
+export interface HistoryView {
+  readonly environments: readonly {
+    readonly title: string;
+    readonly releases: readonly PastReleaseView[];
+    readonly more: boolean;
+  }[];
+  readonly notes: readonly string[];
 }
 
 export interface OverviewView {
@@ -126,6 +147,8 @@ export interface LineView {
 export interface RunView extends RunSummary {
   readonly activity: 'running' | 'paused' | 'ended';
   readonly summary: string | undefined;
+  /** The button that takes this release back, and its confirmation. */
+  readonly rollback: { readonly label: string; readonly title: string; readonly text: string } | undefined;
   /** The preview's addresses. */
   readonly links: readonly string[];
   readonly unmanaged: { readonly summary: string; readonly names: readonly string[] } | undefined;
@@ -224,6 +247,7 @@ export interface ReceiptsView extends Place {
 export interface Queries {
   readonly session: SessionView;
   readonly overview: OverviewView;
+  readonly history: HistoryView;
   readonly run: RunView;
   readonly 'tool-output': string;
   readonly approval: ApprovalView;
@@ -239,5 +263,6 @@ export interface Queries {
 export interface Actions {
   readonly approve: Badge;
   readonly reject: Badge;
+  readonly rollback: Badge & { readonly run: string };
   readonly 'open-drift': DriftView;
 }

@@ -8,6 +8,7 @@ import type { State } from '../../backends/backend.ts';
 import { remoteAddress } from '../../checkout/repository.ts';
 import { toListedApproval } from '../../output/approval-list.ts';
 import { listFreezes } from '../../output/freeze-list.ts';
+import type { CommitSources } from '../../queries/release-history.ts';
 import type { View } from '../../queries/view.ts';
 import type { OverviewView } from '../model/views.ts';
 import { runSummary } from './display.ts';
@@ -17,7 +18,7 @@ import { listLiveScopes } from './scopes.ts';
 import type { SummaryCache } from './summary-cache.ts';
 
 /** What the checkout adds to the stored state. */
-export interface Project {
+export interface Project extends CommitSources {
   /** Environments to show even if they have no state. */
   readonly environments?: readonly string[];
   /** The URL of the git remote. */
@@ -28,7 +29,7 @@ export interface Project {
 
 export async function overview(
   state: View,
-  { environments = [], remote = '', policy = async () => policyOf() }: Project,
+  { environments = [], remote = '', policy = async () => policyOf(), describe }: Project,
   cache: SummaryCache,
 ): Promise<OverviewView> {
   const { store, repository } = state;
@@ -37,7 +38,7 @@ export async function overview(
     listPendingApprovals(store, repository.id),
     listLiveScopes(state, cache),
     listScans(state, cache),
-    policy(repository).then((known) => listReleases(state, known)),
+    policy(repository).then((known) => listReleases(state, known, describe)),
   ]);
   const approvals = pending.map(approvalSummary);
   const known = [

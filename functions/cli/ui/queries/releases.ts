@@ -1,6 +1,7 @@
 import type { Policy } from '../../../../shared/model/config/policy.ts';
 import { type StatusRow, statusRows, statusTitle } from '../../../../shared/render/text/status-rows.ts';
 import { readStatus } from '../../../../shared/reporting/status/read-status.ts';
+import { type DescribeCommits, withoutClone } from '../../checkout/commit-summaries.ts';
 import { withFlags } from '../../output/next-command.ts';
 import type { View } from '../../queries/view.ts';
 import type { ReleaseView, Tone } from '../model/views.ts';
@@ -13,13 +14,19 @@ const tones: Readonly<Record<StatusRow['kind'], Tone>> = {
   stopped: 'bad',
 };
 
-export async function listReleases({ store, repository, flags }: View, policy: Policy): Promise<ReleaseView[]> {
+export async function listReleases(
+  { store, repository, flags }: View,
+  policy: Policy,
+  describe: DescribeCommits = withoutClone,
+): Promise<ReleaseView[]> {
   const all = await readStatus({ ...store, isShared: flags.sharing !== undefined }, repository.id, policy);
+  const commits = await describe(all.flatMap(statusRows).flatMap(({ commit }) => commit ?? []));
   return all.map((status) => ({
     title: statusTitle(status, all),
     rows: statusRows(status).map(({ label, kind, commit, run, digest, text }) => ({
       badge: { text: label, tone: tones[kind] },
       commit,
+      subject: commits.get(commit ?? '')?.subject,
       run,
       digest,
       text: withFlags(text, flags),

@@ -14,6 +14,7 @@ import { leftOutText } from '../../../../shared/render/text/left-out.ts';
 import { isProblemOf, outcomeOf } from '../../../../shared/render/text/outcome.ts';
 import { lineChanges } from '../../../../shared/render/text/planned-changes.ts';
 import { releaseTexts } from '../../../../shared/render/text/promotion.ts';
+import { rollbackOffer } from '../../../../shared/render/text/rollback-offer.ts';
 import { selectionTexts } from '../../../../shared/render/text/selection.ts';
 import { isUnmanaged, unmanagedText } from '../../../../shared/render/text/unmanaged.ts';
 import { freezeText } from '../../../../shared/store/freezes/active-freeze.ts';
@@ -50,6 +51,7 @@ export async function runView(
     ...runSummary(run),
     activity: isRunning(run) ? 'running' : hasEnded(run) ? 'ended' : 'paused',
     summary: report && outcomeOf(report).title,
+    rollback: report && rollbackOffer(report),
     links: (report?.previews ?? []).map(({ url }) => url).filter(isLinkable),
     unmanaged: unmanagedView(report?.drift.filter(isUnmanaged) ?? []),
     lines: report
@@ -83,7 +85,7 @@ const interruption = ({ id }: Run, flags: View['flags']): Pick<RunView, 'badge' 
   ],
 });
 
-const tones = { bad: 'bad', open: 'warn', done: 'good', same: 'neutral' } as const;
+export const tones = { bad: 'bad', open: 'warn', done: 'good', same: 'neutral' } as const;
 
 /** A removal or rollback is not shown in the color of a successful write. */
 const lineBadge = ({ word, tone, symbol }: StatusStyle): Badge => ({

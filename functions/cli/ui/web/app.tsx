@@ -10,6 +10,7 @@ import { type Route, useRoute } from './lib/router.ts';
 import { Announce, Session } from './lib/session.ts';
 import { ApprovalPage } from './pages/approval.tsx';
 import { DriftPage } from './pages/drift.tsx';
+import { HistoryPage } from './pages/history.tsx';
 import { ApprovalsPage, OverviewPage, RunsPage } from './pages/overview.tsx';
 import { ReceiptsPage } from './pages/receipts.tsx';
 import { RunPage } from './pages/run.tsx';
@@ -20,6 +21,7 @@ function Page({ page, id }: Route): VNode {
   if (page === '') return <OverviewPage />;
   if (page === 'runs') return id ? <RunPage id={id} /> : <RunsPage />;
   if (page === 'approvals') return id ? <ApprovalPage id={id} /> : <ApprovalsPage />;
+  if (page === 'history') return <HistoryPage />;
   if (page === 'drift') return <DriftPage id={id} />;
   if (page === 'receipts') return <ReceiptsPage />;
   return (

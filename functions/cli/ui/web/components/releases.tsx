@@ -20,7 +20,15 @@ export const Releases = ({ releases }: { releases: readonly ReleaseView[] }): VN
     </Panel>
   );
 
-const Row = ({ title, badge, commit, text, run, digest }: ReleaseRow & { title: string | undefined }): VNode => (
+const Row = ({
+  title,
+  badge,
+  commit,
+  subject,
+  text,
+  run,
+  digest,
+}: ReleaseRow & { title: string | undefined }): VNode => (
   <tr class={title ? undefined : 'continued'}>
     <td>{title && <strong>{title}</strong>}</td>
     <td>
@@ -28,6 +36,11 @@ const Row = ({ title, badge, commit, text, run, digest }: ReleaseRow & { title: 
     </td>
     <td>{commit && <Commit sha={commit} />}</td>
     <td class="sentence">
+      {subject && (
+        <p>
+          <strong>{subject}</strong>
+        </p>
+      )}
       <Prose text={text} />
     </td>
     <td>{digest ? <PlanLink digest={digest} /> : run && <RunLink run={run} />}</td>

@@ -3,6 +3,7 @@ import { useLayoutEffect, useState } from 'preact/hooks';
 
 const pages = [
   { path: '', title: 'Overview', key: 'o' },
+  { path: 'history', title: 'History', key: 'h' },
   { path: 'runs', title: 'Runs', key: 'r' },
   { path: 'approvals', title: 'Approvals', key: 'a' },
   { path: 'drift', title: 'Drift', key: 'd' },

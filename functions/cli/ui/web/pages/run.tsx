@@ -5,6 +5,7 @@ import { Changes, ToolText } from '../components/diff.tsx';
 import { Empty, Loaded, Problem, Warnings } from '../components/feedback.tsx';
 import { PageHeader, Pairs, Panel } from '../components/layout.tsx';
 import { Filtered, Paged } from '../components/lists.tsx';
+import { RollbackButton } from '../components/rollback-button.tsx';
 import { RunMap } from '../components/run-map.tsx';
 import { Age, Commit, capitalize, ExternalLinks, placeText, Status, short } from '../components/text.tsx';
 import { useQuery } from '../lib/api.ts';
@@ -30,10 +31,16 @@ function Run(view: RunView): VNode {
   const [wanted] = useParam('line');
   const failed = lines.filter(({ badge }) => badge.tone === 'bad');
   const selected = lines.find(({ line }) => line === wanted) ?? failed[0] ?? lines[0];
-  const action = digest && (
+  const planLink = digest && (
     <a class={activity === 'paused' ? 'button primary' : 'button'} href={`#/approvals/${digest}`}>
       {activity === 'paused' ? 'Review plan' : 'View plan'}
     </a>
+  );
+  const action = (
+    <>
+      {planLink}
+      {view.rollback && <RollbackButton run={run} {...view.rollback} />}
+    </>
   );
   return (
     <>

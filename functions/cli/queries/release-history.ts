@@ -1,0 +1,104 @@
+import { definedFields } from '../../../shared/json/defined-fields.ts';
+import type { EnvironmentStatus } from '../../../shared/model/run/environment-status.ts';
+import { mainScope } from '../../../shared/plan/scope.ts';
+import type { Repository } from '../../../shared/ports/code-host.ts';
+import { leftChanges, type PastRelease, releasesOf } from '../../../shared/store/receipts/releases.ts';
+import { inBatches } from '../../../shared/table/in-batches.ts';
+import {
+  type CommitSummary,
+  commitsInClone,
+  type DescribeCommits,
+  withoutClone,
+} from '../checkout/commit-summaries.ts';
+import { mergedPullRequests } from '../checkout/merged-pull-requests.ts';
+import type { Context } from '../model/context.ts';
+import type { ListedRelease, ReleaseHistory } from '../model/release-history.ts';
+import type { View } from './view.ts';
+
+/** What the clone and the host add to receipts. */
+export interface CommitSources {
+  readonly describe?: DescribeCommits;
+  readonly pullRequests?: (repository: Repository) => Promise<ReadonlyMap<string, number>>;
+}
+
+export const commitSources = (context: Context): Required<CommitSources> => ({
+  describe: commitsInClone(context),
+  pullRequests: (repository) => mergedPullRequests(context, repository),
+});
+
+/** Reads about one receipt for each release that it lists. */
+export async function readHistories(
+  { store, repository }: View,
+  environments: readonly EnvironmentStatus[],
+  { describe = withoutClone, pullRequests }: CommitSources,
+  limit = 10,
+): Promise<ReleaseHistory[]> {
+  let merged: Promise<ReadonlyMap<string, number>> | undefined;
+  async function withPullRequest(release: ListedRelease): Promise<ListedRelease> {
+    if (release.pullRequest !== undefined) return release;
+    merged ??= pullRequests?.(repository);
+    return { ...release, ...definedFields({ pullRequest: (await merged)?.get(release.commit) }) };
+  }
+  return inBatches(environments, async ({ plan, environment, current }) => {
+    const at = { repository: repository.id, plan, environment, scope: mainScope };
+    const found = await withoutRepeats(releasesOf(store.objects, at), limit + 1);
+    const commits = await describe(found.map(({ receipt }) => receipt.commit));
+    const live = found.find(
+      ({ isComplete, receipt }) => isComplete && current.state === 'released' && current.commit === receipt.commit,
+    );
+    const listed = found
+      .slice(0, limit)
+      .map((one) => ({ ...listedRelease(one, commits.get(one.receipt.commit)), current: one === live }));
+    const releases = await Promise.all(listed.map(withPullRequest));
+    return {
+      plan,
+      environment,
+      releases,
+      more: found.length > limit,
+      ...(current.state === 'unknown' && { warning: current.text }),
+    };
+  });
+}
+
+/** A run that changed nothing gives way to the run before it of the same commit, which has the approval. */
+async function withoutRepeats(releases: AsyncIterable<PastRelease>, most: number): Promise<PastRelease[]> {
+  const kept: PastRelease[] = [];
+  for await (const release of releases) {
+    while (repeats(kept.at(-1), release)) kept.pop();
+    if (kept.push(release) === most) break;
+  }
+  return kept;
+}
+
+const repeats = (later: PastRelease | undefined, earlier: PastRelease): boolean =>
+  later?.receipt.commit === earlier.receipt.commit &&
+  !later.receipt.rollback &&
+  !leftChanges(later.receipt) &&
+  later.receipt.status === earlier.receipt.status &&
+  (earlier.isComplete || !later.isComplete);
+
+function listedRelease(
+  { receipt, isComplete, takenBackBy }: PastRelease,
+  summary: CommitSummary | undefined,
+): Omit<ListedRelease, 'current'> {
+  const { run, commit, status, approvalRequest, stops = [] } = receipt;
+  const approvals = [...stops, receipt]
+    .flatMap(({ decisions = [] }) => decisions)
+    .filter(({ verdict }) => verdict === 'approve');
+  const recorded = approvalRequest?.unreleased?.commits.find(({ sha }) => sha === commit);
+  return {
+    ...{ run, commit, at: receipt.finishedAt, status, complete: isComplete, inClone: summary !== undefined },
+    approvedBy: [...new Set(approvals.map(({ person }) => person))],
+    allowedBy: [...new Set([...stops, approvalRequest].flatMap((one) => one?.allowedBy ?? []))],
+    ...definedFields({
+      subject: summary?.subject ?? recorded?.subject,
+      author: summary?.author ?? recorded?.authors[0],
+      pullRequest: summary?.pullRequest,
+      startedBy: receipt.triggeredBy ?? receipt.dashboardRequest?.by ?? receipt.localUser,
+      only: receipt.selection?.only,
+      hotfixes: receipt.hotfixes?.map(({ by, reason }) => ({ by, reason })),
+      rollsBack: receipt.rollback?.from,
+      takenBackBy,
+    }),
+  };
+}
