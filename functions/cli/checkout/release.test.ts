@@ -242,3 +242,8 @@ describe('the repository’s id', () => {
     await expect(renamed('acme/shop')).rejects.toMatchObject({ code: 'USAGE' });
   });
 });
+
+it('takes a checkout’s default branch from the CI job', async () => {
+  const job = { GITLAB_CI: 'true', CI_DEFAULT_BRANCH: 'trunk' };
+  expect((await resolveCheckout(import.meta.dirname, job)).repository.defaultBranch).toBe('trunk');
+});

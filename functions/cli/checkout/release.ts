@@ -73,11 +73,12 @@ function scopeFrom(
 
 /**
  * A folder outside git counts as a repository of its own.
- * @param environment if it names a state in PostgreSQL, the repository has the id that it has there.
+ * @param environment if it names a state in PostgreSQL, the repository has the id that it has there. In CI it also
+ * names the default branch, which a job's clone does not know.
  */
 export async function resolveCheckout(folder: string, environment: Environment = {}): Promise<Checkout> {
   const git = await localGit(folder);
-  return toCheckout(git, folder, git?.facts ?? {}, environment);
+  return toCheckout(git, folder, mergeFacts(ciFacts(environment), git?.facts ?? {}), environment);
 }
 
 function toCheckout(git: LocalGit | undefined, folder: string, facts: Facts, environment: Environment): Checkout {

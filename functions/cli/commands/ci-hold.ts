@@ -15,7 +15,7 @@ const deeds = { hold: 'set a hold', unhold: 'lift a hold', undo: 'undo a release
  */
 export async function holdingUser(verb: keyof typeof deeds, held: string, context: Context): Promise<Person> {
   const { environment } = context;
-  const { folder, repository } = await resolveCheckout(context.cwd);
+  const { folder, repository } = await resolveCheckout(context.cwd, environment);
   const policy = await loadPolicy({ codeHost: gitCodeHost(folder) }, repository);
   if (protectedFrom(policy, held).length > 0) assertJobMayApprove(environment, repository.defaultBranch, deeds[verb]);
   const needsReview = verb === 'unhold' && isProtected(policy, held);
