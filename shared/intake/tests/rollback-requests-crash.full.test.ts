@@ -1,6 +1,6 @@
 import { expect } from 'vitest';
 import { createFaultInjector } from '../../../test/support/faults/injector.ts';
-import { sweepFaults } from '../../../test/support/harness/fault-sweep.ts';
+import { mayFail, sweepFaults } from '../../../test/support/harness/fault-sweep.ts';
 import { commitOf, type Harness } from '../../../test/support/harness/harness.ts';
 import { liveIn, release, rollbacksOf, send } from './rollback-requests.fixture.ts';
 
@@ -10,7 +10,9 @@ async function request(harness: Harness): Promise<void> {
   await harness.quiet();
   if (message) await harness.deliver(message);
   await harness.sweep();
-  expect(rollbacksOf(harness)).toMatchObject([{ id: await answer(), commit: commitOf('v1'), phase: 'awaiting' }]);
+  expect(rollbacksOf(harness)).toMatchObject([
+    { id: await answer(), commit: commitOf('v1'), phase: mayFail(harness) ? 'done' : 'awaiting' },
+  ]);
   expect(liveIn(harness)).toBe('v2');
 }
 

@@ -28,7 +28,7 @@ const entryOf = (github: keyof typeof members): object => ({
 export const policyWith = (production: object = {}, push = ['production']): object => ({
   events: { push },
   environments: {
-    sandbox: { approvers: [entryOf('sam')] },
+    staging: { approvers: [entryOf('sam')] },
     production: { approvers: [entryOf('kim'), entryOf('robin')], slack: { channel }, ...production },
   },
 });

@@ -7,7 +7,7 @@ import type { Problem } from '../../errors/error.ts';
 import type { LineReport } from '../../model/run/report.ts';
 import type { ChatBlock, ChatMessage } from '../../ports/chat.ts';
 import type { Repository } from '../../ports/code-host.ts';
-import { decisionTexts, offersChannel } from '../text/approval-text.ts';
+import { decisionTexts } from '../text/approval-text.ts';
 import { plain } from '../text/escape.ts';
 import { deletedResources, lineStyle } from '../text/labels.ts';
 import { failedLines, isProblemOf, outcomeOf, removalOf } from '../text/outcome.ts';
@@ -60,7 +60,7 @@ export function endedCard(report: ShownReport, card: CardContext): ChatMessage {
 
 function rollbackActions(report: ShownReport, card: CardContext): ChatBlock[] {
   const offer = rollbackOffer(report);
-  if (!offer || !offersChannel(report, 'slack')) return [];
+  if (!offer || report.approvalRequest?.channels?.includes('slack') === false) return [];
   const { repository, environment, plan, run } = report;
   const value = JSON.stringify({
     repository: repository.id,

@@ -11,7 +11,7 @@ export interface RollbackOffer {
   readonly text: string;
 }
 
-const consequence = 'A protected environment asks for approval first. Any other changes at once.';
+const consequence = 'A protected environment asks for approval first. An unprotected one goes back at once.';
 
 /** Undefined unless the run is a finished release of the default branch. Whether it is still the latest is checked at the click. */
 export function rollbackOffer(report: RunReport): RollbackOffer | undefined {

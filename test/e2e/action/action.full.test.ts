@@ -234,3 +234,15 @@ it('reports a failed install', async () => {
     commands: [{ name: 'error', data: expect.stringContaining('npm ci exited with 1') }],
   });
 });
+
+it('rolls the default branch back from a checkout of another branch', async () => {
+  for (const mode of ['steady', 'faulty']) {
+    push('main', { [planFile]: planOf(variable(mode).replace('values:', 'branch: "*", values:')) });
+    const applied = await run(startJob('refs/heads/main', {}), { command: 'apply' });
+    expect(applied.outputs['status'], applied.log).toBe('complete');
+  }
+  push('unfinished-fix', { [planFile]: '{ broken' });
+  const step = await run(startJob('refs/heads/unfinished-fix', {}), { command: 'rollback', environment: 'preview' });
+  expect(step.outputs['status'], step.log).toBe('complete');
+  expect(JSON.stringify(harness.sim.state().vercel.projects.map(({ variables }) => variables))).toContain('steady');
+});

@@ -125,11 +125,20 @@ test('the packaged CLI takes a release from approval to receipt and drift, by ke
 test('the packaged CLI rolls a release back from the history, and refuses the button afterwards', async () => {
   const me = caller((await packCli(localTiming)).main);
   onTestFinished(me.remove);
+  me.git('checkout', '--quiet', '-B', 'main');
   let run = '';
   for (const mode of ['steady', 'faulty']) {
     me.plan(planOf(mode));
     me.git('add', 'release.plan.yaml');
-    me.git('commit', '--message', `Use the <b>${mode}</b> mode (#7)`);
+    me.git(
+      '-c',
+      'user.name=Ada',
+      '-c',
+      'user.email=a@example.test',
+      'commit',
+      '--message',
+      `Use the <b>${mode}</b> mode (#7)`,
+    );
     const asked = await ask(me);
     await me.run('approve', asked.digest, '--sim');
     run = asked.run.slice(0, 12);
@@ -138,12 +147,10 @@ test('the packaged CLI rolls a release back from the history, and refuses the bu
   onTestFinished(() => void ui.child.kill('SIGINT'));
   await page.goto(await addressOf(ui));
   await see('Use the <b>faulty</b> mode');
-  await page.screenshot({ path: '/tmp/entry-0.png' });
   await page.keyboard.type('gh');
   await see('Use the <b>steady</b> mode');
   await press('link', run);
   await press('button', 'Roll back');
-  await page.screenshot({ path: '/tmp/entry-1.png' });
   await audit('Roll back this release?');
   await press('button', 'Start rollback');
   await press('link', 'Review plan');
@@ -154,7 +161,6 @@ test('the packaged CLI rolls a release back from the history, and refuses the bu
 
   await page.keyboard.type('gh');
   await audit('Taken back by run');
-  await page.screenshot({ path: '/tmp/entry-2.png', fullPage: true });
   await press('link', run);
   await press('button', 'Roll back');
   await press('button', 'Start rollback');
