@@ -257,3 +257,11 @@ test('a preview’s run cannot be rolled back', async () => {
   expect((await ui.get('run', { run })).rollback).toBeUndefined();
   await expect(ui.post('rollback', { run })).rejects.toMatchObject({ code: 'USAGE' });
 });
+
+test('a rollback’s approval page leads with what goes back', async () => {
+  await answer(harness, await runAwaitingApproval(harness, planOf('1'), 'one'));
+  const { id } = await answer(harness, await runAwaitingApproval(harness, planOf('2'), 'two'));
+  const { run } = await ui.post('rollback', { run: id });
+  const { kind, warnings } = await ui.get('approval', digestOf(await harness.run(run)));
+  expect([kind, warnings[0]]).toEqual(['rollback', expect.stringContaining('Goes back: a.')]);
+});

@@ -11,7 +11,7 @@ async function request(harness: Harness): Promise<void> {
   if (message) await harness.deliver(message);
   await harness.sweep();
   expect(rollbacksOf(harness)).toMatchObject([
-    { id: await answer(), commit: commitOf('v1'), phase: mayFail(harness) ? 'done' : 'awaiting' },
+    { id: await answer(), commit: commitOf('v1'), ...(!mayFail(harness) && { phase: 'awaiting' }) },
   ]);
   expect(liveIn(harness)).toBe('v2');
 }

@@ -17,6 +17,7 @@ import { formatUtc } from '../../../../shared/render/text/labels.ts';
 import { leftOutText } from '../../../../shared/render/text/left-out.ts';
 import { type ChangeType, changeTypes } from '../../../../shared/render/text/planned-changes.ts';
 import { placeText } from '../../../../shared/render/text/review-text.ts';
+import { rollbackTexts } from '../../../../shared/render/text/rollback-text.ts';
 import { reviewTexts } from '../../../../shared/render/text/ruling-text.ts';
 import { selectionTexts } from '../../../../shared/render/text/selection.ts';
 import { unreleasedText } from '../../../../shared/render/text/unreleased-text.ts';
@@ -73,6 +74,7 @@ export async function approvalView(view: View, wanted: string): Promise<Approval
       ...decisions.map(decisionPair),
     ],
     warnings: [
+      ...(report ? rollbackTexts(report).map((text) => withFlags(text, flags, report)) : []),
       ...selectionTexts(report?.selection ?? document.selection),
       ...(report ? [leftOutText(report) ?? []].flat() : []),
       ...(unreleased?.rejections ?? []),
