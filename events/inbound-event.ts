@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { pullRequestActions } from './github.ts';
 import { lineCommand } from './line-command.ts';
 import type { Renamed } from './renamed.ts';
+import { rollbackFlags } from './rollback-command.ts';
 import { selection } from './selection.ts';
 
 const checkButton = z.discriminatedUnion('verb', [
@@ -137,7 +138,7 @@ const unclear = z.strictObject({
  */
 const commentEvent = z.strictObject({
   ...common,
-  format: z.literal([2, 3, 4, 5, 9, 10, 12, 13, 14]),
+  format: z.literal([2, 3, 4, 5, 9, 10, 12, 13, 14, 16]),
   event: z.literal('issue_comment'),
   action: z.enum(['created', 'edited']),
   comment: z.strictObject({
@@ -151,6 +152,8 @@ const commentEvent = z.strictObject({
     release: release.optional(),
     hotfix: hotfix.optional(),
     hold: hold.optional(),
+    /** Format 16. Without `flags` they were invalid, and `fault` says why. */
+    rollback: z.strictObject({ flags: z.optional(rollbackFlags), fault: names.optional() }).optional(),
     unclear: unclear.optional(),
     /** `--plan` and `--env` of a retry, a prune or a line command. */
     only: z.strictObject({ plan: names.optional(), env: names.optional() }).optional(),

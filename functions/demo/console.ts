@@ -4,6 +4,7 @@ import { demo } from '../../infra/simulator/seed.ts';
 import { policyFrom } from '../../shared/policy/read.ts';
 import { createRedactor } from '../../shared/redact/redactor.ts';
 import { findRun } from '../../shared/store/runs/find-run.ts';
+import { anyCheckout, sendCommand, waitForRunId } from '../cli/backends/remote/command.ts';
 import { decideThroughApi } from '../cli/backends/remote/decisions.ts';
 import { findRepository } from '../cli/backends/remote/installation.ts';
 import { recordOrFindDecision } from '../cli/commands/decide.ts';
@@ -32,6 +33,21 @@ export async function openConsole(context: DemoContext): Promise<UiServer> {
       );
       await untilIdle(context);
       return loadRunReport(store, await findRun(store, repository.id, run.id));
+    },
+    async rollBack({ id: of, plan, environment }) {
+      const request = { ...anyCheckout, owner: demo.owner, name: demo.repository, environment };
+      const command = await sendCommand(installation, {
+        ...request,
+        intent: 'rollback',
+        rollback: { plan: plan.name, of },
+      });
+      const polling = {
+        progress: { show: () => undefined, clear: () => undefined },
+        signal: new AbortController().signal,
+      };
+      const run = await waitForRunId(store, command, polling);
+      await untilIdle(context);
+      return loadRunReport(store, await findRun(store, repository.id, run));
     },
     policy: async () => policyFrom(fileOnMain(context, 'lockkeeper.yaml')),
     flags: { installation: name, sim: false, local: false, stateDir: '.lockkeeper' },

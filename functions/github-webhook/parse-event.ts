@@ -150,6 +150,7 @@ function fromComment(payload: z.infer<typeof issueCommentPayload>): ParsedEventO
 
 function commentFormat(command: CommentCommand): ParsedEventOf<'issue_comment'>['format'] {
   const { unclear, only, handover, runCommand, answered, prune, lineCommand } = command;
+  if (command.rollback) return 16;
   if (command.hold) return 14;
   if (command.hotfix) return 13;
   if (command.release) return 12;
