@@ -33,7 +33,7 @@ export type CurrentRelease = { readonly text: string } & (
 );
 
 /** The current commit came back through a rollback. */
-export interface CurrentRollback {
+interface CurrentRollback {
   /** The last commit that was released in full, unless that is too long ago. */
   readonly from?: string;
   /** The lines that have another commit. */

@@ -10,6 +10,7 @@ import type { RollbackRequest, StayingLine } from '../../model/run/rollback.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { RunLine } from '../../model/run/run-line.ts';
 import { rollbackCommand } from '../../model/run/suggested-commands.ts';
+import { isProblemOf } from '../../render/text/outcome.ts';
 
 /** Adds to a rollback's report what stays, and advice that does not lead back to the latest commit. Other reports pass. */
 export function withRollback(report: RunReport, run: Run, lines: readonly RunLine[]): RunReport {
@@ -22,7 +23,7 @@ export function withRollback(report: RunReport, run: Run, lines: readonly RunLin
       ? { ...line, problem: { ...line.problem, hint: hintFor(run, request, line.id, line.problem) } }
       : line,
   );
-  const own = advised.find(({ problem }) => problem && problem.message === report.problem?.message)?.problem;
+  const own = advised.find((line) => report.problem && isProblemOf(line, report.problem))?.problem;
   return {
     ...report,
     ...definedFields({ problem: own }),

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { commandLine } from '../../../test/support/harness/commands.ts';
 import { commitOf } from '../../../test/support/harness/harness.ts';
-import { createRollbacks, setting } from '../../../test/support/harness/rollbacks.ts';
+import { type Asked, createRollbacks, setting } from '../../../test/support/harness/rollbacks.ts';
 import { stackLine } from '../../../test/support/harness/stacks.ts';
 import { rollbackTexts } from '../../render/text/rollback-text.ts';
 
@@ -138,7 +138,7 @@ test('a sensitive output of a line that stays reaches its user, and is stored on
   expect(JSON.stringify(stored)).not.toContain('token-of-');
 });
 
-test.each([{}, { exclude: ['db'] }])(
+test.each<Asked>([{}, { exclude: ['db'] }])(
   'a deploy script in staging gets a credential from a line that does not go first (%j)',
   async (asked) => {
     const { release, rollBack, commands } = createRollbacks('staging');

@@ -5,8 +5,8 @@ import type { RunReport } from '../../../shared/model/run/report.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
 import { decodeRun } from '../../../shared/model/run/run-codec.ts';
 import { readActiveHolds } from '../../../shared/store/holds/holds.ts';
+import { newRollback, type RollbackCommand } from '../../../shared/store/receipts/new-rollback.ts';
 import { createRun } from '../../../shared/store/runs/create-run.ts';
-import { newRollback, type RollbackCommand } from '../../../shared/store/runs/new-rollback.ts';
 import { fakeCommands } from '../ports/fake-commands.ts';
 import { fakeStacks } from '../ports/fake-stacks.ts';
 import { answer } from './approvals.ts';
@@ -15,7 +15,7 @@ import { commitOf, createHarness, type Harness, planOf, planPath, repository } f
 import { commitToChain } from './promotion.ts';
 import { withRoot } from './stacks.ts';
 
-export const withTools: OpRegistry = {
+const withTools: OpRegistry = {
   find: (adapter, op) => withRoot.find(adapter, op) ?? withCommand.find(adapter, op),
   adapters: () => [...withRoot.adapters(), 'command'],
   ops: (adapter) => (adapter === 'command' ? withCommand : withRoot).ops(adapter),

@@ -12,10 +12,10 @@ import { scopeKey, scopePath } from '../../table/keys.ts';
 import { quoted } from '../../text/quoted.ts';
 import { shellQuote } from '../../text/shell-quote.ts';
 import { readHead } from '../ledger/head.ts';
-import { readLatestReceipt } from '../receipts/chain.ts';
-import type { Receipt } from '../receipts/receipt.ts';
-import { leftChanges, maxReceiptsSearched, type PastRelease, releasesOf } from '../receipts/releases.ts';
-import type { NewRun } from './create-run.ts';
+import type { NewRun } from '../runs/create-run.ts';
+import { readLatestReceipt } from './chain.ts';
+import type { Receipt } from './receipt.ts';
+import { leftChanges, maxReceiptsSearched, type PastRelease, releasesOf } from './releases.ts';
 
 export interface RollbackCommand extends Pick<RollbackRequest, 'include' | 'exclude' | 'replyTo'> {
   readonly repository: Repository;
