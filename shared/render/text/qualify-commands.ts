@@ -49,6 +49,9 @@ function holdComment(command: string): string | undefined {
 function commentFor(command: string, place: Place): string | undefined {
   const [, verb = ''] = command.split(' ');
   if (verb === 'hold' || verb === 'unhold') return place.comments && holdComment(command);
+  // With a target, any pull request accepts it.
+  if (verb === 'rollback' && / --to [^'<]+$/.test(command))
+    return place.comments && `/${command.replace(/ --stack \S+/, '')}`;
   const isAccepted = runComments.has(verb)
     ? place.comments !== undefined
     : lineComments.has(verb) && (place.comments === 'all' || place.comments === 'merged');

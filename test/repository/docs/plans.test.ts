@@ -98,6 +98,7 @@ describe('example plans', () => {
           'docs/guides/monorepos.md',
           'docs/guides/neon.md',
           'docs/guides/promotion.md',
+          'docs/guides/rollback.md',
           'docs/guides/stack-setup.md',
           'docs/guides/stack-speed.md',
           'docs/guides/stacks.md',
@@ -138,6 +139,15 @@ describe('example plans', () => {
         { main: true, expect: { ran: ['npm run smoke'], problem: 'PROMOTION_PENDING' } },
         { schedule: 30, expect: { ran: ['npm run smoke'], environment: 'production', status: 'complete' } },
       ],
+    });
+  });
+
+  it('docs/guides/rollback.md', () => {
+    const approvers = [{ github: 'kim', aws: 'arn:aws:iam::111122223333:user/kim' }];
+    const approve = { command: 'approve $digest', expect: { status: 'complete', ran: ['./deploy.sh'] } };
+    return playPlan('docs/guides/rollback.md', plans.find(({ page }) => page.endsWith('/rollback.md'))?.body ?? '', {
+      policy: { version: 1, environments: { production: { commands: {}, stacks: {}, approvers, allow_self: true } } },
+      steps: [{ main: true }, approve, { main: true }, approve, { command: 'rollback --env production' }, approve],
     });
   });
 

@@ -14,6 +14,7 @@ import {
   storePlanFile,
 } from '../../../functions/cli/backends/local/select-plan.ts';
 import {
+  anyCheckout,
   type CommandRequest,
   sendCommand,
   waitForCommand,
@@ -46,6 +47,7 @@ import { show } from '../../../functions/cli/commands/show.ts';
 import { status } from '../../../functions/cli/commands/status.ts';
 import { validate } from '../../../functions/cli/commands/validate.ts';
 import { withdrawalResult } from '../../../functions/cli/commands/withdraw.ts';
+import { chosenPlan } from '../../../functions/cli/model/chosen-plan.ts';
 import {
   buildLineCommand,
   type Invocation,
@@ -78,6 +80,7 @@ import { recordHold } from '../../../shared/intake/requests/record-hold.ts';
 import { recordHotfix } from '../../../shared/intake/requests/record-hotfix.ts';
 import { optionsForLineCommand } from '../../../shared/intake/requests/record-line-command.ts';
 import { recordUnhold } from '../../../shared/intake/requests/record-unhold.ts';
+import { startRollback } from '../../../shared/intake/requests/start-rollback.ts';
 import { listedPlan, storedPlans } from '../../../shared/intake/requests/stored-plans.ts';
 import { definedFields } from '../../../shared/json/defined-fields.ts';
 import { cancelRun } from '../../../shared/lifecycle/control/cancel.ts';
@@ -188,6 +191,7 @@ async function perform(fixture: ScenarioFixture, invocation: Invocation, step: S
   if (name === 'cancel' || name === 'undo') return runCancelOrUndo(fixture, { ...invocation, command: name }, step);
   if (name === 'retire') return runRetire(fixture, { repository: '', ...invocation }, step);
   if (name === 'exec') return runExec(fixture, invocation, step);
+  if (name === 'rollback') return runRollback(fixture, invocation, step);
   if (name === 'hotfix') return runHotfix(fixture, invocation, step);
   if (name === 'hold' || name === 'unhold') return runHold(fixture, { env: '', ...invocation }, name, step);
   if (name === 'retry') return runRetry(fixture, invocation, step);
@@ -750,6 +754,28 @@ async function runCancelOrUndo(
     name: demo.repository,
   } as const;
   return runRemotely(fixture, { ...question, ...(restore && { restore }) }, step, intent);
+}
+
+async function runRollback(fixture: ScenarioFixture, invocation: Invocation, step: Step): Promise<CommandResult> {
+  const { env: environment = '', to, include, exclude, reconcile } = invocation;
+  const rollback = definedFields({
+    plan: chosenPlan(invocation),
+    to,
+    include,
+    exclude,
+    reconcile: reconcile || undefined,
+  });
+  if (fixture.scenario.host === 'machine') {
+    const ports = fixture.house.world();
+    const place = { repository, policy: await loadPolicy(ports, repository), environment };
+    const person = { name: step.as ?? 'kim', through: 'machine' } as const;
+    const { id } = await startRollback(ports, place, { person, start: ports.ids.fresh() }, rollback);
+    await drainQueues(fixture, step);
+    return readRunResult(fixture, id, 'rollback');
+  }
+  await personOf(fixture, step, true);
+  const request = { ...anyCheckout, owner: demo.owner, name: demo.repository, environment, rollback };
+  return runRemotely(fixture, { ...request, intent: 'rollback' }, step, 'rollback');
 }
 
 async function runWithdraw(fixture: ScenarioFixture, { digest = '' }: Invocation, step: Step): Promise<CommandResult> {
