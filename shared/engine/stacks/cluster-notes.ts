@@ -8,13 +8,17 @@ import { listAddresses, mostAddresses } from './problem.ts';
  * What a plan in a cluster says besides its changes: which of them the server did not check, the hooks, and what stays.
  */
 export function planNotes(plan: Partial<StackPlan> & Pick<StackPlan, 'changes'>): Record<string, string> {
-  const { changes, unvalidated: why, hooks = [], kept = [] } = plan;
+  const { changes, unvalidated: why, hooks = [], notRun = [], kept = [] } = plan;
   const unchecked = changes.filter(({ unvalidated }) => unvalidated).map(({ address }) => address);
   const reason = why === undefined ? '' : ` (${foreignText(why)})`;
   const named = hooks.map(({ address, events }) => `${address} (${events.join(', ')})`);
   return {
     ...(unchecked.length > 0 && { [clusterNotes.unvalidated]: `${listAddresses(unchecked)}${reason}` }),
     ...(changes.length > 0 && named.length > 0 && { [clusterNotes.hooks]: listAddresses(named) }),
+    ...(changes.length > 0 &&
+      notRun.length > 0 && {
+        [clusterNotes.hooks]: `a rollback runs no hook or Job, and skips ${listAddresses(notRun)}`,
+      }),
     ...(kept.length > 0 && { [clusterNotes.kept]: keptTexts(kept).join(', ') }),
   };
 }

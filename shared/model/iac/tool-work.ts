@@ -305,6 +305,8 @@ export interface StackPlan {
   /** Why the changes marked `unvalidated` are, such as "the namespace does not exist yet". */
   readonly unvalidated?: string;
   readonly hooks?: readonly Hook[];
+  /** The addresses of the hooks and Jobs that a rollback skips. */
+  readonly notRun?: readonly string[];
   readonly hookChanges?: readonly HookChange[];
   readonly kept?: readonly KeptObject[];
 }

@@ -9,6 +9,7 @@ import { ToolFailed } from '../../diagnostics/tool-failed.ts';
 import { type PlannedObjects, planObjects } from '../objects/plan-objects.ts';
 import { readObjects } from '../objects/read-objects.ts';
 import { keptObject, planRemoval, type Removal } from '../rollout/removal.ts';
+import { describeNotRun, isRollback, reasonToLeave, withheldFrom } from '../rollout/rollback.ts';
 import { findUnlisted, isRecordLost, keptDoubtful, noneUnlisted, type Unlisted } from '../rollout/unlisted.ts';
 import { stillDeclared } from './baseline.ts';
 import { hasSucceeded, inEffect, installation, isOurRevision, isOurUninstall } from './history.ts';
@@ -24,12 +25,15 @@ import {
 } from './release.ts';
 import { hooksOf, isHook, type Rendering, renderingOf } from './rendering.ts';
 import type { Revision } from './revisions.ts';
+import { rollbackNoteOf } from './rollback-note.ts';
 
 /** What it takes to bring the cluster to a rendering. */
 export interface Compared extends PlannedObjects {
   /** Its `crds` lists only the CRDs that the cluster does not have yet. */
   readonly contents: Contents;
   readonly removal: Removal;
+  /** Rendered, but left out of `contents` by a rollback. */
+  readonly withheld: readonly KubeObject[];
   /** Those that an install, upgrade or uninstall would run. */
   readonly hooks: readonly Hook[];
   /** Those of the last revision that succeeded, for any event. */
@@ -50,7 +54,9 @@ export async function compare(release: Release, rendering: Rendering | undefined
     revision ? contentsOf(release, renderingOf(revision.record)) : noContents;
   const latest = installed.at(-1);
   const next = rendering ? await contentsOf(release, rendering) : { ...(await stored(latest)), objects: [] };
-  const contents = { ...next, crds: await missingCrds(release, next.crds) };
+  const withheld = await withheldFrom(release, next.objects);
+  const objects = next.objects.filter((one) => !withheld.includes(one));
+  const contents = { ...next, objects, crds: await missingCrds(release, next.crds) };
   const desired = [...contents.crds, ...contents.objects];
   await checkObjects(release, [...desired, ...contents.hooks]);
 
@@ -63,18 +69,20 @@ export async function compare(release: Release, rendering: Rendering | undefined
   const previous = (isManual ? [] : attempts).reduce(stillDeclared, released.objects);
   const [wanted, declared] = [byAddress(desired), byAddress(previous)];
   const unlisted = await searchIfLost(release, installed);
-  const known = byAddress([...unlisted.objects, ...previous, ...recorded]);
+  const left = [baseline, ...effective].flatMap((one) => (one && rollbackNoteOf(one)?.left) ?? []);
+  const known = byAddress([...unlisted.objects, ...left, ...previous, ...recorded]);
   const leaving = [...known.values()].filter((one) => !wanted.has(addressOf(one)));
   const doubtful = unlisted.doubtful.filter((one) => !wanted.has(addressOf(one)) && !known.has(addressOf(one)));
   const found = await compareLeaving(release, leaving);
   const kept = [...found.kept, ...doubtful.map((one) => keptDoubtful(release, one)), ...unlisted.unseen];
   const removal = { ...found, kept };
   const operation = rendering ? (latest ? 'upgrade' : 'install') : 'delete';
-  const running = contents.hooks.filter((one) => !hasGeneratedName(one) && hooksOf([one], operation).length > 0);
+  const [enabled, skipped] = isRollback(release) ? [[], hooksOf(contents.hooks, operation)] : [contents.hooks, []];
+  const running = enabled.filter((one) => !hasGeneratedName(one) && hooksOf([one], operation).length > 0);
   const [deleted, hooks] = [byAddress(removal.deleted), byAddress(running)];
   const planned = await planObjects(job, kubectl, {
     desired,
-    previous,
+    previous: previous.filter((one) => wanted.has(addressOf(one)) || !reasonToLeave(release, one)),
     since: isManual ? [] : effective.some(isOurUninstall) ? [[]] : attempts,
     attempted: [...recorded, ...removal.deleted, ...running],
     manager: 'helm',
@@ -87,7 +95,16 @@ export async function compare(release: Release, rendering: Rendering | undefined
       return wanted.has(address) ? isOurs(release, live) || declared.has(address) : deleted.has(address);
     },
   });
-  return { ...planned, contents, removal, hooks: hooksOf(contents.hooks, operation), releasedHooks: released.hooks };
+  const plan = { ...planned.plan, ...describeNotRun(release, withheld, skipped) };
+  return {
+    ...planned,
+    plan,
+    contents,
+    withheld,
+    removal,
+    hooks: hooksOf(enabled, operation),
+    releasedHooks: released.hooks,
+  };
 }
 
 /** An install that follows the loss starts a history without the earlier objects, and deletes them only if it succeeds. */

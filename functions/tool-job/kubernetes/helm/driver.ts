@@ -10,6 +10,7 @@ import { rejectBlockedPlan } from '../../stack/in-cluster.ts';
 import type { ClusterJob } from '../access/open-cluster.ts';
 import { toolVersion } from '../access/version.ts';
 import type { LiveObjects } from '../objects/read-objects.ts';
+import { isRollback } from '../rollout/rollback.ts';
 import { waitUntilReady } from '../rollout/wait.ts';
 import { type Compared, compare } from './compare.ts';
 import { fetchChart, isDownloaded } from './fetch-chart.ts';
@@ -79,6 +80,8 @@ export function helmDriver(job: ClusterJob & Pick<JobContext, 'load'>): StackDri
     changes: readonly StackChange[],
   ): Promise<{ readonly saved: SavedRelease; readonly compared: Compared }> {
     if (saved.location !== release.location) throw stale('The plan was made for another cluster.');
+    if ((saved.rollsBack ?? false) !== isRollback(release))
+      throw stale(`The plan was made for a ${saved.rollsBack ? 'rollback' : 'release'}.`);
     await idleRevision(release);
     if (saved.base !== baseOf(await release.revisions()))
       throw stale('The release has a newer revision than the plan.');

@@ -10,6 +10,7 @@ import { undoConflictingEdits } from '../objects/conflicting-edits.ts';
 import { readObjects } from '../objects/read-objects.ts';
 import { notReady } from '../rollout/not-ready.ts';
 import { protectKept, type Removal } from '../rollout/removal.ts';
+import { isRollback } from '../rollout/rollback.ts';
 import { overtaken, rejectOverwritten } from '../rollout/still-applied.ts';
 import { waitUntilReady } from '../rollout/wait.ts';
 import { errorsOf, failedHookEvent, helmFailed } from './call.ts';
@@ -55,6 +56,7 @@ export async function rollOut(
 ): Promise<Record<string, StackOutput>> {
   const { run, log, cluster } = release;
   const waiting = cluster.waits ? ['--wait', '--wait-for-jobs'] : [];
+  const hooks = isRollback(release) ? ['--no-hooks'] : [];
   const flags = ['--server-side=true', '--force-conflicts', `--history-max=${historyLimit}`, timeoutArg(release)];
   await protectKept(release, compared.removal);
   const edited = compared.objects.filter(({ edits }) => edits.length > 0);
@@ -63,7 +65,7 @@ export async function rollOut(
   await undoConflictingEdits(release.job, release.kubectl, declarations);
   const revision = ((await release.revisions()).at(-1)?.record.version ?? 0) + 1;
   const end = await sparing(release, compared.removal, () =>
-    run({ program: 'helm', args: [...args, ...flags, ...waiting] }),
+    run({ program: 'helm', args: [...args, ...flags, ...hooks, ...waiting] }),
   );
   release.forgetRevisions();
   const { objects } = compared.contents;

@@ -3,6 +3,7 @@ import { sha256 } from '../../../../shared/json/sha256.ts';
 import type { StackAction, StackChange, StackPlan } from '../../../../shared/model/iac/tool-work.ts';
 import { namespaceMissing, readNamespace } from '../rollout/namespaces.ts';
 import { readOutputs, usedSources } from '../rollout/outputs.ts';
+import { isRollback } from '../rollout/rollback.ts';
 import { wouldWait } from '../rollout/wait.ts';
 import { type Compared, compare } from './compare.ts';
 import { hasSucceeded, inputsOf, installation, isOurRevision, isUnchecked } from './history.ts';
@@ -11,8 +12,9 @@ import { rejectLossByHook } from './hook-losses.ts';
 import { type Inputs, inputsDigest } from './inputs.ts';
 import { keyed, keyedLabel, type Release, stateOf, withRevision } from './release.ts';
 import { render } from './render.ts';
-import { type Rendering, renderingOf } from './rendering.ts';
+import type { Rendering } from './rendering.ts';
 import type { Revision } from './revisions.ts';
+import { rollbackNoteOf, wholeRendering } from './rollback-note.ts';
 
 /** Everything that an approval binds. */
 export interface SavedRelease {
@@ -20,6 +22,7 @@ export interface SavedRelease {
   readonly location: string;
   /** The lineage and number of the last revision, even an uninstalled one. */
   readonly base: string;
+  readonly rollsBack?: true;
   /** Absent for a destroy. */
   readonly next?: { readonly inputs: Inputs; readonly rendering: Rendering };
   /** By address, a digest of each readable object's UID and drift. */
@@ -64,10 +67,12 @@ export async function planRelease(release: Release, inputs?: Inputs, earlier?: S
   if (inputs && !release.cluster.createsNamespace && (await readNamespace(release)) === 'missing')
     throw namespaceMissing(release);
   const live = compared.objects.flatMap((one) => (one.desired && one.live) ?? []);
+  const rollsBack = isRollback(release);
+  // Hooks and unused values are nothing to roll back. The release that follows a rollback runs what that skipped.
   const isCurrent =
     latest?.record.info.status === 'deployed' &&
     isOurRevision(latest) &&
-    inputsOf(latest) === label &&
+    (rollsBack || (inputsOf(latest) === label && !rollbackNoteOf(latest))) &&
     !(isUnchecked(latest, release.cluster.recorded) && (await wouldWait(release, live)));
 
   const own = (action: StackAction, paths: string[] = []): StackChange[] => [
@@ -83,13 +88,20 @@ export async function planRelease(release: Release, inputs?: Inputs, earlier?: S
   // A rendering may never repeat itself, so the fingerprints cover what it is made from.
   const changes = unbound().map((change) => ({
     ...change,
-    after: keyed(job, [location, base, label, change.address]),
+    after: keyed(job, [location, base, label, change.address, ...(rollsBack ? ['rollback'] : [])]),
   }));
 
   if (changes.length > 0) rejectLossByHook(release, compared);
 
   const next = inputs && rendering && { inputs, rendering };
-  const saved: SavedRelease = { format: 1, location, base, ...(next && { next }), observed: observedIn(compared) };
+  const saved: SavedRelease = {
+    format: 1,
+    location,
+    base,
+    ...(rollsBack && { rollsBack }),
+    ...(next && { next }),
+    observed: observedIn(compared),
+  };
   const bytes = gzipSync(JSON.stringify(saved));
   const hooks = changes.length > 0 ? compared.hooks : [];
   const outputs =
@@ -103,7 +115,7 @@ export async function planRelease(release: Release, inputs?: Inputs, earlier?: S
     outputs,
     saved: { bytes: bytes.toString('base64'), sha256: sha256(bytes) },
     ...(hooks.length > 0 && { hooks: hooks.map((hook) => ({ ...hook, address: log.mask(hook.address) })) }),
-    ...(inputs && changes.length > 0 && describeHooks(job, compared)),
+    ...(inputs && changes.length > 0 && !rollsBack && describeHooks(job, compared)),
     ...(compared.removal.kept.length > 0 && { kept: compared.removal.kept }),
   };
   return { plan, saved, compared };
@@ -122,8 +134,10 @@ async function knownRendering(
   const isSameBase = earlier?.location === release.location && earlier.base === baseOf(revisions);
   if (isSameBase && earlier.next && inputsDigest(earlier.next.inputs) === inputsDigest(inputs))
     return earlier.next.rendering;
-  const ours = installation(revisions).findLast(isOurRevision);
+  const ours = installation(revisions).findLast(
+    (one) => isOurRevision(one) && (!isRollback(release) || hasSucceeded(one)),
+  );
   return ours && hasSucceeded(ours) && inputsOf(ours) === inputsLabel(release, inputs)
-    ? renderingOf(ours.record)
+    ? wholeRendering(ours)
     : undefined;
 }

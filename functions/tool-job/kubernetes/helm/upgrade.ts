@@ -9,6 +9,7 @@ import { dropFormerOwners } from '../rollout/change-owner.ts';
 import { waitToRecreate } from '../rollout/gone.ts';
 import { ensureNamespace } from '../rollout/namespaces.ts';
 import { deleteObjects, removeNamespaces } from '../rollout/removal.ts';
+import { isRollback, reasonToLeave } from '../rollout/rollback.ts';
 import { waitUntilServed } from '../rollout/wait.ts';
 import { type Compared, compare } from './compare.ts';
 import { frozenChart } from './frozen-chart.ts';
@@ -17,16 +18,9 @@ import { failRevision, idleRevision, recover, reporting, rollOut } from './opera
 import { inputsLabel, type SavedRelease } from './plan.ts';
 import { type Release, resultOf } from './release.ts';
 import { releaseArgs, render, upgrade } from './render.ts';
-import {
-  type Document,
-  declaredDocuments,
-  isHook,
-  joinManifest,
-  renderingOf,
-  withHelmMarks,
-  withObjects,
-} from './rendering.ts';
+import { type Document, declaredDocuments, isHook, joinManifest, withHelmMarks, withObjects } from './rendering.ts';
 import { rewriteRevision } from './revisions.ts';
+import { rollbackNoteOf, wholeRendering, withoutRollbackNote, withRollbackNote } from './rollback-note.ts';
 
 /** Installs or upgrades the release to a planned rendering. @param compared with that rendering, by this job. */
 export async function upgradeRelease(
@@ -72,11 +66,18 @@ export async function restoreRelease(release: Release, to: StateVersion): Promis
     throw new ToolFailed({ cause: 'state-moved', message: `Revision ${to.serial} is no longer in the history.` });
   if (!isOurRevision(latest))
     throw new ToolFailed({ cause: 'state-moved', message: 'Somebody else made the last revision.' });
-  const compared = await compare(release, renderingOf(target.record));
+  // Returning to a rollback's revision must not run what the rollback skipped.
+  if (rollbackNoteOf(target) && !release.cluster.rollsBack)
+    return restoreRelease({ ...release, cluster: { ...release.cluster, rollsBack: true } }, to);
+  const compared = await compare(release, wholeRendering(target));
   await waitToRecreate(release, compared.going, true);
   return reporting(release, compared, async () => {
     await recover(release);
-    const documents = await asPlanned(release, declaredDocuments(target.record.manifest), compared);
+    const documents = await asPlanned(
+      release,
+      withoutRollbackNote(declaredDocuments(target.record.manifest)),
+      compared,
+    );
     const record = { ...target.record, manifest: joinManifest(documents) };
     // `helm rollback` takes no labels, but copies those of the revision that it returns to.
     const inputs = (isOurRevision(target) && inputsOf(target)) || '';
@@ -128,16 +129,23 @@ export function rejectUnplanned(approved: readonly StackChange[], fresh: readonl
     });
 }
 
-/** Leaves out what the plan left to a controller, such as an autoscaler's replicas, and encodes `stringData`. */
+/** Leaves out what a rollback withholds or the plan left to a controller, such as an autoscaler's replicas, and encodes `stringData`. */
 async function asPlanned(
-  { kubectl, cluster }: Release,
+  release: Release,
   documents: readonly Document[],
-  { objects }: Compared,
+  { objects, withheld, removal }: Compared,
 ): Promise<Document[]> {
+  const { kubectl, cluster } = release;
   const kinds = await kubectl.kinds();
   const planned = new Map(objects.map(({ address, desired }) => [address, desired]));
-  return withObjects(documents, (object) => {
-    const [located = object] = locateObjects([object], cluster.namespace, kinds);
+  const locate = (object: KubeObject): KubeObject => locateObjects([object], cluster.namespace, kinds)[0] ?? object;
+  const omitted = byAddress(withheld);
+  const left = removal.staying.filter((one) => reasonToLeave(release, one));
+  const applied = isRollback(release)
+    ? withRollbackNote(documents, (one) => !isHook(one) && omitted.has(addressOf(locate(one))), left)
+    : documents;
+  return withObjects(applied, (object) => {
+    const located = locate(object);
     const desired = isHook(object) ? undefined : planned.get(addressOf(located));
     return desired === undefined || jsonEquals(desired, withHelmMarks(located, cluster)) ? object : desired;
   });

@@ -29,6 +29,7 @@ import { type LiveObjects, readObjects } from '../objects/read-objects.ts';
 import { namespaceMissing } from '../rollout/namespaces.ts';
 import { usedSources } from '../rollout/outputs.ts';
 import { keptObject, planRemoval, type Removal } from '../rollout/removal.ts';
+import { describeNotRun, isRollback, withheldFrom } from '../rollout/rollback.ts';
 import { findUnlisted, isRecordLost, keptDoubtful, noneUnlisted, type Unlisted } from '../rollout/unlisted.ts';
 import { passedOn, released } from './hand-over.ts';
 import { rejectOwnedByOthers } from './other-owners.ts';
@@ -75,7 +76,9 @@ export const checkLimits = ({ access }: Session, objects: readonly KubeObject[])
 export async function compareManifests(session: Session, manifests: readonly KubeObject[]): Promise<Compared> {
   const { job, kubectl, cluster } = session;
   const { inventory, secrets } = session.records;
-  const located = await locate(session, manifests);
+  const all = await locate(session, manifests);
+  const withheld = await withheldFrom(session, all);
+  const located = all.filter((one) => !withheld.includes(one));
   const completed = inventory && manifestsOf(inventory.completed, inventory, secrets);
   const isUnfinished = inventory !== undefined && inventory.revision !== inventory.completed;
   const latest = isUnfinished ? manifestsOf(inventory.revision, inventory, secrets) : completed;
@@ -126,7 +129,7 @@ export async function compareManifests(session: Session, manifests: readonly Kub
     const toSend = new Map(objects.map(({ address, desired }) => [address, desired]));
     const applied = declared.flatMap((one) => (used.has(addressOf(one)) ? [] : (toSend.get(addressOf(one)) ?? [])));
     return {
-      plan: { ...plan, changes: [...plan.changes, ...unread] },
+      plan: { ...plan, changes: [...plan.changes, ...unread], ...describeNotRun(session, withheld) },
       declared,
       applied,
       written: objects.filter(({ address, desired }) => desired && !used.has(address)),
@@ -193,7 +196,7 @@ async function removalOf(
     // mutation-point: manifests.deletes-only-own
     const notOurs = reasonNotOurs(object, cluster, records.inventory);
     if (notOurs !== undefined) kept.push(keptObject(session, object, notOurs));
-    else if (isCrd(object) && kinds.has(definedKindOf(object))) staying.push(object);
+    else if (isCrd(object) && kinds.has(definedKindOf(object)) && !isRollback(session)) staying.push(object);
     else leaving.push(object);
   }
   kept.push(...staying.map((crd) => keptObject(session, crd, 'the line still declares objects of its kind')));

@@ -9,6 +9,7 @@ import type { PlanToApply } from '../../stack/driver.ts';
 import { rejectBlockedPlan } from '../../stack/in-cluster.ts';
 import { type Outputs, readOutputs } from '../rollout/outputs.ts';
 import { keptObject } from '../rollout/removal.ts';
+import { isRollback, reasonToLeave } from '../rollout/rollback.ts';
 import { type Compared, compareManifests, wasHandedOver } from './compare.ts';
 import { type Session, stateMoved, stateOf } from './records.ts';
 
@@ -17,6 +18,7 @@ interface SavedPlan {
   /** Stands for the cluster, the namespace and the name. */
   readonly location: string;
   readonly manifests: string;
+  readonly rollsBack?: true;
   /** The edits that the approver saw. */
   readonly edits: readonly string[];
   /** The plan's credentials could not see all objects or edits. */
@@ -41,6 +43,7 @@ export function planOf(session: Session, compared: Compared, version: string): S
   const saved: SavedPlan = {
     location: access.location,
     manifests: serializeObjects(declared),
+    ...(isRollback(session) && { rollsBack: true }),
     edits: editsIn(session, compared),
     isBlind: !seesDrift || compared.isPartial,
   };
@@ -74,6 +77,7 @@ function inventoryChange(session: Session, { applied, declared, live, removal }:
   if (inventory === undefined) return [{ ...change, actions: ['create'] }];
   const summary = (objects: readonly KubeObject[]): string =>
     objects
+      .filter((one) => !reasonToLeave(session, one))
       .map((one) => `${addressOf(one)} ${one.metadata.uid}`)
       .sort()
       .join();
@@ -99,6 +103,8 @@ export async function compareApproved(session: Session, { file = '', state, chan
   const found = stateOf(session.records).state;
   // mutation-point: manifests.same-cluster
   if (saved.location !== session.access.location) throw stateMoved('The line was pointed at another cluster');
+  if ((saved.rollsBack ?? false) !== isRollback(session))
+    throw stateMoved(`The run became a ${saved.rollsBack ? 'release' : 'rollback'}`);
   // mutation-point: manifests.same-revision
   if (found?.lineage !== state?.lineage || found?.serial !== state?.serial)
     throw stateMoved('Another revision was applied');

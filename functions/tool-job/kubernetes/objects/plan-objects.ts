@@ -37,7 +37,7 @@ export interface ObjectsToPlan {
 
 export interface PlannedObjects {
   /** Spread this into the driver's plan. */
-  readonly plan: Pick<StackPlan, 'changes' | 'drift' | 'diff' | 'attributes' | 'unvalidated'>;
+  readonly plan: Pick<StackPlan, 'changes' | 'drift' | 'diff' | 'attributes' | 'unvalidated' | 'notRun'>;
   /** Every object, sorted by address, unmasked. */
   readonly objects: readonly Comparison[];
   /** Declared objects and their namespaces that are being deleted. An apply must wait until they are gone. */

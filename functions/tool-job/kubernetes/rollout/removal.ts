@@ -14,6 +14,7 @@ import { type DependentClaim, dependentClaims, detachClaims } from './claims.ts'
 import { reasonToKeepCrd } from './crds.ts';
 import { stillThere, waitUntilGone } from './gone.ts';
 import { holdsText, type IsRecord, readNamespace, reasonToKeepNamespace } from './namespaces.ts';
+import { reasonToLeave } from './rollback.ts';
 import type { Rollout } from './rollout.ts';
 
 export interface Removal {
@@ -42,6 +43,10 @@ export async function planRemoval(
   const staying = (): KubeObject[] => [...reasons].flatMap(([object, reason]) => (reason ? [object] : []));
   // mutation-point: rollout.keeps
   for (const object of leaving.filter((one) => !isNamespace(one))) reasons.set(object, reasonToKeep(object, cluster));
+  for (const object of leaving) {
+    const reason = reasonToLeave(rollout, object);
+    if (reason) reasons.set(object, reason);
+  }
   for (const crd of deleted().filter(isCrd)) reasons.set(crd, await reasonToKeepCrd(rollout, crd, deleted()));
   const claims = await dependentClaims(rollout, deleted());
   const listed = byAddress(leaving);
