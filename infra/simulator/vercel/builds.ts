@@ -61,7 +61,7 @@ function finishPromotion(ctx: Context, project: VercelProject): void {
   const deployment = project.deployments.find(({ id }) => id === promotion?.toDeploymentId);
   if (promotion?.jobStatus !== 'in-progress' || deployment === undefined) return;
   promotion.jobStatus = ctx.state.settings.promotionFails ? 'failed' : 'succeeded';
-  project.autoAssignCustomDomains = true;
+  project.autoAssignCustomDomains = promotion.type !== 'rollback';
   if (promotion.jobStatus === 'failed') return;
   deployment.staged = false;
   project.live = deployment.id;

@@ -42,13 +42,23 @@
  * - V26 A name with one of twelve public prefixes cannot be sensitive. Verified in Vercel's CLI, which says that it mirrors the API; the error is not.
  * - V27 `visibility: secret` makes a variable of any type write-only. Verified in Vercel's CLI and SDK; the form of the response is not.
  * - V28 During a rolling release a promotion returns 202 and shows as `queuedDeploymentId`, not in `lastAliasRequest`. Verified in Vercel's CLI and SDK.
+ * - V29 `POST /v1/projects/{p}/rollback/{id}` with the body `{}` returns 201 for a deployment that has served production, shows in `lastAliasRequest`,
+ * aborts a rolling release and turns auto-assignment off. Hobby goes back by one deployment only, and users report 402 beyond that. Endpoint and
+ * eligibility verified in Vercel's documentation and CLI; the causes of 409 and 422 not.
  */
 
 import type { SimRequest, SimResponse } from '../kit/message.ts';
 import type { Routes } from '../kit/router.ts';
 import { createDeployment, getDeployment, listDeployments } from './deploy-routes.ts';
 import { changeVariable, createVariables, getVariable, listVariables, removeVariable } from './env-routes.ts';
-import { getProject, getRollingRelease, listCustomEnvironments, promote, updateProject } from './project-routes.ts';
+import {
+  getProject,
+  getRollingRelease,
+  listCustomEnvironments,
+  promote,
+  rollBack,
+  updateProject,
+} from './project-routes.ts';
 import { findProject } from './projects.ts';
 import { vercelError } from './shapes.ts';
 import type { Context, VercelProject } from './state.ts';
@@ -57,6 +67,7 @@ export const vercelRoutes: Routes<Context> = {
   'GET /v9/projects/:project': inProject(getProject),
   'PATCH /v9/projects/:project': inProject(updateProject),
   'POST /v10/projects/:project/promote/:deployment': inProject(promote),
+  'POST /v1/projects/:project/rollback/:deployment': inProject(rollBack),
   'GET /v1/projects/:project/rolling-release': inProject(getRollingRelease),
   'GET /v9/projects/:project/custom-environments': inProject(listCustomEnvironments),
   'GET /v10/projects/:project/env': inProject(listVariables),

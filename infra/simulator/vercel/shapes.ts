@@ -150,7 +150,7 @@ export function listedDeployment(project: VercelProject, deployment: VercelDeplo
     aliasAssigned: state === 'READY' ? deployment.createdAt : null,
     aliasError: null,
     ...failure(deployment),
-    isRollbackCandidate: state === 'READY' && deployment.target === 'production',
+    isRollbackCandidate: state === 'READY' && deployment.target === 'production' && !deployment.staged,
   };
 }
 

@@ -17,6 +17,8 @@ export const settings = z.strictObject({
   enforceSensitive: z.enum(['refuse', 'convert']).optional(),
   /** Lists leave out variables younger than this. */
   listLagMs: milliseconds.optional(),
+  /** The Hobby plan rolls back by one deployment only. */
+  hobby: z.boolean().optional(),
   promotionFails: z.boolean().optional(),
   /** Names that a write of variables refuses, each as an entry under `failed`. */
   refuseKeys: z.array(z.string()),
@@ -57,8 +59,10 @@ export interface VercelProject {
   /** Id of the deployment that serves production. */
   live?: string;
   /** Set if the project uses rolling releases. Holds deployment ids. */
-  rollingRelease?: { readonly canary?: string | undefined; readonly queued?: string };
+  rollingRelease?: { readonly canary?: string | undefined; readonly queued?: string; readonly aborted?: true };
   promotion?: {
+    /** Absent for a promotion. */
+    readonly type?: 'rollback';
     readonly toDeploymentId: string;
     readonly requestedAt: number;
     jobStatus: 'in-progress' | 'succeeded' | 'failed';

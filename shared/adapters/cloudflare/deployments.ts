@@ -32,6 +32,9 @@ export async function deploymentOutputs(target: string, call: OpCall): Promise<O
   const own = result
     .filter(({ deployment_trigger: { metadata } }) => metadata?.commit_hash === sha && metadata.branch === branch)
     .sort((a, b) => Date.parse(b.created_on) - Date.parse(a.created_on));
+  // No build of an earlier commit is coming, so a rollback must not wait for one.
+  if (own.length === 0 && call.rollsBack)
+    throw codedError('BUILD_SKIPPED', `Cloudflare Pages has no recent deployment of ${sha.slice(0, 7)}.`);
   if (own.length === 0) return undefined;
   const current = own.find(({ is_skipped }) => !is_skipped);
   if (!current) throw codedError('BUILD_SKIPPED', `Cloudflare Pages skipped the build of ${sha.slice(0, 7)}.`);

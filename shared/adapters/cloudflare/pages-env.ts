@@ -9,6 +9,7 @@ import type { ResolvedParams } from '../../model/op/value.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { templated } from '../../plan/value-forms.ts';
 import { createdMeanwhile } from '../http/write-errors.ts';
+import { warnThatCodeStays } from '../params/code-stays.ts';
 import {
   changedAmong,
   diffVariable,
@@ -79,6 +80,10 @@ export const pagesEnv: Op<Variables> = {
   destroy: ({ key }, call) => writeIfPresent(call, key, null),
   restore: ({ key }, { secret, form }, call) => writeIfPresent(call, key, writeOf(secret, form?.['secret'] === true)),
   awaitExternal: (params, call) => deploymentOutputs(keyText(params, 'target'), call),
+  preflight: warnThatCodeStays((commit, { provider }) => ({
+    message: `A rollback sets the variables of Pages project ${provider['project']}, but does not take its code back.`,
+    hint: `At Cloudflare, roll back to the deployment of ${commit}. It has the variables that it was built with.`,
+  })),
   listParams: ['target'],
   sharedSettingHint:
     'Pages has no values per branch. Use one that suits every preview, such as that of a staging database.',

@@ -170,7 +170,7 @@ export const branch: Op<LiveBranch> = {
     const target = existing ? { branch: existing } : await create(params, live.parent, call);
     const secured = await secureBranch(call, target, live.ancestors ?? [], selectionOf(params) ?? {});
     if (!('outputs' in secured)) return secured;
-    const recall = resetRecall(params, target.branch);
+    const recall = call.rollsBack && live.branch ? resources[0]?.recall : resetRecall(params, target.branch);
     const resource = { ...resourceOf(target.branch), ...(recall && { recall }) };
     return { done: true, resources: [resource], created: live.branch ? [] : [resource.key], outputs: secured.outputs };
   },

@@ -34,13 +34,16 @@ export const resetRecall = (params: ResolvedParams, branch: BranchRecord): Recal
 /** A line that meets a branch for the first time only records the value, so adopting or moving one loses no data. */
 export async function checkReset(params: ResolvedParams, branch: BranchRecord, call: OpCall): Promise<ResetFinding> {
   const recall = resetRecall(params, branch);
-  if (recall === undefined) return {};
+  if (recall === undefined)
+    return call.rollsBack ? { recall: call.lastWrites?.get(branchKey(branch.name))?.recall } : {};
   const reason = await whyNotReset(branch, call);
   // mutation-point: neon.reset-only-ours
   if (reason !== undefined) return { recall, warning: ignoredReset(branch, reason) };
   const key = branchKey(branch.name);
   const { recall: before, updatingSince } = call.lastWrites?.get(key) ?? {};
   if (call.recorded?.get(key) !== branch.id || before?.['reset_on'] === recall['reset_on']) return { recall };
+  // The ledger keeps the newer value, so that releasing that value again resets nothing either.
+  if (call.rollsBack) return { recall: before };
   const was = before?.['reset_on']?.toString();
   const wanted = String(recall['reset_on']);
   const field: FieldChange = {

@@ -5,6 +5,7 @@ import type { Op } from '../../model/op/op.ts';
 import { PartlyApplied } from '../../model/op/partly-applied.ts';
 import type { LiveResource, ResourceChange } from '../../model/op/resource.ts';
 import { createdMeanwhile, writeNotShown } from '../http/write-errors.ts';
+import { warnThatCodeStays } from '../params/code-stays.ts';
 import { changedAmong, diffVariable, type PlannedVariable } from '../params/named-variable.ts';
 import { deployOutput } from '../params/outputs.ts';
 import { invalid, known } from '../params/param.ts';
@@ -63,6 +64,10 @@ export const netlifyEnv: Op<Live> = {
     status: redeployStatus,
     outputs: deployOutputs,
   },
+  preflight: warnThatCodeStays((commit, { provider }) => ({
+    message: `A rollback sets the variables of Netlify site ${provider['site']}, but does not take its code back.`,
+    hint: `At Netlify, publish the deploy of ${commit}. It has the variables that it was built with.`,
+  })),
   listParams: ['context', 'branch'],
   adopt,
   sharedSettingHint: 'Remove `context` and `branch`, so that each pull request’s branch gets its own value.',

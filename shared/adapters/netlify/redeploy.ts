@@ -62,6 +62,10 @@ async function readDeploys(call: OpCall, group: string): Promise<Deploys> {
   return { all, current: all.find((one) => !isSkipped(one)), hasCommit: all.some((one) => one.commit_ref === sha) };
 }
 
+/** Rebuilding it would publish the code that the rollback is meant to remove, even over a rollback at Netlify. */
+const isNewerCode = (current: Deploy | undefined, { rollsBack, context }: OpCall): boolean =>
+  rollsBack === true && current?.commit_ref !== context.sha;
+
 /** Epoch ms; undefined if every value is gone. */
 async function lastWrite(written: readonly Remembered[], call: OpCall): Promise<number | undefined> {
   const variables = written.some(({ changedAt }) => changedAt === undefined)
@@ -83,6 +87,7 @@ export async function redeployStatus(
   if (since === undefined || !deploys) return 'deployed';
   const { all, current, hasCommit } = deploys;
   if (current?.state === 'ready' && current.created_at > since) return 'deployed';
+  if (isNewerCode(current, call)) return 'unbuilt';
   if (!hasCommit) return all.length === 0 ? 'undeployed' : 'pending';
   if (!current || isFailed(current)) return 'unbuilt';
   return current.created_at > since ? 'pending' : 'outdated';
@@ -97,7 +102,7 @@ export async function redeploy(
 ): Promise<boolean> {
   const since = await lastWrite(written, call);
   const { all = [], current, hasCommit } = (await orAbsent(readDeploys(call, group))) ?? {};
-  if (since === undefined || !hasCommit || !current || isFailed(current)) return false;
+  if (since === undefined || !hasCommit || !current || isFailed(current) || isNewerCode(current, call)) return false;
   const isOutdated = current.created_at <= since;
   if (isOutdated && all.some((one) => one.created_at > since && one.title === rebuildTitle))
     throw rebuildIgnored(current);
@@ -150,8 +155,9 @@ const rebuildIgnored = ({ id }: Deploy): LockkeeperError =>
 
 /** @throws LockkeeperError EXTERNAL_FAILED for a failed build, BUILD_SKIPPED when no deploy serves the commit. */
 export async function deployOutputs(group: string, call: OpCall): Promise<Outputs | undefined> {
-  const { current, hasCommit } = await readDeploys(call, group);
-  if (!hasCommit) return undefined;
+  const { all, current: newest, hasCommit } = await readDeploys(call, group);
+  if (!hasCommit && !call.rollsBack) return undefined;
+  const current = isNewerCode(newest, call) ? servedAt(all, call.context.sha) : newest;
   if (!current)
     throw new LockkeeperError({
       code: 'BUILD_SKIPPED',
@@ -163,4 +169,10 @@ export async function deployOutputs(group: string, call: OpCall): Promise<Output
   const url = (prefix: string): string => `https://${prefix}--${name}.netlify.app`;
   const deploy_preview_url = url(review_id ? `deploy-preview-${review_id}` : id);
   return { deploy_id: id, preview_url: url(id), deploy_preview_url };
+}
+
+/** The commit's deploy or, if Netlify skipped it, the one before. @param all newest first. */
+function servedAt(all: readonly Deploy[], sha: string): Deploy | undefined {
+  const at = all.findIndex(({ commit_ref }) => commit_ref === sha);
+  return at < 0 ? undefined : all.slice(at).find((one) => one.state === 'ready' && !isSkipped(one));
 }

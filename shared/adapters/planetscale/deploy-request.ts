@@ -43,6 +43,7 @@ export const planetscaleDeployRequest: Op<undefined> = {
   },
   keyParams: ['branch', 'into'],
   effectForms: { addresses: ['deploy-request:*/*'], paths: ['branch', 'into', 'notes', 'auto_delete_branch'] },
+  forwardOnly: true,
   nothingLive: undefined,
   defaults: (params) => params,
 

@@ -4,6 +4,7 @@ import type { Problem } from '../../errors/error.ts';
 import type { Params } from '../../model/config/plan.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import type { Preflight, PreflightFinding } from '../../model/op/op.ts';
+import { warnThatCodeStays } from '../params/code-stays.ts';
 import { deploymentsOfBranch } from './deployment.ts';
 import { findProject, promotesAutomatically } from './project.ts';
 import { projectOf } from './provider.ts';
@@ -18,6 +19,7 @@ export const branchHint =
 export async function checkPromotion(preflight: Preflight, call: OpCall): Promise<PreflightFinding[]> {
   const { lines, promoted, isProtected } = preflight;
   const { id: line, override } = lines.find(({ writes }) => writes === 'production') ?? {};
+  if (call.rollsBack) return promoted ? [] : codeStays(preflight, call);
   if (line === undefined) return [];
   const project = await findProject(call, projectOf(call));
   const provider = override ? `, the \`provider\` of line ${line}` : '';
@@ -34,6 +36,12 @@ export async function checkPromotion(preflight: Preflight, call: OpCall): Promis
     : `Turn off "Auto-assign Custom Production Domains" at Vercel and add ${addLine}.`;
   return [{ line, warning: { code: 'GATE_BYPASSED', message, hint } }];
 }
+
+/** A rebuild for changed variables has the earlier commit, but only goes live where Vercel assigns the domains itself. */
+const codeStays = warnThatCodeStays((commit, { provider }) => ({
+  message: `No line promotes a deployment of Vercel project ${provider['project']}, so it may keep serving the newer code.`,
+  hint: `At Vercel, use Instant Rollback on the deployment of ${commit}, or redeploy it outside production. A \`vercel.promote\` line does this for production.`,
+}));
 
 /** Refuses lines that would create variables for a branch that Vercel does not accept (V19). */
 export async function checkBranches(preflight: Preflight, call: OpCall): Promise<PreflightFinding[]> {

@@ -25,7 +25,7 @@ const projectRecord = z.object({
   rollingRelease: z.object({}).nullish().catch(undefined),
   /** The last promotion or rollback. Only returned with `rollbackInfo`. */
   lastAliasRequest: z
-    .object({ jobStatus: z.string(), requestedAt: z.number(), toDeploymentId: z.string() })
+    .object({ jobStatus: z.string(), requestedAt: z.number(), toDeploymentId: z.string(), type: z.string().nullish() })
     .nullish()
     .catch(undefined),
 });

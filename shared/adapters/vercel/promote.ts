@@ -27,13 +27,16 @@ import { findProject, type ProjectRecord, promotesAutomatically, vercelOp } from
 import {
   disableAutomaticPromotion,
   liveCommit,
+  type Promotion,
   replacedCommit,
   requestPromotion,
+  requestRollback,
   servedInstead,
   wasPromoted,
 } from './promotion.ts';
 import { projectOf } from './provider.ts';
 import { rebuildCanceled } from './redeploy.ts';
+import { canRollBackTo, destinationOf, oldVariablesWarning, refusedWarning, withoutLaterRebuilds } from './rollback.ts';
 import { type RollingRelease, readRollingRelease } from './rolling-release.ts';
 import { targetsOf } from './variable.ts';
 import { listVariables } from './variable-requests.ts';
@@ -46,6 +49,10 @@ interface Release {
   readonly candidate: Deployment | undefined;
   /** The candidate served production before a later release of ours. Vercel does not promote it twice, so it is built again. */
   readonly isFormer: boolean;
+  /** In a rollback: the build that the commit had in production. */
+  readonly reusable?: Deployment | undefined;
+  /** The build that needs no further request. */
+  readonly serving: Deployment | undefined;
   readonly done: boolean;
   /** The commit that the release replaces, or has just replaced. */
   readonly before: string | undefined;
@@ -103,16 +110,21 @@ async function read(call: OpCall): Promise<Reading<Release>> {
   const rolling = await readRollingRelease(project, call);
   // Fall back to an earlier commit only if Vercel skipped this one, not if a user canceled its build.
   const builds = found.own.some(isSkipped) ? found.builds : found.own;
+  if (call.rollsBack)
+    return readRollback({ project, rolling, builds: withoutLaterRebuilds(builds, found.own, call) }, call);
   const candidate = builds.find((one) => !isCanceled(one));
   const hasServed = candidate !== undefined && wasPromoted(candidate, project, rolling) && !call.redeployPlanned;
   const instead = hasServed ? await servedInstead(candidate, project, call) : undefined;
-  const released = call.lastWrites?.get(production.key)?.recall?.['commit'];
+  const { commit: released, rolledBack } = call.lastWrites?.get(production.key)?.recall ?? {};
+  const isAbortedByRollback =
+    hasServed && rolledBack === true && rolling?.state === 'ABORTED' && rolling.canary === candidate.id;
   // With automatic promotion, a newer commit goes live before its own run starts.
   const isFormer =
-    instead !== undefined &&
-    released !== undefined &&
-    released !== call.context.sha &&
-    (released === instead || (candidate?.sha === call.context.sha && !promotesAutomatically(project)));
+    isAbortedByRollback ||
+    (instead !== undefined &&
+      released !== undefined &&
+      released !== call.context.sha &&
+      (released === instead || (candidate?.sha === call.context.sha && !promotesAutomatically(project))));
   const isPromoted = hasServed && !isFormer;
   const done = isPromoted && !promotesAutomatically(project);
   // A result shows the line's last read, which comes after the promotion.
@@ -121,14 +133,54 @@ async function read(call: OpCall): Promise<Reading<Release>> {
     : await (isPromoted ? replacedCommit(candidate, project, call) : (instead ?? liveCommit(project, call)));
   const warning = done && notLiveWarning(candidate, rolling, instead);
   return {
-    resources: [done ? releasedAs(call) : resource],
+    resources: [done ? releasedAs(call, project) : resource],
     outputs: done ? outputsOf(candidate) : {},
     ...(warning && { warnings: [warning] }),
-    live: { project, rolling, builds, candidate, isFormer, done, before },
+    live: { project, rolling, builds, candidate, isFormer, serving: isPromoted ? candidate : undefined, done, before },
   };
 }
 
-const releasedAs = ({ context }: OpCall): LiveResource => ({ ...resource, recall: { commit: context.sha } });
+/** Any build of the commit that has the traffic will do, although the variables' redeploy stages a newer one. */
+async function readRollback(
+  found: Pick<Release, 'project' | 'rolling' | 'builds'>,
+  call: OpCall,
+): Promise<Reading<Release>> {
+  const { project, rolling, builds } = found;
+  const { recall, updatingSince } = call.lastWrites?.get(production.key) ?? {};
+  const last = project.lastAliasRequest;
+  // A failed request may have moved some of the domains.
+  const isSplit = last?.jobStatus === 'failed' && recall?.['failedRequest'] !== last.requestedAt;
+  const destination = isSplit ? undefined : await destinationOf(project, rolling, call);
+  const serving = builds.find(({ id }) => id === destination);
+  const reusable = serving ?? builds.find(canRollBackTo);
+  const candidate = builds.find((one) => !isCanceled(one));
+  const isFormer = candidate !== undefined && wasPromoted(candidate, project, rolling);
+  const done = serving !== undefined && !promotesAutomatically(project);
+  const before = done
+    ? undefined
+    : await (serving ? replacedCommit(serving, project, call) : liveCommit(project, call));
+  const wasRefused =
+    updatingSince !== undefined &&
+    last?.type !== 'rollback' &&
+    builds.some((one) => one !== serving && canRollBackTo(one));
+  const warnings = [
+    serving && notLiveWarning(serving, rolling, undefined),
+    serving && wasRefused && refusedWarning(serving),
+    reusable && (await oldVariablesWarning(reusable, call)),
+  ].flatMap((one) => one || []);
+  return {
+    resources: [done ? releasedAs(call, project) : resource],
+    outputs: done ? outputsOf(serving) : {},
+    ...(warnings.length > 0 && { warnings }),
+    live: { ...found, candidate, isFormer, reusable, serving, done, before },
+  };
+}
+
+/** A rollback notes a failed request that it has dealt with, because Vercel shows it until it accepts another. */
+function releasedAs({ context, rollsBack }: OpCall, { lastAliasRequest: last }: ProjectRecord): LiveResource {
+  const failure = last?.jobStatus === 'failed' && { failedRequest: last.requestedAt };
+  return { ...resource, recall: { commit: context.sha, ...(rollsBack && { rolledBack: true, ...failure }) } };
+}
 
 function notLiveWarning(
   deployment: Deployment,
@@ -155,18 +207,22 @@ function changeOf(release: Release | undefined, { sha }: ReleaseContext): Resour
   const before: Side =
     release?.before === undefined ? { state: 'absent' } : { state: 'literal', value: release.before };
   const fields = [{ ...createdField('commit', literalValue(sha)), before }];
-  return { ...production, label, kind: 'update', fields };
+  return { ...production, label, kind: 'update', fields, ...(release?.reusable && { reusesBuild: true }) };
 }
 
 async function advance(release: Release, call: OpCall): Promise<Applied> {
-  const { project, rolling, candidate, isFormer } = release;
+  const { project, rolling, serving, reusable } = release;
   if (promotesAutomatically(project)) await disableAutomaticPromotion(call);
-  if (candidate && !isFormer && wasPromoted(candidate, project, rolling))
-    return promoted(call, candidate, rolling?.queued === candidate.id);
+  if (serving) return promoted(call, project, serving, rolling?.queued === serving.id);
+  const rollback = reusable && (await requestRollback(reusable, project, call));
+  if (rollback) return progressOf(rollback, reusable, project, call);
   const build = await freshBuild(release, call);
   if (!isReady(build)) return stillBuilding(build, call.now());
-  const { state, conflict } = await requestPromotion(build, project, call);
-  if (state !== 'running') return promoted(call, build, state === 'queued');
+  return progressOf(await requestPromotion(build, project, call), build, project, call);
+}
+
+function progressOf({ state, conflict }: Promotion, build: Deployment, project: ProjectRecord, call: OpCall): Applied {
+  if (state !== 'running') return promoted(call, project, build, state === 'queued');
   if (conflict) return { done: false, seconds: 10, why: conflict.replace(/\.$/, '') };
   return { done: false, seconds: 3, why: `Vercel has not finished promoting deployment ${build.id}` };
 }
@@ -175,9 +231,9 @@ const queuedText = ({ id }: Deployment): string =>
   `Deployment ${id} is not live yet: Vercel starts it when the active rolling release completes`;
 
 /** A queued promotion counts as done. It can wait for days and cannot be withdrawn, so a timeout would roll back the variables of code that still goes live. */
-const promoted = (call: OpCall, deployment: Deployment, isQueued: boolean): Applied => ({
+const promoted = (call: OpCall, project: ProjectRecord, deployment: Deployment, isQueued: boolean): Applied => ({
   done: true,
-  resources: [releasedAs(call)],
+  resources: [releasedAs(call, project)],
   created: [],
   outputs: outputsOf(deployment),
   ...(isQueued && { notes: { queued: queuedText(deployment) } }),

@@ -1,6 +1,6 @@
 /** Moves production traffic to a staged deployment (V18). Every step can be repeated. */
 import { z } from 'zod';
-import { LockkeeperError } from '../../errors/error.ts';
+import { hasCode, LockkeeperError } from '../../errors/error.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import { path } from '../http/path.ts';
 import { type Deployment, deploymentsOfBranch, findDeployment, isReady } from './deployment.ts';
@@ -13,8 +13,9 @@ import type { RollingRelease } from './rolling-release.ts';
 const recentFailure = 3 * 60_000;
 
 /** `lastAliasRequest` does not follow rolling releases (V28). */
-const isRunning = ({ lastAliasRequest, rollingRelease }: ProjectRecord): boolean =>
-  !rollingRelease && ['pending', 'in-progress'].includes(lastAliasRequest?.jobStatus ?? '');
+export const isRunning = ({ lastAliasRequest, rollingRelease }: ProjectRecord): boolean =>
+  (!rollingRelease || lastAliasRequest?.type === 'rollback') &&
+  ['pending', 'in-progress'].includes(lastAliasRequest?.jobStatus ?? '');
 
 /** Stays true after a rollback at Vercel, so that a later run of the same commit does not undo that rollback. */
 export function wasPromoted(
@@ -37,7 +38,26 @@ export type Promotion = { readonly state: 'live' | 'queued' | 'running'; readonl
  *
  * @throws LockkeeperError EXTERNAL_FAILED when its promotion has just failed.
  */
-export async function requestPromotion({ id }: Deployment, project: ProjectRecord, call: OpCall): Promise<Promotion> {
+export const requestPromotion = ({ id }: Deployment, project: ProjectRecord, call: OpCall): Promise<Promotion> =>
+  moveDomains(path`/v10/projects/${projectOf(call)}/promote/${id}`, id, project, call);
+
+/** The same for an Instant Rollback (V29). Undefined if Vercel does not roll back to the deployment. */
+export async function requestRollback(
+  { id }: Deployment,
+  project: ProjectRecord,
+  call: OpCall,
+): Promise<Promotion | undefined> {
+  const last = project.lastAliasRequest;
+  if (last?.type === 'rollback' && last.toDeploymentId === id && last.jobStatus === 'skipped') return undefined;
+  try {
+    return await moveDomains(path`/v1/projects/${projectOf(call)}/rollback/${id}`, id, project, call);
+  } catch (thrown) {
+    if (!hasCode(thrown, 'PROVIDER_INVALID', 'PROVIDER_NOT_FOUND')) throw thrown;
+    return reasonsOf(thrown).isAlreadyLive ? { state: 'live' } : undefined;
+  }
+}
+
+async function moveDomains(endpoint: string, id: string, project: ProjectRecord, call: OpCall): Promise<Promotion> {
   if (isRunning(project)) return { state: 'running' };
   const last = project.lastAliasRequest;
   if (last?.toDeploymentId === id && last.jobStatus === 'failed' && call.now() - last.requestedAt < recentFailure) {
@@ -54,7 +74,7 @@ export async function requestPromotion({ id }: Deployment, project: ProjectRecor
   try {
     await call.http.send({
       method: 'POST',
-      path: path`/v10/projects/${projectOf(call)}/promote/${id}`,
+      path: endpoint,
       query: teamQuery(call),
       body: {},
       onHeaders,
@@ -89,14 +109,17 @@ export async function replacedCommit(
   return builds.find(({ substate, sha }) => substate === 'PROMOTED' && sha !== deployment.sha)?.sha;
 }
 
-/** The commit that serves production, for display: that of the last promotion or rollback, unless a later build went live by itself. */
-export async function liveCommit(project: ProjectRecord, call: OpCall): Promise<string | undefined> {
+export const liveCommit = async (project: ProjectRecord, call: OpCall): Promise<string | undefined> =>
+  (await liveDeployment(project, call))?.sha;
+
+/** The deployment that serves production: that of the last promotion or rollback, unless a later build went live by itself. */
+export async function liveDeployment(project: ProjectRecord, call: OpCall): Promise<Deployment | undefined> {
   const { lastAliasRequest: last, link } = project;
   const builds = await deploymentsOfBranch(call, link?.productionBranch || call.context.branch, 'production');
   const newest = builds.find(({ substate }) => substate === 'PROMOTED');
-  if (last?.jobStatus !== 'succeeded') return newest?.sha;
-  if (newest && (newest.id === last.toDeploymentId || newest.createdAt > last.requestedAt)) return newest.sha;
-  return (await findDeployment(call, last.toDeploymentId))?.sha;
+  if (last?.jobStatus !== 'succeeded') return newest;
+  if (newest && (newest.id === last.toDeploymentId || newest.createdAt > last.requestedAt)) return newest;
+  return findDeployment(call, last.toDeploymentId);
 }
 
 /** The other commit that serves production, although this deployment has been promoted. */

@@ -8,12 +8,17 @@ import { projectOf, teamQuery } from './provider.ts';
 
 const rollout = z.object({
   state: z.string().nullish(),
+  startedAt: z.number().nullish(),
   canaryDeployment: z.object({ id: z.string() }).nullish(),
   queuedDeploymentId: z.string().nullish(),
 });
 
 /** The deployments that Vercel has taken over from a promotion. */
 export interface RollingRelease {
+  /** `ACTIVE`, `COMPLETE` or `ABORTED`. */
+  readonly state: string | undefined;
+  /** Epoch ms, or 0. */
+  readonly startedAt: number;
   /** Is being rolled out, or was until the release ended or a user aborted it. */
   readonly canary: string | undefined;
   /** Follows once the active release completes. */
@@ -26,6 +31,11 @@ export async function readRollingRelease(project: ProjectRecord, call: OpCall): 
   const answer = z.object({ rollingRelease: rollout.nullish() });
   const target = path`/v1/projects/${projectOf(call)}/rolling-release`;
   const found = await orAbsent(get(call, target, answer, teamQuery(call)));
-  const { state, canaryDeployment, queuedDeploymentId } = found?.rollingRelease ?? {};
-  return { canary: canaryDeployment?.id, queued: state === 'ABORTED' ? undefined : (queuedDeploymentId ?? undefined) };
+  const { state, startedAt, canaryDeployment, queuedDeploymentId } = found?.rollingRelease ?? {};
+  return {
+    state: state ?? undefined,
+    startedAt: startedAt ?? 0,
+    canary: canaryDeployment?.id,
+    queued: state === 'ABORTED' ? undefined : (queuedDeploymentId ?? undefined),
+  };
 }

@@ -72,15 +72,16 @@ async function redeploy(job: RedeployContext): Promise<JobOutcome> {
   const { started, status } = await deploy(job, due);
   const awaited = line.spec.dependants.length > 0 ? await pollDeploymentOutputs(job) : await pollAddress(job, status);
   const stored = storeOutputs(ports, line.spec, op, awaited.outputs);
+  const unbuilt = job.call.rollsBack
+    ? 'the rollback built nothing; the next build'
+    : 'this commit has no successful build; the next one';
   const result: LineResult = {
     status: started ? 'applied' : 'unchanged',
     changes: [],
     outputs: stored.outputs,
     ...(started ? { redeployed: due.map(({ ledger }) => ledger.line) } : {}),
     ...(status === 'pending' || status === 'outdated' ? { buildPending: true } : {}),
-    ...(status === 'unbuilt'
-      ? { notes: { redeploy: 'due: this commit has no successful build; the next one takes the values' } }
-      : {}),
+    ...(status === 'unbuilt' ? { notes: { redeploy: `due: ${unbuilt} takes the values` } } : {}),
     ...externalFields(job, awaited),
     ...addressFields(job, awaited.outputs),
   };
