@@ -4,7 +4,7 @@ import type { ClusterWork } from '../../../shared/model/iac/cluster-work.ts';
 import type { StackPlan, ToolOutcome, ToolWork } from '../../../shared/model/iac/tool-work.ts';
 import { until } from '../../../test/support/kubernetes/api.ts';
 import { type Cluster, hasCluster } from '../../../test/support/kubernetes/cluster.ts';
-import { failingImage, missingImage, simulateNodes } from '../../../test/support/kubernetes/nodes.ts';
+import { failingImage, missingImage } from '../../../test/support/kubernetes/nodes.ts';
 import { type Options, openReleaseFixture } from './helm/release.fixture.ts';
 import { configMap, object, openLineFixture, summary, workload } from './manifests/line.fixture.ts';
 
@@ -33,7 +33,12 @@ async function openChart(): Promise<Target> {
 
 async function openManifests(): Promise<Target> {
   const shop = await openLineFixture();
-  return { ...shop, applySaved: async (plan, mode) => shop.run([], { ...mode, ...(await shop.approve(plan)) }) };
+  const approvals = new Map<StackPlan, Mode>();
+  async function applySaved(plan: StackPlan, mode?: Mode): Promise<ToolOutcome> {
+    approvals.set(plan, approvals.get(plan) ?? (await shop.approve(plan)));
+    return shop.run([], { ...mode, ...approvals.get(plan) });
+  }
+  return { ...shop, applySaved };
 }
 
 const back: Mode = { line: { rollsBack: true } };
@@ -68,7 +73,9 @@ async function expectInSync(shop: Target, objects: readonly object[]): Promise<v
 
 async function withNodes(open: () => Promise<Target>): Promise<Target> {
   const shop = await open();
-  onTestFinished(simulateNodes(shop.cluster.api, shop.namespace));
+  // A namespace that Lockkeeper did not create outlives a destroy.
+  await shop.cluster.api.create('/api/v1/namespaces', { metadata: { name: shop.namespace } });
+  onTestFinished(shop.cluster.simulateNodes(shop.namespace));
   return shop;
 }
 
@@ -117,7 +124,8 @@ describe.skipIf(!hasCluster()).each([
     expect(web?.spec).toMatchObject({ template: { spec: { containers: [{ image: 'web:1' }] } } });
     expect(await jobsOf(shop)).toEqual(jobs);
     await expectInSync(shop, earlier);
-    expect(await shop.run([], { work: { destroys: true }, line: { isProtected: true } })).toMatchObject(applied);
+    const destroyed = await shop.run([], { work: { destroys: true } });
+    expect(destroyed, JSON.stringify(destroyed)).toMatchObject(applied);
     expect(await jobsOf(shop)).toEqual([]);
   });
 
