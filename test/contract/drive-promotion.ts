@@ -4,7 +4,7 @@ import type { Sim } from '../../infra/simulator/sim.ts';
 import { opBinder } from '../../shared/adapters/bind.ts';
 import { promote } from '../../shared/adapters/vercel/promote.ts';
 
-/** Sends every request of `vercel.promote`: one attempt changes the project and builds, the next promotes, the third polls. Then a rolling release is read. */
+/** Sends every request of `vercel.promote`: one attempt changes the project and builds, the next promotes, the third polls. Then a rolling release is read, and a second project is rolled back. */
 export async function drivePromotion(sim: Sim): Promise<void> {
   sim.control.set({ vercel: { builds: 'never' } });
   const bind = opBinder({
@@ -30,4 +30,10 @@ export async function drivePromotion(sim: Sim): Promise<void> {
   }
   sim.control.edit('vercel.rollingRelease', { active: true });
   await promote.read({}, call);
+  const project = 'rolled-back';
+  sim.control.edit('vercel.addProject', { name: project });
+  for (const sha of [context.sha, 'f'.repeat(40)])
+    sim.control.edit('vercel.build', { project, sha, branch: 'main', target: 'production', state: 'READY' });
+  const back = { ...call, provider: { project }, identity: { project }, rollsBack: true } as const;
+  await promote.apply({}, await promote.read({}, back), [], back);
 }

@@ -105,6 +105,11 @@ export const vercelEdits = {
     }
     return { id: found.live };
   }),
+  /** The retention policy deletes every deployment but the live one. */
+  'vercel.expire': edit(z.strictObject({ project }), ({ project: name }, ctx) => {
+    const { deployments, live } = vercelProject(ctx, name);
+    for (const one of deployments) if (one.id !== live) one.state = 'DELETED';
+  }),
   /** Adds a build without a push or API request. */
   'vercel.build': edit(
     z.strictObject({

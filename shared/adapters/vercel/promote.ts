@@ -145,7 +145,8 @@ async function readRollback(
   found: Pick<Release, 'project' | 'rolling' | 'builds'>,
   call: OpCall,
 ): Promise<Reading<Release>> {
-  const { project, rolling, builds } = found;
+  const { project, rolling } = found;
+  const builds = found.builds.filter(({ state }) => state !== 'DELETED');
   const { recall, updatingSince } = call.lastWrites?.get(production.key) ?? {};
   const last = project.lastAliasRequest;
   // A failed request may have moved some of the domains.
@@ -172,7 +173,7 @@ async function readRollback(
     resources: [done ? releasedAs(call, project) : resource],
     outputs: done ? outputsOf(serving) : {},
     ...(warnings.length > 0 && { warnings }),
-    live: { ...found, candidate, isFormer, reusable, serving, done, before },
+    live: { project, rolling, builds, candidate, isFormer, reusable, serving, done, before },
   };
 }
 

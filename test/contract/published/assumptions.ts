@@ -4,6 +4,7 @@ export const meant: Readonly<Record<string, string>> = {
   'vercel GET /v10/projects/:project/env: query target: not published': 'V24',
   'vercel GET /v9/projects/:project: query rollbackInfo: not published': 'V18',
   'vercel POST /v10/projects/:project/promote/:deployment: $: a body where none is published': 'V18',
+  'vercel POST /v1/projects/:project/rollback/:deployment: $: a body where none is published': 'V29',
 };
 
 /** Exchanges with no published schema, such as error bodies and raw files, and the assumptions that cover them. */

@@ -8,6 +8,7 @@ const calls = [
   'projectsGetProject',
   'projectsUpdateProject',
   'projectsRequestPromote',
+  'projectsRequestRollback',
   'rollingReleaseGetRollingRelease',
   'environmentGetProjectsByIdOrNameCustomEnvironments',
   'projectsFilterProjectEnvs',

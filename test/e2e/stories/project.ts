@@ -13,6 +13,8 @@ export interface Commit extends Release {
   /** The line's id. */
   readonly id: string;
   readonly plan: keyof typeof plans;
+  /** More keys of the line. */
+  readonly keys?: object;
 }
 
 export interface Project {
@@ -96,11 +98,11 @@ function policyOf({ policy = {} }: Target): string {
   });
 }
 
-function commitRelease(user: Caller, target: Target, { id, plan, ...release }: Commit): void {
+function commitRelease(user: Caller, target: Target, { id, plan, keys, ...release }: Commit): void {
   const { line, needs = [], providers = {}, files } = target.declare(release);
   const planFiles = Object.entries(plans).map(([name, path]) => [
     path,
-    JSON.stringify({ version: 1, providers, changes: name === plan ? [...needs, { id, ...line }] : [] }),
+    JSON.stringify({ version: 1, providers, changes: name === plan ? [...needs, { id, ...line, ...keys }] : [] }),
   ]);
   commitFiles(user.folder, { ...files, ...Object.fromEntries(planFiles) });
 }

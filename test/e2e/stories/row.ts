@@ -53,6 +53,8 @@ export interface Parts {
   readonly revert: 'plays';
   /** The command that overwrites an outside change of the line `app`. */
   readonly repair: { readonly command: readonly string[] };
+  /** What it takes for the line to go back. A line that replaces its app needs `--include`. */
+  readonly rollback: { readonly needs: 'nothing' | 'on_rollback' | '--include' };
   readonly abandon: 'plays';
   readonly correct: 'plays';
   readonly rename: 'plays';

@@ -46,6 +46,26 @@ export const stories: { readonly [Name in StoryName]: Story<Parts[Name]> } = {
     },
   },
 
+  rollback: {
+    title: 'a rollback returns to the earlier release if the line may, and the fix is released after it',
+    tour: 'production',
+    startsWith: 'a release',
+    async play(project, first, { needs }) {
+      await release(project, { ...first, version: 'faulty' });
+      if (needs !== 'nothing') {
+        expect((await project.run('rollback', ...flagsOf(first))).text).toContain('ROLLBACK_REFUSED');
+        expect(await project.versions(), 'the target after a refused rollback').toEqual(['faulty']);
+      }
+      const app = needs === 'on_rollback' ? { ...first, keys: { on_rollback: 'run' } } : first;
+      if (app !== first) for (const version of [app.version, 'faulty']) await release(project, { ...app, version });
+      await project.succeed('rollback', ...(needs === '--include' ? [needs, app.id] : []), ...flagsOf(app));
+      expect(await project.versions(), 'the target after the rollback').toEqual([app.version]);
+      const fixed = { ...app, version: 'fixed' };
+      await release(project, fixed);
+      return fixed;
+    },
+  },
+
   abandon: {
     title: 'what a failed first release created is removed, if nobody corrects the line',
     tour: 'none',

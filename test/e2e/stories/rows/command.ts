@@ -19,6 +19,7 @@ export const command: Row = {
   stories: {
     revert: 'plays',
     repair: { command: ['recreate', 'app'] },
+    rollback: { needs: 'on_rollback' },
     abandon: 'plays',
     correct: 'plays',
     rename: 'plays',

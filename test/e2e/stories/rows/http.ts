@@ -29,6 +29,7 @@ export const httpResource: Row = {
   stories: {
     revert: 'plays',
     repair: { command: ['reconcile', 'app'] },
+    rollback: { needs: 'nothing' },
     abandon: 'plays',
     correct: 'plays',
     rename: 'plays',
@@ -63,6 +64,7 @@ export const action: Row = {
   stories: {
     revert: 'plays',
     repair: { cannot: 'It has no read, so it cannot notice an outside change. Only a new trigger sends it again.' },
+    rollback: { needs: 'on_rollback' },
     abandon: 'plays',
     correct: 'plays',
     rename: 'plays',
@@ -94,6 +96,7 @@ export const manual: Row = {
   stories: {
     revert: 'plays',
     repair: { command: ['apply'] },
+    rollback: { needs: 'on_rollback' },
     abandon: { cannot: 'An unfinished step is still in the hands of its user, who alone knows what there is to undo.' },
     correct: 'plays',
     rename: 'plays',

@@ -49,6 +49,7 @@ export const helm: Row = {
   stories: {
     revert: 'plays',
     repair: { command: ['reconcile', 'app'] },
+    rollback: { needs: 'nothing' },
     abandon: 'plays',
     correct: 'plays',
     rename: 'plays',
@@ -71,6 +72,7 @@ export const manifests: Row = {
   stories: {
     revert: 'plays',
     repair: { command: ['reconcile', 'app'] },
+    rollback: { needs: 'nothing' },
     abandon: 'plays',
     correct: 'plays',
     rename: 'plays',

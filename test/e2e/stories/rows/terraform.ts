@@ -26,6 +26,7 @@ export const terraform: Row = {
   stories: {
     revert: 'plays',
     repair: { command: ['apply'] },
+    rollback: { needs: '--include' },
     abandon: 'plays',
     correct: 'plays',
     rename: 'plays',

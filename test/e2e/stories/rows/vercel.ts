@@ -9,6 +9,7 @@ export const vercel: Row = {
   stories: {
     revert: 'plays',
     repair: { command: ['reconcile', 'app'] },
+    rollback: { needs: 'nothing' },
     abandon: 'plays',
     correct: 'plays',
     rename: 'plays',
