@@ -16,7 +16,7 @@ export const branchHint =
   'Run from a pushed feature branch or name one with `--branch`, set `branch: "*"` on the line to write all previews, or release with `--env production`.';
 
 /** Warns when code goes live without approval, or never goes live. */
-export async function checkPromotion(preflight: Preflight, call: OpCall): Promise<PreflightFinding[]> {
+export async function checkPromotion(preflight: Preflight, call: OpCall): Promise<readonly PreflightFinding[]> {
   const { lines, promoted, isProtected } = preflight;
   const { id: line, override } = lines.find(({ writes }) => writes === 'production') ?? {};
   if (call.rollsBack) return promoted ? [] : codeStays(preflight, call);

@@ -39,7 +39,7 @@ export type Promotion = { readonly state: 'live' | 'queued' | 'running'; readonl
  * @throws LockkeeperError EXTERNAL_FAILED when its promotion has just failed.
  */
 export const requestPromotion = ({ id }: Deployment, project: ProjectRecord, call: OpCall): Promise<Promotion> =>
-  moveDomains(path`/v10/projects/${projectOf(call)}/promote/${id}`, id, project, call);
+  moveDomains({ method: 'POST', path: path`/v10/projects/${projectOf(call)}/promote/${id}` }, id, project, call);
 
 /** The same for an Instant Rollback (V29). Undefined if Vercel does not roll back to the deployment. */
 export async function requestRollback(
@@ -50,14 +50,24 @@ export async function requestRollback(
   const last = project.lastAliasRequest;
   if (last?.type === 'rollback' && last.toDeploymentId === id && last.jobStatus === 'skipped') return undefined;
   try {
-    return await moveDomains(path`/v1/projects/${projectOf(call)}/rollback/${id}`, id, project, call);
+    return await moveDomains(
+      { method: 'POST', path: path`/v1/projects/${projectOf(call)}/rollback/${id}` },
+      id,
+      project,
+      call,
+    );
   } catch (thrown) {
     if (!hasCode(thrown, 'PROVIDER_INVALID', 'PROVIDER_NOT_FOUND')) throw thrown;
     return reasonsOf(thrown).isAlreadyLive ? { state: 'live' } : undefined;
   }
 }
 
-async function moveDomains(endpoint: string, id: string, project: ProjectRecord, call: OpCall): Promise<Promotion> {
+async function moveDomains(
+  endpoint: { readonly method: 'POST'; readonly path: string },
+  id: string,
+  project: ProjectRecord,
+  call: OpCall,
+): Promise<Promotion> {
   if (isRunning(project)) return { state: 'running' };
   const last = project.lastAliasRequest;
   if (last?.toDeploymentId === id && last.jobStatus === 'failed' && call.now() - last.requestedAt < recentFailure) {
@@ -73,8 +83,7 @@ async function moveDomains(endpoint: string, id: string, project: ProjectRecord,
   };
   try {
     await call.http.send({
-      method: 'POST',
-      path: endpoint,
+      ...endpoint,
       query: teamQuery(call),
       body: {},
       onHeaders,

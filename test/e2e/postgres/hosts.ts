@@ -48,7 +48,7 @@ export interface Host {
 }
 
 /** The migration tool and `pg` come from this repository, so that the story installs nothing. */
-const toolPath = `${join(import.meta.dirname, '../../../node_modules/.bin')}:${process.env['PATH']}`;
+export const toolPath = `${join(import.meta.dirname, '../../../node_modules/.bin')}:${process.env['PATH']}`;
 
 const statuses = (lines: readonly { id: string; status: string }[] = []): Result['lines'] =>
   Object.fromEntries(lines.map(({ id, status }) => [id, status]));

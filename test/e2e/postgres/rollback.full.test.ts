@@ -10,6 +10,7 @@ import { commitFiles, type Files, scratchFolder } from '../../support/tools/git/
 import { caller, generousTiming } from '../cli-caller.ts';
 import { packCli } from '../cli-package.ts';
 import { adviceIn, type Outcome } from '../stories/outcome.ts';
+import { toolPath } from './hosts.ts';
 import { migration } from './shop.ts';
 
 const planFor = (namespace: string): string => `version: 1
@@ -55,7 +56,7 @@ const fileResource = (folder: string, name: string): Files => ({
   [`infra/${name}.tf`]: `resource "local_file" "${name}" {\n  filename = "${folder}/${name}"\n  content = "${name}"\n}\n`,
 });
 
-/** A rule lets every release through unattended, so only the rollback's hold keeps the fault out. */
+/** A rule lets the chart's releases through unattended, so only the rollback's hold keeps the fault out. */
 function repositoryFor(folder: string, namespace: string): Files {
   const settings = join(folder, 'tfrc');
   writeFileSync(
@@ -63,7 +64,7 @@ function repositoryFor(folder: string, namespace: string): Files {
     `provider_installation {\n  filesystem_mirror { path = "${process.env['PROVIDER_MIRROR']}" }\n}\n`,
   );
   const stacks = { env: { TF_CLI_CONFIG_FILE: settings, CHECKPOINT_DISABLE: '1', ...frugalGo } };
-  const rules = '[{ name: web, match: { line: web }, then: allow }]';
+  const rules = '[{ name: web, match: { line: web }, then: allow, including: [code] }]';
   return {
     '.gitignore': '.lockkeeper\n',
     'lockkeeper.yaml': `version: 1\nenvironments:\n  production: { commands: {}, stacks: ${JSON.stringify(stacks)}, rules: ${rules} }\n`,
@@ -84,7 +85,12 @@ it.skipIf(lacksTools)('a rollback keeps new data, and holds until the fix', { ti
   const database = sim.urlOf('main');
   const user = caller((await packCli(generousTiming)).main);
   onTestFinished(() => user.remove());
-  Object.assign(user.environment, { HOME: folder, DATABASE_URL: database, KUBECONFIG_TEST: cluster.kubeconfig });
+  Object.assign(user.environment, {
+    PATH: toolPath,
+    HOME: folder,
+    DATABASE_URL: database,
+    KUBECONFIG_TEST: cluster.kubeconfig,
+  });
   user.git('branch', '--move', 'main');
 
   async function run(...args: string[]): Promise<Outcome> {
@@ -99,7 +105,7 @@ it.skipIf(lacksTools)('a rollback keeps new data, and holds until the fix', { ti
     const { exit, text } = await run(...command);
     expect(exit, text).toBe(0);
   }
-  function merge(...files: Files[]): Promise<Outcome> {
+  function merge(...files: object[]): Promise<Outcome> {
     commitFiles(user.folder, Object.assign({}, ...files));
     return run('apply', '--env', 'production');
   }
@@ -125,7 +131,7 @@ it.skipIf(lacksTools)('a rollback keeps new data, and holds until the fix', { ti
   await approve(request);
   await expectLive('good', 2);
   expect(readFileSync(join(folder, 'shop.tfstate'), 'utf8')).toBe(state);
-  const scan = await run('drift', '--env', 'production');
+  const scan = await run('drift', '--env', 'production', '--fail-on-drift');
   expect(scan.exit, scan.text).toBe(0);
 
   const unrelated = await merge({ 'README.md': 'A shop.\n' });

@@ -13,7 +13,7 @@ const rollback = (expect: object = {}, flags = ''): object => ({
   command: `rollback --env production${flags}`,
   expect: { status: 'awaiting', writes: 0, ...expect },
 });
-const inSync = { command: 'drift --env production', expect: { exit: 0, writes: 0 } };
+const inSync = { command: 'drift --env production --fail-on-drift', expect: { exit: 0, writes: 0 } };
 
 describe('vercel.promote', () => {
   const promote = { id: 'release', adapter: 'vercel', op: 'promote' };
