@@ -45,6 +45,8 @@ export async function createBaseline(
   { result }: StoredStackOutputs,
 ): Promise<StackBaseline | undefined> {
   if (!isWatched(resolved)) return undefined;
+  // A release of the same files still has to run the hooks and Jobs that a rollback skips.
+  if (resolved.given.rollsBack && resolved.stack.cluster) return undefined;
   // An output can contain a secret that a later run does not know.
   const outputs = JSON.stringify(
     Object.fromEntries(
