@@ -61,7 +61,7 @@ export async function bindLineOp(
     guard,
   });
   const identity = line.spec.account ?? (await identityOf(op, run, bound));
-  return { op, call: { ...bound, identity, ...(line.spec.rollsBack && { rollsBack: true }) } };
+  return { op, call: { ...bound, identity, ...(line.spec.rollsBack && { rollsBack: true, run: run.id }) } };
 }
 
 /** Resolves a provider block to the provider's ids. A stack is identified by the repository that contains its code. */

@@ -45,6 +45,8 @@ export interface OpCall {
   readonly redeployPlanned?: true;
   /** The line returns to, or is compared with, a commit that was live before a newer one. Reset nothing, and prefer what was built then. */
   readonly rollsBack?: true;
+  /** With `rollsBack`: the run's id, for idempotency keys, because the commit has been applied before. */
+  readonly run?: string;
   /** Requests go to the simulator, which may need to be told what a real account would already hold. */
   readonly simulated?: true;
   now(): number;
