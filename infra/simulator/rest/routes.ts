@@ -64,7 +64,10 @@ function create(request: SimRequest, ctx: Context): SimResponse {
   const { unique, existsStatus } = ctx.state.settings;
   if (!isList(path)) return merge(request, ctx);
   const key = request.headers['idempotency-key'];
-  const before = key === undefined ? undefined : objectAt(ctx, ctx.state.performed[key] ?? '');
+  const first = key && ctx.state.performed[key];
+  const before =
+    first &&
+    (ctx.state.settings.replaysDeleted ? ctx.state.objects.find((one) => one.path === first) : objectAt(ctx, first));
   if (before) return created(shape(ctx, before, true));
   const taken = unique.find(
     (field) => body[field] !== undefined && objectsIn(ctx, path).some((each) => each.body[field] === body[field]),

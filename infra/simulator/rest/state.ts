@@ -4,6 +4,8 @@ import type { Json } from '../kit/message.ts';
 import { milliseconds, pageSize } from '../kit/settings.ts';
 
 export const settings = z.strictObject({
+  /** A repeated idempotency key returns its object even after that was deleted. */
+  replaysDeleted: z.boolean().optional(),
   pageSize,
   /** Whether lists are `{items, next}` instead of arrays. */
   envelope: z.boolean(),

@@ -26,7 +26,7 @@ changes:
   - id: web
     adapter: helm
     op: release
-    depends_on: [migrate, infra]
+    depends_on: [migrate]
     chart: chart
     name: shop
     namespace: ${namespace}

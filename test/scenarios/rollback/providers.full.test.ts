@@ -8,12 +8,15 @@ const approve = (expect: object = {}, more: object = {}): object => ({
   ...{ command: 'approve $digest', as: 'robin', ...more },
   expect: { status: 'complete', ...expect },
 });
-const release = (...lines: object[]): object[] => [{ main: { plan: planOf(...lines) } }, approve()];
+const release = (...lines: object[]): object[] => [{ main: true, plan: planOf(...lines) }, approve()];
 const rollback = (expect: object = {}, flags = ''): object => ({
   command: `rollback --env production${flags}`,
   expect: { status: 'awaiting', writes: 0, ...expect },
 });
-const inSync = { command: 'drift --env production --fail-on-drift', expect: { exit: 0, writes: 0 } };
+const inSync = (line = 'release'): object => ({
+  command: 'drift --env production --fail-on-drift',
+  expect: { kind: 'drift', exit: 0, writes: 0, lines: { [line]: 'unchanged' } },
+});
 
 describe('vercel.promote', () => {
   const promote = { id: 'release', adapter: 'vercel', op: 'promote' };
@@ -33,15 +36,15 @@ describe('vercel.promote', () => {
       ...release(promote, env('one')),
       { secrets: { HOOKS_TOKEN: 'canary-rotated-41c7e9' } },
       ...release(promote, env('two')),
-      rollback({ says: ['Written since: KEY and MODE'] }),
+      rollback({ says: ['`KEY`', '`MODE`', 'rotated'] }),
       approve({
         writes: [instant, 'PATCH /**/env/*', 'POST /**/deployments'],
         live: earlier,
-        says: ['Written since: KEY and MODE'],
+        says: ['`KEY`', '`MODE`', 'rotated'],
       }),
       { minutes: 5 },
-      inSync,
-      { main: { plan: planOf(promote, env('three')) } },
+      inSync(),
+      { main: true, plan: planOf(promote, env('three')) },
       approve({ live: { ...tip, hasValues: true } }),
     ]));
 
@@ -57,6 +60,42 @@ describe('vercel.promote', () => {
       approve({ writes: [instant], live: tip }),
     ]));
 
+  it.each([3, 4, 5, 6, 7, 8])('asks once although the job dies after request %i', (after) =>
+    staged([
+      ...twice,
+      rollback(),
+      approve(
+        { writes: [instant], live: earlier },
+        { fault: { of: 'provider.fetch', line: 'release', after, is: 'after' } },
+      ),
+    ]),
+  );
+
+  it('passes over a rebuild of the same code that has a later commit’s variables', () =>
+    staged([
+      ...release(promote, env('one')),
+      { main: true, plan: planOf(promote, env('two')) },
+      { edit: [{ 'vercel.finish': { sha: '$sha', state: 'CANCELED' } }] },
+      approve(),
+      rollback(),
+      approve({ writes: [instant, 'PATCH /**/env/*', 'POST /**/deployments'] }),
+      inSync(),
+    ]));
+
+  it('asks Vercel after a promotion that failed, which may have moved some domains', () =>
+    play(
+      children.vercel,
+      [
+        ...release(promote),
+        { main: true },
+        approve({ status: 'failed' }),
+        rollback({}, ' --to $commit1'),
+        approve({ live: earlier }),
+        inSync(),
+      ],
+      { settings: { vercel: { outcome: 'READY', promotionFails: true } } },
+    ));
+
   it('releases the newer commit again', () =>
     staged([...twice, rollback(), approve(), { command: 'apply --env production' }, approve({ live: tip })]));
 
@@ -67,7 +106,7 @@ describe('vercel.promote', () => {
         ...release(promote),
         rollback({}, ' --to $commit1'),
         approve({ live: earlier, says: ['refused the Instant Rollback'] }),
-        inSync,
+        inSync(),
       ],
       { hobby: true },
     ));
@@ -79,7 +118,7 @@ describe('vercel.promote', () => {
       { edit: [{ 'vercel.expire': {} }] },
       rollback(),
       approve({ live: { ...earlier, hasValues: true }, warnings: [] }),
-      inSync,
+      inSync(),
     ]));
 
   it('aborts a rolling release, which a new release of its commit starts again', () =>
@@ -89,7 +128,7 @@ describe('vercel.promote', () => {
       ...release(promote),
       rollback(),
       approve({ writes: [instant], live: earlier }),
-      inSync,
+      inSync(),
       { command: 'apply --env production' },
       approve({ writes: ['POST /**/deployments', 'POST /**/promote/*'] }),
     ]));
@@ -119,8 +158,8 @@ it('resets no Neon branch, and neither does the next release of the newer value'
     ...release(...lines('two')),
     rollback(),
     approve({ writes }),
-    inSync,
-    { main: { plan: planOf(...lines('three', 'two')) } },
+    inSync('db'),
+    { main: true, plan: planOf(...lines('three', 'two')) },
     approve({ writes }),
   ]);
 });
@@ -128,13 +167,38 @@ it('resets no Neon branch, and neither does the next release of the newer value'
 it('creates a pruned object again, although the API remembers idempotency keys', () => {
   const hook = lineOf(children.resource, { create: { path: '/projects/shop/hooks', idempotency_key: true } });
   const other = lineOf(children.neon, { id: 'db' });
-  const round = (commit: string): object[] => [
-    { main: { plan: planOf(other, lineOf(children.vercel, { id: 'env', values: { MODE: commit } })) } },
+  const round = (mode: string): object[] => [
+    { main: true, plan: planOf(other, lineOf(children.vercel, { id: 'env', values: { MODE: mode } })) },
     approve(),
-    { command: 'prune --env production' },
+    { command: 'prune it --env production' },
     approve({ rest: {} }),
     rollback({}, ' --to $commit1'),
     approve({ rest: { '/api.hooks.example/v1/projects/shop/hooks/feat': { mode: 'one' } } }),
   ];
-  return play(children.resource, [...release(other, hook), ...round('two')]);
+  return play(children.resource, [...release(other, hook), ...round('two'), ...round('three')], {
+    settings: { rest: { replaysDeleted: true } },
+  });
+});
+
+it('opens no deploy request for an earlier schema', () => {
+  const request = (branch: string): object => ({
+    id: 'schema',
+    adapter: 'planetscale',
+    op: 'deploy_request',
+    branch,
+    into: 'main',
+  });
+  const lines = (mode: string): object[] => [request(mode), lineOf(children.resource, { fields: { mode } })];
+  const pruned = [{ command: 'prune schema --env production' }, approve()];
+  return play(
+    children.resource,
+    [
+      ...release(...lines('one')),
+      ...release(...lines('two')),
+      ...pruned,
+      rollback(),
+      approve({ writes: ['PATCH /**/hooks/*'] }),
+    ],
+    { world: ['one', 'two'].map((branch) => ({ 'planetscale.create': { branch } })) },
+  );
 });
