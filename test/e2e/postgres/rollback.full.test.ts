@@ -95,7 +95,6 @@ it.skipIf(lacksTools)('a rollback keeps new data, and holds until the fix', { ti
 
   async function run(...args: string[]): Promise<Outcome> {
     const { exit, stdout, stderr } = await user.run(...args);
-    if (process.env['SHOW']) console.log(args, exit, stdout);
     expect(stdout + stderr).not.toContain(database);
     return { exit, text: stderr + stdout };
   }
