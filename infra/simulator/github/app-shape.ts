@@ -12,6 +12,7 @@ export const permissions = {
   merge_queues: 'read',
   metadata: 'read',
   pull_requests: 'write',
+  statuses: 'read',
 };
 const events = [
   'check_run',
@@ -22,6 +23,7 @@ const events = [
   'merge_group',
   'pull_request',
   'push',
+  'status',
 ];
 
 /** Creation time of the App and its installation. */

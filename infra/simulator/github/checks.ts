@@ -14,7 +14,16 @@ const maxOutputBytes = 65_535;
 /** GitHub's limits on check run buttons. */
 const maxActions = 3;
 const maxLengths = { label: 20, description: 40, identifier: 20 } as const;
-const conclusions = ['action_required', 'cancelled', 'failure', 'neutral', 'success', 'skipped', 'stale', 'timed_out'];
+export const conclusions = [
+  'action_required',
+  'cancelled',
+  'failure',
+  'neutral',
+  'success',
+  'skipped',
+  'stale',
+  'timed_out',
+];
 const statuses = ['queued', 'in_progress', 'completed', 'waiting', 'requested', 'pending'];
 
 export function createCheck(request: SimRequest, ctx: Context, repository: Repository): SimResponse {
@@ -66,10 +75,10 @@ export function listChecks(request: SimRequest, ctx: Context, repository: Reposi
   const name = query.get('check_name');
   const status = query.get('status');
   const app = query.get('app_id');
-  const found = repository.checks
+  const found = [...repository.checks, ...(repository.ciChecks ?? [])]
     .filter((each) => each.sha === commit.sha && each.name === (name ?? each.name))
     .filter((each) => each.status === (status ?? each.status))
-    .filter(() => app === null || Number(app) === ctx.state.app.id)
+    .filter(({ by }) => app === null || (!by && Number(app) === ctx.state.app.id))
     .toReversed();
   const kept =
     query.get('filter') === 'all'
@@ -167,8 +176,8 @@ export function checkShape(ctx: Context, repository: Repository, check: CheckRun
       annotations_count: 0,
       annotations_url: `${api}/check-runs/${check.id}/annotations`,
     },
-    check_suite: { id: 40_000_000_000 + (check.id % 1_000_000) },
-    app: appShape(ctx),
+    check_suite: { id: check.by?.suite ?? 40_000_000_000 + (check.id % 1_000_000) },
+    app: { ...appShape(ctx), ...(check.by && { id: ctx.state.app.id + 1, slug: check.by.app, name: check.by.app }) },
     pull_requests: pullsWith(repository, check.sha)
       .filter((pull) => pull.open && pull.head === check.sha && pull.fork === undefined)
       .map((pull) => minimalPull(api, repository, pull)),

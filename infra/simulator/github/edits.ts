@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { editsOf, findOrThrow, takeOut } from '../kit/edit.ts';
 import { numeric } from '../kit/ids.ts';
+import { ciEdits } from './ci.ts';
 import { addComment } from './comments.ts';
 import { makeCommit, resolve } from './commits.ts';
 import { numbered, pullIn, repositoryEdit, repositoryOf } from './find-repository.ts';
@@ -18,6 +19,7 @@ const commitSha = z.string().regex(/^[0-9a-f]{40}$/);
 /** Simulated user actions on GitHub. */
 export const githubEdits = {
   ...mergeQueueEdits,
+  ...ciEdits,
   /**
    * Pushes a commit and updates the branch's open pull requests. A new or forced branch starts at `from`, by default the default branch.
    * `files` maps paths to content; null deletes a file.

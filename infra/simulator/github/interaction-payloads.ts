@@ -9,9 +9,13 @@ import { headCommitShape } from './commits.ts';
 import { issueShape } from './issues.ts';
 import type { Context, Repository } from './state.ts';
 
-/** The check run in a webhook about a click on "Re-run" or on one of its buttons. It stays completed. */
+/** The check run in a webhook about its completion, or a click on "Re-run" or on one of its buttons. It stays completed. */
 export function clickedCheckShape(ctx: Context, repository: Repository, id: number): Json {
-  const check = findOrThrow(`check run ${id}`, repository.checks, (each) => each.id === id);
+  const check = findOrThrow(
+    `check run ${id}`,
+    [...repository.checks, ...(repository.ciChecks ?? [])],
+    (each) => each.id === id,
+  );
   return { ...checkShape(ctx, repository, check), check_suite: suite(ctx, repository, check.sha) };
 }
 

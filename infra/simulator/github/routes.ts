@@ -40,6 +40,8 @@
  *   commits that change it. Not verified against the spec.
  * - G24 A comparison's first page lists up to 300 files, changed since the merge base, and does not say if there are
  *   more. A renamed file has `previous_filename`. Docs. Not verified.
+ * - G25 A commit's statuses are listed newest first, and an app's creator is `<slug>[bot]`. Each workflow run has its own check suite, to which
+ *   a re-run adds a check run with a higher id. Order from the docs. Not verified.
  */
 
 import { ok, type SimRequest, type SimResponse } from '../kit/message.ts';
@@ -47,6 +49,7 @@ import type { Handler, Routes } from '../kit/router.ts';
 import { nodeId } from './accounts.ts';
 import { createToken, getApp, getHookConfig, getInstallation, listInstallations } from './app.ts';
 import { createCheck, getCheck, listChecks, updateCheck } from './checks.ts';
+import { listStatuses } from './ci.ts';
 import { createComment, deleteComment, getComment, listComments, updateComment } from './comments.ts';
 import { commitShape, resolve } from './commits.ts';
 import { compare, listCommits } from './compare.ts';
@@ -82,6 +85,7 @@ const inRepository: Record<string, InRepository> = {
   'GET /commits': listCommits,
   'GET /commits/:sha/pulls': pullsOfCommit,
   'GET /commits/:ref/check-runs': listChecks,
+  'GET /commits/:ref/statuses': listStatuses,
   'GET /commits/:ref+': getCommit,
   'GET /branches/:branch+': getBranch,
   'GET /git/ref/:ref+': getRef,

@@ -72,6 +72,9 @@ export interface Repository {
   issues?: Issue[];
   issuesOff?: true;
   readonly checks: CheckRun[];
+  /** The check runs of other apps, and commit statuses. Oldest first. */
+  ciChecks?: CheckRun[];
+  statuses?: CommitStatus[];
 }
 
 /** GitHub's own roles, or the name of one that an organization made on top of `write`. */
@@ -164,6 +167,18 @@ export interface CheckRun {
   summary: string | null;
   text: string | null;
   actions?: readonly CheckAction[];
+  /** Set if another app reported it. */
+  readonly by?: { readonly app: string; readonly suite: number };
+}
+
+export interface CommitStatus {
+  readonly id: number;
+  readonly sha: string;
+  readonly context: string;
+  readonly state: string;
+  readonly description: string | null;
+  readonly creator: string;
+  readonly at: number;
 }
 
 export interface CheckAction {

@@ -3,6 +3,7 @@ import { numeric } from '../kit/ids.ts';
 import type { Json } from '../kit/message.ts';
 import { accountShape, nodeId } from './accounts.ts';
 import { appShape } from './app-shape.ts';
+import { statusPayload } from './ci.ts';
 import { commonPayload } from './common-payload.ts';
 import { numbered, pullIn, repositoryOf } from './find-repository.ts';
 import { checkSuiteShape, clickedCheckShape, commentPayload } from './interaction-payloads.ts';
@@ -54,6 +55,9 @@ export interface WebhookInput {
     readonly url?: string;
   };
   push: InRepository & PushDetails;
+  /** The results of the edits `github.check` and `github.status`. */
+  'check_run.completed': InRepository & { readonly id: number };
+  status: InRepository & { readonly id: number };
   /** The check's number. */
   'check_run.rerequested': ByUser & { readonly id: number };
   /** The check's number, and the identifier of the button. */
@@ -93,6 +97,8 @@ const builders: { [Kind in WebhookKind]: Builder<Kind> } = {
   }),
   deployment_status: deploymentPayload,
   push: pushPayload,
+  status: statusPayload,
+  'check_run.completed': ({ id }, ctx, repository) => ({ check_run: clickedCheckShape(ctx, repository, id) }),
   'check_run.rerequested': ({ id }, ctx, repository) => ({ check_run: clickedCheckShape(ctx, repository, id) }),
   'check_run.requested_action': ({ id, identifier }, ctx, repository) => ({
     check_run: clickedCheckShape(ctx, repository, id),
