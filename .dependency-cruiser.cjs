@@ -38,7 +38,7 @@ const layers = {
   'shared/reporting': 'report status publish dashboard drift',
   'shared/store':
     'ledger runs tool-jobs lease receipts repositories approvals overrides freezes previews dashboard scans promotion sides moves',
-  'shared/workflows': 'promotion gate release approval',
+  'shared/workflows': 'promotion checks gate release approval',
   infra: 'constructs simulator local * . cdk',
   'infra/adapter-testing': 'contract memory',
   'infra/local': 'process template wire iam data-plane lambda events * aws resources',

@@ -61,6 +61,13 @@ export const checkRunPayload = z.object({
   ...commonFields,
 });
 
+export const completedCheckPayload = z.object({
+  check_run: z.object({ name: z.string(), head_sha: sha }),
+  repository: z.object({ id }),
+});
+
+export const statusPayload = z.object({ sha, context: z.string(), state: z.string(), repository: z.object({ id }) });
+
 export const checkSuitePayload = z.object({
   action: z.literal('rerequested'),
   check_suite: z.object({ head_sha: sha }),

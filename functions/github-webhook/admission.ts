@@ -3,6 +3,7 @@ import { tryParseObject } from '../../shared/json/try-parse.ts';
 import type { Table } from '../../shared/ports/table.ts';
 import { hadListedName } from '../../shared/store/repositories/served-repository.ts';
 import type { AllowList } from '../runtime/allow-list.ts';
+import { type FinishedCheck, parseFinishedCheck } from './finished-check.ts';
 import { type ParsedEvent, parseEvent } from './parse-event.ts';
 import { isSignedBy } from './signature.ts';
 
@@ -18,6 +19,7 @@ export interface AdmissionRules {
 /** `reason` is fixed text, so it is safe to log and return. */
 export type Admission =
   | { readonly admitted: true; readonly delivery: string; readonly happening: ParsedEvent }
+  | { readonly admitted: true; readonly check: FinishedCheck }
   | { readonly admitted: false; readonly status: 200 | 204 | 400 | 401 | 403 | 413; readonly reason: string };
 
 const refused = (status: Exclude<Admission, { admitted: true }>['status'], reason: string): Admission => ({
@@ -40,6 +42,8 @@ export async function admit(event: APIGatewayProxyEventV2, rules: AdmissionRules
 
   const name = event.headers['x-github-event'] ?? '';
   if (name === 'ping') return refused(200, 'pong');
+  const check = parseFinishedCheck(name, payload);
+  if (check) return { admitted: true, check };
   const happening = parseEvent(name, payload);
   if (happening === 'nothing') return refused(204, 'the event requires no action');
 

@@ -58,7 +58,8 @@ const parsers: Readonly<Record<string, EventParser>> = {
   merge_group: { actions: ['checks_requested'], read: parseWith(mergeGroupPayload, fromMergeGroup) },
 };
 
-export const handledEvents: readonly string[] = Object.keys(parsers);
+/** `status` is read in finished-check.ts. */
+export const handledEvents: readonly string[] = [...Object.keys(parsers), 'status'];
 
 export function parseEvent(event: string, payload: Readonly<Record<string, unknown>>): ParseResult {
   const parser = Object.hasOwn(parsers, event) ? parsers[event] : undefined;

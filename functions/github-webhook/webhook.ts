@@ -2,6 +2,7 @@ import type { APIGatewayProxyEventV2, APIGatewayProxyStructuredResultV2, Context
 import type { Log } from '../../shared/ports/log.ts';
 import type { RecordPorts } from '../recording/put-once.ts';
 import { type AdmissionRules, admit } from './admission.ts';
+import { wakeCheckWatchers } from './finished-check.ts';
 import { recordAndQueue } from './record.ts';
 
 export interface WebhookPorts extends RecordPorts, AdmissionRules {
@@ -33,6 +34,12 @@ async function receive(ports: WebhookPorts, event: APIGatewayProxyEventV2): Prom
     const message = `webhook returned ${status}: ${reason}`;
     ports.log[status < 300 ? 'info' : 'warn'](message, { status, delivery, event: name });
     return respond(status, status === 204 ? undefined : { message: reason });
+  }
+  if ('check' in admission) {
+    const woken = await wakeCheckWatchers(ports, admission.check);
+    if (woken.length === 0) return respond(204);
+    ports.log.info('runs woken by a check', { woken, repository: admission.check.repository });
+    return respond(202, { woken });
   }
   const { delivery, happening } = admission;
   const intake = await recordAndQueue(ports, delivery, happening);

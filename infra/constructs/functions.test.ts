@@ -111,7 +111,7 @@ describe('the functions', () => {
 });
 
 describe('function permissions', () => {
-  it('webhook: put run items, read repository names, send control messages, read the webhook secret [SEC-103]', () => {
+  it('webhook: put run items, read repository names and check watches, send control messages, read the webhook secret [SEC-103]', () => {
     const condition = { 'ForAllValues:StringLike': { 'dynamodb:LeadingKeys': ['RUN#*'] } };
     expect(rightsOf(template, 'github-webhook')).toEqual([
       { Effect: 'Allow', Action: 'dynamodb:PutItem', Resource: arnOf(table), Condition: condition },
@@ -120,6 +120,12 @@ describe('function permissions', () => {
         Action: 'dynamodb:GetItem',
         Resource: arnOf(table),
         Condition: { 'ForAllValues:StringLike': { 'dynamodb:LeadingKeys': ['NAMES#*'] } },
+      },
+      {
+        Effect: 'Allow',
+        Action: 'dynamodb:GetItem',
+        Resource: arnOf(table),
+        Condition: { 'ForAllValues:StringLike': { 'dynamodb:LeadingKeys': ['WATCH#*'] } },
       },
       {
         Effect: 'Allow',

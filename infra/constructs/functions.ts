@@ -17,6 +17,7 @@ import {
   putRunItems,
   queryIndex,
   readApprovalRequests,
+  readCheckWatches,
   readParameters,
   readRepositoryNames,
   readSecrets,
@@ -122,6 +123,7 @@ function webhook(scope: Construct, { table, queues, secrets, repositories, code 
     permissions: [
       putRunItems(table.table),
       readRepositoryNames(table.table),
+      readCheckWatches(table.table),
       send(queues.control),
       readSecrets(secrets.webhook),
     ],

@@ -18,6 +18,10 @@ export const putRunItems = (table: Table): PolicyStatement => inPartitions(table
 export const readRepositoryNames = (table: Table): PolicyStatement =>
   inPartitions(table, ['dynamodb:GetItem'], ['NAMES#*']);
 
+/** Allows reading which runs wait for a commit's checks. */
+export const readCheckWatches = (table: Table): PolicyStatement =>
+  inPartitions(table, ['dynamodb:GetItem'], ['WATCH#*']);
+
 /** Allows storing Slack interactions only. */
 export const putClicks = (table: Table): PolicyStatement =>
   inPartitions(table, ['dynamodb:PutItem'], ['DELIVERY#slack#*']);

@@ -80,6 +80,15 @@ export const codes = {
     'the commit has not passed the upstream environment, or another commit has its turn',
     'Run `lockkeeper status` to see what the environment waits for.',
   ),
+  CHECKS_FAILED: run('a check in `wait_for` did not succeed on the commit', 'Re-run the check, or push a fix.'),
+  CHECKS_TIMEOUT: run(
+    'a check in `wait_for` did not start or finish in time',
+    'Check its name in `wait_for`, and that CI runs it on this commit.',
+  ),
+  CHECKS_UNKNOWN: refused(
+    'the checks in `wait_for` cannot be read',
+    'Give the GitHub App or the token read access to checks and commit statuses.',
+  ),
   VERIFY_INVALID: refused(
     'a line that the policy lists in `after.verify` is missing or cannot be repeated',
     'List only `command.run` lines with `repeatable: true` and `http.action` lines of the upstream environment.',

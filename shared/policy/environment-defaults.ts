@@ -18,6 +18,7 @@ import { defaultExpires } from './schema/environment.ts';
 import type { PolicyContent } from './schema/file.ts';
 import { kubernetesOf } from './schema/kubernetes.ts';
 import { defaultTimeLimit } from './schema/stacks.ts';
+import { waitForOf } from './schema/wait-for.ts';
 import { releaseWindowOf } from './schema/window-text.ts';
 
 type EnvironmentContent = NonNullable<PolicyContent['environments']>[string];
@@ -41,6 +42,7 @@ export function environmentOf(settings: EnvironmentContent): EnvironmentPolicy {
     expiresMs: durationMs(settings.expires ?? defaultExpires),
     ...(settings.windows && { windows: settings.windows.map(releaseWindowOf) }),
     ...(settings.after && { after: afterOf(settings.after) }),
+    ...(settings.wait_for?.length ? { waitFor: waitForOf(settings.wait_for, settings.wait_for_timeout) } : {}),
     ...(secrets && { secrets }),
     ...(credentials && { credentials }),
     readCredentials: settings.read_credentials ?? {},

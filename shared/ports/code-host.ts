@@ -169,6 +169,11 @@ export interface CodeHost {
   pullRequestRevision?(repository: Repository, number: number): Promise<PullRequestRevision | undefined>;
   /** An id that two commits share exactly if they have the same files. Absent where runs may use a working tree. */
   treeId?(repository: Repository, commit: string): Promise<string | undefined>;
+  /**
+   * Every check run and commit status of a commit. Absent if there is no host to ask.
+   * @throws LockkeeperError CHECKS_UNKNOWN if the host refuses, or does not have the commit.
+   */
+  commitChecks?(repository: Repository, commit: string): Promise<readonly ReportedCheck[]>;
   /** Undefined if the code host has no comments or checks, as with local git. */
   readonly channels?: HostChannels;
   /** Undefined if the code host has no issues. */
@@ -206,6 +211,21 @@ export interface TipQuery {
 export interface NewerQuery extends Omit<TipQuery, 'applied'> {
   readonly others: readonly string[];
 }
+
+/** One attempt of a CI job, or one commit status. */
+export interface ReportedCheck {
+  readonly name: string;
+  /** The slug of the GitHub App, or the GitLab user, that reported it. */
+  readonly app?: string;
+  /** Within a series, such as a check suite, the report with the highest `id` replaces the others of its name. */
+  readonly series: string;
+  readonly id: number;
+  /** `own-job` is the CI job that asks. */
+  readonly state: 'pending' | 'passed' | 'failed' | 'cancelled' | 'skipped' | 'own-job';
+}
+
+/** The series of GitHub's commit statuses, whose ids cannot be compared with those of check runs. */
+export const statusSeries = 'status';
 
 export type CheckConclusion = 'success' | 'neutral' | 'failure' | 'action_required' | 'cancelled' | 'timed_out';
 

@@ -118,6 +118,11 @@ export const repositoryNameKey = (owner: string, name: string): Key => ({
 export const repositoryPartition = (repository: string): string => `REPO#${encodePart(repository)}`;
 /** In its own partition, so that the webhook function can read nothing else. */
 export const repositoryNamesKey = (repository: string): Key => ({ pk: `NAMES#${encodePart(repository)}`, sk: 'NAMES' });
+/** The runs that wait for a commit's checks. In its own partition, which the webhook function may read. */
+export const checkWatchKey = (repository: string, commit: string): Key => ({
+  pk: `WATCH#${encodePart(repository)}#${commit}`,
+  sk: 'CHECKS',
+});
 /** The time from which the next sweep reads GitHub's webhook deliveries. */
 export const deliveriesKey: Key = { pk: 'SWEEP#deliveries', sk: 'PROGRESS' };
 

@@ -3,6 +3,7 @@ import { isWaitOver } from '../lifecycle/control/poll-deployment.ts';
 import { resumeRun } from '../lifecycle/control/resume.ts';
 import { releaseAndWake } from '../lifecycle/control/run-lease.ts';
 import { watchAddressesOfWaitingRun } from '../lifecycle/control/watch-address.ts';
+import { watchStoppedChecks } from '../lifecycle/control/watch-checks.ts';
 import { watchRedeploy } from '../lifecycle/control/watch-redeploy.ts';
 import { afterWait } from '../lifecycle/finish/end-run.ts';
 import { endWaiting } from '../lifecycle/finish/end-waiting.ts';
@@ -35,6 +36,7 @@ export async function cleanUpEndedRun(ports: Ports, run: Run): Promise<void> {
   await wakeDashboardRequests(ports, run);
   await rescanFromStoredReport(ports, run);
   await watchRedeploy(ports, run);
+  await watchStoppedChecks(ports, run);
 }
 
 /** A provider's rate limit has ended, or a failed destroy is due for retry. */

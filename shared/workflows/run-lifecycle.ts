@@ -41,6 +41,7 @@ import { checkApprovalOrBreakGlass } from './approval/break-glass.ts';
 import { processApprovalRequest } from './approval/process-request.ts';
 import { resumeRecheck } from './approval/recheck.ts';
 import { finishPlanning } from './approval/request-approval.ts';
+import { outlastingOutage } from './checks/outage.ts';
 import { finalizeExec } from './exec/finalize-exec.ts';
 import { prepareExec } from './exec/prepare-exec.ts';
 import { finalizePlan } from './finalize-plan.ts';
@@ -71,7 +72,7 @@ const finalizePlanOrExec = orExec(finalizePlan, finalizeExec);
 const workflows: Readonly<Record<RunKind, Workflow>> = {
   // mutation-point: plan.read-only
   plan: { prepare: inReadableScope(preparePlanOrExec), finalize: finalizePlanOrExec },
-  apply: { prepare: inReadableScope(prepareApply), finalize: finalizeRun },
+  apply: { prepare: inReadableScope(outlastingOutage(prepareApply)), finalize: finalizeRun },
   destroy: { prepare: inReadableScope(afterMoves(prepareDestroy)), finalize: finalizeRun },
   prune: { prepare: inReadableScope(afterMoves(preparePrune)), finalize: finalizeRun },
   drift: { prepare: prepareScan, finalize: finalizeScan },

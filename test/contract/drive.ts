@@ -122,6 +122,12 @@ async function deployment(harness: EmulatorHarness): Promise<void> {
   const waits = `  - { id: env, adapter: vercel, op: env, branch: waits, values: { APP_MODE: preview } }
   - { id: login, adapter: clerk, op: redirect_allow, url: { from: env.preview_url } }\n`;
   const { pull } = await openAndRun(harness, 'waits', planOf(waits));
+  const check = harness.sim.control.edit('github.check', { ref: pull.sha, name: 'test' });
+  await harness.sim.control.deliver(
+    harness.webhookUrl,
+    harness.sim.control.webhook('check_run.completed', check),
+    harness.webhookSecret,
+  );
   harness.sim.control.edit('vercel.finish', { sha: pull.sha, state: 'READY' });
   await harness.sim.control.deliver(
     harness.webhookUrl,

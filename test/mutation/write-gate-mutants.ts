@@ -23,4 +23,9 @@ export const writeGateMutants: readonly GateMutant[] = [
   mutant('a force push leaves a chosen commit waiting', 612, setValue('gate.on-branch', "({ is: 'apply' })")),
   mutant('a hotfix ignores earlier authors', 613, setValue('hotfix.earlier-authors', '[]')),
   mutant('an approval carries through a hold', 614, setValue('gate.no-carry', 'true')),
+  mutant(
+    'a check that fails after the approval stops nothing',
+    680,
+    replace('gate.checks', 'await $_($_, $run)', '$run'),
+  ),
 ];

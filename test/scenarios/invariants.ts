@@ -3,6 +3,7 @@
 import { canonicalJson } from '../../shared/json/canonical-json.ts';
 import { type Entry, isOneTimeEntry } from '../../shared/model/ledger/entry.ts';
 import { identityHash } from '../../shared/model/ledger/identity.ts';
+import { checkWaitOf } from '../../shared/model/run/check-wait.ts';
 import type { Run } from '../../shared/model/run/run.ts';
 import { decodeRun } from '../../shared/model/run/run-codec.ts';
 import type { RunLine } from '../../shared/model/run/run-line.ts';
@@ -74,7 +75,7 @@ export async function brokenChains({ house }: ScenarioFixture, tampered: boolean
 export function leftoverState({ house }: ScenarioFixture): string[] {
   const items = house.memory.items();
   const runs = items.filter((item) => item['item'] === 'run').map(decodeRun);
-  const active = runs.filter(({ phase }) => phase !== 'done' && phase !== 'waiting' && phase !== 'awaiting');
+  const active = runs.filter((run) => !['done', 'waiting', 'awaiting'].includes(run.phase) && !checkWaitOf(run));
   if (active.length > 0) return active.map(({ id, phase }) => `I11: run ${id} is stuck in phase ${phase}`);
   const done = new Set(runs.filter(({ phase }) => phase === 'done').map(({ id }) => `RUN#${id}`));
   const held = items.filter(

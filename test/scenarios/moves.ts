@@ -1,5 +1,6 @@
 /** All step kinds by name. */
 import type { Move } from './move.ts';
+import { ci } from './moves/ci.ts';
 import { command } from './moves/command.ts';
 import { dashboard } from './moves/dashboard.ts';
 import { external } from './moves/external.ts';
@@ -9,6 +10,7 @@ import { time } from './moves/time.ts';
 
 export const moves: Readonly<Record<string, Move>> = {
   ...code,
+  ...ci,
   ...external,
   ...time,
   ...command,

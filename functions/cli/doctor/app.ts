@@ -46,7 +46,7 @@ export async function appFindings(app: GithubApp, { webhookUrl, list, now }: App
     eventFinding(known),
     hookFinding(await app.hook(), webhookUrl),
     ...installationFindings(installations, known, list),
-    ...mergeQueueFindings(known, installations),
+    ...optionalAccess.flatMap((access) => optionalFindings(access, known, installations)),
     deliveryFinding(await app.deliveriesSince(now - DAY_MS)),
   ];
 }
@@ -54,17 +54,44 @@ export async function appFindings(app: GithubApp, { webhookUrl, list, now }: App
 const isRefusal = (error: unknown): boolean =>
   error instanceof LockkeeperError && ['PROVIDER_AUTH', 'PROVIDER_NOT_FOUND', 'CODE_HOST'].includes(error.code);
 
-// Only repositories with a merge queue need these two, so their absence is a note and does not fail `doctor`.
-const requiredPermissions = Object.entries(appPermissions).filter(([name]) => name !== 'merge_queues');
-const requiredEvents = appEvents.filter((event) => event !== 'merge_group');
+/** A permission and its event, with their names in the App's settings. */
+interface OptionalAccess {
+  readonly permission: string;
+  readonly event: string;
+  readonly labels: readonly [permission: string, event: string];
+  readonly effect: string;
+}
 
-function mergeQueueFindings(app: AppDescription, installations: readonly Installation[]): Finding[] {
-  const check = 'GitHub App merge queues';
-  const effect = 'a merge queue that requires a Lockkeeper check will time out';
+/** Only some repositories need these, so their absence is a note and does not fail `doctor`. */
+const optionalAccess: readonly OptionalAccess[] = [
+  {
+    permission: 'merge_queues',
+    event: 'merge_group',
+    labels: ['Merge queues', 'Merge group'],
+    effect: 'a merge queue that requires a Lockkeeper check will time out',
+  },
+  {
+    permission: 'statuses',
+    event: 'status',
+    labels: ['Commit statuses', 'Status'],
+    effect: 'a release with `wait_for` will fail or start late',
+  },
+];
+const requiredPermissions = Object.entries(appPermissions).filter(
+  ([name]) => !optionalAccess.some(({ permission }) => permission === name),
+);
+const requiredEvents = appEvents.filter((name) => !optionalAccess.some(({ event }) => event === name));
+
+function optionalFindings(
+  { permission, event, labels, effect }: OptionalAccess,
+  app: AppDescription,
+  installations: readonly Installation[],
+): Finding[] {
+  const check = `GitHub App ${labels[0].toLowerCase()}`;
   const ready = ({ permissions, events }: AppDescription | Installation): boolean =>
-    covers(permissions['merge_queues'], 'read') && events.includes('merge_group');
-  const subscribe = `In ${settings}, Permissions & events, set Merge queues to read-only, then subscribe to Merge group.`;
-  if (!ready(app)) return [warning(check, `the App does not receive merge_group: ${effect}`, subscribe)];
+    covers(permissions[permission], 'read') && events.includes(event);
+  const subscribe = `In ${settings}, Permissions & events, set ${labels[0]} to read-only, then subscribe to ${labels[1]}.`;
+  if (!ready(app)) return [warning(check, `the App does not receive ${event}: ${effect}`, subscribe)];
   const behind = installations.filter((one) => !ready(one)).map(accountName);
   if (behind.length === 0) return [];
   const remedy = 'Ask the owner to accept the new permissions.';

@@ -270,6 +270,14 @@ describe('lockkeeper doctor', () => {
     }
   });
 
+  it('notes an App that cannot read commit statuses, and does not fail', async () => {
+    const { statuses: _statuses, ...permissions } = appPermissions;
+    const app = githubOf({ describe: async () => ({ ...described, permissions }) });
+    expect(await missing(installed({ app }))).toEqual([]);
+    const finding = (await check(installed({ app }))).find(({ check }) => check === 'GitHub App commit statuses');
+    expect(finding?.remedy).toContain('set Commit statuses to read-only, then subscribe to Status');
+  });
+
   it('does not require the members permission for a personal account', async () => {
     const { members: _members, ...permissions } = appPermissions;
     const by = (account: { login: string; type: string }) =>

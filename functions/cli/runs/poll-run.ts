@@ -2,10 +2,12 @@ import { setTimeout } from 'node:timers/promises';
 import { isHeldSinceRequest } from '../../../shared/approvals/gate/holds-of-run.ts';
 import { isPlanLine } from '../../../shared/engine/redeploy/line-results.ts';
 import { codedError, type LockkeeperError } from '../../../shared/errors/error.ts';
+import { checkWaitOf } from '../../../shared/model/run/check-wait.ts';
 import { isCancelled, type Run, type RunWithRequest, requestKeyOf } from '../../../shared/model/run/run.ts';
 import { runIdOfItem } from '../../../shared/model/run/run-codec.ts';
 import { isRemoval } from '../../../shared/model/run/run-kind.ts';
 import type { RunLine } from '../../../shared/model/run/run-line.ts';
+import { checkWaitTitle } from '../../../shared/render/text/check-wait.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
 import { count } from '../../../shared/render/text/labels.ts';
 import { lockWaits, runAhead } from '../../../shared/render/text/lock-waits.ts';
@@ -43,8 +45,8 @@ const defaultPollMs = 100;
 const countEveryMs = (lines: number): number => Math.max(1_000, 2 * lines);
 /** Each check of a shared state is a request, so a long run is checked less often. */
 const sharedPollMs = (waitedMs: number): number => Math.min(1_000, 30 + waitedMs / 20);
-/** Line jobs have their own messages, so one wake is enough to find any that are missing. */
-const wakeEveryMs = (run: Run): number => (hasLineJobs(run) ? 30_000 : 1_000);
+/** Line jobs have their own messages, so one wake is enough to find any that are missing. A wait for checks has its own too. */
+const wakeEveryMs = (run: Run): number => (hasLineJobs(run) || checkWaitOf(run) ? 30_000 : 1_000);
 
 export const hasLineJobs = ({ phase }: Pick<Run, 'phase'>): boolean =>
   ['planning', 'applying', 'rolling-back'].includes(phase);
@@ -107,6 +109,7 @@ export async function pollRun(
   let [counted, woken] = [0, 0];
   let countedPhase = '';
   let lineCount = 0;
+  let leaseSince = began;
   for (;;) {
     throwIfInterrupted(signal);
     const session = sessions.current();
@@ -115,7 +118,8 @@ export async function pollRun(
     if (await canStopPolling(session.store, run, decidedRequest)) return run;
     await session.runner?.serve(run);
     const waitsForLease = run.timers.leaseRetryAt !== undefined && run.phase === 'preparing';
-    if (waitsForLease && leaseSeconds !== undefined && Date.now() - began > leaseSeconds * 1000)
+    if (checkWaitOf(run) && !waitsForLease) leaseSince = Date.now();
+    if (waitsForLease && leaseSeconds !== undefined && Date.now() - leaseSince > leaseSeconds * 1000)
       throw leaseTimeoutError(run, leaseSeconds);
     if (Date.now() - woken > wakeEveryMs(run) && isAbandoned(session, run)) {
       woken = Date.now();
@@ -207,6 +211,8 @@ const phaseLabels: Partial<Record<Run['phase'], string>> = {
 function phaseLabel(run: Run): string {
   const ahead = runAhead(run);
   if (ahead) return `Waiting for ${ahead}`;
+  const checks = checkWaitOf(run);
+  if (checks) return plain(checkWaitTitle(checks));
   return run.phase === 'applying' && isRemoval(run.kind) ? 'Removing' : (phaseLabels[run.phase] ?? 'Finishing');
 }
 

@@ -3,6 +3,7 @@ import { codedError, usageError } from '../../errors/error.ts';
 import { retryRun } from '../../lifecycle/control/retry.ts';
 import { hasEnded, isWaitingForEvent, phaseLabels } from '../../model/phase/phase.ts';
 import { isHeldBack } from '../../model/promotion/promotion.ts';
+import { checkWaitOf } from '../../model/run/check-wait.ts';
 import type { Run, RunTarget } from '../../model/run/run.ts';
 import { runAddress, runScope } from '../../model/run/run-scope.ts';
 import { formerPlans } from '../../reporting/publish/former-plans.ts';
@@ -87,6 +88,7 @@ const hasFailed = (run: Run): boolean => hasEnded(run) && run.outcome !== 'compl
 const hasExpired = (run: Run): boolean => hasEnded(run) && run.settings.previewState?.state === 'expired';
 
 function stateOf(run: Run): string {
+  if (checkWaitOf(run)) return 'waits for its checks';
   if (isHeldBack(run)) return 'waits for promotion';
   return hasEnded(run) ? 'succeeded' : `is ${phaseLabels[run.phase]}`;
 }

@@ -2,6 +2,7 @@ import type { InboundEvent, InboundEventOf } from '../../../events/inbound-event
 import { problemOf } from '../../errors/error.ts';
 import { retryRun } from '../../lifecycle/control/retry.ts';
 import { hasEnded, isAwaitingApproval, isWaitingForEvent } from '../../model/phase/phase.ts';
+import { checkWaitOf } from '../../model/run/check-wait.ts';
 import { hasPurpose } from '../../model/run/purpose.ts';
 import { traitsOf } from '../../model/run/purpose-traits.ts';
 import { followsBranch, isDashboardRun, type Run } from '../../model/run/run.ts';
@@ -11,6 +12,7 @@ import { forgetSentChecks } from '../../reporting/publish/outbox-check.ts';
 import { publish, publishStart } from '../../reporting/publish/publish.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { recentRuns } from '../../store/runs/latest-runs.ts';
+import { queueStep } from '../../store/runs/phase.ts';
 import { readCurrentReport } from '../../store/runs/reports.ts';
 import { readIntactRun, readRun } from '../../store/runs/run-store.ts';
 import { findPolicy, isPolicyCheck, showFixedPolicy } from '../requests/policy.ts';
@@ -84,6 +86,7 @@ async function rerun(ports: Ports, event: InboundEvent, run: Run): Promise<void>
     });
   // A dashboard request must be repeated on the current dashboard, so only republish its result.
   if (isDashboardRun(run) && hasEnded(run)) return publish(ports, run, await readCurrentReport(ports, run));
+  if (checkWaitOf(run)) return queueStep(ports, run);
   const { start, by } = triggerOf(event);
   try {
     // Two pull requests can share a head commit. Including the scope keeps their run ids distinct.

@@ -2,9 +2,11 @@ import { mayHaveApplied } from '../../engine/stacks/targeting.ts';
 import { codedError, type LockkeeperError, usageError } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import { hasEnded, isAwaitingApproval, phaseLabels } from '../../model/phase/phase.ts';
+import { checkWaitOf } from '../../model/run/check-wait.ts';
 import type { Purpose, Selected } from '../../model/run/purpose.ts';
 import { hasPurpose, selectedBy } from '../../model/run/purpose.ts';
 import { isDashboardRun, type Run } from '../../model/run/run.ts';
+import { checkWaitText } from '../../render/text/check-wait.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { promotionToRepeat } from '../../store/repositories/branch-order.ts';
 import { createRun } from '../../store/runs/create-run.ts';
@@ -83,6 +85,8 @@ function dashboardRunNotRetryable(): LockkeeperError {
 
 function runNotOver(run: Run): LockkeeperError {
   const short = run.id.slice(0, 12);
+  const checks = checkWaitOf(run);
+  if (checks) return codedError('RUN_NOT_OVER', `Run ${short} has not ended. ${checkWaitText(checks)}`);
   if (!isAwaitingApproval(run))
     return codedError('RUN_NOT_OVER', `Run ${short} is still running (${phaseLabels[run.phase]}).`);
   const digest = run.approval.request?.digest.slice(0, 12) ?? '';

@@ -37,6 +37,7 @@ import { startQueuedPreviews } from '../control/preview-check.ts';
 import { resumeRun } from '../control/resume.ts';
 import { releaseAndWake } from '../control/run-lease.ts';
 import { completeAllTasks, completeObsoleteTasks } from '../control/task-tokens.ts';
+import { checkWatchFields } from '../control/watch-checks.ts';
 import { wakeStageAfter } from '../promotion/advance.ts';
 
 /** Ends a run: deletes its secrets, saves the final status, releases the state machine and then the lease (P3). */
@@ -51,7 +52,7 @@ export async function endRun(
   const retryAt = nextRetryAt(ports, run, report);
   const due =
     retryAt === undefined
-      ? redeployWatchFields(ports, run, report, lines)
+      ? (checkWatchFields(ports, run, report) ?? redeployWatchFields(ports, run, report, lines))
       : { since: isoTime(retryAt), timers: { resumeAt: retryAt } };
   const change: RunChange = {
     phase: 'done',

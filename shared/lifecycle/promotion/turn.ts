@@ -1,4 +1,5 @@
 import { hasEnded, isAwaitingApproval, isWaitingForEvent } from '../../model/phase/phase.ts';
+import { checkWaitOf } from '../../model/run/check-wait.ts';
 import { requestKeyOf } from '../../model/run/run.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readDecisions } from '../../store/approvals/decision.ts';
@@ -14,6 +15,7 @@ export async function hasTurn(ports: Pick<Ports, 'table' | 'clock'>, { admitted 
   if (!admitted || !run || hasEnded(run)) return false;
   // mutation-point: promotion.turn
   if (ports.clock.now() < Date.parse(admitted.at) + turnMs) return true;
+  if (run.phase === 'preparing' && checkWaitOf(run)) return run.approval.hotfixes !== undefined;
   if (!isAwaitingApproval(run)) return !isWaitingForEvent(run);
   if (run.approval.hotfixes?.length) return true;
   const decisions = await readDecisions(ports.table, requestKeyOf(run));

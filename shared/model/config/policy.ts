@@ -72,6 +72,8 @@ export interface EnvironmentPolicy {
   readonly windows?: readonly ReleaseWindow[];
   /** If absent, commits need not pass another environment first. */
   readonly after?: AfterPolicy;
+  /** If absent, a release waits for no checks. */
+  readonly waitFor?: WaitForPolicy;
   /** Globs of allowed secret addresses. Defaults to everything under the environment's prefix. */
   readonly secrets?: readonly string[];
   /** Globs of allowed credential variables. Defaults to each adapter's own. */
@@ -106,6 +108,21 @@ export interface ConftestPolicy {
   readonly namespaces: readonly string[];
   readonly regoVersion: 'v0' | 'v1';
   readonly version: string;
+}
+
+/** The checks that must succeed on a commit before it is written. */
+export interface WaitForPolicy {
+  /** At least one. */
+  readonly checks: readonly RequiredCheck[];
+  readonly timeoutMs: number;
+}
+
+export interface RequiredCheck {
+  /** Compared case-insensitively, like `app`. */
+  readonly name: string;
+  /** Only this app's reports count. */
+  readonly app?: string;
+  readonly allowSkipped?: true;
 }
 
 /** What a commit must pass in an upstream environment. */

@@ -72,6 +72,7 @@ export interface Wait {
 export const waitKinds = {
   planning: 'running',
   applying: 'running',
+  checks: 'waiting',
   upstream: 'waiting',
   soak: 'waiting',
   verify: 'waiting',

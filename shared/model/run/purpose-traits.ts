@@ -30,6 +30,8 @@ export interface PurposeTraits {
   readonly appliesReleased: boolean;
   /** After a rollback, it takes each line from the commit that is live for it. */
   readonly usesLiveCommits: boolean;
+  /** It starts writing only once the checks in `wait_for` have passed on its commit. */
+  readonly waitsForChecks: boolean;
   /** It applies only some lines or changes, so its success does not mean that the commit is released. */
   readonly isPartial: boolean;
   /** Resources that have left the plan file become orphans when it ends. */
@@ -57,6 +59,7 @@ const removes: Family = {
   appliesReleased: false,
   usesLiveCommits: false,
   releasesCommit: false,
+  waitsForChecks: false,
   isPartial: false,
   mayOrphan: false,
   settlesLedger: false,
@@ -75,6 +78,7 @@ const plansMerge: Family = { ...reads, isUnmerged: true, hasReadOnlyAccess: true
 const releases: Family = {
   ...removes,
   releasesCommit: true,
+  waitsForChecks: true,
   mayOrphan: true,
   settlesLedger: true,
   recordsHistory: true,
@@ -94,6 +98,7 @@ export const purposeTraits: Readonly<Record<PurposeName, PurposeTraits>> = {
     ...releasesChanges,
     recordsHistory: false,
     usesLiveCommits: true,
+    waitsForChecks: false,
     intent: 'follow',
     format: 4,
     word: 'dashboard request',
@@ -103,6 +108,7 @@ export const purposeTraits: Readonly<Record<PurposeName, PurposeTraits>> = {
   verification: {
     ...releasesLines,
     releasesCommit: false,
+    waitsForChecks: false,
     intent: 'follow',
     format: 9,
     word: 'verification',

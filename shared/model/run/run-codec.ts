@@ -96,6 +96,7 @@ const parts: { readonly [Part in keyof RunParts]: Fields<Omit<RunParts[Part], 'p
     ending: text,
     problem,
     warnings: z.array(problem),
+    passedChecks: texts,
     tookOver: text,
     appliedUnder: number,
     transferring: text,
@@ -135,6 +136,13 @@ const parts: { readonly [Part in keyof RunParts]: Fields<Omit<RunParts[Part], 'p
   },
   timers: {
     leaseWait: z.object({ round: number, phase, since: number, holder: text.optional() }),
+    checkWait: z.object({
+      round: number,
+      phase,
+      since: number,
+      until: number,
+      unmet: z.array(z.object({ name, state: text })),
+    }),
     leaseRetryAt: { as: 'waitsUntil', is: number },
     pollAt: number,
     resumeAt: number,

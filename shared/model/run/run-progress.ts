@@ -1,5 +1,6 @@
 import type { Problem } from '../../errors/error.ts';
 import type { LinePhase, Phase } from '../phase/phase.ts';
+import type { CheckWait } from './check-wait.ts';
 import type { PreviewAddress, RunStatus } from './report.ts';
 
 /** What the control steps record for each other. */
@@ -13,6 +14,8 @@ export interface RunProgress {
   readonly ending?: RunStatus;
   readonly problem?: Problem;
   readonly warnings?: readonly Problem[];
+  /** The entries of `wait_for`, by `checkId`, if all had passed when the code host was last asked. */
+  readonly passedChecks?: readonly string[];
   /** The run whose expired lease this run took over. */
   readonly tookOver?: string;
   /** Fence of the last round that applied changes, kept while a later round plans. */
@@ -61,6 +64,7 @@ export interface RunTimers {
     readonly since: number;
     readonly holder?: string;
   };
+  readonly checkWait?: CheckWait;
   /** When the queued message that retries the lease is due. */
   readonly leaseRetryAt?: number;
   /** When the queued message that repeats a waiting step is due. */

@@ -20,6 +20,8 @@ export const appPermissions: Readonly<Record<string, Access>> = {
   members: 'read',
   /** Needed for `merge_group` events. */
   merge_queues: 'read',
+  /** Reads commit statuses for `wait_for`. Needed for `status` events. */
+  statuses: 'read',
 };
 
 /** Permissions that a personal account cannot grant. */
@@ -35,6 +37,7 @@ export const appEvents = [
   'issue_comment',
   'issues',
   'merge_group',
+  'status',
 ] as const;
 
 /** `write` implies `read`. */

@@ -4,6 +4,7 @@ import { archiveOf } from './archive.ts';
 import { changedFiles } from './changed-files.ts';
 import { checkUrl, repositoryUrl, upsertCheck } from './checks.ts';
 import { commentOf, deleteComment, ownComments, upsertComment } from './comments.ts';
+import { appReader, commitChecks } from './commit-checks.ts';
 import { listCommits } from './commits.ts';
 import { appDeliveries } from './deliveries.ts';
 import type { Author } from './identity.ts';
@@ -58,6 +59,7 @@ export function githubCodeHost(options: GithubCodeHostOptions): CodeHost {
     pullRequestRevision: (repository, number) => revisionOf(of(repository), number),
     treeId: (repository, commit) => treeIdOf(of(repository), commit),
     authorsOf: (repository, commit) => authorsOf(of(repository), commit, repository.defaultBranch),
+    commitChecks: (repository, commit) => commitChecks(of(repository), commit, appReader),
     issues: githubIssues({ of, wrote: identity.isOwnAuthor, apiUrl: baseUrl }),
     channels: {
       upsertComment: (repository, pullRequest, marker, body, known, how) =>

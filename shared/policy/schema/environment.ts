@@ -10,6 +10,7 @@ import { durationHint, patternString, variable } from './fields.ts';
 import { previews } from './previews.ts';
 import { maxRequired, rules } from './rules.ts';
 import { secretAddress, stacks } from './stacks.ts';
+import { waitFor, waitForTimeout } from './wait-for.ts';
 import { windows } from './windows.ts';
 
 /** Default lifetime of an approval request. */
@@ -123,6 +124,8 @@ export const environment = z
       .optional()
       .describe('When changes may start. Outside these times, a run waits and then applies. Default: at any time.'),
     after: after.optional().describe('Lets in only commits that have passed another environment. Default: no order.'),
+    wait_for: waitFor,
+    wait_for_timeout: waitForTimeout,
     secrets: z
       .array(secretGlob)
       .optional()

@@ -1,5 +1,6 @@
 import { detailsOf } from '../../errors/details.ts';
 import type { Problem } from '../../errors/error.ts';
+import { isStoppedByChecks } from '../../model/run/check-wait.ts';
 import { isWithheld } from '../../model/run/preview-state.ts';
 import type { LineReport, RunReport } from '../../model/run/report.ts';
 import { isReadOnly } from '../../model/run/run-kind.ts';
@@ -64,6 +65,8 @@ function outcomeOfStatus(report: RunReport): Outcome {
           ? `Denied by a rule: ${plannedText(report)}`
           : `${ofKind(report, 'Denied by a rule')}, ${appliedSummary(report)}`,
     };
+  if (isStoppedByChecks(report.problem))
+    return { glyph: '⛔', title: `Checks did not pass, ${appliedSummary(report)}` };
   if (isUnapproved(report)) return { glyph: '⛔', title: `Refused without approval, ${appliedSummary(report)}` };
   if (isWithheld(report.previewState) && (status === 'skipped' || status === 'complete'))
     return {

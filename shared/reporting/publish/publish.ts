@@ -1,4 +1,5 @@
 import { isAwaitingApproval, isIdle } from '../../model/phase/phase.ts';
+import type { CheckWait } from '../../model/run/check-wait.ts';
 import { isSkippedForPaths } from '../../model/run/preview-state.ts';
 import { hasPurpose } from '../../model/run/purpose.ts';
 import { traitsOf } from '../../model/run/purpose-traits.ts';
@@ -12,7 +13,8 @@ import { runAddress } from '../../model/run/run-scope.ts';
 import { isPartialRun, isVerification } from '../../model/run/selection.ts';
 import { MAX_CHECK_TEXT_BYTES, renderInProgress, renderQueued } from '../../render/github/check.ts';
 import { type CommentTopic, renderPlanSection } from '../../render/github/plans-comment.ts';
-import { prose } from '../../render/text/escape.ts';
+import { checkWaitText, checkWaitTitle } from '../../render/text/check-wait.ts';
+import { message, plain, prose } from '../../render/text/escape.ts';
 import { lockWaits } from '../../render/text/lock-waits.ts';
 import { shorten } from '../../render/text/shorten.ts';
 import type { ShownReport } from '../../render/text/shown-report.ts';
@@ -160,6 +162,15 @@ export async function publishQueued(ports: OutboxPorts, run: Run, holder: string
   const shown = { ...renderQueued(run, ahead ?? { id: holder }), status: 'queued' } as const;
   const isFree = (writer: string | undefined): boolean => writer === undefined || ownsCheck(run, writer);
   await showOnCheck(ports, run, shown, originOfQueue(run, ports.clock.now()), isFree);
+}
+
+/** Names on the run's check what `wait_for` still lacks. */
+export async function publishCheckWait(ports: Ports, run: Run, wait: CheckWait): Promise<void> {
+  if (!isPublished(ports, run) || hasOwnCheck(run)) return;
+  const title = plain(ports.redactor.mask(checkWaitTitle(wait)), 200);
+  const summary = `${message(ports.redactor.mask(checkWaitText(wait)))} Run \`${run.id}\` continues by itself.`;
+  const originOf = run.phase === 'preparing' ? originOfQueue : originOfProgress;
+  await showOnCheck(ports, run, { title, summary, status: 'queued' }, originOf(run, ports.clock.now()));
 }
 
 /** Names on the run's check who holds the locks that its lines wait for, and removes the note afterwards. */

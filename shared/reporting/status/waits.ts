@@ -5,11 +5,13 @@ import { hasCode } from '../../errors/error.ts';
 import type { Approvals } from '../../model/approval/approvals.ts';
 import type { Freeze } from '../../model/approval/freeze.ts';
 import { hasEnded, isAwaitingApproval, isWaitingForEvent, phaseLabels } from '../../model/phase/phase.ts';
+import { checkWaitOf } from '../../model/run/check-wait.ts';
 import { completeCommands, contextOfRun } from '../../model/run/complete-commands.ts';
 import type { Wait, WaitReason } from '../../model/run/environment-status.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import type { Run, RunWithRequest } from '../../model/run/run.ts';
 import { ruleNames } from '../../render/text/approval-text.ts';
+import { checkWaitText } from '../../render/text/check-wait.ts';
 import { count, sentence } from '../../render/text/labels.ts';
 import { runAhead } from '../../render/text/lock-waits.ts';
 import { failedLines, outcomeOf } from '../../render/text/outcome.ts';
@@ -27,6 +29,8 @@ export async function waitsOf(ports: StatusPorts, run: Run): Promise<Wait[]> {
   if (hasEnded(run)) return [stoppedWait(run, await findReport(ports, run))];
   if (isAwaitingApproval(run)) return approvalWaits(run, await findActiveFreeze(ports, run), ports);
   if (isWaitingForEvent(run)) return [eventWait(await findReport(ports, run))];
+  const checks = checkWaitOf(run);
+  if (checks) return [{ reason: 'checks', text: checkWaitText(checks) }];
   const reason = run.phase === 'preparing' || run.phase === 'planning' ? 'planning' : 'applying';
   const ahead = runAhead(run);
   return [

@@ -115,6 +115,7 @@ export async function snapshotCodeHost(
     isTip: async ({ applied }) => applied.at < run.request.startedAt,
     defaultTip: async () => snapshotCommit,
     ancestry: fails,
+    commitChecks: fails,
     permission: async () => 'none',
     isPerson: async () => false,
     inTeam: async () => false,

@@ -19,6 +19,8 @@ export interface RunEvent {
     | 'prepared'
     | 'took over'
     | 'waiting for the lease'
+    | 'waiting for checks'
+    | 'checks passed'
     | 'inherited'
     | 'rolling back'
     | 'resumed'

@@ -31,6 +31,7 @@ import { ensureHead, type Head } from '../../store/ledger/head.ts';
 import { otherOpenRuns } from '../../store/runs/open-runs.ts';
 import { freezeKey } from '../../table/keys.ts';
 import { readAhead } from '../../table/read-ahead.ts';
+import { passChecksGate } from '../checks/gate.ts';
 import { passPromotionGate } from '../promotion/gate.ts';
 import { consumeApproval } from './consume-approval.ts';
 import { replan } from './replan.ts';
@@ -71,8 +72,8 @@ const stopped = { is: 'stopped' } as const;
 
 /**
  * Decides from the environment, the commit and the effects, whoever started the run and however little it covers. In
- * order: the commit is current and on its branch, it has passed the environments before, no hold is unanswered, rules
- * or approvers agree, and no freeze or closed window applies.
+ * order: the commit is current and on its branch, it has passed the environments before and its checks, no hold is
+ * unanswered, rules or approvers agree, and no freeze or closed window applies.
  */
 export async function passWriteGate<R extends Run, W extends GatedWork>(
   ports: Ports,
@@ -97,7 +98,9 @@ export async function passWriteGate<R extends Run, W extends GatedWork>(
   const work = await loadWork();
   if (!work) return stopped;
   // mutation-point: approval.promotion
-  const run = work.loaded ? await passPromotionGate(ports, initial, work.loaded) : initial;
+  const promoted = work.loaded ? await passPromotionGate(ports, initial, work.loaded) : initial;
+  // mutation-point: gate.checks
+  const run = promoted && work.loaded ? await passChecksGate(ports, promoted, work.loaded) : promoted;
   if (!run) return stopped;
   const open = { is: 'open', run, work, head } as const;
   if (hasRequest(run) && work.policy) {

@@ -28,6 +28,7 @@ import { queueStep } from '../../store/runs/phase.ts';
 import { freeStep, readRun, setRunKind } from '../../store/runs/run-store.ts';
 import { channelKey, ledgerPrefix, linePrefix, runPartition, runSecretsKey, scopePartition } from '../../table/keys.ts';
 import { readAhead } from '../../table/read-ahead.ts';
+import { passChecksGate } from '../checks/gate.ts';
 import { passWriteGate } from '../gate/write-gate.ts';
 import { passPromotionGate } from '../promotion/gate.ts';
 import { prepareVerification } from '../promotion/prepare-verification.ts';
@@ -63,7 +64,8 @@ async function loadAndApply(
   earlyFence?: number,
 ): Promise<void> {
   const loaded = await loadPlanOrEndRun(ports, admitted);
-  const run = loaded && (await passPromotionGate(ports, admitted, loaded));
+  const promoted = loaded && (await passPromotionGate(ports, admitted, loaded));
+  const run = promoted && (await passChecksGate(ports, promoted, loaded));
   if (!loaded || !run) return;
   const isCurrent = async (): Promise<boolean> =>
     (await checkBranchState(ports, run)).is === 'apply' &&

@@ -8,13 +8,15 @@ import { runScope } from '../../model/run/run-scope.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { findActiveFreeze, frozenProblem } from '../../store/freezes/active-freeze.ts';
 import { readHead } from '../../store/ledger/head.ts';
+import { passChecksGate } from '../checks/gate.ts';
 import { passPromotionGate } from '../promotion/gate.ts';
 import { prepareForApproval } from './plan-for-approval.ts';
 
 /** Prepares a run started from the dashboard. It is planned first even in unprotected environments, because it may apply only the requested changes. */
 export async function prepareRequestedRun(ports: Ports, initial: Run): Promise<void> {
   const requested = await loadRequestedPlan(ports, initial);
-  const run = requested && (await passPromotionGate(ports, initial, requested.loaded));
+  const promoted = requested && (await passPromotionGate(ports, initial, requested.loaded));
+  const run = promoted && (await passChecksGate(ports, promoted, requested.loaded));
   if (!requested || !run) return;
   const { loaded, effects } = requested;
   const guard = await guardOf(ports.table, run, protectedEnvironments(ports, run, loaded));

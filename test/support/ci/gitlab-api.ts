@@ -1,6 +1,6 @@
 /**
- * One GitLab project's merge requests and notes, on loopback. As at GitLab, a job token may only read them, only its
- * author may change a note, quick actions are run and removed, and hidden notes leave a page short.
+ * One GitLab project's merge requests, notes and commit statuses, on loopback. As at GitLab, a job token may only read
+ * the first two, only its author may change a note, quick actions are run and removed, and hidden notes leave a page short.
  */
 import { createServer, type IncomingMessage } from 'node:http';
 import { json } from 'node:stream/consumers';
@@ -19,6 +19,8 @@ export interface FakeGitlab extends Listening {
   readonly notes: Note[];
   readonly mergeRequests: Map<number, { state: string; sha: string; source_branch: string }>;
   readonly quickActions: string[];
+  /** Listed one to a page. */
+  readonly statuses: { id: number; sha: string; name: string; status: string }[];
   /** The next request with this method takes effect, but its connection is dropped. */
   loseNext(method: string): void;
 }
@@ -29,7 +31,8 @@ export const gitlabBot = { id: 900 } as const;
 type Answer = readonly [status: number, body?: unknown, headers?: Record<string, string>];
 
 export async function startFakeGitlab(): Promise<FakeGitlab> {
-  const state: Pick<FakeGitlab, 'notes' | 'mergeRequests' | 'quickActions'> = {
+  const state: Pick<FakeGitlab, 'notes' | 'mergeRequests' | 'quickActions' | 'statuses'> = {
+    statuses: [],
     notes: [],
     mergeRequests: new Map(),
     quickActions: [],
@@ -53,6 +56,11 @@ export async function startFakeGitlab(): Promise<FakeGitlab> {
     return [200, shown, { 'x-next-page': all.length > number * size ? String(number + 1) : '' }];
   }
 
+  function statusPage(sha: string, number: number): Answer {
+    const all = state.statuses.filter((one) => one.sha === sha);
+    return [200, all.slice(number - 1, number), { 'x-next-page': all.length > number ? String(number + 1) : '' }];
+  }
+
   async function answer(request: IncomingMessage): Promise<Answer> {
     const { method, headers } = request;
     const { pathname, searchParams } = new URL(String(request.url), 'http://localhost');
@@ -61,6 +69,8 @@ export async function startFakeGitlab(): Promise<FakeGitlab> {
     const readsAsJob = headers['job-token'] === gitlabTokens.job && method === 'GET' && iid;
     if (headers['private-token'] !== gitlabTokens.access && !readsAsJob) return [401, { message: '401 Unauthorized' }];
     if (pathname === '/api/v4/user') return [200, gitlabBot];
+    const sha = /^\/api\/v4\/projects\/7\/repository\/commits\/(\w+)\/statuses$/.exec(pathname)?.[1];
+    if (sha) return statusPage(sha, Number(searchParams.get('page') ?? 1));
     const mergeRequest = state.mergeRequests.get(Number(iid));
     if (!mergeRequest) return [404, { message: '404 Not found' }];
     if (!ofNotes) return [200, { ...mergeRequest, target_branch: 'main', source_project_id: 7, target_project_id: 7 }];

@@ -6,6 +6,7 @@ import type {
   Delivery,
   Permission,
   PullRequest,
+  ReportedCheck,
   Repository,
 } from '../../../shared/ports/code-host.ts';
 import { type FakeIssues, fakeIssues } from './fake-issues.ts';
@@ -30,6 +31,8 @@ export interface FakeCodeHost {
   readonly tips: Map<string, string>;
   readonly comments: Map<string, string>;
   readonly checks: Map<string, CheckRun>;
+  /** What CI has reported, by commit. */
+  readonly reported: Map<string, readonly ReportedCheck[]>;
   /** Permissions by lowercase login. */
   readonly people: Map<string, Permission>;
   /** Comments by id. Without `at`, a comment appears just written. */
@@ -68,6 +71,7 @@ export function fakeCodeHost(now: () => number = () => 0): FakeCodeHost {
     history: [],
     comments: new Map(),
     checks: new Map(),
+    reported: new Map(),
     people: new Map(),
     bots: new Set(),
     written: new Map(),
@@ -77,7 +81,10 @@ export function fakeCodeHost(now: () => number = () => 0): FakeCodeHost {
     repository: {},
     installed: [{ id: '7101', owner: 'acme', name: 'storefront', defaultBranch: 'main' }],
     keep() {
-      const parts = [backOf(fake.pulls, fake.tips, fake.comments, fake.checks, fake.people), issues.keep()];
+      const parts = [
+        backOf(fake.pulls, fake.tips, fake.comments, fake.checks, fake.reported, fake.people),
+        issues.keep(),
+      ];
       return () => {
         for (const back of parts) back();
       };
@@ -148,6 +155,10 @@ export function fakeCodeHost(now: () => number = () => 0): FakeCodeHost {
       async authorsOf(_repository, commit) {
         fake.onAsk?.('authorsOf');
         return fake.authors.get(commit) ?? [];
+      },
+      async commitChecks(_repository, commit) {
+        fake.onAsk?.('commitChecks');
+        return fake.reported.get(commit) ?? [];
       },
       inventory: {
         async repositories() {

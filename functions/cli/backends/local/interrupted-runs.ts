@@ -1,3 +1,4 @@
+import { checkWaitOf } from '../../../../shared/model/run/check-wait.ts';
 import { traitsOf } from '../../../../shared/model/run/purpose-traits.ts';
 import { formatUtc } from '../../../../shared/render/text/labels.ts';
 import { isLive, readIntactLease } from '../../../../shared/store/lease/lease.ts';
@@ -5,7 +6,7 @@ import { queueStep } from '../../../../shared/store/runs/phase.ts';
 import { readIntactRun } from '../../../../shared/store/runs/run-store.ts';
 import type { RecoverableSession } from '../../model/session.ts';
 import { listActiveRuns, type PollOptions, pollRun } from '../../runs/poll-run.ts';
-import { type Takeover, takeOverScope } from './postgres/take-over.ts';
+import { cancelAbandoned, type Takeover, takeOverScope } from './postgres/take-over.ts';
 import { wakeAwaitingRuns } from './wake-awaiting.ts';
 
 /**
@@ -35,9 +36,13 @@ export async function finishInterruptedRuns(
   if (sessions.current().runner) return next && takeOverScope(sessions, next, polling, note);
   if (!sessions.current().holds) return;
   for (const run of await listActiveRuns(sessions.current().store)) {
-    note(
-      `Resuming interrupted run ${run.id.slice(0, 12)} (${traitsOf(run).word} of ${run.environment}, ${run.scope}) first. If it was killed, its jobs restart within 35 s.`,
-    );
+    if (checkWaitOf(run)) {
+      note(`Cancelling interrupted run ${run.id.slice(0, 12)}, which was waiting for checks.`);
+      await cancelAbandoned(sessions, run, 'The next command');
+    } else
+      note(
+        `Resuming interrupted run ${run.id.slice(0, 12)} (${traitsOf(run).word} of ${run.environment}, ${run.scope}) first. If it was killed, its jobs restart within 35 s.`,
+      );
     const { outcome } = await pollRun(sessions, run.id, polling);
     if (outcome === 'failed')
       note(

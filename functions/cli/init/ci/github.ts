@@ -1,4 +1,6 @@
 /** The workflow for GitHub Actions. */
+
+import { usageError } from '../../../../shared/errors/error.ts';
 import { policyPath } from '../../../../shared/policy/policy-file.ts';
 import {
   ciEnvironment,
@@ -49,6 +51,8 @@ const findPolicy = {
 const hasWork = ({ path }: StagePlan): string =>
   `steps.pull.outputs.command == 'destroy' || hashFiles(${literal(path.replace(/[[*?]/g, '[$&]'))})`;
 
+const readChecks = ({ checks }: Stage): object => (checks.length > 0 ? { checks: 'read', statuses: 'read' } : {});
+
 function previewJob(stage: Stage, { hasPolicy }: Pipeline, action: string): Entry {
   const sha = expression('steps.pull.outputs.sha');
   const command = expression(`${hasPolicy ? 'steps.policy.outputs.command || ' : ''}steps.pull.outputs.command`);
@@ -68,7 +72,7 @@ function previewJob(stage: Stage, { hasPolicy }: Pipeline, action: string): Entr
       if: "github.event_name == 'pull_request'",
       ...runner,
       environment: ciEnvironment(stage),
-      permissions: { contents: 'read', 'pull-requests': 'write' },
+      permissions: { contents: 'read', 'pull-requests': 'write', ...readChecks(stage) },
       concurrency: {
         group: `${ciEnvironment(stage)}-pr-${expression('github.event.pull_request.number')}`,
         'cancel-in-progress': false,
@@ -105,7 +109,7 @@ function releaseJobs(stage: Stage, plan: StagePlan, { releases }: Pipeline, acti
       if: upstream ? expression(`${nothingFailed} && github.event_name == 'push'`) : "github.event_name == 'push'",
       ...runner,
       environment: planEnvironment(stage),
-      permissions: { contents: 'read' },
+      permissions: { contents: 'read', ...readChecks(stage) },
       concurrency: { group: `lockkeeper-${first}`, 'cancel-in-progress': false },
       outputs: second && {
         status: expression('steps.release.outputs.status'),
@@ -130,7 +134,7 @@ function releaseJobs(stage: Stage, plan: StagePlan, { releases }: Pipeline, acti
       if: expression(`${nothingFailed} && (${isAwaiting} || ${isChosen})`),
       ...runner,
       environment: ciEnvironment(stage),
-      permissions: { contents: 'read', actions: 'read' },
+      permissions: { contents: 'read', actions: 'read', ...readChecks(stage) },
       steps: [...prepare(stage), lockkeeper(action, plan.variables, approve)],
     },
   };
@@ -150,7 +154,11 @@ function scheduledJob(stage: Stage, commands: readonly string[], comment: string
       if: onSchedule,
       ...runner,
       environment: planEnvironment(stage),
-      permissions: { contents: 'read', 'pull-requests': commands[0] === 'clean-up' ? 'write' : 'read' },
+      permissions: {
+        contents: 'read',
+        'pull-requests': commands[0] === 'clean-up' ? 'write' : 'read',
+        ...readChecks(stage),
+      },
       concurrency: { group: `lockkeeper-${id}`, 'cancel-in-progress': false },
       steps: [...prepare(stage), ...steps],
     },
@@ -163,6 +171,18 @@ const eventTypes = (previews: readonly Stage[]): string[] => [
   ...(previews.some(({ limits }) => limits?.drafts === false) ? ['ready_for_review', 'converted_to_draft'] : []),
 ];
 
+/** A job's check has the job's id as its name. */
+function refuseOwnJobs({ previews, releases }: Pipeline, jobs: readonly Entry[]): void {
+  for (const { environment, checks } of [...previews, ...releases]) {
+    const own = jobs.find(({ id }) => checks.some((name) => name.toLowerCase() === id.toLowerCase()));
+    if (own)
+      throw usageError(
+        `\`wait_for\` of ${environment} names \`${own.id}\`, which is a job of Lockkeeper’s own workflow.`,
+        'Rename your check. To wait for another environment, use `after`.',
+      );
+  }
+}
+
 function text(pipeline: Pipeline, action: string): string {
   const { previews, releases, defaultBranch } = pipeline;
   const expiry = 'Removes idle previews, and those whose close started no job, as with a merge conflict.';
@@ -172,6 +192,7 @@ function text(pipeline: Pipeline, action: string): string {
     ...previews.map((stage) => scheduledJob(stage, ['clean-up'], expiry, action)),
     ...releases.map((stage) => scheduledJob(stage, ['drift', 'clean-up'], 'Fails if it finds drift.', action)),
   ];
+  refuseOwnJobs(pipeline, jobs);
   return script([
     ...header('`lockkeeper init --ci github`'),
     'name: Lockkeeper',

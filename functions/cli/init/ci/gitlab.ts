@@ -96,6 +96,8 @@ function previewJobs(stage: Stage, { hasPolicy }: Pipeline): Entry[] {
       {
         rules: [{ if: onMergeRequest }],
         ...shared,
+        // Polling could occupy the runner that the checks need. `needs` cannot name them, since a status may be no job.
+        ...(stage.checks.length > 0 && { needs: undefined, dependencies: [] }),
         environment: { name, on_stop: stop },
         script: [...installTools(stage), chooseCommand(hasPolicy), ...each('"$@"')],
       },
@@ -195,7 +197,10 @@ function secretGroups({ previews, releases }: Pipeline): SecretGroup[] {
       environment,
       role: group.some(({ isProtected }) => isProtected) ? 'production' : 'preview',
       protection: isPreview ? 'not protected' : 'protected',
-      secrets: [...variablesOf(...group), ...(isPreview ? [token] : [])],
+      secrets: [
+        ...variablesOf(...group),
+        ...(isPreview || group.some(({ checks }) => checks.length > 0) ? [token] : []),
+      ],
     };
   });
 }
@@ -210,6 +215,9 @@ function otherSteps({ previews, releases, defaultBranch }: Pipeline): string[] {
       ? [
           `For ${token}, create an access token with the Reporter role and the api scope. A job token cannot write notes.`,
         ]
+      : []),
+    ...(releases.some(({ checks }) => checks.length > 0)
+      ? [`For \`wait_for\`, releases need ${token} with the read_api scope. Put the awaited jobs in an earlier stage.`]
       : []),
     ...(approved.length > 0 ? [protect] : []),
     `Under Build > Pipeline schedules, add a daily schedule for ${defaultBranch}.`,

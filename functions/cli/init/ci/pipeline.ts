@@ -4,6 +4,7 @@ import type { ActiveLine, Plan } from '../../../../shared/model/config/plan.ts';
 import type { EnvironmentPolicy, PlanEvents, Policy, PolicyPlan } from '../../../../shared/model/config/policy.ts';
 import { activateLines } from '../../../../shared/plan/activate.ts';
 import { environmentPolicy, isProtected } from '../../../../shared/policy/policy.ts';
+import { requiredChecks } from '../../../../shared/policy/wait-for.ts';
 import { placeholderRelease } from '../../checkout/release.ts';
 import { accessOf } from './access.ts';
 import { type PinnedProgram, programsOf } from './programs.ts';
@@ -27,6 +28,8 @@ export interface Stage {
   readonly programs: readonly PinnedProgram[];
   readonly after?: EnvironmentPolicy['after'];
   readonly limits?: EnvironmentPolicy['previews'];
+  /** The names in `wait_for`, also of other environments that its lines write to. */
+  readonly checks: readonly string[];
   /** What the user has to add to its jobs. */
   readonly notes: readonly string[];
 }
@@ -107,8 +110,22 @@ function stageOf({ root, policy }: Project, environment: string, plans: readonly
     programs,
     after: settings.after,
     limits: settings.previews,
+    checks: checksOf(
+      policy,
+      environment,
+      active.flatMap(({ lines }) => lines),
+    ),
     notes: [...active.flatMap(({ access }) => access.notes), ...notes],
   };
+}
+
+function checksOf(policy: Policy, environment: string, lines: readonly ActiveLine[]): string[] {
+  const release = placeholderRelease(environment, {});
+  const written = lines.flatMap(
+    ({ adapter, op, params, provider }) =>
+      registry.find(adapter, op)?.writesEnvironment(params, provider, release) ?? [],
+  );
+  return [...new Set(requiredChecks(policy, [environment, ...written])?.checks.map(({ name }) => name))];
 }
 
 const protectedPreviewNote = ({ environment }: Stage): string =>

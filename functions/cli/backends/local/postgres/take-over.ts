@@ -1,6 +1,7 @@
 import { setTimeout } from 'node:timers/promises';
 import { codedError, hasCode, type LockkeeperError } from '../../../../../shared/errors/error.ts';
 import { cancelRun } from '../../../../../shared/lifecycle/control/cancel.ts';
+import { checkWaitOf } from '../../../../../shared/model/run/check-wait.ts';
 import { traitsOf } from '../../../../../shared/model/run/purpose-traits.ts';
 import type { Run } from '../../../../../shared/model/run/run.ts';
 import { isDamagedRun, parseRun } from '../../../../../shared/model/run/run-codec.ts';
@@ -46,7 +47,7 @@ export async function takeOverScope(
     const run = await untilAbandoned(sessions, id, next, polling);
     if (!run) continue;
     abandoned.push(run);
-    const cancels = isUnwanted(run, next) && (await cancel(sessions, run));
+    const cancels = isUnwanted(run, next) && (await cancelAbandoned(sessions, run, 'The next runner'));
     if (isVerification(run)) note(`Running the last check of a soak first, as run ${id.slice(0, 12)}.`);
     else
       note(
@@ -82,6 +83,8 @@ async function untilAbandoned(
     const isAlive = until > first;
     if (onlyReads(next.intent) || onlyReads(run.request.intent) || (isAlive && next.intent !== 'destroy'))
       return undefined;
+    // It finds the destroy's tombstone before it writes (P18).
+    if (checkWaitOf(run)) return undefined;
     if (performance.now() - began > leaseSeconds * 1000) throw stillRunning(run, leaseSeconds);
     progress.show('Waiting for another runner', `run ${id.slice(0, 8)}`);
     await setTimeout(pollMs);
@@ -90,19 +93,22 @@ async function untilAbandoned(
 
 /**
  * A run that has not begun to write would need the checkout and credentials of its own runner. An approved one is
- * always finished, and nothing more is created just before a destroy. A `forget` or `move` is finished before any
+ * finished unless it waits for checks, and nothing more is created just before a destroy.
+ * A `forget` or `move` is finished before any
  * command that could delete what it keeps.
  */
 function isUnwanted(run: Run, next: Takeover): boolean {
   const { phase, settings, approval } = run;
+  if (checkWaitOf(run)) return true;
   if (approval.consumed || phase === 'guarding' || isVerification(run)) return false;
   if (traitsOf(run).keepsResources && mayDelete.has(next.intent)) return false;
   return phase === 'preparing' || phase === 'planning' || (next.intent === 'destroy' && !settings.gated);
 }
 
-async function cancel(sessions: RecoverableSession, run: Run): Promise<boolean> {
+/** Returns false if the run has ended, or is about to. */
+export async function cancelAbandoned(sessions: RecoverableSession, run: Run, name: string): Promise<boolean> {
   try {
-    return (await cancelRun(sessions.current().store, run, { name: 'The next runner' })) === 'stopped';
+    return (await cancelRun(sessions.current().store, run, { name })) === 'stopped';
   } catch (error) {
     if (hasCode(error, 'RUN_OVER')) return false;
     throw error;

@@ -13,6 +13,7 @@ import { createOpBinder } from '../../../../runtime/settings.ts';
 import { ciFacts, inCi } from '../../../checkout/ci-variables.ts';
 import { policyInWorkingTree } from '../../../checkout/listed-plans.ts';
 import { withoutStateVariables } from '../../../checkout/state-variables.ts';
+import { withCommitChecks } from '../../../ci/commit-checks.ts';
 import type { Context } from '../../../model/context.ts';
 import { createLocalLog, type LocalStore } from '../state/store.ts';
 import { withFetchedCommits, withRefresh } from './fetching-host.ts';
@@ -64,7 +65,7 @@ export async function openJobPorts(
   const checkout = postgres
     ? runnerHost(gitFolder, context)
     : gitCodeHost(gitFolder, { isCiJob: inCi(context.environment), builds: ciFacts(context.environment) });
-  const fetching = withFetchedCommits(checkout, gitFolder, context.reporter);
+  const fetching = withFetchedCommits(withCommitChecks(checkout, context), gitFolder, context.reporter);
   const codeHost = inCi(context.environment) ? withRefresh(fetching, gitFolder, context.reporter) : fetching;
   const shared: Omit<Ports, 'redactor' | 'bindOp' | 'secrets'> = {
     ...store,

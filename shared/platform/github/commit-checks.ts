@@ -1,0 +1,100 @@
+/** What CI has reported on a commit. Titles and descriptions are never read. */
+
+import { z } from 'zod';
+import { together } from '../../async/together.ts';
+import { failedRequest } from '../../errors/details.ts';
+import { codedError, hasCode } from '../../errors/error.ts';
+import { type ReportedCheck, statusSeries } from '../../ports/code-host.ts';
+import type { RepositoryApi } from './api.ts';
+
+/** https://docs.github.com/rest/checks/runs#list-check-runs-for-a-git-reference */
+const checkRun = z.object({
+  id: z.int(),
+  name: z.string(),
+  status: z.string(),
+  conclusion: z.string().nullish(),
+  details_url: z.string().nullish(),
+  check_suite: z.object({ id: z.int() }).nullish(),
+  app: z.object({ slug: z.string().optional() }).nullish(),
+});
+const checkRuns = z.object({ check_runs: z.array(checkRun) }).transform(({ check_runs }) => check_runs);
+
+/** The combined status would leave out who posted each. https://docs.github.com/rest/commits/statuses */
+const status = z.object({
+  id: z.int(),
+  context: z.string(),
+  state: z.string(),
+  creator: z.object({ login: z.string() }).nullish(),
+});
+
+/** Any other conclusion or state is a failure. */
+const states: ReadonlyMap<unknown, ReportedCheck['state']> = new Map([
+  ['success', 'passed'],
+  ['pending', 'pending'],
+  ['skipped', 'skipped'],
+  ['neutral', 'skipped'],
+  ['cancelled', 'cancelled'],
+  ['stale', 'cancelled'],
+] as const);
+
+export interface CheckReader {
+  /** The next step if GitHub refuses. */
+  readonly accessHint: string;
+  /** The GitHub Actions job that reads, and the id of its workflow run. */
+  readonly job?: { readonly name: string; readonly run: string };
+}
+
+export const appReader: CheckReader = {
+  accessHint:
+    'Give the GitHub App read access to Commit statuses, and have the account’s owner accept it. Then retry the run.',
+};
+
+/** @throws LockkeeperError CHECKS_UNKNOWN without access or for an unknown commit; otherwise as `githubSend`. */
+export async function commitChecks(
+  api: RepositoryApi,
+  commit: string,
+  { accessHint, job }: CheckReader,
+): Promise<ReportedCheck[]> {
+  try {
+    const [runs, statuses] = await together([
+      // The default filter goes by completion time, so it may hide a re-run that has not finished.
+      collect(api.list('GET /commits/{commit}/check-runs', { commit, filter: 'all' }, checkRuns)),
+      collect(api.list('GET /commits/{commit}/statuses', { commit }, z.array(status))),
+    ]);
+    return [...runs.map((run) => fromCheckRun(run, job)), ...statuses.map(fromStatus)];
+  } catch (error) {
+    const short = commit.slice(0, 7);
+    if (failedRequest(error).refusal === 'unknown-commit')
+      throw codedError(
+        'CHECKS_UNKNOWN',
+        `GitHub does not have commit ${short}, so it has no checks.`,
+        'Push it first.',
+      );
+    if (!hasCode(error, 'PROVIDER_AUTH', 'PROVIDER_NOT_FOUND')) throw error;
+    throw codedError(
+      'CHECKS_UNKNOWN',
+      `GitHub refused to list the checks and statuses of commit ${short}, which \`wait_for\` needs.`,
+      accessHint,
+    );
+  }
+}
+
+async function collect<T>(items: AsyncIterable<T>): Promise<T[]> {
+  const all: T[] = [];
+  for await (const item of items) all.push(item);
+  return all;
+}
+
+function fromCheckRun(run: z.infer<typeof checkRun>, job: CheckReader['job']): ReportedCheck {
+  const { id, name, app } = run;
+  const isOwn = job?.name === name && run.details_url?.includes(`/actions/runs/${job.run}/`);
+  const unfinished = isOwn ? 'own-job' : 'pending';
+  const state = run.status === 'completed' ? (states.get(run.conclusion) ?? 'failed') : unfinished;
+  return { id, name, state, series: `suite ${run.check_suite?.id ?? app?.slug}`, ...(app?.slug && { app: app.slug }) };
+}
+
+/** An app posts as `<slug>[bot]`. No user's login has brackets. */
+function fromStatus({ id, context, state, creator }: z.infer<typeof status>): ReportedCheck {
+  const app = /^(.+)\[bot\]$/.exec(creator?.login ?? '')?.[1];
+  return { id, name: context, state: states.get(state) ?? 'failed', series: statusSeries, ...(app && { app }) };
+}

@@ -1,0 +1,126 @@
+import { beforeEach, expect, it } from 'vitest';
+import { answer } from '../../../test/support/harness/approvals.ts';
+import { commitOf, createHarness, type Harness } from '../../../test/support/harness/harness.ts';
+import { liveLeases } from '../../../test/support/invariants/consistency.ts';
+import { codedError } from '../../errors/error.ts';
+import type { Run } from '../../model/run/run.ts';
+import { readCheckWatchers } from '../../store/runs/check-watch.ts';
+import { pushWaiting, reportTest, runsIn } from './ci.fixture.ts';
+
+let harness: Harness;
+beforeEach(() => {
+  harness = createHarness();
+});
+
+const states = (environment?: string): string[] => runsIn(harness, environment).map((run) => run.outcome ?? run.phase);
+
+async function awaiting(): Promise<Run> {
+  reportTest(harness, 'passed');
+  return harness.run(await pushWaiting(harness));
+}
+
+it('writes nothing if the check fails between the request and its approval [SEC-680]', async () => {
+  const run = await awaiting();
+  reportTest(harness, 'failed');
+  expect((await answer(harness, run)).progress.problem?.code).toBe('CHECKS_FAILED');
+  expect(harness.provider.writes).toEqual([]);
+});
+
+it('holds no lease and keeps no message while an approved run waits', async () => {
+  const run = await awaiting();
+  reportTest(harness, 'pending');
+  expect((await answer(harness, run)).phase).toBe('guarding');
+  expect([...liveLeases(harness), ...harness.queues.waiting()]).toEqual([]);
+});
+
+it('can be woken by a check that finishes during its first read', async () => {
+  let watchers: Promise<string[]> | undefined;
+  harness.code.onAsk = (question) => {
+    if (question === 'commitChecks')
+      watchers ??= readCheckWatchers(harness.memory.table, '7101', commitOf('a'), 'TEST');
+  };
+  const id = await pushWaiting(harness);
+  expect(await watchers).toEqual([id]);
+});
+
+it.each(['passed', 'failed'] as const)(
+  'keeps a rejection that came while the check, later %s, was re-run',
+  async (state) => {
+    const run = await awaiting();
+    reportTest(harness, 'pending');
+    harness.code.people.set('dana', 'admin');
+    await answer(harness, await answer(harness, run), 'reject', { name: 'dana', through: 'github' });
+    reportTest(harness, state);
+    await harness.sweep(15);
+    expect(harness.memory.items(({ sk }) => sk.startsWith('HOLD#'))).toHaveLength(1);
+    expect(harness.provider.writes).toEqual([]);
+  },
+);
+
+it('goes on when the policy no longer asks for the check', async () => {
+  const id = await pushWaiting(harness);
+  harness.code.commit(commitOf('a'), 'lockkeeper.yaml', 'version: 1');
+  await harness.sweep(15);
+  expect(await harness.run(id)).toMatchObject({ phase: 'awaiting', progress: { passedChecks: [] } });
+});
+
+it('outlasts an outage of GitHub during the wait', async () => {
+  await pushWaiting(harness);
+  const until = harness.clock.now() + 180 * 60_000;
+  harness.code.onAsk = (question) => {
+    if (question !== 'channels' && harness.clock.now() < until)
+      throw codedError('PROVIDER_TRANSIENT', 'GitHub returned 502.');
+  };
+  reportTest(harness, 'passed');
+  for (let sweeps = 0; sweeps < 5; sweeps += 1) await harness.sweep(60);
+  expect(states()).toEqual(['awaiting']);
+});
+
+it('keeps the pusher on the run that a re-run starts, who still may not approve it', async () => {
+  reportTest(harness, 'failed');
+  const id = await pushWaiting(harness);
+  reportTest(harness, 'passed');
+  await harness.sweep(15);
+  expect(runsIn(harness)[1]?.request).toMatchObject({ retryOf: id, triggeredBy: 'mona' });
+});
+
+it('stops watching a failed check after seven days', async () => {
+  reportTest(harness, 'failed');
+  const id = await pushWaiting(harness);
+  reportTest(harness, 'passed');
+  await harness.sweep(7 * 24 * 60 + 1);
+  expect(states()).toEqual(['failed']);
+  expect((await harness.run(id)).attributes['since']).toBeUndefined();
+});
+
+const chain = {
+  events: { push: ['staging', 'production'] },
+  environments: {
+    staging: { wait_for: ['test'], wait_for_timeout: '5h' },
+    production: { after: { environment: 'staging' } },
+  },
+};
+
+it('keeps its turn in a chain, and is promoted like a commit that is still the tip', async () => {
+  harness.code.history.push(commitOf('a'), commitOf('b'));
+  for (const commit of ['a', 'b']) await pushWaiting(harness, commit, {}, chain);
+  reportTest(harness, 'passed');
+  await harness.sweep(15);
+  expect(states('staging')).toEqual(['complete', 'skipped', 'preparing']);
+  expect(runsIn(harness, 'staging')[0]?.settings.promotion?.concerns).toBeUndefined();
+});
+
+it('gives up its turn in a chain after an hour', async () => {
+  harness.code.history.push(commitOf('a'), commitOf('b'));
+  for (const commit of ['a', 'b']) await pushWaiting(harness, commit, {}, chain);
+  reportTest(harness, 'passed', 'b');
+  for (const minutes of [61, 15]) await harness.sweep(minutes);
+  expect(states('staging')).toEqual(['superseded', 'skipped', 'complete']);
+});
+
+it('escapes a name on the check', async () => {
+  await pushWaiting(harness, 'a', { wait_for: ['`<img src=x> @acme/all'] });
+  const { summary = '' } = harness.code.checks.get(`${commitOf('a')} lockkeeper / production`) ?? {};
+  expect(summary).toContain('has not started');
+  expect(summary.replace(/(?<!\\)`[^`]+`/g, '')).not.toMatch(/(?<!\\)<img|@acme/);
+});

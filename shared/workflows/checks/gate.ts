@@ -1,0 +1,78 @@
+/** The gate for `wait_for` (P18). An apply passes it before it plans, and again in the write gate. */
+
+import { isDeepStrictEqual } from 'node:util';
+import { hasCode, type Problem, problemOf } from '../../errors/error.ts';
+import { closeEarly } from '../../lifecycle/finish/close-early.ts';
+import { hasWritten } from '../../lifecycle/finish/has-written.ts';
+import { environmentsWritten, type LoadedPlan } from '../../lifecycle/prepare/load-plan.ts';
+import type { RequiredCheck } from '../../model/config/policy.ts';
+import { checkWaitOf, type UnmetCheck } from '../../model/run/check-wait.ts';
+import { traitsOf } from '../../model/run/purpose-traits.ts';
+import type { Run } from '../../model/run/run.ts';
+import { checkId, requiredChecks, unmetChecks } from '../../policy/wait-for.ts';
+import { maskProblem } from '../../runtime/line-call.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { watchChecks } from '../../store/runs/check-watch.ts';
+import { queueStep } from '../../store/runs/phase.ts';
+import { logEvent } from '../../store/runs/run-log.ts';
+import { freeStep, saveRunOrRetry } from '../../store/runs/run-store.ts';
+import { findOutdated } from './outdated.ts';
+import { noHostProblem } from './problems.ts';
+import { stopRun, waitOrStop } from './wait.ts';
+
+/** Returns undefined if the run has ended or has to wait. Makes no request if the policy has no `wait_for`. */
+export async function passChecksGate<R extends Run>(ports: Ports, run: R, loaded: LoadedPlan): Promise<R | undefined> {
+  const required = requiredChecks(loaded.policy, environmentsWritten(ports, run, loaded));
+  if (required && (await isExempt(ports, run))) return run;
+  if (!required && !checkWaitOf(run)) return run;
+  const outdated = await findOutdated(ports, run);
+  if (outdated) return void (await closeEarly(ports, run, outdated.is, outdated.why, outdated.problem));
+  if (!required) return letThrough(ports, run, []);
+  // Break-glass relies on GitHub's last answer. Without one, the read below fails and the run waits for GitHub.
+  if (ports.codeHost.unverified && required.checks.every((one) => run.progress.passedChecks?.includes(checkId(one))))
+    return run;
+  const unmet = await readUnmet(ports, run, required.checks);
+  if (!Array.isArray(unmet)) return void (await stopRun(ports, run, unmet));
+  if (unmet.length === 0) return letThrough(ports, run, required.checks);
+  return void (await waitOrStop(ports, run, unmet, required.timeoutMs));
+}
+
+/** A run that has begun to write finishes, so that no half release is left. */
+async function isExempt(ports: Ports, run: Run): Promise<boolean> {
+  if (!traitsOf(run).waitsForChecks || ports.simulated) return true;
+  const { round, settings, approval, progress } = run;
+  // The ledger alone does not tell, because a run takes over the lines of another plan before it asks for approval.
+  const wasLetThrough = !settings.gated || approval.consumed !== undefined || progress.appliedUnder !== undefined;
+  return round > 1 && wasLetThrough && hasWritten(ports, run);
+}
+
+async function readUnmet(ports: Ports, run: Run, checks: readonly RequiredCheck[]): Promise<UnmetCheck[] | Problem> {
+  const { commitChecks } = ports.codeHost;
+  if (!commitChecks) return noHostProblem(run, checks);
+  try {
+    // The watch comes first, so a check that finishes after the read wakes the run.
+    if (ports.mode !== 'local') await watchChecks(ports, run, checks);
+    return unmetChecks(checks, await commitChecks(run.repository, run.commit));
+  } catch (error) {
+    if (!hasCode(error, 'CHECKS_UNKNOWN')) throw error;
+    return maskProblem(ports, problemOf(error));
+  }
+}
+
+async function letThrough<R extends Run>(
+  ports: Ports,
+  run: R,
+  checks: readonly RequiredCheck[],
+): Promise<R | undefined> {
+  const passedChecks = checks.map(checkId);
+  if (isDeepStrictEqual(passedChecks, run.progress.passedChecks)) return run;
+  const saved = await saveRunOrRetry<Run>(ports, run, { progress: { passedChecks } }, ['timers.checkWait']);
+  const detail = ports.redactor.mask(checks.map(({ name }) => name).join(', '));
+  if (checks.length > 0) await logEvent(ports, run, 'checks passed', { detail });
+  if (!checkWaitOf(run) || !ports.codeHost.refresh) return { ...run, ...saved };
+  // A CI job fetched the default branch and its policy before the wait, so the step starts again with the current ones.
+  await ports.codeHost.refresh(run.repository);
+  await freeStep(ports, saved);
+  await queueStep(ports, saved);
+  return undefined;
+}
