@@ -117,3 +117,18 @@ test.each<[string, string, OpenHost, object[]]>([
   expect((await playHistory(direct, open, 'stop')).violation?.rule).toBe(rule);
   expect((await playHistory(direct, openInstallation, 'stop')).violation).toBeUndefined();
 });
+
+test('generated histories write no commit before its check has passed', async () => {
+  expect(await searchHistories('checks', seedsFrom(1, 3))).toHaveProperty(['written after a re-run']);
+});
+
+test('the oracle reports unchecked of an installation that takes a failure for a success', async () => {
+  const steps = [
+    { ...add, deliver: 'all' },
+    { ...main, move: 'failCi' },
+  ] as Step[];
+  const red: History = { released: ['production'], gated: true, gates: { checks: true }, steps };
+  const blind = faultyHost(({ reportCi }) => ({ reportCi: (report) => reportCi({ ...report, ci: 'success' }) }));
+  expect((await playHistory(red, blind, 'stop')).violation?.rule).toBe('unchecked');
+  expect((await playHistory(red, openInstallation, 'stop')).violation).toBeUndefined();
+});

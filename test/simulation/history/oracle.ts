@@ -36,7 +36,7 @@ export type Rule =
   | 'credential-lost'
   | 'internal-error'
   | ('not-soaked' | 'went-back' | 'denied-write' | 'not-approved' | 'outside-window' | 'not-converged')
-  | ('frozen-write' | 'unattended' | 'released-alone' | 'status-false');
+  | ('frozen-write' | 'unattended' | 'released-alone' | 'status-false' | 'unchecked');
 
 export class Violation extends Error {
   readonly rule: Rule;

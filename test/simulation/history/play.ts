@@ -2,10 +2,11 @@
 
 import type { PurposeName } from '../../../shared/model/run/purpose.ts';
 import { type Random, randomOf } from '../interleaving/random.ts';
+import { createChecksOracle } from './gates/checks.ts';
 import { createGateOracle } from './gates/oracle.ts';
 import type { Host, OpenHost, Watcher } from './hosts/host.ts';
 import type { History } from './model/generate.ts';
-import type { Action, Choices } from './model/move.ts';
+import type { Action, Choices, CiReport } from './model/move.ts';
 import { abandon, performStep, type Step } from './model/moves.ts';
 import { createRepository, type Repository, repositoryNames } from './model/repository.ts';
 import { createOracle, type Oracle, type Rule, Violation } from './oracle.ts';
@@ -60,12 +61,14 @@ export async function playHistory(
 
   const watcher: Watcher = {
     worked(actor, resources) {
+      const traced = trace.length;
       for (const key of violation ? [] : new Set([...live.keys(), ...resources.keys()])) {
         const [was, is] = [live.get(key), resources.get(key)];
         if (was?.id !== is?.id || was?.value !== is?.value)
           trace.push(`    ${was ? (is ? (was.id === is.id ? '~' : '±') : '-') : '+'} ${key}`);
       }
       live = resources;
+      judged(() => checks?.worked(actor, trace.length > traced));
       judged(() => oracle.worked(actor, resources));
       judged(() => gates?.worked(actor, resources));
     },
@@ -103,6 +106,7 @@ export async function playHistory(
   const oracle = createOracle(repositories, live);
   const gates =
     gated && host.now && repositories[0] ? createGateOracle(repositories[0], live, host.now, oracle.seen) : undefined;
+  const checks = repositories[0]?.gates.checks ? createChecksOracle(repositories[0], oracle.seen) : undefined;
   const users = createUsers(host, inbox, {
     seen: oracle.seen,
     note(text) {
@@ -120,7 +124,13 @@ export async function playHistory(
 
   async function performAll(repository: Repository, actions: readonly Action[], step?: Choices): Promise<void> {
     oracle.repositoriesChanged();
-    for (const action of actions) await perform(repository, action, step);
+    for (const action of actions) await ('ci' in action ? reportCi(action) : perform(repository, action, step));
+  }
+
+  function reportCi(report: CiReport): void {
+    trace.push(`  CI on ${host.channels?.shaOf(report.commit).slice(0, 7)}: ${report.ci}`);
+    checks?.reported(report);
+    host.reportCi?.(report);
   }
 
   /** Delivers everything that is due. With gates, somebody then reads `status`. */
@@ -137,6 +147,7 @@ export async function playHistory(
       await host.work(Number.POSITIVE_INFINITY, random);
       await host.converge(random);
     }
+    if (count === undefined) checks?.remaining('unfinished').forEach(reportCi);
     await (typeof count === 'number' ? host.work(count, random) : settle(random));
     for (let round = 0; count === undefined && inbox.requests.size > 0 && round < maxApprovalRounds; round += 1) {
       await users.approveAll();
@@ -211,6 +222,7 @@ export async function playHistory(
 
   /** Waits for production to reach the tip. */
   async function catchUp(behind: () => string[]): Promise<void> {
+    checks?.remaining('all').forEach(reportCi);
     for (let round = 0; round < maxQuietRounds && (round < released.length || behind().length > 0); round += 1) {
       await host.pass?.(40);
       await deliver(undefined);

@@ -7,7 +7,16 @@ export interface Variant {
   readonly open: OpenHost;
 }
 
-export type VariantName = 'installation' | 'previews' | 'gates' | 'releases' | 'services' | 'cli' | 'postgres' | 'tofu';
+export type VariantName =
+  | 'installation'
+  | 'previews'
+  | 'gates'
+  | 'checks'
+  | 'releases'
+  | 'services'
+  | 'cli'
+  | 'postgres'
+  | 'tofu';
 
 const providerKinds: Profile['kinds'] = [
   ['database'],
@@ -46,6 +55,17 @@ export const variants: Readonly<Record<VariantName, Variant>> = {
       length: 20,
       gated: true,
       chores: ['plan', 'planMerge', 'exec', 'scan', 'listOrphans', 'previewRecovery', 'recover', 'handOver', 'retire'],
+    },
+    open: (...given) => variants.installation.open(...given),
+  },
+  /** The same, and every environment waits for a check that passes, fails and is re-run. */
+  checks: {
+    profile: {
+      kinds: [['variables'], ['database', 'variables']],
+      length: 20,
+      gated: true,
+      checks: true,
+      chores: ['scan'],
     },
     open: (...given) => variants.installation.open(...given),
   },

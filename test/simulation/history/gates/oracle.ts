@@ -284,6 +284,8 @@ export function createGateOracle(
     if (report.movesTo !== undefined && mayDisturb) disturbed.add(report.movesTo);
     if (!isWhole || !['complete', 'failed', 'rejected', 'cancelled'].includes(report.status)) return;
     if (report.problem?.code === 'PROMOTION_PENDING') return;
+    // Every check passes in the end, and the release must then go on.
+    if (report.problem?.code.startsWith('CHECKS_')) return;
     // A user's apply of another commit, or a release that ends after the tip's, says nothing about the tip.
     const where = `${environment} ${plan}`;
     const isAside = commit !== main.tip && (actor.purpose === 'apply' || verdicts.get(where)?.commit === main.tip);

@@ -4,7 +4,7 @@ import type { EnvironmentStatus } from '../../../../shared/model/run/environment
 import type { PurposeName } from '../../../../shared/model/run/purpose.ts';
 import type { RunReport } from '../../../../shared/model/run/report.ts';
 import type { Random } from '../../interleaving/random.ts';
-import type { RepositoryEvent, Trouble } from '../model/move.ts';
+import type { CiReport, RepositoryEvent, Trouble } from '../model/move.ts';
 import type { Person } from '../model/people.ts';
 import type { Branch, Commit, Repository } from '../model/repository.ts';
 
@@ -109,6 +109,8 @@ export interface Host {
   losing?(act: () => Promise<void>): Promise<void>;
   /** Only for the CLI: the providers refuse every write of `act`. */
   refusing?(act: () => Promise<void>): Promise<void>;
+  /** Only on an installation: reports a check of the first repository. Its webhook waits for `work`. */
+  reportCi?(report: CiReport): void;
   /** Only on a host with fake tools: sets the trouble of the work that follows. */
   trouble?(trouble: Trouble | undefined): void;
   /** If a webhook was lost, runs two sweeps and checks that every branch has its run. */

@@ -25,7 +25,7 @@ import { fakeKubeconfig } from '../../../support/ports/fake-clusters.ts';
 import { manualClock } from '../../../support/ports/manual-clock.ts';
 import type { ReceivedMessage } from '../../../support/ports/redelivery.ts';
 import type { Random } from '../../interleaving/random.ts';
-import { minute, withGates } from '../model/gates.ts';
+import { ciCheck, minute, withGates } from '../model/gates.ts';
 import type { RepositoryEvent } from '../model/move.ts';
 import { type Person, principalOf, roles } from '../model/people.ts';
 import { type Commit, previewLabel, type Repository } from '../model/repository.ts';
@@ -340,6 +340,11 @@ export async function openInstallation(repositories: readonly Repository[], watc
         clock.set(troubles.isSlow() ? Math.max(next, clock.now() + 2 * minute) : next);
         if (troubles.isSlow()) await sweepIfDue();
       }
+    },
+    reportCi({ ci: state, commit }) {
+      const check = control.edit('github.check', { ref: shaOf(first, commit), name: ciCheck, state });
+      github.changed();
+      if (state !== 'in_progress') announce(control.webhook('check_run.completed', check));
     },
     trouble: troubles.set,
     remove(repository) {

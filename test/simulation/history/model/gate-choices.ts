@@ -9,7 +9,7 @@ import type { Repository } from './repository.ts';
 const chain = ['staging', 'production'];
 const longChain = ['staging', 'canary', 'production'];
 
-export function chooseGates(random: Random): { released: string[]; gates: Gates } {
+export function chooseGates(random: Random, checks: boolean): { released: string[]; gates: Gates } {
   const released = random.one([['production'], ['production'], ['production'], chain, chain, chain, longChain]);
   const gates = {
     allows: random.chance(0.85),
@@ -19,6 +19,7 @@ export function chooseGates(random: Random): { released: string[]; gates: Gates 
     previews: random.chance(0.15),
     dashboard: random.chance(0.2),
     slack: random.chance(0.2),
+    checks,
   };
   return { released, gates };
 }
@@ -52,6 +53,9 @@ const sequels: Partial<Record<MoveName, readonly MoveName[]>> = {
   freeze: ['wait', 'hotfix', 'unfreeze'],
   drift: ['reconcile', 'scan', 'scan'],
   scan: ['tick'],
+  failCi: ['passCi', 'passCi', 'approve', 'hotfix', 'only', 'apply', 'retry', 'merge', 'wait'],
+  restartCi: ['approve', 'failCi', 'wait'],
+  passCi: ['restartCi', 'failCi', 'approve', 'wait'],
 };
 
 /** These leave a pull request open and undecided, so its merge usually follows. */

@@ -4,6 +4,7 @@ import {
   type Action,
   byPlayer,
   type Choices,
+  type CiReport,
   command,
   type Move,
   merge,
@@ -57,6 +58,14 @@ const applyCommit = (weight: number, candidates: (repository: Repository) => Com
 const person = (weight: number, player: PlayerMove, on?: Move['on'], gated: Move['gated'] = true): Move => ({
   ...byPlayer(weight, player, on),
   gated,
+});
+
+/** CI reports on the branch's tip, or now and then on the commit before. */
+const reportCi = (weight: number, ci: CiReport['ci']): Move => ({
+  weight,
+  on: ['default', 'default', 'open'],
+  gated: 'checks',
+  perform: (_, { tip }, { pick = 0 }) => [{ ci, commit: (pick > 9 && tip.parent) || tip }],
 });
 
 export const gateMoves = table({
@@ -132,4 +141,7 @@ export const gateMoves = table({
   unfreeze: person(0.5, 'unfreeze'),
   hold: person(2, 'hold'),
   unhold: person(1, 'unhold'),
+  passCi: reportCi(40, 'success'),
+  failCi: reportCi(40, 'failure'),
+  restartCi: reportCi(15, 'in_progress'),
 });

@@ -18,6 +18,8 @@ export interface Gates {
   readonly previews: boolean;
   readonly dashboard: boolean;
   readonly slack: boolean;
+  /** Every environment has `wait_for` with {@link ciCheck}. */
+  readonly checks: boolean;
 }
 
 /** Saved histories rely on these. */
@@ -29,9 +31,11 @@ export const defaultGates: Gates = {
   previews: true,
   dashboard: false,
   slack: false,
+  checks: false,
 };
 
 export const checkLine = 'smoke';
+export const ciCheck = 'test';
 
 export const hasAllowRule = ({ gates }: Repository, commit: Commit): boolean =>
   gates.allows || commit.addsRule === true;
@@ -70,6 +74,8 @@ export function withGates(
     policy.environments.canary = { ...staging, ...(gated && orderOf(repository, 'canary')) };
   if (gated) {
     policy.dashboard.enabled = gates.dashboard;
+    for (const name of gates.checks ? Object.keys(policy.environments) : [])
+      policy.environments[name].wait_for = [ciCheck];
     Object.assign(production, {
       ...orderOf(repository, 'production'),
       rules: hasAllowRule(repository, commit) ? [...denyRules, allowRule] : denyRules,

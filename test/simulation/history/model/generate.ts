@@ -34,6 +34,8 @@ export interface Profile {
   readonly previews?: true;
   /** Production has gates, in a single repository. */
   readonly gated?: true;
+  /** With `gated`: releases wait for CI. */
+  readonly checks?: true;
   readonly chores?: readonly ChoreName[];
   /** Moves, edits and kinds of line to leave out. `lost` delivers every webhook, and `trouble` lets every apply succeed at once. */
   readonly without?: readonly string[];
@@ -47,7 +49,7 @@ export function generateHistory(seed: number, profile: Profile): History {
   const random = randomOf(seed);
   const chain = ['staging', 'production'];
   const { released, gates } = gated
-    ? chooseGates(random)
+    ? chooseGates(random, profile.checks === true)
     : { released: random.one([['production'], ['production'], ['production'], ['staging'], chain]), gates: undefined };
   const repositories = repositoryNames
     .slice(0, random.chance(0.25) && !previews && !gated ? 2 : 1)

@@ -60,11 +60,17 @@ export type PlayerMove =
   | ('undo' | 'restore' | 'retry' | 'cancel' | 'hotfix' | 'rerun' | 'tick' | 'drift')
   | ('freeze' | 'unfreeze' | 'hold' | 'unhold');
 
+export interface CiReport {
+  readonly ci: 'in_progress' | 'success' | 'failure';
+  readonly commit: Commit;
+}
+
 /** What a move leaves for the player to do. */
 export type Action =
   | RepositoryEvent
   | PlanCommand
   | { readonly minutes: number }
+  | CiReport
   | { readonly player: PlayerMove; readonly branch: Branch };
 
 export interface Move {

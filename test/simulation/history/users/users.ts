@@ -3,7 +3,7 @@ import type { Act, Decision } from '../gates/acts.ts';
 import { declaredIn, pullRequestOf } from '../gates/changes.ts';
 import type { Host, Result } from '../hosts/host.ts';
 import { freezeMinutes } from '../model/gates.ts';
-import type { Action, Choices, PlanCommand, PlayerMove } from '../model/move.ts';
+import type { Action, Choices, CiReport, PlanCommand, PlayerMove } from '../model/move.ts';
 import type { Channel, Person } from '../model/people.ts';
 import { type Branch, plansOf, type Repository } from '../model/repository.ts';
 import { type Advice, adviceIn } from './advice.ts';
@@ -20,7 +20,7 @@ export interface Journal {
 }
 
 export interface Users {
-  perform(repository: Repository, action: Action, step?: Partial<Choices>): Promise<void>;
+  perform(repository: Repository, action: Exclude<Action, CiReport>, step?: Partial<Choices>): Promise<void>;
   follow(advice: Advice): Promise<void>;
   /** Whether a suggested command is being typed. */
   isAdvised(): boolean;
