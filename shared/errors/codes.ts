@@ -236,7 +236,7 @@ export const codes = {
     'Turn off automatic promotion at the provider and add a `vercel.promote` line.',
   ),
   NOT_PROMOTED: note(
-    'production builds are staged and no line promotes them',
+    'production builds are staged and no line promotes them, or a rollback cannot take the code back',
     'Add a `vercel.promote` line, or promote the deployment at the provider.',
   ),
   BUILD_SKIPPED: note(

@@ -4,7 +4,7 @@ import type { GateMutant } from './gate-mutants.ts';
 const mutant = (name: string, test: number, edit: GateMutant['edits'][number]): GateMutant => ({
   name,
   edits: [edit],
-  breaks: 'P18',
+  breaks: 'P19',
   test: `MUT-${test}`,
 });
 

@@ -1,4 +1,4 @@
-/** The hold that keeps a rolled-back commit from returning unattended (P18). */
+/** The hold that keeps a rolled-back commit from returning unattended (P19). */
 
 import type { Problem } from '../../errors/error.ts';
 import { type Hold, holdText } from '../../model/approval/hold.ts';

@@ -1,4 +1,4 @@
-/** The line jobs of `lockkeeper rollback`. Planning decides whether a line goes back, and the apply keeps to that (P18). */
+/** The line jobs of `lockkeeper rollback`. Planning decides whether a line goes back, and the apply keeps to that (P19). */
 
 import { hasCode, LockkeeperError } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';

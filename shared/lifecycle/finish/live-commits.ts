@@ -1,4 +1,4 @@
-/** Records which commit each line has after a rollback, until the next complete release (P18). Pure. */
+/** Records which commit each line has after a rollback, until the next complete release (P19). Pure. */
 
 import { releasesCommit } from '../../approvals/gate/holds-of-run.ts';
 import { definedFields } from '../../json/defined-fields.ts';

@@ -1,4 +1,4 @@
-/** After a rollback, no single plan file describes the scope. Scans and repairs take each line from its live commit (P18). */
+/** After a rollback, no single plan file describes the scope. Scans and repairs take each line from its live commit (P19). */
 
 import { type PlanLines, readPlanLines } from '../../engine/plan-file/plan-lines.ts';
 import { type Problem, usageError } from '../../errors/error.ts';

@@ -32,7 +32,7 @@ export type Purpose =
   /** Applies a commit that a user chose. */
   | { readonly name: 'apply' }
   | ({ readonly name: 'partial-apply' } & Selected)
-  /** Returns the default branch's scope to a commit that was released there (P18). */
+  /** Returns the default branch's scope to a commit that was released there (P19). */
   | ({ readonly name: 'rollback' } & RollbackRequest)
   /** What `reconcile <line>` and `accept <line>` become after a rollback: they apply these lines from their live commits. */
   | { readonly name: 'live-repair'; readonly lines: readonly string[] }

@@ -23,7 +23,7 @@ export interface Head {
     readonly sha: string;
     readonly at: string;
     readonly partial?: true;
-    /** On the last entry only. A rollback adds no entry, so that every older commit stays stale (P18). */
+    /** On the last entry only. A rollback adds no entry, so that every older commit stays stale (P19). */
     readonly live?: LiveCommits;
   }[];
   /** Written before a destroy's first delete. Cleared only by an apply of a pull request or branch that currently exists. */

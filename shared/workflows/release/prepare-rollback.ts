@@ -12,7 +12,7 @@ import { liveCommitsOf, readHead } from '../../store/ledger/head.ts';
 import { saveRunOrRetry } from '../../store/runs/run-store.ts';
 import { prepareForApproval } from './plan-for-approval.ts';
 
-/** Prepares a rollback, or a repair after one. Both plan first in every environment, because the plan decides which lines stay (P18). */
+/** Prepares a rollback, or a repair after one. Both plan first in every environment, because the plan decides which lines stay (P19). */
 export async function prepareRollback(ports: Ports, initial: Run): Promise<void> {
   const loaded = await loadPlanOrEndRun(ports, initial);
   if (!loaded) return;

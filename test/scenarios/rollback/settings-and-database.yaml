@@ -1,5 +1,5 @@
 name: A rollback keeps the new database, and scans, repairs and merges do not bring the fault back
-rules: [P7, P18]
+rules: [P7, P19]
 policy:
   version: 1
   events: { pull_request: [] }
