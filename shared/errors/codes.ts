@@ -362,7 +362,7 @@ export const codes = {
     'To reset it, declare it again with the value that it should have.',
   ),
   RESOURCE_NOT_READY: note(
-    'a resource exists, but is paused, queued or still being set up',
+    'a resource exists, but is paused, queued or still being set up, or an earlier build has outdated variables',
     'Check the resource at the provider.',
   ),
   VALUE_SHARED: note(

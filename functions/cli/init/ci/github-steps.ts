@@ -5,6 +5,8 @@ import { script } from './job-text.ts';
 import type { Stage, StagePlan } from './pipeline.ts';
 import { installScript } from './programs.ts';
 
+export const runner: object = { 'runs-on': 'ubuntu-latest' };
+
 export const expression = (text: string): string => `\${{ ${text} }}`;
 export const literal = (text: string): string => `'${text.replaceAll("'", "''")}'`;
 

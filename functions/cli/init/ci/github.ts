@@ -2,6 +2,7 @@
 
 import { usageError } from '../../../../shared/errors/error.ts';
 import { policyPath } from '../../../../shared/policy/policy-file.ts';
+import { rollbackInputs, rollbackJob } from './github-rollback.ts';
 import {
   ciEnvironment,
   expression,
@@ -10,6 +11,7 @@ import {
   lockkeeper,
   planEnvironment,
   prepare,
+  runner,
   secretName,
   target,
 } from './github-steps.ts';
@@ -17,8 +19,8 @@ import type { Host, SecretGroup } from './host.ts';
 import { type Entry, entryRows, header, script } from './job-text.ts';
 import { type Pipeline, type Stage, type StagePlan, upstreamOf, variablesOf } from './pipeline.ts';
 
-const runner = { 'runs-on': 'ubuntu-latest' };
-const onSchedule = "github.event_name == 'schedule' || (github.event_name == 'workflow_dispatch' && !inputs.digest)";
+const onSchedule =
+  "github.event_name == 'schedule' || (github.event_name == 'workflow_dispatch' && !inputs.digest && !startsWith(inputs.rollback, 'rollback-'))";
 /** A repository variable. GitHub offers required reviewers to private repositories only on its Enterprise plan. */
 const byHand = 'LOCKKEEPER_APPROVE_BY_HAND';
 /** Unlike the default, this lets a job run after one that was skipped. */
@@ -91,6 +93,7 @@ function dispatchRows({ releases }: Pipeline): string[] {
   const inputs = {
     digest: { description: 'Digest of the plan to approve. Leave it empty to run the scheduled jobs.' },
     job: options.length > 1 ? { description: 'The job that applies it.', type: 'choice', options } : undefined,
+    ...rollbackInputs(releases),
   };
   return entryRows({ id: 'workflow_dispatch', comment: [], body: { inputs } }).map((row) => `  ${row}`);
 }
@@ -118,9 +121,10 @@ function releaseJobs(stage: Stage, plan: StagePlan, { releases }: Pipeline, acti
       steps: [...prepare(stage), { id: 'release', ...lockkeeper(action, plan.variables, apply) }],
     },
   };
-  if (second === undefined) return [release];
-  const digest = expression(`inputs.digest || needs.${first}.outputs.digest`);
-  const isAwaiting = `needs.${first}.outputs.status == 'awaiting' && vars.${byHand} != 'true'`;
+  const rollback = rollbackJob(stage, plan, action);
+  if (second === undefined) return [release, rollback];
+  const digest = expression(`inputs.digest || needs.${first}.outputs.digest || needs.${rollback.id}.outputs.digest`);
+  const isAwaiting = `(needs.${first}.outputs.status || needs.${rollback.id}.outputs.status) == 'awaiting' && vars.${byHand} != 'true'`;
   const isChosen = `inputs.digest${approvalJobs(releases).length > 1 ? ` && inputs.job == '${second}'` : ''}`;
   const approve = { command: 'approve', ...target(stage, plan), digest, wait: true };
   const approval: Entry = {
@@ -130,7 +134,7 @@ function releaseJobs(stage: Stage, plan: StagePlan, { releases }: Pipeline, acti
       'it would hold the group while it waits. Lockkeeper refuses a plan that a newer one has replaced.',
     ],
     body: {
-      needs: first,
+      needs: [first, rollback.id],
       if: expression(`${nothingFailed} && (${isAwaiting} || ${isChosen})`),
       ...runner,
       environment: ciEnvironment(stage),
@@ -138,7 +142,7 @@ function releaseJobs(stage: Stage, plan: StagePlan, { releases }: Pipeline, acti
       steps: [...prepare(stage), lockkeeper(action, plan.variables, approve)],
     },
   };
-  return [release, approval];
+  return [release, rollback, approval];
 }
 
 function scheduledJob(stage: Stage, commands: readonly string[], comment: string, action: string): Entry {

@@ -9,6 +9,7 @@ import { installScript } from './programs.ts';
 
 export const gitlabPath = '.gitlab/lockkeeper.yml';
 const token = 'LOCKKEEPER_GITLAB_TOKEN';
+const rollbackFlags = 'ROLLBACK_FLAGS';
 /** An artifact. It is never in the checkout during a run, whose stacks and commands would see it. */
 const digestFile = 'lockkeeper-digest.txt';
 
@@ -115,6 +116,29 @@ function previewJobs(stage: Stage, { hasPolicy }: Pipeline): Entry[] {
   ];
 }
 
+/** Runs a command that asks for approval, and passes its digest on. */
+const planning = (stage: Stage, command: string): object => ({
+  environment: { name: ciEnvironment(stage, 'plan'), action: 'prepare' },
+  script: [
+    ...installTools(stage),
+    'digest=$(mktemp)',
+    `${command} --digest-file "$digest" || test -s "$digest"`,
+    `cp "$digest" ${digestFile}`,
+  ],
+  artifacts: { paths: [digestFile], expire_in: '14 days' },
+});
+
+const approve = (stage: Stage, plan: StagePlan): string =>
+  script([
+    `digest=$(cat ${digestFile})`,
+    `rm ${digestFile}`,
+    'if [ -n "$digest" ]; then',
+    `  lockkeeper approve "$digest" ${target(stage, plan)} --wait`,
+    'else',
+    '  echo "Nothing awaits approval."',
+    'fi',
+  ]);
+
 function releaseJobs(stage: Stage, plan: StagePlan, { releases }: Pipeline): Entry[] {
   const lastJob = (one: Stage): string => jobId(one.isProtected ? 'approve' : 'apply', one, plan);
   const upstream = upstreamOf(stage, plan, releases);
@@ -129,36 +153,44 @@ function releaseJobs(stage: Stage, plan: StagePlan, { releases }: Pipeline): Ent
   if (!stage.isProtected)
     return [job(lastJob(stage), [], { ...start, ...shared, environment, script: [...installTools(stage), apply] })];
   const first = jobId('plan', stage, plan);
-  const approve = script([
-    `digest=$(cat ${digestFile})`,
-    `rm ${digestFile}`,
-    'if [ -n "$digest" ]; then',
-    `  lockkeeper approve "$digest" ${target(stage, plan)} --wait`,
-    'else',
-    '  echo "Nothing awaits approval."',
-    'fi',
-  ]);
   // An optional job would not hold back the environment that follows.
   const isOptional = !releases.some(({ after }) => after?.environment === stage.environment);
   return [
     job(first, [`Plans ${stage.environment}. The plan is in this job's log.`], {
       ...start,
       ...shared,
-      environment: { name: ciEnvironment(stage, 'plan'), action: 'prepare' },
-      script: [
-        ...installTools(stage),
-        'digest=$(mktemp)',
-        `${apply} --digest-file "$digest" || test -s "$digest"`,
-        `cp "$digest" ${digestFile}`,
-      ],
-      artifacts: { paths: [digestFile], expire_in: '14 days' },
+      ...planning(stage, apply),
     }),
     job(lastJob(stage), ['Starting this job approves exactly that plan, and applies it.'], {
       rules: [{ if: onPush, when: 'manual', allow_failure: isOptional }],
       needs: [first],
       ...shared,
       environment,
-      script: [...installTools(stage), approve],
+      script: [...installTools(stage), approve(stage, plan)],
+    }),
+  ];
+}
+
+/** They have no resource group, so that they need not wait for a release that waits for its checks. */
+function rollbackJobs(stage: Stage, plan: StagePlan): Entry[] {
+  const id = jobId('rollback', stage, plan);
+  const rules = [{ if: onPush, when: 'manual', allow_failure: true }];
+  const environment = { name: ciEnvironment(stage, 'release') };
+  const place = stage.plans.length > 1 ? `--env ${stage.environment} --plan ${plan.name}` : target(stage, plan);
+  const command = `lockkeeper rollback ${place} --wait \${${rollbackFlags}:-}`;
+  const comment = [
+    `Returns ${stage.environment} to its previous release. Set ${rollbackFlags} for flags such as --to.`,
+  ];
+  const start = { rules, needs: [] };
+  if (!stage.isProtected)
+    return [job(id, comment, { ...start, environment, script: [...installTools(stage), command] })];
+  return [
+    job(id, comment, { ...start, ...planning(stage, command) }),
+    job(jobId('approve-rollback', stage, plan), ['Starting this job approves exactly that rollback, and applies it.'], {
+      rules,
+      needs: [id],
+      environment,
+      script: [...installTools(stage), approve(stage, plan)],
     }),
   ];
 }
@@ -180,6 +212,7 @@ function text(pipeline: Pipeline, source: string, stageName: string): string {
     template(source, stageName),
     ...previews.flatMap((stage) => previewJobs(stage, pipeline)),
     ...releases.flatMap((stage) => stage.plans.flatMap((plan) => releaseJobs(stage, plan, pipeline))),
+    ...releases.flatMap((stage) => stage.plans.flatMap((plan) => rollbackJobs(stage, plan))),
     ...previews.map((stage) => scheduledJob('clean-up', stage, expiry, ['clean-up --comment'])),
     ...releases.map((stage) => scheduledJob('drift', stage, 'Fails if it finds drift.', drift)),
   ];

@@ -1,0 +1,48 @@
+/** The workflow's rollback jobs, which its "Run workflow" form starts. */
+
+import { expression, jobId, lockkeeper, planEnvironment, prepare, runner, target } from './github-steps.ts';
+import type { Entry } from './job-text.ts';
+import type { Stage, StagePlan } from './pipeline.ts';
+
+const flags = {
+  to: { description: 'Rollback: the commit or run to return to, if not the previous release.' },
+  include: { description: 'Rollback: lines that go back even if they delete something or run a command.' },
+  exclude: { description: 'Rollback: lines that stay as they are.' },
+  reconcile: { description: 'Rollback: overwrite changes that were made by hand.', type: 'boolean', default: false },
+};
+
+export function rollbackInputs(releases: readonly Stage[]): object {
+  const jobs = releases.flatMap((stage) => stage.plans.map((plan) => jobId('rollback', stage, plan)));
+  const rollback = {
+    description: 'What to roll back.',
+    type: 'choice',
+    options: ['nothing', ...jobs],
+    default: 'nothing',
+  };
+  return jobs.length === 0 ? {} : { rollback, ...flags };
+}
+
+/** Its concurrency group is its own, so that it need not wait for a release that waits for its checks. */
+export function rollbackJob(stage: Stage, plan: StagePlan, action: string): Entry {
+  const id = jobId('rollback', stage, plan);
+  const inputs = {
+    ...{ command: 'rollback', ...target(stage, plan), ...(stage.plans.length > 1 && { plan: plan.name }) },
+    ...Object.fromEntries(Object.keys(flags).map((name) => [name, expression(`inputs.${name}`)])),
+    ...{ wait: true, 'if-approval-required': 'continue' },
+  };
+  return {
+    id,
+    comment: [`${stage.isProtected ? 'Plans the return of' : 'Returns'} ${stage.environment} to an earlier release.`],
+    body: {
+      if: `inputs.rollback == '${id}' && !inputs.digest`,
+      ...runner,
+      environment: planEnvironment(stage),
+      permissions: { contents: 'read' },
+      concurrency: { group: `lockkeeper-${id}`, 'cancel-in-progress': false },
+      outputs: stage.isProtected
+        ? { status: expression('steps.release.outputs.status'), digest: expression('steps.release.outputs.digest') }
+        : undefined,
+      steps: [...prepare(stage), { id: 'release', ...lockkeeper(action, plan.variables, inputs) }],
+    },
+  };
+}
