@@ -10,6 +10,7 @@ import { production } from './chapters/production.ts';
 import { promotion } from './chapters/promotion.ts';
 import { refusal } from './chapters/refusal.ts';
 import { review } from './chapters/review.ts';
+import { rollback } from './chapters/rollback.ts';
 import { rule } from './chapters/rule.ts';
 import { sharing } from './chapters/sharing.ts';
 import { stack } from './chapters/stack.ts';
@@ -31,6 +32,7 @@ export const chapters: readonly Chapter[] = [
   moved,
   review,
   rule,
+  rollback,
   promotion,
   drift,
   stack,

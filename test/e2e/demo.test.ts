@@ -54,7 +54,7 @@ const isWrite = ({ provider, method }: LoggedRequest): boolean =>
   provider !== 'github' && provider !== 'slack' && method !== 'GET';
 
 describe('the demo summary', () => {
-  it('lists seventeen passing chapters', () => {
+  it('lists eighteen passing chapters', () => {
     const { ok, chapters, untold } = demo.document;
     expect({
       ok,
@@ -75,6 +75,7 @@ describe('the demo summary', () => {
         'moved',
         'review',
         'rule',
+        'rollback',
         'promotion',
         'drift',
         'stack',

@@ -1,5 +1,6 @@
 /** The files of the chapters on promotion, rules and one review. Each adds to what the default branch has. */
 
+import { demo } from '../../../infra/simulator/seed.ts';
 import type { DemoContext } from '../context/context.ts';
 import { fileOnMain } from './production.ts';
 
@@ -34,6 +35,22 @@ export const bannerLine = `  - id: banner
     op: env
     environments: [production]
     values: { BANNER: "Welcome" }
+`;
+
+/** A new database, and a stand-in for its migration. */
+export const couponLines = `  - id: coupons
+    adapter: neon
+    op: branch
+    environments: [production]
+    provider: { project: ${demo.neonProject} }
+    name: coupons
+  - id: migrate
+    adapter: command
+    op: run
+    environments: [production]
+    depends_on: [coupons]
+    run: [ls, db]
+    when_changed: [db/*]
 `;
 
 /** Staging's banner, and a smoke test that fails if it is too long for a phone. */

@@ -98,6 +98,7 @@ export const approvalPolicy = `version: 1
 environments:
   production:
     slack: { channel: C0RELEASES }
+    commands: {}
     approvers:
 ${Object.entries(slackIds)
   .map(([login, id]) => `      - { github: ${login}, slack: ${id}, aws: '${roleOf(login)}' }\n`)

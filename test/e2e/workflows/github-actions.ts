@@ -57,7 +57,8 @@ const reviewed = 'lockkeeper-production';
 /** A missing property is empty, and a name may have hyphens. */
 function evaluate(expression: string, context: object): unknown {
   const code = expression.replace(/('[^']*')|\.([\w-]+)/g, (_all, text, name) => text ?? `?.['${name}']`);
-  return runInNewContext(code, { ...context });
+  const startsWith = (text: string | undefined, start: string): boolean => (text ?? '').startsWith(start);
+  return runInNewContext(code, { ...context, startsWith });
 }
 
 const expand = (values: object | undefined, context: object): Record<string, string> =>
@@ -196,6 +197,12 @@ export async function githubActions(project: Project): Promise<GithubActions> {
     closed: onPullRequest('closed'),
     async released(sha) {
       const run = newRun('push', sha);
+      return { jobs: await advance(run), approve: (reviewer) => advance(Object.assign(run, { reviewer })) };
+    },
+    async rolledBack(sha, to) {
+      const run = newRun('workflow_dispatch', sha, {
+        inputs: { rollback: 'rollback-production', to, reconcile: false },
+      });
       return { jobs: await advance(run), approve: (reviewer) => advance(Object.assign(run, { reviewer })) };
     },
     scheduled: (sha) => advance(newRun('schedule', sha)),

@@ -131,7 +131,16 @@ export async function gitlabCi(project: Project): Promise<CiHost> {
       return {
         jobs: await start(pipeline),
         approve: (user) =>
-          run(pipeline, ({ isManual }) => isManual, { GITLAB_USER_LOGIN: user, CI_JOB_MANUAL: 'true' }),
+          run(pipeline, ({ name }) => name.includes(':approve:'), { GITLAB_USER_LOGIN: user, CI_JOB_MANUAL: 'true' }),
+      };
+    },
+    async rolledBack(sha, to) {
+      const pipeline = onMain(sha, 'push');
+      const play = (verb: string, more: Variables) =>
+        run(pipeline, ({ name }) => name === `lockkeeper:${verb}:production`, { CI_JOB_MANUAL: 'true', ...more });
+      return {
+        jobs: await play('rollback', { ROLLBACK_FLAGS: `--to ${to}` }),
+        approve: (user) => play('approve-rollback', { GITLAB_USER_LOGIN: user }),
       };
     },
     scheduled: (sha) => start(onMain(sha, 'schedule')),

@@ -45,6 +45,8 @@ export interface CiHost {
   pushed(pull: PullRequest): Promise<Jobs>;
   closed(pull: PullRequest): Promise<Jobs>;
   released(sha: string): Promise<Release>;
+  /** Starts production's rollback job while the default branch is at `sha`. */
+  rolledBack(sha: string, to: string): Promise<Release>;
   scheduled(sha: string): Promise<Jobs>;
   /** Those of the newest pull request. */
   comments(): string[];

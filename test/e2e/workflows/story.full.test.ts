@@ -151,6 +151,16 @@ describe.skipIf(lacksPostgres('the generated workflows') || !isInstalled('jq'))(
       expect([resources(), modes(project)]).toEqual([nothing, ['production express']]);
       expect(host.comments().at(-1)).toMatch(/destroyed/i);
 
+      // A rollback needs the reviewer too, and takes back the code and its variable.
+      project.push('faulty', { 'release.plan.yaml': planWith('faulty') });
+      const faulty = project.merge('faulty');
+      passed(await (await host.released(faulty)).approve('robin'));
+      const rollback = await host.rolledBack(faulty, merged);
+      passed(rollback.jobs);
+      expect(modes(project)).toEqual(['production faulty']);
+      passed(await rollback.approve('robin'));
+      expect([modes(project), vercelOf(project).live]).toEqual([['production express'], live]);
+
       const shown = logs.join('\n');
       const secrets = Object.values(project.secrets).flatMap(Object.values);
       expect(secrets.filter((secret) => shown.includes(secret))).toEqual([]);
