@@ -19,7 +19,7 @@ import { readHead } from '../store/ledger/head.ts';
 import { isOnBranch } from '../store/repositories/branch-order.ts';
 import { policyIfValid } from '../store/repositories/load-policy.ts';
 import { valuesOfRun } from './gate/declared-values.ts';
-import { bindingHolds, holdsOfRun, releasesCommit } from './gate/holds-of-run.ts';
+import { bindingHolds, holdsOfRun, releasesCommit, rolledBackAt } from './gate/holds-of-run.ts';
 import { liftedOnUnreleased } from './gate/lifted-holds.ts';
 import { linesUnlikeTip } from './gate/newer-lines.ts';
 import { isRefusedExactly, refusing } from './gate/refused-values.ts';
@@ -52,7 +52,7 @@ export async function assessPlan(
   const holds = await wakeMergedHolds(ports, run, await adoptHolds(ports, run, await holdsOfRun(ports.table, run)));
   const binding = bindingHolds(run, holds);
   const values = await valuesOfRun(ports, run, document, holds);
-  const refused = refusing(holds, values).filter(({ cause }) => cause.is !== 'rollback' || cause.to !== run.commit);
+  const refused = refusing(holds, values).filter((one) => !isChanceMatch(run, one, values));
   const concerns = releasesCommit(run) ? await concernsOf(ports, run) : [];
   const tip = isChosen(run) ? await ports.codeHost.defaultTip(run.repository) : undefined;
   const atTip = tip === run.commit;
@@ -84,6 +84,7 @@ export async function assessPlan(
     cautions: [...new Set(cautions)].slice(0, maxCautions),
     ...definedFields({
       objection,
+      rolledBackAt: await rolledBackAt(ports.table, run, holds),
       lastHoldAt: holds
         .map(({ at }) => at)
         .sort()
@@ -98,6 +99,13 @@ export async function assessPlan(
   const hasConcern = concerns.some((one) => one.is !== 'never-tip' && objectionOf(one));
   return { findings, binding, related, hasConcern };
 }
+
+/** Going back shares vague values with what an earlier rollback removed, such as that a command runs. */
+const isChanceMatch = (run: Run, hold: Hold, values: ReadonlySet<string>): boolean =>
+  hold.cause.is === 'rollback' &&
+  traitsOf(run).appliesReleased &&
+  hold.commit !== run.commit &&
+  (hold.cause.to === run.commit || !isRefusedExactly(hold, values));
 
 /** A new plan gets its own copy of a hold on the whole environment, so that `status` shows it and its authors cannot lift it. */
 async function adoptHolds(ports: Ports, run: Run, holds: readonly Hold[]): Promise<Hold[]> {

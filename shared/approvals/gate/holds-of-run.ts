@@ -7,10 +7,12 @@ import { purposeIf } from '../../model/run/purpose.ts';
 import { traitsOf } from '../../model/run/purpose-traits.ts';
 import { hasRequest, kindOf, type Run, requestKeyOf } from '../../model/run/run.ts';
 import { isRemoval } from '../../model/run/run-kind.ts';
+import { runScope } from '../../model/run/run-scope.ts';
 import { mainScope } from '../../plan/scope.ts';
 import type { Table } from '../../ports/table.ts';
 import { accountOf, readDecisions } from '../../store/approvals/decision.ts';
 import { type HoldAddress, holdIdOf, listHolds } from '../../store/holds/holds.ts';
+import { liveCommitsOf, readHead } from '../../store/ledger/head.ts';
 import { acrossPlans } from './refused-values.ts';
 
 export const holdAddress = (
@@ -83,7 +85,7 @@ export const isOwnUndo = (run: Run, cause: Hold['cause']): boolean =>
     ? traitsOf(run).appliesReleased
     : cause.is === 'undo' && cause.undone === purposeIf(run, 'undo')?.run;
 
-/** Whether a hold was set after the run's request was made. Nothing that was decided on that request then counts. */
+/** Whether a hold was set, or a rollback written, after the run's request was made. Nothing that was decided on that request then counts. */
 export async function isHeldSinceRequest(table: Table, run: Run): Promise<boolean> {
   return canBeHeld(run) && isHeldBy(table, run, await holdsOfRun(table, run));
 }
@@ -91,7 +93,16 @@ export async function isHeldSinceRequest(table: Table, run: Run): Promise<boolea
 /** {@link isHeldSinceRequest} for a caller that has already read the run's holds. */
 export async function isHeldBy(table: Table, run: Run, holds: readonly Hold[]): Promise<boolean> {
   if (!canBeHeld(run)) return false;
+  const findings = findingsOf(run.approval);
+  const at = findings && (await rolledBackAt(table, run, holds));
+  if (at && at !== findings.rolledBackAt) return true;
   return bindingHolds(run, holds).some((one) => !isShown(run, one)) || isApprovedBeforeLift(table, run, holds);
+}
+
+/** When a rollback last wrote to the release's scope. Every rollback leaves a hold, so without one this makes no request. */
+export async function rolledBackAt(table: Table, run: Run, holds: readonly Hold[]): Promise<string | undefined> {
+  if (!releasesCommit(run) || !holds.some(({ cause }) => cause.is === 'rollback')) return undefined;
+  return liveCommitsOf(await readHead(table, runScope(run)))?.at;
 }
 
 /** In CI, a hold can be set and lifted without a step of this run in between. */

@@ -2,6 +2,7 @@ import { codedError, type LockkeeperError } from '../../errors/error.ts';
 import type { Person } from '../../model/approval/decision.ts';
 import { cancellablePhases } from '../../model/phase/phase.ts';
 import { isHeldBack } from '../../model/promotion/promotion.ts';
+import { isStoppedByChecks } from '../../model/run/check-wait.ts';
 import { isCancelled, type Run } from '../../model/run/run.ts';
 import type { Stopping } from '../../model/run/run-progress.ts';
 import { all, any, equal, lacks, present } from '../../ports/condition.ts';
@@ -55,6 +56,15 @@ function runOver(run: Run): LockkeeperError {
   const { id, outcome, environment, settings } = run;
   const message = `Run ${id.slice(0, 12)} has already ended (${outcome ?? 'done'}) and cannot be cancelled.`;
   if (isHeldBack(run)) return codedError('RUN_OVER', message, holdHint(environment));
+  if (isStoppedByChecks(run.progress.problem)) {
+    const stop = run.pullRequest === undefined ? holdHint(environment) : 'To prevent that, close the pull request.';
+    const mayRestart = run.attributes['since'] !== undefined;
+    return codedError(
+      'RUN_OVER',
+      message,
+      mayRestart ? `It starts again if its checks pass. ${stop}` : 'Its checks have stopped it.',
+    );
+  }
   const undo = `Run \`lockkeeper undo ${id.slice(0, 12)}\` to remove what it created. With \`--restore\`, that also takes back its updates.`;
   const ahead = outcome === 'complete' ? (settings.promotion?.soak?.for ?? []) : [];
   return codedError('RUN_OVER', message, [...ahead.map(holdHint), undo].join(' '));

@@ -1,3 +1,4 @@
+import { wakeAfterHold } from '../../approvals/gate/wake-held.ts';
 import { problemOf } from '../../errors/error.ts';
 import { hasPurpose } from '../../model/run/purpose.ts';
 import type { RunReport } from '../../model/run/report.ts';
@@ -95,6 +96,7 @@ export async function endRun(
   await startQueuedPreviews(ports, run, report);
   await wakeStageAfter(ports, run);
   await wakeOutdatedRun(ports, run, report);
+  if (report.rollback && ports.mode !== 'local') await wakeAfterHold(ports, run.repository.id, [run.environment], run);
   await queueAddressPolls(ports, ended, lines);
 }
 

@@ -1,14 +1,13 @@
-/** Reads the plan that a rollback returns to, and gives each line its role. */
+/** Reads the plan that a rollback returns to. */
 
 import { together } from '../../async/together.ts';
 import { readPlanLines } from '../../engine/plan-file/plan-lines.ts';
-import { codedError, usageError } from '../../errors/error.ts';
+import { codedError } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import type { ActiveLine } from '../../model/config/plan.ts';
 import { isOneTimeEntry, isOrphan, type LedgerLine } from '../../model/ledger/entry.ts';
 import { identityHash } from '../../model/ledger/identity.ts';
-import { lineTraitsOf, stackOpOf } from '../../model/op/line-kind.ts';
-import type { Op } from '../../model/op/op.ts';
+import { stackOpOf } from '../../model/op/line-kind.ts';
 import { purposeIf } from '../../model/run/purpose.ts';
 import { type LineRollback, type RollbackRequest, type StayingLine, stayFor } from '../../model/run/rollback.ts';
 import type { Run } from '../../model/run/run.ts';
@@ -17,13 +16,13 @@ import { rollbackCommand } from '../../model/run/suggested-commands.ts';
 import { opOf } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
-import { assertLineExists } from '../../store/overrides/line-command.ts';
 import { receiptKey } from '../../store/receipts/chain.ts';
 import { tryParseOwnReceipt } from '../../store/receipts/codec.ts';
 import { leftChanges, releasesOf } from '../../store/receipts/releases.ts';
 import { scopePath } from '../../table/keys.ts';
 import { foreignText } from '../../text/foreign-text.ts';
 import type { PastPlan } from './past-lines.ts';
+import { readRoles } from './rollback-roles.ts';
 
 /**
  * Undefined for any other run. The plan's `rollback` and `on_failure` do not apply: restoring would bring the fault back.
@@ -45,10 +44,10 @@ export async function readRollbackPlan(ports: Ports, run: Run): Promise<PastPlan
       'Name another release with --to, or release a revert.',
     );
   const ids = plan.lines.map(({ id }) => id);
-  assertNamedLines(run, request, ids, ledger);
+  const roleOf = await readRoles(ports, run, request, { ids, released, ledger });
   const specs = plan.lines.map((line) => {
     const outputs = releasedOutputs(released.find((one) => one.line === line.id));
-    const rollback = { role: roleOf(opOf(ports, line), line, request), ...outputs };
+    const rollback = { role: roleOf(line), ...outputs };
     return [line.id, { rollsBack: true, rollback }] as const;
   });
   return {
@@ -77,30 +76,6 @@ async function releasedLedger({ objects }: Ports, run: Run, { to }: RollbackRequ
   const receipt = tryParseOwnReceipt((await objects.get(key))?.body ?? '');
   if (receipt) return receipt.ledger;
   throw codedError('RECEIPT_CORRUPT', `The receipt ${key} is missing or damaged.`, 'Name another release with --to.');
-}
-
-function assertNamedLines(
-  { commit }: Run,
-  { include = [], exclude = [] }: RollbackRequest,
-  ids: readonly string[],
-  ledger: readonly LedgerLine[],
-): void {
-  const isNewer = (id: string): boolean => !ids.includes(id) && ledger.some(({ line }) => line === id);
-  const newer = include.find(isNewer);
-  if (newer !== undefined)
-    throw usageError(
-      `Commit ${commit.slice(0, 7)} has no line ${newer}, so that line has nothing to go back to.`,
-      'Name lines as that commit does. To remove a newer line, release a commit without it, and then prune it.',
-    );
-  for (const id of [...include, ...exclude]) if (!isNewer(id)) assertLineExists(id, ids);
-}
-
-function roleOf(op: Op, { id, onRollback }: ActiveLine, { include, exclude }: RollbackRequest): LineRollback['role'] {
-  if (include?.includes(id)) return 'named';
-  if (exclude?.includes(id)) return 'excluded';
-  // mutation-point: rollback.forward-only
-  const runs = onRollback ? onRollback === 'run' : lineTraitsOf(op).hasTarget && !op.forwardOnly;
-  return runs ? 'safe' : 'forward-only';
 }
 
 function releasedOutputs(line: LedgerLine | undefined): Pick<LineRollback, 'released'> {

@@ -16,6 +16,8 @@ export interface GateFindings {
   readonly holds: readonly ShownHold[];
   /** When the newest hold that existed then, in any state, was set. ISO 8601. */
   readonly lastHoldAt?: string;
+  /** When a rollback had last written. After a later one, the plan no longer shows what the release would bring back. */
+  readonly rolledBackAt?: string;
   /** What approvers should know about the commit, one sentence each. */
   readonly cautions: readonly string[];
   /** Why no `allow` rule may release this commit, as a phrase without a full stop. */

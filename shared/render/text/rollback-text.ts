@@ -51,7 +51,7 @@ export function rollbackTexts(report: RunReport): string[] {
     ...stays.slice(0, maxStays).map(stayText),
     ...(stays.length > maxStays ? [`Also staying: ${lineList(stays.slice(maxStays).map(({ line }) => line))}.`] : []),
     ...includeTexts(report, rollback),
-    `This rollback puts ${environment} on hold, so the next release there needs approval.`,
+    `The next release needs approval, because a rollback holds ${environment} and any protected environment after it.`,
   ];
 }
 

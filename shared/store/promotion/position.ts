@@ -127,10 +127,11 @@ function aheadOf(link: Link, commit: string): Progress | Turn | undefined {
 }
 
 /** The commit that was applied upstream after the one that the run releases. */
-export function successorOf({ upstream, released, runs }: Link, run: Run): Successor | undefined {
+export function successorOf({ upstream, released, runs, holds }: Link, run: Run): Successor | undefined {
   const from = run.settings.promotion?.from;
   const { candidate, soaked = [], reverts = [] } = upstream?.stage ?? {};
   if (!from || !candidate || candidate.commit === run.commit || candidate.since < from.since) return undefined;
+  if (holds.some(({ cause, commit }) => cause.is === 'rollback' && commit === candidate.commit)) return undefined;
   const live =
     runs.findLast(({ commit, outcome }) => commit === released && outcome === 'complete')?.plan.hash ??
     soaked.find(({ commit }) => commit === released)?.planHash;

@@ -15,12 +15,20 @@ export async function whyNothingGoesBack(
   lines: readonly RunLine[],
 ): Promise<Problem | undefined> {
   if (!hasPurpose(run, 'rollback') || lines.some(({ result }) => result?.effects?.some(isWrite))) return undefined;
-  if (!lines.some(({ result }) => result?.stays) && !run.settings.added?.length) return undefined;
+  const isLeftOut = lines.some(({ result }) => result?.stays);
+  if (!isLeftOut && !run.settings.added?.length) return undefined;
   if (liveCommitsOf(await readHead(ports.table, runScope(run)))?.commit === run.commit) return undefined;
   if (await hasApplied(ports, run)) return undefined;
+  const remedies = [
+    ...(isLeftOut ? ['To take a line back anyway, name it with --include.'] : []),
+    ...(run.settings.added?.length
+      ? ['To remove what was added, release a revert, lift the hold and then prune.']
+      : []),
+    'If the fault is older, choose an earlier release with --to.',
+  ];
   return {
     code: 'ROLLBACK_REFUSED',
-    message: `Nothing goes back: every line that differs from commit ${run.commit.slice(0, 7)} stays.`,
-    hint: 'Name a line with --include, choose an earlier release with --to, or release a fix.',
+    message: `Nothing goes back: everything that differs from commit ${run.commit.slice(0, 7)} stays.`,
+    hint: remedies.join(' '),
   };
 }

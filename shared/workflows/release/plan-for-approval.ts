@@ -8,6 +8,7 @@ import { prepareLines } from '../../lifecycle/prepare/prepare-lines.ts';
 import { transferBeforePlanning } from '../../lifecycle/transfer/transfer-ownership.ts';
 import type { Effect } from '../../model/approval/effect.ts';
 import { ledgerVersions } from '../../model/approval/plan-document.ts';
+import type { Unreleased } from '../../model/approval/unreleased.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import { traitsOf } from '../../model/run/purpose-traits.ts';
 import { needsNoApprover, type Run } from '../../model/run/run.ts';
@@ -19,6 +20,7 @@ import { hasRules } from '../../policy/rules-of.ts';
 import { isPlainRollback, soloQuorum } from '../../policy/solo-rollback.ts';
 import { publishStart } from '../../reporting/publish/publish.ts';
 import type { Ports } from '../../runtime/ports.ts';
+import { liveCommitsOf, readHead } from '../../store/ledger/head.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
 import { storeHostSnapshot } from '../../store/runs/host-snapshot.ts';
 import { planStateKey } from '../../store/runs/plan-state.ts';
@@ -57,7 +59,7 @@ export async function planForApproval(
 ): Promise<void> {
   const unreleased = loaded.past
     ? undefined
-    : (run.approval.unreleased ?? (await findUnreleased(ports, run, planInputsOf(ports, loaded))));
+    : ((await knownUnreleased(ports, run)) ?? (await findUnreleased(ports, run, planInputsOf(ports, loaded))));
   await prepareLines(ports, run, loaded, {
     kind: 'apply',
     warnings: loaded.warnings,
@@ -66,6 +68,13 @@ export async function planForApproval(
     settings: await approvalSettings(ports, loaded.policy, protects, run),
     approval: { ...(unreleased && { unreleased }), ...(await storeHostSnapshot(ports, run, loaded.source)) },
   });
+}
+
+/** The list of an earlier round, unless a rollback has made more commits unreleased. */
+async function knownUnreleased({ table }: Ports, run: Run): Promise<Unreleased | undefined> {
+  const { unreleased } = run.approval;
+  const live = unreleased && liveCommitsOf(await readHead(table, runScope(run)));
+  return live && live.commit !== unreleased.since ? undefined : unreleased;
 }
 
 /** Combines the approval settings of the protected environments; the shortest expiry wins. A run in a state folder needs only one approval. */

@@ -122,6 +122,7 @@ describe('approval', () => {
     await answer(harness, back);
 
     expect([price(), (await harness.run(next.id)).phase]).toEqual(['1', 'awaiting']);
+    expect((await harness.report(next.id)).lines[0]?.changes[0]?.fields[0]?.before).toMatchObject({ value: '1' });
   });
 
   test('is void once a newer release has changed the environment [MUT-4906]', async () => {

@@ -109,6 +109,18 @@ test('a command runs from the earlier commit if it opts in, and any line can opt
   expect(harness.provider.names()).toEqual(['schema=2']);
 });
 
+test('a renamed line stays if the newer commit says so, and its new id is not silently ignored', async () => {
+  const { release, rollBack, harness } = createRollbacks('staging');
+  await release('one', [{ id: 'db', things: { engine: 15 } }, setting('price', 1)]);
+  await release('two', [{ id: 'orders', things: { engine: 16 }, on_rollback: 'stay' }, setting('price', 2)]);
+
+  const { problem } = await rollBack({ exclude: ['orders'] });
+  await rollBack();
+
+  expect(problem?.hint).toContain('Name `db` instead');
+  expect(harness.provider.names()).toEqual(['engine=16', 'price=1']);
+});
+
 test('a line is not called rolled back while it would get the newer image from a command [MUT-4901]', async () => {
   const { release, rollBack, commands, harness } = createRollbacks();
   const plan = (n: string) => [
@@ -134,7 +146,7 @@ test('a sensitive output of a line that stays reaches its user, and is stored on
   await rollBack({ exclude: ['db'] });
 
   expect(harness.provider.names()).toEqual(['db=2', 'url=one token-of-id-1']);
-  const stored = [harness.memory.items(), harness.bucket.bodies(), harness.logged, [...harness.code.checks.values()]];
+  const stored = [harness.memory.items(), harness.bucket.bodies(''), harness.logged, [...harness.code.checks.values()]];
   expect(JSON.stringify(stored)).not.toContain('token-of-');
 });
 

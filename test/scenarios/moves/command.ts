@@ -771,11 +771,11 @@ async function runRollback(fixture: ScenarioFixture, invocation: Invocation, ste
     const person = { name: step.as ?? 'kim', through: 'machine' } as const;
     const { id } = await startRollback(ports, place, { person, start: ports.ids.fresh() }, rollback);
     await drainQueues(fixture, step);
-    return readRunResult(fixture, id, 'rollback');
+    return readRunResult(fixture, id);
   }
   await personOf(fixture, step, true);
   const request = { ...anyCheckout, owner: demo.owner, name: demo.repository, environment, rollback };
-  return runRemotely(fixture, { ...request, intent: 'rollback' }, step, 'rollback');
+  return runRemotely(fixture, { ...request, intent: 'rollback' }, step);
 }
 
 async function runWithdraw(fixture: ScenarioFixture, { digest = '' }: Invocation, step: Step): Promise<CommandResult> {
