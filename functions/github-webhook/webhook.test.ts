@@ -453,12 +453,13 @@ describe('an ignored or rejected delivery', () => {
     [403, 'a repository off the allow-list', { repositories: notAllowed }],
     [403, 'any repository under an empty allow-list', { repositories: '' }],
     [200, 'a ping', { body: sample('github-ping'), event: 'ping', repositories: '' }],
-  ])('%i for %s: one log line, nothing stored, nothing queued', async (status, _, sent) => {
+  ])('%i for %s: one log line, nothing stored, nothing queued', async (status, what, sent) => {
     const answer = await send(sent);
 
     expect(answer.statusCode).toBe(status);
-    // Before a 403, one read looks for a former name.
-    expect([table.calls.map(({ op }) => op), queues.sent]).toEqual([status === 403 ? ['get'] : [], []]);
+    // Before a 403, one read looks for a former name. For a finished check, one looks for waiting runs.
+    const reads = status === 403 || what === 'a check that only ended' ? ['get'] : [];
+    expect([table.calls.map(({ op }) => op), queues.sent]).toEqual([reads, []]);
     expect(lines).toHaveLength(1);
     expect(lines[0]?.fields['status']).toBe(status);
   });

@@ -37,9 +37,9 @@ async function receive(ports: WebhookPorts, event: APIGatewayProxyEventV2): Prom
   }
   if ('check' in admission) {
     const woken = await wakeCheckWatchers(ports, admission.check);
-    if (woken.length === 0) return respond(204);
-    ports.log.info('runs woken by a check', { woken, repository: admission.check.repository });
-    return respond(202, { woken });
+    const status = woken.length > 0 ? 202 : 204;
+    ports.log.info('a check has finished', { status, woken, repository: admission.check.repository });
+    return respond(status, status === 204 ? undefined : { woken });
   }
   const { delivery, happening } = admission;
   const intake = await recordAndQueue(ports, delivery, happening);

@@ -46,6 +46,7 @@ export async function drive(harness: EmulatorHarness): Promise<void> {
   await rollback(harness);
   await parameter(harness);
   await deployment(harness);
+  await awaitedCheck(harness);
   await queueAtTheDoor(harness);
   await lostDelivery(harness);
   await scan(harness);
@@ -122,12 +123,6 @@ async function deployment(harness: EmulatorHarness): Promise<void> {
   const waits = `  - { id: env, adapter: vercel, op: env, branch: waits, values: { APP_MODE: preview } }
   - { id: login, adapter: clerk, op: redirect_allow, url: { from: env.preview_url } }\n`;
   const { pull } = await openAndRun(harness, 'waits', planOf(waits));
-  const check = harness.sim.control.edit('github.check', { ref: pull.sha, name: 'test' });
-  await harness.sim.control.deliver(
-    harness.webhookUrl,
-    harness.sim.control.webhook('check_run.completed', check),
-    harness.webhookSecret,
-  );
   harness.sim.control.edit('vercel.finish', { sha: pull.sha, state: 'READY' });
   await harness.sim.control.deliver(
     harness.webhookUrl,
@@ -135,6 +130,27 @@ async function deployment(harness: EmulatorHarness): Promise<void> {
     harness.webhookSecret,
   );
   await harness.runOf(pull.sha, (run) => run.phase === 'done');
+}
+
+/** A preview that a failed commit status stops, and a later success continues. */
+async function awaitedCheck(harness: EmulatorHarness): Promise<void> {
+  const { control } = harness.sim;
+  const setPolicy = (text: string | null) =>
+    control.edit('github.push', { branch: 'main', files: { 'lockkeeper.yaml': text } });
+  setPolicy('version: 1\nenvironments: { preview: { wait_for: [test] } }\n');
+  const pull = openPull(harness, 'checked', planOf(db('checked')));
+  await deliverPull(harness, pull, 'opened');
+  await harness.runOf(pull.sha, (run) => run.timers.checkWait !== undefined);
+  for (const [state, outcome] of [
+    ['failure', 'failed'],
+    ['success', 'complete'],
+  ] as const) {
+    await harness.emulator.idle({ ignoreDelayed: true });
+    const status = control.edit('github.status', { ref: pull.sha, name: 'test', state });
+    await control.deliver(harness.webhookUrl, control.webhook('status', status), harness.webhookSecret);
+    await harness.runOf(pull.sha, (run) => run.environment === 'preview' && run.outcome === outcome);
+  }
+  setPolicy(null);
 }
 
 /** A second commit's run waits for the lease, while a message of the first is duplicated. */

@@ -17,6 +17,7 @@ const template = synthesizeTemplate({ timing: awsTiming });
 /** Required permission by route. docs.github.com/rest/authentication/permissions-required-for-github-apps */
 const needed: Readonly<Record<string, readonly [string, Access] | 'the app itself' | 'a person’s token'>> = {
   'GET /commits/{commit}/check-runs': ['checks', 'read'],
+  'GET /commits/{commit}/statuses': ['statuses', 'read'],
   'POST /check-runs': ['checks', 'write'],
   'PATCH /check-runs/{id}': ['checks', 'write'],
   'GET /commits/{commit}/pulls': ['pull_requests', 'read'],
