@@ -42,6 +42,7 @@ export function createCodeHost(environment: Environment): CodeHost {
     pullRequestRevision: async (...args) => (await host()).pullRequestRevision?.(...args),
     treeId: async (...args) => (await host()).treeId?.(...args),
     authorsOf: async (...args) => (await host()).authorsOf(...args),
+    commitChecks: async (...args) => (await (await host()).commitChecks?.(...args)) ?? [],
     issues: {
       find: async (...args) => issuesOf(await host()).find(...args),
       create: async (...args) => issuesOf(await host()).create(...args),
