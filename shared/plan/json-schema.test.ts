@@ -40,6 +40,7 @@ describe('the JSON Schema of the plan file', () => {
       'depends_on',
       'environments',
       'id',
+      'on_rollback',
       'op',
       'provider',
       'url',

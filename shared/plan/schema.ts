@@ -29,7 +29,7 @@ export function lineSchema(parameter: z.ZodType) {
         .enum(['run', 'stay'])
         .optional()
         .describe(
-          'What `lockkeeper rollback` does with the line. Default: `stay` for commands, actions and manual steps, otherwise `run`.',
+          'What a rollback to an earlier release does with the line. Default: `stay` for commands, actions and manual steps, otherwise `run`.',
         ),
     })
     .catchall(parameter);

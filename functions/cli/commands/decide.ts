@@ -4,6 +4,7 @@ import { LockkeeperError } from '../../../shared/errors/error.ts';
 import type { Decision } from '../../../shared/model/approval/decision.ts';
 import { phaseLabels } from '../../../shared/model/phase/phase.ts';
 import type { RunReport } from '../../../shared/model/run/report.ts';
+import { runScope } from '../../../shared/model/run/run-scope.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
 import { formatUtc } from '../../../shared/render/text/labels.ts';
 import { nextStepHint } from '../../../shared/store/approvals/closed-request.ts';
@@ -12,6 +13,7 @@ import {
   findPreviousDecision,
   type PreviousDecision,
 } from '../../../shared/store/approvals/find-request.ts';
+import { liveCommitsOf, readIntactHead } from '../../../shared/store/ledger/head.ts';
 import type { RecordDecision } from '../backends/backend.ts';
 import { isSharedJob } from '../backends/shared-job.ts';
 import type { Input, VerdictCommand } from '../model/input.ts';
@@ -86,6 +88,11 @@ export async function recordOrFindDecision(
     note(
       `${name === decision.person.name ? 'You' : plain(name)} already ${verdictPastTense[decision.verdict]} plan ${before.digest.slice(0, 12)} at ${formatUtc(before.decision.at)}. Showing the result.`,
     );
+    const live = liveCommitsOf(await readIntactHead(store.table, runScope(before.run)));
+    if (live && live.run !== before.run.id && live.at > before.decision.at)
+      note(
+        `${before.run.environment} has since been rolled back to ${live.commit.slice(0, 7)}. This command does not change that.`,
+      );
     return before;
   }
 }

@@ -1,6 +1,6 @@
 /** The line jobs of `lockkeeper rollback`. Planning decides whether a line goes back, and the apply keeps to that (P19). */
 
-import { hasCode, LockkeeperError } from '../../errors/error.ts';
+import { hasCode, LockkeeperError, type Problem } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import { lineTraitsOf } from '../../model/op/line-kind.ts';
 import { hasFailed, isHeldByDependency } from '../../model/run/on-failure.ts';
@@ -13,12 +13,13 @@ import { outputsIn } from '../../plan/references.ts';
 import { opOf } from '../../runtime/line-call.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
 import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
+import { listed } from '../../text/quoted.ts';
 import { unselectedResult } from '../inspect/dashboard-selection.ts';
 import { abandonedBy, changedOutputs, lossesOf } from '../rollback/losses.ts';
-import { recordedBy } from '../rollback/recorded.ts';
+import { currentOutputs, recordedBy } from '../rollback/recorded.ts';
 import { asUnchanged, carryOutputs, plannedOutcome } from '../values/carried-outputs.ts';
 import { readDependencies } from '../values/inputs.ts';
-import { emptyResult, type LineJob } from '../values/job-outcomes.ts';
+import { blockedBy, emptyResult, type LineJob } from '../values/job-outcomes.ts';
 import { hasConsumers } from '../values/outputs.ts';
 import { runApplyJob } from './apply-job.ts';
 import { runPlanJob } from './plan-job.ts';
@@ -29,6 +30,7 @@ type Ended = Extract<JobOutcome, { readonly result: LineResult }>;
 export const planRollbackLine: LineJob = async (ports, run, line, secrets) => {
   const role = line.spec.rollback?.role;
   const missing = await missingOutputsOf(ports, run, line);
+  if (role === 'named' && missing.length > 0) return blockedBy(unknownOutputs(line, missing));
   const mayGo = (role === 'safe' || role === 'named') && missing.length === 0;
   const isRead = mayGo || role === 'forward-only' || hasConsumers(line.spec);
   const planned = isRead
@@ -39,14 +41,14 @@ export const planRollbackLine: LineJob = async (ports, run, line, secrets) => {
   const op = opOf(ports, line.spec);
   const ledger = await readLedgerLine(ports.table, runScope(run), line.spec.id);
   const abandoned = abandonedBy(op, line, planned.result, ledger);
-  const losses = [...abandoned, ...lossesOf(planned.result)];
+  const losses = [...abandoned, ...lossesOf(line, planned.result)];
   const changed = abandoned.length > 0 ? Object.keys(planned.result.outputs) : changedOutputs(planned.result);
   const isSame = role === 'forward-only' && planned.result.status === 'unchanged' && missing.length === 0;
   // mutation-point: rollback.losses
   if (isSame || (mayGo && (role === 'named' || losses.length === 0)))
     return { ...planned, result: { ...planned.result, carried: carryOutputs(ports, line, changed, planned.secret) } };
   const left = lineTraitsOf(op).hasTarget
-    ? { ...withoutOutputs(planned, changed), changed, files: [] }
+    ? currentOutputs(line, planned, changed)
     : recordedBy(ports, run, line, ledger);
   const stay =
     role === 'excluded' || role === 'forward-only'
@@ -79,12 +81,11 @@ async function missingOutputsOf(ports: WorkerPorts, run: Run, line: RunLine): Pr
   return [...new Set(missing.map(({ line: id, output }) => `${id}.${output}`))];
 }
 
-/** A plan has the values that these outputs would get, not those that they keep. */
-function withoutOutputs({ result, secret }: Ended, names: readonly string[]): Ended {
-  const kept = <T>(values: Readonly<Record<string, T>>): Record<string, T> =>
-    Object.fromEntries(Object.entries(values).filter(([name]) => !names.includes(name)));
-  return { result: { ...result, outputs: kept(result.outputs) }, secret: secret && kept(secret) };
-}
+const unknownOutputs = ({ spec }: RunLine, missing: readonly string[]): Problem => ({
+  code: 'OUTPUT_UNAVAILABLE',
+  message: `Line ${spec.id} needs ${listed(missing)} from a line that stays, and no current value is recorded.`,
+  hint: 'Include that line too, or release a fix.',
+});
 
 const stayNotes: Readonly<Record<Stay['reason'], string>> = {
   destructive: 'going back would lose something',

@@ -2,6 +2,7 @@
 
 import { isOrphan, type LedgerLine } from '../../model/ledger/entry.ts';
 import { identityHash } from '../../model/ledger/identity.ts';
+import { knownState } from '../../model/ledger/stack-entry.ts';
 import { declaredOutputs } from '../../model/op/declared-outputs.ts';
 import { lineTraitsOf } from '../../model/op/line-kind.ts';
 import type { Op } from '../../model/op/op.ts';
@@ -28,10 +29,15 @@ function lossOf({ kind, replaces, resets, adopts, as }: ShownChange): string | u
 }
 
 /** For example `delete aws_db_instance.orders`. */
-export const lossesOf = (result: LineResult): string[] =>
+export const lossesOf = ({ spec }: RunLine, result: LineResult): string[] =>
   result.changes.flatMap((change) => {
-    const loss = outputOf(result, change) === undefined ? lossOf(change) : undefined;
-    return loss ? [`${loss} ${change.label}`] : [];
+    if (outputOf(result, change) !== undefined) return [];
+    const [loss, heirs] = [lossOf(change), spec.rollback?.newerStacks];
+    if (loss) return [`${loss} ${change.label}`];
+    // Two states would then have it, and the next release would delete it through this one.
+    return heirs && change.kind === 'create'
+      ? [`create ${change.label} (it may have moved to ${heirs.join(' or ')})`]
+      : [];
   });
 
 /**
@@ -39,14 +45,18 @@ export const lossesOf = (result: LineResult): string[] =>
  * No plan shows that as a replacement, because the newer one only becomes unused.
  */
 export function abandonedBy(op: Op, { spec }: RunLine, result: LineResult, ledger: LedgerLine | undefined): string[] {
-  const holdsData = result.stack
-    ? result.status === 'create'
-    : op.databases !== undefined || Object.values(declaredOutputs(op, spec.params)).some(({ sensitive }) => sensitive);
+  const holdsData =
+    result.stack !== undefined ||
+    op.databases !== undefined ||
+    Object.values(declaredOutputs(op, spec.params)).some(({ sensitive }) => sensitive);
   if (!holdsData || !lineTraitsOf(op).hasTarget) return [];
   const account = result.account ?? spec.account ?? {};
   const keys = result.stack ? [result.stack.key] : result.changes.map(({ key }) => key);
   const wanted = keys.map((key) => identityHash({ adapter: spec.adapter, account, key }));
   const live = (ledger?.entries ?? []).filter((entry) => !isOrphan(entry));
+  // A root that has only moved to another folder keeps its state.
+  const { lineage } = result.stack?.observed ?? {};
+  if (lineage !== undefined && live.some(({ stack }) => stack && knownState(stack).lineage === lineage)) return [];
   if (wanted.every((identity) => live.some((entry) => identityHash(entry) === identity))) return [];
   return live.filter((entry) => !wanted.includes(identityHash(entry))).map(({ label }) => `replace ${label}`);
 }

@@ -1,4 +1,4 @@
-/** What a command or an action has left behind, when a rollback does not run it. */
+/** The outputs of a line that a rollback leaves as it is. */
 
 import type { Scalar } from '../../model/config/plan.ts';
 import { isOrphan, type LedgerLine } from '../../model/ledger/entry.ts';
@@ -39,5 +39,27 @@ export function recordedBy(ports: WorkerPorts, run: Run, line: RunLine, ledger: 
       .flatMap(([path, digest]) => (earlier?.[path] === digest ? [] : foreignText(path)))
       .sort()
       .reverse(),
+  };
+}
+
+/** For a stack or resource. Its plan has the values that the `changed` outputs would get, not those that they keep. */
+export function currentOutputs(
+  { spec }: RunLine,
+  { result, secret }: Pick<Recorded, 'result' | 'secret'>,
+  changed: readonly string[],
+): Recorded {
+  const unchanged = <T>(values: Readonly<Record<string, T>>): Record<string, T> =>
+    Object.fromEntries(Object.entries(values).filter(([name]) => !changed.includes(name)));
+  const same = unchanged(result.outputs);
+  // A receipt does not tell a list from a text that looks like one.
+  const current = Object.entries(spec.rollback?.current ?? {}).filter(
+    ([name, value]) =>
+      !Object.hasOwn(same, name) && (Object.hasOwn(result.outputs, name) || !/^[[{]/.test(String(value))),
+  );
+  return {
+    result: { ...result, outputs: { ...same, ...Object.fromEntries(current) } },
+    secret: secret && unchanged(secret),
+    changed: [...new Set([...changed, ...current.map(([name]) => name)])],
+    files: [],
   };
 }

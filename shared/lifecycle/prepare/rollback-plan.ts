@@ -4,10 +4,11 @@ import { together } from '../../async/together.ts';
 import { readPlanLines } from '../../engine/plan-file/plan-lines.ts';
 import { codedError } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
-import type { ActiveLine } from '../../model/config/plan.ts';
+import type { ActiveLine, Scalar } from '../../model/config/plan.ts';
 import { isOneTimeEntry, isOrphan, type LedgerLine } from '../../model/ledger/entry.ts';
 import { identityHash } from '../../model/ledger/identity.ts';
 import { stackOpOf } from '../../model/op/line-kind.ts';
+import type { Outputs } from '../../model/op/resource.ts';
 import { purposeIf } from '../../model/run/purpose.ts';
 import { type LineRollback, type RollbackRequest, type StayingLine, stayFor } from '../../model/run/rollback.ts';
 import type { Run } from '../../model/run/run.ts';
@@ -18,6 +19,7 @@ import type { Ports } from '../../runtime/ports.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
 import { receiptKey } from '../../store/receipts/chain.ts';
 import { tryParseOwnReceipt } from '../../store/receipts/codec.ts';
+import type { Receipt } from '../../store/receipts/receipt.ts';
 import { leftChanges, releasesOf } from '../../store/receipts/releases.ts';
 import { scopePath } from '../../table/keys.ts';
 import { foreignText } from '../../text/foreign-text.ts';
@@ -31,7 +33,7 @@ import { readRoles } from './rollback-roles.ts';
 export async function readRollbackPlan(ports: Ports, run: Run): Promise<PastPlan | undefined> {
   const request = purposeIf(run, 'rollback');
   if (!request) return undefined;
-  await assertUnchangedSince(ports, run, request);
+  const replaced = await replacedRelease(ports, run, request);
   const [plan, released, ledger] = await together([
     readPlanLines(ports, run),
     releasedLedger(ports, run, request),
@@ -45,29 +47,44 @@ export async function readRollbackPlan(ports: Ports, run: Run): Promise<PastPlan
     );
   const ids = plan.lines.map(({ id }) => id);
   const roleOf = await readRoles(ports, run, request, { ids, released, ledger });
+  const added = addedSince(released, ledger, ids);
+  const stackFacts = (line: ActiveLine): Pick<LineRollback, 'current' | 'newerStacks'> => {
+    const stack = stackOpOf(opOf(ports, line));
+    if (!stack) return {};
+    // A cluster knows the owner of each object.
+    const newerStacks = ledger
+      .filter(
+        (one) => !stack.inCluster && one.adapter === line.adapter && added.some((other) => other.line === one.line),
+      )
+      .map((one) => one.line);
+    return {
+      ...(request.include && { current: outputsAfter(replaced, line.id) }),
+      ...(newerStacks.length > 0 && { newerStacks }),
+    };
+  };
   const specs = plan.lines.map((line) => {
     const outputs = releasedOutputs(released.find((one) => one.line === line.id));
-    const rollback = { role: roleOf(line), ...outputs };
+    const rollback = { role: roleOf(line), ...outputs, ...stackFacts(line) };
     return [line.id, { rollsBack: true, rollback }] as const;
   });
   return {
     ...{ ...plan, rollback: undefined, onFailure: undefined },
     lines: plan.lines.map((line) => withoutUpstream(ports, line)),
-    past: { specs: new Map(specs), added: addedSince(released, ledger, ids) },
+    past: { specs: new Map(specs), added },
   };
 }
 
 /** The write gate loads the plan again under the lease, so an old request or its retry cannot take back a newer release. */
-async function assertUnchangedSince({ objects }: Ports, run: Run, { from }: RollbackRequest): Promise<void> {
+async function replacedRelease({ objects }: Ports, run: Run, request: RollbackRequest): Promise<Receipt> {
   for await (const { receipt } of releasesOf(objects, runAddress(run))) {
-    if (receipt.run === from.run) return;
+    if (receipt.run === request.from.run) return receipt;
     // mutation-point: rollback.outdated
     if (receipt.rollback ? receipt.commit !== run.commit : leftChanges(receipt)) break;
   }
   throw codedError(
     'ROLLBACK_REFUSED',
     `${run.environment} has changed since this rollback was requested.`,
-    `Check \`lockkeeper status --history\`. To go back anyway, run \`${rollbackCommand(run, run.commit)}\`.`,
+    `Check \`lockkeeper status --history\`. To go back anyway, run \`${rollbackCommand(run, run.commit, request)}\`.`,
   );
 }
 
@@ -76,6 +93,12 @@ async function releasedLedger({ objects }: Ports, run: Run, { to }: RollbackRequ
   const receipt = tryParseOwnReceipt((await objects.get(key))?.body ?? '');
   if (receipt) return receipt.ledger;
   throw codedError('RECEIPT_CORRUPT', `The receipt ${key} is missing or damaged.`, 'Name another release with --to.');
+}
+
+/** Only a line that ended well has reported what its state holds. */
+function outputsAfter({ lines }: Receipt, id: string): Outputs {
+  const { outputs = {} } = lines.find((line) => line.id === id && ['applied', 'unchanged'].includes(line.status)) ?? {};
+  return Object.fromEntries(Object.entries(outputs).filter((entry): entry is [string, Scalar] => entry[1] !== null));
 }
 
 function releasedOutputs(line: LedgerLine | undefined): Pick<LineRollback, 'released'> {

@@ -21,8 +21,9 @@ const exec = { variables: [{ name: 'URL', from: 'db.url' }], program: 'psql', pu
 const scan = { by: 'person', slot: 's', lines: ['db'] } as const;
 const to = { plan: { name: 'data', path: 'data.yaml' }, line: 'store' };
 const confirmed = true;
+const rollsBack = { to: { run: 'a', round: 1 }, from: { run: 'b', commit: 'c' }, include: ['db'] };
 
-/** The intent, flags and format with which db10a583 stores each variant. */
+/** The intent, flags and format of each variant. Up to format 9, db10a583 stores the same. */
 const released: readonly (readonly [Purpose, string, object, number])[] = [
   [{ name: 'release' }, 'follow', {}, 1],
   [{ name: 'partial-release', selection }, 'follow', { selection }, 8],
@@ -31,6 +32,8 @@ const released: readonly (readonly [Purpose, string, object, number])[] = [
   [{ name: 'partial-apply', selection }, 'apply', { selection }, 8],
   [{ name: 'dashboard-apply', request: requested('apply') }, 'follow', ticked('apply'), 4],
   [{ name: 'dashboard-repair', request: requested('repair') }, 'follow', ticked('repair'), 4],
+  [{ name: 'rollback', ...rollsBack }, 'apply', { rollsBack }, 10],
+  [{ name: 'live-repair', lines: ['db'] }, 'apply', { repairs: ['db'] }, 10],
   [{ name: 'preview-check' }, 'follow', { previewCheck: true }, 7],
   [{ name: 'verification', run: 'r', selection }, 'follow', { verify: 'r', selection }, 9],
   [{ name: 'plan' }, 'plan', {}, 1],

@@ -19,6 +19,8 @@ export interface RollbackRequest {
   readonly include?: readonly string[];
   /** Lines that stay as they are. */
   readonly exclude?: readonly string[];
+  /** The plan's name, if a command has to give it because the environment has several. */
+  readonly plan?: string;
   /** The pull request whose comment started the run, and which gets its result. */
   readonly replyTo?: number;
 }
@@ -49,7 +51,7 @@ export const stayFor = (reason: Stay['reason'], subjects: readonly string[] = []
   ...(subjects.length > maxSubjects && { more: subjects.length - maxSubjects }),
 });
 
-export interface ReportedRollback extends Pick<RollbackRequest, 'from' | 'include' | 'exclude'> {
+export interface ReportedRollback extends Pick<RollbackRequest, 'from' | 'include' | 'exclude' | 'plan'> {
   readonly to: ReleaseRef;
   /** A line that goes back is listed too if resources that it has gained since stay. */
   readonly stays: readonly StayingLine[];
@@ -74,6 +76,10 @@ export interface LineRollback {
   readonly role: 'safe' | 'named' | 'forward-only' | 'excluded';
   /** For `forward-only`: the outputs that the line had in the earlier release. A command's are encrypted. */
   readonly released?: { readonly run: string; readonly sealed?: string; readonly outputs?: Outputs };
+  /** For a stack, if lines are named: the public outputs that it has now. */
+  readonly current?: Outputs;
+  /** For a Terraform or Pulumi stack: the lines of its tool that were added since. */
+  readonly newerStacks?: readonly string[];
   /** This and the next two are set while applying. */
   readonly planned?: PlannedRollback;
   /** Dependencies that go back after this line. It uses their planned outputs. */

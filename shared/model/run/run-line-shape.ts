@@ -55,7 +55,14 @@ const spec = record(
     rollsBack: flag,
     rollback: record(
       { role: oneOf('safe', 'named', 'forward-only', 'excluded') },
-      { released: isPlainMap, planned: record({ outputs: isPlainMap }), precedes: texts, follows: texts },
+      {
+        released: isPlainMap,
+        current: isPlainMap,
+        newerStacks: texts,
+        planned: record({ outputs: isPlainMap }),
+        precedes: texts,
+        follows: texts,
+      },
     ),
   },
 );

@@ -53,11 +53,11 @@ export const adoptionHint = ({ adopt }: SuggestedCommands): string =>
 export function rollbackCommand(
   { environment, plan }: Pick<RunLocation, 'environment' | 'plan'>,
   to?: string,
-  { include = [], exclude = [] }: Pick<RollbackRequest, 'include' | 'exclude'> = {},
+  { include = [], exclude = [], plan: name }: Pick<RollbackRequest, 'include' | 'exclude' | 'plan'> = {},
 ): string {
   return [
     `lockkeeper rollback --env ${shellQuote(environment)}`,
-    ...(plan.path === defaultPlanPath ? [] : [`--plan ${shellQuote(plan.path)}`]),
+    ...(!name && plan.path === defaultPlanPath ? [] : [`--plan ${shellQuote(name ?? plan.path)}`]),
     ...(to === undefined ? [] : [`--to ${to.slice(0, 7)}`]),
     ...include.map((line) => `--include ${shellQuote(line)}`),
     ...exclude.map((line) => `--exclude ${shellQuote(line)}`),

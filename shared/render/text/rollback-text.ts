@@ -5,6 +5,7 @@ import { type ReportedRollback, type Stay, type StayingLine, stayNote } from '..
 import { rollbackCommand } from '../../model/run/suggested-commands.ts';
 import { plain } from './escape.ts';
 import { count } from './labels.ts';
+import { isToolLine } from './values-hint.ts';
 
 const [maxLines, maxStays] = [10, 12];
 
@@ -35,17 +36,26 @@ export function rollbackTexts(report: RunReport): string[] {
   if (lines.length === 0) return [heading];
   const done = lines.filter((line) => line.status === 'applied' || line.earlier);
   const isOpen = status === 'awaiting' || status === 'partial';
-  const due = lines.filter(
+  const open = lines.filter(
     (line) =>
       isOpen &&
       !['applied', 'unchanged'].includes(line.status) &&
       !stays.some((one) => one.line === line.id && one.reason !== 'added'),
   );
+  // A line that waits for such a stack may have to stay with it.
+  const later = new Set<string>();
+  for (const line of open)
+    if (line.status === 'pending' && (isToolLine(line) || later.has(line.waitingOn ?? ''))) later.add(line.id);
+  const due = open.filter(({ id }) => !later.has(id));
   return [
     [
       heading,
       ...(done.length > 0 ? [`Went back: ${lineList(done.map(({ id }) => id))}.`] : []),
       ...(due.length > 0 ? [`Goes back: ${lineList(due.map(({ id }) => id))}.`] : []),
+      ...(later.size > 0 ? [`Planned after that, and may stay: ${lineList([...later])}.`] : []),
+      ...(status === 'complete' && done.length === 0
+        ? ['Nothing had to change. If the fault is older, go further back.']
+        : []),
     ].join(' '),
     ...(include ? [`Named with --include, and so allowed to delete or run: ${lineList(include)}.`] : []),
     ...stays.slice(0, maxStays).map(stayText),
@@ -56,10 +66,11 @@ export function rollbackTexts(report: RunReport): string[] {
 }
 
 /** Never suggests a migration. */
-function includeTexts(report: RunReport, { to, stays, include = [], exclude = [] }: ReportedRollback): string[] {
+function includeTexts(report: RunReport, rollback: ReportedRollback): string[] {
+  const { to, stays, include = [] } = rollback;
   const line = stays.find(({ reason }) => reason === 'destructive')?.line;
   if (line === undefined) return [];
-  const command = rollbackCommand(report, to.commit, { include: [...include, line], exclude });
+  const command = rollbackCommand(report, to.commit, { ...rollback, include: [...include, line] });
   return [`To take ${plain(line)} back despite that loss, run \`${command}\`.`];
 }
 

@@ -1,4 +1,5 @@
 import type { Code } from '../../errors/codes.ts';
+import { definedFields } from '../../json/defined-fields.ts';
 import { stackOpOf } from '../../model/op/line-kind.ts';
 import { isHeldBack } from '../../model/promotion/promotion.ts';
 import { hasFailedButWaits } from '../../model/run/on-failure.ts';
@@ -87,6 +88,7 @@ export async function recordRunEndOnDashboard(
   report: RunReport,
 ): Promise<void> {
   if (isHeldBack({ progress: report }) && run.scope === mainScope) return markDirtyIfExists(ports, run.repository.id);
+  if (report.rollback && report.status === 'complete' && run.scan.onDashboard) await recordRollback(ports, run, report);
   if (leavesLinesOut(run)) return refreshRunStatus(ports, run);
   if (!(await affectsDashboard(ports, run, report))) return;
   const fence = (await readHead(ports.table, runScope(run)))?.settled?.fence ?? 0;
@@ -108,6 +110,15 @@ export async function recordRunEndOnDashboard(
         : withoutUndefined({ ...kept, ...stackResultPatch(kept, run, report, source, stacks.get(at.line)) });
     });
   }
+}
+
+/** Lists the rollback among the deployments. The scan that follows it updates the rest of each row. */
+async function recordRollback(ports: DashboardPorts, run: Run, { lines, finishedAt: at }: RunReport): Promise<void> {
+  const applied = { run: run.id, commit: run.commit, at, ...definedFields({ by: run.request.triggeredBy }) };
+  const written = new Set(lines.filter(({ status, earlier }) => status === 'applied' || earlier).map(({ id }) => id));
+  for (const row of await rowsOf(ports, run))
+    if (row.line === undefined || written.has(row.line))
+      await updateRow(ports, row, (before) => ((before.applied?.at ?? '') > at ? undefined : { ...before, applied }));
 }
 
 /** The report's stack lines by id, with whether the run refreshed their live state. */

@@ -74,6 +74,7 @@ function findingsForStack(
   const isPending = resources.some(({ pending }) => pending === true);
   return {
     ...findings,
+    commit: line.commit ?? findings.commit,
     lines: [line],
     beside: [],
     ...(box === undefined ? {} : isPending ? { apply: box } : { repair: box }),

@@ -1,3 +1,4 @@
+import { definedFields } from '../../json/defined-fields.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { RunLine } from '../../model/run/run-line.ts';
@@ -18,9 +19,9 @@ interface FindingInput {
  * are. Counts consecutive failures.
  */
 export function buildLineFinding({ run, line, known, ledger }: FindingInput): LineFinding {
-  const { id, adapter, op } = line.spec;
+  const { id, adapter, op, commit } = line.spec;
   const lastRun = ledger?.lastRun ?? known?.lastRun;
-  const base = { id, adapter, op, deeds: [], ...(lastRun === undefined ? {} : { lastRun }), ...stackOf(line) };
+  const base = { id, adapter, op, deeds: [], ...definedFields({ lastRun, commit }), ...stackOf(line) };
   const previous = {
     resources: known?.drifted ?? [],
     ...(known?.cleanAt === undefined ? {} : { cleanAt: known.cleanAt }),

@@ -16,7 +16,7 @@ import { isProblemOf } from '../../render/text/outcome.ts';
 export function withRollback(report: RunReport, run: Run, lines: readonly RunLine[]): RunReport {
   const request = purposeIf(run, 'rollback');
   if (!request) return { ...report, ...definedFields({ repairs: purposeIf(run, 'live-repair')?.lines }) };
-  const { from, to, include, exclude } = request;
+  const { from, to, include, exclude, plan } = request;
   const stays = [...stayingLines(report, lines), ...(run.settings.added ?? [])];
   const advised = report.lines.map((line) =>
     line.problem && hasFailed(line) && !isHeldByDependency(line)
@@ -28,7 +28,7 @@ export function withRollback(report: RunReport, run: Run, lines: readonly RunLin
     ...report,
     ...definedFields({ problem: own }),
     lines: advised,
-    rollback: { from, to: { commit: run.commit, run: to.run }, stays, ...definedFields({ include, exclude }) },
+    rollback: { from, to: { commit: run.commit, run: to.run }, stays, ...definedFields({ include, exclude, plan }) },
   };
 }
 
@@ -53,12 +53,13 @@ function hintFor(run: Run, request: RollbackRequest, line: string, { code, hint 
   const { include = [], exclude = [] } = request;
   const reconcile = run.request.options.reconcile === true ? ' --reconcile' : '';
   const without = rollbackCommand(run, run.commit, {
+    ...request,
     include: include.filter((id) => id !== line),
     exclude: [...exclude, line],
   });
   const same = rollbackCommand(run, run.commit, request);
-  // The usual commands apply the latest commit.
-  const usual = hint === undefined || /`lockkeeper (?:apply|adopt|recreate|reconcile)/.test(hint) ? '' : `${hint} `;
+  // `adopt` and `reconcile` would apply the latest commit.
+  const usual = hint === undefined || code === 'ADOPT_REQUIRED' ? '' : `${hint} `;
   const again =
     code === 'DRIFT_CHANGED'
       ? `To overwrite the change: \`${same} --reconcile\`.`

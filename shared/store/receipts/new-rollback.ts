@@ -5,17 +5,18 @@ import { codedError, type LockkeeperError, usageError } from '../../errors/error
 import { definedFields } from '../../json/defined-fields.ts';
 import type { RollbackRequest } from '../../model/run/rollback.ts';
 import type { PlanSource, RunOptions } from '../../model/run/run-request.ts';
+import { rollbackCommand } from '../../model/run/suggested-commands.ts';
 import { mainScope } from '../../plan/scope.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import type { Ports } from '../../runtime/ports.ts';
-import { scopeKey, scopePath } from '../../table/keys.ts';
+import { type ScopeAddress, scopeKey, scopePath } from '../../table/keys.ts';
 import { quoted } from '../../text/quoted.ts';
 import { shellQuote } from '../../text/shell-quote.ts';
-import { readHead } from '../ledger/head.ts';
+import { listHeads, readHead } from '../ledger/head.ts';
 import type { NewRun } from '../runs/create-run.ts';
 import { readLatestReceipt } from './chain.ts';
 import type { Receipt } from './receipt.ts';
-import { leftChanges, maxReceiptsSearched, type PastRelease, releasesOf } from './releases.ts';
+import { leftChanges, maxReceiptsSearched, mayHaveWritten, type PastRelease, releasesOf } from './releases.ts';
 
 export interface RollbackCommand extends Pick<RollbackRequest, 'include' | 'exclude' | 'replyTo'> {
   readonly repository: Repository;
@@ -38,11 +39,24 @@ export async function newRollback(
   command: RollbackCommand,
 ): Promise<NewRun> {
   const { repository, environment, options, triggeredBy, replyTo } = command;
-  const lines = namedLines(command);
   const at = { repository: repository.id, plan: command.plan.name, environment, scope: mainScope };
   // A damaged receipt is skipped in a search, which would then go back one release too far.
-  await together([readLatestReceipt(objects, scopePath(at)), readHead(table, scopeKey(at))]);
-  const { newest, target } = await findTarget(releasesOf(objects, at), command);
+  const [heads] = await together([
+    listHeads(table, repository.id, mainScope),
+    readLatestReceipt(objects, scopePath(at)),
+    readHead(table, scopeKey(at)),
+  ]);
+  const hasOthers = heads
+    .map((head) => head['address'] as ScopeAddress)
+    .some((one) => one.environment === environment && one.plan !== at.plan);
+  const named = hasOthers ? { plan: at.plan } : {};
+  const { newest, target, skipped } = await findTarget(releasesOf(objects, at), command);
+  if (skipped)
+    throw codedError(
+      'ROLLBACK_REFUSED',
+      `Nothing has changed in ${environment} since commit ${skipped.slice(0, 7)}, so the previous release is no different.`,
+      `To take that commit back, run \`${rollbackCommand(command, target.commit, { ...namedLines(command), ...named })}\`.`,
+    );
   const { run, round, commit, plan } = target;
   const isRepeat = newest.rollback !== undefined && newest.commit === commit;
   const from = isRepeat && newest.rollback ? newest.rollback.from : { commit: newest.commit, run: newest.run };
@@ -57,18 +71,26 @@ export async function newRollback(
       name: 'rollback',
       to: { run, round, ...definedFields({ planHash: plan.hash }) },
       from,
-      ...lines,
+      ...namedLines(command, isRepeat && command.to === undefined ? newest.rollback?.exclude : []),
+      ...named,
       ...definedFields({ replyTo }),
     },
     ...definedFields({ triggeredBy }),
   };
 }
 
-function namedLines({ include = [], exclude = [] }: RollbackCommand): Pick<RollbackRequest, 'include' | 'exclude'> {
+/** @param excluded by the rollback that this one continues. */
+function namedLines(
+  { include = [], exclude = [] }: RollbackCommand,
+  excluded: readonly string[] = [],
+): Pick<RollbackRequest, 'include' | 'exclude'> {
   const both = include.find((line) => exclude.includes(line));
   if (both !== undefined) throw usageError(`Line ${quoted(both)} is both included and excluded.`, 'Name it once.');
   const sorted = (lines: readonly string[]) => (lines.length === 0 ? undefined : [...new Set(lines)].sort());
-  return definedFields({ include: sorted(include), exclude: sorted(exclude) });
+  return definedFields({
+    include: sorted(include),
+    exclude: sorted([...exclude, ...excluded.filter((line) => !include.includes(line))]),
+  });
 }
 
 const refusal = ({ environment }: RollbackCommand, message: string): LockkeeperError =>
@@ -78,18 +100,19 @@ const refusal = ({ environment }: RollbackCommand, message: string): LockkeeperE
     `Run \`lockkeeper status --history --env ${shellQuote(environment)}\`, and name a complete release with --to.`,
   );
 
+/** `skipped` is the last commit that changed something, if the default target lies before it only because later ones did not. */
 async function findTarget(
   releases: AsyncGenerator<PastRelease>,
   command: RollbackCommand,
-): Promise<{ readonly newest: Receipt; readonly target: Receipt }> {
+): Promise<{ readonly newest: Receipt; readonly target: Receipt; readonly skipped?: string }> {
   const { environment, plan, to } = command;
   if (to !== undefined && !/^[0-9a-f]{7,64}$/i.test(to))
     throw usageError(`${quoted(to)} is not a commit's hash or a run's id.`, 'Give at least its first 7 characters.');
   const read: PastRelease[] = [];
   for await (const release of releases) {
     read.push(release);
-    const target = targetAmong(read, command);
-    if (target) return { newest: (read[0] as PastRelease).receipt, target };
+    const found = targetAmong(read, command);
+    if (found) return { newest: (read[0] as PastRelease).receipt, ...found };
   }
   if (read.length === 0)
     throw codedError(
@@ -98,7 +121,7 @@ async function findTarget(
       'Check --env and --plan. Only releases of the default branch count.',
     );
   if (to === undefined)
-    throw refusal(command, `${environment} has no earlier complete release that was not rolled back.`);
+    throw refusal(command, `${environment} has no earlier complete release that differs and was not rolled back.`);
   throw refusal(
     command,
     read.some(({ receipt }) => isNamed(receipt, to))
@@ -111,7 +134,10 @@ const isNamed = ({ commit, run }: Receipt, start: string): boolean =>
   [commit, run].some((id) => id.startsWith(start.toLowerCase()));
 
 /** @param read the releases so far, newest first. Undefined if the target is older than these. */
-function targetAmong(read: readonly PastRelease[], command: RollbackCommand): Receipt | undefined {
+function targetAmong(
+  read: readonly PastRelease[],
+  command: RollbackCommand,
+): { readonly target: Receipt; readonly skipped?: string } | undefined {
   const own = command.of === undefined ? 0 : read.findIndex(({ receipt }) => receipt.run === command.of);
   const since = read.slice(0, own === -1 ? undefined : own);
   if (since.some(({ receipt }) => receipt.rollback ?? leftChanges(receipt)))
@@ -120,15 +146,19 @@ function targetAmong(read: readonly PastRelease[], command: RollbackCommand): Re
   if (!live) return undefined;
   const complete = read.filter(({ isComplete }) => isComplete);
   const wanted = command.to ?? impliedCommit(live, command);
+  const changed = read.slice(own).find(({ receipt }) => receipt.rollback ?? mayHaveWritten(receipt));
+  const before = (newer: PastRelease): PastRelease | undefined =>
+    complete.find(
+      (one) =>
+        read.indexOf(one) > read.indexOf(newer) && !one.takenBackBy && one.receipt.commit !== newer.receipt.commit,
+    );
   const chosen =
-    wanted === undefined
-      ? complete.find(
-          (one) => read.indexOf(one) > own && !one.takenBackBy && one.receipt.commit !== live.receipt.commit,
-        )
-      : complete.find(({ receipt }) => isNamed(receipt, wanted));
+    wanted === undefined ? changed && before(changed) : complete.find(({ receipt }) => isNamed(receipt, wanted));
+  const skipped = wanted === undefined && chosen !== before(live) ? changed?.receipt.commit : undefined;
   // A rollback has left lines out, so only the release that it returned to says what its commit was like.
   const original = chosen?.receipt.rollback?.to.run ?? chosen?.receipt.run;
-  return complete.find(({ receipt }) => receipt.run === original)?.receipt;
+  const target = complete.find(({ receipt }) => receipt.run === original)?.receipt;
+  return target && { target, ...definedFields({ skipped }) };
 }
 
 /** A command that follows an unfinished rollback, or adds lines to one, means the same commit. */

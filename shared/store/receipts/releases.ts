@@ -28,7 +28,7 @@ const releasesSomething = ({ kind, dashboardRequest, promotion, repairs }: Recei
   appliesPlan(kind) && dashboardRequest?.box !== 'repair' && promotion?.verifies === undefined && !repairs;
 
 /** A failed line may have written without saying so, such as a Helm upgrade whose pods never became ready. */
-const mayHaveWritten = (receipt: Receipt): boolean =>
+export const mayHaveWritten = (receipt: Receipt): boolean =>
   leftChanges(receipt) || receipt.lines.some(({ status }) => status === 'failed' || status === 'waiting');
 
 /**

@@ -1,4 +1,5 @@
 import { LockkeeperError, usageError } from '../../errors/error.ts';
+import { definedFields } from '../../json/defined-fields.ts';
 import { type Entry, isOneTimeEntry, isOrphan } from '../../model/ledger/entry.ts';
 import { hasEnded, phaseLabels } from '../../model/phase/phase.ts';
 import type { WithPurpose } from '../../model/run/purpose.ts';
@@ -32,7 +33,7 @@ export function buildUndoRun(run: Run, { busy = 'wait', restore, localUser }: Un
   if (back)
     throw usageError(
       `Run ${short} is a rollback, which cannot be undone.`,
-      `To return to the commit that it replaced, run \`${rollbackCommand(run, back.from.commit)}\`.`,
+      `To return to the commit that it replaced, run \`${rollbackCommand(run, back.from.commit, definedFields({ plan: back.plan }))}\`.`,
     );
   if (!appliesPlan(run.kind)) {
     const message = `Run ${short} (${run.kind === 'destroy' ? run.kind : traitsOf(run).word}) is no apply, and created nothing to undo.`;

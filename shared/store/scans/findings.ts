@@ -11,6 +11,8 @@ export interface LineFinding {
   readonly id: string;
   readonly adapter: string;
   readonly op: string;
+  /** After a rollback: the live commit that the line was compared with. */
+  readonly commit?: string;
   readonly looked: LineScanStatus;
   /** If `looked` is `cannot`: the output reference that the line is waiting for. */
   readonly waits?: string;

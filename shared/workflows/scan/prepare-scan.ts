@@ -13,7 +13,7 @@ import { runScope } from '../../model/run/run-scope.ts';
 import { withDependencies } from '../../plan/with-dependencies.ts';
 import { environmentPolicy } from '../../policy/policy.ts';
 import type { Ports } from '../../runtime/ports.ts';
-import { readIntactHead } from '../../store/ledger/head.ts';
+import { liveCommitsOf, readIntactHead } from '../../store/ledger/head.ts';
 import { saveRunOrRetry } from '../../store/runs/run-store.ts';
 import { syncScanSchedules } from '../../store/scans/update-schedule.ts';
 import { scopeKey } from '../../table/keys.ts';
@@ -26,6 +26,8 @@ import { publishScanFailure } from './finalize-scan.ts';
 export async function prepareScan(ports: Ports, initial: Run): Promise<void> {
   let run = initial;
   const head = await readIntactHead(ports.table, runScope(run));
+  const live = liveCommitsOf(head)?.commit;
+  if (live !== undefined && live !== run.commit) run = await saveRunOrRetry(ports, run, { commit: live });
   const asOf = run.scan.asOf ?? { fence: head?.settled?.fence ?? 0, at: run.request.startedAt };
   const failed = changedRun(run, {
     scan: { asOf, ...(scanOf(run)?.by !== 'person' && { watched: true }) },

@@ -44,6 +44,13 @@ describe.each(['production', 'staging'])('a rollback of %s', (environment) => {
       { line: 'pool', reason: 'needs-outputs', subjects: ['net.size'] },
     ]);
 
+    await rollBack({ include: ['pool'] });
+
+    expect([stack('net')['thing.orders'], harness.provider.names()]).toEqual([
+      'rows',
+      ['app=1', 'host=db', 'pool=1', 'size=s2'],
+    ]);
+
     await rollBack({ include: ['net'] });
 
     expect(stack('net')).toEqual({ 'thing.size': 's1', 'thing.host': 'db' });
@@ -109,6 +116,48 @@ test('a command runs from the earlier commit if it opts in, and any line can opt
   expect(harness.provider.names()).toEqual(['schema=2']);
 });
 
+test.each([
+  ['has another state now', [stackLine('net', { a: 'x', b: 'y' }, { workspace: 'new' })], 'replace'],
+  [
+    'has given a resource to a new one',
+    [stackLine('net', { a: 'x' }), stackLine('db', { b: 'y' })],
+    'may have moved to db',
+  ],
+])('a stack that %s is not called rolled back', async (_what, newer, subject) => {
+  const { release, rollBack } = createRollbacks('staging');
+  await release('one', [stackLine('net', { a: 'x', b: 'y' })]);
+  await release('two', newer);
+
+  const { status, rollback } = await rollBack();
+
+  expect([status, rollback?.stays[0]]).toMatchObject([
+    'failed',
+    { line: 'net', subjects: [expect.stringContaining(subject)] },
+  ]);
+});
+
+test('a root that has moved to another folder with its state goes back', async () => {
+  const { release, rollBack, stacks, stack } = createRollbacks('staging');
+  await release('one', [stackLine('net', { a: '1' })]);
+  stacks.states.set('infra/network', stacks.state());
+  await release('two', [stackLine('net', { a: '2' }, { path: 'infra/network' })]);
+
+  await rollBack();
+
+  expect(stack('net')).toEqual({ 'thing.a': '1' });
+});
+
+test('naming a further line keeps the earlier exclusions', async () => {
+  const { release, rollBack, harness } = createRollbacks('staging');
+  for (const n of [1, 2])
+    await release(`${n}`, [setting('a', n), setting('b', n), setting('c', n, { on_rollback: 'stay' })]);
+
+  await rollBack({ exclude: ['b'] });
+  await rollBack({ include: ['c'] });
+
+  expect(harness.provider.names()).toEqual(['a=1', 'b=2', 'c=1']);
+});
+
 test('a renamed line stays if the newer commit says so, and its new id is not silently ignored', async () => {
   const { release, rollBack, harness } = createRollbacks('staging');
   await release('one', [{ id: 'db', things: { engine: 15 } }, setting('price', 1)]);
@@ -146,7 +195,12 @@ test('a sensitive output of a line that stays reaches its user, and is stored on
   await rollBack({ exclude: ['db'] });
 
   expect(harness.provider.names()).toEqual(['db=2', 'url=one token-of-id-1']);
-  const stored = [harness.memory.items(), harness.bucket.bodies(''), harness.logged, [...harness.code.checks.values()]];
+  const stored = [
+    harness.memory.items(),
+    harness.bucket.keys().map(harness.bucket.bodies),
+    harness.logged,
+    [...harness.code.checks.values()],
+  ];
   expect(JSON.stringify(stored)).not.toContain('token-of-');
 });
 

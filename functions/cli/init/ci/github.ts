@@ -20,7 +20,7 @@ import { type Entry, entryRows, header, script } from './job-text.ts';
 import { type Pipeline, type Stage, type StagePlan, upstreamOf, variablesOf } from './pipeline.ts';
 
 const onSchedule =
-  "github.event_name == 'schedule' || (github.event_name == 'workflow_dispatch' && !inputs.digest && !startsWith(inputs.rollback, 'rollback-'))";
+  "github.event_name == 'schedule' || (github.event_name == 'workflow_dispatch' && !(inputs.digest || inputs.to) && !startsWith(inputs.rollback, 'rollback-'))";
 /** A repository variable. GitHub offers required reviewers to private repositories only on its Enterprise plan. */
 const byHand = 'LOCKKEEPER_APPROVE_BY_HAND';
 /** Unlike the default, this lets a job run after one that was skipped. */
