@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
+import { faulty, faultyHost } from './faulty.ts';
 import { foundOn } from './found.ts';
-import type { Actor, Host, OpenHost, Watcher } from './hosts/host.ts';
+import type { Actor, OpenHost } from './hosts/host.ts';
 import { openInstallation } from './hosts/installation.ts';
 import { minute } from './model/gates.ts';
 import type { History } from './model/generate.ts';
@@ -45,15 +46,6 @@ test('pruning an orphan in staging voids the soak', async () => {
   expect(traceText(await play('gates', { ...history, steps }))).toContain('did not soak in full');
 });
 
-/** An installation that seems to have a fault. */
-const faulty =
-  (watch: (watcher: Watcher) => Partial<Watcher>, change = (_: Required<Host>): Partial<Host> => ({})): OpenHost =>
-  async (repositories, watcher) => {
-    const host = await openInstallation(repositories, { ...watcher, ...watch(watcher) });
-    return { ...host, ...change(host as Required<Host>) };
-  };
-
-const faultyHost = (change: (host: Required<Host>) => Partial<Host>): OpenHost => faulty(() => ({}), change);
 const isReleasing = (actor: Actor | undefined): actor is Actor =>
   actor?.environment === 'production' && actor.does === 'apply' && actor.writing;
 

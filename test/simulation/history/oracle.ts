@@ -36,7 +36,8 @@ export type Rule =
   | 'credential-lost'
   | 'internal-error'
   | ('not-soaked' | 'went-back' | 'denied-write' | 'not-approved' | 'outside-window' | 'not-converged')
-  | ('frozen-write' | 'unattended' | 'released-alone' | 'status-false' | 'unchecked');
+  | ('frozen-write' | 'unattended' | 'released-alone' | 'status-false' | 'unchecked')
+  | ('rollback-unreleased' | 'rollback-destructive' | 'rollback-delayed' | 'fault-returned');
 
 export class Violation extends Error {
   readonly rule: Rule;
@@ -201,7 +202,11 @@ export function createOracle(repositories: readonly Repository[], initial: Resou
   ): boolean {
     // A scope may write its own declarations, remove what it no longer declares, and recreate a line on request.
     if (by === user)
-      return !deleted || dropped || actor.recreates.some((line) => user.declarers.get(declared.key)?.has(line));
+      return (
+        !deleted ||
+        dropped ||
+        [...actor.recreates, ...(actor.includes ?? [])].some((line) => user.declarers.get(declared.key)?.has(line))
+      );
     // The owner may change a resource that an equal or a preview uses.
     if (!deleted) return asOwner && (isProtected(by) || !isProtected(user));
     // An approved protected removal may delete a resource that previews use, if its request named them.
@@ -322,6 +327,22 @@ export function createOracle(repositories: readonly Repository[], initial: Resou
     markDropped(scope);
   }
 
+  /** A complete rollback is green for every line that it does not say stays. */
+  function rolledBack(result: Result, scope: Scope): void {
+    const { commit, report } = result;
+    if (report.status === 'failed') for (const [key, guarding] of guards) if (guarding === scope) guards.delete(key);
+    if (report.status !== 'complete') return;
+    const lines = commit?.tree.find(({ path }) => path === report.plan.path)?.lines ?? [];
+    const stays = ({ line }: Declared): boolean =>
+      report.rollback?.stays.some((one) => one.line === line && one.reason !== 'added') === true;
+    const declared = declaredBy(lines, placeOf(scope.repository, scope.branch, scope.environment));
+    green(
+      result,
+      scope,
+      declared.filter((one) => !stays(one)),
+    );
+  }
+
   function reported(result: Result): void {
     const { actor, commit, report } = result;
     const scope = scopeOfActor(actor);
@@ -331,6 +352,7 @@ export function createOracle(repositories: readonly Repository[], initial: Resou
     );
     if (internal) throw new Violation('internal-error', `${describe(actor, scope)} failed: ${internal.message}`);
     if (report.status === 'awaiting') requests.set(actor.run, result);
+    if (actor.does === 'rollback' && !ending) rolledBack(result, scope);
     if (actor.does !== 'apply') return;
     const revoked = changes.find(
       (change) =>

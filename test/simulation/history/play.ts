@@ -10,6 +10,7 @@ import type { Action, Choices, CiReport } from './model/move.ts';
 import { abandon, performStep, type Step } from './model/moves.ts';
 import { createRepository, type Repository, repositoryNames } from './model/repository.ts';
 import { createOracle, type Oracle, type Rule, Violation } from './oracle.ts';
+import { createRollbackOracle } from './rollback-oracle.ts';
 import { adviceIn } from './users/advice.ts';
 import { branchOfResult, createInbox } from './users/inbox.ts';
 import { createUsers } from './users/users.ts';
@@ -67,6 +68,7 @@ export async function playHistory(
         if (was?.id !== is?.id || was?.value !== is?.value)
           trace.push(`    ${was ? (is ? (was.id === is.id ? '~' : '±') : '-') : '+'} ${key}`);
       }
+      judged(() => rollbacks.worked(actor, live, resources));
       live = resources;
       judged(() => checks?.worked(actor, trace.length > traced));
       judged(() => oracle.worked(actor, resources));
@@ -83,6 +85,7 @@ export async function playHistory(
         trace.push(`  ${when}${where}: ${actor.does} ${report.status} ${[...new Set(problems)].join(' ')}`);
       inbox.add(result);
       judged(() => oracle.reported(result));
+      judged(() => rollbacks.reported(result));
       judged(() => gates?.reported(result));
     },
     struck(trouble, actor) {
@@ -107,13 +110,17 @@ export async function playHistory(
   const gates =
     gated && host.now && repositories[0] ? createGateOracle(repositories[0], live, host.now, oracle.seen) : undefined;
   const checks = repositories[0]?.gates.checks ? createChecksOracle(repositories[0], oracle.seen) : undefined;
+  const rollbacks = createRollbackOracle(oracle.seen);
   const users = createUsers(host, inbox, {
     seen: oracle.seen,
     note(text) {
       if (violation) throw violation;
       trace.push(`  ${text}`);
     },
-    did: (act) => gates?.did(act),
+    did(act) {
+      rollbacks.did(act);
+      return gates?.did(act);
+    },
     edited() {
       live = host.resources();
       oracle.edited(live);
@@ -137,6 +144,7 @@ export async function playHistory(
   async function settle(random?: Random): Promise<void> {
     await host.work(Number.POSITIVE_INFINITY, random);
     const statuses = repositories[0]?.gated && (await host.channels?.status());
+    judged(() => rollbacks.settled(statuses || []));
     if (!statuses) return;
     inbox.read(statuses);
     judged(() => gates?.settled(statuses));

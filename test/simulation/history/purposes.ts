@@ -26,6 +26,8 @@ const sources: Readonly<Record<PurposeName, Source>> = {
   'partial-release': from('gates', 'merge', { move: 'only', via: 'comment' }),
   apply: from('gates', 'apply'),
   'partial-apply': from('gates', 'only'),
+  rollback: from('gates', 'pushFault', inProduction('rollback')),
+  'live-repair': from('gates', 'pushFault', inProduction('rollback'), inProduction('reconcile')),
   'dashboard-apply': from('gates', inProduction('restore'), { move: 'tick', environment: 'production', by: 'robin' }),
   'dashboard-repair': from('gates', inProduction('drift'), inProduction('scan'), {
     move: 'tick',

@@ -12,6 +12,7 @@ export type VariantName =
   | 'previews'
   | 'gates'
   | 'checks'
+  | 'rollbacks'
   | 'releases'
   | 'services'
   | 'cli'
@@ -54,6 +55,7 @@ export const variants: Readonly<Record<VariantName, Variant>> = {
       kinds: [...Array(5).fill(['variables']), ...providerKinds.slice(1), ['root', 'command', 'variables']],
       length: 20,
       gated: true,
+      rollbacks: 0.4,
       chores: ['plan', 'planMerge', 'exec', 'scan', 'listOrphans', 'previewRecovery', 'recover', 'handOver', 'retire'],
     },
     open: (...given) => variants.installation.open(...given),
@@ -65,7 +67,24 @@ export const variants: Readonly<Record<VariantName, Variant>> = {
       length: 20,
       gated: true,
       checks: true,
+      rollbacks: 0.4,
       chores: ['scan'],
+    },
+    open: (...given) => variants.installation.open(...given),
+  },
+  /** An installation without gates that rolls back databases, passwords, variables, roots, commands and Helm releases. */
+  rollbacks: {
+    profile: {
+      kinds: [
+        ['database', 'password', 'variables'],
+        ['root'],
+        ['command'],
+        ['release'],
+        ['root', 'command', 'variables'],
+      ],
+      length: 12,
+      rollbacks: 1,
+      without: ['draft', 'close', 'reopen'],
     },
     open: (...given) => variants.installation.open(...given),
   },

@@ -12,6 +12,7 @@ import {
   soakMinutes,
   type Write,
 } from '../model/gates.ts';
+import { principalOf } from '../model/people.ts';
 import { type Commit, contains, type Repository } from '../model/repository.ts';
 import { type Rule, Violation } from '../oracle.ts';
 import type { Act } from './acts.ts';
@@ -89,6 +90,8 @@ export function createGateOracle(
   /** By run: when it began to wait for its approval check. */
   const asked = new Map<string, number>();
   const approvals: Result[] = [];
+  /** By run: when a rollback began. */
+  const rollbacks = new Map<string, Turn>();
   const unhealthy = new Set<string>();
   /** The applies that have written to staging. */
   const staged: Actor[] = [];
@@ -186,6 +189,16 @@ export function createGateOracle(
       fail('released-alone', actor, `wrote ${author}'s ${value} without a second person, although ${unmet}`);
   }
 
+  /** No rule covers a rollback. `solo_rollback` is the only case in which its starter or its commit's author may approve. */
+  function checkRollbackApproval(actor: Actor, { key }: Write, { started }: Release): void {
+    const approvers = people.approversOf(actor, started);
+    if (approvers.length === 0) fail('not-approved', actor, `wrote ${key} without an approval of its own`);
+    const involved = [actor.startedBy, actor.commit?.by ?? 'kim'];
+    if (approvers.some((one) => !involved.includes(one) && !involved.includes(principalOf(one)))) return;
+    if (!gates.solo || actor.includes) fail('released-alone', actor, `wrote ${key} without a second person`);
+    count('rolled back alone');
+  }
+
   function wrote(actor: Actor, write: Write): void {
     const release = releases.get(actor.run);
     if (!release) fail('not-approved', actor, `wrote ${write.key} before it had passed its checks`);
@@ -197,6 +210,7 @@ export function createGateOracle(
     if (!isWindowOpen(gates, release.startedAt) && people.hotfixersOf(actor).length === 0)
       fail('outside-window', actor, started);
     if (actor.does === 'apply') checkOrder(actor, write, release);
+    if (actor.does === 'rollback') checkRollbackApproval(actor, write, release);
     if (asked.has(actor.run) && !isWindowOpen(gates, asked.get(actor.run) ?? 0)) count('waited for the window');
     const declared = declaredIn(repository, actor.commit, actor.plan).find(({ key }) => key === write.key);
     if (actor.does === 'apply' && declared && isLiveIn(live, declared)) {
@@ -204,12 +218,13 @@ export function createGateOracle(
       checkSecondPerson(actor, write, declaredValue(declared), release);
       people.released(declaredValue(declared));
     }
+    if (actor.does === 'rollback' && declared) people.released(declaredValue(declared));
     if (!isCovered(actor, write)) release.uncovered.push(write);
     release.wrote = true;
-    if (actor.does === 'apply') writers.set(write.key, actor);
+    if (actor.does === 'apply' || actor.does === 'rollback') writers.set(write.key, actor);
   }
 
-  /** Follows values from an environment to production, so that an undo anywhere speaks against them there. */
+  /** Follows values from an environment to production, so that an undo or a rollback anywhere speaks against them there. */
   function trackValues(actor: Actor, writes: readonly Write[]): void {
     const { does, commit, plan, environment } = actor;
     const [here, there] = [declaredIn(repository, commit, plan, environment), declaredIn(repository, commit, plan)];
@@ -218,7 +233,10 @@ export function createGateOracle(
       // Undoing an older release can delete a resource whose value came later. Nobody has said no to that value.
       const undone = does === 'undo' ? there.find((one) => declaredValue(one) === was) : undefined;
       if (undone && !isLiveIn(live, undone)) people.undone([declaredValue(undone)], environment);
-      if (does === 'apply' && is && !actor.rollsBack) counterparts.set(key, declaredValue(is));
+      const since = rollbacks.get(actor.run);
+      if (since && was && is && was !== declaredValue(is) && was !== `${is.key} = ${live.get(is.key)?.value}`)
+        people.rolledBack(was, environment, since);
+      if ((does === 'apply' || does === 'rollback') && is && !actor.rollsBack) counterparts.set(key, declaredValue(is));
       else counterparts.delete(key);
     }
   }
@@ -240,6 +258,7 @@ export function createGateOracle(
       actor,
       writes.map(({ key }) => key),
     );
+    if (actor.does === 'rollback' && !rollbacks.has(actor.run)) rollbacks.set(actor.run, people.turn());
     if (actor.scope === 'main' && writes.length > 0) trackValues(actor, writes);
     if (writes.length > 0) endStay(actor);
     if (actor.environment !== 'production' || actor.does === 'read') return;

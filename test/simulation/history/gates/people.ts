@@ -58,6 +58,8 @@ export interface People {
   settled(hasWritten: (run: string) => boolean): void;
   /** An undo has taken these values back, or a check has failed with them. */
   undone(values: readonly Value[], environment: string): void;
+  /** @param since when the rollback began. */
+  rolledBack(value: Value, environment: string, since: Turn): void;
   /** @param applied the commits that staging had before. Lifting the hold frees their values, but not the new ones. */
   failed(commit: Commit | undefined, plan: string, live: Resources, applied: readonly (Commit | undefined)[]): void;
   /** Who approved the run itself, or this change on another request, after `since`. */
@@ -182,6 +184,9 @@ export function createPeople(repository: Repository, now: () => number): People 
     },
     undone(values, environment) {
       vetoes.push({ why: `it was undone in ${environment}`, values: new Set(values), since: turn(), from: turn() });
+    },
+    rolledBack(value, environment, since) {
+      vetoes.push({ why: `it was rolled back in ${environment}`, values: new Set([value]), since, from: turn() });
     },
     failed(commit, plan, live, applied) {
       const values = declaredIn(repository, commit, plan)

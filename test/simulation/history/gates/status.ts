@@ -1,6 +1,7 @@
 /** Compares what `lockkeeper status` says of each environment with the providers. */
 import type { EnvironmentStatus } from '../../../../shared/model/run/environment-status.ts';
 import type { Actor, Resources, Result } from '../hosts/host.ts';
+import type { Declared } from '../model/lines.ts';
 import type { Commit, Repository } from '../model/repository.ts';
 import { Violation } from '../oracle.ts';
 import { declaredIn, isLiveIn } from './changes.ts';
@@ -21,6 +22,7 @@ export function createStatusOracle(repository: Repository, count: (what: string)
   /** By resource: the last write. */
   const writes = new Map<string, { readonly actor: Actor | undefined; readonly turn: number }>();
   const runs = new Map<string, { readonly commit: Commit | undefined; readonly turn: number; readonly sha: string }>();
+  const commits = new Map<string, Commit | undefined>();
   /** By environment and plan: when it was last destroyed. */
   const destroyed = new Map<string, number>();
 
@@ -38,7 +40,12 @@ export function createStatusOracle(repository: Repository, count: (what: string)
       partial.length >= maxListed || [...partial, ...next].some((one) => one.run === run);
     const release = current.state === 'released' ? runs.get(current.run) : undefined;
     if (current.state === 'released' && release?.sha !== current.commit) fail('no such run has ended');
-    const declared = declaredIn(repository, release?.commit, plan, environment);
+    const others = (current.state === 'released' && current.rollback?.lines) || {};
+    const declaredAt = (commit: Commit | undefined): Declared[] => declaredIn(repository, commit, plan, environment);
+    const declared = [
+      ...declaredAt(release?.commit).filter(({ line }) => !(line in others)),
+      ...Object.entries(others).flatMap(([id, sha]) => declaredAt(commits.get(sha)).filter(({ line }) => line === id)),
+    ];
     for (const one of declared.filter((each) => !isLiveIn(live, each))) {
       const write = writes.get(one.key);
       // Status does not read the providers, so it cannot know of an edit or of another scope's write.
@@ -60,6 +67,7 @@ export function createStatusOracle(repository: Repository, count: (what: string)
       for (const key of keys) writes.set(key, { actor, turn: ++turn });
     },
     reported({ actor: { run, does, environment, plan, scope }, commit, report }) {
+      commits.set(report.commit, commit);
       if (report.status !== 'complete' || scope !== 'main') return;
       runs.set(run, { commit, turn: ++turn, sha: report.commit });
       if (does === 'destroy') destroyed.set(`${environment} ${plan}`, turn);

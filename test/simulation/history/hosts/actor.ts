@@ -9,6 +9,8 @@ const deeds: Readonly<Record<PurposeName, Actor['does']>> = {
   'partial-release': 'apply',
   apply: 'apply',
   'partial-apply': 'apply',
+  rollback: 'rollback',
+  'live-repair': 'repair',
   'dashboard-apply': 'apply',
   'dashboard-repair': 'apply',
   'preview-check': 'apply',
@@ -56,6 +58,8 @@ export function actorOf(run: Run, repository: Repository, commit: Commit | undef
     does: deedOf(run),
     only: 'line' in request.purpose ? request.purpose.line : undefined,
     recreates: request.options.recreate ?? [],
+    includes: request.purpose.name === 'rollback' ? request.purpose.include : undefined,
+    startedBy: request.triggeredBy,
     adopts: request.options.adopt !== undefined,
     writing: phase === 'applying' || phase === 'rolling-back' || run.outcome === 'complete',
   };

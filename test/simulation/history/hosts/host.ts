@@ -26,15 +26,30 @@ export interface Actor {
   /** Only on an installation. */
   readonly commit?: Commit | undefined;
   readonly purpose?: PurposeName;
+  readonly startedBy?: string | undefined;
+  /** It has failed, and is taking back its own writes. */
   readonly rollsBack?: boolean;
   /**
    * `close` is the removal of a closed pull request or deleted branch; `destroy` is the command. `withhold` is the
-   * removal of a preview that the policy no longer allows.
+   * removal of a preview that the policy no longer allows. `repair` is a line's `reconcile` after a rollback.
    */
-  readonly does: 'apply' | 'close' | 'withhold' | 'destroy' | 'prune' | 'undo' | 'forget' | 'move' | 'read';
+  readonly does:
+    | 'apply'
+    | 'rollback'
+    | 'repair'
+    | 'close'
+    | 'withhold'
+    | 'destroy'
+    | 'prune'
+    | 'undo'
+    | 'forget'
+    | 'move'
+    | 'read';
   /** The line that a `forget` is limited to. */
   readonly only?: string | undefined;
   readonly recreates: readonly string[];
+  /** The lines of a rollback's `--include`. */
+  readonly includes?: readonly string[] | undefined;
   readonly adopts: boolean;
   /** It has passed its checks and its approval. */
   readonly writing: boolean;

@@ -122,7 +122,7 @@ export async function openInstallation(repositories: readonly Repository[], watc
       interrupted = false;
     }
     const run = init.method === 'GET' ? undefined : runOfMail(poller.current());
-    if (run?.phase === 'applying' && deedOf(run) === 'apply' && troubles.refusesWrite())
+    if (run?.phase === 'applying' && ['apply', 'rollback'].includes(deedOf(run)) && troubles.refusesWrite())
       return Response.json({ message: 'Refused.' }, { status: 400 });
     return fetch(url, init);
   }

@@ -1,6 +1,6 @@
 /** Runs a command's real parser and handler against an in-memory installation. It sends the request and does not wait for the run. */
 import type { Backend, StartRequest, Writer } from '../../../../functions/cli/backends/backend.ts';
-import { type CommandRequest, sendCommand } from '../../../../functions/cli/backends/remote/command.ts';
+import { anyCheckout, type CommandRequest, sendCommand } from '../../../../functions/cli/backends/remote/command.ts';
 import { decideThroughApi, sendWithdrawal } from '../../../../functions/cli/backends/remote/decisions.ts';
 import { holdCommandRequest } from '../../../../functions/cli/backends/remote/hold.ts';
 import type { Installation } from '../../../../functions/cli/backends/remote/installation.ts';
@@ -68,6 +68,8 @@ export async function sendCommandLine(
     withdraw: (digest) => sendWithdrawal(installation, repository.id, digest, user).then(() => Promise.reject(sent)),
     changeHolds: ({ verb, environment, reason }) =>
       send(holdCommandRequest(repository, verb, environment, verb === 'hold' ? { reason } : {})),
+    rollBack: ({ environment, flags: rollback }) =>
+      send({ ...source, ...anyCheckout, intent: 'rollback', environment, rollback }),
     setFreeze: ({ env: environment, plan: path }, freeze) =>
       send({
         ...source,

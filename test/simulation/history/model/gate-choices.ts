@@ -9,7 +9,10 @@ import type { Repository } from './repository.ts';
 const chain = ['staging', 'production'];
 const longChain = ['staging', 'canary', 'production'];
 
-export function chooseGates(random: Random, checks: boolean): { released: string[]; gates: Gates } {
+export function chooseGates(
+  random: Random,
+  given: Pick<Gates, 'checks' | 'solo'>,
+): { released: string[]; gates: Gates } {
   const released = random.one([['production'], ['production'], ['production'], chain, chain, chain, longChain]);
   const gates = {
     allows: random.chance(0.85),
@@ -19,7 +22,7 @@ export function chooseGates(random: Random, checks: boolean): { released: string
     previews: random.chance(0.15),
     dashboard: random.chance(0.2),
     slack: random.chance(0.2),
-    checks,
+    ...given,
   };
   return { released, gates };
 }

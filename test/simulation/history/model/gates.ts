@@ -20,6 +20,8 @@ export interface Gates {
   readonly slack: boolean;
   /** Every environment has `wait_for` with {@link ciCheck}. */
   readonly checks: boolean;
+  /** `solo_rollback`. */
+  readonly solo: boolean;
 }
 
 /** Saved histories rely on these. */
@@ -32,6 +34,7 @@ export const defaultGates: Gates = {
   dashboard: false,
   slack: false,
   checks: false,
+  solo: false,
 };
 
 export const checkLine = 'smoke';
@@ -81,6 +84,7 @@ export function withGates(
       rules: hasAllowRule(repository, commit) ? [...denyRules, allowRule] : denyRules,
       ...(gates.window && { windows: [{ deny: '10:00-11:30,13:00-14:00', zone: 'Europe/Berlin' }] }),
       ...(gates.slack && { slack: { channel: 'C0RELEASES' } }),
+      solo_rollback: gates.solo,
       approve_on_pull_request: gates.review,
       read_credentials: { NEON_API_KEY: 'READ_KEY', VERCEL_TOKEN: 'READ_KEY' },
     });

@@ -4,6 +4,7 @@ import type { ChoreName } from './chores.ts';
 import { applyEdits, type Edit, type EditName, edits } from './edits.ts';
 import { chooseGates, choosePeople, chooseSequel, firstRelease } from './gate-choices.ts';
 import type { Gates } from './gates.ts';
+import { generateIncident } from './incidents.ts';
 import { isProducer, type Line, type LineKindName } from './lines.ts';
 import type { Move, Trouble } from './move.ts';
 import { type MoveName, moves, performStep, type Step, weighted } from './moves.ts';
@@ -36,8 +37,10 @@ export interface Profile {
   readonly gated?: true;
   /** With `gated`: releases wait for CI. */
   readonly checks?: true;
+  /** The share of histories that have rollbacks. */
+  readonly rollbacks?: number;
   readonly chores?: readonly ChoreName[];
-  /** Moves, edits and kinds of line to leave out. `lost` delivers every webhook, and `trouble` lets every apply succeed at once. */
+  /** Moves, edits and kinds of line to leave out. `rollback` stands for all rollbacks, `lost` delivers every webhook, and `trouble` lets every apply succeed at once. */
   readonly without?: readonly string[];
 }
 
@@ -47,9 +50,11 @@ export function generateHistory(seed: number, profile: Profile): History {
   const { kinds: choices, length, gated, chores = [], without = [] } = profile;
   const previews: PreviewRules | undefined = profile.previews && { max: 1 + (seed % 3 === 0 ? 1 : 0), idle: '20h' };
   const random = randomOf(seed);
+  const incidents = randomOf(seed + 5_000_003);
+  const rollsBack = incidents.chance(profile.rollbacks ?? 0) && !without.includes('rollback');
   const chain = ['staging', 'production'];
   const { released, gates } = gated
-    ? chooseGates(random, profile.checks === true)
+    ? chooseGates(random, { checks: profile.checks === true, solo: rollsBack && incidents.chance(0.5) })
     : { released: random.one([['production'], ['production'], ['production'], ['staging'], chain]), gates: undefined };
   const repositories = repositoryNames
     .slice(0, random.chance(0.25) && !previews && !gated ? 2 : 1)
@@ -103,6 +108,8 @@ export function generateHistory(seed: number, profile: Profile): History {
     if (allowedChores.length > 0 && errands.chance(gated ? 0.07 : 0.12))
       steps.push(...generateChore(errands, repository, allowedChores));
     if (steps.at(-1)?.move === 'retire') break;
+    if (rollsBack && last && incidents.chance(gated ? 0.15 : 0.3))
+      steps.push(...generateIncident(incidents, repository).filter((one) => performStep(repository, one).length > 0));
     if (gated && random.chance(0.88)) continue;
     const revert: Step = { move: 'revert', repository: repository.name, branch };
     if (step.trouble === 'fails' && troubles.chance(0.6) && performStep(repository, revert).length > 0)

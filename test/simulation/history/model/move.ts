@@ -58,6 +58,7 @@ export type PlayerMove =
   | ('advice' | 'night' | 'redeliver' | 'idle' | 'cleanUp')
   | ('approve' | 'reject' | 'withdraw' | 'review' | 'veto' | 'retract')
   | ('undo' | 'restore' | 'retry' | 'cancel' | 'hotfix' | 'rerun' | 'tick' | 'drift')
+  | ('rollback' | 'rollbackTo' | 'rollbackInclude')
   | ('freeze' | 'unfreeze' | 'hold' | 'unhold');
 
 export interface CiReport {

@@ -2,6 +2,7 @@
 import type { Random } from '../../interleaving/random.ts';
 import { chores } from './chores.ts';
 import { gateMoves } from './gate-moves.ts';
+import { rollbackMoves } from './incidents.ts';
 import {
   type Action,
   become,
@@ -106,9 +107,13 @@ const ordinaryMoves = table({
   },
 });
 
-export type MoveName = keyof typeof ordinaryMoves | keyof typeof gateMoves | keyof typeof chores;
+export type MoveName =
+  | keyof typeof ordinaryMoves
+  | keyof typeof gateMoves
+  | keyof typeof chores
+  | keyof typeof rollbackMoves;
 
-export const moves: Readonly<Record<MoveName, Move>> = { ...ordinaryMoves, ...gateMoves, ...chores };
+export const moves: Readonly<Record<MoveName, Move>> = { ...ordinaryMoves, ...gateMoves, ...chores, ...rollbackMoves };
 
 /** Changes the repository, and returns what the step leaves to do. */
 export function performStep(repository: Repository, step: Step): Action[] {

@@ -3,9 +3,10 @@ import type { Act, Decision } from '../gates/acts.ts';
 import { declaredIn, pullRequestOf } from '../gates/changes.ts';
 import type { Host, Result } from '../hosts/host.ts';
 import { freezeMinutes } from '../model/gates.ts';
-import type { Action, Choices, CiReport, PlanCommand, PlayerMove } from '../model/move.ts';
+import { type Action, type Choices, type CiReport, ofLine, type PlanCommand, type PlayerMove } from '../model/move.ts';
 import type { Channel, Person } from '../model/people.ts';
 import { type Branch, plansOf, type Repository } from '../model/repository.ts';
+import type { Plan } from '../model/tree.ts';
 import { type Advice, adviceIn } from './advice.ts';
 import { branchOfResult, type Inbox } from './inbox.ts';
 
@@ -220,6 +221,15 @@ export function createUsers(host: Host, inbox: Inbox, journal: Journal): Users {
     );
   }
 
+  function rollBack(situation: Situation, flagsFor: (plan: Plan) => string[] | undefined): Promise<void> | undefined {
+    const { repository, environment = 'production' } = situation;
+    const plan = choose(repository.main.tip.tree, situation);
+    const flags = plan && flagsFor(plan);
+    if (!flags) return undefined;
+    const words = ['rollback', '--env', environment, '--plan', plan.name, ...flags];
+    return give(situation, { words, comment: { on: pullFor(situation) } });
+  }
+
   function setVariable(key: string, value: string): void {
     journal.note(`${key} is set to "${value}" at the provider`);
     channels?.setVariable(host.resources().get(key)?.id ?? '', value);
@@ -300,6 +310,14 @@ export function createUsers(host: Host, inbox: Inbox, journal: Journal): Users {
       for (const on of box === 'apply' ? inbox.waiting.values() : [])
         if (on.actor.environment === environment) journal.did({ did: 'approve', by, on });
     },
+    rollback: (situation) => rollBack(situation, () => []),
+    rollbackTo(situation) {
+      const { pick = 0 } = situation;
+      const { report } = choose([...inbox.releases.values()].reverse(), situation) ?? {};
+      return rollBack(situation, () => report && ['--to', pick < 9 ? report.commit : report.run]);
+    },
+    rollbackInclude: (situation) =>
+      rollBack(situation, ({ lines }) => ofLine('--include')(choose(lines, situation)?.id)),
     drift,
     freeze: (situation) => freeze(situation, 'freeze'),
     unfreeze: (situation) => freeze(situation, 'unfreeze'),
