@@ -4,6 +4,7 @@ import { expect, type TestContext } from 'vitest';
 import { commitFiles, scratchFolder } from '../../support/tools/git/repository.ts';
 import { type Caller, caller, generousTiming } from '../cli-caller.ts';
 import { packCli } from '../cli-package.ts';
+import { type Ci, checkName, startCi } from './ci.ts';
 import { adviceIn, checkReport, type Outcome } from './outcome.ts';
 import type { Release, Row, Target } from './row.ts';
 
@@ -24,6 +25,10 @@ export interface Project {
   commit(commit: Commit): void;
   /** Deletes every branch but `main` with its commits, as a squash merge does. Returns the folder of a clone that still has them. */
   dropBranches(): string;
+  /** Pushes a policy whose environments wait for a check. */
+  requireCheck(): Promise<Ci>;
+  /** The next command must say that it waits for checks, and `act` runs while it does. */
+  duringNextWait(act: () => Promise<void>): void;
   /** Adds a heading to the transcript, which a failed test prints. */
   note(text: string): void;
   /** Runs a command to its end: approves what it asks for, and does its manual steps. */
@@ -42,17 +47,21 @@ export async function openProject(row: Row, { onTestFinished, onTestFailed }: Te
   const target = await row.open({ checkout: user.folder, outside, afterTest: onTestFinished });
   Object.assign(user.environment, { HOME: outside, NO_COLOR: '1' }, target.variables);
   user.git('branch', '--move', 'main');
-  commitFiles(user.folder, { '.gitignore': '.lockkeeper\n', 'lockkeeper.yaml': policyOf(target) });
+  commitFiles(user.folder, { '.gitignore': '.lockkeeper\n', 'lockkeeper.yaml': policyOf(target.policy) });
   const origin = join(outside, 'origin.git');
   user.git('clone', '--quiet', '--bare', '.', origin);
   user.git('remote', 'add', 'origin', origin);
   user.git('fetch', '--quiet', 'origin');
+  let duringWait: (() => Promise<void>) | undefined;
 
   async function once(args: readonly string[]): Promise<Outcome> {
     const before = await target.read();
     const flags = (target.flags ?? []).filter((flag) => !args.includes(flag));
     transcript.push(`$ lockkeeper ${args.join(' ')}`);
-    const { exit, stdout, stderr } = await user.run(...args, ...flags);
+    const { says, ended } = user.start(...args, ...flags);
+    if (duringWait) await says(/Waiting for checks/).then(duringWait);
+    duringWait = undefined;
+    const { exit, stdout, stderr } = await ended;
     const after = await target.read();
     transcript.push(`${stderr}${stdout}exit ${exit}, and the target has ${JSON.stringify(after)}\n`);
     const outcome = { exit, text: stderr + stdout };
@@ -79,6 +88,14 @@ export async function openProject(row: Row, { onTestFinished, onTestFailed }: Te
     git: user.git,
     commit: (commit) => commitRelease(user, target, commit),
     dropBranches: () => dropBranches(user, origin, join(outside, 'old-clone')),
+    requireCheck() {
+      commitFiles(user.folder, { 'lockkeeper.yaml': policyOf({ ...target.policy, wait_for: [checkName] }) });
+      user.git('push', '--quiet', 'origin', 'main');
+      return startCi(user, onTestFinished);
+    },
+    duringNextWait(act) {
+      duringWait = act;
+    },
     note: (text) => transcript.push(`# ${text}`),
     run,
     async succeed(...args) {
@@ -90,7 +107,7 @@ export async function openProject(row: Row, { onTestFinished, onTestFailed }: Te
   };
 }
 
-function policyOf({ policy = {} }: Target): string {
+function policyOf(policy: object = {}): string {
   return JSON.stringify({
     version: 1,
     plans: Object.entries(plans).map(([name, path]) => ({ name, path })),

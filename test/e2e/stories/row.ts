@@ -55,6 +55,7 @@ export interface Parts {
   readonly repair: { readonly command: readonly string[] };
   /** What it takes for the line to go back. A line that replaces its app needs `--include`. */
   readonly rollback: { readonly needs: 'nothing' | 'on_rollback' | '--include' };
+  readonly checks: 'plays';
   readonly abandon: 'plays';
   readonly correct: 'plays';
   readonly rename: 'plays';

@@ -66,6 +66,30 @@ export const stories: { readonly [Name in StoryName]: Story<Parts[Name]> } = {
     },
   },
 
+  checks: {
+    title: 'a commit is released only once its check has passed, and a removal does not wait',
+    tour: 'production',
+    startsWith: 'a release',
+    async play(project, app) {
+      const ci = await project.requireCheck();
+      const live = await project.target.read();
+      project.commit({ ...app, version: 'checked' });
+      ci.report('failure');
+      expect((await project.run('apply', ...flagsOf(app))).text).toContain('CHECKS_FAILED');
+      expect(await project.target.read(), 'the target after a failed check').toEqual(live);
+      ci.report('in_progress');
+      project.duringNextWait(async () => {
+        expect(await project.target.read(), 'the target while the check is re-run').toEqual(live);
+        ci.report('success');
+      });
+      await project.succeed('apply', ...flagsOf(app));
+      expect(await project.versions(), 'the target after the check has passed').toEqual(['checked']);
+      ci.report('failure');
+      await close(project, app);
+      return undefined;
+    },
+  },
+
   abandon: {
     title: 'what a failed first release created is removed, if nobody corrects the line',
     tour: 'none',

@@ -20,6 +20,7 @@ export const command: Row = {
     revert: 'plays',
     repair: { command: ['recreate', 'app'] },
     rollback: { needs: 'on_rollback' },
+    checks: 'plays',
     abandon: 'plays',
     correct: 'plays',
     rename: 'plays',

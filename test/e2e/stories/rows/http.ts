@@ -8,6 +8,7 @@ import type { Place, Row, Target } from '../row.ts';
 const host = 'api.apps.example';
 const api = { apps: { base_url: `https://${host}`, auth: { bearer_env: 'APPS_TOKEN' } } };
 const shop = { in: `/${host}/apps`, name: 'shop' };
+const readsNoChecks = { cannot: 'It reaches a simulated API only with `--sim`, which waits for no checks.' };
 
 const fileOf = ({ checkout }: Place): string => join(checkout, '.lockkeeper', 'sim', 'cloud.json');
 const controlAt = (place: Place): Control => controlOf(new Cloud({ file: fileOf(place) }));
@@ -30,6 +31,7 @@ export const httpResource: Row = {
     revert: 'plays',
     repair: { command: ['reconcile', 'app'] },
     rollback: { needs: 'nothing' },
+    checks: readsNoChecks,
     abandon: 'plays',
     correct: 'plays',
     rename: 'plays',
@@ -65,6 +67,7 @@ export const action: Row = {
     revert: 'plays',
     repair: { cannot: 'It has no read, so it cannot notice an outside change. Only a new trigger sends it again.' },
     rollback: { needs: 'on_rollback' },
+    checks: readsNoChecks,
     abandon: 'plays',
     correct: 'plays',
     rename: 'plays',
@@ -97,6 +100,7 @@ export const manual: Row = {
     revert: 'plays',
     repair: { command: ['apply'] },
     rollback: { needs: 'on_rollback' },
+    checks: readsNoChecks,
     abandon: { cannot: 'An unfinished step is still in the hands of its user, who alone knows what there is to undo.' },
     correct: 'plays',
     rename: 'plays',

@@ -27,6 +27,7 @@ export const terraform: Row = {
     revert: 'plays',
     repair: { command: ['apply'] },
     rollback: { needs: '--include' },
+    checks: 'plays',
     abandon: 'plays',
     correct: 'plays',
     rename: 'plays',

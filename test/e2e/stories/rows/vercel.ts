@@ -10,6 +10,7 @@ export const vercel: Row = {
     revert: 'plays',
     repair: { command: ['reconcile', 'app'] },
     rollback: { needs: 'nothing' },
+    checks: 'plays',
     abandon: 'plays',
     correct: 'plays',
     rename: 'plays',
