@@ -71,8 +71,9 @@ async function hasOlderRun(table: Table, wanted: NewRun): Promise<boolean> {
 /** Whether a closed pull request's scope has its destroy. A run that has not started will find the pull request closed. */
 export function hasDestroy(runs: readonly Run[], place: Place): boolean {
   const [newest] = effectiveRuns(runs, place);
-  return (
-    newest !== undefined &&
-    (newest.kind === 'destroy' || (followsBranch(newest) && newest.kind === undefined && !hasEnded(newest)))
-  );
+  if (!newest) return false;
+  if (newest.kind !== 'destroy') return followsBranch(newest) && newest.kind === undefined && !hasEnded(newest);
+  // A partial release since then may have created resources again.
+  const later = runsAt(runs.slice(0, runs.indexOf(newest)), place);
+  return !later.some((run) => run.kind === 'apply' && traitsOf(run).isPartial);
 }
