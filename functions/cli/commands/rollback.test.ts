@@ -32,6 +32,20 @@ it('rolls the default branch back from another branch with a broken plan file, a
   expect((await run('runs')).text(screen)).toMatch(/rollback +complete/);
 });
 
+it('goes back only once if an interrupted command is repeated', async () => {
+  const { run, commit, live, notes } = await localProject({});
+  for (const line of ['a', 'b', 'c']) {
+    commit({ 'release.plan.yaml': planOf(line) });
+    for (const command of ['apply', 'prune --all']) await run(command, '', []);
+  }
+
+  await expect(run('rollback --env preview', '', [], 'P')).rejects.toThrow();
+  const { exit } = await run('rollback --env preview', '', []);
+
+  expect(notes).toContainEqual(expect.stringContaining('Resuming interrupted run'));
+  expect([exit, live()]).toEqual([0, ['b', 'c']]);
+});
+
 it('does not choose among plans', async () => {
   const policy = policyOf({ web: 'release.plan.yaml', db: 'db.yaml' });
   const project = await localProject({

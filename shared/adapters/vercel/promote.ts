@@ -153,7 +153,8 @@ async function readRollback(
   const isSplit = last?.jobStatus === 'failed' && recall?.['failedRequest'] !== last.requestedAt;
   const destination = isSplit ? undefined : await destinationOf(project, rolling, call);
   const serving = builds.find(({ id }) => id === destination);
-  const reusable = serving ?? builds.find(canRollBackTo);
+  const eligible = call.keepsVariables ? [] : builds.filter(canRollBackTo);
+  const reusable = serving ?? eligible[0];
   const candidate = builds.find((one) => !isCanceled(one));
   const isFormer = candidate !== undefined && wasPromoted(candidate, project, rolling);
   const done = serving !== undefined && !promotesAutomatically(project);
@@ -161,9 +162,7 @@ async function readRollback(
     ? undefined
     : await (serving ? replacedCommit(serving, project, call) : liveCommit(project, call));
   const wasRefused =
-    updatingSince !== undefined &&
-    last?.type !== 'rollback' &&
-    builds.some((one) => one !== serving && canRollBackTo(one));
+    updatingSince !== undefined && last?.type !== 'rollback' && eligible.some((one) => one !== serving);
   const warnings = [
     serving && notLiveWarning(serving, rolling, undefined),
     serving && wasRefused && refusedWarning(serving),

@@ -4,7 +4,7 @@ import { isJobOpen } from '../../model/iac/tool-record.ts';
 import { type CommandEntry, type DestroyCommand, endAttempt } from '../../model/ledger/command-entry.ts';
 import type { CommandLine, CommandOp } from '../../model/op/kinds.ts';
 import type { ResourceChange } from '../../model/op/resource.ts';
-import { hasPurpose } from '../../model/run/purpose.ts';
+import { hasPurpose, purposeIf } from '../../model/run/purpose.ts';
 import type { Override } from '../../store/overrides/override.ts';
 import { confirmsText, readConfirmation } from '../apply/manual-step.ts';
 import { emptyReading } from '../inspect/context.ts';
@@ -52,7 +52,8 @@ export async function evaluateCommand(job: CommandContext): Promise<CommandEvalu
     hasPurpose(run, 'exec') ? { ...last, commit, ...definedFields({ tree, watched }) } : last,
   );
   // A run repeats the command once, not in each of its rounds.
-  if (run.request.options.recreate?.includes(line.spec.id) && last.run !== run.id)
+  const requested = last.outcome === 'unknown' ? purposeIf(run, 'rollback')?.include : undefined;
+  if ((requested ?? run.request.options.recreate)?.includes(line.spec.id) && last.run !== run.id)
     return { ...known, last, reasons: ['it was requested', ...changed] };
   if (line.spec.verifies && last.run !== run.id)
     return { ...known, last, reasons: ['it verifies the release', ...changed] };

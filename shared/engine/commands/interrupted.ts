@@ -3,8 +3,10 @@
 import type { Problem } from '../../errors/error.ts';
 import type { CommandAttempt } from '../../model/ledger/command-entry.ts';
 import { declaredOutputs } from '../../model/op/declared-outputs.ts';
+import { hasPurpose, purposeIf } from '../../model/run/purpose.ts';
+import type { Run } from '../../model/run/run.ts';
 import type { LineResult } from '../../model/run/run-line.ts';
-import { confirmCommand } from '../../model/run/suggested-commands.ts';
+import { confirmCommand, rollbackCommand } from '../../model/run/suggested-commands.ts';
 import { fingerprintOfStep } from '../apply/manual-step.ts';
 import type { InspectContext } from '../inspect/context.ts';
 import { recreateCommand } from '../inspect/recreate-advice.ts';
@@ -30,7 +32,7 @@ export function interruptionStep(
       'Its outcome is unknown: it may have done all of its work, some or none. Check what it did.',
       hasOutputs(job)
         ? 'Its outputs are lost, so it has to run again. Confirm this step when that is safe.'
-        : 'If it finished, confirm this step. To run it again, use "recreate" in place of "confirm".',
+        : `If it finished, confirm this step. To run it again, ${hasPurpose(run, 'rollback') ? `repeat the rollback with --include ${line.spec.id}` : 'use "recreate" in place of "confirm"'}.`,
     ].join('\n'),
     observable: false,
     confirm: confirmCommand(line.spec.id, run),
@@ -38,10 +40,17 @@ export function interruptionStep(
   };
 }
 
+/** `recreate` applies the latest commit, which a rollback is taking back. */
+function rerunCommand(line: string, run: Run): string {
+  const back = purposeIf(run, 'rollback');
+  if (!back) return recreateCommand([line], run);
+  return rollbackCommand(run, run.commit, { ...back, include: [...new Set([...(back.include ?? []), line])] });
+}
+
 /** @param how what happened to the job, if this run saw it. */
 export function interruptionProblem(job: InspectContext, how = 'The command was interrupted.'): Problem {
   const { run, line } = job;
-  const [confirm, recreate] = [confirmCommand(line.spec.id, run), recreateCommand([line.spec.id], run)];
+  const [confirm, recreate] = [confirmCommand(line.spec.id, run), rerunCommand(line.spec.id, run)];
   const next = run.progress.stopping
     ? `Run \`${recreate}\` to run it again. Otherwise the next apply waits for a confirmation.`
     : hasOutputs(job)

@@ -22,6 +22,7 @@ import { parentOf } from '../inspect/parent.ts';
 import type { ApplyJob, LineKind } from '../kinds/line-kind.ts';
 import { lineKindOf } from '../kinds/line-kinds.ts';
 import { refuseOverride } from '../kinds/overrides.ts';
+import { withKeptVariables } from '../redeploy/promotions.ts';
 import { hasBegunTool } from '../stacks/run.ts';
 import { checkInputsReady } from '../values/check-inputs.ts';
 import { findFailedEvent, readDependencies, resolveLine } from '../values/inputs.ts';
@@ -71,7 +72,7 @@ export const runApplyJob: LineJob = async (ports, run, line, secrets) => {
   const { lease } = entry;
   const ledger = await ensureLedgerLine(ports, run, line, scope, lease, guard);
   const attempt = { holder: lockHolder(run.id, line.spec.id, line.attempt), until: line.until };
-  const call = withPendingCreates(bound, ledger);
+  const call = withKeptVariables(ports, run, line.spec, needs.lines, withPendingCreates(bound, ledger));
   const job = { ...started, call, ledger, lease, guard, attempt, begun, parent: parentOf(ports, op, params, call) };
   const override = begun ? undefined : refuseOverride(job);
   return override ? blockedBy(override) : requireApplied(kind, job, await kind.apply(job));

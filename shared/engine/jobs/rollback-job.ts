@@ -42,7 +42,10 @@ export const planRollbackLine: LineJob = async (ports, run, line, secrets) => {
   const ledger = await readLedgerLine(ports.table, runScope(run), line.spec.id);
   const abandoned = abandonedBy(op, line, planned.result, ledger);
   const losses = [...abandoned, ...lossesOf(line, planned.result)];
-  const changed = abandoned.length > 0 ? Object.keys(planned.result.outputs) : changedOutputs(planned.result);
+  const changed =
+    abandoned.length > 0
+      ? Object.keys({ ...planned.result.outputs, ...planned.result.once })
+      : changedOutputs(planned.result);
   const isSame = role === 'forward-only' && planned.result.status === 'unchanged' && missing.length === 0;
   // mutation-point: rollback.losses
   if (isSame || (mayGo && (role === 'named' || losses.length === 0)))
@@ -84,7 +87,6 @@ async function missingOutputsOf(ports: WorkerPorts, run: Run, line: RunLine): Pr
 const unknownOutputs = ({ spec }: RunLine, missing: readonly string[]): Problem => ({
   code: 'OUTPUT_UNAVAILABLE',
   message: `Line ${spec.id} needs ${listed(missing)} from a line that stays, and no current value is recorded.`,
-  hint: 'Include that line too, or release a fix.',
 });
 
 const stayNotes: Readonly<Record<Stay['reason'], string>> = {

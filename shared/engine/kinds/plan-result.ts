@@ -5,7 +5,7 @@ import { maxLineBytes, readLedgerLine } from '../../store/ledger/ledger-line.ts'
 import type { InspectContext } from '../inspect/context.ts';
 import { secretInKey, shownChanges, withPendingCreates } from '../inspect/inspect.ts';
 import { parentOf } from '../inspect/parent.ts';
-import { withPlannedRedeploy } from '../redeploy/promotions.ts';
+import { withKeptVariables, withPlannedRedeploy } from '../redeploy/promotions.ts';
 import { blockedBy, emptyResult } from '../values/job-outcomes.ts';
 import type { PlanJob } from './line-kind.ts';
 import { refuseOverride } from './overrides.ts';
@@ -15,7 +15,8 @@ import { changesWithPendingNames, effectsWithPendingNames, namesWithPlaceholders
 export async function planWithLedger(job: PlanJob, plan: (job: PlanJob) => Promise<JobOutcome>): Promise<JobOutcome> {
   const { ports, run, scope, line, op, params, needs } = job;
   const ledger = await readLedgerLine(ports.table, scope, line.spec.id);
-  const call = withPlannedRedeploy(ports, run, line.spec, needs, withPendingCreates(job.call, ledger));
+  const own = withKeptVariables(ports, run, line.spec, needs, withPendingCreates(job.call, ledger));
+  const call = withPlannedRedeploy(ports, run, line.spec, needs, own);
   const read = { ...job, call, ledger, parent: parentOf(ports, op, params, call) };
   const refused = refuseOverride(read);
   return refused ? blockedBy(refused) : plan(read);

@@ -3,6 +3,7 @@ import type { Registry } from './with-redeploys.ts';
 /** A promotion releases what its run wrote, so it follows those writes even without `depends_on`. */
 
 import type { OpCall } from '../../model/op/call.ts';
+import { hasPurpose } from '../../model/run/purpose.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { LineSpec } from '../../model/run/run-line.ts';
 import type { Ports } from '../../runtime/ports.ts';
@@ -40,4 +41,18 @@ export function withPlannedRedeploy(
 ): OpCall {
   const writers = isScan(run.kind) ? [] : promotedBy(ports, run, spec, needs);
   return writers.some(({ result }) => result?.status !== 'unchanged') ? { ...call, redeployPlanned: true } : call;
+}
+
+/** An old build would undo the lines that a rollback leaves out, and may lead back to a former database. */
+export function withKeptVariables(
+  ports: Registry,
+  run: Run,
+  spec: LineSpec,
+  needs: readonly LineDependency[],
+  call: OpCall,
+): OpCall {
+  const stays = (line: LineDependency): unknown => line.result?.stays ?? line.spec.rollback?.planned?.stays;
+  return hasPurpose(run, 'rollback') && promotedBy(ports, run, spec, needs).some(stays)
+    ? { ...call, keepsVariables: true }
+    : call;
 }

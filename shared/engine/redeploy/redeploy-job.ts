@@ -1,3 +1,4 @@
+import { together } from '../../async/together.ts';
 import { requestOf } from '../../errors/details.ts';
 import { isOutage, LockkeeperError } from '../../errors/error.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
@@ -5,6 +6,7 @@ import type { HeldLease } from '../../model/ledger/held-lease.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import type { RedeployStatus } from '../../model/op/kinds.ts';
 import type { Op } from '../../model/op/op.ts';
+import { traitsOf } from '../../model/run/purpose-traits.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { JobOutcome, LineResult, RunLine } from '../../model/run/run-line.ts';
 import { runScope } from '../../model/run/run-scope.ts';
@@ -14,6 +16,7 @@ import type { WorkerPorts } from '../../runtime/ports.ts';
 import { pausedUntil, pauseProvider } from '../../runtime/provider-pause.ts';
 import { enterLease } from '../../store/lease/lease.ts';
 import { readLedger, saveLedgerLine } from '../../store/ledger/ledger-line.ts';
+import { readIntactRun } from '../../store/runs/run-store.ts';
 import { secondsUntil } from '../../time/timestamps.ts';
 import {
   addressFields,
@@ -69,7 +72,7 @@ export const redeployLine: LineJob = async (ports, run, line, secrets) => {
 async function redeploy(job: RedeployContext): Promise<JobOutcome> {
   const { ports, line, op } = job;
   const due = dueIn(line.spec, job.call, await readLedger(ports.table, job.scope));
-  const { started, status } = await deploy(job, due);
+  const { started, status } = await deploy(job, (await mayDeploy(job, due)) ? due : []);
   const awaited = line.spec.dependants.length > 0 ? await pollDeploymentOutputs(job) : await pollAddress(job, status);
   const stored = storeOutputs(ports, line.spec, op, awaited.outputs);
   const unbuilt = job.call.rollsBack
@@ -86,6 +89,15 @@ async function redeploy(job: RedeployContext): Promise<JobOutcome> {
     ...addressFields(job, awaited.outputs),
   };
   return { result, secret: stored.secret };
+}
+
+/** A mark that the newer release has left is no reason to build the earlier commit, which could then go live unapproved. */
+async function mayDeploy({ ports, run }: RedeployContext, due: readonly Due[]): Promise<boolean> {
+  if (!traitsOf(run).appliesReleased || due.length === 0) return true;
+  const writers = new Set(due.flatMap(({ entries }) => entries.map((entry) => entry.updatedBy ?? entry.run)));
+  if (writers.has(run.id)) return true;
+  const earlier = await together([...writers].map((id) => readIntactRun(ports.table, id)));
+  return earlier.some((one) => one && traitsOf(one).appliesReleased && one.commit === run.commit);
 }
 
 /** Starts a build where one is needed, and clears the marks once a build has the values. */

@@ -32,10 +32,10 @@ function lossOf({ kind, replaces, resets, adopts, as }: ShownChange): string | u
 export const lossesOf = ({ spec }: RunLine, result: LineResult): string[] =>
   result.changes.flatMap((change) => {
     if (outputOf(result, change) !== undefined) return [];
-    const [loss, heirs] = [lossOf(change), spec.rollback?.newerStacks];
+    const [loss, heirs] = [lossOf(change), spec.rollback?.heirs];
     if (loss) return [`${loss} ${change.label}`];
     // Two states would then have it, and the next release would delete it through this one.
-    return heirs && change.kind === 'create'
+    return heirs && result.stack && change.kind === 'create'
       ? [`create ${change.label} (it may have moved to ${heirs.join(' or ')})`]
       : [];
   });
@@ -58,5 +58,11 @@ export function abandonedBy(op: Op, { spec }: RunLine, result: LineResult, ledge
   const { lineage } = result.stack?.observed ?? {};
   if (lineage !== undefined && live.some(({ stack }) => stack && knownState(stack).lineage === lineage)) return [];
   if (wanted.every((identity) => live.some((entry) => identityHash(entry) === identity))) return [];
-  return live.filter((entry) => !wanted.includes(identityHash(entry))).map(({ label }) => `replace ${label}`);
+  const left = live.filter((entry) => !wanted.includes(identityHash(entry))).map(({ label }) => `replace ${label}`);
+  if (left.length > 0 || !op.databases) return left;
+  const heirs = ledger?.entries.some(isOrphan) ? spec.rollback?.heirs : undefined;
+  return result.changes.flatMap(({ kind, label }) => {
+    if (kind === 'create') return `create ${label} again, without its data`;
+    return heirs ? `leave the database of ${heirs.join(' or ')} for ${label}` : [];
+  });
 }

@@ -57,7 +57,11 @@ export function currentOutputs(
       !Object.hasOwn(same, name) && (Object.hasOwn(result.outputs, name) || !/^[[{]/.test(String(value))),
   );
   return {
-    result: { ...result, outputs: { ...same, ...Object.fromEntries(current) } },
+    result: {
+      ...result,
+      ...(result.once && { once: unchanged(result.once) }),
+      outputs: { ...same, ...Object.fromEntries(current) },
+    },
     secret: secret && unchanged(secret),
     changed: [...new Set([...changed, ...current.map(([name]) => name)])],
     files: [],

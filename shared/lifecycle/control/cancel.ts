@@ -3,6 +3,7 @@ import type { Person } from '../../model/approval/decision.ts';
 import { cancellablePhases } from '../../model/phase/phase.ts';
 import { isHeldBack } from '../../model/promotion/promotion.ts';
 import { isStoppedByChecks } from '../../model/run/check-wait.ts';
+import { hasPurpose } from '../../model/run/purpose.ts';
 import { isCancelled, type Run } from '../../model/run/run.ts';
 import type { Stopping } from '../../model/run/run-progress.ts';
 import { all, any, equal, lacks, present } from '../../ports/condition.ts';
@@ -56,6 +57,8 @@ function runOver(run: Run): LockkeeperError {
   const { id, outcome, environment, settings } = run;
   const message = `Run ${id.slice(0, 12)} has already ended (${outcome ?? 'done'}) and cannot be cancelled.`;
   if (isHeldBack(run)) return codedError('RUN_OVER', message, holdHint(environment));
+  if (hasPurpose(run, 'rollback'))
+    return codedError('RUN_OVER', message, 'Run `lockkeeper status` to see what is live.');
   if (isStoppedByChecks(run.progress.problem)) {
     const stop = run.pullRequest === undefined ? holdHint(environment) : 'To prevent that, close the pull request.';
     const mayRestart = run.attributes['since'] !== undefined;

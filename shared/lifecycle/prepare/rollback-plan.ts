@@ -14,7 +14,7 @@ import { type LineRollback, type RollbackRequest, type StayingLine, stayFor } fr
 import type { Run } from '../../model/run/run.ts';
 import { runAddress, runScope } from '../../model/run/run-scope.ts';
 import { rollbackCommand } from '../../model/run/suggested-commands.ts';
-import { opOf } from '../../runtime/line-call.ts';
+import { isStack, opOf } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
 import { receiptKey } from '../../store/receipts/chain.ts';
@@ -48,23 +48,11 @@ export async function readRollbackPlan(ports: Ports, run: Run): Promise<PastPlan
   const ids = plan.lines.map(({ id }) => id);
   const roleOf = await readRoles(ports, run, request, { ids, released, ledger });
   const added = addedSince(released, ledger, ids);
-  const stackFacts = (line: ActiveLine): Pick<LineRollback, 'current' | 'newerStacks'> => {
-    const stack = stackOpOf(opOf(ports, line));
-    if (!stack) return {};
-    // A cluster knows the owner of each object.
-    const newerStacks = ledger
-      .filter(
-        (one) => !stack.inCluster && one.adapter === line.adapter && added.some((other) => other.line === one.line),
-      )
-      .map((one) => one.line);
-    return {
-      ...(request.include && { current: outputsAfter(replaced, line.id) }),
-      ...(newerStacks.length > 0 && { newerStacks }),
-    };
-  };
+  const newer = ledger.filter(({ line }) => added.some((one) => one.line === line));
   const specs = plan.lines.map((line) => {
     const outputs = releasedOutputs(released.find((one) => one.line === line.id));
-    const rollback = { role: roleOf(line), ...outputs, ...stackFacts(line) };
+    const current = request.include && isStack(ports, line) && { current: outputsAfter(replaced, line.id) };
+    const rollback = { role: roleOf(line), ...outputs, ...current, ...heirsOf(ports, line, newer) };
     return [line.id, { rollsBack: true, rollback }] as const;
   });
   return {
@@ -93,6 +81,18 @@ async function releasedLedger({ objects }: Ports, run: Run, { to }: RollbackRequ
   const receipt = tryParseOwnReceipt((await objects.get(key))?.body ?? '');
   if (receipt) return receipt.ledger;
   throw codedError('RECEIPT_CORRUPT', `The receipt ${key} is missing or damaged.`, 'Name another release with --to.');
+}
+
+/** A cluster knows the owner of each object, so its lines need none. */
+function heirsOf({ registry }: Ports, line: ActiveLine, newer: readonly LedgerLine[]): Pick<LineRollback, 'heirs'> {
+  const op = opOf({ registry }, line);
+  const stack = stackOpOf(op);
+  const isAlike = (other: LedgerLine): unknown =>
+    stack
+      ? !stack.inCluster && other.adapter === line.adapter
+      : op.databases && registry.find(other.adapter, other.op)?.databases;
+  const heirs = newer.filter(isAlike).map((one) => one.line);
+  return heirs.length > 0 ? { heirs } : {};
 }
 
 /** Only a line that ended well has reported what its state holds. */

@@ -3,7 +3,7 @@
 import { linesAt } from '../../approvals/gate/declared-values.ts';
 import { usageError } from '../../errors/error.ts';
 import type { ActiveLine } from '../../model/config/plan.ts';
-import type { LedgerLine } from '../../model/ledger/entry.ts';
+import { isOrphan, type LedgerLine } from '../../model/ledger/entry.ts';
 import { identityHash } from '../../model/ledger/identity.ts';
 import { lineTraitsOf } from '../../model/op/line-kind.ts';
 import type { LineRollback, RollbackRequest } from '../../model/run/rollback.ts';
@@ -40,9 +40,17 @@ export async function readRoles(
     const op = opOf(ports, line);
     // mutation-point: rollback.forward-only
     const runs = line.onRollback ? line.onRollback === 'run' : lineTraitsOf(op).hasTarget && !op.forwardOnly;
-    return runs && !pinned.has(line.id) ? 'safe' : 'forward-only';
+    const isGone = !lineTraitsOf(op).hasTarget && !isStillHere(line.id, lines);
+    return runs && !isGone && !pinned.has(line.id) ? 'safe' : 'forward-only';
   };
 }
+
+/** A command has no claim. If it has left the plan, another one may run it now, and would not learn that the old one ran. */
+const isStillHere = (id: string, lines: Lines): boolean =>
+  lines.ledger.some(
+    ({ line, entries }) =>
+      entries.some((one) => !isOrphan(one)) && (line === id || formerLines(line, lines).includes(id)),
+  );
 
 /** The earlier commit's lines whose resources this line has now, as after a rename. */
 function formerLines(id: string, { ids, released, ledger }: Lines): string[] {

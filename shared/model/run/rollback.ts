@@ -78,8 +78,8 @@ export interface LineRollback {
   readonly released?: { readonly run: string; readonly sealed?: string; readonly outputs?: Outputs };
   /** For a stack, if lines are named: the public outputs that it has now. */
   readonly current?: Outputs;
-  /** For a Terraform or Pulumi stack: the lines of its tool that were added since. */
-  readonly newerStacks?: readonly string[];
+  /** For a database, or a Terraform or Pulumi stack: the lines of its kind that were added since, and may have taken its place. */
+  readonly heirs?: readonly string[];
   /** This and the next two are set while applying. */
   readonly planned?: PlannedRollback;
   /** Dependencies that go back after this line. It uses their planned outputs. */

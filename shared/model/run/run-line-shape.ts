@@ -58,7 +58,7 @@ const spec = record(
       {
         released: isPlainMap,
         current: isPlainMap,
-        newerStacks: texts,
+        heirs: texts,
         planned: record({ outputs: isPlainMap }),
         precedes: texts,
         follows: texts,

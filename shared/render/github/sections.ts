@@ -66,7 +66,7 @@ export function problemsSection(report: ShownReport): Block {
 /** Lists the updates that a failed run did not roll back. */
 export const notUndoneSection = (report: RunReport): Block =>
   list(
-    '**Not undone.** These updates remain in effect:',
+    report.rollback ? '**Written before the failure.**' : '**Not undone.** These updates remain in effect:',
     report.notUndone,
     (n) => `${count(n, 'update')} not undone`,
     1,
@@ -75,7 +75,9 @@ export const notUndoneSection = (report: RunReport): Block =>
 /** Lists the changes that a run applied before it ended early. */
 export const alreadyAppliedSection = (report: ShownReport): Block =>
   list(
-    `**Already applied.** To remove the resources that this run created, run ${message(qualifyCommands(`\`${undoCommand(report)}\``, placeOf(report)))}:`,
+    report.rollback
+      ? '**Already applied.**'
+      : `**Already applied.** To remove the resources that this run created, run ${message(qualifyCommands(`\`${undoCommand(report)}\``, placeOf(report)))}:`,
     report.stays ?? [],
     (n) => count(n, 'applied resource'),
     1,

@@ -80,9 +80,15 @@ export function renderTerminal(
     ...section('Recovery', recoveryTexts(report).map(asTyped), width),
     ...section('Drift', driftTexts(listsAll ? report.drift : groupDrift(report.drift, isToolLine)), width),
     ...(listsUnmanaged ? unmanagedList(report, width) : unmanagedCount(report, asTyped)),
-    ...section('Not undone (these updates remain in effect)', report.notUndone, width),
     ...section(
-      asTyped(`Already applied (run \`${undoCommand(report)}\` to remove the resources that this run created)`),
+      report.rollback ? 'Written before the failure' : 'Not undone (these updates remain in effect)',
+      report.notUndone,
+      width,
+    ),
+    ...section(
+      report.rollback
+        ? 'Already applied'
+        : asTyped(`Already applied (run \`${undoCommand(report)}\` to remove the resources that this run created)`),
       report.stays ?? [],
       width,
     ),

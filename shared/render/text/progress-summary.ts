@@ -11,7 +11,7 @@ export const keptText = (report: RunReport): string => `${count(report.kept.leng
 export function failureSummary(report: RunReport): string {
   if (report.lines.some(isHalfReplaced)) return 'deleted but not recreated';
   if (tally(report, 'rollback_failed') > 0) return 'rollback incomplete';
-  if (report.onFailure === 'continue') return continuedSummary(report);
+  if (report.onFailure === 'continue' || report.rollback) return continuedSummary(report);
   if (report.notUndone.length > 0) return `${count(report.notUndone.length, 'update')} not undone`;
   const applied = tally(report, 'applied');
   if (applied > 0) return `${count(applied, 'line')} still applied`;
@@ -21,7 +21,7 @@ export function failureSummary(report: RunReport): string {
   return tally(report, 'failed') > 0 ? 'nothing else applied' : 'no changes made';
 }
 
-/** With `on_failure: continue`, finished lines are meant to stay. */
+/** With `on_failure: continue` and in a rollback, finished lines are meant to stay. */
 function continuedSummary(report: RunReport): string {
   const applied = report.lines.filter(({ status, earlier }) => status === 'applied' || earlier).length;
   const done = applied === 0 ? 'nothing else applied' : `${count(applied, 'line')} applied`;

@@ -47,6 +47,10 @@ export function rollbackTexts(report: RunReport): string[] {
   for (const line of open)
     if (line.status === 'pending' && (isToolLine(line) || later.has(line.waitingOn ?? ''))) later.add(line.id);
   const due = open.filter(({ id }) => !later.has(id));
+  const created = [...done, ...due]
+    .filter((line) => isToolLine(line))
+    .flatMap(({ changes }) => changes.filter(({ kind, label }) => kind === 'create' && !label.startsWith('output.')))
+    .map(({ label }) => label);
   return [
     [
       heading,
@@ -57,6 +61,7 @@ export function rollbackTexts(report: RunReport): string[] {
         ? ['Nothing had to change. If the fault is older, go further back.']
         : []),
     ].join(' '),
+    ...(created.length > 0 ? [`Created anew, without any earlier data: ${lineList(created)}.`] : []),
     ...(include ? [`Named with --include, and so allowed to delete or run: ${lineList(include)}.`] : []),
     ...stays.slice(0, maxStays).map(stayText),
     ...(stays.length > maxStays ? [`Also staying: ${lineList(stays.slice(maxStays).map(({ line }) => line))}.`] : []),

@@ -6,9 +6,9 @@ import { hasApprovedWrites } from '../../model/run/approved-work.ts';
 import { hasFailed, isHeldByDependency } from '../../model/run/on-failure.ts';
 import { purposeIf } from '../../model/run/purpose.ts';
 import type { RunReport } from '../../model/run/report.ts';
-import type { RollbackRequest, StayingLine } from '../../model/run/rollback.ts';
+import { type RollbackRequest, type StayingLine, stayFor } from '../../model/run/rollback.ts';
 import type { Run } from '../../model/run/run.ts';
-import type { RunLine } from '../../model/run/run-line.ts';
+import type { LineResult, RunLine } from '../../model/run/run-line.ts';
 import { rollbackCommand } from '../../model/run/suggested-commands.ts';
 import { isProblemOf } from '../../render/text/outcome.ts';
 
@@ -23,7 +23,14 @@ export function withRollback(report: RunReport, run: Run, lines: readonly RunLin
       ? { ...line, problem: { ...line.problem, hint: hintFor(run, request, line.id, line.problem) } }
       : line,
   );
-  const own = advised.find((line) => report.problem && isProblemOf(line, report.problem))?.problem;
+  const { problem } = report;
+  const own =
+    problem?.code === 'CANCELLED'
+      ? {
+          ...problem,
+          hint: `What has gone back stays back. To finish, run \`${rollbackCommand(run, run.commit, request)}\`.`,
+        }
+      : advised.find((line) => problem && isProblemOf(line, problem))?.problem;
   return {
     ...report,
     ...definedFields({ problem: own }),
@@ -32,6 +39,10 @@ export function withRollback(report: RunReport, run: Run, lines: readonly RunLin
   };
 }
 
+/** An update cannot take out a field that the earlier commit does not set. */
+export const keepsFields = (result: LineResult | undefined): boolean =>
+  result?.warnings?.some(({ code }) => code === 'FIELD_LEFT') === true;
+
 function stayingLines(report: RunReport, lines: readonly RunLine[]): StayingLine[] {
   const wentBack = new Set(report.lines.filter(({ earlier }) => earlier).map(({ id }) => id));
   const byId = new Map(lines.map((line) => [line.spec.id, line]));
@@ -39,7 +50,8 @@ function stayingLines(report: RunReport, lines: readonly RunLine[]): StayingLine
     wentBack.has(spec.id) || hasApprovedWrites(spec) || result?.effects?.some(isWrite) === true;
   return lines.flatMap(({ spec, result }) => {
     const stay = result?.stays ?? spec.rollback?.planned?.stays;
-    if (!stay) return [];
+    if (!stay)
+      return keepsFields(result) ? [{ line: spec.id, ...stayFor('added', ['fields, which a warning names']) }] : [];
     const needs = stay.reason === 'forward-only' ? [] : [...reachable(spec.needs, (id) => byId.get(id)?.spec.needs)];
     const loses = needs
       .flatMap((id) => byId.get(id) ?? [])
@@ -58,11 +70,11 @@ function hintFor(run: Run, request: RollbackRequest, line: string, { code, hint 
     exclude: [...exclude, line],
   });
   const same = rollbackCommand(run, run.commit, request);
-  // `adopt` and `reconcile` would apply the latest commit.
+  // `adopt`, `recreate` and `reconcile` would apply the latest commit.
   const usual = hint === undefined || code === 'ADOPT_REQUIRED' ? '' : `${hint} `;
   const again =
     code === 'DRIFT_CHANGED'
       ? `To overwrite the change: \`${same} --reconcile\`.`
       : `${usual}To try again: \`${same}${reconcile}\`.`;
-  return `${again} To go back without this line: \`${without}${reconcile}\`.`;
+  return `${code === 'OUTPUT_UNAVAILABLE' ? 'Only a release can change this line.' : again} To go back without this line: \`${without}${reconcile}\`.`;
 }

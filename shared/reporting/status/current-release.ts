@@ -127,7 +127,7 @@ function partialText(receipt: Receipt): string | undefined {
   if (!appliesPlan(kind) || dashboardRequest?.box === 'repair' || receipt.repairs || !leftChanges(receipt))
     return undefined;
   if (status !== 'complete')
-    return `${receipt.rollback ? 'Rolled back' : 'Applied'} in part at ${at}: ${(status === 'failed' ? failureSummary : appliedSummary)(receipt)}.`;
+    return `${receipt.rollback ? 'A rollback to it stopped' : 'Applied in part'} at ${at}: ${(status === 'failed' ? failureSummary : appliedSummary)(receipt)}.`;
   return `Applied in part at ${at}: ${selection ? `only ${selection.only.join(', ')}` : 'one row of the dashboard'}.`;
 }
 

@@ -54,8 +54,8 @@ export async function newRollback(
   if (skipped)
     throw codedError(
       'ROLLBACK_REFUSED',
-      `Nothing has changed in ${environment} since commit ${skipped.slice(0, 7)}, so the previous release is no different.`,
-      `To take that commit back, run \`${rollbackCommand(command, target.commit, { ...namedLines(command), ...named })}\`.`,
+      `No line has changed in ${environment} since commit ${skipped.slice(0, 7)}, so the previous release is no different.`,
+      `Code that a host deploys by itself must be rolled back at that host. If the fault came with ${skipped.slice(0, 7)}, run \`${rollbackCommand(command, target.commit, { ...namedLines(command), ...named })}\`.`,
     );
   const { run, round, commit, plan } = target;
   const isRepeat = newest.rollback !== undefined && newest.commit === commit;

@@ -5,6 +5,7 @@ import { hasPurpose } from '../../model/run/purpose.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { RunLine } from '../../model/run/run-line.ts';
 import { runScope } from '../../model/run/run-scope.ts';
+import { keepsFields } from '../../reporting/report/rollback-report.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { liveCommitsOf, readHead } from '../../store/ledger/head.ts';
 
@@ -16,7 +17,8 @@ export async function whyNothingGoesBack(
 ): Promise<Problem | undefined> {
   if (!hasPurpose(run, 'rollback') || lines.some(({ result }) => result?.effects?.some(isWrite))) return undefined;
   const isLeftOut = lines.some(({ result }) => result?.stays);
-  if (!isLeftOut && !run.settings.added?.length) return undefined;
+  const hasFields = lines.some(({ result }) => keepsFields(result));
+  if (!isLeftOut && !hasFields && !run.settings.added?.length) return undefined;
   if (liveCommitsOf(await readHead(ports.table, runScope(run)))?.commit === run.commit) return undefined;
   if (await hasApplied(ports, run)) return undefined;
   const remedies = [
@@ -24,6 +26,7 @@ export async function whyNothingGoesBack(
     ...(run.settings.added?.length
       ? ['To remove what was added, release a revert, lift the hold and then prune.']
       : []),
+    ...(hasFields ? ['To take a field back, release its earlier value.'] : []),
     'If the fault is older, choose an earlier release with --to.',
   ];
   return {

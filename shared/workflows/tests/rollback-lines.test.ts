@@ -147,6 +147,26 @@ test('a root that has moved to another folder with its state goes back', async (
   expect(stack('net')).toEqual({ 'thing.a': '1' });
 });
 
+test('an interrupted deploy script runs again from the earlier commit, once it is named', async () => {
+  const { release, rollBack, commands } = createRollbacks('staging');
+  for (const V of ['1', '2']) await release(V, [commandLine('deploy', { env: { V }, on_rollback: 'run' })]);
+  commands.next.push('dies');
+
+  const { lines } = await rollBack();
+  const { status } = await rollBack({ include: ['deploy'] });
+
+  expect(lines[0]?.problem?.hint).toContain('--include deploy` to run it again');
+  expect([status, commands.ran().slice(2)]).toEqual(['complete', ['./deploy V=1', './deploy V=1']]);
+});
+
+test('a deploy script that has left the plan does not run', async () => {
+  const { release, rollBack, commands } = createRollbacks('staging');
+  await release('one', [commandLine('deploy', { on_rollback: 'run' }), setting('price', 1)]);
+  await release('two', [setting('price', 2)]);
+
+  expect([(await rollBack()).status, commands.ran()]).toEqual(['complete', ['./deploy']]);
+});
+
 test('naming a further line keeps the earlier exclusions', async () => {
   const { release, rollBack, harness } = createRollbacks('staging');
   for (const n of [1, 2])

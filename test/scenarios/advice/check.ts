@@ -90,8 +90,12 @@ export const isScoped = ({ command, run, digest, ingest }: Invocation): boolean 
   !unscoped.includes(command) && (run ?? digest ?? ingest) === undefined;
 
 /** The environment and scope that a command selects for a reader on another branch. */
-const targetOf = ({ env = 'preview', pr, branch = elsewhere }: Invocation): string =>
-  `${env}/${scopeName({ pullRequest: pr, branch, defaultBranch: 'main' })}`;
+const targetOf = ({
+  command,
+  env = 'preview',
+  pr,
+  branch = command === 'rollback' ? 'main' : elsewhere,
+}: Invocation): string => `${env}/${scopeName({ pullRequest: pr, branch, defaultBranch: 'main' })}`;
 
 /** A message may point to another scope if it names that scope, and to another plan with `--plan`. */
 function wrongScope({ run, typed, pull, text }: Message, invocation: Invocation): string | undefined {

@@ -48,6 +48,42 @@ describe('vercel.promote', () => {
       approve({ live: { ...tip, hasValues: true } }),
     ]));
 
+  const database = (id: string): object[] => [
+    { id, adapter: 'neon', op: 'branch', name: id },
+    lineOf(children.vercel, { values: { URL: { from: `${id}.connection_string` } } }),
+  ];
+
+  it.each([
+    ['an orphan', [], 'leave the database of'],
+    ['pruned', [{ command: 'prune old --env production' }, approve()], 'without its data'],
+  ])('builds the old code for the newer database, if the old one is %s', (_what, steps, reason) =>
+    staged([
+      ...release(promote, ...database('old')),
+      ...release(promote, ...database('new')),
+      ...steps,
+      rollback({ says: [reason] }),
+      approve({
+        writes: ['POST /**/deployments', 'POST /**/promote/*', 'PATCH /**/projects/*'],
+        live: { ...earlier, hasValues: true },
+      }),
+    ]),
+  );
+
+  it('builds nothing for variables that stay', () => {
+    const redirect = { id: 'callback', adapter: 'clerk', op: 'redirect_allow', url: 'https://shop.example/back' };
+    return play(
+      children.vercel,
+      [
+        ...release(env('one'), redirect),
+        ...release(env('two')),
+        ...[{ command: 'prune callback --env production' }, approve()],
+        rollback({}, ' --exclude it'),
+        approve({ writes: ['POST /redirect_urls'] }),
+      ],
+      { settings: { vercel: { outcome: 'READY', outcomeMs: 60_000 } } },
+    );
+  });
+
   it('asks once although the answer is lost and messages arrive twice, and can be rolled back in turn', () =>
     staged([
       ...twice,

@@ -46,7 +46,11 @@ export async function localProject(files: Files) {
   git('init', '--quiet', '--initial-branch', 'main');
   commit(files);
   const notes: string[] = [];
-  async function run(line: string, folder = '', scope = ['--pr', '3']): Promise<CommandResult> {
+  async function run(line: string, folder = '', scope = ['--pr', '3'], interruptAt?: string): Promise<CommandResult> {
+    const interrupt = new AbortController();
+    const show = (text: string): void => {
+      if (interruptAt && text.startsWith(interruptAt)) interrupt.abort();
+    };
     const parsed = parseCommandLine([...line.split(' '), ...(/^(approve|status)/.test(line) ? [] : scope)], 'test') as {
       invocation: Invocation;
     };
@@ -54,9 +58,9 @@ export async function localProject(files: Files) {
     return execute(invocation.command as CommandName, invocation, {
       cwd,
       environment: { CLERK_API_URL: sim.urls.clerk, CLERK_SECRET_KEY: 'canary-clerk-key' },
-      reporter: { note: (text) => void notes.push(text), progress: { show: () => undefined, clear: () => undefined } },
+      reporter: { note: (text) => void notes.push(text), progress: { show, clear: () => undefined } },
       redactor: createRedactor(),
-      signal: new AbortController().signal,
+      signal: interrupt.signal,
       log: () => undefined,
       version: 'test',
     });

@@ -1,19 +1,21 @@
+import type { RollbackFlags } from '../../../../events/rollback-command.ts';
 import { onlyReleasedPlan } from '../../../../shared/intake/requests/start-rollback.ts';
 import { definedFields } from '../../../../shared/json/defined-fields.ts';
-import type { Purpose } from '../../../../shared/model/run/purpose.ts';
+import { hasPurpose, type Purpose, purposeIf } from '../../../../shared/model/run/purpose.ts';
 import type { Run } from '../../../../shared/model/run/run.ts';
 import type { RunOptions } from '../../../../shared/model/run/run-request.ts';
 import { runScope } from '../../../../shared/model/run/run-scope.ts';
 import { mainScope } from '../../../../shared/plan/scope.ts';
-import { newRollback } from '../../../../shared/store/receipts/new-rollback.ts';
+import { newRollback, type RollbackCommand } from '../../../../shared/store/receipts/new-rollback.ts';
 import { createRun } from '../../../../shared/store/runs/create-run.ts';
+import { readIntactRun } from '../../../../shared/store/runs/run-store.ts';
 import { fetchCommit } from '../../checkout/fetch-missing.ts';
 import type { Checkout } from '../../checkout/release.ts';
 import type { Context } from '../../model/context.ts';
 import type { Target } from '../../model/input.ts';
 import { throwIfInterrupted } from '../../model/interrupted.ts';
 import type { RecoverableSession } from '../../model/session.ts';
-import { followRun, leaseTimeout, type PollOptions } from '../../runs/poll-run.ts';
+import { followRun, leaseTimeout, listActiveRuns, type PollOptions } from '../../runs/poll-run.ts';
 import type { RollbackStart } from '../backend.ts';
 import { chooseBusyPolicy, finishInterruptedRuns } from './interrupted-runs.ts';
 import { checkRole } from './postgres/role.ts';
@@ -32,6 +34,7 @@ export async function startLocalRollback(
   const polling = { ...unlimited, ...leaseTimeout(waiting) };
   const place = { repository, folder, environment, scope: mainScope };
   await checkRole(sessions.current().store, place, 'write');
+  const active = await listActiveRuns(sessions.current().store);
   // A release that only waits, as for the end of a freeze, is not woken: it would be written just before the hold.
   await finishInterruptedRuns(sessions, polling, note, { ...place, intent: 'apply' });
   const { store } = sessions.current();
@@ -44,10 +47,31 @@ export async function startLocalRollback(
     ...(await storePlans(store, known, [plan])),
     ...definedFields({ reconcile }),
   };
-  const run = await newRollback(store, { repository, plan, environment, options, ...definedFields(flags) });
+  const begun = active.find((one) => hasPurpose(one, 'rollback') && runScope(one) === runScope({ ...place, plan }));
+  const continued = begun && flags.to === undefined && flags.of === undefined && continuing(begun, flags);
+  const resumed =
+    continued && !(flags.include ?? flags.exclude ?? reconcile) && (await readIntactRun(store.table, begun.id));
+  if (resumed && resumed.outcome === 'complete') return resumed;
+  const run = await newRollback(store, {
+    repository,
+    plan,
+    environment,
+    options,
+    ...definedFields(flags),
+    ...continued,
+  });
   await fetchRollbackCommits(folder, run.commit, run.purpose, note);
   throwIfInterrupted(polling.signal);
   return followRun(sessions, await createRun(store, store.ids.fresh(), run), polling);
+}
+
+/** Whoever repeats an interrupted command means the same release, not the one before it. */
+function continuing(
+  begun: Run,
+  { include = [], exclude = [] }: RollbackFlags,
+): Pick<RollbackCommand, 'to' | 'exclude'> {
+  const earlier = purposeIf(begun, 'rollback')?.exclude ?? [];
+  return { to: begun.commit, exclude: [...exclude, ...earlier.filter((line) => !include.includes(line))] };
 }
 
 /** A rollback reads the commit that it returns to and the one that it replaces. A shallow clone may have neither. */
