@@ -33,11 +33,13 @@ export function placeOf<T>(
 
 /** GitHub parameters that may contain slashes, which OpenAPI cannot express. */
 const withSlashes = ['path', 'ref', 'basehead', 'branch'];
+/** What follows a commit's hash is another route. */
+const anyPath = '(?![0-9a-f]{40}/).+';
 
 function match(template: string, path: string): Record<string, string> | undefined {
   const source = template
     .replaceAll(/[.+^$()|[\]\\]/g, '\\$&')
-    .replaceAll(/\{(\w+)\}/g, (_, name: string) => `(?<${name}>${withSlashes.includes(name) ? '.+' : '[^/]+'})`);
+    .replaceAll(/\{(\w+)\}/g, (_, name: string) => `(?<${name}>${withSlashes.includes(name) ? anyPath : '[^/]+'})`);
   const groups = new RegExp(`^${source}$`).exec(path);
   return groups === null
     ? undefined
