@@ -110,10 +110,13 @@ export function wrongOrphans({ house }: ScenarioFixture, run: Run | undefined): 
   const lines = items.filter(
     (item) => item.pk === `RUN#${run.id}` && item.sk.startsWith('LINE#'),
   ) as unknown as RunLine[];
-  const named = lines.flatMap(
-    ({ spec, result, applied }) =>
-      (applied ?? result)?.changes.map(({ key }) => `${spec.id} ${key} ${canonicalJson(spec.account ?? {})}`) ?? [],
-  );
+  // A line that a rollback leaves out lists what the earlier commit would have used.
+  const named = lines
+    .filter(({ result }) => !result?.stays)
+    .flatMap(
+      ({ spec, result, applied }) =>
+        (applied ?? result)?.changes.map(({ key }) => `${spec.id} ${key} ${canonicalJson(spec.account ?? {})}`) ?? [],
+    );
   const orphans = items
     .filter(isLedger)
     .flatMap((item) =>

@@ -65,9 +65,8 @@ function approvalProblem(report: RunReport, flags?: HintFlags): Problem | undefi
     return { code: 'ENV_NOT_APPROVED', message, ...hint };
   }
   const nothing = `Nothing was ${isRemoval(kind) ? 'removed' : 'applied'}.`;
-  const before = stays
-    ? `Changes applied earlier are kept. To delete what the run created, run \`lockkeeper undo ${run.slice(0, 12)}\`.`
-    : nothing;
+  const undo = report.rollback ? '' : ` To delete what the run created, run \`lockkeeper undo ${run.slice(0, 12)}\`.`;
+  const before = stays ? `Changes applied earlier are kept.${undo}` : nothing;
   const hint = `${before} To request approval again, run \`lockkeeper retry ${run.slice(0, 12)}\`.`;
   if (status === 'rejected') {
     const who = decisions?.find(({ verdict }) => verdict === 'reject')?.person ?? 'An approver';

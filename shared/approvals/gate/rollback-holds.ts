@@ -29,6 +29,7 @@ export async function holdRolledBack(ports: Ports, run: Run): Promise<void> {
     const suffices = (one: Hold): boolean =>
       one.cause.is === 'rollback' &&
       one.commit === from.commit &&
+      one.cause.to === run.commit &&
       one.id !== id &&
       (environment !== run.environment || isOfRollback(one));
     if (!(await readActiveHolds(ports.table, holdAddress(run, environment))).some(suffices))

@@ -5,7 +5,7 @@ import { definedFields } from '../../json/defined-fields.ts';
 import { lineTraitsOf } from '../../model/op/line-kind.ts';
 import { hasFailed, isHeldByDependency } from '../../model/run/on-failure.ts';
 import { hasPurpose } from '../../model/run/purpose.ts';
-import { type CarriedOutputs, type Stay, stayFor, stayNote } from '../../model/run/rollback.ts';
+import { type CarriedOutputs, type LineRollback, type Stay, stayFor, stayNote } from '../../model/run/rollback.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { JobOutcome, LineResult, RunLine } from '../../model/run/run-line.ts';
 import { runScope } from '../../model/run/run-scope.ts';
@@ -16,7 +16,7 @@ import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { listed } from '../../text/quoted.ts';
 import { unselectedResult } from '../inspect/dashboard-selection.ts';
 import { abandonedBy, changedOutputs, lossesOf } from '../rollback/losses.ts';
-import { currentOutputs, recordedBy } from '../rollback/recorded.ts';
+import { currentOutputs, type Recorded, recordedBy } from '../rollback/recorded.ts';
 import { asUnchanged, carryOutputs, plannedOutcome } from '../values/carried-outputs.ts';
 import { readDependencies } from '../values/inputs.ts';
 import { blockedBy, emptyResult, type LineJob } from '../values/job-outcomes.ts';
@@ -47,20 +47,32 @@ export const planRollbackLine: LineJob = async (ports, run, line, secrets) => {
       ? Object.keys({ ...planned.result.outputs, ...planned.result.once })
       : changedOutputs(planned.result);
   const isSame = role === 'forward-only' && planned.result.status === 'unchanged' && missing.length === 0;
+  // An accepted edit suppresses every write of its line, which then looks unchanged.
+  const isAccepted = hasPurpose(run, 'rollback') && planned.result.notes?.['accepted'] !== undefined;
+  const goes = isSame || (mayGo && (role === 'named' || losses.length === 0));
   // mutation-point: rollback.losses
-  if (isSame || (mayGo && (role === 'named' || losses.length === 0)))
+  if (goes && !isAccepted)
     return { ...planned, result: { ...planned.result, carried: carryOutputs(ports, line, changed, planned.secret) } };
   const left = lineTraitsOf(op).hasTarget
     ? currentOutputs(line, planned, changed)
     : recordedBy(ports, run, line, ledger);
-  const stay =
-    role === 'excluded' || role === 'forward-only'
-      ? stayFor(role, left.files)
-      : stayFor(mayGo ? 'destructive' : 'needs-outputs', mayGo ? losses : missing);
+  const stay = whyStays(role, left, missing, goes ? [] : losses);
   // A repair has no earlier release to compare with.
   const differing = hasPurpose(run, 'rollback') ? left.changed : [];
   return staying(run, left, stay, carryOutputs(ports, line, differing, left.secret));
 };
+
+function whyStays(
+  role: LineRollback['role'] | undefined,
+  { files, outcome = 'succeeded' }: Recorded,
+  missing: readonly string[],
+  losses: readonly string[],
+): Stay {
+  if (role === 'excluded') return stayFor(role, files);
+  if (role === 'forward-only') return stayFor(outcome === 'succeeded' ? role : 'unfinished', files);
+  if (missing.length > 0) return stayFor('needs-outputs', missing);
+  return stayFor(losses.length > 0 ? 'destructive' : 'accepted', losses);
+}
 
 /** A line that stays anyway must not fail the rollback, for example because its provider is down. */
 function unlessFinal(error: unknown, mayGo: boolean): Ended {
@@ -95,6 +107,9 @@ const stayNotes: Readonly<Record<Stay['reason'], string>> = {
   'needs-outputs': 'it needs an output of a line that stays',
   excluded: 'it is excluded',
   added: 'it was added since',
+  accepted: 'a hand edit of it is accepted',
+  unfinished: 'it does not run in a rollback, and its last run did not succeed',
+  'newer-outputs': 'it uses an output of a line that stays',
 };
 
 function staying(run: Run, { result, secret }: Ended, stays: Stay, carried?: CarriedOutputs): Ended {

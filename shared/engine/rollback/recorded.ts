@@ -1,6 +1,7 @@
 /** The outputs of a line that a rollback leaves as it is. */
 
 import type { Scalar } from '../../model/config/plan.ts';
+import type { CommandOutcome } from '../../model/ledger/command-entry.ts';
 import { isOrphan, type LedgerLine } from '../../model/ledger/entry.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { LineResult, RunLine } from '../../model/run/run-line.ts';
@@ -18,6 +19,8 @@ export interface Recorded {
   readonly changed: readonly string[];
   /** The watched files that are new or edited since then: the migrations that stay applied. */
   readonly files: readonly string[];
+  /** How a command's last run ended. */
+  readonly outcome?: CommandOutcome;
 }
 
 export function recordedBy(ports: WorkerPorts, run: Run, line: RunLine, ledger: LedgerLine | undefined): Recorded {
@@ -35,6 +38,7 @@ export function recordedBy(ports: WorkerPorts, run: Run, line: RunLine, ledger: 
   return {
     ...('result' in outcome ? outcome : { result: unselectedResult }),
     changed: Object.keys(now).filter((name) => now[name]?.value !== then?.[name]?.value),
+    outcome: last.outcome,
     files: Object.entries(last.files ?? {})
       .flatMap(([path, digest]) => (earlier?.[path] === digest ? [] : foreignText(path)))
       .sort()

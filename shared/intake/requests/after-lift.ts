@@ -41,7 +41,9 @@ export async function withOutlook(
     for (const one of next.filter(({ kind }) => kind === 'apply')) {
       if (one.label === 'Stopped' && current.state === 'released' && current.commit === one.commit) continue;
       const of = policy.plans.length > 1 ? ` of plan ${plan}` : '';
-      coming.push(`Commit ${one.commit.slice(0, 7)}${of} ${await outlookOf(ports, one, foresee)}`);
+      const newer = one.digest && next.find((other) => other.commit !== one.commit && waitsForChecks(other));
+      const outlook = newer ? `gives way to commit ${newer.commit.slice(0, 7)}.` : await outlookOf(ports, one, foresee);
+      coming.push(`Commit ${one.commit.slice(0, 7)}${of} ${outlook}`);
     }
   const removals = statuses.flatMap(({ next }) => next.filter(({ kind }) => isRemoval(kind)));
   const texts = [
@@ -61,11 +63,13 @@ const refusedText = (policy: HeldPlace['policy'], environment: string): string =
     ? 'A value that was rejected or undone still needs a person’s approval.'
     : `${environment} is not protected, so a release can now write any value there without approval, even one that was rejected.`;
 
+const waitsForChecks = ({ waits }: Pick<NextRun, 'waits'>): boolean => waits.some(({ reason }) => reason === 'checks');
+
 async function outlookOf(ports: StatusPorts, { run: id, digest, waits }: NextRun, foresee: Foresee): Promise<string> {
   const why = waits.map(({ text }) => text).join(' ');
   const kinds = waits.map(({ reason }) => waitKinds[reason]);
   if (kinds.includes('stopped')) return `is not released. ${why}`;
-  if (id === undefined)
+  if (id === undefined || waitsForChecks({ waits }))
     return `is next. ${why.replace(/^Commit \w+ /, 'It ')} Rules and approvals then decide as usual.`;
   const run = digest === undefined ? undefined : await readIntactRun(ports.table, id);
   // The lift has woken the run, so what it waited for a moment ago may no longer hold.

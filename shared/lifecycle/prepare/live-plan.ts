@@ -4,7 +4,7 @@ import { type PlanLines, readPlanLines } from '../../engine/plan-file/plan-lines
 import { type Problem, usageError } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import type { ActiveLine } from '../../model/config/plan.ts';
-import { purposeIf } from '../../model/run/purpose.ts';
+import { hasPurpose, purposeIf } from '../../model/run/purpose.ts';
 import { traitsOf } from '../../model/run/purpose-traits.ts';
 import { type LiveCommits, liveCommitOf } from '../../model/run/rollback.ts';
 import type { Run } from '../../model/run/run.ts';
@@ -74,13 +74,16 @@ function withKnownNeeds(lines: readonly ActiveLine[]): ActiveLine[] {
   return [...usable.values()];
 }
 
-function liveWarning({ environment }: Run, { commit }: LiveCommits, skipped: readonly string[]): Problem {
+function liveWarning(run: Run, { commit }: LiveCommits, skipped: readonly string[]): Problem {
   const rest =
     skipped.length === 0
       ? ''
       : ` Not checked, because their dependencies differ between the commits: ${listed(skipped)}.`;
+  const fix = hasPurpose(run, 'live-repair')
+    ? ' This releases no newer commit. If the edit has stopped the fix, retry that run afterwards.'
+    : '';
   return {
     code: 'ROLLED_BACK',
-    message: `${environment} is rolled back to ${commit.slice(0, 7)}, so each line is compared with its live commit.${rest}`,
+    message: `${run.environment} is rolled back to ${commit.slice(0, 7)}, so each line is compared with its live commit.${rest}${fix}`,
   };
 }

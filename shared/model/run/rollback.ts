@@ -25,7 +25,16 @@ export interface RollbackRequest {
   readonly replyTo?: number;
 }
 
-export const stayReasons = ['destructive', 'forward-only', 'needs-outputs', 'excluded', 'added'] as const;
+export const stayReasons = [
+  'destructive',
+  'forward-only',
+  'needs-outputs',
+  'excluded',
+  'added',
+  'accepted',
+  'unfinished',
+  'newer-outputs',
+] as const;
 
 /** Why a line does not go back. */
 export interface Stay {
@@ -43,6 +52,9 @@ export interface StayingLine extends Stay {
   readonly loses?: readonly string[];
 }
 
+/** Otherwise the line goes back, and only its `subjects` stay. */
+export const isWholeLine = ({ reason }: Stay): boolean => reason !== 'added' && reason !== 'newer-outputs';
+
 const maxSubjects = 10;
 
 export const stayFor = (reason: Stay['reason'], subjects: readonly string[] = []): Stay => ({
@@ -53,7 +65,7 @@ export const stayFor = (reason: Stay['reason'], subjects: readonly string[] = []
 
 export interface ReportedRollback extends Pick<RollbackRequest, 'from' | 'include' | 'exclude' | 'plan'> {
   readonly to: ReleaseRef;
-  /** A line that goes back is listed too if resources that it has gained since stay. */
+  /** A line that goes back is listed too if it keeps something newer. */
   readonly stays: readonly StayingLine[];
 }
 

@@ -1,7 +1,7 @@
 /** What a rollback takes back and what stays. Plain text with commands in backticks: escape it for display. */
 
 import type { RunReport } from '../../model/run/report.ts';
-import { type ReportedRollback, type Stay, type StayingLine, stayNote } from '../../model/run/rollback.ts';
+import { isWholeLine, type ReportedRollback, type Stay, type StayingLine, stayNote } from '../../model/run/rollback.ts';
 import { rollbackCommand } from '../../model/run/suggested-commands.ts';
 import { plain } from './escape.ts';
 import { count } from './labels.ts';
@@ -20,6 +20,11 @@ const reasons: Readonly<Record<Stay['reason'], (line: string, subjects: string) 
   'needs-outputs': (line, outputs) => `${line}, because it needs the earlier value of ${outputs}`,
   excluded: (line) => `${line}, which is excluded`,
   added: (line, subjects) => `what ${line} has added since (${subjects})`,
+  accepted: (line) => `all of ${line}, because a hand edit of it is accepted`,
+  unfinished: (line, files) =>
+    `${line}, which does not run in a rollback. Its last run did not succeed, so check what it left${files && `. May be partly applied: ${files}`}`,
+  'newer-outputs': (line, outputs) =>
+    `the newer value of ${outputs}, which ${line} still uses. For the earlier one, include the line that gives it`,
 };
 
 function stayText({ line, reason, subjects, more, loses }: StayingLine): string {
@@ -40,7 +45,7 @@ export function rollbackTexts(report: RunReport): string[] {
     (line) =>
       isOpen &&
       !['applied', 'unchanged'].includes(line.status) &&
-      !stays.some((one) => one.line === line.id && one.reason !== 'added'),
+      !stays.some((one) => one.line === line.id && isWholeLine(one)),
   );
   // A line that waits for such a stack may have to stay with it.
   const later = new Set<string>();
@@ -58,7 +63,7 @@ export function rollbackTexts(report: RunReport): string[] {
       ...(due.length > 0 ? [`Goes back: ${lineList(due.map(({ id }) => id))}.`] : []),
       ...(later.size > 0 ? [`Planned after that, and may stay: ${lineList([...later])}.`] : []),
       ...(status === 'complete' && done.length === 0
-        ? ['Nothing had to change. If the fault is older, go further back.']
+        ? [stays.length > 0 ? 'Nothing changed.' : 'Nothing had to change. If the fault is older, go further back.']
         : []),
     ].join(' '),
     ...(created.length > 0 ? [`Created anew, without any earlier data: ${lineList(created)}.`] : []),
@@ -66,6 +71,9 @@ export function rollbackTexts(report: RunReport): string[] {
     ...stays.slice(0, maxStays).map(stayText),
     ...(stays.length > maxStays ? [`Also staying: ${lineList(stays.slice(maxStays).map(({ line }) => line))}.`] : []),
     ...includeTexts(report, rollback),
+    ...(stays.some(({ reason }) => reason === 'accepted')
+      ? [`To overwrite every hand edit, run \`${rollbackCommand(report, to.commit, rollback)} --reconcile\`.`]
+      : []),
     `The next release needs approval, because a rollback holds ${environment} and any protected environment after it.`,
   ];
 }

@@ -10,6 +10,7 @@ import { type RollbackRequest, type StayingLine, stayFor } from '../../model/run
 import type { Run } from '../../model/run/run.ts';
 import type { LineResult, RunLine } from '../../model/run/run-line.ts';
 import { rollbackCommand } from '../../model/run/suggested-commands.ts';
+import { outputsIn } from '../../plan/references.ts';
 import { isProblemOf } from '../../render/text/outcome.ts';
 
 /** Adds to a rollback's report what stays, and advice that does not lead back to the latest commit. Other reports pass. */
@@ -50,15 +51,32 @@ function stayingLines(report: RunReport, lines: readonly RunLine[]): StayingLine
     wentBack.has(spec.id) || hasApprovedWrites(spec) || result?.effects?.some(isWrite) === true;
   return lines.flatMap(({ spec, result }) => {
     const stay = result?.stays ?? spec.rollback?.planned?.stays;
-    if (!stay)
-      return keepsFields(result) ? [{ line: spec.id, ...stayFor('added', ['fields, which a warning names']) }] : [];
-    const needs = stay.reason === 'forward-only' ? [] : [...reachable(spec.needs, (id) => byId.get(id)?.spec.needs)];
+    if (!stay) {
+      const newer = newerOutputsOf(spec, byId);
+      return [
+        ...(keepsFields(result) ? [stayFor('added', ['fields, which a warning names'])] : []),
+        ...(newer.length > 0 ? [stayFor('newer-outputs', newer)] : []),
+      ].map((part) => ({ line: spec.id, ...part }));
+    }
+    const needs =
+      spec.rollback?.role === 'forward-only' ? [] : [...reachable(spec.needs, (id) => byId.get(id)?.spec.needs)];
     const loses = needs
       .flatMap((id) => byId.get(id) ?? [])
       .filter(goesBack)
       .map((one) => one.spec.id);
     return [{ line: spec.id, ...stay, ...(loses.length > 0 && { loses }) }];
   });
+}
+
+/** A named line takes what a line that stays has now, such as the tag of the faulty image. */
+function newerOutputsOf({ rollback, params }: RunLine['spec'], lines: ReadonlyMap<string, RunLine>): string[] {
+  if (rollback?.role !== 'named') return [];
+  const newer = outputsIn(params).filter(({ line, output }) => {
+    const producer = lines.get(line);
+    const planned = producer?.spec.rollback?.planned ?? producer?.result;
+    return planned?.stays && planned.carried?.changed.includes(output);
+  });
+  return [...new Set(newer.map(({ line, output }) => `${line}.${output}`))];
 }
 
 function hintFor(run: Run, request: RollbackRequest, line: string, { code, hint }: Problem): string {

@@ -1,4 +1,5 @@
 import { hasEnded, isAwaitingApproval, phaseLabels } from '../../model/phase/phase.ts';
+import { hasPurpose } from '../../model/run/purpose.ts';
 import { isDashboardRun, type Run } from '../../model/run/run.ts';
 import type { BasePorts } from '../../runtime/ports.ts';
 import { latestRuns } from '../runs/latest-runs.ts';
@@ -66,6 +67,7 @@ export function nextStepHint(run: Pick<Run, 'id' | 'phase' | 'outcome' | 'reques
     case 'stale':
       return 'Run `lockkeeper runs` to list pending approvals.';
     default:
+      if (hasPurpose(run, 'rollback')) return 'Run `lockkeeper status` to see what is live.';
       return `Run \`lockkeeper receipt ${id}\` to see its changes, or \`lockkeeper undo ${id}\` to remove what it created. With \`--restore\`, that also takes back its updates.`;
   }
 }

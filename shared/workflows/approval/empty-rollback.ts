@@ -16,13 +16,15 @@ export async function whyNothingGoesBack(
   lines: readonly RunLine[],
 ): Promise<Problem | undefined> {
   if (!hasPurpose(run, 'rollback') || lines.some(({ result }) => result?.effects?.some(isWrite))) return undefined;
-  const isLeftOut = lines.some(({ result }) => result?.stays);
+  const reasons = lines.flatMap(({ result }) => result?.stays?.reason ?? []);
   const hasFields = lines.some(({ result }) => keepsFields(result));
-  if (!isLeftOut && !hasFields && !run.settings.added?.length) return undefined;
+  if (reasons.length === 0 && !hasFields && !run.settings.added?.length) return undefined;
   if (liveCommitsOf(await readHead(ports.table, runScope(run)))?.commit === run.commit) return undefined;
   if (await hasApplied(ports, run)) return undefined;
   const remedies = [
-    ...(isLeftOut ? ['To take a line back anyway, name it with --include.'] : []),
+    ...(reasons.includes('accepted') ? ['To overwrite an accepted edit, add --reconcile.'] : []),
+    ...(reasons.some((reason) => reason !== 'accepted') ? ['To take a line back anyway, name it with --include.'] : []),
+    ...(reasons.includes('needs-outputs') ? ['If it needs an earlier value, name the line that gives the value.'] : []),
     ...(run.settings.added?.length
       ? ['To remove what was added, release a revert, lift the hold and then prune.']
       : []),

@@ -10,6 +10,7 @@ import { verifyLedgerComplete } from '../../lifecycle/prepare/verify-ledger.ts';
 import { isOrphan, type LedgerLine } from '../../model/ledger/entry.ts';
 import { successorsIn } from '../../model/ledger/successor.ts';
 import { hasPurpose, purposeIf, removedLine } from '../../model/run/purpose.ts';
+import type { LiveCommits } from '../../model/run/rollback.ts';
 import { keepsResources, type Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { idPattern } from '../../plan/schema.ts';
@@ -17,7 +18,7 @@ import { publish } from '../../reporting/publish/publish.ts';
 import { buildReport } from '../../reporting/report/build-report.ts';
 import { orphanDrift } from '../../reporting/report/orphans.ts';
 import type { Ports } from '../../runtime/ports.ts';
-import { dropNotes, readHead } from '../../store/ledger/head.ts';
+import { dropNotes, liveCommitsOf, readHead } from '../../store/ledger/head.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
 import { countManagedResources } from '../../store/ledger/managed.ts';
 import { storeReport } from '../../store/runs/reports.ts';
@@ -60,7 +61,10 @@ export async function preparePrune(ports: Ports, initial: Run): Promise<void> {
     { lease: held.lease, removes: true, loadWork: () => ({}) },
   );
   if (passed.is !== 'open') return;
-  const missing = wanted.length === 0 && only !== undefined ? nothingToRemove(initial, only, ledger) : undefined;
+  const missing =
+    wanted.length === 0 && only !== undefined
+      ? nothingToRemove(initial, only, ledger, liveCommitsOf(passed.head))
+      : undefined;
   const problem = missing ?? (gate.is === 'refused' ? gate.problem : undefined);
   if (problem) return closeEarly(ports, undoing, 'failed', problem.message, problem);
   const run = await setRunKind(ports, undoing, 'prune', held.tookOver);
@@ -112,8 +116,10 @@ async function invalidTransfer(ports: Pick<Ports, 'table'>, run: Run): Promise<P
   };
 }
 
-const nothingToRemove = (run: Run, line: string, ledger: readonly LedgerLine[]): Problem =>
-  keepsResources(run) && !purposeIf(run, 'forget')?.orphans ? notRecorded(line, ledger) : noOrphans(run, line, ledger);
+const nothingToRemove = (run: Run, line: string, ledger: readonly LedgerLine[], live?: LiveCommits): Problem =>
+  keepsResources(run) && !purposeIf(run, 'forget')?.orphans
+    ? notRecorded(line, ledger)
+    : noOrphans(run, line, ledger, live);
 
 function notRecorded(line: string, ledger: readonly LedgerLine[]): Problem {
   const lines = ledger.filter(({ entries }) => entries.length > 0).map((one) => one.line);
@@ -125,12 +131,21 @@ function notRecorded(line: string, ledger: readonly LedgerLine[]): Problem {
   };
 }
 
-function noOrphans({ request }: Run, line: string, ledger: readonly LedgerLine[]): Problem {
+function noOrphans(
+  { request, environment }: Run,
+  line: string,
+  ledger: readonly LedgerLine[],
+  live?: LiveCommits,
+): Problem {
   const lines = ledger.filter(({ entries }) => entries.some(isOrphan)).map((one) => one.line);
   const where = lines.length === 0 ? 'This scope has no orphans.' : `Lines with orphans: ${listed(lines)}.`;
   const message = `Line ${quoted(line)} has no orphaned resources. ${where}`;
   if (!ledger.some((one) => one.line === line && one.entries.length > 0))
     return { code: 'USAGE', message, hint: 'Run `lockkeeper prune` to list orphans.' };
+  if (live) {
+    const hint = `${environment} is rolled back to ${live.commit.slice(0, 7)}, and the line is in use. Release the fix first.`;
+    return { code: 'USAGE', message, hint };
+  }
   // A line removed from the plan file is orphaned only once that plan is applied.
   const hint = `A resource becomes an orphan once it has left the plan file and \`lockkeeper apply\` has completed. Then run \`lockkeeper ${request.purpose.name === 'forget' ? 'forget --orphans' : 'prune'} ${shellQuote(line)}\`.`;
   return { code: 'USAGE', message, hint };

@@ -205,6 +205,11 @@ test('a line is not called rolled back while it would get the newer image from a
 
   expect(harness.provider.names()).toEqual(['app=2', 'image=v2', 'pull=1', 'registry=r']);
   expect(rollback?.stays[1]).toEqual({ line: 'app', reason: 'needs-outputs', subjects: ['build.image'] });
+
+  const named = await rollBack({ include: ['app'] });
+
+  expect(harness.provider.names()).toEqual(['app=1', 'image=v2', 'pull=1', 'registry=r']);
+  expect(rollbackTexts(named).join(' ')).toContain('the newer value of build.image, which app still uses');
 });
 
 test('a sensitive output of a line that stays reaches its user, and is stored only encrypted', async () => {
@@ -310,4 +315,29 @@ test('a hand edit stops the rollback, whose advice does not apply the latest com
     `rollback --env production --to ${commitOf('one').slice(0, 7)} --reconcile`,
   );
   expect(harness.provider.names()).toEqual(['price=1']);
+});
+
+test('a migration that failed is not called applied', async () => {
+  const { release, rollBack, commands } = createRollbacks();
+  const plan = (n: string) => [setting('price', n), commandLine('migrate', { env: { V: n }, depends_on: ['price'] })];
+  await release('one', plan('1'));
+  commands.next.push('apply-failed');
+  await release('two', plan('2'));
+
+  const { rollback } = await rollBack();
+
+  expect(rollback?.stays).toEqual([{ line: 'migrate', reason: 'unfinished', subjects: [] }]);
+});
+
+test('the hold names the target of the rollback that replaced another', async () => {
+  const { release, ask, rollBack, holds } = createRollbacks();
+  const first = await release('1', [setting('price', 1)]);
+  for (const n of ['2', '3']) await release(n, [setting('price', n)]);
+  await ask();
+
+  await rollBack({ to: first.id, triggeredBy: 'bo' });
+
+  expect((await holds()).map(({ cause }) => cause)).toContainEqual(
+    expect.objectContaining({ to: first.commit, by: 'bo' }),
+  );
 });

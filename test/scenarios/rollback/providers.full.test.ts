@@ -238,3 +238,30 @@ it('opens no deploy request for an earlier schema', () => {
     { world: ['one', 'two'].map((branch) => ({ 'planetscale.create': { branch } })) },
   );
 });
+
+describe('during an incident', () => {
+  const env = (MODE: string): object => lineOf(children.vercel, { values: { MODE, SWITCH: 'on' } });
+  const edit = { edit: [{ 'vercel.set': { key: 'SWITCH', target: 'production', value: 'off' } }] };
+
+  it('an accepted edit keeps its whole line, and the rollback says so', () =>
+    play(children.vercel, [
+      ...release(env('one')),
+      ...release(env('two')),
+      edit,
+      { command: 'accept it --until 7d --reason incident --env production' },
+      rollback({ status: 'failed', says: ['hand edit of it is accepted', '--reconcile'] }),
+      rollback({}, ' --reconcile'),
+      approve({ writes: ['PATCH /**/env/*', 'PATCH /**/env/*', 'POST /**/deployments'] }),
+    ]));
+
+  it('no advice leads back to the faulty commit', () =>
+    play(children.vercel, [
+      ...release(env('one')),
+      ...release(env('two')),
+      ...[rollback(), approve(), edit],
+      { command: 'reconcile it --env production', expect: { says: ['releases no newer commit'] } },
+      approve(),
+      { command: 'unhold production', as: 'robin' },
+      { command: 'prune it --env production', expect: { status: 'failed', says: ['Release the fix first'] } },
+    ]));
+});
