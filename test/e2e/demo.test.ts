@@ -163,6 +163,7 @@ const webhooksOf = (chapters: readonly ChapterResult[]): number => {
     moved: 7,
     review: 4,
     rule: 1,
+    rollback: 7,
     promotion: 3,
     drift: 2,
     stack: 4,
@@ -212,7 +213,7 @@ describe('after the demo', () => {
       })),
     );
     const resources = held.filter(({ key }) => !key.startsWith('command:'));
-    expect(held.length - resources.length, 'the smoke test').toBe(1);
+    expect(held.length - resources.length, 'the migration and the smoke test').toBe(2);
     expect(resources.map(({ scope, key, createdBy }) => [scope, key, createdBy]).sort()).toEqual(
       [
         [`pr-${playground()}`, `branch:lockkeeper/preview/pr-${playground()}`, 'lockkeeper'],
@@ -223,6 +224,7 @@ describe('after the demo', () => {
         ]),
         [`pr-${playground()}`, 'redirect:https://storefront.acme.example/sso-callback', 'adopted'],
         ...['BANNER', 'CHECKOUT_MODE', 'STRIPE_KEY'].map((name) => ['main', `env:production:*:${name}`, 'lockkeeper']),
+        ['main', 'branch:coupons', 'lockkeeper'],
         ['main', 'branch:reports', 'lockkeeper'],
         ['main', 'env:preview:staging:BANNER', 'lockkeeper'],
         ...approvedRedirects.map((url) => ['main', `redirect:${url}`, 'lockkeeper']),
@@ -236,6 +238,7 @@ describe('after the demo', () => {
     const [vercel] = cloud.vercel.projects;
     expect(cloud.neon.projects[0]?.branches.map((branch) => branch.name)).toEqual([
       'main',
+      'coupons',
       'reports',
       `lockkeeper/preview/pr-${playground()}`,
     ]);
@@ -267,7 +270,8 @@ describe('after the demo', () => {
     const all = latestChecks(repository?.checks);
     const staging = all.map(({ name }) => name).filter((name) => name.includes('staging'));
     expect(staging).toEqual(['lockkeeper / staging', 'lockkeeper / staging', 'lockkeeper / staging · verify']);
-    const own = all.filter(({ name }) => !name.endsWith(' after merge') && !staging.includes(name));
+    expect(all.filter(({ name }) => name.endsWith(' rollback'))).toHaveLength(1);
+    const own = all.filter(({ name }) => !/ (?:after merge|rollback)$/.test(name) && !staging.includes(name));
     const isTicked = ({ name }: { name: string }) => /(?:repair|apply)$/.test(name);
     expect(own?.filter(isTicked)).toHaveLength(hasStack() ? 2 : 1);
     expect(
