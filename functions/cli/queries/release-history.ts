@@ -3,6 +3,7 @@ import type { EnvironmentStatus } from '../../../shared/model/run/environment-st
 import { mainScope } from '../../../shared/plan/scope.ts';
 import type { Repository } from '../../../shared/ports/code-host.ts';
 import { leftChanges, type PastRelease, releasesOf } from '../../../shared/store/receipts/releases.ts';
+import { readIntactRun } from '../../../shared/store/runs/run-store.ts';
 import { inBatches } from '../../../shared/table/in-batches.ts';
 import {
   type CommitSummary,
@@ -49,7 +50,9 @@ export async function readHistories(
     const listed = found
       .slice(0, limit)
       .map((one) => ({ ...listedRelease(one, commits.get(one.receipt.commit)), current: one === live }));
-    const releases = await Promise.all(listed.map(withPullRequest));
+    const releases = await Promise.all(
+      listed.map(async (one) => withPullRequest(await withRecordedCommit(store, one))),
+    );
     return {
       plan,
       environment,
@@ -58,6 +61,14 @@ export async function readHistories(
       ...(current.state === 'unknown' && { warning: current.text }),
     };
   });
+}
+
+/** A receipt has no subject. A run that asked for approval has, until it expires. */
+async function withRecordedCommit({ table }: View['store'], release: ListedRelease): Promise<ListedRelease> {
+  if (release.inClone) return release;
+  const run = await readIntactRun(table, release.run);
+  const recorded = run?.approval.unreleased?.commits.find(({ sha }) => sha === release.commit);
+  return { ...release, ...definedFields({ subject: recorded?.subject, author: recorded?.authors[0] }) };
 }
 
 /** A run that changed nothing gives way to the run before it of the same commit, which has the approval. */
@@ -85,14 +96,13 @@ function listedRelease(
   const approvals = [...stops, receipt]
     .flatMap(({ decisions = [] }) => decisions)
     .filter(({ verdict }) => verdict === 'approve');
-  const recorded = approvalRequest?.unreleased?.commits.find(({ sha }) => sha === commit);
   return {
     ...{ run, commit, at: receipt.finishedAt, status, complete: isComplete, inClone: summary !== undefined },
     approvedBy: [...new Set(approvals.map(({ person }) => person))],
     allowedBy: [...new Set([...stops, approvalRequest].flatMap((one) => one?.allowedBy ?? []))],
     ...definedFields({
-      subject: summary?.subject ?? recorded?.subject,
-      author: summary?.author ?? recorded?.authors[0],
+      subject: summary?.subject,
+      author: summary?.author,
       pullRequest: summary?.pullRequest,
       startedBy: receipt.triggeredBy ?? receipt.dashboardRequest?.by ?? receipt.localUser,
       only: receipt.selection?.only,

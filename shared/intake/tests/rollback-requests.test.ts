@@ -241,3 +241,14 @@ describe('the Roll back button in Slack', () => {
     expect(rollbacksOf(harness)).toEqual([]);
   });
 });
+
+it('the history takes the subject of a commit that the clone lacks from its run', async () => {
+  const listed = { sha: commitOf('v3'), subject: 'Add coupons', authors: ['sam'] };
+  Object.assign(harness.code.host, { commits: async () => [listed] });
+  await release(harness, 3);
+
+  const view = { store: harness.world(), repository, flags: { sim: false, local: false, stateDir: '.lockkeeper' } };
+  const { document } = await history(view, await loadPolicy(view.store, repository));
+
+  expect(document['environments']).toMatchObject([{ releases: [{ subject: 'Add coupons', author: 'sam' }, {}, {}] }]);
+});
