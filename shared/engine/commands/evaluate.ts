@@ -9,6 +9,7 @@ import type { Override } from '../../store/overrides/override.ts';
 import { confirmsText, readConfirmation } from '../apply/manual-step.ts';
 import { emptyReading } from '../inspect/context.ts';
 import { hideSecrets } from '../inspect/inspect.ts';
+import { afterEarlierBuilds } from '../rollback/rebuilt.ts';
 import { textOf } from './destroy-scripts.ts';
 import { type FoundCommand, findCommand } from './entry.ts';
 import { type CommandContext, type CurrentInputs, changedInputs, readInputs } from './inputs.ts';
@@ -57,7 +58,8 @@ export async function evaluateCommand(job: CommandContext): Promise<CommandEvalu
     return { ...known, last, reasons: ['it was requested', ...changed] };
   if (line.spec.verifies && last.run !== run.id)
     return { ...known, last, reasons: ['it verifies the release', ...changed] };
-  if (last.outcome === 'succeeded') return { ...known, last, reasons: changed };
+  if (last.outcome === 'succeeded')
+    return { ...known, last, reasons: [...(await afterEarlierBuilds(job, last)), ...changed] };
   // mutation-point: command.wait-for-person
   if (last.outcome === 'failed' || command.repeatable)
     return { ...known, last, reasons: [whyRepeated(last), ...changed] };

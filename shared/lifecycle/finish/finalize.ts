@@ -39,6 +39,7 @@ import {
 import { countManagedResources } from '../../store/ledger/managed.ts';
 import { writtenBy, writtenByLine } from '../../store/ledger/written-by.ts';
 import { receiptKey, storeReceipt } from '../../store/receipts/chain.ts';
+import { lineCommitsAfter } from '../../store/receipts/releases.ts';
 import { storeReport } from '../../store/runs/reports.ts';
 import { logEvent } from '../../store/runs/run-log.ts';
 import { readLinesOfRound } from '../../store/runs/run-store.ts';
@@ -272,7 +273,9 @@ async function recordReceiptAndEnd(
           report.finishedAt,
           report.selection && true,
         );
-  const history = isOvertaken(run, head) ? applied : withLiveCommits(applied, head, run, report, ledger);
+  const replaced =
+    report.rollback && (await lineCommitsAfter(ports.objects, runAddress(run), report.rollback.from.run));
+  const history = isOvertaken(run, head) ? applied : withLiveCommits(applied, head, run, report, ledger, replaced);
   const path = scopePath(runAddress(run));
   const snapshot = ledgerForReceipt(ledger);
   const { triggeredBy } = run.request;

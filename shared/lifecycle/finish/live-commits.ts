@@ -13,17 +13,21 @@ import { writtenByLine } from '../../store/ledger/written-by.ts';
 
 type History = Head['history'];
 
-/** @param history the head's, with the run's commit if it adds one. */
+/**
+ * @param history the head's, with the run's commit if it adds one.
+ * @param replaced for a rollback: the commit that releases have given each line.
+ */
 export function withLiveCommits(
   history: History,
   head: Head,
   run: Run,
   report: RunReport,
   ledger: readonly LedgerLine[],
+  replaced?: ReadonlyMap<string, string>,
 ): History {
   const before = liveCommitsOf(head);
   const live = report.rollback
-    ? afterRollback(before, run, report, ledger)
+    ? afterRollback(before, run, report, ledger, replaced)
     : before && afterOtherRun(before, run, report);
   const plain: History = history.map(({ live: _live, ...entry }) => entry);
   const last = plain.at(-1);
@@ -42,6 +46,7 @@ function afterRollback(
   run: Run,
   report: RunReport,
   ledger: readonly LedgerLine[],
+  replaced: ReadonlyMap<string, string> | undefined,
 ): LiveCommits | undefined {
   const written = writtenByLine(run.id, ledger);
   if (report.status !== 'complete' && !report.lines.some(wasWritten) && written.size === 0) return before;
@@ -55,7 +60,9 @@ function afterRollback(
   const commitOf = (id: string): string => {
     // A failed release has reached only some lines, and a stack knows whether it is among them.
     const stack = ledger.find(({ line }) => line === id)?.entries.find((one) => one.stack && !isOrphan(one))?.stack;
-    return before ? liveCommitOf(before, id) : (stack?.commit ?? report.rollback?.from.commit ?? run.commit);
+    return before
+      ? liveCommitOf(before, id)
+      : (stack?.commit ?? replaced?.get(id) ?? report.rollback?.from.commit ?? run.commit);
   };
   const lines = ids.filter((id) => !back.has(id)).map((id) => [id, commitOf(id)] as const);
   const { path, object } = run.plan;

@@ -50,6 +50,8 @@ export interface StayingLine extends Stay {
   readonly line: string;
   /** Lines that it depends on, and that go back without it. */
   readonly loses?: readonly string[];
+  /** For a command: the commands that depend on it, and that run without it. */
+  readonly usedBy?: readonly string[];
 }
 
 /** Otherwise the line goes back, and only its `subjects` stay. */

@@ -20,16 +20,20 @@ const reasons: Readonly<Record<Stay['reason'], (line: string, subjects: string) 
   'needs-outputs': (line, outputs) => `${line}, because it needs the earlier value of ${outputs}`,
   excluded: (line) => `${line}, which is excluded`,
   added: (line, subjects) => `what ${line} has added since (${subjects})`,
-  accepted: (line) => `all of ${line}, because a hand edit of it is accepted`,
+  accepted: (line) =>
+    `all of ${line}, because a hand edit of it is accepted. Until that ends, a fix does not change it either`,
   unfinished: (line, files) =>
     `${line}, which does not run in a rollback. Its last run did not succeed, so check what it left${files && `. May be partly applied: ${files}`}`,
   'newer-outputs': (line, outputs) =>
     `the newer value of ${outputs}, which ${line} still uses. For the earlier one, include the line that gives it`,
 };
 
-function stayText({ line, reason, subjects, more, loses }: StayingLine): string {
+function stayText({ line, reason, subjects, more, loses, usedBy }: StayingLine): string {
   const risk = loses ? ` Check that it works with the earlier ${lineList(loses)}.` : '';
-  return `Stays: ${reasons[reason](plain(line), list(subjects, more))}.${risk}`;
+  const build = usedBy
+    ? ` If it is a build, then ${lineList(usedBy)} will deploy the newer code unless you include it.`
+    : '';
+  return `Stays: ${reasons[reason](plain(line), list(subjects, more))}.${risk}${build}`;
 }
 
 /** Empty for any other run. */

@@ -64,7 +64,10 @@ function stayingLines(report: RunReport, lines: readonly RunLine[]): StayingLine
       .flatMap((id) => byId.get(id) ?? [])
       .filter(goesBack)
       .map((one) => one.spec.id);
-    return [{ line: spec.id, ...stay, ...(loses.length > 0 && { loses }) }];
+    const usedBy = (spec.command ? lines : [])
+      .filter((one) => one.spec.command && one.spec.needs.includes(spec.id) && goesBack(one))
+      .map((one) => one.spec.id);
+    return [{ line: spec.id, ...stay, ...(loses.length > 0 && { loses }), ...(usedBy.length > 0 && { usedBy }) }];
   });
 }
 

@@ -3,8 +3,12 @@
 import { together } from '../../async/together.ts';
 import { codedError, type LockkeeperError, usageError } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
+import { hasEnded } from '../../model/phase/phase.ts';
+import { hasPurpose, purposeIf } from '../../model/run/purpose.ts';
 import type { RollbackRequest } from '../../model/run/rollback.ts';
+import type { Run } from '../../model/run/run.ts';
 import type { PlanSource, RunOptions } from '../../model/run/run-request.ts';
+import { runScope } from '../../model/run/run-scope.ts';
 import { rollbackCommand } from '../../model/run/suggested-commands.ts';
 import { mainScope } from '../../plan/scope.ts';
 import type { Repository } from '../../ports/code-host.ts';
@@ -14,6 +18,7 @@ import { quoted } from '../../text/quoted.ts';
 import { shellQuote } from '../../text/shell-quote.ts';
 import { listHeads, readHead } from '../ledger/head.ts';
 import type { NewRun } from '../runs/create-run.ts';
+import { recentRuns } from '../runs/latest-runs.ts';
 import { readLatestReceipt } from './chain.ts';
 import type { Receipt } from './receipt.ts';
 import { leftChanges, maxReceiptsSearched, mayHaveWritten, type PastRelease, releasesOf } from './releases.ts';
@@ -50,7 +55,11 @@ export async function newRollback(
     .map((head) => head['address'] as ScopeAddress)
     .some((one) => one.environment === environment && one.plan !== at.plan);
   const named = hasOthers ? { plan: at.plan } : {};
-  const { newest, target, skipped } = await findTarget(releasesOf(objects, at), command);
+  const attempt = await continuedAttempt({ objects, table }, at, command);
+  const { newest, target, skipped } = await findTarget(releasesOf(objects, at), {
+    ...command,
+    ...(attempt && { to: attempt.to.run }),
+  });
   if (skipped)
     throw codedError(
       'ROLLBACK_REFUSED',
@@ -71,13 +80,40 @@ export async function newRollback(
       name: 'rollback',
       to: { run, round, ...definedFields({ planHash: plan.hash }) },
       from,
-      ...namedLines(command, isRepeat && command.to === undefined ? newest.rollback?.exclude : []),
+      ...namedLines(
+        command,
+        (attempt ?? (isRepeat && command.to === undefined ? newest.rollback : undefined))?.exclude,
+      ),
       ...named,
       ...definedFields({ replyTo }),
     },
     ...definedFields({ triggeredBy }),
   };
 }
+
+/** The last rollback, if the command is another try of it. One that has written nothing is not among the releases. */
+async function continuedAttempt(
+  { objects, table }: Pick<Ports, 'objects' | 'table'>,
+  at: ScopeAddress,
+  { to, of, include = [], options }: RollbackCommand,
+): Promise<RollbackRequest | undefined> {
+  if (to !== undefined || of !== undefined) return undefined;
+  const last = (await recentRuns(table, at.repository)).find(
+    (run) => runScope(run) === scopeKey(at) && hasPurpose(run, 'rollback') && failureOf(run) !== 'USAGE',
+  );
+  if (!last || (hasEnded(last) && last.outcome !== 'failed')) return undefined;
+  // After a refusal, the same target and lines would only be refused again.
+  const isRetry = hasEnded(last) && failureOf(last) !== 'ROLLBACK_REFUSED';
+  if (!isRetry && include.length === 0 && !options.reconcile) return undefined;
+  const request = purposeIf(last, 'rollback');
+  for await (const { receipt } of releasesOf(objects, at)) {
+    const isUnchanged = receipt.run === request?.from.run || (receipt.rollback && receipt.commit === last.commit);
+    return isUnchanged ? request : undefined;
+  }
+  return undefined;
+}
+
+const failureOf = ({ progress }: Run): string | undefined => progress.problem?.code;
 
 /** @param excluded by the rollback that this one continues. */
 function namedLines(
@@ -162,8 +198,12 @@ function targetAmong(
 }
 
 /** A command that follows an unfinished rollback, or adds lines to one, means the same commit. */
-function impliedCommit({ receipt, isComplete }: PastRelease, { of, include }: RollbackCommand): string | undefined {
+function impliedCommit(
+  { receipt, isComplete }: PastRelease,
+  { of, include, options }: RollbackCommand,
+): string | undefined {
   if (!receipt.rollback) return undefined;
-  if (!isComplete || include?.length) return receipt.commit;
+  const overwrites = options.reconcile && receipt.rollback.stays.some(({ reason }) => reason === 'accepted');
+  if (!isComplete || include?.length || overwrites) return receipt.commit;
   return of === undefined ? undefined : receipt.rollback.from.commit;
 }

@@ -4,6 +4,7 @@ import type { RunReport } from '../../model/run/report.ts';
 import { appliesPlan } from '../../model/run/run-kind.ts';
 import type { Objects } from '../../ports/objects.ts';
 import { type ScopeAddress, scopePath } from '../../table/keys.ts';
+import { writerOf } from '../ledger/written-by.ts';
 import { receiptsOf } from './chain.ts';
 import type { Receipt } from './receipt.ts';
 
@@ -54,4 +55,29 @@ export async function* releasesOf(objects: Objects, at: ScopeAddress): AsyncGene
     yield { receipt, isComplete, ...(takenBackBy && { takenBackBy }) };
     if (rollback && isComplete) rollbacks.set(rollback.to.run, receipt);
   }
+}
+
+/** The commit of each line after the run, which may have reached only some of them. */
+export async function lineCommitsAfter(
+  objects: Objects,
+  at: ScopeAddress,
+  run: string,
+): Promise<ReadonlyMap<string, string>> {
+  const commits = new Map<string, string>();
+  let isFound = false;
+  for await (const { receipt, isComplete } of releasesOf(objects, at)) {
+    isFound ||= receipt.run === run;
+    if (!isFound) continue;
+    const written = new Set(
+      receipt.ledger
+        .filter(({ entries }) => entries.some((one) => writerOf(one) === receipt.run))
+        .map(({ line }) => line),
+    );
+    for (const { id, status } of receipt.lines) {
+      const isReached = isComplete || status === 'applied' || (written.has(id) && status !== 'rolled_back');
+      if (isReached && !commits.has(id)) commits.set(id, receipt.commit);
+    }
+    if (isComplete) break;
+  }
+  return commits;
 }

@@ -1,9 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import { commandLine } from '../../../test/support/harness/commands.ts';
-import { commitOf } from '../../../test/support/harness/harness.ts';
+import { commitOf, scopeOf } from '../../../test/support/harness/harness.ts';
 import { type Asked, createRollbacks, setting } from '../../../test/support/harness/rollbacks.ts';
 import { stackLine } from '../../../test/support/harness/stacks.ts';
 import { rollbackTexts } from '../../render/text/rollback-text.ts';
+import { liveCommitsOf, readHead } from '../../store/ledger/head.ts';
 
 describe.each(['production', 'staging'])('a rollback of %s', (environment) => {
   test('takes values back, keeps what was added, and runs no migration', async () => {
@@ -340,4 +341,69 @@ test('the hold names the target of the rollback that replaced another', async ()
   expect((await holds()).map(({ cause }) => cause)).toContainEqual(
     expect.objectContaining({ to: first.commit, by: 'bo' }),
   );
+});
+
+describe('another try of a rollback that wrote nothing', () => {
+  const options = { busy: 'wait', reconcile: true } as const;
+  async function released() {
+    const world = createRollbacks();
+    for (const n of ['1', '2', '3']) await world.release(n, [setting('db', n), setting('price', n)]);
+    return { ...world, to: world.runs()[0]?.id ?? '' };
+  }
+
+  test.each(['failed', 'awaiting'])('keeps the target and exclusions of one that is %s', async (state) => {
+    const { ask, rollBack, harness, to } = await released();
+    if (state === 'failed') harness.provider.edit('price', '9');
+    await ask({ to, exclude: ['db'] });
+
+    await rollBack({ options });
+
+    expect(harness.provider.names()).toEqual(['db=3', 'price=1']);
+  });
+
+  test.each<[string[], Asked, string[]]>([
+    [['db', 'price'], { include: ['price'] }, ['db=3', 'price=2']],
+    [['db', 'price'], {}, ['db=2', 'price=2']],
+    [['typo'], { options }, ['db=2', 'price=2']],
+  ])('after a refusal to exclude %j, %j leaves %j', async (exclude, asked, live) => {
+    const { ask, rollBack, harness } = await released();
+    expect((await ask({ exclude })).outcome).toBe('failed');
+
+    await rollBack(asked);
+
+    expect(harness.provider.names()).toEqual(live);
+  });
+});
+
+test('a line that the failed release never reached keeps its commit', async () => {
+  const { release, rollBack, commands, harness } = createRollbacks();
+  const plan = (n: string) => [
+    setting('price', n),
+    commandLine('migrate', { env: { V: n }, depends_on: ['price'] }),
+    setting('flag', n, { depends_on: ['migrate'] }),
+  ];
+  await release('one', plan('1'));
+  commands.next.push('apply-failed');
+  await release('two', plan('2'));
+
+  await rollBack({ exclude: ['flag'] });
+
+  const head = await readHead(harness.memory.table, scopeOf('main', 'production'));
+  expect(liveCommitsOf(head)?.lines).toEqual({ migrate: commitOf('two') });
+});
+
+test('a deploy script runs again once its build has gone back', async () => {
+  const { release, rollBack, commands } = createRollbacks();
+  const plan = (n: string) => [
+    commandLine('build', { env: { BUILD: n } }),
+    commandLine('deploy', { env: { DEPLOY: n }, depends_on: ['build'], on_rollback: 'run' }),
+  ];
+  await release('one', plan('1'));
+  await release('two', plan('2'));
+  expect((await rollBack()).rollback?.stays).toMatchObject([{ line: 'build', usedBy: ['deploy'] }]);
+
+  await rollBack({ include: ['build'] });
+  await rollBack({ include: ['build'] });
+
+  expect(commands.ran().slice(5)).toEqual([expect.stringContaining('BUILD=1'), expect.stringContaining('DEPLOY=1')]);
 });
