@@ -61,7 +61,7 @@ describe('init --ci', () => {
   });
 
   it.each([
-    ['github', '`plan-production`, `approve-production` and `drift-production`'],
+    ['github', '`plan-production`, `rollback-production`, `approve-production` and `drift-production`'],
     ['gitlab', '`lockkeeper-production/*`'],
   ] as const)('for %s names a secret that only previews get, once production needs it', async (host, where) => {
     const plan = (environments: string): Record<string, string> => ({
@@ -91,12 +91,16 @@ changes:
     expect(Object.entries(jobs).map(([id, { environment }]) => `${id} in ${environment}`)).toEqual([
       'preview in lockkeeper-preview',
       'plan-production-web in lockkeeper-production-plan',
+      'rollback-production-web in lockkeeper-production-plan',
       'approve-production-web in lockkeeper-production',
       'plan-production-infra in lockkeeper-production-plan',
+      'rollback-production-infra in lockkeeper-production-plan',
       'approve-production-infra in lockkeeper-production',
       'plan-staging-web in lockkeeper-staging-plan',
+      'rollback-staging-web in lockkeeper-staging-plan',
       'approve-staging-web in lockkeeper-staging',
       'plan-staging-infra in lockkeeper-staging-plan',
+      'rollback-staging-infra in lockkeeper-staging-plan',
       'approve-staging-infra in lockkeeper-staging',
       'clean-up-preview in lockkeeper-preview',
       'drift-production in lockkeeper-production-plan',

@@ -19,8 +19,15 @@ import type { Host, SecretGroup } from './host.ts';
 import { type Entry, entryRows, header, script } from './job-text.ts';
 import { type Pipeline, type Stage, type StagePlan, upstreamOf, variablesOf } from './pipeline.ts';
 
-const onSchedule =
-  "github.event_name == 'schedule' || (github.event_name == 'workflow_dispatch' && !(inputs.digest || inputs.to) && !startsWith(inputs.rollback, 'rollback-'))";
+/** Without releases, the form has no inputs for a rollback. */
+function onSchedule(releases: readonly Stage[]): string {
+  const isBlank =
+    'rollback' in rollbackInputs(releases)
+      ? "!(inputs.digest || inputs.to) && !startsWith(inputs.rollback, 'rollback-')"
+      : '!inputs.digest';
+  return `github.event_name == 'schedule' || (github.event_name == 'workflow_dispatch' && ${isBlank})`;
+}
+
 /** A repository variable. GitHub offers required reviewers to private repositories only on its Enterprise plan. */
 const byHand = 'LOCKKEEPER_APPROVE_BY_HAND';
 /** Unlike the default, this lets a job run after one that was skipped. */
@@ -145,7 +152,13 @@ function releaseJobs(stage: Stage, plan: StagePlan, { releases }: Pipeline, acti
   return [release, rollback, approval];
 }
 
-function scheduledJob(stage: Stage, commands: readonly string[], comment: string, action: string): Entry {
+function scheduledJob(
+  releases: readonly Stage[],
+  stage: Stage,
+  commands: readonly string[],
+  comment: string,
+  action: string,
+): Entry {
   const steps = commands.map((command, index) => ({
     if: index > 0 ? expression('!cancelled()') : undefined,
     ...lockkeeper(action, variablesOf(stage), { command, environment: stage.environment }),
@@ -155,7 +168,7 @@ function scheduledJob(stage: Stage, commands: readonly string[], comment: string
     id,
     comment: [comment],
     body: {
-      if: onSchedule,
+      if: onSchedule(releases),
       ...runner,
       environment: planEnvironment(stage),
       permissions: {
@@ -193,8 +206,10 @@ function text(pipeline: Pipeline, action: string): string {
   const jobs = [
     ...previews.map((stage) => previewJob(stage, pipeline, action)),
     ...releases.flatMap((stage) => stage.plans.flatMap((plan) => releaseJobs(stage, plan, pipeline, action))),
-    ...previews.map((stage) => scheduledJob(stage, ['clean-up'], expiry, action)),
-    ...releases.map((stage) => scheduledJob(stage, ['drift', 'clean-up'], 'Fails if it finds drift.', action)),
+    ...previews.map((stage) => scheduledJob(releases, stage, ['clean-up'], expiry, action)),
+    ...releases.map((stage) =>
+      scheduledJob(releases, stage, ['drift', 'clean-up'], 'Fails if it finds drift.', action),
+    ),
   ];
   refuseOwnJobs(pipeline, jobs);
   return script([

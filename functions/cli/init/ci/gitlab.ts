@@ -177,7 +177,7 @@ function rollbackJobs(stage: Stage, plan: StagePlan): Entry[] {
   const rules = [{ if: onPush, when: 'manual', allow_failure: true }];
   const environment = { name: ciEnvironment(stage, 'release') };
   const place = stage.plans.length > 1 ? `--env ${stage.environment} --plan ${plan.name}` : target(stage, plan);
-  const command = `lockkeeper rollback ${place} --wait \${${rollbackFlags}:-}`;
+  const command = `# shellcheck disable=SC2086 # Several flags.\nlockkeeper rollback ${place} --wait \${${rollbackFlags}:-}`;
   const comment = [
     `Returns ${stage.environment} to its previous release. Set ${rollbackFlags} for flags such as --to.`,
   ];
