@@ -19,7 +19,7 @@ import { diffVariables } from './env-diff.ts';
 import { checkBranches, checkPromotion } from './preflight.ts';
 import { vercelOp } from './project.ts';
 import { projectOf, teamQuery, type VercelCall } from './provider.ts';
-import { deploymentOutputs, redeploy, redeployStatus } from './redeploy.ts';
+import { deploymentOutputs, redeploy, redeployStatus, servedCommit } from './redeploy.ts';
 import { checkSensitive, sensitiveParam } from './sensitive.ts';
 import { branchDefault, customEnvironment, everyBranch, targetOf, targets } from './target.ts';
 import {
@@ -80,7 +80,14 @@ export const env: Op<LiveVariables> = {
   apply: applyVariables,
   lookup: (resource, call) => orAbsent(lookup(resource, call)),
   destroy: ({ id }, call) => deleteAt(call, path`/v9/projects/${projectOf(call)}/env/${id}`, teamQuery(call)),
-  redeploy: { group: groupOf, run: redeploy, status: redeployStatus, outputs: deploymentOutputs, announced: true },
+  redeploy: {
+    group: groupOf,
+    run: redeploy,
+    status: redeployStatus,
+    servedCommit,
+    outputs: deploymentOutputs,
+    announced: true,
+  },
   listParams: ['target', 'branch'],
   adopt: adoptVariables,
   sharedSettingHint:

@@ -21,6 +21,9 @@ import {
   startedByLockkeeper,
   withBranchUrl,
 } from './deployment.ts';
+import { findProject, promotesAutomatically } from './project.ts';
+import { liveCommit } from './promotion.ts';
+import { projectOf } from './provider.ts';
 import { isAt, parseVariableKey } from './variable.ts';
 import { findVariable, listVariables } from './variable-requests.ts';
 
@@ -121,4 +124,11 @@ export async function deploymentOutputs(target: string, call: OpCall): Promise<O
   }
   if (isFailed(current)) throw deploymentFailed(current);
   return isReady(current) ? withBranchUrl(outputsOf(current), current, call) : undefined;
+}
+
+/** Unless production waits for promotions, the newest build serves once it is ready. */
+export async function servedCommit(target: string, call: OpCall): Promise<string | undefined> {
+  const project = await findProject(call, projectOf(call), { rollbackInfo: true });
+  if (target === 'production' && !promotesAutomatically(project)) return liveCommit(project, call);
+  return (await deploymentsOfBranch(call, call.context.branch, target))[0]?.sha;
 }

@@ -62,6 +62,7 @@ export function withRedeploys(ports: Registry, run: Run, lines: readonly PhaseLi
       batch,
       batch.lines.map((id) => specs.get(id) as LineSpec),
       lines.length + at,
+      lines,
     ),
   );
   return [...planned, ...redeploys];
@@ -81,12 +82,26 @@ function toRedeployNode(ports: Registry, run: Run, { spec }: PhaseLine, lines: r
 }
 
 /** The job has no `needs`: it deploys whatever the ledger marks as due, even if some lines failed. */
-function redeployOf(ports: Registry, run: Run, batch: Batch, lines: readonly LineSpec[], order: number): PhaseLine {
+function redeployOf(
+  ports: Registry,
+  run: Run,
+  batch: Batch,
+  lines: readonly LineSpec[],
+  order: number,
+  all: readonly PhaseLine[],
+): PhaseLine {
   const first = lines[0] as LineSpec;
   const set = opOf(ports, first).redeploy?.params?.filter((name) => lines.some(({ params }) => params[name] === true));
   const params = Object.fromEntries((set ?? []).map((name) => [name, true]));
-  const { adapter, op, provider, account, commit, rollsBack } = first;
-  const redeploy = { group: groupOf(ports, run, first) as string, lines: batch.lines };
+  const { adapter, op, provider, account } = first;
+  // After a rollback, a promotion needs a build of its own live commit. Without one, the job asks which is served.
+  const promotion =
+    first.commit === undefined
+      ? undefined
+      : all.find(({ spec }) => promotedBy(ports, run, spec, [{ spec: first }]).length > 0);
+  const { commit, rollsBack } = promotion?.spec ?? first;
+  const keepsCode = commit !== undefined && !promotion && ({ keepsCode: true } as const);
+  const redeploy = { group: groupOf(ports, run, first) as string, lines: batch.lines, ...keepsCode };
   const spec = { id: batch.id, order, adapter, op, params, provider, needs: [], dependants: [], redeploy };
   return { spec: { ...spec, ...definedFields({ account, commit, rollsBack }) }, after: batch.after };
 }

@@ -70,6 +70,8 @@ export interface RedeployOp {
   run(written: readonly Remembered[], group: string, call: OpCall, params?: Params): Promise<boolean>;
   /** The redeploy stays due until this returns `deployed`. Absent: until `run` returns. Writes nothing. */
   status?(written: readonly Remembered[], group: string, call: OpCall): Promise<RedeployStatus>;
+  /** The commit that the deployment serves, or is about to. A repair after a rollback builds this one. Writes nothing. */
+  servedCommit?(group: string, call: OpCall): Promise<string | undefined>;
   /** The deployment's external outputs. Same contract as `awaitExternal`. */
   outputs(group: string, call: OpCall): Promise<Outputs | undefined>;
 }

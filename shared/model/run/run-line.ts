@@ -66,7 +66,13 @@ export interface LineSpec {
   /** A `verify` line, which runs once in this run even if nothing has changed (P14). */
   readonly verifies?: true;
   /** Marks a synthetic line that redeploys after `lines` have written. `group` identifies the deployment target (P8). */
-  readonly redeploy?: { readonly group: string; readonly lines: readonly string[]; readonly afterRestore?: true };
+  readonly redeploy?: {
+    readonly group: string;
+    readonly lines: readonly string[];
+    readonly afterRestore?: true;
+    /** Builds the commit that is served, which after a rollback may not be that of the lines. */
+    readonly keepsCode?: true;
+  };
   /** The redeploy line that provides this line's external outputs. */
   readonly redeployedBy?: string;
   /** Redeploy lines whose outputs this line needs. */

@@ -11,13 +11,14 @@ import type { Table } from '../../ports/table.ts';
 import { readFreeze } from '../../store/freezes/freeze.ts';
 import { listHeads, readHead } from '../../store/ledger/head.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
+import { listAcceptances } from '../../store/overrides/override.ts';
 import { recentRuns } from '../../store/runs/latest-runs.ts';
 import { isNewer } from '../../store/runs/open-runs.ts';
 import { readIntactRun } from '../../store/runs/run-store.ts';
 import { inBatches } from '../../table/in-batches.ts';
 import { type ScopeAddress, scopeKey } from '../../table/keys.ts';
 import { withUpstreamFailure } from './chain-waits.ts';
-import { readCurrentRelease, unknownRelease } from './current-release.ts';
+import { readCurrentRelease, unknownRelease, withAccepted } from './current-release.ts';
 import { readNext, readScopeLink } from './next-runs.ts';
 import { inPromotionOrder, upstreamOf } from './order.ts';
 import { readReleaseHolds, withReleaseHolds } from './release-holds.ts';
@@ -76,16 +77,17 @@ async function statusOfScope(
   const after = upstreamOf(policy, environment);
   const place = { plan, environment, ...(after !== undefined && { after }) };
   try {
-    const [head, freeze] = await together([
+    const [head, freeze, acceptances] = await together([
       readHead(ports.table, scopeKey(at)),
       readFreeze(ports, repository, environment),
+      listAcceptances(ports.table, scopeKey(at)),
     ]);
     const runs = await upToDate(ports.table, listed, head?.openRuns ?? []);
     const contents = await readCurrentRelease(ports.objects, at, head, runs);
     const link = await readScopeLink(ports, at, policy, runs, contents.current);
     const isListed = policy.plans.some(({ name }) => name === plan);
     const next = await readNext(ports, link, runs, isListed);
-    const current = withUpstreamFailure(contents.current, link);
+    const current = withAccepted(withUpstreamFailure(contents.current, link), acceptances, ports.clock.now());
     const isMentioned = next.some(({ waits }) => waits.some(({ reason }) => reason === 'freeze'));
     return { ...place, ...contents, current, holds: freeze && !isMentioned ? [freezeWait(freeze)] : [], next };
   } catch (error) {

@@ -15,11 +15,14 @@ export const undoneBy = (run: string, ledger: readonly LedgerLine[]): string[] =
     undoOutcome?.run === run ? [...undoOutcome.destroyed, ...(undoOutcome.restored ?? [])] : [],
   );
 
-/** Like {@link writtenBy}, grouped by line. Omits lines with no such resources. */
+const hasRunIn = (run: string, { command }: Entry): boolean =>
+  command?.last?.run === run && command.last.outcome === 'succeeded';
+
+/** Like {@link writtenBy}, with the commands that it ran, grouped by line. Omits lines with no such resources. */
 export function writtenByLine(run: string, ledger: readonly LedgerLine[]): ReadonlyMap<string, readonly string[]> {
   const lines = ledger.map(({ line, entries }): [string, string[]] => [
     line,
-    entries.filter((entry) => isWrittenBy(run, entry)).map(({ label }) => label),
+    entries.filter((entry) => isWrittenBy(run, entry) || hasRunIn(run, entry)).map(({ label }) => label),
   ]);
   return new Map(lines.filter(([, labels]) => labels.length > 0));
 }

@@ -4,7 +4,7 @@ import { codec } from '../../json/codec.ts';
 import { absent, all, any, below, type Condition, equal, lacks } from '../../ports/condition.ts';
 import type { Item, Table } from '../../ports/table.ts';
 import { rejectNewerFormat, unchangedSince } from '../../table/damaged.ts';
-import { overrideKey } from '../../table/keys.ts';
+import { overrideKey, scopePartition } from '../../table/keys.ts';
 import { type Writer, write } from '../../table/write.ts';
 import { isoTime } from '../../time/timestamps.ts';
 import { observedResourcesSchema } from './observed.ts';
@@ -84,6 +84,12 @@ export async function readOverride(
   line: string,
 ): Promise<Override | undefined> {
   return parseOverride(await table.get(overrideKey(scope, kind, line)));
+}
+
+/** The scope's acceptances of drift that have not been ended. They may have expired. */
+export async function listAcceptances(table: Table, scope: string): Promise<Override[]> {
+  const items = await table.query(scopePartition(scope), 'ACCEPT#');
+  return items.flatMap((item) => parseOverride(item) ?? []).filter(({ usedBy }) => usedBy === undefined);
 }
 
 const kinds: readonly OverrideKind[] = ['accept', 'lift', 'confirm'];

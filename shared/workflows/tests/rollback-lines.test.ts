@@ -407,3 +407,16 @@ test('a deploy script runs again once its build has gone back', async () => {
 
   expect(commands.ran().slice(5)).toEqual([expect.stringContaining('BUILD=1'), expect.stringContaining('DEPLOY=1')]);
 });
+
+test('a command that ran in an earlier stage has gone back', async () => {
+  const { release, rollBack, commands } = createRollbacks();
+  const plan = (n: string) => [
+    commandLine('build', { env: { V: n }, outputs: { image: {} } }),
+    stackLine('app', { image: { from: 'build.image' } }),
+  ];
+  commands.writes.push({ image: 'v1' }, { image: 'v2' }, { image: 'v1' });
+  await release('one', plan('1'));
+  await release('two', plan('2'));
+
+  expect(rollbackTexts(await rollBack({ include: ['build'] }))[0]).toContain('Went back: build, app.');
+});

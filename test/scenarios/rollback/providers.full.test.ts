@@ -254,6 +254,31 @@ describe('during an incident', () => {
       approve({ writes: ['PATCH /**/env/*', 'PATCH /**/env/*', 'POST /**/deployments'] }),
     ]));
 
+  it('status names the accepted line that the fix has not reached', () =>
+    play(children.vercel, [
+      ...release(env('one')),
+      edit,
+      { command: 'accept it --until 7d --reason incident --env production' },
+      { main: true, plan: planOf(env('fix')), expect: { status: 'complete', writes: 0 } },
+      { command: 'status', expect: { says: ['hand edit is accepted: `it`'] } },
+    ]));
+
+  it.each([0, 5])('a repair of a line that stayed, %i minutes later, keeps the code that went back', (minutes) => {
+    const other = (OTHER: string): object => lineOf(children.vercel, { id: 'other', values: { OTHER } });
+    return play(
+      children.vercel,
+      [
+        ...['one', 'two'].flatMap((value) => [...release(env(value), other(value)), { minutes: 5 }]),
+        ...[rollback({}, ' --exclude it'), approve(), ...(minutes > 0 ? [{ minutes }] : []), edit],
+        { command: 'reconcile it --env production' },
+        approve(),
+        { minutes: 5 },
+        { command: 'drift --env production', expect: { writes: 0, live: { code: 'earlier', hasValues: true } } },
+      ],
+      { settings: { vercel: { outcome: 'READY', outcomeMs: 60_000 } } },
+    );
+  });
+
   it('no advice leads back to the faulty commit', () =>
     play(children.vercel, [
       ...release(env('one')),
