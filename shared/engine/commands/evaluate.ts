@@ -9,11 +9,11 @@ import type { Override } from '../../store/overrides/override.ts';
 import { confirmsText, readConfirmation } from '../apply/manual-step.ts';
 import { emptyReading } from '../inspect/context.ts';
 import { hideSecrets } from '../inspect/inspect.ts';
-import { afterEarlierBuilds } from '../rollback/rebuilt.ts';
 import { textOf } from './destroy-scripts.ts';
 import { type FoundCommand, findCommand } from './entry.ts';
 import { type CommandContext, type CurrentInputs, changedInputs, readInputs } from './inputs.ts';
 import { hasOutputs, interruptionStep } from './interrupted.ts';
+import { afterEarlierBuilds } from './rebuilt.ts';
 import { settleCommand } from './teardowns.ts';
 import { variablesOf } from './values.ts';
 

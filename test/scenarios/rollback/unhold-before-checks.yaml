@@ -17,7 +17,14 @@ steps:
   - ciCheck: { name: test }
   - main: true
     plan:
-      - { id: mode, adapter: vercel, op: env, custom_environment: staging, values: { MODE: faulty }, environments: [staging] }
+      - {
+          id: mode,
+          adapter: vercel,
+          op: env,
+          custom_environment: staging,
+          values: { MODE: faulty },
+          environments: [staging],
+        }
   - ciCheck: { name: test }
   - command: rollback --env staging
     as: kim
@@ -27,7 +34,14 @@ steps:
     expect: { status: awaiting, writes: 0 }
   - main: true
     plan:
-      - { id: mode, adapter: vercel, op: env, custom_environment: staging, values: { MODE: good }, environments: [staging] }
+      - {
+          id: mode,
+          adapter: vercel,
+          op: env,
+          custom_environment: staging,
+          values: { MODE: good },
+          environments: [staging],
+        }
   - command: unhold staging
     as: robin
     expect: { writes: 0, says: [gives way to commit, Waits for checks] }

@@ -3,8 +3,8 @@
 import type { CommandAttempt } from '../../model/ledger/command-entry.ts';
 import { hasPurpose } from '../../model/run/purpose.ts';
 import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
-import { commandOf } from '../commands/entry.ts';
-import type { CommandContext } from '../commands/inputs.ts';
+import { commandOf } from './entry.ts';
+import type { CommandContext } from './inputs.ts';
 
 /** Reasons for a command to run. Empty outside a rollback. */
 export async function afterEarlierBuilds(
