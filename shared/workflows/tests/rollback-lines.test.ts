@@ -106,7 +106,7 @@ test('a command runs from the earlier commit if it opts in, and any line can opt
   const { release, rollBack, commands, harness } = createRollbacks();
   const plan = (n: string) => [
     commandLine('deploy', { env: { V: n }, on_rollback: 'run' }),
-    setting('schema', n, { on_rollback: 'stay' }),
+    setting('schema', n, n === '1' ? { on_rollback: 'stay' } : {}),
   ];
   await release('one', plan('1'));
   await release('two', plan('2'));

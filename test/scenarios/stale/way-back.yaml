@@ -1,4 +1,4 @@
-name: An apply of yesterday’s commit changes nothing, and names ways back that need no force push
+name: An apply of yesterday’s commit changes nothing, and names a way back that needs no force push
 rules: [P6]
 plan: [{ id: env, adapter: vercel, op: env, target: production, values: { MODE: good } }]
 steps:
@@ -13,5 +13,5 @@ steps:
     expect:
       exit: 0
       status: stale
-      says: [release the revert, "--restore", "!No action needed", "!as the tip"]
+      says: [lockkeeper rollback --env production --to, "!No action needed", "!as the tip"]
       vercel: { MODE@production: bad }
