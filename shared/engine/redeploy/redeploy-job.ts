@@ -33,6 +33,7 @@ import { storeOutputs } from '../values/outputs.ts';
 import { type Due, dueIn, writtenIn } from './due.ts';
 import { findFailedWriter } from './failed-writer.ts';
 import { redeployFailed } from './redeploy-failed.ts';
+import { atServedCommit } from './served-commit.ts';
 
 interface RedeployContext {
   readonly ports: WorkerPorts;
@@ -61,20 +62,13 @@ export const redeployLine: LineJob = async (ports, run, line, secrets) => {
   if (paused !== undefined) return { later: secondsUntil(paused, ports.clock.now()) };
   const guard = deadline(ports.clock, line.until, entry.lease.deadline);
   try {
-    const bound = await bindLineOp(ports, run, line, secrets, guard);
-    return await redeploy(await atServedCommit({ ports, run, scope, line, guard, lease: entry.lease, ...bound }));
+    const bound = await atServedCommit(line.spec, await bindLineOp(ports, run, line, secrets, guard));
+    return await redeploy({ ports, run, scope, line, guard, lease: entry.lease, ...bound });
   } catch (error) {
     if (!(error instanceof LockkeeperError) || error.code === 'STORE_UNREACHABLE') throw error;
     return afterError(ports, line, error);
   }
 };
-
-/** A repair is approved for values, so it must not change the code. */
-async function atServedCommit(job: RedeployContext): Promise<RedeployContext> {
-  const { op, call, line } = job;
-  const sha = line.spec.redeploy?.keepsCode && (await op.redeploy?.servedCommit?.(line.spec.redeploy.group, call));
-  return sha ? { ...job, call: { ...call, context: { ...call.context, sha } } } : job;
-}
 
 async function redeploy(job: RedeployContext): Promise<JobOutcome> {
   const { ports, line, op } = job;

@@ -2,6 +2,7 @@ import { canonicalJson } from '../../json/canonical-json.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import type { ActiveLine } from '../../model/config/plan.ts';
 import { declaredOutputs } from '../../model/op/declared-outputs.ts';
+import { isStaying } from '../../model/run/rollback.ts';
 import type { Run, RunTarget } from '../../model/run/run.ts';
 import type { LineSpec } from '../../model/run/run-line.ts';
 import { outputsIn } from '../../plan/references.ts';
@@ -100,7 +101,10 @@ function redeployOf(
       ? undefined
       : all.find(({ spec }) => promotedBy(ports, run, spec, [{ spec: first }]).length > 0);
   const { commit, rollsBack } = promotion?.spec ?? first;
-  const keepsCode = commit !== undefined && !promotion && ({ keepsCode: true } as const);
+  const codeStays = all.some(
+    ({ spec }) => sameProvider(spec, first) && !opOf(ports, spec).redeploy && isStaying(spec.rollback),
+  );
+  const keepsCode = (codeStays || (commit !== undefined && !promotion)) && ({ keepsCode: true } as const);
   const redeploy = { group: groupOf(ports, run, first) as string, lines: batch.lines, ...keepsCode };
   const spec = { id: batch.id, order, adapter, op, params, provider, needs: [], dependants: [], redeploy };
   return { spec: { ...spec, ...definedFields({ account, commit, rollsBack }) }, after: batch.after };

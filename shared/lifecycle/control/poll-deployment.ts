@@ -1,4 +1,5 @@
 import { waitFailure } from '../../engine/inspect/await-external.ts';
+import { atServedCommit } from '../../engine/redeploy/served-commit.ts';
 import { hasCode, LockkeeperError } from '../../errors/error.ts';
 import type { WriteGuard } from '../../http/request.ts';
 import type { ResolvedParams } from '../../model/op/value.ts';
@@ -37,13 +38,14 @@ export async function readOnlyCall(
   line: RunLine,
 ): ReturnType<typeof bindLineOp> {
   const variables = credentialsOf(opOf(ports, line.spec), line.spec.provider).map(({ variable }) => variable);
-  return bindLineOp(
+  const bound = await bindLineOp(
     ports,
-    run,
+    { ...run, commit: line.spec.commit ?? run.commit },
     line,
     await resolveSecretSet(ports.secrets, run.environment, [], variables, ports.redactor),
     readOnlyGuard,
   );
+  return atServedCommit(line.spec, bound);
 }
 
 /** Resolves a line's parameters from public outputs alone. */

@@ -1,8 +1,9 @@
-import { groupOf, sameProvider } from '../../engine/redeploy/with-redeploys.ts';
+import { groupOf, promotedBy, sameProvider } from '../../engine/redeploy/with-redeploys.ts';
 import { LockkeeperError } from '../../errors/error.ts';
 import { canonicalJson } from '../../json/canonical-json.ts';
 import { jsonEquals } from '../../json/json-value.ts';
 import type { PreflightFinding } from '../../model/op/op.ts';
+import { isStaying } from '../../model/run/rollback.ts';
 import type { Run } from '../../model/run/run.ts';
 import { isScan } from '../../model/run/run-kind.ts';
 import type { LineSpec } from '../../model/run/run-line.ts';
@@ -50,6 +51,7 @@ export async function withPreflight(
   const groups = Map.groupBy(checked, ({ adapter, op, provider }) => canonicalJson([adapter, op, provider]));
   const found = [
     ...ungatedPromotions(ports, run, specs),
+    ...stayingPromotions(ports, run, specs),
     ...(await Promise.all([...groups.values()].map(check))).flat(),
   ];
   const distinct = found.filter(
@@ -88,4 +90,17 @@ function ungatedPromotions(ports: Pick<Ports, 'registry'>, run: Run, specs: read
 /** Only a local run can be unpushed: an installation refuses such a command when it arrives. */
 async function isUnpushed({ codeHost }: Pick<Ports, 'codeHost'>, { branch, pullRequest }: Run): Promise<boolean> {
   return pullRequest === undefined && (await codeHost.isUnpushed?.(branch)) === true;
+}
+
+/** A deployment keeps the values that it was built with, so they do not go back without a promotion. */
+function stayingPromotions(ports: Pick<Ports, 'registry'>, run: Run, specs: readonly LineSpec[]): PreflightFinding[] {
+  const going = specs.filter(({ rollback }) => !isStaying(rollback)).map((spec) => ({ spec }));
+  return specs
+    .filter(({ rollback }) => isStaying(rollback))
+    .flatMap((promotion) => {
+      const line = promotedBy(ports, run, promotion, going)[0]?.spec.id;
+      const message = `Line ${promotion.id} stays, so the values that go back are built with the newer code, and that build is not promoted.`;
+      const hint = 'Production keeps the newer values until you promote that build at the provider.';
+      return line === undefined ? [] : [{ line, warning: { code: 'NOT_PROMOTED', message, hint } }];
+    });
 }

@@ -102,6 +102,10 @@ export interface LineRollback {
   readonly follows?: readonly string[];
 }
 
+/** Until the line is planned, only its role tells. */
+export const isStaying = (line: LineRollback | undefined): boolean =>
+  line?.planned ? line.planned.stays !== undefined : line?.role === 'excluded' || line?.role === 'forward-only';
+
 /** The outputs of a planned line that lines can use without applying it. */
 export interface CarriedOutputs {
   /** Outputs that differ between the two commits. */

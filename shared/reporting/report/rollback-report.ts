@@ -65,7 +65,10 @@ function stayingLines(report: RunReport, lines: readonly RunLine[]): StayingLine
       .filter(goesBack)
       .map((one) => one.spec.id);
     const usedBy = (spec.command ? lines : [])
-      .filter((one) => one.spec.command && one.spec.needs.includes(spec.id) && goesBack(one))
+      .filter(
+        (one) =>
+          one.spec.command && goesBack(one) && reachable(one.spec.needs, (id) => byId.get(id)?.spec.needs).has(spec.id),
+      )
       .map((one) => one.spec.id);
     return [{ line: spec.id, ...stay, ...(loses.length > 0 && { loses }), ...(usedBy.length > 0 && { usedBy }) }];
   });

@@ -10,7 +10,6 @@ import { count, formatUtc } from '../../render/text/labels.ts';
 import { appliedSummary, failureSummary } from '../../render/text/progress-summary.ts';
 import { wroteNothing } from '../../store/dashboard/run-outcome.ts';
 import { type Head, liveCommitsOf } from '../../store/ledger/head.ts';
-import type { Override } from '../../store/overrides/override.ts';
 import { receiptsOf } from '../../store/receipts/chain.ts';
 import type { Receipt } from '../../store/receipts/receipt.ts';
 import { leftChanges } from '../../store/receipts/releases.ts';
@@ -99,20 +98,6 @@ function rolledBack(
   );
   const text = `Rolled back from ${rollback?.from.commit.slice(0, 7)} at ${formatUtc(at)}.${others.join('')}`;
   return { state: 'released', commit, run, at, text, rollback: { ...definedFields({ from: release?.commit }), lines } };
-}
-
-/** A release completes without writing such a line, which can therefore still have an earlier commit's fault. */
-export function withAccepted(
-  current: Contents['current'],
-  acceptances: readonly Override[],
-  now: number,
-): Contents['current'] {
-  const ids = acceptances.filter(({ until = '' }) => Date.parse(until) > now).map(({ line }) => line);
-  if (current.state !== 'released' || ids.length === 0) return current;
-  return {
-    ...current,
-    text: `${current.text} Not applied while a hand edit is accepted: ${listed(ids, 'and', maxNamedLines)}.`,
-  };
 }
 
 /** How far promotion has brought the environment. A rollback does not make newer commits wait for their turn again. */

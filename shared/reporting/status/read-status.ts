@@ -17,8 +17,9 @@ import { isNewer } from '../../store/runs/open-runs.ts';
 import { readIntactRun } from '../../store/runs/run-store.ts';
 import { inBatches } from '../../table/in-batches.ts';
 import { type ScopeAddress, scopeKey } from '../../table/keys.ts';
+import { withAccepted } from './accepted-lines.ts';
 import { withUpstreamFailure } from './chain-waits.ts';
-import { readCurrentRelease, unknownRelease, withAccepted } from './current-release.ts';
+import { readCurrentRelease, unknownRelease } from './current-release.ts';
 import { readNext, readScopeLink } from './next-runs.ts';
 import { inPromotionOrder, upstreamOf } from './order.ts';
 import { readReleaseHolds, withReleaseHolds } from './release-holds.ts';
@@ -87,7 +88,7 @@ async function statusOfScope(
     const link = await readScopeLink(ports, at, policy, runs, contents.current);
     const isListed = policy.plans.some(({ name }) => name === plan);
     const next = await readNext(ports, link, runs, isListed);
-    const current = withAccepted(withUpstreamFailure(contents.current, link), acceptances, ports.clock.now());
+    const current = await withAccepted(ports.objects, at, withUpstreamFailure(contents.current, link), acceptances);
     const isMentioned = next.some(({ waits }) => waits.some(({ reason }) => reason === 'freeze'));
     return { ...place, ...contents, current, holds: freeze && !isMentioned ? [freezeWait(freeze)] : [], next };
   } catch (error) {

@@ -95,7 +95,7 @@ export async function newRollback(
 async function continuedAttempt(
   { objects, table }: Pick<Ports, 'objects' | 'table'>,
   at: ScopeAddress,
-  { to, of, include = [], options }: RollbackCommand,
+  { to, of, include = [], exclude = [], options }: RollbackCommand,
 ): Promise<RollbackRequest | undefined> {
   if (to !== undefined || of !== undefined) return undefined;
   const last = (await recentRuns(table, at.repository)).find(
@@ -104,7 +104,7 @@ async function continuedAttempt(
   if (!last || (hasEnded(last) && last.outcome !== 'failed')) return undefined;
   // After a refusal, the same target and lines would only be refused again.
   const isRetry = hasEnded(last) && failureOf(last) !== 'ROLLBACK_REFUSED';
-  if (!isRetry && include.length === 0 && !options.reconcile) return undefined;
+  if (!isRetry && include.length + exclude.length === 0 && !options.reconcile) return undefined;
   const request = purposeIf(last, 'rollback');
   for await (const { receipt } of releasesOf(objects, at)) {
     const isUnchanged = receipt.run === request?.from.run || (receipt.rollback && receipt.commit === last.commit);
@@ -203,7 +203,6 @@ function impliedCommit(
   { of, include, options }: RollbackCommand,
 ): string | undefined {
   if (!receipt.rollback) return undefined;
-  const overwrites = options.reconcile && receipt.rollback.stays.some(({ reason }) => reason === 'accepted');
-  if (!isComplete || include?.length || overwrites) return receipt.commit;
+  if (!isComplete || include?.length || options.reconcile) return receipt.commit;
   return of === undefined ? undefined : receipt.rollback.from.commit;
 }

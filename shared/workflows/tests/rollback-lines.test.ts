@@ -361,6 +361,16 @@ describe('another try of a rollback that wrote nothing', () => {
     expect(harness.provider.names()).toEqual(['db=3', 'price=1']);
   });
 
+  test('adds an exclusion to one that waits, and --reconcile then goes no further', async () => {
+    const { ask, rollBack, harness, to } = await released();
+    await ask({ to });
+
+    await rollBack({ exclude: ['db'] });
+    await rollBack({ options });
+
+    expect(harness.provider.names()).toEqual(['db=3', 'price=1']);
+  });
+
   test.each<[string[], Asked, string[]]>([
     [['db', 'price'], { include: ['price'] }, ['db=3', 'price=2']],
     [['db', 'price'], {}, ['db=2', 'price=2']],
@@ -392,20 +402,23 @@ test('a line that the failed release never reached keeps its commit', async () =
   expect(liveCommitsOf(head)?.lines).toEqual({ migrate: commitOf('two') });
 });
 
-test('a deploy script runs again once its build has gone back', async () => {
+test.each<Asked[]>([
+  [{ include: ['build'] }, { include: ['build'] }],
+  [{ include: ['build'], exclude: ['deploy'] }, { include: ['deploy'] }],
+])('a deploy script runs once more after its build has gone back (%j, %j)', async (...steps) => {
   const { release, rollBack, commands } = createRollbacks();
   const plan = (n: string) => [
     commandLine('build', { env: { BUILD: n } }),
-    commandLine('deploy', { env: { DEPLOY: n }, depends_on: ['build'], on_rollback: 'run' }),
+    commandLine('migrate', { env: { V: n }, depends_on: ['build'] }),
+    commandLine('deploy', { env: { DEPLOY: n }, depends_on: ['migrate'], on_rollback: 'run' }),
   ];
   await release('one', plan('1'));
   await release('two', plan('2'));
-  expect((await rollBack()).rollback?.stays).toMatchObject([{ line: 'build', usedBy: ['deploy'] }]);
+  expect((await rollBack()).rollback?.stays[0]).toMatchObject({ line: 'build', usedBy: ['deploy'] });
 
-  await rollBack({ include: ['build'] });
-  await rollBack({ include: ['build'] });
+  for (const asked of steps) await rollBack(asked);
 
-  expect(commands.ran().slice(5)).toEqual([expect.stringContaining('BUILD=1'), expect.stringContaining('DEPLOY=1')]);
+  expect(commands.ran().slice(7)).toEqual(['./build BUILD=1', './deploy DEPLOY=1']);
 });
 
 test('a command that ran in an earlier stage has gone back', async () => {

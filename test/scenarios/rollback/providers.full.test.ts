@@ -48,6 +48,18 @@ describe('vercel.promote', () => {
       approve({ live: { ...tip, hasValues: true } }),
     ]));
 
+  it.each([false, true])('keeps the newer code if it is excluded (automatic: %s)', (autoAssignCustomDomains) =>
+    staged([
+      ...release(promote, env('one')),
+      ...release(promote, env('two')),
+      { edit: [{ 'vercel.project': { autoAssignCustomDomains } }] },
+      rollback({ says: ['Line release stays'] }, ' --exclude release'),
+      approve({ says: ['NOT_PROMOTED'] }),
+      { minutes: 5 },
+      { command: 'drift --env production', expect: { live: { code: 'tip', hasValues: autoAssignCustomDomains } } },
+    ]),
+  );
+
   const database = (id: string): object[] => [
     { id, adapter: 'neon', op: 'branch', name: id },
     lineOf(children.vercel, { values: { URL: { from: `${id}.connection_string` } } }),
@@ -260,7 +272,11 @@ describe('during an incident', () => {
       edit,
       { command: 'accept it --until 7d --reason incident --env production' },
       { main: true, plan: planOf(env('fix')), expect: { status: 'complete', writes: 0 } },
-      { command: 'status', expect: { says: ['hand edit is accepted: `it`'] } },
+      { minutes: 8 * 24 * 60 },
+      { command: 'status', expect: { says: ['accepted hand edit: `it`'] } },
+      { command: 'reconcile it --env production' },
+      approve(),
+      { command: 'status', expect: { says: ['!hand edit'] } },
     ]));
 
   it.each([0, 5])('a repair of a line that stayed, %i minutes later, keeps the code that went back', (minutes) => {
