@@ -17,7 +17,7 @@ export async function githubChecks(
     throw codedError(
       'CHECKS_UNKNOWN',
       `Cannot read the checks in \`wait_for\`: ${missing} is not set.`,
-      `Set it. ${accessHint}`,
+      `Set it, and repeat the command or job that started this run. ${accessHint}`,
     );
   }
   return commitChecks(githubApi(context), commit, { accessHint, ...(name && run && { job: { name, run } }) });

@@ -10,6 +10,7 @@ import {
 } from '../../model/ledger/command-entry.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
 import { declaredOutputs } from '../../model/op/declared-outputs.ts';
+import { hasPurpose } from '../../model/run/purpose.ts';
 import type { JobOutcome, LineResult, RunLine } from '../../model/run/run-line.ts';
 import { fingerprint } from '../../secrets/fingerprint.ts';
 import { consumeOverride } from '../../store/overrides/override.ts';
@@ -121,7 +122,14 @@ async function newAttempt(
   const checkout = source && 'object' in source && source.object.startsWith(teardownPrefix) && { checkout: source };
   const teardown = destroy && { destroy, sources, uses: await readUsedResources(job), ...checkout };
   const kept = destroy ? variablesOf(params).filter(({ secret }) => secret === undefined) : [];
-  const attempt = { ...inputs, run: run.id, at: isoNow(ports.clock), outputs: outputsOf(job), ...teardown };
+  const attempt = {
+    ...inputs,
+    run: run.id,
+    at: isoNow(ports.clock),
+    outputs: outputsOf(job),
+    ...teardown,
+    ...(hasPurpose(run, 'rollback') && { inRollback: true as const }),
+  };
   return sealValues(ports, attempt, {
     variables: Object.fromEntries(kept.map((one) => [one.path, one.value])),
     outputs: {},

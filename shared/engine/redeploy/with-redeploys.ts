@@ -101,9 +101,9 @@ function redeployOf(
       ? undefined
       : all.find(({ spec }) => promotedBy(ports, run, spec, [{ spec: first }]).length > 0);
   const { commit, rollsBack } = promotion?.spec ?? first;
-  const codeStays = all.some(
-    ({ spec }) => sameProvider(spec, first) && !opOf(ports, spec).redeploy && isStaying(spec.rollback),
-  );
+  const deployers = all.filter(({ spec }) => sameProvider(spec, first) && !opOf(ports, spec).redeploy);
+  const codeStays =
+    deployers.length > 0 ? deployers.every(({ spec }) => isStaying(spec.rollback)) : first.rollback?.hasNewerDeployer;
   const keepsCode = (codeStays || (commit !== undefined && !promotion)) && ({ keepsCode: true } as const);
   const redeploy = { group: groupOf(ports, run, first) as string, lines: batch.lines, ...keepsCode };
   const spec = { id: batch.id, order, adapter, op, params, provider, needs: [], dependants: [], redeploy };

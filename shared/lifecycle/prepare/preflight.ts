@@ -99,8 +99,9 @@ function stayingPromotions(ports: Pick<Ports, 'registry'>, run: Run, specs: read
     .filter(({ rollback }) => isStaying(rollback))
     .flatMap((promotion) => {
       const line = promotedBy(ports, run, promotion, going)[0]?.spec.id;
-      const message = `Line ${promotion.id} stays, so the values that go back are built with the newer code, and that build is not promoted.`;
-      const hint = 'Production keeps the newer values until you promote that build at the provider.';
+      const message = `Line ${promotion.id} stays, so the values that go back are built with the newer code, and this run does not promote that build.`;
+      const hint =
+        'Unless the provider promotes builds by itself, production keeps the newer values until you promote that one there.';
       return line === undefined ? [] : [{ line, warning: { code: 'NOT_PROMOTED', message, hint } }];
     });
 }

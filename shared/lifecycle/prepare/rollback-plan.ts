@@ -2,10 +2,11 @@
 
 import { together } from '../../async/together.ts';
 import { readPlanLines } from '../../engine/plan-file/plan-lines.ts';
+import { sameProvider } from '../../engine/redeploy/with-redeploys.ts';
 import { codedError } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import type { ActiveLine, Scalar } from '../../model/config/plan.ts';
-import { isOneTimeEntry, isOrphan, type LedgerLine } from '../../model/ledger/entry.ts';
+import { type Entry, isOneTimeEntry, isOrphan, type LedgerLine } from '../../model/ledger/entry.ts';
 import { identityHash } from '../../model/ledger/identity.ts';
 import { stackOpOf } from '../../model/op/line-kind.ts';
 import type { Outputs } from '../../model/op/resource.ts';
@@ -52,7 +53,13 @@ export async function readRollbackPlan(ports: Ports, run: Run): Promise<PastPlan
   const specs = plan.lines.map((line) => {
     const outputs = releasedOutputs(released.find((one) => one.line === line.id));
     const current = request.include && isStack(ports, line) && { current: outputsAfter(replaced, line.id) };
-    const rollback = { role: roleOf(line), ...outputs, ...current, ...heirsOf(ports, line, newer) };
+    const rollback = {
+      role: roleOf(line),
+      ...outputs,
+      ...current,
+      ...heirsOf(ports, line, newer),
+      ...newerDeployer(ports, line, newer),
+    };
     return [line.id, { rollsBack: true, rollback }] as const;
   });
   return {
@@ -93,6 +100,18 @@ function heirsOf({ registry }: Ports, line: ActiveLine, newer: readonly LedgerLi
       : op.databases && registry.find(other.adapter, other.op)?.databases;
   const heirs = newer.filter(isAlike).map((one) => one.line);
   return heirs.length > 0 ? { heirs } : {};
+}
+
+function newerDeployer(
+  { registry }: Ports,
+  line: ActiveLine,
+  newer: readonly LedgerLine[],
+): Pick<LineRollback, 'hasNewerDeployer'> {
+  const deploys = (entry: Entry): boolean =>
+    sameProvider(line, { ...entry, params: {} }) && !registry.find(entry.adapter, entry.op)?.redeploy;
+  return opOf({ registry }, line).redeploy && newer.some(({ entries }) => entries.some(deploys))
+    ? { hasNewerDeployer: true }
+    : {};
 }
 
 /** Only a line that ended well has reported what its state holds. */

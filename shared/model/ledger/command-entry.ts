@@ -53,6 +53,8 @@ export interface CommandAttempt extends CommandInputs {
   readonly run: string;
   /** When it started, ISO 8601. */
   readonly at: string;
+  /** The commands before it may then have been at another commit. */
+  readonly inRollback?: true;
   readonly destroy?: DestroyCommand;
   /** With `destroy`, in an unprotected environment: checked again before it gets the stored values. */
   readonly sources?: readonly CredentialSource[];

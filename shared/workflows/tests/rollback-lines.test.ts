@@ -433,3 +433,20 @@ test('a command that ran in an earlier stage has gone back', async () => {
 
   expect(rollbackTexts(await rollBack({ include: ['build'] }))[0]).toContain('Went back: build, app.');
 });
+
+test('a revert deploys its build, although the deploy script has already gone back', async () => {
+  const { release, rollBack, commands } = createRollbacks();
+  const plan = (build: string, deploy = build) => [
+    commandLine('build', { env: { V: build }, when_changed: ['src'] }),
+    commandLine('deploy', { env: { V: deploy }, when_changed: ['src'], depends_on: ['build'], on_rollback: 'run' }),
+  ];
+  const files = { 'src/app.js': '' };
+  await release('one', plan('1'), files);
+  await release('two', plan('2'), files);
+  await rollBack();
+
+  await release('revert', plan('1'), files);
+  await release('later', plan('3', '1'), files);
+
+  expect(commands.ran().slice(5)).toEqual(['./build V=1', './deploy V=1', './build V=3']);
+});

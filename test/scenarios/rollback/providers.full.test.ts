@@ -60,6 +60,15 @@ describe('vercel.promote', () => {
     ]),
   );
 
+  it('keeps the newer code if it was added since', () =>
+    staged([
+      ...release(env('one')),
+      ...release(promote, env('two')),
+      { edit: [{ 'vercel.project': { autoAssignCustomDomains: true } }] },
+      ...[rollback(), approve(), { minutes: 5 }],
+      { command: 'drift --env production', expect: { live: { code: 'tip', hasValues: true } } },
+    ]));
+
   const database = (id: string): object[] => [
     { id, adapter: 'neon', op: 'branch', name: id },
     lineOf(children.vercel, { values: { URL: { from: `${id}.connection_string` } } }),
