@@ -1,11 +1,13 @@
 /** A deploy script can use a build without any output, as through a `latest` tag. A rollback can part the two, so it then follows the build. */
 
 import type { CommandAttempt } from '../../model/ledger/command-entry.ts';
+import { hasApprovedWrites } from '../../model/run/approved-work.ts';
 import { hasPurpose } from '../../model/run/purpose.ts';
 import { traitsOf } from '../../model/run/purpose-traits.ts';
+import { isStaying } from '../../model/run/rollback.ts';
 import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
+import { writerOf } from '../../store/ledger/written-by.ts';
 import { readRunLine } from '../../store/runs/run-store.ts';
-import { commandOf } from './entry.ts';
 import type { CommandContext } from './inputs.ts';
 
 /** Reasons for a command to run. Empty unless this is a rollback, or the command last ran in one. */
@@ -13,18 +15,26 @@ export async function afterEarlierBuilds(
   { ports, scope, run, line }: CommandContext,
   own: CommandAttempt,
 ): Promise<string[]> {
-  const follows = hasPurpose(run, 'rollback') || (own.inRollback && !traitsOf(run).usesLiveCommits);
-  if (!follows || own.run === run.id) return [];
+  if (own.run === run.id || line.spec.needs.length === 0) return [];
+  if (!hasPurpose(run, 'rollback'))
+    return own.inRollback && !traitsOf(run).usesLiveCommits ? ['it last ran in a rollback'] : [];
+  if (own.inRollback && own.commit !== run.commit && !isStaying(line.spec.rollback))
+    return ['it last ran in another rollback'];
   const reasons: string[] = [];
   const earlier = new Set(line.spec.needs);
   for (const id of earlier) {
     const { spec, result } = (await readRunLine(ports.table, run.id, id)) ?? {};
     for (const needed of spec?.needs ?? []) earlier.add(needed);
-    if (!spec?.command) continue;
-    const ledger = await readLedgerLine(ports.table, scope, spec.id);
-    const last = ledger && commandOf(ledger)?.command.last;
-    const hasRun = last?.run === run.id || (last && (last.inRollback || own.inRollback) && last.at > own.at);
-    if (hasRun || result?.changes.some(({ as }) => as === 'run')) reasons.push(`${spec.id} runs before it`);
+    if (!spec || !(spec.command || (spec.stack && spec.rollback?.role === 'named'))) continue;
+    const { entries = [] } = (await readLedgerLine(ports.table, scope, id)) ?? {};
+    const hasWritten = entries.some(
+      (entry) => writerOf(entry) === run.id || (entry.command?.last?.inRollback && entry.command.last.at > own.at),
+    );
+    const isDue =
+      hasApprovedWrites(spec) ||
+      result?.status === 'pending' ||
+      result?.changes.some(({ kind }) => kind !== 'unchanged');
+    if (hasWritten || isDue) reasons.push(`${id} goes back before it`);
   }
   return reasons;
 }

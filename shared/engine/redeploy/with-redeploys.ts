@@ -103,7 +103,8 @@ function redeployOf(
   const { commit, rollsBack } = promotion?.spec ?? first;
   const deployers = all.filter(({ spec }) => sameProvider(spec, first) && !opOf(ports, spec).redeploy);
   const codeStays =
-    deployers.length > 0 ? deployers.every(({ spec }) => isStaying(spec.rollback)) : first.rollback?.hasNewerDeployer;
+    !deployers.some(({ spec }) => opOf(ports, spec).promotes && !isStaying(spec.rollback)) &&
+    (first.rollback?.hasNewerDeployer || deployers.some(({ spec }) => isStaying(spec.rollback)));
   const keepsCode = (codeStays || (commit !== undefined && !promotion)) && ({ keepsCode: true } as const);
   const redeploy = { group: groupOf(ports, run, first) as string, lines: batch.lines, ...keepsCode };
   const spec = { id: batch.id, order, adapter, op, params, provider, needs: [], dependants: [], redeploy };

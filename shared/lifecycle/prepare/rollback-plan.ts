@@ -58,7 +58,11 @@ export async function readRollbackPlan(ports: Ports, run: Run): Promise<PastPlan
       ...outputs,
       ...current,
       ...heirsOf(ports, line, newer),
-      ...newerDeployer(ports, line, newer),
+      ...newerDeployer(
+        ports,
+        line,
+        newer.filter((one) => !ids.includes(one.line)),
+      ),
     };
     return [line.id, { rollsBack: true, rollback }] as const;
   });

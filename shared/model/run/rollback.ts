@@ -50,7 +50,7 @@ export interface StayingLine extends Stay {
   readonly line: string;
   /** Lines that it depends on, and that go back without it. */
   readonly loses?: readonly string[];
-  /** For a command: the commands that depend on it, and that run without it. */
+  /** For a command or stack: the commands that depend on it, and that run without it. */
   readonly usedBy?: readonly string[];
 }
 

@@ -31,7 +31,7 @@ const reasons: Readonly<Record<Stay['reason'], (line: string, subjects: string) 
 function stayText({ line, reason, subjects, more, loses, usedBy }: StayingLine): string {
   const risk = loses ? ` Check that it works with the earlier ${lineList(loses)}.` : '';
   const build = usedBy
-    ? ` If it is a build, then ${lineList(usedBy)} will deploy the newer code unless you include it.`
+    ? ` If it builds what ${lineList(usedBy)} deploys, the newer code stays live until you include it.`
     : '';
   return `Stays: ${reasons[reason](plain(line), list(subjects, more))}.${risk}${build}`;
 }

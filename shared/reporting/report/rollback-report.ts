@@ -64,7 +64,7 @@ function stayingLines(report: RunReport, lines: readonly RunLine[]): StayingLine
       .flatMap((id) => byId.get(id) ?? [])
       .filter(goesBack)
       .map((one) => one.spec.id);
-    const usedBy = (spec.command ? lines : [])
+    const usedBy = (spec.command || spec.stack ? lines : [])
       .filter(
         (one) =>
           one.spec.command && goesBack(one) && reachable(one.spec.needs, (id) => byId.get(id)?.spec.needs).has(spec.id),

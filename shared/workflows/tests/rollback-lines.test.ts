@@ -450,3 +450,19 @@ test('a revert deploys its build, although the deploy script has already gone ba
 
   expect(commands.ran().slice(5)).toEqual(['./build V=1', './deploy V=1', './build V=3']);
 });
+
+test.each(['included', 'reverted'])('a deploy script runs again after the stack that stayed is %s', async (how) => {
+  const { release, rollBack, commands, stack } = createRollbacks();
+  const plan = (n: string) => [
+    stackLine('image', { [`v${n}`]: 'built' }),
+    commandLine('deploy', { env: { V: n }, when_changed: ['src'], depends_on: ['image'], on_rollback: 'run' }),
+  ];
+  const files = { 'src/app.js': '' };
+  await release('one', plan('1'), files);
+  await release('two', plan('2'), files);
+  expect((await rollBack()).rollback?.stays).toMatchObject([{ line: 'image', usedBy: ['deploy'] }]);
+
+  await (how === 'included' ? rollBack({ include: ['image'] }) : release('revert', plan('1'), files));
+
+  expect([stack('image'), commands.ran().slice(3)]).toEqual([{ 'thing.v1': 'built' }, ['./deploy V=1']]);
+});

@@ -69,6 +69,21 @@ describe('vercel.promote', () => {
       { command: 'drift --env production', expect: { live: { code: 'tip', hasValues: true } } },
     ]));
 
+  const deploy = { id: 'site', adapter: 'vercel', op: 'deploy', depends_on: ['it'] };
+  it.each([
+    ['is excluded', [promote], [promote], ' --exclude release', 'tip'],
+    ['was added since', [], [promote], '', 'tip'],
+    ['is absent', [], [], '', 'earlier'],
+  ])('decides the code beside a deploy line, if it %s', (_how, first, second, flags, code) =>
+    staged([
+      ...release(env('one'), deploy, ...first),
+      ...release(env('two'), deploy, ...second),
+      { edit: [{ 'vercel.project': { autoAssignCustomDomains: true } }] },
+      ...[rollback({}, flags), approve(), { minutes: 5 }],
+      { command: 'drift --env production', expect: { live: { code, hasValues: true } } },
+    ]),
+  );
+
   const database = (id: string): object[] => [
     { id, adapter: 'neon', op: 'branch', name: id },
     lineOf(children.vercel, { values: { URL: { from: `${id}.connection_string` } } }),
