@@ -36,7 +36,10 @@ export async function holdRolledBack(ports: Ports, run: Run): Promise<void> {
       environments.push(environment);
   }
   if (environments.length === 0) return;
-  const release = await readIntactRun(ports.table, from.run);
+  const replaced = await readIntactRun(ports.table, from.run);
+  // After a rollback, the authors and values are those of the release that it returned to.
+  const original = replaced && purposeIf(replaced, 'rollback')?.to.run;
+  const release = original === undefined ? replaced : await readIntactRun(ports.table, original);
   const undoneAuthors = release && releasesCommit(release) ? await changeAuthors(ports, release) : [];
   const by = run.request.triggeredBy ?? run.request.options.localUser;
   const hold = {

@@ -25,7 +25,11 @@ export async function afterEarlierBuilds(
   for (const id of earlier) {
     const { spec, result } = (await readRunLine(ports.table, run.id, id)) ?? {};
     for (const needed of spec?.needs ?? []) earlier.add(needed);
-    if (!spec || !(spec.command || (spec.stack && spec.rollback?.role === 'named'))) continue;
+    if (
+      !spec ||
+      !(spec.command || (spec.stack && [spec, line.spec].some(({ rollback }) => rollback?.role === 'named')))
+    )
+      continue;
     const { entries = [] } = (await readLedgerLine(ports.table, scope, id)) ?? {};
     const hasWritten = entries.some(
       (entry) => writerOf(entry) === run.id || (entry.command?.last?.inRollback && entry.command.last.at > own.at),
@@ -34,7 +38,9 @@ export async function afterEarlierBuilds(
       hasApprovedWrites(spec) ||
       result?.status === 'pending' ||
       result?.changes.some(({ kind }) => kind !== 'unchanged');
-    if (hasWritten || isDue) reasons.push(`${id} goes back before it`);
+    // That rollback may have taken the stack back after the command.
+    const cameLater = own.inRollback && entries.some((entry) => entry.stack && writerOf(entry) === own.run);
+    if (hasWritten || isDue || cameLater) reasons.push(`${id} goes back before it`);
   }
   return reasons;
 }

@@ -80,7 +80,8 @@ function prepares({ ports, run }: Graph, earlier: LineSpec, later: LineSpec): bo
   const [first, second] = [opOf(ports, earlier), opOf(ports, later)];
   // It brings back something that only the old code needs, or is a step such as a build.
   if (earlier.approved?.some(({ action }) => action === 'create') || !lineTraitsOf(first).hasTarget) return true;
-  if (earlier.rollback?.role === 'named' && later.command && earlier.stack) return true;
+  if (earlier.stack && later.command && [earlier, later].some(({ rollback }) => rollback?.role === 'named'))
+    return true;
   if (later.links?.upstream.includes(earlier.id)) return true;
   if (groupOf(ports, run, earlier) !== undefined && sameProvider(earlier, later))
     return !later.rollback?.planned?.reusesBuild;

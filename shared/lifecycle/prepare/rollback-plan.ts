@@ -58,11 +58,7 @@ export async function readRollbackPlan(ports: Ports, run: Run): Promise<PastPlan
       ...outputs,
       ...current,
       ...heirsOf(ports, line, newer),
-      ...newerDeployer(
-        ports,
-        line,
-        newer.filter((one) => !ids.includes(one.line)),
-      ),
+      ...newerDeployer(ports, line, newer, plan.lines),
     };
     return [line.id, { rollsBack: true, rollback }] as const;
   });
@@ -106,16 +102,21 @@ function heirsOf({ registry }: Ports, line: ActiveLine, newer: readonly LedgerLi
   return heirs.length > 0 ? { heirs } : {};
 }
 
+/** Goes by op and provider, because an id can be renamed or reused. */
 function newerDeployer(
   { registry }: Ports,
   line: ActiveLine,
   newer: readonly LedgerLine[],
+  earlier: readonly ActiveLine[],
 ): Pick<LineRollback, 'hasNewerDeployer'> {
+  if (!opOf({ registry }, line).redeploy) return {};
+  const known = new Set(earlier.filter((one) => sameProvider(line, one)).map(({ op }) => op));
   const deploys = (entry: Entry): boolean =>
-    sameProvider(line, { ...entry, params: {} }) && !registry.find(entry.adapter, entry.op)?.redeploy;
-  return opOf({ registry }, line).redeploy && newer.some(({ entries }) => entries.some(deploys))
-    ? { hasNewerDeployer: true }
-    : {};
+    !isOrphan(entry) &&
+    !known.has(entry.op) &&
+    sameProvider(line, { ...entry, params: {} }) &&
+    !registry.find(entry.adapter, entry.op)?.redeploy;
+  return newer.some(({ entries }) => entries.some(deploys)) ? { hasNewerDeployer: true } : {};
 }
 
 /** Only a line that ended well has reported what its state holds. */

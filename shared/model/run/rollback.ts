@@ -69,6 +69,8 @@ export interface ReportedRollback extends Pick<RollbackRequest, 'from' | 'includ
   readonly to: ReleaseRef;
   /** A line that goes back is listed too if it keeps something newer. */
   readonly stays: readonly StayingLine[];
+  /** Commands that ran before a stack that they depend on went back. */
+  readonly ranFirst?: readonly string[];
 }
 
 /** Which commit each line of a scope has, from a rollback until the next complete release. */

@@ -31,7 +31,7 @@ const reasons: Readonly<Record<Stay['reason'], (line: string, subjects: string) 
 function stayText({ line, reason, subjects, more, loses, usedBy }: StayingLine): string {
   const risk = loses ? ` Check that it works with the earlier ${lineList(loses)}.` : '';
   const build = usedBy
-    ? ` If it builds what ${lineList(usedBy)} deploys, the newer code stays live until you include it.`
+    ? ` If it builds what ${lineList(usedBy)} deploys, that code does not go back until you include it.`
     : '';
   return `Stays: ${reasons[reason](plain(line), list(subjects, more))}.${risk}${build}`;
 }
@@ -40,7 +40,7 @@ function stayText({ line, reason, subjects, more, loses, usedBy }: StayingLine):
 export function rollbackTexts(report: RunReport): string[] {
   const { rollback, environment, lines, status } = report;
   if (!rollback) return [];
-  const { from, to, stays, include } = rollback;
+  const { from, to, stays, include, ranFirst } = rollback;
   const heading = `Rollback of ${environment} from ${from.commit.slice(0, 7)} to ${to.commit.slice(0, 7)}.`;
   if (lines.length === 0) return [heading];
   const done = lines.filter((line) => line.status === 'applied' || line.earlier);
@@ -75,6 +75,11 @@ export function rollbackTexts(report: RunReport): string[] {
     ...stays.slice(0, maxStays).map(stayText),
     ...(stays.length > maxStays ? [`Also staying: ${lineList(stays.slice(maxStays).map(({ line }) => line))}.`] : []),
     ...includeTexts(report, rollback),
+    ...(ranFirst
+      ? [
+          `${lineList(ranFirst)} ran before a stack that it depends on went back. If that stack builds the code, it is not deployed yet: run \`${rollbackCommand(report, to.commit, { ...rollback, include: ranFirst })}\`.`,
+        ]
+      : []),
     ...(stays.some(({ reason }) => reason === 'accepted')
       ? [`To overwrite every hand edit, run \`${rollbackCommand(report, to.commit, rollback)} --reconcile\`.`]
       : []),

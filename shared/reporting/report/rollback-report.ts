@@ -6,7 +6,7 @@ import { hasApprovedWrites } from '../../model/run/approved-work.ts';
 import { hasFailed, isHeldByDependency } from '../../model/run/on-failure.ts';
 import { purposeIf } from '../../model/run/purpose.ts';
 import type { RunReport } from '../../model/run/report.ts';
-import { type RollbackRequest, type StayingLine, stayFor } from '../../model/run/rollback.ts';
+import { type ReportedRollback, type RollbackRequest, type StayingLine, stayFor } from '../../model/run/rollback.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { LineResult, RunLine } from '../../model/run/run-line.ts';
 import { rollbackCommand } from '../../model/run/suggested-commands.ts';
@@ -36,7 +36,13 @@ export function withRollback(report: RunReport, run: Run, lines: readonly RunLin
     ...report,
     ...definedFields({ problem: own }),
     lines: advised,
-    rollback: { from, to: { commit: run.commit, run: to.run }, stays, ...definedFields({ include, exclude, plan }) },
+    rollback: {
+      from,
+      to: { commit: run.commit, run: to.run },
+      stays,
+      ...definedFields({ include, exclude, plan }),
+      ...ranFirst(lines),
+    },
   };
 }
 
@@ -72,6 +78,17 @@ function stayingLines(report: RunReport, lines: readonly RunLine[]): StayingLine
       .map((one) => one.spec.id);
     return [{ line: spec.id, ...stay, ...(loses.length > 0 && { loses }), ...(usedBy.length > 0 && { usedBy }) }];
   });
+}
+
+function ranFirst(lines: readonly RunLine[]): Pick<ReportedRollback, 'ranFirst'> {
+  const specs = new Map(lines.map(({ spec }) => [spec.id, spec]));
+  const stacks = lines.filter(({ spec }) => spec.stack && hasApprovedWrites(spec)).map(({ spec }) => spec.id);
+  const first = lines.filter(({ spec, result }) => {
+    if (!spec.command || result?.status !== 'applied') return false;
+    const later = reachable([spec.id], (id) => specs.get(id)?.rollback?.precedes);
+    return stacks.some((id) => later.has(id));
+  });
+  return first.length === 0 ? {} : { ranFirst: first.map(({ spec }) => spec.id) };
 }
 
 /** A named line takes what a line that stays has now, such as the tag of the faulty image. */

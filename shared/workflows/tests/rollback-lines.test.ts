@@ -466,3 +466,20 @@ test.each(['included', 'reverted'])('a deploy script runs again after the stack 
 
   expect([stack('image'), commands.ran().slice(3)]).toEqual([{ 'thing.v1': 'built' }, ['./deploy V=1']]);
 });
+
+test.each(['image', 'deploy'])(
+  'a script that ran before its stack says so, and runs again with --include %s',
+  async (id) => {
+    const { release, rollBack, commands } = createRollbacks();
+    for (const n of ['1', '2'])
+      await release(n, [
+        stackLine('image', { code: n }),
+        commandLine('deploy', { env: { V: n }, depends_on: ['image'], on_rollback: 'run' }),
+      ]);
+    expect((await rollBack()).rollback?.ranFirst).toEqual(['deploy']);
+
+    const { rollback } = await rollBack({ include: [id] });
+
+    expect([rollback?.ranFirst, commands.ran().slice(3)]).toEqual([undefined, ['./deploy V=1']]);
+  },
+);

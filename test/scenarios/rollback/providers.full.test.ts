@@ -71,13 +71,14 @@ describe('vercel.promote', () => {
 
   const deploy = { id: 'site', adapter: 'vercel', op: 'deploy', depends_on: ['it'] };
   it.each([
-    ['is excluded', [promote], [promote], ' --exclude release', 'tip'],
-    ['was added since', [], [promote], '', 'tip'],
-    ['is absent', [], [], '', 'earlier'],
+    ['is excluded', [promote], [deploy, promote], ' --exclude release', 'tip'],
+    ['was added since', [], [deploy, promote], '', 'tip'],
+    ['has taken that line’s id', [], [{ ...promote, id: 'site' }], '', 'tip'],
+    ['is absent', [], [{ ...deploy, id: 'renamed' }], '', 'earlier'],
   ])('decides the code beside a deploy line, if it %s', (_how, first, second, flags, code) =>
     staged([
       ...release(env('one'), deploy, ...first),
-      ...release(env('two'), deploy, ...second),
+      ...release(env('two'), ...second),
       { edit: [{ 'vercel.project': { autoAssignCustomDomains: true } }] },
       ...[rollback({}, flags), approve(), { minutes: 5 }],
       { command: 'drift --env production', expect: { live: { code, hasValues: true } } },
@@ -318,6 +319,13 @@ describe('during an incident', () => {
       { settings: { vercel: { outcome: 'READY', outcomeMs: 60_000 } } },
     );
   });
+
+  it('an author cannot lift the hold of a second rollback', () =>
+    play(children.vercel, [
+      ...['one', 'two', 'three'].flatMap((value) => release(env(value))),
+      ...[rollback(), approve(), { command: 'unhold production', as: 'robin' }, rollback(), approve()],
+      { command: 'status', expect: { says: ['other than kim'] } },
+    ]));
 
   it('no advice leads back to the faulty commit', () =>
     play(children.vercel, [
