@@ -40,6 +40,8 @@ export const unpublished: Readonly<Record<string, string>> = {
   'github GET /repos/:owner/:repo/activity 200': 'G23',
   'github GET /repos/:owner/:repo/commits': 'G23',
   'github GET /repos/:owner/:repo/commits 200': 'G23',
+  'github GET /repos/:owner/:repo/commits/:ref/check-runs': 'G25',
+  'github GET /repos/:owner/:repo/commits/:ref/check-runs 200': 'G25',
   'github GET /repos/:owner/:repo/commits/:ref/statuses': 'G25',
   'github GET /repos/:owner/:repo/commits/:ref/statuses 200': 'G25',
   'github GET /repos/:owner/:repo/contents/:path+ 200 raw': 'G3',
