@@ -154,7 +154,9 @@ describe('the GitHub workflows', () => {
   it('run the long commands on a schedule', () => {
     const long = ['test:crash', 'test:history', 'test:load', 'test:searches'];
     expect(workflow('long.yml').on.schedule).toHaveLength(1);
-    expect(partsOf('long.yml').flatMap(checksOf)).toEqual(long.map((script) => `run ${script}`));
+    const focused = ['gates', 'checks', 'rollbacks'].map((on) => `test:history -- --on ${on} --count 300`);
+    const calls = long.flatMap((script) => (script === 'test:history' ? [script, ...focused] : script));
+    expect(partsOf('long.yml').flatMap(checksOf)).toEqual(calls.map((call) => `run ${call}`));
     const { scripts } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
     expect(Object.keys(scripts)).toEqual(expect.arrayContaining(long));
   });
