@@ -25,7 +25,7 @@ export const dashboardMutants: readonly DashboardMutant[] = [
     name: 'only the last of two requesters counts',
     edits: [replace('dashboard.all-requesters', '$target ? $_ : $_', 'false')],
     codes: ['lost-request'],
-    firstSeed: 27,
+    firstSeed: 140,
   },
   {
     name: 'Lockkeeper’s own edit counts as a user’s',
@@ -58,18 +58,18 @@ export const dashboardMutants: readonly DashboardMutant[] = [
     name: 'a checkbox on an outdated page starts a run',
     edits: [skip('dashboard.late-request')],
     codes: ['late-request'],
-    firstSeed: 385,
+    firstSeed: 605,
   },
   {
     name: 'an older row replaces a newer one',
     edits: [setValue('dashboard.row-order', '() => false')],
     codes: ['row-regressed'],
-    firstSeed: 41,
+    firstSeed: 62,
   },
   {
     name: 'the dirty flag is cleared before the body is written',
     edits: [replace('dashboard.claim', '{ set: $_ }', "{ ...$$, remove: ['dirty', 'status', 'since'] }")],
     codes: ['stale-body', 'lost-request'],
-    firstSeed: 21,
+    firstSeed: 84,
   },
 ];

@@ -28,8 +28,11 @@ export async function checkInterleaving(
 const isOpen = ({ house: { harness } }: InterleavingState): boolean =>
   harness.code.issues.kept.some(({ open, ours, gone }) => open && ours && !gone);
 
-/** The dashboard is not rewritten when a freeze expires. */
-const withoutFreezes = (body: string): string => body.replace(/^🧊 .*\n\n/gm, '');
+/** The dashboard is not rewritten when a freeze expires, so its banner and its row may remain. */
+const withoutFreezes = (body: string, now: number): string =>
+  body
+    .replace(/^🧊 .*\n\n/gm, '')
+    .replace(/^\| .* is frozen until (.*? UTC) .*\n/gm, (row, until) => (Date.parse(until) <= now ? '' : row));
 
 async function bodyIsProjection({ house: { harness } }: InterleavingState): Promise<string[]> {
   const world = harness.world();
@@ -40,7 +43,7 @@ async function bodyIsProjection({ house: { harness } }: InterleavingState): Prom
   const unshown = issueNow(harness).dirty === undefined ? [] : ['the dashboard is still marked as dirty'];
   return [
     ...unshown,
-    ...(withoutFreezes(bodyNow(harness)) === withoutFreezes(wanted)
+    ...(withoutFreezes(bodyNow(harness), harness.clock.now()) === withoutFreezes(wanted, harness.clock.now())
       ? []
       : [`[stale-body] the body: it is not what the table says\n--- body\n${bodyNow(harness)}\n--- table\n${wanted}`]),
   ];
