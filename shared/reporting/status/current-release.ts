@@ -87,7 +87,7 @@ const released = (applied: AppliedCommit): Contents['current'] => ({
 const maxNamedLines = 5;
 
 function rolledBack(
-  { commit, run, finishedAt: at, rollback }: Receipt,
+  { commit, run, finishedAt: at, rollback, warnings }: Receipt,
   head: Head,
   release?: Receipt,
 ): Contents['current'] {
@@ -96,7 +96,10 @@ function rolledBack(
   const others = [...Map.groupBy(Object.keys(lines), (id) => lines[id])].map(
     ([other, ids]) => ` At ${other?.slice(0, 7)}: ${listed(ids, 'and', maxNamedLines)}.`,
   );
-  const text = `Rolled back from ${rollback?.from.commit.slice(0, 7)} at ${formatUtc(at)}.${others.join('')}`;
+  const unpromoted = warnings.some(({ code }) => code === 'NOT_PROMOTED')
+    ? ' A deployment was not promoted, so check what its host serves.'
+    : '';
+  const text = `Rolled back from ${rollback?.from.commit.slice(0, 7)} at ${formatUtc(at)}.${others.join('')}${unpromoted}`;
   return { state: 'released', commit, run, at, text, rollback: { ...definedFields({ from: release?.commit }), lines } };
 }
 
