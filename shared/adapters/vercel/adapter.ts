@@ -20,7 +20,7 @@ export const vercel: Adapter = {
   ops: [
     [
       env,
-      'Environment variables of one target, for one branch or all. An existing deployment of the commit is rebuilt once per project and target, after the last write. A line that uses outputs of that deployment causes a second build. If a rebuild cannot start (`REDEPLOY_FAILED`), the variables stay and the next run retries. Removals and rollbacks do not rebuild. Lines that use the outputs [wait for the build](../guides/vercel.md#waiting-for-a-build).',
+      'Environment variables of one target, for one branch or all. An existing deployment of the commit is rebuilt once per project and target, after the last write. A line that uses outputs of that deployment causes a second build. If a rebuild cannot start (`REDEPLOY_FAILED`), the variables stay and the next run retries. Removals and the rollback of a failed run do not rebuild. Lines that use the outputs [wait for the build](../guides/vercel.md#waiting-for-a-build).',
     ],
     [
       deploy,

@@ -8,6 +8,7 @@ import { warnThatCodeStays } from '../params/code-stays.ts';
 import { deploymentsOfBranch } from './deployment.ts';
 import { findProject, promotesAutomatically } from './project.ts';
 import { projectOf } from './provider.ts';
+import { servedCommit } from './redeploy.ts';
 import { everyBranch } from './target.ts';
 import { isAt } from './variable.ts';
 import { listVariables } from './variable-requests.ts';
@@ -19,7 +20,8 @@ export const branchHint =
 export async function checkPromotion(preflight: Preflight, call: OpCall): Promise<readonly PreflightFinding[]> {
   const { lines, promoted, isProtected } = preflight;
   const { id: line, override } = lines.find(({ writes }) => writes === 'production') ?? {};
-  if (call.rollsBack) return promoted ? [] : codeStays(preflight, call);
+  if (call.rollsBack)
+    return [...(promoted ? [] : await codeStays(preflight, call)), ...(await nameRebuilds(preflight, call))];
   if (line === undefined) return [];
   const project = await findProject(call, projectOf(call));
   const provider = override ? `, the \`provider\` of line ${line}` : '';
@@ -42,6 +44,26 @@ const codeStays = warnThatCodeStays((commit, { provider }) => ({
   message: `This run promotes no deployment of Vercel project ${provider['project']}, so it may keep serving the code and values that it has now.`,
   hint: `At Vercel, use Instant Rollback on the deployment of ${commit}, or redeploy it outside production. A \`vercel.promote\` line does this for production.`,
 }));
+
+/** Tells the approver which code is built for the variables that go back, unless a promotion shows that. */
+async function nameRebuilds({ lines, promoted }: Preflight, call: OpCall): Promise<PreflightFinding[]> {
+  const findings: PreflightFinding[] = [];
+  const rebuilding = new Map(lines.filter(({ rebuild }) => rebuild).map((line) => [line.writes, line]));
+  for (const [target, { id: line, rebuild }] of rebuilding) {
+    const keptBy = rebuild?.codeKeptBy;
+    if (target === undefined || (promoted && target === 'production' && keptBy === undefined)) continue;
+    const project = await findProject(call, projectOf(call));
+    const commit = (keptBy && (await servedCommit(target, call))) ?? call.context.sha;
+    const why = keptBy ? ` Line ${keptBy} stays, and so does the served code.` : '';
+    const message = `If ${target} variables of Vercel project ${project.name} change, they are built with commit ${commit.slice(0, 7)}.${why}`;
+    const hint =
+      target === 'production' && !promotesAutomatically(project)
+        ? 'Production keeps its present values until you promote that build at Vercel.'
+        : 'Vercel serves that build once it is ready.';
+    findings.push({ line, warning: { code: 'NOT_PROMOTED', message, hint } });
+  }
+  return findings;
+}
 
 /** Refuses lines that would create variables for a branch that Vercel does not accept (V19). */
 export async function checkBranches(preflight: Preflight, call: OpCall): Promise<PreflightFinding[]> {

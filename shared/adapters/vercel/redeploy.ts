@@ -128,7 +128,7 @@ export async function deploymentOutputs(target: string, call: OpCall): Promise<O
 
 /** Unless production waits for promotions, the newest build serves once it is ready. */
 export async function servedCommit(target: string, call: OpCall): Promise<string | undefined> {
-  const project = await findProject(call, projectOf(call), { rollbackInfo: true });
-  if (target === 'production' && !promotesAutomatically(project)) return liveCommit(project, call);
+  const project = target === 'production' && (await findProject(call, projectOf(call), { rollbackInfo: true }));
+  if (project && !promotesAutomatically(project)) return liveCommit(project, call);
   return (await deploymentsOfBranch(call, call.context.branch, target))[0]?.sha;
 }

@@ -1,4 +1,7 @@
-/** A deploy script can use a build without any output, as through a `latest` tag. A rollback can part the two, so it then follows the build. */
+/**
+ * A deploy script can use a build without declaring it, as through a `latest` tag. A rollback may take back only one of
+ * the two, so the script runs again when the build changes, even if its own inputs are the same.
+ */
 
 import type { CommandAttempt } from '../../model/ledger/command-entry.ts';
 import { hasApprovedWrites } from '../../model/run/approved-work.ts';
@@ -8,6 +11,7 @@ import { isStaying } from '../../model/run/rollback.ts';
 import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { writerOf } from '../../store/ledger/written-by.ts';
 import { readRunLine } from '../../store/runs/run-store.ts';
+import { mayBuildFor } from '../rollback/order.ts';
 import type { CommandContext } from './inputs.ts';
 
 /** Reasons for a command to run. Empty unless this is a rollback, or the command last ran in one. */
@@ -25,11 +29,7 @@ export async function afterEarlierBuilds(
   for (const id of earlier) {
     const { spec, result } = (await readRunLine(ports.table, run.id, id)) ?? {};
     for (const needed of spec?.needs ?? []) earlier.add(needed);
-    if (
-      !spec ||
-      !(spec.command || (spec.stack && [spec, line.spec].some(({ rollback }) => rollback?.role === 'named')))
-    )
-      continue;
+    if (!spec || !mayBuildFor(spec, line.spec)) continue;
     const { entries = [] } = (await readLedgerLine(ports.table, scope, id)) ?? {};
     const hasWritten = entries.some(
       (entry) => writerOf(entry) === run.id || (entry.command?.last?.inRollback && entry.command.last.at > own.at),

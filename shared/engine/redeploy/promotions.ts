@@ -5,7 +5,7 @@ import type { Registry } from './with-redeploys.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import { hasPurpose } from '../../model/run/purpose.ts';
 import type { Run } from '../../model/run/run.ts';
-import type { LineSpec } from '../../model/run/run-line.ts';
+import { type LineSpec, stayOf } from '../../model/run/run-line.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import type { PhaseLine } from '../../store/runs/phase.ts';
 import type { LineDependency } from '../values/inputs.ts';
@@ -51,8 +51,7 @@ export function withKeptVariables(
   needs: readonly LineDependency[],
   call: OpCall,
 ): OpCall {
-  const stays = (line: LineDependency): unknown => line.result?.stays ?? line.spec.rollback?.planned?.stays;
-  return hasPurpose(run, 'rollback') && promotedBy(ports, run, spec, needs).some(stays)
+  return hasPurpose(run, 'rollback') && promotedBy(ports, run, spec, needs).some(stayOf)
     ? { ...call, keepsVariables: true }
     : call;
 }

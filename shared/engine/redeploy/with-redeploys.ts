@@ -101,11 +101,9 @@ function redeployOf(
       ? undefined
       : all.find(({ spec }) => promotedBy(ports, run, spec, [{ spec: first }]).length > 0);
   const { commit, rollsBack } = promotion?.spec ?? first;
-  const deployers = all.filter(({ spec }) => sameProvider(spec, first) && !opOf(ports, spec).redeploy);
   const codeStays =
-    !deployers.some(({ spec }) => opOf(ports, spec).promotes && !isStaying(spec.rollback)) &&
-    (first.rollback?.hasNewerDeployer || deployers.some(({ spec }) => isStaying(spec.rollback)));
-  const keepsCode = (codeStays || (commit !== undefined && !promotion)) && ({ keepsCode: true } as const);
+    commit === undefined ? first.rollback?.codeKeptBy !== undefined : !promotion || isStaying(promotion.spec.rollback);
+  const keepsCode = codeStays && ({ keepsCode: true } as const);
   const redeploy = { group: groupOf(ports, run, first) as string, lines: batch.lines, ...keepsCode };
   const spec = { id: batch.id, order, adapter, op, params, provider, needs: [], dependants: [], redeploy };
   return { spec: { ...spec, ...definedFields({ account, commit, rollsBack }) }, after: batch.after };

@@ -80,8 +80,7 @@ function prepares({ ports, run }: Graph, earlier: LineSpec, later: LineSpec): bo
   const [first, second] = [opOf(ports, earlier), opOf(ports, later)];
   // It brings back something that only the old code needs, or is a step such as a build.
   if (earlier.approved?.some(({ action }) => action === 'create') || !lineTraitsOf(first).hasTarget) return true;
-  if (earlier.stack && later.command && [earlier, later].some(({ rollback }) => rollback?.role === 'named'))
-    return true;
+  if (later.command && mayBuildFor(earlier, later)) return true;
   if (later.links?.upstream.includes(earlier.id)) return true;
   if (groupOf(ports, run, earlier) !== undefined && sameProvider(earlier, later))
     return !later.rollback?.planned?.reusesBuild;
@@ -89,3 +88,8 @@ function prepares({ ports, run }: Graph, earlier: LineSpec, later: LineSpec): bo
   // A command after a setting is taken for a deploy script. After a deployment it checks or announces that.
   return classify(second).kind !== 'command' || first.promotes !== undefined || stackOpOf(first)?.inCluster === true;
 }
+
+/** A stack counts as a command's build only if either is included. Otherwise it counts as a setting, and goes back last. */
+export const mayBuildFor = (earlier: LineSpec, command: LineSpec): boolean =>
+  earlier.command !== undefined ||
+  (earlier.stack !== undefined && [earlier, command].some(({ rollback }) => rollback?.role === 'named'));

@@ -1,8 +1,10 @@
-import { groupOf, promotedBy, sameProvider } from '../../engine/redeploy/with-redeploys.ts';
+import { groupOf, sameProvider } from '../../engine/redeploy/with-redeploys.ts';
 import { LockkeeperError } from '../../errors/error.ts';
 import { canonicalJson } from '../../json/canonical-json.ts';
+import { definedFields } from '../../json/defined-fields.ts';
 import { jsonEquals } from '../../json/json-value.ts';
-import type { PreflightFinding } from '../../model/op/op.ts';
+import type { Preflight, PreflightFinding } from '../../model/op/op.ts';
+import { hasPurpose } from '../../model/run/purpose.ts';
 import { isStaying } from '../../model/run/rollback.ts';
 import type { Run } from '../../model/run/run.ts';
 import { isScan } from '../../model/run/run-kind.ts';
@@ -32,7 +34,7 @@ export async function withPreflight(
       (other) => opOf(ports, other).promotes !== undefined && sameProvider(spec, other),
     );
     const preflight = {
-      lines: group,
+      lines: group.map((line) => ({ ...line, ...rebuildOf(ports, run, line) })),
       promoted,
       isProtected: (name: string) => isProtected(policy, name),
       isUnpushed: () => isUnpushed(ports, run),
@@ -51,7 +53,6 @@ export async function withPreflight(
   const groups = Map.groupBy(checked, ({ adapter, op, provider }) => canonicalJson([adapter, op, provider]));
   const found = [
     ...ungatedPromotions(ports, run, specs),
-    ...stayingPromotions(ports, run, specs),
     ...(await Promise.all([...groups.values()].map(check))).flat(),
   ];
   const distinct = found.filter(
@@ -92,16 +93,11 @@ async function isUnpushed({ codeHost }: Pick<Ports, 'codeHost'>, { branch, pullR
   return pullRequest === undefined && (await codeHost.isUnpushed?.(branch)) === true;
 }
 
-/** A deployment keeps the values that it was built with, so they do not go back without a promotion. */
-function stayingPromotions(ports: Pick<Ports, 'registry'>, run: Run, specs: readonly LineSpec[]): PreflightFinding[] {
-  const going = specs.filter(({ rollback }) => !isStaying(rollback)).map((spec) => ({ spec }));
-  return specs
-    .filter(({ rollback }) => isStaying(rollback))
-    .flatMap((promotion) => {
-      const line = promotedBy(ports, run, promotion, going)[0]?.spec.id;
-      const message = `Line ${promotion.id} stays, so the values that go back are built with the newer code, and this run does not promote that build.`;
-      const hint =
-        'Unless the provider promotes builds by itself, production keeps the newer values until you promote that one there.';
-      return line === undefined ? [] : [{ line, warning: { code: 'NOT_PROMOTED', message, hint } }];
-    });
+function rebuildOf(
+  ports: Pick<Ports, 'registry'>,
+  run: Run,
+  spec: LineSpec,
+): Pick<Preflight['lines'][number], 'rebuild'> {
+  if (!hasPurpose(run, 'rollback') || isStaying(spec.rollback) || groupOf(ports, run, spec) === undefined) return {};
+  return { rebuild: definedFields({ codeKeptBy: spec.rollback?.codeKeptBy }) };
 }

@@ -2,11 +2,10 @@
 
 import { together } from '../../async/together.ts';
 import { readPlanLines } from '../../engine/plan-file/plan-lines.ts';
-import { sameProvider } from '../../engine/redeploy/with-redeploys.ts';
 import { codedError } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import type { ActiveLine, Scalar } from '../../model/config/plan.ts';
-import { type Entry, isOneTimeEntry, isOrphan, type LedgerLine } from '../../model/ledger/entry.ts';
+import { isOneTimeEntry, isOrphan, type LedgerLine } from '../../model/ledger/entry.ts';
 import { identityHash } from '../../model/ledger/identity.ts';
 import { stackOpOf } from '../../model/op/line-kind.ts';
 import type { Outputs } from '../../model/op/resource.ts';
@@ -24,6 +23,7 @@ import type { Receipt } from '../../store/receipts/receipt.ts';
 import { leftChanges, releasesOf } from '../../store/receipts/releases.ts';
 import { scopePath } from '../../table/keys.ts';
 import { foreignText } from '../../text/foreign-text.ts';
+import { codeKeptBy } from './kept-code.ts';
 import type { PastPlan } from './past-lines.ts';
 import { readRoles } from './rollback-roles.ts';
 
@@ -58,7 +58,7 @@ export async function readRollbackPlan(ports: Ports, run: Run): Promise<PastPlan
       ...outputs,
       ...current,
       ...heirsOf(ports, line, newer),
-      ...newerDeployer(ports, line, newer, plan.lines),
+      ...definedFields({ codeKeptBy: codeKeptBy(ports, run, line, { earlier: plan.lines, roleOf, newer }) }),
     };
     return [line.id, { rollsBack: true, rollback }] as const;
   });
@@ -100,23 +100,6 @@ function heirsOf({ registry }: Ports, line: ActiveLine, newer: readonly LedgerLi
       : op.databases && registry.find(other.adapter, other.op)?.databases;
   const heirs = newer.filter(isAlike).map((one) => one.line);
   return heirs.length > 0 ? { heirs } : {};
-}
-
-/** Goes by op and provider, because an id can be renamed or reused. */
-function newerDeployer(
-  { registry }: Ports,
-  line: ActiveLine,
-  newer: readonly LedgerLine[],
-  earlier: readonly ActiveLine[],
-): Pick<LineRollback, 'hasNewerDeployer'> {
-  if (!opOf({ registry }, line).redeploy) return {};
-  const known = new Set(earlier.filter((one) => sameProvider(line, one)).map(({ op }) => op));
-  const deploys = (entry: Entry): boolean =>
-    !isOrphan(entry) &&
-    !known.has(entry.op) &&
-    sameProvider(line, { ...entry, params: {} }) &&
-    !registry.find(entry.adapter, entry.op)?.redeploy;
-  return newer.some(({ entries }) => entries.some(deploys)) ? { hasNewerDeployer: true } : {};
 }
 
 /** Only a line that ended well has reported what its state holds. */

@@ -16,7 +16,7 @@ import { assertLineExists } from '../../store/overrides/line-command.ts';
 import { listed } from '../../text/quoted.ts';
 
 interface Lines {
-  /** Of the earlier commit. */
+  /** The lines of the earlier commit. */
   readonly ids: readonly string[];
   /** The ledger after its release, and now. */
   readonly released: readonly LedgerLine[];

@@ -28,6 +28,8 @@ export interface Preflight {
     readonly params: Params;
     readonly writes?: string;
     readonly override?: Params;
+    /** In a rollback: this line's writes rebuild the earlier commit, or the served one if that other line stays. */
+    readonly rebuild?: { readonly codeKeptBy?: string };
   }[];
   /** A line of the run promotes this provider block's deployment. */
   readonly promoted: boolean;

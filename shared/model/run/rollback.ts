@@ -96,8 +96,8 @@ export interface LineRollback {
   readonly current?: Outputs;
   /** For a database, or a Terraform or Pulumi stack: the lines of its kind that were added since, and may have taken its place. */
   readonly heirs?: readonly string[];
-  /** For a line that redeploys: a line that was added since, and so stays, decides which code is served. */
-  readonly hasNewerDeployer?: true;
+  /** For a line that redeploys: the promoting or deploying line that stays, so that the served code is rebuilt. */
+  readonly codeKeptBy?: string;
   /** This and the next two are set while applying. */
   readonly planned?: PlannedRollback;
   /** Dependencies that go back after this line. It uses their planned outputs. */

@@ -318,3 +318,12 @@ export const storedToolOutput = ({ result, applied }: RunLine): Pick<StackResult
   [result?.stack, result?.command, applied?.stack, applied?.command].find(
     (one: Pick<StackResult, 'toolOutput' | 'diff'> | undefined) => one?.toolOutput ?? one?.diff,
   );
+
+/** Why a rollback leaves the line as it is, once the line is planned. */
+export const stayOf = ({
+  spec,
+  result,
+}: {
+  readonly spec: LineSpec;
+  readonly result?: LineResult | undefined;
+}): Stay | undefined => result?.stays ?? spec.rollback?.planned?.stays;

@@ -8,7 +8,7 @@ import { purposeIf } from '../../model/run/purpose.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import { type ReportedRollback, type RollbackRequest, type StayingLine, stayFor } from '../../model/run/rollback.ts';
 import type { Run } from '../../model/run/run.ts';
-import type { LineResult, RunLine } from '../../model/run/run-line.ts';
+import { type LineResult, type RunLine, stayOf } from '../../model/run/run-line.ts';
 import { rollbackCommand } from '../../model/run/suggested-commands.ts';
 import { outputsIn } from '../../plan/references.ts';
 import { isProblemOf } from '../../render/text/outcome.ts';
@@ -56,7 +56,7 @@ function stayingLines(report: RunReport, lines: readonly RunLine[]): StayingLine
   const goesBack = ({ spec, result }: RunLine): boolean =>
     wentBack.has(spec.id) || hasApprovedWrites(spec) || result?.effects?.some(isWrite) === true;
   return lines.flatMap(({ spec, result }) => {
-    const stay = result?.stays ?? spec.rollback?.planned?.stays;
+    const stay = stayOf({ spec, result });
     if (!stay) {
       const newer = newerOutputsOf(spec, byId);
       return [

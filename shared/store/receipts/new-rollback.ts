@@ -191,7 +191,7 @@ function targetAmong(
   const chosen =
     wanted === undefined ? changed && before(changed) : complete.find(({ receipt }) => isNamed(receipt, wanted));
   const skipped = wanted === undefined && chosen !== before(live) ? changed?.receipt.commit : undefined;
-  // A rollback has left lines out, so only the release that it returned to says what its commit was like.
+  // A rollback's ledger includes the newer lines that stayed, so use the original release of its commit.
   const original = chosen?.receipt.rollback?.to.run ?? chosen?.receipt.run;
   const target = complete.find(({ receipt }) => receipt.run === original)?.receipt;
   return target && { target, ...definedFields({ skipped }) };

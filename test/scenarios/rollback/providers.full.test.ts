@@ -53,7 +53,10 @@ describe('vercel.promote', () => {
       ...release(promote, env('one')),
       ...release(promote, env('two')),
       { edit: [{ 'vercel.project': { autoAssignCustomDomains } }] },
-      rollback({ says: ['Line release stays'] }, ' --exclude release'),
+      rollback(
+        { says: ['Line release stays', autoAssignCustomDomains ? 'serves that build' : 'until you promote'] },
+        ' --exclude release',
+      ),
       approve({ says: ['NOT_PROMOTED'] }),
       { minutes: 5 },
       { command: 'drift --env production', expect: { live: { code: 'tip', hasValues: autoAssignCustomDomains } } },
@@ -75,12 +78,14 @@ describe('vercel.promote', () => {
     ['was added since', [], [deploy, promote], '', 'tip'],
     ['has taken that line’s id', [], [{ ...promote, id: 'site' }], '', 'tip'],
     ['is absent', [], [{ ...deploy, id: 'renamed' }], '', 'earlier'],
+    ['is absent, and the deploy line is excluded', [], [deploy], ' --exclude site', 'tip'],
   ])('decides the code beside a deploy line, if it %s', (_how, first, second, flags, code) =>
     staged([
       ...release(env('one'), deploy, ...first),
       ...release(env('two'), ...second),
       { edit: [{ 'vercel.project': { autoAssignCustomDomains: true } }] },
-      ...[rollback({}, flags), approve(), { minutes: 5 }],
+      rollback({ says: ['If production variables', `${code === 'tip' ? '' : '!'} stays, and so`] }, flags),
+      ...[approve(), { minutes: 5 }],
       { command: 'drift --env production', expect: { live: { code, hasValues: true } } },
     ]),
   );
@@ -217,6 +222,7 @@ it.each<[string, Child, string[]]>([
     ...release(lineOf(child, child.updatable?.change)),
     rollback({ says: ['NOT_PROMOTED'] }),
     approve({ writes, says: ['NOT_PROMOTED'] }),
+    { command: 'status', expect: { says: ['check what its host serves'] } },
   ]),
 );
 

@@ -83,7 +83,7 @@ async function untilAbandoned(
     const isAlive = until > first;
     if (onlyReads(next.intent) || onlyReads(run.request.intent) || (isAlive && next.intent !== 'destroy'))
       return undefined;
-    // It finds the destroy's tombstone before it writes (P18).
+    // A destroy need not wait for this run, which checks for a tombstone before it writes (P18).
     if (checkWaitOf(run)) return undefined;
     if (performance.now() - began > leaseSeconds * 1000) throw stillRunning(run, leaseSeconds);
     progress.show('Waiting for another runner', `run ${id.slice(0, 8)}`);
