@@ -32,6 +32,7 @@ import {
   ensureHead,
   finalizedBy,
   type Head,
+  liveCommitsOf,
   readHead,
   saveHead,
   withCommit,
@@ -274,7 +275,9 @@ async function recordReceiptAndEnd(
           report.selection && true,
         );
   const replaced =
-    report.rollback && (await lineCommitsAfter(ports.objects, runAddress(run), report.rollback.from.run));
+    report.rollback && !liveCommitsOf(head)
+      ? await lineCommitsAfter(ports.objects, runAddress(run), report.rollback.from.run)
+      : undefined;
   const history = isOvertaken(run, head) ? applied : withLiveCommits(applied, head, run, report, ledger, replaced);
   const path = scopePath(runAddress(run));
   const snapshot = ledgerForReceipt(ledger);
