@@ -53,12 +53,14 @@ async function nameRebuilds({ lines, promoted }: Preflight, call: OpCall): Promi
     const keptBy = rebuild?.codeKeptBy;
     if (target === undefined || (promoted && target === 'production' && keptBy === undefined)) continue;
     const project = await findProject(call, projectOf(call));
-    const commit = (keptBy && (await servedCommit(target, call))) ?? call.context.sha;
-    const why = keptBy ? ` Line ${keptBy} stays, and so does the served code.` : '';
-    const message = `If ${target} variables of Vercel project ${project.name} change, they are built with commit ${commit.slice(0, 7)}.${why}`;
+    const served = keptBy && (await servedCommit(target, call));
+    const code = served
+      ? `the code that it then serves, now commit ${served.slice(0, 7)}, because line ${keptBy} stays`
+      : `commit ${call.context.sha.slice(0, 7)}`;
+    const message = `If ${target} variables of Vercel project ${project.name} change, they are built with ${code}.`;
     const hint =
       target === 'production' && !promotesAutomatically(project)
-        ? 'Production keeps its present values until you promote that build at Vercel.'
+        ? 'While auto-assignment is off, production keeps its present values until you promote that build at Vercel.'
         : 'Vercel serves that build once it is ready.';
     findings.push({ line, warning: { code: 'NOT_PROMOTED', message, hint } });
   }

@@ -126,9 +126,14 @@ export async function deploymentOutputs(target: string, call: OpCall): Promise<O
   return isReady(current) ? withBranchUrl(outputsOf(current), current, call) : undefined;
 }
 
-/** Unless production waits for promotions, the newest build serves once it is ready. */
+/** The commit that is served, or that Vercel is building and will then serve. A staged build may have been rejected, and never counts. */
 export async function servedCommit(target: string, call: OpCall): Promise<string | undefined> {
-  const project = target === 'production' && (await findProject(call, projectOf(call), { rollbackInfo: true }));
-  if (project && !promotesAutomatically(project)) return liveCommit(project, call);
-  return (await deploymentsOfBranch(call, call.context.branch, target))[0]?.sha;
+  const builds = await deploymentsOfBranch(call, call.context.branch, target);
+  if (target !== 'production') return builds[0]?.sha;
+  const project = await findProject(call, projectOf(call), { rollbackInfo: true });
+  const next = promotesAutomatically(project)
+    ? builds.find((one) => !isReady(one) || one.substate !== 'STAGED')
+    : undefined;
+  const isComing = next !== undefined && (!isReady(next) || next.substate === 'ROLLING');
+  return isComing ? next.sha : ((await liveCommit(project, call)) ?? next?.sha);
 }

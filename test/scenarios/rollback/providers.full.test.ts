@@ -54,12 +54,25 @@ describe('vercel.promote', () => {
       ...release(promote, env('two')),
       { edit: [{ 'vercel.project': { autoAssignCustomDomains } }] },
       rollback(
-        { says: ['Line release stays', autoAssignCustomDomains ? 'serves that build' : 'until you promote'] },
+        { says: ['line release stays', autoAssignCustomDomains ? 'once it is ready' : 'auto-assignment is off'] },
         ' --exclude release',
       ),
       approve({ says: ['NOT_PROMOTED'] }),
       { minutes: 5 },
       { command: 'drift --env production', expect: { live: { code: 'tip', hasValues: autoAssignCustomDomains } } },
+    ]),
+  );
+
+  it.each([0, 1])('never rebuilds a rejected commit, though auto-assignment comes on at step %i', (at) =>
+    staged([
+      ...release(promote, env('one')),
+      ...release(promote, env('two')),
+      ...[{ main: true, plan: planOf(promote, env('three')) }, { minutes: 5 }],
+      { command: 'reject $digest', as: 'robin' },
+      ...[rollback({}, ' --exclude release'), approve(), { minutes: 5 }].toSpliced(at, 0, {
+        edit: [{ 'vercel.project': { autoAssignCustomDomains: true } }],
+      }),
+      { command: 'drift --env production', expect: { live: { code: 'earlier', hasValues: true } } },
     ]),
   );
 
@@ -78,17 +91,25 @@ describe('vercel.promote', () => {
     ['was added since', [], [deploy, promote], '', 'tip'],
     ['has taken that line’s id', [], [{ ...promote, id: 'site' }], '', 'tip'],
     ['is absent', [], [{ ...deploy, id: 'renamed' }], '', 'earlier'],
-    ['is absent, and the deploy line is excluded', [], [deploy], ' --exclude site', 'tip'],
   ])('decides the code beside a deploy line, if it %s', (_how, first, second, flags, code) =>
     staged([
       ...release(env('one'), deploy, ...first),
       ...release(env('two'), ...second),
       { edit: [{ 'vercel.project': { autoAssignCustomDomains: true } }] },
-      rollback({ says: ['If production variables', `${code === 'tip' ? '' : '!'} stays, and so`] }, flags),
+      rollback({ says: ['If production variables', `${code === 'tip' ? '' : '!'}serves, now commit`] }, flags),
       ...[approve(), { minutes: 5 }],
       { command: 'drift --env production', expect: { live: { code, hasValues: true } } },
     ]),
   );
+
+  it('keeps the code of an excluded deploy line, if it is absent', () =>
+    staged([
+      { edit: [{ 'vercel.project': { autoAssignCustomDomains: true } }] },
+      ...release(env('one'), deploy),
+      ...release(env('two'), deploy),
+      ...[rollback({ says: ['line site stays'] }, ' --exclude site'), approve(), { minutes: 5 }],
+      { command: 'drift --env production', expect: { live: { code: 'tip', hasValues: true } } },
+    ]));
 
   const database = (id: string): object[] => [
     { id, adapter: 'neon', op: 'branch', name: id },
