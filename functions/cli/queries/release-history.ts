@@ -56,7 +56,7 @@ export async function readHistories(
     return {
       plan,
       environment,
-      releases,
+      releases: releases.map((one) => withKnownSubject(one, releases)),
       more: found.length > limit,
       ...(current.state === 'unknown' && { warning: current.text }),
     };
@@ -69,6 +69,12 @@ async function withRecordedCommit({ table }: View['store'], release: ListedRelea
   const run = await readIntactRun(table, release.run);
   const recorded = run?.approval.unreleased?.commits.find(({ sha }) => sha === release.commit);
   return { ...release, ...definedFields({ subject: recorded?.subject, author: recorded?.authors[0] }) };
+}
+
+/** A rollback's run does not record its commit's subject, but that commit's release may. */
+function withKnownSubject(release: ListedRelease, all: readonly ListedRelease[]): ListedRelease {
+  const known = all.find(({ commit, subject }) => commit === release.commit && subject !== undefined);
+  return { ...definedFields({ subject: known?.subject, author: known?.author }), ...release };
 }
 
 /** A run that changed nothing gives way to the run before it of the same commit, which has the approval. */
