@@ -29,6 +29,7 @@ import type { CommandContext } from './inputs.ts';
 import { interruptionProblem, interruptionStep } from './interrupted.ts';
 import { type EndedCommand, runCommand, stopEarlierJob } from './job.ts';
 import { checkRunnable } from './plan.ts';
+import { readBuildWriters } from './rebuilt.ts';
 import { droppedTeardowns, endRun, withinLimits } from './teardowns.ts';
 import { readUsedResources } from './used-resources.ts';
 import { resultWithOutputs, sealValues, variablesOf } from './values.ts';
@@ -128,7 +129,7 @@ async function newAttempt(
     at: isoNow(ports.clock),
     outputs: outputsOf(job),
     ...teardown,
-    ...(hasPurpose(run, 'rollback') && { inRollback: true as const }),
+    ...(hasPurpose(run, 'rollback') && { inRollback: { after: await readBuildWriters(job) } }),
   };
   return sealValues(ports, attempt, {
     variables: Object.fromEntries(kept.map((one) => [one.path, one.value])),

@@ -4,43 +4,53 @@
  */
 
 import type { CommandAttempt } from '../../model/ledger/command-entry.ts';
+import type { LedgerLine } from '../../model/ledger/entry.ts';
 import { hasApprovedWrites } from '../../model/run/approved-work.ts';
 import { hasPurpose } from '../../model/run/purpose.ts';
 import { traitsOf } from '../../model/run/purpose-traits.ts';
 import { isStaying } from '../../model/run/rollback.ts';
+import { mayBuildFor, type RunLine } from '../../model/run/run-line.ts';
 import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
+import { isWrittenSince, writersOf } from '../../store/ledger/ran-first.ts';
 import { writerOf } from '../../store/ledger/written-by.ts';
 import { readRunLine } from '../../store/runs/run-store.ts';
-import { mayBuildFor } from '../rollback/order.ts';
 import type { CommandContext } from './inputs.ts';
 
 /** Reasons for a command to run. Empty unless this is a rollback, or the command last ran in one. */
-export async function afterEarlierBuilds(
-  { ports, scope, run, line }: CommandContext,
-  own: CommandAttempt,
-): Promise<string[]> {
+export async function afterEarlierBuilds(job: CommandContext, own: CommandAttempt): Promise<string[]> {
+  const { run, line } = job;
   if (own.run === run.id || line.spec.needs.length === 0) return [];
   if (!hasPurpose(run, 'rollback'))
     return own.inRollback && !traitsOf(run).usesLiveCommits ? ['it last ran in a rollback'] : [];
   if (own.inRollback && own.commit !== run.commit && !isStaying(line.spec.rollback))
     return ['it last ran in another rollback'];
-  const reasons: string[] = [];
+  const comesFirst = ({ spec, result, ledger }: Build): boolean =>
+    mayBuildFor(spec, line.spec) &&
+    (hasApprovedWrites(spec) ||
+      result?.status === 'pending' ||
+      (result?.changes ?? []).some(({ kind }) => kind !== 'unchanged') ||
+      (ledger?.entries ?? []).some(
+        (entry) => writerOf(entry) === run.id || (entry.command?.last?.inRollback && entry.command.last.at > own.at),
+      ));
+  return (await readBuilds(job))
+    .filter((build) => comesFirst(build) || (build.ledger && isWrittenSince(own, build.ledger)))
+    .map(({ spec }) => `${spec.id} goes back before it`);
+}
+
+export const readBuildWriters = async (job: CommandContext): Promise<Record<string, string>> =>
+  Object.fromEntries((await readBuilds(job)).map(({ spec, ledger }) => [spec.id, writersOf(ledger)]));
+
+type Build = RunLine & { readonly ledger: LedgerLine | undefined };
+
+/** The commands and stacks that the line depends on, directly or not. */
+async function readBuilds({ ports, scope, run, line }: CommandContext): Promise<Build[]> {
+  const builds: Build[] = [];
   const earlier = new Set(line.spec.needs);
   for (const id of earlier) {
-    const { spec, result } = (await readRunLine(ports.table, run.id, id)) ?? {};
-    for (const needed of spec?.needs ?? []) earlier.add(needed);
-    if (!spec || !mayBuildFor(spec, line.spec)) continue;
-    const { entries = [] } = (await readLedgerLine(ports.table, scope, id)) ?? {};
-    const hasWritten = entries.some(
-      (entry) => writerOf(entry) === run.id || (entry.command?.last?.inRollback && entry.command.last.at > own.at),
-    );
-    const isDue =
-      hasApprovedWrites(spec) ||
-      result?.status === 'pending' ||
-      result?.changes.some(({ kind }) => kind !== 'unchanged');
-    // That rollback may have taken the stack back after the command.
-    const cameLater = own.inRollback && entries.some((entry) => entry.stack && writerOf(entry) === own.run);
-    if (hasWritten || isDue || cameLater) reasons.push(`${id} goes back before it`);
+    const found = await readRunLine(ports.table, run.id, id);
+    for (const needed of found?.spec.needs ?? []) earlier.add(needed);
+    if (found?.spec.command || found?.spec.stack)
+      builds.push({ ...found, ledger: await readLedgerLine(ports.table, scope, id) });
   }
-  return reasons;
+  return builds;
 }

@@ -4,7 +4,7 @@ import { reachable } from '../../model/config/reachable.ts';
 import { classify, lineTraitsOf, stackOpOf } from '../../model/op/line-kind.ts';
 import { hasApprovedWrites } from '../../model/run/approved-work.ts';
 import type { Run } from '../../model/run/run.ts';
-import type { LineSpec } from '../../model/run/run-line.ts';
+import { type LineSpec, mayBuildFor } from '../../model/run/run-line.ts';
 import { outputsIn } from '../../plan/references.ts';
 import { opOf } from '../../runtime/line-call.ts';
 import type { PhaseLine } from '../../store/runs/phase.ts';
@@ -88,8 +88,3 @@ function prepares({ ports, run }: Graph, earlier: LineSpec, later: LineSpec): bo
   // A command after a setting is taken for a deploy script. After a deployment it checks or announces that.
   return classify(second).kind !== 'command' || first.promotes !== undefined || stackOpOf(first)?.inCluster === true;
 }
-
-/** A stack counts as a command's build only if either is included. Otherwise it counts as a setting, and goes back last. */
-export const mayBuildFor = (earlier: LineSpec, command: LineSpec): boolean =>
-  earlier.command !== undefined ||
-  (earlier.stack !== undefined && [earlier, command].some(({ rollback }) => rollback?.role === 'named'));

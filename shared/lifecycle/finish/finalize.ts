@@ -64,6 +64,7 @@ import { endRun, pauseRun } from './end-run.ts';
 import { clearEmptyLines, markOrphans, resolveScopeIntents } from './finalize-ledger.ts';
 import { withLiveCommits } from './live-commits.ts';
 import { bridgeNeeds, settleNeeds } from './settle-needs.ts';
+import { supersedeRollbacks } from './supersede.ts';
 
 /**
  * Finalizes a round of an apply or removal under its lease: resolves intents, marks orphans, writes the receipt and head, publishes, and
@@ -203,6 +204,7 @@ function buildFinalReport(
   return buildReport(run, {
     status,
     lines,
+    ledger,
     managed,
     finishedAt: isoNow(ports.clock),
     drift,
@@ -305,6 +307,7 @@ async function recordReceiptAndEnd(
     ...(run.settings.promotion?.soak && { promotes: true }),
   });
   if (saved.promotes) await recordStageResult(ports, { run, report, receipt: key, ledger });
+  await supersedeRollbacks(ports, run, report, head.openRuns);
   await clearEmptyLines(ports, run, lease, ledger, report);
   await publish(ports, run, report);
   if (report.status === 'partial') return pauseRun(ports, run, report, key);

@@ -1,11 +1,15 @@
 import { releasesCommit } from '../../approvals/gate/holds-of-run.ts';
 import type { CodedProblem } from '../../errors/error.ts';
 import { hasEnded, isAwaitingApproval, isWaitingForEvent } from '../../model/phase/phase.ts';
+import { purposeIf } from '../../model/run/purpose.ts';
+import type { RunReport } from '../../model/run/report.ts';
 import type { Run } from '../../model/run/run.ts';
 import { runAddress, runScope } from '../../model/run/run-scope.ts';
+import { mainScope } from '../../plan/scope.ts';
 import { all, equal, lacks, present } from '../../ports/condition.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { addOpenRun, dropOpenRuns, ensureHead, readHead } from '../../store/ledger/head.ts';
+import { leftChanges, releasesSomething } from '../../store/receipts/releases.ts';
 import { isOnBranch } from '../../store/repositories/branch-order.ts';
 import { canSupersede, isNewer, newerOpenRun, otherOpenRuns } from '../../store/runs/open-runs.ts';
 import { queueStep } from '../../store/runs/phase.ts';
@@ -51,6 +55,21 @@ export async function supersedeEarlierCommits(ports: Ports, by: Run): Promise<vo
       earlier.push(other.id);
   }
   await endOpenRuns(ports, by, earlier);
+}
+
+/** A release that has changed the scope makes the waiting rollbacks of earlier ones void, so nobody should be asked for them. */
+export async function supersedeRollbacks(
+  ports: Ports,
+  by: Run,
+  report: RunReport,
+  openRuns: readonly string[],
+): Promise<void> {
+  if (by.scope !== mainScope || report.rollback || !releasesSomething(report) || !leftChanges(report)) return;
+  for (const other of await otherOpenRuns(ports, by, openRuns)) {
+    const replaced = purposeIf(other, 'rollback')?.from.run;
+    if (replaced !== undefined && replaced !== by.id && isAwaitingApproval(other))
+      await stopAwaitingRun(ports, other, by);
+  }
 }
 
 /** Ends all other paused runs of a scope. Call under that scope's lease. */

@@ -53,8 +53,8 @@ export interface CommandAttempt extends CommandInputs {
   readonly run: string;
   /** When it started, ISO 8601. */
   readonly at: string;
-  /** The commands before it may then have been at another commit. */
-  readonly inRollback?: true;
+  /** `after`: for each command and stack that it depends on, the runs that had last written that line. */
+  readonly inRollback?: { readonly after: Readonly<Record<string, string>> };
   readonly destroy?: DestroyCommand;
   /** With `destroy`, in an unprotected environment: checked again before it gets the stored values. */
   readonly sources?: readonly CredentialSource[];

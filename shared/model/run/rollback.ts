@@ -69,7 +69,7 @@ export interface ReportedRollback extends Pick<RollbackRequest, 'from' | 'includ
   readonly to: ReleaseRef;
   /** A line that goes back is listed too if it keeps something newer. */
   readonly stays: readonly StayingLine[];
-  /** Commands that ran before a stack that they depend on went back. */
+  /** Commands that ran before a line that they depend on went back. */
   readonly ranFirst?: readonly string[];
 }
 

@@ -327,3 +327,8 @@ export const stayOf = ({
   readonly spec: LineSpec;
   readonly result?: LineResult | undefined;
 }): Stay | undefined => result?.stays ?? spec.rollback?.planned?.stays;
+
+/** In a rollback, a stack counts as a command's build only if either is included. Otherwise it is taken for a setting. */
+export const mayBuildFor = (earlier: LineSpec, command: LineSpec): boolean =>
+  earlier.command !== undefined ||
+  (earlier.stack !== undefined && [earlier, command].some(({ rollback }) => rollback?.role === 'named'));

@@ -77,7 +77,7 @@ export function rollbackTexts(report: RunReport): string[] {
     ...includeTexts(report, rollback),
     ...(ranFirst
       ? [
-          `${lineList(ranFirst)} ran before a stack that it depends on went back. If that stack builds the code, it is not deployed yet: run \`${rollbackCommand(report, to.commit, { ...rollback, include: ranFirst })}\`.`,
+          `${lineList(ranFirst)} ran before a line that it depends on went back. If that line builds the code, it is not deployed yet: run \`${rollbackCommand(report, to.commit, { ...rollback, include: ranFirst })}\`.`,
         ]
       : []),
     ...(stays.some(({ reason }) => reason === 'accepted')

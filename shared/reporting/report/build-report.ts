@@ -3,6 +3,7 @@ import { withRestoreRedeploy } from '../../engine/restore/report.ts';
 import type { Problem } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import type { DriftItem } from '../../model/ledger/drift.ts';
+import type { LedgerLine } from '../../model/ledger/entry.ts';
 import { isRollingBack } from '../../model/phase/phase.ts';
 import { cancelledHint } from '../../model/run/cancelled-hint.ts';
 import { continuesOnFailure, hasFailed, isHeldByDependency } from '../../model/run/on-failure.ts';
@@ -126,6 +127,8 @@ export interface ReportInput {
   readonly inputs?: ReadonlyMap<string, NonNullable<LineReport['inputs']>>;
   /** Labels of resources written in earlier rounds, by line. */
   readonly earlier?: ReadonlyMap<string, readonly string[]>;
+  /** The scope's ledger at the end of a round. */
+  readonly ledger?: readonly LedgerLine[];
   readonly managed: number;
   readonly finishedAt: string;
   readonly drift?: readonly DriftItem[];
@@ -239,7 +242,7 @@ export function buildReport(run: Run, input: ReportInput): RunReport {
     ...definedFields({ tookOver: run.progress.tookOver }),
     managed: input.managed,
   };
-  return withPreviews(withRollback(report, run, input.lines), previewsIn(report));
+  return withPreviews(withRollback(report, run, input.lines, input.ledger), previewsIn(report));
 }
 
 /** A verification only runs checks, which leave nothing to undo. */

@@ -2,19 +2,26 @@ import type { Problem } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import { isWrite } from '../../model/approval/effect.ts';
 import { reachable } from '../../model/config/reachable.ts';
+import type { LedgerLine } from '../../model/ledger/entry.ts';
 import { hasApprovedWrites } from '../../model/run/approved-work.ts';
 import { hasFailed, isHeldByDependency } from '../../model/run/on-failure.ts';
 import { purposeIf } from '../../model/run/purpose.ts';
 import type { RunReport } from '../../model/run/report.ts';
-import { type ReportedRollback, type RollbackRequest, type StayingLine, stayFor } from '../../model/run/rollback.ts';
+import { type RollbackRequest, type StayingLine, stayFor } from '../../model/run/rollback.ts';
 import type { Run } from '../../model/run/run.ts';
 import { type LineResult, type RunLine, stayOf } from '../../model/run/run-line.ts';
 import { rollbackCommand } from '../../model/run/suggested-commands.ts';
 import { outputsIn } from '../../plan/references.ts';
 import { isProblemOf } from '../../render/text/outcome.ts';
+import { commandsRunFirst } from '../../store/ledger/ran-first.ts';
 
 /** Adds to a rollback's report what stays, and advice that does not lead back to the latest commit. Other reports pass. */
-export function withRollback(report: RunReport, run: Run, lines: readonly RunLine[]): RunReport {
+export function withRollback(
+  report: RunReport,
+  run: Run,
+  lines: readonly RunLine[],
+  ledger: readonly LedgerLine[] = [],
+): RunReport {
   const request = purposeIf(run, 'rollback');
   if (!request) return { ...report, ...definedFields({ repairs: purposeIf(run, 'live-repair')?.lines }) };
   const { from, to, include, exclude, plan } = request;
@@ -24,6 +31,7 @@ export function withRollback(report: RunReport, run: Run, lines: readonly RunLin
       ? { ...line, problem: { ...line.problem, hint: hintFor(run, request, line.id, line.problem) } }
       : line,
   );
+  const ranFirst = commandsRunFirst(ledger).filter((id) => lines.some((line) => line.spec.id === id && !stayOf(line)));
   const { problem } = report;
   const own =
     problem?.code === 'CANCELLED'
@@ -41,7 +49,7 @@ export function withRollback(report: RunReport, run: Run, lines: readonly RunLin
       to: { commit: run.commit, run: to.run },
       stays,
       ...definedFields({ include, exclude, plan }),
-      ...ranFirst(lines),
+      ...(ranFirst.length > 0 && { ranFirst }),
     },
   };
 }
@@ -78,17 +86,6 @@ function stayingLines(report: RunReport, lines: readonly RunLine[]): StayingLine
       .map((one) => one.spec.id);
     return [{ line: spec.id, ...stay, ...(loses.length > 0 && { loses }), ...(usedBy.length > 0 && { usedBy }) }];
   });
-}
-
-function ranFirst(lines: readonly RunLine[]): Pick<ReportedRollback, 'ranFirst'> {
-  const specs = new Map(lines.map(({ spec }) => [spec.id, spec]));
-  const stacks = lines.filter(({ spec }) => spec.stack && hasApprovedWrites(spec)).map(({ spec }) => spec.id);
-  const first = lines.filter(({ spec, result }) => {
-    if (!spec.command || result?.status !== 'applied') return false;
-    const later = reachable([spec.id], (id) => specs.get(id)?.rollback?.precedes);
-    return stacks.some((id) => later.has(id));
-  });
-  return first.length === 0 ? {} : { ranFirst: first.map(({ spec }) => spec.id) };
 }
 
 /** A named line takes what a line that stays has now, such as the tag of the faulty image. */

@@ -99,7 +99,10 @@ function rolledBack(
   const unpromoted = warnings.some(({ code }) => code === 'NOT_PROMOTED')
     ? ' A deployment was not promoted, so check what its host serves.'
     : '';
-  const text = `Rolled back from ${rollback?.from.commit.slice(0, 7)} at ${formatUtc(at)}.${others.join('')}${unpromoted}`;
+  const early = rollback?.ranFirst
+    ? ` Ran before a dependency went back: ${listed(rollback.ranFirst, 'and', maxNamedLines)}.`
+    : '';
+  const text = `Rolled back from ${rollback?.from.commit.slice(0, 7)} at ${formatUtc(at)}.${others.join('')}${early}${unpromoted}`;
   return { state: 'released', commit, run, at, text, rollback: { ...definedFields({ from: release?.commit }), lines } };
 }
 

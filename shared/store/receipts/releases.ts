@@ -25,7 +25,7 @@ export const leftChanges = ({ lines, notUndone, stays = [] }: RunReport): boolea
   notUndone.length + stays.length > 0 ||
   lines.some(({ status, earlier }) => status === 'applied' || status === 'rollback_failed' || earlier);
 
-const releasesSomething = ({ kind, dashboardRequest, promotion, repairs }: Receipt): boolean =>
+export const releasesSomething = ({ kind, dashboardRequest, promotion, repairs }: RunReport): boolean =>
   appliesPlan(kind) && dashboardRequest?.box !== 'repair' && promotion?.verifies === undefined && !repairs;
 
 /** A failed line may have written without saying so, such as a Helm upgrade whose pods never became ready. */

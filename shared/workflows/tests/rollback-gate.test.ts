@@ -76,7 +76,7 @@ describe('the target', () => {
     await expect((await released(2)).ask(asked)).rejects.toThrow(message);
   });
 
-  test('of an old button or an old retry is refused once the fix is out', async () => {
+  test('of an old button or an old retry is refused once the fix is out [MUT-4906]', async () => {
     const { ask, release, runs, harness, price } = await released(2, 'staging');
     const [faulty, back] = [runs()[1], await ask()];
     await release('3', [setting('price', 3)]);
@@ -133,12 +133,12 @@ describe('approval', () => {
     expect((await harness.report(next.id)).lines[0]?.changes[0]?.fields[0]?.before).toMatchObject({ value: '1' });
   });
 
-  test('is void once a newer release has changed the environment [MUT-4906]', async () => {
+  test('is void once a newer release has changed the environment', async () => {
     const { ask, release, harness, price } = await released(2);
     const back = await ask();
     await release('3', [setting('price', 3)]);
 
-    expect([(await answer(harness, back)).outcome, price()]).toEqual(['failed', '3']);
+    expect([(await harness.run(back.id)).outcome, price()]).toEqual(['superseded', '3']);
   });
 });
 

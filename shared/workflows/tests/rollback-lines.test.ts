@@ -483,3 +483,21 @@ test.each(['image', 'deploy'])(
     expect([rollback?.ranFirst, commands.ran().slice(3)]).toEqual([undefined, ['./deploy V=1']]);
   },
 );
+
+test.each(['run', 'stage'])('a script whose stack goes back in a later %s runs again, once', async (later) => {
+  const { release, rollBack, commands } = createRollbacks();
+  for (const n of ['1', '2'])
+    await release(n, [
+      stackLine('base', { size: later === 'stage' ? n : 'same' }),
+      stackLine('image', { code: n }, { depends_on: ['base'] }),
+      commandLine('deploy', { env: { V: n }, depends_on: ['image'], on_rollback: 'run' }),
+    ]);
+  const to = commitOf('1');
+  if (later === 'run') expect((await rollBack({ exclude: ['image'] })).rollback?.ranFirst).toBeUndefined();
+  expect((await rollBack({ to })).rollback?.ranFirst).toEqual(['deploy']);
+
+  const { rollback } = await rollBack({ to });
+  await rollBack({ to });
+
+  expect([rollback?.ranFirst, commands.ran().slice(3)]).toEqual([undefined, ['./deploy V=1']]);
+});

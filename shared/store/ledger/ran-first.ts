@@ -1,0 +1,23 @@
+/** Whether a command ran in a rollback before one of its dependencies went back. The ledger tells across stages and runs. */
+
+import type { CommandAttempt } from '../../model/ledger/command-entry.ts';
+import { type Entry, isOrphan, type LedgerLine } from '../../model/ledger/entry.ts';
+import { writerOf } from './written-by.ts';
+
+export const writersOf = (line: LedgerLine | undefined): string =>
+  (line?.entries ?? [])
+    .flatMap((entry) => writerOf(entry) ?? [])
+    .sort()
+    .join();
+
+export const isWrittenSince = ({ inRollback }: CommandAttempt, dependency: LedgerLine): boolean =>
+  inRollback !== undefined &&
+  Object.hasOwn(inRollback.after, dependency.line) &&
+  inRollback.after[dependency.line] !== writersOf(dependency);
+
+/** The ids of those command lines. */
+export function commandsRunFirst(ledger: readonly LedgerLine[]): string[] {
+  const ranFirst = ({ command: { last } = {} }: Entry): boolean =>
+    last?.outcome === 'succeeded' && ledger.some((other) => isWrittenSince(last, other));
+  return ledger.filter(({ entries }) => entries.some((one) => !isOrphan(one) && ranFirst(one))).map(({ line }) => line);
+}
