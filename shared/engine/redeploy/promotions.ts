@@ -43,7 +43,7 @@ export function withPlannedRedeploy(
   return writers.some(({ result }) => result?.status !== 'unchanged') ? { ...call, redeployPlanned: true } : call;
 }
 
-/** An old build would undo the lines that a rollback leaves out, and may lead back to a former database. */
+/** An old build lacks the values of lines that stay, and those that the rollback has yet to create, such as a new password. */
 export function withKeptVariables(
   ports: Registry,
   run: Run,
@@ -51,7 +51,11 @@ export function withKeptVariables(
   needs: readonly LineDependency[],
   call: OpCall,
 ): OpCall {
-  return hasPurpose(run, 'rollback') && promotedBy(ports, run, spec, needs).some(stayOf)
-    ? { ...call, keepsVariables: true }
-    : call;
+  if (!hasPurpose(run, 'rollback')) return call;
+  const writers = promotedBy(ports, run, spec, needs);
+  const { planned } = spec.rollback ?? {};
+  const needsBuild = writers.some(
+    (line) => stayOf(line) || (planned ? !planned.reusesBuild : line.result?.status === 'pending'),
+  );
+  return needsBuild ? { ...call, keepsVariables: true } : call;
 }

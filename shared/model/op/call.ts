@@ -47,7 +47,7 @@ export interface OpCall {
   readonly rollsBack?: true;
   /** With `rollsBack`: the run's id, for idempotency keys, because the commit has been applied before. */
   readonly run?: string;
-  /** For an op that {@link Op.promotes}: a rollback leaves some variables as they are, so no old build has the right ones. */
+  /** For an op that {@link Op.promotes}: a rollback keeps or renews some variables, so no old build has the right ones. */
   readonly keepsVariables?: true;
   /** Requests go to the simulator, which may need to be told what a real account would already hold. */
   readonly simulated?: true;
