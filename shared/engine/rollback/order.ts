@@ -3,6 +3,7 @@
 import { reachable } from '../../model/config/reachable.ts';
 import { classify, lineTraitsOf, stackOpOf } from '../../model/op/line-kind.ts';
 import { hasApprovedWrites } from '../../model/run/approved-work.ts';
+import { purposeIf } from '../../model/run/purpose.ts';
 import type { Run } from '../../model/run/run.ts';
 import { type LineSpec, mayBuildFor } from '../../model/run/run-line.ts';
 import { outputsIn } from '../../plan/references.ts';
@@ -46,6 +47,7 @@ interface Graph {
 
 /** A line without changes stands for the changing lines on either side of it. */
 function mustComeFirst(graph: Graph, needed: LineSpec, line: LineSpec): boolean {
+  if (purposeIf(graph.run, 'rollback')?.isForward) return true;
   if (line.rollback?.planned?.reusesBuild && promotedBy(graph.ports, graph.run, line, [{ spec: needed }]).length > 0)
     return false;
   if (usesNewOutput(needed, line) || (line.links?.upstream.includes(needed.id) && hasApprovedWrites(needed)))

@@ -15,6 +15,8 @@ export interface RollbackRequest {
   readonly to: { readonly run: string; readonly round: number; readonly planHash?: string };
   /** What the scope had when the rollback was requested. */
   readonly from: ReleaseRef;
+  /** It undoes a rollback, so its commit is the newer one and its lines keep the order of a release. */
+  readonly isForward?: true;
   /** Lines that go back even if they delete something or run a command. */
   readonly include?: readonly string[];
   /** Lines that stay as they are. */

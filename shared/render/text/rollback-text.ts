@@ -40,7 +40,7 @@ function stayText({ line, reason, subjects, more, loses, usedBy }: StayingLine):
 export function rollbackTexts(report: RunReport): string[] {
   const { rollback, environment, lines, status } = report;
   if (!rollback) return [];
-  const { from, to, stays, include, ranFirst } = rollback;
+  const { from, to, stays, include, exclude = [], ranFirst } = rollback;
   const heading = `Rollback of ${environment} from ${from.commit.slice(0, 7)} to ${to.commit.slice(0, 7)}.`;
   if (lines.length === 0) return [heading];
   const done = lines.filter((line) => line.status === 'applied' || line.earlier);
@@ -77,7 +77,7 @@ export function rollbackTexts(report: RunReport): string[] {
     ...includeTexts(report, rollback),
     ...(ranFirst
       ? [
-          `${lineList(ranFirst)} ran before a line that it depends on went back. If that line builds the code, it is not deployed yet: run \`${rollbackCommand(report, to.commit, { ...rollback, include: ranFirst })}\`.`,
+          `${lineList(ranFirst)} ran before a line that it depends on went back. If that line builds the code, it is not deployed yet: run \`${rollbackCommand(report, to.commit, { ...rollback, include: ranFirst, exclude: exclude.filter((id) => !ranFirst.includes(id)) })}\`.`,
         ]
       : []),
     ...(stays.some(({ reason }) => reason === 'accepted')

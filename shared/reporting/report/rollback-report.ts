@@ -31,7 +31,9 @@ export function withRollback(
       ? { ...line, problem: { ...line.problem, hint: hintFor(run, request, line.id, line.problem) } }
       : line,
   );
-  const ranFirst = commandsRunFirst(ledger).filter((id) => lines.some((line) => line.spec.id === id && !stayOf(line)));
+  const ranFirst = commandsRunFirst(ledger).filter((id) =>
+    lines.some(({ spec }) => spec.id === id && spec.rollback?.role !== 'forward-only'),
+  );
   const { problem } = report;
   const own =
     problem?.code === 'CANCELLED'
@@ -49,7 +51,7 @@ export function withRollback(
       to: { commit: run.commit, run: to.run },
       stays,
       ...definedFields({ include, exclude, plan }),
-      ...(ranFirst.length > 0 && { ranFirst }),
+      ...(ranFirst.length > 0 && report.status !== 'failed' && { ranFirst }),
     },
   };
 }

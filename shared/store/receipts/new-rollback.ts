@@ -56,7 +56,7 @@ export async function newRollback(
     .some((one) => one.environment === environment && one.plan !== at.plan);
   const named = hasOthers ? { plan: at.plan } : {};
   const attempt = await continuedAttempt({ objects, table }, at, command);
-  const { newest, target, skipped } = await findTarget(releasesOf(objects, at), {
+  const { newest, target, skipped, isForward } = await findTarget(releasesOf(objects, at), {
     ...command,
     ...(attempt && { to: attempt.to.run }),
   });
@@ -80,6 +80,7 @@ export async function newRollback(
       name: 'rollback',
       to: { run, round, ...definedFields({ planHash: plan.hash }) },
       from,
+      ...(isForward && { isForward }),
       ...namedLines(
         command,
         (attempt ?? (isRepeat && command.to === undefined ? newest.rollback : undefined))?.exclude,
@@ -140,7 +141,12 @@ const refusal = ({ environment }: RollbackCommand, message: string): LockkeeperE
 async function findTarget(
   releases: AsyncGenerator<PastRelease>,
   command: RollbackCommand,
-): Promise<{ readonly newest: Receipt; readonly target: Receipt; readonly skipped?: string }> {
+): Promise<{
+  readonly newest: Receipt;
+  readonly target: Receipt;
+  readonly isForward: boolean;
+  readonly skipped?: string;
+}> {
   const { environment, plan, to } = command;
   if (to !== undefined && !/^[0-9a-f]{7,64}$/i.test(to))
     throw usageError(`${quoted(to)} is not a commit's hash or a run's id.`, 'Give at least its first 7 characters.');
@@ -148,7 +154,8 @@ async function findTarget(
   for await (const release of releases) {
     read.push(release);
     const found = targetAmong(read, command);
-    if (found) return { newest: (read[0] as PastRelease).receipt, ...found };
+    if (found)
+      return { newest: (read[0] as PastRelease).receipt, ...found, isForward: leadsForward(read, found.target) };
   }
   if (read.length === 0)
     throw codedError(
@@ -164,6 +171,13 @@ async function findTarget(
       ? `${to.slice(0, 12)} was released to ${environment} only in part.`
       : `${to.slice(0, 12)} is not a commit or run that was released to ${environment} in its last ${maxReceiptsSearched} runs.`,
   );
+}
+
+/** Whether a rollback has left the scope at a release before the target. @param read back to the target. */
+function leadsForward(read: readonly PastRelease[], target: Receipt): boolean {
+  const live = read.find(({ receipt }) => (receipt.rollback ? receipt.commit !== target.commit : leftChanges(receipt)));
+  const original = live?.receipt.rollback?.to.run;
+  return original !== undefined && !read.some(({ receipt }) => receipt.run === original);
 }
 
 const isNamed = ({ commit, run }: Receipt, start: string): boolean =>

@@ -270,6 +270,19 @@ describe('order', () => {
     expect(written(world, 3)).toEqual(['flag', 'code', 'limit']);
   });
 
+  test.each([
+    ['two', 'one', ['flag', 'code', 'limit']],
+    ['two', 'three', ['limit', 'code', 'flag']],
+    ['one', 'two', ['limit', 'code', 'flag']],
+  ])('after a rollback to %s, is for one to %s: %j', async (first, second, order) => {
+    const world = createRollbacks();
+    for (const [n, commit] of ['one', 'two', 'three'].entries()) await world.release(commit, chain(n));
+
+    for (const commit of [first, second]) await world.rollBack({ to: commitOf(commit) });
+
+    expect(written(world, 3)).toEqual(order);
+  });
+
   test('brings back what the old code needs before that code', async () => {
     const world = createRollbacks();
     await world.release('one', chain(1));
@@ -495,6 +508,7 @@ test.each(['run', 'stage'])('a script whose stack goes back in a later %s runs a
   const to = commitOf('1');
   if (later === 'run') expect((await rollBack({ exclude: ['image'] })).rollback?.ranFirst).toBeUndefined();
   expect((await rollBack({ to })).rollback?.ranFirst).toEqual(['deploy']);
+  expect((await rollBack({ to, exclude: ['deploy'] })).rollback?.ranFirst).toEqual(['deploy']);
 
   const { rollback } = await rollBack({ to });
   await rollBack({ to });
