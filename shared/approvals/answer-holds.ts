@@ -6,11 +6,13 @@ import type { PlanDocument } from '../model/approval/plan-document.ts';
 import type { Policy } from '../model/config/policy.ts';
 import { traitsOf } from '../model/run/purpose-traits.ts';
 import type { RunWithRequest } from '../model/run/run.ts';
+import { runScope } from '../model/run/run-scope.ts';
 import { mainScope } from '../plan/scope.ts';
 import { announceHolds } from '../reporting/publish/announce-holds.ts';
 import { publishSoakAgain } from '../reporting/publish/publish-again.ts';
 import type { Ports } from '../runtime/ports.ts';
 import { updateHold } from '../store/holds/holds.ts';
+import { liveCommitsOf, readHead } from '../store/ledger/head.ts';
 import { isOnBranch } from '../store/repositories/branch-order.ts';
 import { isoNow } from '../time/timestamps.ts';
 import { barredAuthorsOf } from './barred-authors.ts';
@@ -61,7 +63,7 @@ async function isAnswered(
 ): Promise<boolean> {
   const isOwn = hold.environment === run.environment || hold.scope !== mainScope;
   if (!isActive(hold) || !isShown(run, hold) || !isOwn || ports.codeHost.unverified) return false;
-  if (await isStillAhead(ports, run, hold)) return false;
+  if ((await isStillAhead(ports, run, hold)) || (await onlyRepairs(ports, run, hold))) return false;
   // The approval was counted for each of the commits that it releases, without that commit's authors.
   if (run.approval.unreleased?.commits.some(({ sha }) => sha === hold.commit)) return true;
   const eligible = await approversOfRequest(ports, run, policy, decisions);
@@ -75,4 +77,12 @@ async function isStillAhead(ports: Ports, run: RunWithRequest, { commit }: Hold)
   if (commit === undefined || (await isOnBranch(ports, run, commit, run.commit))) return false;
   const tip = await ports.codeHost.branchTip(run.repository, run.branch);
   return tip !== undefined && isOnBranch(ports, run, commit, tip);
+}
+
+/** Until a rollback has written, a repair applies the faulty commit. Approving it does not say that the fault is fixed. */
+async function onlyRepairs({ table }: Ports, run: RunWithRequest, { cause, commit, upstream }: Hold): Promise<boolean> {
+  if (cause.is !== 'rollback' || upstream !== undefined) return false;
+  const { reconcile, accept } = run.request.options;
+  if (Array.isArray(reconcile) || accept !== undefined) return true;
+  return commit === run.commit && !liveCommitsOf(await readHead(table, runScope(run)));
 }

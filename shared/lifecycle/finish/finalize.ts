@@ -278,7 +278,7 @@ async function recordReceiptAndEnd(
         );
   const replaced =
     report.rollback && !liveCommitsOf(head)
-      ? await lineCommitsAfter(ports.objects, runAddress(run), report.rollback.from.run)
+      ? await lineCommitsAfter(ports.objects, runAddress(run), report.rollback.from)
       : undefined;
   const history = isOvertaken(run, head) ? applied : withLiveCommits(applied, head, run, report, ledger, replaced);
   const path = scopePath(runAddress(run));

@@ -57,19 +57,26 @@ export async function supersedeEarlierCommits(ports: Ports, by: Run): Promise<vo
   await endOpenRuns(ports, by, earlier);
 }
 
-/** A release that has changed the scope makes the waiting rollbacks of earlier ones void, so nobody should be asked for them. */
+/** Ends the paused rollbacks that this release has overtaken, so that nobody approves one or follows its manual step. */
 export async function supersedeRollbacks(
   ports: Ports,
   by: Run,
   report: RunReport,
   openRuns: readonly string[],
 ): Promise<void> {
-  if (by.scope !== mainScope || report.rollback || !releasesSomething(report) || !leftChanges(report)) return;
-  for (const other of await otherOpenRuns(ports, by, openRuns)) {
-    const replaced = purposeIf(other, 'rollback')?.from.run;
-    if (replaced !== undefined && replaced !== by.id && isAwaitingApproval(other))
-      await stopAwaitingRun(ports, other, by);
-  }
+  const hasWritten = leftChanges(report);
+  if (by.scope !== mainScope || report.rollback || !releasesSomething(report)) return;
+  if (!hasWritten && report.status !== 'partial') return;
+  const overtaken = (await otherOpenRuns(ports, by, openRuns)).filter((other) => {
+    const from = purposeIf(other, 'rollback')?.from;
+    if (!from || from.run === by.id) return false;
+    return isWaitingForEvent(other) || (hasWritten && from.commit !== by.commit);
+  });
+  await endOpenRuns(
+    ports,
+    by,
+    overtaken.map(({ id }) => id),
+  );
 }
 
 /** Ends all other paused runs of a scope. Call under that scope's lease. */

@@ -73,6 +73,8 @@ export async function readRollbackPlan(ports: Ports, run: Run): Promise<PastPlan
 async function replacedRelease({ objects }: Ports, run: Run, request: RollbackRequest): Promise<Receipt> {
   for await (const { receipt } of releasesOf(objects, runAddress(run))) {
     if (receipt.run === request.from.run) return receipt;
+    // A repair or retry of the faulty commit leaves the fault in place.
+    if (!receipt.rollback && receipt.commit === request.from.commit) return receipt;
     // mutation-point: rollback.outdated
     if (receipt.rollback ? receipt.commit !== run.commit : leftChanges(receipt)) break;
   }

@@ -1,6 +1,7 @@
 /** A scope's releases, as its receipts record them. */
 
 import type { RunReport } from '../../model/run/report.ts';
+import type { ReleaseRef } from '../../model/run/rollback.ts';
 import { appliesPlan } from '../../model/run/run-kind.ts';
 import type { Objects } from '../../ports/objects.ts';
 import { type ScopeAddress, scopePath } from '../../table/keys.ts';
@@ -57,16 +58,16 @@ export async function* releasesOf(objects: Objects, at: ScopeAddress): AsyncGene
   }
 }
 
-/** The commit of each line after the run, which may have reached only some of them. */
+/** The commit of each line after the release, which may have reached only some of them. */
 export async function lineCommitsAfter(
   objects: Objects,
   at: ScopeAddress,
-  run: string,
+  { run, commit }: ReleaseRef,
 ): Promise<ReadonlyMap<string, string>> {
   const commits = new Map<string, string>();
   let isFound = false;
   for await (const { receipt, isComplete } of releasesOf(objects, at)) {
-    isFound ||= receipt.run === run;
+    isFound ||= receipt.rollback ? receipt.run === run : receipt.commit === commit;
     if (!isFound) continue;
     const written = new Set(
       receipt.ledger

@@ -133,6 +133,22 @@ describe('approval', () => {
     expect((await harness.report(next.id)).lines[0]?.changes[0]?.fields[0]?.before).toMatchObject({ value: '1' });
   });
 
+  test.each([[['other']], [true]])(
+    'survives a repair of the faulty commit (%j), and so does the hold',
+    async (reconcile) => {
+      const { ask, release, command, approved, harness, holds } = createRollbacks();
+      for (const n of ['1', '2']) await release(n, [setting('price', n), setting('other', 'same')]);
+      const back = await ask();
+      harness.provider.edit('other', 'by hand');
+
+      await approved(await command('2', { options: { busy: 'wait', reconcile } }));
+
+      expect([harness.provider.names(), (await holds()).length]).toEqual([['other=same', 'price=2'], 1]);
+      await approved(await harness.run(back.id));
+      expect(harness.provider.names()).toEqual(['other=same', 'price=1']);
+    },
+  );
+
   test('is void once a newer release has changed the environment', async () => {
     const { ask, release, harness, price } = await released(2);
     const back = await ask();

@@ -132,6 +132,21 @@ describe('vercel.promote', () => {
     ]),
   );
 
+  it('builds the old code for a password that the rollback creates again', () => {
+    const lines = (MODE: string): object[] => [
+      lineOf(children.password, { id: 'password' }),
+      lineOf(children.vercel, { values: { MODE, URL: { from: 'password.connection_string' } } }),
+      promote,
+    ];
+    return staged([
+      { edit: children.password.world },
+      ...['one', 'two', 'three'].flatMap((mode) => release(...lines(mode))),
+      ...[rollback(), approve({ writes: [instant, 'PATCH /**/env/*', 'POST /**/deployments'] })],
+      { edit: [{ 'planetscale.revoke': { branch: 'dev' } }] },
+      ...[rollback(), approve({ live: { ...earlier, hasValues: true } })],
+    ]);
+  });
+
   it('builds nothing for variables that stay', () => {
     const redirect = { id: 'callback', adapter: 'clerk', op: 'redirect_allow', url: 'https://shop.example/back' };
     return play(
@@ -345,6 +360,26 @@ describe('during an incident', () => {
       ],
       { settings: { vercel: { outcome: 'READY', outcomeMs: 60_000 } } },
     );
+  });
+
+  it('a fix that waits for a manual step ends the rollback that waited for it', () => {
+    const plan = (n: string): object =>
+      planOf(
+        { id: 'dns', adapter: 'manual', op: 'step', title: 'Set DNS', instructions: `Point to ${n}` },
+        lineOf(children.resource, { fields: { mode: n }, depends_on: ['dns'] }),
+      );
+    const confirmed = (mode: string): object[] => [
+      ...[{ main: true, plan: plan(mode) }, approve({ status: 'partial' })],
+      {
+        ...{ command: 'confirm dns --env production', as: 'robin' },
+        expect: { status: 'complete', rest: { '/api.hooks.example/v1/projects/shop/hooks/feat': { mode } } },
+      },
+    ];
+    return play(children.resource, [
+      ...['one', 'two'].flatMap(confirmed),
+      ...[rollback({}, ' --include dns'), approve({ status: 'partial' })],
+      ...confirmed('three'),
+    ]);
   });
 
   it('an author cannot lift the hold of a second rollback', () =>
