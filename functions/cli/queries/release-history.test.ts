@@ -1,7 +1,13 @@
 import { expect, it } from 'vitest';
-import { commitOf, repository } from '../../../test/support/harness/harness.ts';
+import { commitOf, type Harness, repository } from '../../../test/support/harness/harness.ts';
 import { createRollbacks, setting } from '../../../test/support/harness/rollbacks.ts';
 import { readHistories } from './release-history.ts';
+
+async function releasesIn(harness: Harness) {
+  const production = { plan: 'main', environment: 'production', current: { state: 'never' } };
+  const [history] = await readHistories({ store: harness.world(), repository } as never, [production] as never, {});
+  return history?.releases ?? [];
+}
 
 it('without a clone, gives a rollback the subject that its release has recorded', async () => {
   const { release, rollBack, harness } = createRollbacks();
@@ -12,10 +18,21 @@ it('without a clone, gives a rollback the subject that its release has recorded'
   });
   for (const commit of ['1', '2', '3']) await release(commit, [setting('price', commit)]);
   await rollBack();
-  const production = { plan: 'main', environment: 'production', current: { state: 'never' } };
 
-  const [history] = await readHistories({ store: harness.world(), repository } as never, [production] as never, {});
-
-  const subjects = history?.releases.filter(({ commit }) => commit === commitOf('2')).map(({ subject }) => subject);
+  const subjects = (await releasesIn(harness))
+    .filter(({ commit }) => commit === commitOf('2'))
+    .map(({ subject }) => subject);
   expect(subjects).toEqual(['Raise the price', 'Raise the price']);
+});
+
+it('names the first rollback that took a release back', async () => {
+  const { release, rollBack, harness } = createRollbacks();
+  for (const commit of ['1', '2', '3']) await release(commit, [setting('price', commit)]);
+  const first = await rollBack();
+  await rollBack();
+  await rollBack({ to: commitOf('2') });
+
+  const faulty = (await releasesIn(harness)).find(({ commit }) => commit === commitOf('3'));
+
+  expect(faulty?.takenBackBy?.run).toBe(first.run);
 });

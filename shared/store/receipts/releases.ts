@@ -54,7 +54,10 @@ export async function* releasesOf(objects: Objects, at: ScopeAddress): AsyncGene
     const [back, undo] = [[...rollbacks.values()].findLast((one) => one.commit !== commit), undone.get(run)];
     const takenBackBy = back ? { run: back.run, is: 'rollback' as const } : undo && { run: undo, is: 'undo' as const };
     yield { receipt, isComplete, ...(takenBackBy && { takenBackBy }) };
-    if (rollback && isComplete) rollbacks.set(rollback.to.run, receipt);
+    if (!rollback || !isComplete) continue;
+    // The oldest has to come last, and `set` keeps a known key's place.
+    rollbacks.delete(rollback.to.run);
+    rollbacks.set(rollback.to.run, receipt);
   }
 }
 
