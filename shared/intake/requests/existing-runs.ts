@@ -1,3 +1,4 @@
+import { detailsOf } from '../../errors/details.ts';
 import { hasEnded } from '../../model/phase/phase.ts';
 import { isWithheld } from '../../model/run/preview-state.ts';
 import { hasPurpose } from '../../model/run/purpose.ts';
@@ -23,9 +24,16 @@ export const effectiveRuns = (runs: readonly Run[], place: Place): Run[] =>
       !traitsOf(run).isPartial &&
       // A preview check may yet find that it has nothing to do.
       !(hasPurpose(run, 'preview-check') && run.kind === undefined) &&
-      run.outcome !== 'superseded' &&
+      (run.outcome !== 'superseded' || wasRolledBack(run, runs)) &&
       run.outcome !== 'stale',
   );
+
+/** Such a release has no successor. Its push would look lost, and the sweep would bring the fault back. */
+function wasRolledBack({ progress }: Run, runs: readonly Run[]): boolean {
+  const problem = progress.problem ?? progress.stopping?.problem;
+  const by = problem && detailsOf(problem, 'SUPERSEDED').by;
+  return runs.some((run) => run.id === by && hasPurpose(run, 'rollback'));
+}
 
 /** Whether the commit already has this run, and no later event has undone it. */
 export async function hasRun(table: Table, runs: readonly Run[], wanted: NewRun): Promise<boolean> {
