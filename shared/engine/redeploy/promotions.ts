@@ -43,7 +43,7 @@ export function withPlannedRedeploy(
   return writers.some(({ result }) => result?.status !== 'unchanged') ? { ...call, redeployPlanned: true } : call;
 }
 
-/** An old build lacks the values of lines that stay, and those that the rollback has yet to create, such as a new password. */
+/** An old build lacks the values of lines that stay, and the outputs that are new since, such as a password. */
 export function withKeptVariables(
   ports: Registry,
   run: Run,
@@ -54,8 +54,14 @@ export function withKeptVariables(
   if (!hasPurpose(run, 'rollback')) return call;
   const writers = promotedBy(ports, run, spec, needs);
   const { planned } = spec.rollback ?? {};
-  const needsBuild = writers.some(
-    (line) => stayOf(line) || (planned ? !planned.reusesBuild : line.result?.status === 'pending'),
-  );
+  const needsBuild = writers.some((line) => stayOf(line) || (planned ? !planned.reusesBuild : takesNewOutput(line)));
   return needsBuild ? { ...call, keepsVariables: true } : call;
 }
+
+/** A rollback returns no line to an earlier credential, so one that changes has been renewed. */
+const takesNewOutput = ({ result }: LineDependency): boolean =>
+  result?.status === 'pending' ||
+  (result?.changes ?? []).some(
+    ({ kind, fields }) =>
+      kind !== 'unchanged' && fields.some(({ after }) => after.state === 'sensitive' && after.ref !== undefined),
+  );

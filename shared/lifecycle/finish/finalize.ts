@@ -307,7 +307,7 @@ async function recordReceiptAndEnd(
     ...(run.settings.promotion?.soak && { promotes: true }),
   });
   if (saved.promotes) await recordStageResult(ports, { run, report, receipt: key, ledger });
-  await supersedeRollbacks(ports, run, report, head.openRuns);
+  await supersedeRollbacks(ports, run, report, head);
   await clearEmptyLines(ports, run, lease, ledger, report);
   await publish(ports, run, report);
   if (report.status === 'partial') return pauseRun(ports, run, report, key);

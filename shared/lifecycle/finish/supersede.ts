@@ -8,7 +8,7 @@ import { runAddress, runScope } from '../../model/run/run-scope.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { all, equal, lacks, present } from '../../ports/condition.ts';
 import type { Ports } from '../../runtime/ports.ts';
-import { addOpenRun, dropOpenRuns, ensureHead, readHead } from '../../store/ledger/head.ts';
+import { addOpenRun, dropOpenRuns, ensureHead, type Head, liveCommitsOf, readHead } from '../../store/ledger/head.ts';
 import { leftChanges, releasesSomething } from '../../store/receipts/releases.ts';
 import { isOnBranch } from '../../store/repositories/branch-order.ts';
 import { canSupersede, isNewer, newerOpenRun, otherOpenRuns } from '../../store/runs/open-runs.ts';
@@ -58,19 +58,15 @@ export async function supersedeEarlierCommits(ports: Ports, by: Run): Promise<vo
 }
 
 /** Ends the paused rollbacks that this release has overtaken, so that nobody approves one or follows its manual step. */
-export async function supersedeRollbacks(
-  ports: Ports,
-  by: Run,
-  report: RunReport,
-  openRuns: readonly string[],
-): Promise<void> {
+export async function supersedeRollbacks(ports: Ports, by: Run, report: RunReport, head: Head): Promise<void> {
   const hasWritten = leftChanges(report);
   if (by.scope !== mainScope || report.rollback || !releasesSomething(report)) return;
   if (!hasWritten && report.status !== 'partial') return;
-  const overtaken = (await otherOpenRuns(ports, by, openRuns)).filter((other) => {
+  const overtaken = (await otherOpenRuns(ports, by, head.openRuns)).filter((other) => {
     const from = purposeIf(other, 'rollback')?.from;
     if (!from || from.run === by.id) return false;
-    return isWaitingForEvent(other) || (hasWritten && from.commit !== by.commit);
+    const isRepair = from.commit === by.commit && !liveCommitsOf(head);
+    return (hasWritten && !isRepair) || (report.status === 'partial' && isWaitingForEvent(other));
   });
   await endOpenRuns(
     ports,

@@ -132,7 +132,8 @@ describe('vercel.promote', () => {
     ]),
   );
 
-  it('builds the old code for a password that the rollback creates again', () => {
+  it.each([0, 1])('builds the old code for a password that is created again, after %i failures', (failures) => {
+    const chaos = [{ provider: 'vercel', on: 'PATCH /**/env/*', fail: { status: 400 } }];
     const lines = (MODE: string): object[] => [
       lineOf(children.password, { id: 'password' }),
       lineOf(children.vercel, { values: { MODE, URL: { from: 'password.connection_string' } } }),
@@ -143,6 +144,7 @@ describe('vercel.promote', () => {
       ...['one', 'two', 'three'].flatMap((mode) => release(...lines(mode))),
       ...[rollback(), approve({ writes: [instant, 'PATCH /**/env/*', 'POST /**/deployments'] })],
       { edit: [{ 'planetscale.revoke': { branch: 'dev' } }] },
+      ...(failures > 0 ? [rollback(), approve({ status: 'failed' }, { chaos })] : []),
       ...[rollback(), approve({ live: { ...earlier, hasValues: true } })],
     ]);
   });
@@ -364,10 +366,7 @@ describe('during an incident', () => {
 
   it('a fix that waits for a manual step ends the rollback that waited for it', () => {
     const plan = (n: string): object =>
-      planOf(
-        { id: 'dns', adapter: 'manual', op: 'step', title: 'Set DNS', instructions: `Point to ${n}` },
-        lineOf(children.resource, { fields: { mode: n }, depends_on: ['dns'] }),
-      );
+      planOf(dns(n), lineOf(children.resource, { fields: { mode: n }, depends_on: ['dns'] }));
     const confirmed = (mode: string): object[] => [
       ...[{ main: true, plan: plan(mode) }, approve({ status: 'partial' })],
       {
@@ -381,6 +380,37 @@ describe('during an incident', () => {
       ...confirmed('three'),
     ]);
   });
+
+  const dns = (n: string): object => ({
+    id: 'dns',
+    adapter: 'manual',
+    op: 'step',
+    title: 'Set DNS',
+    instructions: `Point to ${n}`,
+  });
+  const confirm = { command: 'confirm dns --env production', as: 'robin' };
+  const paused = (...lines: object[]): object[] => [
+    { main: true, plan: planOf(...lines) },
+    approve({ status: 'partial' }),
+  ];
+
+  it('the sweep does not start a half-done release again', () =>
+    play(children.vercel, [
+      ...release(env('one')),
+      ...paused(env('two'), dns('two')),
+      ...[rollback(), approve()],
+      { command: 'unhold production', as: 'robin' },
+      { schedule: 30 },
+      { command: 'status', expect: { says: ['Rolled back', '!approval'] } },
+    ]));
+
+  it('a rollback that waits for a manual step outlasts a repair', () =>
+    play(children.vercel, [
+      ...['one', 'two'].flatMap((n) => [...paused(env('same'), dns(n)), confirm]),
+      ...[rollback({}, ' --include dns'), approve({ status: 'partial' }), edit],
+      ...[{ command: 'reconcile it --env production' }, approve()],
+      { ...confirm, expect: { status: 'complete', says: ['Went back: dns'] } },
+    ]));
 
   it('an author cannot lift the hold of a second rollback', () =>
     play(children.vercel, [
