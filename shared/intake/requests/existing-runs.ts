@@ -9,6 +9,7 @@ import { isPartialRun } from '../../model/run/selection.ts';
 import type { Table } from '../../ports/table.ts';
 import { readHead } from '../../store/ledger/head.ts';
 import type { NewRun } from '../../store/runs/create-run.ts';
+import { takesBack } from '../../store/runs/open-runs.ts';
 import { readIntactRun } from '../../store/runs/run-store.ts';
 
 type Place = Pick<NewRun, 'repository' | 'plan' | 'environment' | 'scope'>;
@@ -40,6 +41,7 @@ export async function hasRun(table: Table, runs: readonly Run[], wanted: NewRun)
   const { commit, branch } = wanted;
   if (wanted.purpose.name === 'merge-preview')
     return runsAt(runs, wanted).some((run) => hasPurpose(run, 'merge-preview') && run.commit === commit);
+  if (runs.some((run) => takesBack(run, runScope(wanted), commit))) return true;
   // An unfinished run of a former default branch, or one of another commit that has not started, is about to be superseded.
   const isObsolete = (run: Run): boolean =>
     (run.pullRequest === undefined && run.branch !== branch && !hasEnded(run)) ||

@@ -15,7 +15,7 @@ import { promotionToRepeat } from '../../store/repositories/branch-order.ts';
 import { longestCheckWatch } from '../../store/runs/check-watch.ts';
 import { createRun } from '../../store/runs/create-run.ts';
 import { recentRuns } from '../../store/runs/latest-runs.ts';
-import { isNewer } from '../../store/runs/open-runs.ts';
+import { isNewer, takesBack } from '../../store/runs/open-runs.ts';
 import { saveRun } from '../../store/runs/run-store.ts';
 import { isoNow, isoTime } from '../../time/timestamps.ts';
 
@@ -53,6 +53,7 @@ export async function watchStoppedChecks(ports: Ports, run: Run): Promise<void> 
 
 /** Whether a later run decides what the scope gets, even if somebody has cancelled or rejected it. */
 function replaces(ports: Ports, other: Run, run: Run): boolean {
+  if (isNewer(other, run) && takesBack(other, runScope(run), run.commit)) return true;
   if (runScope(other) !== runScope(run) || !isNewer(other, run) || traitsOf(other).check !== 'environment')
     return false;
   if (isStoppedByChecks(other.progress.problem)) return continuesAfterRerun(ports, other);

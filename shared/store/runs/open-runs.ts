@@ -1,5 +1,5 @@
 import { hasEnded, isAwaitingApproval, isWaitingForEvent } from '../../model/phase/phase.ts';
-import { dashboardRequestOf, hasPurpose, selectionOf } from '../../model/run/purpose.ts';
+import { dashboardRequestOf, hasPurpose, purposeIf, selectionOf } from '../../model/run/purpose.ts';
 import { traitsOf } from '../../model/run/purpose-traits.ts';
 import { followsBranch, type Run } from '../../model/run/run.ts';
 import { appliesPlan, isRemoval } from '../../model/run/run-kind.ts';
@@ -66,3 +66,7 @@ export async function olderAwaitingRun(ports: Pick<Ports, 'table'>, run: Run): P
     undefined,
   );
 }
+
+/** Whether the run was asked to take this commit back in the scope. Only a user may then start its release again. */
+export const takesBack = (run: Run, scope: string, commit: string): boolean =>
+  purposeIf(run, 'rollback')?.from.commit === commit && runScope(run) === scope;

@@ -430,3 +430,33 @@ describe('during an incident', () => {
       { command: 'prune it --env production', expect: { status: 'failed', says: ['Release the fix first'] } },
     ]));
 });
+
+it.each([
+  ['push', { unheard: true }, [{ ciCheck: { name: 'test' } }]],
+  ['check', {}, [{ ciCheck: { name: 'test', state: 'failure' } }, { ciCheck: { name: 'test' }, unheard: true }]],
+])('the sweep does not release a rolled-back commit whose %s it has missed', (_what, push, checks) => {
+  const plan = (MODE: string): object => ({
+    ...planOf(lineOf(children.vercel, { custom_environment: 'staging', values: { MODE } })),
+    environments: ['staging'],
+  });
+  const approvers = ['kim', 'robin'].map((github) => ({ github, aws: `arn:aws:iam::111122223333:user/${github}` }));
+  return play(
+    children.vercel,
+    [
+      ...[{ main: true, plan: plan('one') }, { ciCheck: { name: 'test' } }],
+      ...[{ main: true, plan: plan('two'), ...push }, ...checks],
+      { command: 'apply --only it --env staging --branch main', expect: { status: 'complete' } },
+      { command: 'rollback --env staging', expect: { status: 'complete' } },
+      { command: 'unhold staging', as: 'robin' },
+      { schedule: 60, expect: { writes: 0 } },
+    ],
+    {
+      world: [{ 'vercel.project': { customEnvironments: ['staging'] } }],
+      policy: {
+        version: 1,
+        events: { push: ['staging'] },
+        environments: { staging: { wait_for: ['test'], approvers } },
+      },
+    },
+  );
+});
