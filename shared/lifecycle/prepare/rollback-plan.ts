@@ -5,7 +5,7 @@ import { readPlanLines } from '../../engine/plan-file/plan-lines.ts';
 import { codedError } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import type { ActiveLine, Scalar } from '../../model/config/plan.ts';
-import { isOneTimeEntry, isOrphan, type LedgerLine } from '../../model/ledger/entry.ts';
+import { type Entry, isOneTimeEntry, isOrphan, type LedgerLine } from '../../model/ledger/entry.ts';
 import { identityHash } from '../../model/ledger/identity.ts';
 import { stackOpOf } from '../../model/op/line-kind.ts';
 import type { Outputs } from '../../model/op/resource.ts';
@@ -48,7 +48,7 @@ export async function readRollbackPlan(ports: Ports, run: Run): Promise<PastPlan
     );
   const ids = plan.lines.map(({ id }) => id);
   const roleOf = await readRoles(ports, run, request, { ids, released, ledger });
-  const added = addedSince(released, ledger, ids);
+  const added = addedSince(released, ledger, ids, request.include);
   const newer = ledger.filter(({ line }) => added.some((one) => one.line === line));
   const specs = plan.lines.map((line) => {
     const outputs = releasedOutputs(released.find((one) => one.line === line.id));
@@ -130,17 +130,19 @@ function withoutUpstream(ports: Ports, line: ActiveLine): ActiveLine {
 /** The list is stored in the run's item. */
 const maxAddedLines = 50;
 
-/** A stack or command that the earlier plan has too speaks for itself when it is planned. */
+/** A stack or command of both plans is reported by its own line, unless that is included and leaves its newer stack behind. */
 function addedSince(
   released: readonly LedgerLine[],
   ledger: readonly LedgerLine[],
   ids: readonly string[],
+  included: readonly string[] = [],
 ): StayingLine[] {
   const known = new Set(released.flatMap(({ entries }) => entries.filter((one) => !isOrphan(one)).map(identityHash)));
   const lines = ledger.flatMap(({ line, entries }) => {
+    const isLeftBehind = ({ stack }: Entry): boolean => included.includes(line) && !!stack && !stack.succeeds;
     const added = entries
       .filter((one) => !isOrphan(one) && !known.has(identityHash(one)))
-      .filter((one) => !ids.includes(line) || !(one.stack || isOneTimeEntry(one)))
+      .filter((one) => !ids.includes(line) || isLeftBehind(one) || !(one.stack || isOneTimeEntry(one)))
       .flatMap(({ label, command }) => [
         label,
         ...Object.keys(command?.last?.files ?? {})

@@ -137,6 +137,16 @@ test.each([
   ]);
 });
 
+test('an included line names the newer stack that it leaves running', async () => {
+  const { release, rollBack } = createRollbacks('staging');
+  await release('one', [stackLine('net', { a: 'x' }), setting('price', 1)]);
+  await release('two', [stackLine('net', { a: 'y' }, { workspace: 'new' }), setting('price', 2)]);
+
+  const { rollback } = await rollBack({ include: ['net'] });
+
+  expect(rollback?.stays).toMatchObject([{ line: 'net', reason: 'added' }]);
+});
+
 test('a root that has moved to another folder with its state goes back', async () => {
   const { release, rollBack, stacks, stack } = createRollbacks('staging');
   await release('one', [stackLine('net', { a: '1' })]);
