@@ -47,10 +47,10 @@ export async function evaluateCommand(job: CommandContext): Promise<CommandEvalu
   if (!last) return { ...known, last, reasons: ['it has not run here yet'] };
 
   // `exec` reads what the command last returned, which an edited file does not outdate.
-  const { commit, tree, watched } = current.inputs;
+  const { commit, tree, watched, links } = current.inputs;
   const changed = changedInputs(
     current,
-    hasPurpose(run, 'exec') ? { ...last, commit, ...definedFields({ tree, watched }) } : last,
+    hasPurpose(run, 'exec') ? { ...last, commit, ...definedFields({ tree, watched, links }) } : last,
   );
   // A run repeats the command once, not in each of its rounds.
   const requested = last.outcome === 'unknown' ? purposeIf(run, 'rollback')?.include : undefined;

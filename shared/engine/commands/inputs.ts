@@ -44,7 +44,7 @@ export async function readInputs(job: CommandContext, command: CommandLine): Pro
   const outputs = Object.entries(declaredOutputs(op, line.spec.params)).map(([name, one]) => [name, !!one.sensitive]);
   const env = leaves({ env: params['env'] ?? {} });
   const marks = (await together(job.needs.map((needed) => marksOf(job, needed)))).flat();
-  const { tree, watched, files } = line.spec.command ?? {};
+  const { tree, watched, links, files } = line.spec.command ?? {};
   const inputs = {
     commit: run.commit,
     definition: sha256(canonicalJson([texts, Object.fromEntries(outputs)])),
@@ -53,7 +53,7 @@ export async function readInputs(job: CommandContext, command: CommandLine): Pro
         value.kind === 'known' ? [[path, fingerprint(ports.keys.fingerprint, hashOfValue(value.value))]] : [],
       ),
     ),
-    ...definedFields({ tree, watched, files }),
+    ...definedFields({ tree, watched, links, files }),
     resources: Object.fromEntries(marks.map(({ name, digest }) => [name, digest])),
   };
   return { inputs, marks, unknown: env.filter(({ value }) => value.kind !== 'known') };
@@ -116,7 +116,8 @@ export function changedInputs({ inputs, marks, unknown }: CurrentInputs, last: C
   ];
 }
 
-function changedFiles({ commit, tree, watched }: CommandInputs, last: CommandInputs): string[] {
+function changedFiles({ commit, tree, watched, links }: CommandInputs, last: CommandInputs): string[] {
+  if (links && last.links && links !== last.links && tree !== last.tree) return ['a watched link changed'];
   if (watched !== undefined) return watched === last.watched || tree === last.tree ? [] : ['watched files changed'];
   if (commit !== last.commit) return ['the commit is new'];
   return tree === last.tree ? [] : ['the working tree changed'];

@@ -89,7 +89,26 @@ function watchFiles(tree: SourceTree, spec: LineSpec, { path, watches = [] }: Co
   const files = isListed && {
     files: Object.fromEntries(paths.map((one) => [one, digestFiles(tree, [one]).slice(0, 7)])),
   };
-  return { ...spec, command: { ...(spec.command as CommandsPolicy), watched: digestFiles(tree, paths), ...files } };
+  return {
+    ...spec,
+    command: {
+      ...(spec.command as CommandsPolicy),
+      watched: digestFiles(tree, paths),
+      links: digestLinks(tree, new Set(matches.flat())),
+      ...files,
+    },
+  };
+}
+
+/** Matched paths are resolved, so they stay the same when a link moves from one watched file to another. */
+function digestLinks(tree: SourceTree, matched: ReadonlySet<string>): string {
+  const links = [...tree.files.values()].filter(
+    ({ path, link }) => link !== undefined && matched.has(resolvePath(tree, '.', path) ?? path),
+  );
+  return digestFiles(
+    tree,
+    links.map(({ path }) => path),
+  ).slice(0, 16);
 }
 
 function unwatched(spec: LineSpec, why: string): LineSpec {

@@ -47,7 +47,7 @@ const spec = record(
     links: record({}, { upstream: texts, hasDownstream: boolean, usedOutputs: texts }),
     command: record(
       { timeLimitMs: number },
-      { role: text, tree: text, watched: text, files: textMap, destroyFiles: text },
+      { role: text, tree: text, watched: text, links: text, files: textMap, destroyFiles: text },
     ),
     passed: text,
     codeFiles: text,

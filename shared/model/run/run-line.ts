@@ -94,7 +94,7 @@ export interface LineSpec {
 }
 
 /** A command line's settings from policy, and the digests of its files. */
-export interface CommandSpec extends CommandsPolicy, Pick<CommandInputs, 'tree' | 'watched' | 'files'> {
+export interface CommandSpec extends CommandsPolicy, Pick<CommandInputs, 'tree' | 'watched' | 'links' | 'files'> {
   /** The digest of the files that `destroy` names. */
   readonly destroyFiles?: string;
 }
