@@ -9,6 +9,8 @@ export interface SourceTree {
   /** The names in each folder, gaps included. */
   readonly folders: Map<string, Set<string>>;
   readonly commit: string | undefined;
+  /** Collects the links that lookups pass through. Their results are resolved, and do not show them. */
+  readonly followed?: Set<string>;
 }
 
 export const outsideGap = (path: string): Gap => ({
@@ -67,13 +69,14 @@ function addName({ files, folders }: SourceTree, path: string): void {
 const maxLinks = 40;
 
 /** Resolves symbolic links in a path, stopping at the first gap. The result need not exist. Returns undefined if the path leaves the repository. */
-export function resolvePath({ files, gaps }: SourceTree, from: string, path: string): string | undefined {
+export function resolvePath({ files, gaps, followed }: SourceTree, from: string, path: string): string | undefined {
   const steps = path.split('/');
   let [at, links] = [from, 0];
   for (let step = steps.shift(); step !== undefined && !gaps.has(at) && links <= maxLinks; step = steps.shift()) {
     const next = posix.join(at, step);
     const link = files.get(next)?.link;
     if (next === '..' || link?.startsWith('/')) return undefined;
+    if (link !== undefined) followed?.add(next);
     if (link === undefined || ++links > maxLinks) at = next;
     else steps.unshift(...link.split('/'));
   }

@@ -73,7 +73,8 @@ export function withCommandFiles(tree: SourceTree, whole: string, line: LineSpec
 }
 
 /** Adds the digests of the files under `when_changed`. If they cannot be compared, every new commit runs the command. */
-function watchFiles(tree: SourceTree, spec: LineSpec, { path, watches = [] }: CommandLine): LineSpec {
+function watchFiles(source: SourceTree, spec: LineSpec, { path, watches = [] }: CommandLine): LineSpec {
+  const tree = { ...source, followed: new Set<string>() };
   const root = resolvePath(tree, '.', path) ?? path;
   const matches = watches.map((pattern) => matchAcrossFolders(tree, root, pattern).flatMap((one) => expand(tree, one)));
   const paths = [...new Set(matches.flat())].filter((one) => !tree.folders.has(one));
@@ -94,21 +95,10 @@ function watchFiles(tree: SourceTree, spec: LineSpec, { path, watches = [] }: Co
     command: {
       ...(spec.command as CommandsPolicy),
       watched: digestFiles(tree, paths),
-      links: digestLinks(tree, new Set(matches.flat())),
+      links: digestFiles(tree, tree.followed).slice(0, 16),
       ...files,
     },
   };
-}
-
-/** Matched paths are resolved, so they stay the same when a link moves from one watched file to another. */
-function digestLinks(tree: SourceTree, matched: ReadonlySet<string>): string {
-  const links = [...tree.files.values()].filter(
-    ({ path, link }) => link !== undefined && matched.has(resolvePath(tree, '.', path) ?? path),
-  );
-  return digestFiles(
-    tree,
-    links.map(({ path }) => path),
-  ).slice(0, 16);
 }
 
 function unwatched(spec: LineSpec, why: string): LineSpec {
