@@ -3,7 +3,7 @@
 import type { Decision } from '../../model/approval/decision.ts';
 import { findingsOf } from '../../model/approval/gate-findings.ts';
 import { type Hold, isActive } from '../../model/approval/hold.ts';
-import { purposeIf } from '../../model/run/purpose.ts';
+import { isOwnUndo } from '../../model/run/own-hold.ts';
 import { traitsOf } from '../../model/run/purpose-traits.ts';
 import { hasRequest, kindOf, type Run, requestKeyOf } from '../../model/run/run.ts';
 import { isRemoval } from '../../model/run/run-kind.ts';
@@ -79,11 +79,6 @@ export function bindingHolds(run: Run, holds: readonly Hold[]): Hold[] {
     state === 'dormant' && cause.is === 'pull-request' && cause.pullRequest === review?.pullRequest;
   return holds.filter((one) => (isActive(one) && !isOwnUndo(run, one.cause)) || isDue(one));
 }
-
-export const isOwnUndo = (run: Run, cause: Hold['cause']): boolean =>
-  cause.is === 'rollback'
-    ? traitsOf(run).appliesReleased
-    : cause.is === 'undo' && cause.undone === purposeIf(run, 'undo')?.run;
 
 /** Whether a hold was set, or a rollback written, after the run's request was made. Nothing that was decided on that request then counts. */
 export async function isHeldSinceRequest(table: Table, run: Run): Promise<boolean> {

@@ -2,12 +2,13 @@
 
 import type { Hold } from '../../model/approval/hold.ts';
 import type { PlanDocument } from '../../model/approval/plan-document.ts';
+import { isOwnUndo } from '../../model/run/own-hold.ts';
 import { purposeIf } from '../../model/run/purpose.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { isOnBranch } from '../../store/repositories/branch-order.ts';
 import { linesIfValid } from './declared-values.ts';
-import { isOwnUndo, releasesCommit } from './holds-of-run.ts';
+import { releasesCommit } from './holds-of-run.ts';
 import { isReleased } from './is-released.ts';
 import { linesUnlikeTip } from './newer-lines.ts';
 

@@ -2,6 +2,7 @@
 
 import { hasCode } from '../../errors/error.ts';
 import { type Hold, isActive } from '../../model/approval/hold.ts';
+import { isOwnUndo } from '../../model/run/own-hold.ts';
 import { purposeIf } from '../../model/run/purpose.ts';
 import type { Run } from '../../model/run/run.ts';
 import { undoCommand } from '../../render/text/labels.ts';
@@ -10,7 +11,7 @@ import { readHolds } from '../../store/holds/holds.ts';
 import { readCurrentReport } from '../../store/runs/reports.ts';
 import { saveRunOrRetry } from '../../store/runs/run-store.ts';
 import { listed } from '../../text/quoted.ts';
-import { holdAddress, isOwnUndo } from './holds-of-run.ts';
+import { holdAddress } from './holds-of-run.ts';
 
 interface Undo {
   /** Of the hold that it would set. */

@@ -5,6 +5,7 @@ import { holdText } from '../../model/approval/hold.ts';
 import { isAwaitingApproval } from '../../model/phase/phase.ts';
 import type { Position, Progress, Turn } from '../../model/promotion/position.ts';
 import type { CurrentRelease, NextRun, Wait, WaitReason } from '../../model/run/environment-status.ts';
+import { isOwnUndo } from '../../model/run/own-hold.ts';
 import { kindOf, type Run } from '../../model/run/run.ts';
 import { appliesPlan } from '../../model/run/run-kind.ts';
 import { isAutomatic, type Link, positionOf, progressIn, successorOf } from '../../store/promotion/position.ts';
@@ -84,7 +85,7 @@ export function chainWaitsOf(link: Link, run: Run, given: readonly Wait[]): Pick
   const shown = findingsOf(run.approval)?.holds ?? [];
   const isVoid =
     !given.some(({ reason }) => reason === 'approval') &&
-    link.holds.some(({ id }) => !shown.some((one) => one.id === id));
+    link.holds.some(({ id, cause }) => !isOwnUndo(run, cause) && !shown.some((one) => one.id === id));
   const own = isVoid ? [{ reason: 'approval', text: 'Needs a new approval: no earlier one counts.' } as const] : given;
   const held = own.some(({ reason }) => reason === 'approval') ? holdWaits(link) : [];
   const position = positionOf({ ...link, runs: [run] }, run.commit);

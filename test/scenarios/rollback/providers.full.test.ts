@@ -3,6 +3,7 @@ import { describe, it } from 'vitest';
 import { type Child, children, lineOf, planOf, usePlayer } from '../parents/fixture.ts';
 
 const play = usePlayer();
+const approvers = ['kim', 'robin'].map((github) => ({ github, aws: `arn:aws:iam::111122223333:user/${github}` }));
 
 const approve = (expect: object = {}, more: object = {}): object => ({
   ...{ command: 'approve $digest', as: 'robin', ...more },
@@ -439,7 +440,6 @@ it.each([
     ...planOf(lineOf(children.vercel, { custom_environment: 'staging', values: { MODE } })),
     environments: ['staging'],
   });
-  const approvers = ['kim', 'robin'].map((github) => ({ github, aws: `arn:aws:iam::111122223333:user/${github}` }));
   return play(
     children.vercel,
     [
@@ -458,5 +458,19 @@ it.each([
         environments: { staging: { wait_for: ['test'], approvers } },
       },
     },
+  );
+});
+
+it('an approved rollback waits for the window, and status asks for no further approval', () => {
+  const production = { approvers, windows: [{ deny: 'Tue-Wed', zone: 'UTC' }] };
+  return play(
+    children.vercel,
+    [
+      ...['one', 'two'].flatMap((MODE) => release(lineOf(children.vercel, { values: { MODE } }))),
+      ...[{ minutes: 17 * 60 }, rollback(), approve({ status: 'awaiting', writes: 0 })],
+      { command: 'status', expect: { says: ['release window', '!no earlier one counts'] } },
+      { schedule: 48 * 60, expect: { writes: ['PATCH /**/env/*', 'POST /**/deployments'] } },
+    ],
+    { policy: { version: 1, environments: { production } } },
   );
 });
