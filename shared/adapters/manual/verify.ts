@@ -22,7 +22,7 @@ export const verify = z
     absent_status: z.array(z.int().min(400).max(599)).optional(),
   })
   .describe(
-    'GET request that checks the step on every run: `{ api, path, match, absent_status }`. The step is done if it succeeds and all `match` fields match. 404 or an `absent_status` means not done. `lockkeeper confirm` overrides the check. A run that waits does not poll it.',
+    'GET request that checks the step on every run: `{ api, path, match, absent_status }`. The step is done if it succeeds and all `match` fields match. 404 or an `absent_status` means not done. A confirmation overrides the check. A run that waits does not poll it.',
   );
 
 /** Narrows the provider block to the `verify` API. Empty if the line has no `verify`. */

@@ -47,7 +47,7 @@ export function liveText({ cause, commit, environment }: Hold): string | undefin
   if (cause.is !== 'person' || !cause.live || commit === undefined) return undefined;
   const { run } = cause.live;
   const undo = run === undefined ? '' : `, or run \`lockkeeper undo ${run.slice(0, 12)} --restore\``;
-  return `Commit ${commit.slice(0, 7)} is already live in ${environment}, so the hold stops only later releases and removals. To take it back, merge a revert and approve its release${undo}.`;
+  return `Commit ${commit.slice(0, 7)} is already live in ${environment}, so the hold stops only later releases and removals. To take it back, merge a revert and approve its release${undo}. In an incident, run \`lockkeeper rollback --env ${shellQuote(environment)}\`.`;
 }
 
 /** For a refusal that a user gets while trying to stop a commit. */
