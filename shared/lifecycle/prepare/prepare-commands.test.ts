@@ -4,7 +4,7 @@ import { sourceTree } from '../../iac/checkout/tree.ts';
 import { withCommandFiles } from './prepare-commands.ts';
 
 function inputsWith(link: string, pattern: string) {
-  const files = [{ path: 's/1/f' }, { path: 's/2/f' }, { path: 's/current', link }];
+  const files = [{ path: 'seed.sql' }, { path: 's/1/f' }, { path: 's/2/f' }, { path: 's/current', link }];
   const tree = sourceTree({ files: files.map((one) => ({ ...one, body: new Uint8Array() })), gaps: [] });
   const { command } = withCommandFiles(tree, link, {} as never, { path: '.', watches: [pattern] } as never);
   return { commit: link, definition: '', env: {}, resources: {}, ...command };
@@ -22,6 +22,8 @@ it.each(['s', 's/*', 's/*/f', '**/f'])(
   },
 );
 
-it('ignores a link that only points into the watched folder', () => {
-  expect(changedInputs({ inputs: inputsWith('2', 's/1'), marks: [], unknown: [] }, inputsWith('1', 's/1'))).toEqual([]);
+it.each(['s/1', '**/*.sql'])('ignores a link through which %s finds no file', (pattern) => {
+  expect(changedInputs({ inputs: inputsWith('2', pattern), marks: [], unknown: [] }, inputsWith('1', pattern))).toEqual(
+    [],
+  );
 });

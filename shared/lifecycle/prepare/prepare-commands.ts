@@ -3,7 +3,7 @@ import { readKeptCheckout } from '../../engine/commands/kept-checkout.ts';
 import type { Problem } from '../../errors/error.ts';
 import { digestFiles, expand } from '../../iac/checkout/file-sets.ts';
 import { matchAcrossFolders } from '../../iac/checkout/possible-paths.ts';
-import { resolvePath, type SourceTree } from '../../iac/checkout/tree.ts';
+import { foldersUp, resolvePath, type SourceTree } from '../../iac/checkout/tree.ts';
 import { sha256 } from '../../json/sha256.ts';
 import type { CommandsPolicy, Policy } from '../../model/config/policy.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
@@ -95,10 +95,17 @@ function watchFiles(source: SourceTree, spec: LineSpec, { path, watches = [] }: 
     command: {
       ...(spec.command as CommandsPolicy),
       watched: digestFiles(tree, paths),
-      links: digestFiles(tree, tree.followed).slice(0, 16),
+      links: digestLinks(source, tree.followed, paths),
       ...files,
     },
   };
+}
+
+/** A wildcard also follows links that lead to no watched file. Those do not count. */
+function digestLinks(tree: SourceTree, followed: ReadonlySet<string>, watched: readonly string[]): string {
+  const targets = new Set(watched.flatMap(foldersUp));
+  const links = [...followed].filter((path) => targets.has(resolvePath(tree, '.', path) ?? path));
+  return digestFiles(tree, links).slice(0, 16);
 }
 
 function unwatched(spec: LineSpec, why: string): LineSpec {
