@@ -46,7 +46,9 @@ function lineReport(line: RunLine, redeploys: readonly RunLine[], { inputs: all,
     withRedeployResult(line, mergedResult(line), redeploys),
     redeploys,
   );
-  const [inputs, before] = [all?.get(spec.id), status === 'unchanged' ? earlier?.get(spec.id) : undefined];
+  // A line goes back before its dependency, which can then block it in a later plan.
+  const mayBeDone = status === 'unchanged' || (spec.rollback && isHeldByDependency(mergedResult(line)));
+  const [inputs, before] = [all?.get(spec.id), mayBeDone ? earlier?.get(spec.id) : undefined];
   const base = { id: spec.id, adapter: spec.adapter, op: spec.op, status, changes, outputs };
   return {
     ...base,

@@ -525,3 +525,17 @@ test.each(['run', 'stage'])('a script whose stack goes back in a later %s runs a
 
   expect([rollback?.ranFirst, commands.ran().slice(3)]).toEqual([undefined, ['./deploy V=1']]);
 });
+
+test('a line has gone back, although a hand edit of its dependency then stops the rollback', async () => {
+  const { release, ask, approved, harness } = createRollbacks();
+  for (const n of ['1', '2']) await release(n, [setting('limit', n), setting('code', n, { depends_on: ['limit'] })]);
+  const asked = await ask();
+  harness.provider.edit('limit', '9');
+
+  const report = await harness.report((await approved(asked)).id);
+
+  expect([report.status, harness.provider.names()]).toEqual(['failed', ['code=1', 'limit=9']]);
+  expect(rollbackTexts(report)[0]).toContain('Went back: code.');
+  const head = await readHead(harness.memory.table, scopeOf('main', 'production'));
+  expect(liveCommitsOf(head)?.lines).toEqual({ limit: commitOf('2') });
+});
