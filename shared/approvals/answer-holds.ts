@@ -20,6 +20,7 @@ import { evaluateDecisions } from './evaluate-decisions.ts';
 import { approversOfRequest } from './evaluate-request.ts';
 import { valuesOfRun } from './gate/declared-values.ts';
 import { holdAddress, holdsOfRun, isShown, releasesCommit } from './gate/holds-of-run.ts';
+import { isOfRollback } from './gate/rollback-holds.ts';
 
 /**
  * Lifts the holds that this release answers, and stops refusing the values that it writes. Does nothing for a release
@@ -80,9 +81,9 @@ async function isStillAhead(ports: Ports, run: RunWithRequest, { commit }: Hold)
 }
 
 /** Until a rollback has written, a repair applies the faulty commit. Approving it does not say that the fault is fixed. */
-async function onlyRepairs({ table }: Ports, run: RunWithRequest, { cause, commit, upstream }: Hold): Promise<boolean> {
-  if (cause.is !== 'rollback' || upstream !== undefined) return false;
+async function onlyRepairs({ table }: Ports, run: RunWithRequest, hold: Hold): Promise<boolean> {
+  if (!isOfRollback(hold)) return false;
   const { reconcile, accept } = run.request.options;
   if (Array.isArray(reconcile) || accept !== undefined) return true;
-  return commit === run.commit && !liveCommitsOf(await readHead(table, runScope(run)));
+  return hold.commit === run.commit && !liveCommitsOf(await readHead(table, runScope(run)));
 }

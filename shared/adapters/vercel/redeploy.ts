@@ -128,12 +128,11 @@ export async function deploymentOutputs(target: string, call: OpCall): Promise<O
 
 /** The commit that is served, or that Vercel is building and will then serve. A staged build may have been rejected, and never counts. */
 export async function servedCommit(target: string, call: OpCall): Promise<string | undefined> {
-  const builds = await deploymentsOfBranch(call, call.context.branch, target);
-  if (target !== 'production') return builds[0]?.sha;
+  const listBuilds = (): Promise<Deployment[]> => deploymentsOfBranch(call, call.context.branch, target);
+  if (target !== 'production') return (await listBuilds())[0]?.sha;
   const project = await findProject(call, projectOf(call), { rollbackInfo: true });
-  const next = promotesAutomatically(project)
-    ? builds.find((one) => !isReady(one) || one.substate !== 'STAGED')
-    : undefined;
+  if (!promotesAutomatically(project)) return liveCommit(project, call);
+  const next = (await listBuilds()).find((one) => !isReady(one) || one.substate !== 'STAGED');
   const isComing = next !== undefined && (!isReady(next) || next.substate === 'ROLLING');
   return isComing ? next.sha : ((await liveCommit(project, call)) ?? next?.sha);
 }

@@ -12,7 +12,7 @@ import { readIntactRun } from '../../store/runs/run-store.ts';
 import { changeAuthors, guardedFrom, place, valuesOfPlan } from './automatic-holds.ts';
 import { holdAddress, releasesCommit } from './holds-of-run.ts';
 
-const isOfRollback = (one: Hold): boolean => one.cause.is === 'rollback' && one.upstream === undefined;
+export const isOfRollback = (one: Hold): boolean => one.cause.is === 'rollback' && one.upstream === undefined;
 
 /**
  * Holds the rollback's environment, protected or not, and the protected ones after it. Call when it begins, since no

@@ -1,3 +1,4 @@
+import { reachable } from '../../model/config/reachable.ts';
 import { isScan } from '../../model/run/run-kind.ts';
 import type { Registry } from './with-redeploys.ts';
 /** A promotion releases what its run wrote, so it follows those writes even without `depends_on`. */
@@ -18,17 +19,14 @@ export function orderPromotions(ports: Registry, run: Run, lines: readonly Phase
     const writers = promotedBy(ports, run, line.spec, lines).map(({ spec }) => spec.id);
     if (writers.length === 0) return line;
     const needs = [
-      ...new Set([...line.spec.needs, ...writers.filter((id) => !reachable(id, needsOf).has(line.spec.id))]),
+      ...new Set([
+        ...line.spec.needs,
+        ...writers.filter((id) => !reachable([id], (one) => needsOf.get(one)).has(line.spec.id)),
+      ]),
     ].sort();
     needsOf.set(line.spec.id, needs);
     return { spec: { ...line.spec, needs }, after: needs };
   });
-}
-
-function reachable(from: string, needsOf: ReadonlyMap<string, readonly string[]>): ReadonlySet<string> {
-  const found = new Set([from]);
-  for (const id of found) for (const needed of needsOf.get(id) ?? []) found.add(needed);
-  return found;
 }
 
 /** Tells a promotion being planned that a new build is coming, so that one approval covers the writes and the promotion. */

@@ -53,9 +53,9 @@ export async function watchStoppedChecks(ports: Ports, run: Run): Promise<void> 
 
 /** Whether a later run decides what the scope gets, even if somebody has cancelled or rejected it. */
 function replaces(ports: Ports, other: Run, run: Run): boolean {
-  if (isNewer(other, run) && takesBack(other, runScope(run), run.commit)) return true;
-  if (runScope(other) !== runScope(run) || !isNewer(other, run) || traitsOf(other).check !== 'environment')
-    return false;
+  if (runScope(other) !== runScope(run) || !isNewer(other, run)) return false;
+  if (takesBack(other, runScope(run), run.commit)) return true;
+  if (traitsOf(other).check !== 'environment') return false;
   if (isStoppedByChecks(other.progress.problem)) return continuesAfterRerun(ports, other);
   return other.outcome !== 'skipped' && other.outcome !== 'superseded' && other.outcome !== 'stale';
 }

@@ -40,7 +40,7 @@ function stayText({ line, reason, subjects, more, loses, usedBy }: StayingLine):
 export function rollbackTexts(report: RunReport): string[] {
   const { rollback, environment, lines, status } = report;
   if (!rollback) return [];
-  const { from, to, stays, include, exclude = [], ranFirst } = rollback;
+  const { from, to, stays, include } = rollback;
   const heading = `Rollback of ${environment} from ${from.commit.slice(0, 7)} to ${to.commit.slice(0, 7)}.`;
   if (lines.length === 0) return [heading];
   const done = lines.filter((line) => line.status === 'applied' || line.earlier);
@@ -75,11 +75,7 @@ export function rollbackTexts(report: RunReport): string[] {
     ...stays.slice(0, maxStays).map(stayText),
     ...(stays.length > maxStays ? [`Also staying: ${lineList(stays.slice(maxStays).map(({ line }) => line))}.`] : []),
     ...includeTexts(report, rollback),
-    ...(ranFirst
-      ? [
-          `${lineList(ranFirst)} ran before a line that it depends on went back. If that line builds the code, it is not deployed yet: run \`${rollbackCommand(report, to.commit, { ...rollback, include: ranFirst, exclude: exclude.filter((id) => !ranFirst.includes(id)) })}\`.`,
-        ]
-      : []),
+    ...ranFirstTexts(report, rollback),
     ...(stays.some(({ reason }) => reason === 'accepted')
       ? [`To overwrite every hand edit, run \`${rollbackCommand(report, to.commit, rollback)} --reconcile\`.`]
       : []),
@@ -94,6 +90,16 @@ function includeTexts(report: RunReport, rollback: ReportedRollback): string[] {
   if (line === undefined) return [];
   const command = rollbackCommand(report, to.commit, { ...rollback, include: [...include, line] });
   return [`To take ${plain(line)} back despite that loss, run \`${command}\`.`];
+}
+
+function ranFirstTexts(report: RunReport, rollback: ReportedRollback): string[] {
+  const { to, ranFirst } = rollback;
+  if (!ranFirst) return [];
+  const exclude = (rollback.exclude ?? []).filter((id) => !ranFirst.includes(id));
+  const command = rollbackCommand(report, to.commit, { ...rollback, include: ranFirst, exclude });
+  return [
+    `${lineList(ranFirst)} ran before a line that it depends on went back. If that line builds the code, it is not deployed yet: run \`${command}\`.`,
+  ];
 }
 
 /** The title of a rollback that has finished. */

@@ -199,6 +199,7 @@ const secrets = Object.fromEntries(
     'canary-login-6b8d0f2a4c',
   ]),
 );
+export const approvers = ['kim', 'robin'].map((github) => ({ github, aws: principalOf(github) }));
 export const http_hosts = ['api.hooks.example', 'api.cloudflare.com', 'api.github.com'];
 
 /** Returns a function that plays steps on an installation, starting from a plan with the child's line. */
@@ -208,7 +209,6 @@ export function usePlayer(): (child: Child, steps: readonly object[], more?: obj
     cloud = await openCloud('direct');
   });
   afterAll(() => cloud.stop());
-  const approvers = ['kim', 'robin'].map((github) => ({ github, aws: principalOf(github) }));
   const policy = { version: 1, environments: { preview: { http_hosts }, production: { approvers, http_hosts } } };
   return (child, steps, more) => {
     const { name, world } = child;

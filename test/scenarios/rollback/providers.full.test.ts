@@ -1,9 +1,8 @@
 /** What each provider does in a rollback, on an installation. */
 import { describe, it } from 'vitest';
-import { type Child, children, lineOf, planOf, usePlayer } from '../parents/fixture.ts';
+import { approvers, type Child, children, lineOf, planOf, usePlayer } from '../parents/fixture.ts';
 
 const play = usePlayer();
-const approvers = ['kim', 'robin'].map((github) => ({ github, aws: `arn:aws:iam::111122223333:user/${github}` }));
 
 const approve = (expect: object = {}, more: object = {}): object => ({
   ...{ command: 'approve $digest', as: 'robin', ...more },
@@ -365,23 +364,6 @@ describe('during an incident', () => {
     );
   });
 
-  it('a fix that waits for a manual step ends the rollback that waited for it', () => {
-    const plan = (n: string): object =>
-      planOf(dns(n), lineOf(children.resource, { fields: { mode: n }, depends_on: ['dns'] }));
-    const confirmed = (mode: string): object[] => [
-      ...[{ main: true, plan: plan(mode) }, approve({ status: 'partial' })],
-      {
-        ...{ command: 'confirm dns --env production', as: 'robin' },
-        expect: { status: 'complete', rest: { '/api.hooks.example/v1/projects/shop/hooks/feat': { mode } } },
-      },
-    ];
-    return play(children.resource, [
-      ...['one', 'two'].flatMap(confirmed),
-      ...[rollback({}, ' --include dns'), approve({ status: 'partial' })],
-      ...confirmed('three'),
-    ]);
-  });
-
   const dns = (n: string): object => ({
     id: 'dns',
     adapter: 'manual',
@@ -394,6 +376,21 @@ describe('during an incident', () => {
     { main: true, plan: planOf(...lines) },
     approve({ status: 'partial' }),
   ];
+
+  it('a fix that waits for a manual step ends the rollback that waited for it', () => {
+    const confirmed = (mode: string): object[] => [
+      ...paused(dns(mode), lineOf(children.resource, { fields: { mode }, depends_on: ['dns'] })),
+      {
+        ...confirm,
+        expect: { status: 'complete', rest: { '/api.hooks.example/v1/projects/shop/hooks/feat': { mode } } },
+      },
+    ];
+    return play(children.resource, [
+      ...['one', 'two'].flatMap(confirmed),
+      ...[rollback({}, ' --include dns'), approve({ status: 'partial' })],
+      ...confirmed('three'),
+    ]);
+  });
 
   it('the sweep does not start a half-done release again', () =>
     play(children.vercel, [
