@@ -71,7 +71,7 @@ async function withRecordedCommit({ table }: View['store'], release: ListedRelea
   return { ...release, ...definedFields({ subject: recorded?.subject, author: recorded?.authors[0] }) };
 }
 
-/** A rollback's run does not record its commit's subject, but that commit's release may. */
+/** A rollback stores no commit message, so its row copies the subject and author from another row of that commit. */
 function withKnownSubject(release: ListedRelease, all: readonly ListedRelease[]): ListedRelease {
   const known = all.find(({ commit, subject }) => commit === release.commit && subject !== undefined);
   return { ...definedFields({ subject: known?.subject, author: known?.author }), ...release };

@@ -45,7 +45,7 @@ const codeStays = warnThatCodeStays((commit, { provider }) => ({
   hint: `At Vercel, use Instant Rollback on the deployment of ${commit}, or redeploy it outside production. A \`vercel.promote\` line does this for production.`,
 }));
 
-/** Tells the approver which code is built for the variables that go back, unless a promotion shows that. */
+/** Warns which commit Vercel rebuilds with the restored variables. A promote line that is rolled back shows it in its diff instead. */
 async function nameRebuilds({ lines, promoted }: Preflight, call: OpCall): Promise<PreflightFinding[]> {
   const findings: PreflightFinding[] = [];
   const rebuilding = new Map(lines.filter(({ rebuild }) => rebuild).map((line) => [line.writes, line]));

@@ -57,7 +57,7 @@ export async function supersedeEarlierCommits(ports: Ports, by: Run): Promise<vo
   await endOpenRuns(ports, by, earlier);
 }
 
-/** Ends the paused rollbacks that this release has overtaken, so that nobody approves one or follows its manual step. */
+/** Ends the waiting rollbacks that this release has made obsolete, so that nobody approves one or follows its manual step. */
 export async function supersedeRollbacks(ports: Ports, by: Run, report: RunReport, head: Head): Promise<void> {
   const hasWritten = leftChanges(report);
   if (by.scope !== mainScope || report.rollback || !releasesSomething(report)) return;

@@ -16,10 +16,10 @@ export interface CommandInputs {
   readonly env: Readonly<Record<string, Fingerprint>>;
   /** Digest of the files that `when_changed` lists. If absent, `commit` and `tree` are compared. */
   readonly watched?: string;
-  /** Digest of the symbolic links that the patterns pass through. Absent up to 0.2.0, and then not compared. */
-  readonly links?: string;
   /** A short digest of each of those files, by path. Only for display, and absent if there are too many. */
   readonly files?: Readonly<Record<string, string>>;
+  /** Digest of the symbolic links that lead to those files. Records up to 0.2.0 lack it, which counts as unchanged. */
+  readonly links?: string;
   /** Digests that tell whether a resource of the line's dependencies was recreated or reset. */
   readonly resources: Readonly<Record<string, string>>;
 }

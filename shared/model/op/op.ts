@@ -28,7 +28,7 @@ export interface Preflight {
     readonly params: Params;
     readonly writes?: string;
     readonly override?: Params;
-    /** In a rollback: this line's writes rebuild the earlier commit, or the served one if that other line stays. */
+    /** In a rollback: this line's writes rebuild the earlier commit, or the live one if `codeKeptBy` is set. */
     readonly rebuild?: { readonly codeKeptBy?: string };
   }[];
   /** A line of the run promotes this provider block's deployment. */

@@ -52,7 +52,7 @@ export interface StayingLine extends Stay {
   readonly line: string;
   /** Lines that it depends on, and that go back without it. */
   readonly loses?: readonly string[];
-  /** For a command or stack: the commands that depend on it, and that run without it. */
+  /** Commands that depend on this command or stack, and that run in the rollback although it is left out. */
   readonly usedBy?: readonly string[];
 }
 
@@ -71,7 +71,7 @@ export interface ReportedRollback extends Pick<RollbackRequest, 'from' | 'includ
   readonly to: ReleaseRef;
   /** A line that goes back is listed too if it keeps something newer. */
   readonly stays: readonly StayingLine[];
-  /** Commands that ran before a line that they depend on went back. */
+  /** Commands that ran before one of their dependencies was rolled back. They may have deployed the newer build. */
   readonly ranFirst?: readonly string[];
 }
 
@@ -98,7 +98,7 @@ export interface LineRollback {
   readonly current?: Outputs;
   /** For a database, or a Terraform or Pulumi stack: the lines of its kind that were added since, and may have taken its place. */
   readonly heirs?: readonly string[];
-  /** For a line that redeploys: the promoting or deploying line that stays, so that the served code is rebuilt. */
+  /** The id of a promote or deploy line that is not rolled back. This line's variables are then built with the live code. */
   readonly codeKeptBy?: string;
   /** This and the next two are set while applying. */
   readonly planned?: PlannedRollback;

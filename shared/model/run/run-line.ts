@@ -328,7 +328,10 @@ export const stayOf = ({
   readonly result?: LineResult | undefined;
 }): Stay | undefined => result?.stays ?? spec.rollback?.planned?.stays;
 
-/** In a rollback, a stack counts as a command's build only if either is included. Otherwise it is taken for a setting. */
+/**
+ * Whether a rollback assumes that `earlier` builds what `command` deploys. A stack usually holds settings, so it counts
+ * only if `--include` names one of the two.
+ */
 export const mayBuildFor = (earlier: LineSpec, command: LineSpec): boolean =>
   earlier.command !== undefined ||
   (earlier.stack !== undefined && [earlier, command].some(({ rollback }) => rollback?.role === 'named'));

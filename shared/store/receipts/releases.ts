@@ -61,7 +61,7 @@ export async function* releasesOf(objects: Objects, at: ScopeAddress): AsyncGene
   }
 }
 
-/** The commit of each line after the release, which may have reached only some of them. */
+/** The commit that each line had after the release. A failed or partial release leaves some lines at an older one. */
 export async function lineCommitsAfter(
   objects: Objects,
   at: ScopeAddress,
