@@ -49,7 +49,7 @@ const filesByIsolation = Map.groupBy(testFiles, (file) =>
 /** Node.js loads and runs the sources faster than Vite does, but coverage needs Vite. */
 const native = {
   experimental: { viteModuleRunner: coverage, nodeLoader: false },
-  setupFiles: once && !coverage ? ['test/resolve-sources.ts'] : [],
+  setupFiles: [...(once && !coverage ? ['test/resolve-sources.ts'] : []), 'test/support/git-proxy/install.ts'],
 };
 
 const reused = { ...native, isolate: false, execArgv: [...largeYoungGeneration] };

@@ -45,16 +45,11 @@ const simulatorOnly =
 const emulatorHarness =
   /from '[^']*\/(e2e\/|demo\/harness\/harness|local\/(emulator|process\/clock)\.ts|contract\/(endpoints|buckets|dynalite))/;
 
-/** These start git or a tool thousands of times. Each start copies the parent's page tables, which grow in a reused process. */
-const startsManyPrograms = new RegExp(
-  [
-    '^test/e2e/(runners/|action/on-runners)',
-    '^test/simulation/history/(cli|postgres|tofu)',
-    '^functions/cli/(plugins/(load|protection)|backends/find-pull-request|clean-up/review-scope)',
-    String.raw`^functions/cli/backends/local/(select-plan|(overtaken|commit-files)\.full)`,
-    String.raw`^functions/tool-job/terraform/\w+\.full`,
-  ].join('|'),
-);
+/** These start a tool hundreds of times. Each start copies the parent's page tables, which grow in a reused process. */
+const startsManyPrograms = /^functions\/tool-job\/terraform\/\w+\.full/;
+
+/** Plugins install a module hook, which stays. */
+const loadsPlugins = /^functions\/cli\/plugins\/(load|protection)|^test\/e2e\/runners\/plugins/;
 
 /** The script that a test file has run in spare time. See `support/spare-time/start.ts`. */
 export const spareScriptIn = (source: string): string | undefined => /\bcollectScript\('([^']+)'\)/.exec(source)?.[1];
@@ -64,6 +59,6 @@ export function isolationOf(file: string, source: string): Isolation {
   if (spareScriptIn(source)) return 'spare';
   if (replacesModules.test(source)) return 'mocked';
   if (usesCluster.test(source)) return 'cluster';
-  if (processState.test(source) || startsManyPrograms.test(file)) return 'isolated';
+  if (processState.test(source) || startsManyPrograms.test(file) || loadsPlugins.test(file)) return 'isolated';
   return (folders.test(file) && !simulatorOnly.test(file)) || emulatorHarness.test(source) ? 'emulators' : 'shared';
 }

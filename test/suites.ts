@@ -52,7 +52,7 @@ export const fullPatterns: readonly string[] = [
 /** Short files that run for minutes. Without recorded times Vitest starts small files last, leaving a core idle. */
 export const longPatterns: readonly string[] = [
   'test/scenarios/{quick/!(list),others.full,canaries.full}.test.ts',
-  'test/e2e/{cli,stories/*.full}.test.ts',
+  'test/e2e/{cli,stories/*.full,workflows/story.full,runners/moving-tip.full}.test.ts',
   'test/simulation/{property/{preview,protected},crash/crash,interleaving/interleave,model/promotion.full}.test.ts',
   'test/{aws/small-account.full,contract/workload.full,e2e/install.full,e2e/mutants,mutation/gate-mutants}.test.ts',
   'test/e2e/kubernetes/{differential,example,hook-rules}.full.test.ts',

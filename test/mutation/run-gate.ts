@@ -1,4 +1,5 @@
 /** Runs each gate mutant's test with and without its edits and prints the failures as JSON. Usage: `node test/mutation/run-gate.ts [mutant name]`. */
+import '../support/git-proxy/install.ts';
 import { findTaggedFiles } from '../tags.ts';
 import { type GateMutant, gateMutants } from './gate-mutants.ts';
 import { createGraphLoader } from './graphs.ts';
@@ -22,7 +23,7 @@ async function runTest(graph: number, tag: string): Promise<string | undefined> 
 /** Mutants that one test catches share its baseline. */
 const baselines = new Map<string, string | undefined>();
 
-/** The CLI's tests go first. They start git very often, which gets slower as loading more mutants makes this process larger. */
+/** The CLI's tests go first. They start programs very often, which gets slower as loading more mutants makes this process larger. */
 const isCli = ({ test }: GateMutant): number =>
   Number(findTaggedFiles(test).some((file) => file.startsWith('functions/cli/')));
 const inOrder = [...gateMutants.entries()].sort(([, a], [, b]) => isCli(b) - isCli(a));

@@ -28,6 +28,6 @@ test.each([
   expect(isolationOf('shared/a.test.ts', line)).toBe('shared');
 });
 
-test('a file that starts git for every step gets a small process of its own', () => {
-  expect(isolationOf('test/e2e/runners/new.full.test.ts', '')).toBe('isolated');
+test('a file that starts Terraform for every step gets a small process of its own', () => {
+  expect(isolationOf('functions/tool-job/terraform/new.full.test.ts', '')).toBe('isolated');
 });
