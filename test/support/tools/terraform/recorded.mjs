@@ -1,7 +1,9 @@
 /** A fake `terraform` and `tofu` that replays recorded or faulty output. Logs each call's arguments, variable names and folder. */
-import { appendFileSync, createReadStream, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import process from 'node:process';
+
+// An import would also load the module's streams and promises, at each of several hundred starts.
+const { appendFileSync, createReadStream, existsSync, mkdirSync, readFileSync, writeFileSync } =
+  process.getBuiltinModule('node:fs');
 
 const [playFile, ...args] = process.argv.slice(2);
 const { folder, plays } = JSON.parse(readFileSync(playFile, 'utf8'));
