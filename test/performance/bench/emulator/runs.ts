@@ -46,9 +46,12 @@ const providers = `providers: { neon: { project: ${demo.neonProject} }, vercel: 
 export async function openBench({
   concurrency,
   latencyMs,
+  pollMs = 20,
 }: {
   concurrency: number;
   latencyMs: number;
+  /** How often a run is read until it ends, which is the precision of its `seconds`. */
+  pollMs?: number;
 }): Promise<Bench> {
   const harness = await openEmulatorHarness({
     captureStdout: false,
@@ -87,7 +90,7 @@ export async function openBench({
       branch: scope,
       options: { busy: 'fail' },
     });
-    const ended = await settled(harness, id);
+    const ended = await settled(harness, id, pollMs);
     const seconds = (performance.now() - started) / 1000;
     await emulator.idle({ withinMs: 300_000 });
     const counts = await emulator.counts();
@@ -97,11 +100,11 @@ export async function openBench({
   return { run, harness, stop: () => harness.stop() };
 }
 
-async function settled(harness: EmulatorHarness, id: string): Promise<Run> {
+async function settled(harness: EmulatorHarness, id: string, pollMs: number): Promise<Run> {
   for (;;) {
     const run = await readRun(harness.table, id);
     if (run && (run.phase === 'done' || run.phase === 'waiting')) return run;
-    await systemClock.sleep(20);
+    await systemClock.sleep(pollMs);
   }
 }
 
