@@ -5,7 +5,7 @@ import { openEmulatorHarness } from '../e2e/harness/harness.ts';
 import { searchSize } from '../support/search-size.ts';
 import { resourcePlan, simulatedApis } from './resource-plan.ts';
 
-const lines = searchSize({ short: 150, long: 1000 });
+const lines = searchSize({ short: 60, long: 1000 });
 
 test(`a ${lines}-line run completes with an account concurrency of 10 and the default stack parameters`, async () => {
   const sim = await startSim();

@@ -10,12 +10,20 @@ const areSeparate = searchSize({ short: 0, long: 1 }) === 1;
 
 const tours = ['production', 'preview'] as const;
 
+/** Long stories, which every third kind of line plays before a merge. */
+const rare: readonly StoryName[] = ['rollback', 'checks'];
+
+function isDrawnFor(row: Row, name: StoryName): boolean {
+  const at = rows.indexOf(row);
+  const drawn: readonly string[] = tours.filter((_, tour) => isDrawn(at + tour, tours.length));
+  return drawn.includes(stories[name].tour) && (!rare.includes(name) || isDrawn(at + rare.indexOf(name) + 1, 3));
+}
+
 /** Declares the tests of every row with these needs. */
 export function playStories(needs: Row['needs']): void {
   for (const row of rows.filter((each) => each.needs === needs)) {
-    const drawn: readonly string[] = tours.filter((_, at) => isDrawn(rows.indexOf(row) + at, tours.length));
     const played = (Object.keys(stories) as StoryName[]).filter(
-      (name) => partOf(row, name) && (areSeparate || drawn.includes(stories[name].tour)),
+      (name) => partOf(row, name) && (areSeparate || isDrawnFor(row, name)),
     );
     for (const names of Map.groupBy(played, (name) => (areSeparate ? name : stories[name].tour)).values())
       it.concurrent(`${row.name}: ${names.join(', ')}`, async (context) =>

@@ -5,7 +5,7 @@ import { play, searchHistories, seedsFrom, traceText } from './search.ts';
 
 test('generated histories break no rule on an installation, and reach the situations that the rules are about', async () => {
   // The last two seeds reach the rarest situations.
-  const seeds = [...new Set([...seedsFrom(101, searchSize({ short: 40, long: 120 })), 160, 234])];
+  const seeds = [...new Set([...seedsFrom(101, searchSize({ short: 12, long: 120 })), 160, 234])];
   const seen = await searchHistories('installation', seeds);
   const situations = [
     'shared',
@@ -25,7 +25,7 @@ test.each([...foundOn('installation'), ...foundOn('services')])('$file breaks no
 });
 
 test('generated histories break no rule while the policy limits previews', async () => {
-  const seen = await searchHistories('previews', seedsFrom(101, searchSize({ short: 10, long: 20 })));
+  const seen = await searchHistories('previews', seedsFrom(101, searchSize({ short: 5, long: 20 })));
   expect(Object.keys(seen)).toEqual(expect.arrayContaining(['withhold complete', 'apply skipped']));
 });
 

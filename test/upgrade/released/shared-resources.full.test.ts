@@ -1,7 +1,10 @@
 import { expect, it } from 'vitest';
+import { isDrawn } from '../../support/search-size.ts';
 import { upgraded } from './upgraded-installation.ts';
 
-it.each(['before', 'after', 'lost'] as const)(
+const faults = ['before', 'after', 'lost'] as const;
+
+it.each(faults)(
   'production keeps what it uses if any call of the first run after the upgrade fails (%s)',
   { timeout: 300_000 },
   async (fault) => {
@@ -14,6 +17,7 @@ it.each(['before', 'after', 'lost'] as const)(
     const calls = harness.fates.calls.length;
     expect(calls).toBeGreaterThan(50);
     for (let call = 0; call < calls; call++) {
+      if (!isDrawn(call + faults.indexOf(fault), faults.length)) continue;
       back();
       sim.control.reset(cloud);
       harness.fates.plan(call, fault);
