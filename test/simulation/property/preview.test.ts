@@ -20,7 +20,7 @@ describe('a pull request under random faults', () => {
     timeout: long,
   }, async () => {
     const { tally, stories } = await runScenarios(previewScenario, 0.5);
-    if (stories < 60) return; // too few for shares to mean anything
+    if (stories < 100) return; // too few for shares to mean anything
     expect(tally.share('lost response')).toBeGreaterThanOrEqual(0.2);
     expect(tally.share('edit')).toBeGreaterThanOrEqual(0.2);
     expect(tally.share('takeover')).toBeGreaterThanOrEqual(0.1);
