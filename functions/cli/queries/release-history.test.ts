@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { commitOf, type Harness, repository } from '../../../test/support/harness/harness.ts';
 import { createRollbacks, setting } from '../../../test/support/harness/rollbacks.ts';
+import { marksOf } from '../output/history-text.ts';
 import { readHistories } from './release-history.ts';
 
 async function releasesIn(harness: Harness) {
@@ -35,4 +36,19 @@ it('names the first rollback that took a release back', async () => {
   const faulty = (await releasesIn(harness)).find(({ commit }) => commit === commitOf('3'));
 
   expect(faulty?.takenBackBy?.run).toBe(first.run);
+});
+
+it('marks a release of only some lines as partial', async () => {
+  const { release, merge, command, approved, harness } = createRollbacks();
+  await release('1', [setting('price', 1), setting('tax', 1)]);
+  await merge('2', [setting('price', 2), setting('tax', 2)]);
+  await approved(await command('2', { purpose: { name: 'partial-apply', selection: { only: ['price'] } } }));
+
+  const releases = await releasesIn(harness);
+
+  expect(harness.provider.names()).toEqual(['price=2', 'tax=1']);
+  expect(releases.map((one) => [one.commit, one.only, marksOf(one).some(({ text }) => text === 'partial')])).toEqual([
+    [commitOf('2'), ['price'], true],
+    [commitOf('1'), undefined, false],
+  ]);
 });
