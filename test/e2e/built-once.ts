@@ -10,9 +10,9 @@ export async function builtOnce(name: string, make: Make): Promise<string> {
   const folder = join(inject('built'), name);
   const staging = `${folder}.staging`;
   while (!existsSync(folder)) {
-    // Only one process can create it.
+    // The staging folder is the lock: only one caller can create it.
     if (mkdirSync(staging, { recursive: true }) !== undefined) await buildAtomically(folder, staging, make);
-    // real-time: another process is building.
+    // real-time: polls until another test process has finished the build.
     else await setTimeout(100);
   }
   return folder;
@@ -21,9 +21,8 @@ export async function builtOnce(name: string, make: Make): Promise<string> {
 async function buildAtomically(folder: string, staging: string, make: Make): Promise<void> {
   try {
     if (existsSync(folder)) return;
-    const made = join(staging, 'made');
-    await make(made);
-    renameSync(made, folder);
+    await make(staging);
+    renameSync(staging, folder);
   } finally {
     rmSync(staging, { recursive: true, force: true });
   }

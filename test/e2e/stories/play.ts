@@ -2,6 +2,8 @@ import { it } from 'vitest';
 import { isDrawn, searchSize } from '../../support/search-size.ts';
 import { openProject } from './project.ts';
 import { partOf, type Row, type StoryName } from './row.ts';
+import { command } from './rows/command.ts';
+import { action } from './rows/http.ts';
 import { rows } from './rows.ts';
 import { playInOrder, stories } from './stories.ts';
 
@@ -10,13 +12,13 @@ const areSeparate = searchSize({ short: 0, long: 1 }) === 1;
 
 const tours = ['production', 'preview'] as const;
 
-/** Long stories, which every third kind of line plays before a merge. */
-const rare: readonly StoryName[] = ['rollback', 'checks'];
+/** These stories are slow, so before a merge each runs for one kind of line only. */
+const onlyFor: Partial<Record<StoryName, Row>> = { rollback: action, checks: command };
 
 function isDrawnFor(row: Row, name: StoryName): boolean {
-  const at = rows.indexOf(row);
-  const drawn: readonly string[] = tours.filter((_, tour) => isDrawn(at + tour, tours.length));
-  return drawn.includes(stories[name].tour) && (!rare.includes(name) || isDrawn(at + rare.indexOf(name) + 1, 3));
+  if (name in onlyFor) return onlyFor[name] === row;
+  const drawn: readonly string[] = tours.filter((_, at) => isDrawn(rows.indexOf(row) + at, tours.length));
+  return drawn.includes(stories[name].tour);
 }
 
 /** Declares the tests of every row with these needs. */
