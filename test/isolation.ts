@@ -48,7 +48,7 @@ const emulatorHarness =
 /** These start a tool hundreds of times. Each start copies the parent's page tables, which grow in a reused process. */
 const startsManyPrograms = /^functions\/tool-job\/terraform\/\w+\.full/;
 
-/** Plugins install a module hook, which stays. */
+/** Loading a plugin installs a module hook, which later test files in the process would inherit. */
 const loadsPlugins = /^functions\/cli\/plugins\/(load|protection)|^test\/e2e\/runners\/plugins/;
 
 /** The script that a test file has run in spare time. See `support/spare-time/start.ts`. */

@@ -8,7 +8,7 @@ import { type Asked, policyFor, requestRollback } from '../../../test/support/ha
 
 const bucket = (size: number) => ({ type: 'aws:s3/bucket:Bucket', properties: { size } });
 
-/** Releases a bucket of size 1, and then the `newer` resources. */
+/** Releases two commits: the first declares one S3 bucket, and the second the resources in `newer`. */
 async function releaseTwice(newer: object) {
   const { harness, program, backend, environment } = createPulumiHarness();
   const policy = policyFor('production', { stacks: { env: environment } });

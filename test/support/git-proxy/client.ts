@@ -74,7 +74,7 @@ function openPipe(): Pipe {
   const folder = mkdtempSync(join(options.cwd, 'lockkeeper-pipe-'));
   const path = join(folder, 'pipe');
   execFileSync('mkfifo', [path], options);
-  // Opening one end blocks until the other is open.
+  // Opening a named pipe only to read or only to write would block, unless it is already open for both.
   const both = openSync(path, 'r+');
   const pipe = { read: openSync(path, 'r'), write: openSync(path, 'w') };
   closeSync(both);

@@ -1,4 +1,4 @@
-/** Runs git for its parent, and ends with it. Asynchronous calls come over IPC, and blocking ones on standard input. */
+/** Runs git for a test process, and exits when that process does. Asynchronous calls come over IPC, and blocking ones on standard input. */
 import { execFile, execFileSync } from 'node:child_process';
 import { type Answer, type Call, failureOf, readMessage, writeMessage } from './protocol.ts';
 

@@ -15,7 +15,7 @@ type Callback = (error: Error | null, stdout: unknown, stderr: unknown) => void;
 const { execFile, execFileSync } = childProcess;
 const portableOptions = new Set(['cwd', 'env', 'encoding', 'input', 'maxBuffer', 'stdio', 'timeout']);
 
-/** Undefined for another program, or for options that work only in this process, such as a signal. */
+/** Builds the request for a helper. Returns undefined if the program is not listed or an option cannot be sent, such as `signal`. */
 function callOf(
   [program, args, given = {}]: readonly unknown[],
   programs: readonly string[] = ['git'],
@@ -65,7 +65,7 @@ function proxyPromisified(...args: unknown[]): unknown {
 }
 
 function proxyExecFileSync(...args: unknown[]): unknown {
-  // Fixtures run several git commands in one shell.
+  // Includes `sh`, because some tests run several git commands in one shell script.
   const call = callOf(args, ['git', 'sh']);
   if (!call) return Reflect.apply(execFileSync, undefined, args);
   const answer = callSync(call);
