@@ -48,7 +48,7 @@ test('generated histories of a shared app break no rule', async () => {
   expect(Object.keys(seen)).toEqual(expect.arrayContaining(['shared', 'close complete']));
 });
 
-test('generated histories of AWS lines break no rule', async () => {
-  const seen = await searchHistories('aws', seedsFrom(1, searchSize({ short: 2, long: 50 })));
+test.each(['aws', 'http'] as const)('generated histories of %s lines break no rule', async (variant) => {
+  const seen = await searchHistories(variant, seedsFrom(1, searchSize({ short: 2, long: 50 })));
   expect(Object.keys(seen)).toContain('created');
 });

@@ -16,6 +16,7 @@ export type VariantName =
   | 'releases'
   | 'services'
   | 'aws'
+  | 'http'
   | 'cli'
   | 'postgres'
   | 'tofu';
@@ -102,6 +103,11 @@ export const variants: Readonly<Record<VariantName, Variant>> = {
   /** An installation that signs requests for parameters and CORS rules. */
   aws: {
     profile: { kinds: [['cors'], ['parameter', 'cors']], length: 9 },
+    open: (...given) => variants.installation.open(...given),
+  },
+  /** An installation whose updates replace whole objects. */
+  http: {
+    profile: { kinds: [['hook'], ['hook', 'route']], length: 9 },
     open: (...given) => variants.installation.open(...given),
   },
   cli: { profile: { kinds: providerKinds, length: 8, chores: ['planMerge'] }, open: openCli },

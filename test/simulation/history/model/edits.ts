@@ -57,7 +57,8 @@ function changeOf(random: Random, line: Line, tree: Tree): Partial<Line> | undef
     return line.name === undefined ? undefined : { name: random.one(['reports', 'orders']) };
   const value = { value: random.one(values) };
   if (line.kind === 'command') return value;
-  if (['release', 'parameter', 'cors'].includes(line.kind)) return random.one([value, value, { shared: !line.shared }]);
+  if (['release', 'parameter', 'cors', 'hook', 'route'].includes(line.kind))
+    return random.one([value, value, { shared: !line.shared }]);
   if (line.kind === 'root')
     return line.broken
       ? { broken: false }

@@ -35,7 +35,9 @@ export type LineKindName =
   | 'service'
   | 'release'
   | 'parameter'
-  | 'cors';
+  | 'cors'
+  | 'hook'
+  | 'route';
 
 /** Where a plan is applied. `scope` is `main`, `pr-<number>` or `branch-<name>`. */
 export interface Place {
@@ -115,20 +117,26 @@ function targetOf({ shared, apart }: Line, { environment, branch }: Place): stri
   return environment === 'production' ? 'production *' : `preview ${branch}`;
 }
 
-const awsKind = (kind: LineKindName, params: (name: string, value: string) => object): LineKind => ({
+type Params = (name: string, value: string) => object;
+
+/** One resource with a name and a value. */
+const namedKind = (kind: LineKindName, adapter: object, params: Params): LineKind => ({
   generate(random) {
     const name = random.one(['shop', 'blog']);
     return { id: `${name}-${kind}`, name, value: random.one(values), shared: random.chance(0.3) };
   },
   render: ({ name = '', value = '', shared }) => ({
-    adapter: 'aws',
-    provider: { account: demoAws.account, region: 'eu-west-1' },
+    ...adapter,
     ...params(shared ? name : `${name}-\${ctx.env}-\${ctx.scope}`, value),
   }),
   declares: ({ id, name, value = '', shared }, { environment, scope }) => [
     { key: `${kind} ${shared ? name : `${name}-${environment}-${scope}`}`, line: id, value },
   ],
 });
+
+const aws = { adapter: 'aws', provider: { account: demoAws.account, region: 'eu-west-1' } };
+const http = { adapter: 'http', api: 'gateway' };
+export const httpHost = 'api.gateway.example';
 
 export const lineKinds: Readonly<Record<LineKindName, LineKind>> = {
   database: {
@@ -248,14 +256,31 @@ export const lineKinds: Readonly<Record<LineKindName, LineKind>> = {
       { key: `release ${shared ? 'shared' : `${environment}-${scope}`}/${name}`, line: id, value },
     ],
   },
-  parameter: awsKind('parameter', (name, value) => ({ op: 'ssm_parameter', name, value })),
+  parameter: namedKind('parameter', aws, (name, value) => ({ op: 'ssm_parameter', name, value })),
   /** All scopes edit the one list of a bucket. */
-  cors: awsKind('cors', (name, value) => ({
+  cors: namedKind('cors', aws, (name, value) => ({
     op: 's3_cors_rule',
     bucket: demoAws.bucket,
     name,
     origins: [`https://${value}`],
     methods: ['GET'],
+  })),
+  /** A PUT replaces the object, so each update must send back `team`, which the line does not manage. */
+  hook: namedKind('hook', http, (name, value) => ({
+    op: 'resource',
+    find: { path: '/hooks', list_path: '/items', match: { name } },
+    read: { path: '/hooks/{id}' },
+    create: { path: '/hooks', body: { team: 'platform' } },
+    update: { method: 'PUT' },
+    fields: { value },
+  })),
+  /** All scopes edit one list, in an object that a PUT replaces. */
+  route: namedKind('route', http, (name, value) => ({
+    op: 'list_item',
+    parent: { path: '/config', method: 'PUT' },
+    list_path: '/routes',
+    key_field: 'name',
+    item: { name, value },
   })),
   /** Deploys the value in its watched file to an app per branch, which its `destroy` deletes. */
   command: {

@@ -2,7 +2,7 @@
 import { demoAws } from '../../../../infra/simulator/aws/state.ts';
 import { demoDatabase } from '../../../../infra/simulator/planetscale/state.ts';
 import { demo } from '../../../../infra/simulator/seed.ts';
-import { type Backend, type Line, lineKinds } from './lines.ts';
+import { type Backend, httpHost, type Line, lineKinds } from './lines.ts';
 import { principalOf } from './people.ts';
 
 export interface Plan {
@@ -19,6 +19,7 @@ const providers = {
   neon: { project: demo.neonProject },
   vercel: { project: demo.vercelProject, team: demo.vercelTeam },
   planetscale: demoDatabase,
+  http: { gateway: { base_url: `https://${httpHost}`, auth: { bearer_env: 'GATEWAY_TOKEN' } } },
 };
 
 interface Settings {
@@ -30,7 +31,12 @@ interface Settings {
 export function filesOf(tree: Tree, { released, continues }: Settings, backend: Backend): Record<string, string> {
   const approvers = ['kim', 'robin'].map((github) => ({ github, aws: principalOf(github) }));
   const role = `arn:aws:iam::${demoAws.account}:role/lockkeeper-stack`;
-  const tools = { stacks: {}, commands: {}, aws: { plan_role: `${role}-read`, apply_role: `${role}-write` } };
+  const tools = {
+    stacks: {},
+    commands: {},
+    aws: { plan_role: `${role}-read`, apply_role: `${role}-write` },
+    http_hosts: [httpHost],
+  };
   const policy = {
     version: 1,
     plans: tree.map(({ name, path }) => ({ name, path })),
