@@ -49,6 +49,6 @@ test('generated histories of a shared app break no rule', async () => {
 });
 
 test.each(['aws', 'http'] as const)('generated histories of %s lines break no rule', async (variant) => {
-  const seen = await searchHistories(variant, seedsFrom(1, searchSize({ short: 2, long: 50 })));
+  const seen = await searchHistories(variant, seedsFrom(7, searchSize({ short: 2, long: 50 })));
   expect(Object.keys(seen)).toContain('created');
 });

@@ -19,6 +19,7 @@ export type VariantName =
   | 'http'
   | 'cli'
   | 'postgres'
+  | 'cluster'
   | 'tofu';
 
 const providerKinds: Profile['kinds'] = [
@@ -34,8 +35,15 @@ const openCli: OpenHost = async (...given) => (await import('./hosts/cli.ts')).o
 
 const openOnPostgres: OpenHost = async (repositories, watcher) => {
   const server = await (await import('../../support/postgres/state-server.ts')).startStateServer();
-  const host = await (await import('./hosts/cli.ts')).openCli(repositories, watcher, await server.createDatabase());
+  const host = await (await import('./hosts/cli.ts')).openCli(repositories, watcher, {
+    stateUrl: await server.createDatabase(),
+  });
   return { ...host, close: () => host.close().finally(server.close) };
+};
+
+const openOnCluster: OpenHost = async (repositories, watcher) => {
+  const target = await (await import('./hosts/cluster.ts')).emptyCluster();
+  return (await import('./hosts/cli.ts')).openCli(repositories, watcher, { target });
 };
 
 export const variants: Readonly<Record<VariantName, Variant>> = {
@@ -113,6 +121,8 @@ export const variants: Readonly<Record<VariantName, Variant>> = {
   cli: { profile: { kinds: providerKinds, length: 8, chores: ['planMerge'] }, open: openCli },
   /** The CLI with its state in PostgreSQL, and a new clone for each command. */
   postgres: { profile: { kinds: providerKinds, length: 8, chores: ['cleanUp'] }, open: openOnPostgres },
+  /** The CLI with real Helm and kubectl, on a real cluster. */
+  cluster: { profile: { kinds: [['object']], length: 6 }, open: openOnCluster },
   /** The CLI with real OpenTofu. */
   tofu: { profile: { kinds: [['root']], length: 6 }, open: openCli },
 };

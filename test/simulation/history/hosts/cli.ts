@@ -30,8 +30,23 @@ interface Job {
   readonly branch: Branch;
 }
 
-/** @param stateUrl a PostgreSQL database for the state. Each command then runs in a new clone. */
-export async function openCli(repositories: readonly Repository[], watcher: Watcher, stateUrl?: string): Promise<Host> {
+/** A real system that lines write to, besides the simulated providers. */
+export interface Target {
+  readonly variables: Readonly<Record<string, string>>;
+  read(): Promise<Resources>;
+}
+
+interface Services {
+  /** A PostgreSQL database for the state. Each command then runs in a new clone. */
+  readonly stateUrl?: string;
+  readonly target?: Target;
+}
+
+export async function openCli(
+  repositories: readonly Repository[],
+  watcher: Watcher,
+  { stateUrl, target }: Services = {},
+): Promise<Host> {
   const root = mkdtempSync(join(tmpdir(), 'lockkeeper-history-'));
   const states = join(root, 'states');
   const sim = await startSim();
@@ -42,9 +57,16 @@ export async function openCli(repositories: readonly Repository[], watcher: Watc
   const environment = {
     PATH: process.env['PATH'],
     ...fakeVariables(sim),
+    ...target?.variables,
     ...(stateUrl && { LOCKKEEPER_STATE_URL: stateUrl, LOCKKEEPER_STATE_KEY: 'k'.repeat(32) }),
   };
-  const resources = (): Resources => new Map([...providerResources(sim.state()), ...stateResources(states)]);
+  let atTarget: Resources = new Map();
+  const resources = (): Resources =>
+    new Map([...providerResources(sim.state()), ...stateResources(states), ...atTarget]);
+  async function worked(actor: Actor | undefined): Promise<void> {
+    if (target) atTarget = await target.read();
+    watcher.worked(actor, resources());
+  }
   const [waiting, done]: [Job[], Job[]] = [[], []];
   /** By run id, so that an approval or a retry acts as the command that it continues. */
   const actors = new Map<string, Actor>();
@@ -106,12 +128,12 @@ export async function openCli(repositories: readonly Repository[], watcher: Watc
       typed = (parsed as { invocation: Invocation }).invocation;
       result = await execute(typed.command as CommandName, typed as never, contextIn(folder));
     } catch (error) {
-      watcher.worked(undefined, resources());
+      await worked(undefined);
       return watcher.refused(problemOf(error));
     }
     const report = result.report ?? result.removals?.[0];
     const actor = report && actorOf(repository, branch, typed, report);
-    watcher.worked(actor, resources());
+    await worked(actor);
     if (!actor) return;
     actors.set(actor.run, actor);
     if (typed.command === 'plan' || typed.command === 'clean-up') await notePurpose(folder, typed, report);

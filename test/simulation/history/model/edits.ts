@@ -57,6 +57,8 @@ function changeOf(random: Random, line: Line, tree: Tree): Partial<Line> | undef
     return line.name === undefined ? undefined : { name: random.one(['reports', 'orders']) };
   const value = { value: random.one(values) };
   if (line.kind === 'command') return value;
+  if (line.kind === 'object')
+    return random.one<Partial<Line>>([value, { tool: line.tool === 'helm' ? 'manifests' : 'helm' }]);
   if (['release', 'parameter', 'cors', 'hook', 'route'].includes(line.kind))
     return random.one([value, value, { shared: !line.shared }]);
   if (line.kind === 'root')

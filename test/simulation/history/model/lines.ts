@@ -22,6 +22,8 @@ export interface Line {
   readonly state?: string;
   readonly guarded?: boolean;
   readonly broken?: boolean;
+  /** Objects: what deploys it. */
+  readonly tool?: keyof typeof clusterOps;
   /** Roots that exist already: a Terragrunt unit that its `exclude` block switches off. Never generated. */
   readonly excluded?: boolean;
 }
@@ -34,6 +36,7 @@ export type LineKindName =
   | 'command'
   | 'service'
   | 'release'
+  | 'object'
   | 'parameter'
   | 'cors'
   | 'hook'
@@ -137,6 +140,11 @@ const namedKind = (kind: LineKindName, adapter: object, params: Params): LineKin
 const aws = { adapter: 'aws', provider: { account: demoAws.account, region: 'eu-west-1' } };
 const http = { adapter: 'http', api: 'gateway' };
 export const httpHost = 'api.gateway.example';
+
+const clusterOps = {
+  helm: (chart: string): object => ({ adapter: 'helm', op: 'release', chart }),
+  manifests: (folder: string): object => ({ adapter: 'kubernetes', op: 'manifests', path: `${folder}/templates` }),
+};
 
 export const lineKinds: Readonly<Record<LineKindName, LineKind>> = {
   database: {
@@ -254,6 +262,27 @@ export const lineKinds: Readonly<Record<LineKindName, LineKind>> = {
     }),
     declares: ({ id, name, value = '', shared }, { environment, scope }) => [
       { key: `release ${shared ? 'shared' : `${environment}-${scope}`}/${name}`, line: id, value },
+    ],
+  },
+  /** A ConfigMap in a real cluster. Its release has the line's id as its name, so a rename, a swap or another tool moves it. */
+  object: {
+    generate(random) {
+      const name = random.one(['shop', 'blog']);
+      return { id: `${name}-object`, name, value: random.one(values), tool: random.one(['helm', 'manifests']) };
+    },
+    render: ({ id, tool = 'helm' }) => ({
+      ...clusterOps[tool](`charts/${id}`),
+      name: id,
+      namespace: 'history-${ctx.env}-${ctx.scope}',
+      kubeconfig: { secret: 'env://CLUSTER' },
+      wait: false,
+    }),
+    files: ({ id, name, value }) => ({
+      [`charts/${id}/Chart.yaml`]: `apiVersion: v2\nname: ${id}\nversion: 1.0.0\n`,
+      [`charts/${id}/templates/map.yaml`]: `apiVersion: v1\nkind: ConfigMap\nmetadata: { name: ${name} }\ndata: { value: ${value} }\n`,
+    }),
+    declares: ({ id, name, value = '' }, { environment, scope }) => [
+      { key: `object history-${environment}-${scope}/${name}`, line: id, value },
     ],
   },
   parameter: namedKind('parameter', aws, (name, value) => ({ op: 'ssm_parameter', name, value })),
