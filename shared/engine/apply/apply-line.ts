@@ -29,6 +29,7 @@ import { dropIntent } from './intents.ts';
 import { hasOutdatedSettings } from './outdated-settings.ts';
 import { recordIntents, saveEntries } from './record-intents.ts';
 import { idleLines, recordUses } from './record-uses.ts';
+import { dropRefusedUpdates, watchWrites } from './refused-updates.ts';
 import { afterFailedCheck, isUnready, whyStillUnready } from './unready.ts';
 
 /** `later`: the provider is still working or asked for a retry. `moved`: the changes no longer match the approval. */
@@ -278,14 +279,17 @@ async function writeAndRecord(
 ): Promise<ApplyOutcome> {
   const begun = await recordIntents(job, inspection, writes);
   const changes = writes.map((resource) => resource.change);
+  const { http, allRefused } = watchWrites(job.call.http);
   let applied: Applied;
   try {
-    applied = await job.op.apply(job.params, inspection.reading, changes, job.call);
+    applied = await job.op.apply(job.params, inspection.reading, changes, { ...job.call, http });
   } catch (error) {
     if (!(error instanceof LockkeeperError)) throw error;
     const replacedLabels = labelsBeingReplaced(job, writes);
     if (error instanceof PartlyApplied) await recordPart(begun, inspection, error.written, ownedElsewhere);
-    const outcome = await handleFailure(begun, inspection.resources, error.problem);
+    const isRefused = allRefused() && !(error instanceof PartlyApplied);
+    const failed = isRefused ? await dropRefusedUpdates(job, begun, writes) : begun;
+    const outcome = await handleFailure(failed, inspection.resources, error.problem);
     return replacedLabels.length > 0 && (outcome.outcome === 'failed' || outcome.outcome === 'later')
       ? { ...outcome, notes: deletedNote(replacedLabels) }
       : outcome;
