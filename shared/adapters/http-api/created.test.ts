@@ -10,17 +10,18 @@ import { resource } from './resource/resource.ts';
 
 type Label = { name: string; color: string };
 
-/** Like Gitea, it drops the `#` of a colour. Like Vault, it answers a create without a body. */
+/** Like Gitea, it drops the `#` of a colour and lowercases names. Like Vault, it answers a create without a body. */
 function labelApi() {
   const state = { labels: [{ name: 'theirs', color: 'ffffff' }] };
-  const stored = (label: Label): Label => ({ ...label, color: label.color.replace('#', '') });
+  const stored = (label: Label): Label => ({ name: label.name.toLowerCase(), color: label.color.replace('#', '') });
   const http: ProviderHttp = {
     async send({ method, path, body }) {
       const name = path.split('/')[2];
       if (method === 'GET')
         return structuredClone(name ? state.labels.find((one) => one.name === name) : state) as never;
       if (method === 'POST') state.labels.push(stored(body as Label));
-      if (method === 'PATCH') state.labels = (body as typeof state).labels.map(stored);
+      if (method === 'PATCH')
+        state.labels = [...new Map((body as typeof state).labels.map(stored).map((one) => [one.name, one])).values()];
       if (method === 'DELETE') state.labels = state.labels.filter((one) => one.name !== name);
       return undefined as never;
     },
@@ -50,6 +51,18 @@ test.each([
     },
   ],
 ])('%s is rolled back', async (_, line) => {
+  await expectFailure(line, { notes: { undone: expect.stringContaining('ours') } });
+});
+
+test.each([
+  ['Ours', 'PROVIDER_RESPONSE'],
+  ['Theirs', 'PROVIDER_CONFLICT'],
+])('the item %s, which the API respells, leaves the list as it was', async (name, code) => {
+  const list = { op: 'list_item', parent: { path: '/labels' }, list_path: '/labels', key_field: 'name' };
+  await expectFailure({ ...list, item: { name, color: 'ffffff' } }, { problem: { code } });
+});
+
+async function expectFailure(line: object, result: object): Promise<void> {
   const { state, http } = labelApi();
   const registry = createRegistry([listItem as Op, resource as Op]);
   const harness = createHarness('installation', { registry, provider: http });
@@ -65,7 +78,7 @@ test.each([
 
   expect(await harness.report(run)).toMatchObject({
     status: 'failed',
-    lines: [{ status: 'failed', notes: { undone: expect.stringContaining('ours') } }],
+    lines: [{ status: 'failed', ...result }],
   });
   expect(state.labels).toEqual([{ name: 'theirs', color: 'ffffff' }]);
-});
+}

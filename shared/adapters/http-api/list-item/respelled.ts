@@ -1,0 +1,21 @@
+import { LockkeeperError } from '../../../errors/error.ts';
+import { findItem, type Item, itemsOf } from './collection.ts';
+import type { ItemRecall } from './spec.ts';
+
+const folded = (name: Item['name']): string => String(name).trim().toLowerCase().replace(/[/.]$/, '');
+
+/** The item that a write added instead of the line's, if the API changed only its case, type, padding or final `/` or `.`. */
+export function findRespelled(recall: ItemRecall, before: unknown, after: unknown): Item | undefined {
+  if (findItem(before, recall, recall.name) || findItem(after, recall, recall.name)) return undefined;
+  return itemsOf(after, recall).find(
+    ({ name }) => folded(name) === folded(recall.name) && !findItem(before, recall, name),
+  );
+}
+
+export const respelledError = ({ path, keep }: ItemRecall): LockkeeperError =>
+  new LockkeeperError({
+    code: 'PROVIDER_RESPONSE',
+    message: `${path} stored the item in another spelling${keep ? '' : ', so Lockkeeper removed it again'}.`,
+    hint: 'Write `item` as the API stores it. Check its letter case, quotes, spaces and any final `/` or `.`.',
+    details: { path },
+  });
