@@ -7,17 +7,30 @@ import { getWithHeader } from '../conditional.ts';
 import { sendGraphql } from '../graphql.ts';
 import { valueAt } from '../pointer.ts';
 import { orGone } from '../status-errors.ts';
-import { hasMore, nextCursor, nextLink, pageParameters } from './paging.ts';
+import { hasMore, hasPagingKeys, nextCursor, nextLink, pageParameters } from './paging.ts';
 import type { ResourceRecall } from './recall.ts';
 
 type Find = NonNullable<ResourceRecall['find']>;
 
-/** Reads every page. A list that cannot be completed is an error, because a missing object would be created again or forgotten. */
-export function listObjects(find: Find, gone: readonly number[], call: OpCall): Promise<readonly unknown[]> {
+type Expected = (item: unknown) => boolean;
+
+/**
+ * Reads every page. A list that cannot be completed is an error, because a missing object would be created again or forgotten.
+ * @param expected recognizes an object that has existed. Without paging keys, `Link` headers are followed until it appears.
+ */
+export function listObjects(
+  find: Find,
+  gone: readonly number[],
+  call: OpCall,
+  expected?: Expected,
+): Promise<readonly unknown[]> {
+  const read = (cursor: string | undefined): Promise<Page<unknown>> =>
+    expected && !hasPagingKeys(find)
+      ? readPage({ ...find, link_header: true }, cursor, call, expected)
+      : readPage(find, cursor, call);
   let promised = false;
   return fetchAllPages(find.path, canonicalJson, async (cursor) => {
-    const page =
-      cursor === undefined ? await readPage(find, cursor, call) : await orGone(readPage(find, cursor, call), gone);
+    const page = cursor === undefined ? await read(cursor) : await orGone(read(cursor), gone);
     // Some APIs respond with 404 past the last page number.
     if (page === undefined && find.page_param && !promised) return { items: [] };
     if (page === undefined) throw listError(find, 'refers to a next page that does not exist. Try again');
@@ -28,7 +41,12 @@ export function listObjects(find: Find, gone: readonly number[], call: OpCall): 
   });
 }
 
-async function readPage(find: Find, cursor: string | undefined, call: OpCall): Promise<Page<unknown>> {
+async function readPage(
+  find: Find,
+  cursor: string | undefined,
+  call: OpCall,
+  until?: Expected,
+): Promise<Page<unknown>> {
   const path = (find.link_header && cursor) || find.path;
   const query = pageParameters(find, cursor);
   const { graphql } = find;
@@ -38,7 +56,7 @@ async function readPage(find: Find, cursor: string | undefined, call: OpCall): P
     : await getWithHeader(call, { path, query }, 'link');
   const items = itemsIn(find, body);
   const more = hasMore(find, cursor, body);
-  if (more === false) return { items };
+  if (more === false || (until && items.some(until))) return { items };
   if (!find.link_header) return { items, next: nextCursor(find, cursor, body, items), more: more === true };
   const next = nextLink(header, baseOf(apiOf(call.provider)), path);
   return { items, next, more: more ?? (next !== undefined && next !== cursor) };

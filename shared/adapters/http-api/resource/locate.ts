@@ -20,11 +20,14 @@ export interface LiveObject {
 }
 
 /** Finds the line's object. @throws LockkeeperError PARAM_INVALID if several objects match; PROVIDER_NOT_FOUND if the list endpoint does not exist. */
-export async function locate(recall: ResourceRecall, call: OpCall): Promise<LiveObject | undefined> {
+export async function locate(
+  recall: ResourceRecall,
+  call: OpCall,
+  hasExisted = false,
+): Promise<LiveObject | undefined> {
   if (recall.find === undefined) return readObject(recall, undefined, call);
-  const hits = (await listObjects(recall.find, recall.gone, call)).filter((item) =>
-    isMatch(recall, splitQuery(recall.url_query, item)),
-  );
+  const matches = (item: unknown): boolean => isMatch(recall, splitQuery(recall.url_query, item));
+  const hits = (await listObjects(recall.find, recall.gone, call, hasExisted ? matches : undefined)).filter(matches);
   if (hits.length > 1) {
     const message = `${hits.length} objects at ${recall.find.path} match ${Object.keys(recall.find.match).join(', ')}. Narrow \`find.match\` to select one.`;
     throw new LockkeeperError({ code: 'PARAM_INVALID', message, details: { path: recall.find.path } });
@@ -42,7 +45,8 @@ export async function locateById(recall: ResourceRecall, id: string, call: OpCal
     return found?.id === id ? found : undefined;
   }
   const { find, gone } = recall;
-  const items = await orGone(listObjects(find as NonNullable<typeof find>, gone, call), gone);
+  const hasId = (item: unknown): boolean => toLiveObject(recall, item).id === id;
+  const items = await orGone(listObjects(find as NonNullable<typeof find>, gone, call, hasId), gone);
   return (items ?? []).map((item) => toLiveObject(recall, item)).find((found) => found.id === id);
 }
 
@@ -51,7 +55,7 @@ export const relocate = (
   recall: ResourceRecall,
   id: string | undefined,
   call: OpCall,
-): Promise<LiveObject | undefined> => (id === undefined ? locate(recall, call) : locateById(recall, id, call));
+): Promise<LiveObject | undefined> => (id === undefined ? locate(recall, call, true) : locateById(recall, id, call));
 
 async function readObject(
   recall: ResourceRecall,

@@ -28,6 +28,8 @@ export type Paging = z.infer<typeof paging>;
 
 const styles = ['next', 'next_item', 'link_header', 'page_param', 'offset_param'] as const;
 
+export const hasPagingKeys = (find: Paging): boolean => styles.some((key) => find[key] !== undefined);
+
 export function pagingIssues(find: Paging): readonly ParamIssue[] {
   const used = styles.filter((key) => find[key] !== undefined && find[key] !== false);
   if (used.length > 1) return [[['find'], `${listed(used)} are different ways to page: keep one`]];

@@ -1,0 +1,21 @@
+import { expect, test } from 'vitest';
+import type { ProviderHttp } from '../../../http/request.ts';
+import type { OpCall } from '../../../model/op/call.ts';
+import { locate, locateById } from './locate.ts';
+import type { ResourceRecall } from './recall.ts';
+
+const endless: ProviderHttp = {
+  async send({ path, onHeaders }) {
+    const page = Number(path.split('=')[1] ?? 1);
+    onHeaders?.(new Headers({ link: `</issues?page=${page + 1}>; rel="next"` }), 200);
+    return [{ id: page }] as never;
+  },
+};
+const call = { http: endless, provider: { git: { base_url: 'https://git.example' } } } as unknown as OpCall;
+const recall = { find: { path: '/issues', list_path: '', match: { id: 3 } }, gone: [] } as unknown as ResourceRecall;
+
+test('without paging keys, links are followed only as far as an object that has existed', async () => {
+  expect(await locate(recall, call)).toBeUndefined();
+  expect(await locate(recall, call, true)).toMatchObject({ id: '3' });
+  expect(await locateById(recall, '3', call)).toMatchObject({ id: '3' });
+});
