@@ -19,7 +19,7 @@ export function explainCreate(thrown: unknown, { create }: ResourceSpec, hasEarl
 
 const lostHints = {
   created:
-    'Check that `find` and `read` name it as the API stores it, for example in lower case. If it exists at the provider, delete it there before you apply again: a destroy may leave it.',
+    'Check that `find` and `read` name it as the API stores it, for example in lower case. A `read` that returns no body counts as missing: replace it with `find` on a list. If the object exists at the provider, delete it there before you apply again: a destroy may leave it.',
   written:
     'Check it at the provider, and check `find` and `read`. Some APIs delete an object whose list is emptied: in that case, remove the line.',
 } as const;

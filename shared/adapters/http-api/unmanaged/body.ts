@@ -138,7 +138,7 @@ export function maskWarnings(update: Update): Problem[] {
     if (!isRekeyedByUpdate(update.live)) return [];
     const message = `Gitea replaces the client secret whenever its API updates ${update.endpoint.path}.`;
     const hint =
-      'To keep the secret, make the change in Gitea’s settings. After an apply, generate a new secret there.';
+      'To keep the secret, make the change in Gitea’s settings. After an apply, generate a new secret there, or recreate this line if other lines use the secret.';
     return [{ code: 'FIELD_NOT_KEPT', message, hint }];
   } catch (thrown) {
     // A drift scan reads the line too, and must not fail because of a write that it will not send.
