@@ -20,6 +20,8 @@ function mayBeGone(problem: Problem): boolean {
   return [401, 403, 404].includes(status) || (status === 400 && method === 'GET');
 }
 
+const hasMoved = (problem: Problem): boolean => Math.floor((requestOf(problem).status ?? 0) / 100) === 3;
+
 const declaredHint =
   'Check the provider block and the credential. If the project or other parent was deleted, point the line at a new one or remove the line. ' +
   'Its old resources count as gone in a prune or destroy.';
@@ -32,7 +34,8 @@ export async function withParentHint(
 ): Promise<LineResult> {
   const { problem } = result;
   const removing = isRemoval(run.kind) || isRollingBack(run);
-  if (!problem || !(removing ? mayBeGone(problem) : problem.code === 'PROVIDER_NOT_FOUND')) return result;
+  if (!problem || !(removing ? mayBeGone(problem) || hasMoved(problem) : problem.code === 'PROVIDER_NOT_FOUND'))
+    return result;
   const entries = (await readLedgerLine(table, runScope(run), id))?.entries ?? [];
   if (entries.length === 0) return result;
   if (!removing) return entries.every(isIntent) ? result : { ...result, problem: { ...problem, hint: declaredHint } };
@@ -42,6 +45,8 @@ export async function withParentHint(
   const isWholeLine = entries.every(isUnwanted);
   if (!isWholeLine && (run.kind !== 'prune' || hasPurpose(run, 'undo'))) return result;
   const forget = `lockkeeper forget ${shellQuote(id)}${isWholeLine ? '' : ' --orphans'}${scopeFlagsOf(run)}`;
-  const hint = `If the credential is wrong or lacks access, fix it and try again. If the resource was deleted with its project or account, run \`${forget}\`.`;
+  const hint = hasMoved(problem)
+    ? `A removal uses the recorded address. If the resource has moved, delete it at the provider and run \`${forget}\`. Otherwise check the credential.`
+    : `If the credential is wrong or lacks access, fix it and try again. If the resource was deleted with its project or account, run \`${forget}\`.`;
   return { ...result, problem: { ...problem, hint } };
 }

@@ -47,7 +47,7 @@ export const driftHint = ({ reconcile, absorb, accept, plan }: SuggestedCommands
 
 /** Lists the options for an existing resource that Lockkeeper does not manage. */
 export const adoptionHint = ({ adopt }: SuggestedCommands): string =>
-  `To adopt and overwrite the resource: \`${adopt}\`. To leave it unchanged, set its value to \`{ keep: true }\`. Or point the line at a different resource.`;
+  `To adopt and overwrite the resource: \`${adopt}\`. To leave it unchanged, edit the line to match, or use \`{ keep: true }\` where a value allows it. Or point the line at a different resource.`;
 
 /** A rollback always means the default branch. */
 export function rollbackCommand(
