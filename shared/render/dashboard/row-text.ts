@@ -95,7 +95,7 @@ export function notesOf(row: Row, at: CommandTarget): string[] {
   if (orphans !== undefined) {
     const are = orphans === 1 ? 'is' : 'are';
     notes.push(
-      `🧹 ${count(orphans, 'resource')} ${are} no longer in the plan. Run ${code(completeCommand('lockkeeper prune', contextOfRow(row, at)), 1000)} to list ${orphans === 1 ? 'it' : 'them'}.`,
+      `🧹 ${count(orphans, 'resource')} ${are} no longer in the plan. Once the whole plan is released, run ${code(completeCommand('lockkeeper prune', contextOfRow(row, at)), 1000)} to list ${orphans === 1 ? 'it' : 'them'}.`,
     );
   }
   return notes;
