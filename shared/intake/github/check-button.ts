@@ -14,9 +14,9 @@ import { traitsOf } from '../../model/run/purpose-traits.ts';
 import { followsBranch, hasRequest, type Run } from '../../model/run/run.ts';
 import type { RequestedApproval } from '../../model/run/run-approval.ts';
 import type { Repository } from '../../ports/code-host.ts';
-import { linesBlockedByDrift } from '../../render/github/check-actions.ts';
 import { refusedCommandText } from '../../render/github/refused-command.ts';
 import { publishNote } from '../../reporting/publish/publish.ts';
+import { linesToReconcile } from '../../reporting/report/joint-reconcile.ts';
 import { maskProblem } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { approvalRequestTag } from '../../store/approvals/approval-request.ts';
@@ -102,9 +102,9 @@ async function hasSameDecision(
   );
 }
 
-/** Equivalent to commenting `/lockkeeper reconcile <line>` for each line changed outside Lockkeeper. */
+/** Reconciles every line that was changed outside Lockkeeper, in one run. */
 async function reconcile(ports: Ports, event: CheckButtonEvent, run: Run): Promise<Problem | undefined> {
-  const lines = hasEnded(run) ? linesBlockedByDrift(await readCurrentReport(ports, run)) : [];
+  const lines = hasEnded(run) ? linesToReconcile(run, await readCurrentReport(ports, run)) : [];
   const start = `${event.id}#${run.scope}`;
   if (lines.length === 0) {
     const message = 'Nothing to reconcile: no line in this run was blocked by a change made outside Lockkeeper.';

@@ -17,6 +17,7 @@ import { isVerification } from '../../model/run/selection.ts';
 import { supersededHint } from '../../model/run/superseded-hint.ts';
 import { previewsIn, withPreviews } from '../../plan/preview-address.ts';
 import { type LineDrift, mergeLineDrift } from './drift-of-lines.ts';
+import { withJointReconcile } from './joint-reconcile.ts';
 import { withScopeToRecover } from './recover-hint.ts';
 import { withRollback } from './rollback-report.ts';
 import { collectWarnings } from './warnings.ts';
@@ -244,7 +245,10 @@ export function buildReport(run: Run, input: ReportInput): RunReport {
     ...definedFields({ tookOver: run.progress.tookOver }),
     managed: input.managed,
   };
-  return withPreviews(withRollback(report, run, input.lines, input.ledger), previewsIn(report));
+  return withPreviews(
+    withRollback(withJointReconcile(report, run), run, input.lines, input.ledger),
+    previewsIn(report),
+  );
 }
 
 /** A verification only runs checks, which leave nothing to undo. */
