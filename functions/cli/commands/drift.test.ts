@@ -145,6 +145,16 @@ describe('a successful read', () => {
     expect(print(['--text'], false, clean).printed).not.toContain('reconcile');
   });
 
+  it.each<[string, Partial<DriftFields>]>([
+    ['lockkeeper adopt', { engine: 'kubernetes', status: 'unclaimed' }],
+    ['--reconcile', { engine: 'kubernetes', status: 'missing' }],
+    ['import it', { engine: 'terraform', status: 'drifted', attributes: [{ path: 'policy', part: '5d0c7e1b92af' }] }],
+  ])('suggests “%s” for a stack, and no command that it refuses', (step, fields) => {
+    const { stderr } = print(['--fail-on-drift'], false, readDocument({ member: 'main' }, [record('a', fields)]));
+    expect(stderr).toContain(step);
+    expect(stderr).not.toMatch(/absorb|accept/);
+  });
+
   it('streams a start line, the records and a settle line', () => {
     const { printed } = print(['--stream']);
     expect(printed.trim().split('\n')).toHaveLength(4);

@@ -19,6 +19,7 @@ import type { Context } from '../model/context.ts';
 import type { DriftInput } from '../model/input.ts';
 import type { CommandResult, Screen } from '../model/result.ts';
 import { type HintFlags, problemWithFlags, withFlags } from '../output/next-command.ts';
+import { driftFound } from './found-problem.ts';
 import { unwritable } from './output-flags.ts';
 import { driftText, notesOf } from './text.ts';
 
@@ -148,17 +149,6 @@ function* listText(items: readonly unknown[]): Generator<string> {
 /** Safe because JSON escapes newlines inside strings. */
 const indented = (value: unknown, indent: string): string =>
   JSON.stringify(value, undefined, 2).replaceAll('\n', `\n${indent}`);
-
-function driftFound({ counts }: ReadDocument, engine: Engine = 'lockkeeper'): Problem {
-  const found = [`${counts.drifted} drifted`, `${counts.missing} missing`, `${counts.unclaimed} unclaimed`].filter(
-    (one) => !one.startsWith('0 '),
-  );
-  const hint =
-    engine === 'lockkeeper'
-      ? {}
-      : { hint: 'Review the records that are not in sync, and fix them with the tool that manages them.' };
-  return { code: 'DRIFT_FOUND', message: `Drift detected: ${found.join(', ')}.`, ...hint };
-}
 
 function writeTo(path: string, name: string, pieces: Iterable<string>): void {
   try {

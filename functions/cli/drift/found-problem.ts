@@ -1,0 +1,35 @@
+import type { ReadDocument } from '../../../shared/drift/format/read-document.ts';
+import { type DriftRecord, type Engine, hasDrifted } from '../../../shared/drift/format/record.ts';
+import type { Problem } from '../../../shared/errors/error.ts';
+import { definedFields } from '../../../shared/json/defined-fields.ts';
+import { partsAdvice } from '../../../shared/render/dashboard/row-text.ts';
+
+/** The failure of `--fail-on-drift`. */
+export function driftFound({ counts, records }: ReadDocument, engine: Engine = 'lockkeeper'): Problem {
+  const found = [`${counts.drifted} drifted`, `${counts.missing} missing`, `${counts.unclaimed} unclaimed`].filter(
+    (one) => !one.startsWith('0 '),
+  );
+  const hint =
+    engine === 'lockkeeper'
+      ? hintForScan(records.filter((one) => hasDrifted(one) || one.status === 'unclaimed'))
+      : 'Review the records that are not in sync, and fix them with the tool that manages them.';
+  return { code: 'DRIFT_FOUND', message: `Drift detected: ${found.join(', ')}.`, ...definedFields({ hint }) };
+}
+
+/** Undefined where the code's own hint works. It names `absorb` and `accept`, which a stack refuses. */
+function hintForScan(findings: readonly DriftRecord[]): string | undefined {
+  if (findings.every((one) => one.engine === 'lockkeeper' && hasDrifted(one))) return undefined;
+  return [...new Set(findings.flatMap(stepsFor))].join(' ');
+}
+
+const adopt = 'To manage an unclaimed resource, run `lockkeeper adopt <line>`.';
+const revert =
+  'Run `lockkeeper plan --reconcile` to preview reverting the drift. To keep it, set the same values in the repository.';
+const revertPulumi =
+  'To revert the drift of a Pulumi stack, select Repair on the dashboard, or run `pulumi refresh` and apply again.';
+
+function stepsFor({ status, engine, attributes = [] }: DriftRecord): string[] {
+  if (status === 'unclaimed') return [adopt];
+  if (engine === 'pulumi') return [revertPulumi];
+  return attributes.length === 0 ? [revert] : attributes.map(({ part }) => (part === undefined ? revert : partsAdvice));
+}
