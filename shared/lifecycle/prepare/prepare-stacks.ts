@@ -31,7 +31,7 @@ import { readRunLines } from '../../store/runs/run-store.ts';
 import { clusterLimits } from './cluster-limits.ts';
 import { declaresDestroy, readableCheckouts, teardownsIn, withCommandSettings } from './prepare-commands.ts';
 import { protectedByPolicy } from './protected-by-policy.ts';
-import { releasesOfPrune } from './scope-releases.ts';
+import { releasesOfRemoval } from './scope-releases.ts';
 import { failsItsLines } from './unavailable-files.ts';
 import { withUncommittedFiles } from './uncommitted-files.ts';
 import { withWatchedFiles } from './watch-stacks.ts';
@@ -238,7 +238,7 @@ export async function stacksOfRemoval(
   ];
   const { kept, archives: keptArchives } = await readableCheckouts(ports, teardowns);
   const commits = new Map(taken.map((line) => [line.line, commitsToRemove(line, kept)]));
-  const current = await releasesOfPrune(ports, run, entries);
+  const current = await releasesOfRemoval(ports, run, entries);
   const { sources, archives } = await storeSources(ports, run, [...commits.values(), current.releasesAt ?? []].flat());
   // Only a removal that needs approval is planned, which is when the caller has the policy.
   const isProtectedRemoval = policy !== undefined || run.settings.gated;

@@ -59,13 +59,21 @@ export async function withScopeReleases(
   }));
 }
 
-/** What the scope declares now, so that a prune spares the objects that a line has yet to take over. */
-export async function releasesOfPrune(
+/**
+ * A prune gets what the scope declares now, so that it spares the objects that a line has yet to take over.
+ * Any other removal gets the releases that go together.
+ */
+export async function releasesOfRemoval(
   ports: Ports,
   run: Run,
   entries: readonly Entry[],
 ): Promise<Pick<StackSpec, 'releases' | 'releasesAt'>> {
-  if (!hasPurpose(run, 'prune') || !entries.some(recordedRelease)) return {};
+  const recorded = entries.flatMap((entry) => recordedRelease(entry) ?? []);
+  if (!hasPurpose(run, 'prune'))
+    return recorded.length < 2
+      ? {}
+      : { releases: await storeReleases(ports, run, { declared: [], recorded, unreadable: [] }) };
+  if (recorded.length === 0) return {};
   const commit = await currentCommit(ports, run);
   if (commit === undefined) return {};
   const all = await readScopeReleases(ports, run, { listed: await plansOfRun(ports, run), commit });

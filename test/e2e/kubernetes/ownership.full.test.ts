@@ -63,7 +63,7 @@ describe.skipIf(!hasCluster())('an object that moves', { timeout: 600_000 }, () 
     const name = from === to ? 'renamed' : 'app';
     commit({ app: { ...line(to, 'x'), name } });
     await approved('apply');
-    await approved('prune app');
+    expect((await approved('prune app')).text).not.toContain('belongs to');
     expect([await state('x'), await get('configmaps/old')]).toEqual([
       { uid, owner: name, data: { key: '1' } },
       undefined,

@@ -4,7 +4,7 @@ import { addressOf, groupKindOf, type KubeObject } from '../../../../shared/iac/
 import { parseObjects } from '../../../../shared/iac/kubernetes/parse-objects.ts';
 import { reasonToKeep } from '../../../../shared/iac/kubernetes/rollout/retention.ts';
 import { readObjects } from '../objects/read-objects.ts';
-import { passedOn, wasReceived } from '../rollout/hand-over.ts';
+import { passedOn, takenBeforeRemoval, wasReceived } from '../rollout/hand-over.ts';
 import { keptObject, planRemoval, type Removal, warnOfUnserved } from '../rollout/removal.ts';
 import { countsAsAdopted } from './existing-objects.ts';
 import { installation, isOurUninstall } from './history.ts';
@@ -35,9 +35,10 @@ export async function compareLeaving(
   const { ours = [], others = [] } = Object.groupBy(live.values(), (one) => (isOurs(one) ? 'ours' : 'others'));
   const passed = new Map([...(await receivedByUndoneRun(release, ours)), ...(await passedOn(release, ours))]);
   const installed = installation(await release.revisions());
+  const taken = await takenBeforeRemoval(release, others);
   const reasons = new Map([
     ...others
-      .filter((one) => !passedBefore.has(addressOf(one)))
+      .filter((one) => !passedBefore.has(addressOf(one)) && !taken.has(addressOf(one)))
       .map((one) => [one, `it belongs to ${otherOwnerOf(release, one) ?? 'somebody else'}`] as const),
     ...ours.filter((one) => countsAsAdopted(installed, one)).map((one) => [one, 'it was adopted'] as const),
     ...passed,

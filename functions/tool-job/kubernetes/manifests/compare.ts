@@ -35,6 +35,7 @@ import {
   mayShareCrd,
   passedOn,
   rejectHeld,
+  takenBeforeRemoval,
   wasReceived,
 } from '../rollout/hand-over.ts';
 import { namespaceMissing } from '../rollout/namespaces.ts';
@@ -220,6 +221,7 @@ async function removalOf(
     session,
     unserved.filter((one) => records.inventory?.objects.includes(one)),
   );
+  const taken = await takenBeforeRemoval(session, live.values());
   for (const entry of [...entries.values()].filter((one) => !wanted.has(addressOf(one)))) {
     const object = live.get(addressOf(entry));
 
@@ -227,7 +229,7 @@ async function removalOf(
     if (forbidden.has(addressOf(entry))) leaving.push(entry);
     // The claim of a StatefulSet that has come back is in use again.
     if (object === undefined || sets.some((set) => claimsOf(set, [object]).length > 0)) continue;
-    if (wasHandedOver(session, object)) continue;
+    if (wasHandedOver(session, object) || taken.has(addressOf(object))) continue;
     // mutation-point: manifests.deletes-only-own
     const notOurs = reasonNotOurs(object, cluster, records.inventory);
     if (notOurs !== undefined) kept.push(keptObject(session, object, notOurs));

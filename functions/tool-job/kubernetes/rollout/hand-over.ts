@@ -9,6 +9,7 @@ import {
   markedOwner,
   mayBeOwner,
   mayRead,
+  ownerOfLine,
   ownerText,
 } from '../../../../shared/iac/kubernetes/manifests/object-owner.ts';
 import {
@@ -66,6 +67,20 @@ export async function passedOn(
     }
   }
   return new Map([...doubtful, ...certain]);
+}
+
+/** The addresses that other lines of the scope have taken. A removal does not list them as kept: they are still managed, or go with those lines. */
+export async function takenBeforeRemoval(
+  { job, cluster, neighbours }: Mover,
+  live: Iterable<KubeObject>,
+): Promise<ReadonlySet<string>> {
+  const taken = new Set<string>();
+  for (const object of job.work.destroys ? live : []) {
+    const owner = markedOwner(object);
+    if (!owner || isSameOwner(owner, ownerOfLine(cluster))) continue;
+    if ((await neighbours.list()).recorded.some((one) => isSameOwner(one, owner))) taken.add(addressOf(object));
+  }
+  return taken;
 }
 
 /** After the prune, the object would have no owner to hand it over. */
