@@ -58,9 +58,12 @@ export function staleRequestProblem({ request }: Pick<Run, 'request'>, lines: re
   const dashboardRequest = dashboardRequestOf({ request });
   if (dashboardRequest === undefined) return undefined;
   const stopped = lines.flatMap(({ spec, result }) =>
-    result?.status === 'blocked' || result?.status === 'error' ? [{ id: spec.id, result }] : [],
+    result?.status === 'blocked' || result?.status === 'error' ? [{ id: spec.id, stack: spec.stack, result }] : [],
   );
-  const refused = stopped.filter(({ result: { problem } }) => problem !== undefined && staleCodes.has(problem.code));
+  // A scan does not refuse a stack for its ownership, so the same checkbox would come back.
+  const refused = stopped.filter(
+    ({ stack, result: { problem } }) => !stack && problem !== undefined && staleCodes.has(problem.code),
+  );
   const others = stopped.filter(
     ({ result: { problem } }) =>
       problem?.code !== 'DEPENDENCY_BLOCKED' && !refused.some((one) => one.result.problem === problem),
