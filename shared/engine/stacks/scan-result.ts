@@ -143,12 +143,16 @@ function resourceOf(one: ClassifiedResource, hasFindings: boolean): ScannedResou
     label: shown?.label ?? address,
     address: effectAddress,
     ...(isReported && drifted ? { drifted, fingerprint: driftFingerprint(one) } : {}),
+    ...(isReported && hasUnignoredParts(one) && { hasParts: true }),
     ...(pending ? { pending: true as const } : {}),
     ...(ignored.length > 0 ? { ignored } : {}),
     ...(change ? { change } : {}),
     ...(effect && (isReported || pending || appliedWithOthers) ? { effect } : {}),
   };
 }
+
+const hasUnignoredParts = ({ record, fields }: ClassifiedResource): boolean =>
+  (record?.attributes ?? []).some(({ path, part }) => part !== undefined && fields.some((one) => one.path === path));
 
 function changeOf(
   { key, address, shown, drifted, isReported, fields }: ClassifiedResource,

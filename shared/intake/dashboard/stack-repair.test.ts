@@ -238,15 +238,8 @@ test('a failed plan is shown and keeps the earlier findings', async () => {
   expect(JSON.stringify([...self.harness.memory.items(), documents(self)])).not.toContain('CANARY');
 });
 
-const recorded = {
-  member: 'infra',
-  engine: 'terraform',
-  node: null,
-  observedAt: '2026-01-01T00:00:00Z',
-  read: 'state',
-  status: 'recorded',
-  fellBackFrom: 'plan',
-} as const;
+const ofStack = { member: 'infra', engine: 'terraform', node: null, observedAt: '2026-01-01T00:00:00Z' } as const;
+const recorded = { ...ofStack, read: 'state', status: 'recorded', fellBackFrom: 'plan' } as const;
 
 test.each([
   ['an undeclared part', [{ path: 'policy', part: '5d0c7e1b92af' }], true, false],
@@ -254,7 +247,7 @@ test.each([
   ['both', [{ path: 'policy', part: '5d0c7e1b92af' }, { path: 'name' }], true, true],
 ])('the row and the notice give the next step for %s', async (_what, attributes, hasPart, hasEdit) => {
   const self = await released();
-  const drift = [{ ...recorded, address: 'thing.a', status: 'drifted', attributes }] as const;
+  const drift = [{ ...ofStack, read: 'plan', address: 'thing.a', status: 'drifted', attributes }] as const;
   self.instead = () => ({
     format: 1,
     toolOutput: '',
@@ -266,6 +259,36 @@ test.each([
   expect(states(self)['net']).toBe('drift');
   expect(bodyNow(self.harness).includes('Remove it, import it')).toBe(hasPart);
   expect([notice?.includes('Remove it, import it'), notice?.includes('**Repair**')]).toEqual([hasPart, hasEdit]);
+});
+
+test('an undeclared part outlasts a release without a second notice, until a release finds it gone', async () => {
+  const self = await released();
+  const { harness } = self;
+  const attributes = [{ path: 'policy', part: '5d0c7e1b92af' }];
+  const drift = [{ ...ofStack, read: 'plan', address: 'thing.a', status: 'drifted', attributes }] as const;
+  const found = { changes: [], drift, outputs: {}, version: '' };
+  self.instead = (work) => (work.drift ? { format: 1, toolOutput: '', did: 'planned', plan: found } : undefined);
+  await scanned(self);
+  const firstSeen = rows(self)['net']?.drift?.resources[0]?.firstSeen;
+  harness.clock.advance(60_000);
+  await pushed(harness, 'two', plan({ a: '1', b: '3' }));
+  expect(self.state().live.get('thing.b')).toBe('3');
+  expect(rows(self)['net']?.drift?.resources).toMatchObject([{ label: 'thing.a', firstSeen }]);
+  expect(rows(self)['net']?.unsure).toBeUndefined();
+  expect(harness.logged.filter(({ level, message }) => level === 'bus' && message === 'drift.found')).toHaveLength(1);
+  self.instead = undefined;
+  await pushed(harness, 'three', plan());
+  expect(states(self)['net']).toBe('in-sync');
+});
+
+test('a checkbox of a stack that does not own its objects gets that refusal', async () => {
+  const self = await released();
+  merged(self, 'two', plan({ a: '1', b: '3' }));
+  await scanned(self);
+  self.instead = () => failedPlan({ cause: 'owned-by-other' });
+  await edited(self.harness, 'mona', selecting('apply'));
+  await self.harness.quiet();
+  expect(requestsNow(self.harness)).toMatchObject([{ say: expect.stringContaining('OWNED_BY_OTHER_SCOPE') }]);
 });
 
 test('resources known only from the state are reported as recorded', async () => {

@@ -22,6 +22,8 @@ export interface ScannedResource {
   /** Adapter, account and key as JSON: as in {@link Effect.address}. */
   readonly address: string;
   readonly drifted?: 'changed' | 'missing' | 'replaced';
+  /** The drift includes an undeclared part, which an update does not revert. */
+  readonly hasParts?: true;
   readonly pending?: true;
   /** A user accepted the difference for a limited time, so it does not count as drift. */
   readonly accepted?: NonNullable<DriftItem['accepted']>;

@@ -2,7 +2,6 @@ import { definedFields } from '../../json/defined-fields.ts';
 import { isWrite } from '../../model/approval/effect.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { KnownResource } from '../../model/scan/scanned-line.ts';
-import { partPaths } from '../../model/scan/undeclared-parts.ts';
 import type { DashboardPorts } from '../../store/dashboard/mark-dirty.ts';
 import {
   type Drift,
@@ -226,22 +225,20 @@ function driftOf(before: Drift | undefined, { lines, repair }: Findings, source:
 
 /** Swaps `before` and `after`: a plan goes from live to desired, but drift is shown from desired to live. */
 function driftedOf(
-  { id, cleanAt, lastRun, stack }: LineFinding,
-  { label, drifted, change, firstSeen }: KnownResource,
+  { id, cleanAt, lastRun }: LineFinding,
+  { label, drifted, change, firstSeen, hasParts }: KnownResource,
 ): DriftedResource {
   const fields = (change?.fields ?? []).map(({ path, before, after }) => ({
     path,
     ...(after.state === 'literal' ? { before: String(after.value) } : {}),
     ...(before.state === 'literal' ? { after: String(before.value) } : {}),
   }));
-  const parts = partPaths(stack?.toolScan, label);
   return {
     line: id,
     label,
     kind: kindOf(drifted as NonNullable<KnownResource['drifted']>),
     fields,
-    ...(fields.some(({ path }) => parts.includes(path)) && { hasParts: true }),
-    ...definedFields({ firstSeen, lastClean: cleanAt, lastRun }),
+    ...definedFields({ hasParts, firstSeen, lastClean: cleanAt, lastRun }),
   };
 }
 

@@ -1,28 +1,55 @@
 import { LockkeeperError } from '../../errors/error.ts';
 import { dashboardRequestOf } from '../../model/run/purpose.ts';
-import type { RunReport } from '../../model/run/report.ts';
+import { isSkippedStack, type RunReport } from '../../model/run/report.ts';
 import { reportOfJson } from '../../model/run/report-codec.ts';
 import type { Run } from '../../model/run/run.ts';
 import { isDashboardRun } from '../../model/run/run.ts';
-import { isRemoval } from '../../model/run/run-kind.ts';
+import { appliesPlan, isRemoval } from '../../model/run/run-kind.ts';
+import { runScope } from '../../model/run/run-scope.ts';
+import type { ScanOptions } from '../../model/scan/scan-options.ts';
 import type { BasePorts, Ports } from '../../runtime/ports.ts';
+import { readStackRows } from '../../store/dashboard/row-store.ts';
 import { failedOnDrift, invalidatesRow, leftStateUnknown, wroteNothing } from '../../store/dashboard/run-outcome.ts';
+import { readDriftStates } from '../../store/scans/drift-state.ts';
 import { startScan } from '../../store/scans/start-scan.ts';
-import { affectsDashboard } from './record-run.ts';
+import { affectsDashboard, rowAddressOf } from './record-run.ts';
 
 /**
  * Starts a scan if the run left the row's state unknown. Call after releasing the lease, or the scan's results are discarded. The scan id
  * derives from the run id, so this is idempotent.
  */
 export async function rescanAfterRun(
-  ports: BasePorts & Pick<Ports, 'codeHost'>,
+  ports: BasePorts & Pick<Ports, 'objects' | 'codeHost'>,
   run: Run,
   report: RunReport,
 ): Promise<void> {
   const removed = report.status === 'complete' && invalidatesRow(report);
   const appliedPart = (report.selection ?? report.rollback ?? report.repairs) !== undefined && !wroteNothing(report);
-  if (!removed && !appliedPart && !leftStateUnknown(report) && !isBlockedByDrift(run, report)) return;
+  if (!removed && !appliedPart && !leftStateUnknown(report) && !isBlockedByDrift(run, report))
+    return rescanUndeclaredParts(ports, run, report);
   if (await affectsDashboard(ports, run, report)) await rescanRow(ports, run);
+}
+
+/** An apply keeps the findings of undeclared parts, though it may have imported or removed them. */
+async function rescanUndeclaredParts(
+  ports: BasePorts & Pick<Ports, 'objects' | 'codeHost'>,
+  run: Run,
+  report: RunReport,
+): Promise<void> {
+  const roots = report.lines
+    .filter((line) => line.adapter === 'terraform' && !isSkippedStack(line))
+    .flatMap(({ id, status }) => (status === 'applied' || status === 'unchanged' ? id : []));
+  if (!appliesPlan(report.kind) || roots.length === 0) return;
+  if (run.scan.watched) {
+    const known = await readDriftStates(ports, runScope(run));
+    const lines = roots.filter((id) => known.get(id)?.drifted?.some(({ hasParts }) => hasParts));
+    if (lines.length > 0) await scanTip(ports, run, { by: 'push', slot: run.id, lines });
+  } else if (run.scan.onDashboard) {
+    // With scheduled scans off, the rows are the only record of drift.
+    const rows = await readStackRows(ports.table, rowAddressOf(run));
+    if (rows.some(({ line, drift }) => roots.includes(line) && drift?.resources.some(({ hasParts }) => hasParts)))
+      await rescanRow(ports, run);
+  }
 }
 
 /** The scan costs no more than the blocked run would have. Dashboard requests start their own rescan. */
@@ -40,13 +67,18 @@ export async function rescanFromStoredReport(
   if (stored) await rescanAfterRun(ports, run, reportOfJson(stored.body));
 }
 
-/** Starts at most one scan per run to refresh its row. Uses the default branch's tip, or the run's commit if GitHub is unavailable. */
-export async function rescanRow(
+/** Starts at most one scan per run to refresh its row. */
+export function rescanRow(ports: BasePorts & Pick<Ports, 'codeHost'>, run: Run): Promise<void> {
+  const person = dashboardRequestOf(run)?.by;
+  return scanTip(ports, run, { by: 'person', slot: run.id, ...(person === undefined ? {} : { person }) });
+}
+
+/** Uses the default branch's tip, or the run's commit if GitHub is unavailable. */
+async function scanTip(
   ports: BasePorts & Pick<Ports, 'codeHost'>,
-  { id, repository, plan, environment, commit, request }: Run,
+  { repository, plan, environment, commit }: Run,
+  scan: ScanOptions,
 ): Promise<void> {
-  const person = dashboardRequestOf({ request })?.by;
-  const scan = { by: 'person', slot: id, ...(person === undefined ? {} : { person }) } as const;
   const source = { name: plan.name, path: plan.path };
   await startScan(ports, {
     repository,

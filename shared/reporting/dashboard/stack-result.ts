@@ -35,7 +35,7 @@ export function stackResultPatch(
     case 'unchanged':
       return {
         ...done(run, report, source),
-        ...(end.live ? { drift: undefined, check: undefined } : keepDriftWithoutCheckbox(before)),
+        ...(end.live ? { ...keepUndeclaredParts(before), check: undefined } : keepDriftWithoutCheckbox(before)),
       };
     case 'failed':
     case 'rolled_back':
@@ -65,6 +65,14 @@ function done({ id, commit, request }: Run, { finishedAt }: RunReport, source: S
     pending: undefined,
     lastRead: source,
   };
+}
+
+/** Only the scan that follows can tell whether a part is gone, or declared by now. */
+function keepUndeclaredParts({ drift }: RowContent): RowPatch {
+  const resources = drift?.resources.filter(({ hasParts }) => hasParts) ?? [];
+  if (!drift || resources.length === 0) return { drift: undefined };
+  const { digest: _digest, ...stands } = drift;
+  return { drift: { ...stands, resources, counts: { changed: resources.length } }, unsure: true };
 }
 
 /** Keeps known drift when the tool did not refresh. Its checkbox refers to a stale plan and is removed until the next scan. */

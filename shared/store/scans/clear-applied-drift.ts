@@ -13,7 +13,7 @@ import { type DriftState, readDriftStates, updateDriftState } from './drift-stat
 
 /**
  * Clears the drift state of applied and unchanged lines. No new scan is needed, because an apply reads each line just before writing it.
- * Blocked, accepted and skipped lines keep their findings.
+ * Blocked, accepted and skipped lines keep their findings. So does a resource with an undeclared part.
  */
 export async function clearAppliedDrift(
   ports: Pick<Ports, 'registry' | 'table' | 'ids' | 'objects' | 'keys'>,
@@ -77,7 +77,7 @@ function stateAfterApply(
   if (before.at > at) return undefined;
   const lastRun = wrote ?? before.lastRun;
   const own = { run: run.id, at, ...(lastRun === undefined ? {} : { lastRun }) };
-  const left = approved === undefined ? [] : (before.drifted ?? []).filter(({ address }) => !approved.has(address));
+  const left = (before.drifted ?? []).filter(({ address, hasParts }) => hasParts || approved?.has(address) === false);
   if (left.length === 0) return { ...own, cleanAt: at };
   const current = new Set(left.map(({ fingerprint }) => fingerprint));
   const notified = (before.notified ?? []).filter((one) => current.has(one));
