@@ -16,8 +16,8 @@ steps:
     as: robin
     expect: { status: failed, writes: 0, lines: { two: { says: lockkeeper apply --reconcile } } }
   - press: reconcile
-    as: robin
+    as: kim
     expect: { status: awaiting, writes: 0 }
   - comment: /lockkeeper approve $digest
-    as: kim
+    as: robin
     expect: { status: complete, vercel: { ONE@production: ours, TWO@production: ours } }
