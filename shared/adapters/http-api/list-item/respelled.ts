@@ -12,10 +12,17 @@ export function findRespelled(recall: ItemRecall, before: unknown, after: unknow
   );
 }
 
+/** The item that each of several writes added once more, however the API has spelled it. */
+export function findRepeated(recall: ItemRecall, first: unknown, after: unknown, writes: number): Item | undefined {
+  if (writes < 2 || findItem(after, recall, recall.name)) return undefined;
+  const added = itemsOf(after, recall).filter(({ name }) => !findItem(first, recall, name));
+  return added.find(({ name }) => added.filter((one) => one.name === name).length === writes);
+}
+
 export const respelledError = ({ path, keep }: ItemRecall): LockkeeperError =>
   new LockkeeperError({
     code: 'PROVIDER_RESPONSE',
     message: `${path} stored the item in another spelling${keep ? '' : ', so Lockkeeper removed it again'}.`,
-    hint: 'Write `item` as the API stores it. Check its letter case, quotes, spaces and any final `/` or `.`.',
+    hint: 'Write `item` as the API stores it. Check its letter case, quotes, spaces and any ending such as `/`, `.` or `/32`.',
     details: { path },
   });
