@@ -7,6 +7,7 @@ import { getWithHeader } from '../conditional.ts';
 import { sendGraphql } from '../graphql.ts';
 import { valueAt } from '../pointer.ts';
 import { orGone } from '../status-errors.ts';
+import { listUntil } from './list-until.ts';
 import { hasMore, hasPagingKeys, nextCursor, nextLink, pageParameters } from './paging.ts';
 import type { ResourceRecall } from './recall.ts';
 
@@ -16,7 +17,7 @@ type Expected = (item: unknown) => boolean;
 
 /**
  * Reads every page. A list that cannot be completed is an error, because a missing object would be created again or forgotten.
- * @param expected recognizes an object that has existed. Without paging keys, `Link` headers are followed until it appears.
+ * @param expected recognizes an object that has existed. Without paging keys, further pages are read until it appears.
  */
 export function listObjects(
   find: Find,
@@ -24,10 +25,9 @@ export function listObjects(
   call: OpCall,
   expected?: Expected,
 ): Promise<readonly unknown[]> {
-  const read = (cursor: string | undefined): Promise<Page<unknown>> =>
-    expected && !hasPagingKeys(find)
-      ? readPage({ ...find, link_header: true }, cursor, call, expected)
-      : readPage(find, cursor, call);
+  if (expected && !hasPagingKeys(find) && !find.graphql)
+    return listUntil(find.path, call, (body) => itemsIn(find, body), expected);
+  const read = (cursor: string | undefined): Promise<Page<unknown>> => readPage(find, cursor, call);
   let promised = false;
   return fetchAllPages(find.path, canonicalJson, async (cursor) => {
     const page = cursor === undefined ? await read(cursor) : await orGone(read(cursor), gone);
@@ -41,12 +41,7 @@ export function listObjects(
   });
 }
 
-async function readPage(
-  find: Find,
-  cursor: string | undefined,
-  call: OpCall,
-  until?: Expected,
-): Promise<Page<unknown>> {
+async function readPage(find: Find, cursor: string | undefined, call: OpCall): Promise<Page<unknown>> {
   const path = (find.link_header && cursor) || find.path;
   const query = pageParameters(find, cursor);
   const { graphql } = find;
@@ -56,7 +51,7 @@ async function readPage(
     : await getWithHeader(call, { path, query }, 'link');
   const items = itemsIn(find, body);
   const more = hasMore(find, cursor, body);
-  if (more === false || (until && items.some(until))) return { items };
+  if (more === false) return { items };
   if (!find.link_header) return { items, next: nextCursor(find, cursor, body, items), more: more === true };
   const next = nextLink(header, baseOf(apiOf(call.provider)), path);
   return { items, next, more: more ?? (next !== undefined && next !== cursor) };

@@ -19,3 +19,24 @@ test('without paging keys, links are followed only as far as an object that has 
   expect(await locate(recall, call, true)).toMatchObject({ id: '3' });
   expect(await locateById(recall, '3', call)).toMatchObject({ id: '3' });
 });
+
+test.each([
+  [
+    'links to another host',
+    (page: number) => ({ link: `<http://inner.example/git/issues?page=${page + 1}>; rel="next"` }),
+  ],
+  ['only a total', () => ({ 'x-total-count': '9' })],
+])('a list with %s is paged at its own address', async (_, headers) => {
+  const paths = new Set<string>();
+  const http: ProviderHttp = {
+    async send({ path, onHeaders }) {
+      const page = Number(path.split('=')[1] ?? 1);
+      paths.add(path);
+      onHeaders?.(new Headers(page < 3 ? headers(page) : {}), 200);
+      return [{ id: page }] as never;
+    },
+  };
+  expect(await locate(recall, { ...call, http }, true)).toMatchObject({ id: '3' });
+  expect(await locateById(recall, '4', { ...call, http })).toBeUndefined();
+  expect([...paths]).toEqual(['/issues', '/issues?page=2', '/issues?page=3']);
+});

@@ -74,15 +74,18 @@ const asCursor = (value: unknown): string | undefined => String(value ?? '') || 
  * @throws LockkeeperError PROVIDER_RESPONSE if it is elsewhere. Following it would disclose the credential, and ignoring it would hide objects.
  */
 export function nextLink(header: string | undefined, baseUrl: string, path: string): string | undefined {
-  const target = [...(header ?? '').matchAll(/<([^<>]*)>((?:"(?:\\.|[^"\\])*"|[^,"])*)/g)].find(
-    ([, , parameters = '']) => isNext(parameters),
-  )?.[1];
+  const target = nextTarget(header);
   if (target === undefined) return undefined;
   const url = URL.parse(target, baseUrl + path);
   if (url?.href.startsWith(`${baseUrl}/`)) return (url.origin + url.pathname + url.search).slice(baseUrl.length);
   const message = `The next-page link from ${path.split('?')[0]} points outside ${baseUrl}, so it was not followed. Check \`base_url\`, or page with \`page_param\` or \`next\`.`;
   throw badResponse(message);
 }
+
+export const nextTarget = (header: string | undefined): string | undefined =>
+  [...(header ?? '').matchAll(/<([^<>]*)>((?:"(?:\\.|[^"\\])*"|[^,"])*)/g)].find(([, , parameters = '']) =>
+    isNext(parameters),
+  )?.[1];
 
 function isNext(parameters: string): boolean {
   const pairs = [...parameters.toLowerCase().matchAll(/;\s*([\w*-]+)\s*=\s*(?:"((?:\\.|[^"\\])*)"|([^;\s]*))/g)];
