@@ -75,6 +75,17 @@ it('an ambiguous prefix lists the runs: USAGE', async () => {
   ).toMatchObject({
     run: { id: first.id },
   });
+
+  const same = first.approval.request;
+  await harness.memory.table.write(runKey(other.id), { set: { question: { ...same } } }, { is: 'always' });
+  await openApprovalRequest(
+    harness.world(),
+    { run: other.id, q: 1, digest: same.digest, askedAt: '2026-01-01T00:00:00.000Z', expiresAt: same.expiresAt },
+    address,
+  );
+  await expect(findPendingApproval(harness.world(), repository.id, same.digest)).rejects.toMatchObject({
+    problem: { hint: expect.stringContaining('lockkeeper cancel') },
+  });
 });
 
 it('an unknown digest lists the open requests', async () => {

@@ -77,12 +77,22 @@ export async function findPendingApproval(store: Reads, repository: string, want
   const [request, another] = found;
   if (request && !another) return request;
   if (!request) throw await requestNotFound(store, repository, prefix);
+  if (found.every(({ digest }) => digest === request.digest)) throw samePlanError(found, prefix);
   const runs = found.map(
     ({ run, digest }) =>
       `${digest.slice(0, prefix.length + 4)} of run ${run.id.slice(0, 12)} (${run.environment}, ${run.scope})`,
   );
   const message = `${found.length} plans waiting for approval begin with ${prefix}: ${runs.join('; ')}.`;
   throw usageError(message, 'Use a longer digest prefix.');
+}
+
+/** Runs that do not supersede each other, such as two repairs after a rollback, can have the same plan. */
+function samePlanError(found: readonly PendingApproval[], prefix: string): LockkeeperError {
+  const ids = found.map(({ run }) => run.id.slice(0, minPrefixLength));
+  return usageError(
+    `${ids.length} runs are waiting for approval of the same plan ${prefix}: ${ids.join(', ')}.`,
+    'Cancel all but one with `lockkeeper cancel <run>` or the comment `/lockkeeper cancel <run>`, then try again.',
+  );
 }
 
 /** Like {@link findPendingApproval}, but also finds the closed request of an unfinished run. */
