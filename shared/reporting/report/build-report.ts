@@ -17,6 +17,7 @@ import { isVerification } from '../../model/run/selection.ts';
 import { supersededHint } from '../../model/run/superseded-hint.ts';
 import { previewsIn, withPreviews } from '../../plan/preview-address.ts';
 import { type LineDrift, mergeLineDrift } from './drift-of-lines.ts';
+import { withJointAdoption } from './joint-adoption.ts';
 import { withJointReconcile } from './joint-reconcile.ts';
 import { withScopeToRecover } from './recover-hint.ts';
 import { withRollback } from './rollback-report.ts';
@@ -227,7 +228,7 @@ export function buildReport(run: Run, input: ReportInput): RunReport {
     warnings: collectWarnings(run, merged, head),
     notUndone: listsNotUndone(run, input.status) ? (input.notUndone ?? []) : [],
     ...(input.stays && input.stays.length > 0 ? { stays: input.stays } : {}),
-    kept: results.flatMap((result) => result.kept ?? []),
+    kept: [...new Set(results.flatMap((result) => result.kept ?? []))],
     ...(input.approvalRequest ? { approvalRequest: input.approvalRequest } : {}),
     ...(input.decisions && input.decisions.length > 0 ? { decisions: input.decisions } : {}),
     ...(input.stops && input.stops.length > 0 ? { stops: input.stops } : {}),
@@ -246,7 +247,7 @@ export function buildReport(run: Run, input: ReportInput): RunReport {
     managed: input.managed,
   };
   return withPreviews(
-    withRollback(withJointReconcile(report, run), run, input.lines, input.ledger),
+    withRollback(withJointAdoption(withJointReconcile(report, run), run), run, input.lines, input.ledger),
     previewsIn(report),
   );
 }
