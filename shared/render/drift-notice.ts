@@ -18,8 +18,9 @@ interface NewDrift {
   readonly label: string;
   readonly what: string;
   readonly paths: readonly string[];
-  /** How many of the paths are undeclared parts. */
-  readonly parts: number;
+  readonly hasParts: boolean;
+  /** The checkbox that reverts it. None does if only undeclared parts have drifted. */
+  readonly box: 'repair' | 'apply' | undefined;
   readonly count?: number;
 }
 
@@ -27,19 +28,30 @@ interface NewDrift {
 function findNewDrift(lines: readonly LineFinding[]): NewDrift[] {
   return lines.flatMap(({ id, resources, news = [], stack }) => {
     const isNew = new Set(news);
-    const found = resources.flatMap(({ label, drifted, fingerprint, change }): NewDrift[] => {
-      if (!drifted || fingerprint === undefined || !isNew.has(fingerprint)) return [];
-      const paths = drifted === 'changed' ? (change?.fields ?? []).map(({ path }) => path) : [];
-      const parts = partPaths(stack?.toolScan, label).filter((path) => paths.includes(path)).length;
-      return [{ line: id, label, what: driftedLabels[drifted === 'missing' ? 'gone' : drifted], paths, parts }];
-    });
+    const found = resources.flatMap(
+      ({ label, drifted, fingerprint, change, pending, hasParts = false }): NewDrift[] => {
+        if (!drifted || fingerprint === undefined || !isNew.has(fingerprint)) return [];
+        // A pending change has the plan's fields, and its label can name a former address.
+        const record =
+          hasParts && pending
+            ? stack?.toolScan?.records.find(({ address }) => label === address || label.startsWith(`${address} (`))
+            : undefined;
+        const paths = drifted === 'changed' ? (record?.attributes ?? change?.fields ?? []).map(({ path }) => path) : [];
+        const parts = partPaths(stack?.toolScan, record?.address ?? label);
+        const isPartsOnly = hasParts && paths.every((path) => parts.includes(path));
+        const box = isPartsOnly ? undefined : pending ? 'apply' : 'repair';
+        return [
+          { line: id, label, what: driftedLabels[drifted === 'missing' ? 'gone' : drifted], paths, hasParts, box },
+        ];
+      },
+    );
     return stack ? groupEqual(found, equalDrift) : found;
   });
 }
 
 const equalDrift: Grouping<NewDrift> = {
   labelOf: ({ label }) => label,
-  keyOf: ({ what, paths, parts }) => [what, paths, parts],
+  keyOf: ({ what, paths, hasParts, box = '' }) => [what, paths, hasParts, box],
   isDestructive: ({ what }) => what === driftedLabels.gone,
   relabel: (one, label) => ({ ...one, label }),
 };
@@ -66,30 +78,33 @@ function headline({ plan, environment, lines }: Findings, news: readonly NewDrif
 /** The installation and the plan file, for suggested commands. */
 type NoticeTarget = Pick<CommandContext, 'installation' | 'plan'>;
 
-/** Suggests repair, absorb or accept. A stack's drift has to be absorbed in its own source files. */
-function repairStepsText(
+/** Suggests absorb or accept. A stack's drift has to be absorbed in its own source files. */
+function keepStepsText(
   { environment, repository }: Findings,
   news: readonly LineFinding[],
   at: NoticeTarget,
   as: Code,
 ): string {
-  if (news.every((line) => line.stack))
-    return 'To revert the drift, select **Repair** on the dashboard. To keep it, update the stack’s source files.';
+  if (news.every((line) => line.stack)) return 'To keep it, update the stack’s source files.';
   const lines = news.filter((line) => !line.stack);
   const line = lines[0]?.id;
   const others = lines.length > 1 ? ' Do the same for the other lines.' : '';
   const typed = (words: string) =>
     as(completeCommand(`lockkeeper ${words}`, { ...at, environment, branch: repository.defaultBranch, line }), 600);
-  return `To revert the drift, select **Repair** on the dashboard. To copy it into the plan file, run ${typed('absorb <line>')}. To allow it temporarily, run ${typed('accept <line> --until 7d --reason "why"')}.${others}`;
+  return `To copy it into the plan file, run ${typed('absorb <line>')}. To allow it temporarily, run ${typed('accept <line> --until 7d --reason "why"')}.${others}`;
 }
+
+const revertSteps = {
+  repair: 'To revert the drift, select **Repair** on the dashboard.',
+  apply: 'Where a resource also has a pending change, **Apply** on the dashboard releases it and overwrites the drift.',
+};
 
 function nextStepsText(findings: Findings, lines: readonly LineFinding[], at: NoticeTarget, as: Code): string {
   const news = findNewDrift(lines);
-  const repair = repairStepsText(findings, lines, at, as);
-  if (news.every(({ parts }) => parts === 0)) return repair;
-  return news.every(({ parts, paths }) => parts > 0 && parts === paths.length)
-    ? partsAdvice
-    : `${repair} ${partsAdvice}`;
+  const steps = Object.entries(revertSteps).flatMap(([box, text]) => (news.some((one) => one.box === box) ? text : []));
+  if (steps.length > 0) steps.push(keepStepsText(findings, lines, at, as));
+  if (news.some(({ hasParts }) => hasParts)) steps.push(partsAdvice);
+  return steps.join(' ');
 }
 
 /** Lets a retried step find its comment instead of posting a duplicate. */
