@@ -17,6 +17,8 @@ export interface OutsideEdit {
   readonly wantsOther?: true;
   /** The key of the recorded fingerprint is lost, so the difference may also come from the plan. */
   readonly keyLost?: true;
+  /** An update has failed since, and the provider may have stored a part of it. */
+  readonly updateFailed?: true;
   /** `lockkeeper absorb` can copy at least one live value into the plan file. */
   readonly absorbs: boolean;
 }
@@ -43,7 +45,10 @@ export function buildDriftProblem(line: string, ways: SuggestedCommands, edits: 
     ...(others.length === 0 ? {} : { edits }),
   };
   const caveat = edits.some(({ keyLost }) => keyLost) ? ` ${lostKeyCaveat}` : '';
-  return { code: 'DRIFT_CHANGED', message: `${message}${caveat}`, hint: driftHint(ways, absorbs), details };
+  const partial = edits.some(({ updateFailed }) => updateFailed)
+    ? ' Lockkeeper’s last update did not finish, so the change may instead be a part of that update.'
+    : '';
+  return { code: 'DRIFT_CHANGED', message: `${message}${caveat}${partial}`, hint: driftHint(ways, absorbs), details };
 }
 
 const editText = (

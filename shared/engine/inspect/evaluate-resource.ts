@@ -194,6 +194,7 @@ function changedOutside(evidence: Evidence, entry: Entry, replaced: boolean): Pr
     ...(replaced ? { replaced } : {}),
     ...(wantsOther ? { wantsOther } : {}),
     ...(!replaced && isUnverifiable(evidence) && { keyLost: true }),
+    ...(!replaced && entry.expectedFingerprint && { updateFailed: true }),
     absorbs:
       !replaced &&
       !wantsOther &&

@@ -128,7 +128,9 @@ export function stackDrift(
       const kind = status === 'drifted' ? 'changed' : status === 'missing' ? 'missing' : undefined;
       if (kind === undefined) return [];
       const parts = attributes.flatMap(({ part }) => part ?? []);
-      const kept = parts.length > 0 ? '. Updating it does not remove its undeclared policy, rule or setting' : '';
+      const isDeleted = plan.changes.some((one) => one.address === address && one.actions.includes('delete'));
+      const kept =
+        parts.length > 0 && !isDeleted ? '. Updating it does not remove its undeclared policy, rule or setting' : '';
       const message = `${foreignText(address)} was ${kind === 'changed' ? 'changed' : 'deleted'} outside Lockkeeper${kept}.`;
       return [
         {

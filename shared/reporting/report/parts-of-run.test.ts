@@ -96,3 +96,10 @@ it('drift.ignore matches a stack’s resource that is in sync', () => {
     'typo',
   ]);
 });
+
+it('does not say that a part stays when its resource is deleted', () => {
+  const { drift } = planWith('b');
+  const changes = drift.map(({ address }) => ({ address, actions: ['delete'] })) as never;
+  expect(stackDrift(spec, 'iam', { drift, changes: [] })[0]?.message).toContain('does not remove');
+  expect(stackDrift(spec, 'iam', { drift, changes })[0]?.message).not.toContain('does not remove');
+});

@@ -24,3 +24,9 @@ steps:
     expect: { status: failed, notUndone: [] }
   - push: true
     expect: { status: complete, writes: [POST /PutParameter] }
+  - push: true
+    chaos: [{ provider: aws, on: POST /PutParameter, fail: { status: 500 }, times: 9 }]
+    expect: { status: failed }
+  - edit: [{ aws.parameter: { name: /shop/pr-1, set: { Value: half } } }]
+  - push: true
+    expect: { status: failed, writes: 0, lines: { key: { says: a part of that update } } }
