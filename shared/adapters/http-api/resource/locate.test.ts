@@ -16,7 +16,7 @@ const recall = { find: { path: '/issues', list_path: '', match: { id: 3 } }, gon
 
 test('without paging keys, links are followed only as far as an object that has existed', async () => {
   expect(await locate(recall, call)).toBeUndefined();
-  expect(await locate(recall, call, true)).toMatchObject({ id: '3' });
+  expect(await locate(recall, call, { id: '3' })).toMatchObject({ id: '3' });
   expect(await locateById(recall, '3', call)).toMatchObject({ id: '3' });
 });
 
@@ -36,7 +36,23 @@ test.each([
       return [{ id: page }] as never;
     },
   };
-  expect(await locate(recall, { ...call, http }, true)).toMatchObject({ id: '3' });
+  expect(await locate(recall, { ...call, http }, { id: '3' })).toMatchObject({ id: '3' });
   expect(await locateById(recall, '4', { ...call, http })).toBeUndefined();
   expect([...paths]).toEqual(['/issues', '/issues?page=2', '/issues?page=3']);
+});
+
+test.each([
+  [{}, true],
+  [{ archived: false, deleted_at: null, status: 'ready' }, true],
+  [{ archived: true }, false],
+  [{ deletedAt: '2026-01-01' }, false],
+  [{ state: 'closed' }, false],
+])('an unlisted object that answers at its own address with %j still exists: %s', async (fields, exists) => {
+  const http: ProviderHttp = {
+    send: async ({ path }) => (path === '/issues/3' ? { id: 3, ...fields } : [{ id: 1 }]) as never,
+  };
+  const deletable = { ...recall, item_path: '', remove: { method: 'DELETE', path: '/issues/{id}' } } as const;
+  const located = await locate(deletable, { ...call, http }, { id: '3' }).catch(({ message }) => message);
+  expect(located).toEqual(exists ? expect.stringContaining('does not list it') : undefined);
+  expect((await locateById(deletable, '3', { ...call, http }))?.id).toBe(exists ? '3' : undefined);
 });
