@@ -1,14 +1,10 @@
-/** Explores all settings for the test in a separate process, because the test runner adds about 50% overhead. */
-import { searchSize } from '../../support/search-size.ts';
 import { type Explored, explore } from './explore.ts';
-import { settings } from './settings.ts';
-
-const most = searchSize({ short: 700, long: Number.POSITIVE_INFINITY });
+import { mostStates, settings } from './settings.ts';
 
 const worlds = new Set<string>();
 const explored: Explored[] = [];
 for (const setting of settings)
-  explored.push(await explore(setting, { states: Math.min(setting.states, most), worlds }));
+  explored.push(await explore(setting, { states: Math.min(setting.states, mostStates), worlds }));
 const { user, system } = process.cpuUsage();
 console.log(
   JSON.stringify({

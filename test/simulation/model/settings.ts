@@ -1,5 +1,7 @@
 /** The model's initial states and event budgets. */
 
+import { searchSize } from '../../support/search-size.ts';
+
 /** How often each event may occur on one path. */
 export interface Budget {
   /** Decisions by all users together. */
@@ -205,3 +207,6 @@ export const settings: readonly Setting[] = [
     { ...parallel, faulty: 'lines', states: 700 },
   ),
 ];
+
+/** The limit of a search that is expected to find nothing. */
+export const mostStates: number = searchSize({ short: 700, long: Number.POSITIVE_INFINITY });
