@@ -49,17 +49,19 @@ const filesByIsolation = Map.groupBy(testFiles, (file) =>
 /** Node.js loads and runs the sources faster than Vite does, but coverage needs Vite. */
 const native = {
   experimental: { viteModuleRunner: coverage, nodeLoader: false },
-  setupFiles: [...(once && !coverage ? ['test/resolve-sources.ts'] : []), 'test/support/git-proxy/install.ts'],
+  setupFiles: [...(once && !coverage ? ['test/resolve-sources.ts'] : []), 'test/support/cheap-processes.ts'],
 };
 
 const reused = { ...native, isolate: false, execArgv: [...largeYoungGeneration] };
 
+const restored = { ...reused, setupFiles: [...native.setupFiles, 'test/restore-process.ts'] };
+
 const settings: Readonly<Record<Isolation, TestProjectInlineConfiguration['test']>> = {
   shared: reused,
-  emulators: { ...reused, setupFiles: [...native.setupFiles, 'test/restore-process.ts'] },
+  emulators: restored,
   isolated: native,
   mocked: {},
-  cluster: { ...native, setupFiles: [...native.setupFiles, 'test/support/tools/frugal-cluster-tools.ts'] },
+  cluster: { ...restored, execArgv: [] },
   spare: { ...native, globalSetup: once ? ['test/support/spare-time/start.ts'] : [] },
   background: { ...native, globalSetup: ['test/e2e/long-apply/background.ts'] },
 };

@@ -5,7 +5,7 @@
  * - `emulators`: starts emulators or commands. These files reuse processes of their own, which `restore-process.ts` resets.
  * - `shared`: changes nothing in its process.
  * - `mocked`: like `isolated`, but loaded by Vite, which replaces modules. All others are loaded by Node.js, which is faster.
- * - `cluster`: like `isolated`, for the files that use Kubernetes. They run late, because an idle cluster is not free.
+ * - `cluster`: like `emulators`, for the files that use Kubernetes. They run late, because an idle cluster is not free.
  * - `spare`: collects a simulation that ran whenever a core was idle, so it runs after all that leave one idle.
  * - `background`: collects slow work that its global setup started, so it runs last and has no need to wait.
  *

@@ -1,5 +1,5 @@
 /** Runs each gate mutant's test with and without its edits and prints the failures as JSON. Usage: `node test/mutation/run-gate.ts [mutant name]`. */
-import '../support/git-proxy/install.ts';
+import '../support/cheap-processes.ts';
 import { findTaggedFiles } from '../tags.ts';
 import { type GateMutant, gateMutants } from './gate-mutants.ts';
 import { createGraphLoader } from './graphs.ts';

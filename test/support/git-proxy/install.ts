@@ -74,8 +74,7 @@ function proxyExecFileSync(...args: unknown[]): unknown {
   return answer.stdout;
 }
 
-// Vitest runs a setup file again for each test file of a reused process.
-if (process.platform === 'linux' && execFile.name !== proxyExecFile.name) {
+if (process.platform === 'linux') {
   Object.assign(childProcess, {
     execFile: Object.assign(proxyExecFile, { [promisify.custom]: proxyPromisified }),
     execFileSync: proxyExecFileSync,

@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { z } from 'zod';
-import { type Bundle, bundle } from '../../../../infra/bundle.ts';
+import { type Bundle, bundleFunctions } from '../../../../infra/bundle.ts';
 import { atMost, type Row } from '../row.ts';
 
 const root = join(import.meta.dirname, '../../../..');
@@ -19,8 +19,8 @@ export async function withBundles<T>(
 ): Promise<T> {
   const folder = mkdtempSync(join(tmpdir(), 'lockkeeper-bench-'));
   try {
-    const { bundles } = await bundle(root, folder, 'error');
-    return await use({ folder, made: bundles.filter(({ name }) => name.startsWith('functions/')) });
+    const { bundles } = await bundleFunctions(root, folder, 'error');
+    return await use({ folder, made: bundles });
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
