@@ -92,6 +92,9 @@ export function afterRefusal(thrown: unknown, { carried, dropped }: Attempt): At
 /** Shorter values would match ordinary words. */
 const minSecretLength = 6;
 
+/** The client names the line's request first. An unmanaged `url` or `name` often repeats part of its path. */
+const ownRequest = /^\S+: [A-Z]+ \S+ /;
+
 /** An error may quote the request, and the run cannot mask other people's secrets because it does not know them. */
 export function reportable(thrown: unknown, carried: readonly Member[], section: Section): unknown {
   if (!(thrown instanceof LockkeeperError) || carried.length === 0) return thrown;
@@ -102,7 +105,9 @@ export function reportable(thrown: unknown, carried: readonly Member[], section:
     .filter(({ length }) => length >= minSecretLength);
   const redactor = createRedactor();
   for (const value of values) redactor.register(value);
-  const message = redactor.mask(values.reduce((text, value) => hide(text, value), thrown.problem.message));
+  const request = (thrown instanceof ProviderError && ownRequest.exec(thrown.problem.message)?.[0]) || '';
+  const answer = thrown.problem.message.slice(request.length);
+  const message = request + redactor.mask(values.reduce((text, value) => hide(text, value), answer));
   if (!(thrown instanceof ProviderError) || !isRefusal(thrown))
     return new LockkeeperError({ ...thrown.problem, message });
   const cause =

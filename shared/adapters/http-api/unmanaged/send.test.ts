@@ -1,0 +1,33 @@
+import { expect, test, vi } from 'vitest';
+import { ProviderError } from '../../../http/provider-error.ts';
+import type { Update } from './body.ts';
+import { sendKeepingUnmanaged, type Target } from './send.ts';
+
+const path = '/repos/shop/labels/release';
+const refusal = (text: string): ProviderError =>
+  new ProviderError(
+    { code: 'PROVIDER_INVALID', message: `http: PUT ${path} returned 400: ${text}`, details: { status: 400 } },
+    text,
+  );
+
+function send(live: object, write: Target['write']): Promise<void> {
+  const own = { data: { color: 'red' } };
+  const update: Update = {
+    endpoint: { method: 'PUT', path },
+    encoding: 'json',
+    section: 'update',
+    settings: {},
+    live,
+    own,
+    declared: own,
+    managed: ['/data/color'],
+  };
+  return sendKeepingUnmanaged(update, { write, read: async () => live });
+}
+
+test('unmanaged values are hidden in the answer, but not in the path of the request', async () => {
+  const live = { url: `https://git.example${path}`, name: 'release', token: 'canary-0001' };
+  await expect(send(live, vi.fn().mockRejectedValue(refusal('bad canary-0001')))).rejects.toThrow(
+    `PUT ${path} returned 400: bad (sensitive)`,
+  );
+});
