@@ -56,3 +56,20 @@ test.each([
   expect(located).toEqual(exists ? expect.stringContaining('does not list it') : undefined);
   expect((await locateById(deletable, '3', { ...call, http }))?.id).toBe(exists ? '3' : undefined);
 });
+
+test.each([
+  [{ path: '/issues?assignee=kim' }, true],
+  [{ path: '/issues?assignee=kim', link_header: true }, true],
+  [{ path: '/issues?assignee=kim', link_header: false }, false],
+  [{ path: '/issues?id=3&limit=9&active=true' }, false],
+])('the empty list %j may hide a recorded object: %s', async (find, hides) => {
+  const http: ProviderHttp = { send: async ({ path }) => (path === '/issues/3' ? { id: 3 } : []) as never };
+  const filtered = {
+    ...recall,
+    find: { ...recall.find, ...find },
+    item_path: '',
+    read: '/issues/{id}',
+  } as ResourceRecall;
+  const located = await locate(filtered, { ...call, http }, { id: '3' }).catch(({ problem }) => problem.hint);
+  expect(located).toEqual(hides ? expect.stringContaining('remove the filter') : undefined);
+});

@@ -1,4 +1,4 @@
-/** A list without paging keys may have more pages than its headers say. An object that it lacks is gone only if its own address agrees. */
+/** A list may be filtered, or have more pages than its headers say. An object that it lacks is gone only if its own address agrees. */
 
 import { z } from 'zod';
 import { isRetryableError, LockkeeperError } from '../../../errors/error.ts';
@@ -18,6 +18,17 @@ const looksRemoved = (item: object): boolean =>
     name === 'state' || name === 'status' ? removedState.test(String(value)) : removedFlag.test(name) && value,
   );
 
+const pagingParam = /page|limit|count|size|max|offset|sort|order/i;
+const lifecycleParam = /^(active|archived|deleted)$/i;
+
+/** Whether the query can exclude an object that still matches and has not been archived. */
+function isFiltered({ path, match }: NonNullable<ResourceRecall['find']>): boolean {
+  const identity = Object.values(match).map(String);
+  return [...new URLSearchParams(path.split('?')[1])].some(
+    ([name, value]) => !pagingParam.test(name) && !lifecycleParam.test(name) && !identity.includes(value),
+  );
+}
+
 /** Reads the object at `read.path`, or else where a DELETE would go. @param listed what the list has returned. */
 export async function readUnlisted(
   { find, read, remove, item_path, id_path = '/id' }: ResourceRecall,
@@ -26,7 +37,8 @@ export async function readUnlisted(
   call: OpCall,
 ): Promise<unknown> {
   const path = read ?? (remove?.method === 'DELETE' ? remove.path : undefined);
-  if (!find || find.graphql || hasPagingKeys(find) || listed.length === 0 || !path?.includes('{id}')) return undefined;
+  if (!find || find.graphql || find.link_header === false || !path?.includes('{id}')) return undefined;
+  if ((hasPagingKeys(find) || listed.length === 0) && !isFiltered(find)) return undefined;
   try {
     const body = await call.http.send({ method: 'GET', path: expandPath(path, { id }), answer: z.unknown() });
     const item = valueAt(body, item_path);
@@ -43,6 +55,6 @@ export const unlistedError = (path: string): LockkeeperError =>
   new LockkeeperError({
     code: 'PROVIDER_RESPONSE',
     message: `The line’s object still exists, but ${path} does not list it.`,
-    hint: 'If the list has more pages, add `next`, `page_param` or `offset_param` to `find`. If the object was archived, restore it, or run `lockkeeper forget <line>` to create a new one.',
+    hint: 'If a filter in `find.path` excludes it, remove the filter. If the list has more pages, add `next`, `page_param` or `offset_param` to `find`. If the object was archived, restore it, or run `lockkeeper forget <line>` to create a new one.',
     details: { path },
   });
