@@ -1,5 +1,5 @@
 import { LockkeeperError } from '../../../errors/error.ts';
-import { findItem, type Item, itemsOf } from './collection.ts';
+import { countOf, findItem, type Item, itemsOf } from './collection.ts';
 import type { ItemRecall } from './spec.ts';
 
 const folded = (name: Item['name']): string => String(name).trim().toLowerCase().replace(/[/.]$/, '');
@@ -15,8 +15,11 @@ export function findRespelled(recall: ItemRecall, before: unknown, after: unknow
 /** The item that each of several writes added once more, however the API has spelled it. */
 export function findRepeated(recall: ItemRecall, first: unknown, after: unknown, writes: number): Item | undefined {
   if (writes < 2 || findItem(after, recall, recall.name)) return undefined;
-  const added = itemsOf(after, recall).filter(({ name }) => !findItem(first, recall, name));
-  return added.find(({ name }) => added.filter((one) => one.name === name).length === writes);
+  return itemsOf(after, recall).find(({ name }) => {
+    const earlier = countOf(first, recall, name);
+    // Objects with one name can differ, so removing the copies could remove the original.
+    return (earlier === 0 || !recall.key_field) && countOf(after, recall, name) - earlier === writes;
+  });
 }
 
 export const respelledError = ({ path, keep }: ItemRecall): LockkeeperError =>

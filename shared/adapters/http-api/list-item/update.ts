@@ -6,7 +6,7 @@ import type { Update } from '../unmanaged/body.ts';
 import { type Item, withItem, withoutItem } from './collection.ts';
 import type { ItemRecall } from './spec.ts';
 
-export type Change = { readonly put: Item } | { readonly take: ItemRecall['name'] };
+export type Change = { readonly put: Item } | { readonly take: ItemRecall['name']; readonly spare?: number };
 
 type Body = Pick<Update, 'own' | 'managed'>;
 
@@ -50,7 +50,9 @@ function collectionBody(recall: ItemRecall, parent: unknown, change: Change): Bo
   const { send, list_path } = recall;
   const collection = valueAt(parent, list_path);
   const changed =
-    'put' in change ? withItem(collection, recall, change.put) : withoutItem(collection, recall, change.take);
+    'put' in change
+      ? withItem(collection, recall, change.put)
+      : withoutItem(collection, recall, change.take, change.spare);
   const listed = (Array.isArray(send) ? send : [])
     .filter((field) => valueAt(parent, field) !== undefined)
     .reduce<unknown>((body, field) => withValueAt(body, field, valueAt(parent, field)), {});
