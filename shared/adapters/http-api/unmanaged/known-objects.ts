@@ -1,4 +1,5 @@
 /** Objects whose updates depart from the usual rules. Their servers are self-hosted, so they are recognized by their members. */
+import { ProviderError } from '../../../http/provider-error.ts';
 import { valueAt, withValueAt } from '../pointer.ts';
 import { descendantsOf } from './members.ts';
 
@@ -33,4 +34,13 @@ export function inWriteForm(body: unknown, live: unknown, declared: unknown): un
     '/events',
     events.map((name) => (echoed.includes(name) ? `${name}_only` : name)),
   );
+}
+
+/** A Vault secret with `cas_required` needs the version that was read. Rethrows any other refusal. */
+export function withRequiredVersion(thrown: unknown, body: unknown, live: unknown): unknown {
+  const version = valueAt(live, '/metadata/version');
+  const isRequired =
+    thrown instanceof ProviderError && thrown.providerText.includes('check-and-set parameter required');
+  if (!isRequired || typeof version !== 'number') throw thrown;
+  return withValueAt(body, '/options/cas', version);
 }

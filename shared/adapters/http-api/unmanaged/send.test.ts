@@ -31,3 +31,9 @@ test('unmanaged values are hidden in the answer, but not in the path of the requ
     `PUT ${path} returned 400: bad (sensitive)`,
   );
 });
+
+test('Vault gets the version that was read if it asks for one', async () => {
+  const write = vi.fn().mockRejectedValueOnce(refusal('check-and-set parameter required for this call'));
+  await send({ data: { other: 'a' }, metadata: { version: 4 } }, write);
+  expect(write.mock.lastCall).toMatchObject([{ data: { color: 'red', other: 'a' }, options: { cas: 4 } }]);
+});

@@ -3,7 +3,7 @@ import { sameJson } from '../../params/value-tree.ts';
 import { isWithin, valueAt } from '../pointer.ts';
 import { statusOf } from '../status-errors.ts';
 import { completeBody, type Update } from './body.ts';
-import { inWriteForm } from './known-objects.ts';
+import { inWriteForm, withRequiredVersion } from './known-objects.ts';
 import { type Member, withMembers } from './members.ts';
 import { type Attempt, afterRefusal, reportable } from './refusal.ts';
 
@@ -18,7 +18,10 @@ type Send = (fields: readonly Member[]) => Promise<unknown>;
 /** Sends the whole body first. A refusal changes nothing, and is followed only by a body that lacks nothing but read-only or unset fields. */
 export async function sendKeepingUnmanaged(update: Update, target: Target): Promise<void> {
   const { own, carried } = completeBody(update);
-  const send: Send = (fields) => target.write(inWriteForm(withMembers(own, fields), update.live, update.declared));
+  const send: Send = (fields) => {
+    const body = inWriteForm(withMembers(own, fields), update.live, update.declared);
+    return target.write(body).catch((thrown: unknown) => target.write(withRequiredVersion(thrown, body, update.live)));
+  };
   try {
     await overruleAliases(update, target, send, await sendUntilAccepted(send, { carried, dropped: [] }));
   } catch (thrown) {
