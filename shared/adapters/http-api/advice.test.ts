@@ -45,6 +45,7 @@ test.each([
   ['remove the line', [object('a'), object('a', '/zone', [])]],
   ['prune the old line', [object('a'), object('b', '/refused')]],
   ['order them with', [object('a', '/locked')]],
+  ['gone_status: [422]', [{ op: 'resource', read: { path: '/refused' }, create: { path: '/zone' } }]],
   ['open Authentication', [{ op: 'list_item', parent: { path: '/config' }, list_path: '/domains', item: 'a' }]],
 ])('a failed line’s advice has “%s”', async (advice, versions) => {
   const registry = createRegistry([listItem as Op, resource as Op]);

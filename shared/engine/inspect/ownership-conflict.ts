@@ -19,9 +19,14 @@ export function ownedByOther(op: Pick<Op, 'adapter'>, change: ResourceChange, ow
   return {
     code: 'OWNED_BY_OTHER_SCOPE',
     message: `${change.label} at ${op.adapter} belongs to ${ownerText(owner)}.`,
+    ...(change.kind === 'create' && { hint: notFoundHint(op) }),
     details,
   };
 }
+
+/** Equal values are not enough to share a resource that the line cannot find. */
+const notFoundHint = ({ adapter }: Pick<Op, 'adapter'>): string =>
+  `This line did not find the resource. Give it one of its own, or apply the owner first and declare the same values.${adapter === 'http' ? ' If the line has a `find` whose list has several pages, add paging keys to it.' : ''}`;
 
 export interface Owner {
   readonly scope: string;

@@ -1,4 +1,4 @@
-/** Advice for failed writes that running again does not fix. */
+/** Advice for failed requests that running again does not fix. */
 import { LockkeeperError } from '../../../errors/error.ts';
 import { statusOf } from '../status-errors.ts';
 import type { ResourceSpec } from './spec.ts';
@@ -15,6 +15,15 @@ export function explainCreate(thrown: unknown, { create }: ResourceSpec, hasEarl
   if (create.method === 'PATCH' && statusOf(thrown) === 500)
     return advised('Run again. If several lines write to this path at once, order them with `depends_on`.');
   return thrown;
+}
+
+/** Vault answers 400 for a mount that does not exist yet. */
+export function explainRead(thrown: unknown, { recall }: ResourceSpec): unknown {
+  if (!(thrown instanceof LockkeeperError) || thrown.code !== 'PROVIDER_INVALID') return thrown;
+  const status = statusOf(thrown);
+  if (recall.find || recall.read_graphql || ![400, 422].includes(status)) return thrown;
+  const hint = `Check the names in the path. If this is the API’s answer for a missing object, an \`http.resource\` line needs \`gone_status: [${status}]\`.`;
+  return new LockkeeperError({ ...thrown.problem, hint }, { cause: thrown });
 }
 
 const lostHints = {
