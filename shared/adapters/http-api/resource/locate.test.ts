@@ -45,6 +45,7 @@ test.each([
   [{}, true],
   [{ archived: false, deleted_at: null, status: 'ready' }, true],
   [{ archived: true }, false],
+  [{ active: false }, false],
   [{ deletedAt: '2026-01-01' }, false],
   [{ state: 'closed' }, false],
 ])('an unlisted object that answers at its own address with %j still exists: %s', async (fields, exists) => {
@@ -61,7 +62,7 @@ test.each([
   [{ path: '/issues?assignee=kim' }, true],
   [{ path: '/issues?assignee=kim', link_header: true }, true],
   [{ path: '/issues?assignee=kim', link_header: false }, false],
-  [{ path: '/issues?id=3&limit=9&active=true' }, false],
+  [{ path: '/issues', page_param: 'page' }, true],
 ])('the empty list %j may hide a recorded object: %s', async (find, hides) => {
   const http: ProviderHttp = { send: async ({ path }) => (path === '/issues/3' ? { id: 3 } : []) as never };
   const filtered = {

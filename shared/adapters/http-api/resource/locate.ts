@@ -34,7 +34,7 @@ export async function locate(
   const items = await listObjects(recall.find, recall.gone, call, known && matches);
   const hits = items.filter(matches);
   if (hits.length === 0 && known?.id !== undefined) {
-    const unlisted = await readUnlisted(recall, known.id, items, call);
+    const unlisted = await readUnlisted(recall, known.id, call);
     if (unlisted && matches(unlisted)) throw unlistedError(recall.find.path);
   }
   if (hits.length > 1) {
@@ -56,7 +56,7 @@ export async function locateById(recall: ResourceRecall, id: string, call: OpCal
   const { find, gone } = recall;
   const hasId = (item: unknown): boolean => toLiveObject(recall, item).id === id;
   const items = (await orGone(listObjects(find as NonNullable<typeof find>, gone, call, hasId), gone)) ?? [];
-  const item = items.find(hasId) ?? (await readUnlisted(recall, id, items, call));
+  const item = items.find(hasId) ?? (await readUnlisted(recall, id, call));
   return item === undefined ? undefined : toLiveObject(recall, item);
 }
 

@@ -6,7 +6,6 @@ import { isPlainMap } from '../../../json/json-value.ts';
 import type { OpCall } from '../../../model/op/call.ts';
 import { expandPath } from '../placeholders.ts';
 import { valueAt } from '../pointer.ts';
-import { hasPagingKeys } from './paging.ts';
 import type { ResourceRecall } from './recall.ts';
 
 const removedFlag = /^(is_?)?(archived|deleted|trashed|revoked|disabled)(_?(at|on))?$/i;
@@ -14,31 +13,19 @@ const removedState = /^(archived|deleted|deleting|closed|revoked|cancell?ed|inac
 
 /** Many APIs keep such an object readable, and leave it out of their lists. */
 const looksRemoved = (item: object): boolean =>
+  valueAt(item, '/active') === false ||
   Object.entries(item).some(([name, value]) =>
     name === 'state' || name === 'status' ? removedState.test(String(value)) : removedFlag.test(name) && value,
   );
 
-const pagingParam = /page|limit|count|size|max|offset|sort|order/i;
-const lifecycleParam = /^(active|archived|deleted)$/i;
-
-/** Whether the query can exclude an object that still matches and has not been archived. */
-function isFiltered({ path, match }: NonNullable<ResourceRecall['find']>): boolean {
-  const identity = Object.values(match).map(String);
-  return [...new URLSearchParams(path.split('?')[1])].some(
-    ([name, value]) => !pagingParam.test(name) && !lifecycleParam.test(name) && !identity.includes(value),
-  );
-}
-
-/** Reads the object at `read.path`, or else where a DELETE would go. @param listed what the list has returned. */
+/** Reads the object at `read.path`, or else where a DELETE would go. */
 export async function readUnlisted(
   { find, read, remove, item_path, id_path = '/id' }: ResourceRecall,
   id: string,
-  listed: readonly unknown[],
   call: OpCall,
 ): Promise<unknown> {
   const path = read ?? (remove?.method === 'DELETE' ? remove.path : undefined);
   if (!find || find.graphql || find.link_header === false || !path?.includes('{id}')) return undefined;
-  if ((hasPagingKeys(find) || listed.length === 0) && !isFiltered(find)) return undefined;
   try {
     const body = await call.http.send({ method: 'GET', path: expandPath(path, { id }), answer: z.unknown() });
     const item = valueAt(body, item_path);
