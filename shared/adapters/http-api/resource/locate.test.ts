@@ -74,3 +74,11 @@ test.each([
   const located = await locate(filtered, { ...call, http }, { id: '3' }).catch(({ problem }) => problem.hint);
   expect(located).toEqual(hides ? expect.stringContaining('remove the filter') : undefined);
 });
+
+test('an unlisted object is read at the path of a PATCH delete, but not of a POST', async () => {
+  const http: ProviderHttp = { send: async ({ path }) => (path === '/issues/3' ? { id: 3 } : []) as never };
+  const find = (method: 'PATCH' | 'POST') =>
+    locateById({ ...recall, item_path: '', remove: { method, path: '/issues/{id}' } }, '3', { ...call, http });
+  expect(await find('PATCH')).toMatchObject({ id: '3' });
+  expect(await find('POST')).toBeUndefined();
+});

@@ -18,13 +18,13 @@ const looksRemoved = (item: object): boolean =>
     name === 'state' || name === 'status' ? removedState.test(String(value)) : removedFlag.test(name) && value,
   );
 
-/** Reads the object at `read.path`, or else where a DELETE would go. */
+/** Reads the object at `read.path`, or else at the path of its DELETE or PATCH delete. */
 export async function readUnlisted(
   { find, read, remove, item_path, id_path = '/id' }: ResourceRecall,
   id: string,
   call: OpCall,
 ): Promise<unknown> {
-  const path = read ?? (remove?.method === 'DELETE' ? remove.path : undefined);
+  const path = read ?? (remove && ['DELETE', 'PATCH'].includes(remove.method) ? remove.path : undefined);
   if (!find || find.graphql || find.link_header === false || !path?.includes('{id}')) return undefined;
   try {
     const body = await call.http.send({ method: 'GET', path: expandPath(path, { id }), answer: z.unknown() });
