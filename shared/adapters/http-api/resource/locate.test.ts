@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import type { ProviderHttp } from '../../../http/request.ts';
 import type { OpCall } from '../../../model/op/call.ts';
+import { requireNotOnLaterPage } from './later-page.ts';
 import { locate, locateById } from './locate.ts';
 import type { ResourceRecall } from './recall.ts';
 
@@ -81,4 +82,10 @@ test('an unlisted object is read at the path of a PATCH delete, but not of a POS
     locateById({ ...recall, item_path: '', remove: { method, path: '/issues/{id}' } }, '3', { ...call, http });
   expect(await find('PATCH')).toMatchObject({ id: '3' });
   expect(await find('POST')).toBeUndefined();
+});
+
+test('a match on a later page stops a repeated create, but not the first', async () => {
+  const spec = { key: 'issue', label: 'Issue', recall };
+  await expect(requireNotOnLaterPage(spec, call)).resolves.toBeUndefined();
+  await expect(requireNotOnLaterPage(spec, { ...call, begun: new Set(['issue']) })).rejects.toThrow('later page');
 });
