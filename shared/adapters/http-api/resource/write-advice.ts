@@ -1,6 +1,7 @@
 /** Advice for failed requests that running again does not fix. */
 import { LockkeeperError } from '../../../errors/error.ts';
 import { statusOf } from '../status-errors.ts';
+import { isVersionRefusal } from '../unmanaged/known-objects.ts';
 import type { ResourceSpec } from './spec.ts';
 
 /** @param hasEarlier whether the line has recorded another object, which stays until it is pruned. */
@@ -8,6 +9,10 @@ export function explainCreate(thrown: unknown, { create }: ResourceSpec, hasEarl
   if (!(thrown instanceof LockkeeperError)) return thrown;
   const advised = (hint: string): LockkeeperError =>
     new LockkeeperError({ ...thrown.problem, hint }, { cause: thrown });
+  if (isVersionRefusal(thrown))
+    return advised(
+      'Set `options.cas` in `create.body` to 0 for a new secret. A deleted secret keeps its version: use the `current_version` that `vault kv metadata get` shows.',
+    );
   if (hasEarlier && ['PROVIDER_INVALID', 'PROVIDER_CONFLICT'].includes(thrown.code))
     return advised(
       'If the line’s earlier object is in the way, give the line a new `id`, apply, prune the old line, and apply again. Otherwise correct the rejected value.',

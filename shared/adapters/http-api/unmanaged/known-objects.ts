@@ -44,3 +44,7 @@ export function withRequiredVersion(thrown: unknown, body: unknown, live: unknow
   if (!isRequired || typeof version !== 'number') throw thrown;
   return withValueAt(body, '/options/cas', version);
 }
+
+/** Vault refused a write because its `cas` version is missing or outdated. */
+export const isVersionRefusal = (thrown: unknown): boolean =>
+  thrown instanceof ProviderError && thrown.providerText.includes('check-and-set parameter');

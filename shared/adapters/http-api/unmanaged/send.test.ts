@@ -37,3 +37,8 @@ test('Vault gets the version that was read if it asks for one', async () => {
   await send({ data: { other: 'a' }, metadata: { version: 4 } }, write);
   expect(write.mock.lastCall).toMatchObject([{ data: { color: 'red', other: 'a' }, options: { cas: 4 } }]);
 });
+
+test('an outdated Vault version is a conflict, not a rejected value', async () => {
+  const write = vi.fn().mockRejectedValue(refusal('check-and-set parameter did not match the current version'));
+  await expect(send({ data: { other: 'a' } }, write)).rejects.toMatchObject({ code: 'PROVIDER_CONFLICT' });
+});

@@ -1,9 +1,10 @@
 /** Sends an update together with the fields that the line does not manage. */
+import { LockkeeperError } from '../../../errors/error.ts';
 import { sameJson } from '../../params/value-tree.ts';
 import { isWithin, valueAt } from '../pointer.ts';
 import { statusOf } from '../status-errors.ts';
 import { completeBody, type Update } from './body.ts';
-import { inWriteForm, withRequiredVersion } from './known-objects.ts';
+import { inWriteForm, isVersionRefusal, withRequiredVersion } from './known-objects.ts';
 import { type Member, withMembers } from './members.ts';
 import { type Attempt, afterRefusal, reportable } from './refusal.ts';
 
@@ -26,10 +27,19 @@ export async function sendKeepingUnmanaged(update: Update, target: Target): Prom
     await overruleAliases(update, target, send, await sendUntilAccepted(send, { carried, dropped: [] }));
   } catch (thrown) {
     // After a lost response, the repeated request has an outdated version number among its fields.
-    if (statusOf(thrown) === 409 && carried.length > 0 && hasArrived(update, await target.read())) return;
-    throw reportable(thrown, carried, update.section);
+    const isOutdated = isVersionRefusal(thrown) || (statusOf(thrown) === 409 && carried.length > 0);
+    if (isOutdated && hasArrived(update, await target.read())) return;
+    throw isVersionRefusal(thrown) ? versionConflict(update) : reportable(thrown, carried, update.section);
   }
 }
+
+const versionConflict = ({ endpoint: { path } }: Update): LockkeeperError =>
+  new LockkeeperError({
+    code: 'PROVIDER_CONFLICT',
+    message: `Vault refused the write to ${path}, because it did not name the secret’s current version.`,
+    hint: 'Another client may have written the secret meanwhile, so run again. If this repeats, set `item_path: /data`, and give the update no `cas` of its own.',
+    details: { path },
+  });
 
 const changedFields = ({ managed, own, live }: Update): string[] =>
   managed.filter((field) => !sameJson(valueAt(own, field) ?? null, valueAt(live, field) ?? null));
