@@ -41,3 +41,7 @@ export function leftOutLines({ onFailure, lines }: Pick<RunReport, 'onFailure' |
 /** A line has failed, and the run waits so that others can finish. It will end as failed. */
 export const hasFailedButWaits = (report: Pick<RunReport, 'status' | 'onFailure' | 'lines'>): boolean =>
   report.status === 'partial' && leftOutLines(report).failed.some(({ problem }) => problem !== undefined);
+
+/** The first line with a problem of its own, or else the first that a dependency blocked. */
+export const firstCause = <T>(lines: readonly T[], problemOf: (line: T) => Problem | undefined): T | undefined =>
+  lines.filter(problemOf).find((line) => problemOf(line)?.code !== 'DEPENDENCY_BLOCKED') ?? lines.find(problemOf);

@@ -1,6 +1,6 @@
 import { type Effect, isWrite } from '../../model/approval/effect.ts';
 import { storeEffects } from '../../model/approval/effects-document.ts';
-import { isLeftOut } from '../../model/run/on-failure.ts';
+import { firstCause, isLeftOut } from '../../model/run/on-failure.ts';
 import { isDashboardRun, type Run } from '../../model/run/run.ts';
 import type { RunLine } from '../../model/run/run-line.ts';
 import { runScope } from '../../model/run/run-scope.ts';
@@ -48,7 +48,8 @@ async function putPlanned(
 
 /** With `on_failure: continue`, a request can leave lines out. Their rows must not look up to date. */
 function failureIn(lines: readonly RunLine[], source: Source): FailedPreview | undefined {
-  const { spec, result } = lines.find((line) => line.result && isLeftOut(line.result)) ?? {};
+  const leftOut = lines.filter((line) => line.result && isLeftOut(line.result));
+  const { spec, result } = firstCause(leftOut, (line) => line.result?.problem) ?? {};
   if (!spec || !result?.problem) return undefined;
   return { ...source, code: result.problem.code, message: result.problem.message, line: spec.id };
 }

@@ -2,7 +2,7 @@ import type { Code } from '../../errors/codes.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import { stackOpOf } from '../../model/op/line-kind.ts';
 import { isHeldBack } from '../../model/promotion/promotion.ts';
-import { hasFailedButWaits } from '../../model/run/on-failure.ts';
+import { firstCause, hasFailedButWaits } from '../../model/run/on-failure.ts';
 import { dashboardRequestOf } from '../../model/run/purpose.ts';
 import { traitsOf } from '../../model/run/purpose-traits.ts';
 import type { RunReport } from '../../model/run/report.ts';
@@ -197,7 +197,7 @@ function applied(
 }
 
 function failureOf({ problem, lines }: RunReport): { code: Code; message: string; line?: string } {
-  const first = problem ?? lines.find((line) => line.problem)?.problem;
+  const first = problem ?? firstCause(lines, (line) => line.problem)?.problem;
   const line = first && lines.find((one) => one.problem?.message === first.message)?.id;
   return { code: first?.code ?? 'INTERNAL', message: first?.message ?? 'The run failed.', ...(line && { line }) };
 }

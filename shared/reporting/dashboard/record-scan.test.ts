@@ -58,6 +58,17 @@ const repair = (digest: string) => ({ repair: { digest: digest.repeat(64), lines
 const [early, late] = ['2026-01-06T08:00:00.000Z', '2026-01-06T09:00:00.000Z'];
 
 describe('recording a scan', () => {
+  it('shows the failure that blocked the other lines', async () => {
+    const lines = (['DEPENDENCY_BLOCKED', 'PROVIDER_AUTH'] as const).map((code, index) =>
+      line(`line${index}`, [], {
+        looked: 'failed',
+        failed: { step: 'preview', problem: { code, message: code }, times: 1, since: early },
+      }),
+    );
+    const row = await found(createHarness(), findings('s1', 1, early, lines));
+    expect(row.failed).toMatchObject({ line: 'line1', code: 'PROVIDER_AUTH' });
+  });
+
   it('stores expected and live values with the detection time', async () => {
     const row = await found(createHarness(), findings('s1', 1, early, [line('a', [drifted('x')])], repair('a')));
     expect(row.drift).toMatchObject({

@@ -1,5 +1,6 @@
 import { definedFields } from '../../json/defined-fields.ts';
 import { isWrite } from '../../model/approval/effect.ts';
+import { firstCause } from '../../model/run/on-failure.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { KnownResource } from '../../model/scan/scanned-line.ts';
 import type { DashboardPorts } from '../../store/dashboard/mark-dirty.ts';
@@ -130,7 +131,10 @@ function previewOf(
   source: Source,
   unscanned: UnscannedLines,
 ): RowPatch {
-  const line = lines.find(({ looked, failed }) => looked === 'failed' && failed?.step === 'preview');
+  const failing = lines.filter(({ looked }) => looked === 'failed');
+  const unplanned = failing.filter(({ failed }) => failed?.step === 'preview');
+  const line =
+    unplanned.length > 0 ? firstCause([...unplanned, ...failing], ({ failed }) => failed?.problem) : undefined;
   const problem = line?.failed?.problem;
   if (problem) return { failed: { ...source, line: line.id, code: problem.code, message: problem.message } };
   return { failed: partial || unscanned.size > 0 ? before.failed : undefined };
