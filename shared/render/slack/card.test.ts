@@ -208,6 +208,7 @@ describe('a closed approval card', () => {
         lineOf('db', { status: 'destroy_failed', problem }),
         lineOf('site', { status: 'delete', changes: [changeOf('HOST', { kind: 'delete' })] }),
         lineOf('key', { status: 'unchanged', earlier: ['STRIPE'] }),
+        lineOf('cors', { status: 'applied', changes: [changeOf('RULE', { kind: 'unchanged' })] }),
       ],
       decisions: [{ verdict: 'approve', person: 'robin', verification: 'verified', at: expiresAt }],
     });
@@ -219,6 +220,7 @@ describe('a closed approval card', () => {
       '🗑️ removed: `A, B`',
       '▫️ not applied: *delete* `HOST`',
       '✅ already applied: `STRIPE`',
+      '✅ applied: line `cors`',
       'robin approved plan 3f2a9c81e4d0 at 2026-03-02 09:30 UTC',
     ])
       expect(text).toContain(part);

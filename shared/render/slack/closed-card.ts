@@ -137,6 +137,13 @@ function resultRows(line: LineReport, report: ShownReport): { readonly text: str
     return [{ text: `${glyph} ${status}: ${code(line.notes?.['destroyed'] ?? '', 200)}`, destroys: true }];
   const earlier = (line.earlier ?? []).map((label) => `✅ already applied: ${code(label, 100)}`);
   const planned = line.status === 'unchanged' ? [] : changesAmong(report.lines, withGroupedChanges(line));
+  // A write that a crashed worker finished leaves no change to list.
+  if (
+    line.status === 'applied' &&
+    line.changes.length > 0 &&
+    lineChanges(line).length + planned.length + earlier.length === 0
+  )
+    return [{ text: `${glyph} ${status}: line ${code(line.id, 60)}`, destroys: false }];
   const types = planned.map(({ type }) => isDestructive(type));
   return [
     ...earlier.map((text) => ({ text, destroys: false })),

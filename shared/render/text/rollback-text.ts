@@ -19,7 +19,7 @@ const reasons: Readonly<Record<Stay['reason'], (line: string, subjects: string) 
   'forward-only': (line, files) => `${line}, which does not run in a rollback${files && `. Still applied: ${files}`}`,
   'needs-outputs': (line, outputs) => `${line}, because it needs the earlier value of ${outputs}`,
   excluded: (line) => `${line}, which is excluded`,
-  added: (line, subjects) => `what ${line} has added since (${subjects})`,
+  added: (line, subjects) => `what ${line} added in another release (${subjects})`,
   accepted: (line) =>
     `all of ${line}, because a hand edit of it is accepted. Until that ends, a fix does not change it either`,
   unfinished: (line, files) =>

@@ -31,7 +31,7 @@ steps:
     expect:
       status: awaiting
       writes: 0
-      card: [Approval required to roll back production, "Goes back: mode", what orders has added since]
+      card: [Approval required to roll back production, "Goes back: mode", what orders added in another release]
   - click: Approve
     as: robin
     expect: { status: complete, neon: [orders], dashboard: [Rolled back from, Blocked] }
