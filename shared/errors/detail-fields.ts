@@ -67,7 +67,7 @@ export const fieldsByCode = {
   FILES_UNCOMMITTED: { digest: text },
   /** `scope`: the key of the scope that the item belongs to. */
   RECEIPT_CORRUPT: { scope: text },
-  ADOPT_REQUIRED: { key: text },
+  ADOPT_REQUIRED: { key: text, line: text },
   OWNED_BY_OTHER_SCOPE: { key: text },
 } satisfies { readonly [C in Code]?: Fields };
 

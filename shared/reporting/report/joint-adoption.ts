@@ -1,3 +1,4 @@
+import { detailsOf } from '../../errors/details.ts';
 import type { Problem } from '../../errors/error.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import type { Run } from '../../model/run/run.ts';
@@ -18,7 +19,7 @@ export function withJointAdoption(report: RunReport, run: Run): RunReport {
   if (left.length < 2 || ids.length === 0) return report;
   const hint = `To manage what exists, set \`adopt: true\` on ${listed(ids, 'and')}: the adopt command takes one line, and another would block its run. Or use another name or namespace.`;
   const advised = <T extends { readonly problem?: Problem }>(part: T): T =>
-    part.problem?.code === 'ADOPT_REQUIRED' && ids.includes(String(part.problem.details?.['line']))
+    part.problem?.code === 'ADOPT_REQUIRED' && ids.includes(detailsOf(part.problem, 'ADOPT_REQUIRED').line ?? '')
       ? { ...part, problem: { ...part.problem, hint } }
       : part;
   return { ...advised(report), lines: report.lines.map(advised) };
