@@ -19,7 +19,7 @@ export async function findOnLaterPage(
   const { find } = recall;
   if (!find || find.graphql || hasPagingKeys(find)) return undefined;
   try {
-    const found = await locate(recall, call, { id: undefined });
+    const found = await locate(recall, call, true);
     return found && { key, id: found.id ?? key, label: key, hash: 'unknown-creator' };
   } catch (thrown) {
     // A list that cannot be paged must not block the removal of the intent.

@@ -1,9 +1,11 @@
 import { expect, test } from 'vitest';
+import { codedError } from '../../../errors/error.ts';
 import type { ProviderHttp } from '../../../http/request.ts';
 import type { OpCall } from '../../../model/op/call.ts';
 import { requireNotOnLaterPage } from './later-page.ts';
 import { locate, locateById } from './locate.ts';
 import type { ResourceRecall } from './recall.ts';
+import { checkUnlisted } from './unlisted.ts';
 
 const endless: ProviderHttp = {
   async send({ path, onHeaders }) {
@@ -15,9 +17,11 @@ const endless: ProviderHttp = {
 const call = { http: endless, provider: { git: { base_url: 'https://git.example' } } } as unknown as OpCall;
 const recall = { find: { path: '/issues', list_path: '', match: { id: 3 } }, gone: [] } as unknown as ResourceRecall;
 
+const warning = (text: string) => [expect.objectContaining({ message: expect.stringContaining(text) })];
+
 test('without paging keys, links are followed only as far as an object that has existed', async () => {
   expect(await locate(recall, call)).toBeUndefined();
-  expect(await locate(recall, call, { id: '3' })).toMatchObject({ id: '3' });
+  expect(await locate(recall, call, true)).toMatchObject({ id: '3' });
   expect(await locateById(recall, '3', call)).toMatchObject({ id: '3' });
 });
 
@@ -37,7 +41,7 @@ test.each([
       return [{ id: page }] as never;
     },
   };
-  expect(await locate(recall, { ...call, http }, { id: '3' })).toMatchObject({ id: '3' });
+  expect(await locate(recall, { ...call, http }, true)).toMatchObject({ id: '3' });
   expect(await locateById(recall, '4', { ...call, http })).toBeUndefined();
   expect([...paths]).toEqual(['/issues', '/issues?page=2', '/issues?page=3']);
 });
@@ -54,8 +58,10 @@ test.each([
     send: async ({ path }) => (path === '/issues/3' ? { id: 3, ...fields } : [{ id: 1 }]) as never,
   };
   const deletable = { ...recall, item_path: '', remove: { method: 'DELETE', path: '/issues/{id}' } } as const;
-  const located = await locate(deletable, { ...call, http }, { id: '3' }).catch(({ message }) => message);
-  expect(located).toEqual(exists ? expect.stringContaining('does not list it') : undefined);
+  const located = await checkUnlisted({ label: 'Issue', recall: deletable }, '3', { ...call, http }).catch(
+    ({ message }) => message,
+  );
+  expect(located).toEqual(exists ? expect.stringContaining('does not list it') : warning('may still exist'));
   expect((await locateById(deletable, '3', { ...call, http }))?.id).toBe(exists ? '3' : undefined);
 });
 
@@ -72,8 +78,10 @@ test.each([
     item_path: '',
     read: '/issues/{id}',
   } as ResourceRecall;
-  const located = await locate(filtered, { ...call, http }, { id: '3' }).catch(({ problem }) => problem.hint);
-  expect(located).toEqual(hides ? expect.stringContaining('remove the filter') : undefined);
+  const located = await checkUnlisted({ label: 'Issue', recall: filtered }, '3', { ...call, http }).catch(
+    ({ problem }) => problem.hint,
+  );
+  expect(located).toEqual(hides ? expect.stringContaining('remove the filter') : []);
 });
 
 test('an unlisted object is read at the path of a PATCH delete, but not of a POST', async () => {
@@ -88,4 +96,16 @@ test('a match on a later page stops a repeated create, but not the first', async
   const spec = { key: 'issue', label: 'Issue', recall };
   await expect(requireNotOnLaterPage(spec, call)).resolves.toBeUndefined();
   await expect(requireNotOnLaterPage(spec, { ...call, begun: new Set(['issue']) })).rejects.toThrow('later page');
+});
+
+test.each([
+  ['is gone', '/issues/{id}', undefined, []],
+  ['was renamed', '/issues/{id}', { id: 4 }, warning('identifying fields')],
+  ['has no address', undefined, undefined, warning('may still exist')],
+])('an unlisted object that %s is created again', async (_, read, body, warnings) => {
+  const http: ProviderHttp = {
+    send: async () => (body as never) ?? Promise.reject(codedError('PROVIDER_NOT_FOUND', 'Not found.')),
+  };
+  const spec = { label: 'Issue', recall: { ...recall, item_path: '', read } };
+  expect(await checkUnlisted(spec, '4', { ...call, http })).toEqual(warnings);
 });

@@ -8,7 +8,7 @@ import { valueAt } from '../pointer.ts';
 import { orGone } from '../status-errors.ts';
 import { listObjects } from './list.ts';
 import { isMatch, type ResourceRecall } from './recall.ts';
-import { readUnlisted, unlistedError } from './unlisted.ts';
+import { readUnlisted } from './unlisted.ts';
 import { splitQuery } from './url-query.ts';
 
 /** An object returned by the API. `id` is undefined if it has no `/id` and the line sets no `id_path`. */
@@ -20,23 +20,16 @@ export interface LiveObject {
   readonly hidden?: true;
 }
 
-/** An object that has existed. */
-type KnownObject = Pick<LiveObject, 'id'>;
-
 /** Finds the line's object. @throws LockkeeperError PARAM_INVALID if several objects match; PROVIDER_NOT_FOUND if the list endpoint does not exist. */
 export async function locate(
   recall: ResourceRecall,
   call: OpCall,
-  known?: KnownObject,
+  hasExisted = false,
 ): Promise<LiveObject | undefined> {
   if (recall.find === undefined) return readObject(recall, undefined, call);
   const matches = (item: unknown): boolean => isMatch(recall, splitQuery(recall.url_query, item));
-  const items = await listObjects(recall.find, recall.gone, call, known && matches);
+  const items = await listObjects(recall.find, recall.gone, call, hasExisted ? matches : undefined);
   const hits = items.filter(matches);
-  if (hits.length === 0 && known?.id !== undefined) {
-    const unlisted = await readUnlisted(recall, known.id, call);
-    if (unlisted && matches(unlisted)) throw unlistedError(recall.find.path);
-  }
   if (hits.length > 1) {
     const message = `${hits.length} objects at ${recall.find.path} match ${Object.keys(recall.find.match).join(', ')}. Narrow \`find.match\` to select one.`;
     throw new LockkeeperError({ code: 'PARAM_INVALID', message, details: { path: recall.find.path } });
@@ -56,8 +49,10 @@ export async function locateById(recall: ResourceRecall, id: string, call: OpCal
   const { find, gone } = recall;
   const hasId = (item: unknown): boolean => toLiveObject(recall, item).id === id;
   const items = (await orGone(listObjects(find as NonNullable<typeof find>, gone, call, hasId), gone)) ?? [];
-  const item = items.find(hasId) ?? (await readUnlisted(recall, id, call));
-  return item === undefined ? undefined : toLiveObject(recall, item);
+  const listed = items.find(hasId);
+  if (listed !== undefined) return toLiveObject(recall, listed);
+  const unlisted = await readUnlisted(recall, id, call);
+  return unlisted.is === 'there' ? toLiveObject(recall, unlisted.item) : undefined;
 }
 
 /** Finds an object again: by id if it has one. */
@@ -65,7 +60,7 @@ export const relocate = (
   recall: ResourceRecall,
   id: string | undefined,
   call: OpCall,
-): Promise<LiveObject | undefined> => (id === undefined ? locate(recall, call, { id }) : locateById(recall, id, call));
+): Promise<LiveObject | undefined> => (id === undefined ? locate(recall, call, true) : locateById(recall, id, call));
 
 async function readObject(
   recall: ResourceRecall,
