@@ -156,6 +156,7 @@ describe('the GitHub workflows', () => {
     expect(workflow('long.yml').on.schedule).toHaveLength(1);
     const focused = ['gates', 'checks', 'rollbacks'].map((on) => `test:history -- --on ${on} --count 300`);
     const calls = long.flatMap((script) => (script === 'test:history' ? [script, ...focused] : script));
+    calls.push('test:history -- --on cluster --count 30');
     expect(partsOf('long.yml').flatMap(checksOf)).toEqual(calls.map((call) => `run ${call}`));
     const { scripts } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
     expect(Object.keys(scripts)).toEqual(expect.arrayContaining(long));
