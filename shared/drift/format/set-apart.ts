@@ -13,10 +13,15 @@ const setApartLabels: Readonly<Record<SetApart['reason'], string>> = {
 };
 
 /** One text per reason, such as `only reformatted: policy`. */
-export const setApartTexts = ({ setApart = [] }: ComparedRecord): string[] =>
-  [...Map.groupBy(setApart, ({ reason }) => reason)].map(
-    ([reason, all]) => `${setApartLabels[reason]}: ${all.map(({ path }) => path).join(', ')}`,
+export function setApartTexts({ attributes = [], setApart = [] }: ComparedRecord): string[] {
+  const drifted = new Set(attributes.map(topLevelOf));
+  const nameOf = ({ path }: SetApart): string => (drifted.has(path) ? `other parts of ${path}` : path);
+  return [...Map.groupBy(setApart, ({ reason }) => reason)].map(
+    ([reason, all]) => `${setApartLabels[reason]}: ${all.map(nameOf).join(', ')}`,
   );
+}
+
+const topLevelOf = ({ path }: Attribute): string => path.replace(/[.[].*/s, '');
 
 /** Moves the chosen parts from `attributes` to `setApart`. A record with no other attribute is then in sync. */
 export function setPartsApart<T extends ComparedRecord>(
@@ -28,7 +33,7 @@ export function setPartsApart<T extends ComparedRecord>(
   const chosen = attributes.filter((one) => one.part !== undefined && isChosen(one.part, one));
   if (chosen.length === 0) return record;
   const left = attributes.filter((one) => !chosen.includes(one));
-  const paths = new Set(chosen.map(({ path }) => path.replace(/[.[].*/s, '')));
+  const paths = new Set(chosen.map(topLevelOf));
   const others = setApart.filter((one) => one.reason !== reason || !paths.has(one.path));
   const changed: ComparedRecord = {
     ...rest,
