@@ -3,7 +3,7 @@ import { commitOf, planOf, planPath } from '../../../support/harness/harness.ts'
 import { channel } from '../../../support/harness/slack.ts';
 import { runsOf } from '../../property/state.ts';
 import { commentHook, pushHook, shaOf } from '../hooks.ts';
-import { approve, type CrashScenario } from '../scenario.ts';
+import { approve, approveAll, type CrashScenario } from '../scenario.ts';
 import type { Simulator } from '../simulator.ts';
 import { first, inProduction, next } from './approval.ts';
 
@@ -12,12 +12,17 @@ const opening = Date.UTC(2026, 0, 5);
 const approvers = [{ github: 'robin', slack: 'U0000ROBIN' }, { github: 'mona' }];
 const production = { approvers, allow_self: true, slack: { channel }, windows: [{ deny: 'Thu-Sun', zone: 'UTC' }] };
 
-/** The run that overtakes can start at any point, so it needs neither a window nor a person. */
-const unattended = `version: 1
-environments:
-  production:
-    rules: [{ name: updates, match: { line: [a, b], action: update }, then: allow }]
-`;
+/** The run that overtakes can start at any point, so it has no window. */
+const withoutWindow = JSON.stringify({
+  version: 1,
+  environments: { production: { ...production, windows: undefined } },
+});
+
+/** Also approves the run that has overtaken, if one has. */
+async function settle(simulator: Simulator): Promise<void> {
+  await simulator.runUntilIdle();
+  if (simulator.harness.code.tips.get('main') === commitOf('three')) await approveAll(simulator);
+}
 
 async function push(simulator: Simulator, commit: string, policy: string): Promise<void> {
   const { code } = simulator.harness;
@@ -35,7 +40,7 @@ async function requestAtClosedWindow(simulator: Simulator): Promise<void> {
 
 async function approveOnce(simulator: Simulator): Promise<void> {
   await simulator.click(approve);
-  await simulator.runUntilIdle();
+  await settle(simulator);
 }
 
 /** A minute past the opening, so that a slow clock agrees. The final checks need an open window too. */
@@ -49,7 +54,7 @@ const values = ({ harness }: Simulator): string => harness.provider.names().join
 const common: Pick<CrashScenario, 'overtake' | 'where'> = {
   async overtake(simulator) {
     simulator.harness.clock.advance(1000);
-    await push(simulator, 'three', unattended);
+    await push(simulator, 'three', withoutWindow);
     return { commit: 'three', things: ['a', 'b'] };
   },
   where: { commit: 'two', things: ['a', 'b'] },
@@ -63,7 +68,7 @@ export const window: CrashScenario = {
   async play(simulator) {
     await approveOnce(simulator);
     open(simulator);
-    await simulator.runUntilIdle();
+    await settle(simulator);
   },
   after(simulator, { mayFail, overtaken }) {
     const early = simulator.sent.filter(({ run, at }) => run.commit === shaOf('two') && at < opening);
@@ -89,7 +94,7 @@ export const hotfix: CrashScenario = {
     code.people.set('mona', 'maintain');
     code.written.set(1, { login: 'mona', body });
     await simulator.hook(commentHook(7, 1, body));
-    await simulator.runUntilIdle();
+    await settle(simulator);
   },
   after(simulator, { mayFail, overtaken }) {
     const notices = JSON.stringify(simulator.harness.slack.state).match(/\*Hotfix in production/g)?.length;
