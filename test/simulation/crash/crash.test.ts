@@ -7,7 +7,7 @@ import type { CrashScenario } from './scenario.ts';
 import { scenarios } from './scenarios/all.ts';
 
 /** Sampling interval. `npm run test:crash` runs every id. */
-const every = 719;
+const every = 1439;
 /** Each scenario's sample starts this much later than the previous one's. Otherwise all would hit the same first call. */
 const stagger = 239;
 

@@ -6,7 +6,7 @@ import { settings } from './settings.ts';
 import { formatTrace } from './trace.ts';
 
 const slowest = 600_000;
-const fewest = searchSize({ short: 12_000, long: 50_000 });
+const fewest = searchSize({ short: 7_000, long: 50_000 });
 
 let seen: { readonly worlds: number; readonly seconds: number; readonly explored: readonly Explored[] };
 

@@ -209,4 +209,4 @@ export const settings: readonly Setting[] = [
 ];
 
 /** The limit of a search that is expected to find nothing. */
-export const mostStates: number = searchSize({ short: 700, long: Number.POSITIVE_INFINITY });
+export const mostStates: number = searchSize({ short: 400, long: Number.POSITIVE_INFINITY });
