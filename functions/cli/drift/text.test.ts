@@ -37,7 +37,9 @@ describe('the drift list of a stack', () => {
   it('shows what is set apart, and the way out for an undeclared part', () => {
     const { records } = read(planOf([role([], ['a', 'canary-51f0']), rolePolicy('a')])).reading;
     const text = driftText(readDocument({ member: 'shop' }, records), { paint: painter(false) });
-    expect(text).toMatch(/inline_policy\["#\w{12}"\]\n +not drift, managed by another resource: other parts of inline_policy\n/);
+    expect(text).toMatch(
+      /inline_policy\["#\w{12}"\]\n +not drift, managed by another resource: other parts of inline_policy\n/,
+    );
     expect(text).toContain('Remove it, import it');
     expect(text).not.toContain('canary');
   });
