@@ -80,9 +80,10 @@ function mayErase(
 function masksToOmit(update: Update, body: unknown): string[] {
   const { live, own, declared, settings, section, endpoint } = update;
   const { masked, omit } = settings;
-  if (masked === 'send') return [];
+  // No API can recognize a rounded integer as its mask.
+  const isUnsendable = ({ value }: Member): boolean => masked !== 'send' || typeof value === 'number';
   // mutation-point: unmanaged.masks
-  const masks = echoedMasks(body, live, declared);
+  const masks = echoedMasks(body, live, declared).filter(isUnsendable);
   const isKept = (mask: Member): boolean =>
     omit === 'all' || isGenerated(mask) || !mayErase({ ...update, own: withoutFields(own, [mask.pointer]) }, mask);
   const isReplaced = (mask: Member): boolean =>
@@ -100,7 +101,7 @@ function masksToOmit(update: Update, body: unknown): string[] {
       'and',
     )}, whose real value cannot be read.`,
     hint:
-      masked === undefined
+      masked === undefined || masked === 'send'
         ? `Set \`${section}.masked\` to \`omit\` if the API keeps a value that is left out${orSend}, and apply. Otherwise, or with a built-in recipe, make the change at the provider.`
         : 'Give the line that value as a secret, or make the change at the provider.',
   });

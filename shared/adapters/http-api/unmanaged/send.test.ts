@@ -10,13 +10,13 @@ const refusal = (text: string): ProviderError =>
     text,
   );
 
-function send(live: object, write: Target['write']): Promise<void> {
+function send(live: object, write: Target['write'], settings: Update['settings'] = {}): Promise<void> {
   const own = { data: { color: 'red' } };
   const update: Update = {
     endpoint: { method: 'PUT', path },
     encoding: 'json',
     section: 'update',
-    settings: {},
+    settings,
     live,
     own,
     declared: own,
@@ -41,4 +41,11 @@ test('Vault gets the version that was read if it asks for one', async () => {
 test('an outdated Vault version is a conflict, not a rejected value', async () => {
   const write = vi.fn().mockRejectedValue(refusal('check-and-set parameter did not match the current version'));
   await expect(send({ data: { other: 'a' } }, write)).rejects.toMatchObject({ code: 'PROVIDER_CONFLICT' });
+});
+
+test('`masked: send` sends a mask, but never a rounded integer', async () => {
+  const write = vi.fn().mockResolvedValue({});
+  await expect(send({ quota: 2 ** 63 }, write, { masked: 'send' })).rejects.toThrow('`/quota`');
+  await send({ password: '****' }, write, { masked: 'send' });
+  expect(write.mock.calls).toMatchObject([[{ password: '****' }]]);
 });
