@@ -1,16 +1,42 @@
+import { hasCode } from '../../../errors/error.ts';
 import { goneOrHidden, orAbsent } from '../../../http/absent.ts';
 import type { OpCall } from '../../../model/op/call.ts';
 import { apiOf, baseOf } from '../api-block.ts';
 import { getWithHeader } from '../conditional.ts';
+import { statusOf } from '../status-errors.ts';
 import type { ResourceRecall } from './recall.ts';
+
+const forgeUrl = /(^https:\/\/api\.github\.com|\/api\/v[13])\/+(repos|orgs)\//;
 
 /**
  * GitHub answers 404 to a token that may not see a repository's webhooks, so a webhook is gone only if their list can be read.
  * @throws LockkeeperError PROVIDER_AUTH if it cannot.
  */
-export async function requireNotHidden({ find }: ResourceRecall, call: OpCall): Promise<void> {
+export async function requireNotHidden(
+  { find, read }: ResourceRecall,
+  id: string | undefined,
+  call: OpCall,
+): Promise<void> {
   const [path, repository] = find?.path.match(/^\/repos\/([^/]+\/[^/]+)\/hooks(?=\?|$)/) ?? [];
-  if (path === undefined || baseOf(apiOf(call.provider)) !== 'https://api.github.com') return;
+  if (path === undefined || baseOf(apiOf(call.provider)) !== 'https://api.github.com')
+    return id === undefined ? undefined : requireVisibleOwner(read ?? find?.path ?? '', call);
   if (!(await orAbsent(getWithHeader(call, { path: find?.path ?? path }, 'link'))))
     throw goneOrHidden(`GitHub repository ${repository}`);
+}
+
+/**
+ * GitHub and Gitea answer 404 for everything in a repository or organization that the token may not see.
+ * @param path where a recorded object was not found.
+ * @throws LockkeeperError PROVIDER_AUTH if its repository or organization cannot be read either.
+ */
+export async function requireVisibleOwner(path: string, call: OpCall): Promise<void> {
+  const [owner] = path.match(/^(\/api\/v[13])?\/(repos\/[^/?{]+|orgs)\/[^/?{]+(?=\/)/) ?? [];
+  if (owner === undefined || !forgeUrl.test(`${baseOf(apiOf(call.provider))}${owner}`)) return;
+  try {
+    await getWithHeader(call, { path: owner }, 'etag');
+  } catch (thrown) {
+    // A token that is limited to issues gets 403 here, which says nothing about the object.
+    if (statusOf(thrown) === 403 && hasCode(thrown, 'PROVIDER_AUTH')) return;
+    throw statusOf(thrown) === 404 ? goneOrHidden(owner) : thrown;
+  }
 }
