@@ -1,3 +1,4 @@
+import { codes } from '../../errors/codes.ts';
 import { isRetryableError, LockkeeperError, type Problem } from '../../errors/error.ts';
 import type { Effect } from '../../model/approval/effect.ts';
 import { type Entry, isIntent, isOneTimeEntry, type LedgerLine, type UndoOutcome } from '../../model/ledger/entry.ts';
@@ -92,9 +93,14 @@ async function undoEntries(
   return undone;
 }
 
+/** A removal reads the ledger, so an edit of the plan file alone does not change it. */
+const refusedRemovalHint =
+  'Resolve the cause at the provider, then run again. If the request is wrong, correct the line and apply it first. To leave the resource, run `lockkeeper forget <line>`.';
+
 function withFailure(undone: UndoResult, entry: Entry, error: LockkeeperError): UndoResult {
   const what = entry.createdBy === 'adopted' ? 'could not be restored to its original value' : 'could not be deleted';
-  return { ...undone, problem: { ...error.problem, message: `${entry.label} ${what}: ${error.message}` } };
+  const advice = error.problem.hint === codes.PROVIDER_INVALID.hint && { hint: refusedRemovalHint };
+  return { ...undone, problem: { ...error.problem, ...advice, message: `${entry.label} ${what}: ${error.message}` } };
 }
 
 /** Locks the parent recorded in the entry, because the plan file may have changed or be gone. */
