@@ -16,3 +16,11 @@ test.each([
   expect(body).toContain(advice);
   expect(body).not.toContain('**Repair**');
 });
+
+test('a missing resource is not offered to absorb or accept', () => {
+  const lines = [{ id: 'app', news: ['f'], resources: [{ label: 'hook', drifted: 'missing', fingerprint: 'f' }] }];
+  const findings = { run: 'r', commit: 'c', plan: 'main', environment: 'production', lines } as unknown as Findings;
+  const { body } = renderDriftNotice(findings, findings.lines);
+  expect(body).toContain('remove it from the plan file');
+  expect(body).not.toMatch(/absorb|accept/);
+});

@@ -78,7 +78,7 @@ function headline({ plan, environment, lines }: Findings, news: readonly NewDrif
 /** The installation and the plan file, for suggested commands. */
 type NoticeTarget = Pick<CommandContext, 'installation' | 'plan'>;
 
-/** Suggests absorb or accept. A stack's drift has to be absorbed in its own source files. */
+/** Suggests absorb or accept, which both refuse a missing resource. A stack's drift has to be absorbed in its own source files. */
 function keepStepsText(
   { environment, repository }: Findings,
   news: readonly LineFinding[],
@@ -86,7 +86,10 @@ function keepStepsText(
   as: Code,
 ): string {
   if (news.every((line) => line.stack)) return 'To keep it, update the stack’s source files.';
-  const lines = news.filter((line) => !line.stack);
+  const lines = news.filter(
+    (line) => !line.stack && line.resources.some(({ drifted }) => drifted && drifted !== 'missing'),
+  );
+  if (lines.length === 0) return 'If a missing resource is no longer needed, remove it from the plan file.';
   const line = lines[0]?.id;
   const others = lines.length > 1 ? ' Do the same for the other lines.' : '';
   const typed = (words: string) =>

@@ -16,12 +16,15 @@ export function driftFound({ counts, records }: ReadDocument, engine: Engine = '
   return { code: 'DRIFT_FOUND', message: `Drift detected: ${found.join(', ')}.`, ...definedFields({ hint }) };
 }
 
-/** Undefined where the code's own hint works. It names `absorb` and `accept`, which a stack refuses. */
+/** Undefined where the code's own hint works. It names `absorb` and `accept`, which refuse a stack and a missing resource. */
 function hintForScan(findings: readonly DriftRecord[]): string | undefined {
-  if (findings.every((one) => one.engine === 'lockkeeper' && hasDrifted(one))) return undefined;
+  if (findings.every((one) => one.engine === 'lockkeeper' && hasDrifted(one)))
+    return findings.some(({ status }) => status === 'drifted') ? undefined : recreate;
   return [...new Set(findings.flatMap(stepsFor))].join(' ');
 }
 
+const recreate =
+  'Run `lockkeeper plan --reconcile` to preview recreating what is missing, or remove it from the plan file.';
 const adopt = 'To manage an unclaimed resource, run `lockkeeper adopt <line>`.';
 const revert =
   'Run `lockkeeper plan --reconcile` to preview reverting the drift. To keep it, set the same values in the repository.';

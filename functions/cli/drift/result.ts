@@ -92,10 +92,13 @@ function nextSteps({ records }: ReadDocument, outcome: DriftOutcome, options: Hi
   if (lines.size === 0) return [];
   const [only = '<line>', ...more] = lines;
   const line = more.length === 0 && /^[\w.-]+$/.test(only) ? only : '<line>';
+  const canKeep = records.some(({ status, engine }) => engine === 'lockkeeper' && status === 'drifted');
   const steps = {
     'Revert the drift': `lockkeeper reconcile ${line}`,
-    'Update the plan file': `lockkeeper absorb ${line}`,
-    'Accept it for now': `lockkeeper accept ${line} --until 7d --reason "why"`,
+    ...(canKeep && {
+      'Update the plan file': `lockkeeper absorb ${line}`,
+      'Accept it for now': `lockkeeper accept ${line} --until 7d --reason "why"`,
+    }),
   };
   return Object.entries(steps).map(([label, command]) => withFlags(`${label}: \`${command}\``, options));
 }

@@ -11,7 +11,7 @@ it('refuses to accept drift on a stack and suggests drift.ignore', () => {
     hint: expect.stringContaining('drift.ignore'),
   });
   expect(nothingToAccept({ run, line: line({}) })).toMatchObject({
-    message: 'Line net has not been changed outside Lockkeeper, so there is nothing to accept.',
+    message: 'Line net has no edited resource, so there is nothing to accept. A deletion cannot be accepted.',
   });
   expect(nothingToAccept({ run: { ...run, round: 2 }, line: line({ stack: {} }) })).toBeUndefined();
 });

@@ -58,6 +58,6 @@ export function nothingToAccept({ run, line }: Pick<InspectContext, 'run' | 'lin
     };
   return {
     code: 'NOTHING_TO_ACCEPT',
-    message: `Line ${line.spec.id} has not been changed outside Lockkeeper, so there is nothing to accept.`,
+    message: `Line ${line.spec.id} has no edited resource, so there is nothing to accept. A deletion cannot be accepted.`,
   };
 }

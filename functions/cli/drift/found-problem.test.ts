@@ -1,0 +1,11 @@
+import { expect, test } from 'vitest';
+import type { ReadDocument } from '../../../shared/drift/format/read-document.ts';
+import { driftFound } from './found-problem.ts';
+
+test('a missing resource gets advice to recreate it, because absorb and accept refuse it', () => {
+  const document = {
+    counts: { drifted: 0, missing: 1, unclaimed: 0 },
+    records: [{ engine: 'lockkeeper', status: 'missing' }],
+  };
+  expect(driftFound(document as unknown as ReadDocument).hint).toContain('recreating what is missing');
+});
