@@ -49,7 +49,7 @@ export async function handlePruneComment(
   if (withOrphans.length === 0 && tip !== undefined)
     throw usageError(
       `The default branch has no orphaned resources${line === undefined ? '' : ` in line ${quoted(line)}`}.`,
-      'A resource becomes an orphan once a plan without it is released whole. A dashboard request or `--only` releases only a part, so prune after the next merge or `lockkeeper apply`.',
+      'A resource becomes an orphan once a plan without it is released whole. A dashboard request or `--only` releases only a part, so prune after the next merge has been released.',
     );
   const [started, refusals]: [{ id: string; run: NewRun }[], string[]] = [[], []];
   const by = { name: event.sender.login, through: 'github' } as const;
