@@ -17,6 +17,7 @@ import { sigv4Of } from '../auth.ts';
 import type { SendOptions } from '../graphql.ts';
 import { rootField } from '../graphql-document.ts';
 import { displayPath, expandJson, expandPath, placeholdersIn, variablesOf } from '../placeholders.ts';
+import { requireVisibleOwner } from '../resource/hidden.ts';
 import { outputsFor } from '../resource/params.ts';
 import { orGone, statusOf } from '../status-errors.ts';
 import { bodyAt, graphqlAt, orPlainText, sendWrite } from '../write.ts';
@@ -164,9 +165,11 @@ function undo(given: ResolvedParams, outputs: Outputs = {}): StoredRequest | und
   };
 }
 
-/** Treats 404 and 410 as already undone. */
+/** Treats 404 and 410 as already undone, unless the credential may have lost access. */
 async function sendUndo(request: StoredRequest, call: OpCall, key: string): Promise<void> {
-  await orGone(deliver(request, request.body === undefined ? undefined : JSON.parse(request.body), call, key));
+  const body: unknown = request.body === undefined ? undefined : JSON.parse(request.body);
+  const isSent = await orGone(deliver(request, body, call, key).then(() => true));
+  if (!isSent) await requireVisibleOwner(request.path, call);
 }
 
 function keyHeaderOf(request: ResolvedParams): Pick<StoredRequest, 'keyHeader'> {

@@ -19,3 +19,10 @@ test.each([
   const message = await requireVisibleOwner(path, call).catch(String);
   expect(message).toEqual(isHidden ? expect.stringContaining('cannot tell whether') : undefined);
 });
+
+test('a list that is turned off may hide an object in a visible repository', async () => {
+  const missing = new LockkeeperError({ code: 'PROVIDER_NOT_FOUND', message: 'Missing.', details: { status: 404 } });
+  const send = async ({ path }: { path: string }) => (path === '/repos/shop/web' ? {} : Promise.reject(missing));
+  const call = { http: { send }, provider: { git: { base_url: 'https://git.example/api/v1' } } } as unknown as OpCall;
+  await expect(requireVisibleOwner('/repos/shop/web/issues/1', call)).rejects.toThrow('cannot tell whether');
+});

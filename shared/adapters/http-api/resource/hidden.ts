@@ -27,16 +27,19 @@ export async function requireNotHidden(
 /**
  * GitHub and Gitea answer 404 for everything in a repository or organization that the token may not see.
  * @param path where a recorded object was not found.
- * @throws LockkeeperError PROVIDER_AUTH if its repository or organization cannot be read either.
+ * @throws LockkeeperError PROVIDER_AUTH if its list, repository or organization cannot be read either.
  */
 export async function requireVisibleOwner(path: string, call: OpCall): Promise<void> {
   const [owner] = path.match(/^(\/api\/v[13])?\/(repos\/[^/?{]+|orgs)\/[^/?{]+(?=\/)/) ?? [];
   if (owner === undefined || !forgeUrl.test(`${baseOf(apiOf(call.provider))}${owner}`)) return;
+  // A list can be turned off, and a token may be allowed to read it but not its repository.
+  const [list = ''] = path.slice(owner.length).match(/^\/(issues|labels|milestones|releases|hooks)(?=[/?]|$)/) ?? [];
+  const parent = `${owner}${list}`;
   try {
-    await getWithHeader(call, { path: owner }, 'etag');
+    await getWithHeader(call, { path: parent }, 'etag');
   } catch (thrown) {
-    // A token that is limited to issues gets 403 here, which says nothing about the object.
+    // A token with a narrow scope gets 403 here, which says nothing about the object.
     if (statusOf(thrown) === 403 && hasCode(thrown, 'PROVIDER_AUTH')) return;
-    throw statusOf(thrown) === 404 ? goneOrHidden(owner) : thrown;
+    throw statusOf(thrown) === 404 ? goneOrHidden(parent) : thrown;
   }
 }
