@@ -1,14 +1,18 @@
 import type { OpCall } from '../../../model/op/call.ts';
 import type { LiveResource, Previous } from '../../../model/op/resource.ts';
+import { hasRoundedNumber } from '../rounded.ts';
 import { findItem, type Item, itemMatches } from './collection.ts';
 import { writeUntil } from './parent.ts';
 import { type ItemRecall, recallOf } from './spec.ts';
 
-/** The whole item, and which of its fields the line manages. */
-export const captureItem = ({ fields }: ItemRecall, { held }: Item): Previous => ({
-  secret: JSON.stringify(held),
-  form: { fields: JSON.stringify(fields) },
-});
+/** The whole item, and which of its fields the line manages. Undefined if it was not read exactly. */
+export const captureItem = ({ fields }: ItemRecall, { held }: Item): Previous | undefined =>
+  hasRoundedNumber(held)
+    ? undefined
+    : {
+        secret: JSON.stringify(held),
+        form: { fields: JSON.stringify(fields) },
+      };
 
 /** Restores the fields that the line manages and removes those it added. Other fields may have been edited since, and stay. */
 export async function restoreItem({ key, recall }: LiveResource, previous: Previous, call: OpCall): Promise<void> {

@@ -91,20 +91,22 @@ function masksToOmit(update: Update, body: unknown): string[] {
   const isItem = ({ inList, name }: Member): boolean => inList && /^\d+$/.test(name);
   const refused = masked === 'refuse' ? masks : masks.filter(masked === 'omit' ? isItem : isReplaced);
   if (refused.length === 0) return masks.map(({ pointer }) => pointer);
-  const orSend = refused.some(({ value }) => typeof value === 'number')
-    ? ''
-    : ', or to `send` if it recognizes its own mask or the text is the real value';
   throw new LockkeeperError({
     code: 'PARAM_INVALID',
     message: `Lockkeeper will not update ${endpoint.path}: that could erase ${listed(
       refused.map(({ pointer }) => pointer),
       'and',
     )}, whose real value cannot be read.`,
-    hint:
-      masked === undefined || masked === 'send'
-        ? `Set \`${section}.masked\` to \`omit\` if the API keeps a value that is left out${orSend}, and apply. Otherwise, or with a built-in recipe, make the change at the provider.`
-        : 'Give the line that value as a secret, or make the change at the provider.',
+    hint: maskHint(update, refused),
   });
+}
+
+function maskHint({ section, settings }: Update, refused: readonly Member[]): string {
+  if (refused.some(({ value }) => typeof value === 'number'))
+    return 'A number above 2^53 cannot be read exactly. Store it as a string, or make the change at the provider.';
+  return settings.masked === undefined
+    ? `Set \`${section}.masked\` to \`omit\` if the API keeps a value that is left out, or to \`send\` if it recognizes its own mask or the text is the real value, and apply. Otherwise, or with a built-in recipe, make the change at the provider.`
+    : 'Give the line that value as a secret, or make the change at the provider.';
 }
 
 const isCleared = (before: unknown, after: unknown): boolean =>

@@ -1,5 +1,6 @@
 /** Recognizes values that were not read as they are stored, so that sending them back would overwrite the real ones. */
 import { valueAt } from '../pointer.ts';
+import { hasRoundedNumber } from '../rounded.ts';
 import { descendantsOf, type Member } from './members.ts';
 
 const secretName = /secret|passw|token|key|credential|authorization/i;
@@ -19,8 +20,7 @@ function isNamedSecret({ name, pointer }: Member, document: unknown): boolean {
 
 function isMasked(member: Member, document: unknown): boolean {
   const { value } = member;
-  // Parsing has rounded such a number.
-  if (typeof value === 'number') return Math.abs(value) > Number.MAX_SAFE_INTEGER;
+  if (typeof value === 'number') return hasRoundedNumber(value);
   return (
     typeof value === 'string' &&
     (maskPattern.test(value) || (secretMaskPattern.test(value) && isNamedSecret(member, document)))
