@@ -45,8 +45,12 @@ export async function withParentHint(
   const isWholeLine = entries.every(isUnwanted);
   if (!isWholeLine && (run.kind !== 'prune' || hasPurpose(run, 'undo'))) return result;
   const forget = `lockkeeper forget ${shellQuote(id)}${isWholeLine ? '' : ' --orphans'}${scopeFlagsOf(run)}`;
+  const unprotect =
+    requestOf(problem).status === 403
+      ? 'If the provider protects the resource, lift that protection and try again. '
+      : '';
   const hint = hasMoved(problem)
     ? `A removal uses the recorded address. If the resource has moved, delete it at the provider and run \`${forget}\`. Otherwise check the credential.`
-    : `If the credential is wrong or lacks access, fix it and try again. If the resource was deleted with its project or account, run \`${forget}\`.`;
+    : `${unprotect}If the credential is wrong or lacks access, fix it and try again. If the resource was deleted with its project or account, run \`${forget}\`.`;
   return { ...result, problem: { ...problem, hint } };
 }

@@ -25,7 +25,7 @@ export function orphansNote({ status, drift }: RunReport): string {
   const orphans = drift.filter(({ kind }) => kind === 'orphan').length;
   if (status !== 'complete' || orphans === 0) return '';
   const [are, them] = orphans === 1 ? ['is', 'it'] : ['are', 'them'];
-  return `**${count(orphans, 'resource')} ${are} no longer in the plan but still live**, as listed under Drift. To remove ${them}, comment ${code('/lockkeeper prune --all')} here, unless that list names another step.`;
+  return `**${count(orphans, 'resource')} ${are} no longer in the plan but may still be live**, as listed under Drift. To remove ${them}, comment ${code('/lockkeeper prune --all')} here, unless that list names another step.`;
 }
 
 export function renderInvalidPolicyComment(commit: string, problem: Problem): Comment {
