@@ -5,9 +5,11 @@ import { findItem, type Item, itemMatches } from './collection.ts';
 import { writeUntil } from './parent.ts';
 import { type ItemRecall, recallOf } from './spec.ts';
 
-/** The whole item, and which of its fields the line manages. Undefined if it was not read exactly. */
-export const captureItem = ({ fields }: ItemRecall, { held }: Item): Previous | undefined =>
-  hasRoundedNumber(held)
+/** The whole item, and which of its fields the line manages. Undefined if those were not read exactly. */
+export const captureItem = ({ fields, key_field }: ItemRecall, { held }: Item): Previous | undefined =>
+  hasRoundedNumber(
+    key_field === undefined ? held : Object.entries(held as object).filter(([name]) => fields.includes(name)),
+  )
     ? undefined
     : {
         secret: JSON.stringify(held),

@@ -21,7 +21,7 @@ import { joinQuery } from './url-query.ts';
 export function captureFields(spec: ResourceSpec, { item, id, hidden }: LiveObject): Previous | undefined {
   const { update, match, fields } = spec;
   if (update === undefined || hidden) return undefined;
-  if (fields.some(({ field }) => hasRoundedNumber(valueAt(item, field)))) return undefined;
+  if (fields.some(({ field, tree }) => !isKept(tree) && hasRoundedNumber(valueAt(item, field)))) return undefined;
   const { method, path, contentType, graphql, sendsFields } = update;
   const unbound = new Set(sendsFields ? [] : fields.filter(({ tree }) => !isKept(tree)));
   const valueFor = (wanted: DesiredField): unknown => {
