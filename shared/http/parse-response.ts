@@ -1,5 +1,5 @@
 import type { z } from 'zod';
-import { tryParseJson } from '../json/try-parse.ts';
+import { parseNotingRounded } from '../json/rounded-numbers.ts';
 
 /** On failure, `wrong` describes the problem using field names and types, never values. */
 export type ParsedResponse<T> =
@@ -11,7 +11,7 @@ const maxIssues = 3;
 /** Validates a response body against a schema. An empty body parses as `undefined`. */
 export function parseResponse<T>(text: string, shape: z.ZodType<T>): ParsedResponse<T> {
   const empty = text.trim() === '';
-  const json = tryParseJson(text);
+  const json = parseNotingRounded(text);
   if (json === undefined && !empty) return { ok: false, wrong: 'the response is not JSON' };
   const parsed = shape.safeParse(json);
   if (parsed.success) return { ok: true, value: parsed.data };

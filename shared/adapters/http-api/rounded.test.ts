@@ -1,21 +1,28 @@
 import { expect, test } from 'vitest';
-import { literalValue } from '../params/created-fields.ts';
-import { readResponse } from './action/response.ts';
-import { captureItem } from './list-item/restore.ts';
-import type { ItemRecall } from './list-item/spec.ts';
-import { captureFields } from './resource/restore.ts';
-import type { ResourceSpec } from './resource/spec.ts';
+import { z } from 'zod';
+import { parseResponse } from '../../http/parse-response.ts';
+import { toLiveObject } from './resource/locate.ts';
+import type { ResourceRecall } from './resource/recall.ts';
+import { isRoundedAt } from './rounded.ts';
+import { echoedMasks } from './unmanaged/masks.ts';
 
-const item = { quota: { bytes: 2 ** 63 } };
+const parsed = (text: string) => (parseResponse(text, z.unknown()) as { value: object }).value;
 
-test('a rounded number is not saved for a restore', () => {
-  const fields = [{ field: '/quota', tree: literalValue(1) }];
-  const spec = { update: { sendsFields: true }, match: [], fields, recall: {} } as unknown as ResourceSpec;
-  expect(captureFields(spec, { item: { quota: 2 }, id: '1' })).toBeDefined();
-  expect(captureFields(spec, { item, id: '1' })).toBeUndefined();
-  expect(captureItem({} as ItemRecall, { name: 'a', held: item })).toBeUndefined();
+test.each([
+  ['9007199254740993', true],
+  ['-0.12345678901234567890', true],
+  ['1.00000000000000000001e2', true],
+  ['9007199254740991', false],
+  ['0.30000000000000004', false],
+  ['0.10000000000000001', false],
+  ['1.50000000000000000000', false],
+])('the number %s is neither sent back nor restored: %s', (text, isRounded) => {
+  const live = parsed(`{"rate": ${text}, "tiers": [1, ${text}]}`);
+  const refused = echoedMasks(structuredClone(live), live, {}).map(({ pointer }) => pointer);
+  expect(refused).toEqual(isRounded ? ['/rate', '/tiers/1'] : []);
+  expect(isRoundedAt(live, 'tiers')).toBe(isRounded);
 });
 
-test('a rounded number is not an output', () => {
-  expect(() => readResponse({ outputs: { size: literalValue('/quota/bytes') } }, item)).toThrow('too large');
+test('a long numeric ID is exact, so that no request reaches its neighbour', () => {
+  expect(toLiveObject({} as ResourceRecall, parsed('{"id":9007199254740993}')).id).toBe('9007199254740993');
 });

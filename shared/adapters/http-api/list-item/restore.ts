@@ -1,15 +1,14 @@
 import type { OpCall } from '../../../model/op/call.ts';
 import type { LiveResource, Previous } from '../../../model/op/resource.ts';
-import { hasRoundedNumber } from '../rounded.ts';
+import { childPointer } from '../pointer.ts';
+import { isRoundedAt } from '../rounded.ts';
 import { findItem, type Item, itemMatches } from './collection.ts';
 import { writeUntil } from './parent.ts';
 import { type ItemRecall, recallOf } from './spec.ts';
 
 /** The whole item, and which of its fields the line manages. Undefined if those were not read exactly. */
 export const captureItem = ({ fields, key_field }: ItemRecall, { held }: Item): Previous | undefined =>
-  hasRoundedNumber(
-    key_field === undefined ? held : Object.entries(held as object).filter(([name]) => fields.includes(name)),
-  )
+  (key_field === undefined ? isRoundedAt(held, '') : fields.some((name) => isRoundedAt(held, childPointer('', name))))
     ? undefined
     : {
         secret: JSON.stringify(held),

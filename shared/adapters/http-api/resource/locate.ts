@@ -5,6 +5,7 @@ import { hasData, sendGraphql } from '../graphql.ts';
 import { isLeafField } from '../graphql-document.ts';
 import { expandJson, expandPath } from '../placeholders.ts';
 import { valueAt } from '../pointer.ts';
+import { roundedTextAt } from '../rounded.ts';
 import { orGone } from '../status-errors.ts';
 import { listObjects } from './list.ts';
 import { isMatch, type ResourceRecall } from './recall.ts';
@@ -108,7 +109,7 @@ export function itemIn(recall: Pick<ResourceRecall, 'item_path'>, answer: unknow
 export function toLiveObject({ id_path, url_query }: ResourceRecall, returned: unknown): LiveObject {
   // mutation-point: url-query.split
   const item = splitQuery(url_query, returned);
-  const id = valueAt(item, id_path ?? '/id');
+  const id = roundedTextAt(returned, id_path ?? '/id') ?? valueAt(item, id_path ?? '/id');
   if (typeof id === 'string' || typeof id === 'number') return { item, id: String(id) };
   if (id_path === undefined) return { item, id: undefined };
   throw badResponse(`The object has no id at \`${id_path}\`. Check \`id_path\`.`);

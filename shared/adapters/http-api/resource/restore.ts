@@ -4,7 +4,7 @@ import type { OpCall } from '../../../model/op/call.ts';
 import type { LiveResource, Previous } from '../../../model/op/resource.ts';
 import type { SendOptions } from '../graphql.ts';
 import { deepMerge, valueAt, withValueAt } from '../pointer.ts';
-import { hasRoundedNumber } from '../rounded.ts';
+import { isRoundedAt } from '../rounded.ts';
 import { unmanagedSettings } from '../unmanaged/settings.ts';
 import { fillTemplate } from './body-template.ts';
 import { type LiveObject, pathWith } from './locate.ts';
@@ -21,7 +21,7 @@ import { joinQuery } from './url-query.ts';
 export function captureFields(spec: ResourceSpec, { item, id, hidden }: LiveObject): Previous | undefined {
   const { update, match, fields } = spec;
   if (update === undefined || hidden) return undefined;
-  if (fields.some(({ field, tree }) => !isKept(tree) && hasRoundedNumber(valueAt(item, field)))) return undefined;
+  if (fields.some(({ field, tree }) => !isKept(tree) && isRoundedAt(item, field))) return undefined;
   const { method, path, contentType, graphql, sendsFields } = update;
   const unbound = new Set(sendsFields ? [] : fields.filter(({ tree }) => !isKept(tree)));
   const valueFor = (wanted: DesiredField): unknown => {

@@ -6,6 +6,7 @@ import { isPlainMap } from '../../../json/json-value.ts';
 import type { OpCall } from '../../../model/op/call.ts';
 import { expandPath } from '../placeholders.ts';
 import { valueAt } from '../pointer.ts';
+import { roundedTextAt } from '../rounded.ts';
 import { orGone } from '../status-errors.ts';
 import type { ResourceRecall } from './recall.ts';
 import { isMatch } from './recall.ts';
@@ -41,7 +42,8 @@ export async function readUnlisted(
     );
     if (body === undefined) return { is: 'gone' };
     const item = valueAt(body, item_path);
-    const isThere = isPlainMap(item) && String(valueAt(item, id_path)) === id && !looksRemoved(item);
+    const isThere =
+      isPlainMap(item) && String(roundedTextAt(item, id_path) ?? valueAt(item, id_path)) === id && !looksRemoved(item);
     return isThere ? { is: 'there', item } : { is: 'unknown' };
   } catch (thrown) {
     // The address may serve no GET at all.

@@ -103,7 +103,7 @@ function masksToOmit(update: Update, body: unknown): string[] {
 
 function maskHint({ section, settings }: Update, refused: readonly Member[]): string {
   if (refused.some(({ value }) => typeof value === 'number'))
-    return 'A number above 2^53 cannot be read exactly. Store it as a string, or make the change at the provider.';
+    return 'A number with so many digits cannot be read exactly. Store it as a string, or make the change at the provider.';
   return settings.masked === undefined
     ? `Set \`${section}.masked\` to \`omit\` if the API keeps a value that is left out, or to \`send\` if it recognizes its own mask or the text is the real value, and apply. Otherwise, or with a built-in recipe, make the change at the provider.`
     : 'Give the line that value as a secret, or make the change at the provider.';

@@ -1,6 +1,6 @@
 /** Recognizes values that were not read as they are stored, so that sending them back would overwrite the real ones. */
 import { valueAt } from '../pointer.ts';
-import { hasRoundedNumber } from '../rounded.ts';
+import { isRoundedAt } from '../rounded.ts';
 import { descendantsOf, type Member } from './members.ts';
 
 const secretName = /secret|passw|token|key|credential|authorization/i;
@@ -20,7 +20,7 @@ function isNamedSecret({ name, pointer }: Member, document: unknown): boolean {
 
 function isMasked(member: Member, document: unknown): boolean {
   const { value } = member;
-  if (typeof value === 'number') return hasRoundedNumber(value);
+  if (typeof value === 'number') return isRoundedAt(document, member.pointer);
   return (
     typeof value === 'string' &&
     (maskPattern.test(value) || (secretMaskPattern.test(value) && isNamedSecret(member, document)))
@@ -33,5 +33,7 @@ const masksIn = (document: unknown): Member[] => descendantsOf(document).filter(
 export function echoedMasks(body: unknown, live: unknown, declared: unknown): Member[] {
   const read = new Set(masksIn(live).map(({ value }) => value));
   const literal = new Set(descendantsOf([declared]).map(({ value }) => value));
-  return masksIn(body).filter(({ name, value }) => read.has(value) && (secretName.test(name) || !literal.has(value)));
+  // The body is a copy, so only `live` knows which decimals were rounded.
+  const candidates = descendantsOf(body).filter((one) => typeof one.value === 'number' || isMasked(one, body));
+  return candidates.filter(({ name, value }) => read.has(value) && (secretName.test(name) || !literal.has(value)));
 }
