@@ -11,9 +11,9 @@ export async function orAbsent<T>(response: Promise<T>): Promise<T | undefined> 
 }
 
 /** For a 404 that the provider also gives to a credential without access. The ledger keeps the resource. */
-export const goneOrHidden = (parent: string): LockkeeperError =>
+export const goneOrHidden = (parent: string, fate = 'deleted'): LockkeeperError =>
   new LockkeeperError({
     code: 'PROVIDER_AUTH',
-    message: `Lockkeeper cannot tell whether ${parent} was deleted or the credential has no access to it.`,
+    message: `Lockkeeper cannot tell whether ${parent} was ${fate} or the credential has no access to it.`,
     details: { status: 404 },
   });

@@ -20,9 +20,14 @@ test.each([
   expect(message).toEqual(isHidden ? expect.stringContaining('cannot tell whether') : undefined);
 });
 
-test('a list that is turned off may hide an object in a visible repository', async () => {
+test.each([
+  ['issues', 'issues/1'],
+  ['pulls', 'pulls/1'],
+  ['wiki/pages', 'wiki/page/Home'],
+])('turning off %s may hide %s in a visible repository', async (list, object) => {
   const missing = new LockkeeperError({ code: 'PROVIDER_NOT_FOUND', message: 'Missing.', details: { status: 404 } });
-  const send = async ({ path }: { path: string }) => (path === '/repos/shop/web' ? {} : Promise.reject(missing));
+  const send = async ({ path }: { path: string }) =>
+    path === `/repos/shop/web/${list}` ? Promise.reject(missing) : {};
   const call = { http: { send }, provider: { git: { base_url: 'https://git.example/api/v1' } } } as unknown as OpCall;
-  await expect(requireVisibleOwner('/repos/shop/web/issues/1', call)).rejects.toThrow('cannot tell whether');
+  await expect(requireVisibleOwner(`/repos/shop/web/${object}`, call)).rejects.toThrow('turned off');
 });

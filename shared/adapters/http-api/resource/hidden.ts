@@ -33,13 +33,14 @@ export async function requireVisibleOwner(path: string, call: OpCall): Promise<v
   const [owner] = path.match(/^(\/api\/v[13])?\/(repos\/[^/?{]+|orgs)\/[^/?{]+(?=\/)/) ?? [];
   if (owner === undefined || !forgeUrl.test(`${baseOf(apiOf(call.provider))}${owner}`)) return;
   // A list can be turned off, and a token may be allowed to read it but not its repository.
-  const [list = ''] = path.slice(owner.length).match(/^\/(issues|labels|milestones|releases|hooks)(?=[/?]|$)/) ?? [];
-  const parent = `${owner}${list}`;
+  const [, list] =
+    path.slice(owner.length).match(/^\/(issues|pulls|labels|milestones|releases|hooks|wiki)(?=[/?]|$)/) ?? [];
+  const parent = list === undefined ? owner : `${owner}/${list === 'wiki' ? 'wiki/pages' : list}`;
   try {
     await getWithHeader(call, { path: parent }, 'etag');
   } catch (thrown) {
     // A token with a narrow scope gets 403 here, which says nothing about the object.
     if (statusOf(thrown) === 403 && hasCode(thrown, 'PROVIDER_AUTH')) return;
-    throw statusOf(thrown) === 404 ? goneOrHidden(parent) : thrown;
+    throw statusOf(thrown) === 404 ? goneOrHidden(parent, list && 'deleted, its feature is turned off,') : thrown;
   }
 }
