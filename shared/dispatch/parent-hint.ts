@@ -22,6 +22,12 @@ function mayBeGone(problem: Problem): boolean {
 
 const hasMoved = (problem: Problem): boolean => Math.floor((requestOf(problem).status ?? 0) / 100) === 3;
 
+/** Gitea answers 500 for the comments of a deleted issue. */
+function isBrokenRead(problem: Problem): boolean {
+  const { status, method } = requestOf(problem);
+  return status === 500 && method === 'GET';
+}
+
 const declaredHint =
   'Check the provider block and the credential. If the project or other parent was deleted, point the line at a new one or remove the line. ' +
   'Its old resources count as gone in a prune or destroy.';
@@ -34,7 +40,12 @@ export async function withParentHint(
 ): Promise<LineResult> {
   const { problem } = result;
   const removing = isRemoval(run.kind) || isRollingBack(run);
-  if (!problem || !(removing ? mayBeGone(problem) || hasMoved(problem) : problem.code === 'PROVIDER_NOT_FOUND'))
+  if (
+    !problem ||
+    !(removing
+      ? mayBeGone(problem) || hasMoved(problem) || isBrokenRead(problem)
+      : problem.code === 'PROVIDER_NOT_FOUND')
+  )
     return result;
   const entries = (await readLedgerLine(table, runScope(run), id))?.entries ?? [];
   if (entries.length === 0) return result;
@@ -45,6 +56,10 @@ export async function withParentHint(
   const isWholeLine = entries.every(isUnwanted);
   if (!isWholeLine && (run.kind !== 'prune' || hasPurpose(run, 'undo'))) return result;
   const forget = `lockkeeper forget ${shellQuote(id)}${isWholeLine ? '' : ' --orphans'}${scopeFlagsOf(run)}`;
+  if (isBrokenRead(problem)) {
+    const hint = `Try again later. If the resource was deleted with its parent, run \`${forget}\`.`;
+    return { ...result, problem: { ...problem, hint } };
+  }
   const unprotect =
     requestOf(problem).status === 403
       ? 'If the provider protects the resource, lift that protection and try again. '

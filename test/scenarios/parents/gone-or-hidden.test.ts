@@ -52,6 +52,7 @@ describe('a credential that may only have lost access', () => {
       chaos: refuse('planetscale', 404, 'Not Found', 'GET /organizations/*/databases/*/branches/*/passwords'),
     },
     { ...webhook, chaos: refuse('rest', 404) },
+    { ...item, chaos: refuse('rest', 500, 'issue does not exist') },
   ])('keeps $name managed, so that a later destroy deletes it', ({ chaos, ...child }) =>
     play(child, [
       opened,
