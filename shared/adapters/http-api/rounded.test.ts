@@ -1,6 +1,9 @@
 import { expect, test } from 'vitest';
 import { z } from 'zod';
 import { parseResponse } from '../../http/parse-response.ts';
+import { itemsOf } from './list-item/collection.ts';
+import { captureItem } from './list-item/restore.ts';
+import type { ItemRecall } from './list-item/spec.ts';
 import { toLiveObject } from './resource/locate.ts';
 import type { ResourceRecall } from './resource/recall.ts';
 import { isRoundedAt } from './rounded.ts';
@@ -21,6 +24,8 @@ test.each([
   const refused = echoedMasks(structuredClone(live), live, {}).map(({ pointer }) => pointer);
   expect(refused).toEqual(isRounded ? ['/rate', '/tiers/1'] : []);
   expect(isRoundedAt(live, 'tiers')).toBe(isRounded);
+  const entries = itemsOf(live, { shape: 'map' });
+  expect(entries.map((entry) => !captureItem({} as ItemRecall, entry))).toEqual([isRounded, isRounded]);
 });
 
 test('a long numeric ID is exact, so that no request reaches its neighbour', () => {

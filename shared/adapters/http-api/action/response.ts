@@ -4,7 +4,7 @@ import type { Outputs } from '../../../model/op/resource.ts';
 import type { ResolvedParams } from '../../../model/op/value.ts';
 import { asScalar, entriesAt, sameJson, textAt, toJsonValue } from '../../params/value-tree.ts';
 import { valueAt } from '../pointer.ts';
-import { hasRoundedNumber, outputProblem } from '../rounded.ts';
+import { isRoundedAt, outputProblem } from '../rounded.ts';
 
 /** Outputs are stored in the line's ledger item. */
 const maxOutputBytes = 8192;
@@ -18,7 +18,9 @@ export function readResponse(given: ResolvedParams, response: unknown): Outputs 
   const fields = entriesAt(given, 'outputs').map(([name]) => [name, textAt(given, 'outputs', name) ?? ''] as const);
   const present = fields.flatMap(([name, field]) => {
     const found = valueAt(result, field);
-    return found === undefined || found === null || hasRoundedNumber(found) ? [] : [[name, asScalar(found)] as const];
+    return found === undefined || found === null || isRoundedAt(result, field)
+      ? []
+      : [[name, asScalar(found)] as const];
   });
   const fits = Buffer.byteLength(JSON.stringify(present)) <= maxOutputBytes;
   const outputs = Object.fromEntries(present);
@@ -44,7 +46,7 @@ export function readResponse(given: ResolvedParams, response: unknown): Outputs 
       throw rejected(`has none of ${JSON.stringify(accepted)} at \`${field}\``);
   }
   for (const [name, field] of fields)
-    if (!Object.hasOwn(outputs, name)) throw rejected(outputProblem(name, field, valueAt(result, field)));
+    if (!Object.hasOwn(outputs, name)) throw rejected(outputProblem(name, field, result));
   if (!fits) throw rejected(`gives more than ${maxOutputBytes} bytes of outputs`);
   return outputs;
 }

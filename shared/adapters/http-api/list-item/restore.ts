@@ -7,8 +7,8 @@ import { writeUntil } from './parent.ts';
 import { type ItemRecall, recallOf } from './spec.ts';
 
 /** The whole item, and which of its fields the line manages. Undefined if those were not read exactly. */
-export const captureItem = ({ fields, key_field }: ItemRecall, { held }: Item): Previous | undefined =>
-  (key_field === undefined ? isRoundedAt(held, '') : fields.some((name) => isRoundedAt(held, childPointer('', name))))
+export const captureItem = ({ fields, key_field }: ItemRecall, { held, rounded }: Item): Previous | undefined =>
+  (key_field === undefined ? rounded : fields.some((name) => isRoundedAt(held, childPointer('', name))))
     ? undefined
     : {
         secret: JSON.stringify(held),
