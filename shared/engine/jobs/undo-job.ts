@@ -116,6 +116,7 @@ const notesOf = (removal: 'undone' | 'destroyed', reverted: Undone): Record<stri
   ...(reverted.notRestored.length > 0 && { unrestored: reverted.notRestored.join(', ') }),
   ...(reverted.destroyed.length > 0 && { [removal]: reverted.destroyed.join(', ') }),
   ...(reverted.changedOutside.length > 0 && { changedOutside: reverted.changedOutside.join(', ') }),
+  ...(reverted.notFound && { 'not found': reverted.notFound.join(', ') }),
 });
 
 /** Selects the entries that a destroy or prune removes. */

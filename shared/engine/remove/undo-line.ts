@@ -31,6 +31,8 @@ interface UndoContext extends LedgerContext {
 /** The combined outcome of this run's attempts to undo or destroy a line. */
 export interface UndoResult extends UndoOutcome {
   readonly ledger: LedgerLine;
+  /** Those of `destroyed` that this attempt did not find, at an API that may hide them. */
+  readonly notFound?: readonly string[];
   /** A manual step that a user must undo first. */
   readonly waitsFor?: Pick<LineResult, 'manual'>['manual'];
   /** An entry no longer matches the approval. It and all later entries were left untouched. */
@@ -201,11 +203,16 @@ async function removeResource(context: UndoContext, hold: Hold, undone: UndoResu
   if (live) await op.destroy(live, call);
   const changedOutside = changed ? [...undone.changedOutside, entry.label] : undone.changedOutside;
   return removeEntryAndClaim({ ...context, ledger: marked }, entry, claim, {
-    ...undone,
+    ...(!live && entry.adapter === 'http' ? withNotFound(undone, entry) : undone),
     destroyed: [...undone.destroyed, entry.label],
     changedOutside,
   });
 }
+
+const withNotFound = (undone: UndoResult, { label }: Entry): UndoResult => ({
+  ...undone,
+  notFound: [...(undone.notFound ?? []), label],
+});
 
 /** Records the drift before the delete, because a retry could no longer detect it. */
 function markChanged(context: LedgerContext, entry: Entry): Promise<LedgerLine> {
@@ -221,7 +228,7 @@ async function undoOneTimeEntry(context: UndoContext, entry: Entry, undone: Undo
   if (result.waitsFor) return { ...undone, ledger, waitsFor: result.waitsFor };
   if (result.error) return withFailure({ ...undone, ledger }, entry, result.error);
   return removeEntry({ ...context, ledger }, entry, {
-    ...undone,
+    ...(result.isNotFound ? withNotFound(undone, entry) : undone),
     kept: result.kept ? [...undone.kept, result.kept] : undone.kept,
     destroyed: result.undone ? [...undone.destroyed, result.undone] : undone.destroyed,
   });

@@ -21,6 +21,8 @@ export interface OneTimeUndoResult {
   readonly planStale?: true;
   /** Display text for what may remain. */
   readonly kept?: string;
+  /** An undo request found nothing to undo. */
+  readonly isNotFound?: boolean;
   /** The provider refused an undo request. */
   readonly error?: LockkeeperError;
   /** The line after its progress was saved. */
@@ -48,6 +50,7 @@ async function sendUndos(context: LedgerContext, entry: Entry, action: ActionEnt
   const { fingerprint: _trigger, ...withoutTrigger } = entry;
   const requests = undoRequestsOf(action);
   let { ledger } = context;
+  let isNotFound = false;
   const save = (removal: NonNullable<ActionEntry['removal']>): Promise<LedgerLine> =>
     replaceEntry({ ...context, ledger }, entry, {
       ...(removal.sent > 0 ? withoutTrigger : entry),
@@ -55,7 +58,8 @@ async function sendUndos(context: LedgerContext, entry: Entry, action: ActionEnt
     });
   for (const [at, request] of [...requests.entries()].slice(action.removal?.sent ?? 0)) {
     try {
-      await asKind('action', op).action.sendUndo(request, call, undoIdempotencyKey(context.scope, entry, request));
+      const key = undoIdempotencyKey(context.scope, entry, request);
+      if ((await asKind('action', op).action.sendUndo(request, call, key)) === 'not-found') isNotFound = true;
     } catch (error) {
       if (!(error instanceof LockkeeperError) || isRetryableError(error)) throw error;
       // A bad credential says nothing about the request.
@@ -64,7 +68,7 @@ async function sendUndos(context: LedgerContext, entry: Entry, action: ActionEnt
     }
     if (at + 1 < requests.length) ledger = await save({ sent: at + 1 });
   }
-  return { undone: entry.label, ledger };
+  return { undone: entry.label, ledger, isNotFound };
 }
 
 async function undoStep(

@@ -106,7 +106,8 @@ export interface ActionOp {
   send(params: ResolvedParams, call: OpCall, key: string): Promise<Outputs> | Promise<void>;
   /** The request that a destroy sends; undefined where there is none. @param outputs what `send` returned, if it has run. */
   undo(params: ResolvedParams, outputs?: Outputs): StoredRequest | undefined;
-  sendUndo(undo: StoredRequest, call: OpCall, key: string): Promise<void>;
+  /** `not-found` counts as undone, with a warning. */
+  sendUndo(undo: StoredRequest, call: OpCall, key: string): Promise<'not-found' | undefined> | Promise<void>;
 }
 
 /** An op that runs a program from the commit in a tool job. `diff` must return one change that shows its inputs. */

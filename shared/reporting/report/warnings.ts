@@ -14,6 +14,7 @@ export function collectWarnings(run: Run, lines: readonly FinishedLine[], head: 
     ...(run.progress.warnings ?? []),
     ...lines.flatMap(({ spec }) => spec.warnings ?? []),
     ...lines.flatMap(deletedDriftWarnings),
+    ...lines.flatMap(notFoundWarnings),
     ...lines.flatMap(toolDifferedWarnings),
     ...lines.flatMap(toolWarnings),
     ...lines.flatMap(({ result }) => result.warnings ?? []),
@@ -37,6 +38,14 @@ function deletedDriftWarnings({ spec, result }: FinishedLine): Problem[] {
   if (changed === undefined) return [];
   const message = `Line ${spec.id}: ${changed} was deleted although it had been changed outside Lockkeeper.`;
   return [{ code: 'CHANGED_OUTSIDE', message }];
+}
+
+function notFoundWarnings({ spec, result }: FinishedLine): Problem[] {
+  const labels = result.notes?.['not found'];
+  if (labels === undefined) return [];
+  const message = `Line ${spec.id}: the API did not find ${labels}, so this attempt deleted nothing there.`;
+  const hint = 'It is no longer managed. If it was only moved or hidden, delete it at the provider.';
+  return [{ code: 'PROVIDER_NOT_FOUND', message, hint }];
 }
 
 function toolDifferedWarnings({ run, spec, result }: FinishedLine): Problem[] {

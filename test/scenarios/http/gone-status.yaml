@@ -32,4 +32,4 @@ steps:
   - edit: [{ rest.delete: { path: /api.hooks.example/v1/notes/pr-1 } }]
   - close: true
     plan: none
-    expect: { status: complete, rest: {} }
+    expect: { status: complete, rest: {}, warnings: [{ code: PROVIDER_NOT_FOUND, says: deleted nothing }] }

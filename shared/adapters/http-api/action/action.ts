@@ -166,10 +166,12 @@ function undo(given: ResolvedParams, outputs: Outputs = {}): StoredRequest | und
 }
 
 /** Treats 404 and 410 as already undone, unless the credential may have lost access. */
-async function sendUndo(request: StoredRequest, call: OpCall, key: string): Promise<void> {
+async function sendUndo(request: StoredRequest, call: OpCall, key: string): Promise<'not-found' | undefined> {
   const body: unknown = request.body === undefined ? undefined : JSON.parse(request.body);
   const isSent = await orGone(deliver(request, body, call, key).then(() => true));
-  if (!isSent) await requireVisibleOwner(request.path, call);
+  if (isSent) return undefined;
+  await requireVisibleOwner(request.path, call);
+  return 'not-found';
 }
 
 function keyHeaderOf(request: ResolvedParams): Pick<StoredRequest, 'keyHeader'> {
