@@ -3,7 +3,7 @@ import { failedRequest } from '../../errors/details.ts';
 import { isRetryableError, LockkeeperError } from '../../errors/error.ts';
 import type { ProviderHttp } from '../../http/request.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
-import { identityHash } from '../../model/ledger/identity.ts';
+import { entryOf } from '../../model/ledger/entry.ts';
 import type { ApplyContext, EvaluatedResource } from '../inspect/context.ts';
 import { toLookupTarget } from './intents.ts';
 import { saveEntries } from './record-intents.ts';
@@ -45,9 +45,6 @@ async function isUntouched({ op, call }: ApplyContext, { verdict, live, change }
   }
 }
 
-const entryOf = ({ ledger }: ApplyContext, { identity }: EvaluatedResource): Entry | undefined =>
-  ledger.entries.find((entry) => identityHash(entry) === identityHash(identity));
-
 /** An adoption stays recorded, so that the corrected line needs no second `adopt`. */
 function withoutWrite(adoption: Entry): Entry {
   const { expectedFingerprint: _expected, begunAt: _begunAt, updatedBy: _by, previous: _previous, ...entry } = adoption;
@@ -62,8 +59,9 @@ export async function dropRefusedUpdates(
 ): Promise<ApplyContext> {
   const entries: Entry[] = [];
   for (const resource of writes) {
-    const intent = entryOf(begun, resource);
-    if (intent && (await isUntouched(begun, resource))) entries.push(entryOf(before, resource) ?? withoutWrite(intent));
+    const intent = entryOf(begun.ledger, resource.identity);
+    if (intent && (await isUntouched(begun, resource)))
+      entries.push(entryOf(before.ledger, resource.identity) ?? withoutWrite(intent));
   }
   return entries.length === 0 ? begun : { ...begun, ledger: await saveEntries(begun, entries) };
 }

@@ -27,10 +27,10 @@ export function listObjects(
 ): Promise<readonly unknown[]> {
   if (expected && !hasPagingKeys(find) && !find.graphql)
     return listUntil(find.path, call, (body) => itemsIn(find, body), expected);
-  const read = (cursor: string | undefined): Promise<Page<unknown>> => readPage(find, cursor, call);
   let promised = false;
   return fetchAllPages(find.path, canonicalJson, async (cursor) => {
-    const page = cursor === undefined ? await read(cursor) : await orGone(read(cursor), gone);
+    const page =
+      cursor === undefined ? await readPage(find, cursor, call) : await orGone(readPage(find, cursor, call), gone);
     // Some APIs respond with 404 past the last page number.
     if (page === undefined && find.page_param && !promised) return { items: [] };
     if (page === undefined) throw listError(find, 'refers to a next page that does not exist. Try again');
