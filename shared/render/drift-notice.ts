@@ -19,7 +19,7 @@ interface NewDrift {
   readonly what: string;
   readonly paths: readonly string[];
   readonly hasParts: boolean;
-  /** The checkbox that reverts it. None does if only undeclared parts have drifted. */
+  /** The dashboard checkbox that reverts the drift. Undefined if it is only a hand-made policy, rule or setting that no resource declares. */
   readonly box: 'repair' | 'apply' | undefined;
   readonly count?: number;
 }

@@ -24,7 +24,7 @@ export function ownedByOther(op: Pick<Op, 'adapter'>, change: ResourceChange, ow
   };
 }
 
-/** Equal values are not enough to share a resource that the line cannot find. */
+/** The usual advice, to declare the owner's values, does not help if the line cannot find the resource at the provider. */
 const notFoundHint = ({ adapter }: Pick<Op, 'adapter'>): string =>
   `This line did not find the resource. Give it one of its own, or apply the owner first and declare the same values.${adapter === 'http' ? ' If the line has a `find` whose list has several pages, add paging keys to it.' : ''}`;
 

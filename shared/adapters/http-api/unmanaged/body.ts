@@ -80,7 +80,7 @@ function mayErase(
 function masksToOmit(update: Update, body: unknown): string[] {
   const { live, own, declared, settings, section, endpoint } = update;
   const { masked, omit } = settings;
-  // No API can recognize a rounded integer as its mask.
+  // Even with `masked: send`, a rounded number is not sent, because it would overwrite the exact one.
   const isUnsendable = ({ value }: Member): boolean => masked !== 'send' || typeof value === 'number';
   // mutation-point: unmanaged.masks
   const masks = echoedMasks(body, live, declared).filter(isUnsendable);
