@@ -31,8 +31,6 @@ interface UndoContext extends LedgerContext {
 /** The combined outcome of this run's attempts to undo or destroy a line. */
 export interface UndoResult extends UndoOutcome {
   readonly ledger: LedgerLine;
-  /** Those of `destroyed` that this attempt did not find, at an API that may hide them. */
-  readonly notFound?: readonly string[];
   /** A manual step that a user must undo first. */
   readonly waitsFor?: Pick<LineResult, 'manual'>['manual'];
   /** An entry no longer matches the approval. It and all later entries were left untouched. */
@@ -251,7 +249,7 @@ async function removeEntryAndClaim(
 }
 
 async function removeEntry(context: LedgerContext, entry: Entry, undone: UndoResult): Promise<UndoResult> {
-  const { destroyed, kept, changedOutside, restored } = undone;
+  const { destroyed, kept, changedOutside, restored, notFound } = undone;
   return {
     ...undone,
     ledger: await replaceEntry(context, entry, undefined, {
@@ -259,6 +257,7 @@ async function removeEntry(context: LedgerContext, entry: Entry, undone: UndoRes
       kept,
       changedOutside,
       ...(restored && { restored }),
+      ...(notFound && { notFound }),
     }),
   };
 }

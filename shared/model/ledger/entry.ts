@@ -126,6 +126,8 @@ export interface UndoOutcome {
   readonly kept: readonly string[];
   /** Deleted despite changes made outside Lockkeeper. */
   readonly changedOutside: readonly string[];
+  /** Those of `destroyed` that were not found, at an API that may hide them. */
+  readonly notFound?: readonly string[];
   /** Restored to their previous values. These stay in the ledger. */
   readonly restored?: readonly string[];
 }

@@ -243,7 +243,10 @@ export const isValidLedgerLine: Shape = record(
     writes: text,
     wrote: texts,
     protected: boolean,
-    told: record({ run: text, destroyed: texts, kept: texts, changedOutside: texts }, { restored: texts }),
+    told: record(
+      { run: text, destroyed: texts, kept: texts, changedOutside: texts },
+      { restored: texts, notFound: texts },
+    ),
     external: isToolRecord,
     left: abandonedJob,
     born: text,
