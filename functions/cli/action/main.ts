@@ -54,7 +54,7 @@ export async function main(stdout: OutputStream, { clock, ...runner }: Runner = 
   // What a plugin prints must be masked too.
   if (runner.environment[pluginsVariable]) redirectConsole(context);
   const outcome = await withCommandsStopped(stdout, async () => {
-    const finished = await runStep(context, console);
+    const finished = await checkDriftRead(await runStep(context, console));
     console.result(finished.result.text(console.screen));
     printDiagnostics(console, finished.result);
     console.end();
@@ -87,6 +87,13 @@ async function runStep(workspace: Context, console: Console): Promise<StepOutcom
     if (!(error instanceof Interrupted)) return { step, result: failureResult(problemOf(error)) };
     return { step, result: failureResult(cancellationProblem(error, step), interruptedExit) };
   }
+}
+
+async function checkDriftRead(outcome: StepOutcome): Promise<StepOutcome> {
+  const { step, result } = outcome;
+  if (step?.inputs.command !== 'drift') return outcome;
+  const { failIfUnread } = await import('../drift/all-plans.ts');
+  return { ...outcome, result: failIfUnread(result, step.invocation) };
 }
 
 /** GitHub gives a fork's job no secrets or OIDC token, and gives Dependabot's jobs only Dependabot's own secrets. */

@@ -114,8 +114,15 @@ async function whySkipped(
     .catch(() => undefined);
 }
 
+/** For a job that reads a single plan: fails a passed result as `--all-plans` would. */
+export function failIfUnread(result: CommandResult, input: HintFlags): CommandResult {
+  const { records = [] } = result.document as Partial<ReadDocument>;
+  const problem = result.exit === 0 && unreadProblem({ records }, input);
+  return problem ? { ...result, exit: 1, problem } : result;
+}
+
 /** One expired credential must not hide drift from a job that nobody watches. */
-export function unreadProblem({ records }: Pick<ReadDocument, 'records'>, input: HintFlags): Problem | undefined {
+function unreadProblem({ records }: Pick<ReadDocument, 'records'>, input: HintFlags): Problem | undefined {
   const failed = records.filter(
     ({ unobserved, fellBackFrom }) =>
       fellBackFrom !== undefined || /^(read|preview)-failed$/.test(unobserved?.reason ?? ''),

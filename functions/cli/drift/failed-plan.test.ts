@@ -4,7 +4,7 @@ import { startScan } from '../../../shared/store/scans/start-scan.ts';
 import { readFindings } from '../../../shared/store/scans/store-findings.ts';
 import { commitOf, planPath, repository } from '../../../test/support/harness/harness.ts';
 import { createStackHarness, stackLine } from '../../../test/support/harness/stacks.ts';
-import { unreadProblem } from './all-plans.ts';
+import { failIfUnread } from './all-plans.ts';
 import { documentOfScan } from './scan-document.ts';
 import { notesOf } from './text.ts';
 
@@ -39,5 +39,9 @@ test('a scan that fell back to a stack’s state says so, and fails a scheduled 
   );
   expect(notesOf(document).join()).toMatch(/stack `net` failed.*The plan failed.*lockkeeper tool-output/);
   expect(JSON.stringify(document)).not.toContain('CANARY');
-  expect(unreadProblem(document, { stateDir: '.lockkeeper', sim: false, local: false })?.code).toBe('DRIFT_NOT_READ');
+  const passed = { exit: 0, document: { ...document }, text: () => '' };
+  expect(failIfUnread(passed, { stateDir: '.lockkeeper', sim: false, local: false })).toMatchObject({
+    exit: 1,
+    problem: { code: 'DRIFT_NOT_READ' },
+  });
 });
