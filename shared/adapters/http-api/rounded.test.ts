@@ -7,6 +7,7 @@ import type { ItemRecall } from './list-item/spec.ts';
 import { toLiveObject } from './resource/locate.ts';
 import type { ResourceRecall } from './resource/recall.ts';
 import { isRoundedAt } from './rounded.ts';
+import { completeBody, type Update } from './unmanaged/body.ts';
 import { echoedMasks } from './unmanaged/masks.ts';
 
 const parsed = (text: string) => (parseResponse(text, z.unknown()) as { value: object }).value;
@@ -31,3 +32,15 @@ test.each([
 test('a long numeric ID is exact, so that no request reaches its neighbour', () => {
   expect(toLiveObject({} as ResourceRecall, parsed('{"id":9007199254740993}')).id).toBe('9007199254740993');
 });
+
+test.each([undefined, 'omit', 'send'])(
+  'with masked: %s, only a write that keeps a long number leaves it out',
+  (masked) => {
+    const live = parsed('{"name":"a","quota":9007199254740993}');
+    const own = { name: 'b' };
+    const update = { section: 'update', settings: { masked }, live, own, managed: ['/name'], declared: ['b'] };
+    const body = (method: string) => completeBody({ ...update, endpoint: { method, path: '/a' } } as unknown as Update);
+    expect(() => body('PUT')).toThrow('could erase');
+    expect(body('PATCH')).toEqual({ own, carried: [] });
+  },
+);

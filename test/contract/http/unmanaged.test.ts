@@ -238,7 +238,8 @@ describe('a masked value', () => {
     const line = { ...put, fields: { size: 2, secret: { keep: true } } };
     expect((await connect(api, line).read()).warnings?.[0]?.message).toContain('`/secret` and `/auth/secret`');
     await expect(applied(api, line)).rejects.toThrow('could erase');
-    await (await applied(api, { ...line, update: { method: 'PUT', masked: 'omit' } }))();
+    const keeps = typeof secret === 'number' ? { omit: ['secret', '/auth/secret'] } : { masked: 'omit' };
+    await (await applied(api, { ...line, update: { method: 'PUT', ...keeps } }))();
     expect(state.sent).toEqual([2, 1].map((size) => ({ size, auth: { note: '*** read this ***' } })));
   });
 

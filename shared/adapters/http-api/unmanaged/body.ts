@@ -89,7 +89,10 @@ function masksToOmit(update: Update, body: unknown): string[] {
   const isReplaced = (mask: Member): boolean =>
     mask.inList || (section === 'parent' && valueAt(own, mask.pointer) !== undefined) || !isKept(mask);
   const isItem = ({ inList, name }: Member): boolean => inList && /^\d+$/.test(name);
-  const refused = masked === 'refuse' ? masks : masks.filter(masked === 'omit' ? isItem : isReplaced);
+  // `masked: omit` says that the API keeps an omitted secret. It may still erase an omitted number.
+  const isAtRisk = (mask: Member): boolean =>
+    masked === 'omit' && typeof mask.value !== 'number' ? isItem(mask) : isReplaced(mask);
+  const refused = masked === 'refuse' ? masks : masks.filter(isAtRisk);
   if (refused.length === 0) return masks.map(({ pointer }) => pointer);
   throw new LockkeeperError({
     code: 'PARAM_INVALID',
@@ -103,7 +106,7 @@ function masksToOmit(update: Update, body: unknown): string[] {
 
 function maskHint({ section, settings }: Update, refused: readonly Member[]): string {
   if (refused.some(({ value }) => typeof value === 'number'))
-    return 'A number with so many digits cannot be read exactly. Store it as a string, or make the change at the provider.';
+    return `A number with so many digits cannot be read exactly. Store it as a string, or make the change at the provider. If it is not in a list, and the API keeps a field that is left out, name it in \`${section}.omit\`.`;
   return settings.masked === undefined
     ? `Set \`${section}.masked\` to \`omit\` if the API keeps a value that is left out, or to \`send\` if it recognizes its own mask or the text is the real value, and apply. Otherwise, or with a built-in recipe, make the change at the provider.`
     : 'Give the line that value as a secret, or make the change at the provider.';
