@@ -3,6 +3,7 @@ import { hostItem } from './host-item.ts';
 
 it.each([
   ['Shop.example.com', 'shop.example.com'],
+  ['https://Bücher.example/', 'xn--bcher-kva.example'],
   ['http://localhost:3000/', 'localhost'],
   ['https://{stack.siteHost}/', '{stack.siteHost}'],
 ])('%s is listed as %s', (given, host) => expect(hostItem(given)).toBe(host));
