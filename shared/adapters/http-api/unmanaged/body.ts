@@ -5,6 +5,7 @@ import { listed } from '../../../text/quoted.ts';
 import { sameJson } from '../../params/value-tree.ts';
 import { isWithin, parsePointer, valueAt, withoutFields } from '../pointer.ts';
 import type { Endpoint } from '../write.ts';
+import { requireAuthorizationKept, requireSecretKept } from './keycloak-client.ts';
 import { isErasedByPatch, isRekeyedByUpdate, mayBeInherited } from './known-objects.ts';
 import { echoedMasks } from './masks.ts';
 import { descendantsOf, isEmpty, type Member, missingFrom, withMembers, withWholeLists } from './members.ts';
@@ -31,8 +32,9 @@ export interface UpdateBody {
   readonly carried: readonly Member[];
 }
 
-/** @throws LockkeeperError PARAM_INVALID if a masked value can be neither sent nor left out. */
+/** @throws LockkeeperError PARAM_INVALID if a masked value can be neither sent nor left out, or if no body can keep a field. */
 export function completeBody(update: Update): UpdateBody {
+  requireAuthorizationKept(update);
   const {
     live,
     managed,
@@ -115,11 +117,22 @@ function maskHint({ section, settings }: Update, refused: readonly Member[]): st
 const isCleared = (before: unknown, after: unknown): boolean =>
   (!isEmpty(before) && isEmpty(after)) || (before === true && after === false);
 
+/** Whether a field such as `closed_at` dates a state that the line itself has just ended. */
+function datesEndedState(pointer: string, managed: readonly string[], before: unknown, after: unknown): boolean {
+  const state = /^\/([a-z]+ed)_?(?:at|on)$/i.exec(pointer)?.[1];
+  const isIn = (object: unknown): boolean =>
+    state !== undefined && managed.some((field) => valueAt(object, field) === (isWithin(field, state) ? true : state));
+  return isIn(before) && !isIn(after);
+}
+
 /** Warns of unmanaged fields that an update emptied or turned off. */
 export function lossWarnings(label: string, managed: readonly string[], before: unknown, after: unknown): Problem[] {
-  const unmanaged = descendantsOf(before).filter(
-    ({ pointer, inList }) => !inList && !managed.some((field) => isWithin(pointer, field) || isWithin(field, pointer)),
-  );
+  const unmanaged = descendantsOf(before)
+    .filter(
+      ({ pointer, inList }) =>
+        !inList && !managed.some((field) => isWithin(pointer, field) || isWithin(field, pointer)),
+    )
+    .filter(({ pointer }) => !datesEndedState(pointer, managed, before, after));
   const lost = unmanaged
     .filter(({ pointer, value }) => isCleared(value, valueAt(after, pointer)))
     .map(({ pointer }) => pointer);
@@ -133,13 +146,14 @@ export function lossWarnings(label: string, managed: readonly string[], before: 
   const also = changed.length === 0 ? '' : ` It also changed ${listed(changed, 'and')}.`;
   const message = `The API cleared ${listed(outermost, 'and')} when ${label} was updated.${also}`;
   const hint =
-    'Restore the values at the provider. To send them with every update, set `omit: none` in `update` or `parent`, or declare them in the line.';
+    'Restore the values at the provider. To send them with every update, declare them in the line or, except in a built-in recipe, set `omit: none` in `update` or `parent`.';
   return [{ code: 'FIELD_NOT_KEPT', message, hint }];
 }
 
-/** For a plan: warns that a masked field will stop the update, or that the update will replace a secret. */
+/** For a plan: warns that the update will be refused, or that it will replace a secret. */
 export function maskWarnings(update: Update): Problem[] {
   try {
+    requireSecretKept(update);
     completeBody(update);
     if (!isRekeyedByUpdate(update.live)) return [];
     const message = `Gitea replaces the client secret whenever its API updates ${update.endpoint.path}.`;
