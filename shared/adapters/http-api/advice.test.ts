@@ -23,6 +23,9 @@ function api(): ProviderHttp {
     async send({ method, path, body }) {
       const failure = failures[path];
       if (failure) throw new ProviderError(failure, failure.message);
+      if (path === '/copies') return [1, 2].map((id) => ({ id, name: 'a' })) as never;
+      if (path === '/texts')
+        return [...items.values()].map((item) => ({ ...item, values: item.values.map(String) })) as never;
       if (method === 'GET') return [...items.values()].filter(({ values }) => values.length > 0) as never;
       const { name, values } = body as Item;
       items.set(name, { name: name.toLowerCase(), values });
@@ -40,7 +43,13 @@ const object = (name: string, path = '/zone', values = [1]): object => ({
   fields: { values },
 });
 
+const listedAt = (path: string): object => ({ ...object('a'), find: { path, match: { name: 'a' } } });
+
 test.each([
+  ['delete the extra objects', [listedAt('/copies')]],
+  ['quote numbers', [listedAt('/texts')]],
+  ['names and IDs that the line', [listedAt('/config')]],
+  ['puts in this path', [object('a', '/config')]],
   ['in lower case', [object('A')]],
   ['remove the line', [object('a'), object('a', '/zone', [])]],
   ['prune the old line', [object('a'), object('b', '/refused')]],

@@ -113,7 +113,7 @@ it('writes a field whose second name the API prefers', async () => {
 
 it('never leaves out a field with a similar name when reads lag', async () => {
   const { api, state } = server({ size: 1, max_size: 1 }, { store: (object) => object });
-  await expect(applied(api, put)).rejects.toThrow('update.omit');
+  await expect(applied(api, put)).rejects.toMatchObject({ problem: { hint: expect.stringContaining('update.omit') } });
   expect(state.sent).toEqual([{ size: 2, max_size: 1 }]);
 });
 

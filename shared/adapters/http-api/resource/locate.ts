@@ -32,8 +32,10 @@ export async function locate(
   const items = await listObjects(recall.find, recall.gone, call, hasExisted ? matches : undefined);
   const hits = items.filter(matches);
   if (hits.length > 1) {
-    const message = `${hits.length} objects at ${recall.find.path} match ${Object.keys(recall.find.match).join(', ')}. Narrow \`find.match\` to select one.`;
-    throw new LockkeeperError({ code: 'PARAM_INVALID', message, details: { path: recall.find.path } });
+    const message = `${hits.length} objects at ${recall.find.path} match ${Object.keys(recall.find.match).join(', ')}, so there is no way to select one.`;
+    const hint =
+      'Rename or delete the extra objects at the provider. If the line has its own `find.match`, you can narrow that instead.';
+    throw new LockkeeperError({ code: 'PARAM_INVALID', message, hint, details: { path: recall.find.path } });
   }
   const [hit] = hits;
   if (hit === undefined) return undefined;

@@ -1,14 +1,18 @@
 /** Advice for failed requests that running again does not fix. */
 import { LockkeeperError } from '../../../errors/error.ts';
+import { valueAt } from '../pointer.ts';
 import { statusOf } from '../status-errors.ts';
 import { isVersionRefusal } from '../unmanaged/known-objects.ts';
 import type { ResourceSpec } from './spec.ts';
+
+const missingParent = 'Check the names and IDs that the line puts in this path, and `base_url`.';
 
 /** @param hasEarlier whether the line has recorded another object, which stays until it is pruned. */
 export function explainCreate(thrown: unknown, { create }: ResourceSpec, hasEarlier: boolean): unknown {
   if (!(thrown instanceof LockkeeperError)) return thrown;
   const advised = (hint: string): LockkeeperError =>
     new LockkeeperError({ ...thrown.problem, hint }, { cause: thrown });
+  if (thrown.code === 'PROVIDER_NOT_FOUND') return advised(missingParent);
   if (isVersionRefusal(thrown))
     return advised(
       'Set `options.cas` in `create.body` to 0 for a new secret. A deleted secret keeps its version: use the `current_version` that `vault kv metadata get` shows.',
@@ -22,9 +26,12 @@ export function explainCreate(thrown: unknown, { create }: ResourceSpec, hasEarl
   return thrown;
 }
 
-/** Vault answers 400 for a mount that does not exist yet. */
 export function explainRead(thrown: unknown, { recall }: ResourceSpec): unknown {
-  if (!(thrown instanceof LockkeeperError) || thrown.code !== 'PROVIDER_INVALID') return thrown;
+  if (!(thrown instanceof LockkeeperError)) return thrown;
+  if (thrown.code === 'PROVIDER_NOT_FOUND')
+    return new LockkeeperError({ ...thrown.problem, hint: missingParent }, { cause: thrown });
+  // Vault answers 400 for a mount that does not exist yet.
+  if (thrown.code !== 'PROVIDER_INVALID') return thrown;
   const status = statusOf(thrown);
   if (recall.find || recall.read_graphql || ![400, 422].includes(status)) return thrown;
   const hint = `Check the names in the path. If this is the API’s answer for a missing object, an \`http.resource\` line needs \`gone_status: [${status}]\`.`;
@@ -45,3 +52,17 @@ export const notFoundAfter = ({ label, create }: ResourceSpec, write: keyof type
     hint: lostHints[write],
     ...(write === 'created' && { details: { path: create.path } }),
   });
+
+export function storedDifferently(
+  { label, key }: ResourceSpec,
+  fields: readonly string[],
+  item: unknown,
+): LockkeeperError {
+  const order = fields.some((field) => Array.isArray(valueAt(item, field))) ? ' name a reordered list in `sets`,' : '';
+  return new LockkeeperError({
+    code: 'PROVIDER_RESPONSE',
+    message: `${label} was written, but the API returns different values for ${fields.join(', ')}.`,
+    hint: `Write the values as the API stores them: for example, quote numbers that it stores as text. Except in a built-in recipe, you can also move write-only fields to \`create.body\`,${order} or list a field’s second name in \`update.omit\`.`,
+    details: { key, fields },
+  });
+}
