@@ -55,9 +55,12 @@ const editText = (
   { resource, replaced, paths, run, cleanAt, wantsOther }: OutsideEdit,
   what = ` was ${replaced ? 'replaced' : 'changed'} outside Lockkeeper`,
 ): string => {
-  const where = paths.length === 0 ? '' : ` (${listed(paths)})`;
+  const where = paths.length === 0 ? '' : ` (${wantsOther ? 'it differs from the plan in ' : ''}${listed(paths)})`;
   const when = cleanAt === undefined ? '' : `, last in sync at ${cleanAt}`;
-  return `${resource}${what}${where} since run ${run} wrote it${when}${wantsOther ? ', and the plan file has changed it too' : ''}`;
+  const since = ` since run ${run} wrote it${when}`;
+  return wantsOther
+    ? `${resource}${what}${since}, and the plan file has changed it too${where}`
+    : `${resource}${what}${where}${since}`;
 };
 
 const maxListed = 10;

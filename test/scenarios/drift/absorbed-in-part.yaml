@@ -29,7 +29,7 @@ steps:
             - "`values.MODE`"
             - "`values.COLOUR`"
             - "`values.HIDDEN`"
-            - "and the plan file has changed it too"
+            - "and the plan file has changed it too (it differs from the plan in"
             - "`lockkeeper reconcile env"
             - "`lockkeeper absorb env"
             - "`lockkeeper accept env"
