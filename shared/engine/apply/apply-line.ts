@@ -287,7 +287,7 @@ async function writeAndRecord(
     if (!(error instanceof LockkeeperError)) throw error;
     const replacedLabels = labelsBeingReplaced(job, writes);
     if (error instanceof PartlyApplied) await recordPart(begun, inspection, error.written, ownedElsewhere);
-    const isRefused = allRefused() && !(error instanceof PartlyApplied);
+    const isRefused = allRefused(error) && !(error instanceof PartlyApplied);
     const failed = isRefused ? await dropRefusedUpdates(job, begun, writes) : begun;
     const outcome = await handleFailure(failed, inspection.resources, error.problem);
     return replacedLabels.length > 0 && (outcome.outcome === 'failed' || outcome.outcome === 'later')

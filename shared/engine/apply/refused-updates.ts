@@ -1,4 +1,4 @@
-/** Takes back the intents of updates that the provider refused, so that they are not reported as possibly written. */
+/** Takes back the intents of updates that the provider or the op refused, so that they are not reported as possibly written. */
 import { failedRequest } from '../../errors/details.ts';
 import { isRetryableError, LockkeeperError } from '../../errors/error.ts';
 import type { ProviderHttp } from '../../http/request.ts';
@@ -14,11 +14,16 @@ function isRefusal(thrown: unknown): boolean {
   return status >= 400 && status < 500 && status !== 408 && !embedded && !isRetryableError(thrown);
 }
 
-/** Wraps a client to learn whether it sent writes and the provider refused them all. */
-export function watchWrites(http: ProviderHttp): { readonly http: ProviderHttp; allRefused(): boolean } {
+interface WatchedWrites {
+  readonly http: ProviderHttp;
+  /** Whether the provider refused every write, or the op refused its parameters before it sent one. */
+  allRefused(error: LockkeeperError): boolean;
+}
+
+export function watchWrites(http: ProviderHttp): WatchedWrites {
   let [sent, refused] = [0, 0];
   return {
-    allRefused: () => sent > 0 && refused === sent,
+    allRefused: ({ code }) => refused === sent && (sent > 0 || code === 'PARAM_INVALID'),
     http: {
       send(request) {
         if (request.readOnly ?? request.method === 'GET') return http.send(request);
