@@ -5,7 +5,7 @@ import { listed } from '../../../text/quoted.ts';
 import { sameJson } from '../../params/value-tree.ts';
 import { isWithin, parsePointer, valueAt, withoutFields } from '../pointer.ts';
 import type { Endpoint } from '../write.ts';
-import { requireAuthorizationKept, requireSecretKept } from './keycloak-client.ts';
+import { requireAuthorizationKept, requireRestorable } from './keycloak-client.ts';
 import { isErasedByPatch, isRekeyedByUpdate, mayBeInherited } from './known-objects.ts';
 import { echoedMasks } from './masks.ts';
 import { descendantsOf, isEmpty, type Member, missingFrom, withMembers, withWholeLists } from './members.ts';
@@ -153,7 +153,7 @@ export function lossWarnings(label: string, managed: readonly string[], before: 
 /** For a plan: warns that the update will be refused, or that it will replace a secret. */
 export function maskWarnings(update: Update): Problem[] {
   try {
-    requireSecretKept(update);
+    requireRestorable(update);
     completeBody(update);
     if (!isRekeyedByUpdate(update.live)) return [];
     const message = `Gitea replaces the client secret whenever its API updates ${update.endpoint.path}.`;

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { completeBody, maskWarnings, type Update } from './body.ts';
+import { requireRestorable } from './keycloak-client.ts';
 
 const client = { clientId: 'shop', publicClient: false, bearerOnly: false, serviceAccountsEnabled: true };
 const authorizing = { authorizationServicesEnabled: true };
@@ -19,8 +20,8 @@ test.each([{ publicClient: true }, { bearerOnly: true }, { serviceAccountsEnable
   '%j is refused while authorization services stay on',
   (own) => {
     expect(() => completeBody(update(authorizing, own))).toThrow('authorization policies');
-    expect(maskWarnings(update(authorizing, { ...own, authorizationServicesEnabled: false }))).toEqual([]);
-    expect(maskWarnings(update({}, own))).toEqual([]);
+    expect(completeBody(update(authorizing, { ...own, authorizationServicesEnabled: false })).own).toMatchObject(own);
+    expect(completeBody(update({}, own)).own).toEqual(own);
   },
 );
 
@@ -30,4 +31,14 @@ test('a plan warns of a client that would lose its secret, but a restore may mak
   expect(warnings).toContain('delete its secret');
   expect(warnings).not.toContain('canary');
   expect(completeBody(toPublic).own).toEqual({ publicClient: true });
+});
+
+test.each([
+  ['delete its service account', { serviceAccountsEnabled: false }],
+  ['add client scopes', { protocol: 'openid-connect' }],
+])('an update is refused if Keycloak would %s, until someone makes the change there', (says, own) => {
+  const lossy = update({ protocol: 'saml' }, own);
+  expect(() => requireRestorable(lossy)).toThrow(says);
+  expect(maskWarnings(lossy)[0]?.message).toContain(says);
+  expect(maskWarnings(update(own, own))).toEqual([]);
 });

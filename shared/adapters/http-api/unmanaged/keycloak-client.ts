@@ -25,12 +25,29 @@ export function requireAuthorizationKept(update: ClientUpdate): void {
 const losesSecret = (update: ClientUpdate): boolean =>
   turns(update, 'publicClient', true) || turns(update, 'bearerOnly', true);
 
-/** Not for a restore, which deletes only the secret that the undone update generated. @throws LockkeeperError PARAM_INVALID */
-export function requireSecretKept(update: ClientUpdate): void {
+function changesProtocol({ live, own }: ClientUpdate): boolean {
+  const [before, after] = [valueAt(live, 'protocol'), valueAt(own, 'protocol')];
+  return valueAt(live, 'publicClient') !== undefined && Boolean(before && after) && before !== after;
+}
+
+/** Not for a restore, which deletes only what the undone update generated. @throws LockkeeperError PARAM_INVALID */
+export function requireRestorable(update: ClientUpdate): void {
   if (losesSecret(update) && valueAt(update.live, 'secret') !== undefined)
     throw codedError(
       'PARAM_INVALID',
       'Lockkeeper will not update this Keycloak client: Keycloak would delete its secret, which cannot be restored.',
       'Keep the client confidential, as `keycloak.client` does. If nothing uses the secret, turn off Client authentication in Keycloak, then run again.',
+    );
+  if (turns(update, 'serviceAccountsEnabled', false))
+    throw codedError(
+      'PARAM_INVALID',
+      'Lockkeeper will not update this Keycloak client: Keycloak would delete its service account, whose roles cannot be restored.',
+      'Keep the service account in the line. If nothing uses it, turn it off in the client’s settings in Keycloak, then run again.',
+    );
+  if (changesProtocol(update))
+    throw codedError(
+      'PARAM_INVALID',
+      'Lockkeeper will not change the protocol of this Keycloak client: Keycloak would add client scopes that no restore removes.',
+      'Choose another client ID, or keep the protocol. The built-in client recipes manage only OpenID Connect clients.',
     );
 }
