@@ -1,4 +1,5 @@
 import { ok, type SimRequest, type SimResponse } from '../kit/message.ts';
+import type { Handler } from '../kit/router.ts';
 import { objectAt, put } from '../rest/objects.ts';
 import type { Context } from '../rest/state.ts';
 import { bodiesIn, bodyOf, collection, existing, type FakeApi, nextSerial, notFound } from './collection.ts';
@@ -26,20 +27,37 @@ export const posthog: FakeApi = {
   },
 };
 
+/** An update that leaves no active strategy turns the flag off in that environment. */
+const turningFlagOff =
+  (handler: Handler<Context>): Handler<Context> =>
+  (request, ctx) => {
+    const response = handler(request, ctx);
+    const environment = request.path.replace(/\/strategies\/[^/]+$/, '');
+    const strategies = request.method === 'PUT' ? bodiesIn(ctx, `${environment}/strategies`) : [];
+    if (strategies.length > 0 && strategies.every(({ disabled }) => disabled === true))
+      put(ctx, environment, { enabled: false });
+    return response;
+  };
+
 /** Hosted instances have their name before `/api`. */
 function unleashRoutes(prefix: string): FakeApi['routes'] {
   const environment = `${prefix}/api/admin/projects/:project/features/:feature/environments/:name`;
+  const strategies = collection(`${environment}/strategies`, {
+    methods: ['GET', 'PUT', 'DELETE'],
+    build: (body, serial) => ({ ...body, id: `strategy-${serial}`, variants: body['variants'] ?? [] }),
+    // An update resets these three unless it has them, and keeps the other fields.
+    merge: (strategy, body) => ({ ...strategy, constraints: [], variants: [], parameters: {}, ...body }),
+    list: ok,
+    deleted: () => ({ status: 200 }),
+  });
   return {
     [`GET ${environment}`]: ({ path, params }, ctx) =>
-      ok({ name: params['name'], enabled: true, strategies: bodiesIn(ctx, `${path}/strategies`) }),
-    ...collection(`${environment}/strategies`, {
-      methods: ['GET', 'PUT', 'DELETE'],
-      build: (body, serial) => ({ ...body, id: `strategy-${serial}`, variants: body['variants'] ?? [] }),
-      // An update resets these three unless it has them, and keeps the other fields.
-      merge: (strategy, body) => ({ ...strategy, constraints: [], variants: [], parameters: {}, ...body }),
-      list: ok,
-      deleted: () => ({ status: 200 }),
-    }),
+      ok({
+        name: params['name'],
+        enabled: objectAt(ctx, path)?.body['enabled'] ?? true,
+        strategies: bodiesIn(ctx, `${path}/strategies`),
+      }),
+    ...Object.fromEntries(Object.entries(strategies).map(([pattern, handler]) => [pattern, turningFlagOff(handler)])),
   };
 }
 
