@@ -102,3 +102,12 @@ it('adding, verifying and removing a domain conform to Vercel’s schemas', asyn
     unchecked: ['vercel GET /v9/projects/:project/domains/:domain 404'],
   });
 });
+
+it.each([
+  ['pr.bücher.example', '`pr.xn--bcher-kva.example`'],
+  ['feat_x.example.com', 'letters, digits or inner hyphens'],
+  [`${'a'.repeat(64)}.example.com`, '1 to 63'],
+  ['feat/x.example.com', 'without a scheme, path or wildcard'],
+])('the refusal of %s names the rule that it breaks', async (domain, says) => {
+  await expect(apply(domain)).rejects.toThrow(says);
+});

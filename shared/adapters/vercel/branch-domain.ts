@@ -1,3 +1,4 @@
+import { domainToASCII } from 'node:url';
 import { z } from 'zod';
 import { LockkeeperError, type Problem } from '../../errors/error.ts';
 import type { OpCall } from '../../model/op/call.ts';
@@ -64,7 +65,7 @@ export const branchDomain: Op<Live> = {
 
   async read(params, call) {
     const wanted = assignmentOf(params);
-    if (!hostName.test(wanted.name)) throw invalidParam('domain', `${hostAdvice}.`);
+    if (!hostName.test(wanted.name)) throw invalidParam('domain', `${hostProblem(wanted.name)}.`);
     // Without a branch, Vercel would add a production domain.
     if (wanted.branch === '') throw invalidParam('branch', 'cannot be empty.');
     const found = await findDomain(call, wanted.name);
@@ -100,6 +101,14 @@ export const branchDomain: Op<Live> = {
     if (assignment && live && !live.moved) await removeDomain(call, assignment.name);
   },
 };
+
+function hostProblem(name: string): string {
+  if (/[/:*]/.test(name)) return hostAdvice;
+  const ascii = domainToASCII(name);
+  return hostName.test(ascii)
+    ? `must be written in its ASCII form, \`${ascii}\``
+    : 'must be a host name of at most 253 characters: two or more parts joined by dots, each with 1 to 63 letters, digits or inner hyphens. For a branch name, use `${ctx.slug}`';
+}
 
 const assignmentOf = (params: ResolvedParams): Assignment => ({
   // The `{line.output}` of a pending output keeps its case.
