@@ -53,6 +53,14 @@ const open = (report: RunReport, more: object = {}): ChatMessage => openCard(rep
 const rows = (message: ChatMessage): string => textOf(message.blocks);
 
 describe('an open approval card', () => {
+  it.each(['FIELD_LEFT', 'FIELD_NOT_KEPT', 'RESOURCE_NOT_READY'] as const)('shows five %s warnings', (code) => {
+    const warnings = Array.from({ length: 12 }, (_, at) => ({ code, message: `<!here> client ${at}` }));
+    const text = rows(open({ ...mixed, warnings }));
+    expect(text.match(/client \d/g)).toHaveLength(5);
+    expect(text).toContain('…and more.');
+    expect(text).not.toContain('<!here>');
+  });
+
   it('shows the setup command of a stack', () => {
     const lines = [lineOf('web', { status: 'create', notes: { setup: 'npx cdktf synth' } })];
     expect(rows(open(plan({ lines })))).toContain('Setup of line `web`: `npx cdktf synth`');

@@ -114,6 +114,7 @@ export function openCard(whole: ShownReport, card: OpenCard): ChatMessage {
       ...valuesHintSentences(report).map((text) => context(message(text, 600))),
       ...rulingBlocks(report),
       ...guardBlocks(report),
+      ...fieldWarningBlocks(report),
       ...noteBlocks(report),
       ...changedValueBlocks(report),
       ...orphanBlocks(report),
@@ -151,6 +152,15 @@ const guardBlocks = ({ warnings }: RunReport): ChatBlock[] => {
   const texts = warnings.filter(isGuardWarning).map((one) => `⚠️ In lockkeeper.yaml, ${message(one.message, 400)}`);
   return texts.length === 0 ? [] : [context(...texts.slice(0, maxListed))];
 };
+
+const fieldWarningCodes: ReadonlySet<string> = new Set(['FIELD_NOT_KEPT', 'FIELD_LEFT', 'RESOURCE_NOT_READY']);
+
+/** What an update loses or leaves as it is, which its rows do not show. */
+function fieldWarningBlocks({ warnings }: RunReport): ChatBlock[] {
+  const all = warnings.filter((one) => fieldWarningCodes.has(one.code)).map((one) => `⚠️ ${message(one.message, 400)}`);
+  const more = all.length > maxListed ? ['…and more. See the check run.'] : [];
+  return all.length === 0 ? [] : [context(...all.slice(0, maxListed), ...more)];
+}
 
 function noteBlocks({ lines }: RunReport): ChatBlock[] {
   const all = lines.flatMap(({ id, notes }) => {
