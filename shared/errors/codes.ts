@@ -187,7 +187,7 @@ export const codes = {
   ),
   SECRET_UNRESOLVED: line(
     'a secret could not be read from its source',
-    'Set the variable or create the secret, then run again.',
+    'Set the variable or create the secret. If it exists, check the reference, the value and access to it. Then run again.',
   ),
   SECRET_IN_IDENTITY: line(
     'a key, id or output would contain a secret value',
