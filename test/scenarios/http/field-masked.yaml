@@ -34,7 +34,7 @@ steps:
       rest: { /api.apps.example/v1/apps/shop: { size: 1, owner: kim } }
   - edit: [{ rest.set: { in: /api.apps.example/v1/apps, name: shop, body: { password: "********" } } }]
   - push: true
-    plan: { <<: *plan, rollback: created, changes: [{ <<: *app, fields: { size: 3 } }] }
+    plan: { <<: *plan, rollback: remove, changes: [{ <<: *app, fields: { size: 3 } }] }
     expect:
       notUndone: []
       status: failed
