@@ -42,7 +42,12 @@ export type ApplyOutcome =
       readonly warnings?: readonly Problem[] | undefined;
       readonly notes: Readonly<Record<string, string>>;
     }
-  | { readonly outcome: 'refused'; readonly resources: readonly EvaluatedResource[]; readonly problem: Problem }
+  | {
+      readonly outcome: 'refused';
+      readonly resources: readonly EvaluatedResource[];
+      readonly problem: Problem;
+      readonly warnings?: readonly Problem[] | undefined;
+    }
   | {
       readonly outcome: 'failed';
       readonly resources: readonly EvaluatedResource[];
@@ -176,7 +181,9 @@ async function applyReplacement(job: ApplyContext, inspection: Inspection, relie
 async function recordRefusal(job: ApplyContext, inspection: Inspection, problem: Problem): Promise<ApplyOutcome> {
   await recordShownAdoptions(job, inspection);
   await recordShownDrift(job, inspection);
-  return { outcome: 'refused', resources: inspection.resources, problem };
+  // Whoever adopts or reconciles the line should first learn what its update would lose.
+  const warnings = inspection.reading.warnings?.filter(({ code }) => code === 'FIELD_NOT_KEPT');
+  return { outcome: 'refused', resources: inspection.resources, problem, warnings };
 }
 
 export const isWrite = (resource: EvaluatedResource): boolean =>

@@ -36,8 +36,10 @@ export async function applyResources(job: ApplyContext, secrets: RunSecrets): Pr
   if (outcome.outcome === 'moved') return markStale(job);
   const account = line.spec.account ? {} : { account: job.call.identity };
   const found = { changes: shownChanges(outcome.resources), drift: driftOf(outcome.resources), ...account };
-  if (outcome.outcome === 'refused')
-    return { result: { ...found, outputs: {}, status: 'blocked', problem: outcome.problem } };
+  if (outcome.outcome === 'refused') {
+    const { problem, warnings = [] } = outcome;
+    return { result: { ...found, outputs: {}, status: 'blocked', problem, ...(warnings.length > 0 && { warnings }) } };
+  }
   if (outcome.outcome === 'failed') {
     const notes = outcome.notes ? { notes: outcome.notes } : {};
     return { result: { ...found, outputs: {}, status: 'failed', problem: outcome.problem, ...notes } };
