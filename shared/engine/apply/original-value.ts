@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { LockkeeperError } from '../../errors/error.ts';
+import { orUndefined } from '../../errors/or-undefined.ts';
 import type { Entry, Original } from '../../model/ledger/entry.ts';
 import { type Identity, identityHash } from '../../model/ledger/identity.ts';
 import type { Previous } from '../../model/op/resource.ts';
@@ -27,9 +28,11 @@ export function captureOriginal(
 ): Original | undefined {
   const { live, verdict, identity, change, ownership } = resource;
   if (!live || verdict.do !== 'update' || !takesOver(verdict, ownership.entry)) return undefined;
+  const capture = (): Previous | undefined =>
+    change.unrestorable ? undefined : job.op.capture?.(change.key, reading, job.params);
   // mutation-point: original.keep-first
-  if (ownership.entry?.original?.id === live.id) return ownership.entry.original;
-  const found = change.unrestorable ? undefined : job.op.capture?.(change.key, reading, job.params);
+  if (ownership.entry?.original?.id === live.id) return extended(job, ownership.entry, capture);
+  const found = capture();
   if (found) job.ports.redactor.register(found.secret, `original value of ${change.label}`);
   const of = fingerprint(job.ports.keys.fingerprint, live.hash);
   return {
@@ -37,6 +40,21 @@ export function captureOriginal(
     of,
     ...(found ? { sealed: encrypt(job.ports.keys.sealing, JSON.stringify(found), originalContext(identity)) } : {}),
   };
+}
+
+/** Adds the fields that the line has gained since. An unreadable original stays as it is, and its removal reports that. */
+function extended(
+  { ports, op }: Pick<InspectContext, 'ports' | 'op'>,
+  entry: Entry,
+  capture: () => Previous | undefined,
+): Original | undefined {
+  const { original } = entry;
+  if (!original || !op.extendOriginal) return original;
+  const [saved, current] = [orUndefined(() => decryptOriginal(ports, entry, original)), capture()];
+  const whole = saved && current && op.extendOriginal(saved, current);
+  if (!whole) return original;
+  ports.redactor.register(whole.secret, `original value of ${entry.label}`);
+  return { ...original, sealed: encrypt(ports.keys.sealing, JSON.stringify(whole), originalContext(entry)) };
 }
 
 const takesOver = (

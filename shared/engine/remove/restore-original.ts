@@ -22,7 +22,7 @@ export async function restoreOriginal(
   const evaluation = await evaluateOriginalRestore(context, entry);
   if ('says' in evaluation) return mayLeave || evaluation.says === originalNote ? evaluation.says : 'moved';
   if (!mayWrite(restoreOriginalEffect(entry, evaluation.found))) return 'moved';
-  return (await writeOriginal(context, entry, evaluation)) ? 'original value restored' : unreadableNote;
+  return writeOriginal(context, entry, evaluation);
 }
 
 const originalNote = 'already has its original value';
@@ -62,9 +62,10 @@ async function writeOriginal(
   { ports }: LedgerContext,
   entry: Entry,
   { op, call, live, original }: Call & { live: Live; original: Original },
-): Promise<boolean> {
+): Promise<string> {
   const previous = decryptOriginal(ports, entry, original);
-  if (!previous || !op.restore) return false;
+  if (!previous || !op.restore) return unreadableNote;
   await op.restore(live, previous, call);
-  return true;
+  const reason = await op.whyNotRestored?.(live, previous, call);
+  return reason === undefined ? 'original value restored' : `original value written back, but ${reason}`;
 }

@@ -139,6 +139,10 @@ export interface Op<L = unknown> {
   captureWritten?(key: string, params: ResolvedParams): Previous | undefined;
   /** Writes back a value that `capture` returned for the same resource. Must be safe to repeat, and succeed if the parent is gone. */
   restore?(resource: LiveResource, previous: Previous, call: OpCall): Promise<void>;
+  /** For an op that captures only the line's fields: adds those of `current` that `original` lacks. Undefined if there are none. Pure. */
+  extendOriginal?(original: Previous, current: Previous): Previous | undefined;
+  /** Reads what `restore` did not bring back of an adopted resource. The text is shown, so it must hold no values. */
+  whyNotRestored?(resource: LiveResource, original: Previous, call: OpCall): Promise<string | undefined>;
   /** Returns external outputs, or undefined if they are not ready. Throws EXTERNAL_FAILED if they will never arrive. */
   awaitExternal?(params: ResolvedParams, call: OpCall): Promise<Outputs | undefined>;
   /** Set if the op's writes take effect only after a redeploy (P8). */

@@ -357,3 +357,17 @@ it('replaces and restores a managed map with a merge patch', async () => {
 
   expect(state.history).toEqual([{ data: { ours: { a: 1, c: 4 }, theirs: 3 } }, initial]);
 });
+
+it.each([
+  ['replaces the object', {}, undefined],
+  ['keeps what a PUT leaves out', merging, 'the API did not reset `note`'],
+])('a restore is read back from an API that %s', async (_, behavior, reason) => {
+  const { api } = server({ size: 1 }, behavior);
+  const { op, params, call, read, apply, live } = connect(api, { ...put, fields: { size: 2, note: 'CANARY' } });
+  const original = op.capture?.('', await read(), params) as Previous;
+  await apply();
+  await op.restore?.(await live(), original, call);
+  expect(await op.whyNotRestored?.(await live(), original, call)).toBe(reason);
+  const wider = await connect(api, { ...put, fields: { size: 1, tier: 'a' } }).live();
+  expect(await op.whyNotRestored?.(wider, original, call)).toContain('no original was saved for `tier`');
+});

@@ -56,6 +56,11 @@ const coverageSchema = z.object({
 
 type Coverage = z.infer<typeof coverageSchema>;
 
+export function coverageOf(previous: Previous): Coverage | undefined {
+  const stored = previous.form?.['coverage'];
+  return stored === undefined ? undefined : coverageSchema.parse(JSON.parse(String(stored)));
+}
+
 const form = z.union([
   z.object({ method: z.enum(['PATCH', 'PUT', 'POST']), path: z.string(), contentType: z.string().optional() }),
   z.object({ query: z.string(), errors_path: z.string() }).transform(({ query, errors_path }) => ({
@@ -75,11 +80,7 @@ export async function restoreFields(live: LiveResource, previous: Previous, call
     });
   const endpoint = { ...data, path: pathWith(data.path, live.id) };
   const [recall, id] = [recallOf(live.recall, live.key), providerId(live)];
-  const stored = previous.form?.['coverage'];
-  const coverage: Coverage =
-    stored === undefined
-      ? { sendsFields: false, managed: recall.fields, kept: [], settings: {} }
-      : coverageSchema.parse(JSON.parse(String(stored)));
+  const coverage = coverageOf(previous) ?? { sendsFields: false, managed: recall.fields, kept: [], settings: {} };
   const write = { ...coverage, recall, endpoint, body: JSON.parse(previous.secret) };
   const send = async (options: SendOptions, checked?: LiveObject): Promise<void> =>
     sendUpdate(write, checked ?? (await readAgain(recall, id, call)), call, {

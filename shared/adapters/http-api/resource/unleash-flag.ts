@@ -5,13 +5,29 @@ import { getWithHeader } from '../conditional.ts';
 import { isWithin, valueAt } from '../pointer.ts';
 import { differingFields } from './changes.ts';
 import type { LiveObject } from './locate.ts';
+import type { ResourceRecall } from './recall.ts';
 import type { ResourceSpec } from './spec.ts';
 
 const environmentPath = /^.*\/projects\/[^/]+\/features\/([^/]+)\/environments\/([^/]+)(?=\/strategies\/|$)/;
 
+const environmentOf = ({ read, find }: ResourceRecall): readonly string[] =>
+  environmentPath.exec(read ?? find?.path ?? '') ?? [];
+
+/** Says so if the object is an active strategy whose flag is off. */
+export async function whyStrategyIsOff(
+  recall: ResourceRecall,
+  { item }: LiveObject,
+  call: OpCall,
+): Promise<string | undefined> {
+  const [path, flag, environment] = environmentOf(recall);
+  if (path === undefined || valueAt(item, 'disabled') === true) return undefined;
+  const { body } = await getWithHeader(call, { path }, 'etag');
+  return valueAt(body, 'enabled') === false ? `flag ${flag} is off in ${environment}` : undefined;
+}
+
 /** Sends a request only if the coming update changes a strategy's `disabled`. */
 export async function flagWarnings(spec: ResourceSpec, { item, id }: LiveObject, call: OpCall): Promise<Problem[]> {
-  const [path, flag, environment] = environmentPath.exec(spec.recall.read ?? spec.recall.find?.path ?? '') ?? [];
+  const [path, flag, environment] = environmentOf(spec.recall);
   const isDisabled = valueAt(item, 'disabled') === true;
   const fields = spec.fields.filter(({ field }) => isWithin(field, 'disabled'));
   if (path === undefined || differingFields({ ...spec, fields }, { disabled: isDisabled }).length === 0) return [];

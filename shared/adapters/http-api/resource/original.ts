@@ -1,0 +1,64 @@
+/** Keeps an adopted object's original fields complete as its line changes, and checks that they came back. */
+import type { OpCall } from '../../../model/op/call.ts';
+import type { LiveResource, Previous } from '../../../model/op/resource.ts';
+import { listed } from '../../../text/quoted.ts';
+import { sameJson } from '../../params/value-tree.ts';
+import { isWithin, valueAt, withoutFields, withValueAt } from '../pointer.ts';
+import { comparable } from '../sets.ts';
+import { orGone } from '../status-errors.ts';
+import { isEmpty } from '../unmanaged/members.ts';
+import { relocate } from './locate.ts';
+import { type ResourceRecall, recallOf } from './recall.ts';
+import { providerId } from './requests.ts';
+import { coverageOf } from './restore.ts';
+import { whyStrategyIsOff } from './unleash-flag.ts';
+import { splitQuery } from './url-query.ts';
+
+const outside = (fields: readonly string[], covered: readonly string[]): string[] =>
+  fields.filter((field) => !covered.some((outer) => isWithin(field, outer)));
+
+const copyFields = (from: unknown, fields: readonly string[], to: unknown): unknown =>
+  fields.reduce((body, field) => {
+    const value = valueAt(from, field);
+    return value === undefined ? withoutFields(body, [field]) : withValueAt(body, field, value);
+  }, to);
+
+/** A template or a URL's query does not have the fields under their own names, so those cannot be added. */
+export function extendOriginal(original: Previous, current: Previous): Previous | undefined {
+  const [saved, now] = [coverageOf(original), coverageOf(current)];
+  if (!saved?.sendsFields || !now?.sendsFields) return undefined;
+  const added = outside(now.managed, saved.managed).filter((field) => !field.includes('?'));
+  if (added.length === 0) return undefined;
+  const first: unknown = JSON.parse(original.secret);
+  // An added map may enclose a field that was overwritten earlier.
+  const body = copyFields(first, saved.managed, copyFields(JSON.parse(current.secret), added, first));
+  const coverage = { ...saved, managed: [...saved.managed, ...added], kept: outside(saved.kept, added) };
+  return { secret: JSON.stringify(body), form: { ...original.form, coverage: JSON.stringify(coverage) } };
+}
+
+export async function whyNotRestored(
+  live: LiveResource,
+  original: Previous,
+  call: OpCall,
+): Promise<string | undefined> {
+  const recall = recallOf(live.recall, live.key);
+  const found = await orGone(relocate(recall, providerId(live), call), recall.gone);
+  if (!found) return 'the API no longer finds the object';
+  const unsaved = outside(recall.fields, coverageOf(original)?.managed ?? recall.fields);
+  const differing = differingFrom(original, recall, found.item);
+  const reasons = [
+    differing.length > 0 && `the API did not reset ${listed(differing, 'and')}`,
+    unsaved.length > 0 && `no original was saved for ${listed(unsaved, 'and')}`,
+    await whyStrategyIsOff(recall, found, call),
+  ];
+  return reasons.filter(Boolean).join('; ') || undefined;
+}
+
+function differingFrom(original: Previous, recall: ResourceRecall, item: unknown): string[] {
+  const coverage = coverageOf(original);
+  const body = splitQuery(recall.url_query, JSON.parse(original.secret));
+  return (coverage?.sendsFields ? coverage.managed : []).filter((field) => {
+    const [sent, shown] = [body, item].map((object) => comparable(recall, field, valueAt(object, field)));
+    return !(isEmpty(sent) && isEmpty(shown)) && !sameJson(sent, shown);
+  });
+}
