@@ -94,7 +94,7 @@ function evaluateUnmanaged(evidence: Evidence): Verdict {
   if (mayAdopt) return { do: 'update', adopts: true };
   const status = entry?.kept ? 'has never been written by Lockkeeper' : 'is not managed by Lockkeeper';
   const warning = restorable ? '' : ` ${unrestorableWarning(op.adapter)}`;
-  const message = `${change.label} already exists at ${op.adapter} and ${status}, but line ${line} would change it.${warning}`;
+  const message = `${change.label} already exists and ${status}, but line ${line} would change it.${warning}`;
   const paths = change.fields.map(({ path }) => path);
   const details = { key: change.key, line, paths, restorable } satisfies Details<'ADOPT_REQUIRED'>;
   return { do: 'refuse', problem: { code: 'ADOPT_REQUIRED', message, hint: adoptionHint(ways), details } };
