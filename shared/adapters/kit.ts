@@ -19,6 +19,7 @@ export type {
   Applied,
   FieldChange,
   LiveResource,
+  OriginalComparison,
   Outputs,
   Previous,
   Reading,

@@ -20,6 +20,7 @@ import {
   plannedValue,
   plannedWrite,
 } from './parameter-fields.ts';
+import { compareOriginal, extendOriginal } from './parameter-original.ts';
 import {
   createParameter,
   deleteParameter,
@@ -116,7 +117,14 @@ export const ssmParameter: Op<LiveParameter | undefined> = {
     return { secret: live.Value, form: { ...settings, Type: live.Type, ...(live.KeyId && { KeyId: live.KeyId }) } };
   },
 
-  async restore(resource, { secret, form }, call) {
+  extendOriginal,
+
+  async compareOriginal(resource, original, call) {
+    const found = await find(resource, call);
+    return found && compareOriginal(original, { ...(await readMetadata(call, found)), ...found });
+  },
+
+  async restore(resource, { secret, form: { written: _written, ...form } = {} }, call) {
     const found = await find(resource, call);
     if (found) await updateParameter(call, found, { Type: found.Type, ...form, Value: secret });
   },

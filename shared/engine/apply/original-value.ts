@@ -32,7 +32,8 @@ export function captureOriginal(
     change.unrestorable ? undefined : job.op.capture?.(change.key, reading, job.params);
   // mutation-point: original.keep-first
   if (ownership.entry?.original?.id === live.id) return extended(job, ownership.entry, capture);
-  const found = capture();
+  const first = capture();
+  const found = first && (job.op.extendOriginal?.(first, first, job.params) ?? first);
   if (found) job.ports.redactor.register(found.secret, `original value of ${change.label}`);
   const of = fingerprint(job.ports.keys.fingerprint, live.hash);
   return {
@@ -44,14 +45,14 @@ export function captureOriginal(
 
 /** Adds the fields that the line has gained since. An unreadable original stays as it is, and its removal reports that. */
 function extended(
-  { ports, op }: Pick<InspectContext, 'ports' | 'op'>,
+  { ports, op, params }: Pick<InspectContext, 'ports' | 'op' | 'params'>,
   entry: Entry,
   capture: () => Previous | undefined,
 ): Original | undefined {
   const { original } = entry;
   if (!original || !op.extendOriginal) return original;
   const [saved, current] = [orUndefined(() => decryptOriginal(ports, entry, original)), capture()];
-  const whole = saved && current && op.extendOriginal(saved, current);
+  const whole = saved && current && op.extendOriginal(saved, current, params);
   if (!whole) return original;
   ports.redactor.register(whole.secret, `original value of ${entry.label}`);
   return { ...original, sealed: encrypt(ports.keys.sealing, JSON.stringify(whole), originalContext(entry)) };

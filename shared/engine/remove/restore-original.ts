@@ -1,6 +1,9 @@
+import { orUndefined } from '../../errors/or-undefined.ts';
 import type { Effect } from '../../model/approval/effect.ts';
 import type { Entry, Original } from '../../model/ledger/entry.ts';
+import type { FieldStates, OriginalComparison } from '../../model/op/resource.ts';
 import { compareFingerprints, type Fingerprint, fingerprint } from '../../secrets/fingerprint.ts';
+import { listed } from '../../text/quoted.ts';
 import { type LedgerContext, toLookupTarget } from '../apply/intents.ts';
 import { decryptOriginal } from '../apply/original-value.ts';
 import { restoreOriginalEffect } from './removal-effects.ts';
@@ -26,15 +29,14 @@ export async function restoreOriginal(
 }
 
 const originalNote = 'already has its original value';
+const changedNote = 'changed outside Lockkeeper, left unchanged';
 const unreadableNote = 'original value could not be read, left unchanged';
 
 /** Reads live state and returns either the reason not to restore (`says`) or the data needed to restore. */
 export async function evaluateOriginalRestore(
   { ports, callOf }: Pick<LedgerContext, 'ports' | 'callOf'>,
   entry: Entry,
-): Promise<
-  { readonly says: string } | (Call & { readonly live: Live; readonly found: Fingerprint; readonly original: Original })
-> {
+): Promise<{ readonly says: string } | Restore> {
   const { original } = entry;
   if (!original) return { says: 'existed before Lockkeeper managed it' };
   const { op, call } = await callOf(entry);
@@ -42,13 +44,32 @@ export async function evaluateOriginalRestore(
   if (!live) return { says: 'gone' };
   if (live.moved) return { says: 'moved outside Lockkeeper, left unchanged' };
   const found = fingerprint(ports.keys.fingerprint, live.hash);
-  if (!live.opaque && compareFingerprints(original.of, found) === 'same')
-    return {
-      says: original.id === live.id ? originalNote : 'recreated outside Lockkeeper, left unchanged',
-    };
+  const isOriginal = !live.opaque && compareFingerprints(original.of, found) === 'same';
+  if (isOriginal && original.id !== live.id) return { says: 'recreated outside Lockkeeper, left unchanged' };
+  const fields = await compareFields(ports, entry, { op, call, live, original });
+  if (isOriginal && !fields?.ours.length) return { says: fields?.spared.length ? changedNote : originalNote };
   // mutation-point: original.restore-if-unchanged
-  if (original.id !== live.id || !isOurs(entry, found)) return { says: 'changed outside Lockkeeper, left unchanged' };
-  return original.sealed === undefined || !op.restore ? { says: unreadableNote } : { op, call, live, found, original };
+  if (original.id !== live.id || !(isOriginal || isOurs(entry, found))) return { says: whyNotOurs(fields) };
+  return original.sealed === undefined || !op.restore
+    ? { says: unreadableNote }
+    : { op, call, live, found, original, fields };
+}
+
+/** A damaged original is reported by the write. */
+async function compareFields(
+  ports: LedgerContext['ports'],
+  entry: Entry,
+  { op, call, live, original }: Omit<Restore, 'found' | 'fields'>,
+): Promise<OriginalComparison | undefined> {
+  if (!op.compareOriginal || live.opaque || original.id !== live.id) return undefined;
+  const previous = orUndefined(() => decryptOriginal(ports, entry, original));
+  return previous && op.compareOriginal(live, previous, call);
+}
+
+/** After an interrupted restore, the hash is not the original one if the line's fields have changed or the API kept one. */
+function whyNotOurs(fields: FieldStates | undefined): string {
+  if (!fields || fields.edited.length > 0) return changedNote;
+  return fields.ours.length === 0 ? originalNote : `${originalNote}, except in ${listed(fields.ours, 'and')}`;
 }
 
 /** Whether live state matches what Lockkeeper wrote or was about to write. */
@@ -57,15 +78,22 @@ const isOurs = ({ fingerprint: recorded, expectedFingerprint }: Entry, found: Fi
 
 type Call = Awaited<ReturnType<LedgerContext['callOf']>>;
 type Live = NonNullable<Awaited<ReturnType<Call['op']['lookup']>>>;
+type Restore = Call & {
+  readonly live: Live;
+  readonly found: Fingerprint;
+  readonly original: Original;
+  readonly fields: OriginalComparison | undefined;
+};
 
 async function writeOriginal(
   { ports }: LedgerContext,
   entry: Entry,
-  { op, call, live, original }: Call & { live: Live; original: Original },
+  { op, call, live, original, fields }: Restore,
 ): Promise<string> {
-  const previous = decryptOriginal(ports, entry, original);
+  const previous = fields?.rest ?? decryptOriginal(ports, entry, original);
   if (!previous || !op.restore) return unreadableNote;
   await op.restore(live, previous, call);
-  const reason = await op.whyNotRestored?.(live, previous, call);
-  return reason === undefined ? 'original value restored' : `original value written back, but ${reason}`;
+  const spared = fields?.spared.length && `the outside edit of ${listed(fields.spared, 'and')} stays`;
+  const reason = [spared, await op.whyNotRestored?.(live, previous, call)].filter(Boolean).join('; ');
+  return reason === '' ? 'original value restored' : `original value written back, but ${reason}`;
 }

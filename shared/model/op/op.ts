@@ -6,7 +6,16 @@ import type { Access } from './access.ts';
 import type { Connection, OpCall } from './call.ts';
 import type { DatabaseOp } from './database.ts';
 import type { ActionOp, CommandOp, ManualOp, RedeployOp, StackOp, StoredRequest } from './kinds.ts';
-import type { Applied, LiveResource, Outputs, Previous, Reading, Remembered, ResourceChange } from './resource.ts';
+import type {
+  Applied,
+  LiveResource,
+  OriginalComparison,
+  Outputs,
+  Previous,
+  Reading,
+  Remembered,
+  ResourceChange,
+} from './resource.ts';
 import type { ResolvedParams } from './value.ts';
 
 /** An op's output, available immediately or after an external event (`deploy`). */
@@ -139,8 +148,10 @@ export interface Op<L = unknown> {
   captureWritten?(key: string, params: ResolvedParams): Previous | undefined;
   /** Writes back a value that `capture` returned for the same resource. Must be safe to repeat, and succeed if the parent is gone. */
   restore?(resource: LiveResource, previous: Previous, call: OpCall): Promise<void>;
-  /** For an op that captures only the line's fields: adds those of `current` that `original` lacks. Undefined if there are none. Pure. */
-  extendOriginal?(original: Previous, current: Previous): Previous | undefined;
+  /** For an op that captures only the line's fields: adds those of `current` that `original` lacks, and what `params` will write. At the first update, both are the same. Undefined to change nothing. Pure. */
+  extendOriginal?(original: Previous, current: Previous, params: ResolvedParams): Previous | undefined;
+  /** Reads an adopted resource before its removal, and compares it field by field. Undefined leaves the decision to its hash. */
+  compareOriginal?(resource: LiveResource, original: Previous, call: OpCall): Promise<OriginalComparison | undefined>;
   /** Reads what `restore` did not bring back of an adopted resource. The text is shown, so it must hold no values. */
   whyNotRestored?(resource: LiveResource, original: Previous, call: OpCall): Promise<string | undefined>;
   /** Returns external outputs, or undefined if they are not ready. Throws EXTERNAL_FAILED if they will never arrive. */

@@ -132,6 +132,21 @@ export interface Previous {
   readonly form?: Readonly<Record<string, Scalar>>;
 }
 
+/** The saved fields of an adopted resource that do not have their original values. The names are shown. */
+export interface FieldStates {
+  /** They have what Lockkeeper wrote. */
+  readonly ours: readonly string[];
+  /** They are not known to. */
+  readonly edited: readonly string[];
+}
+
+export interface OriginalComparison extends FieldStates {
+  /** Edited fields that the resource's hash does not cover. A restore leaves them. */
+  readonly spared: readonly string[];
+  /** The original without the spared fields. */
+  readonly rest: Previous;
+}
+
 /** Enough of a ledger entry to find and delete its resource without the plan file. An intent has no `id`. */
 export interface Remembered {
   readonly key: string;

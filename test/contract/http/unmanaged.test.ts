@@ -371,3 +371,23 @@ it.each([
   const wider = await connect(api, { ...put, fields: { size: 1, tier: 'a' } }).live();
   expect(await op.whyNotRestored?.(wider, original, call)).toContain('no original was saved for `tier`');
 });
+
+const mergePatchUpdate = { method: 'PATCH', content_type: 'application/merge-patch+json' };
+
+it.each([
+  [put.update, mergePatchUpdate, {}],
+  [mergePatchUpdate, put.update, merging],
+])('an original of %j removes a field that was added with another method', async (first, later, behavior) => {
+  const { api, state } = server({ size: 1 }, behavior);
+  const adoption = connect(api, { ...thing, update: first, fields: { size: 2 } });
+  const { op, params, call, read, apply, live } = connect(api, {
+    ...thing,
+    update: later,
+    fields: { size: 2, note: 'a' },
+  });
+  const original = op.capture?.('', await adoption.read(), adoption.params) as Previous;
+  const whole = op.extendOriginal?.(original, op.capture?.('', await read(), params) as Previous, params) as Previous;
+  await apply();
+  await op.restore?.(await live(), whole, call);
+  expect(state.object).toEqual({ size: 1 });
+});

@@ -142,6 +142,7 @@ export const quickGroups = {
     'drift/ingested.yaml',
     'drift/reconcile-is-not-ownership.yaml',
     'http/field-left.yaml',
+    'http/original-dropped.yaml',
     'http/field-masked.yaml',
     'http/exists-meanwhile.yaml',
     'http/host-private.yaml',

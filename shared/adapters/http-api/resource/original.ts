@@ -1,16 +1,19 @@
 /** Keeps an adopted object's original fields complete as its line changes, and checks that they came back. */
 import type { OpCall } from '../../../model/op/call.ts';
-import type { LiveResource, Previous } from '../../../model/op/resource.ts';
+import type { LiveResource, OriginalComparison, Previous } from '../../../model/op/resource.ts';
+import type { ResolvedParams } from '../../../model/op/value.ts';
 import { listed } from '../../../text/quoted.ts';
-import { sameJson } from '../../params/value-tree.ts';
+import { sameJson, toJsonValue } from '../../params/value-tree.ts';
 import { isWithin, valueAt, withoutFields, withValueAt } from '../pointer.ts';
 import { comparable } from '../sets.ts';
 import { orGone } from '../status-errors.ts';
 import { isEmpty } from '../unmanaged/members.ts';
+import { fieldStates, overlaps, withWritten } from '../unmanaged/written-fields.ts';
 import { relocate } from './locate.ts';
 import { type ResourceRecall, recallOf } from './recall.ts';
 import { providerId } from './requests.ts';
 import { coverageOf } from './restore.ts';
+import { isKept, resourceSpec } from './spec.ts';
 import { whyStrategyIsOff } from './unleash-flag.ts';
 import { splitQuery } from './url-query.ts';
 
@@ -23,17 +26,64 @@ const copyFields = (from: unknown, fields: readonly string[], to: unknown): unkn
     return value === undefined ? withoutFields(body, [field]) : withValueAt(body, field, value);
   }, to);
 
+export function extendOriginal(original: Previous, current: Previous, params: ResolvedParams): Previous | undefined {
+  if (!coverageOf(original)?.sendsFields) return undefined;
+  const { fields, recall } = resourceSpec(params);
+  const wanted = new Map(
+    fields.filter(({ tree }) => !isKept(tree)).map(({ field, tree }) => [field, toJsonValue(tree, field)]),
+  );
+  const live = splitQuery(recall.url_query, JSON.parse(current.secret));
+  return withWritten(withAddedFields(original, current) ?? original, wanted, (field) => valueAt(live, field), recall);
+}
+
+/** The added fields as the original's method sends them: a PUT leaves a missing field out, and other methods send null. */
+function inMethodOf(original: Previous, current: Previous, added: readonly string[]): unknown {
+  const body: unknown = JSON.parse(current.secret);
+  const [wasPut, isPut] = [original, current].map(({ form }) => form?.['method'] === 'PUT');
+  if (wasPut === isPut) return body;
+  const missing = added.filter((field) => (valueAt(body, field) ?? null) === null);
+  return wasPut
+    ? withoutFields(body, missing)
+    : missing.reduce((whole, field) => withValueAt(whole, field, null), body);
+}
+
 /** A template or a URL's query does not have the fields under their own names, so those cannot be added. */
-export function extendOriginal(original: Previous, current: Previous): Previous | undefined {
+function withAddedFields(original: Previous, current: Previous): Previous | undefined {
   const [saved, now] = [coverageOf(original), coverageOf(current)];
   if (!saved?.sendsFields || !now?.sendsFields) return undefined;
   const added = outside(now.managed, saved.managed).filter((field) => !field.includes('?'));
   if (added.length === 0) return undefined;
   const first: unknown = JSON.parse(original.secret);
   // An added map may enclose a field that was overwritten earlier.
-  const body = copyFields(first, saved.managed, copyFields(JSON.parse(current.secret), added, first));
+  const body = copyFields(first, saved.managed, copyFields(inMethodOf(original, current, added), added, first));
   const coverage = { ...saved, managed: [...saved.managed, ...added], kept: outside(saved.kept, added) };
   return { secret: JSON.stringify(body), form: { ...original.form, coverage: JSON.stringify(coverage) } };
+}
+
+export async function compareOriginal(
+  live: LiveResource,
+  original: Previous,
+  call: OpCall,
+): Promise<OriginalComparison | undefined> {
+  const [recall, saved] = [recallOf(live.recall, live.key), coverageOf(original)];
+  if (!saved?.sendsFields) return undefined;
+  const found = await orGone(relocate(recall, providerId(live), call), recall.gone);
+  const body: unknown = JSON.parse(original.secret);
+  const split = splitQuery(recall.url_query, body);
+  const states =
+    found &&
+    fieldStates(
+      original,
+      saved.managed,
+      (field) => valueAt(split, field),
+      (field) => valueAt(found.item, field),
+    );
+  if (!states) return undefined;
+  const spared = states.edited.filter((field) => !recall.fields.some((declared) => overlaps(field, declared)));
+  // Like a `keep` field, a spared one is sent with its live value.
+  const coverage = { ...saved, managed: outside(saved.managed, spared), kept: [...saved.kept, ...spared] };
+  const rest = { ...original, form: { ...original.form, coverage: JSON.stringify(coverage) } };
+  return { ours: outside(states.ours, spared), edited: states.edited, spared, rest };
 }
 
 export async function whyNotRestored(

@@ -1,0 +1,60 @@
+/**
+ * Records with an adopted resource's original what Lockkeeper wrote to each field. The ledger's fingerprint does not cover every overwritten
+ * field, such as one that the line has dropped, so it cannot tell our value there from an outside edit.
+ */
+import { z } from 'zod';
+import { canonicalJson } from '../../../json/canonical-json.ts';
+import { sha256 } from '../../../json/sha256.ts';
+import type { FieldStates, Previous } from '../../../model/op/resource.ts';
+import { isWithin } from '../pointer.ts';
+import { comparable, type WithSets } from '../sets.ts';
+import { isEmpty } from './members.ts';
+
+const writtenSchema = z.array(z.object({ field: z.string(), sets: z.array(z.string()), hashes: z.array(z.string()) }));
+type Written = z.infer<typeof writtenSchema>[number];
+type ValueOf = (field: string) => unknown;
+
+const writtenIn = ({ form }: Previous): Written[] => writtenSchema.parse(JSON.parse(String(form?.['written'] ?? '[]')));
+
+export const overlaps = (one: string, other: string): boolean => isWithin(one, other) || isWithin(other, one);
+
+function hashOf(sets: WithSets, field: string, valueIn: ValueOf): string {
+  const value = comparable(sets, field, valueIn(field));
+  return sha256(canonicalJson(isEmpty(value) ? null : value));
+}
+
+/** Adds a write that is about to be sent. It may fail, so a live value that was ours stays ours. */
+export function withWritten(
+  original: Previous,
+  wanted: ReadonlyMap<string, unknown>,
+  live: ValueOf,
+  { sets = [] }: WithSets = {},
+): Previous {
+  const earlier = writtenIn(original);
+  const added = [...wanted].map(([field, value]): Written => {
+    const isOurs = earlier.some((one) => one.field === field && one.hashes.includes(hashOf(one, field, live)));
+    const hashes = [() => value, ...(isOurs ? [live] : [])].map((valueIn) => hashOf({ sets }, field, valueIn));
+    return { field, sets: sets.filter((name) => isWithin(name, field)), hashes };
+  });
+  const others = earlier.filter((one) => !added.some(({ field }) => overlaps(field, one.field)));
+  return { ...original, form: { ...original.form, written: JSON.stringify([...others, ...added]) } };
+}
+
+/** Undefined for an original that an earlier version saved. A field whose write is not recorded counts as ours. */
+export function fieldStates(
+  original: Previous,
+  fields: readonly string[],
+  saved: ValueOf,
+  live: ValueOf,
+): FieldStates | undefined {
+  if (original.form?.['written'] === undefined) return undefined;
+  const written = writtenIn(original);
+  const states = { ours: [] as string[], edited: [] as string[] };
+  for (const field of fields) {
+    const write = written.find((one) => one.field === field);
+    const hash = hashOf(write ?? {}, field, live);
+    if (hash !== hashOf(write ?? {}, field, saved))
+      states[write && !write.hashes.includes(hash) ? 'edited' : 'ours'].push(field);
+  }
+  return states;
+}
