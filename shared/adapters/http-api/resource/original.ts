@@ -1,4 +1,6 @@
 /** Keeps an adopted object's original fields complete as its line changes, and checks that they came back. */
+
+import { isPlainMap } from '../../../json/json-value.ts';
 import type { OpCall } from '../../../model/op/call.ts';
 import type { LiveResource, OriginalComparison, Previous } from '../../../model/op/resource.ts';
 import type { ResolvedParams } from '../../../model/op/value.ts';
@@ -8,7 +10,7 @@ import { isWithin, valueAt, withoutFields, withValueAt } from '../pointer.ts';
 import { comparable } from '../sets.ts';
 import { orGone } from '../status-errors.ts';
 import { isEmpty } from '../unmanaged/members.ts';
-import { fieldStates, overlaps, withWritten } from '../unmanaged/written-fields.ts';
+import { editedMembers, fieldStates, overlaps, withMembersOf, withWritten } from '../unmanaged/written-fields.ts';
 import { relocate } from './locate.ts';
 import { type ResourceRecall, recallOf } from './recall.ts';
 import { providerId } from './requests.ts';
@@ -16,6 +18,9 @@ import { coverageOf } from './restore.ts';
 import { isKept, resourceSpec } from './spec.ts';
 import { whyStrategyIsOff } from './unleash-flag.ts';
 import { splitQuery } from './url-query.ts';
+
+/** Their hashes must fit in the ledger item. Beyond this, every changed member of an edited map is left and reported. */
+const maxMembers = 200;
 
 const outside = (fields: readonly string[], covered: readonly string[]): string[] =>
   fields.filter((field) => !covered.some((outer) => isWithin(field, outer)));
@@ -29,9 +34,11 @@ const copyFields = (from: unknown, fields: readonly string[], to: unknown): unkn
 export function extendOriginal(original: Previous, current: Previous, params: ResolvedParams): Previous | undefined {
   if (!coverageOf(original)?.sendsFields) return undefined;
   const { fields, recall } = resourceSpec(params);
-  const wanted = new Map(
-    fields.filter(({ tree }) => !isKept(tree)).map(({ field, tree }) => [field, toJsonValue(tree, field)]),
-  );
+  const values = fields
+    .filter(({ tree }) => !isKept(tree))
+    .map(({ field, tree }) => [field, toJsonValue(tree, field)] as const);
+  const members = values.flatMap(([field, value]) => withMembersOf(field, value));
+  const wanted = new Map<string, unknown>(members.length > maxMembers ? values : members);
   const live = splitQuery(recall.url_query, JSON.parse(current.secret));
   return withWritten(withAddedFields(original, current) ?? original, wanted, (field) => valueAt(live, field), recall);
 }
@@ -70,20 +77,31 @@ export async function compareOriginal(
   const found = await orGone(relocate(recall, providerId(live), call), recall.gone);
   const body: unknown = JSON.parse(original.secret);
   const split = splitQuery(recall.url_query, body);
-  const states =
-    found &&
-    fieldStates(
-      original,
-      saved.managed,
-      (field) => valueAt(split, field),
-      (field) => valueAt(found.item, field),
-    );
+  const before = (field: string): unknown => valueAt(split, field);
+  const now = (field: string): unknown => valueAt(found?.item, field);
+  const states = found && fieldStates(original, saved.managed, before, now);
   if (!states) return undefined;
-  const spared = states.edited.filter((field) => !recall.fields.some((declared) => overlaps(field, declared)));
+  const isDropped = (field: string): boolean => !recall.fields.some((declared) => overlaps(field, declared));
+  const isMap = (field: string): boolean => isPlainMap(now(field));
+  const whole = states.edited.filter((field) => isDropped(field) && !isMap(field));
+  const maps = outside(saved.managed, recall.fields).filter(isMap);
+  const members = outside(
+    maps.flatMap((map) => editedMembers(original, map, before, now)),
+    whole,
+  ).filter(isDropped);
+  const spared = [...new Set([...whole, ...members])];
   // Like a `keep` field, a spared one is sent with its live value.
-  const coverage = { ...saved, managed: outside(saved.managed, spared), kept: [...saved.kept, ...spared] };
-  const rest = { ...original, form: { ...original.form, coverage: JSON.stringify(coverage) } };
-  return { ours: outside(states.ours, spared), edited: states.edited, spared, rest };
+  const coverage = { ...saved, managed: outside(saved.managed, whole), kept: [...saved.kept, ...whole] };
+  const restored = copyFields(
+    found.item,
+    spared.filter((field) => !field.includes('?')),
+    body,
+  );
+  const rest = { secret: JSON.stringify(restored), form: { ...original.form, coverage: JSON.stringify(coverage) } };
+  const mixed = states.edited.filter(
+    (field) => maps.includes(field) && !sameJson(valueAt(restored, field), now(field)),
+  );
+  return { ours: [...outside(states.ours, whole), ...mixed], edited: states.edited, spared, rest };
 }
 
 export async function whyNotRestored(
@@ -108,7 +126,11 @@ function differingFrom(original: Previous, recall: ResourceRecall, item: unknown
   const coverage = coverageOf(original);
   const body = splitQuery(recall.url_query, JSON.parse(original.secret));
   return (coverage?.sendsFields ? coverage.managed : []).filter((field) => {
-    const [sent, shown] = [body, item].map((object) => comparable(recall, field, valueAt(object, field)));
-    return !(isEmpty(sent) && isEmpty(shown)) && !sameJson(sent, shown);
+    const [sent, shown] = [body, item].map((object) => filledLeaves(comparable(recall, field, valueAt(object, field))));
+    return !sameJson(sent, shown);
   });
 }
+
+/** A patch sends null for a missing member, and an API may return it as empty. */
+const filledLeaves = (value: unknown): unknown =>
+  Object.fromEntries(withMembersOf('', value).filter(([, member]) => !isPlainMap(member) && !isEmpty(member)));

@@ -4,9 +4,10 @@
  */
 import { z } from 'zod';
 import { canonicalJson } from '../../../json/canonical-json.ts';
+import { isPlainMap } from '../../../json/json-value.ts';
 import { sha256 } from '../../../json/sha256.ts';
 import type { FieldStates, Previous } from '../../../model/op/resource.ts';
-import { isWithin } from '../pointer.ts';
+import { childPointer, isWithin, parsePointer } from '../pointer.ts';
 import { comparable, type WithSets } from '../sets.ts';
 import { isEmpty } from './members.ts';
 
@@ -57,4 +58,31 @@ export function fieldStates(
       states[write && !write.hashes.includes(hash) ? 'edited' : 'ours'].push(field);
   }
   return states;
+}
+
+/** A value and, if it is a map, its members at every depth. */
+export const withMembersOf = (field: string, value: unknown): [string, unknown][] => [
+  [field, value],
+  ...Object.entries(isPlainMap(value) ? value : {}).flatMap(([name, member]) =>
+    withMembersOf([...parsePointer(field), name].reduce(childPointer, ''), member),
+  ),
+];
+
+/** The members that someone else has set or removed in a map that Lockkeeper once wrote whole. */
+export function editedMembers(original: Previous, map: string, saved: ValueOf, live: ValueOf): string[] {
+  const written = writtenIn(original).filter(({ field }) => isWithin(field, map));
+  if (written.some((one) => one.field === map && one.hashes.includes(hashOf(one, map, live)))) return [];
+  const members = new Set(
+    [saved, live].flatMap((valueIn) =>
+      withMembersOf(map, valueIn(map))
+        .slice(1)
+        .map(([field]) => field),
+    ),
+  );
+  return [...members].filter((field) => {
+    if (isPlainMap(live(field))) return false;
+    const write = written.find((one) => one.field === field);
+    const hash = hashOf(write ?? {}, field, live);
+    return hash !== hashOf(write ?? {}, field, saved) && (write ? !write.hashes.includes(hash) : !isEmpty(live(field)));
+  });
 }
