@@ -13,6 +13,7 @@ type Item = { name: string; values: number[] };
 const failures: Record<string, Problem> = {
   '/refused': { code: 'PROVIDER_INVALID', message: 'Conflicts', details: { status: 422 } },
   '/locked': { code: 'PROVIDER_TRANSIENT', message: 'Internal Server Error', details: { status: 500 } },
+  '/clients': { code: 'PROVIDER_TRANSIENT', message: 'unknown_error', details: { status: 500 } },
   '/config': { code: 'PROVIDER_NOT_FOUND', message: 'CONFIGURATION_NOT_FOUND', details: { status: 404 } },
 };
 
@@ -53,6 +54,20 @@ test.each([
   ['in lower case', [object('A')]],
   ['remove the line', [object('a'), object('a', '/zone', [])]],
   ['prune the old line', [object('a'), object('b', '/refused')]],
+  [
+    'each value of `redirectUris`.',
+    [
+      {
+        ...object('a'),
+        create: { path: '/clients' },
+        fields: { description: 'x'.repeat(255), redirectUris: ['x'.repeat(256)] },
+      },
+    ],
+  ],
+  [
+    'each value of `description`.',
+    [object('a'), { ...object('a', '/clients'), fields: { description: 'x'.repeat(256) } }],
+  ],
   ['order them with', [object('a', '/locked')]],
   ['gone_status: [422]', [{ op: 'resource', read: { path: '/refused' }, create: { path: '/zone' } }]],
   ['open Authentication', [{ op: 'list_item', parent: { path: '/config' }, list_path: '/domains', item: 'a' }]],

@@ -7,6 +7,7 @@ import { partAt, textAt } from '../params/value-tree.ts';
 import { apiOf } from './api-block.ts';
 import { type SendOptions, sendGraphql } from './graphql.ts';
 import { statusOf } from './status-errors.ts';
+import { explainOverlong } from './unmanaged/keycloak-client.ts';
 
 /** Where a write goes: a method and path, or a GraphQL operation. */
 export interface Endpoint {
@@ -27,7 +28,11 @@ export async function sendWrite(
   const { encoding = 'json', media_type } = apiOf(call.provider);
   const type = contentType ?? (encoding === 'json' ? media_type : undefined);
   const request = { method: method as ProviderRequest<unknown>['method'], path, body, encoding };
-  return call.http.send({ ...request, ...(type && { contentType: type }), ...options, answer: z.unknown() });
+  return call.http
+    .send({ ...request, ...(type && { contentType: type }), ...options, answer: z.unknown() })
+    .catch((thrown: unknown) => {
+      throw explainOverlong(thrown, body);
+    });
 }
 
 /** Resolves to undefined if a REST API accepts the write but responds with text, such as `OK`. */
