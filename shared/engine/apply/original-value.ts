@@ -9,6 +9,7 @@ import type { WorkerPorts } from '../../runtime/ports.ts';
 import { canDecrypt, encrypt, tryDecrypt } from '../../secrets/encryption.ts';
 import { fingerprint } from '../../secrets/fingerprint.ts';
 import type { EvaluatedResource, InspectContext, Inspection } from '../inspect/context.ts';
+import { toLookupTarget } from './intents.ts';
 
 const previousSchema = z.object({ secret: z.string(), form: z.record(z.string(), scalar).optional() });
 
@@ -52,7 +53,7 @@ function extended(
   const { original } = entry;
   if (!original || !op.extendOriginal) return original;
   const [saved, current] = [orUndefined(() => decryptOriginal(ports, entry, original)), capture()];
-  const whole = saved && current && op.extendOriginal(saved, current, params);
+  const whole = saved && current && op.extendOriginal(saved, current, params, toLookupTarget(entry));
   if (!whole) return original;
   ports.redactor.register(whole.secret, `original value of ${entry.label}`);
   return { ...original, sealed: encrypt(ports.keys.sealing, JSON.stringify(whole), originalContext(entry)) };

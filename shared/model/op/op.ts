@@ -148,8 +148,13 @@ export interface Op<L = unknown> {
   captureWritten?(key: string, params: ResolvedParams): Previous | undefined;
   /** Writes back a value that `capture` returned for the same resource. Must be safe to repeat, and succeed if the parent is gone. */
   restore?(resource: LiveResource, previous: Previous, call: OpCall): Promise<void>;
-  /** For an op that captures only the line's fields: adds those of `current` that `original` lacks, and what `params` will write. At the first update, both are the same. Undefined to change nothing. Pure. */
-  extendOriginal?(original: Previous, current: Previous, params: ResolvedParams): Previous | undefined;
+  /** For an op that captures only the line's fields: adds those of `current` that `original` lacks, and what `params` will write. At the first update, both are the same. Later, `recorded` is what the ledger has. Undefined to change nothing. Pure. */
+  extendOriginal?(
+    original: Previous,
+    current: Previous,
+    params: ResolvedParams,
+    recorded?: Remembered,
+  ): Previous | undefined;
   /** Reads an adopted resource before its removal, and compares it field by field. Undefined leaves the decision to its hash. */
   compareOriginal?(resource: LiveResource, original: Previous, call: OpCall): Promise<OriginalComparison | undefined>;
   /** Reads what `restore` did not bring back of an adopted resource. The text is shown, so it must hold no values. */

@@ -391,3 +391,24 @@ it.each([
   await op.restore?.(await live(), whole, call);
   expect(state.object).toEqual({ size: 1 });
 });
+
+it.each([
+  [put.update, {}],
+  [mergePatchUpdate, merging],
+])('an original that 0.2.0 saved for %j gains new fields, and names one that it lacks', async (update, behavior) => {
+  const { api, state } = server({ size: 2, tier: 'ours', note: 'theirs' }, behavior);
+  const earlier = { size: 2, tier: 'ours' };
+  const recorded = await connect(api, { ...thing, update, fields: earlier }).live();
+  const { op, params, call, read, apply, live } = connect(api, {
+    ...thing,
+    update,
+    fields: { ...earlier, note: 'ours' },
+  });
+  const current = op.capture?.('', await read(), params) as Previous;
+  const { coverage: _, ...form } = current.form ?? {};
+  const whole = op.extendOriginal?.({ secret: '{"size":1}', form }, current, params, recorded) as Previous;
+  await apply();
+  await op.restore?.(await live(), whole, call);
+  expect(state.object).toMatchObject({ size: 1, note: 'theirs' });
+  expect(await op.whyNotRestored?.(await live(), whole, call)).toBe('an earlier version may not have saved `tier`');
+});
