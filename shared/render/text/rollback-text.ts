@@ -9,8 +9,17 @@ import { isToolLine } from './values-hint.ts';
 
 const [maxLines, maxStays] = [10, 12];
 
+const [headLength, tailLength] = [25, 55];
+
+/** Cuts the middle, because the end of a label or path is what distinguishes it from its neighbors. */
+function shortName(name: string): string {
+  const characters = [...plain(name)];
+  const excess = characters.length - headLength - tailLength;
+  return (excess > 0 ? characters.toSpliced(headLength, excess, '…') : characters).join('');
+}
+
 const list = (names: readonly string[], more = 0): string =>
-  `${names.map((name) => plain(name, 80).replaceAll('`', "'")).join(', ')}${more > 0 ? ` and ${more} more` : ''}`;
+  `${names.map((name) => shortName(name).replaceAll('`', "'")).join(', ')}${more > 0 ? ` and ${more} more` : ''}`;
 
 const lineList = (ids: readonly string[]): string => list(ids.slice(0, maxLines), ids.length - maxLines);
 

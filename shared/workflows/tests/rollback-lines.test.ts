@@ -539,3 +539,11 @@ test('a line has gone back, although a hand edit of its dependency then stops th
   const head = await readHead(harness.memory.table, scopeOf('main', 'production'));
   expect(liveCommitsOf(head)?.lines).toEqual({ limit: commitOf('2') });
 });
+
+test('a long label of what stays keeps its end', async () => {
+  const { release, rollBack } = createRollbacks();
+  await release('one', [setting('price', 1)]);
+  await release('two', [{ id: 'price', things: { price: 2, [`${'parent_'.repeat(15)}item`]: 1 } }]);
+
+  expect(rollbackTexts(await rollBack())[1]).toMatch(/\(thing parent\w+…\w+_item\)\.$/);
+});
