@@ -217,7 +217,7 @@ function headOf(row: Row, { at, environments }: DashboardData): string {
 function nextOf({ failed, ...row }: Row, at: CommandTarget): string {
   if (failed === undefined || !Object.hasOwn(codes, failed.code)) return '';
   const place = { ...contextOfRow(row, at), run: failed.run, line: failed.line ?? row.line };
-  const hint = qualifyCommands(codes[failed.code].hint, place);
+  const hint = qualifyCommands(failed.hint ?? codes[failed.code].hint, place);
   // Older rows do not name the line that failed.
   return ` **Next:** ${message(hasPlaceholder(hint) ? qualifyCommands('Run `lockkeeper log <run>` for details.', place) : hint)}`;
 }

@@ -10,6 +10,7 @@ import { type RowAddress, updateRow, withoutUndefined } from '../../store/dashbo
 import { readHead } from '../../store/ledger/head.ts';
 import { isNewerOpen, isShownOnDashboard, recordOpenRun, rowAddressOf, toOpenRun } from './record-run.ts';
 import { countByKind, countedAs, groupPending, stableSource, truncateChanges } from './row-changes.ts';
+import { rowProblem } from './row-problem.ts';
 
 /** Shows a plan that awaits approval as pending changes. For a run started from the dashboard, the row already has them. `lines` must be masked. */
 export async function recordPlanOnDashboard(
@@ -51,7 +52,7 @@ function failureIn(lines: readonly RunLine[], source: Source): FailedPreview | u
   const leftOut = lines.filter((line) => line.result && isLeftOut(line.result));
   const { spec, result } = firstCause(leftOut, (line) => line.result?.problem) ?? {};
   if (!spec || !result?.problem) return undefined;
-  return { ...source, code: result.problem.code, message: result.problem.message, line: spec.id };
+  return { ...source, ...rowProblem(result.problem), line: spec.id };
 }
 
 /** A stack has only one checkbox, because applying its pending changes also repairs its drift. */

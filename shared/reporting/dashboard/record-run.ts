@@ -1,4 +1,3 @@
-import type { Code } from '../../errors/codes.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import { stackOpOf } from '../../model/op/line-kind.ts';
 import { isHeldBack } from '../../model/promotion/promotion.ts';
@@ -27,6 +26,7 @@ import {
 import { failedOnDrift, invalidatesRow, leftStateUnknown, wroteNothing } from '../../store/dashboard/run-outcome.ts';
 import { readHead } from '../../store/ledger/head.ts';
 import { issueKey } from '../../table/keys.ts';
+import { type RowProblem, rowProblem } from './row-problem.ts';
 import { type StackRowResult, stackResultPatch } from './stack-result.ts';
 
 export const rowAddressOf = ({ repository, plan, environment }: Run) => ({ repository, plan: plan.name, environment });
@@ -196,8 +196,8 @@ function applied(
   };
 }
 
-function failureOf({ problem, lines }: RunReport): { code: Code; message: string; line?: string } {
+function failureOf({ problem, lines }: RunReport): RowProblem & { line?: string } {
   const first = problem ?? firstCause(lines, (line) => line.problem)?.problem;
   const line = first && lines.find((one) => one.problem?.message === first.message)?.id;
-  return { code: first?.code ?? 'INTERNAL', message: first?.message ?? 'The run failed.', ...(line && { line }) };
+  return { ...rowProblem(first), ...(line && { line }) };
 }

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { createHarness, type Harness, repository } from '../../../test/support/harness/harness.ts';
 import type { Row } from '../../store/dashboard/row.ts';
 import type { Findings, LineFinding } from '../../store/scans/findings.ts';
-import { rowsNow } from './dashboard.fixture.ts';
+import { bodyNow, harnessWithDashboard, pushed, rowsNow } from './dashboard.fixture.ts';
 import { recordScanOnDashboard } from './record-scan.ts';
 
 const line = (id: string, resources: LineFinding['resources'], more: Partial<LineFinding> = {}): LineFinding => ({
@@ -58,6 +58,18 @@ const repair = (digest: string) => ({ repair: { digest: digest.repeat(64), lines
 const [early, late] = ['2026-01-06T08:00:00.000Z', '2026-01-06T09:00:00.000Z'];
 
 describe('recording a scan', () => {
+  it.each(['plan', 'line'])('shows the failed %s’s own advice', async (scope) => {
+    const harness = harnessWithDashboard();
+    await pushed(harness, 'one', [{ id: 'a', things: { x: '1' } }]);
+    const problem = { code: 'POLICY_DENIED', message: 'The host is private.', hint: 'Run it in CI.' } as const;
+    const failed = line('a', [], { looked: 'failed', failed: { step: 'preview', problem, times: 1, since: early } });
+
+    await found(harness, findings('scan', 9, late, [], scope === 'plan' ? { problem } : { lines: [failed] }));
+    await harness.quiet();
+
+    expect(bodyNow(harness)).toContain('The host is private. **Next:** Run it in CI.');
+  });
+
   it('shows the failure that blocked the other lines', async () => {
     const lines = (['DEPENDENCY_BLOCKED', 'PROVIDER_AUTH'] as const).map((code, index) =>
       line(`line${index}`, [], {

@@ -32,6 +32,7 @@ import {
   truncateChanges,
   truncateToFit,
 } from './row-changes.ts';
+import { rowProblem } from './row-problem.ts';
 
 /**
  * Updates dashboard rows from a scan. Older results never replace newer ones, and a failed scan keeps the existing data. A partial scan does
@@ -85,7 +86,7 @@ function findingsForStack(
 function after(before: RowContent, findings: Findings): RowContent {
   const { run, commit, asOf, problem, lines, partial } = findings;
   const source: Source = { run, commit, asOf };
-  if (problem) return { ...before, failed: { ...source, code: problem.code, message: problem.message } };
+  if (problem) return { ...before, failed: { ...source, ...rowProblem(problem) } };
   const unscanned = new Set(lines.filter(isUnscanned).map(({ id }) => id));
   return withoutUndefined({
     ...before,
@@ -136,7 +137,7 @@ function previewOf(
   const line =
     unplanned.length > 0 ? firstCause([...unplanned, ...failing], ({ failed }) => failed?.problem) : undefined;
   const problem = line?.failed?.problem;
-  if (problem) return { failed: { ...source, line: line.id, code: problem.code, message: problem.message } };
+  if (problem) return { failed: { ...source, line: line.id, ...rowProblem(problem) } };
   return { failed: partial || unscanned.size > 0 ? before.failed : undefined };
 }
 

@@ -5,6 +5,7 @@ import { appliesPlan } from '../../model/run/run-kind.ts';
 import type { Source } from '../../store/dashboard/row.ts';
 import { type RowContent, type RowPatch, resetRow } from '../../store/dashboard/row-store.ts';
 import { invalidatesRow } from '../../store/dashboard/run-outcome.ts';
+import { rowProblem } from './row-problem.ts';
 
 /** A run's result for one stack. `live`: the tool refreshed the live state. */
 export interface StackRowResult {
@@ -46,7 +47,7 @@ export function stackResultPatch(
       // A failed dashboard request does not invalidate the pending changes, and a failed dependency is reported in its own row.
       return isDashboardRun(run) || code === 'DEPENDENCY_BLOCKED'
         ? {}
-        : { failed: { ...source, code, message: problem?.message ?? 'The run failed.' } };
+        : { failed: { ...source, ...rowProblem(problem) } };
     default:
       return {};
   }

@@ -89,6 +89,8 @@ export interface FailedPreview extends Source {
   readonly code: Code;
   /** Masked. */
   readonly message: string;
+  /** Masked. Without it, the hint of `code` applies. */
+  readonly hint?: string;
 }
 
 /** A failed drift check. The row keeps its earlier drift data. */
