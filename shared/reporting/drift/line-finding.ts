@@ -3,6 +3,7 @@ import type { LedgerLine } from '../../model/ledger/entry.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { RunLine } from '../../model/run/run-line.ts';
 import type { KnownResource, ScannedLine } from '../../model/scan/scanned-line.ts';
+import { lastWriterOf } from '../../store/ledger/written-by.ts';
 import type { DriftState } from '../../store/scans/drift-state.ts';
 import type { LineFinding } from '../../store/scans/findings.ts';
 
@@ -20,7 +21,7 @@ interface FindingInput {
  */
 export function buildLineFinding({ run, line, known, ledger }: FindingInput): LineFinding {
   const { id, adapter, op, commit } = line.spec;
-  const lastRun = ledger?.lastRun ?? known?.lastRun;
+  const lastRun = ledger ? lastWriterOf(ledger) : known?.lastRun;
   const base = { id, adapter, op, deeds: [], ...definedFields({ lastRun, commit }), ...stackOf(line) };
   const previous = {
     resources: known?.drifted ?? [],

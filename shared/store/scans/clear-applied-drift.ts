@@ -7,6 +7,7 @@ import { runScope } from '../../model/run/run-scope.ts';
 import { isTargeted } from '../../model/run/selection.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { inBatches } from '../../table/in-batches.ts';
+import { lastWriterOf } from '../ledger/written-by.ts';
 import { withApproved } from '../runs/line-detail.ts';
 import { readLinesOfRound } from '../runs/run-store.ts';
 import { type DriftState, readDriftStates, updateDriftState } from './drift-state.ts';
@@ -33,7 +34,7 @@ export async function clearAppliedDrift(
     (one) => clean.has(one.line) && hasFindings(one),
   );
   if (known.length === 0) return;
-  const wrote = new Map(ledger.map((line) => [line.line, line.lastRun]));
+  const wrote = new Map(ledger.map((line) => [line.line, lastWriterOf(line)]));
   const approved = await approvedAddresses(ports, run);
   await inBatches(known, (one) =>
     updateDriftState(ports, scope, one.line, one, (before) =>

@@ -1,0 +1,19 @@
+import { expect, it } from 'vitest';
+import type { LedgerLine } from '../../model/ledger/entry.ts';
+import type { Run } from '../../model/run/run.ts';
+import type { RunLine } from '../../model/run/run-line.ts';
+import { buildLineFinding } from './line-finding.ts';
+
+const created = { createdBy: 'lockkeeper', run: 'first' };
+
+it.each([
+  ['updated a resource', [created, { ...created, updatedBy: 'last' }], 'last'],
+  ['only marked an orphan', [{ ...created, orphan: true }], 'first'],
+  ['only adopted a matching resource', [{ createdBy: 'adopted', run: 'last' }], undefined],
+  ['wrote nothing after two others', [created, { ...created, updatedBy: 'second' }], undefined],
+])('names no run but a writer if the last one %s', (_case, entries, expected) => {
+  const ledger = { lastRun: 'last', entries } as unknown as LedgerLine;
+  const [run, line] = [{ id: 'scan' } as Run, { spec: { id: 'a' } } as RunLine];
+
+  expect(buildLineFinding({ run, line, known: undefined, ledger }).lastRun).toBe(expected);
+});
