@@ -6,8 +6,8 @@ import type { Resolved, ResolvedParams } from '../../model/op/value.ts';
 import { partAt, textAt } from '../params/value-tree.ts';
 import { apiOf } from './api-block.ts';
 import { type SendOptions, sendGraphql } from './graphql.ts';
+import { explainOverlong } from './keycloak-limits.ts';
 import { statusOf } from './status-errors.ts';
-import { explainOverlong } from './unmanaged/keycloak-client.ts';
 
 /** Where a write goes: a method and path, or a GraphQL operation. */
 export interface Endpoint {

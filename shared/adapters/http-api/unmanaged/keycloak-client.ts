@@ -1,8 +1,6 @@
-/** Refuses updates of a Keycloak client that delete what no restore can bring back, whichever fields are sent with them, and explains writes that Keycloak fails. */
-import { codedError, LockkeeperError } from '../../../errors/error.ts';
-import { listed } from '../../../text/quoted.ts';
+/** Refuses updates of a Keycloak client that delete what no restore can bring back, whichever fields are sent with them. */
+import { codedError } from '../../../errors/error.ts';
 import { valueAt } from '../pointer.ts';
-import { statusOf } from '../status-errors.ts';
 
 interface ClientUpdate {
   readonly live: unknown;
@@ -52,19 +50,4 @@ export function requireRestorable(update: ClientUpdate): void {
       'Lockkeeper will not change the protocol of this Keycloak client: Keycloak would add client scopes that no restore removes.',
       'Choose another client ID, or keep the protocol. The built-in client recipes manage only OpenID Connect clients.',
     );
-}
-
-const columnLength = 255;
-const limitedFields = ['clientId', 'name', 'description', 'redirectUris', 'webOrigins'];
-
-/** Keycloak leaves these lengths to its database, and then answers 500 without a reason. */
-export function explainOverlong(thrown: unknown, body: unknown): unknown {
-  if (!(thrown instanceof LockkeeperError) || statusOf(thrown) !== 500 || !thrown.message.includes('unknown_error'))
-    return thrown;
-  const overlong = limitedFields.filter((field) =>
-    [valueAt(body, field)].flat().some((value) => typeof value === 'string' && value.length > columnLength),
-  );
-  if (overlong.length === 0) return thrown;
-  const hint = `Keycloak stores at most ${columnLength} characters for each value of ${listed(overlong, 'and')}. Shorten it, then run again.`;
-  return new LockkeeperError({ ...thrown.problem, hint }, { cause: thrown });
 }
