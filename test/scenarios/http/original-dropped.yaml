@@ -6,7 +6,16 @@ plan: &plan
   version: 1
   providers: { http: { apps: { base_url: https://api.apps.example, auth: { bearer_env: APPS_TOKEN } } } }
   changes:
-    - &app { id: app, adapter: http, op: resource, api: apps, read: { path: /app }, create: { path: /app }, update: { method: PUT }, fields: { a: 2 } }
+    - &app {
+        id: app,
+        adapter: http,
+        op: resource,
+        api: apps,
+        read: { path: /app },
+        create: { path: /app },
+        update: { method: PUT },
+        fields: { a: 2 },
+      }
 steps:
   - open: feat
     expect: { status: failed }
@@ -20,4 +29,9 @@ steps:
     expect: { status: complete }
   - edit: [{ rest.put: { path: /api.apps.example/app, body: { a: 1, b: 2, c: 3 } } }]
   - close: true
-    expect: { status: complete, kept: ["~the outside edit of `c` stays"], rest: { /api.apps.example/app: { a: 1, b: 1, c: 3 } } }
+    expect:
+      {
+        status: complete,
+        kept: ["~the outside edit of `c` stays"],
+        rest: { /api.apps.example/app: { a: 1, b: 1, c: 3 } },
+      }

@@ -6,7 +6,16 @@ plan: &plan
   version: 1
   providers: { http: { apps: { base_url: https://api.apps.example, auth: { bearer_env: APPS_TOKEN } } } }
   changes:
-    - &app { id: app, adapter: http, op: list_item, api: apps, parent: { path: /app, method: PUT }, list_path: /list, key_field: name, item: { name: x, a: 2 } }
+    - &app {
+        id: app,
+        adapter: http,
+        op: list_item,
+        api: apps,
+        parent: { path: /app, method: PUT },
+        list_path: /list,
+        key_field: name,
+        item: { name: x, a: 2 },
+      }
 steps:
   - open: feat
     expect: { status: failed }
@@ -21,4 +30,9 @@ steps:
     expect: { status: complete }
   - edit: [{ rest.put: { path: /api.apps.example/app, body: { list: [{ name: x, a: 2, b: 2, c: 2, d: 3 }] } } }]
   - close: true
-    expect: { status: complete, kept: ["~the outside edit of `d` stays"], rest: { /api.apps.example/app: { list: [{ name: x, a: 1, b: 3, c: 1, d: 3 }] } } }
+    expect:
+      {
+        status: complete,
+        kept: ["~the outside edit of `d` stays"],
+        rest: { /api.apps.example/app: { list: [{ name: x, a: 1, b: 3, c: 1, d: 3 }] } },
+      }

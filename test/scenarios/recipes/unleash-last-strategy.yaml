@@ -5,7 +5,15 @@ plan: &plan
   version: 1
   providers: { http: { unleash: { base_url: https://flags.example.com } } }
   changes:
-    - &staff { id: staff, recipe: unleash.flag_strategy, feature: cart, environment: dev, title: staff, context_name: appName, values: [a] }
+    - &staff {
+        id: staff,
+        recipe: unleash.flag_strategy,
+        feature: cart,
+        environment: dev,
+        title: staff,
+        context_name: appName,
+        values: [a],
+      }
     - &beta { <<: *staff, id: beta, title: beta }
 steps:
   - open: feat

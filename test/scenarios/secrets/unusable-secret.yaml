@@ -8,4 +8,5 @@ plan:
     - { id: web, adapter: vercel, op: env, values: { SESSION_KEY: { secret: env://SESION_KEY } } }
 steps:
   - open: feat
-    expect: { status: failed, writes: 0, lines: { web: { code: SECRET_UNRESOLVED } }, check: { says: check the reference } }
+    expect:
+      { status: failed, writes: 0, lines: { web: { code: SECRET_UNRESOLVED } }, check: { says: check the reference } }
