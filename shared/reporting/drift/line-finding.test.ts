@@ -9,9 +9,9 @@ const created = { createdBy: 'lockkeeper', run: 'first' };
 it.each([
   ['updated a resource', [created, { ...created, updatedBy: 'last' }], 'last'],
   ['only marked an orphan', [{ ...created, orphan: true }], 'first'],
-  ['only adopted a matching resource', [{ createdBy: 'adopted', run: 'last' }], undefined],
-  ['wrote nothing after two others', [created, { ...created, updatedBy: 'second' }], undefined],
-])('names no run but a writer if the last one %s', (_case, entries, expected) => {
+  ['only adopted a matching resource', [{ createdBy: 'adopted', run: 'last' }], 'last'],
+  ['wrote nothing after two others', [created, { ...created, updatedBy: 'second' }], 'last'],
+])('names the only writer, or else the last run, if that run %s', (_case, entries, expected) => {
   const ledger = { lastRun: 'last', entries } as unknown as LedgerLine;
   const [run, line] = [{ id: 'scan' } as Run, { spec: { id: 'a' } } as RunLine];
 

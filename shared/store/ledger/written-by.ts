@@ -34,11 +34,10 @@ export const writerOf = ({ command, action, manual, updatedBy, createdBy, run, u
     : (command?.last?.run ?? action?.run ?? updatedBy ?? (manual || createdBy === 'lockkeeper' ? run : undefined));
 
 /**
- * The run that last wrote one of the line's resources, if the ledger shows which. `lastRun` alone does not: a run also changes the record when
- * it marks an orphan or adopts a resource that already matches.
+ * The run that last wrote one of the line's resources. `lastRun` may only have marked an orphan or adopted a matching resource, but it
+ * stands in if the ledger shows no single writer.
  */
-export function lastWriterOf({ entries, lastRun }: LedgerLine): string | undefined {
-  const writers = new Set(entries.flatMap((entry) => writerOf(entry) ?? []));
-  if (writers.has(lastRun)) return lastRun;
-  return writers.size === 1 ? [...writers][0] : undefined;
+export function lastWriterOf({ entries, lastRun }: LedgerLine): string {
+  const [writer = lastRun, ...others] = new Set(entries.flatMap((entry) => writerOf(entry) ?? []));
+  return others.length === 0 ? writer : lastRun;
 }
