@@ -1,4 +1,5 @@
 import { LockkeeperError } from '../../errors/error.ts';
+import { ProviderError } from '../../http/provider-error.ts';
 import { listed } from '../../text/quoted.ts';
 import { valueAt } from './pointer.ts';
 import { statusOf } from './status-errors.ts';
@@ -8,7 +9,7 @@ const limitedFields = ['clientId', 'name', 'description', 'redirectUris', 'webOr
 
 /** Keycloak leaves these lengths to its database, and then answers 500 without a reason. */
 export function explainOverlong(thrown: unknown, body: unknown): unknown {
-  if (!(thrown instanceof LockkeeperError) || statusOf(thrown) !== 500 || !thrown.message.includes('unknown_error'))
+  if (!(thrown instanceof ProviderError) || statusOf(thrown) !== 500 || !thrown.providerText.includes('unknown_error'))
     return thrown;
   const overlong = limitedFields.filter((field) =>
     [valueAt(body, field)].flat().some((value) => typeof value === 'string' && value.length > columnLength),
