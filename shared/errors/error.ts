@@ -97,3 +97,7 @@ export function problemOf(thrown: unknown): Problem {
 /** The provider's response is not what the request should have given. */
 export const badResponse = (message: string, details?: Details<'PROVIDER_RESPONSE'>): LockkeeperError =>
   new LockkeeperError({ code: 'PROVIDER_RESPONSE', message, ...(details && { details }) });
+
+/** The same problem with other advice. */
+export const withHint = (error: LockkeeperError, hint: string): LockkeeperError =>
+  new LockkeeperError({ ...error.problem, hint }, { cause: error });

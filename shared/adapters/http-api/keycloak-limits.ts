@@ -1,4 +1,4 @@
-import { LockkeeperError } from '../../errors/error.ts';
+import { withHint } from '../../errors/error.ts';
 import { ProviderError } from '../../http/provider-error.ts';
 import { listed } from '../../text/quoted.ts';
 import { valueAt } from './pointer.ts';
@@ -16,5 +16,5 @@ export function explainOverlong(thrown: unknown, body: unknown): unknown {
   );
   if (overlong.length === 0) return thrown;
   const hint = `Keycloak stores at most ${columnLength} characters for each value of ${listed(overlong, 'and')}. Shorten it, then run again.`;
-  return new LockkeeperError({ ...thrown.problem, hint }, { cause: thrown });
+  return withHint(thrown, hint);
 }

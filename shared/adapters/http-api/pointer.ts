@@ -21,6 +21,8 @@ export function isWithin(field: string, outer: string): boolean {
   return parsePointer(outer).every((step, index) => step === steps[index]);
 }
 
+export const overlaps = (one: string, other: string): boolean => isWithin(one, other) || isWithin(other, one);
+
 /** In a JSON Pointer, `~` must be followed by 0 or 1. */
 export const isField = (text: string): boolean => !text.startsWith('/') || !/~(?![01])/.test(text);
 

@@ -1,5 +1,5 @@
 import { withDetails, withoutDetails } from '../../errors/details.ts';
-import { badResponse, codedError, hasCode, LockkeeperError } from '../../errors/error.ts';
+import { badResponse, codedError, hasCode, LockkeeperError, withHint } from '../../errors/error.ts';
 import { isBusy, mentionsExisting } from '../../http/classify.ts';
 import { sha256 } from '../../json/sha256.ts';
 import type { OpCall } from '../../model/op/call.ts';
@@ -87,8 +87,7 @@ async function sendCreates(writes: readonly VariableWrite[], call: OpCall): Retu
     if (!(thrown instanceof LockkeeperError)) throw thrown;
     if (isRejection(thrown) && reasonsOf(thrown).needsSensitive && canBeSensitive(writes))
       return sendCreates(writes.map(asSensitive), call);
-    if (isRejection(thrown) && reasonsOf(thrown).refusesBranch)
-      throw new LockkeeperError({ ...thrown.problem, hint: branchHint }, { cause: thrown });
+    if (isRejection(thrown) && reasonsOf(thrown).refusesBranch) throw withHint(thrown, branchHint);
     if (thrown.code !== 'PROVIDER_CONFLICT') throw thrown;
     const problem = withoutDetails(thrown.problem, 'exists');
     throw new LockkeeperError(writes.length === 1 ? withDetails(problem, { exists: true }) : problem, {

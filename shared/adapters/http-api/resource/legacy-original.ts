@@ -1,8 +1,7 @@
 /** Originals that 0.2.0 or earlier saved: an update body, with no record of its fields or of what was written to them. */
 import type { LiveResource, Previous } from '../../../model/op/resource.ts';
 import { listed } from '../../../text/quoted.ts';
-import { valueAt, withValueAt } from '../pointer.ts';
-import { overlaps } from '../unmanaged/written-fields.ts';
+import { overlaps, valueAt, withValueAt } from '../pointer.ts';
 import { recallOf } from './recall.ts';
 import { coverageOf } from './restore.ts';
 

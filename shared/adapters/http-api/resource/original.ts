@@ -6,11 +6,11 @@ import type { LiveResource, OriginalComparison, Previous } from '../../../model/
 import type { ResolvedParams } from '../../../model/op/value.ts';
 import { listed } from '../../../text/quoted.ts';
 import { sameJson, toJsonValue } from '../../params/value-tree.ts';
-import { isWithin, valueAt, withoutFields, withValueAt } from '../pointer.ts';
+import { isWithin, overlaps, valueAt, withoutFields, withValueAt } from '../pointer.ts';
 import { comparable } from '../sets.ts';
 import { orGone } from '../status-errors.ts';
 import { isEmpty } from '../unmanaged/members.ts';
-import { editedMembers, fieldStates, overlaps, withMembersOf, withWritten } from '../unmanaged/written-fields.ts';
+import { editedMembers, fieldStates, withMembersOf, withWritten } from '../unmanaged/written-fields.ts';
 import { relocate } from './locate.ts';
 import { type ResourceRecall, recallOf } from './recall.ts';
 import { providerId } from './requests.ts';

@@ -1,5 +1,5 @@
 /** Advice for failed requests that running again does not fix. */
-import { LockkeeperError } from '../../../errors/error.ts';
+import { LockkeeperError, withHint } from '../../../errors/error.ts';
 import { valueAt } from '../pointer.ts';
 import { statusOf } from '../status-errors.ts';
 import { isVersionRefusal } from '../unmanaged/known-objects.ts';
@@ -10,32 +10,31 @@ const missingParent = 'Check the names and IDs that the line puts in this path, 
 /** @param hasEarlier whether the line has recorded another object, which stays until it is pruned. */
 export function explainCreate(thrown: unknown, { create }: ResourceSpec, hasEarlier: boolean): unknown {
   if (!(thrown instanceof LockkeeperError)) return thrown;
-  const advised = (hint: string): LockkeeperError =>
-    new LockkeeperError({ ...thrown.problem, hint }, { cause: thrown });
-  if (thrown.code === 'PROVIDER_NOT_FOUND') return advised(missingParent);
+  if (thrown.code === 'PROVIDER_NOT_FOUND') return withHint(thrown, missingParent);
   if (isVersionRefusal(thrown))
-    return advised(
+    return withHint(
+      thrown,
       'Set `options.cas` in `create.body` to 0 for a new secret. A deleted secret keeps its version: use the `current_version` that `vault kv metadata get` shows.',
     );
   if (hasEarlier && ['PROVIDER_INVALID', 'PROVIDER_CONFLICT'].includes(thrown.code))
-    return advised(
+    return withHint(
+      thrown,
       'If the line’s earlier object is in the way, give the line a new `id`, apply, prune the old line, and apply again. Otherwise correct the rejected value.',
     );
   if (create.method === 'PATCH' && statusOf(thrown) === 500)
-    return advised('Run again. If several lines write to this path at once, order them with `depends_on`.');
+    return withHint(thrown, 'Run again. If several lines write to this path at once, order them with `depends_on`.');
   return thrown;
 }
 
 export function explainRead(thrown: unknown, { recall }: ResourceSpec): unknown {
   if (!(thrown instanceof LockkeeperError)) return thrown;
-  if (thrown.code === 'PROVIDER_NOT_FOUND')
-    return new LockkeeperError({ ...thrown.problem, hint: missingParent }, { cause: thrown });
+  if (thrown.code === 'PROVIDER_NOT_FOUND') return withHint(thrown, missingParent);
   // Vault answers 400 for a mount that does not exist yet.
   if (thrown.code !== 'PROVIDER_INVALID') return thrown;
   const status = statusOf(thrown);
   if (recall.find || recall.read_graphql || ![400, 422].includes(status)) return thrown;
   const hint = `Check the names in the path. If this is the API’s answer for a missing object, an \`http.resource\` line needs \`gone_status: [${status}]\`.`;
-  return new LockkeeperError({ ...thrown.problem, hint }, { cause: thrown });
+  return withHint(thrown, hint);
 }
 
 const lostHints = {

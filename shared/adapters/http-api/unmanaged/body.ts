@@ -3,7 +3,7 @@ import { LockkeeperError, type Problem } from '../../../errors/error.ts';
 import { isPlainMap } from '../../../json/json-value.ts';
 import { listed } from '../../../text/quoted.ts';
 import { sameJson } from '../../params/value-tree.ts';
-import { isWithin, parsePointer, valueAt, withoutFields } from '../pointer.ts';
+import { isWithin, overlaps, parsePointer, valueAt, withoutFields } from '../pointer.ts';
 import type { Endpoint } from '../write.ts';
 import { requireAuthorizationKept, requireRestorable } from './keycloak-client.ts';
 import { isErasedByPatch, isRekeyedByUpdate, mayBeInherited } from './known-objects.ts';
@@ -128,10 +128,7 @@ function datesEndedState(pointer: string, managed: readonly string[], before: un
 /** Warns of unmanaged fields that an update emptied or turned off. */
 export function lossWarnings(label: string, managed: readonly string[], before: unknown, after: unknown): Problem[] {
   const unmanaged = descendantsOf(before)
-    .filter(
-      ({ pointer, inList }) =>
-        !inList && !managed.some((field) => isWithin(pointer, field) || isWithin(field, pointer)),
-    )
+    .filter(({ pointer, inList }) => !inList && !managed.some((field) => overlaps(pointer, field)))
     .filter(({ pointer }) => !datesEndedState(pointer, managed, before, after));
   const lost = unmanaged
     .filter(({ pointer, value }) => isCleared(value, valueAt(after, pointer)))

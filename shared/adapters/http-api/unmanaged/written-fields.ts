@@ -7,17 +7,15 @@ import { canonicalJson } from '../../../json/canonical-json.ts';
 import { isPlainMap } from '../../../json/json-value.ts';
 import { sha256 } from '../../../json/sha256.ts';
 import type { FieldStates, Previous } from '../../../model/op/resource.ts';
-import { childPointer, isWithin, parsePointer } from '../pointer.ts';
+import { childPointer, isWithin, overlaps, parsePointer } from '../pointer.ts';
 import { comparable, type WithSets } from '../sets.ts';
-import { isEmpty } from './members.ts';
+import { descendantsOf, isEmpty } from './members.ts';
 
 const writtenSchema = z.array(z.object({ field: z.string(), sets: z.array(z.string()), hashes: z.array(z.string()) }));
 type Written = z.infer<typeof writtenSchema>[number];
 type ValueOf = (field: string) => unknown;
 
 const writtenIn = ({ form }: Previous): Written[] => writtenSchema.parse(JSON.parse(String(form?.['written'] ?? '[]')));
-
-export const overlaps = (one: string, other: string): boolean => isWithin(one, other) || isWithin(other, one);
 
 function hashOf(sets: WithSets, field: string, valueIn: ValueOf): string {
   const value = comparable(sets, field, valueIn(field));
@@ -63,9 +61,9 @@ export function fieldStates(
 /** A value and, if it is a map, its members at every depth. */
 export const withMembersOf = (field: string, value: unknown): [string, unknown][] => [
   [field, value],
-  ...Object.entries(isPlainMap(value) ? value : {}).flatMap(([name, member]) =>
-    withMembersOf([...parsePointer(field), name].reduce(childPointer, ''), member),
-  ),
+  ...descendantsOf(value, parsePointer(field).reduce(childPointer, ''))
+    .filter(({ inList }) => !inList)
+    .map((member): [string, unknown] => [member.pointer, member.value]),
 ];
 
 /** The members that someone else has set or removed in a map that Lockkeeper once wrote whole. */
