@@ -45,7 +45,7 @@ function unleashRoutes(prefix: string): FakeApi['routes'] {
   const strategies = collection(`${environment}/strategies`, {
     methods: ['GET', 'PUT', 'DELETE'],
     build: (body, serial) => ({ ...body, id: `strategy-${serial}`, variants: body['variants'] ?? [] }),
-    // An update resets these three unless it has them, and keeps the other fields.
+    // An update clears `constraints`, `variants` and `parameters` if it omits them. Other omitted fields stay.
     merge: (strategy, body) => ({ ...strategy, constraints: [], variants: [], parameters: {}, ...body }),
     list: ok,
     deleted: () => ({ status: 200 }),

@@ -1,4 +1,4 @@
-/** Keeps track of an adopted parameter's description and key, which its hash does not cover. */
+/** Saves and compares an adopted SSM parameter's description and KMS key. The hash in the ledger covers neither. */
 import type { OriginalComparison, Previous } from '../../model/op/resource.ts';
 import type { ResolvedParams } from '../../model/op/value.ts';
 import { fieldStates, withWritten } from '../http-api/unmanaged/written-fields.ts';

@@ -55,7 +55,7 @@ export async function evaluateOriginalRestore(
     : { op, call, live, found, original, fields };
 }
 
-/** A damaged original is reported by the write. */
+/** Undefined if the saved original cannot be decrypted. `writeOriginal` reports that. */
 async function compareFields(
   ports: LedgerContext['ports'],
   entry: Entry,

@@ -136,7 +136,7 @@ export interface Previous {
 export interface FieldStates {
   /** They have what Lockkeeper wrote. */
   readonly ours: readonly string[];
-  /** They are not known to. */
+  /** They have a value that Lockkeeper has no record of writing. */
   readonly edited: readonly string[];
 }
 

@@ -1,5 +1,4 @@
-/** Keeps an adopted object's original fields complete as its line changes, and checks that they came back. */
-
+/** Saves each field of an adopted object before Lockkeeper first overwrites it, and checks the object after a restore. */
 import { isPlainMap } from '../../../json/json-value.ts';
 import type { OpCall } from '../../../model/op/call.ts';
 import type { LiveResource, OriginalComparison, Previous } from '../../../model/op/resource.ts';
@@ -54,7 +53,7 @@ function inMethodOf(original: Previous, current: Previous, added: readonly strin
     : missing.reduce((whole, field) => withValueAt(whole, field, null), body);
 }
 
-/** A template or a URL's query does not have the fields under their own names, so those cannot be added. */
+/** Saves newly declared fields. Skips body templates and `url_query`, where the request body has no field of that name. */
 function withAddedFields(original: Previous, current: Previous): Previous | undefined {
   const [saved, now] = [coverageOf(original), coverageOf(current)];
   if (!saved?.sendsFields || !now?.sendsFields) return undefined;

@@ -1,4 +1,4 @@
-/** Unleash turns a flag off when its last active strategy is disabled, and does not turn it on again with the strategy. */
+/** Unleash turns a flag off when its last active strategy is disabled. Enabling the strategy again leaves the flag off. */
 import type { Problem } from '../../../errors/error.ts';
 import type { OpCall } from '../../../model/op/call.ts';
 import { getWithHeader } from '../conditional.ts';

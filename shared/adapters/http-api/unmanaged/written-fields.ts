@@ -22,7 +22,7 @@ function hashOf(sets: WithSets, field: string, valueIn: ValueOf): string {
   return sha256(canonicalJson(isEmpty(value) ? null : value));
 }
 
-/** Adds a write that is about to be sent. It may fail, so a live value that was ours stays ours. */
+/** Records hashes of the values about to be written. The write may fail, so the hash of our last value is kept if it is still live. */
 export function withWritten(
   original: Previous,
   wanted: ReadonlyMap<string, unknown>,
