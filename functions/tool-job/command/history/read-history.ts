@@ -26,7 +26,8 @@ export async function readHistory(
       if (tables.rows.length === 0) continue;
       const selects = tables.rows.map(({ name }) => `SELECT (${table.keys})::text AS key FROM ${name}`);
       const { rows } = await client.query<{ key: string }>(`${selects.join(' UNION ')} LIMIT ${maxRows}`);
-      if (rows.length < maxRows) found.set(table, new Set(rows.map(({ key }) => key)));
+      if (rows.length === maxRows) throw Object.assign(new Error('The table is too long.'), { code: 'too many rows' });
+      found.set(table, new Set(rows.map(({ key }) => key)));
     }
     return found;
   } finally {

@@ -1,4 +1,5 @@
 import { createRequire } from 'node:module';
+import { rootCertificates } from 'node:tls';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { stackResult } from '../../../../shared/iac/jobs/outcome-codec.ts';
 import { sha256 } from '../../../../shared/json/sha256.ts';
@@ -84,6 +85,14 @@ describe.skipIf(lacksPostgres('the check of history tables'))('after a migration
     });
   });
 
+  test('a table that is too long to read is a warning', async () => {
+    const rows = 'SELECT n AS id, n::text AS name, now() AS run_on FROM generate_series(1, 50000) n';
+    await query(sim.urlOf('main'), `DROP TABLE IF EXISTS "Own name"; CREATE TABLE "Own name" AS ${rows}`);
+    expect(await run(scripts, sim.urlOf('main'))).toMatchObject({
+      warnings: [{ message: expect.stringContaining('too many rows') }],
+    });
+  });
+
   test('the job trusts a private authority only if the line names it', async () => {
     const { username, password, pathname, searchParams, href } = new URL(sim.urlOf('main'));
     await query(
@@ -96,6 +105,10 @@ describe.skipIf(lacksPostgres('the check of history tables'))('after a migration
     const read = { unrecorded: ['a/migrations/2_b.ts'] };
     expect(await run(files, url)).toMatchObject({ warnings: [{ message: expect.stringContaining('PGSSLROOTCERT') }] });
     expect(await run(files, url, { PGSSLROOTCERT: 'ca.pem' })).toMatchObject(read);
+    const added = { NODE_EXTRA_CA_CERTS: 'ca.pem' };
+    expect(await run(files, url, added)).toMatchObject(read);
+    const withOther = { ...files, 'other.pem': rootCertificates[0] ?? '' };
+    expect(await run(withOther, url, { ...added, PGSSLROOTCERT: 'other.pem' })).not.toMatchObject(read);
     expect(await run(files, `${url}&sslrootcert=ca.pem`)).toMatchObject(read);
   });
 });
