@@ -16,7 +16,7 @@ export function approversText({ approvers, allowSelf, channels, unreleased }: Re
   if (approvers?.length === 0) return 'none configured in lockkeeper.yaml';
   const people = approvers ? approvers.join(', ') : 'repository maintainers and admins';
   const limit = unreleased?.changeAuthors.length
-    ? '. The newest commit and each plan change need approval from others than their authors'
+    ? '. The newest commit and each plan change need approval from others than their authors. Whoever started the release counts as an author'
     : ', except the commit author and the user who started the run';
   const who = allowSelf ? people : `${people}${limit}`;
   return channels ? `${who}; allowed channels: ${channels.join(', ') || 'none'}` : who;

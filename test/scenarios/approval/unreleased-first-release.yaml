@@ -15,6 +15,6 @@ steps:
   - main: { author: alex, message: Fix a typo }
     as: alex
     files: { README.md: by alex }
-    expect: { status: awaiting, card: [not released yet, plan change] }
+    expect: { status: awaiting, card: [not released yet, plan change, started the release counts as an author] }
   - { click: Approve, as: kim, expect: { writes: 0, card: "*1 of 2*" } }
   - { click: Approve, as: robin, expect: { status: complete, vercel: { MODE@production: one } } }
