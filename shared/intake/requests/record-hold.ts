@@ -11,7 +11,7 @@ import { mainScope } from '../../plan/scope.ts';
 import { assertKnownEnvironment } from '../../policy/known-environment.ts';
 import { environmentPolicy, isProtected, quorumOf } from '../../policy/policy.ts';
 import { isPushed, protectedFrom } from '../../policy/promotion.ts';
-import { barredAuthors, howToLift, liveText, votersText } from '../../render/text/hold-commands.ts';
+import { barredAuthors, holdEffectText, howToLift, liveText, votersText } from '../../render/text/hold-commands.ts';
 import { holdIdOf, setHold } from '../../store/holds/holds.ts';
 import { listHeads } from '../../store/ledger/head.ts';
 import { isOnBranch } from '../../store/repositories/branch-order.ts';
@@ -33,10 +33,6 @@ export interface NewHold extends HoldOrigin {
   /** For a hold that stands for a rejection: the values that it refuses. */
   readonly refuse?: ((plan: PlanSource, environment: string) => Promise<string[]>) | undefined;
 }
-
-const stopsEverything = 'Nothing is released there without a new approval.';
-const stopsDefaultBranch =
-  'The default branch needs a new approval there. Previews of pull requests and other branches are not held.';
 
 /**
  * Holds an environment, and the protected ones after it. Safe to repeat.
@@ -94,7 +90,7 @@ export async function recordHold(ports: HoldCommandPorts, place: HeldPlace, requ
     const own = holds.filter((one) => one.environment === name) as [Hold, ...Hold[]];
     const authors = ports.mode === 'local' ? [] : distinctLogins(own.flatMap((one) => barredAuthors(policy, one)));
     return [
-      `${placeName(policy, own)} is held${name === environment ? '' : ` too, because it comes after ${environment}`}. ${isProtected(policy, name) ? stopsEverything : stopsDefaultBranch}`,
+      `${placeName(policy, own)} is held${name === environment ? '' : ` too, because it comes after ${environment}`}. ${holdEffectText(policy, name)}`,
       ...liveTexts(own),
       `To lift the hold, ${votersText(missingOf(own[0]), authors)} must ${howToLift(policy, name)}.`,
     ];

@@ -64,7 +64,7 @@ export function holdNotice(
   const cause = `${mrkdwn(causeText(first), 900)}.`;
   const target = { repository: repository.id, environment: first.environment, hold: first.id };
   const next = [
-    context(`Nothing is released there without a new approval. ${message(lifting.text, 900)}`),
+    context(message(lifting.text, 1000)),
     ...(lifting.hasButton ? [actions(`${id}:lift`, liftButton(target))] : []),
   ];
   return {

@@ -2,11 +2,16 @@
 
 import type { Hold } from '../../model/approval/hold.ts';
 import type { Policy } from '../../model/config/policy.ts';
-import { channelsOf, quorumOf } from '../../policy/policy.ts';
+import { channelsOf, isProtected, quorumOf } from '../../policy/policy.ts';
 import { shellQuote } from '../../text/shell-quote.ts';
 import { count } from './labels.ts';
 
 export const unholdCommand = (environment: string): string => `lockkeeper unhold ${shellQuote(environment)}`;
+
+export const holdEffectText = (policy: Policy, environment: string): string =>
+  isProtected(policy, environment)
+    ? 'Nothing is released there without a new approval.'
+    : 'The default branch needs a new approval there. Previews of pull requests and other branches are not held.';
 
 /** What approvers must do. Votes need a channel with commands, and `approval_channels` may allow none. */
 export function howToLift(policy: Policy, environment: string): string {

@@ -12,7 +12,7 @@ import { channelsOf, environmentPolicy, isProtected, slackOf } from '../../polic
 import { downstreamOf, isPushed, protectedFrom } from '../../policy/promotion.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import { holdNotice, leadingHold, liftedNotice, type SoakNotice, soakNotice } from '../../render/slack/hold-notice.ts';
-import { liftingText, liveText } from '../../render/text/hold-commands.ts';
+import { holdEffectText, liftingText, liveText } from '../../render/text/hold-commands.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { listHolds } from '../../store/holds/holds.ts';
 import { loadPolicy } from '../../store/repositories/load-policy.ts';
@@ -81,7 +81,11 @@ export async function sendHoldNotice(ports: HoldNoticePorts, item: HoldItem): Pr
     holds: [first, ...others] as const,
   });
   const active = [first, ...others].find(isActive);
-  const texts = [liveText(leadingHold([first, ...others])), liftingText(policy, active ?? first)];
+  const texts = [
+    holdEffectText(policy, environment),
+    liveText(leadingHold([first, ...others])),
+    liftingText(policy, active ?? first),
+  ];
   const text = completeCommands(texts.filter(Boolean).join(' '), { installation });
   const shown = holdNotice(notice('set'), { text, hasButton: acceptsSlack(policy, environment) });
   await unlessSlackIsOff(ports, owner, async () => {

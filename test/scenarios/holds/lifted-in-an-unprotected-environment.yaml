@@ -5,6 +5,7 @@ policy:
   events: { pull_request: [], push: [staging] }
   environments:
     staging:
+      slack: { channel: C0RELEASES }
       approvers: [{ github: robin, aws: "arn:aws:iam::111122223333:user/robin" }]
 plan: &plan
   version: 1
@@ -13,7 +14,11 @@ plan: &plan
   changes: [{ id: db, adapter: neon, op: branch, name: staging }]
 steps:
   - main: true
-  - { command: hold staging --reason test, as: robin, expect: { says: [staging is held, other branches are not held] } }
+  - command: hold staging --reason test
+    as: robin
+    expect:
+      says: [staging is held, other branches are not held]
+      holdNotice: [other branches are not held, "!Nothing is released"]
   - main: true
     plan: { <<: *plan, changes: [{ id: db, adapter: neon, op: branch, name: other }] }
     expect: { status: awaiting }
