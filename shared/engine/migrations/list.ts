@@ -73,9 +73,21 @@ export const findUnreadable = (tree: SourceTree, paths: readonly string[]): stri
       : path.endsWith(journalPath) && !readJournal(tree, path),
   );
 
+/** The SQL files beside a Drizzle journal that it does not list. */
+export function findUnlisted(tree: SourceTree, paths: readonly string[]): string[] {
+  const sql = paths.filter((path) => /\.sql$/i.test(path) && mayBeApplied(tree, path));
+  return [...Map.groupBy(sql, (path) => posix.dirname(path))].flatMap(([folder, own]) => {
+    const times = readJournal(tree, posix.join(folder, journalPath));
+    return times ? own.filter((path) => !times.has(posix.basename(path))) : [];
+  });
+}
+
+const mayBeApplied = (tree: SourceTree, path: string): boolean =>
+  !neverApplied.test(posix.basename(path)) && !isDownOfPair(tree, path);
+
 /** The migrations among `paths`, oldest first. Files that may be part of one come first, and have a `doubt`. */
 export function listMigrations(tree: SourceTree, paths: Iterable<string>, line?: Declaration): Migration[] {
-  const all = [...paths].filter((path) => !neverApplied.test(posix.basename(path)) && !isDownOfPair(tree, path));
+  const all = [...paths].filter((path) => mayBeApplied(tree, path));
   const candidates = all.filter((path) => code.test(path) && !oftenIgnored.test(posix.basename(path)));
   const named = [...Map.groupBy(candidates, (path) => posix.dirname(path))].flatMap(([folder, files]) =>
     withEpochTimes(withoutCompanions(tree, listFolder(tree, folder, files))),

@@ -1,10 +1,12 @@
 /** Warns about new migrations that their tool skips without an error, although the history is in order. */
 
 import { posix } from 'node:path';
+import type { Problem } from '../../errors/error.ts';
 import type { SourceTree } from '../../iac/checkout/tree.ts';
 import { type HistoryFinding, type MigrationRecord, migrationsChanged } from '../../model/ledger/migration-record.ts';
+import { foreignText } from '../../text/foreign-text.ts';
 import { pathOf } from './conflicts.ts';
-import { isDjangoMigration, type Migration } from './list.ts';
+import { findUnlisted, isDjangoMigration, type Migration } from './list.ts';
 import { isDefinite } from './record.ts';
 
 type Times = MigrationRecord['latestTimes'];
@@ -40,4 +42,14 @@ export function warnOfMissingPackage(
   if (!hidden) return undefined;
   const message = `Line ${line} may skip ${pathOf(hidden)}, because Django ignores a folder without \`__init__.py\`.`;
   return migrationsChanged('warn', message, 'Commit an empty `__init__.py` in that folder.');
+}
+
+/** Not a finding, because a file that is left out on purpose must not keep `allow` rules from approving. */
+export function unlistedWarning(line: string, tree: SourceTree, files: readonly string[]): Problem | undefined {
+  const [newest, ...others] = findUnlisted(tree, files).sort().reverse();
+  if (newest === undefined) return undefined;
+  const more = others.length > 0 ? ` and ${others.length} more` : '';
+  const message = `Line ${line} may skip ${foreignText(newest)}${more}, because Drizzle runs only the files in \`meta/_journal.json\`.`;
+  const hint = 'Move the SQL into a file made by `drizzle-kit generate --custom`, or out of this folder.';
+  return migrationsChanged('warn', message, hint).problem;
 }

@@ -8,7 +8,13 @@ import { type Judgement, judgeHistory } from '../../engine/migrations/judge.ts';
 import { declaredFiles, findUnreadable, listMigrations, type Migration } from '../../engine/migrations/list.ts';
 import type { Histories, ParentHistory } from '../../engine/migrations/parent-changes.ts';
 import { isDefinite, packMigrations, type RecordedMigration } from '../../engine/migrations/record.ts';
-import { latestTimesOf, warnOfMissingPackage, warnOfStaleTime } from '../../engine/migrations/skipped.ts';
+import {
+  latestTimesOf,
+  unlistedWarning,
+  warnOfMissingPackage,
+  warnOfStaleTime,
+} from '../../engine/migrations/skipped.ts';
+import type { Problem } from '../../errors/error.ts';
 import { openCheckout } from '../../iac/checkout/checkout.ts';
 import { type SourceTree, sourceTree } from '../../iac/checkout/tree.ts';
 import { definedFields } from '../../json/defined-fields.ts';
@@ -62,6 +68,7 @@ interface Checked {
   readonly rebuild?: RebuildRequest;
   /** Why the history cannot be checked. */
   readonly gap?: string;
+  readonly warning?: Problem | undefined;
 }
 
 interface Source {
@@ -119,6 +126,7 @@ async function checkLine(context: Context, spec: LineSpec, command: CommandLine)
     // A mistyped folder must not erase the record.
     history: { ...findings, ...definedFields({ ranOn }), record: (hasNone && attempt?.migrations) || record },
     database,
+    warning: unlistedWarning(spec.id, tree, files),
     ...(because !== undefined && ranOn && { rebuild: { because, ranOn, ownRuns: await ownRunsOf(context, database) } }),
     ...(hasNone && files.length > 0 && { gap: 'no file in `migrations` is named like a migration' }),
     ...(!ran && { gap: 'the files of its last run are unknown. Its history starts with this commit' }),
@@ -237,11 +245,12 @@ function withChecks(spec: LineSpec, checks: ReadonlyMap<string, Checked>): LineS
   const rebuilds = users.flatMap(({ rebuild }) => rebuild ?? []);
   if (rebuilds.length > 0 && !users.some(({ history }) => history?.onNewDatabase?.do === 'refuse'))
     return { ...spec, rebuilds };
-  const { history, gap } = checks.get(spec.id) ?? {};
+  const { history, gap, warning } = checks.get(spec.id) ?? {};
   const message = `Line ${spec.id}: edited migrations are not detected, because ${gap}.`;
+  const added = [gap === undefined ? [] : { code: 'TOOL_WARNING' as const, message }, warning ?? []].flat();
   return {
     ...spec,
     ...(history && spec.command && { command: { ...spec.command, history } }),
-    ...(gap !== undefined && { warnings: [...(spec.warnings ?? []), { code: 'TOOL_WARNING', message }] }),
+    ...(added.length > 0 && { warnings: [...(spec.warnings ?? []), ...added] }),
   };
 }

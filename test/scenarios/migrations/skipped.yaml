@@ -22,6 +22,10 @@ steps:
     expect: { status: awaiting, warnings: [] }
   - { command: approve $digest, as: robin }
   - main: true
+    files: { db/c.sql: c, db/b.down.sql: b }
+    expect: { warnings: [MIGRATIONS_CHANGED], check: { says: ["c.sql, because Drizzle runs only"] } }
+  - { command: approve $digest, as: robin, expect: { status: complete, warnings: [MIGRATIONS_CHANGED] } }
+  - main: true
     plan: [{ id: django, adapter: command, op: run, run: ./manage.py, migrations: app }]
     files: { app/0001_a.py: "from django.db import migrations" }
     expect: { status: awaiting, check: { says: [Django ignores a folder] } }
