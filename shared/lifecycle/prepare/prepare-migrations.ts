@@ -14,6 +14,7 @@ import {
   warnOfMissingPackage,
   warnOfStaleTime,
 } from '../../engine/migrations/skipped.ts';
+import { warnOfUndeclared } from '../../engine/migrations/undeclared.ts';
 import type { Problem } from '../../errors/error.ts';
 import { openCheckout } from '../../iac/checkout/checkout.ts';
 import { type SourceTree, sourceTree } from '../../iac/checkout/tree.ts';
@@ -86,19 +87,29 @@ export async function withMigrations(
 ): Promise<readonly PhaseLine[]> {
   const plan = new Map([...loaded.lines, ...(loaded.leftOut ?? [])].map((line) => [line.id, line]));
   const lines = withDatabases(ports, plan, prepared);
-  const migrating = lines.flatMap(({ spec }) => {
+  const hasApprover = isProtected(loaded.policy, run.environment);
+  const commands = lines.flatMap(({ spec }) => {
     const command = spec.command?.tree === undefined ? undefined : opOf(ports, spec).command?.of(spec.params);
-    return command?.migrations ? { spec, command } : [];
+    return command && (command.migrations || hasApprover) ? { spec, command } : [];
   });
   // An earlier commit lacks the later migrations, which does not mean that anybody removed them.
-  if (!archive || migrating.length === 0 || traitsOf(run).appliesReleased || traitsOf(run).usesLiveCommits)
-    return lines;
+  if (!archive || commands.length === 0 || traitsOf(run).appliesReleased || traitsOf(run).usesLiveCommits) return lines;
   const inherited = predecessor === undefined ? [] : await readLedger(ports.table, predecessor);
   const ledger = [...(await readLedger(ports.table, runScope(run))), ...inherited];
+  const migrating = commands.filter(({ spec, command }) => command.migrations ?? ownAttempt(ledger, spec)?.migrations);
+  if (migrating.length === 0) return lines;
   const context = { ports, run, loaded, plan, ledger, commits: new Map(), tree: sourceTree(openCheckout(archive)) };
   const checks = new Map<string, Checked>();
-  for (const { spec, command } of migrating) checks.set(spec.id, await checkLine(context, spec, command));
+  for (const { spec, command } of migrating)
+    checks.set(spec.id, command.migrations ? await checkLine(context, spec, command) : checkUndeclared(context, spec));
   return lines.map((line) => ({ ...line, spec: withChecks(line.spec, checks) }));
+}
+
+/** A commit must not hide an edit from the approver by also removing `migrations`. */
+function checkUndeclared({ ledger, tree }: Context, spec: LineSpec): Checked {
+  const attempt = ownAttempt(ledger, spec);
+  const onSameDatabase = attempt?.migrations && warnOfUndeclared(spec.id, tree, attempt.migrations);
+  return onSameDatabase ? { history: { onSameDatabase, ranOn: { resources: attempt.resources } } } : {};
 }
 
 async function checkLine(context: Context, spec: LineSpec, command: CommandLine): Promise<Checked> {
@@ -161,8 +172,11 @@ async function ownRunsOf({ ports, run, ledger, plan }: Context, database: string
   return own;
 }
 
-function findAttempt({ ledger, plan }: Context, { id }: LineSpec, line: MigratingLine): CommandEntry['last'] {
-  const [own] = ledger.flatMap((one) => (one.line === id && lastAttemptOf(one)) || []);
+const ownAttempt = (ledger: readonly LedgerLine[], { id }: LineSpec): CommandEntry['last'] =>
+  ledger.flatMap((one) => (one.line === id && lastAttemptOf(one)) || [])[0];
+
+function findAttempt({ ledger, plan }: Context, spec: LineSpec, line: MigratingLine): CommandEntry['last'] {
+  const own = ownAttempt(ledger, spec);
   const removed = ledger.filter((one) => !plan.has(one.line));
   return own ? latestOnDatabase(own, removed) : attemptBeforeRename(line, removed);
 }
