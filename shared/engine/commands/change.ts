@@ -25,7 +25,7 @@ export function runEffect(job: CommandContext, evaluation: CommandEvaluation): E
 
 /** Shows why the command runs, and what differs from its last run. An approver also sees what stays the same. */
 export function dueCommand({ run }: CommandContext, evaluation: CommandEvaluation): Omit<LineResult, 'status'> {
-  const { inputs, last, reasons } = evaluation;
+  const { inputs, last, reasons, warning } = evaluation;
   const fields = fieldsOf(evaluation, needsEffects(run));
   const [change] = shownChanges([{ change: { ...evaluation.change, fields } }]) as [ShownChange];
   const more = changedFiles(inputs, last).length - maxShownFiles;
@@ -38,6 +38,7 @@ export function dueCommand({ run }: CommandContext, evaluation: CommandEvaluatio
       ...(inputs.watched !== undefined && !inputs.files && { files: 'too many are watched to list the changed ones' }),
     },
     command: formerKeyOf(evaluation),
+    ...(warning && { warnings: [warning] }),
   };
   return withFinding(due, evaluation.finding);
 }

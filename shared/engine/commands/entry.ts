@@ -39,16 +39,21 @@ interface Wanted {
 export async function findCommand(job: InspectContext, wanted: Wanted): Promise<FoundCommand | undefined> {
   const own = commandOf(job.ledger);
   if (own && job.ledger) return { entry: own, holder: job.ledger };
-  const removed: FoundCommand[] = [];
-  for (const holder of await readLedger(job.ports.table, job.scope)) {
-    const entry = commandOf(holder);
-    if (entry && !entry.command.inherited && (await isRemoved(job, holder))) removed.push({ entry, holder });
-  }
+  const removed = await readRemovedCommands(job);
   return (
     removed.find(({ entry }) => entry.key === wanted.key) ??
     removed.find(({ entry }) => isAlike(entry, wanted)) ??
     removed.find(({ entry }) => isInterruptedElsewhere(entry, wanted))
   );
+}
+
+export async function readRemovedCommands(job: InspectContext): Promise<FoundCommand[]> {
+  const removed: FoundCommand[] = [];
+  for (const holder of await readLedger(job.ports.table, job.scope)) {
+    const entry = commandOf(holder);
+    if (entry && !entry.command.inherited && (await isRemoved(job, holder))) removed.push({ entry, holder });
+  }
+  return removed;
 }
 
 /** Also true if the id now names a line that is no command. */
@@ -68,15 +73,16 @@ function isInterruptedElsewhere({ key, command }: FoundCommand['entry'], wanted:
 function isAlike({ command }: FoundCommand['entry'], { inputs, destroy, isOnSameDatabase }: Wanted): boolean {
   const attempt = command.begun ?? command.last;
   if (attempt?.definition === inputs.definition && isOnSameDatabase?.(attempt)) return true;
-  if (!attempt || Object.keys(attempt.env).length !== Object.keys(inputs.env).length) return false;
-  const hasSameValues = Object.entries(inputs.env).every(
-    ([path, now]) => compareKnown(attempt.env[path], now) === 'same',
-  );
+  if (!attempt || !hasSameVariables(attempt, inputs)) return false;
   // The folder may have moved along with the rename.
   const destroysSame =
     destroy !== undefined && canonicalJson(attempt.destroy?.text ?? null) === canonicalJson(destroy.text);
-  return hasSameValues && (attempt.definition === inputs.definition || destroysSame);
+  return attempt.definition === inputs.definition || destroysSame;
 }
+
+export const hasSameVariables = (earlier: CommandInputs, { env }: CommandInputs): boolean =>
+  Object.keys(earlier.env).length === Object.keys(env).length &&
+  Object.entries(env).every(([path, now]) => compareKnown(earlier.env[path], now) === 'same');
 
 /** The line's entries with `entry` as its command. One that records no attempt is dropped. */
 export const withCommand = ({ entries }: LedgerLine, entry: Entry | undefined): Entry[] => [

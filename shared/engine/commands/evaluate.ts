@@ -1,3 +1,4 @@
+import type { Problem } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import { outputVariable } from '../../model/iac/command-work.ts';
 import { isJobOpen } from '../../model/iac/tool-record.ts';
@@ -22,6 +23,7 @@ import { type CommandContext, type CurrentInputs, changedInputs, readInputs, wit
 import { hasOutputs, interruptionStep } from './interrupted.ts';
 import { isNewDatabase } from './new-database.ts';
 import { afterEarlierBuilds } from './rebuilt.ts';
+import { secondSeedWarning } from './second-seed.ts';
 import { readSharedAttempts, sharedFinding, sharedSuccess } from './shared-database.ts';
 import { settleCommand } from './teardowns.ts';
 import { variablesOf } from './values.ts';
@@ -42,6 +44,8 @@ export interface CommandEvaluation extends CurrentInputs {
   readonly isInterrupted: boolean;
   readonly confirmation?: Override;
   readonly finding: HistoryFinding | undefined;
+  /** Shown if the command is due. */
+  readonly warning: Problem | undefined;
 }
 
 export async function evaluateCommand(job: CommandContext): Promise<CommandEvaluation> {
@@ -55,10 +59,12 @@ export async function evaluateCommand(job: CommandContext): Promise<CommandEvalu
   const recorded = found ? await recordOf(job, found) : {};
   const shared = command.once || command.migrations ? await readSharedAttempts(job, current) : [];
   const finding = historyFinding(job, current) ?? sharedFinding(job, current, shared);
-  const known = { ...current, finding, command, destroy, change, found, recorded, isInterrupted: false };
   const own = recorded.last && withRebuiltMarks(current, run.id, recorded.last);
   const isShareable = command.once && !destroy && !hasOutputs(job) && (!own || isNewDatabase(current, own));
   const last = (isShareable && sharedSuccess(current, shared)) || own;
+  const isUnseeded = command.once && (!last || isNewDatabase(current, last));
+  const warning = isUnseeded ? await secondSeedWarning(job, current) : undefined;
+  const known = { ...current, finding, warning, command, destroy, change, found, recorded, isInterrupted: false };
   if (!last) return { ...known, last, reasons: ['it has not run here yet'] };
 
   const changed = whyDue(job, command, current, last);

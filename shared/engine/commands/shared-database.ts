@@ -3,37 +3,60 @@
 import type { CommandAttempt, CommandEntry } from '../../model/ledger/command-entry.ts';
 import { type HistoryFinding, migrationsChanged } from '../../model/ledger/migration-record.ts';
 import { runScope } from '../../model/run/run-scope.ts';
-import { readClaim } from '../../store/lease/claim.ts';
+import { type Holder, readClaim } from '../../store/lease/claim.ts';
 import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { inBatches } from '../../table/in-batches.ts';
 import { scopeAddress } from '../../table/keys.ts';
 import { pairMigrations, pathOf } from '../migrations/conflicts.ts';
 import { isDefinite, unpackMigrations } from '../migrations/record.ts';
-import { commandOf } from './entry.ts';
+import { commandOf, hasSameVariables } from './entry.ts';
 import type { CommandContext, CurrentInputs } from './inputs.ts';
-import { isNewDatabase } from './new-database.ts';
+import { readIntactLedger } from './neighbours.ts';
+import { type CommandDatabase, isNewDatabase } from './new-database.ts';
 
 export interface SharedAttempt extends CommandAttempt {
   /** The name of its scope, such as `pr-7`. */
   readonly scope: string;
 }
 
-/** The line's successful attempts on the same database. Only scopes of the same plan and environment are believed. */
+/** The lines of other scopes that own or use the database. */
+export async function readOtherHolders(
+  { ports, run }: CommandContext,
+  { entries }: CommandDatabase,
+): Promise<Holder[]> {
+  const claims = await inBatches(entries, (entry) => readClaim(ports, entry));
+  const holders = claims.flatMap((claim) => (claim ? [claim, ...(claim.users ?? [])] : []));
+  return holders.filter(({ scope }) => scope !== runScope(run));
+}
+
+/** The command's successful attempts on the same database. */
 export async function readSharedAttempts(job: CommandContext, current: CurrentInputs): Promise<SharedAttempt[]> {
-  const { ports, run, line } = job;
   const [database, ...others] = current.databases.filter(({ isUsed }) => isUsed);
   // With several, the shared one may be only the source of a copy.
   if (!database || others.length > 0) return [];
-  const claims = await inBatches(database.entries, (entry) => readClaim(ports, entry));
-  const holders = claims.flatMap((claim) => (claim ? [claim, ...(claim.users ?? [])] : []));
-  const found = await inBatches([...new Set(holders.map(({ scope }) => scope))], async (key) => {
-    const { scope } = scopeAddress(key);
-    if (scope === run.scope || key !== runScope({ ...run, scope })) return [];
-    const last = commandOf(await readLedgerLine(ports.table, key, line.spec.id))?.command.last;
-    if (last?.outcome !== 'succeeded' || isNewDatabase(current, last)) return [];
-    return database.marks.some(({ name }) => name in last.resources) ? [{ ...last, scope }] : [];
-  });
-  return found.flat();
+  const holders = await readOtherHolders(job, database);
+  const found = await inBatches([...new Set(holders.map(({ scope }) => scope))], async (key) =>
+    (await readAttemptsIn(job, current, key)).map((last) => ({ ...last, scope: scopeAddress(key).scope })),
+  );
+  return found
+    .flat()
+    .filter((last) => last.outcome === 'succeeded' && !isNewDatabase(current, last))
+    .filter((last) => database.marks.some(({ name }) => name in last.resources));
+}
+
+/** Only scopes of the same repository and environment are believed. In another plan, a line's id means nothing. */
+async function readAttemptsIn(
+  { ports, run, line }: CommandContext,
+  { inputs, unknown }: CurrentInputs,
+  key: string,
+): Promise<NonNullable<CommandEntry['last']>[]> {
+  const { repository, environment, scope } = scopeAddress(key);
+  if (key === runScope({ ...run, scope }))
+    return [commandOf(await readLedgerLine(ports.table, key, line.spec.id))?.command.last ?? []].flat();
+  if (repository !== run.repository.id || environment !== run.environment || unknown.length > 0) return [];
+  return (await readIntactLedger(ports, key)).lines
+    .flatMap((one) => commandOf(one)?.command.last ?? [])
+    .filter((last) => last.definition === inputs.definition && hasSameVariables(last, inputs));
 }
 
 /** This scope's record of a `once` command that another has run. */

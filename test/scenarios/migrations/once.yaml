@@ -22,3 +22,9 @@ steps:
     plan: [{ <<: *db, id: data }, { <<: *seed, id: fill, env: { URL: { from: data.connection_string } } }]
     expect: { status: complete, ran: [] }
   - { comment: /lockkeeper recreate data, expect: { status: complete, ran: ["~seed"] } }
+  - push: true
+    unheard: true
+    plan: [{ <<: *db, id: data }, { <<: *seed, id: load, run: ./load, env: { URL: { from: data.connection_string } } }]
+  - { command: plan --pr 1, expect: { ran: [], says: the removed line fill } }
+  - { push: true, expect: { ran: ["~load"], warnings: [TOOL_WARNING] } }
+  - { comment: /lockkeeper recreate data, expect: { ran: ["~load"], warnings: [] } }
