@@ -15,7 +15,7 @@ export interface RecordedMigration {
   readonly name?: string | undefined;
   /** Only an attempt that did not succeed had it, so it may not have run. */
   readonly isUncertain?: boolean;
-  /** A long-lived parent branch had this file, so the preview's parent is taken to have run it. */
+  /** The parent's git branch had this file, so the preview's parent is taken to have run it. */
   readonly isInherited?: boolean;
   /** Why a change to it only warns: the tool may not run this file, its table lacked it, or it was removed after it had run. */
   readonly doubt?: keyof typeof doubtMarks | undefined;

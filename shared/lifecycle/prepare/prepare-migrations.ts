@@ -121,14 +121,14 @@ async function checkLine(context: Context, spec: LineSpec, command: CommandLine)
   const attempt = findAttempt(context, spec, line);
   const ran = attempt ? await migrationsOf(line, attempt) : [];
   const earlier = { ran: ran ?? [], copied: attempt?.migrations?.copied };
-  const { rebuild: because, database, lastingParent, ...judged } = await judgeLine(context, spec, line, earlier);
+  const { rebuild: because, database, parent, ...judged } = await judgeLine(context, spec, line, earlier);
   const times = attempt?.migrations?.latestTimes;
   const findings = withSkipped(judged, spec, line, earlier.ran, times);
-  const packed = recordOf(context, line.current, earlier.ran, lastingParent);
+  const packed = recordOf(context, line.current, earlier.ran, parent);
   if (!packed) return { gap: `${line.current.length} are too many to record. Squash the oldest` };
   const isNewCopy = !attempt || because !== undefined || run.request.options.recreate?.some((id) => id === database);
   const record = {
-    ...withCopied(packed, line, isNewCopy ? lastingParent?.atTip.map(({ id }) => id) : earlier.copied),
+    ...withCopied(packed, line, isNewCopy ? parent?.atTip.map(({ id }) => id) : earlier.copied),
     ...definedFields({ latestTimes: latestTimesOf(line.current, isNewCopy ? undefined : times) }),
   };
   const ranOn = attempt && { resources: attempt.resources, ...definedFields({ addresses: attempt.addresses }) };
@@ -185,9 +185,9 @@ function recordOf(
   context: Context,
   current: readonly Migration[],
   ran: readonly RecordedMigration[],
-  lastingParent: ParentHistory | undefined,
+  parent: ParentHistory | undefined,
 ): MigrationRecord | undefined {
-  const inherited = sharedWith(current, [lastingParent?.atTip ?? [], lastingParent?.atFork ?? []]);
+  const inherited = sharedWith(current, [parent?.atTip ?? [], parent?.atFork ?? []]);
   const known = pairMigrations(current, ran);
   const present = current.map((one) => ({
     ...one,
@@ -223,7 +223,7 @@ async function judgeLine(
   spec: LineSpec,
   line: MigratingLine,
   { ran, copied }: Pick<Histories, 'ran' | 'copied'>,
-): Promise<Judgement & Pick<Checked, 'database'> & { readonly lastingParent: ParentHistory | undefined }> {
+): Promise<Judgement & Pick<Checked, 'database'> & { readonly parent: ParentHistory | undefined }> {
   const { ports, run, loaded, plan } = context;
   const { current } = line;
   const database = soleDatabase(ports, plan, spec);
@@ -239,10 +239,7 @@ async function judgeLine(
   const recreatable = lasting && ownDatabase;
   const situation = { run, ownDatabase, recreatable, line: spec.id, current, ran, copied, parent, obstacle, stranded };
   const judgement = judgeHistory({ ...situation, isProtected: isProtected(loaded.policy, run.environment) });
-  // A pull request's base may have a preview, which is rebuilt when its migrations are edited.
-  const isLasting = [run.repository.defaultBranch, database?.params['parent']].includes(parent?.branch);
-  const lastingParent = isLasting ? parent : undefined;
-  return { ...judgement, lastingParent, database: database?.id };
+  return { ...judgement, parent, database: database?.id };
 }
 
 function whyNoPreview({ run: { environment, scope, pullRequest }, loaded }: Context): string | undefined {
