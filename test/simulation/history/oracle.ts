@@ -7,7 +7,7 @@
 
 import type { Actor, Resource, Resources, Result } from './hosts/host.ts';
 import { checkLine } from './model/gates.ts';
-import { type Declared, declaredBy, type Line, suffixOf } from './model/lines.ts';
+import { type Declared, declaredBy, type Line, skippedMigration, suffixOf } from './model/lines.ts';
 import {
   type Branch,
   branchOf,
@@ -184,8 +184,8 @@ export function createOracle(repositories: readonly Repository[], initial: Resou
       scope.declarers.set(key, (scope.declarers.get(key) ?? new Set()).add(line));
       if (guarded) spared.add(key);
     }
-    for (const { kind, value } of scope.branch.tip.tree.flatMap(({ lines }) => lines))
-      if (kind === 'migration') scope.migration.versions.add(value);
+    for (const { kind, value, skipped } of scope.branch.tip.tree.flatMap(({ lines }) => lines))
+      if (kind === 'migration') scope.migration.versions.add(skipped ? undefined : value);
     if (!isLive(scope.branch)) scope.holds.clear();
     for (const [key, hold] of scope.holds) hold.dropped ||= !declared.some((one) => matches(one, key));
   }
@@ -394,6 +394,7 @@ export function createOracle(repositories: readonly Repository[], initial: Resou
     checkMigration(result, lines, scope);
     if (report.lines.some(({ notes }) => notes?.['rebuild'])) count('rebuilt');
     if (report.problem?.code === 'MIGRATIONS_CHANGED') count('migration refused');
+    if (report.warnings.some(({ message }) => message.includes(skippedMigration))) count('migration skipped');
     const applied = declaredBy(lines, placeOf(scope.repository, scope.branch, scope.environment));
     // An existing resource that already matches its line is adopted without a question.
     for (const { key, value } of applied)

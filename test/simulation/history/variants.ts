@@ -17,6 +17,7 @@ export type VariantName =
   | 'releases'
   | 'services'
   | 'migrations'
+  | 'skipped'
   | 'aws'
   | 'http'
   | 'cli'
@@ -47,6 +48,28 @@ const openOnCluster: OpenHost = async (repositories, watcher) => {
   const target = await (await import('./hosts/cluster.ts')).emptyCluster();
   return (await import('./hosts/cli.ts')).openCli(repositories, watcher, { target });
 };
+
+const migrationProfile = (more: { readonly skipped?: true }): Variant['profile'] => ({
+  kinds: [['database', 'migration']],
+  firstLines: [
+    { kind: 'database', id: 'orders', name: 'orders' },
+    { kind: 'migration', id: 'schema', value: 'one', from: ['orders'], ...more },
+  ],
+  length: 10,
+  without: [
+    'remove',
+    'swap',
+    'move',
+    'mergePlan',
+    'renamePlan',
+    'movePlan',
+    'forget',
+    'prune',
+    'destroy',
+    'reopen',
+    'advice',
+  ],
+});
 
 export const variants: Readonly<Record<VariantName, Variant>> = {
   installation: {
@@ -122,27 +145,12 @@ export const variants: Readonly<Record<VariantName, Variant>> = {
   },
   /** An installation whose commits edit a migration. A line that leaves the ledger loses its history, so none does. */
   migrations: {
-    profile: {
-      kinds: [['database', 'migration']],
-      firstLines: [
-        { kind: 'database', id: 'orders', name: 'orders' },
-        { kind: 'migration', id: 'schema', value: 'one', from: ['orders'] },
-      ],
-      length: 10,
-      without: [
-        'remove',
-        'swap',
-        'move',
-        'mergePlan',
-        'renamePlan',
-        'movePlan',
-        'forget',
-        'prune',
-        'destroy',
-        'reopen',
-        'advice',
-      ],
-    },
+    profile: migrationProfile({}),
+    open: (...given) => variants.installation.open(...given),
+  },
+  /** The edited migration is one that the tool skips, so no database may be rebuilt. */
+  skipped: {
+    profile: migrationProfile({ skipped: true }),
     open: (...given) => variants.installation.open(...given),
   },
   /** An installation that signs requests for parameters and CORS rules. */

@@ -9,6 +9,7 @@ import type { Harness } from '../../../support/harness/harness.ts';
 import { fakeClusters } from '../../../support/ports/fake-clusters.ts';
 import { type FakeState, fakeStacks, toolFailed } from '../../../support/ports/fake-stacks.ts';
 import { checkLine } from '../model/gates.ts';
+import { skippedMigration } from '../model/lines.ts';
 import { repositoryNames } from '../model/repository.ts';
 import type { Resource } from './host.ts';
 
@@ -62,7 +63,8 @@ export function installFakeTool({ bucket, runner }: Pick<Harness, 'bucket' | 'ru
     if (verb === checkLine) return { ...done, outputs: {} };
     if (verb === 'migrate') {
       const schema = migrate(`${key} ${environment['BRANCH']} ${environment['RESET']}`, files);
-      return { ...done, outputs: { schema: { value: schema, sensitive: false } } };
+      const skipped = files.some(({ path }) => path === skippedMigration) && { unrecorded: [skippedMigration] };
+      return { ...done, ...skipped, outputs: { schema: { value: schema, sensitive: false } } };
     }
     if (verb === 'remove') {
       // Like a real script, it finds nothing to remove without the right id.

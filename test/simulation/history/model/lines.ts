@@ -26,7 +26,11 @@ export interface Line {
   readonly tool?: keyof typeof clusterOps;
   /** Roots that exist already: a Terragrunt unit that its `exclude` block switches off. Never generated. */
   readonly excluded?: boolean;
+  /** Migrations: the value is in a second file, which the tool skips. Never generated. */
+  readonly skipped?: boolean;
 }
+
+export const skippedMigration = 'sql/2_skipped.sql';
 
 export type LineKindName =
   | 'database'
@@ -350,7 +354,10 @@ export const lineKinds: Readonly<Record<LineKindName, LineKind>> = {
         ...(database && { BRANCH: { from: `${database}.branch_id` }, RESET: { from: `${database}.last_reset` } }),
       },
     }),
-    files: ({ value = '' }, { folder }) => ({ 'sql/1_schema.sql': value, 'schema.txt': `${folder.split('/').at(-1)}` }),
+    files: ({ value = '', skipped }, { folder }) => ({
+      ...(skipped ? { 'sql/1_schema.sql': 'base', [skippedMigration]: value } : { 'sql/1_schema.sql': value }),
+      'schema.txt': `${folder.split('/').at(-1)}`,
+    }),
     declares: () => [],
   },
   /** Deploys one app for all scopes of an environment. Its `destroy` takes a while. */
