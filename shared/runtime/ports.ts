@@ -63,6 +63,8 @@ export interface WorkerPorts extends BasePorts {
   readonly roles?: Roles;
   /** Set if the state is in PostgreSQL. No line may manage that database or receive its address. */
   readonly stateDatabase?: DatabaseAddress | undefined;
+  /** The host's id of the repository, in a CI job with state in PostgreSQL. */
+  readonly hostRepository?: string | undefined;
   /** Sensitive outputs that this job has seen. Stored encrypted with its result so other jobs can mask them. */
   readonly sensitiveOutputs?: Map<string, Scalar>;
 }

@@ -12,6 +12,7 @@ import { forgetPreview, listPreviews, savePreview } from '../../../shared/store/
 import { createRun } from '../../../shared/store/runs/create-run.ts';
 import { saveRun } from '../../../shared/store/runs/run-store.ts';
 import { type ScopeAddress, scopeKey } from '../../../shared/table/keys.ts';
+import { inheritedRefusal } from '../backends/local/identity/inherited-previews.ts';
 import { attendedUntil } from '../backends/local/postgres/run-claim.ts';
 import { takeOverScope } from '../backends/local/postgres/take-over.ts';
 import { runAuthor } from '../backends/local/writer.ts';
@@ -25,6 +26,8 @@ import { type KeepReason, type Removal, type RemovalReason, type Review, reviewS
 export interface CleanUp extends Review {
   /** Only this environment. */
   readonly environment: string | undefined;
+  /** The host's id of this repository, if the state was first used by another. */
+  readonly newHost: string | undefined;
   /** Absent in a dry run. */
   readonly sessions: RecoverableSession | undefined;
   readonly polling: PollOptions;
@@ -74,6 +77,8 @@ function failure(thrown: unknown): Outcome {
 async function cleanScope(job: CleanUp, address: ScopeAddress): Promise<Outcome | undefined> {
   const { ports, sessions, repository } = job;
   const { environment, scope } = address;
+  const refusal = await inheritedRefusal(ports, job.newHost, address, sessions ? 'write' : 'read');
+  if (refusal) return { action: 'kept', reason: 'inherited', message: `${refusal.message} ${refusal.problem.hint}` };
   const runs = (await listActiveRuns(ports)).filter(
     (run) => run.repository.id === repository.id && run.environment === environment && run.scope === scope,
   );

@@ -48,7 +48,7 @@ export async function cleanUpCommand(input: CleanUpInput, context: Context): Pro
     searchProviders(places, { url, stateDir: input.stateDir, gitFolder: checkout.folder, warn }, context);
   const job = { ...checkout, findLost, policy, polling, onRemoval, note: reporter.note, environment: input.env };
   const clean = (store: Store, sessions?: RecoverableSession): Promise<ScopeOutcome[]> =>
-    cleanScopes({ ...job, sessions, ports: { ...store, codeHost } });
+    cleanScopes({ ...job, sessions, newHost: options.stored?.newHost, ports: { ...store, codeHost } });
   const storage = createStorage(options, context);
   const skipsPreviews = await storage.read((store) => checkJobRole(store, checkout, input.env, warn));
   const previews = await (input.dryRun

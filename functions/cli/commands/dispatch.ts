@@ -29,7 +29,7 @@ export async function dispatchCommand(input: DispatchInput, given: DispatchConte
   const typed = readTypedCommand(input.typed, given.parse);
   const { invocation, rule } = typed;
   const job = await jobOf(input, given);
-  const context = { ...given, cwd: job.folder };
+  const context = { ...given, cwd: job.folder, isTyped: true };
   const run = await namedRun(typed, context.backend);
   const pr = checkJobTarget(typed, run, job, context.environment);
   const onlyReads = rule.subject === 'record' || isReadingCommand(invocation.command, invocation);

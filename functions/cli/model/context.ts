@@ -31,6 +31,8 @@ export interface Context {
   readonly version: string;
   /** Set for a command or tool that promises no changes. It then executes no run but its own. */
   readonly readOnly?: boolean;
+  /** A user typed the command at the CI host. */
+  readonly isTyped?: boolean;
   /** The command that a user typed at the CI host, in a job that has passed the environment's protection rules. */
   readonly reviewedCommand?: string;
   /** Opens the input that the file name `-` refers to. */

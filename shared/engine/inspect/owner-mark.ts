@@ -1,7 +1,9 @@
 /**
  * Owns the format of the mark that a preview's resource gets at its provider: `pr-7.<owner>.<branch>`, with two digests.
+ * A CI job adds a third, of the host's id for the repository.
  * It proves who created a resource that a restored state lacks. Providers keep it, so it must never change.
  */
+import { codedError } from '../../errors/error.ts';
 import { sha256 } from '../../json/sha256.ts';
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
 import type { OpCall } from '../../model/op/call.ts';
@@ -23,11 +25,25 @@ export const markPrefix = (at: ScopeAddress, key: string): string =>
 export const ownerMark = (at: ScopeAddress, branch: string, key: string): string =>
   markPrefix(at, key) + sha256(branch).slice(0, 12);
 
+const hostDigest = (hostRepository: string): string => sha256(hostRepository).slice(0, 8);
+
+export const withoutHost = (mark: string): string => mark.split('.').slice(0, 3).join('.');
+
+/** Whether a job of another repository set the mark, as before this one was deleted and created again. */
+export function isOfOtherHost({ hostRepository }: Pick<WorkerPorts, 'hostRepository'>, mark: string): boolean {
+  const digest = mark.split('.')[3];
+  return digest !== undefined && hostRepository !== undefined && digest !== hostDigest(hostRepository);
+}
+
 /** A state folder sets no marks: the repository's shared state would take its resources for lost ones. */
-export function markingOf({ stateDatabase }: Pick<WorkerPorts, 'stateDatabase'>, run: Run): Pick<OpCall, 'markFor'> {
+export function markingOf(
+  { stateDatabase, hostRepository }: Pick<WorkerPorts, 'stateDatabase' | 'hostRepository'>,
+  run: Run,
+): Pick<OpCall, 'markFor'> {
   const isInFolder = run.request.options.localUser !== undefined && !stateDatabase;
   if (run.pullRequest === undefined || isInFolder) return {};
-  return { markFor: (key) => ownerMark(runAddress(run), run.branch, key) };
+  const host = hostRepository === undefined ? '' : `.${hostDigest(hostRepository)}`;
+  return { markFor: (key) => ownerMark(runAddress(run), run.branch, key) + host };
 }
 
 const lettersOf = (text: string): string => text.toLowerCase().replace(/[^\p{L}\p{N}]/gu, '');
@@ -47,11 +63,16 @@ export const lostCreation = { createdBy: 'lockkeeper', run: 'unknown', fence: 0 
 
 export const isReclaimed = ({ run }: Entry): boolean => run === lostCreation.run;
 
+/** Empty if the resource has none. */
+const readMark = async ({ op, call }: InspectContext, { id }: Entry): Promise<string> =>
+  (await op.listMarked?.(call))?.find((resource) => resource.id === id)?.mark ?? '';
+
+const isOwnMark = ({ ports, run }: InspectContext, key: string, mark: string): boolean =>
+  withoutHost(mark) === ownerMark(runAddress(run), run.branch, key) && !isOfOtherHost(ports, mark);
+
 /** Whether the provider has this preview's mark on the resource. */
-export async function hasOwnMark({ op, call }: InspectContext, { id, key }: Entry): Promise<boolean> {
-  if (!op.listMarked || !call.markFor) return false;
-  return (await op.listMarked(call)).find((resource) => resource.id === id)?.mark === call.markFor(key);
-}
+export const hasOwnMark = async (job: InspectContext, entry: Entry): Promise<boolean> =>
+  job.call.markFor !== undefined && isOwnMark(job, entry.key, await readMark(job, entry));
 
 /** Whether the scope may have let go of the resource on purpose, as `forget` does. A damaged receipt could say so. */
 export async function mayBeReleased(objects: Objects, at: ScopeAddress, id: string): Promise<boolean> {
@@ -68,6 +89,7 @@ export async function mayBeReleased(objects: Objects, at: ScopeAddress, id: stri
 /**
  * Records a newly adopted resource as created if this preview did create it, before its state was restored from a backup.
  * An installation keeps its receipts apart from its table, and recovers from those instead.
+ * @throws LockkeeperError STATE_IDENTITY if it is the lost preview of an earlier repository.
  */
 export async function reclaimIfLost(job: InspectContext, entry: Entry): Promise<Entry> {
   const { ports, op, call, run, ledger } = job;
@@ -75,6 +97,13 @@ export async function reclaimIfLost(job: InspectContext, entry: Entry): Promise<
     return entry;
   const { id, key } = entry;
   if (!isNamedAfter(key, run) || (await wasAdopted(ports.table, entry, id))) return entry;
-  if (!(await hasOwnMark(job, entry)) || (await mayBeReleased(ports.objects, runAddress(run), id))) return entry;
-  return { ...entry, ...lostCreation };
+  const [at, mark] = [runAddress(run), await readMark(job, entry)];
+  if (!mark.startsWith(markPrefix(at, key)) || (await mayBeReleased(ports.objects, at, id))) return entry;
+  if (isOfOtherHost(ports, mark))
+    throw codedError(
+      'STATE_IDENTITY',
+      `${entry.label} is not in the state, and belongs to a pull request of the repository that had this state before.`,
+      'Open another pull request. Or rename or delete it at the provider, then run this job again.',
+    );
+  return isOwnMark(job, key, mark) ? { ...entry, ...lostCreation } : entry;
 }

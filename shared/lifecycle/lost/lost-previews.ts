@@ -1,5 +1,12 @@
 /** Decides what the clean-up does with previews that the state lacks, as after a restore from a backup. Writes nothing. */
-import { isNamedAfter, markPrefix, mayBeReleased, ownerMark } from '../../engine/inspect/owner-mark.ts';
+import {
+  isNamedAfter,
+  isOfOtherHost,
+  markPrefix,
+  mayBeReleased,
+  ownerMark,
+  withoutHost,
+} from '../../engine/inspect/owner-mark.ts';
 import { hasCode } from '../../errors/error.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import { identityHash } from '../../model/ledger/identity.ts';
@@ -24,6 +31,7 @@ const reasons = {
   shared:
     'It is not named after its pull request, so other scopes may use it. If none does, delete it at the provider.',
   unmarked: 'It has no mark, and a name does not prove whose it is. If nothing uses it, delete it at the provider.',
+  inherited: 'It belongs to the repository that had this state before. If nothing uses it, delete it at the provider.',
   foreign: 'Its mark is for another repository, plan, environment or name.',
 } as const;
 
@@ -88,10 +96,11 @@ export async function judgeUnrecorded(ports: Ports, place: PreviewPlace, found: 
   if (!resource.mark.startsWith(markPrefix(at, resource.key))) return { reason: 'foreign' };
   // mutation-point: lost.released
   if (await mayBeReleased(ports.objects, at, resource.id)) return { reason: 'released' };
+  if (isOfOtherHost(ports, resource.mark)) return { reason: 'inherited' };
   const pull = await askHost(ports, place.repository, pullRequest);
   if (!pull) return { reason: 'unknown' };
   // mutation-point: lost.own-mark
-  if (resource.mark !== ownerMark(at, pull.head.branch, resource.key)) return { reason: 'foreign' };
+  if (withoutHost(resource.mark) !== ownerMark(at, pull.head.branch, resource.key)) return { reason: 'foreign' };
   // mutation-point: lost.shared-name
   if (!isNamedAfter(resource.key, { pullRequest, branch: pull.head.branch })) return { reason: 'shared' };
   // mutation-point: lost.closed-only

@@ -5,7 +5,8 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';
 import { declareState } from '../../../functions/cli/checkout/declare-state.ts';
-import { failureOf } from './roles.ts';
+import { startPullRequestHost } from './pull-request-host.ts';
+import { failureOf, sqlAs } from './roles.ts';
 import { type JobOptions, onStateServer, planFile, planOf, type Runners, startRunners } from './runners.ts';
 
 const { test, server } = onStateServer();
@@ -35,6 +36,12 @@ async function withPreview(id?: number): Promise<Runners> {
   runners.push('pr-7', {});
   await runners.run('apply', cloneOf(runners, 'shop', id));
   return runners;
+}
+
+async function cleanUpAfterClose({ run }: Runners, job: JobOptions): Promise<unknown> {
+  const host = await startPullRequestHost('garden/shop');
+  host.pulls.set(7, { sha: 'a'.repeat(40), state: 'closed' });
+  return (await run('clean-up', { ...job, variables: { ...job.variables, ...host.github } })).document['previews'];
 }
 
 test('a repository keeps its state through a new id, an edited id and a rename, and a copy gets none of it', async () => {
@@ -70,11 +77,29 @@ test('a repository that was created again does not get the earlier one’s previ
   const refusal = await failureOf(runners.run('apply', job));
   expect([refusal?.code, runners.live()]).toEqual(['STATE_IDENTITY', ['test-preview-pr-7']]);
 
+  const close = { ...job.variables, GITHUB_ACTIONS: 'true', GITHUB_REF: 'refs/pull/7/merge' };
+  expect(await failureOf(runners.run('destroy', { ...job, variables: close }))).toEqual(refusal);
+  expect(await cleanUpAfterClose(runners, job)).toMatchObject([{ action: 'kept', reason: 'inherited' }]);
+  expect(runners.live()).toEqual(['test-preview-pr-7']);
+
   await runners.run(String(/`lockkeeper (.*?)`/.exec(refusal?.hint ?? '')?.[1]), job);
   expect(runners.live()).toEqual([]);
   await runners.run('apply', { ...job, variables: { ...job.variables, GITHUB_REPOSITORY_ID: '' } });
   for (const line of ['apply', 'plan']) expect((await runners.run(line, job)).exit).toBe(0);
   expect(runners.live()).toEqual(['test-preview-pr-7']);
+});
+
+test('after a restore, only the repository that created a lost branch takes or removes it', async () => {
+  const runners = await withPreview(42);
+  const loseState = () => sqlAs(runners.url, 'TRUNCATE lockkeeper.items, lockkeeper.objects');
+  await loseState();
+  const job = cloneOf(runners, 'shop', 43);
+  expect((await runners.run('apply', job)).report?.lines).toMatchObject([{ problem: { code: 'STATE_IDENTITY' } }]);
+  expect(await cleanUpAfterClose(runners, job)).toMatchObject([{ action: 'kept', reason: 'inherited' }]);
+  expect(runners.live()).toEqual(['test-preview-pr-7']);
+  await loseState();
+  await cleanUpAfterClose(runners, cloneOf(runners, 'shop', 42));
+  expect(runners.live()).toEqual([]);
 });
 
 test('after a rename without any id, commands warn and name the state to use', async () => {

@@ -49,10 +49,11 @@ function gitlabBody(
   };
 }
 
-export async function startPullRequestHost(): Promise<PullRequestHost> {
+export async function startPullRequestHost(repository = 'acme/shop'): Promise<PullRequestHost> {
   const server = createServer(async ({ url = '', headers }, response) => {
     await host.onRead?.();
-    const [, route, text] = /^\/(repos\/acme\/shop\/pulls|projects\/9\/merge_requests)\/(\d+)$/.exec(url) ?? [];
+    const [, route, text] =
+      new RegExp(`^/(repos/${repository}/pulls|projects/9/merge_requests)/(\\d+)$`).exec(url) ?? [];
     const isGithub = route?.startsWith('repos');
     const isAllowed = String(headers[isGithub ? 'authorization' : 'job-token']).endsWith(jobToken);
     const pull = isAllowed ? host.pulls.get(Number(text)) : undefined;
@@ -64,7 +65,7 @@ export async function startPullRequestHost(): Promise<PullRequestHost> {
   const address = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
   const host: PullRequestHost = {
     pulls: new Map(),
-    github: { GITHUB_API_URL: address, GITHUB_REPOSITORY: 'acme/shop', GITHUB_TOKEN: jobToken },
+    github: { GITHUB_API_URL: address, GITHUB_REPOSITORY: repository, GITHUB_TOKEN: jobToken },
     gitlab: { GITLAB_CI: 'true', CI_API_V4_URL: address, CI_PROJECT_ID: '9', CI_JOB_TOKEN: jobToken },
   };
   return host;

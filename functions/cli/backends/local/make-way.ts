@@ -15,6 +15,7 @@ import type { RecoverableSession } from '../../model/session.ts';
 import { problemOfReport } from '../../output/exit-code.ts';
 import { defaultWaitSeconds, followRun, type PollOptions } from '../../runs/poll-run.ts';
 import { loadRunReport } from '../../runs/run-report.ts';
+import { inheritedRefusal } from './identity/inherited-previews.ts';
 import { takeOverScope } from './postgres/take-over.ts';
 import { runnerHost } from './workers/runner-host.ts';
 import { runAuthor } from './writer.ts';
@@ -24,6 +25,7 @@ interface PreviewJob {
   readonly release: Release;
   readonly polling: PollOptions;
   readonly context: Context;
+  readonly newHost: string | undefined;
   /** Gets the report of each removal that has succeeded or failed. */
   readonly onRemoval: (report: RunReport) => void;
 }
@@ -52,11 +54,21 @@ export async function applyMakingWay(job: PreviewJob, apply: () => Promise<Run>)
   }
 }
 
-function findClosed({ sessions, release, context }: PreviewJob, scopes: readonly string[]): Promise<ClosedPreview[]> {
+async function findClosed(
+  { sessions, release, context, newHost }: PreviewJob,
+  scopes: readonly string[],
+): Promise<ClosedPreview[]> {
   const ports = { table: sessions.current().store.table, codeHost: runnerHost(release.folder, context) };
   const note = ({ message, hint = '' }: Problem): void =>
     context.reporter.note(`${message} Its preview stays. ${hint}`.trim());
-  return closedPreviews(ports, release, scopes, note);
+  const own: string[] = [];
+  for (const scope of new Set(scopes)) {
+    const place = { repository: release.repository.id, environment: release.environment, scope };
+    const refusal = await inheritedRefusal(sessions.current().store, newHost, place, 'read');
+    if (refusal) context.reporter.note(`${refusal.message} ${refusal.problem.hint}`);
+    else own.push(scope);
+  }
+  return closedPreviews(ports, release, own, note);
 }
 
 /** Returns whether the preview is gone. */

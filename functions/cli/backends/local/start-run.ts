@@ -22,7 +22,7 @@ import { assertLineExists, overrideForLineCommand } from '../../../../shared/sto
 import { createRun, type NewRun, runIdOf } from '../../../../shared/store/runs/create-run.ts';
 import { readFindings } from '../../../../shared/store/scans/store-findings.ts';
 import { isoNow } from '../../../../shared/time/timestamps.ts';
-import { inCi } from '../../checkout/ci-variables.ts';
+import { ciFacts, inCi } from '../../checkout/ci-variables.ts';
 import { configuredInstallation } from '../../checkout/configured-installation.ts';
 import { fetchMissing } from '../../checkout/fetch-missing.ts';
 import { activeLines, declaredEnvironments, type PlanFile, readPlanFile } from '../../checkout/plan-file.ts';
@@ -40,7 +40,7 @@ import type { ScanOutcome, ScanRequest, StartRequest } from '../backend.ts';
 import { planSourceNotes, supersededNotes } from './approval-notes.ts';
 import { placeOfRun } from './branch-plan.ts';
 import { refreshBlockedRemovals } from './current-plans.ts';
-import { assertNotInherited } from './identity/inherited-previews.ts';
+import { inheritedRefusal } from './identity/inherited-previews.ts';
 import { chooseBusyPolicy, resumeInterruptedRuns } from './interrupted-runs.ts';
 import { applyMakingWay } from './make-way.ts';
 import { type OtherRuns, watchOtherRuns } from './other-runs.ts';
@@ -137,7 +137,14 @@ export async function startLocalRun(request: StartRequest, context: LocalContext
       const removals: RunReport[] = [];
       const paused = await (makesWay
         ? applyMakingWay(
-            { sessions, release, polling: limited, context, onRemoval: (one) => removals.push(one) },
+            {
+              sessions,
+              release,
+              polling: limited,
+              context,
+              newHost: target.stored?.newHost,
+              onRemoval: (one) => removals.push(one),
+            },
             start,
           )
         : start());
@@ -219,7 +226,7 @@ export async function confirmManualStep(selector: Selector, line: string, contex
 /** Opens the storage and finishes interrupted runs before calling `use`, unless the command only reads. */
 function withResumedState<T>(
   next: Checkout & Takeover & Pick<PollOptions, 'leaseSeconds'>,
-  { storage, reporter, signal, readOnly, cwd, target }: LocalContext,
+  { storage, reporter, signal, readOnly, cwd, target, environment, isTyped }: LocalContext,
   use: (sessions: RecoverableSession, polling: PollOptions, otherRuns: OtherRuns) => Promise<T>,
 ): Promise<T> {
   return storage.write(next.folder, async (sessions) => {
@@ -231,9 +238,13 @@ function withResumedState<T>(
       ...(sessions.current().runner && definedFields({ leaseSeconds: next.leaseSeconds })),
     };
     await checkRole(sessions.current().store, next, accessOf(next.intent));
-    if (target.stored?.newHost && accessOf(next.intent) === 'write') {
+    // A pull request's own job, as at its close, means the preview of that pull request.
+    const isOwnJob = !isTyped && typeof ciFacts(environment).pullRequest === 'number';
+    if (accessOf(next.intent) === 'write' || isOwnJob) {
       const place = { repository: next.repository.id, environment: next.environment, scope: next.scope };
-      await assertNotInherited(sessions.current().store, target.stored.newHost, place, readOnly ? 'read' : 'write');
+      const access = readOnly ? 'read' : 'write';
+      const refusal = await inheritedRefusal(sessions.current().store, target.stored?.newHost, place, access);
+      if (refusal) throw refusal;
     }
     if (readOnly) return use(sessions, polling, async () => []);
     const otherRuns = await watchOtherRuns(sessions, next);

@@ -1,5 +1,5 @@
 /** A repository that takes over another's state numbers its pull requests from 1 again, and must not get the other's previews. */
-import { codedError } from '../../../../../shared/errors/error.ts';
+import { codedError, type LockkeeperError } from '../../../../../shared/errors/error.ts';
 import { listOf, record, text } from '../../../../../shared/json/shape.ts';
 import { absent } from '../../../../../shared/ports/condition.ts';
 import type { Item, Table } from '../../../../../shared/ports/table.ts';
@@ -19,16 +19,16 @@ type Inherited = Readonly<Record<'scopes' | 'runs', string[]>>;
 const isInherited = record({ scopes: listOf(text), runs: listOf(text) });
 
 /**
- * The first call that may write records the previews that exist.
- * @param host the host's id of the repository that took over.
- * @throws LockkeeperError STATE_IDENTITY
+ * Returns the refusal if the place has such a preview. The first call that may write records the previews that exist.
+ * @param host the host's id of the repository that took over, if one did.
  */
-export async function assertNotInherited(
+export async function inheritedRefusal(
   writer: Writer,
-  host: string,
+  host: string | undefined,
   place: Place,
   access: 'read' | 'write',
-): Promise<void> {
+): Promise<LockkeeperError | undefined> {
+  if (host === undefined) return undefined;
   const key = { pk: repositoriesPartition, sk: `INHERITED#${place.repository}#${host}` };
   const item = await writer.table.get(key);
   if (item) assertReadableItem(item, `Item ${key.pk} ${key.sk}`, 1, isInherited);
@@ -36,11 +36,12 @@ export async function assertNotInherited(
     (item as (Inherited & Item) | undefined) ?? (await previewsOf(writer.table, place.repository));
   if (!item && access === 'write') {
     const { won } = await write(writer, key, { put: { format: 1, scopes, runs } }, absent);
-    if (!won) return assertNotInherited(writer, host, place, access);
+    if (!won) return inheritedRefusal(writer, host, place, access);
   }
   for (const scope of scopes.filter((one) => one === scopeKey({ ...scopeAddress(one), ...place })))
     if ((await creatingRuns(writer.table, scope)).some((run) => runs.includes(run)))
-      throw inheritedError(scopeAddress(scope));
+      return inheritedError(scopeAddress(scope));
+  return undefined;
 }
 
 async function previewsOf(table: Table, repository: string): Promise<Inherited> {
@@ -57,11 +58,11 @@ async function previewsOf(table: Table, repository: string): Promise<Inherited> 
 const creatingRuns = async (table: Table, scope: string): Promise<string[]> =>
   (await readLedger(table, scope)).flatMap(({ entries }) => entries.map(({ run }) => run));
 
-function inheritedError({ plan, environment, scope }: ScopeAddress): Error {
+function inheritedError({ plan, environment, scope }: ScopeAddress): LockkeeperError {
   const flags = `--plan ${shellQuote(plan)} --env ${shellQuote(environment)} --pr ${scope.slice('pr-'.length)}`;
   return codedError(
     'STATE_IDENTITY',
-    `The preview ${scope} belongs to a pull request of the repository that had this state before. Nothing was changed.`,
-    `Delete it with \`lockkeeper destroy ${flags}\`, then run this job again. Closing this pull request deletes it too. To keep it, first run \`lockkeeper forget --all ${flags}\`, then open another pull request.`,
+    `The preview ${scope} belongs to a pull request of the repository that had this state before, so it was left as it is.`,
+    `Delete it with \`lockkeeper destroy ${flags}\`. Until then, only pull requests with other numbers get a preview.`,
   );
 }

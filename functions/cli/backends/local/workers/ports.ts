@@ -11,8 +11,9 @@ import { createRedactor } from '../../../../../shared/redact/redactor.ts';
 import type { Ports } from '../../../../../shared/runtime/ports.ts';
 import type { Keys } from '../../../../../shared/secrets/key-ring.ts';
 import { createOpBinder } from '../../../../runtime/settings.ts';
-import { ciFacts, inCi } from '../../../checkout/ci-variables.ts';
+import { ciFacts, hostRepositoryId, inCi } from '../../../checkout/ci-variables.ts';
 import { policyInWorkingTree } from '../../../checkout/listed-plans.ts';
+import { localGit } from '../../../checkout/local-git.ts';
 import { registerStateSecrets, withoutStateVariables } from '../../../checkout/state-variables.ts';
 import { withCommitChecks } from '../../../ci/commit-checks.ts';
 import type { Context } from '../../../model/context.ts';
@@ -85,6 +86,7 @@ export async function openJobPorts(
     bus: { publish: async () => undefined },
     mode: 'local',
     stateDatabase: postgres && databaseAddress(postgres.url),
+    hostRepository: postgres && hostRepositoryId(context.environment, (await localGit(gitFolder))?.remote),
     // Scheduled scans and clean-ups belong to an installation.
     serves: () => false,
     // A plan reads the user's variables, not the simulator's, although it may use the same names.
