@@ -12,11 +12,16 @@ it.each([
   git(folder, 'init', '-q');
   git(folder, 'remote', 'add', 'origin', remote);
   const reporter = { note: vi.fn(), progress: { show() {}, clear() {} } };
+  const other = url.replace('shop', 'blog');
+  const environment = { LOCKKEEPER_CTX_PR: other };
   const check = (line: string, pr: string) => {
     const invocation = parseInvocation([...line.split(' '), '--pr', pr], 'test');
-    return checkPullRequestUrl(invocation.command, invocation, { cwd: folder, reporter });
+    return checkPullRequestUrl(invocation.command, invocation, { cwd: folder, reporter, environment });
   };
-  const other = url.replace('shop', 'blog');
+  await expect(checkPullRequestUrl('destroy', {}, { cwd: folder, reporter, environment })).rejects.toThrow(
+    'CTX_PR names',
+  );
+  await check('destroy', '4');
   await check('destroy', url);
   for (const line of ['destroy', 'prune --all', 'recreate db', 'apply --recreate db'])
     await expect(check(line, other)).rejects.toThrow('/blog, but this repository is');

@@ -3,6 +3,7 @@ import type { Context } from '../model/context.ts';
 import type { Invocation } from '../model/input.ts';
 import { isReadingCommand } from '../model/read-only.ts';
 import { localGit, remoteUrls } from './local-git.ts';
+import { parsePullRequest } from './ref-forms.ts';
 import { hostedAddress } from './repository.ts';
 
 /** Leaves out the host, which may be an SSH alias, and the `repos` in Bitbucket Data Center's web addresses. */
@@ -25,14 +26,16 @@ const deletes = (command: string, flags: Partial<Invocation>): boolean =>
 export async function checkPullRequestUrl(
   command: string,
   flags: Partial<Invocation>,
-  { cwd, reporter }: Pick<Context, 'cwd' | 'reporter'>,
+  { cwd, environment, reporter }: Pick<Context, 'cwd' | 'environment' | 'reporter'>,
 ): Promise<void> {
-  const { pr, prUrl } = flags;
-  if (prUrl === undefined) return;
+  const source = flags.pr === undefined ? 'LOCKKEEPER_CTX_PR' : '--pr';
+  const prUrl = (source === '--pr' ? flags.prUrl : environment[source])?.trim() ?? '';
+  const pr = parsePullRequest(prUrl);
+  if (!pr || !prUrl.includes('://')) return;
   const own = ownerAndName((await localGit(cwd))?.remote ?? '');
   const named = ownerAndName(prUrl.replace(/(?:\/-)?\/[^/]+\/\d+(?:\/[a-z]*)?$/i, ''));
   if (own === undefined || (await remoteUrls(cwd)).some((url) => ownerAndName(url) === named)) return;
-  const mismatch = `--pr names a pull request of ${named}, but this repository is ${own}.`;
+  const mismatch = `${source} names a pull request of ${named}, but this repository is ${own}.`;
   if (deletes(command, flags))
     throw usageError(
       mismatch,

@@ -6,12 +6,15 @@ import { readTypedCommand } from './typed-command.ts';
 
 const read = (text: string): Invocation => readTypedCommand(text, (argv) => parseInvocation(argv, '1')).invocation;
 
-it.each(['recreate db --pr 7', ' lockkeeper  recreate db --pr=7\r\n', '`lockkeeper recreate "db" --pr #7`.'])(
-  'reads %j',
-  (text) => {
-    expect(read(text)).toMatchObject({ command: 'recreate', line: 'db', pr: 7 });
-  },
-);
+it.each([
+  'recreate db --pr 7',
+  '$ npx lockkeeper recreate db --pr 7',
+  '% pnpm exec lockkeeper recreate db --pr 7',
+  ' lockkeeper  recreate db --pr=7\r\n',
+  '`lockkeeper recreate "db" --pr #7`.',
+])('reads %j', (text) => {
+  expect(read(text)).toMatchObject({ command: 'recreate', line: 'db', pr: 7 });
+});
 
 it.each(['$(id) `id` $HOME; *', 'it\'s "down" \\', 'café'])('takes the value %j as a message quotes it', (reason) => {
   expect(read(`hold production --reason ${shellQuote(reason)}`).reason).toBe(reason);

@@ -28,7 +28,8 @@ export function readTypedCommand(text: string, parse: (argv: readonly string[]) 
     text
       .trim()
       .replace(/^`(.*)`\.?$/, '$1')
-      .replace(/^(npx\s+|\/)?lockkeeper(\s+|$)/, ''),
+      .replace(/^[$%>]\s+/, '')
+      .replace(/^((npx(\s+(-y|--yes))?|bunx|yarn|pnpm(\s+exec)?)\s+|\/)?lockkeeper(\s+|$)/, ''),
   );
   if (words.length === 0) throw usageError('The command is empty.', example);
   const placeholder = words.find((word) => /^<[a-z|-]+>$/.test(word));
