@@ -7,6 +7,8 @@ import type { RunReport } from '../../../shared/model/run/report.ts';
 import { runAddress } from '../../../shared/model/run/run-scope.ts';
 import { isProtected } from '../../../shared/policy/policy.ts';
 import { listHeads } from '../../../shared/store/ledger/head.ts';
+import { readLedger } from '../../../shared/store/ledger/ledger-line.ts';
+import { pullRequestOfScope } from '../../../shared/store/previews/in-the-way.ts';
 import { readPreviewContents } from '../../../shared/store/previews/preview-contents.ts';
 import { forgetPreview, listPreviews, savePreview } from '../../../shared/store/previews/preview-record.ts';
 import { createRun } from '../../../shared/store/runs/create-run.ts';
@@ -60,13 +62,27 @@ export async function cleanScopes(job: CleanUp): Promise<ScopeOutcome[]> {
     const outcome = await cleanScope(job, address).catch(failure);
     if (outcome) outcomes.push({ plan, environment, scope, ...outcome });
   }
-  outcomes.push(...(await cleanLost(job)));
+  outcomes.push(...(await protectedPreviews(job, heads)), ...(await cleanLost(job)));
   if (job.sessions) await forgetClosed(job).catch((error: unknown) => job.note(failure(error).message));
   return outcomes;
 }
 
 const covers = ({ policy, environment }: CleanUp, address: Pick<ScopeAddress, 'environment'>): boolean =>
   (environment ?? address.environment) === address.environment && !isProtected(policy, address.environment);
+
+/** An environment can become protected while it has previews. */
+async function protectedPreviews(job: CleanUp, addresses: readonly ScopeAddress[]): Promise<ScopeOutcome[]> {
+  const outcomes: ScopeOutcome[] = [];
+  for (const address of addresses.filter(({ scope }) => pullRequestOfScope(scope) !== undefined)) {
+    const { plan, environment, scope } = address;
+    if ((job.environment ?? environment) !== environment || !isProtected(job.policy, environment)) continue;
+    const ledger = await readLedger(job.ports.table, scopeKey(address)).catch(() => undefined);
+    if (ledger?.every(({ entries }) => entries.length === 0)) continue;
+    const message = 'Its environment is protected, so only an approved `lockkeeper destroy` removes it.';
+    outcomes.push({ plan, environment, scope, action: 'kept', reason: 'protected', message });
+  }
+  return outcomes;
+}
 
 function failure(thrown: unknown): Outcome {
   if (thrown instanceof Interrupted) throw thrown;

@@ -128,6 +128,21 @@ const verbs: Readonly<Record<ScopeOutcome['action'], string>> = {
   failed: 'Failed on',
 };
 
+const needsUser: readonly ScopeOutcome['reason'][] = ['inherited', 'protected', 'recoverable', 'shared', 'unmarked'];
+
+/** What may be left although nothing failed. */
+function leftoverRows(previews: readonly ScopeOutcome[], warnings: readonly Problem[]): string[] {
+  const unknown = previews.filter(({ reason }) => reason === 'unknown').length;
+  const left = previews.filter(({ reason }) => needsUser.includes(reason)).length;
+  return [
+    ...(unknown > 0
+      ? [`Kept ${count(unknown, 'preview')} whose pull request was not checked, and may be closed.`]
+      : []),
+    ...(left > 0 ? [`Kept ${count(left, 'preview')} that no clean-up will remove.`] : []),
+    ...(warnings.length > 0 ? [`Not everything was checked: see ${count(warnings.length, 'warning')} below.`] : []),
+  ];
+}
+
 function cleanUpResult(
   previews: readonly ScopeOutcome[],
   warnings: readonly Problem[],
@@ -152,6 +167,7 @@ function cleanUpResult(
     ...(failed > 0
       ? [`${count(failed, 'preview')} could not be checked or removed. The next clean-up tries again.`]
       : []),
+    ...leftoverRows(previews, warnings),
     ...(previews.some(({ reason }) => reason === 'lost')
       ? [
           'A lost preview may also have had variables or other resources that clean-up cannot list. Look for them at the providers.',

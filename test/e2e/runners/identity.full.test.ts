@@ -102,6 +102,15 @@ test('after a restore, only the repository that created a lost branch takes or r
   expect(runners.live()).toEqual([]);
 });
 
+test('clean-up’s summary names what it could not check, and what it will never remove', async () => {
+  const runners = await withPreview();
+  const screen = { paint: (_tone: string, text: string) => text, colour: false, width: 100 };
+  const summary = async () => (await runners.run('clean-up', cloneOf(runners, 'shop'))).text(screen);
+  expect(await summary()).toContain('Kept 1 preview whose pull request was not checked');
+  runners.push('main', { 'lockkeeper.yaml': 'version: 1\nenvironments: { preview: { protected: true } }\n' });
+  expect(await summary()).toContain('Kept 1 preview that no clean-up will remove');
+});
+
 test('after a rename without any id, commands warn and name the state to use', async () => {
   const runners = await withPreview();
   const renamed = { ...cloneOf(runners, 'store'), notes: [] };
