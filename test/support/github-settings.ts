@@ -37,6 +37,8 @@ export interface GithubSettings {
   readonly updatedAt: Record<string, number>;
   /** Method and path of each request that is not a GET. */
   readonly writes: string[];
+  /** By path. Undefined gives 404. */
+  readonly documents: Record<string, object | undefined>;
   /** Of a private repository. */
   plan: 'free' | 'team' | 'enterprise';
   /** `lost` is carried out and answered with 502. `ignored` is answered with 200 and not carried out. */
@@ -90,6 +92,10 @@ export async function startGithubSettings(): Promise<GithubSettings> {
       DO_NOT_TRACK: '1',
     },
     ...{ environments: {}, variables: {}, environmentVariables: {}, repositorySecrets: [], updatedAt: {}, writes: [] },
+    documents: {
+      'actions/permissions': { enabled: true, allowed_actions: 'all' },
+      'actions/organization-secrets': { secrets: [] },
+    },
     plan: 'enterprise',
     fault: () => undefined,
     close() {
@@ -103,6 +109,8 @@ export async function startGithubSettings(): Promise<GithubSettings> {
 
 function answer(github: GithubSettings, route: string, body: Body): Answer {
   const last = route.split('/').at(-1) as string;
+  const document = github.documents[route.replace(/^GET /, '')];
+  if (document) return [200, document];
   if (route === 'GET /user') return [200, { id: 7 }];
   if (route.startsWith('GET /repos/'))
     return [

@@ -4,7 +4,8 @@ import { readPolicyFile } from '../checkout/policy-file.ts';
 import { stateUrlOf } from '../checkout/state-variables.ts';
 import { awsProbes } from '../doctor/aws-probes.ts';
 import { warning } from '../doctor/finding.ts';
-import { checkGithubSettings, githubNotChecked } from '../doctor/github-settings.ts';
+import { checkGithubSettings } from '../doctor/github-settings.ts';
+import { notChecked } from '../doctor/github-workflow.ts';
 import { localCodeHash } from '../doctor/local-build.ts';
 import { doctorResult } from '../doctor/report.ts';
 import { runChecks } from '../doctor/run-checks.ts';
@@ -19,18 +20,26 @@ const stateNotChecked = warning(
   'Set LOCKKEEPER_STATE to a role’s secret to check it.',
 );
 
+const tokens = 'whether the providers accept their tokens';
+
 /** Checks the state in PostgreSQL and the workflow's settings at GitHub if there are any, and otherwise an installation. */
-export async function doctorCommand(input: Target, context: Context): Promise<CommandResult> {
+export async function doctorCommand(input: Target & Pick<Invocation, 'env'>, context: Context): Promise<CommandResult> {
   const url = stateUrlOf(input, context.environment);
   const hasWorkflow = input.installation === undefined && !input.sim && hasGithubWorkflow(context.cwd);
   if (url === undefined && !hasWorkflow) return doctor(input, context);
-  if (url === undefined) return doctorResult(undefined, [stateNotChecked, ...(await checkGithubSettings(context))]);
+  if (url === undefined)
+    return doctorResult(undefined, [stateNotChecked, ...(await checkGithubSettings(context))], [tokens]);
   const { checkPostgresState, currentSecretOf } = await import('../doctor/postgres.ts');
-  const state = await checkPostgresState(url, input.stateDir, context);
-  if (!hasWorkflow) return doctorResult(undefined, state);
+  const state = await checkPostgresState(url, input, context);
   const isReachable = state.some(({ check, ok }) => check === 'state database' && ok);
   const current = isReachable ? await currentSecretOf(url, context) : {};
-  return doctorResult(undefined, [...state, ...(await checkGithubSettings(context, current).catch(githubNotChecked))]);
+  const limits = [
+    ...Object.keys(current).map((side) => `the ${side === 'preview' ? 'production' : 'preview'} role’s secret`),
+    tokens,
+  ];
+  if (!hasWorkflow) return doctorResult(undefined, state, ['the CI host’s settings', ...limits]);
+  const github = await checkGithubSettings(context, current).catch(notChecked('GitHub environments'));
+  return doctorResult(undefined, [...state, ...github], limits);
 }
 
 /** Checks an installation with the caller's credentials. Changes nothing. */

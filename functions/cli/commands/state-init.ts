@@ -1,5 +1,5 @@
 import { isAbsolute, join, relative, resolve } from 'node:path';
-import { codedError, type Problem, problemOf, usageError } from '../../../shared/errors/error.ts';
+import { codedError, hasCode, type Problem, problemOf, usageError } from '../../../shared/errors/error.ts';
 import { inlineCertificates } from '../../../shared/platform/postgres/certificates.ts';
 import { openPostgres } from '../../../shared/platform/postgres/database.ts';
 import { sqlState } from '../../../shared/platform/postgres/failures.ts';
@@ -35,7 +35,7 @@ import {
 } from '../state-init/role-secrets.ts';
 import { pairFile, secretFile } from '../state-init/secret-files.ts';
 import { type InitSummary, initResult } from '../state-init/summary.ts';
-import { newStateWarnings, secretWarnings } from '../state-init/warnings.ts';
+import { missingKeyWarnings, newStateWarnings, probeRoles, secretWarnings } from '../state-init/warnings.ts';
 
 type InitInput = Input<never, 'output' | 'secretFrom'> &
   GithubFlags & { readonly force?: boolean; readonly newPassword?: RoleSide };
@@ -61,8 +61,9 @@ export async function stateInitCommand(input: InitInput, given: Context): Promis
   const environment = { ...given.environment, LOCKKEEPER_STATE: undefined, LOCKKEEPER_STATE_URL: url };
   const context = { ...given, environment };
   const folder = resolve(context.cwd, input.output ?? join(input.stateDir, 'state-secrets'));
-  const { summary, urls, secrets, passwordTimes, current } = await asAdministrator({ url, folder, context }, (admin) =>
-    setUpRoles(admin, input, secret),
+  const { summary, hasFault, urls, secrets, passwordTimes, current } = await asAdministrator(
+    { url, folder, context },
+    (admin) => setUpRoles(admin, input, secret),
   );
   const valuesOf = (side: RoleSide): Record<string, string> => stateValues(folder, side, urls, secrets);
   const github =
@@ -78,7 +79,9 @@ export async function stateInitCommand(input: InitInput, given: Context): Promis
       prompt: createPrompt(context),
       context,
     }));
-  return initResult(summary, github, workflowVariables(context.cwd));
+  // A script that has asked for new passwords must get to its next step, such as adding them to a pooler.
+  const isLastStep = github !== undefined || !(summary.created || input.newPassword);
+  return initResult(summary, github, workflowVariables(context.cwd), hasFault && isLastStep);
 }
 
 async function administratorUrl(context: Context): Promise<string> {
@@ -97,6 +100,8 @@ async function setUpRoles(
   given: StateSecret | undefined,
 ): Promise<{
   summary: InitSummary;
+  /** One of the warnings keeps a role's jobs from using this database. */
+  hasFault: boolean;
   urls: NewUrls;
   secrets: RoleSecrets;
   passwordTimes: PasswordTimes;
@@ -118,6 +123,9 @@ async function setUpRoles(
   // A workflow without the one secret pins a version that refuses `state` in the policy.
   const isOlder = variables.includes('LOCKKEEPER_STATE_URL') && !variables.includes(stateVariable);
   const declaration = newPassword || isOlder ? undefined : await declareState(context);
+  const faults = [...otherDatabaseWarnings(admin, secrets, given), ...(await probeRoles(urls, secrets))];
+  const missingKeys = missingKeyWarnings(urls, secrets);
+  const hasFault = faults.length > 0 || (missingKeys.length > 0 && !force && variables.includes(stateVariable));
   const summary = {
     ...{ database: database.name, roles: admin.logins.names, ...done },
     files: filesOf(urls, pairFile),
@@ -127,14 +135,15 @@ async function setUpRoles(
     requirements: newPassword ? [] : vendorRequirements(context.cwd),
     warnings: [
       ...warnings,
-      ...otherDatabaseWarnings(admin, secrets, given),
+      ...faults,
+      ...missingKeys,
       ...(done.created && !done.divided ? await newStateWarnings(context) : []),
       ...(declaration?.status === 'manual' ? [declaration.warning] : []),
-      ...(await secretWarnings(admin.url, urls, secrets)),
+      ...secretWarnings(admin.url, urls, secrets),
     ],
   };
   const current = await describeSecrets(admin, secrets);
-  return { summary, urls, secrets, current, passwordTimes: await readPasswordTimes(database) };
+  return { summary, hasFault, urls, secrets, current, passwordTimes: await readPasswordTimes(database) };
 }
 
 async function asAdministrator<T>(
@@ -177,7 +186,15 @@ async function initialize(admin: Administrator, { newPassword, force = false }: 
       }))
     : await updateRoles(admin, {});
   if (!project && force) await reading;
-  return { ...done, ...(project && (await assignEnvironments(database, project, force))) };
+  if (!project) return { ...done, warnings: await reading.then(() => [], unassignedWarnings) };
+  return { ...done, ...(await assignEnvironments(database, project, force)) };
+}
+
+function unassignedWarnings(error: unknown): Problem[] {
+  if (!hasCode(error, 'STATE_IDENTITY', 'POLICY_INVALID')) return [];
+  const problem = problemOf(error);
+  const reason = problem.message.replace(' Nothing was changed.', '');
+  return [{ ...problem, message: `This repository and its protected environments were not recorded. ${reason}` }];
 }
 
 /** Creates a role that a restore to another server has lost, and sets the grants again. */

@@ -1,5 +1,3 @@
-import { codes } from '../../../shared/errors/codes.ts';
-import { LockkeeperError } from '../../../shared/errors/error.ts';
 import { storeSettings } from '../../../shared/secrets/store-settings.ts';
 import { stateVariable } from '../checkout/state-variables.ts';
 import { connectSettings } from '../github-settings/api.ts';
@@ -14,6 +12,7 @@ import {
 import { readWorkflowNeeds } from '../github-settings/workflow-needs.ts';
 import type { Context } from '../model/context.ts';
 import { type Finding, failure, passed, warning } from './finding.ts';
+import { workflowFindings } from './github-workflow.ts';
 import { type CurrentSecrets, outdatedPart } from './secret-parts.ts';
 
 const setUp = 'Run `lockkeeper state init --github`.';
@@ -28,18 +27,12 @@ export const earlierSecretRemedy =
 export async function checkGithubSettings(context: Context, current: CurrentSecrets = {}): Promise<Finding[]> {
   const needs = readWorkflowNeeds(context.cwd);
   const api = await connectSettings(context);
-  return settingsFindings(await readSettings(api, needs), api.defaultBranch, current);
-}
-
-/** Not everyone who may use the state may read the repository's settings. */
-export function githubNotChecked(error: unknown): Finding[] {
-  if (!(error instanceof LockkeeperError)) throw error;
-  const { code, message, hint = codes[code].hint } = error.problem;
-  return [warning('GitHub environments', `not checked: ${message}`, hint)];
+  const [settings, workflow] = await Promise.all([readSettings(api, needs), workflowFindings(api, needs, context.cwd)]);
+  return [...settingsFindings(settings, api.defaultBranch, current), ...workflow];
 }
 
 export function settingsFindings(
-  { environments, approvesByHand, sharedSecrets }: Settings,
+  { environments, approvesByHand, sharedSecrets, hasUnreadSecrets }: Settings,
   branch: string,
   current: CurrentSecrets,
 ): Finding[] {
@@ -56,12 +49,18 @@ export function settingsFindings(
   const exposed = sharedSecrets.filter((name) => stateSecrets.includes(name)).join(', ');
   const says = `every job gets ${exposed} from the repository or its organization`;
   const remedy = 'Keep the state’s secrets only in the environments.';
-  return [...environments.flatMap(findingsOf), ...(exposed ? [failure('GitHub secrets', says, remedy)] : [])];
+  return [
+    ...environments.flatMap(findingsOf),
+    ...(exposed ? [failure('GitHub secrets', says, remedy)] : []),
+    ...(hasUnreadSecrets ? [warning('GitHub secrets', 'the organization’s secrets were not checked', remedy)] : []),
+  ];
 }
 
 function checkLimit({ name, isLimited, limit, role }: FoundEnvironment, branch: string): Finding[] {
   const check = 'GitHub branches';
   const edit = `Under Settings > Environments > ${name}, `;
+  if (!isLimited && (limit.kind === 'default-branch' || limit.kind === 'protected-branches'))
+    return [failure(check, `${name} refuses pull requests`, `${edit}allow all branches.`)];
   if (!isLimited)
     return limit.kind === 'none'
       ? []
@@ -83,7 +82,8 @@ function checkLimit({ name, isLimited, limit, role }: FoundEnvironment, branch: 
 
 function checkApproval({ name, approves, hasReviewers }: FoundEnvironment, approvesByHand: boolean): Finding[] {
   const check = 'GitHub approval';
-  if (!approves) return [];
+  const remedy = `Unless you want that, remove the reviewers under Settings > Environments > ${name}.`;
+  if (!approves) return hasReviewers ? [warning(check, `every job in ${name} waits for a reviewer`, remedy)] : [];
   if (hasReviewers) return [passed(check, `${name} has required reviewers`)];
   if (approvesByHand) return [passed(check, `${name} waits for a digest under Run workflow (${byHand})`)];
   return [failure(check, `${name} has no required reviewers, and ${byHand} is not true`, setUp)];

@@ -1,20 +1,29 @@
 import { codes } from '../../../shared/errors/codes.ts';
-import { problemOf } from '../../../shared/errors/error.ts';
+import { hasCode, problemOf } from '../../../shared/errors/error.ts';
 import { parseAddress } from '../../../shared/platform/postgres/address.ts';
-import { grantsHint } from '../../../shared/platform/postgres/failures.ts';
+import { probeWrites } from '../../../shared/platform/postgres/probe.ts';
+import { isProductionExposed } from '../../../shared/platform/postgres/roles/other-side.ts';
+import { assertNotMoved } from '../../../shared/store/moves/move-mark.ts';
 import { findInDatabase } from '../backends/local/postgres/find-repository.ts';
 import { leftoverFolderError } from '../backends/local/postgres/leftover-folder.ts';
 import { checkKeys, connectState, type OpenState, stateKeys } from '../backends/local/postgres/open.ts';
+import { checkRole } from '../backends/local/postgres/role.ts';
 import { attendedUntil } from '../backends/local/postgres/run-claim.ts';
 import { localGit } from '../checkout/local-git.ts';
+import { resolveCheckout, withRepositoryId } from '../checkout/release.ts';
 import { remoteAddress } from '../checkout/repository.ts';
 import type { Context } from '../model/context.ts';
+import type { Input } from '../model/input.ts';
 import { listActiveRuns } from '../runs/poll-run.ts';
 import { type Finding, failure, passed, warning } from './finding.ts';
 import { type CurrentSecrets, readCurrentSecret } from './secret-parts.ts';
 
 /** Checks the state in PostgreSQL as a runner would find it. Changes nothing. */
-export async function checkPostgresState(url: string, stateDir: string, context: Context): Promise<Finding[]> {
+export async function checkPostgresState(
+  url: string,
+  { stateDir, env }: Pick<Input, 'stateDir' | 'env'>,
+  context: Context,
+): Promise<Finding[]> {
   const leftover = await leftoverFolderError(context.cwd, stateDir);
   const local = [...(leftover ? [failed('state folder', leftover)] : []), await checkRepository(context.cwd)];
   let state: OpenState;
@@ -24,15 +33,11 @@ export async function checkPostgresState(url: string, stateDir: string, context:
     return [failed('state database', error), ...local];
   }
   try {
-    const { name, hasSchema } = state.database;
-    const writeFault = state.database.writeFault ?? (await missingGrants(state));
-    const found = `${name} ${hasSchema ? 'holds the state' : 'has no state yet; the first run creates it'}`;
+    const database = await checkDatabase(state);
+    if (!database.ok) return [database, ...local];
     const key = await checkKey(state, context);
-    const identity = key.ok ? await checkIdentity(url, context) : [];
-    const database = writeFault
-      ? failure('state database', `${name} ${writeFault[0]}`, writeFault[1])
-      : passed('state database', found);
-    return [database, key, ...local, ...identity, ...(await stoppedRuns(state))];
+    const identity = key.ok ? await checkIdentity(state, url, env, context) : [];
+    return [database, key, ...local, ...identity, ...(await checkSeparation(state)), ...(await stoppedRuns(state))];
   } finally {
     await state.close();
   }
@@ -46,14 +51,21 @@ export async function currentSecretOf(url: string, context: Context): Promise<Cu
   return side === 'single' ? {} : { [side]: current };
 }
 
-async function missingGrants({ database }: OpenState): Promise<[reason: string, remedy: string] | undefined> {
-  if (!database.hasSchema) return undefined;
-  const missing = await database.query(
-    `SELECT 1 FROM unnest(ARRAY['lockkeeper.items', 'lockkeeper.objects']) AS relation,
-       unnest(ARRAY['SELECT', 'INSERT', 'UPDATE', 'DELETE']) AS privilege
-     WHERE NOT pg_catalog.has_table_privilege(relation, privilege)`,
-  );
-  return missing.length > 0 ? ['does not let this role change the state', grantsHint] : undefined;
+async function checkDatabase({ database }: OpenState): Promise<Finding> {
+  const check = 'state database';
+  try {
+    await probeWrites(database);
+  } catch (error) {
+    return failed(check, error);
+  }
+  const { name, hasSchema } = database;
+  return passed(check, `${name} ${hasSchema ? 'holds the state' : 'has no state yet; the first run creates it'}`);
+}
+
+async function checkSeparation({ database, side }: OpenState): Promise<Finding[]> {
+  if (side === 'single' || !(await isProductionExposed(database))) return [];
+  const remedy = 'Take away its memberships and its SUPERUSER or BYPASSRLS, then run `lockkeeper state init`.';
+  return [warning('state roles', 'the preview role can reach production’s state', remedy)];
 }
 
 function failed(check: string, error: unknown): Finding {
@@ -71,13 +83,23 @@ async function checkKey({ store }: OpenState, context: Context): Promise<Finding
 }
 
 /** Reports only what would stop a run, or make it warn. */
-async function checkIdentity(url: string, context: Context): Promise<Finding[]> {
+async function checkIdentity(
+  { store }: OpenState,
+  url: string,
+  environment: string | undefined,
+  context: Context,
+): Promise<Finding[]> {
   try {
-    const { refusal, warning: doubt } = await findInDatabase(url, 'doctor', context);
+    const { id, refusal, warning: doubt } = await findInDatabase(url, 'doctor', context);
     if (refusal) return [failed('repository id', refusal)];
+    await assertNotMoved(store.table, id);
+    if (environment !== undefined) {
+      const checkout = await resolveCheckout(context.cwd, withRepositoryId(context.environment, id));
+      await checkRole(store, { ...checkout, environment }, 'read');
+    }
     return doubt ? [warning('repository id', doubt.message, doubt.hint ?? codes[doubt.code].hint)] : [];
   } catch (error) {
-    return [failed('repository id', error)];
+    return [failed(hasCode(error, 'STATE_ROLE') ? 'state roles' : 'repository id', error)];
   }
 }
 

@@ -4,8 +4,15 @@ import type { CommandResult, Screen } from '../model/result.ts';
 import { withInstallation } from '../output/next-command.ts';
 import type { Finding } from './finding.ts';
 
-/** Lists each finding with its remedy. Exits with 1 if any check failed. Without `installation`, they concern a PostgreSQL state. */
-export function doctorResult(installation: string | undefined, results: readonly Finding[]): CommandResult {
+/**
+ * Lists each finding with its remedy. Exits with 1 if any check failed. Without `installation`, they concern a PostgreSQL state.
+ * @param notChecked what jobs need and no finding covers.
+ */
+export function doctorResult(
+  installation: string | undefined,
+  results: readonly Finding[],
+  notChecked: readonly string[] = [],
+): CommandResult {
   const findings = results.map((finding) =>
     finding.remedy === undefined || installation === undefined
       ? finding
@@ -18,11 +25,12 @@ export function doctorResult(installation: string | undefined, results: readonly
     ...(missing.length === 0
       ? {}
       : { problem: { code: installation === undefined ? 'STATE_DATABASE' : 'STACK_INCOMPLETE', message } as const }),
-    document: { stack: installation ?? null, checks: findings },
+    document: { stack: installation ?? null, checks: findings, ...(notChecked.length > 0 && { notChecked }) },
     text: (screen) => {
       const notes = findings.filter(({ ok, remedy }) => ok && remedy !== undefined).length;
-      const good = notes === 0 ? 'All checks passed.' : `All checks passed, with ${count(notes, 'note')}.`;
-      return `${findingRows(findings, screen)}${missing.length === 0 ? good : message}\n`;
+      const good = notes === 0 ? 'All checks passed.' : `No check failed, but see ${count(notes, 'note')} above.`;
+      const limits = notChecked.length > 0 ? `Not checked: ${notChecked.join('; ')}.\n` : '';
+      return `${findingRows(findings, screen)}${missing.length === 0 ? good : message}\n${limits}`;
     },
   };
 }

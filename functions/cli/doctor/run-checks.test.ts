@@ -586,7 +586,7 @@ describe('the report', () => {
     ]);
     expect(noted.exit).toBe(0);
     expect(noted.text(screen)).toBe(
-      'note     alarms  nobody is told\n                 Subscribe.\nAll checks passed, with 1 note.\n',
+      'note     alarms  nobody is told\n                 Subscribe.\nNo check failed, but see 1 note above.\n',
     );
   });
 });

@@ -13,6 +13,7 @@ export interface SettingsApi {
   /** `host/owner/name`, as it is named today. */
   readonly address: string;
   readonly defaultBranch: string;
+  readonly hasOrganization: boolean;
   /** Undefined if there is no such thing. */
   find<T>(path: string, shape: z.ZodType<T>): Promise<T | undefined>;
   /** Every page of the list in the answer's `field`. */
@@ -32,6 +33,7 @@ export const githubRequirements: string =
 const repositoryShape = z.object({
   full_name: z.string(),
   default_branch: z.string(),
+  owner: z.object({ type: z.string() }).optional(),
   permissions: z.object({ admin: z.boolean() }).optional(),
 });
 
@@ -58,7 +60,12 @@ export async function connectSettings(context: Context, named?: string): Promise
       githubRequirements,
     );
   const { full_name: current, default_branch: defaultBranch } = found;
-  return { address: `${host}/${current}`, defaultBranch, ...requestsTo(gh, host, current) };
+  return {
+    address: `${host}/${current}`,
+    defaultBranch,
+    hasOrganization: found.owner?.type !== 'User',
+    ...requestsTo(gh, host, current),
+  };
 }
 
 async function addressOf({ cwd, environment }: Context, named: string | undefined): Promise<[string, string]> {
@@ -77,7 +84,11 @@ const hasStatus = ({ ok, stderr }: GhResult, status: number): boolean => !ok && 
 const failed = (what: string, reason: string): LockkeeperError =>
   codedError('CODE_HOST', `${what} failed: ${reason.trim().slice(0, 300) || 'gh gave no answer'}`, githubRequirements);
 
-function requestsTo(gh: Gh, host: string, name: string): Omit<SettingsApi, 'address' | 'defaultBranch'> {
+function requestsTo(
+  gh: Gh,
+  host: string,
+  name: string,
+): Omit<SettingsApi, 'address' | 'defaultBranch' | 'hasOrganization'> {
   const api = (path: string): string[] => [
     'api',
     '--hostname',

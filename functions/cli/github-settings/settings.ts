@@ -49,6 +49,8 @@ export interface Settings {
   readonly approvesByHand: boolean;
   /** The repository's and its organization's, which every job can read. */
   readonly sharedSecrets: readonly string[];
+  /** The organization's could not be listed. */
+  readonly hasUnreadSecrets: boolean;
 }
 
 /** If this repository variable is true, users approve under Run workflow. Required reviewers need Enterprise in a private repository. */
@@ -82,14 +84,18 @@ export async function readSettings(api: SettingsApi, needs: readonly NeededEnvir
     }
     return { ...need, ...protection, stored: Object.keys(updatedAt), updatedAt, checksums };
   };
-  const [environments, variable, ...shared] = await Promise.all([
+  const [environments, variable, own, ofOrganization] = await Promise.all([
     Promise.all(needs.map(read)),
     api.find(`actions/variables/${byHand}`, z.object({ value: z.string() })),
     namesAt('actions/secrets'),
-    // A personal repository has no such list.
-    namesAt('actions/organization-secrets').catch(() => []),
+    api.hasOrganization ? namesAt('actions/organization-secrets').catch(() => undefined) : [],
   ]);
-  return { environments, approvesByHand: variable?.value.toLowerCase() === 'true', sharedSecrets: shared.flat() };
+  return {
+    environments,
+    approvesByHand: variable?.value.toLowerCase() === 'true',
+    sharedSecrets: [...own, ...(ofOrganization ?? [])],
+    hasUnreadSecrets: !ofOrganization,
+  };
 }
 
 export async function readSecretTimes(api: SettingsApi, path: string): Promise<FoundEnvironment['updatedAt']> {

@@ -5,6 +5,7 @@ import type { PasswordTimes } from '../../../shared/platform/postgres/roles/logi
 import type { RoleSide } from '../../../shared/table/side.ts';
 import { type Finding, failure, warning } from '../doctor/finding.ts';
 import { earlierSecretRemedy, settingsFindings } from '../doctor/github-settings.ts';
+import { workflowFindings } from '../doctor/github-workflow.ts';
 import { type CurrentSecrets, checksumOf } from '../doctor/secret-parts.ts';
 import { connectSettings, type SettingsApi } from '../github-settings/api.ts';
 import { checksumVariable, saveChecksum } from '../github-settings/checksums.ts';
@@ -75,6 +76,7 @@ export async function setUpGithub(setup: GithubSetup): Promise<Finding[] | undef
   return [
     ...settingsFindings(after, api.defaultBranch, setup.current),
     ...before.environments.flatMap((found) => unsentState(setup, found)),
+    ...(await workflowFindings(api, needs, context.cwd)),
   ];
 }
 

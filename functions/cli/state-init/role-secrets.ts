@@ -106,13 +106,6 @@ async function currentKey(
   return undefined;
 }
 
-/** Undefined if the URL logs in. */
-export const loginError = (url: string): Promise<unknown> =>
-  openPostgres(url, { access: 'read' }).then(
-    (database) => database.close().then(() => undefined),
-    (error: unknown) => error,
-  );
-
 export const missingKeyHint = (side: RoleSide): string =>
   `Set LOCKKEEPER_STATE to the role’s latest secret, or put its LOCKKEEPER_STATE_KEY in ${side}.env, and run \`lockkeeper state init --new-password ${side}\`.`;
 

@@ -39,16 +39,24 @@ const githubEnvironments: Readonly<Record<RoleSide, readonly string[]>> = {
   production: ['lockkeeper-production-plan', 'lockkeeper-production'],
 };
 
+const unusable: Problem = {
+  code: 'STATE_DATABASE',
+  message: 'Jobs cannot use this database yet.',
+  hint: 'Keep the files, and follow the advice in the warnings.',
+};
+
 /** @param variables those that the repository's workflow names. */
 export function initResult(
   summary: InitSummary,
   github: GithubOutcome | undefined,
   variables: readonly string[],
+  isUnusable: boolean,
 ): CommandResult {
-  const { problem, ...checked } = github ?? {};
+  const { problem: atGithub, ...checked } = github ?? {};
+  const problem = atGithub ?? (isUnusable ? unusable : undefined);
   const problems = [...summary.warnings, ...(problem ? [problem] : [])];
   return {
-    exit: problem ? codes[problem.code].exit : 0,
+    exit: atGithub ? codes[atGithub.code].exit : Number(isUnusable),
     ...(problem && { problem }),
     document: { ...summary, ...(github && { github: checked }) },
     text(screen) {
@@ -119,6 +127,12 @@ function uploadRows({ created, files, secretFiles }: InitSummary, variables: rea
 }
 
 const closingRows = ({ files, secretFiles, divided, declared }: InitSummary): string[] => [
+  ...roleSides
+    .filter((side) => !files[side] && !secretFiles[side])
+    .map(
+      (side) =>
+        `Not checked: whether the ${side} role can log in and write, because no working secret of it is here. Run \`lockkeeper doctor\` with its LOCKKEEPER_STATE.`,
+    ),
   ...(Object.keys({ ...files, ...secretFiles }).length > 0
     ? [
         'Keep each role’s whole secret in a password manager: repairs need it, and the database has no copy of the key. Delete the files once CI has the secrets.',

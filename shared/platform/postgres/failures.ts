@@ -50,7 +50,7 @@ function hintFor(error: unknown): string | undefined {
   const state = sqlState(error);
   if (/SSL.* required|no encryption|insecure/i.test(reasonOf(error))) return 'Add sslmode=verify-full to the URL.';
   if (state === '25006') return 'Use the URL of the primary server, and a role that may write.';
-  if (state === '42501' && /denied for (schema|table|view)/.test(reasonOf(error))) return grantsHint;
+  if (state === '42501' && /denied for (schema|table|view)|row-level security/.test(reasonOf(error))) return grantsHint;
   if (state === '53300') return 'Raise the connection limit, or close other sessions, then run the command again.';
   if (state === '53100') return 'Give the database more storage, then run the command again.';
   return undefined;

@@ -221,12 +221,37 @@ test('doctor finds lost grants, and its advice restores them', async () => {
   await run('state init');
   const role = new URL(parseStateSecret(saved('preview'), '').url).username;
   const findings = async () => JSON.stringify(await run('doctor', only(saved('preview'))));
-  for (const privilege of ['DELETE ON lockkeeper.objects', 'USAGE ON SCHEMA lockkeeper']) {
-    await sqlAs(url, `REVOKE ${privilege} FROM ${role}`);
+  for (const damage of [
+    `REVOKE SELECT ON lockkeeper.production_ownership FROM ${role}`,
+    `REVOKE DELETE ON lockkeeper.objects FROM ${role}`,
+    'DROP POLICY preview_rows ON lockkeeper.items',
+    `REVOKE USAGE ON SCHEMA lockkeeper FROM ${role}`,
+  ]) {
+    await sqlAs(url, damage);
     expect(await findings()).toContain('lost its grants');
+    await run('state init');
   }
-  await run('state init');
-  expect(await findings()).toContain('holds the state');
+  expect(await findings()).toMatch(/holds the state.*notChecked":."the production role/);
+  expect(await sqlAs(url, "SELECT pk FROM lockkeeper.items WHERE starts_with(pk, 'PROBE')")).toEqual([]);
+  expect(JSON.stringify(await run('doctor --env production', only(saved('preview'))))).toContain(
+    '"state roles","ok":false',
+  );
+  await sqlAs(url, 'CREATE POLICY locked ON lockkeeper.items AS RESTRICTIVE FOR UPDATE USING (false)');
+  expect(JSON.stringify(await run('state init'))).toMatch(/"exit":1.*preview role cannot write/);
+});
+
+test('doctor finds what keeps GitHub from running the jobs', async () => {
+  const { github, run, cwd, printed, storeOldSecrets } = await start();
+  storeOldSecrets();
+  writeFileSync(join(cwd, planFile), planOf('app'));
+  github.documents['actions/organization-secrets'] = undefined;
+  expect((await run('doctor', only(undefined))).exit).toBe(0);
+  expect(printed.at(-1)).toMatch(/organization’s secrets were not.*not on main yet.*needs CLERK.*No check failed/s);
+  github.documents['actions/permissions'] = { enabled: false };
+  github.documents['actions/workflows/lockkeeper.yml'] = { state: 'disabled_inactivity' };
+  Object.assign(github.environments[preview] ?? {}, { rules: selected });
+  await run('doctor', only(undefined));
+  expect(printed.at(-1)).toMatch(/refuses pull requests.*turned off.*starts no job.*\n3 of \d+ checks failed/s);
 });
 
 test('a restored copy does not get the secrets of its original', async () => {
@@ -234,6 +259,7 @@ test('a restored copy does not get the secrets of its original', async () => {
   await run('state init');
   const copy = new URL(await server().createDatabase(`TEMPLATE ${new URL(url).pathname.slice(1)}`));
   const there = { LOCKKEEPER_STATE_URL: copy.href };
+  expect((await run('state init', there)).exit).toBe(1);
   expect(JSON.stringify(await run(setUp, there))).toContain('does not open the state in');
   expect(secretsAt(preview)['LOCKKEEPER_STATE']).toBeUndefined();
   await run('state init --new-password preview', there);

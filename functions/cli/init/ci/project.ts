@@ -43,12 +43,12 @@ export const hasListedPlan = (cwd: string, policy: Policy | undefined): boolean 
   policy?.plans.some(({ path }) => onDisk(repositoryRoot(cwd), path)) ?? false;
 
 /** Reads the policy's plans, and the one that `init` was run for. @throws LockkeeperError if one is invalid. */
-export async function readProject(cwd: string, planPath: string, drafts: Drafts): Promise<Project> {
+export async function readProject(cwd: string, planPath: string | undefined, drafts: Drafts): Promise<Project> {
   const root = repositoryRoot(cwd);
   const policy = policyForCi(cwd, drafts.policy) ?? policyOf();
-  const own = relative(root, resolve(cwd, planPath)).replaceAll('\\', '/');
+  const own = relative(root, resolve(cwd, planPath ?? '')).replaceAll('\\', '/');
   const isOwn = ({ path }: PolicyPlan): boolean => planSpellings(path).includes(own);
-  const hasOwn = drafts.plan !== undefined || existsSync(join(root, own));
+  const hasOwn = drafts.plan !== undefined || (planPath !== undefined && existsSync(join(root, own)));
   if (hasOwn && !policy.plans.some(isOwn))
     throw usageError(
       `The workflow runs the plans that ${policyPath} lists, and ${quoted(own)} is not among them.`,

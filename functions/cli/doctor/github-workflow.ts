@@ -1,0 +1,80 @@
+/** Whether GitHub would start the workflow, and whether it still fits the plans. */
+import { z } from 'zod';
+import { codes } from '../../../shared/errors/codes.ts';
+import { LockkeeperError } from '../../../shared/errors/error.ts';
+import { storeSettings } from '../../../shared/secrets/store-settings.ts';
+import { isStateVariable } from '../checkout/state-variables.ts';
+import { githubPath } from '../ci/workflow-names.ts';
+import type { SettingsApi } from '../github-settings/api.ts';
+import { type NeededEnvironment, workflowText } from '../github-settings/workflow-needs.ts';
+import { environmentsOf, pipelineOf, variablesOf } from '../init/ci/pipeline.ts';
+import { readProject } from '../init/ci/project.ts';
+import { type Finding, failure, passed, warning } from './finding.ts';
+
+export async function workflowFindings(
+  api: SettingsApi,
+  needs: readonly NeededEnvironment[],
+  cwd: string,
+): Promise<Finding[]> {
+  const findings = await Promise.all([
+    checkActions(api, workflowText(cwd, githubPath)).catch(notChecked('GitHub Actions')),
+    checkWorkflow(api).catch(notChecked('GitHub workflow')),
+    checkPlans(needs, cwd).catch(notChecked('plans')),
+  ]);
+  return findings.flat();
+}
+
+/** Not everyone who may use the state may read the repository's settings. An invalid policy would stop the jobs too. */
+export const notChecked =
+  (check: string) =>
+  (error: unknown): Finding[] => {
+    if (!(error instanceof LockkeeperError)) throw error;
+    const { code, message, hint = codes[code].hint } = error.problem;
+    return [
+      code === 'POLICY_INVALID' ? failure(check, message, hint) : warning(check, `not checked: ${message}`, hint),
+    ];
+  };
+
+/** https://docs.github.com/en/rest/actions/permissions */
+async function checkActions(api: SettingsApi, workflow: string): Promise<Finding[]> {
+  const check = 'GitHub Actions';
+  const remedy = 'Under Settings > Actions > General, allow the actions that the workflow uses.';
+  const shape = z.object({ enabled: z.boolean(), allowed_actions: z.string().default('all') });
+  const found = await api.find('actions/permissions', shape);
+  if (!found) return [warning(check, 'not checked: GitHub does not show this setting', remedy)];
+  if (!found.enabled) return [failure(check, 'turned off for this repository', remedy)];
+  if (found.allowed_actions === 'all') return [passed(check, 'turned on')];
+  // On GitHub Enterprise Server, the organization `actions` is local.
+  const usesOthers = api.address.startsWith('github.com/') && workflow.includes('uses: actions/');
+  return found.allowed_actions === 'local_only' && usesOthers
+    ? [failure(check, 'only the owner’s actions may run', remedy)]
+    : [warning(check, 'only some actions may run, and that list was not checked', remedy)];
+}
+
+/** https://docs.github.com/en/rest/actions/workflows#get-a-workflow */
+async function checkWorkflow(api: SettingsApi): Promise<Finding[]> {
+  const check = 'GitHub workflow';
+  const file = githubPath.split('/').at(-1);
+  const found = await api.find(`actions/workflows/${file}`, z.object({ state: z.string() }));
+  if (found?.state.startsWith('disabled'))
+    return [failure(check, `${file} starts no job (${found.state})`, `Run \`gh workflow enable ${file}\`.`)];
+  if (await api.find(`contents/${githubPath}`, z.object({})))
+    return [passed(check, `${file} is on ${api.defaultBranch}`)];
+  const remedy = 'Merge it. Until then there are no releases, no daily clean-up and no Run workflow.';
+  return [warning(check, `${file} is not on ${api.defaultBranch} yet`, remedy)];
+}
+
+/** Only warns, because a step or another workflow may supply what is missing. */
+async function checkPlans(needs: readonly NeededEnvironment[], cwd: string): Promise<Finding[]> {
+  const remedy = 'Unless you supply that another way, update the workflow with `lockkeeper init --ci github`.';
+  const optional = Object.values(storeSettings).flat();
+  return environmentsOf(pipelineOf(await readProject(cwd, undefined, {}))).flatMap((stage) => {
+    const { environment } = stage;
+    const jobs = needs.filter((need) => need.environment === environment);
+    if (jobs.length === 0) return [warning('plans', `the workflow has no job for ${environment}`, remedy)];
+    const given = [...optional, ...jobs.flatMap(({ secrets }) => secrets)];
+    const missing = variablesOf(stage).filter((name) => !isStateVariable(name) && !given.includes(name.toUpperCase()));
+    const says = `${environment} needs ${missing.join(', ')}, but its jobs get no such secret`;
+    return missing.length > 0 ? [warning('plans', says, remedy)] : [];
+  });
+}
