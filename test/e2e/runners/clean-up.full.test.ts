@@ -174,7 +174,7 @@ test('[SEC-443] never touches a protected environment', async () => {
   expect((await job('apply', 2)).exit).toBe(0);
   for (const number of [1, 2]) edit(number, { state: 'closed' });
   setPolicy({ environments: { preview: { protected: true } } });
-  expect(outcomes(await cleanUp())).toEqual([]);
+  expect(outcomes(await cleanUp())).toEqual(['pr-1 kept protected', 'pr-2 kept protected']);
   setPolicy({ environments: { development: { protected: true } } });
   expect(outcomes(await cleanUp('--env staging'))).toEqual([]);
   expect(outcomes(await cleanUp())).toEqual(['pr-1 kept protected', 'pr-2 removed closed']);
