@@ -50,6 +50,7 @@ export function unlistedWarning(line: string, tree: SourceTree, files: readonly 
   if (newest === undefined) return undefined;
   const more = others.length > 0 ? ` and ${others.length} more` : '';
   const message = `Line ${line} may skip ${foreignText(newest)}${more}, because Drizzle runs only the files in \`meta/_journal.json\`.`;
-  const hint = 'Move the SQL into a file made by `drizzle-kit generate --custom`, or out of this folder.';
+  const hint =
+    'If a merge or rename lost its journal entry, restore that with the same `when`. Otherwise move the SQL into a file made by `drizzle-kit generate --custom`, or out of this folder.';
   return migrationsChanged('warn', message, hint).problem;
 }

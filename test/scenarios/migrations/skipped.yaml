@@ -23,7 +23,8 @@ steps:
   - { command: approve $digest, as: robin }
   - main: true
     files: { db/c.sql: c, db/b.down.sql: b }
-    expect: { warnings: [MIGRATIONS_CHANGED], check: { says: ["c.sql, because Drizzle runs only"] } }
+    expect:
+      { warnings: [MIGRATIONS_CHANGED], check: { says: ["c.sql, because Drizzle runs only", lost its journal entry] } }
   - { command: approve $digest, as: robin, expect: { status: complete, warnings: [MIGRATIONS_CHANGED] } }
   - main: true
     plan: [{ id: django, adapter: command, op: run, run: ./manage.py, migrations: app }]
