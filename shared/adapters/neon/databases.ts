@@ -1,10 +1,13 @@
 import type { DatabaseOp } from '../../model/op/database.ts';
+import { branchKey } from '../params/branch-key.ts';
 import { reservedAs } from './parent.ts';
 import { findBranch, isMarkedForReset, listBranches, listProjectEndpoints } from './requests.ts';
 
 /** A host's first label is the id of its endpoint, with `-pooler` for the pooler. */
 export const neonDatabases: DatabaseOp = {
   serverOf: ({ host }) => /^(ep-[a-z0-9-]+?)(?:-pooler)?\.(?:.+\.)?neon\.tech$/.exec(host)?.[1],
+
+  copiedKey: ({ parent, schema_only }) => (typeof parent === 'string' && !schema_only ? branchKey(parent) : undefined),
 
   async whyKept(id, call) {
     const found = await findBranch(call, id);

@@ -91,6 +91,7 @@ async function dependencyOf(
   if (!upstream.includes(spec.id)) return { marks };
   // After a change of name, the ledger still has the former database too.
   const own = entries.filter((entry) => changes.some(({ key }) => key === entry.key));
+  const [key, account] = [opOf(ports, spec).databases?.copiedKey?.(spec.params), spec.account ?? result?.account];
   return {
     marks,
     database: {
@@ -100,6 +101,7 @@ async function dependencyOf(
       result,
       isUsed: used.includes(spec.id),
       isPlanned: planned.length > 0,
+      ...(key && account && { parent: { adapter: spec.adapter, account, key } }),
     },
   };
 }

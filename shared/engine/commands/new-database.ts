@@ -2,6 +2,7 @@
 
 import { sha256 } from '../../json/sha256.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
+import type { Identity } from '../../model/ledger/identity.ts';
 import type { DatabaseMarks } from '../../model/ledger/migration-record.ts';
 import type { ResourceMark } from '../../model/ledger/resource-marks.ts';
 import { databasesIn } from '../../model/op/database.ts';
@@ -17,6 +18,8 @@ export interface CommandDatabase {
   readonly isUsed: boolean;
   /** The plan would create or replace it. */
   readonly isPlanned: boolean;
+  /** The database whose rows it starts with. */
+  readonly parent?: Identity;
 }
 
 /** PostgreSQL's own port, PgBouncer's and Supavisor's. */

@@ -4,11 +4,11 @@ import type { Problem } from '../../errors/error.ts';
 import { holderLabels } from '../../store/lease/uses.ts';
 import { readRemovedCommands } from './entry.ts';
 import type { CommandContext, CurrentInputs } from './inputs.ts';
-import { isNewDatabase } from './new-database.ts';
-import { readOtherHolders } from './shared-database.ts';
+import { type CommandDatabase, isNewDatabase } from './new-database.ts';
+import { readAttemptsIn, readOtherHolders } from './shared-database.ts';
 
 export const secondSeedWarning = async (job: CommandContext, current: CurrentInputs): Promise<Problem | undefined> =>
-  (await afterRemovedSeed(job, current)) ?? onSharedDatabase(job, current);
+  (await afterRemovedSeed(job, current)) ?? (await onSeededCopy(job, current)) ?? onSharedDatabase(job, current);
 
 const warningOf = ({ line }: CommandContext, why: string, hint: string): Problem => ({
   code: 'TOOL_WARNING',
@@ -26,13 +26,31 @@ async function afterRemovedSeed(job: CommandContext, current: CurrentInputs): Pr
   return removed && warningOf(job, `the removed line ${removed.holder.line} has seeded it`, hint);
 }
 
+/** The ledgers do not tell whether the copy was made before or after the parent's seed. */
+async function onSeededCopy(job: CommandContext, current: CurrentInputs): Promise<Problem | undefined> {
+  const parents = current.databases.flatMap(({ isUsed, parent }) => (isUsed && parent) || []);
+  const hint = 'Make the seed safe to repeat, for example with `ON CONFLICT DO NOTHING`.';
+  for (const holder of await readOtherHolders(job, parents)) {
+    const attempts = await readAttemptsIn(job, current, holder.scope);
+    if (attempts.some(({ outcome }) => outcome === 'succeeded'))
+      return warningOf(job, `${holderLabels([holder], job.run)} has seeded its parent`, hint);
+  }
+  return undefined;
+}
+
+/** A reset in this run removes what other scopes have seeded. */
+const isReset = ({ result }: CommandDatabase): boolean =>
+  (result?.changes ?? []).some(
+    ({ kind, fields }) => kind === 'update' && fields.some(({ path }) => path === 'reset_on'),
+  );
+
 async function onSharedDatabase(job: CommandContext, { databases }: CurrentInputs): Promise<Problem | undefined> {
   const hint = 'Keep the seed in one plan and environment, or make it safe to repeat.';
-  for (const database of databases.filter(({ isUsed, isPlanned }) => isUsed && !isPlanned)) {
+  for (const database of databases.filter((one) => one.isUsed && !one.isPlanned && !isReset(one))) {
     // Before the first apply, only this note shows that the database is shared.
     const used = database.result?.notes?.['uses'];
     if (used !== undefined) return warningOf(job, `it uses ${used}`, hint);
-    const holders = await readOtherHolders(job, database);
+    const holders = await readOtherHolders(job, database.entries);
     if (holders.length > 0) return warningOf(job, `it shares it with ${holderLabels(holders, job.run)}`, hint);
   }
   return undefined;

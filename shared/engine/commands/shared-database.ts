@@ -1,6 +1,7 @@
 /** What other scopes have run on a database that they share with this one. */
 
 import type { CommandAttempt, CommandEntry } from '../../model/ledger/command-entry.ts';
+import type { Identity } from '../../model/ledger/identity.ts';
 import { type HistoryFinding, migrationsChanged } from '../../model/ledger/migration-record.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { type Holder, readClaim } from '../../store/lease/claim.ts';
@@ -12,7 +13,7 @@ import { isDefinite, unpackMigrations } from '../migrations/record.ts';
 import { commandOf, hasSameVariables } from './entry.ts';
 import type { CommandContext, CurrentInputs } from './inputs.ts';
 import { readIntactLedger } from './neighbours.ts';
-import { type CommandDatabase, isNewDatabase } from './new-database.ts';
+import { isNewDatabase } from './new-database.ts';
 
 export interface SharedAttempt extends CommandAttempt {
   /** The name of its scope, such as `pr-7`. */
@@ -22,9 +23,9 @@ export interface SharedAttempt extends CommandAttempt {
 /** The lines of other scopes that own or use the database. */
 export async function readOtherHolders(
   { ports, run }: CommandContext,
-  { entries }: CommandDatabase,
+  identities: readonly Identity[],
 ): Promise<Holder[]> {
-  const claims = await inBatches(entries, (entry) => readClaim(ports, entry));
+  const claims = await inBatches(identities, (identity) => readClaim(ports, identity));
   const holders = claims.flatMap((claim) => (claim ? [claim, ...(claim.users ?? [])] : []));
   return holders.filter(({ scope }) => scope !== runScope(run));
 }
@@ -34,7 +35,7 @@ export async function readSharedAttempts(job: CommandContext, current: CurrentIn
   const [database, ...others] = current.databases.filter(({ isUsed }) => isUsed);
   // With several, the shared one may be only the source of a copy.
   if (!database || others.length > 0) return [];
-  const holders = await readOtherHolders(job, database);
+  const holders = await readOtherHolders(job, database.entries);
   const found = await inBatches([...new Set(holders.map(({ scope }) => scope))], async (key) =>
     (await readAttemptsIn(job, current, key)).map((last) => ({ ...last, scope: scopeAddress(key).scope })),
   );
@@ -45,7 +46,7 @@ export async function readSharedAttempts(job: CommandContext, current: CurrentIn
 }
 
 /** Only scopes of the same repository and environment are believed. In another plan, a line's id means nothing. */
-async function readAttemptsIn(
+export async function readAttemptsIn(
   { ports, run, line }: CommandContext,
   { inputs, unknown }: CurrentInputs,
   key: string,

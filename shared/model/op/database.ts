@@ -1,4 +1,5 @@
 import { orUndefined } from '../../errors/or-undefined.ts';
+import type { Params } from '../config/plan.ts';
 import type { OpCall } from './call.ts';
 
 /** Where a PostgreSQL connection string leads. It holds no password. */
@@ -20,6 +21,8 @@ export interface DatabaseOp {
   locate(server: string, call: OpCall): Promise<DatabaseLocation | undefined>;
   /** Why the resource must not be rebuilt, such as `is protected`. Without this, none is. Writes nothing. */
   whyKept?(id: string, call: OpCall): Promise<string | undefined>;
+  /** The key of the resource whose rows a new one starts with, if the line names it. Pure. */
+  copiedKey?(params: Params): string | undefined;
 }
 
 export interface DatabaseLocation {
