@@ -2,6 +2,7 @@
 
 import type { Effect } from '../../model/approval/effect.ts';
 import type { CommandInputs } from '../../model/ledger/command-entry.ts';
+import { unreadNote } from '../../model/ledger/migration-record.ts';
 import type { FieldChange, ShownChange } from '../../model/op/resource.ts';
 import { hashOfValue, type Side } from '../../model/op/value.ts';
 import { needsEffects } from '../../model/run/run.ts';
@@ -17,6 +18,7 @@ import { withFinding } from './history-finding.ts';
 import type { CommandContext } from './inputs.ts';
 
 const maxShownFiles = 20;
+const unreadText = 'same files and inputs. After a manual rollback, recreate this line';
 
 /** Covers the commands, every variable and all files that the command can read. */
 export function runEffect(job: CommandContext, evaluation: CommandEvaluation): Effect {
@@ -46,12 +48,15 @@ export function dueCommand({ run }: CommandContext, evaluation: CommandEvaluatio
 export function unchangedCommand({ run, line }: CommandContext, evaluation: CommandEvaluation): LineResult {
   const { key, label } = evaluation.change;
   const changes = [{ key, label, kind: 'unchanged' as const, fields: [] }];
-  const warning = evaluation.command.migrations && standingWarning(run, line.spec.id, evaluation.last);
+  const { command, last } = evaluation;
+  const warning = command.migrations && standingWarning(run, line.spec.id, last);
+  const ranEarlier = last?.outcome === 'succeeded' && last.run !== run.id;
   return {
     ...emptyResult,
     status: 'unchanged',
     changes,
     command: formerKeyOf(evaluation),
+    ...(command.migrations && ranEarlier && { notes: { [unreadNote]: unreadText } }),
     ...(warning && { warnings: [warning] }),
   };
 }

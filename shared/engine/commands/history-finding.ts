@@ -71,5 +71,9 @@ export const withFinding = <Result extends Pick<LineResult, 'notes' | 'warnings'
   finding: HistoryFinding | undefined,
 ): Result =>
   finding
-    ? { ...result, notes: { ...result.notes, [migrationsNote]: finding.problem.message }, warnings: [finding.problem] }
+    ? {
+        ...result,
+        notes: { ...result.notes, [migrationsNote]: finding.problem.message },
+        warnings: [finding.problem, ...(result.warnings ?? [])],
+      }
     : result;

@@ -58,3 +58,6 @@ export interface RebuildRequest {
 
 /** The note of a line that runs although its migrations were rewritten. */
 export const migrationsNote = 'migrations';
+
+/** The note of a migration line that did not run, and so says nothing about the schema. */
+export const unreadNote = 'database not checked';

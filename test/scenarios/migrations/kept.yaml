@@ -15,6 +15,8 @@ plan:
     migrations: sql
 steps:
   - { open: feat, files: { sql/1_a.sql: a } }
+  - { push: true, expect: { ran: [], comment: [database not checked] } }
+  - { command: plan --pr 1, expect: { says: [After a manual rollback] } }
   - { open: other, files: { sql/1_a.sql: a } }
   - push: true
     on: feat
