@@ -7,9 +7,11 @@ import { isStateVariable } from '../checkout/state-variables.ts';
 import { githubPath } from '../ci/workflow-names.ts';
 import type { SettingsApi } from '../github-settings/api.ts';
 import { type NeededEnvironment, workflowText } from '../github-settings/workflow-needs.ts';
-import { environmentsOf, pipelineOf, variablesOf } from '../init/ci/pipeline.ts';
+import { eventTypes } from '../init/ci/github.ts';
+import { environmentsOf, type Pipeline, pipelineOf, variablesOf } from '../init/ci/pipeline.ts';
 import { readProject } from '../init/ci/project.ts';
 import { type Finding, failure, passed, warning } from './finding.ts';
+import { triggerFindings } from './github-triggers.ts';
 
 export async function workflowFindings(
   api: SettingsApi,
@@ -19,7 +21,7 @@ export async function workflowFindings(
   const findings = await Promise.all([
     checkActions(api, workflowText(cwd, githubPath)).catch(notChecked('GitHub Actions')),
     checkWorkflow(api).catch(notChecked('GitHub workflow')),
-    checkPlans(needs, cwd).catch(notChecked('plans')),
+    checkFit(api, needs, cwd).catch(notChecked('plans')),
   ]);
   return findings.flat();
 }
@@ -64,11 +66,23 @@ async function checkWorkflow(api: SettingsApi): Promise<Finding[]> {
   return [warning(check, `${file} is not on ${api.defaultBranch} yet`, remedy)];
 }
 
+async function checkFit(
+  { defaultBranch }: SettingsApi,
+  needs: readonly NeededEnvironment[],
+  cwd: string,
+): Promise<Finding[]> {
+  const pipeline = pipelineOf(await readProject(cwd, undefined, {}));
+  const { previews, releases } = pipeline;
+  const pullRequestTypes = previews.length > 0 ? eventTypes(previews) : [];
+  const expected = { defaultBranch, hasReleases: releases.length > 0, pullRequestTypes };
+  return [...triggerFindings(workflowText(cwd, githubPath), expected), ...checkPlans(needs, pipeline)];
+}
+
 /** Only warns, because a step or another workflow may supply what is missing. */
-async function checkPlans(needs: readonly NeededEnvironment[], cwd: string): Promise<Finding[]> {
+function checkPlans(needs: readonly NeededEnvironment[], pipeline: Pipeline): Finding[] {
   const remedy = 'Unless you supply that another way, update the workflow with `lockkeeper init --ci github`.';
   const optional = Object.values(storeSettings).flat();
-  return environmentsOf(pipelineOf(await readProject(cwd, undefined, {}))).flatMap((stage) => {
+  return environmentsOf(pipeline).flatMap((stage) => {
     const { environment } = stage;
     const jobs = needs.filter((need) => need.environment === environment);
     if (jobs.length === 0) return [warning('plans', `the workflow has no job for ${environment}`, remedy)];

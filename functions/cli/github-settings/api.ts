@@ -2,6 +2,7 @@
 import { z } from 'zod';
 import { codedError, type LockkeeperError, usageError } from '../../../shared/errors/error.ts';
 import { tryParseObject } from '../../../shared/json/try-parse.ts';
+import { inCi } from '../checkout/ci-variables.ts';
 import { type GhResult, ghResult } from '../checkout/gh.ts';
 import { localGit } from '../checkout/local-git.ts';
 import { hostedAddress } from '../checkout/repository.ts';
@@ -51,7 +52,12 @@ export async function connectSettings(context: Context, named?: string): Promise
   };
   // Asks no server.
   if (!(await gh(['auth', 'token', '--hostname', host])).ok)
-    throw usageError(`\`gh\` is not installed, or not signed in to ${host}.`, 'Run `gh auth login`, then try again.');
+    throw usageError(
+      `\`gh\` is not installed, or not signed in to ${host}.`,
+      inCi(environment)
+        ? 'A job’s own token cannot read these settings. Run this command in a clone, after `gh auth login`.'
+        : 'Run `gh auth login`, then try again.',
+    );
   const found = await requestsTo(gh, host, name).find(`/repos/${name}`, repositoryShape);
   if (!found || found.permissions?.admin === false)
     throw codedError(

@@ -197,7 +197,7 @@ function scheduledJob(
   };
 }
 
-const eventTypes = (previews: readonly Stage[]): string[] => [
+export const eventTypes = (previews: readonly Stage[]): string[] => [
   ...['opened', 'synchronize', 'reopened', 'closed'],
   ...(previews.some(({ limits }) => limits?.label) ? ['labeled', 'unlabeled'] : []),
   ...(previews.some(({ limits }) => limits?.drafts === false) ? ['ready_for_review', 'converted_to_draft'] : []),
