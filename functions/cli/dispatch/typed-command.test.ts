@@ -26,6 +26,7 @@ it.each([
   ['retry <run>', /placeholder <run>/],
   ['aply', /apply/],
   ['apply && destroy', /Too many arguments/],
+  ['destroy --pr 1 --pr=2', /--pr more than once/],
   ['apply --help', /Help/],
   ['apply --sha abc', /latest commit/],
 ])('explains what is wrong with %j', (text, message) => {

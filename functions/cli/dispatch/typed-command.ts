@@ -17,6 +17,9 @@ const allowedFlags: ReadonlySet<string> = new Set([
   ...['--all-plans', '--member', '--read', '--resource', '--text', '--fail-on-drift'],
 ]);
 
+/** The parser would keep only the last value of each. */
+const scopeFlags = ['--env', '--pr', '--branch', '--plan'];
+
 const maxLength = 4000;
 const example = 'Enter one command, such as "recreate migrate --pr 7".';
 const inTerminal = 'Run it in a clone, with that environment’s LOCKKEEPER_STATE.';
@@ -39,9 +42,10 @@ export function readTypedCommand(text: string, parse: (argv: readonly string[]) 
   const name = invocation.ingest === undefined ? invocation.command : 'drift ingest';
   const rule = dispatchRules.get(name);
   if (!rule) throw unavailable(name);
-  const flag = words
-    .flatMap((word) => /^(--[a-z-]+|-[a-z])/.exec(word)?.[0] ?? [])
-    .find((one) => !allowedFlags.has(one));
+  const flags = words.flatMap((word) => /^(--[a-z-]+|-[a-z])/.exec(word)?.[0] ?? []);
+  const repeated = scopeFlags.find((one) => flags.indexOf(one) !== flags.lastIndexOf(one));
+  if (repeated) throw usageError(`The command has ${repeated} more than once.`, 'Run one command for each value.');
+  const flag = flags.find((one) => !allowedFlags.has(one));
   if (flag) throw usageError(`A command that starts from the CI host cannot take ${flag}.`, instead(`${name} ${flag}`));
   if (invocation.sha !== undefined && name !== 'hold')
     throw usageError('The job works on the latest commit of the branch or pull request.', 'Remove --sha.');
