@@ -252,6 +252,13 @@ describe.runIf(isInstalled('postgres') && isInstalled('terraform'))('state copy'
     await team.run(out, both());
     expect(await team.refusal('apply --pr 99', preview)).toMatch(/^STATE_MOVED/);
     expect(await team.refusal('apply --env production', production)).toMatch(/^STATE_MOVED/);
+    expect(await team.refusal('apply --env production --if-unplanned', production)).toMatch(/^STATE_MOVED/);
+    const moved = { warnings: expect.arrayContaining([expect.objectContaining({ code: 'STATE_MOVED' })]) };
+    expect((await team.run('clean-up --dry-run', production)).document).toMatchObject(moved);
+    expect(await team.run('state init', { LOCKKEEPER_STATE_URL: administrator })).toMatchObject({
+      exit: 1,
+      document: moved,
+    });
     const { control } = harness.sim;
     await control.deliver(harness.webhookUrl, control.webhook('push', { branch: 'main' }), harness.webhookSecret);
     const released = await harness.runOf(team.git('rev-parse', 'HEAD'), isReleased);

@@ -13,6 +13,7 @@ import { connectState } from '../backends/local/postgres/open.ts';
 import { checkRole } from '../backends/local/postgres/role.ts';
 import { createStorage, localPollMs } from '../backends/local/storage.ts';
 import { runnerHost } from '../backends/local/workers/runner-host.ts';
+import { movedWarnings } from '../backends/moved-state.ts';
 import { fetchMissing } from '../checkout/fetch-missing.ts';
 import { declaredEnvironments } from '../checkout/plan-file.ts';
 import { type Checkout, resolveRelease, withRepositoryId } from '../checkout/release.ts';
@@ -50,7 +51,10 @@ export async function cleanUpCommand(input: CleanUpInput, context: Context): Pro
   const clean = (store: Store, sessions?: RecoverableSession): Promise<ScopeOutcome[]> =>
     cleanScopes({ ...job, sessions, newHost: options.stored?.newHost, ports: { ...store, codeHost } });
   const storage = createStorage(options, context);
-  const skipsPreviews = await storage.read((store) => checkJobRole(store, checkout, input.env, warn));
+  const skipsPreviews = await storage.read(async (store) => {
+    warnings.push(...(await movedWarnings(store.table, checkout.repository.id)));
+    return checkJobRole(store, checkout, input.env, warn);
+  });
   const previews = await (input.dryRun
     ? storage.read(clean)
     : storage.write(checkout.folder, (sessions) => clean(sessions.current().store, sessions)));

@@ -1,6 +1,7 @@
 /** `apply --if-unplanned`, for a scheduled job. */
 import { type Problem, usageError } from '../../../shared/errors/error.ts';
 import { mainScope } from '../../../shared/plan/scope.ts';
+import { assertNotMoved } from '../../../shared/store/moves/move-mark.ts';
 import { resolveRelease } from '../checkout/release.ts';
 import type { Input } from '../model/input.ts';
 import type { CommandResult } from '../model/result.ts';
@@ -18,7 +19,10 @@ export async function applyIfUnplanned(
   const { sha, scope, environment } = await resolveRelease(input, variables, cwd);
   if (scope !== mainScope)
     throw usageError('--if-unplanned is for the default branch.', 'Run it there, or remove the flag.');
-  const check = await backend.readScope(input, ({ store }, located) => checkRelease(store, located, sha));
+  const check = await backend.readScope(input, async ({ store }, located) => {
+    await assertNotMoved(store.table, located.repository.id);
+    return checkRelease(store, located, sha);
+  });
   const commit = `Commit ${sha.slice(0, 7)}`;
   if (check.is === 'planned') return skipped(`${commit} needs no new plan in ${environment}: ${check.why}.\n`, []);
   if (check.is === 'left') {

@@ -122,10 +122,12 @@ async function setUpRoles(
     );
   // A workflow without the one secret pins a version that refuses `state` in the policy.
   const isOlder = variables.includes('LOCKKEEPER_STATE_URL') && !variables.includes(stateVariable);
-  const declaration = newPassword || isOlder ? undefined : await declareState(context);
+  const hasMoved = warnings.some(({ code }) => code === 'STATE_MOVED');
+  const declaration = newPassword || isOlder || hasMoved ? undefined : await declareState(context);
   const faults = [...otherDatabaseWarnings(admin, secrets, given), ...(await probeRoles(urls, secrets))];
   const missingKeys = missingKeyWarnings(urls, secrets);
-  const hasFault = faults.length > 0 || (missingKeys.length > 0 && !force && variables.includes(stateVariable));
+  const hasFault =
+    hasMoved || faults.length > 0 || (missingKeys.length > 0 && !force && variables.includes(stateVariable));
   const summary = {
     ...{ database: database.name, roles: admin.logins.names, ...done },
     files: filesOf(urls, pairFile),

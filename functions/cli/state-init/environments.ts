@@ -22,6 +22,7 @@ import { roleSides } from '../../../shared/table/side.ts';
 import { write } from '../../../shared/table/write.ts';
 import { confirmRepository, type Identified } from '../backends/local/identity/identify.ts';
 import { recordNames } from '../backends/local/identity/records.ts';
+import { movedWarnings } from '../backends/moved-state.ts';
 import { resolveCheckout } from '../checkout/release.ts';
 import type { Context } from '../model/context.ts';
 
@@ -60,7 +61,7 @@ export function protectionIn({ items }: Undivided, { repository: own, policy }: 
 /**
  * Records the repository on both sides. Gives production each protected environment, and takes back each one that is unprotected and empty.
  * @param force also if the preview role has a ledger for it.
- * @returns production's environments, and a warning for each that was left with the previews.
+ * @returns production's environments, and a warning for each that was left with the previews, or if the state has moved.
  */
 export async function assignEnvironments(
   database: PostgresDatabase,
@@ -78,7 +79,7 @@ export async function assignEnvironments(
     .map(({ pk }) => pk.split('#').map(decodeURIComponent))
     .flatMap(([, id, environment = '']) => (id === repository ? [environment] : []));
   const environments: string[] = [];
-  const warnings: Problem[] = [];
+  const warnings = await movedWarnings(production.table, repository);
   for (const environment of new Set([alwaysProtected, ...Object.keys(policy.environments), ...held])) {
     const isHeld = held.includes(environment) || environment === alwaysProtected;
     if (!isProtected(policy, environment)) {
