@@ -8,6 +8,7 @@ import { judgeHistory, type Situation } from './judge.ts';
 import { declaredFiles, findUnreadable, listMigrations } from './list.ts';
 import { doubtParentChanges } from './parent-changes.ts';
 import { isDefinite, packMigrations, shortDigest, unpackMigrations } from './record.ts';
+import { unlistedWarning } from './skipped.ts';
 import { standingWarning, withUnrecorded } from './unrecorded.ts';
 
 type Files = Record<string, string | null>;
@@ -271,4 +272,15 @@ test('7,000 migrations fit in a record that still finds an edit of the oldest, a
 test('the stored form never changes, because other digests would rebuild every preview', () => {
   const files = { 'sql/1_a.sql': 'a', 'b.sql': 'b', ...journal({ b: 7 }) };
   expect(packMigrations(listAll(files))?.folders).toEqual({ sql: 'dLLyhF~c2Gm9L', '.': 'BEkDXh=L3Fg0i' });
+});
+
+test('an installed Django app outside `migrations` gets a warning', () => {
+  const [shop, blog] = ['shop/migrations/0001_a.py', 'apps/blog/migrations/0001_a.py'] as const;
+  const settings = { 'settings.py': 'LOCAL_APPS = [\n "shop",\n "apps.blog.apps.BlogConfig",\n]' };
+  const warning = (more: Files, declared: string[] = [shop]) =>
+    unlistedWarning('migrate', treeOf({ ...filled([shop, blog, 'manage.py'], ''), ...more }), declared)?.message;
+  expect(warning(settings)).toContain('apps/blog/migrations');
+  expect(warning(settings, [shop, blog])).toBeUndefined();
+  expect(warning({ ...settings, 'apps/manage.py': '' })).toBeUndefined();
+  expect(warning({ 'settings.py': 'INSTALLED_APPS = [\n # "apps.blog",\n]' })).toBeUndefined();
 });

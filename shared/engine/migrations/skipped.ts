@@ -6,6 +6,7 @@ import type { SourceTree } from '../../iac/checkout/tree.ts';
 import { type HistoryFinding, type MigrationRecord, migrationsChanged } from '../../model/ledger/migration-record.ts';
 import { foreignText } from '../../text/foreign-text.ts';
 import { pathOf } from './conflicts.ts';
+import { findUnwatchedApp } from './django-apps.ts';
 import { findUnlisted, isDjangoMigration, type Migration } from './list.ts';
 import { isDefinite } from './record.ts';
 
@@ -46,6 +47,18 @@ export function warnOfMissingPackage(
 
 /** Not a finding, because a file that is left out on purpose must not keep `allow` rules from approving. */
 export function unlistedWarning(line: string, tree: SourceTree, files: readonly string[]): Problem | undefined {
+  return journalWarning(line, tree, files) ?? appWarning(line, tree, files);
+}
+
+function appWarning(line: string, tree: SourceTree, files: readonly string[]): Problem | undefined {
+  const folder = findUnwatchedApp(tree, files);
+  if (folder === undefined) return undefined;
+  const message = `Line ${line} may miss changes in ${foreignText(folder)}, which belongs to an installed Django app.`;
+  return migrationsChanged('warn', message, 'Add that folder to `migrations`, unless another line migrates it.')
+    .problem;
+}
+
+function journalWarning(line: string, tree: SourceTree, files: readonly string[]): Problem | undefined {
   const [newest, ...others] = findUnlisted(tree, files).sort().reverse();
   if (newest === undefined) return undefined;
   const more = others.length > 0 ? ` and ${others.length} more` : '';
