@@ -15,12 +15,13 @@ export function unrecordedWarning(run: Run, line: string, paths: readonly string
   const more = paths.length > maxShown ? ` and ${paths.length - maxShown} more` : '';
   const shown = paths.slice(-maxShown).map((path) => foreignText(path));
   const message = `Line ${line} did not apply ${shown.join(', ')}${more}, according to the migration tool’s table.`;
-  const hint =
-    'Check that the tool’s settings include it. Drizzle needs a `when` after every `created_at` in its table, and Django an installed app with `migrations/__init__.py`.';
+  const hint = paths.some((path) => path.endsWith('.py'))
+    ? 'Django needs an installed app with `migrations/__init__.py`. Alembic needs a target that leads through it, and an `env.py` that commits.'
+    : 'Drizzle needs a `when` after every `created_at` in its table.';
   return migrationsChanged(
     'warn',
     message,
-    `${hint} If the line then stays unchanged, run \`${recreateCommand([line], run)}\`.`,
+    `Check that the tool’s settings include it. ${hint} If the line then stays unchanged, run \`${recreateCommand([line], run)}\`.`,
   ).problem;
 }
 

@@ -4,11 +4,17 @@ import { contentOf, fileOf, isDjangoMigration, type Migration } from '../../../.
 import type { SourceTree } from '../../../../shared/iac/checkout/tree.ts';
 import { sha256 } from '../../../../shared/json/sha256.ts';
 
-export interface HistoryTable {
+export interface TableShape {
   /** Identify the table, because its name and schema are configurable. */
   readonly columns: readonly string[];
   /** An SQL expression for the keys of a row. */
   readonly keys: string;
+  /** A table of this name may have more columns. */
+  readonly usualName?: string;
+}
+
+/** Has a row for each migration. */
+interface HistoryTable extends TableShape {
   /** The migration has run if the table has one of these. */
   keysOf(tree: SourceTree, migration: Migration): string[];
   /** Those of a folder's migrations that the table should have. */
@@ -51,6 +57,8 @@ const knex: HistoryTable = {
 };
 
 const nodePgMigrate: HistoryTable = { ...byName, columns: ['id', 'name', 'run_on'], keys: 'name' };
+
+export const alembicTable: TableShape = { columns: ['version_num'], keys: 'version_num', usualName: 'alembic_version' };
 
 export const historyTables: readonly HistoryTable[] = [drizzle, django, knex, nodePgMigrate];
 

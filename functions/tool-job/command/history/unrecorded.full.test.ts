@@ -16,6 +16,10 @@ const drizzle = {
   }),
   ...Object.fromEntries([1, 2, 3, 4].map((tag) => [`a/migrations/${tag}.sql`, `SELECT ${tag}`])),
 };
+const alembic = {
+  'a/migrations/a.py': 'revision = "a"\ndown_revision = None',
+  'a/migrations/b.py': 'revision = "b"\ndown_revision = "a"',
+};
 const scripts = { 'a/migrations/1_a.ts': '', 'a/migrations/2_b.ts': '', 'b/migrations/1_other_tool.sql': '' };
 
 describe.skipIf(lacksPostgres('the check of history tables'))('after a migration', () => {
@@ -61,6 +65,7 @@ describe.skipIf(lacksPostgres('the check of history tables'))('after a migration
       "(id, name, batch, migration_time) AS VALUES (1, '1_a.js', 1, now())",
       'a/migrations/2_b.ts',
     ],
+    ['Alembic', alembic, "(version_num) AS VALUES ('a')", 'a/migrations/b.py'],
     ['node-pg-migrate', scripts, "(id, name, run_on) AS VALUES (1, '2_b', now())", 'a/migrations/1_a.ts'],
     [
       'Django, with a labelled app',
@@ -75,6 +80,11 @@ describe.skipIf(lacksPostgres('the check of history tables'))('after a migration
   ])('the job names what the table of %s lacks [SEC-965]', async (_, files, table, path) => {
     await query(sim.urlOf('main'), `DROP TABLE IF EXISTS "Own name"; CREATE TABLE "Own name" ${table}`);
     expect(await run(files, sim.urlOf('main'))).toMatchObject({ did: 'applied', unrecorded: [path] });
+  });
+
+  test('Alembic’s table may have more columns', async () => {
+    await query(sim.urlOf('main'), "CREATE TABLE alembic_version (version_num, at) AS VALUES ('a', now())");
+    expect(await run(alembic, sim.urlOf('main'))).toMatchObject({ unrecorded: ['a/migrations/b.py'] });
   });
 
   test('a table that cannot be read is a warning', async () => {

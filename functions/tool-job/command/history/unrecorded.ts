@@ -4,9 +4,10 @@ import { isDefinite } from '../../../../shared/engine/migrations/record.ts';
 import type { SourceTree } from '../../../../shared/iac/checkout/tree.ts';
 import type { CommandWork } from '../../../../shared/model/iac/command-work.ts';
 import type { JobContext } from '../../driver/driver.ts';
-import type { HistoryTable } from './tables.ts';
+import { skippedRevisions } from './alembic.ts';
+import { alembicTable, historyTables, type TableShape } from './tables.ts';
 
-type History = ReadonlyMap<HistoryTable, ReadonlySet<string>>;
+type History = ReadonlyMap<TableShape, ReadonlySet<string>>;
 
 /** The paths of the migrations that the tool's own table lacks. Empty if that is unknown. Nothing else leaves the database. */
 export async function findUnrecorded(job: JobContext<CommandWork>, tree: SourceTree): Promise<string[]> {
@@ -16,9 +17,11 @@ export async function findUnrecorded(job: JobContext<CommandWork>, tree: SourceT
   const history = await readOrWarn(job, url);
   if (!history) return [];
   const line = { path: root.path, migrations };
-  const all = listMigrations(tree, declaredFiles(tree, line), line).filter((one) => isDefinite(one) && !one.readers);
-  return [...Map.groupBy(all, ({ folder }) => folder).values()]
+  const all = listMigrations(tree, declaredFiles(tree, line), line);
+  const definite = all.filter((one) => isDefinite(one) && !one.readers);
+  return [...Map.groupBy(definite, ({ folder }) => folder).values()]
     .flatMap((own) => missingFrom(history, tree, own))
+    .concat(skippedRevisions(tree, all, history.get(alembicTable) ?? []))
     .map(fileOf);
 }
 
@@ -44,7 +47,9 @@ async function readOrWarn(
 
 /** A database may still have the table of a tool that it used before, so a row in any table counts. */
 function missingFrom(history: History, tree: SourceTree, folder: readonly Migration[]): Migration[] {
-  const tables = [...history].map(([table, keys]) => {
+  const tables = historyTables.flatMap((table) => {
+    const keys = history.get(table);
+    if (!keys) return [];
     const has = (one: Migration): boolean => table.keysOf(tree, one).some((key) => keys.has(key));
     return { has, expected: new Set(table.expected(tree, folder, has)) };
   });

@@ -1,0 +1,52 @@
+/** Alembic records only its latest revisions. The others have run if one of those descends from them. */
+import { contentOf, fileOf, type Migration } from '../../../../shared/engine/migrations/list.ts';
+import { isDefinite } from '../../../../shared/engine/migrations/record.ts';
+import type { SourceTree } from '../../../../shared/iac/checkout/tree.ts';
+
+interface Revision {
+  readonly id: string;
+  /** Undefined if the file computes them. */
+  readonly parents: readonly string[] | undefined;
+}
+
+/** Empty if that is unknown. @param heads empty if there is no table, as after an uncommitted first run. */
+export function skippedRevisions(tree: SourceTree, all: readonly Migration[], heads: Iterable<string>): Migration[] {
+  const own = all.flatMap((file) => revisionIn(tree, fileOf(file)).map((revision) => ({ ...revision, file })));
+  const ran = own.length > 0 ? withAncestors(tree, heads) : undefined;
+  if (!ran) return [];
+  // A subfolder may be an archive, so its revisions count only if they continue the history.
+  const expected = own.filter(({ file, parents = [] }) => isDefinite(file) || parents.some((id) => ran.has(id)));
+  return expected.filter(({ id }) => !ran.has(id)).map(({ file }) => file);
+}
+
+/** Searches the whole commit, because another line's revisions may share the database. */
+function withAncestors(tree: SourceTree, heads: Iterable<string>): Set<string> | undefined {
+  const revisions = [...tree.files.keys()].flatMap((path) => revisionIn(tree, path));
+  const byId = Map.groupBy(revisions, ({ id }) => id);
+  const ran = new Set(heads);
+  for (const id of ran) {
+    const found = byId.get(id);
+    if (!found?.every(({ parents }) => parents)) return undefined;
+    for (const parent of found.flatMap(({ parents = [] }) => parents)) ran.add(parent);
+  }
+  return ran;
+}
+
+function revisionIn(tree: SourceTree, path: string): Revision[] {
+  const text = path.endsWith('.py') ? contentOf(tree, path) : '';
+  if (!/^down_revision\b/m.test(text)) return [];
+  const code = text.replace(/#.*/g, '');
+  const [id] = assignedIds(code, 'revision') ?? [];
+  const [down, needed] = [assignedIds(code, 'down_revision'), assignedIds(code, 'depends_on')];
+  return id === undefined ? [] : [{ id, parents: down && needed && [...down, ...needed] }];
+}
+
+const quoted = /"[^"\n]*"|'[^'\n]*'/g;
+
+/** Undefined unless the variable is absent, or is set once to literals. */
+function assignedIds(code: string, name: string): string[] | undefined {
+  const assignment = new RegExp(String.raw`^${name}\b[^=]*= *(\([^)]*\)|\[[^\]]*\]|.*)`, 'gm');
+  const [value = '', ...later] = [...code.matchAll(assignment)].map((match) => match[1]);
+  if (later.length > 0 || !/^(?:None|[\s,()[\]])*$/.test(value.replace(quoted, ''))) return undefined;
+  return (value.match(quoted) ?? []).map((one) => one.slice(1, -1));
+}
