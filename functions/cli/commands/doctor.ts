@@ -20,7 +20,8 @@ const stateNotChecked = warning(
   'Set LOCKKEEPER_STATE to a role’s secret to check it.',
 );
 
-const tokens = 'whether the providers accept their tokens';
+const tokens = 'whether the providers accept their tokens and the plans';
+const runners = 'whether GitHub has a runner and may fetch your copy of Lockkeeper';
 
 /** Checks the state in PostgreSQL and the workflow's settings at GitHub if there are any, and otherwise an installation. */
 export async function doctorCommand(input: Target & Pick<Invocation, 'env'>, context: Context): Promise<CommandResult> {
@@ -28,7 +29,7 @@ export async function doctorCommand(input: Target & Pick<Invocation, 'env'>, con
   const hasWorkflow = input.installation === undefined && !input.sim && hasGithubWorkflow(context.cwd);
   if (url === undefined && !hasWorkflow) return doctor(input, context);
   if (url === undefined)
-    return doctorResult(undefined, [stateNotChecked, ...(await checkGithubSettings(context))], [tokens]);
+    return doctorResult(undefined, [stateNotChecked, ...(await checkGithubSettings(context))], [tokens, runners]);
   const { checkPostgresState, currentSecretOf } = await import('../doctor/postgres.ts');
   const state = await checkPostgresState(url, input, context);
   const isReachable = state.some(({ check, ok }) => check === 'state database' && ok);
@@ -39,7 +40,7 @@ export async function doctorCommand(input: Target & Pick<Invocation, 'env'>, con
   ];
   if (!hasWorkflow) return doctorResult(undefined, state, ['the CI host’s settings', ...limits]);
   const github = await checkGithubSettings(context, current).catch(notChecked('GitHub environments'));
-  return doctorResult(undefined, [...state, ...github], limits);
+  return doctorResult(undefined, [...state, ...github], [...limits, runners]);
 }
 
 /** Checks an installation with the caller's credentials. Changes nothing. */

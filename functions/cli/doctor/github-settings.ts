@@ -80,10 +80,15 @@ function checkLimit({ name, isLimited, limit, role }: FoundEnvironment, branch: 
   }
 }
 
-function checkApproval({ name, approves, hasReviewers }: FoundEnvironment, approvesByHand: boolean): Finding[] {
+function checkApproval(
+  { name, approves, hasReviewers, needsSecondReviewer }: FoundEnvironment,
+  approvesByHand: boolean,
+): Finding[] {
   const check = 'GitHub approval';
   const remedy = `Unless you want that, remove the reviewers under Settings > Environments > ${name}.`;
   if (!approves) return hasReviewers ? [warning(check, `every job in ${name} waits for a reviewer`, remedy)] : [];
+  if (needsSecondReviewer)
+    return [warning(check, `nobody can approve a run that the only reviewer of ${name} starts`, 'Add a reviewer.')];
   if (hasReviewers) return [passed(check, `${name} has required reviewers`)];
   if (approvesByHand) return [passed(check, `${name} waits for a digest under Run workflow (${byHand})`)];
   return [failure(check, `${name} has no required reviewers, and ${byHand} is not true`, setUp)];

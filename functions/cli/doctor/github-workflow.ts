@@ -12,16 +12,18 @@ import { environmentsOf, type Pipeline, pipelineOf, variablesOf } from '../init/
 import { readProject } from '../init/ci/project.ts';
 import { type Finding, failure, passed, warning } from './finding.ts';
 import { triggerFindings } from './github-triggers.ts';
+import { checkWorkflowText, isSameText } from './workflow-text.ts';
 
 export async function workflowFindings(
   api: SettingsApi,
   needs: readonly NeededEnvironment[],
   cwd: string,
 ): Promise<Finding[]> {
+  const text = workflowText(cwd, githubPath);
   const findings = await Promise.all([
-    checkActions(api, workflowText(cwd, githubPath)).catch(notChecked('GitHub Actions')),
-    checkWorkflow(api).catch(notChecked('GitHub workflow')),
-    checkFit(api, needs, cwd).catch(notChecked('plans')),
+    checkActions(api, text).catch(notChecked('GitHub Actions')),
+    checkWorkflow(api, text).catch(notChecked('GitHub workflow')),
+    checkFit(api, needs, text, cwd).catch(notChecked('plans')),
   ]);
   return findings.flat();
 }
@@ -54,14 +56,18 @@ async function checkActions(api: SettingsApi, workflow: string): Promise<Finding
 }
 
 /** https://docs.github.com/en/rest/actions/workflows#get-a-workflow */
-async function checkWorkflow(api: SettingsApi): Promise<Finding[]> {
+async function checkWorkflow(api: SettingsApi, text: string): Promise<Finding[]> {
   const check = 'GitHub workflow';
   const file = githubPath.split('/').at(-1);
   const found = await api.find(`actions/workflows/${file}`, z.object({ state: z.string() }));
   if (found?.state.startsWith('disabled'))
     return [failure(check, `${file} starts no job (${found.state})`, `Run \`gh workflow enable ${file}\`.`)];
-  if (await api.find(`contents/${githubPath}`, z.object({})))
-    return [passed(check, `${file} is on ${api.defaultBranch}`)];
+  const merged = await api.find(`contents/${githubPath}`, z.object({ content: z.string().default('') }));
+  if (merged && !isSameText(Buffer.from(merged.content, 'base64').toString(), text)) {
+    const says = `${api.defaultBranch} has another version of ${file}, which was not checked`;
+    return [warning(check, says, 'Merge your change, or pull.')];
+  }
+  if (merged) return [passed(check, `${file} is on ${api.defaultBranch}`)];
   const remedy = 'Merge it. Until then there are no releases, no daily clean-up and no Run workflow.';
   return [warning(check, `${file} is not on ${api.defaultBranch} yet`, remedy)];
 }
@@ -69,13 +75,14 @@ async function checkWorkflow(api: SettingsApi): Promise<Finding[]> {
 async function checkFit(
   { defaultBranch }: SettingsApi,
   needs: readonly NeededEnvironment[],
+  text: string,
   cwd: string,
 ): Promise<Finding[]> {
   const pipeline = pipelineOf(await readProject(cwd, undefined, {}));
   const { previews, releases } = pipeline;
   const pullRequestTypes = previews.length > 0 ? eventTypes(previews) : [];
   const expected = { defaultBranch, hasReleases: releases.length > 0, pullRequestTypes };
-  return [...triggerFindings(workflowText(cwd, githubPath), expected), ...checkPlans(needs, pipeline)];
+  return [checkWorkflowText(text, pipeline), ...triggerFindings(text, expected), ...checkPlans(needs, pipeline)];
 }
 
 /** Only warns, because a step or another workflow may supply what is missing. */

@@ -31,6 +31,8 @@ export interface Protection {
   readonly exists: boolean;
   readonly limit: BranchLimit;
   readonly hasReviewers: boolean;
+  /** The only reviewer is one user, who may not review their own runs. */
+  readonly needsSecondReviewer: boolean;
   /** The body of a PUT that changes nothing. */
   readonly rules: object;
 }
@@ -107,7 +109,11 @@ export async function readProtection(api: SettingsApi, name: string): Promise<Pr
   const stored = await api.find(environmentPath(name), environmentShape);
   const rules = stored ? rulesOf(stored) : {};
   const limit = await readLimit(api, name, stored?.deployment_branch_policy);
-  return { exists: stored !== undefined, limit, hasReviewers: 'reviewers' in rules, rules };
+  const needsSecondReviewer = (stored?.protection_rules ?? []).some(
+    ({ prevent_self_review, reviewers }) =>
+      prevent_self_review && reviewers?.length === 1 && reviewers[0]?.type === 'User',
+  );
+  return { exists: stored !== undefined, limit, hasReviewers: 'reviewers' in rules, needsSecondReviewer, rules };
 }
 
 /** Leaves out defaults, because a plan without a rule refuses even those. */

@@ -254,6 +254,27 @@ test('doctor finds what keeps GitHub from running the jobs', async () => {
   expect(printed.at(-1)).toMatch(/refuses pull requests.*turned off.*starts no job.*\n3 of \d+ checks failed/s);
 });
 
+test('doctor passes only a workflow that is current and merged', async () => {
+  const { github, run, cwd, printed, storeOldSecrets } = await start();
+  storeOldSecrets();
+  const path = '.github/workflows/lockkeeper.yml';
+  const text = readFileSync(join(cwd, path), 'utf8');
+  github.documents[`contents/${path}`] = { content: Buffer.from(text).toString('base64') };
+  async function doctor(workflow: string) {
+    writeFileSync(join(cwd, path), workflow);
+    await run('doctor', only(undefined));
+    return printed.at(-1);
+  }
+  expect(await doctor(text.replaceAll('\n', '\r\n'))).toMatch(/is on main\nok +workflow file +up to date/);
+  expect(await doctor(text.replace('  push:\n', '$&    paths: [src]\n'))).toMatch(/another version.*file +edited/s);
+  expect(await doctor(text.replaceAll('acme/lockkeeper@v1', 'OWNER/lockkeeper@COMMIT'))).toMatch(
+    /missing +workflow file/,
+  );
+  writeFileSync(join(cwd, planFile), planOf('app'));
+  Object.assign(github.environments[production]?.rules ?? {}, { prevent_self_review: true });
+  expect(await doctor(text)).toMatch(/only reviewer.*file +out of date/s);
+});
+
 test('a restored copy does not get the secrets of its original', async () => {
   const { url, run, saved, secretsAt } = await start();
   await run('state init');
