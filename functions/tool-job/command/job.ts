@@ -53,14 +53,14 @@ export const commandJob: JobDriver<CommandWork> = {
     const isUnknown = written.fault !== undefined && Object.keys(outputs).length === 0;
     if (failure)
       throw new ToolFailed({ ...failure, ...(!isUnknown && { outputs: withEarlierValues(outputs, written, log) }) });
-    const unrecorded = connections.hasConnected() ? await findUnrecorded(job, tree) : [];
+    const unrecorded = connections.hasConnected() ? await findUnrecorded(job, tree) : undefined;
     return {
       did: 'applied',
       changes: [],
       differs: [],
       resources: [],
       outputs,
-      ...(unrecorded.length > 0 && { unrecorded }),
+      ...(unrecorded && { unrecorded }),
     };
   },
 };

@@ -9,6 +9,7 @@ import {
   endAttempt,
 } from '../../model/ledger/command-entry.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
+import { unreadNote } from '../../model/ledger/migration-record.ts';
 import { declaredOutputs } from '../../model/op/declared-outputs.ts';
 import { hasPurpose } from '../../model/run/purpose.ts';
 import type { JobOutcome, LineResult, RunLine } from '../../model/run/run-line.ts';
@@ -197,10 +198,15 @@ async function finish(
   const { last } = command;
   const { notes, ...due } = dueCommand(job, evaluation);
   const simulated = job.ports.simulated && { simulated: 'the command was not run' };
-  const added = [...warnings, ...(unrecorded ? [unrecordedWarning(job.run, job.line.spec.id, unrecorded)] : [])];
+  const isUnread = outcome === 'succeeded' && evaluation.command.migrations && !unrecorded && !simulated;
+  const unread = isUnread && { [unreadNote]: 'the command succeeded, but its tool may have skipped files' };
+  const added = [
+    ...warnings,
+    ...(unrecorded?.length ? [unrecordedWarning(job.run, job.line.spec.id, unrecorded)] : []),
+  ];
   const shown = {
     ...due,
-    notes: { ...(before.begun && notes), ...simulated, ...definedFields({ teardown }) },
+    notes: { ...(before.begun && notes), ...simulated, ...unread, ...definedFields({ teardown }) },
     command: stored,
     ...(added.length > 0 && { warnings: [...(due.warnings ?? []), ...added] }),
   };

@@ -343,7 +343,7 @@ export type StackResult =
       /** Addresses of all resources now in the state. */
       readonly resources: readonly string[];
       readonly kept?: readonly KeptObject[];
-      /** For a command: the paths of the migrations that its tool's table lacks. */
+      /** For a command: the paths of the migrations that its tool's table lacks. Absent if that is unknown. */
       readonly unrecorded?: readonly string[];
     };
 

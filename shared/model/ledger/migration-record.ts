@@ -59,5 +59,5 @@ export interface RebuildRequest {
 /** The note of a line that runs although its migrations were rewritten. */
 export const migrationsNote = 'migrations';
 
-/** The note of a migration line that did not run, and so says nothing about the schema. */
+/** The note of a migration line whose result was not compared with the database. */
 export const unreadNote = 'database not checked';

@@ -14,7 +14,7 @@ plan:
     env: { DATABASE_URL: { from: db.direct_connection_string } }
     migrations: sql
 steps:
-  - { open: feat, files: { sql/1_a.sql: a } }
+  - { open: feat, files: { sql/1_a.sql: a }, expect: { comment: [may have skipped files] } }
   - { push: true, expect: { ran: [], comment: [database not checked] } }
   - { command: plan --pr 1, expect: { says: [After a manual rollback] } }
   - { open: other, files: { sql/1_a.sql: a } }

@@ -9,11 +9,15 @@ interface Revision {
   readonly parents: readonly string[] | undefined;
 }
 
-/** Empty if that is unknown. @param heads empty if there is no table, as after an uncommitted first run. */
-export function skippedRevisions(tree: SourceTree, all: readonly Migration[], heads: Iterable<string>): Migration[] {
+/** Undefined if that is unknown. @param heads empty if there is no table, as after an uncommitted first run. */
+export function skippedRevisions(
+  tree: SourceTree,
+  all: readonly Migration[],
+  heads: Iterable<string>,
+): Migration[] | undefined {
   const own = all.flatMap((file) => revisionIn(tree, fileOf(file)).map((revision) => ({ ...revision, file })));
   const ran = own.length > 0 ? withAncestors(tree, heads) : undefined;
-  if (!ran) return [];
+  if (!ran) return undefined;
   // A subfolder may be an archive, so its revisions count only if they continue the history.
   const expected = own.filter(({ file, parents = [] }) => isDefinite(file) || parents.some((id) => ran.has(id)));
   return expected.filter(({ id }) => !ran.has(id)).map(({ file }) => file);

@@ -82,6 +82,13 @@ describe.skipIf(lacksPostgres('the check of history tables'))('after a migration
     expect(await run(files, sim.urlOf('main'))).toMatchObject({ did: 'applied', unrecorded: [path] });
   });
 
+  test('only a table that knows every folder confirms a run', async () => {
+    const table = "(id, name, run_on) AS VALUES (1, '1_a', now()), (2, '2_b', now())";
+    await query(sim.urlOf('main'), `DROP TABLE IF EXISTS "Own name"; CREATE TABLE "Own name" ${table}`);
+    expect(await run({ 'a/migrations/1_a.ts': '' }, sim.urlOf('main'))).toMatchObject({ unrecorded: [] });
+    expect(await run(scripts, sim.urlOf('main'))).not.toHaveProperty('unrecorded');
+  });
+
   test('Alembic’s table may have more columns', async () => {
     await query(sim.urlOf('main'), "CREATE TABLE alembic_version (version_num, at) AS VALUES ('a', now())");
     expect(await run(alembic, sim.urlOf('main'))).toMatchObject({ unrecorded: ['a/migrations/b.py'] });

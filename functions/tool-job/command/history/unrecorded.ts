@@ -9,20 +9,23 @@ import { alembicTable, historyTables, type TableShape } from './tables.ts';
 
 type History = ReadonlyMap<TableShape, ReadonlySet<string>>;
 
-/** The paths of the migrations that the tool's own table lacks. Empty if that is unknown. Nothing else leaves the database. */
-export async function findUnrecorded(job: JobContext<CommandWork>, tree: SourceTree): Promise<string[]> {
+/** The paths of the migrations that the tool's own table lacks. Undefined if that is unknown. Nothing else leaves the database. */
+export async function findUnrecorded(job: JobContext<CommandWork>, tree: SourceTree): Promise<string[] | undefined> {
   const { migrations, connectsTo = [], command, root } = job.work;
   const [url = '', ...others] = new Set(connectsTo.map((name) => command.environment[name]));
-  if (!migrations || others.length > 0 || !/^postgres(ql)?:/.test(url)) return [];
+  if (!migrations || others.length > 0 || !/^postgres(ql)?:/.test(url)) return undefined;
   const history = await readOrWarn(job, url);
-  if (!history) return [];
+  if (!history) return undefined;
   const line = { path: root.path, migrations };
   const all = listMigrations(tree, declaredFiles(tree, line), line);
   const definite = all.filter((one) => isDefinite(one) && !one.readers);
-  return [...Map.groupBy(definite, ({ folder }) => folder).values()]
-    .flatMap((own) => missingFrom(history, tree, own))
-    .concat(skippedRevisions(tree, all, history.get(alembicTable) ?? []))
-    .map(fileOf);
+  const byFolder = [...Map.groupBy(definite, ({ folder }) => folder).values()].map((own) =>
+    missingFrom(history, tree, own),
+  );
+  const revisions = skippedRevisions(tree, all, history.get(alembicTable) ?? []);
+  const missing = [...byFolder, revisions].flatMap((some = []) => some.map(fileOf));
+  const isKnown = revisions !== undefined || (byFolder.length > 0 && !byFolder.includes(undefined));
+  return isKnown || missing.length > 0 ? missing : undefined;
 }
 
 async function readOrWarn(
@@ -45,14 +48,18 @@ async function readOrWarn(
   }
 }
 
-/** A database may still have the table of a tool that it used before, so a row in any table counts. */
-function missingFrom(history: History, tree: SourceTree, folder: readonly Migration[]): Migration[] {
+/**
+ * Undefined if no table belongs to the folder's tool.
+ * A database may still have the table of a tool that it used before, so a row in any table counts.
+ */
+function missingFrom(history: History, tree: SourceTree, folder: readonly Migration[]): Migration[] | undefined {
   const tables = historyTables.flatMap((table) => {
     const keys = history.get(table);
     if (!keys) return [];
     const has = (one: Migration): boolean => table.keysOf(tree, one).some((key) => keys.has(key));
     return { has, expected: new Set(table.expected(tree, folder, has)) };
   });
+  if (!tables.some(({ has, expected }) => expected.size > 0 || folder.some(has))) return undefined;
   return folder.filter(
     (one) => tables.some(({ expected }) => expected.has(one)) && !tables.some(({ has }) => has(one)),
   );
