@@ -1,4 +1,6 @@
+import { orUndefined } from '../../../shared/errors/or-undefined.ts';
 import { storeSettings } from '../../../shared/secrets/store-settings.ts';
+import { idInDatabase } from '../checkout/release.ts';
 import { stateVariable } from '../checkout/state-variables.ts';
 import { connectSettings } from '../github-settings/api.ts';
 import {
@@ -32,7 +34,7 @@ export async function checkGithubSettings(context: Context, current: CurrentSecr
 }
 
 export function settingsFindings(
-  { environments, approvesByHand, sharedSecrets, hasUnreadSecrets }: Settings,
+  { environments, approvesByHand, selectedState, sharedSecrets, hasUnreadSecrets }: Settings,
   branch: string,
   current: CurrentSecrets,
 ): Finding[] {
@@ -51,9 +53,27 @@ export function settingsFindings(
   const remedy = 'Keep the state’s secrets only in the environments.';
   return [
     ...environments.flatMap(findingsOf),
+    ...(selectedState ? [checkSelectedState(selectedState)] : []),
     ...(exposed ? [failure('GitHub secrets', says, remedy)] : []),
     ...(hasUnreadSecrets ? [warning('GitHub secrets', 'the organization’s secrets were not checked', remedy)] : []),
   ];
+}
+
+/** Names the id, because an address may hold a token. */
+function checkSelectedState(value: string): Finding {
+  const [check, name] = ['GitHub variables', 'LOCKKEEPER_STATE_REPOSITORY'];
+  const id = orUndefined(() => idInDatabase(undefined, { [name]: value }));
+  if (id === undefined)
+    return failure(
+      check,
+      `${name} is invalid, so jobs fail`,
+      'Delete it, or set it to a git remote’s URL or to the id:… from a message.',
+    );
+  return warning(
+    check,
+    `${name} gives jobs the state id:${id}`,
+    'Set the same variable in a clone to check that state.',
+  );
 }
 
 function checkLimit({ name, isLimited, limit, role }: FoundEnvironment, branch: string): Finding[] {

@@ -49,6 +49,8 @@ export interface FoundEnvironment extends NeededEnvironment, Protection {
 export interface Settings {
   readonly environments: readonly FoundEnvironment[];
   readonly approvesByHand: boolean;
+  /** The repository variable LOCKKEEPER_STATE_REPOSITORY. */
+  readonly selectedState: string | undefined;
   /** The repository's and its organization's, which every job can read. */
   readonly sharedSecrets: readonly string[];
   /** The organization's could not be listed. */
@@ -86,15 +88,17 @@ export async function readSettings(api: SettingsApi, needs: readonly NeededEnvir
     }
     return { ...need, ...protection, stored: Object.keys(updatedAt), updatedAt, checksums };
   };
-  const [environments, variable, own, ofOrganization] = await Promise.all([
+  const [environments, variable, selected, own, ofOrganization] = await Promise.all([
     Promise.all(needs.map(read)),
     api.find(`actions/variables/${byHand}`, z.object({ value: z.string() })),
+    api.find('actions/variables/LOCKKEEPER_STATE_REPOSITORY', z.object({ value: z.string() })),
     namesAt('actions/secrets'),
     api.hasOrganization ? namesAt('actions/organization-secrets').catch(() => undefined) : [],
   ]);
   return {
     environments,
     approvesByHand: variable?.value.toLowerCase() === 'true',
+    selectedState: selected?.value.trim(),
     sharedSecrets: [...own, ...(ofOrganization ?? [])],
     hasUnreadSecrets: !ofOrganization,
   };
