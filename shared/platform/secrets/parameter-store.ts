@@ -27,6 +27,8 @@ export function parameterSource(client: SSMClient, prefix: string): SecretSource
         const value = Parameter?.Value;
         return value ? { found: true, value } : { found: false, why: `the parameter ${name} is empty` };
       } catch (error) {
+        if (exceptionName(error) === 'ValidationException' && /^[\w.-]+\//.test(name))
+          return { found: false, why: `a parameter’s path starts with a slash: write ssm:///${name}` };
         const reason = reasons[exceptionName(error)];
         if (reason !== undefined) return { found: false, why: `the parameter ${name} ${reason}` };
         throw awsRequestError(`reading the parameter ${name}`, error);

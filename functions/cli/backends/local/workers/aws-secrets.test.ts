@@ -15,7 +15,8 @@ async function account(timeoutMs = 60_000) {
     const { SecretId, Name = SecretId } = (await json(request).catch(() => ({}))) as Record<string, string>;
     regions.push(request.headers.authorization?.split('/')[2]);
     if (Name === undefined || Name === 'silent') return;
-    if (/^[A-Z]/.test(Name)) response.writeHead(400).end(JSON.stringify({ __type: Name, message: 'CANARY-key.' }));
+    if (/^[A-Z]/.test(Name))
+      response.writeHead(400).end(JSON.stringify({ __type: Name.split('/')[0], message: 'CANARY-key.' }));
     else response.end(JSON.stringify({ SecretString: '{"KEY":"remote","MORE":1}', Parameter: { Value: 'remote' } }));
   }).listen(0, '127.0.0.1');
   await once(server, 'listening');
@@ -44,6 +45,7 @@ test.each([
   ['aws-sm://arn:aws:secretsmanager:eu-west-1:111122223333:secret:shop-AbCdEf#KEY', { value: 'remote' }, ['eu-west-1']],
   ['ssm://arn:aws:ssm:eu-west-2:111122223333:parameter/shop', { value: 'remote' }, ['eu-west-2']],
   ['ssm://ParameterNotFound', fails('does not exist (AWS region us-east-1)'), ['us-east-1']],
+  ['ssm://ValidationException/url', fails('write ssm:///ValidationException/url'), ['us-east-1']],
   ['aws-sm://AccessDeniedException', fails('access denied'), ['us-east-1']],
   ['aws-sm://ExpiredTokenException', fails('HTTP 400): [REDACTED]'), ['us-east-1']],
 ])('resolves %s from secrets.json, or else at AWS', async (text, expected, asked) => {

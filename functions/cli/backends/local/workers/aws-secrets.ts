@@ -95,9 +95,13 @@ async function readFromAws(
     for (const value of [secretAccessKey, sessionToken]) redactor.register(value, 'AWS credential');
   } catch (error) {
     const cause = redactor.mask((error as Error).message);
+    const profile = variables['AWS_PROFILE'];
+    const remedy = profile
+      ? `sign in to the profile ${profile}, or unset AWS_PROFILE`
+      : 'set AWS_PROFILE, or sign the CI job in to AWS';
     return {
       found: false,
-      why: `this run has no AWS credentials (${cause}): set AWS_PROFILE, or sign the CI job in to AWS`,
+      why: `this run has no AWS credentials (${cause}): ${remedy}`,
     };
   }
   const abortSignal = AbortSignal.timeout(Math.ceil(timeoutMs));
