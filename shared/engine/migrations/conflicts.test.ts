@@ -189,6 +189,7 @@ test('a skipped migration orders no other, and its warning outlasts the run', ()
     request: { options: {} },
   } as unknown as Run;
   expect(standingWarning(run, 'migrate', last)?.message).toContain('did not apply 4_b.sql,');
+  expect(standingWarning(run, 'migrate', last)?.hint).toMatch(/hide a failure.*Drizzle/);
   const parent = { branch: 'main', atTip: list(before), atFork: list(before) };
   const removal: Partial<Situation> = { run, ran, parent, current: list({ '2_a.sql': '' }) };
   expect(judgeHistory(removal as Situation).onSameDatabase?.problem.message).toContain('may have skipped');
@@ -283,4 +284,23 @@ test('an installed Django app outside `migrations` gets a warning', () => {
   expect(warning(settings, [shop, blog])).toBeUndefined();
   expect(warning({ ...settings, 'apps/manage.py': '' })).toBeUndefined();
   expect(warning({ 'settings.py': 'INSTALLED_APPS = [\n # "apps.blog",\n]' })).toBeUndefined();
+});
+
+test.each([
+  ['m/1_a.js', 'read(__dirname + "/../sql/a.sql"); read("a.down.sql")'],
+  ['m/0001_a.py', 'RunSQL((SQL / "a.sql").read_text())'],
+  ['m/1_a.sql', '\\ir ../sql/a.sql'],
+])('SQL that %s reads from outside `migrations` gets a warning', (path, text) => {
+  const tree = treeOf({ [path]: text, ...filled(['sql/a.sql', 'sql/a.down.sql', 'seed.sql'], '') });
+  expect(unlistedWarning('migrate', tree, [path])?.message).toContain('in sql/a.sql, which');
+  expect(unlistedWarning('migrate', tree, [path, 'sql/a.sql'])).toBeUndefined();
+});
+
+test('reverting a failed migration gets no advice to restore it', () => {
+  const ran = list({ '1_a.sql': '' }).map((one) => ({ ...one, isUncertain: true }));
+  const situation: Partial<Situation> = { ran, current: [], isProtected: true, obstacle: 'production is protected' };
+  expect(judgeHistory(situation as Situation).onSameDatabase).toMatchObject({
+    do: 'warn',
+    problem: { hint: expect.stringMatching(/^Check what that run left/) },
+  });
 });

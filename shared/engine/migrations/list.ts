@@ -82,6 +82,16 @@ export function findUnlisted(tree: SourceTree, paths: readonly string[]): string
   });
 }
 
+/** The SQL files outside `paths` that a migration among them names. */
+export function findReadOutside(tree: SourceTree, paths: readonly string[]): string[] {
+  const declared = new Set(paths.flatMap((path) => [path, targetOf(tree, path)]));
+  const sql = [...tree.files.keys()].filter((path) => /\.sql$/i.test(path) && mayBeApplied(tree, path));
+  if (sql.every((path) => declared.has(path))) return [];
+  const readers = listMigrations(tree, paths).filter(isDefinite).map(fileOf);
+  const read = new Set(readers.flatMap((path) => filesReadBy(path, contentOf(tree, path), sql)));
+  return [...read].filter((path) => !declared.has(path));
+}
+
 const mayBeApplied = (tree: SourceTree, path: string): boolean =>
   !neverApplied.test(posix.basename(path)) && !isDownOfPair(tree, path);
 

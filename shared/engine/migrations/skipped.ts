@@ -7,7 +7,7 @@ import { type HistoryFinding, type MigrationRecord, migrationsChanged } from '..
 import { foreignText } from '../../text/foreign-text.ts';
 import { pathOf } from './conflicts.ts';
 import { findUnwatchedApp } from './django-apps.ts';
-import { findUnlisted, isDjangoMigration, type Migration } from './list.ts';
+import { findReadOutside, findUnlisted, isDjangoMigration, type Migration } from './list.ts';
 import { isDefinite } from './record.ts';
 
 type Times = MigrationRecord['latestTimes'];
@@ -47,7 +47,17 @@ export function warnOfMissingPackage(
 
 /** Not a finding, because a file that is left out on purpose must not keep `allow` rules from approving. */
 export function unlistedWarning(line: string, tree: SourceTree, files: readonly string[]): Problem | undefined {
-  return journalWarning(line, tree, files) ?? appWarning(line, tree, files);
+  return journalWarning(line, tree, files) ?? appWarning(line, tree, files) ?? outsideWarning(line, tree, files);
+}
+
+function outsideWarning(line: string, tree: SourceTree, files: readonly string[]): Problem | undefined {
+  const [newest, ...others] = findReadOutside(tree, files).reverse();
+  if (newest === undefined) return undefined;
+  const more = others.length > 0 ? ` and ${others.length} more` : '';
+  const message = `Line ${line} may miss changes in ${foreignText(newest)}${more}, which its migrations read.`;
+  const hint =
+    'Add that folder to `migrations`. If you have already edited SQL that had run, put the change in a new migration.';
+  return migrationsChanged('warn', message, hint).problem;
 }
 
 function appWarning(line: string, tree: SourceTree, files: readonly string[]): Problem | undefined {

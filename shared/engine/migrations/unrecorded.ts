@@ -10,18 +10,21 @@ import { pathOf } from './conflicts.ts';
 import { packMigrations, type RecordedMigration, shortDigest, unpackMigrations } from './record.ts';
 
 const maxShown = 3;
+const toolHints: Readonly<Record<string, string>> = {
+  '.py':
+    ' Django needs an installed app with `migrations/__init__.py`. Alembic needs a target that leads through it, and an `env.py` that commits.',
+  '.sql': ' Drizzle needs a `when` after every `created_at` in its table.',
+};
 
 export function unrecordedWarning(run: Run, line: string, paths: readonly string[]): Problem {
   const more = paths.length > maxShown ? ` and ${paths.length - maxShown} more` : '';
   const shown = paths.slice(-maxShown).map((path) => foreignText(path));
   const message = `Line ${line} did not apply ${shown.join(', ')}${more}, according to the migration tool’s table.`;
-  const hint = paths.some((path) => path.endsWith('.py'))
-    ? 'Django needs an installed app with `migrations/__init__.py`. Alembic needs a target that leads through it, and an `env.py` that commits.'
-    : 'Drizzle needs a `when` after every `created_at` in its table.';
+  const hint = toolHints[posix.extname(paths.at(-1) ?? '')] ?? '';
   return migrationsChanged(
     'warn',
     message,
-    `Check that the tool’s settings include it. ${hint} If the line then stays unchanged, run \`${recreateCommand([line], run)}\`.`,
+    `Check that the tool’s settings include it, and that \`run\` does not hide a failure, as \`| tee\` does.${hint} If the line then stays unchanged, run \`${recreateCommand([line], run)}\`.`,
   ).problem;
 }
 
