@@ -8,12 +8,21 @@ import type { LineResult } from '../../model/run/run-line.ts';
 import { isReclaimed } from '../inspect/owner-mark.ts';
 import { keptNote } from '../inspect/rebuild.ts';
 import { recreateCommand } from '../inspect/recreate-advice.ts';
+import { findAdoptedPreview } from './adopted-preview.ts';
 import type { CommandContext, CurrentInputs } from './inputs.ts';
 import { areDisjoint, isNewDatabase, isRenewedSince } from './new-database.ts';
 
 /** What the line's migrations mean for the database that it has now. */
 export const historyFinding = (job: CommandContext, current: CurrentInputs): HistoryFinding | undefined =>
-  joinFindings(preparedFinding(job, current), switchFinding(job, current));
+  joinFindings(preparedFinding(job, current), switchFinding(job, current) ?? adoptedFinding(job, current));
+
+function adoptedFinding({ line: { spec }, run }: CommandContext, current: CurrentInputs): HistoryFinding | undefined {
+  const history = spec.command?.history;
+  const adopted = history && !history.ranOn && findAdoptedPreview(run, current.databases);
+  if (!adopted) return undefined;
+  const message = `Line ${spec.id} cannot tell which migrations ${adopted.label} has run, because it already existed.`;
+  return migrationsChanged('warn', message, 'If you changed one that had run, put the change in a new migration.');
+}
 
 function preparedFinding(job: CommandContext, current: CurrentInputs): HistoryFinding | undefined {
   const { ranOn, onSameDatabase, onNewDatabase } = job.line.spec.command?.history ?? {};

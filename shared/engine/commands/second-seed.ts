@@ -2,13 +2,17 @@
 
 import type { Problem } from '../../errors/error.ts';
 import { holderLabels } from '../../store/lease/uses.ts';
+import { findAdoptedPreview } from './adopted-preview.ts';
 import { readRemovedCommands } from './entry.ts';
 import type { CommandContext, CurrentInputs } from './inputs.ts';
 import { type CommandDatabase, isNewDatabase } from './new-database.ts';
 import { readAttemptsIn, readOtherHolders } from './shared-database.ts';
 
 export const secondSeedWarning = async (job: CommandContext, current: CurrentInputs): Promise<Problem | undefined> =>
-  (await afterRemovedSeed(job, current)) ?? (await onSeededCopy(job, current)) ?? onSharedDatabase(job, current);
+  (await afterRemovedSeed(job, current)) ??
+  (await onSeededCopy(job, current)) ??
+  (await onSharedDatabase(job, current)) ??
+  onAdoptedPreview(job, current);
 
 const warningOf = ({ line }: CommandContext, why: string, hint: string): Problem => ({
   code: 'TOOL_WARNING',
@@ -43,6 +47,12 @@ const isReset = ({ result }: CommandDatabase): boolean =>
   (result?.changes ?? []).some(
     ({ kind, fields }) => kind === 'update' && fields.some(({ path }) => path === 'reset_on'),
   );
+
+function onAdoptedPreview(job: CommandContext, { databases }: CurrentInputs): Problem | undefined {
+  const adopted = findAdoptedPreview(job.run, databases);
+  const hint = 'Apply a preview from one state only, or make the seed safe to repeat.';
+  return adopted && warningOf(job, `${adopted.label} already existed`, hint);
+}
 
 async function onSharedDatabase(job: CommandContext, { databases }: CurrentInputs): Promise<Problem | undefined> {
   const hint = 'Keep the seed in one plan and environment, or make it safe to repeat.';
