@@ -68,7 +68,7 @@ export function workflowNeeds(text: string, policy: Policy): NeededEnvironment[]
   return [...Map.groupBy(jobs, (one) => String(one.environment).toLowerCase())].map(([name, group]) => {
     const steps = group.flatMap((one) => one.steps.flatMap((step) => (step.with ? [step.with] : [])));
     const [environment, ...others] = new Set(
-      steps.flatMap((step) => (step.environment ? String(step.environment) : [])),
+      steps.flatMap((step) => (step.environment && step.command !== 'validate' ? String(step.environment) : [])),
     );
     if (environment === undefined || others.length > 0 || `${name}${environment}`.includes('${{'))
       throw unusable(`does not use ${name} for exactly one named environment, so its role is unknown`);

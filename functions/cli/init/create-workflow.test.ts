@@ -171,9 +171,13 @@ changes:
       'approve-run-production in lockkeeper-production',
       'run-staging in lockkeeper-staging-plan',
       'approve-run-staging in lockkeeper-staging',
+      'check-form in undefined',
     ]);
+    expect(JSON.stringify(jobs['check-form'])).not.toContain('secrets.');
+    expect(JSON.stringify(jobs['preview'])).toContain('"command":"validate","environment":"production"');
     expect(text).toContain('Pull requests get no job for audit');
-    expect(variablesOf(jobs['preview'])).toEqual([[...state, 'NEON_API_KEY', 'VERCEL_TOKEN'], state]);
+    // The last four steps validate the releases in a merge queue.
+    expect(variablesOf(jobs['preview'])).toEqual([[...state, 'NEON_API_KEY', 'VERCEL_TOKEN'], state, [], [], [], []]);
     expect(variablesOf(jobs['approve-production-web'])).toEqual([
       [...state, 'DOPPLER_TOKEN', 'GITHUB_PAT', 'VERCEL_TOKEN'],
     ]);

@@ -80,7 +80,10 @@ describe.skipIf(lacksPostgres('the generated workflows') || !isInstalled('jq'))(
       const host = await open(project);
       const pull = { number: 1, branch: 'topic', sha: project.push('topic', { version: 'B' }), state: 'open' } as const;
       host.set(pull);
-      expect([logOf(await host.queued(pull), 0), host.comments()]).toEqual([expect.stringContaining('valid'), []]);
+      expect([logOf(await host.queued(pull), 0), host.comments()]).toEqual([
+        expect.stringContaining('valid: production'),
+        [],
+      ]);
 
       const [pushed] = Object.values(await host.pushed(pull));
       for (const text of [pushed?.log, host.comments()[0]]) expect(text).toMatch(/Run workflow|LOCKKEEPER_COMMAND/);
@@ -142,6 +145,8 @@ describe.skipIf(lacksPostgres('the generated workflows') || !isInstalled('jq'))(
         isFork: true,
       } as const;
       host.set(fork);
+      const halfFilled = await host.dispatched(project.sha, { rollback: 'nothing', reconcile: true });
+      expect(logOf(halfFilled, 1)).toContain('form was ignored');
       expect(logOf((await host.typed('apply --pr 1', fork)).jobs, 2)).toContain('comes from a fork');
       await (await host.released(project.sha)).approve('robin');
 

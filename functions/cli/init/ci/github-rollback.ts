@@ -20,6 +20,10 @@ const flags = {
   reconcile: { description: 'Rollback: overwrite changes that were made by hand.', type: 'boolean', default: false },
 };
 
+export const choosesRollback = "startsWith(inputs.rollback, 'rollback-')";
+
+export const hasRollbackOption = 'inputs.to || inputs.include || inputs.exclude || inputs.reconcile == true';
+
 export function rollbackInputs(releases: readonly Stage[]): object {
   const jobs = releases.flatMap((stage) => stage.plans.map((plan) => jobId('rollback', stage, plan)));
   const rollback = {

@@ -5,7 +5,7 @@ import { policyPath } from '../../../../shared/policy/policy-file.ts';
 import { githubPath } from '../../ci/workflow-names.ts';
 import { byHand } from '../../github-settings/settings.ts';
 import { commandInputs, commandJobs } from './github-commands.ts';
-import { rollbackInputs, rollbackJob } from './github-rollback.ts';
+import { choosesRollback, hasRollbackOption, rollbackInputs, rollbackJob } from './github-rollback.ts';
 import {
   ciEnvironment,
   expression,
@@ -28,7 +28,7 @@ import { environmentsOf, type Pipeline, type Stage, type StagePlan, upstreamOf, 
 function onSchedule(releases: readonly Stage[]): string {
   const isBlank =
     'rollback' in rollbackInputs(releases)
-      ? "!(inputs.command || inputs.digest || inputs.to) && !startsWith(inputs.rollback, 'rollback-')"
+      ? `!(inputs.command || inputs.digest || ${hasRollbackOption}) && !${choosesRollback}`
       : '!(inputs.command || inputs.digest)';
   return `github.event_name == 'schedule' || (github.event_name == 'workflow_dispatch' && ${isBlank})`;
 }
@@ -64,10 +64,21 @@ const findPolicy = {
 };
 
 /** A branch may be older than the plan file. */
-const hasWork = ({ path }: StagePlan): string =>
-  `steps.pull.outputs.command == 'destroy' || hashFiles(${literal(path.replace(/[[*?]/g, '[$&]'))})`;
+const hasFile = ({ path }: StagePlan): string => `hashFiles(${literal(path.replace(/[[*?]/g, '[$&]'))})`;
 
-function previewJob(stage: Stage, action: string): Entry {
+const hasWork = (plan: StagePlan): string => `steps.pull.outputs.command == 'destroy' || ${hasFile(plan)}`;
+
+/** A plan that is valid for previews can be invalid where the merge releases it. */
+const queueSteps = (releases: readonly Stage[], action: string): object[] =>
+  releases.flatMap((stage) =>
+    stage.plans.map((plan) => ({
+      if: `github.event_name == 'merge_group' && ${hasFile(plan)}`,
+      uses: action,
+      with: { command: 'validate', ...target(stage, plan) },
+    })),
+  );
+
+function previewJob(stage: Stage, releases: readonly Stage[], action: string): Entry {
   const sha = expression('steps.pull.outputs.sha');
   const command = expression('steps.policy.outputs.command || steps.pull.outputs.command');
   const planSteps = stage.plans.map((plan, index) => ({
@@ -91,7 +102,7 @@ function previewJob(stage: Stage, action: string): Entry {
         group: `${ciEnvironment(stage)}-pr-${expression('github.event.pull_request.number || github.sha')}`,
         'cancel-in-progress': false,
       },
-      steps: [readPullRequest, ...prepare(stage, sha), findPolicy, ...planSteps],
+      steps: [readPullRequest, ...prepare(stage, sha), findPolicy, ...planSteps, ...queueSteps(releases, action)],
     },
   };
 }
@@ -112,6 +123,24 @@ function dispatchRows(pipeline: Pipeline): string[] {
   };
   return entryRows({ id: 'workflow_dispatch', comment: [], body: { inputs } }).map((row) => `  ${row}`);
 }
+
+const formJob: Entry = {
+  id: 'check-form',
+  comment: ['Fails a run whose form has a field that no job reads.'],
+  body: {
+    if: `(inputs.command && inputs.digest) || (${choosesRollback} && (inputs.command || inputs.digest)) || (!${choosesRollback} && (${hasRollbackOption}))`,
+    ...runner,
+    permissions: {},
+    steps: [
+      {
+        run: script([
+          'echo "::error::Part of the form was ignored. A run takes only the first of: command, digest, rollback. For a rollback, choose what to roll back."',
+          'exit 1',
+        ]),
+      },
+    ],
+  },
+};
 
 function releaseJobs(stage: Stage, plan: StagePlan, { releases }: Pipeline, action: string): Entry[] {
   const idsOf = (one: Stage): string[] =>
@@ -219,13 +248,14 @@ function text(pipeline: Pipeline, action: string): string {
   const { previews, releases, defaultBranch } = pipeline;
   const expiry = 'Removes idle previews, and those whose close started no job, as with a merge conflict.';
   const jobs = [
-    ...previews.map((stage) => previewJob(stage, action)),
+    ...previews.map((stage) => previewJob(stage, releases, action)),
     ...releases.flatMap((stage) => stage.plans.flatMap((plan) => releaseJobs(stage, plan, pipeline, action))),
     ...previews.map((stage) => scheduledJob(releases, stage, ['clean-up'], expiry, action)),
     ...releases.map((stage) =>
       scheduledJob(releases, stage, ['drift', 'clean-up'], 'Fails if it finds drift.', action),
     ),
     ...environmentsOf(pipeline).flatMap((stage) => commandJobs(stage, action)),
+    ...('rollback' in rollbackInputs(releases) ? [formJob] : []),
   ];
   refuseOwnJobs(pipeline, jobs);
   return script([

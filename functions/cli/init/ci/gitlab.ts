@@ -92,7 +92,13 @@ const chooseCommand = script([
   'fi',
 ]);
 
-function previewJobs(stage: Stage): Entry[] {
+/** A plan that is valid for previews can be invalid where the merge releases it. */
+const validateReleases = (releases: readonly Stage[]): string[] =>
+  releases.flatMap((stage) =>
+    stage.plans.map((plan) => `if [ "$1" = validate ]; then lockkeeper validate ${target(stage, plan)}; fi`),
+  );
+
+function previewJobs(stage: Stage, releases: readonly Stage[]): Entry[] {
   const name = ciEnvironment(stage, '$CI_MERGE_REQUEST_IID');
   const shared = { needs: [], resource_group: name };
   const each = (command: string): string[] =>
@@ -108,7 +114,7 @@ function previewJobs(stage: Stage): Entry[] {
         // Polling could occupy the runner that the checks need. `needs` cannot name them, since a status may be no job.
         ...(stage.checks.length > 0 && { needs: undefined, dependencies: [] }),
         environment: { name, on_stop: stop },
-        script: [...installTools(stage), chooseCommand, ...each('"$@"')],
+        script: [...installTools(stage), chooseCommand, ...validateReleases(releases), ...each('"$@"')],
       },
     ),
     job(
@@ -262,7 +268,7 @@ function text(pipeline: Pipeline, source: string, stageName: string): string {
   const drift = ['drift --all-plans --fail-on-drift --text', 'clean-up'];
   const entries = [
     template(source, stageName),
-    ...previews.flatMap((stage) => previewJobs(stage)),
+    ...previews.flatMap((stage) => previewJobs(stage, releases)),
     ...releases.flatMap((stage) => stage.plans.flatMap((plan) => releaseJobs(stage, plan, pipeline))),
     ...releases.flatMap((stage) => stage.plans.flatMap((plan) => rollbackJobs(stage, plan))),
     ...previews.map((stage) => scheduledJob('clean-up', stage, expiry, ['clean-up --comment'])),
