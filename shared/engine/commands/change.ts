@@ -18,7 +18,7 @@ import { withFinding } from './history-finding.ts';
 import type { CommandContext } from './inputs.ts';
 
 const maxShownFiles = 20;
-const unreadText = 'same files and inputs. After a manual rollback, recreate this line';
+const unreadText = 'no watched file or input changed. To migrate anyway, recreate this line';
 
 /** Covers the commands, every variable and all files that the command can read. */
 export function runEffect(job: CommandContext, evaluation: CommandEvaluation): Effect {

@@ -1,5 +1,6 @@
 import { scriptsIn } from '../../engine/commands/destroy-scripts.ts';
 import { readKeptCheckout } from '../../engine/commands/kept-checkout.ts';
+import { settingsFiles } from '../../engine/migrations/settings-files.ts';
 import type { Problem } from '../../errors/error.ts';
 import { digestFiles, expand } from '../../iac/checkout/file-sets.ts';
 import { matchAcrossFolders } from '../../iac/checkout/possible-paths.ts';
@@ -73,11 +74,12 @@ export function withCommandFiles(tree: SourceTree, whole: string, line: LineSpec
 }
 
 /** Adds the digests of the files under `when_changed`. If they cannot be compared, every new commit runs the command. */
-function watchFiles(source: SourceTree, spec: LineSpec, { path, watches = [] }: CommandLine): LineSpec {
+function watchFiles(source: SourceTree, spec: LineSpec, { path, watches = [], migrations }: CommandLine): LineSpec {
   const tree = { ...source, followed: new Set<string>() };
   const root = resolvePath(tree, '.', path) ?? path;
   const matches = watches.map((pattern) => matchAcrossFolders(tree, root, pattern).flatMap((one) => expand(tree, one)));
-  const paths = [...new Set(matches.flat())].filter((one) => !tree.folders.has(one));
+  const settings = migrations ? settingsFiles(tree, root) : [];
+  const paths = [...new Set([...matches.flat(), ...settings])].filter((one) => !tree.folders.has(one));
   const unmatched = watches.find((_pattern, at) => matches[at]?.length === 0);
   const gap = paths.find((one) => tree.gaps.has(one));
   if (unmatched !== undefined)

@@ -223,7 +223,7 @@ function detailsCell(line: LineReport): string {
   if (line.notes?.['rebuild'] !== undefined) return message(`rebuild: ${line.notes['rebuild']}`);
   if (line.notes?.['accepted'] !== undefined) return message(line.notes['accepted']);
   if (line.earlier && changes.length === 0) return line.earlier.map((label) => code(label)).join(', ');
-  if (line.notes?.[unreadNote] !== undefined && changes.length === 0) return `${unreadNote}: same files and inputs`;
+  if (line.notes?.[unreadNote] !== undefined && changes.length === 0) return `${unreadNote}: no watched file changed`;
   if (line.notes?.['ignored'] !== undefined && changes.length === 0)
     return message(`ignored: ${line.notes['ignored']}`);
   const named = changes

@@ -16,7 +16,7 @@ plan:
 steps:
   - { open: feat, files: { sql/1_a.sql: a }, expect: { comment: [may have skipped files] } }
   - { push: true, expect: { ran: [], comment: [database not checked] } }
-  - { command: plan --pr 1, expect: { says: [After a manual rollback] } }
+  - { command: plan --pr 1, expect: { says: [no watched file] } }
   - { open: other, files: { sql/1_a.sql: a } }
   - push: true
     on: feat
