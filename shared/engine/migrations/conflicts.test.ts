@@ -304,3 +304,13 @@ test('reverting a failed migration gets no advice to restore it', () => {
     problem: { hint: expect.stringMatching(/^Check what that run left/) },
   });
 });
+
+test('accepted files get no advice to restore them, which would be another edit', () => {
+  const run = { request: { options: { recreate: ['migrate'] } } } as unknown as Run;
+  const edit = { run, line: 'migrate', ran: list({ '1_a.sql': 'a' }), current: list({ '1_a.sql': 'b' }) };
+  const hint = (more: Partial<Situation>) =>
+    judgeHistory({ ...edit, ...more } as Situation).onSameDatabase?.problem.hint;
+  expect(hint({})).toMatch(/as it is\. After this run, keep the files.* delete its data\.$/);
+  expect(hint({ obstacle: 'it is shared' })).not.toMatch(/Restor/);
+  expect(hint({ isProtected: true })).toContain('already approved, keep the files');
+});

@@ -196,7 +196,7 @@ function findingOf(
     ? 'Rename or generate the migration again, so that it comes last.'
     : 'Restore the files, and put the change in a new migration.';
   if (action === 'warn' || isRequested(situation)) {
-    const hint = `The migration tool may skip the change and leave the schema as it is. ${remedy}`;
+    const hint = `The migration tool may skip the change and leave the schema as it is. ${adviceIfRun(situation, remedy)}`;
     return migrationsChanged('warn', message, hint);
   }
   const accept = recreateCommand([situation.line], situation.run);
@@ -206,4 +206,13 @@ function findingOf(
     : '';
   const hint = `${remedy}${afresh} Or, once you have made the database fit these files, run \`${accept}\`.${alternative}`;
   return migrationsChanged('refuse', message, hint);
+}
+
+/** Accepted files become the history, so `remedy` would then be another rewrite. */
+function adviceIfRun(situation: Situation, remedy: string): string {
+  const forward = 'keep the files as they are, and put any missing change in a new migration.';
+  if (situation.isProtected) return `${remedy} If this run is already approved, ${forward}`;
+  if (!isRequested(situation)) return remedy;
+  const risk = situation.obstacle === undefined ? ' Restoring them can rebuild the database and delete its data.' : '';
+  return `After this run, ${forward}${risk}`;
 }
