@@ -38,7 +38,7 @@ const isTlsFailure = (error: unknown): boolean =>
 const reasonOf = (error: unknown): string =>
   ((error as Error).message || String((error as NodeJS.ErrnoException).code)).replace(/\.$/, '');
 
-export const grantsHint =
+const grantsHint =
   'Check that the URL names the right role. If it has lost its grants, as after a restore, run `lockkeeper state init` with the owner’s URL.';
 
 function hintFor(error: unknown): string | undefined {
