@@ -1,12 +1,12 @@
 import { lostCreation, markingOf, markPrefix } from '../../engine/inspect/owner-mark.ts';
-import { type Problem, problemOf } from '../../errors/error.ts';
+import { hasCode, type Problem, problemOf } from '../../errors/error.ts';
 import type { ProviderBlock } from '../../model/config/plan.ts';
 import { type Entry, entryOf, type LedgerLine } from '../../model/ledger/entry.ts';
 import type { HeldLease } from '../../model/ledger/held-lease.ts';
 import { purposeIf, removedLine } from '../../model/run/purpose.ts';
 import type { Run } from '../../model/run/run.ts';
 import { runAddress, runScope } from '../../model/run/run-scope.ts';
-import { opOf } from '../../runtime/line-call.ts';
+import { maskProblem, opOf } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { fingerprint } from '../../secrets/fingerprint.ts';
 import { recordAdoption } from '../../store/lease/adoption-record.ts';
@@ -38,13 +38,21 @@ export async function recordLostResources(ports: Ports, run: Run, lease: HeldLea
 /** A clean-up could remove these, now or after the close. */
 const removable: ReadonlySet<LostReason> = new Set(['lost', 'active', 'unknown']);
 
-/** The lost resources that a `forget` is meant for. Only a preview with an empty ledger asks the providers. */
-export async function lostToForget(ports: Ports, run: Run): Promise<Unrecorded[]> {
+/**
+ * The lost resources that a `forget` is meant for, or a provider's refusal that no retry would end.
+ * Only a preview with an empty ledger asks the providers.
+ */
+export async function lostToForget(ports: Ports, run: Run): Promise<Unrecorded[] | Problem> {
   const forget = purposeIf(run, 'forget');
   if (!forget || forget.orphans || !markingOf(ports, run).markFor) return [];
   if ((await readLedger(ports.table, runScope(run))).some(({ entries }) => entries.length > 0)) return [];
+  const unrecorded = await listOwn(ports, run).catch((error: unknown) => {
+    if (!hasCode(error, 'PROVIDER_AUTH', 'PROVIDER_NOT_FOUND', 'PROVIDER_INVALID')) throw error;
+    return maskProblem(ports, problemOf(error));
+  });
+  if (!Array.isArray(unrecorded)) return unrecorded;
   const lost: Unrecorded[] = [];
-  for (const found of await listOwn(ports, run)) {
+  for (const found of unrecorded) {
     if ((removedLine(run) ?? found.line.id) !== found.line.id) continue;
     if (removable.has((await judgeUnrecorded(ports, placeOf(run), found)).reason)) lost.push(found);
   }
@@ -54,7 +62,8 @@ export async function lostToForget(ports: Ports, run: Run): Promise<Unrecorded[]
 /** Names what a destroy leaves because the state lacks the preview. A provider that cannot be searched must not fail it. */
 export async function lostWarnings(ports: Ports, run: Run): Promise<Problem[]> {
   if (!markingOf(ports, run).markFor) return [];
-  const unrecorded = await listOwn(ports, run).catch(() => []);
+  const unrecorded = await listOwn(ports, run).catch((error: unknown) => maskProblem(ports, problemOf(error)));
+  if (!Array.isArray(unrecorded)) return [notSearched(unrecorded)];
   return unrecorded
     .filter(({ resource }) => resource.mark?.startsWith(markPrefix(runAddress(run), resource.key)))
     .map(({ resource }) => ({
@@ -63,6 +72,12 @@ export async function lostWarnings(ports: Ports, run: Run): Promise<Problem[]> {
       hint: 'Once the pull request is closed, the daily clean-up removes it or says why it stays.',
     }));
 }
+
+const notSearched = ({ message }: Problem): Problem => ({
+  code: 'STATE_MISSING',
+  message: `This preview is not in the state, and the providers could not be searched for it. ${message}`,
+  hint: 'If the state was restored from a backup, its resources may still exist. The daily clean-up looks again.',
+});
 
 /** Records them as adopted, so that they also stay if the `forget` is interrupted or refused. */
 export async function adoptLost(ports: Ports, run: Run, lease: HeldLease, lost: readonly Unrecorded[]): Promise<void> {

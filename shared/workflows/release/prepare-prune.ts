@@ -39,6 +39,7 @@ export async function preparePrune(ports: Ports, initial: Run): Promise<void> {
   if (!keepsResources(initial) && !(await readHead(ports.table, scope)))
     return closeEarly(ports, initial, 'complete', 'There is nothing to remove.');
   const lost = await lostToForget(ports, initial);
+  if (!Array.isArray(lost)) return closeEarly(ports, initial, 'failed', lost.message, lost);
   const invalid = keepsResources(initial) && lost.length === 0 ? await invalidTransfer(ports, initial) : undefined;
   if (invalid) return closeEarly(ports, initial, 'failed', invalid.message, invalid);
   if (hasPurpose(initial, 'list-orphans')) return showOrphans(ports, initial);
