@@ -68,11 +68,11 @@ const hasFile = ({ path }: StagePlan): string => `hashFiles(${literal(path.repla
 
 const hasWork = (plan: StagePlan): string => `steps.pull.outputs.command == 'destroy' || ${hasFile(plan)}`;
 
-/** A plan that is valid for previews can be invalid where the merge releases it. */
+/** A plan that is valid for previews can be invalid where the merge releases it. A missing one fails the release too. */
 const queueSteps = (releases: readonly Stage[], action: string): object[] =>
   releases.flatMap((stage) =>
     stage.plans.map((plan) => ({
-      if: `github.event_name == 'merge_group' && ${hasFile(plan)}`,
+      if: "github.event_name == 'merge_group'",
       uses: action,
       with: { command: 'validate', ...target(stage, plan) },
     })),
