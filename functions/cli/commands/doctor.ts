@@ -9,6 +9,7 @@ import { notChecked } from '../doctor/github-workflow.ts';
 import { localCodeHash } from '../doctor/local-build.ts';
 import { doctorResult } from '../doctor/report.ts';
 import { runChecks } from '../doctor/run-checks.ts';
+import { checkStateSetting } from '../doctor/state-setting.ts';
 import { hasGithubWorkflow } from '../github-settings/workflow-needs.ts';
 import type { Context } from '../model/context.ts';
 import type { Invocation, Target } from '../model/input.ts';
@@ -28,8 +29,13 @@ export async function doctorCommand(input: Target & Pick<Invocation, 'env'>, con
   const url = stateUrlOf(input, context.environment);
   const hasWorkflow = input.installation === undefined && !input.sim && hasGithubWorkflow(context.cwd);
   if (url === undefined && !hasWorkflow) return doctor(input, context);
+  const setting = hasWorkflow ? await checkStateSetting(context) : [];
   if (url === undefined)
-    return doctorResult(undefined, [stateNotChecked, ...(await checkGithubSettings(context))], [tokens, runners]);
+    return doctorResult(
+      undefined,
+      [stateNotChecked, ...setting, ...(await checkGithubSettings(context))],
+      [tokens, runners],
+    );
   const { checkPostgresState, currentSecretOf } = await import('../doctor/postgres.ts');
   const state = await checkPostgresState(url, input, context);
   const isReachable = state.some(({ check, ok }) => check === 'state database' && ok);
@@ -40,7 +46,7 @@ export async function doctorCommand(input: Target & Pick<Invocation, 'env'>, con
   ];
   if (!hasWorkflow) return doctorResult(undefined, state, ['the CI host’s settings', ...limits]);
   const github = await checkGithubSettings(context, current).catch(notChecked('GitHub environments'));
-  return doctorResult(undefined, [...state, ...github], [...limits, runners]);
+  return doctorResult(undefined, [...state, ...setting, ...github], [...limits, runners]);
 }
 
 /** Checks an installation with the caller's credentials. Changes nothing. */

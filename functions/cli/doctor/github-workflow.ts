@@ -33,10 +33,9 @@ export const notChecked =
   (check: string) =>
   (error: unknown): Finding[] => {
     if (!(error instanceof LockkeeperError)) throw error;
-    const { code, message, hint = codes[code].hint } = error.problem;
-    return [
-      code === 'POLICY_INVALID' ? failure(check, message, hint) : warning(check, `not checked: ${message}`, hint),
-    ];
+    const { code, message, at, hint = codes[code].hint } = error.problem;
+    const says = at ? `${at.file}:${at.line}:${at.column} ${message}` : message;
+    return [code === 'POLICY_INVALID' ? failure(check, says, hint) : warning(check, `not checked: ${says}`, hint)];
   };
 
 /** https://docs.github.com/en/rest/actions/permissions */
