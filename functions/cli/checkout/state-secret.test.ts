@@ -41,6 +41,7 @@ test.each([
   ['holds a database URL', url],
   ['is not a role’s secret', key],
   ['is damaged or cut short', secret.slice(0, -3)],
+  ['holds several secrets', `${secret}\n${secret}`],
   ['was written by a newer Lockkeeper', secret.replace('1', '2')],
 ])('a value that %s is refused without being quoted', (why, text) => {
   expect(() => parseStateSecret(text, 'NAME')).toThrow(new RegExp(`^NAME ${why}.$`));

@@ -17,6 +17,9 @@ export const maxSecretLength = 10_000;
 export const formatStateSecret = ({ url, key }: StateSecret): string =>
   `lks1_${deflateSync(JSON.stringify({ url, key })).toString('base64url')}`;
 
+const severalHint =
+  'Set it to one role’s secret. If pull requests could read production’s, replace that role’s password and key.';
+
 /**
  * @param name the variable or file that holds the text. No error quotes the text.
  * @throws LockkeeperError STATE_DATABASE
@@ -32,5 +35,7 @@ export function parseStateSecret(text: string, name: string): StateSecret {
   const json = orUndefined(() => inflateSync(Buffer.from(body, 'base64url'), { maxOutputLength: 1 << 20 }));
   const { url, key } = tryParseObject(String(json)) ?? {};
   if (typeof url !== 'string' || typeof key !== 'string') throw refusal('is damaged or cut short', copyAgain);
+  // zlib ignores what follows its data. Each secret's data starts with the same header, `eJ`.
+  if (body.includes('lks1_eJ')) throw refusal('holds several secrets', severalHint);
   return { url, key };
 }
