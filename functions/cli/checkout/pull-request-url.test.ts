@@ -5,6 +5,7 @@ import { checkPullRequestUrl } from './pull-request-url.ts';
 
 it.each([
   ['git@alias:Acme/shop.git', 'https://github.com/acme/shop/pull/4/files'],
+  ['git@alias:Acme/shop.git', 'https://github.com/acme/shop/pull/4/checks?from=/pull/5#step-1'],
   ['https://gitlab.example/acme/web/shop.git', 'https://gitlab.example/acme/web/shop/-/merge_requests/4'],
   ['https://git.example/scm/acme/shop.git', 'https://git.example/projects/ACME/repos/shop/pull-requests/4/'],
 ])('in a clone of %s, only a remote’s URL can delete', async (remote, url) => {

@@ -3,7 +3,7 @@ import type { Context } from '../model/context.ts';
 import type { Invocation } from '../model/input.ts';
 import { isReadingCommand } from '../model/read-only.ts';
 import { localGit, remoteUrls } from './local-git.ts';
-import { parsePullRequest } from './ref-forms.ts';
+import { parsePullRequest, withoutQuery } from './ref-forms.ts';
 import { hostedAddress } from './repository.ts';
 
 /** Leaves out the host, which may be an SSH alias, and the `repos` in Bitbucket Data Center's web addresses. */
@@ -33,7 +33,7 @@ export async function checkPullRequestUrl(
   const pr = parsePullRequest(prUrl);
   if (!pr || !prUrl.includes('://')) return;
   const own = ownerAndName((await localGit(cwd))?.remote ?? '');
-  const named = ownerAndName(prUrl.replace(/(?:\/-)?\/[^/]+\/\d+(?:\/[a-z]*)?$/i, ''));
+  const named = ownerAndName(withoutQuery(prUrl).replace(/(?:\/-)?\/[^/]+\/\d+(?:\/[a-z]*)?$/i, ''));
   if (own === undefined || (await remoteUrls(cwd)).some((url) => ownerAndName(url) === named)) return;
   const mismatch = `${source} names a pull request of ${named}, but this repository is ${own}.`;
   if (deletes(command, flags))

@@ -2,12 +2,15 @@
 import { type Facts, withoutEmpty } from './facts.ts';
 
 const pullRequestForm =
-  /^(?:[#!]|pr[-/]|refs\/(?:pull|merge-requests)\/|https?:\/\/\S+\/(?:pull|merge_requests|pull-requests)\/)?([1-9]\d{0,8})(?:\/(?:merge|head|files)?)?$/i;
+  /^(?:[#!]|pr[-/]|refs\/(?:pull|merge-requests)\/|https?:\/\/\S+\/(?:pull|merge_requests|pull-requests)\/)?([1-9]\d{0,8})(?:\/(?:merge|head|files|changes|commits|checks|diffs?|pipelines|overview)?)?$/i;
+
+/** Drops a URL's query and fragment. Other text stays as it is. */
+export const withoutQuery = (text: string): string => text.replace(/^(https?:\/\/[^?#]+)[?#]\S*$/i, '$1');
 
 /** Parses `42`, `#42`, `PR-42`, `refs/pull/42/merge` or a pull request URL. Returns null for "no pull request" and undefined for invalid text. */
 export function parsePullRequest(text: string): number | null | undefined {
   if (/^(false|null)?$/i.test(text.trim())) return null;
-  const number = pullRequestForm.exec(text.trim())?.[1];
+  const number = pullRequestForm.exec(withoutQuery(text.trim()))?.[1];
   return number === undefined ? undefined : Number(number);
 }
 
