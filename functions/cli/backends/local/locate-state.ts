@@ -52,7 +52,7 @@ async function checkFolderUse({ stateDir }: StorageOptions, { cwd, environment, 
 function secretMissing(isJob: boolean, hasFolder: boolean): LockkeeperError {
   const ways = isJob
     ? 'Give this job the secret LOCKKEEPER_STATE of its environment.'
-    : 'Do it in CI, with “Run workflow” on GitHub or “New pipeline” on GitLab, or set LOCKKEEPER_STATE to the secret from `state init`. To try the plan here, add --sim.';
+    : 'Do it in CI, with “Run workflow” on GitHub or a manual lockkeeper:run job on GitLab, or set LOCKKEEPER_STATE to the secret from `state init`. To try the plan here, add --sim.';
   const folder =
     ' To move this clone’s state folder there, run `lockkeeper state copy --from local --to postgres`. To use the folder anyway, add --local.';
   return codedError(
