@@ -29,7 +29,7 @@ export async function doctorCommand(input: Target & Pick<Invocation, 'env'>, con
   const url = stateUrlOf(input, context.environment);
   const hasWorkflow = input.installation === undefined && !input.sim && hasGithubWorkflow(context.cwd);
   if (url === undefined && !hasWorkflow) return doctor(input, context);
-  const setting = hasWorkflow ? await checkStateSetting(context) : [];
+  const setting = await checkStateSetting(context);
   if (url === undefined)
     return doctorResult(
       undefined,
@@ -44,7 +44,7 @@ export async function doctorCommand(input: Target & Pick<Invocation, 'env'>, con
     ...Object.keys(current).map((side) => `the ${side === 'preview' ? 'production' : 'preview'} role’s secret`),
     tokens,
   ];
-  if (!hasWorkflow) return doctorResult(undefined, state, ['the CI host’s settings', ...limits]);
+  if (!hasWorkflow) return doctorResult(undefined, [...state, ...setting], ['the CI host’s settings', ...limits]);
   const github = await checkGithubSettings(context, current).catch(notChecked('GitHub environments'));
   return doctorResult(undefined, [...state, ...setting, ...github], [...limits, runners]);
 }

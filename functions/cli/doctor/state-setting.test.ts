@@ -7,6 +7,6 @@ test.each([
   [`state: { store: postgres, id: ${'a'.repeat(32)} }`, 0],
 ])('a policy with "%s" gets %i notes', async (setting, notes) => {
   const cwd = scratchFolder();
-  writeFiles(cwd, { 'lockkeeper.yaml': `version: 1\n${setting}\n` });
+  writeFiles(cwd, { '.gitlab/lockkeeper.yml': 'jobs', 'lockkeeper.yaml': `version: 1\n${setting}\n` });
   expect(await checkStateSetting({ cwd, environment: {} })).toHaveLength(notes);
 });
