@@ -33,3 +33,11 @@ test('keeps the last 60 rows, within 5,000 characters', () => {
   expect(outputEnd(times((at) => `row ${at}\n`))[0]).toBe('row 440');
   expect(outputEnd(times((at) => `${at}${'x'.repeat(496)}\n`))).toHaveLength(10);
 });
+
+test.each([times((at) => `\n    at run (lib/migrate.js:${at}:1)`), times((at) => `\nlib/migrate.rb:${at}:in 'run'`)])(
+  'a long stack trace does not push the error out (%#)',
+  (stack) => {
+    const rows = outputEnd(`${error}${stack}\nfailed`);
+    expect([rows[0], ...rows.slice(11)]).toEqual([error, '    …', 'failed']);
+  },
+);

@@ -9,6 +9,9 @@ const maxCharacters = 5000;
 const maxRowLength = 600;
 /** Not zero, because a spinner can overwrite the error itself. */
 const maxOverwritten = 5;
+const maxStackRows = 10;
+/** A call in a stack trace of Node.js, Java or Ruby, which print the error first. */
+const stackRow = /^\s+at \S|\.rb:\d+:in /;
 
 // biome-ignore lint/suspicious/noControlCharactersInRegex: these move the cursor back, or erase its line.
 const redraw = /\u0008|\u001b\[(?:\d*[ADFG]|[12]K)/g;
@@ -24,7 +27,9 @@ interface Row {
 /** Returns printable rows. `mask` gets the whole text without its colours, which could split a secret, before anything is left out. */
 export function outputEnd(output: string, mask: (text: string) => string = (text) => text): string[] {
   const masked = maskUrlPasswords(mask(stripVTControlCharacters(output.replace(redraw, '\r'))));
-  const rows = withoutRepeats(masked.split('\n').flatMap(rowsOf)).slice(-maxRows).map(printableRow);
+  const rows = withShortStacks(withoutRepeats(masked.split('\n').flatMap(rowsOf)))
+    .slice(-maxRows)
+    .map(printableRow);
   while (rows.join('\n').length > maxCharacters) rows.shift();
   return rows;
 }
@@ -47,6 +52,15 @@ function withoutRepeats(rows: readonly Row[]): string[] {
     .filter((row) => !dropped.has(row))
     .map(({ text }) => text)
     .filter((text, at, all) => text !== all[at - 1]);
+}
+
+function withShortStacks(rows: readonly string[]): string[] {
+  let depth = 0;
+  return rows.flatMap((row) => {
+    depth = stackRow.test(row) ? depth + 1 : 0;
+    if (depth <= maxStackRows) return row;
+    return depth === maxStackRows + 1 ? '    …' : [];
+  });
 }
 
 function printableRow(text: string): string {
