@@ -4,10 +4,12 @@ import { posix } from 'node:path';
 import type { Problem } from '../../errors/error.ts';
 import type { SourceTree } from '../../iac/checkout/tree.ts';
 import { type HistoryFinding, type MigrationRecord, migrationsChanged } from '../../model/ledger/migration-record.ts';
+import type { CommandLine } from '../../model/op/kinds.ts';
 import { foreignText } from '../../text/foreign-text.ts';
 import { pathOf } from './conflicts.ts';
 import { findUnwatchedApp } from './django-apps.ts';
 import { findReadOutside, findUnlisted, isDjangoMigration, type Migration } from './list.ts';
+import { findNested, findUnwatchedSibling } from './misplaced.ts';
 import { isDefinite } from './record.ts';
 
 type Times = MigrationRecord['latestTimes'];
@@ -47,7 +49,40 @@ export function warnOfMissingPackage(
 
 /** Not a finding, because a file that is left out on purpose must not keep `allow` rules from approving. */
 export function unlistedWarning(line: string, tree: SourceTree, files: readonly string[]): Problem | undefined {
-  return journalWarning(line, tree, files) ?? appWarning(line, tree, files) ?? outsideWarning(line, tree, files);
+  return (
+    journalWarning(line, tree, files) ??
+    appWarning(line, tree, files) ??
+    outsideWarning(line, tree, files) ??
+    siblingWarning(line, tree, files)
+  );
+}
+
+function siblingWarning(line: string, tree: SourceTree, files: readonly string[]): Problem | undefined {
+  const path = findUnwatchedSibling(tree, files);
+  if (path === undefined) return undefined;
+  const message = `Line ${line} may miss changes in ${foreignText(path)}, which \`migrations\` leaves out.`;
+  return migrationsChanged('warn', message, 'Name the whole folder, unless another line runs that file.').problem;
+}
+
+export function nestedWarning(line: string, current: readonly Migration[]): Problem | undefined {
+  const nested = findNested(current);
+  if (!nested) return undefined;
+  const message = `Line ${line} may skip ${pathOf(nested)}, because most migration tools ignore subfolders.`;
+  const hint = 'Move it beside the other migrations. If your tool reads that folder, add the folder to `migrations`.';
+  return migrationsChanged('warn', message, hint).problem;
+}
+
+/** A baseline that names its version, such as `stamp 3f6f`, hides no later migration. */
+const recordsOnly = /\bstamp heads?\b|--fake(?![\w-])/;
+
+/** The tool's table then has every migration, so the job cannot find a skipped one. */
+export function fakedWarning(line: string, run: CommandLine['run']): Problem | undefined {
+  const [words] = recordsOnly.exec([run].flat().join(' ')) ?? [];
+  if (words === undefined) return undefined;
+  const message = `Line ${line} may skip migrations, because \`${words}\` records them without running them.`;
+  const hint =
+    'Remove it from `run`, unless the schema is already there. Put any change that it has skipped in a new migration.';
+  return migrationsChanged('warn', message, hint).problem;
 }
 
 function outsideWarning(line: string, tree: SourceTree, files: readonly string[]): Problem | undefined {

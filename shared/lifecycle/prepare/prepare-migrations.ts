@@ -9,7 +9,9 @@ import { declaredFiles, findUnreadable, listMigrations, type Migration } from '.
 import type { Histories, ParentHistory } from '../../engine/migrations/parent-changes.ts';
 import { isDefinite, packMigrations, type RecordedMigration } from '../../engine/migrations/record.ts';
 import {
+  fakedWarning,
   latestTimesOf,
+  nestedWarning,
   unlistedWarning,
   warnOfMissingPackage,
   warnOfStaleTime,
@@ -69,7 +71,7 @@ interface Checked {
   readonly rebuild?: RebuildRequest;
   /** Why the history cannot be checked. */
   readonly gap?: string;
-  readonly warning?: Problem | undefined;
+  readonly warnings?: readonly Problem[];
 }
 
 interface Source {
@@ -137,7 +139,11 @@ async function checkLine(context: Context, spec: LineSpec, command: CommandLine)
     // A mistyped folder must not erase the record.
     history: { ...findings, ...definedFields({ ranOn }), record: (hasNone && attempt?.migrations) || record },
     database,
-    warning: unlistedWarning(spec.id, tree, files),
+    warnings: [
+      unlistedWarning(spec.id, tree, files),
+      nestedWarning(spec.id, line.current),
+      fakedWarning(spec.id, command.run),
+    ].flatMap((one) => one ?? []),
     ...(because !== undefined && ranOn && { rebuild: { because, ranOn, ownRuns: await ownRunsOf(context, database) } }),
     ...(hasNone && files.length > 0 && { gap: 'no file in `migrations` is named like a migration' }),
     ...(!ran && { gap: 'the files of its last run are unknown. Its history starts with this commit' }),
@@ -256,9 +262,9 @@ function withChecks(spec: LineSpec, checks: ReadonlyMap<string, Checked>): LineS
   const rebuilds = users.flatMap(({ rebuild }) => rebuild ?? []);
   if (rebuilds.length > 0 && !users.some(({ history }) => history?.onNewDatabase?.do === 'refuse'))
     return { ...spec, rebuilds };
-  const { history, gap, warning } = checks.get(spec.id) ?? {};
+  const { history, gap, warnings = [] } = checks.get(spec.id) ?? {};
   const message = `Line ${spec.id}: edited migrations are not detected, because ${gap}.`;
-  const added = [gap === undefined ? [] : { code: 'TOOL_WARNING' as const, message }, warning ?? []].flat();
+  const added = [gap === undefined ? [] : { code: 'TOOL_WARNING' as const, message }, warnings].flat();
   return {
     ...spec,
     ...(history && spec.command && { command: { ...spec.command, history } }),

@@ -1,0 +1,42 @@
+/** Finds migrations that either the line or its tool would overlook, because of where they are. */
+
+import { posix } from 'node:path';
+import type { SourceTree } from '../../iac/checkout/tree.ts';
+import { fileOf, listMigrations, type Migration } from './list.ts';
+import { isDefinite } from './record.ts';
+
+/** A migration in the same folder as declared ones, which a pattern such as `db/*.js` leaves out. */
+export function findUnwatchedSibling(tree: SourceTree, files: readonly string[]): string | undefined {
+  const declared = new Set(files);
+  const folders = new Set(files.map((path) => posix.dirname(path)));
+  const others = [...tree.files.keys()].filter((path) => !declared.has(path) && folders.has(posix.dirname(path)));
+  if (others.length === 0) return undefined;
+  return listMigrations(tree, [...files, ...others])
+    .filter(isDefinite)
+    .map(fileOf)
+    .findLast((path) => !declared.has(path));
+}
+
+const setAside = /\/[_.]*(?:seed|fixture|test|archive|old|backup|draft|manual|down|rollback|undo)[sd]?_*(?:\/|$)/i;
+const versionOf = ({ name }: Migration): string => /^\d+/.exec(name)?.[0] ?? '';
+const formOf = (one: Migration): string => `${versionOf(one).length}${posix.extname(one.name)}`;
+
+/** A file in a subfolder whose name continues the numbering of the migrations above it. */
+export function findNested(current: readonly Migration[]): Migration | undefined {
+  const numbered = current.filter((one) => versionOf(one) !== '');
+  const ordered = numbered.filter((one) => isDefinite(one) && one.position !== '');
+  const series = [...Map.groupBy(ordered, ({ folder }) => folder)].map(([folder, own]) => ({
+    folder,
+    forms: new Set(own.map(formOf)),
+    versions: own.map(versionOf),
+  }));
+  return numbered
+    .filter((one) => !isDefinite(one))
+    .findLast((one) =>
+      series.some(({ folder, forms, versions }) => {
+        const isBelow = one.folder.startsWith(`${folder}/`) && !setAside.test(one.folder.slice(folder.length));
+        const version = versionOf(one);
+        return isBelow && forms.has(formOf(one)) && version > (versions[0] ?? '') && !versions.includes(version);
+      }),
+    );
+}

@@ -1,0 +1,30 @@
+import { expect, test } from 'vitest';
+import { sourceTree } from '../../iac/checkout/tree.ts';
+import { listMigrations } from './list.ts';
+import { fakedWarning, nestedWarning, unlistedWarning } from './skipped.ts';
+
+const treeOf = (paths: string[]) =>
+  sourceTree({ files: paths.map((path) => ({ path, body: Buffer.from('') })), gaps: [] });
+
+test('a pattern that leaves out a migration of its folder gets a warning', () => {
+  const warning = (other: string) => unlistedWarning('migrate', treeOf(['m/1_a.js', other]), ['m/1_a.js'])?.message;
+  expect(warning('m/2_b.cjs')).toContain('m/2_b.cjs, which `migrations` leaves out');
+  expect(['m/helper.cjs', 'm/1_a.down.sql', 'other/2_b.js'].filter(warning)).toEqual([]);
+});
+
+test('a file in a subfolder gets a warning only if it continues the numbering', () => {
+  const warning = (other: string, migrations = ['m']) => {
+    const paths = ['m/010_a.sql', 'm/030_c.sql', other];
+    return nestedWarning('migrate', listMigrations(treeOf(paths), paths, { path: '.', migrations }))?.message;
+  };
+  expect(warning('m/billing/020_b.sql')).toContain('may skip m/billing/020_b.sql');
+  expect(warning('m/billing/020_b.sql', ['m', 'm/billing'])).toBeUndefined();
+  const others = ['m/v1/001_b.sql', 'm/copy/030_c.sql', 'm/seeds/040_d.sql', 'm/lib/2fa.sql', 'm/data/040_d.csv'];
+  expect(others.filter((path) => warning(path))).toEqual([]);
+});
+
+test('a command that only records migrations gets a warning', () => {
+  expect(fakedWarning('migrate', 'alembic stamp head && alembic upgrade head')?.message).toContain('`stamp head`');
+  expect(fakedWarning('migrate', ['./manage.py', 'migrate', '--fake'])?.message).toContain('`--fake`');
+  expect(fakedWarning('migrate', './manage.py migrate --fake-initial')).toBeUndefined();
+});
