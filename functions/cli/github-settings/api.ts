@@ -15,6 +15,8 @@ export interface SettingsApi {
   readonly address: string;
   readonly defaultBranch: string;
   readonly hasOrganization: boolean;
+  /** For a fork, its parent's address. */
+  readonly parent: string | undefined;
   /** Undefined if there is no such thing. */
   find<T>(path: string, shape: z.ZodType<T>): Promise<T | undefined>;
   /** Every page of the list in the answer's `field`. */
@@ -35,6 +37,7 @@ const repositoryShape = z.object({
   full_name: z.string(),
   default_branch: z.string(),
   owner: z.object({ type: z.string() }).optional(),
+  parent: z.object({ full_name: z.string() }).nullish(),
   permissions: z.object({ admin: z.boolean() }).optional(),
 });
 
@@ -70,6 +73,7 @@ export async function connectSettings(context: Context, named?: string): Promise
     address: `${host}/${current}`,
     defaultBranch,
     hasOrganization: found.owner?.type !== 'User',
+    parent: found.parent ? `${host}/${found.parent.full_name}` : undefined,
     ...requestsTo(gh, host, current),
   };
 }
@@ -94,7 +98,7 @@ function requestsTo(
   gh: Gh,
   host: string,
   name: string,
-): Omit<SettingsApi, 'address' | 'defaultBranch' | 'hasOrganization'> {
+): Omit<SettingsApi, 'address' | 'defaultBranch' | 'hasOrganization' | 'parent'> {
   const api = (path: string): string[] => [
     'api',
     '--hostname',

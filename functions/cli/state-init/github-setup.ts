@@ -58,7 +58,13 @@ export async function findGithubTarget(
   const unknown = [...supplied.keys()].find((key) => !tokens.has(key));
   if (unknown)
     throw usageError(`The workflow does not read ${unknown}.`, `It reads: ${[...tokens].join(', ') || 'no token'}.`);
-  return { needs, supplied, api: await connectSettings(context, named) };
+  const api = await connectSettings(context, named);
+  if (named === undefined && api.parent)
+    throw usageError(
+      `The git remote is a fork of ${api.parent}, so it is unclear which repository should get the secrets.`,
+      `Run this in a clone of that repository. To set up the fork itself, pass \`--github ${api.address}\`.`,
+    );
+  return { needs, supplied, api };
 }
 
 /** Returns the findings about what GitHub has afterwards, or undefined if the user declines. @throws LockkeeperError CODE_HOST */

@@ -327,3 +327,17 @@ test('the secret carries the server’s authority out of a large bundle, through
   const [file = ''] = /\.lockkeeper\/preview-key-\w+\.txt/.exec(JSON.stringify(copied.document)) ?? [];
   expect((await as(read(file), 'show')).document['managed']).toHaveLength(1);
 });
+
+test('gives a fork no secret unless it is named', async () => {
+  const { github, run, folder } = await start();
+  const parent = { full_name: 'team/shop' };
+  github.documents['/repos/acme/shop'] = { full_name: 'acme/shop', default_branch: 'main', parent };
+  await expect(run(setUp)).rejects.toThrow('a fork of github.com/team/shop');
+  expect(github.writes).toEqual([]);
+  expect(existsSync(folder)).toBe(false);
+
+  // The first write is enough.
+  github.fault = () => 'lost';
+  await run(setUp.replace('--github', '--github github.com/acme/shop'));
+  expect(github.writes).toEqual([`PUT environments/${preview}`]);
+});
