@@ -35,7 +35,13 @@ import {
 } from '../state-init/role-secrets.ts';
 import { pairFile, secretFile } from '../state-init/secret-files.ts';
 import { type InitSummary, initResult } from '../state-init/summary.ts';
-import { missingKeyWarnings, newStateWarnings, probeRoles, secretWarnings } from '../state-init/warnings.ts';
+import {
+  missingKeyWarnings,
+  newStateWarnings,
+  probeRoles,
+  secretWarnings,
+  stateFolderWarnings,
+} from '../state-init/warnings.ts';
 
 type InitInput = Input<never, 'output' | 'secretFrom'> &
   GithubFlags & { readonly force?: boolean; readonly newPassword?: RoleSide };
@@ -139,6 +145,7 @@ async function setUpRoles(
       ...warnings,
       ...faults,
       ...missingKeys,
+      ...(await stateFolderWarnings(context.cwd, input.stateDir)),
       ...(done.created && !done.divided ? await newStateWarnings(context) : []),
       ...(declaration?.status === 'manual' ? [declaration.warning] : []),
       ...secretWarnings(admin.url, urls, secrets),

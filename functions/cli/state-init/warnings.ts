@@ -4,6 +4,7 @@ import { ipv6OnlyHint, parseAddress } from '../../../shared/platform/postgres/ad
 import { openPostgres, type PostgresDatabase } from '../../../shared/platform/postgres/database.ts';
 import { probeWrites } from '../../../shared/platform/postgres/probe.ts';
 import { type RoleSide, roleSides } from '../../../shared/table/side.ts';
+import { leftoverFolderError } from '../backends/local/postgres/leftover-folder.ts';
 import { repositoryRoot } from '../checkout/project-folder.ts';
 import { homeIn, mergedPolicy } from '../checkout/state-home.ts';
 import { formatStateSecret, maxSecretLength } from '../checkout/state-secret.ts';
@@ -38,6 +39,23 @@ export async function newStateWarnings({ cwd, environment }: Pick<Context, 'cwd'
       code: 'STATE_MISSING',
       message: 'This state is new and empty, but the default branch already says that the state is in PostgreSQL.',
       hint: 'If jobs have used another database, keep their secrets until you have moved that state here (see docs/guides/move-state.md). Otherwise they start a second ledger.',
+    },
+  ];
+}
+
+/** No job can warn of this, because it never sees the folder. */
+export async function stateFolderWarnings(cwd: string, stateDir: string): Promise<Problem[]> {
+  try {
+    if (!(await leftoverFolderError(cwd, stateDir))) return [];
+  } catch (error) {
+    // The roles exist by now, so the user must still learn where their secrets are.
+    return [problemOf(error)];
+  }
+  return [
+    {
+      code: 'STATE_FOLDER',
+      message: `The folder ${stateDir} still manages resources of this repository. CI jobs would start a second ledger, and repeat the commands that have run.`,
+      hint: 'Before you merge, set LOCKKEEPER_STATE to production’s secret and LOCKKEEPER_STATE_PREVIEW to the preview role’s, and run `lockkeeper state copy --from local --to postgres`. It writes new secrets for the jobs.',
     },
   ];
 }

@@ -3,6 +3,7 @@ import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';
 import type { CommandResult } from '../../../functions/cli/model/result.ts';
+import { stateFolderWarnings } from '../../../functions/cli/state-init/warnings.ts';
 import { renderComment } from '../../../shared/render/github/comment.ts';
 import { freezeEventOf } from '../../../shared/store/freezes/freeze.ts';
 import { digestOf, type JobOptions, onStateServer, planFile, planOf, startRunners, stateKey } from './runners.ts';
@@ -138,7 +139,9 @@ test('a folder that still manages resources stops writes to the database', async
   const notes: string[] = [];
   await run('show', { on, folder, notes });
   expect(notes).toEqual([expect.stringContaining('still manages resources')]);
+  expect(await stateFolderWarnings(folder, '.lockkeeper')).toMatchObject([{ code: 'STATE_FOLDER' }]);
   await run('destroy', local);
+  expect(await stateFolderWarnings(folder, '.lockkeeper')).toEqual([]);
   await run('apply', { on, folder });
   expect(live()).toHaveLength(2);
 });
