@@ -82,13 +82,16 @@ export function findUnlisted(tree: SourceTree, paths: readonly string[]): string
   });
 }
 
-/** The SQL files outside `paths` that a migration among them names. */
+/** JSON, YAML and XML in other folders are usually settings. */
+const sqlOrData = /\.(?:sql|[ct]sv)$|(?:^|\/)(?:fixtures|data|seeds?)\/.*\.(?:jsonl?|ya?ml|xml)$/i;
+
+/** The SQL and data files outside `paths` that a migration among them names. */
 export function findReadOutside(tree: SourceTree, paths: readonly string[]): string[] {
   const declared = new Set(paths.flatMap((path) => [path, targetOf(tree, path)]));
-  const sql = [...tree.files.keys()].filter((path) => /\.sql$/i.test(path) && mayBeApplied(tree, path));
-  if (sql.every((path) => declared.has(path))) return [];
+  const candidates = [...tree.files.keys()].filter((path) => sqlOrData.test(path) && mayBeApplied(tree, path));
+  if (candidates.every((path) => declared.has(path))) return [];
   const readers = listMigrations(tree, paths).filter(isDefinite).map(fileOf);
-  const read = new Set(readers.flatMap((path) => filesReadBy(path, contentOf(tree, path), sql)));
+  const read = new Set(readers.flatMap((path) => filesReadBy(path, contentOf(tree, path), candidates)));
   return [...read].filter((path) => !declared.has(path));
 }
 

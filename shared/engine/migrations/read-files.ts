@@ -1,9 +1,9 @@
-/** Finds the SQL files that migrations name. A path that a migration computes is not found. */
+/** Finds the SQL and data files that migrations name. A path that a migration computes is not found. */
 
 import { posix } from 'node:path';
 
 const commentLine = /^[ \t]*(?:--|#|\/\/|\/?\*).*/gm;
-const quotedPath = /(?<=["'`}])[\w./-]+\.sql(?=["'`])/gi;
+const quotedPath = /(?<=["'`}])[\w./-]+\.(?:sql|[ct]sv|jsonl?|ya?ml|xml)(?=["'`])/gi;
 const psqlInclude = /(?<=^\\(?:ir?|include(?:_relative)?) '?)[\w./-]+\.sql\b/gim;
 
 /** Those of `candidates` that the migration at `path` names in `text`. A name that fits several names none. */

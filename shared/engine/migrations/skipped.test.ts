@@ -28,3 +28,13 @@ test('a command that only records migrations gets a warning', () => {
   expect(fakedWarning('migrate', ['./manage.py', 'migrate', '--fake'])?.message).toContain('`--fake`');
   expect(fakedWarning('migrate', './manage.py migrate --fake-initial')).toBeUndefined();
 });
+
+test('a data file that a migration names outside its folder gets a warning', () => {
+  const warning = (other: string) => {
+    const files = ['m/1_a.js', other].map((path) => ({ path, body: Buffer.from(`load('../${other}')`) }));
+    return unlistedWarning('migrate', sourceTree({ files, gaps: [] }), ['m/1_a.js'])?.message;
+  };
+  expect(warning('shop/fixtures/plans.json')).toContain('plans.json, which its migrations read');
+  expect(warning('countries.csv')).toContain('countries.csv');
+  expect(warning('config/config.json')).toBeUndefined();
+});

@@ -91,7 +91,7 @@ function outsideWarning(line: string, tree: SourceTree, files: readonly string[]
   const more = others.length > 0 ? ` and ${others.length} more` : '';
   const message = `Line ${line} may miss changes in ${foreignText(newest)}${more}, which its migrations read.`;
   const hint =
-    'Add that folder to `migrations`. If you have already edited SQL that had run, put the change in a new migration.';
+    'Add that folder to `migrations`. If you have already edited a file that had run, put the change in a new migration.';
   return migrationsChanged('warn', message, hint).problem;
 }
 
