@@ -2,13 +2,15 @@
 
 import type { Problem } from '../../errors/error.ts';
 import { holderLabels } from '../../store/lease/uses.ts';
+import { readLedger } from '../../store/ledger/ledger-line.ts';
 import { findAdoptedPreview } from './adopted-preview.ts';
-import { readRemovedCommands } from './entry.ts';
+import { commandOf, hasSameVariables, readRemovedCommands } from './entry.ts';
 import type { CommandContext, CurrentInputs } from './inputs.ts';
 import { type CommandDatabase, isNewDatabase } from './new-database.ts';
 import { readAttemptsIn, readOtherHolders } from './shared-database.ts';
 
 export const secondSeedWarning = async (job: CommandContext, current: CurrentInputs): Promise<Problem | undefined> =>
+  (await afterSameSeed(job, current)) ??
   (await afterRemovedSeed(job, current)) ??
   (await onSeededCopy(job, current)) ??
   (await onSharedDatabase(job, current)) ??
@@ -28,6 +30,17 @@ async function afterRemovedSeed(job: CommandContext, current: CurrentInputs): Pr
   });
   const hint = 'To rename a seed without running it again, change its `id` and its command in separate pushes.';
   return removed && warningOf(job, `the removed line ${removed.holder.line} has seeded it`, hint);
+}
+
+/** A seed is not recognized under a new id while another command has its old one. */
+async function afterSameSeed(job: CommandContext, current: CurrentInputs): Promise<Problem | undefined> {
+  const other = (await readLedger(job.ports.table, job.scope)).find((line) => {
+    const last = commandOf(line)?.command.last;
+    if (last?.outcome !== 'succeeded' || last.definition !== current.inputs.definition) return false;
+    return hasSameVariables(last, current.inputs) && !isNewDatabase(current, last);
+  });
+  const hint = 'A seed is known by its `id`. Keep the old `id` for this command, and give any new seed a new one.';
+  return other && warningOf(job, `line ${other.line} has run the same command on it`, hint);
 }
 
 /** The ledgers do not tell whether the copy was made before or after the parent's seed. */

@@ -28,3 +28,10 @@ steps:
   - { command: plan --pr 1, expect: { ran: [], says: the removed line fill } }
   - { push: true, expect: { ran: ["~load"], warnings: [TOOL_WARNING] } }
   - { comment: /lockkeeper recreate data, expect: { ran: ["~load"], warnings: [] } }
+  - push: true
+    unheard: true
+    plan:
+      - { <<: *db, id: data }
+      - { <<: *seed, id: first, run: ./load, env: { URL: { from: data.connection_string } } }
+      - { <<: *seed, id: load, run: ./more, env: { URL: { from: data.connection_string } } }
+  - { command: plan --pr 1, expect: { ran: [], says: line load has run } }
