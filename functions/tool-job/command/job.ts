@@ -11,7 +11,7 @@ import { emptyRegistryVariables } from '../toolchain/registry-variables.ts';
 import { runtimeWarnings } from '../toolchain/runtime-warnings.ts';
 import { openToolchain, type Toolchain } from '../toolchain/toolchain.ts';
 import { checkConnections } from './connections/check.ts';
-import { findUnrecorded } from './history/unrecorded.ts';
+import { compareWithTable } from './history/unrecorded.ts';
 import { declaredOutputs, outputFailure, readOutputsFile, withEarlierValues } from './outputs.ts';
 
 /**
@@ -37,6 +37,7 @@ export const commandJob: JobDriver<CommandWork> = {
       ...work.command.environment,
       ...connections.variables,
     };
+    const startedAt = Date.now();
     const end = await runStep(log, run, { ...work.command, environment }, { [outputVariable]: file });
     // A command that failed may still have printed a sensitive output.
     const written = readOutputsFile(file);
@@ -53,14 +54,14 @@ export const commandJob: JobDriver<CommandWork> = {
     const isUnknown = written.fault !== undefined && Object.keys(outputs).length === 0;
     if (failure)
       throw new ToolFailed({ ...failure, ...(!isUnknown && { outputs: withEarlierValues(outputs, written, log) }) });
-    const unrecorded = connections.hasConnected() ? await findUnrecorded(job, tree) : undefined;
+    const compared = connections.hasConnected() ? await compareWithTable(job, tree, startedAt) : {};
     return {
       did: 'applied',
       changes: [],
       differs: [],
       resources: [],
       outputs,
-      ...(unrecorded && { unrecorded }),
+      ...compared,
     };
   },
 };

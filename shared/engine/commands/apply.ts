@@ -21,6 +21,7 @@ import { buildOneTimeEntry } from '../apply/one-time-entry.ts';
 import type { ApplyContext } from '../inspect/context.ts';
 import { isUnselectedLine, unselectedResult } from '../inspect/dashboard-selection.ts';
 import { givenOutputs } from '../inspect/effects.ts';
+import { ranElsewhereWarnings } from '../migrations/ran-elsewhere.ts';
 import { unrecordedWarning, withUnrecorded } from '../migrations/unrecorded.ts';
 import { blockedBy, emptyResult } from '../values/job-outcomes.ts';
 import { dueCommand, runEffect, unchangedCommand } from './change.ts';
@@ -189,7 +190,7 @@ async function finish(
   job: CommandApplyContext,
   evaluation: CommandEvaluation,
   entry: Entry | undefined,
-  { outcome, record, outputs, problem, stored, warnings = [], unrecorded }: EndedCommand,
+  { outcome, record, outputs, problem, stored, warnings = [], unrecorded, recordedEarlier = [] }: EndedCommand,
 ): Promise<JobOutcome> {
   const before = withUnrecorded(entry?.command ?? {}, unrecorded);
   const command = withinLimits(endRun(job.ports, before, outcome, outputs));
@@ -200,8 +201,10 @@ async function finish(
   const simulated = job.ports.simulated && { simulated: 'the command was not run' };
   const isUnread = outcome === 'succeeded' && evaluation.command.migrations && !unrecorded && !simulated;
   const unread = isUnread && { [unreadNote]: 'the command succeeded, but its tool may have skipped files' };
+  const earlier = before.last && !isNewDatabase(evaluation, before.last) ? before.last : undefined;
   const added = [
     ...warnings,
+    ...ranElsewhereWarnings(job.run, job.line.spec.id, recordedEarlier, { begun: before.begun, earlier }),
     ...(unrecorded?.length ? [unrecordedWarning(job.run, job.line.spec.id, unrecorded)] : []),
   ];
   const shown = {

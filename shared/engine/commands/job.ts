@@ -46,6 +46,7 @@ export interface EndedCommand {
   readonly problem?: Problem;
   readonly warnings?: readonly Problem[] | undefined;
   readonly unrecorded?: readonly string[] | undefined;
+  readonly recordedEarlier?: readonly string[] | undefined;
   readonly stored: NonNullable<LineResult['command']>;
 }
 
@@ -140,8 +141,10 @@ async function describe(job: StackContext & LeasedLine, ran: Ended): Promise<End
   const stored = found?.toolOutput
     ? { toolOutput: await storeToolOutput(ports, { run: run.id, line: line.spec.id }, found.toolOutput) }
     : {};
-  if (found?.did === 'applied')
-    return { outcome: 'succeeded', record, outputs: found.outputs, stored, warnings, unrecorded: found.unrecorded };
+  if (found?.did === 'applied') {
+    const { outputs, unrecorded, recordedEarlier } = found;
+    return { outcome: 'succeeded', record, outputs, stored, warnings, unrecorded, recordedEarlier };
+  }
   const failure = found?.did === 'failed' ? found : undefined;
   const cause = failure?.cause ?? ('lost' in ran ? ran.lost : 'gone');
   const reached = outcomeOf(cause);

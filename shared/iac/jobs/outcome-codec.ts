@@ -150,6 +150,7 @@ const applied = z.object({
   resources: z.array(text),
   kept,
   unrecorded: z.array(text).optional(),
+  recordedEarlier: z.array(text).optional(),
 });
 
 export const stackResult = z.discriminatedUnion('did', [

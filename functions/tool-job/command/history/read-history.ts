@@ -12,23 +12,33 @@ const tablesWithColumns = `
   GROUP BY attrelid, relname HAVING array_agg(attname::text ORDER BY attnum) = $1
     OR (relname = $2 AND array_agg(attname::text) @> $1)`;
 
-/** The keys in each kind of history table that the database has. Only reads. */
-export async function readHistory(
-  address: PostgresAddress,
-  ending: AbortSignal,
-): Promise<Map<TableShape, Set<string>>> {
+/** The keys in each kind of history table that a database has, and whether each is older than the command. */
+export type History = ReadonlyMap<TableShape, ReadonlyMap<string, boolean>>;
+
+/** Some tools use the server's clock, and others the job's. */
+const startOnBothClocks = (startedAt: number): string =>
+  `least(to_timestamp(${startedAt / 1000}), now() - interval '${Date.now() - startedAt} ms') - interval '1 s'`;
+
+/** Only reads. */
+export async function readHistory(address: PostgresAddress, ending: AbortSignal, startedAt: number): Promise<History> {
   const signal = AbortSignal.any([ending, AbortSignal.timeout(timeoutMs)]);
   const client = await logIn(address, signal);
   signal.addEventListener('abort', () => client.connection.stream.destroy());
   try {
-    const found = new Map<TableShape, Set<string>>();
+    const found = new Map<TableShape, Map<string, boolean>>();
     for (const table of [...historyTables, alembicTable]) {
       const tables = await client.query<{ name: string }>(tablesWithColumns, [table.columns, table.usualName]);
       if (tables.rows.length === 0) continue;
-      const selects = tables.rows.map(({ name }) => `SELECT (${table.keys})::text AS key FROM ${name}`);
-      const { rows } = await client.query<{ key: string }>(`${selects.join(' UNION ')} LIMIT ${maxRows}`);
+      const isEarly = table.time ? `${table.time}::timestamptz < ${startOnBothClocks(startedAt)}` : 'false';
+      const selects = tables.rows.map(
+        ({ name }) => `SELECT (${table.keys})::text AS key, (${isEarly}) IS TRUE AS early FROM ${name}`,
+      );
+      const { rows } = await client.query<{ key: string; early: boolean }>(
+        `${selects.join(' UNION ')} LIMIT ${maxRows}`,
+      );
       if (rows.length === maxRows) throw Object.assign(new Error('The table is too long.'), { code: 'too many rows' });
-      found.set(table, new Set(rows.map(({ key }) => key)));
+      const recent = new Set(rows.filter(({ early }) => !early).map(({ key }) => key));
+      found.set(table, new Map(rows.map(({ key }) => [key, !recent.has(key)])));
     }
     return found;
   } finally {

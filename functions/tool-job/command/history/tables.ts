@@ -9,6 +9,8 @@ export interface TableShape {
   readonly columns: readonly string[];
   /** An SQL expression for the keys of a row. */
   readonly keys: string;
+  /** The column that says when a row was written. */
+  readonly time?: string;
   /** A table of this name may have more columns. */
   readonly usualName?: string;
 }
@@ -44,6 +46,7 @@ const drizzle: HistoryTable = {
 
 const django: HistoryTable = {
   columns: ['id', 'app', 'name', 'applied'],
+  time: 'applied',
   keys: "app || '/' || name",
   keysOf: (tree, one) => appLabels(tree, posix.dirname(one.folder)).map((app) => `${app}/${stemOf(one)}`),
   expected: (tree, folder) =>
@@ -53,10 +56,11 @@ const django: HistoryTable = {
 const knex: HistoryTable = {
   ...byName,
   columns: ['id', 'name', 'batch', 'migration_time'],
+  time: 'migration_time',
   keys: "regexp_replace(name, '[.][a-z]+$', '')",
 };
 
-const nodePgMigrate: HistoryTable = { ...byName, columns: ['id', 'name', 'run_on'], keys: 'name' };
+const nodePgMigrate: HistoryTable = { ...byName, columns: ['id', 'name', 'run_on'], keys: 'name', time: 'run_on' };
 
 export const alembicTable: TableShape = { columns: ['version_num'], keys: 'version_num', usualName: 'alembic_version' };
 

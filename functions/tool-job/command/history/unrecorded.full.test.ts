@@ -89,6 +89,12 @@ describe.skipIf(lacksPostgres('the check of history tables'))('after a migration
     expect(await run(scripts, sim.urlOf('main'))).not.toHaveProperty('unrecorded');
   });
 
+  test('the job names what was already recorded when the command started', async () => {
+    const table = "(id, name, run_on) AS VALUES (1, '1_a', now() - interval '1 h'), (2, '2_b', now() + interval '1 h')";
+    await query(sim.urlOf('main'), `DROP TABLE IF EXISTS "Own name"; CREATE TABLE "Own name" ${table}`);
+    expect(await run(scripts, sim.urlOf('main'))).toMatchObject({ recordedEarlier: ['a/migrations/1_a.ts'] });
+  });
+
   test('Alembic’s table may have more columns', async () => {
     await query(sim.urlOf('main'), "CREATE TABLE alembic_version (version_num, at) AS VALUES ('a', now())");
     expect(await run(alembic, sim.urlOf('main'))).toMatchObject({ unrecorded: ['a/migrations/b.py'] });

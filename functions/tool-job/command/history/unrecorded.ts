@@ -5,38 +5,60 @@ import type { SourceTree } from '../../../../shared/iac/checkout/tree.ts';
 import type { CommandWork } from '../../../../shared/model/iac/command-work.ts';
 import type { JobContext } from '../../driver/driver.ts';
 import { skippedRevisions } from './alembic.ts';
-import { alembicTable, historyTables, type TableShape } from './tables.ts';
+import type { History } from './read-history.ts';
+import { alembicTable, historyTables } from './tables.ts';
 
-type History = ReadonlyMap<TableShape, ReadonlySet<string>>;
+interface Comparison {
+  /** The paths of the migrations that the table lacks. */
+  readonly unrecorded?: string[];
+  /** The paths of those that it had before the command started. */
+  readonly recordedEarlier?: string[];
+}
 
-/** The paths of the migrations that the tool's own table lacks. Undefined if that is unknown. Nothing else leaves the database. */
-export async function findUnrecorded(job: JobContext<CommandWork>, tree: SourceTree): Promise<string[] | undefined> {
+/** Compares the migrations with the tool's own table, and leaves out what is unknown. No row leaves the job. */
+export async function compareWithTable(
+  job: JobContext<CommandWork>,
+  tree: SourceTree,
+  startedAt: number,
+): Promise<Comparison> {
   const { migrations, connectsTo = [], command, root } = job.work;
   const [url = '', ...others] = new Set(connectsTo.map((name) => command.environment[name]));
-  if (!migrations || others.length > 0 || !/^postgres(ql)?:/.test(url)) return undefined;
-  const history = await readOrWarn(job, url);
-  if (!history) return undefined;
+  if (!migrations || others.length > 0 || !/^postgres(ql)?:/.test(url)) return {};
+  const history = await readOrWarn(job, url, startedAt);
+  if (!history) return {};
   const line = { path: root.path, migrations };
   const all = listMigrations(tree, declaredFiles(tree, line), line);
   const definite = all.filter((one) => isDefinite(one) && !one.readers);
   const byFolder = [...Map.groupBy(definite, ({ folder }) => folder).values()].map((own) =>
     missingFrom(history, tree, own),
   );
-  const revisions = skippedRevisions(tree, all, history.get(alembicTable) ?? []);
+  const revisions = skippedRevisions(tree, all, history.get(alembicTable)?.keys() ?? []);
   const missing = [...byFolder, revisions].flatMap((some = []) => some.map(fileOf));
   const isKnown = revisions !== undefined || (byFolder.length > 0 && !byFolder.includes(undefined));
-  return isKnown || missing.length > 0 ? missing : undefined;
+  const recordedEarlier = definite.filter((one) => wasRecordedEarlier(history, tree, one)).map(fileOf);
+  return {
+    ...((isKnown || missing.length > 0) && { unrecorded: missing }),
+    ...(recordedEarlier.length > 0 && { recordedEarlier }),
+  };
+}
+
+function wasRecordedEarlier(history: History, tree: SourceTree, one: Migration): boolean {
+  const rows = historyTables.flatMap((table) =>
+    table.keysOf(tree, one).flatMap((key) => history.get(table)?.get(key) ?? []),
+  );
+  return rows.length > 0 && rows.every((isEarly) => isEarly);
 }
 
 async function readOrWarn(
   { work, source, inherited, ending, warn }: JobContext<CommandWork>,
   url: string,
+  startedAt: number,
 ): Promise<History | undefined> {
   // Most jobs need neither the driver nor TLS.
   const [{ readHistory }, { addressFor }] = await Promise.all([import('./read-history.ts'), import('./address.ts')]);
   try {
     const address = addressFor(url, join(source, work.root.path), { ...inherited, ...work.command.environment });
-    return await readHistory(address, ending);
+    return await readHistory(address, ending, startedAt);
   } catch (error) {
     const { code = 'no answer' } = error as NodeJS.ErrnoException;
     const advice = /CERT|SIGNATURE/.test(code)

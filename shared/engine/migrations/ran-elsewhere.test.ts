@@ -1,0 +1,28 @@
+import { expect, test } from 'vitest';
+import { mainScope } from '../../plan/scope.ts';
+import { ranElsewhereWarnings } from './ran-elsewhere.ts';
+import { packMigrations, shortDigest } from './record.ts';
+
+function attempt(...names: string[]) {
+  const migrations = packMigrations(
+    names.map((name) => ({
+      folder: 'm',
+      id: shortDigest(name),
+      digest: shortDigest(name),
+      isInherited: name === 'parent',
+    })),
+  );
+  return { ...(migrations && { migrations }) };
+}
+
+test.each([
+  ['a new preview', 'pr-1', undefined, true],
+  ['a line that has not run the file', mainScope, attempt('parent'), true],
+  ['a line that has run it', 'pr-1', attempt('parent', 'own'), false],
+  ['a line without a record', 'pr-1', {}, false],
+  ['the first run of the default branch', mainScope, undefined, false],
+])('a migration that was already recorded, for %s', (_, scope, earlier, warns) => {
+  const attempts = { begun: attempt('parent', 'own', 'new'), earlier };
+  const found = ranElsewhereWarnings({ scope, environment: 'preview' }, 'migrate', ['m/parent', 'm/own'], attempts);
+  expect(found).toMatchObject(warns ? [{ message: expect.stringContaining('did not apply m/own, which') }] : []);
+});

@@ -1,0 +1,40 @@
+/** Warns about a new migration that the database had already run, perhaps with other text. */
+import { posix } from 'node:path';
+import type { Problem } from '../../errors/error.ts';
+import type { CommandAttempt } from '../../model/ledger/command-entry.ts';
+import { migrationsChanged } from '../../model/ledger/migration-record.ts';
+import type { Run } from '../../model/run/run.ts';
+import { mainScope } from '../../plan/scope.ts';
+import { foreignText } from '../../text/foreign-text.ts';
+import { pairMigrations } from './conflicts.ts';
+import { shortDigest, unpackMigrations } from './record.ts';
+
+interface Attempts {
+  readonly begun: Pick<CommandAttempt, 'migrations'> | undefined;
+  /** The line's previous attempt on this database. */
+  readonly earlier: Pick<CommandAttempt, 'migrations'> | undefined;
+}
+
+/** @param recordedEarlier the paths that the tool's table had before the command started. */
+export function ranElsewhereWarnings(
+  run: Pick<Run, 'scope' | 'environment' | 'pullRequest'>,
+  line: string,
+  recordedEarlier: readonly string[],
+  { begun, earlier }: Attempts,
+): Problem[] {
+  // Only a preview knows, from its parent's branch, what its database starts with.
+  const isPreview = run.scope !== mainScope && (run.pullRequest !== undefined || run.environment === 'preview');
+  if (!begun?.migrations || !(earlier ? earlier.migrations : isPreview)) return [];
+  const current = unpackMigrations(begun.migrations);
+  const known = pairMigrations(current, earlier?.migrations ? unpackMigrations(earlier.migrations) : []);
+  const added = new Set(current.filter((one) => !one.isInherited && !known.has(one)).map((one) => one.id + one.folder));
+  const [newest, ...others] = recordedEarlier
+    .filter((path) => added.has(shortDigest(posix.basename(path)) + posix.dirname(path)))
+    .reverse();
+  if (newest === undefined) return [];
+  const more = others.length > 0 ? ` and ${others.length} more` : '';
+  const message = `Line ${line} did not apply ${foreignText(newest)}${more}, which the migration tool’s table already listed.`;
+  const hint =
+    'This database or its parent ran a file of that name earlier. If the file has changed since, put the change in a new migration.';
+  return [migrationsChanged('warn', message, hint).problem];
+}
