@@ -21,7 +21,7 @@ import { buildOneTimeEntry } from '../apply/one-time-entry.ts';
 import type { ApplyContext } from '../inspect/context.ts';
 import { isUnselectedLine, unselectedResult } from '../inspect/dashboard-selection.ts';
 import { givenOutputs } from '../inspect/effects.ts';
-import { ranElsewhereWarnings } from '../migrations/ran-elsewhere.ts';
+import { ranElsewhereWarnings, withCopiedFromParent } from '../migrations/ran-elsewhere.ts';
 import { unrecordedWarning, withUnrecorded } from '../migrations/unrecorded.ts';
 import { blockedBy, emptyResult } from '../values/job-outcomes.ts';
 import { dueCommand, runEffect, unchangedCommand } from './change.ts';
@@ -186,6 +186,11 @@ async function follow(job: CommandApplyContext, evaluation: CommandEvaluation, b
   return 'later' in ended ? ended : finish(job, evaluation, commandOf(job.ledger), ended);
 }
 
+const hasCreatedDatabase = ({ run }: CommandApplyContext, { databases }: CommandEvaluation): boolean =>
+  databases.some(
+    ({ isUsed, entries }) => isUsed && entries.some((one) => one.createdBy === 'lockkeeper' && one.run === run.id),
+  );
+
 async function finish(
   job: CommandApplyContext,
   evaluation: CommandEvaluation,
@@ -193,7 +198,9 @@ async function finish(
   { outcome, record, outputs, problem, stored, warnings = [], unrecorded, recordedEarlier = [] }: EndedCommand,
 ): Promise<JobOutcome> {
   const before = withUnrecorded(entry?.command ?? {}, unrecorded);
-  const command = withinLimits(endRun(job.ports, before, outcome, outputs));
+  const earlier = before.last && !isNewDatabase(evaluation, before.last) ? before.last : undefined;
+  const copied = !earlier && hasCreatedDatabase(job, evaluation) ? recordedEarlier : [];
+  const command = withinLimits(endRun(job.ports, withCopiedFromParent(before, copied), outcome, outputs));
   const teardown = droppedTeardowns(job.ports, before, command);
   await saveCommand(job, entry && { ...entry, command }, record);
   const { last } = command;
@@ -201,7 +208,6 @@ async function finish(
   const simulated = job.ports.simulated && { simulated: 'the command was not run' };
   const isUnread = outcome === 'succeeded' && evaluation.command.migrations && !unrecorded && !simulated;
   const unread = isUnread && { [unreadNote]: 'the command succeeded, but its tool may have skipped files' };
-  const earlier = before.last && !isNewDatabase(evaluation, before.last) ? before.last : undefined;
   const added = [
     ...warnings,
     ...ranElsewhereWarnings(job.run, job.line.spec.id, recordedEarlier, { begun: before.begun, earlier }),

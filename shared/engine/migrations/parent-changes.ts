@@ -27,7 +27,12 @@ export function doubtParentChanges({ current, ran, parent, copied }: Histories):
   const shared = sharedWith(current, [parent.atTip, parent.atFork]);
   const stillInParent = pairMigrations(ran, parent.atTip);
   const inherited = conflicts.filter((one) => one.ran.isInherited);
-  const edited = inherited.flatMap((one) => (one.is === 'edited' && shared.has(one.now) ? one.ran : []));
+  const atFork = pairMigrations(ran, parent.atFork);
+  // The parent database keeps a migration that its branch has reverted.
+  const isReverted = (one: RecordedMigration): boolean => !stillInParent.has(one) && !atFork.has(one);
+  const edited = inherited.flatMap((one) =>
+    one.is === 'edited' && (shared.has(one.now) || isReverted(one.ran)) ? one.ran : [],
+  );
   const removed = inherited.flatMap((one) => (one.is === 'removed' && !stillInParent.has(one.ran) ? one.ran : []));
   const known = pairMigrations(current, ran);
   const own = current.filter((one) => hasRun(known.get(one)) && !known.get(one)?.isInherited);

@@ -1,7 +1,9 @@
 import { expect, test } from 'vitest';
 import { mainScope } from '../../plan/scope.ts';
-import { ranElsewhereWarnings } from './ran-elsewhere.ts';
-import { packMigrations, shortDigest } from './record.ts';
+import { findConflicts } from './conflicts.ts';
+import { doubtParentChanges } from './parent-changes.ts';
+import { ranElsewhereWarnings, withCopiedFromParent } from './ran-elsewhere.ts';
+import { packMigrations, shortDigest, unpackMigrations } from './record.ts';
 
 function attempt(...names: string[]) {
   const migrations = packMigrations(
@@ -25,4 +27,14 @@ test.each([
   const attempts = { begun: attempt('parent', 'own', 'new'), earlier };
   const found = ranElsewhereWarnings({ scope, environment: 'preview' }, 'migrate', ['m/parent', 'm/own'], attempts);
   expect(found).toMatchObject(warns ? [{ message: expect.stringContaining('did not apply m/own, which') }] : []);
+});
+
+test('an edit is no reason to rebuild if the new copy already had the migration', () => {
+  const { begun } = withCopiedFromParent({ begun: attempt('reverted', 'own') as never }, ['m/reverted']);
+  const ran = begun?.migrations ? unpackMigrations(begun.migrations) : [];
+  const current = ['reverted', 'own'].map(
+    (name) => ({ folder: 'm', name, id: shortDigest(name), digest: 'edited', position: '', ifLate: 'runs' }) as const,
+  );
+  const judged = doubtParentChanges({ current, ran, parent: { branch: 'main', atTip: [], atFork: [] } });
+  expect(findConflicts(judged.current, judged.ran).map(({ now }) => now?.name)).toEqual(['own']);
 });

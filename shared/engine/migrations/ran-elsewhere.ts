@@ -1,13 +1,14 @@
-/** Warns about a new migration that the database had already run, perhaps with other text. */
+/** What follows when the database had already run a new migration, perhaps with other text. */
 import { posix } from 'node:path';
 import type { Problem } from '../../errors/error.ts';
-import type { CommandAttempt } from '../../model/ledger/command-entry.ts';
+import type { CommandAttempt, CommandEntry } from '../../model/ledger/command-entry.ts';
 import { migrationsChanged } from '../../model/ledger/migration-record.ts';
 import type { Run } from '../../model/run/run.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { foreignText } from '../../text/foreign-text.ts';
 import { pairMigrations } from './conflicts.ts';
 import { shortDigest, unpackMigrations } from './record.ts';
+import { withMarked } from './unrecorded.ts';
 
 interface Attempts {
   readonly begun: Pick<CommandAttempt, 'migrations'> | undefined;
@@ -38,3 +39,7 @@ export function ranElsewhereWarnings(
     'This database or its parent ran a file of that name earlier. If the file has changed since, put the change in a new migration.';
   return [migrationsChanged('warn', message, hint).problem];
 }
+
+/** What a new copy had before the command started, its parent has run, whatever the parent's git branch says. */
+export const withCopiedFromParent = (entry: CommandEntry, recordedEarlier: readonly string[]): CommandEntry =>
+  withMarked(entry, recordedEarlier, { isInherited: true });

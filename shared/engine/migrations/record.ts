@@ -15,7 +15,7 @@ export interface RecordedMigration {
   readonly name?: string | undefined;
   /** Only an attempt that did not succeed had it, so it may not have run. */
   readonly isUncertain?: boolean;
-  /** The parent's git branch had this file, so the preview's parent is taken to have run it. */
+  /** The preview's parent is taken to have run this file, because its git branch or a new copy's table had it. */
   readonly isInherited?: boolean;
   /** Why a change to it only warns: the tool may not run this file, its table lacked it, or it was removed after it had run. */
   readonly doubt?: keyof typeof doubtMarks | undefined;

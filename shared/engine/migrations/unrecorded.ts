@@ -35,12 +35,19 @@ export function standingWarning(run: Run, line: string, last: CommandEntry['last
 }
 
 /** Marks those files in the running attempt, so that changing them deletes no database. */
-export function withUnrecorded(entry: CommandEntry, paths: readonly string[] = []): CommandEntry {
+export const withUnrecorded = (entry: CommandEntry, paths: readonly string[] = []): CommandEntry =>
+  withMarked(entry, paths, { doubt: 'skipped' });
+
+export function withMarked(
+  entry: CommandEntry,
+  paths: readonly string[],
+  mark: Pick<RecordedMigration, 'doubt' | 'isInherited'>,
+): CommandEntry {
   const { begun } = entry;
   if (!begun?.migrations || paths.length === 0) return entry;
   const keys = new Set(paths.map((path) => shortDigest(posix.basename(path)) + posix.dirname(path)));
   const marked = unpackMigrations(begun.migrations).map(
-    (one): RecordedMigration => (keys.has(one.id + one.folder) ? { ...one, doubt: 'skipped' } : one),
+    (one): RecordedMigration => (keys.has(one.id + one.folder) ? { ...one, ...mark } : one),
   );
   return { ...entry, begun: { ...begun, migrations: { ...begun.migrations, ...packMigrations(marked) } } };
 }
