@@ -21,14 +21,19 @@ export async function readPullRequest(context: JobContext, number: number): Prom
   } catch (cause) {
     const why = context.redactor.mask(problemOf(cause).message);
     const message = `Cannot read ${isGitlab ? 'merge request !' : 'pull request #'}${number}: ${why}`;
-    const access = isGitlab
-      ? 'If the job token may not read merge requests, set LOCKKEEPER_GITLAB_TOKEN to a token with the scope `read_api`.'
-      : 'The job’s token needs the permission `pull-requests: read`.';
-    const hint = isNotFound(cause)
-      ? `${access} If it no longer exists, remove its preview with \`lockkeeper destroy --pr ${number}\`.`
-      : access;
+    const hint = hintFor(cause, number, isGitlab);
     throw new LockkeeperError({ code: 'CODE_HOST', message, hint, details: { permanent: true } }, { cause });
   }
+}
+
+function hintFor(cause: unknown, number: number, isGitlab: boolean): string {
+  if (hasCode(cause, 'PROVIDER_AGAIN', 'PROVIDER_TRANSIENT', 'PROVIDER_TIMEOUT')) return 'Run the job again later.';
+  const access = isGitlab
+    ? 'If the job token may not read merge requests, set LOCKKEEPER_GITLAB_TOKEN to a token with the scope `read_api`.'
+    : 'The job’s token needs the permission `pull-requests: read`.';
+  return isNotFound(cause)
+    ? `${access} If it no longer exists, remove its preview with \`lockkeeper destroy --pr ${number}\`.`
+    : access;
 }
 
 const isNotFound = (error: unknown): boolean => hasCode(error, 'NOT_FOUND', 'PROVIDER_NOT_FOUND');
