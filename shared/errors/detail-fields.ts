@@ -40,6 +40,8 @@ export const requestFields = {
   embedded: flag,
   /** A create was refused because the resource exists, so this request did not make it. */
   exists: flag,
+  /** A create was refused because the account may have no more such resources. */
+  overQuota: flag,
   /** When to retry, in epoch ms. */
   at: number,
   /** The provider did nothing because of other work, and named no time. */

@@ -13,6 +13,10 @@ export const mentionsExisting = (text: string): boolean =>
 export const isBusy = (status: number, body: string): boolean =>
   status === 429 || status === 423 || ((status === 400 || status === 409) && /\benvs_ongoing_update\b/i.test(body));
 
+/** Neon’s codes for a project that may have no more branches, as its users report them. */
+export const isOverQuota = (status: number, body: string): boolean =>
+  status === 422 && /"(ROOT_)?BRANCHES_LIMIT_EXCEEDED"/.test(body);
+
 /** Maps an HTTP status to an error code. Providers report duplicates as 400, 409, 422 or (Vercel) 403, so the unredacted `body` is searched too. */
 export function classify(status: number, body: string): HttpFailure {
   const exists =

@@ -4,7 +4,7 @@ import type { LockkeeperError } from '../errors/error.ts';
 import { formatSize, maxBytes } from '../input/limits.ts';
 import type { Clock } from '../ports/clock.ts';
 import { isoTime } from '../time/timestamps.ts';
-import { classify, isBusy } from './classify.ts';
+import { classify, isBusy, isOverQuota } from './classify.ts';
 import { type CredentialSpec, credentialHint } from './credential.ts';
 import { errorText } from './error-text.ts';
 import { type Attempt, buildUrl, exchange, type Fetch } from './exchange.ts';
@@ -44,7 +44,7 @@ export interface ProviderHttpOptions {
 /**
  * The HTTP client for all adapters. It retries according to {@link nextStep}, checks the write guard before each non-GET attempt, never
  * follows redirects, and redacts provider error text.
- * Errors have `details` { adapter, method, path, status?, exists?, at?, busy? }. A provider that is still busy after the retries causes
+ * Errors have `details` { adapter, method, path, status?, exists?, overQuota?, at?, busy? }. A provider that is still busy after the retries causes
  * PROVIDER_AGAIN with `busy`, and the caller requeues the job. PROVIDER_TIMEOUT is never retried, because the request may still take effect.
  */
 export function providerHttp(options: ProviderHttpOptions): ProviderHttp {
@@ -109,6 +109,7 @@ export function providerHttp(options: ProviderHttpOptions): ProviderHttp {
       {
         status,
         ...(exists ? { exists } : {}),
+        ...(isOverQuota(status, body) ? { overQuota: true } : {}),
         ...(embedded ? { embedded } : {}),
       },
       text,

@@ -1,5 +1,6 @@
 /** The parameters of `neon.branch` that only a create can set, other than `parent`. */
 
+import { requestOf } from '../../errors/details.ts';
 import { LockkeeperError, type Problem } from '../../errors/error.ts';
 import type { ResolvedParams } from '../../model/op/value.ts';
 import { isoTime, startOfSecond } from '../../time/timestamps.ts';
@@ -23,12 +24,16 @@ function wantsSchemaOnly(params: ResolvedParams): boolean {
   return wanted?.kind === 'known' && wanted.value === true;
 }
 
-/** Neon rejects a schema-only branch over the project's limit like any invalid request. */
+/** Neon rejects a branch over the project's limit like any invalid request. */
 export function withLimitHint(error: unknown, { schemaOnly }: Creation): unknown {
-  if (!schemaOnly || !(error instanceof LockkeeperError) || error.code !== 'PROVIDER_INVALID') return error;
+  if (!(error instanceof LockkeeperError) || error.code !== 'PROVIDER_INVALID') return error;
+  const { overQuota } = requestOf(error.problem);
+  if (!schemaOnly && !overQuota) return error;
   const hint = [
-    'Neon counts each schema-only branch as a root branch. If the project has reached their limit, close a pull',
-    'request and run again. To make previews wait instead, set `previews.max` in lockkeeper.yaml below the limit.',
+    schemaOnly
+      ? 'Neon counts each schema-only branch as a root branch. If the project has reached their limit, close a pull request and run again.'
+      : 'Close a pull request, or delete an unused branch in Neon, and run again.',
+    'To make previews wait instead, set `previews.max` in lockkeeper.yaml below the limit.',
   ].join(' ');
   return new LockkeeperError({ ...error.problem, hint }, { cause: error });
 }

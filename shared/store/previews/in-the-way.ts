@@ -1,5 +1,5 @@
 /** Finds the previews of closed pull requests that keep another from getting its own (P13). Writes nothing. */
-import { detailsOf } from '../../errors/details.ts';
+import { detailsOf, requestOf } from '../../errors/details.ts';
 import { isUnreadable, type Problem, problemOf } from '../../errors/error.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import type { RunReport } from '../../model/run/report.ts';
@@ -9,7 +9,7 @@ import { isProtected } from '../../policy/policy.ts';
 import type { Table } from '../../ports/table.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { type ScopeAddress, scopeAddress } from '../../table/keys.ts';
-import { type Head, listHeads } from '../ledger/head.ts';
+import { type Head, listHeads, livePreviews } from '../ledger/head.ts';
 import { policyIfValid } from '../repositories/load-policy.ts';
 import type { NewRun } from '../runs/create-run.ts';
 import { readPlaces } from './places.ts';
@@ -49,12 +49,17 @@ export function owningPreview(own: Place, problem: Problem | undefined): ScopeAd
   return owner.scope !== own.scope && pullRequestOfScope(owner.scope) !== undefined ? owner : undefined;
 }
 
-/** The pull requests that hold a resource or a place for lack of which this run made no preview. */
+/** The pull requests that hold a resource, a place or part of a provider's quota for lack of which this run made no preview. */
 export async function scopesThatBlocked(table: Table, own: Place, report: RunReport): Promise<string[]> {
   if (report.status === 'skipped' && report.previewState?.state === 'queued')
     return (await readPlaces(table, own.repository.id, own.environment)).taken.map(({ scope }) => scope);
   if (report.status !== 'failed' || report.kind !== 'apply') return [];
-  return report.lines.flatMap(({ problem }) => owningPreview(own, problem)?.scope ?? []);
+  const owners = report.lines.flatMap(({ problem }) => owningPreview(own, problem)?.scope ?? []);
+  if (!report.lines.some(({ problem }) => problem && requestOf(problem).overQuota)) return owners;
+  const others = (await livePreviews(table, own.repository.id)).filter(
+    ({ environment, scope }) => environment === own.environment && scope !== own.scope,
+  );
+  return [...owners, ...others.map(({ scope }) => scope)];
 }
 
 /**
