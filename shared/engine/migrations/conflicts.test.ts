@@ -312,5 +312,23 @@ test('accepted files get no advice to restore them, which would be another edit'
     judgeHistory({ ...edit, ...more } as Situation).onSameDatabase?.problem.hint;
   expect(hint({})).toMatch(/as it is\. After this run, keep the files.* delete its data\.$/);
   expect(hint({ obstacle: 'it is shared' })).not.toMatch(/Restor/);
-  expect(hint({ isProtected: true })).toContain('already approved, keep the files');
+  expect(hint({ isProtected: true })).toContain('already succeeded, keep the files');
+});
+
+test('an edit keeps the database if the parent has the migration under another number', () => {
+  const run = {
+    environment: 'preview',
+    scope: 'pr-1',
+    plan: 'main',
+    settings: {},
+    request: { options: {} },
+  } as unknown as Run;
+  const judge = (files: Files) => {
+    const parent = { branch: 'main', atTip: list(files), atFork: [] };
+    const edit = { ran: list({ '2_b.sql': 'a' }), current: list({ '2_b.sql': 'b' }) };
+    return judgeHistory({ ...edit, run, line: 'm', parent, stranded: [], isProtected: false, obstacle: undefined });
+  };
+  expect(judge({ '5_b.sql': 'a' })).not.toHaveProperty('rebuild');
+  expect(judge({ '5_b.sql': 'a' }).onSameDatabase?.do).toBe('refuse');
+  expect(judge({ '5_b.sql': 'other', '6_c.sql': 'a' }).rebuild).toBe('2_b.sql was edited');
 });

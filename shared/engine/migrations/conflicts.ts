@@ -117,6 +117,20 @@ export function findOlder(added: readonly Migration[], earlier: readonly Migrati
   });
 }
 
+/** Edits of a migration that the parent has under another number, as after a cherry-pick. */
+export function findRenumbered(
+  current: readonly Migration[],
+  earlier: readonly RecordedMigration[],
+  ofParent: readonly Migration[],
+): Conflict[] {
+  const titleOf = ({ folder, name }: Migration): string => posix.join(folder, name.replace(/^v?[\d._-]+/i, ''));
+  const shared = pairMigrations(ofParent, current);
+  const copies = new Set(ofParent.filter((one) => !shared.has(one)).map((one) => `${one.digest}${titleOf(one)}`));
+  return findConflicts(current, earlier).filter(
+    ({ is, ran, now }) => is === 'edited' && copies.has(`${ran.digest}${titleOf(now)}`),
+  );
+}
+
 /** One of `added` with the version of one of `earlier`. Many tools for plain SQL record only the version. */
 export function findSameVersion(added: readonly Migration[], earlier: readonly Migration[]): Migration[] | undefined {
   const versionOf = ({ folder, position }: Migration): string => `${position.split(' ')[0]} ${folder}`;

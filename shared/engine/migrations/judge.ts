@@ -15,6 +15,7 @@ import {
   findConflicts,
   findDoubts,
   findOlder,
+  findRenumbered,
   findSameVersion,
   hasRun,
   pairMigrations,
@@ -182,7 +183,8 @@ function parentConflicts({ current, ran }: Situation, { atTip, atFork }: ParentH
   const shared = current.filter((one) => inherited.has(one));
   const older = findOlder(added, shared);
   const others = added.filter((one) => !older.some(({ now }) => now === one));
-  return [...rewritten, ...squashed, ...older, ...findOlder(others, atTip)];
+  const renumbered = findRenumbered(current, ran, atTip);
+  return [...rewritten, ...squashed, ...renumbered, ...older, ...findOlder(others, atTip)];
 }
 
 function findingOf(
@@ -211,7 +213,7 @@ function findingOf(
 /** Accepted files become the history, so `remedy` would then be another rewrite. */
 function adviceIfRun(situation: Situation, remedy: string): string {
   const forward = 'keep the files as they are, and put any missing change in a new migration.';
-  if (situation.isProtected) return `${remedy} If this run is already approved, ${forward}`;
+  if (situation.isProtected) return `${remedy} If this run has already succeeded, ${forward}`;
   if (!isRequested(situation)) return remedy;
   const risk = situation.obstacle === undefined ? ' Restoring them can rebuild the database and delete its data.' : '';
   return `After this run, ${forward}${risk}`;
