@@ -211,6 +211,9 @@ test('a renamed Django app is a doubt, and a moved one is none', () => {
   const moveTo = (app: string): string =>
     conflictsAfter({ [path('blog')]: '' }, { [path('blog')]: null, [path(app)]: '' }, findDoubts);
   expect([moveTo('news'), moveTo('apps/blog')]).toEqual([`${path('news')} was moved`, '']);
+  expect(conflictsAfter({ [path('blog')]: 'a' }, { [path('blog')]: null, [path('news')]: 'b' })).toBe(
+    `${path('blog')} was replaced by ${path('news')}`,
+  );
 });
 
 test('a link has its own name and its target’s content', () => {

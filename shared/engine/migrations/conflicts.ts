@@ -145,11 +145,10 @@ export function findSameVersion(added: readonly Migration[], earlier: readonly M
 const maxShown = 3;
 
 export function describeConflicts(conflicts: readonly Doubt[]): string {
-  const texts = conflicts
-    .slice(0, maxShown)
-    .map(({ is, ran, now }) =>
-      is === 'older' ? `${pathOf(now)} is older than ${pathOf(ran)}` : `${pathOf(now ?? ran)} was ${is}`,
-    );
+  const texts = conflicts.slice(0, maxShown).map(({ is, ran, now }) => {
+    if (is === 'edited' && changesApp(now, ran)) return `${pathOf(ran)} was replaced by ${pathOf(now)}`;
+    return is === 'older' ? `${pathOf(now)} is older than ${pathOf(ran)}` : `${pathOf(now ?? ran)} was ${is}`;
+  });
   return [...texts, ...(conflicts.length > maxShown ? [`and ${conflicts.length - maxShown} more`] : [])].join(', ');
 }
 
