@@ -317,6 +317,19 @@ test.each<[RegExp, Files]>([
   expect((await init({ ...app, ...files })).each('setup')).toEqual({ migrate: expect.stringMatching(setup) });
 });
 
+test.each(["path.join(BASE, 'steps')", "BASE + '/steps'", `\`\${BASE}/steps\``, 'STEPS'])(
+  'a folder named by %s keeps the order of its parts',
+  async (directory) => {
+    const files = knex(
+      `{ client: 'pg', connection: process.env.DATABASE_URL, migrations: { directory: ${directory} } }`,
+    );
+    const constants =
+      "const path = require('path');\nconst BASE = path.join(__dirname, 'db');\nconst STEPS = path.resolve(BASE, 'steps');";
+    const { each } = await init({ ...files, 'knexfile.js': `${constants}\n${files['knexfile.js']}` });
+    expect(each('migrations')).toEqual({ migrate: 'db/steps' });
+  },
+);
+
 test('Alembic runs in the folder that its configuration’s paths start in', async () => {
   const { 'alembic.ini': _, ...app } = alembic('create_engine(os.environ["DB_URL"])');
   const { each } = await init({ ...app, 'db/alembic.ini': 'script_location = db' });

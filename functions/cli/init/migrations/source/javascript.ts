@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
 import { type ProjectFolder, scriptsOf } from '../../repository/project-folders.ts';
-import { withDefinitions } from './expressions.ts';
+import { definitionsOf, withDefinitions } from './expressions.ts';
 import { callsOf } from './script-steps.ts';
 
 export interface SourceFile {
@@ -50,9 +50,18 @@ export function optionsIn(command: string, option: string): string[] {
 export const scriptOption = (folder: ProjectFolder, program: string, option: string): string | undefined =>
   scriptOptions(folder, program, option).at(-1);
 
+/** Replaces each constant by its definition, so that the parts of a path keep their order. */
+function withConstants(code: string, expression: string, depth: number = 4): string {
+  const text = expression.replace(/\bpath\.|__dirname/g, '');
+  return text.replace(/"[^"\n]*"|'[^'\n]*'|(?<![\w./`-])([A-Za-z_]\w*)(?![\w.(/`-])/g, (whole, name?: string) => {
+    const [definition] = name && depth > 0 ? definitionsOf(code, name) : [];
+    return definition === undefined ? whole : withConstants(code, definition, depth - 1);
+  });
+}
+
 /** The paths in a setting's first value: a string, a list, a constant or `path.join(…)`. */
 export function pathsIn(code: string, [expression = '']: readonly string[], fallback: string): string[] {
-  const value = withDefinitions(code, [expression.replace(/\bpath\.|__dirname/g, '')]);
+  const value = withDefinitions(code, [withConstants(code, expression)]);
   const parts = value.match(/(?<=["'`}])[\w./-]+(?=["'`])/g) ?? [fallback];
   return value.startsWith('[') ? parts : [posix.join('.', ...parts)];
 }
