@@ -1,5 +1,6 @@
 import { scriptsIn } from '../../engine/commands/destroy-scripts.ts';
 import { readKeptCheckout } from '../../engine/commands/kept-checkout.ts';
+import { ignoredErrorsWarning } from '../../engine/migrations/ignored-errors.ts';
 import { settingsFiles } from '../../engine/migrations/settings-files.ts';
 import type { Problem } from '../../errors/error.ts';
 import { digestFiles, expand } from '../../iac/checkout/file-sets.ts';
@@ -69,7 +70,9 @@ export function withCommandFiles(tree: SourceTree, whole: string, line: LineSpec
   const { path, destroy } = command;
   const scripts = destroy === undefined ? [] : [...scriptsIn(tree, { path, text: destroy })];
   const named = scripts.length > 0 && { destroyFiles: sha256(JSON.stringify(scripts)).slice(0, 16) };
-  const spec = { ...line, command: { ...(line.command as CommandsPolicy), tree: whole, ...named } };
+  const warning = ignoredErrorsWarning(line.id, command);
+  const warned = warning && { warnings: [...(line.warnings ?? []), warning] };
+  const spec = { ...line, ...warned, command: { ...(line.command as CommandsPolicy), tree: whole, ...named } };
   return command.watches ? watchFiles(tree, spec, command) : spec;
 }
 
