@@ -2,7 +2,8 @@
 
 import { expand } from '../../iac/checkout/file-sets.ts';
 import { matchAcrossFolders } from '../../iac/checkout/possible-paths.ts';
-import type { SourceTree } from '../../iac/checkout/tree.ts';
+import { resolvePath, type SourceTree } from '../../iac/checkout/tree.ts';
+import type { CommandLine } from '../../model/op/kinds.ts';
 
 const ownSettings = [
   ...['knexfile.*', 'drizzle.config.*', 'prisma.config.*', '.sequelizerc'],
@@ -16,10 +17,13 @@ const ofDjango = [
 ];
 
 /** @param root the line's folder. */
-export function settingsFiles(tree: SourceTree, root: string): string[] {
+export function settingsFiles(tree: SourceTree, root: string, run: CommandLine['run']): string[] {
   const find = (pattern: string): string[] =>
     matchAcrossFolders(tree, root, pattern)
       .flatMap((one) => expand(tree, one))
       .filter((path) => tree.files.has(path));
-  return [...ownSettings, ...(find('manage.py').length > 0 ? ofDjango : [])].flatMap(find);
+  const usual = [...ownSettings, ...(find('manage.py').length > 0 ? ofDjango : [])].flatMap(find);
+  const words = [run].flat().flatMap((text) => text.match(/[\w./-]+/g) ?? []);
+  const named = words.flatMap((word) => resolvePath(tree, root, word) ?? []).filter((path) => tree.files.has(path));
+  return [...usual, ...named];
 }

@@ -77,11 +77,15 @@ export function withCommandFiles(tree: SourceTree, whole: string, line: LineSpec
 }
 
 /** Adds the digests of the files under `when_changed`. If they cannot be compared, every new commit runs the command. */
-function watchFiles(source: SourceTree, spec: LineSpec, { path, watches = [], migrations }: CommandLine): LineSpec {
+function watchFiles(
+  source: SourceTree,
+  spec: LineSpec,
+  { path, watches = [], migrations, run }: CommandLine,
+): LineSpec {
   const tree = { ...source, followed: new Set<string>() };
   const root = resolvePath(tree, '.', path) ?? path;
   const matches = watches.map((pattern) => matchAcrossFolders(tree, root, pattern).flatMap((one) => expand(tree, one)));
-  const settings = migrations ? settingsFiles(tree, root) : [];
+  const settings = migrations ? settingsFiles(tree, root, run) : [];
   const paths = [...new Set([...matches.flat(), ...settings])].filter((one) => !tree.folders.has(one));
   const unmatched = watches.find((_pattern, at) => matches[at]?.length === 0);
   const gap = paths.find((one) => tree.gaps.has(one));

@@ -9,12 +9,13 @@ plan:
   - id: migrate
     adapter: command
     op: run
-    run: ./migrate
+    run: ./migrate --config=db/own.js
     env: { DATABASE_URL: { from: db.direct_connection_string } }
     migrations: sql
 steps:
   - { open: feat, files: { sql/1_a.sql: a } }
   - { push: true, files: { requirements.txt: one }, expect: { ran: [] } }
   - { push: true, files: { knexfile.js: one }, expect: { ran: ["~migrate"], writes: 0, warnings: [] } }
+  - { push: true, files: { db/own.js: one }, expect: { ran: ["~migrate"] } }
   - { push: true, files: { manage.py: one } }
   - { push: true, files: { requirements.txt: two }, expect: { ran: ["~migrate"], writes: 0, warnings: [] } }
