@@ -3,7 +3,7 @@ import { sourceTree } from '../../iac/checkout/tree.ts';
 import type { CommandEntry } from '../../model/ledger/command-entry.ts';
 import type { CommandLine } from '../../model/op/kinds.ts';
 import type { Run } from '../../model/run/run.ts';
-import { describeConflicts, findConflicts, findDoubts } from './conflicts.ts';
+import { describeConflicts, findConflicts, findDoubts, findRenumbered } from './conflicts.ts';
 import { judgeHistory, type Situation } from './judge.ts';
 import { declaredFiles, findUnreadable, listMigrations } from './list.ts';
 import { doubtParentChanges } from './parent-changes.ts';
@@ -334,4 +334,31 @@ test('an edit keeps the database if the parent has the migration under another n
   expect(judge({ '5_b.sql': 'a' })).not.toHaveProperty('rebuild');
   expect(judge({ '5_b.sql': 'a' }).onSameDatabase?.do).toBe('refuse');
   expect(judge({ '5_b.sql': 'other', '6_c.sql': 'a' }).rebuild).toBe('2_b.sql was edited');
+});
+
+test('a renumbered Django migration is recognized although its dependencies differ', () => {
+  const [ran, current] = [list({ '0002_h.py': 'a' }), list({ '0002_h.py': 'b' })];
+  expect(findRenumbered(current, ran, list({ '0003_h.py': 'c' }))).toHaveLength(1);
+  expect(findRenumbered(current, ran, list({ '0003_i.py': 'a' }))).toEqual([]);
+});
+
+test.each([
+  ["exports.down = () => {\n\n  read('sql/v.sql');\n};", 'm/sql/v.sql was edited'],
+  ["exports.down = () => {};\nexports.up = () => read('sql/v.sql');", ''],
+])('only the way up applies edited SQL again: %j', (text, conflict) => {
+  const before = { 'm/1_a.js': "read('sql/v.sql')", 'm/sql/v.sql': 'a' };
+  expect(conflictsAfter(before, { 'm/sql/v.sql': 'b', 'm/2_b.js': text })).toBe(conflict);
+});
+
+test('a backfill may come before the migration that failed', () => {
+  const ran = list({ '2_b.sql': 'a' }).map((one) => ({ ...one, isUncertain: true }));
+  const situation = {
+    ran,
+    current: list({ '1_a.sql': 'b', '2_b.sql': 'a' }),
+    isProtected: true,
+    obstacle: 'protected',
+  };
+  expect(judgeHistory(situation as unknown as Situation).onSameDatabase?.problem.hint).toContain(
+    'nothing else is needed',
+  );
 });

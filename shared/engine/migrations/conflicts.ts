@@ -125,9 +125,11 @@ export function findRenumbered(
 ): Conflict[] {
   const titleOf = ({ folder, name }: Migration): string => posix.join(folder, name.replace(/^v?[\d._-]+/i, ''));
   const shared = pairMigrations(ofParent, current);
-  const copies = new Set(ofParent.filter((one) => !shared.has(one)).map((one) => `${one.digest}${titleOf(one)}`));
+  // A Python migration names its predecessor, so renumbering changes its text too.
+  const keyOf = (one: Migration, digest: string): string => `${one.name.endsWith('.py') ? '' : digest}${titleOf(one)}`;
+  const copies = new Set(ofParent.filter((one) => !shared.has(one)).map((one) => keyOf(one, one.digest)));
   return findConflicts(current, earlier).filter(
-    ({ is, ran, now }) => is === 'edited' && copies.has(`${ran.digest}${titleOf(now)}`),
+    ({ is, ran, now }) => is === 'edited' && copies.has(keyOf(now, ran.digest)),
   );
 }
 

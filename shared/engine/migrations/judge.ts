@@ -122,7 +122,7 @@ function ownFinding(situation: Situation, conflicts: readonly Conflict[]): Histo
   const what = isUncertain ? 'that an unsuccessful run may have applied' : 'that have already run';
   const kept = obstacle === undefined ? '' : ` The database is not rebuilt, because ${obstacle}.`;
   const message = `Line ${line} changes migrations ${what}: ${describeConflicts(conflicts)}.${kept}`;
-  if (isUncertain && conflicts.some(({ is }) => is !== 'older')) {
+  if (isUncertain) {
     const hint =
       'Check what that run left in the database. If the tool rolled these files back, nothing else is needed. Otherwise correct the schema in a new migration.';
     return migrationsChanged('warn', message, hint);
