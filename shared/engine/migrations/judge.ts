@@ -127,7 +127,7 @@ function ownFinding(situation: Situation, conflicts: readonly Conflict[]): Histo
       'Check what that run left in the database. If the tool rolled these files back, nothing else is needed. Otherwise correct the schema in a new migration.';
     return migrationsChanged('warn', message, hint);
   }
-  return findingOf(situation, isProtected || isUncertain ? 'warn' : 'refuse', message, conflicts);
+  return findingOf(situation, isProtected ? 'warn' : 'refuse', message, conflicts);
 }
 
 /** @param sinceLastRun conflicts with what the line last ran. A person has accepted any that it ran with. */

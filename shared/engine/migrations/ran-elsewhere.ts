@@ -5,8 +5,8 @@ import type { CommandAttempt, CommandEntry } from '../../model/ledger/command-en
 import { migrationsChanged } from '../../model/ledger/migration-record.ts';
 import type { Run } from '../../model/run/run.ts';
 import { mainScope } from '../../plan/scope.ts';
-import { foreignText } from '../../text/foreign-text.ts';
 import { pairMigrations } from './conflicts.ts';
+import { newestPaths } from './path-list.ts';
 import { shortDigest, unpackMigrations } from './record.ts';
 import { withMarked } from './unrecorded.ts';
 
@@ -29,12 +29,9 @@ export function ranElsewhereWarnings(
   const current = unpackMigrations(begun.migrations);
   const known = pairMigrations(current, earlier?.migrations ? unpackMigrations(earlier.migrations) : []);
   const added = new Set(current.filter((one) => !one.isInherited && !known.has(one)).map((one) => one.id + one.folder));
-  const [newest, ...others] = recordedEarlier
-    .filter((path) => added.has(shortDigest(posix.basename(path)) + posix.dirname(path)))
-    .reverse();
-  if (newest === undefined) return [];
-  const more = others.length > 0 ? ` and ${others.length} more` : '';
-  const message = `Line ${line} did not apply ${foreignText(newest)}${more}, which the migration tool’s table already listed.`;
+  const paths = recordedEarlier.filter((path) => added.has(shortDigest(posix.basename(path)) + posix.dirname(path)));
+  if (paths.length === 0) return [];
+  const message = `Line ${line} did not apply ${newestPaths(paths)}, which the migration tool’s table already listed.`;
   const hint =
     'This database or its parent ran a file of that name earlier. If the file has changed since, put the change in a new migration.';
   return [migrationsChanged('warn', message, hint).problem];

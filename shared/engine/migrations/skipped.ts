@@ -10,6 +10,7 @@ import { pathOf } from './conflicts.ts';
 import { findUnwatchedApp } from './django-apps.ts';
 import { findReadOutside, findUnlisted, isDjangoMigration, type Migration } from './list.ts';
 import { findNested, findUnwatchedSibling } from './misplaced.ts';
+import { newestPaths } from './path-list.ts';
 import { isDefinite } from './record.ts';
 
 type Times = MigrationRecord['latestTimes'];
@@ -86,10 +87,9 @@ export function fakedWarning(line: string, run: CommandLine['run']): Problem | u
 }
 
 function outsideWarning(line: string, tree: SourceTree, files: readonly string[]): Problem | undefined {
-  const [newest, ...others] = findReadOutside(tree, files).reverse();
-  if (newest === undefined) return undefined;
-  const more = others.length > 0 ? ` and ${others.length} more` : '';
-  const message = `Line ${line} may miss changes in ${foreignText(newest)}${more}, which its migrations read.`;
+  const paths = findReadOutside(tree, files);
+  if (paths.length === 0) return undefined;
+  const message = `Line ${line} may miss changes in ${newestPaths(paths)}, which its migrations read.`;
   const hint =
     'Add that folder to `migrations`. If you have already edited a file that had run, put the change in a new migration.';
   return migrationsChanged('warn', message, hint).problem;
@@ -104,10 +104,9 @@ function appWarning(line: string, tree: SourceTree, files: readonly string[]): P
 }
 
 function journalWarning(line: string, tree: SourceTree, files: readonly string[]): Problem | undefined {
-  const [newest, ...others] = findUnlisted(tree, files).sort().reverse();
-  if (newest === undefined) return undefined;
-  const more = others.length > 0 ? ` and ${others.length} more` : '';
-  const message = `Line ${line} may skip ${foreignText(newest)}${more}, because Drizzle runs only the files in \`meta/_journal.json\`.`;
+  const paths = findUnlisted(tree, files).sort();
+  if (paths.length === 0) return undefined;
+  const message = `Line ${line} may skip ${newestPaths(paths)}, because Drizzle runs only the files in \`meta/_journal.json\`.`;
   const hint =
     'If a merge or rename lost its journal entry, restore that with the same `when`. Otherwise move the SQL into a file made by `drizzle-kit generate --custom`, or out of this folder.';
   return migrationsChanged('warn', message, hint).problem;

@@ -4,9 +4,9 @@ import type { Problem } from '../../errors/error.ts';
 import type { CommandEntry } from '../../model/ledger/command-entry.ts';
 import { migrationsChanged } from '../../model/ledger/migration-record.ts';
 import type { Run } from '../../model/run/run.ts';
-import { foreignText } from '../../text/foreign-text.ts';
 import { recreateCommand } from '../inspect/recreate-advice.ts';
 import { pathOf } from './conflicts.ts';
+import { newestPaths } from './path-list.ts';
 import { packMigrations, type RecordedMigration, shortDigest, unpackMigrations } from './record.ts';
 
 const maxShown = 3;
@@ -17,9 +17,7 @@ const toolHints: Readonly<Record<string, string>> = {
 };
 
 export function unrecordedWarning(run: Run, line: string, paths: readonly string[]): Problem {
-  const more = paths.length > maxShown ? ` and ${paths.length - maxShown} more` : '';
-  const shown = paths.slice(-maxShown).map((path) => foreignText(path));
-  const message = `Line ${line} did not apply ${shown.join(', ')}${more}, according to the migration tool’s table.`;
+  const message = `Line ${line} did not apply ${newestPaths(paths, maxShown)}, according to the migration tool’s table.`;
   const hint = toolHints[posix.extname(paths.at(-1) ?? '')] ?? '';
   return migrationsChanged(
     'warn',
