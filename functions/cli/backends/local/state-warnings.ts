@@ -35,7 +35,7 @@ export async function stateWarnings(
   return [{ code: 'STATE_MISSING', message }];
 }
 
-/** A branch's scope does not include the previews of its pull requests. */
+/** Warns if `--branch` finds nothing because the preview is stored under its pull request's number. */
 async function pullRequestWarnings({ table }: Pick<Store, 'table'>, scope: string): Promise<Problem[]> {
   const at = scopeAddress(scope);
   const owner = scopeOwner(at.scope);

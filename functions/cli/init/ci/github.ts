@@ -68,7 +68,7 @@ const hasFile = ({ path }: StagePlan): string => `hashFiles(${literal(path.repla
 
 const hasWork = (plan: StagePlan): string => `steps.pull.outputs.command == 'destroy' || ${hasFile(plan)}`;
 
-/** A plan that is valid for previews can be invalid where the merge releases it. A missing one fails the release too. */
+/** A plan that is valid for previews can be invalid in staging or production. A missing one fails the release too. */
 const queueSteps = (releases: readonly Stage[], action: string): object[] =>
   releases.flatMap((stage) =>
     stage.plans.map((plan) => ({

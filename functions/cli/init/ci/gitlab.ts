@@ -92,7 +92,7 @@ const chooseCommand = script([
   'fi',
 ]);
 
-/** A plan that is valid for previews can be invalid where the merge releases it. */
+/** A plan that is valid for previews can be invalid in staging or production. */
 const validateReleases = (releases: readonly Stage[]): string[] =>
   releases.flatMap((stage) =>
     stage.plans.map((plan) => `if [ "$1" = validate ]; then lockkeeper validate ${target(stage, plan)}; fi`),
