@@ -89,6 +89,7 @@ export function opBinder(settings: HttpSettings): BindOp {
       provider: binding.provider,
       context: binding.context,
       ...(simulatedApis !== undefined && { simulated: true }),
+      ...(op.baseUrl && baseUrl !== op.baseUrl.default && { redirected: true }),
       now,
       pause: (ms) => settings.clock.sleep(ms),
     };

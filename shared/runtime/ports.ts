@@ -10,6 +10,7 @@ import type { Clock } from '../ports/clock.ts';
 import type { CodeHost, Repository } from '../ports/code-host.ts';
 import type { Ids } from '../ports/ids.ts';
 import type { Log } from '../ports/log.ts';
+import type { ReadHistory } from '../ports/migration-history.ts';
 import type { Objects } from '../ports/objects.ts';
 import type { Queues } from '../ports/queue.ts';
 import type { Roles } from '../ports/roles.ts';
@@ -56,6 +57,8 @@ export interface WorkerPorts extends BasePorts {
   readonly keys: Keys;
   /** Runs Terraform, OpenTofu and Pulumi jobs (P9). */
   readonly tools?: ToolRunner;
+  /** Reads the migration tables of a preview's parent database. */
+  readonly readHistory?: ReadHistory;
   /** Providers and secrets are simulated. Tools are not run, since they would change real infrastructure. */
   readonly simulated?: true;
   readonly objects?: Objects;

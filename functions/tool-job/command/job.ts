@@ -11,6 +11,7 @@ import { emptyRegistryVariables } from '../toolchain/registry-variables.ts';
 import { runtimeWarnings } from '../toolchain/runtime-warnings.ts';
 import { openToolchain, type Toolchain } from '../toolchain/toolchain.ts';
 import { checkConnections } from './connections/check.ts';
+import { migratedUrl } from './history/migrated-url.ts';
 import { compareWithTable } from './history/unrecorded.ts';
 import { declaredOutputs, outputFailure, readOutputsFile, withEarlierValues } from './outputs.ts';
 
@@ -54,7 +55,8 @@ export const commandJob: JobDriver<CommandWork> = {
     const isUnknown = written.fault !== undefined && Object.keys(outputs).length === 0;
     if (failure)
       throw new ToolFailed({ ...failure, ...(!isUnknown && { outputs: withEarlierValues(outputs, written, log) }) });
-    const compared = connections.hasConnected() ? await compareWithTable(job, tree, startedAt) : {};
+    const url = migratedUrl(work, connections.hasConnected());
+    const compared = url === undefined ? {} : await compareWithTable(job, tree, url, startedAt);
     return {
       did: 'applied',
       changes: [],

@@ -1,7 +1,16 @@
+import { orAbsent } from '../../http/absent.ts';
 import type { DatabaseOp } from '../../model/op/database.ts';
 import { branchKey } from '../params/branch-key.ts';
-import { reservedAs } from './parent.ts';
-import { findBranch, isMarkedForReset, listBranches, listProjectEndpoints } from './requests.ts';
+import { oneValue } from '../params/param.ts';
+import { parentOf, reservedAs } from './parent.ts';
+import {
+  connectionUriOf,
+  findBranch,
+  isMarkedForReset,
+  listBranches,
+  listEndpoints,
+  listProjectEndpoints,
+} from './requests.ts';
 
 /** A host's first label is the id of its endpoint, with `-pooler` for the pooler. */
 export const neonDatabases: DatabaseOp = {
@@ -14,6 +23,15 @@ export const neonDatabases: DatabaseOp = {
     const reserved = found && reservedAs(found);
     if (reserved) return `is ${reserved}`;
     return (await listBranches(call)).some((one) => one.parent_id === id) ? 'has child branches' : undefined;
+  },
+
+  async parentUrl(params, { database, role }, call) {
+    const wanted = oneValue(params, 'parent');
+    if (!database || !role || (wanted && wanted.kind !== 'known')) return undefined;
+    const { id } = parentOf(await listBranches(call), wanted && String(wanted.value));
+    const [endpoint] = await listEndpoints(call, id);
+    const login = { database_name: String(database), role_name: String(role) };
+    return endpoint && orAbsent(connectionUriOf(call, { branch_id: id, endpoint_id: endpoint.id, ...login }));
   },
 
   async locate(server, call) {

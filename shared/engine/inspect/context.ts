@@ -25,7 +25,9 @@ export interface EvaluatedResource {
   readonly ownership: OwnershipState;
   readonly verdict: Verdict;
   /** The answer to the line's rebuild requests. */
-  readonly rebuild?: { readonly is: 'due' | 'kept'; readonly why: string };
+  readonly rebuild?:
+    | { readonly is: 'kept'; readonly why: string }
+    | { readonly is: 'due'; readonly why: string; readonly parentUnread?: string };
   /** The other scopes that use a resource which the line is about to change. */
   readonly users?: readonly Peer[];
   /** The previews that say they hold a resource which is new to production's side of the store (P16). */

@@ -8,6 +8,7 @@ import { holderLabels, readUsers } from '../../store/lease/uses.ts';
 import { readRun } from '../../store/runs/run-store.ts';
 import type { EvaluatedResource, InspectContext } from './context.ts';
 import { hasOwnMark, isReclaimed } from './owner-mark.ts';
+import { askParent } from './parent-table.ts';
 
 export const keptNote = 'not rebuilt';
 
@@ -32,7 +33,9 @@ export async function withRebuild(
   const why = await whyKept(job, resource, entry, live);
   // mutation-point: migrations.only-own-database
   if (why !== undefined) return { ...resource, rebuild: { is: 'kept', why: `${live.label} ${why}` } };
-  return due;
+  const parent = await askParent(job, outputs);
+  if (parent.is === 'kept') return { ...resource, rebuild: { is: 'kept', why: parent.why } };
+  return parent.is === 'unread' ? { ...due, rebuild: { ...due.rebuild, parentUnread: parent.why } } : due;
 }
 
 async function whyKept(
@@ -68,7 +71,9 @@ async function isHandedOver(job: InspectContext, entry: Entry): Promise<boolean>
 export function rebuildNote(resources: readonly EvaluatedResource[]): Record<string, string> {
   const [rebuild] = resources.flatMap((one) => one.rebuild ?? []);
   if (!rebuild) return {};
-  return rebuild.is === 'kept'
-    ? { [keptNote]: rebuild.why }
-    : { rebuild: `${rebuild.why}, so the database starts afresh and loses its data` };
+  if (rebuild.is === 'kept') return { [keptNote]: rebuild.why };
+  return {
+    rebuild: `${rebuild.why}, so the database starts afresh and loses its data`,
+    ...(rebuild.parentUnread && { 'parent not read': `${rebuild.parentUnread}, so only its git branch was checked` }),
+  };
 }

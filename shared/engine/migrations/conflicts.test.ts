@@ -333,7 +333,9 @@ test('an edit keeps the database if the parent has the migration under another n
   };
   expect(judge({ '5_b.sql': 'a' })).not.toHaveProperty('rebuild');
   expect(judge({ '5_b.sql': 'a' }).onSameDatabase?.do).toBe('refuse');
-  expect(judge({ '5_b.sql': 'other', '6_c.sql': 'a' }).rebuild).toBe('2_b.sql was edited');
+  expect(judge({ '5_b.sql': 'other', '6_c.sql': 'a' }).rebuild).toMatchObject([
+    { is: 'edited', now: { name: '2_b.sql' } },
+  ]);
 });
 
 test('a renumbered Django migration is recognized although its dependencies differ', () => {

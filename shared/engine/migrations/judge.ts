@@ -40,7 +40,7 @@ export interface Situation extends Histories {
 
 export interface Judgement extends Pick<HistoryCheck, 'onSameDatabase' | 'onNewDatabase'> {
   /** Why the database should be rebuilt. */
-  readonly rebuild?: string;
+  readonly rebuild?: readonly Conflict[];
 }
 
 export function judgeHistory(given: Situation): Judgement {
@@ -96,7 +96,7 @@ function judgeConflicts(situation: Situation): Judgement {
   // mutation-point: migrations.only-previews
   if (obstacle !== undefined || isRequested(situation)) return judged;
   if (situation.stranded.length > 0) return { ...judged, onSameDatabase: needsAllLines(situation, own) };
-  return { ...judged, rebuild: describeConflicts(own) };
+  return { ...judged, rebuild: own };
 }
 
 function needsAllLines({ line, stranded }: Situation, conflicts: readonly Conflict[]): HistoryFinding {

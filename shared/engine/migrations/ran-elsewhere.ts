@@ -1,5 +1,4 @@
 /** What follows when the database had already run a new migration, perhaps with other text. */
-import { posix } from 'node:path';
 import type { Problem } from '../../errors/error.ts';
 import type { CommandAttempt, CommandEntry } from '../../model/ledger/command-entry.ts';
 import { migrationsChanged } from '../../model/ledger/migration-record.ts';
@@ -7,7 +6,7 @@ import type { Run } from '../../model/run/run.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { pairMigrations } from './conflicts.ts';
 import { newestPaths } from './path-list.ts';
-import { shortDigest, unpackMigrations } from './record.ts';
+import { slotsOf, unpackMigrations } from './record.ts';
 import { withMarked } from './unrecorded.ts';
 
 interface Attempts {
@@ -29,11 +28,11 @@ export function ranElsewhereWarnings(
   const current = unpackMigrations(begun.migrations);
   const known = pairMigrations(current, earlier?.migrations ? unpackMigrations(earlier.migrations) : []);
   const added = new Set(current.filter((one) => !one.isInherited && !known.has(one)).map((one) => one.id + one.folder));
-  const paths = recordedEarlier.filter((path) => added.has(shortDigest(posix.basename(path)) + posix.dirname(path)));
+  const paths = recordedEarlier.filter((path) => slotsOf(path).some((slot) => added.has(slot)));
   if (paths.length === 0) return [];
   const message = `Line ${line} did not apply ${newestPaths(paths)}, which the migration tool’s table already listed.`;
   const hint =
-    'This database or its parent ran a file of that name earlier. If the file has changed since, put the change in a new migration.';
+    'This database or its parent ran a file with that name or version earlier. If this one differs, put the change in a new migration.';
   return [migrationsChanged('warn', message, hint).problem];
 }
 

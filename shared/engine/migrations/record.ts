@@ -4,6 +4,7 @@
  * A file with a `doubt` has that doubt's mark in the middle instead, and an inherited one has `^`.
  */
 
+import { posix } from 'node:path';
 import { sha256 } from '../../json/sha256.ts';
 import type { MigrationRecord } from '../../model/ledger/migration-record.ts';
 
@@ -61,4 +62,10 @@ export function unpackMigrations({ folders, names }: MigrationRecord): RecordedM
       doubt: doubts.find((one) => doubtMarks[one] === state),
     })),
   );
+}
+
+/** The `id` and `folder`, joined, that a file can have. A Prisma migration's name includes its own folder. */
+export function slotsOf(path: string): string[] {
+  const folder = posix.dirname(path);
+  return [folder, posix.dirname(folder)].map((one) => shortDigest(posix.relative(one, path)) + one);
 }

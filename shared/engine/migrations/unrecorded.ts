@@ -7,7 +7,7 @@ import type { Run } from '../../model/run/run.ts';
 import { recreateCommand } from '../inspect/recreate-advice.ts';
 import { pathOf } from './conflicts.ts';
 import { newestPaths } from './path-list.ts';
-import { packMigrations, type RecordedMigration, shortDigest, unpackMigrations } from './record.ts';
+import { packMigrations, type RecordedMigration, slotsOf, unpackMigrations } from './record.ts';
 
 const maxShown = 3;
 const toolHints: Readonly<Record<string, string>> = {
@@ -43,7 +43,7 @@ export function withMarked(
 ): CommandEntry {
   const { begun } = entry;
   if (!begun?.migrations || paths.length === 0) return entry;
-  const keys = new Set(paths.map((path) => shortDigest(posix.basename(path)) + posix.dirname(path)));
+  const keys = new Set(paths.flatMap(slotsOf));
   const marked = unpackMigrations(begun.migrations).map(
     (one): RecordedMigration => (keys.has(one.id + one.folder) ? { ...one, ...mark } : one),
   );

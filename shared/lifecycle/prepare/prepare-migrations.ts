@@ -3,10 +3,11 @@
  * this one compares files, the database's job decides on a rebuild, and the command's job refuses a database that stayed.
  */
 
-import { findConflicts, pairMigrations, sharedWith } from '../../engine/migrations/conflicts.ts';
+import { describeConflicts, findConflicts, pairMigrations, sharedWith } from '../../engine/migrations/conflicts.ts';
 import { type Judgement, judgeHistory } from '../../engine/migrations/judge.ts';
 import { declaredFiles, findUnreadable, listMigrations, type Migration } from '../../engine/migrations/list.ts';
 import type { Histories, ParentHistory } from '../../engine/migrations/parent-changes.ts';
+import { packTableKeys, parentQuery } from '../../engine/migrations/parent-keys.ts';
 import { isDefinite, packMigrations, type RecordedMigration } from '../../engine/migrations/record.ts';
 import {
   fakedWarning,
@@ -123,17 +124,20 @@ async function checkLine(context: Context, spec: LineSpec, command: CommandLine)
   const attempt = findAttempt(context, spec, line);
   const ran = attempt ? await migrationsOf(line, attempt) : [];
   const earlier = { ran: ran ?? [], copied: attempt?.migrations?.copied };
-  const { rebuild: because, database, parent, ...judged } = await judgeLine(context, spec, line, earlier);
+  const { rebuild: causes, database, parent, ...judged } = await judgeLine(context, spec, line, earlier);
   const times = attempt?.migrations?.latestTimes;
   const findings = withSkipped(judged, spec, line, earlier.ran, times);
   const packed = recordOf(context, line.current, earlier.ran, parent);
   if (!packed) return { gap: `${line.current.length} are too many to record. Squash the oldest` };
-  const isNewCopy = !attempt || because !== undefined || run.request.options.recreate?.some((id) => id === database);
+  const isNewCopy = !attempt || causes !== undefined || run.request.options.recreate?.some((id) => id === database);
   const record = {
     ...withCopied(packed, line, isNewCopy ? parent?.atTip.map(({ id }) => id) : earlier.copied),
     ...definedFields({ latestTimes: latestTimesOf(line.current, isNewCopy ? undefined : times) }),
   };
   const ranOn = attempt && { resources: attempt.resources, ...definedFields({ addresses: attempt.addresses }) };
+  const sources = { ...line, ofParent: parent?.atTip ?? [], recorded: attempt?.migrations?.tableKeys };
+  const request = causes &&
+    ranOn && { because: describeConflicts(causes), parent: parentQuery(sources, causes), ranOn };
   const hasNone = ran !== undefined && ![...line.current, ...ran].some(isDefinite);
   return {
     // A mistyped folder must not erase the record.
@@ -144,7 +148,7 @@ async function checkLine(context: Context, spec: LineSpec, command: CommandLine)
       nestedWarning(spec.id, line.current),
       fakedWarning(spec.id, command.run),
     ].flatMap((one) => one ?? []),
-    ...(because !== undefined && ranOn && { rebuild: { because, ranOn, ownRuns: await ownRunsOf(context, database) } }),
+    ...(request && { rebuild: { ...request, ownRuns: await ownRunsOf(context, database) } }),
     ...(hasNone && files.length > 0 && { gap: 'no file in `migrations` is named like a migration' }),
     ...(!ran && { gap: 'the files of its last run are unknown. Its history starts with this commit' }),
   };
@@ -201,11 +205,14 @@ function recordOf(
     isInherited: inherited.has(one) || known.get(one)?.isInherited === true,
   }));
   const kept = new Set(known.values());
+  const isPreview = whyNoPreview(context) === undefined;
   // A database that is never rebuilt remembers a reverted migration, so its tool would skip it if it came back.
-  const gone = (whyNoPreview(context) === undefined ? [] : ran)
+  const gone = (isPreview ? [] : ran)
     .filter((one) => !kept.has(one) && (isDefinite(one) || one.doubt === 'gone') && !one.isUncertain)
     .map((one): RecordedMigration => ({ ...one, doubt: 'gone' }));
-  return packMigrations([...gone, ...present]) ?? packMigrations(present.filter(isDefinite));
+  const packed = packMigrations([...gone, ...present]) ?? packMigrations(present.filter(isDefinite));
+  const own = isPreview ? present.filter((one) => !one.isInherited) : [];
+  return packed && { ...packed, ...definedFields({ tableKeys: packTableKeys(context.tree, own) }) };
 }
 
 const maxCopied = 200;

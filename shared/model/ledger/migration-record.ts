@@ -1,4 +1,6 @@
 import type { Problem } from '../../errors/error.ts';
+import { sha256 } from '../../json/sha256.ts';
+import type { MigrationTool } from '../../ports/migration-history.ts';
 
 /** The migrations that a command was given. `engine/migrations/record.ts` owns the format. */
 export interface MigrationRecord {
@@ -10,6 +12,19 @@ export interface MigrationRecord {
   readonly copied?: readonly string[];
   /** By folder: the highest `when` that Drizzle's journal has had in a run on this database. */
   readonly latestTimes?: Readonly<Record<string, number>>;
+  /** For a preview's newest own migrations: the {@link historyKey}s under which a tool's table would list each. */
+  readonly tableKeys?: Readonly<Record<string, readonly string[]>>;
+}
+
+/** Stands for a row of a migration tool's table. */
+export const historyKey = (tool: MigrationTool, key: string): string => sha256(`${tool} ${key}`).slice(0, 10);
+
+/** What to look for in the parent's table, as {@link historyKey}s. */
+export interface ParentQuery {
+  /** The parent has run the file if it has one of its keys. */
+  readonly files: readonly { readonly path: string; readonly keys: readonly string[] }[];
+  /** The commit's Alembic revisions. */
+  readonly revisions: readonly string[];
 }
 
 /** What tells the database that a command ran on from a later one. */
@@ -51,6 +66,7 @@ export interface HistoryCheck {
 /** Asks a database line to recreate its database, if that is still the one in `ranOn`. */
 export interface RebuildRequest {
   readonly because: string;
+  readonly parent?: ParentQuery;
   /** The runs that created the line's databases and have a receipt in this scope. A job cannot read receipts. */
   readonly ownRuns?: readonly string[];
   readonly ranOn: DatabaseMarks;

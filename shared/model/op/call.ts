@@ -55,6 +55,8 @@ export interface OpCall {
   readonly keepsVariables?: true;
   /** Requests go to the simulator, which may need to be told what a real account would already hold. */
   readonly simulated?: true;
+  /** A variable replaces the provider's API address. */
+  readonly redirected?: true;
   /** For `apply` in a preview: up to 64 characters to store with a new resource, which prove its owner if the state is lost. */
   markFor?(key: string): string;
   now(): number;

@@ -1,6 +1,8 @@
 import { orUndefined } from '../../errors/or-undefined.ts';
 import type { Params } from '../config/plan.ts';
 import type { OpCall } from './call.ts';
+import type { Outputs } from './resource.ts';
+import type { ResolvedParams } from './value.ts';
 
 /** Where a PostgreSQL connection string leads. It holds no password. */
 export interface DatabaseAddress {
@@ -21,6 +23,8 @@ export interface DatabaseOp {
   locate(server: string, call: OpCall): Promise<DatabaseLocation | undefined>;
   /** Why the resource must not be rebuilt, such as `is protected`. Without this, none is. Writes nothing. */
   whyKept?(id: string, call: OpCall): Promise<string | undefined>;
+  /** A connection string to the database that a new resource would copy, if it has one. Writes nothing. */
+  parentUrl?(params: ResolvedParams, outputs: Outputs, call: OpCall): Promise<string | undefined>;
   /** The key of the resource whose rows a new one starts with, if the line names it. Pure. */
   copiedKey?(params: Params): string | undefined;
 }

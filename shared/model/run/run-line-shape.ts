@@ -58,7 +58,12 @@ const spec = record(
         history: isPlainMap,
       },
     ),
-    rebuilds: listOf(record({ because: text, ranOn: record({ resources: textMap }) }, { ownRuns: texts })),
+    rebuilds: listOf(
+      record(
+        { because: text, ranOn: record({ resources: textMap }) },
+        { ownRuns: texts, parent: record({ files: listOf(record({ path: text, keys: texts })), revisions: texts }) },
+      ),
+    ),
     passed: text,
     codeFiles: text,
     commit: text,

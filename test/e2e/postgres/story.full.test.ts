@@ -76,7 +76,14 @@ describe.skipIf(lacksPostgres('the PostgreSQL story'))('the PostgreSQL story', (
     expect(new URL(String(variable())).search).toBe(new URL(first).search);
     expect(await names(String(variable()), 'products')).toEqual(['sample']);
 
-    // The tool would skip an edited migration, so the database is rebuilt.
+    // The tool would skip an edited migration. The data stays while production's table lists it, which git cannot show.
+    await query(production, "CREATE TABLE pgmigrations (id, name, run_on) AS VALUES (1, '1700000000002_price', now())");
+    const kept = await host.push(migration('1700000000002_price', 'ALTER TABLE products ADD price bigint'));
+    expect(kept, kept.text).toMatchObject({ status: 'failed', lines: { db: 'unchanged' } });
+    expect(kept.text).toMatch(/entry\s+for\s+\S+price/);
+    await query(production, 'DROP TABLE pgmigrations');
+
+    // Otherwise the database is rebuilt.
     const edited = await host.push(migration('1700000000002_price', 'ALTER TABLE products ADD price numeric'));
     expect(edited, edited.text).toMatchObject({ status: 'complete', lines: { db: 'applied', seed: 'applied' } });
     const preview = String(variable());

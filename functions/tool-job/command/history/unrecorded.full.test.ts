@@ -20,6 +20,7 @@ const alembic = {
   'a/migrations/a.py': 'revision = "a"\ndown_revision = None',
   'a/migrations/b.py': 'revision = "b"\ndown_revision = "a"',
 };
+const plain = { 'a/migrations/001_a.sql': '', 'a/migrations/002_b.sql': '' };
 const scripts = { 'a/migrations/1_a.ts': '', 'a/migrations/2_b.ts': '', 'b/migrations/1_other_tool.sql': '' };
 
 describe.skipIf(lacksPostgres('the check of history tables'))('after a migration', () => {
@@ -65,6 +66,19 @@ describe.skipIf(lacksPostgres('the check of history tables'))('after a migration
       "(id, name, batch, migration_time) AS VALUES (1, '1_a.js', 1, now())",
       'a/migrations/2_b.ts',
     ],
+    [
+      'goose, after a rollback',
+      plain,
+      '(id, version_id, is_applied, tstamp) AS VALUES (1, 1, true, now()), (2, 2, true, now()), (3, 2, false, now())',
+      'a/migrations/002_b.sql',
+    ],
+    ['Supabase', plain, "(version, statements) AS VALUES ('001', 'CANARY')", 'a/migrations/002_b.sql'],
+    [
+      'Prisma, after a failure',
+      { 'a/migrations/1_a/migration.sql': '', 'a/migrations/2_b/migration.sql': '' },
+      "(migration_name, finished_at, rolled_back_at) AS VALUES ('1_a', now(), null), ('2_b', null, now())",
+      'a/migrations/2_b/migration.sql',
+    ],
     ['Alembic', alembic, "(version_num) AS VALUES ('a')", 'a/migrations/b.py'],
     ['node-pg-migrate', scripts, "(id, name, run_on) AS VALUES (1, '2_b', now())", 'a/migrations/1_a.ts'],
     [
@@ -93,6 +107,21 @@ describe.skipIf(lacksPostgres('the check of history tables'))('after a migration
     const table = "(id, name, run_on) AS VALUES (1, '1_a', now() - interval '1 h'), (2, '2_b', now() + interval '1 h')";
     await query(sim.urlOf('main'), `DROP TABLE IF EXISTS "Own name"; CREATE TABLE "Own name" ${table}`);
     expect(await run(scripts, sim.urlOf('main'))).toMatchObject({ recordedEarlier: ['a/migrations/1_a.ts'] });
+  });
+
+  test('a Drizzle row with another hash was there before', async () => {
+    const table = `(id, hash, created_at) AS VALUES (1, '${sha256('SELECT 3')}', 3), (2, 'CANARY', 4)`;
+    await query(sim.urlOf('main'), `DROP TABLE IF EXISTS "Own name"; CREATE TABLE "Own name" ${table}`);
+    expect(await run(drizzle, sim.urlOf('main'))).toMatchObject({ recordedEarlier: ['a/migrations/4.sql'] });
+  });
+
+  test('a table with only a version counts if it is named like Rails’s', async () => {
+    const url = sim.urlOf('main');
+    await query(url, `DROP TABLE IF EXISTS "Own name"; CREATE TABLE "Own name" (version) AS VALUES ('1')`);
+    expect(await run(plain, url)).not.toHaveProperty('unrecorded');
+    await query(url, 'ALTER TABLE "Own name" RENAME TO schema_migrations');
+    expect(await run(plain, url)).toMatchObject({ unrecorded: ['a/migrations/002_b.sql'] });
+    await query(url, 'DROP TABLE schema_migrations');
   });
 
   test('Alembic’s table may have more columns', async () => {

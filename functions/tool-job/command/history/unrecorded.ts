@@ -1,12 +1,12 @@
 import { join } from 'node:path';
+import { skippedRevisions } from '../../../../shared/engine/migrations/alembic.ts';
 import { declaredFiles, fileOf, listMigrations, type Migration } from '../../../../shared/engine/migrations/list.ts';
 import { isDefinite } from '../../../../shared/engine/migrations/record.ts';
+import { drizzleHash, drizzleTime, historyTables } from '../../../../shared/engine/migrations/tables.ts';
 import type { SourceTree } from '../../../../shared/iac/checkout/tree.ts';
 import type { CommandWork } from '../../../../shared/model/iac/command-work.ts';
+import type { History } from '../../../../shared/ports/migration-history.ts';
 import type { JobContext } from '../../driver/driver.ts';
-import { skippedRevisions } from './alembic.ts';
-import type { History } from './read-history.ts';
-import { alembicTable, historyTables } from './tables.ts';
 
 interface Comparison {
   /** The paths of the migrations that the table lacks. */
@@ -19,11 +19,11 @@ interface Comparison {
 export async function compareWithTable(
   job: JobContext<CommandWork>,
   tree: SourceTree,
+  url: string,
   startedAt: number,
 ): Promise<Comparison> {
-  const { migrations, connectsTo = [], command, root } = job.work;
-  const [url = '', ...others] = new Set(connectsTo.map((name) => command.environment[name]));
-  if (!migrations || others.length > 0 || !/^postgres(ql)?:/.test(url)) return {};
+  const { migrations, root } = job.work;
+  if (!migrations) return {};
   const history = await readOrWarn(job, url, startedAt);
   if (!history) return {};
   const line = { path: root.path, migrations };
@@ -32,7 +32,7 @@ export async function compareWithTable(
   const byFolder = [...Map.groupBy(definite, ({ folder }) => folder).values()].map((own) =>
     missingFrom(history, tree, own),
   );
-  const revisions = skippedRevisions(tree, all, history.get(alembicTable)?.keys() ?? []);
+  const revisions = skippedRevisions(tree, all, history.get('alembic')?.keys() ?? []);
   const missing = [...byFolder, revisions].flatMap((some = []) => some.map(fileOf));
   const isKnown = revisions !== undefined || (byFolder.length > 0 && !byFolder.includes(undefined));
   const recordedEarlier = definite.filter((one) => wasRecordedEarlier(history, tree, one)).map(fileOf);
@@ -43,8 +43,11 @@ export async function compareWithTable(
 }
 
 function wasRecordedEarlier(history: History, tree: SourceTree, one: Migration): boolean {
+  const drizzle = history.get('drizzle');
+  // Drizzle does not record when a file ran, but another hash shows that this command did not run it.
+  if (drizzle?.has(drizzleTime(one)) && one.ifLate === 'skipped') return !drizzle.has(drizzleHash(tree, one));
   const rows = historyTables.flatMap((table) =>
-    table.keysOf(tree, one).flatMap((key) => history.get(table)?.get(key) ?? []),
+    table.keysOf(tree, one).flatMap((key) => history.get(table.tool)?.get(key) ?? []),
   );
   return rows.length > 0 && rows.every((isEarly) => isEarly);
 }
@@ -55,7 +58,10 @@ async function readOrWarn(
   startedAt: number,
 ): Promise<History | undefined> {
   // Most jobs need neither the driver nor TLS.
-  const [{ readHistory }, { addressFor }] = await Promise.all([import('./read-history.ts'), import('./address.ts')]);
+  const [{ readHistory }, { addressFor }] = await Promise.all([
+    import('../../../../shared/platform/postgres/read-history.ts'),
+    import('./address.ts'),
+  ]);
   try {
     const address = addressFor(url, join(source, work.root.path), { ...inherited, ...work.command.environment });
     return await readHistory(address, ending, startedAt);
@@ -76,7 +82,7 @@ async function readOrWarn(
  */
 function missingFrom(history: History, tree: SourceTree, folder: readonly Migration[]): Migration[] | undefined {
   const tables = historyTables.flatMap((table) => {
-    const keys = history.get(table);
+    const keys = history.get(table.tool);
     if (!keys) return [];
     const has = (one: Migration): boolean => table.keysOf(tree, one).some((key) => keys.has(key));
     return { has, expected: new Set(table.expected(tree, folder, has)) };

@@ -10,6 +10,7 @@ import { withoutCredentials } from '../../../../../shared/redact/credentials.ts'
 import { createRedactor } from '../../../../../shared/redact/redactor.ts';
 import type { Ports } from '../../../../../shared/runtime/ports.ts';
 import type { Keys } from '../../../../../shared/secrets/key-ring.ts';
+import { readHistory } from '../../../../runtime/read-history.ts';
 import { createOpBinder } from '../../../../runtime/settings.ts';
 import { ciFacts, hostRepositoryId, inCi } from '../../../checkout/ci-variables.ts';
 import { policyInWorkingTree } from '../../../checkout/listed-plans.ts';
@@ -79,6 +80,7 @@ export async function openJobPorts(
     keys,
     tools,
     machine,
+    readHistory,
     fetchFor: network.fetchFor,
     // mutation-point: sim.working-policy
     codeHost: sim ? simulatedCodeHost(codeHost, gitFolder) : codeHost,

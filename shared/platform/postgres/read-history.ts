@@ -1,19 +1,17 @@
-import type { PostgresAddress } from '../../../../shared/platform/postgres/address.ts';
-import { logIn } from '../../../../shared/platform/postgres/client.ts';
-import { alembicTable, historyTables, type TableShape } from './tables.ts';
+import type { History, MigrationTool } from '../../ports/migration-history.ts';
+import type { PostgresAddress } from './address.ts';
+import { logIn } from './client.ts';
+import { tableShapes } from './history-tables.ts';
 
 const timeoutMs = 15_000;
 const maxRows = 50_000;
 
 const tablesWithColumns = `
   SELECT attrelid::regclass::text AS name FROM pg_attribute JOIN pg_class ON pg_class.oid = attrelid
-  WHERE relkind = 'r' AND attnum > 0 AND NOT attisdropped
+  WHERE relkind = 'r' AND relname LIKE $3 AND attnum > 0 AND NOT attisdropped
     AND has_schema_privilege(relnamespace, 'USAGE') AND has_table_privilege(attrelid, 'SELECT')
   GROUP BY attrelid, relname HAVING array_agg(attname::text ORDER BY attnum) = $1
     OR (relname = $2 AND array_agg(attname::text) @> $1)`;
-
-/** The keys in each kind of history table that a database has, and whether each is older than the command. */
-export type History = ReadonlyMap<TableShape, ReadonlyMap<string, boolean>>;
 
 /** Some tools use the server's clock, and others the job's. */
 const startOnBothClocks = (startedAt: number): string =>
@@ -25,20 +23,28 @@ export async function readHistory(address: PostgresAddress, ending: AbortSignal,
   const client = await logIn(address, signal);
   signal.addEventListener('abort', () => client.connection.stream.destroy());
   try {
-    const found = new Map<TableShape, Map<string, boolean>>();
-    for (const table of [...historyTables, alembicTable]) {
-      const tables = await client.query<{ name: string }>(tablesWithColumns, [table.columns, table.usualName]);
+    await client.query('BEGIN READ ONLY');
+    // A query that waits for a lock would otherwise outlive its connection.
+    await client.query(`SET LOCAL statement_timeout = ${timeoutMs}`);
+    const found = new Map<MigrationTool, Map<string, boolean>>();
+    for (const table of tableShapes) {
+      const tables = await client.query<{ name: string }>(tablesWithColumns, [
+        table.columns,
+        table.usualName,
+        table.nameLike ?? '%',
+      ]);
       if (tables.rows.length === 0) continue;
       const isEarly = table.time ? `${table.time}::timestamptz < ${startOnBothClocks(startedAt)}` : 'false';
       const selects = tables.rows.map(
-        ({ name }) => `SELECT (${table.keys})::text AS key, (${isEarly}) IS TRUE AS early FROM ${name}`,
+        ({ name }) =>
+          `SELECT (${table.keys})::text AS key, (${isEarly}) IS TRUE AS early FROM ${name} WHERE ${table.applied?.(name) ?? 'true'}`,
       );
       const { rows } = await client.query<{ key: string; early: boolean }>(
         `${selects.join(' UNION ')} LIMIT ${maxRows}`,
       );
       if (rows.length === maxRows) throw Object.assign(new Error('The table is too long.'), { code: 'too many rows' });
       const recent = new Set(rows.filter(({ early }) => !early).map(({ key }) => key));
-      found.set(table, new Map(rows.map(({ key }) => [key, !recent.has(key)])));
+      found.set(table.tool, new Map(rows.map(({ key }) => [key, !recent.has(key)])));
     }
     return found;
   } finally {

@@ -1,7 +1,8 @@
 /** Alembic records only its latest revisions. The others have run if one of those descends from them. */
-import { contentOf, fileOf, type Migration } from '../../../../shared/engine/migrations/list.ts';
-import { isDefinite } from '../../../../shared/engine/migrations/record.ts';
-import type { SourceTree } from '../../../../shared/iac/checkout/tree.ts';
+
+import type { SourceTree } from '../../iac/checkout/tree.ts';
+import { contentOf, fileOf, type Migration } from './list.ts';
+import { isDefinite } from './record.ts';
 
 interface Revision {
   readonly id: string;
@@ -21,6 +22,17 @@ export function skippedRevisions(
   // A subfolder may be an archive, so its revisions count only if they continue the history.
   const expected = own.filter(({ file, parents = [] }) => isDefinite(file) || parents.some((id) => ran.has(id)));
   return expected.filter(({ id }) => !ran.has(id)).map(({ file }) => file);
+}
+
+export const revisionsOf = (tree: SourceTree, files: readonly Migration[]): string[] =>
+  files.flatMap((file) => revisionIn(tree, fileOf(file))).map(({ id }) => id);
+
+/** The revisions of `files`, and those among `all` that descend from them. */
+export function revisionsFrom(tree: SourceTree, all: readonly Migration[], files: readonly Migration[]): string[] {
+  const found = new Set(revisionsOf(tree, files));
+  const revisions = found.size > 0 ? all.flatMap((file) => revisionIn(tree, fileOf(file))) : [];
+  for (const earlier of found) for (const { id, parents } of revisions) if (parents?.includes(earlier)) found.add(id);
+  return [...found];
 }
 
 /** Searches the whole commit, because another line's revisions may share the database. */

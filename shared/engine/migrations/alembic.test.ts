@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { listMigrations } from '../../../../shared/engine/migrations/list.ts';
-import { sourceTree } from '../../../../shared/iac/checkout/tree.ts';
+import { sourceTree } from '../../iac/checkout/tree.ts';
 import { skippedRevisions } from './alembic.ts';
+import { listMigrations } from './list.ts';
 
 const revision = (id: string, down: string): string => `revision: str = '${id}'\r\ndown_revision: str | None = ${down}`;
 

@@ -1,0 +1,83 @@
+import { expect, test } from 'vitest';
+import { neonDatabases } from '../../adapters/neon/databases.ts';
+import { sourceTree } from '../../iac/checkout/tree.ts';
+import { sha256 } from '../../json/sha256.ts';
+import { findConflicts } from '../migrations/conflicts.ts';
+import { listMigrations } from '../migrations/list.ts';
+import { packTableKeys, parentQuery } from '../migrations/parent-keys.ts';
+import type { InspectContext } from './context.ts';
+import { askParent } from './parent-table.ts';
+
+type Files = Record<string, string>;
+type Change = [before: Files, after: Files, onMain?: Files];
+
+function commit(texts: Files) {
+  const files = Object.entries(texts).map(([path, text]) => ({ path: `m/${path}`, body: Buffer.from(text) }));
+  const tree = sourceTree({ files, gaps: [] });
+  return { tree, current: listMigrations(tree, tree.files.keys()) };
+}
+
+function ask([before, after, onMain = {}]: Change, readHistory: () => unknown, host = 'parent', options = {}) {
+  const [ran, now] = [commit(before), commit(after)];
+  const sources = { ...now, ofParent: commit(onMain).current, recorded: packTableKeys(ran.tree, ran.current) };
+  const parent = parentQuery(sources, findConflicts(now.current, ran.current));
+  const job = {
+    ports: { readHistory, timing: { httpTimeout: 1 } },
+    op: { databases: { ...neonDatabases, parentUrl: () => `postgresql://app:CANARY@${host}/shop` } },
+    call: { redirected: true },
+    line: { spec: { id: 'db', rebuilds: [{ parent }] } },
+    run: { request: { options }, plan: { path: 'release.plan.yaml' }, environment: 'preview', pullRequest: 1 },
+  };
+  return askParent(job as unknown as InspectContext, { url: 'postgresql://app@preview/shop' });
+}
+
+const edit = (path: string): Change => [{ [path]: 'old' }, { [path]: 'new' }];
+const drizzle = (tag: string, when: number, text: string): Files => ({
+  'meta/_journal.json': JSON.stringify({ entries: [{ tag, when }] }),
+  [`${tag}.sql`]: text,
+});
+const chain = (text: string): Files => ({
+  'a.py': 'revision = "a"\ndown_revision = None',
+  'b.py': `revision = "b"\ndown_revision = "a"\n${text}`,
+  'c.py': 'revision = "c"\ndown_revision = "b"',
+});
+
+test.each<[string, Change, string, string, string]>([
+  ['ran the edited file', edit('2_b.ts'), 'knex', '2_b', 'kept'],
+  ['ran only another file', edit('2_b.ts'), 'knex', '1_a', 'clear'],
+  ['has that number in another tool’s table', edit('2_b.ts'), 'goose', '2', 'clear'],
+  ['ran the edited folder', edit('2_b/migration.sql'), 'prisma', '2_b', 'kept'],
+  ['ran it in that app', edit('shop/migrations/2_b.py'), 'django', 'shop/2_b', 'kept'],
+  ['ran it in another app', edit('shop/migrations/2_b.py'), 'django', 'blog/2_b', 'clear'],
+  ['ran the removed file', [{ '02_b.sql': '' }, {}], 'goose', '2', 'kept'],
+  ['took the file’s old number', [{ '2_b.sql': '' }, { '3_b.sql': '' }, { '2_a.sql': '' }], 'goose', '2', 'clear'],
+  ['took the number that it keeps', [{ '2_b.sql': '' }, { '2_b.sql': 'b' }, { '2_a.sql': '' }], 'goose', '2', 'kept'],
+  ['merged the new text', [{ '2_b.js': '' }, { '2_b.js': 'b' }, { '2_b.js': 'b' }], 'knex', '2_b', 'clear'],
+  ['ran the file after a new one', [{ '2_b.js': '' }, { '1_a.js': '', '2_b.js': '' }], 'knex', '2_b', 'kept'],
+  ['ran the old text renumbered', [drizzle('b', 2, 'old'), drizzle('c', 9, 'new')], 'drizzle', sha256('old'), 'kept'],
+  ['ran the text that stays', [drizzle('b', 2, 'old'), drizzle('c', 9, 'old')], 'drizzle', sha256('old'), 'clear'],
+  ['is before the edited revision', [chain('old'), chain('new')], 'alembic', 'a', 'clear'],
+  ['is after the edited revision', [chain('old'), chain('new')], 'alembic', 'c', 'kept'],
+  ['is at an unknown revision', [chain('old'), chain('new')], 'alembic', 'CANARY', 'kept'],
+])('a rebuild when the parent %s', async (_, change, tool, key, expected) => {
+  const answer = await ask(change, () => new Map([[tool, new Map([[key, false]])]]));
+  expect(answer.is).toBe(expected);
+  expect(JSON.stringify(answer)).not.toContain('CANARY');
+});
+
+const failing = (code?: string) => () => Promise.reject(Object.assign(new Error('CANARY'), { code }));
+
+test.each([
+  [undefined, 'kept'],
+  ['ECONNREFUSED', 'kept'],
+  ['53300', 'kept'],
+  ['28P01', 'unread'],
+])('a parent that fails with %s gives away nothing [SEC-980]', async (code, is) => {
+  expect(await ask(edit('1_a.sql'), failing(code))).toEqual({ is, why: expect.not.stringContaining('CANARY') });
+});
+
+test('the parent is left alone if a stand-in made up its address, or a person asks for the rebuild', async () => {
+  for (const host of ['ep-made-up.aws.neon.tech', 'preview'])
+    expect(await ask(edit('1_a.sql'), failing(), host)).toMatchObject({ is: 'unread' });
+  expect(await ask(edit('1_a.sql'), failing(), 'parent', { recreate: ['db'] })).toEqual({ is: 'clear' });
+});

@@ -1,0 +1,53 @@
+/** Reads the parent's migration table before a rebuild, because its git branch is only a guess at what it has run. */
+
+import { historyKey, type ParentQuery } from '../../model/ledger/migration-record.ts';
+import { databaseAddress, databasesIn } from '../../model/op/database.ts';
+import type { Outputs } from '../../model/op/resource.ts';
+import type { History } from '../../ports/migration-history.ts';
+import type { InspectContext } from './context.ts';
+import { recreateCommand } from './recreate-advice.ts';
+
+/** With `unread`, the git branch decides. */
+export type ParentAnswer = { readonly is: 'clear' } | { readonly is: 'unread' | 'kept'; readonly why: string };
+
+/** Network errors, and PostgreSQL's classes for a broken connection, a lack of resources and a restart. */
+const temporary = /^(?:no answer$|E(?:CONN|TIMEDOUT|PIPE|AI_AGAIN|NOTFOUND|HOST|NET)|08|53|55|57)/;
+
+/** Neither the parent's address nor a row leaves this function. */
+export async function askParent(job: InspectContext, outputs: Outputs): Promise<ParentAnswer> {
+  const { ports, op, call, params, line, run } = job;
+  const queries = (line.spec.rebuilds ?? []).flatMap(({ parent }) => parent ?? []);
+  const isRequested = run.request.options.recreate?.includes(line.spec.id);
+  if (!ports.readHistory || ports.simulated || isRequested || queries.length === 0) return { is: 'clear' };
+  const url = await op.databases?.parentUrl?.(params, outputs, call);
+  if (url === undefined || !isOtherServer(job, url, outputs)) return { is: 'unread', why: 'its address is unknown' };
+  const anyway = `To rebuild anyway and delete the data, run \`${recreateCommand([line.spec.id], run)}\``;
+  try {
+    const history = await ports.readHistory(url, ports.timing.httpTimeout / 2);
+    const [why] = queries.flatMap((query) => whyUseless(history, query) ?? []);
+    return why === undefined ? { is: 'clear' } : { is: 'kept', why };
+  } catch (error) {
+    const { code = 'no answer' } = error as NodeJS.ErrnoException;
+    if (!temporary.test(code)) return { is: 'unread', why: `the attempt failed (${code})` };
+    return { is: 'kept', why: `its parent’s migration table could not be read (${code}). Apply again. ${anyway}` };
+  }
+}
+
+/** A stand-in for the provider's API makes up the provider's host names, or gives all branches one address. */
+function isOtherServer({ op, call }: InspectContext, url: string, outputs: Outputs): boolean {
+  const parent = databaseAddress(url);
+  if (!parent || (call.redirected && op.databases?.serverOf(parent) !== undefined)) return false;
+  return !databasesIn(Object.values(outputs).join(' ')).some(
+    ({ host, port }) => host === parent.host && port === parent.port,
+  );
+}
+
+function whyUseless(history: History, { files, revisions }: ParentQuery): string | undefined {
+  const rows = new Set([...history].flatMap(([tool, keys]) => [...keys.keys()].map((key) => historyKey(tool, key))));
+  const ran = files.find(({ keys }) => keys.some((key) => rows.has(key)));
+  if (ran) return `its parent’s migration table already has an entry for ${ran.path}`;
+  const isAhead = revisions.length > 0 && history.get('alembic')?.size && !revisions.some((key) => rows.has(key));
+  return isAhead
+    ? 'its parent is at an Alembic revision that this commit lacks. Merge or rebase to get it, then apply again'
+    : undefined;
+}

@@ -1,0 +1,56 @@
+/** Works out which rows in the parent's migration table would make a rebuild useless. Pure. */
+
+import type { SourceTree } from '../../iac/checkout/tree.ts';
+import { historyKey, type MigrationRecord, type ParentQuery } from '../../model/ledger/migration-record.ts';
+import { revisionsFrom, revisionsOf } from './alembic.ts';
+import { type Conflict, pairMigrations, pathOf } from './conflicts.ts';
+import type { Migration } from './list.ts';
+import { isDefinite, type RecordedMigration, shortDigest } from './record.ts';
+import { drizzleHash, historyTables } from './tables.ts';
+
+const maxFiles = 30;
+
+const slotOf = ({ id, folder }: RecordedMigration): string => shortDigest(id + folder);
+const revisionKey = (id: string): string => historyKey('alembic', id);
+
+const keysOf = (tree: SourceTree, one: Migration): string[] => [
+  ...historyTables.flatMap((table) => table.keysOf(tree, one).map((key) => historyKey(table.tool, key))),
+  ...revisionsOf(tree, [one]).map(revisionKey),
+];
+
+/** For the record, because a later commit no longer has these files as they ran. @param own oldest first. */
+export function packTableKeys(tree: SourceTree, own: readonly Migration[]): MigrationRecord['tableKeys'] {
+  const newest = own.filter((one) => isDefinite(one) && !one.readers).slice(-maxFiles);
+  return newest.length > 0 ? Object.fromEntries(newest.map((one) => [slotOf(one), keysOf(tree, one)])) : undefined;
+}
+
+interface Sources {
+  readonly tree: SourceTree;
+  readonly current: readonly Migration[];
+  /** The migrations of the parent's git branch. */
+  readonly ofParent: readonly Migration[];
+  readonly recorded: MigrationRecord['tableKeys'];
+}
+
+export function parentQuery(sources: Sources, causes: readonly Conflict[]): ParentQuery {
+  const { tree, current, ofParent } = sources;
+  const inherited = pairMigrations(current, ofParent);
+  const texts = new Set(current.map((one) => historyKey('drizzle', drizzleHash(tree, one))));
+  const others = new Set(ofParent.flatMap((one) => keysOf(tree, one)));
+  const files = causes
+    .filter(({ now }) => !(now && inherited.has(now)))
+    .slice(0, maxFiles)
+    .map(({ is, ran }) => {
+      // A file that made way for one of the parent's had its version. One that stays would be skipped.
+      const counts = (key: string): boolean => !texts.has(key) && !(is === 'removed' && others.has(key));
+      return { path: pathOf(ran), keys: [...new Set(keysBehind(sources, ran))].filter(counts) };
+    });
+  return { files, revisions: revisionsOf(tree, current).map(revisionKey) };
+}
+
+function keysBehind({ tree, current, recorded }: Sources, ran: RecordedMigration): string[] {
+  const now = current.find((one) => one.id === ran.id && one.folder === ran.folder);
+  const files = now?.readers ?? (now ? [now] : []);
+  const asRun = recorded?.[slotOf(ran)] ?? files.flatMap((one) => keysOf(tree, one));
+  return [...asRun, ...revisionsFrom(tree, current, files).slice(0, maxFiles).map(revisionKey)];
+}

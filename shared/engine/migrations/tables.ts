@@ -1,0 +1,77 @@
+/** How each migration tool's table names a file. A tool can skip a file and still exit with 0. */
+import { posix } from 'node:path';
+import type { SourceTree } from '../../iac/checkout/tree.ts';
+import { sha256 } from '../../json/sha256.ts';
+import type { MigrationTool } from '../../ports/migration-history.ts';
+import { contentOf, fileOf, isDjangoMigration, type Migration } from './list.ts';
+
+/** Has a row for each migration. */
+interface HistoryTable {
+  readonly tool: MigrationTool;
+  /** The migration has run if the table has one of these. */
+  keysOf(tree: SourceTree, migration: Migration): string[];
+  /** Those of a folder's migrations that the table should have. */
+  expected(
+    tree: SourceTree,
+    folder: readonly Migration[],
+    isRecorded: (one: Migration) => boolean,
+  ): readonly Migration[];
+}
+
+const stemOf = ({ name }: Migration): string => name.replace(/(\.up)?\.\w+$/, '');
+
+/** Without the extension, because a tool may run compiled files. The table is another tool's if it has none of them. */
+const byName: Pick<HistoryTable, 'keysOf' | 'expected'> = {
+  keysOf: (_, one) => [stemOf(one), `${stemOf(one)}.up`],
+  expected: (_, folder, isRecorded) => (folder.some(isRecorded) ? folder : []),
+};
+
+/** goose and Rails store a number, and dbmate and Supabase keep its leading zeros. */
+const byVersion: typeof byName = {
+  ...byName,
+  keysOf(_, { name }) {
+    const [, written, number] = /^(0*(\d+))[^/]*\.(?:sql|go|rb)$/.exec(name) ?? [];
+    return written && number ? [...new Set([written, number])] : [];
+  },
+};
+
+export const drizzleHash = (tree: SourceTree, one: Migration): string =>
+  sha256(tree.files.get(fileOf(one))?.body ?? '');
+
+export const drizzleTime = ({ position }: Migration): string => String(Number(position));
+
+const drizzle: HistoryTable = {
+  tool: 'drizzle',
+  keysOf: (tree, one) =>
+    one.name.endsWith('.sql') ? [...(one.ifLate === 'skipped' ? [drizzleTime(one)] : []), drizzleHash(tree, one)] : [],
+  // A baseline records only the last of the migrations that it stands for.
+  expected: (_, folder, isRecorded) =>
+    folder.slice(folder.findIndex(isRecorded) + 1).filter(({ ifLate }) => ifLate === 'skipped'),
+};
+
+const django: HistoryTable = {
+  tool: 'django',
+  keysOf: (tree, one) =>
+    (one.name.endsWith('.py') ? appLabels(tree, posix.dirname(one.folder)) : []).map((app) => `${app}/${stemOf(one)}`),
+  expected: (tree, folder) =>
+    folder.filter((one) => one.folder.endsWith('/migrations') && isDjangoMigration(tree, one)),
+};
+
+export const historyTables: readonly HistoryTable[] = [
+  drizzle,
+  django,
+  { ...byName, tool: 'knex' },
+  { ...byName, tool: 'node-pg-migrate' },
+  { ...byName, tool: 'prisma', keysOf: (_, { name }) => (name.includes('/') ? [posix.dirname(name)] : []) },
+  { ...byVersion, tool: 'goose' },
+  { ...byVersion, tool: 'rails' },
+  { ...byVersion, tool: 'supabase' },
+];
+
+/** Django names an app after its folder, unless its AppConfig has a `label`. */
+function appLabels(tree: SourceTree, folder: string): string[] {
+  const code = ['apps.py', 'app.py', 'config.py', '__init__.py'].map((name) =>
+    contentOf(tree, posix.join(folder, name)),
+  );
+  return [posix.basename(folder), ...(code.join('\n').match(/(?<=\blabel\b[^=\n]*= *["'])\w+/g) ?? [])];
+}

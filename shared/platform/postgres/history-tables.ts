@@ -1,0 +1,49 @@
+/** The tables in which migration tools record what they have run. */
+import type { MigrationTool } from '../../ports/migration-history.ts';
+
+interface TableShape {
+  readonly tool: MigrationTool;
+  /** Identify the table, because its name and schema are configurable. */
+  readonly columns: readonly string[];
+  /** An SQL expression for the keys of a row. */
+  readonly keys: string;
+  /** The column that says when a row was written. */
+  readonly time?: string;
+  /** A table of this name may have more columns. */
+  readonly usualName?: string;
+  /** A LIKE pattern for the name, where the columns alone could be an application's. */
+  readonly nameLike?: string;
+  /** The condition for a row whose migration is applied. */
+  readonly applied?: (table: string) => string;
+}
+
+export const tableShapes: readonly TableShape[] = [
+  { tool: 'alembic', columns: ['version_num'], keys: 'version_num', usualName: 'alembic_version' },
+  { tool: 'django', columns: ['id', 'app', 'name', 'applied'], keys: "app || '/' || name", time: 'applied' },
+  { tool: 'drizzle', columns: ['id', 'hash', 'created_at'], keys: 'unnest(ARRAY[hash::text, created_at::text])' },
+  {
+    tool: 'goose',
+    columns: ['id', 'version_id', 'is_applied', 'tstamp'],
+    keys: 'version_id',
+    time: 'tstamp',
+    // Older releases record a rollback in a new row.
+    applied: (table) => `is_applied AND id IN (SELECT max(id) FROM ${table} GROUP BY version_id)`,
+  },
+  {
+    tool: 'knex',
+    columns: ['id', 'name', 'batch', 'migration_time'],
+    keys: "regexp_replace(name, '[.][a-z]+$', '')",
+    time: 'migration_time',
+  },
+  { tool: 'node-pg-migrate', columns: ['id', 'name', 'run_on'], keys: 'name', time: 'run_on' },
+  {
+    tool: 'prisma',
+    columns: ['migration_name', 'finished_at', 'rolled_back_at'],
+    usualName: '_prisma_migrations',
+    keys: 'migration_name',
+    time: 'finished_at',
+    applied: () => 'finished_at IS NOT NULL AND rolled_back_at IS NULL',
+  },
+  { tool: 'rails', columns: ['version'], keys: 'version', nameLike: '%migrations%' },
+  { tool: 'supabase', columns: ['version', 'statements'], keys: 'version', usualName: 'schema_migrations' },
+];
