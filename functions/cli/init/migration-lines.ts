@@ -107,7 +107,8 @@ function lineOf(migration: Migration, id: string, database: StarterDatabase, aft
       ),
       ...(server !== undefined && { connects_to: server }),
       ...(first !== undefined && { migrations: folders.length > 1 ? folders : first }),
-      ...(first !== undefined && tool.alsoWatches?.length && { when_changed: tool.alsoWatches }),
+      // A script's folder is a guess, so a migration elsewhere must start the line too.
+      ...(first !== undefined && tool.run.by === 'script' && { when_changed: ['**'] }),
       // These tools record what they have applied.
       ...(tool.run.by !== 'script' && { repeatable: true }),
     },

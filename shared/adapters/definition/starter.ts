@@ -114,8 +114,6 @@ export interface MigrationTool {
   readonly ownVariables?: ExpectedVariables;
   /** The folders that hold the migrations. */
   readonly migrations: readonly string[];
-  /** Other files whose changes can bring migrations. */
-  readonly alsoWatches?: readonly string[];
   /** What the user should know about its line. */
   readonly notes?: readonly string[];
   readonly refusal?: Refusal | undefined;

@@ -282,7 +282,7 @@ test('an installed Django app outside `migrations` gets a warning', () => {
   const [shop, blog] = ['shop/migrations/0001_a.py', 'apps/blog/migrations/0001_a.py'] as const;
   const settings = { 'settings.py': 'LOCAL_APPS = [\n "shop",\n "apps.blog.apps.BlogConfig",\n]' };
   const warning = (more: Files, declared: string[] = [shop]) =>
-    unlistedWarning('migrate', treeOf({ ...filled([shop, blog, 'manage.py'], ''), ...more }), declared)?.message;
+    unlistedWarning('migrate', treeOf({ ...filled([shop, blog, 'manage.py'], ''), ...more }), declared)[0]?.message;
   expect(warning(settings)).toContain('apps/blog/migrations');
   expect(warning(settings, [shop, blog])).toBeUndefined();
   expect(warning({ ...settings, 'apps/manage.py': '' })).toBeUndefined();
@@ -295,8 +295,8 @@ test.each([
   ['m/1_a.sql', '\\ir ../sql/a.sql'],
 ])('SQL that %s reads from outside `migrations` gets a warning', (path, text) => {
   const tree = treeOf({ [path]: text, ...filled(['sql/a.sql', 'sql/a.down.sql', 'seed.sql'], '') });
-  expect(unlistedWarning('migrate', tree, [path])?.message).toContain('in sql/a.sql, which');
-  expect(unlistedWarning('migrate', tree, [path, 'sql/a.sql'])).toBeUndefined();
+  expect(unlistedWarning('migrate', tree, [path])[0]?.message).toContain('in sql/a.sql, which');
+  expect(unlistedWarning('migrate', tree, [path, 'sql/a.sql'])).toEqual([]);
 });
 
 test('reverting a failed migration gets no advice to restore it', () => {

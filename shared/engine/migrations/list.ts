@@ -7,6 +7,7 @@ import { expand } from '../../iac/checkout/file-sets.ts';
 import { matchAcrossFolders } from '../../iac/checkout/possible-paths.ts';
 import { foldersUp, resolvePath, type SourceTree } from '../../iac/checkout/tree.ts';
 import type { CommandLine } from '../../model/op/kinds.ts';
+import { importsOf } from './imports.ts';
 import { filesReadBy } from './read-files.ts';
 import { isDefinite, type RecordedMigration, shortDigest } from './record.ts';
 
@@ -111,7 +112,8 @@ export function listMigrations(tree: SourceTree, paths: Iterable<string>, line?:
   const unclear = all
     .filter((path) => !known.has(path) && mayHaveRun(tree, path))
     .map((path): Migration => ({ ...unplaced(tree, path), doubt: 'unclear' }));
-  return [...known.values(), ...unclear].sort((a, b) =>
+  const imported = line ? listImported(tree, targetOf(tree, line.path), placed.filter(isDefinite), all) : [];
+  return [...known.values(), ...unclear, ...imported].sort((a, b) =>
     `${a.position} ${a.name}` < `${b.position} ${b.name}` ? -1 : 1,
   );
 }
@@ -196,6 +198,47 @@ function listReadFiles(tree: SourceTree, migrations: readonly Migration[], paths
     ...unplaced(tree, file),
     readers: own.map(({ reader }) => reader),
   }));
+}
+
+/** No real folder or file has this prefix, so an imported file is never taken for a migration of the same name. */
+const importedPrefix = './';
+const maxImported = 500;
+const dataFile = /(?<!\bpackage)\.(?:sql|[ct]sv|jsonl?|ya?ml|xml)$/i;
+
+export const isImported = ({ folder }: Pick<RecordedMigration, 'folder'>): boolean => folder === importedPrefix;
+
+/** The code and data outside `declared` that `migrations` load, nearest first. */
+function listImported(
+  tree: SourceTree,
+  root: string,
+  migrations: readonly Migration[],
+  declared: readonly string[],
+): Migration[] {
+  const data = [...tree.files.keys()].filter((path) => dataFile.test(path) && mayBeApplied(tree, path));
+  const own = new Set(declared.map((path) => targetOf(tree, path)));
+  const byPath = new Map(migrations.map((one) => [targetOf(tree, fileOf(one)), one]));
+  const reached = new Map([...byPath.keys()].map((path): [string, Migration[]] => [path, []]));
+  for (const path of reached.keys()) {
+    if (reached.size > own.size + maxImported) break;
+    const read = code.test(path) ? filesReadBy(path, contentOf(tree, path), data) : [];
+    for (const next of [...importsOf(tree, root, path), ...read]) {
+      const reader = /\.sql$/i.test(next) ? byPath.get(path) : undefined;
+      reached.set(next, (reached.get(next) ?? []).concat(reader ?? []));
+    }
+  }
+  return [...reached]
+    .filter(([path]) => !own.has(path))
+    .map(([path, readers]) => {
+      const name = `${importedPrefix}${path}`;
+      return {
+        ...unplaced(tree, path),
+        folder: importedPrefix,
+        name,
+        id: shortDigest(name),
+        doubt: 'unclear',
+        readers,
+      };
+    });
 }
 
 function listFolder(tree: SourceTree, folder: string, paths: readonly string[]): Migration[] {

@@ -1,8 +1,8 @@
 /** Finds migrations that either the line or its tool would overlook, because of where they are. */
 
 import { posix } from 'node:path';
-import type { SourceTree } from '../../iac/checkout/tree.ts';
-import { fileOf, listMigrations, type Migration } from './list.ts';
+import { matchPaths, type SourceTree } from '../../iac/checkout/tree.ts';
+import { contentOf, fileOf, listMigrations, type Migration } from './list.ts';
 import { isDefinite } from './record.ts';
 
 /** A migration in the same folder as declared ones, which a pattern such as `db/*.js` leaves out. */
@@ -20,6 +20,19 @@ export function findUnwatchedSibling(tree: SourceTree, files: readonly string[])
 const setAside = /\/[_.]*(?:seed|fixture|test|archive|old|backup|draft|manual|down|rollback|undo)[sd]?_*(?:\/|$)/i;
 const versionOf = ({ name }: Migration): string => /^\d+/.exec(name)?.[0] ?? '';
 const formOf = (one: Migration): string => `${versionOf(one).length}${posix.extname(one.name)}`;
+
+/** The migrations directly in a folder. Nothing vouches for that folder, so a name such as `404.js` is not enough. */
+export function migrationFilesIn(tree: SourceTree, folder: string): string[] {
+  if (setAside.test(`/${folder}`)) return [];
+  const paths = ['*', '*/migration.sql', '*/up.sql'].flatMap((pattern) => matchPaths(tree, folder, pattern));
+  const files = paths.filter((path) => tree.files.has(path));
+  return listMigrations(tree, files)
+    .filter(isDefinite)
+    .map(fileOf)
+    .filter(
+      (path) => /migrat|\.sql$/i.test(path) || /\bup ?[(:=,]|down_revision|Migration/.test(contentOf(tree, path)),
+    );
+}
 
 /** A file in a subfolder whose name continues the numbering of the migrations above it. */
 export function findNested(current: readonly Migration[]): Migration | undefined {

@@ -1,29 +1,54 @@
-/** The files outside its folders that decide which migrations a tool runs. A line with `migrations` watches them too. */
+/** The files that migration tools load without being told to. */
 
-import { expand } from '../../iac/checkout/file-sets.ts';
-import { matchAcrossFolders } from '../../iac/checkout/possible-paths.ts';
-import { resolvePath, type SourceTree } from '../../iac/checkout/tree.ts';
-import type { CommandLine } from '../../model/op/kinds.ts';
+import { posix } from 'node:path';
+import { findUp, packageFiles } from '../../iac/checkout/file-sets.ts';
+import { foldersUp, matchPaths, type SourceTree } from '../../iac/checkout/tree.ts';
+import { captured, filesAt } from './imports.ts';
 
-const ownSettings = [
+const usual = [
   ...['knexfile.*', 'drizzle.config.*', 'prisma.config.*', '.sequelizerc'],
-  ...['alembic.ini', 'alembic/env.py', 'migrations/env.py'],
+  ...['alembic.ini', 'alembic/env.py', 'migrations/env.py', 'manage.py', 'requirements/*.txt', 'config/database.yml'],
 ];
 
-/** Django also migrates installed packages. */
-const ofDjango = [
-  ...['settings.py', '*/settings.py', 'settings/*.py', '*/settings/*.py'],
-  ...['requirements*.txt', 'requirements/*.txt', 'pyproject.toml', 'uv.lock', 'poetry.lock', 'Pipfile.lock'],
+/** Names that are too common to count unless a command mentions their tool. */
+const byTool: readonly (readonly [RegExp, readonly string[]])[] = [
+  [/pg-migrate|sequelize/, ['config/*']],
+  [/manage\.py|django/, ['settings.py', '*/settings.py', 'settings/*.py', '*/settings/*.py']],
+  [/\bflask\b/, ['.flaskenv', 'app.py', 'wsgi.py', 'app/__init__.py', 'config.py']],
+  [/\b(?:rails|rake)\b/, ['Rakefile', 'config/application.rb', 'config/environments/*.rb', 'lib/tasks/*.rake']],
+  [/\bprisma\b/, ['schema.prisma', 'prisma/schema.prisma', 'prisma/.env']],
+  [/\bflyway\b/, ['flyway.conf', 'flyway.toml']],
 ];
 
-/** @param root the line's folder. */
-export function settingsFiles(tree: SourceTree, root: string, run: CommandLine['run']): string[] {
-  const find = (pattern: string): string[] =>
-    matchAcrossFolders(tree, root, pattern)
-      .flatMap((one) => expand(tree, one))
-      .filter((path) => tree.files.has(path));
-  const usual = [...ownSettings, ...(find('manage.py').length > 0 ? ofDjango : [])].flatMap(find);
-  const words = [run].flat().flatMap((text) => text.match(/[\w./-]+/g) ?? []);
-  const named = words.flatMap((word) => resolvePath(tree, root, word) ?? []).filter((path) => tree.files.has(path));
-  return [...usual, ...named];
+const otherLock = /^(?:(?:Gemfile|Pipfile)(?:\.lock)?|(?:pdm|deno|composer)\.lock|bun\.lockb|npm-shrinkwrap\.json)$/;
+const dotenv = /^\.env(?!.*\.(?:example|sample|template|dist)$)(?:\.|$)/;
+
+const matching = (tree: SourceTree, folder: string, patterns: readonly string[]): string[] =>
+  patterns.flatMap((pattern) => matchPaths(tree, folder, pattern)).filter((path) => tree.files.has(path));
+
+/** For any command in `folder`. Lock files count, because packages have migrations too. */
+export function usualSettings(tree: SourceTree, folder: string): string[] {
+  const above = findUp(tree, folder, (name) => otherLock.test(name) || dotenv.test(name));
+  return [...matching(tree, folder, usual), ...filesAt(tree, ['.'], [...packageFiles(tree, folder), ...above])];
+}
+
+export function toolSettings(tree: SourceTree, folder: string, command: string): string[] {
+  const ofDjango = captured(command, /manage\.py (\w+)/g).map((name) => `**/management/commands/${name}.py`);
+  const ofGo = captured(command, /\bgo run (?:-\S+ )*(\.[\w./-]*)/g).map((name) => `${name}/*.go`);
+  const patterns = byTool.flatMap(([tool, names]) => (tool.test(command) ? names : []));
+  return matching(tree, folder, [...patterns, ...ofDjango, ...ofGo]);
+}
+
+/** Alembic's env.py, or a SQL tool's config.toml, is beside the folder of migrations, or further up. */
+export function settingsBeside(tree: SourceTree, declared: readonly string[]): string[] {
+  const folders = new Set(declared.map((path) => posix.dirname(path)));
+  return [...folders].flatMap((folder) => filesAt(tree, foldersUp(folder), ['env.py', 'config.toml']).slice(0, 1));
+}
+
+/** Python first loads the packages around a module. A package of settings often picks its modules by a computed name. */
+export function pythonCompanions(tree: SourceTree, path: string): string[] {
+  if (!path.endsWith('.py')) return [];
+  const folder = posix.dirname(path);
+  const settings = posix.basename(folder) === 'settings' ? matching(tree, folder, ['**/*.py']) : [];
+  return [...filesAt(tree, foldersUp(folder), ['__init__.py']), ...settings];
 }

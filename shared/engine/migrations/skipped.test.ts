@@ -7,7 +7,7 @@ const treeOf = (paths: string[]) =>
   sourceTree({ files: paths.map((path) => ({ path, body: Buffer.from('') })), gaps: [] });
 
 test('a pattern that leaves out a migration of its folder gets a warning', () => {
-  const warning = (other: string) => unlistedWarning('migrate', treeOf(['m/1_a.js', other]), ['m/1_a.js'])?.message;
+  const warning = (other: string) => unlistedWarning('migrate', treeOf(['m/1_a.js', other]), ['m/1_a.js'])[0]?.message;
   expect(warning('m/2_b.cjs')).toContain('m/2_b.cjs, which `migrations` leaves out');
   expect(['m/helper.cjs', 'm/1_a.down.sql', 'other/2_b.js'].filter(warning)).toEqual([]);
 });
@@ -32,9 +32,14 @@ test('a command that only records migrations gets a warning', () => {
 test('a data file that a migration names outside its folder gets a warning', () => {
   const warning = (other: string) => {
     const files = ['m/1_a.js', other].map((path) => ({ path, body: Buffer.from(`load('../${other}')`) }));
-    return unlistedWarning('migrate', sourceTree({ files, gaps: [] }), ['m/1_a.js'])?.message;
+    return unlistedWarning('migrate', sourceTree({ files, gaps: [] }), ['m/1_a.js'])[0]?.message;
   };
   expect(warning('shop/fixtures/plans.json')).toContain('plans.json, which its migrations read');
   expect(warning('countries.csv')).toContain('countries.csv');
   expect(warning('config/config.json')).toBeUndefined();
+});
+
+test('one warning does not hide another', () => {
+  const files = ['m/1_a.js', 'm/2_b.cjs', 'a.csv'].map((path) => ({ path, body: Buffer.from('load("a.csv")') }));
+  expect(unlistedWarning('migrate', sourceTree({ files, gaps: [] }), ['m/1_a.js'])).toHaveLength(2);
 });

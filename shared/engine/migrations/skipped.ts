@@ -49,13 +49,14 @@ export function warnOfMissingPackage(
 }
 
 /** Not a finding, because a file that is left out on purpose must not keep `allow` rules from approving. */
-export function unlistedWarning(line: string, tree: SourceTree, files: readonly string[]): Problem | undefined {
-  return (
-    journalWarning(line, tree, files) ??
-    appWarning(line, tree, files) ??
-    outsideWarning(line, tree, files) ??
-    siblingWarning(line, tree, files)
-  );
+export function unlistedWarning(line: string, tree: SourceTree, files: readonly string[]): Problem[] {
+  return [journalWarning, appWarning, outsideWarning, siblingWarning].flatMap((find) => find(line, tree, files) ?? []);
+}
+
+export function undeclaredFolderWarnings(line: string, folders: readonly string[]): Problem[] {
+  if (folders.length === 0) return [];
+  const message = `Line ${line} does not detect edited migrations in ${newestPaths(folders, 3)}, which its command or settings name.`;
+  return [migrationsChanged('warn', message, 'Add each folder to `migrations`, unless another line runs it.').problem];
 }
 
 function siblingWarning(line: string, tree: SourceTree, files: readonly string[]): Problem | undefined {

@@ -3,7 +3,7 @@
 import { commandOf } from '../../engine/commands/entry.ts';
 import { databaseNameIn } from '../../engine/commands/new-database.ts';
 import { findConflicts, findDoubts, pairMigrations } from '../../engine/migrations/conflicts.ts';
-import { declaredFiles, listMigrations, type Migration, targetOf } from '../../engine/migrations/list.ts';
+import { declaredFiles, isImported, listMigrations, type Migration, targetOf } from '../../engine/migrations/list.ts';
 import type { ParentHistory } from '../../engine/migrations/parent-changes.ts';
 import { isDefinite, type RecordedMigration, unpackMigrations } from '../../engine/migrations/record.ts';
 import { LockkeeperError } from '../../errors/error.ts';
@@ -57,7 +57,8 @@ export function latestOnDatabase(own: Attempt, removed: readonly LedgerLine[]): 
     const names = Object.keys(resources).sort();
     // A rebuild changes the server, but not the names of the resources.
     const databases = names.length > 0 ? addresses.map(databaseNameIn) : addresses;
-    return JSON.stringify([Object.keys(migrations?.folders ?? {}).sort(), names, databases]);
+    const folders = Object.keys(migrations?.folders ?? {}).filter((folder) => !isImported({ folder }));
+    return JSON.stringify([folders.sort(), names, databases]);
   };
   return removed
     .flatMap((line) => lastAttemptOf(line) ?? [])
@@ -72,7 +73,13 @@ export async function migrationsOf(line: MigratingLine, attempt: Attempt): Promi
     ...one,
     isUncertain: attempt.outcome !== 'succeeded' && one.isUncertain !== false,
   }));
-  return ran && withoutUndeclared(line, ran);
+  return ran && withoutUndeclared(line, withoutFormerImports(line.current, ran));
+}
+
+/** A file that is no longer imported, or that has joined `migrations`, was not removed. */
+function withoutFormerImports<M extends RecordedMigration>(current: readonly Migration[], earlier: readonly M[]): M[] {
+  const ids = new Set(current.map(({ id }) => id));
+  return earlier.filter((one) => !isImported(one) || ids.has(one.id));
 }
 
 /** For a line that ran before it declared `migrations`. It may have run a working tree, so the digests must match. */
@@ -143,7 +150,7 @@ function migrationsIn({ tree, command, current }: MigratingLine, other: SourceTr
   const sources = pairMigrations(unplaced, listMigrations(other, gone)).values();
   const folders = [...new Set([...sources].map(({ folder }) => `${folder}/`))];
   const moved = gone.filter((path) => folders.some((folder) => path.startsWith(folder)));
-  return listMigrations(other, new Set([...declared, ...moved]), command);
+  return withoutFormerImports(current, listMigrations(other, new Set([...declared, ...moved]), command));
 }
 
 async function readCommit(line: MigratingLine, commit: string): Promise<SourceTree | undefined> {

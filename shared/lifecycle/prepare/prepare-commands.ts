@@ -1,7 +1,8 @@
 import { scriptsIn } from '../../engine/commands/destroy-scripts.ts';
 import { readKeptCheckout } from '../../engine/commands/kept-checkout.ts';
 import { ignoredErrorsWarning } from '../../engine/migrations/ignored-errors.ts';
-import { settingsFiles } from '../../engine/migrations/settings-files.ts';
+import { findLoaded } from '../../engine/migrations/loaded-files.ts';
+import { undeclaredFolderWarnings } from '../../engine/migrations/skipped.ts';
 import type { Problem } from '../../errors/error.ts';
 import { digestFiles, expand } from '../../iac/checkout/file-sets.ts';
 import { matchAcrossFolders } from '../../iac/checkout/possible-paths.ts';
@@ -73,20 +74,34 @@ export function withCommandFiles(tree: SourceTree, whole: string, line: LineSpec
   const warning = ignoredErrorsWarning(line.id, command);
   const warned = warning && { warnings: [...(line.warnings ?? []), warning] };
   const spec = { ...line, ...warned, command: { ...(line.command as CommandsPolicy), tree: whole, ...named } };
-  return command.watches ? watchFiles(tree, spec, command) : spec;
+  if (!command.watches) return spec;
+  const tracked = { ...tree, followed: new Set<string>() };
+  return command.migrations ? watchLoaded(tracked, spec, command) : watchFiles(tracked, spec, command, []);
+}
+
+type TrackedTree = Required<SourceTree>;
+
+/** A line with `migrations` also watches what its command loads. */
+function watchLoaded(tree: TrackedTree, spec: LineSpec, command: CommandLine): LineSpec {
+  const variables = ['env', 'setup_env']
+    .flatMap((key) => Object.entries(spec.params[key] ?? {}))
+    .flatMap(([name, value]) => (typeof value === 'string' ? `${name}=${value}` : []));
+  const loaded = findLoaded(tree, command, variables);
+  if (!loaded) return unwatched(spec, 'the command loads too many files');
+  const warnings = [...(spec.warnings ?? []), ...undeclaredFolderWarnings(spec.id, loaded.undeclared)];
+  return watchFiles(tree, { ...spec, ...(warnings.length > 0 && { warnings }) }, command, loaded.files);
 }
 
 /** Adds the digests of the files under `when_changed`. If they cannot be compared, every new commit runs the command. */
 function watchFiles(
-  source: SourceTree,
+  tree: TrackedTree,
   spec: LineSpec,
-  { path, watches = [], migrations, run }: CommandLine,
+  { path, watches = [] }: CommandLine,
+  loaded: readonly string[],
 ): LineSpec {
-  const tree = { ...source, followed: new Set<string>() };
   const root = resolvePath(tree, '.', path) ?? path;
   const matches = watches.map((pattern) => matchAcrossFolders(tree, root, pattern).flatMap((one) => expand(tree, one)));
-  const settings = migrations ? settingsFiles(tree, root, run) : [];
-  const paths = [...new Set([...matches.flat(), ...settings])].filter((one) => !tree.folders.has(one));
+  const paths = [...new Set([...matches.flat(), ...loaded])].filter((one) => !tree.folders.has(one));
   const unmatched = watches.find((_pattern, at) => matches[at]?.length === 0);
   const gap = paths.find((one) => tree.gaps.has(one));
   if (unmatched !== undefined)
@@ -104,14 +119,14 @@ function watchFiles(
     command: {
       ...(spec.command as CommandsPolicy),
       watched: digestFiles(tree, paths),
-      links: digestLinks(source, tree.followed, paths),
+      links: digestLinks(tree, paths),
       ...files,
     },
   };
 }
 
 /** A wildcard also follows links that lead to no watched file. Those do not count. */
-function digestLinks(tree: SourceTree, followed: ReadonlySet<string>, watched: readonly string[]): string {
+function digestLinks({ followed, ...tree }: TrackedTree, watched: readonly string[]): string {
   const targets = new Set(watched.flatMap(foldersUp));
   const links = [...followed].filter((path) => targets.has(resolvePath(tree, '.', path) ?? path));
   return digestFiles(tree, links).slice(0, 16);

@@ -1,4 +1,4 @@
-name: A migration line runs again when its tool’s settings or Django’s packages change
+name: A migration line runs again when a file that it loads changes
 policy:
   version: 1
   events: { push: [] }
@@ -10,12 +10,25 @@ plan:
     adapter: command
     op: run
     run: ./migrate --config=db/own.js
-    env: { DATABASE_URL: { from: db.direct_connection_string } }
+    env: { DATABASE_URL: { from: db.direct_connection_string }, TOOL_CONFIG: db/tool.ini }
     migrations: sql
 steps:
   - { open: feat, files: { sql/1_a.sql: a } }
-  - { push: true, files: { requirements.txt: one }, expect: { ran: [] } }
+  - { push: true, files: { README.md: one, app.js: one }, expect: { ran: [] } }
   - { push: true, files: { knexfile.js: one }, expect: { ran: ["~migrate"], writes: 0, warnings: [] } }
   - { push: true, files: { db/own.js: one }, expect: { ran: ["~migrate"] } }
-  - { push: true, files: { manage.py: one } }
   - { push: true, files: { requirements.txt: two }, expect: { ran: ["~migrate"], writes: 0, warnings: [] } }
+  - { push: true, files: { sql/2_b.js: 'require("../lib/b")(pgm)', lib/b.js: one }, expect: { warnings: [] } }
+  - push: true
+    files: { lib/b.js: two }
+    expect: { ran: ["~migrate"], writes: 0, warnings: [MIGRATIONS_CHANGED], check: { says: [lib/b.js was edited] } }
+  - { push: true, files: { db/tool.ini: folder = more }, expect: { ran: ["~migrate"], warnings: [] } }
+  - push: true
+    files: { more/3_c.sql: c }
+    expect:
+      {
+        ran: ["~migrate"],
+        writes: 0,
+        warnings: [MIGRATIONS_CHANGED],
+        check: { says: [does not detect edited migrations in more] },
+      }

@@ -334,7 +334,7 @@ test('Alembic runs in the folder that its configuration’s paths start in', asy
   const { 'alembic.ini': _, ...app } = alembic('create_engine(os.environ["DB_URL"])');
   const { each } = await init({ ...app, 'db/alembic.ini': 'script_location = db' });
   expect(each('run')).toEqual({ migrate: ['.venv/bin/alembic', '-c', 'db/alembic.ini', 'upgrade', 'head'] });
-  expect(each('when_changed')).toEqual({ migrate: ['db/env.py', 'db/alembic.ini'] });
+  expect(each('when_changed')).toEqual({});
 });
 
 test.each<[string, Files]>([

@@ -58,7 +58,6 @@ export function alembic(folder: ProjectFolder): MigrationTool | undefined {
     variables,
     ownVariables: { ...standIns, ...(app !== undefined && { FLASK_APP: text(app) }) },
     migrations: versions.length > 0 ? versions.flatMap((path) => path.split(':')) : [posix.join(scripts, 'versions')],
-    alsoWatches: [evidence, nested ?? 'alembic.ini'].filter(folder.hasFile),
     notes: [...section.notes, ...notes],
     refusal: isPostgres
       ? (namedRefusal(folder, named) ??

@@ -1,7 +1,6 @@
 import { posix } from 'node:path';
 import type { ExpectedVariables, MigrationTool } from '../../../../../shared/adapters/definition/starter.ts';
 import type { ProjectFolder } from '../../repository/project-folders.ts';
-import { requirementFiles } from '../../repository/requirements.ts';
 import { allAs, connectionRefusal, connectionVariables, text, url, variablesIn } from '../source/connection.ts';
 import { dotenvRefusal } from '../source/dotenv-override.ts';
 import { expressionAt, valuesOf, withDefinitions } from '../source/expressions.ts';
@@ -14,7 +13,6 @@ const urlReader = /\bdj_database_url\b|\b(db|db_url|dj_db_url)\(/;
 /** dj-database-url and django-environ read DATABASE_URL unless the call names another variable. */
 const readsDefaultUrl = /(dj_database_url\.config|\.db|\.db_url)\((?!\s*["']|[^)]*\b(env|var)\s*=)/;
 const otherEngine = /sqlite|spatialite|mysql|oracle|mssql/;
-const dependencyPaths = ['requirements', 'pyproject.toml', 'uv.lock', 'poetry.lock', 'Pipfile', 'Pipfile.lock'];
 const driverNote = 'Its line installs psycopg, which your dependencies lack. The app needs it too.';
 const vendorCheck = `from django.db import connection; assert connection.vendor == 'postgresql', 'The settings did not select PostgreSQL'`;
 
@@ -48,7 +46,6 @@ function withSettings(folder: ProjectFolder, file: string | undefined): Migratio
       `${python} manage.py migrate --noinput`,
     ].join('\n');
   const call = isOnlyChoice ? { args: ['manage.py', 'migrate', '--noinput'] } : { shell };
-  const settings = file ? [posix.basename(file) === 'settings.py' ? file : posix.dirname(file)] : [];
   const refusal = connectionRefusal(source, variables) ?? dotenvRefusal(folder, code, variables);
   return {
     name: 'Django',
@@ -57,12 +54,6 @@ function withSettings(folder: ProjectFolder, file: string | undefined): Migratio
     variables,
     ownVariables: { ...condition.switches, ...standIns },
     migrations: migrationFolders(folder),
-    // Installed packages have migrations too.
-    alsoWatches: [
-      ...settings,
-      ...requirementFiles(folder).filter((path) => !path.includes('/')),
-      ...dependencyPaths.filter(folder.hasFile),
-    ],
     notes: [...(hasDriver ? [] : [driverNote]), ...severalUrlsNotes(variables), ...aliasNotes(code), ...notes],
     refusal: isPostgres ? refusal : 'other-database',
   };

@@ -32,8 +32,6 @@ export function migrationScript(folder: ProjectFolder): MigrationTool | undefine
     notes: [...(connection.notes ?? []), historyNote(folders)],
     ownVariables: { ...urlsAmong(['DATABASE_URL', ...inScript, ...likely]), ...partsAmong(likely) },
     migrations: folders.length === 1 ? folders : [],
-    // The folder is a guess, so a migration elsewhere must start the line too.
-    alsoWatches: ['**'],
     ...(usesOther && { refusal: 'other-database' }),
     ...(!safe && { refusal: 'unsafe-script' }),
   };

@@ -1,0 +1,94 @@
+/** Finds the repository's modules that JavaScript, TypeScript, Python or Ruby imports. A computed name is not found. */
+
+import { posix } from 'node:path';
+import { foldersUp, resolvePath, type SourceTree } from '../../iac/checkout/tree.ts';
+
+const maxSourceBytes = 256 * 1024;
+
+/** The start of a file, without its comment lines. Empty for a binary file. */
+export function sourceOf(tree: SourceTree, path: string): string {
+  const body = tree.files.get(path)?.body.subarray(0, maxSourceBytes);
+  if (!body || body.includes(0)) return '';
+  return new TextDecoder()
+    .decode(body)
+    .replace(/\r\n?/g, '\n')
+    .replace(/^[ \t]*(?:#|\/\/|\* ).*/gm, '')
+    .replaceAll('\\\n', ' ');
+}
+
+/** The first group of each match. */
+export const captured = (text: string, form: RegExp): string[] => [
+  ...new Set([...text.matchAll(form)].flatMap((match) => match[1] ?? [])),
+];
+
+/** Where each of `names` leads from each of `folders`. Most words are no path, so the first step is checked cheaply. */
+function pathsAt(tree: SourceTree, folders: readonly string[], names: readonly string[]): string[] {
+  return names.flatMap((name) => {
+    const [first = ''] = name.split('/', 1);
+    const starts = /^\.\.?$/.test(first) ? folders : folders.filter((one) => tree.folders.get(one)?.has(first));
+    return starts.flatMap((folder) => resolvePath(tree, folder, name) ?? []);
+  });
+}
+
+export const filesAt = (tree: SourceTree, folders: readonly string[], names: readonly string[]): string[] =>
+  pathsAt(tree, folders, names).filter((path) => tree.files.has(path));
+
+export const foldersAt = (tree: SourceTree, folders: readonly string[], names: readonly string[]): string[] =>
+  pathsAt(tree, folders, names).filter((path) => tree.folders.has(path));
+
+export const scriptExtension: RegExp = /\.[cm]?[jt]sx?$/;
+const extensions = ['js', 'ts', 'cjs', 'mjs', 'cts', 'mts', 'jsx', 'tsx', 'json'];
+
+/** A script's name may lack its extension, or be that of its compiled form. */
+export function scriptFiles(tree: SourceTree, folders: readonly string[], name: string): string[] {
+  const exact = filesAt(tree, folders, [name]);
+  if (exact.length > 0) return exact;
+  const stem = name.replace(scriptExtension, '');
+  const sources = ['src/', ''].map((folder) => stem.replace(/\b(?:dist|build)\//, folder));
+  const stems = [...new Set([stem, `${stem}/index`, ...sources])];
+  const names = stems.flatMap((one) => extensions.map((extension) => `${one}.${extension}`));
+  return filesAt(tree, folders, names);
+}
+
+const withSrc = (folders: readonly string[]): string[] => folders.flatMap((one) => [one, posix.join(one, 'src')]);
+
+/** @param name such as `shop.settings`. */
+export function pythonFiles(tree: SourceTree, folders: readonly string[], name: string): string[] {
+  const path = name.split('.').filter(Boolean).join('/') || '.';
+  return filesAt(tree, withSrc(folders), [`${path}.py`, `${path}/__init__.py`]);
+}
+
+/** @param root the folder in which the command runs. */
+export function importsOf(tree: SourceTree, root: string, path: string): string[] {
+  const folder = posix.dirname(path);
+  if (scriptExtension.test(path)) return scriptImports(tree, root, folder, sourceOf(tree, path));
+  if (path.endsWith('.py')) return pythonImports(tree, root, folder, sourceOf(tree, path));
+  if (!/\.(?:rb|rake)$|(?:^|\/)\w+$/.test(path)) return [];
+  const required = captured(sourceOf(tree, path), /\brequire_relative[ (]+["']([^"'\n]+)/g);
+  return required.flatMap((name) => filesAt(tree, [folder], [name, `${name}.rb`]));
+}
+
+const typeImport = /^(?:import|export) type (?:\{[^{}]*\}|[\w* ]+) from.*|\/\*\* @.*?\*\//gm;
+const scriptImport = /\b(?:from|import|require)[\s(]*["'`]((?:\.|[@~]\/)[^"'`\n]*)/g;
+
+/** `@/` and `~/` are the usual aliases of a package's own sources. */
+const scriptImports = (tree: SourceTree, root: string, folder: string, code: string): string[] =>
+  captured(code.replace(typeImport, ''), scriptImport).flatMap((name) =>
+    name.startsWith('.') ? scriptFiles(tree, [folder], name) : scriptFiles(tree, withSrc([root]), name.slice(2)),
+  );
+
+const fromImport = /^[ \t]*from +(\.*)(\w[\w.]*)? +import\b *(\([^()]*\)|.*)/gm;
+
+function pythonImports(tree: SourceTree, root: string, folder: string, source: string): string[] {
+  const code = source.replace(/#.*/g, '');
+  const above = foldersUp(folder);
+  const roots = [root, ...above.filter((one) => !tree.folders.get(one)?.has('__init__.py'))];
+  const namesIn = (list: string): string[] => list.replace(/ as \w+/g, '').match(/[\w.]+/g) ?? [];
+  const named = [...code.matchAll(fromImport)].flatMap(([, dots = '', module = '', list = '']) => {
+    const from = dots ? above.slice(dots.length - 1, dots.length) : roots;
+    return [module, ...namesIn(list).map((one) => `${module}.${one}`)].flatMap((one) => pythonFiles(tree, from, one));
+  });
+  // Django generates `import shop.models` for a field's default or validator.
+  const whole = /^class Migration\(/m.test(code) ? [] : captured(code, /^[ \t]*import (.+)/gm).flatMap(namesIn);
+  return [...named, ...whole.flatMap((one) => pythonFiles(tree, roots, one))];
+}

@@ -1,0 +1,109 @@
+import { expect, test } from 'vitest';
+import { sourceTree } from '../../iac/checkout/tree.ts';
+import { describeConflicts, findConflicts, findDoubts } from './conflicts.ts';
+import { declaredFiles, listMigrations } from './list.ts';
+import { findLoaded } from './loaded-files.ts';
+import { isDefinite } from './record.ts';
+
+type Files = Record<string, string>;
+
+const line = { path: '.', migrations: ['db/m'], repeatable: true };
+const unrelated = {
+  'README.md': '',
+  'src/server.ts': '',
+  'shop/urls.py': '',
+  'shop/models.py': '',
+  '.env.example': '',
+};
+const treeOf = (files: Files) =>
+  sourceTree({
+    files: Object.entries({ ...unrelated, ...files }).map(([path, text]) => ({ path, body: Buffer.from(text) })),
+    gaps: [],
+  });
+const load = (run: string, files: Files) => findLoaded(treeOf(files), { ...line, run }, []);
+const workspace = {
+  'package.json': JSON.stringify({ scripts: { dev: 'tsx src/server.ts' } }),
+  'pkg/data/package.json': JSON.stringify({ name: '@shop/data', scripts: { preup: 'node dist/up.js' } }),
+  'pkg/data/src/up.ts': 'import "./a.js";\nimport type { App } from "../../../src/server.ts";',
+  'pkg/data/src/a.ts': 'import "./up"',
+};
+
+test.each<[string, Files]>([
+  ['npm ci --include dev && npm --prefix pkg/data run up', workspace],
+  ['cd pkg && cd data && yarn up', workspace],
+  ['pnpm --filter @shop/data up', workspace],
+  ['turbo run up', workspace],
+  ['supabase db push', { 'db/m/1_a.sql': '', 'db/config.toml': 'entrypoint = "../src/server.ts"' }],
+  [
+    'make up',
+    {
+      Makefile: 'include a.mk\nserve:\n\ttsx src/server.ts\nup: first\n',
+      'a.mk': 'UP := bin/up.sh\nfirst:\n\t$(UP) serve',
+      'bin/up.sh': '# src/server.ts\n. "$(dirname "$0")/lib.sh"',
+      'bin/lib.sh': '',
+    },
+  ],
+  [
+    'django-admin migrate',
+    {
+      '.env': 'DJANGO_SETTINGS_MODULE=conf.live',
+      'conf/live.py': 'from . import (\n base,\n)',
+      'conf/base.py': 'ROOT_URLCONF = "shop.urls"',
+      'uv.lock': '',
+    },
+  ],
+  [
+    'alembic upgrade head',
+    {
+      'pyproject.toml': '[tool.ruff]\nexclude = ["shop/urls.py"]',
+      'db/m/1_a.py': 'down_revision = None',
+      'db/env.py': 'import shop.db',
+      'shop/db.py': '',
+    },
+  ],
+  ['node-pg-migrate up', { 'config/default.json': '', 'package.json': '{ broken', 'yarn.lock': '' }],
+  [
+    'bin/rails db:migrate',
+    {
+      'bin/rails': 'require_relative "../config/boot"',
+      'config/boot.rb': '',
+      'config/database.yml': '',
+      'Gemfile.lock': '',
+    },
+  ],
+])('`%s` watches what it loads, and no other file', (run, files) => {
+  expect(new Set(load(run, files)?.files)).toEqual(new Set(Object.keys(files)));
+});
+
+test.each<Files>([
+  { 'knexfile.js': 'directory: ["./db/m", join(__dirname, "db", "more")], seeds: "db/seeds", views: "pages"' },
+  { 'alembic.ini': 'version_locations = %(here)s/db/m:%(here)s/db/more' },
+  { '.env': 'GOOSE_MIGRATION_DIR=./db/more/' },
+])('a folder of migrations that only %o names is watched and reported', (settings) => {
+  const files = { 'db/m/1_a.sql': '', 'db/more/2_b.sql': '', 'db/seeds/1_a.sql': '', 'pages/404.js': '' };
+  expect(load('migrate', { ...files, ...settings })).toEqual({
+    files: expect.arrayContaining(['db/more/2_b.sql']),
+    undeclared: ['db/more'],
+  });
+});
+
+test('the search gives up on too many files', () => {
+  const chain = Array.from({ length: 5001 }, (_, at) => [`${at}.js`, `import "./${at + 1}.js"`]);
+  expect(load('node 0.js', Object.fromEntries(chain))).toBeUndefined();
+});
+
+test.each<[string, Files]>([
+  ['lib/a.json', { 'db/m/1_a.js': 'require("../../lib")', 'lib/index.js': 'require("./a")' }],
+  ['lib/1_a.sql', { 'db/m/1_a.sql': '\\ir ../../lib/1_a.sql' }],
+  ['lib/a.rb', { 'db/m/1_a.rb': 'require_relative "../../lib/a"' }],
+  ['shop/a.py', { 'db/m/1_a.py': 'import shop.models\nfrom shop.a import b\nclass Migration(Base):' }],
+])('editing %s, which a migration loads, only warns', (path, files) => {
+  const list = (text: string) => {
+    const tree = treeOf({ ...files, [path]: text, 'shop/models.py': text });
+    return listMigrations(tree, declaredFiles(tree, line), line);
+  };
+  expect(describeConflicts(findDoubts(list('b'), list('a')))).toBe(`${path} was edited`);
+  expect(findConflicts(list('b'), list('a'))).toEqual([]);
+  const olderRecord = list('a').filter(isDefinite);
+  expect(findDoubts(list('a'), olderRecord)).toEqual([]);
+});
