@@ -12,7 +12,7 @@ import { runtimeWarnings } from '../toolchain/runtime-warnings.ts';
 import { openToolchain, type Toolchain } from '../toolchain/toolchain.ts';
 import { checkConnections } from './connections/check.ts';
 import { migratedUrl } from './history/migrated-url.ts';
-import { compareWithTable } from './history/unrecorded.ts';
+import { compareWithTable, readStart } from './history/unrecorded.ts';
 import { declaredOutputs, outputFailure, readOutputsFile, withEarlierValues } from './outputs.ts';
 
 /**
@@ -38,7 +38,7 @@ export const commandJob: JobDriver<CommandWork> = {
       ...work.command.environment,
       ...connections.variables,
     };
-    const startedAt = Date.now();
+    const start = await readStart(job);
     const end = await runStep(log, run, { ...work.command, environment }, { [outputVariable]: file });
     // A command that failed may still have printed a sensitive output.
     const written = readOutputsFile(file);
@@ -56,7 +56,7 @@ export const commandJob: JobDriver<CommandWork> = {
     if (failure)
       throw new ToolFailed({ ...failure, ...(!isUnknown && { outputs: withEarlierValues(outputs, written, log) }) });
     const url = migratedUrl(work, connections.hasConnected());
-    const compared = url === undefined ? {} : await compareWithTable(job, tree, url, startedAt);
+    const compared = url === undefined ? {} : await compareWithTable(job, tree, url, start);
     return {
       did: 'applied',
       changes: [],

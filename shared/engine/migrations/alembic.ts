@@ -24,6 +24,12 @@ export function skippedRevisions(
   return expected.filter(({ id }) => !ran.has(id)).map(({ file }) => file);
 }
 
+/** Empty if that is unknown. */
+export function appliedRevisions(tree: SourceTree, all: readonly Migration[], heads: Iterable<string>): Migration[] {
+  const ran = withAncestors(tree, heads);
+  return all.filter((file) => revisionsOf(tree, [file]).some((id) => ran?.has(id)));
+}
+
 export const revisionsOf = (tree: SourceTree, files: readonly Migration[]): string[] =>
   files.flatMap((file) => revisionIn(tree, fileOf(file))).map(({ id }) => id);
 

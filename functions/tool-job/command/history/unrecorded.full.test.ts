@@ -30,7 +30,7 @@ describe.skipIf(lacksPostgres('the check of history tables'))('after a migration
   });
   afterAll(() => sim.stop());
 
-  async function run(files: Record<string, string>, url: string, more = {}) {
+  async function run(files: Record<string, string>, url: string, more = {}, tool = '') {
     const jobs = openJobFixture();
     const work = {
       format: 1,
@@ -41,7 +41,7 @@ describe.skipIf(lacksPostgres('the check of history tables'))('after a migration
       variables: {},
       secretVariables: [],
       environment: {},
-      command: { text: ['node', '-e', connect], environment: { URL: url, ...more } },
+      command: { text: ['node', '-e', connect, tool], environment: { URL: url, ...more } },
       connectsTo: ['URL'],
       migrations: ['*/migrations'],
       outputs: {},
@@ -107,6 +107,14 @@ describe.skipIf(lacksPostgres('the check of history tables'))('after a migration
     const table = "(id, name, run_on) AS VALUES (1, '1_a', now() - interval '1 h'), (2, '2_b', now() + interval '1 h')";
     await query(sim.urlOf('main'), `DROP TABLE IF EXISTS "Own name"; CREATE TABLE "Own name" ${table}`);
     expect(await run(scripts, sim.urlOf('main'))).toMatchObject({ recordedEarlier: ['a/migrations/1_a.ts'] });
+  });
+
+  test.each([
+    ['alembic', alembic, "(version_num) AS VALUES ('a')", 'a/migrations/a.py'],
+    ['supabase db', plain, "(version, statements) AS VALUES ('001', '')", 'a/migrations/001_a.sql'],
+  ])('the job reads the table before `%s`, which records no time', async (tool, files, table, path) => {
+    await query(sim.urlOf('main'), `DROP TABLE IF EXISTS "Own name"; CREATE TABLE "Own name" ${table}`);
+    expect(await run(files, sim.urlOf('main'), {}, tool)).toMatchObject({ recordedEarlier: [path] });
   });
 
   test('a Drizzle row with another hash was there before', async () => {

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { skippedRevisions } from '../../../../shared/engine/migrations/alembic.ts';
+import { appliedRevisions, skippedRevisions } from '../../../../shared/engine/migrations/alembic.ts';
 import { declaredFiles, fileOf, listMigrations, type Migration } from '../../../../shared/engine/migrations/list.ts';
 import { isDefinite } from '../../../../shared/engine/migrations/record.ts';
 import { drizzleHash, drizzleTime, historyTables } from '../../../../shared/engine/migrations/tables.ts';
@@ -7,6 +7,7 @@ import type { SourceTree } from '../../../../shared/iac/checkout/tree.ts';
 import type { CommandWork } from '../../../../shared/model/iac/command-work.ts';
 import type { History } from '../../../../shared/ports/migration-history.ts';
 import type { JobContext } from '../../driver/driver.ts';
+import { urlToReadFirst } from './migrated-url.ts';
 
 interface Comparison {
   /** The paths of the migrations that the table lacks. */
@@ -15,16 +16,29 @@ interface Comparison {
   readonly recordedEarlier?: string[];
 }
 
+/** When the command started, and what the tables had then, if they were read. */
+interface Start {
+  readonly at: number;
+  readonly history: History | undefined;
+}
+
+export async function readStart(job: JobContext<CommandWork>): Promise<Start> {
+  const url = urlToReadFirst(job.work);
+  // The command may create the database. The read after it reports any other failure.
+  const history = url === undefined ? undefined : await readOrWarn({ ...job, warn: () => undefined }, url, Date.now());
+  return { at: Date.now(), history };
+}
+
 /** Compares the migrations with the tool's own table, and leaves out what is unknown. No row leaves the job. */
 export async function compareWithTable(
   job: JobContext<CommandWork>,
   tree: SourceTree,
   url: string,
-  startedAt: number,
+  start: Start,
 ): Promise<Comparison> {
   const { migrations, root } = job.work;
   if (!migrations) return {};
-  const history = await readOrWarn(job, url, startedAt);
+  const history = await readOrWarn(job, url, start.at);
   if (!history) return {};
   const line = { path: root.path, migrations };
   const all = listMigrations(tree, declaredFiles(tree, line), line);
@@ -35,11 +49,22 @@ export async function compareWithTable(
   const revisions = skippedRevisions(tree, all, history.get('alembic')?.keys() ?? []);
   const missing = [...byFolder, revisions].flatMap((some = []) => some.map(fileOf));
   const isKnown = revisions !== undefined || (byFolder.length > 0 && !byFolder.includes(undefined));
-  const recordedEarlier = definite.filter((one) => wasRecordedEarlier(history, tree, one)).map(fileOf);
+  const atStart = new Set(start.history && listedIn(start.history, tree, definite));
+  const recordedEarlier = definite
+    .filter((one) => atStart.has(one) || wasRecordedEarlier(history, tree, one))
+    .map(fileOf);
   return {
     ...((isKnown || missing.length > 0) && { unrecorded: missing }),
     ...(recordedEarlier.length > 0 && { recordedEarlier }),
   };
+}
+
+function listedIn(history: History, tree: SourceTree, all: readonly Migration[]): Migration[] {
+  const hasRow = (one: Migration): boolean =>
+    historyTables.some(
+      ({ tool, keysOf }) => history.has(tool) && keysOf(tree, one).some((key) => history.get(tool)?.has(key)),
+    );
+  return [...all.filter(hasRow), ...appliedRevisions(tree, all, history.get('alembic')?.keys() ?? [])];
 }
 
 function wasRecordedEarlier(history: History, tree: SourceTree, one: Migration): boolean {
