@@ -1,6 +1,7 @@
 /** Reads the flags of `/lockkeeper plan`, `apply` and `rollback`. */
 
 import type { InboundEventOf } from './inbound-event.ts';
+import { lineCommand } from './line-command.ts';
 import { parseRollbackFlags } from './rollback-command.ts';
 import { parseSelection } from './selection.ts';
 
@@ -46,12 +47,18 @@ function readFlags(typed: string, { repeatable, single }: Grammar): ReadFlags {
   return { flags, place: places.length > 0 ? { only: Object.fromEntries(places) } : {} };
 }
 
-export function parseRelease(verb: 'plan' | 'apply', typed: string): Pick<Comment, 'release' | 'only'> {
+export function parseRelease(verb: 'plan' | 'apply', typed: string): Pick<Comment, 'release' | 'lineCommand' | 'only'> {
   const repeatable = ['only', 'target', 'replace'];
-  const read = readFlags(typed, { repeatable, single: placeFlags });
+  const read = readFlags(typed, { repeatable: [...repeatable, 'recreate'], single: placeFlags });
   if ('fault' in read) return { release: { verb, ...read } };
-  if (!repeatable.some((name) => name in read.flags))
-    return { release: { verb, fault: 'It needs --only with the id of a line.' } };
+  const isPartial = repeatable.some((name) => name in read.flags);
+  const [line, ...others] = new Set(read.flags['recreate']);
+  if (line !== undefined) {
+    const { data } = lineCommand.safeParse({ verb: 'recreate', line, ...(others.length > 0 && { others }) });
+    if (data && verb === 'apply' && !isPartial) return { lineCommand: data, ...read.place };
+    return { release: { verb, fault: '--recreate works only in an apply of the whole plan, for up to 20 line ids.' } };
+  }
+  if (!isPartial) return { release: { verb, fault: 'It needs --only with the id of a line.' } };
   return { release: { verb, ...parseSelection(read.flags) }, ...read.place };
 }
 

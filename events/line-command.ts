@@ -6,6 +6,8 @@ const name = z.string().min(1).max(512);
 export const lineCommand = z.strictObject({
   verb: z.enum(['adopt', 'accept', 'reconcile', 'recreate', 'confirm']),
   line: name,
+  /** For `recreate`: further lines to recreate in the same run. */
+  others: z.array(name).min(1).max(19).optional(),
   /** A date, a timestamp, or a duration counted from when the command was given. */
   until: z.string().max(64).optional(),
   reason: z.string().max(1000).optional(),

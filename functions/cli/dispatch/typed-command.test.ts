@@ -67,3 +67,9 @@ it.each([
   const problem = expect.objectContaining({ hint: expect.stringContaining(hint) });
   expect(() => read(text)).toThrow(expect.objectContaining({ problem }));
 });
+
+it('reads the advice to recreate several lines', () => {
+  expect(read('lockkeeper apply --recreate db --recreate migrate --pr 7')).toMatchObject({
+    recreate: ['db', 'migrate'],
+  });
+});

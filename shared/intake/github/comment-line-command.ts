@@ -1,4 +1,5 @@
 import type { LineCommandRequest } from '../../../events/line-command.ts';
+import { together } from '../../async/together.ts';
 import { type Problem, usageError } from '../../errors/error.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import type { Ports } from '../../runtime/ports.ts';
@@ -61,7 +62,7 @@ export async function handleLineComment(
 /** A recreated resource or a confirmed step cannot be taken back, so on a merged pull request one comment must not reach several environments. */
 async function inOneEnvironment(
   ports: Ports,
-  { verb, line }: LineCommandRequest,
+  { verb, line, others = [] }: LineCommandRequest,
   scopes: readonly NewRun[],
 ): Promise<readonly NewRun[]> {
   if (verb !== 'recreate' && verb !== 'confirm') return scopes;
@@ -69,7 +70,10 @@ async function inOneEnvironment(
   for (const run of scopes) {
     if (verb === 'confirm')
       await attempt(async () => 'manual' in (await findStep(ports, runScope(run), line)) && affected.push(run));
-    else if (await readLedgerLine(ports.table, runScope(run), line)) affected.push(run);
+    else if (
+      (await together([line, ...others].map((id) => readLedgerLine(ports.table, runScope(run), id)))).some(Boolean)
+    )
+      affected.push(run);
   }
   const environments = [...new Set(affected.map(({ environment }) => environment))];
   if (environments.length > 1)

@@ -27,6 +27,8 @@ export async function recordLineCommand(
   start: string,
   at: string,
 ): Promise<void> {
+  for (const line of command.verb === 'recreate' ? (command.others ?? []) : [])
+    await recordLineCommand(ports, run, { verb: 'recreate', line }, by, start, at);
   const override = overrideForLineCommand(command, by, at);
   const { lines, policy } = await loadPlan(ports, run);
   const ids = lines.map(({ id }) => id);
@@ -48,8 +50,12 @@ export async function recordLineCommand(
   ports.log.info('override recorded', { scope, line: command.line, kind: override.kind, through: by.through });
 }
 
-export function optionsForLineCommand(options: RunOptions, { verb, line }: LineCommandRequest): RunOptions {
-  if (verb === 'reconcile' || verb === 'recreate') return { ...options, [verb]: [line] };
+export function optionsForLineCommand(
+  options: RunOptions,
+  { verb, line, others = [] }: LineCommandRequest,
+): RunOptions {
+  if (verb === 'recreate') return { ...options, recreate: [line, ...others] };
+  if (verb === 'reconcile') return { ...options, reconcile: [line] };
   if (verb === 'accept') return { ...options, accept: line };
   return verb === 'adopt' ? { ...options, adopt: line } : options;
 }

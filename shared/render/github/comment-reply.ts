@@ -31,6 +31,7 @@ export function commandName(command: CommentCommand): string {
   if (command.hold) return command.hold.verb;
   if (command.answered?.digest === noDigest) return command.answered.verdict;
   const { answered, runCommand, lineCommand, handover, prune, release, unclear } = command;
+  if (lineCommand?.others) return ['apply', lineCommand.line, ...lineCommand.others].join(' --recreate ');
   const verb =
     answered?.verdict ??
     (runCommand ?? lineCommand ?? handover ?? release ?? unclear)?.verb ??
@@ -63,7 +64,7 @@ const help = `Start a new comment with \`/lockkeeper\` and one of these:
 | \`adopt LINE\` | Takes over existing resources |
 | \`reconcile LINE\` | Overwrites a change made outside Lockkeeper |
 | \`accept LINE until DATE REASON\` | Leaves such a change in place for a while |
-| \`recreate LINE\` | Deletes a line’s resources and creates them again |
+| \`recreate LINE\` | Deletes a line’s resources and creates them again. For several lines, use \`apply --recreate LINE --recreate LINE\`. |
 | \`confirm LINE\` | Marks a manual step as done |
 | \`forget LINE\`, \`move LINE --to PLAN\` | Stops managing this pull request’s resources, or hands them to another plan |
 | \`help\` | Shows this list |

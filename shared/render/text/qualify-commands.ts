@@ -52,15 +52,14 @@ function commentFor(command: string, place: Place): string | undefined {
   // With a target, any pull request accepts it.
   if (verb === 'rollback' && / --to [^'<]+$/.test(command))
     return place.comments && `/${command.replace(/ --stack \S+/, '')}`;
+  const bare = command.replaceAll(/ --(?:env|pr|branch|plan|stack) (?:'[^']*'|\S+)/g, '');
+  const namesLines = lineComments.has(verb) || /^lockkeeper apply(?: --recreate \S+)+$/.test(bare);
   const isAccepted = runComments.has(verb)
     ? place.comments !== undefined
-    : lineComments.has(verb) && (place.comments === 'all' || place.comments === 'merged');
-  const bare = command.replaceAll(/ --(?:env|pr|branch|plan|stack) (?:'[^']*'|\S+)/g, '');
+    : namesLines && (place.comments === 'all' || place.comments === 'merged');
   if (!isAccepted || completeCommand(bare, place) !== command || /['<]/.test(bare)) return undefined;
   const flags =
-    place.comments === 'merged' && lineComments.has(verb)
-      ? (command.match(/ --(?:env|plan) (?:'[^']*'|\S+)/g) ?? []).join('')
-      : '';
+    place.comments === 'merged' && namesLines ? (command.match(/ --(?:env|plan) (?:'[^']*'|\S+)/g) ?? []).join('') : '';
   return `/${bare.replace(' --until', ' until').replace(/ --reason "([^"]*)"/, ' $1')}${flags}`;
 }
 

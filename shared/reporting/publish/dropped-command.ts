@@ -28,6 +28,7 @@ export async function showDroppedCommand(ports: Ports, run: Run, report: RunRepo
 
 function lineCommandOf({ request: { options } }: Run): string | undefined {
   const { recreate, reconcile, adopt, accept } = options;
+  if (recreate && recreate.length > 1) return ['apply', ...recreate].join(' --recreate ');
   const lines = {
     recreate: recreate?.[0],
     reconcile: Array.isArray(reconcile) ? reconcile[0] : undefined,

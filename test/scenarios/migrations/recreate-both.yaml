@@ -1,0 +1,23 @@
+name: One comment recreates the database and accepts an edit of the parent’s migration
+policy: { version: 1, events: { push: [] }, environments: { preview: { commands: {} } } }
+plan:
+  - { id: db, adapter: neon, op: branch }
+  - {
+      id: migrate,
+      adapter: command,
+      op: run,
+      run: ./migrate,
+      migrations: sql,
+      env: { URL: { from: db.connection_string } },
+    }
+steps:
+  - { main: true, files: { sql/1_a.sql: a } }
+  - open: feat
+  - push: true
+    files: { sql/1_a.sql: edited }
+    expect: { ran: [], comment: /lockkeeper apply --recreate db --recreate migrate }
+  - { comment: /lockkeeper apply --recreate db --recreate typo, expect: { writes: 0, ran: [] } }
+  - { comment: /lockkeeper plan --recreate db, expect: { writes: 0, ran: [] } }
+  - { comment: /lockkeeper apply --recreate db --only db, expect: { writes: 0, ran: [] } }
+  - comment: /lockkeeper apply --recreate db --recreate migrate
+    expect: { status: complete, lines: { db: applied, migrate: applied } }
