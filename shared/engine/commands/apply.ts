@@ -26,6 +26,7 @@ import { unrecordedWarning, withUnrecorded } from '../migrations/unrecorded.ts';
 import { blockedBy, emptyResult } from '../values/job-outcomes.ts';
 import { dueCommand, runEffect, unchangedCommand } from './change.ts';
 import { removalAhead } from './crossing.ts';
+import { unseededWarning } from './edited-seed.ts';
 import { commandOf, finishRename, saveCommand, withCommand } from './entry.ts';
 import { type CommandEvaluation, evaluateCommand } from './evaluate.ts';
 import type { CommandContext } from './inputs.ts';
@@ -64,6 +65,7 @@ async function start(base: CommandApplyContext, evaluation: CommandEvaluation): 
   const isDue = isInterrupted || reasons.length > 0;
   if (isUnselectedLine(base.run, base.line))
     return last && !isDue ? resultWithOutputs(base, last, unselectedResult) : { result: unselectedResult };
+  if (evaluation.refusal) return blockedBy(evaluation.refusal);
   // The confirmation still counts for this run, so a crash before the next write loses nothing.
   if (confirmation) await consumeOverride(base.ports, base.scope, base.run.id, confirmation);
   const job = await recordKnownState(base, evaluation);
@@ -90,7 +92,9 @@ async function recordKnownState(job: CommandApplyContext, evaluation: CommandEva
   // An unchanged command follows its dependencies' new resources from now on.
   const { resources, addresses, migrations } = inputs;
   const learned = definedFields({ addresses, migrations: last?.migrations ?? migrations });
-  const current = last && reasons.length === 0 ? { ...last, resources, ...learned } : last;
+  // A database that the seed may have missed must not count as seeded.
+  const isUnseeded = last && evaluation.command.once && unseededWarning(job, evaluation, last);
+  const current = last && reasons.length === 0 && !isUnseeded ? { ...last, resources, ...learned } : last;
   const entry = entryOf(job, evaluation, { ...recorded, ...(current && { last: current }) });
   const ledger = await saveCommand(job, entry);
   await finishRename(job, entry);

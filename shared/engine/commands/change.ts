@@ -13,6 +13,7 @@ import { shownChanges } from '../inspect/inspect.ts';
 import { standingWarning } from '../migrations/unrecorded.ts';
 import { compareKnown } from '../values/compare-known.ts';
 import { emptyResult } from '../values/job-outcomes.ts';
+import { editedWarning, unseededWarning } from './edited-seed.ts';
 import type { CommandEvaluation } from './evaluate.ts';
 import { withFinding } from './history-finding.ts';
 import type { CommandContext } from './inputs.ts';
@@ -45,11 +46,15 @@ export function dueCommand({ run }: CommandContext, evaluation: CommandEvaluatio
   return withFinding(due, evaluation.finding);
 }
 
-export function unchangedCommand({ run, line }: CommandContext, evaluation: CommandEvaluation): LineResult {
+export function unchangedCommand(job: CommandContext, evaluation: CommandEvaluation): LineResult {
+  const { run, line } = job;
   const { key, label } = evaluation.change;
   const changes = [{ key, label, kind: 'unchanged' as const, fields: [] }];
   const { command, last } = evaluation;
-  const warning = command.migrations && standingWarning(run, line.spec.id, last);
+  const warning =
+    command.once && last?.outcome === 'succeeded'
+      ? (unseededWarning(job, evaluation, last) ?? editedWarning(job, evaluation, last))
+      : command.migrations && standingWarning(run, line.spec.id, last);
   const ranEarlier = last?.outcome === 'succeeded' && last.run !== run.id;
   return {
     ...emptyResult,

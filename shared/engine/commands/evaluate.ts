@@ -23,6 +23,7 @@ import { type CommandContext, type CurrentInputs, changedInputs, readInputs, wit
 import { hasOutputs, interruptionStep } from './interrupted.ts';
 import { isNewDatabase } from './new-database.ts';
 import { afterEarlierBuilds } from './rebuilt.ts';
+import { reusedIdProblem } from './reused-id.ts';
 import { secondSeedWarning } from './second-seed.ts';
 import { readSharedAttempts, sharedFinding, sharedSuccess } from './shared-database.ts';
 import { settleCommand } from './teardowns.ts';
@@ -46,6 +47,8 @@ export interface CommandEvaluation extends CurrentInputs {
   readonly finding: HistoryFinding | undefined;
   /** Shown if the command is due. */
   readonly warning: Problem | undefined;
+  /** Stops the line before it runs or records anything, even if it is not due. */
+  readonly refusal: Problem | undefined;
 }
 
 export async function evaluateCommand(job: CommandContext): Promise<CommandEvaluation> {
@@ -62,9 +65,8 @@ export async function evaluateCommand(job: CommandContext): Promise<CommandEvalu
   const own = recorded.last && withRebuiltMarks(current, run.id, recorded.last);
   const isShareable = command.once && !destroy && !hasOutputs(job) && (!own || isNewDatabase(current, own));
   const last = (isShareable && sharedSuccess(current, shared)) || own;
-  const isUnseeded = command.once && (!last || isNewDatabase(current, last));
-  const warning = isUnseeded ? await secondSeedWarning(job, current) : undefined;
-  const known = { ...current, finding, warning, command, destroy, change, found, recorded, isInterrupted: false };
+  const seed = await checkSeed(job, command, current, last);
+  const known = { ...current, ...seed, finding, command, destroy, change, found, recorded, isInterrupted: false };
   if (!last) return { ...known, last, reasons: ['it has not run here yet'] };
 
   const changed = whyDue(job, command, current, last);
@@ -88,6 +90,16 @@ export async function evaluateCommand(job: CommandContext): Promise<CommandEvalu
     ? { ...known, last: { ...last, outcome: hasOutputs(job) ? 'failed' : 'succeeded' }, reasons, confirmation }
     : { ...known, last, reasons, isInterrupted: true };
 }
+
+const checkSeed = async (
+  job: CommandContext,
+  { once }: CommandLine,
+  current: CurrentInputs,
+  last: CommandEntry['last'],
+): Promise<Pick<CommandEvaluation, 'warning' | 'refusal'>> => ({
+  warning: once ? await secondSeedWarning(job, current, last) : undefined,
+  refusal: once ? await reusedIdProblem(job, current, last) : undefined,
+});
 
 function whyDue({ run }: CommandContext, { once }: CommandLine, current: CurrentInputs, last: CommandInputs): string[] {
   if (once) return isNewDatabase(current, last) ? ['its database is new'] : [];

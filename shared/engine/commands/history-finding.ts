@@ -11,10 +11,23 @@ import { recreateCommand } from '../inspect/recreate-advice.ts';
 import { findAdoptedPreview } from './adopted-preview.ts';
 import type { CommandContext, CurrentInputs } from './inputs.ts';
 import { areDisjoint, isNewDatabase, isRenewedSince } from './new-database.ts';
+import { relayDoubt } from './relayed-database.ts';
 
 /** What the line's migrations mean for the database that it has now. */
 export const historyFinding = (job: CommandContext, current: CurrentInputs): HistoryFinding | undefined =>
-  joinFindings(preparedFinding(job, current), switchFinding(job, current) ?? adoptedFinding(job, current));
+  joinFindings(
+    preparedFinding(job, current),
+    switchFinding(job, current) ?? adoptedFinding(job, current) ?? relayFinding(job, current),
+  );
+
+function relayFinding(job: CommandContext, current: CurrentInputs): HistoryFinding | undefined {
+  const ranOn = job.line.spec.command?.history?.ranOn;
+  if (!ranOn || areDisjoint(current.inputs.addresses ?? [], ranOn.addresses ?? [])) return undefined;
+  const message = relayDoubt(job, current, ranOn);
+  return message
+    ? migrationsChanged('warn', message, 'Check the schema, or take the URL directly from the database’s line.')
+    : undefined;
+}
 
 function adoptedFinding({ line: { spec }, run }: CommandContext, current: CurrentInputs): HistoryFinding | undefined {
   const history = spec.command?.history;

@@ -4,6 +4,7 @@ import { together } from '../../async/together.ts';
 import { canonicalJson } from '../../json/canonical-json.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import { sha256 } from '../../json/sha256.ts';
+import type { Params } from '../../model/config/plan.ts';
 import type { CommandAttempt, CommandInputs } from '../../model/ledger/command-entry.ts';
 import { type Entry, isOneTimeEntry } from '../../model/ledger/entry.ts';
 import { type ResourceMark, resourceMarks } from '../../model/ledger/resource-marks.ts';
@@ -20,6 +21,7 @@ import { readProducer } from '../values/carried-outputs.ts';
 import type { LineDependency } from '../values/inputs.ts';
 import type { RunSecrets } from '../values/run-secrets.ts';
 import { addressesIn, type CommandDatabase } from './new-database.ts';
+import { withRelays } from './relayed-database.ts';
 
 export interface CommandContext extends InspectContext {
   readonly needs: readonly LineDependency[];
@@ -41,16 +43,16 @@ export interface CurrentInputs {
 
 export async function readInputs(job: CommandContext, command: CommandLine): Promise<CurrentInputs> {
   const { ports, run, line, op, params } = job;
-  const { repeatable: _repeatable, watches: _watches, migrations, once, ...texts } = command;
-  const outputs = Object.entries(declaredOutputs(op, line.spec.params)).map(([name, one]) => [name, !!one.sensitive]);
+  const { migrations, once } = command;
   const env = leaves({ env: params['env'] ?? {} });
-  const dependencies = await together((await linesBefore(job)).map((needed) => dependencyOf(job, needed)));
+  const before = await linesBefore(job);
+  const dependencies = await together(before.map((needed) => dependencyOf(job, needed)));
   const marks = dependencies.flatMap((one) => one.marks);
   const { tree, watched, links, files, history } = line.spec.command ?? {};
   const values = env.flatMap(({ value }) => (value.kind === 'known' ? String(value.value) : []));
   const inputs = {
     commit: run.commit,
-    definition: sha256(canonicalJson([texts, Object.fromEntries(outputs)])),
+    definition: definitionOf(op, line.spec.params, command),
     env: Object.fromEntries(
       env.flatMap(({ path, value }) =>
         value.kind === 'known' ? [[path, fingerprint(ports.keys.fingerprint, hashOfValue(value.value))]] : [],
@@ -60,8 +62,15 @@ export async function readInputs(job: CommandContext, command: CommandLine): Pro
     ...((migrations || once) && { addresses: addressesIn(values) }),
     resources: Object.fromEntries(marks.map(({ name, digest }) => [name, digest])),
   };
-  const databases = dependencies.flatMap((one) => one.database ?? []);
+  const upstream = dependencies.flatMap((one) => one.database ?? []);
+  const databases = withRelays(job, command, upstream, before);
   return { inputs, marks, databases, unknown: env.filter(({ value }) => value.kind !== 'known') };
+}
+
+export function definitionOf(op: CommandContext['op'], params: Params, command: CommandLine): string {
+  const { repeatable: _repeatable, watches: _watches, migrations: _migrations, once: _once, ...texts } = command;
+  const outputs = Object.entries(declaredOutputs(op, params)).map(([name, one]) => [name, !!one.sensitive]);
+  return sha256(canonicalJson([texts, Object.fromEntries(outputs)]));
 }
 
 /** The line's dependencies, and the databases that it depends on through them. */

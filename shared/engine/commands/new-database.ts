@@ -16,6 +16,8 @@ export interface CommandDatabase {
   readonly result: LineResult | undefined;
   /** The command connects to this database through `env`. If false, it only runs after the database's line. */
   readonly isUsed: boolean;
+  /** Whether a command's or stack's output in `env` leads to it. */
+  readonly relay?: 'proven' | 'possible';
   /** The plan would create or replace it. */
   readonly isPlanned: boolean;
   /** The database whose rows it starts with. */
@@ -34,21 +36,35 @@ export const addressesIn = (values: readonly string[]): string[] =>
       return [server.join(' '), database].map((part) => sha256(part).slice(0, 8)).join('/');
     });
 
-export function isNewDatabase(
-  { databases, inputs }: { readonly databases: readonly CommandDatabase[]; readonly inputs: DatabaseMarks },
-  earlier: DatabaseMarks,
-): boolean {
+interface Current {
+  readonly databases: readonly CommandDatabase[];
+  readonly inputs: DatabaseMarks;
+}
+
+export function isNewDatabase({ databases, inputs }: Current, earlier: DatabaseMarks): boolean {
   const [now = [], before = []] = [inputs.addresses, earlier.addresses];
   const used = databases.filter(({ isUsed }) => isUsed);
   const isRenewed = (one: CommandDatabase): boolean => isRenewedSince(earlier, one);
+  if (databases.some((one) => one.relay === 'proven' && isRenewed(one))) return true;
   if (used.length === 0) return now.length > 0 ? areDisjoint(now, before) : databases.some(isRenewed);
+  const known = used.filter((one) => isKnownTo(earlier, one));
+  if (known.length > 0)
+    return known.some(isRenewed) || areDisjoint(now.map(databaseNameIn), before.map(databaseNameIn));
   if (used.some(isRenewed)) return true;
   const marks = used.flatMap((one) => one.marks);
-  if (marks.some(({ name }) => name in earlier.resources))
-    return areDisjoint(now.map(databaseNameIn), before.map(databaseNameIn));
   // An adopted database may be the one that a secret named before.
   return areDisjoint(now, before) || (earlier.addresses !== undefined && marks.some(({ fact }) => fact === 'created'));
 }
+
+/** Whether `env` names a further database beside one of the earlier attempt. */
+export function hasGainedDatabase({ databases, inputs }: Current, earlier: DatabaseMarks): boolean {
+  const byAddress = (inputs.addresses ?? []).map((one) => earlier.addresses?.includes(one));
+  const byLine = databases.filter(({ isUsed }) => isUsed).map((one) => isKnownTo(earlier, one));
+  return [byAddress, byLine].some((known) => known.includes(true) && known.includes(false));
+}
+
+export const isKnownTo = ({ resources }: DatabaseMarks, { marks }: CommandDatabase): boolean =>
+  marks.some(({ name }) => name in resources);
 
 export const databaseNameIn = (address: string): string => address.slice(address.indexOf('/'));
 

@@ -20,6 +20,7 @@ import { resultWithOutputs } from './values.ts';
 /** `run` if an input changed since the command last succeeded in this scope. */
 export async function planCommand(job: CommandContext): Promise<JobOutcome> {
   const evaluation = await evaluateCommand(job);
+  if (evaluation.refusal) return blockedBy(evaluation.refusal);
   const { change, last, reasons, isInterrupted } = evaluation;
   const approvable = (key: 'effects' | 'unchangedEffects', effects: Effect[]) =>
     needsEffects(job.run) && { [key]: effects };

@@ -1,15 +1,39 @@
-/** Warns before a `once` command first runs on a database that another line may have seeded. It may be a different seed, so it still runs. */
+/** Warns before a `once` command runs on a database that may be seeded already. It still runs. */
 
 import type { Problem } from '../../errors/error.ts';
+import type { CommandEntry } from '../../model/ledger/command-entry.ts';
 import { holderLabels } from '../../store/lease/uses.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
 import { findAdoptedPreview } from './adopted-preview.ts';
 import { commandOf, hasSameVariables, readRemovedCommands } from './entry.ts';
 import type { CommandContext, CurrentInputs } from './inputs.ts';
-import { type CommandDatabase, isNewDatabase } from './new-database.ts';
+import { type CommandDatabase, isKnownTo, isNewDatabase, isRenewedSince } from './new-database.ts';
+import { relayDoubt } from './relayed-database.ts';
 import { readAttemptsIn, readOtherHolders } from './shared-database.ts';
 
-export const secondSeedWarning = async (job: CommandContext, current: CurrentInputs): Promise<Problem | undefined> =>
+export async function secondSeedWarning(
+  job: CommandContext,
+  current: CurrentInputs,
+  last: CommandEntry['last'],
+): Promise<Problem | undefined> {
+  const isUnseeded = !last || isNewDatabase(current, last);
+  return afterOwnRun(job, current, last) ?? (isUnseeded ? afterOtherLines(job, current) : undefined);
+}
+
+function afterOwnRun(job: CommandContext, current: CurrentInputs, last: CommandEntry['last']): Problem | undefined {
+  if (last?.outcome !== 'succeeded' || last.run === job.run.id) return undefined;
+  const hint = 'Unless the seed is safe to repeat, check for duplicate rows.';
+  if (!isNewDatabase(current, last)) return warningOf(job, 'it has run before', hint);
+  const kept = current.databases.filter(
+    (one) => (one.isUsed || one.relay === 'proven') && isKnownTo(last, one) && !isRenewedSince(last, one),
+  );
+  if (kept[0] && current.databases.some((one) => isRenewedSince(last, one)))
+    return warningOf(job, `it also uses ${kept[0].line}, which is not new`, hint);
+  const message = current.inputs.addresses?.length ? undefined : relayDoubt(job, current, last);
+  return message ? { code: 'TOOL_WARNING', message, hint } : undefined;
+}
+
+const afterOtherLines = async (job: CommandContext, current: CurrentInputs): Promise<Problem | undefined> =>
   (await afterSameSeed(job, current)) ??
   (await afterRemovedSeed(job, current)) ??
   (await onSeededCopy(job, current)) ??

@@ -10,7 +10,7 @@ import { leaves } from '../../plan/resolve.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
 import { encrypt, tryDecrypt } from '../../secrets/encryption.ts';
 import type { InspectContext } from '../inspect/context.ts';
-import { recreateCommand } from '../inspect/recreate-advice.ts';
+import { recreateCommand, reseedAdvice } from '../inspect/recreate-advice.ts';
 import { registerOutput } from '../values/encrypted-outputs.ts';
 import { storeOutputs } from '../values/outputs.ts';
 import { withheldOutputs } from '../values/secret-in-identity.ts';
@@ -74,8 +74,10 @@ export function resultWithOutputs(
   const lost = Object.keys(declaredOutputs(op, line.spec.params)).filter((name) => !Object.hasOwn(recorded, name));
   const problemOf = (name: string): Problem => ({
     code: 'OUTPUT_UNAVAILABLE',
-    message: `The output \`${line.spec.id}.${name}\` is not stored: its run ended before it was recorded, its stored value is damaged, or the sealing key was lost.`,
-    hint: `Run \`${recreateCommand([line.spec.id], run)}\` to run the command again.`,
+    message: `The output \`${line.spec.id}.${name}\` is not stored: ${whyMissing(attempt, name)}.`,
+    hint: op.command?.of(line.spec.params).once
+      ? `Return the value from a separate line, or ${reseedAdvice(line.spec.id, run)}`
+      : `Run \`${recreateCommand([line.spec.id], run)}\` to run the command again.`,
   });
   const notes = { ...result.notes, ...withheldOutputs(stored.withheld) };
   return {
@@ -88,3 +90,8 @@ export function resultWithOutputs(
     secret: stored.secret,
   };
 }
+
+const whyMissing = ({ outputs }: CommandAttempt, name: string): string =>
+  outputs && !Object.hasOwn(outputs, name)
+    ? 'it was added to `outputs` after the command ran'
+    : 'its run ended before it was recorded, its stored value is damaged, or the sealing key was lost';

@@ -20,6 +20,10 @@ export function recreateCommand(lines: readonly string[], run: Run): string {
   return `lockkeeper ${words}${scopeFlagsOf(run)}`;
 }
 
+/** Ends a sentence. */
+export const reseedAdvice = (line: string, run: Run): string =>
+  `run \`${recreateCommand([line], run)}\`. That runs the whole seed again on the existing data, which can duplicate rows.`;
+
 /** Adds the producers whose unavailable one-time outputs share a string with those of `producers`: that string can only be written whole. */
 export function producersToRecreate(
   job: Job,

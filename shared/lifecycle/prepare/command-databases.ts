@@ -47,6 +47,13 @@ export function soleDatabase(ports: Registry, plan: LinesById, line: Line): Line
   return id === undefined || others.length > 0 ? undefined : plan.get(id);
 }
 
+/** The lines whose values a command or stack may pass on to this line's `env`. */
+const linesBehindRelays = (ports: Registry, plan: LinesById, line: Line): string[] =>
+  outputsIn(envOf(line))
+    .flatMap((output) => plan.get(output.line) ?? [])
+    .filter((one) => lineTraitsOf(opOf(ports, one)).runsFiles)
+    .flatMap((one) => [...upstreamOf(plan, one)]);
+
 /** Tells each command its databases. One that may be rebuilt counts for every command that comes after it. */
 export function withDatabases(ports: Registry, plan: LinesById, lines: readonly PhaseLine[]): PhaseLine[] {
   const migrating = [...plan.values()].filter((line) => opOf(ports, line).command?.of(line.params).migrations);
@@ -54,12 +61,14 @@ export function withDatabases(ports: Registry, plan: LinesById, lines: readonly 
   return lines.map((line) => {
     const { spec } = line;
     if (!spec.command) return line;
-    const once = opOf(ports, spec).command?.of(spec.params).once;
+    const { once, migrations } = opOf(ports, spec).command?.of(spec.params) ?? {};
     // A seed may copy rows from another database.
     const used = once ? databasesBehind(ports, plan, envOf(spec)) : usedDatabases(ports, plan, spec);
+    const relayed = migrations && used.length === 0 ? linesBehindRelays(ports, plan, spec) : [];
+    const mayUse = (one: Line) => (once || relayed.includes(one.id)) && opOf(ports, one).databases;
     const upstream = [...upstreamOf(plan, spec)]
       .flatMap((id) => plan.get(id) ?? [])
-      .filter((one) => used.includes(one.id) || migrated.has(one.id) || (once && opOf(ports, one).databases))
+      .filter((one) => used.includes(one.id) || migrated.has(one.id) || mayUse(one))
       .map(({ id }) => id);
     const command = { ...spec.command, databases: { used, upstream } };
     return upstream.length === 0 ? line : { ...line, spec: { ...spec, command } };

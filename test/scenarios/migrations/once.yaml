@@ -17,7 +17,7 @@ steps:
   - { command: apply --branch feat, expect: { scope: branch-feat, ran: ["~seed"] } }
   - { push: true, expect: { scope: pr-1, status: complete, ran: [] } }
   - edit: [{ neon.rotate: { branch: shop } }]
-  - { push: true, expect: { status: complete, ran: [] } }
+  - { push: true, expect: { status: complete, ran: [], warnings: [] } }
   - push: true
     plan: [{ <<: *db, id: data }, { <<: *seed, id: fill, env: { URL: { from: data.connection_string } } }]
     expect: { status: complete, ran: [] }
@@ -34,4 +34,18 @@ steps:
       - { <<: *db, id: data }
       - { <<: *seed, id: first, run: ./load, env: { URL: { from: data.connection_string } } }
       - { <<: *seed, id: load, run: ./more, env: { URL: { from: data.connection_string } } }
-  - { command: plan --pr 1, expect: { ran: [], says: line load has run } }
+  - { command: plan --pr 1, expect: { ran: [], says: already ran as load } }
+  - { push: true, expect: { ran: [], lines: { first: { code: PLAN_INVALID } } } }
+  - push: true
+    plan:
+      - { <<: *db, id: data }
+      - { <<: *seed, id: first, run: ./load, env: { URL: { from: data.connection_string } } }
+      - { <<: *seed, id: more, run: ./more, env: { URL: { from: data.connection_string } } }
+    expect: { status: complete, ran: ["~more"] }
+  - push: true
+    plan:
+      - { <<: *db, id: data }
+      - { <<: *seed, id: first, run: ./load, env: { URL: { from: data.connection_string }, SET: b } }
+      - { <<: *seed, id: again, run: ./load, env: { URL: { from: data.connection_string } } }
+    expect: { ran: [], lines: { again: { code: PLAN_INVALID } } }
+  - { comment: /lockkeeper recreate again, expect: { status: complete, ran: ["~load"] } }

@@ -95,6 +95,11 @@ export const external = {
     commands.next = [...ends];
     return {};
   }),
+  /** Makes later commands return the value of this variable as each of their outputs. */
+  relay: move(z.string(), async ({ house: { commands } }, variable) => {
+    commands.relayed = variable;
+    return {};
+  }),
   /** Replaces the scope's newest receipt, or some of its fields. */
   tamper: move(z.union([z.string(), z.record(z.string(), z.unknown())]), async (fixture, change) => {
     const key = latestKey(scopePath(currentScope(fixture)));

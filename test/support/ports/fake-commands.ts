@@ -9,6 +9,8 @@ export const commandEnds = ['succeeds', 'dies', 'apply-failed', 'init-failed', '
 export interface FakeCommands {
   /** How the next jobs end, in order. Later ones succeed. */
   next: (typeof commandEnds)[number][];
+  /** The variable whose value a command returns as each of its outputs. */
+  relayed?: string;
   /** What the next jobs write to their output file, in order. Later ones write all outputs if they succeed, or else none. A list is written under one name. */
   writes: Readonly<Record<string, string | readonly string[]>>[];
   /** Each job that received its work, as its command followed by `NAME=value` for its variables. */
@@ -35,7 +37,10 @@ export function fakeCommands(runner: MemoryToolRunner): FakeCommands {
     const end = self.next.shift() ?? 'succeeds';
     const printed = { format: 1, toolOutput: `$ ${shown(work)}\nthe last line` } as const;
     if (end === 'dies') return end;
-    const given = self.writes.shift();
+    const relayed = work.command.environment[self.relayed ?? ''];
+    const given =
+      self.writes.shift() ??
+      (relayed ? Object.fromEntries(Object.keys(work.outputs).map((name) => [name, relayed])) : undefined);
     const written = Object.entries(work.outputs).flatMap(([name, { sensitive }]) => {
       const value = given?.[name] ?? (end === 'succeeds' ? `${name}-value-${self.ran().length}` : undefined);
       const all = [value ?? []].flat();
