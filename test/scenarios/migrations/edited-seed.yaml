@@ -14,7 +14,7 @@ steps:
   - open: feat
   - push: true
     plan: [*db, { <<: *seed, run: ./seed all, env: { <<: *env, ROWS: many } }]
-    expect: { ran: [], warnings: [{ says: [the line and env.ROWS was not applied, recreate seed] }] }
+    expect: { ran: [], warnings: [{ says: the line and env.ROWS was not applied, hint: recreate seed }] }
   - { push: true, expect: { ran: [], warnings: [TOOL_WARNING] } }
   - push: true
     unheard: true

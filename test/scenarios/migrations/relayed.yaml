@@ -39,6 +39,6 @@ steps:
   - push: true
     plan: [{ <<: *db, reset_on: three }, *url, *migrate, *seed]
     expect: { lines: { migrate: applied, seed: unchanged }, warnings: [MIGRATIONS_CHANGED, TOOL_WARNING] }
-  - { push: true, expect: { warnings: [{ says: [db was recreated or reset, recreate seed] }] } }
+  - { push: true, expect: { warnings: [{ says: db was recreated or reset, hint: recreate seed }] } }
   - { comment: /lockkeeper recreate seed, expect: { lines: { seed: applied } } }
   - { push: true, expect: { warnings: [] } }
