@@ -364,3 +364,10 @@ test('a backfill may come before the migration that failed', () => {
     'nothing else is needed',
   );
 });
+
+test('a Django migration is older if its `run_before` names one that has run', () => {
+  const added = (entry: string): string =>
+    conflictsAfter({ 'shop/migrations/1_a.py': '' }, { 'blog/migrations/1_b.py': `  run_before = [\n${entry},\n]` });
+  expect(added("('shop', '1_a')")).toBe('blog/migrations/1_b.py is older than shop/migrations/1_a.py');
+  expect(["('shop', '2_new')", "('hop', '1_a')", "# ('shop', '1_a')"].map(added)).toEqual(['', '', '']);
+});

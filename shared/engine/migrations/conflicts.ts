@@ -2,7 +2,7 @@
 
 import { posix } from 'node:path';
 import { foreignText } from '../../text/foreign-text.ts';
-import type { Migration } from './list.ts';
+import { fileOf, type Migration } from './list.ts';
 import { isDefinite, type RecordedMigration, shortDigest } from './record.ts';
 
 /** For `older`, `ran` is the newest migration that has run in the folder. */
@@ -112,6 +112,8 @@ export function findOlder(added: readonly Migration[], earlier: readonly Migrati
     (some) => new Map(some.map((one) => [one.folder, one])),
   );
   return added.flatMap((now) => {
+    const [named] = (now.precedes ?? []).flatMap((end) => earlier.filter((one) => `/${fileOf(one)}`.endsWith(end)));
+    if (named) return { is: 'older' as const, ran: named, now };
     const ran = newest.map((byFolder) => byFolder.get(now.folder)).find((one) => one && now.position <= one.position);
     return ran && now.position !== '' ? { is: 'older' as const, ran, now } : [];
   });

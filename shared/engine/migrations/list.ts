@@ -17,6 +17,8 @@ export interface Migration extends RecordedMigration {
   readonly position: string;
   /** What its tool does with it on a database that has run a newer one. Plain SQL does not tell the tool. */
   readonly ifLate: 'runs' | 'skipped' | 'unknown';
+  /** Django's `run_before`, as the ends of paths. */
+  readonly precedes?: readonly string[];
   /** With its down section, as older records have it. */
   readonly wholeDigest?: string;
   /** For an SQL file that runs only as part of other migrations: those migrations. */
@@ -24,7 +26,7 @@ export interface Migration extends RecordedMigration {
 }
 
 type Declaration = Pick<CommandLine, 'path' | 'migrations'>;
-type Place = Pick<Migration, 'folder' | 'name' | 'position' | 'ifLate'>;
+type Place = Pick<Migration, 'folder' | 'name' | 'position' | 'ifLate' | 'precedes'>;
 
 const code = /\.(?:sql|[cm]?[jt]s|py|rb|go|php|exs|java|kt|cs|rs|sh|xml|ya?ml)$/i;
 const script = /\.[cm]?[jt]s$/;
@@ -291,7 +293,9 @@ function placeInJournal(times: ReadonlyMap<string, number>, path: string): Place
 function placeByName(tree: SourceTree, path: string): Place | undefined {
   const [folder, name] = [posix.dirname(path), posix.basename(path)];
   if (name.endsWith('.py'))
-    return isPythonMigration(tree, path) ? { folder, name, position: '', ifLate: 'runs' } : undefined;
+    return isPythonMigration(tree, path)
+      ? { folder, name, position: '', ifLate: 'runs', precedes: runBefore(tree, path) }
+      : undefined;
   if (/^(?:migration|up)\.\w+$/.test(name))
     return numbered({ folder: posix.dirname(folder), name: `${posix.basename(folder)}/${name}`, ifLate: 'runs' });
   if (!versionPrefix.test(name) && exportsUp(tree, path)) return { folder, name, position: '', ifLate: 'runs' };
@@ -324,6 +328,11 @@ function isPythonMigration(tree: SourceTree, path: string): boolean {
   const name = posix.basename(path);
   if (/^[_.~]/.test(name)) return false;
   return /^(?:\d|[0-9a-f]{6,}_)/.test(name) || /^(?:class Migration\(|down_revision\b)/m.test(contentOf(tree, path));
+}
+
+function runBefore(tree: SourceTree, path: string): string[] {
+  const [list = ''] = /^[ \t]+run_before *= *\[[^\]]*/m.exec(contentOf(tree, path).replace(/#.*/g, '')) ?? [];
+  return [...list.matchAll(/["'](\w+)["'],\s*["'](\w+)["']/g)].map(([, app, name]) => `/${app}/migrations/${name}.py`);
 }
 
 const sortable = (version: string): string =>
