@@ -25,8 +25,9 @@ export function unseededWarning(job: CommandContext, current: CurrentInputs, las
 
 export function editedWarning(job: CommandContext, current: CurrentInputs, last: CommandInputs): Problem | undefined {
   const { id } = job.line.spec;
-  const { definition } = current.inputs;
-  const edits = [...(definition === last.definition ? [] : ['the line']), ...editedVariables(job, current, last)];
+  const { definition, scripts } = current.inputs;
+  const script = scripts && last.scripts && scripts !== last.scripts ? ['its script'] : [];
+  const edits = [...(definition === last.definition ? script : ['the line']), ...editedVariables(job, current, last)];
   if (edits.length === 0) return undefined;
   return {
     code: 'TOOL_WARNING',

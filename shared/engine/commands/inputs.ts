@@ -48,7 +48,7 @@ export async function readInputs(job: CommandContext, command: CommandLine): Pro
   const before = await linesBefore(job);
   const dependencies = await together(before.map((needed) => dependencyOf(job, needed)));
   const marks = dependencies.flatMap((one) => one.marks);
-  const { tree, watched, links, files, history } = line.spec.command ?? {};
+  const { tree, watched, links, files, scripts, history } = line.spec.command ?? {};
   const values = env.flatMap(({ value }) => (value.kind === 'known' ? String(value.value) : []));
   const inputs = {
     commit: run.commit,
@@ -58,7 +58,7 @@ export async function readInputs(job: CommandContext, command: CommandLine): Pro
         value.kind === 'known' ? [[path, fingerprint(ports.keys.fingerprint, hashOfValue(value.value))]] : [],
       ),
     ),
-    ...definedFields({ tree, watched, links, files, migrations: history?.record }),
+    ...definedFields({ tree, watched, links, files, scripts, migrations: history?.record }),
     ...((migrations || once) && { addresses: addressesIn(values) }),
     resources: Object.fromEntries(marks.map(({ name, digest }) => [name, digest])),
   };

@@ -1,5 +1,6 @@
 import { scriptsIn } from '../../engine/commands/destroy-scripts.ts';
 import { readKeptCheckout } from '../../engine/commands/kept-checkout.ts';
+import { digestScripts } from '../../engine/commands/seed-scripts.ts';
 import { ignoredErrorsWarning } from '../../engine/migrations/ignored-errors.ts';
 import { findLoaded } from '../../engine/migrations/loaded-files.ts';
 import { undeclaredFolderWarnings } from '../../engine/migrations/skipped.ts';
@@ -71,9 +72,10 @@ export function withCommandFiles(tree: SourceTree, whole: string, line: LineSpec
   const { path, destroy } = command;
   const scripts = destroy === undefined ? [] : [...scriptsIn(tree, { path, text: destroy })];
   const named = scripts.length > 0 && { destroyFiles: sha256(JSON.stringify(scripts)).slice(0, 16) };
+  const seed = command.once && { scripts: digestScripts(tree, command) };
   const warning = ignoredErrorsWarning(line.id, command);
   const warned = warning && { warnings: [...(line.warnings ?? []), warning] };
-  const spec = { ...line, ...warned, command: { ...(line.command as CommandsPolicy), tree: whole, ...named } };
+  const spec = { ...line, ...warned, command: { ...(line.command as CommandsPolicy), tree: whole, ...named, ...seed } };
   if (!command.watches) return spec;
   const tracked = { ...tree, followed: new Set<string>() };
   return command.migrations ? watchLoaded(tracked, spec, command) : watchFiles(tracked, spec, command, []);

@@ -21,6 +21,8 @@ export interface CommandInputs extends DatabaseMarks {
   readonly files?: Readonly<Record<string, string>>;
   /** Digest of the symbolic links that lead to those files. Records up to 0.2.0 lack it, which counts as unchanged. */
   readonly links?: string;
+  /** With `once`: digest of the scripts that `run` names. A difference only warns. */
+  readonly scripts?: string;
   readonly migrations?: MigrationRecord;
 }
 

@@ -80,6 +80,7 @@ const attemptMayHave = {
   destroy,
   tree: text,
   watched: text,
+  scripts: text,
   links: text,
   files: textMap,
   outputs: mapOf(record({ sensitive: boolean })),

@@ -54,6 +54,7 @@ const spec = record(
         links: text,
         files: textMap,
         destroyFiles: text,
+        scripts: text,
         databases: record({ upstream: texts, used: texts }),
         history: isPlainMap,
       },

@@ -98,7 +98,9 @@ export interface LineSpec {
 }
 
 /** A command line's settings from policy, and the digests of its files. */
-export interface CommandSpec extends CommandsPolicy, Pick<CommandInputs, 'tree' | 'watched' | 'links' | 'files'> {
+export interface CommandSpec
+  extends CommandsPolicy,
+    Pick<CommandInputs, 'tree' | 'watched' | 'links' | 'files' | 'scripts'> {
   /** The digest of the files that `destroy` names. */
   readonly destroyFiles?: string;
   /** Ids of the database lines whose renewal runs the command again, and of those among them that `env` leads to. */
