@@ -35,6 +35,12 @@ const byVersion: typeof byName = {
   },
 };
 
+/** Files with a tool's marker belong in its table, even if it has skipped them all. */
+const markedBy =
+  (marker: RegExp): HistoryTable['expected'] =>
+  (tree, folder, isRecorded) =>
+    folder.some(isRecorded) ? folder : folder.filter((one) => marker.test(contentOf(tree, fileOf(one))));
+
 export const drizzleHash = (tree: SourceTree, one: Migration): string =>
   sha256(tree.files.get(fileOf(one))?.body ?? '');
 
@@ -63,8 +69,8 @@ export const historyTables: readonly HistoryTable[] = [
   { ...byName, tool: 'knex' },
   { ...byName, tool: 'node-pg-migrate' },
   { ...byName, tool: 'prisma', keysOf: (_, { name }) => (name.includes('/') ? [posix.dirname(name)] : []) },
-  { ...byVersion, tool: 'goose' },
-  { ...byVersion, tool: 'rails' },
+  { ...byVersion, tool: 'goose', expected: markedBy(/^-- *\+goose up\b|\bgoose\.Add\w*Migration/im) },
+  { ...byVersion, tool: 'rails', expected: markedBy(/^-- *migrate:up\b|\bActiveRecord::Migration\b/m) },
   { ...byVersion, tool: 'supabase' },
 ];
 

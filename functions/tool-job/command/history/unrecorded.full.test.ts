@@ -132,6 +132,17 @@ describe.skipIf(lacksPostgres('the check of history tables'))('after a migration
     await query(url, 'DROP TABLE schema_migrations');
   });
 
+  test.each([
+    ['-- +goose Up', '(id, version_id, is_applied, tstamp) AS VALUES (1, 0, true, now())'],
+    ['-- migrate:up', '(version text)'],
+  ])('a file with `%s` is missed although the table has none of its folder', async (text, table) => {
+    const url = sim.urlOf('main');
+    await query(url, `CREATE TABLE own_migrations ${table}`);
+    const outcome = await run({ 'a/migrations/7_a.sql': text }, url);
+    await query(url, 'DROP TABLE own_migrations');
+    expect(outcome).toMatchObject({ unrecorded: ['a/migrations/7_a.sql'] });
+  });
+
   test('Alembic’s table may have more columns', async () => {
     await query(sim.urlOf('main'), "CREATE TABLE alembic_version (version_num, at) AS VALUES ('a', now())");
     expect(await run(alembic, sim.urlOf('main'))).toMatchObject({ unrecorded: ['a/migrations/b.py'] });
