@@ -4,6 +4,7 @@ import { posix } from 'node:path';
 import { z } from 'zod';
 import { orUndefined } from '../../errors/or-undefined.ts';
 import { foldersUp, type SourceTree } from '../../iac/checkout/tree.ts';
+import { matchesGlob } from '../../policy/name-glob.ts';
 import { captured, filesAt, foldersAt, sourceOf } from './imports.ts';
 
 const manifest = z.object({ name: z.string().default(''), scripts: z.record(z.string(), z.unknown()).default({}) });
@@ -68,11 +69,24 @@ export function packageScripts(
   );
 }
 
-export const makefileName: RegExp = /(?:^|\/)(?:(?:gnu)?makefile(?:\.\w+)?|justfile)$|\.mk$/i;
+export const makefileName: RegExp = /(?:^|\/)(?:(?:gnu)?makefile(?:\.\w+)?|justfile)$|\.(?:mk|just)$/i;
 const makeCall = /(?:\bmake|\bjust|\$\(MAKE\))(?![\w-])([^\n;&|]*)/g;
 /** A rule or variable: its names, its prerequisites or value, and its recipe. */
 const makeEntry = /^(\w[^:=\n]*)[:=](.*)((?:\n+[ \t].*)*)/gm;
 const makeWords = (text: string): string[] => text.match(/\w[\w./-]*/g) ?? [];
+
+/** Reads a variable in a name as `*`. */
+function includedBy(tree: SourceTree, folder: string, path: string): string[] {
+  const names = captured(sourceOf(tree, path), /^[ \t]*(?:[-s]?include|import\??)[ \t](.+)/gm).flatMap((list) =>
+    list.replace(/\$[({]\w+[)}]/g, '*').split(/[\s()"']+/),
+  );
+  const patterns = names.filter((name) => name.includes('*') && /\w/.test(name));
+  const matches = patterns.flatMap((name) => {
+    const pattern = name.startsWith('*/') ? name : posix.join('/', folder, name);
+    return [...tree.files.keys()].filter((one) => matchesGlob(pattern, `/${one}`));
+  });
+  return [...filesAt(tree, [folder], names), ...matches];
+}
 
 /** The Makefiles that `command` loads in `folder`, and the text of the rules and variables that it reaches. */
 export function makeRules(tree: SourceTree, folder: string, command: string): { files: string[]; text: string } {
@@ -81,9 +95,7 @@ export function makeRules(tree: SourceTree, folder: string, command: string): { 
   const reached = new Set(['export', ...calls.flatMap(makeWords)]);
   const names = [...reached].filter((name) => makefileName.test(name));
   const files = new Set(filesAt(tree, [folder], ['GNUmakefile', 'Makefile', 'makefile', 'justfile', ...names]));
-  for (const path of files)
-    for (const list of captured(sourceOf(tree, path), /^-?include (.+)/gm))
-      for (const included of filesAt(tree, [folder], list.split(' '))) files.add(included);
+  for (const path of files) for (const included of includedBy(tree, folder, path)) files.add(included);
   const entries = [...files]
     .flatMap((path) => [...sourceOf(tree, path).matchAll(makeEntry)])
     .flatMap(([text, head = '', needs = '', recipe]) => makeWords(head).map((name) => ({ name, text, needs, recipe })));
