@@ -65,6 +65,14 @@ test.each<[string, Change, string, string, string]>([
   expect(JSON.stringify(answer)).not.toContain('CANARY');
 });
 
+test.each([
+  ['goose', '2', /the number of m\/2_b.sql.*renumber.*recreate db/],
+  ['node-pg-migrate', '2_b', /an entry for m\/2_b.sql$/],
+])('the reason claims only what the table of %s shows', async (tool, key, why) => {
+  const answer = await ask(edit('2_b.sql'), () => new Map([[tool, new Map([[key, false]])]]));
+  expect(answer).toEqual({ is: 'kept', why: expect.stringMatching(why) });
+});
+
 const failing = (code?: string) => () => Promise.reject(Object.assign(new Error('CANARY'), { code }));
 
 test.each([

@@ -3,7 +3,7 @@
 import { historyKey, type ParentQuery } from '../../model/ledger/migration-record.ts';
 import { databaseAddress, databasesIn } from '../../model/op/database.ts';
 import type { Outputs } from '../../model/op/resource.ts';
-import type { History } from '../../ports/migration-history.ts';
+import type { History, MigrationTool } from '../../ports/migration-history.ts';
 import type { InspectContext } from './context.ts';
 import { recreateCommand } from './recreate-advice.ts';
 
@@ -21,10 +21,11 @@ export async function askParent(job: InspectContext, outputs: Outputs): Promise<
   if (!ports.readHistory || ports.simulated || isRequested || queries.length === 0) return { is: 'clear' };
   const url = await op.databases?.parentUrl?.(params, outputs, call);
   if (url === undefined || !isOtherServer(job, url, outputs)) return { is: 'unread', why: 'its address is unknown' };
-  const anyway = `To rebuild anyway and delete the data, run \`${recreateCommand([line.spec.id], run)}\``;
+  const recreate = recreateCommand([line.spec.id], run);
+  const anyway = `To rebuild anyway and delete the data, run \`${recreate}\``;
   try {
     const history = await ports.readHistory(url, ports.timing.httpTimeout / 2);
-    const [why] = queries.flatMap((query) => whyUseless(history, query) ?? []);
+    const [why] = queries.flatMap((query) => whyUseless(history, query, recreate) ?? []);
     return why === undefined ? { is: 'clear' } : { is: 'kept', why };
   } catch (error) {
     const { code = 'no answer' } = error as NodeJS.ErrnoException;
@@ -42,9 +43,19 @@ function isOtherServer({ op, call }: InspectContext, url: string, outputs: Outpu
   );
 }
 
-function whyUseless(history: History, { files, revisions }: ParentQuery): string | undefined {
-  const rows = new Set([...history].flatMap(([tool, keys]) => [...keys.keys()].map((key) => historyKey(tool, key))));
+/** Their rows have only a number, which another file or another app's table can have too. */
+const numberedTools: readonly MigrationTool[] = ['goose', 'rails', 'supabase'];
+
+function whyUseless(history: History, { files, revisions }: ParentQuery, recreate: string): string | undefined {
+  const rows = new Map(
+    [...history].flatMap(([tool, keys]) => [...keys.keys()].map((key) => [historyKey(tool, key), tool] as const)),
+  );
   const ran = files.find(({ keys }) => keys.some((key) => rows.has(key)));
+  if (ran?.keys.flatMap((key) => rows.get(key) ?? []).every((tool) => numberedTools.includes(tool)))
+    return (
+      `a migration table of its parent already has the number of ${ran.path}. If a merged migration took that number, renumber yours.` +
+      ` If the table is another app’s, run \`${recreate}\`, which deletes the data. Otherwise the parent has run this file`
+    );
   if (ran) return `its parent’s migration table already has an entry for ${ran.path}`;
   const isAhead = revisions.length > 0 && history.get('alembic')?.size && !revisions.some((key) => rows.has(key));
   return isAhead
