@@ -1,29 +1,43 @@
-import { orUndefined } from '../../errors/or-undefined.ts';
+import { posix } from 'node:path';
 import { digestFiles } from '../../iac/checkout/file-sets.ts';
 import { resolvePath, type SourceTree } from '../../iac/checkout/tree.ts';
 import { sha256 } from '../../json/sha256.ts';
 import type { CommandLine } from '../../model/op/kinds.ts';
-import { scriptsIn, textOf } from './destroy-scripts.ts';
+import { calledCommands } from '../migrations/loaded-files.ts';
+import { scriptsIn } from './destroy-scripts.ts';
 
-/** Covers the package scripts and files that `run` names, and those that they name in turn. */
-export function digestScripts(tree: SourceTree, { path, run }: CommandLine): string {
-  const called = packageScripts(tree, path, textOf({ text: run }));
-  const scripts = scriptsIn(tree, { path, text: [run, called].flat().join(' ') });
+/** Covers the scripts and files that `run` names, those that they name in turn, and a tool's usual seed files. */
+export function digestScripts(tree: SourceTree, { path, run }: Pick<CommandLine, 'path' | 'run'>): string {
+  const text = calledCommands(tree, path, run);
+  const scripts = scriptsIn(tree, { path, text });
   // A large file has no text in `scripts`.
   const files = [...scripts.keys()]
     .flatMap((word) => resolvePath(tree, path, word) ?? [])
     .filter((one) => tree.files.has(one));
-  return sha256(JSON.stringify([called, [...scripts.values()], digestFiles(tree, files)])).slice(0, 16);
+  const digest = digestFiles(tree, [...files, ...seedFiles(tree, path, text)]);
+  return sha256(JSON.stringify([text, [...scripts.values()], digest])).slice(0, 16);
 }
 
-function packageScripts(tree: SourceTree, path: string, command: string): string[] {
-  const body = tree.files.get(resolvePath(tree, path, 'package.json') ?? '')?.body ?? [];
-  const manifest = orUndefined(() => JSON.parse(Buffer.from(body).toString()) as { scripts?: Record<string, unknown> });
-  const texts = new Set([command]);
-  for (const text of texts)
-    for (const word of /\b(?:p?npm|yarn|bun)\b/.test(text) ? text.split(/[\s;&|"']+/) : []) {
-      const script = manifest?.scripts?.[word];
-      if (typeof script === 'string') texts.add(script);
-    }
-  return [...texts].slice(1);
+const seedPath = /(?:^|\/)(?:seed(?:s|ers)?|fixtures)[/.]/;
+
+/** Commands that find their files by themselves. */
+const usualFiles: readonly (readonly [RegExp, RegExp])[] = [
+  [/\bseed:run\b|\bdb:seed:all\b/, /(?:^|\/)seed(?:s|ers)\//],
+  [/\bprisma\S* db seed\b/, /(?:^|\/)prisma\/seed[/.]/],
+  [/\b(?:rails|rake) db:seed\b/, /(?:^|\/)db\/seeds[/.]/],
+];
+
+function seedFiles(tree: SourceTree, root: string, text: string): string[] {
+  const words = new Set(text.match(/[\w./-]+/g));
+  const folders = new Set([...words].map((word) => resolvePath(tree, root, word)));
+  const isLoaded = (path: string): boolean => {
+    const { dir, name, base } = posix.parse(path);
+    if (seedPath.test(`${dir}/`) && folders.has(dir)) return true;
+    if (root !== '.' && !path.startsWith(`${root}/`)) return false;
+    if (words.has('loaddata')) return dir.endsWith('fixtures') && (words.has(name) || words.has(base));
+    return words.has('--specific')
+      ? words.has(base)
+      : usualFiles.some(([call, own]) => call.test(text) && own.test(path));
+  };
+  return [...tree.files.keys()].filter((path) => seedPath.test(path) && !path.endsWith('.md') && isLoaded(path));
 }

@@ -69,6 +69,13 @@ export function findLoaded(tree: SourceTree, line: CommandLine, variables: reado
   };
 }
 
+/** The text of `run`, and of the package scripts, Make rules and shell scripts that it starts. */
+export function calledCommands(tree: SourceTree, path: string, run: CommandLine['run']): string {
+  const start: Reference = { is: 'command', folder: targetOf(tree, path), text: [run].flat().join(' ') };
+  const texts = (followAll(tree, [start]) ?? [start]).flatMap((one) => (one.is === 'command' && one.text) || []);
+  return [...new Set(texts)].join('\n');
+}
+
 function followAll(tree: SourceTree, start: readonly Reference[]): Reference[] | undefined {
   const packages = readPackages(tree);
   const found = new Map(start.map((one) => [JSON.stringify(one), one]));

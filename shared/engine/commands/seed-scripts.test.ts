@@ -1,0 +1,22 @@
+import { expect, test } from 'vitest';
+import { sourceTree } from '../../iac/checkout/tree.ts';
+import { digestScripts } from './seed-scripts.ts';
+
+function digestOf(run: string, texts: Record<string, string>): string {
+  const files = Object.entries(texts).map(([path, text]) => ({ path, body: Buffer.from(text) }));
+  return digestScripts(sourceTree({ files, gaps: [] }), { path: '.', run });
+}
+
+test.each([
+  ['knex seed:run', 'db/seeds/a.js', 'db/seeds/README.md'],
+  ['knex seed:run --specific=a.js', 'seeds/a.js', 'seeds/b.js'],
+  ['prisma db seed', 'prisma/seed.ts', 'prisma/schema.prisma'],
+  ['bin/rails db:seed', 'db/seeds.rb', 'test/fixtures/a.yml'],
+  ['python manage.py loaddata plants', 'shop/fixtures/plants.json', 'shop/fixtures/other.json'],
+  ['goose -dir db/seeds -no-versioning up', 'db/seeds/1_a.sql', 'db/1_a.sql'],
+  ['make rows', 'seeds/a.sql', 'seeds/b.sql'],
+])('the seed `%s` changes with %s, but not with %s', (run, own, other) => {
+  const files = { Makefile: 'rows:\n\tpsql -f seeds/a.sql', [own]: '1', [other]: '1' };
+  expect(digestOf(run, { ...files, [own]: '2' })).not.toBe(digestOf(run, files));
+  expect(digestOf(run, { ...files, [other]: '2' })).toBe(digestOf(run, files));
+});
