@@ -109,6 +109,7 @@ export const quickGroups = {
     'manual/reverted-instructions.yaml',
     'manual/waits.yaml',
     'migrations/long-lived.yaml',
+    'migrations/relayed.yaml',
     'on-failure/released.yaml',
     'on-failure/waits.yaml',
     'order/cycle.yaml',
