@@ -38,7 +38,7 @@ export const commandJob: JobDriver<CommandWork> = {
       ...work.command.environment,
       ...connections.variables,
     };
-    const start = await readStart(job);
+    const start = await readStart(job, tree);
     const end = await runStep(log, run, { ...work.command, environment }, { [outputVariable]: file });
     // A command that failed may still have printed a sensitive output.
     const written = readOutputsFile(file);
@@ -55,7 +55,7 @@ export const commandJob: JobDriver<CommandWork> = {
     const isUnknown = written.fault !== undefined && Object.keys(outputs).length === 0;
     if (failure)
       throw new ToolFailed({ ...failure, ...(!isUnknown && { outputs: withEarlierValues(outputs, written, log) }) });
-    const url = migratedUrl(work, connections.hasConnected());
+    const url = migratedUrl(work, tree, connections.hasConnected());
     const compared = url === undefined ? {} : await compareWithTable(job, tree, url, start);
     return {
       did: 'applied',

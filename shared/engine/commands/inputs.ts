@@ -17,6 +17,7 @@ import { opOf } from '../../runtime/line-call.ts';
 import { compareFingerprints, fingerprint } from '../../secrets/fingerprint.ts';
 import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
 import type { InspectContext } from '../inspect/context.ts';
+import { skippedIn } from '../migrations/unrecorded.ts';
 import { readProducer } from '../values/carried-outputs.ts';
 import type { LineDependency } from '../values/inputs.ts';
 import type { RunSecrets } from '../values/run-secrets.ts';
@@ -150,8 +151,11 @@ export function changedInputs(
   ];
 }
 
-function changedFiles({ commit, tree, watched, links }: CommandInputs, last: CommandInputs): string[] {
+function changedFiles({ commit, tree, watched, links, migrations }: CommandInputs, last: CommandInputs): string[] {
   if (links && last.links && links !== last.links && tree !== last.tree) return ['a watched link changed'];
+  // Any file may be the one that made the tool skip a migration.
+  const mayCatchUp = migrations && watched === last.watched && tree !== last.tree;
+  if (mayCatchUp && skippedIn(last.migrations).length > 0) return ['its last run left out a migration'];
   if (watched !== undefined) return watched === last.watched || tree === last.tree ? [] : ['watched files changed'];
   if (commit !== last.commit) return ['the commit is new'];
   return tree === last.tree ? [] : ['the working tree changed'];

@@ -2,7 +2,7 @@
 import { posix } from 'node:path';
 import type { Problem } from '../../errors/error.ts';
 import type { CommandEntry } from '../../model/ledger/command-entry.ts';
-import { migrationsChanged } from '../../model/ledger/migration-record.ts';
+import { type MigrationRecord, migrationsChanged } from '../../model/ledger/migration-record.ts';
 import type { Run } from '../../model/run/run.ts';
 import { recreateCommand } from '../inspect/recreate-advice.ts';
 import { pathOf } from './conflicts.ts';
@@ -26,10 +26,13 @@ export function unrecordedWarning(run: Run, line: string, paths: readonly string
   ).problem;
 }
 
+export const skippedIn = (record: MigrationRecord | undefined): RecordedMigration[] =>
+  record ? unpackMigrations(record).filter(({ doubt }) => doubt === 'skipped') : [];
+
 /** Repeats the warning of the last run, so that an unchanged line does not look complete. */
 export function standingWarning(run: Run, line: string, last: CommandEntry['last']): Problem | undefined {
-  const skipped = last?.migrations && unpackMigrations(last.migrations).filter(({ doubt }) => doubt === 'skipped');
-  return skipped?.length ? unrecordedWarning(run, line, skipped.map(pathOf)) : undefined;
+  const skipped = skippedIn(last?.migrations);
+  return skipped.length > 0 ? unrecordedWarning(run, line, skipped.map(pathOf)) : undefined;
 }
 
 /** Marks those files in the running attempt, so that changing them deletes no database. */

@@ -22,8 +22,8 @@ interface Start {
   readonly history: History | undefined;
 }
 
-export async function readStart(job: JobContext<CommandWork>): Promise<Start> {
-  const url = urlToReadFirst(job.work);
+export async function readStart(job: JobContext<CommandWork>, tree: SourceTree): Promise<Start> {
+  const url = urlToReadFirst(job.work, tree);
   // The command may create the database. The read after it reports any other failure.
   const history = url === undefined ? undefined : await readOrWarn({ ...job, warn: () => undefined }, url, Date.now());
   return { at: Date.now(), history };

@@ -1,0 +1,12 @@
+import { expect, test } from 'vitest';
+import { changedInputs } from './inputs.ts';
+
+test.each([
+  ['#', 'new', ['its last run left out a migration']],
+  ['#', 'old', []],
+  ['=', 'new', []],
+])('a line whose migration is marked %s, with the %s unwatched files', (mark, tree, reasons) => {
+  const migrations = { folders: { db: `aaaaaa${mark}bbbbbb` }, names: [] };
+  const last = { commit: 'a', definition: 'a', env: {}, resources: {}, watched: 'a', tree: 'old', migrations };
+  expect(changedInputs({ inputs: { ...last, tree }, marks: [], unknown: [] }, last)).toEqual(reasons);
+});
