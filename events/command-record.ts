@@ -79,7 +79,7 @@ export const commandRecord = z.strictObject({
   /** Performs the prune or recovery instead of previewing it. */
   confirmed: z.literal(true).optional(),
   /** A line command, recorded before the run starts. */
-  said: lineCommand.optional(),
+  said: lineCommand.omit({ others: true }).optional(),
   /** For `freeze`: the end time as typed, and the reason. */
   freeze: z.strictObject({ until: z.string().min(1).max(64), reason: z.string().min(1).max(1000) }).optional(),
   /** For `hotfix`: the reason, and the only gate to skip. */

@@ -1,7 +1,6 @@
 /** Reads the flags of `/lockkeeper plan`, `apply` and `rollback`. */
 
 import type { InboundEventOf } from './inbound-event.ts';
-import { lineCommand } from './line-command.ts';
 import { parseRollbackFlags } from './rollback-command.ts';
 import { parseSelection } from './selection.ts';
 
@@ -54,8 +53,9 @@ export function parseRelease(verb: 'plan' | 'apply', typed: string): Pick<Commen
   const isPartial = repeatable.some((name) => name in read.flags);
   const [line, ...others] = new Set(read.flags['recreate']);
   if (line !== undefined) {
-    const { data } = lineCommand.safeParse({ verb: 'recreate', line, ...(others.length > 0 && { others }) });
-    if (data && verb === 'apply' && !isPartial) return { lineCommand: data, ...read.place };
+    const lineCommand = { verb: 'recreate' as const, line, ...(others.length > 0 && { others }) };
+    const areIds = others.length < 20 && 'selection' in parseSelection({ only: [line, ...others] });
+    if (areIds && verb === 'apply' && !isPartial) return { lineCommand, ...read.place };
     return { release: { verb, fault: '--recreate works only in an apply of the whole plan, for up to 20 line ids.' } };
   }
   if (!isPartial) return { release: { verb, fault: 'It needs --only with the id of a line.' } };

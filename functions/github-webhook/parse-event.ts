@@ -151,6 +151,7 @@ function fromComment(payload: z.infer<typeof issueCommentPayload>): ParsedEventO
 
 function commentFormat(command: CommentCommand): ParsedEventOf<'issue_comment'>['format'] {
   const { unclear, only, handover, runCommand, answered, prune, lineCommand } = command;
+  if (lineCommand?.others) return 17;
   if (command.rollback) return 16;
   if (command.hold) return 14;
   if (command.hotfix) return 13;

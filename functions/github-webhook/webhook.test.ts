@@ -244,6 +244,12 @@ describe('an accepted delivery', () => {
     });
   });
 
+  it('stores a recreate of two lines in a format that older versions refuse', async () => {
+    const body = comment((one) => ({ ...one, body: '/lockkeeper apply --recreate db --recreate migrate' }));
+    expect((await send({ body, event: 'issue_comment' })).statusCode).toBe(202);
+    expect(table.items()).toMatchObject([{ format: 17, comment: { said: { line: 'db', others: ['migrate'] } } }]);
+  });
+
   it('stores a partial apply in a format that older versions refuse', async () => {
     const body = comment((one) => ({ ...one, body: '/lockkeeper apply --only net --env production' }));
     expect((await send({ body, event: 'issue_comment' })).statusCode).toBe(202);
