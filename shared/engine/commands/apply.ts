@@ -21,7 +21,7 @@ import { buildOneTimeEntry } from '../apply/one-time-entry.ts';
 import type { ApplyContext } from '../inspect/context.ts';
 import { isUnselectedLine, unselectedResult } from '../inspect/dashboard-selection.ts';
 import { givenOutputs } from '../inspect/effects.ts';
-import { ranElsewhereWarnings, withCopiedFromParent } from '../migrations/ran-elsewhere.ts';
+import { ranElsewhereWarnings, withCopiedFromParent, withRepeatedVersions } from '../migrations/ran-elsewhere.ts';
 import { unrecordedWarning, withUnrecorded } from '../migrations/unrecorded.ts';
 import { blockedBy, emptyResult } from '../values/job-outcomes.ts';
 import { dueCommand, runEffect, unchangedCommand } from './change.ts';
@@ -204,7 +204,8 @@ async function finish(
   const before = withUnrecorded(entry?.command ?? {}, unrecorded);
   const earlier = before.last && !isNewDatabase(evaluation, before.last) ? before.last : undefined;
   const copied = !earlier && hasCreatedDatabase(job, evaluation) ? recordedEarlier : [];
-  const command = withinLimits(endRun(job.ports, withCopiedFromParent(before, copied), outcome, outputs));
+  const marked = withRepeatedVersions(withCopiedFromParent(before, copied), recordedEarlier, earlier);
+  const command = withinLimits(endRun(job.ports, marked, outcome, outputs));
   const teardown = droppedTeardowns(job.ports, before, command);
   await saveCommand(job, entry && { ...entry, command }, record);
   const { last } = command;

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { mainScope } from '../../plan/scope.ts';
 import { findConflicts } from './conflicts.ts';
 import { doubtParentChanges } from './parent-changes.ts';
-import { ranElsewhereWarnings, withCopiedFromParent } from './ran-elsewhere.ts';
+import { ranElsewhereWarnings, withCopiedFromParent, withRepeatedVersions } from './ran-elsewhere.ts';
 import { packMigrations, shortDigest, unpackMigrations } from './record.ts';
 
 function attempt(...names: string[]) {
@@ -37,4 +37,15 @@ test('an edit is no reason to rebuild if the new copy already had the migration'
   );
   const judged = doubtParentChanges({ current, ran, parent: { branch: 'main', atTip: [], atFork: [] } });
   expect(findConflicts(judged.current, judged.ran).map(({ now }) => now?.name)).toEqual(['own']);
+});
+
+test('a file that was skipped for its repeated version is no reason to rebuild, even a run later', () => {
+  const names = ['2_ran.sql', '02_skipped.sql', '3_by_hand.sql'];
+  const paths = names.map((name) => `m/${name}`);
+  const entry = { begun: attempt(...names) as never };
+  const first = withRepeatedVersions(entry, paths, attempt('2_ran.sql'));
+  for (const { begun } of [first, withRepeatedVersions(entry, paths, first.begun)]) {
+    const removed = findConflicts([], begun?.migrations ? unpackMigrations(begun.migrations) : []);
+    expect(removed.map(({ ran }) => ran.id)).toEqual(['2_ran.sql', '3_by_hand.sql'].map(shortDigest));
+  }
 });

@@ -1,4 +1,5 @@
 /** What follows when the database had already run a new migration, perhaps with other text. */
+import { posix } from 'node:path';
 import type { Problem } from '../../errors/error.ts';
 import type { CommandAttempt, CommandEntry } from '../../model/ledger/command-entry.ts';
 import { migrationsChanged } from '../../model/ledger/migration-record.ts';
@@ -6,7 +7,7 @@ import type { Run } from '../../model/run/run.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { pairMigrations } from './conflicts.ts';
 import { newestPaths } from './path-list.ts';
-import { slotsOf, unpackMigrations } from './record.ts';
+import { isDefinite, slotsOf, unpackMigrations } from './record.ts';
 import { withMarked } from './unrecorded.ts';
 
 interface Attempts {
@@ -39,3 +40,20 @@ export function ranElsewhereWarnings(
 /** What a new copy had before the command started, its parent has run, whatever the parent's git branch says. */
 export const withCopiedFromParent = (entry: CommandEntry, recordedEarlier: readonly string[]): CommandEntry =>
   withMarked(entry, recordedEarlier, { isInherited: true });
+
+const versionOf = (path: string): string => /^0*(\d+)_.*\.(?:sql|go|rb)$/.exec(posix.basename(path))?.[1] ?? path;
+
+/** A table of versions also lists a file that only repeats another's number. Renumbering it must not delete the database. */
+export function withRepeatedVersions(
+  entry: CommandEntry,
+  recordedEarlier: readonly string[],
+  earlier: Attempts['earlier'],
+): CommandEntry {
+  if (!earlier?.migrations || !entry.begun?.migrations) return entry;
+  const pairs = pairMigrations(unpackMigrations(entry.begun.migrations), unpackMigrations(earlier.migrations));
+  const ran = new Set([...pairs].flatMap(([now, before]) => (isDefinite(before) ? now.id + now.folder : [])));
+  const hasRun = (path: string): boolean => slotsOf(path).some((slot) => ran.has(slot));
+  const taken = new Set(recordedEarlier.filter(hasRun).map(versionOf));
+  const repeated = recordedEarlier.filter((path) => !hasRun(path) && taken.has(versionOf(path)));
+  return withMarked(entry, repeated, { doubt: 'unclear' });
+}
