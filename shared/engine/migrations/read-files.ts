@@ -11,16 +11,24 @@ const psqlInclude = /(?<=^\\(?:ir?|include(?:_relative)?) '?)[\w./-]+\.sql\b/gim
 
 /** Those of `candidates` that the migration at `path` names in `text`. A name that fits several names none. */
 export function filesReadBy(path: string, text: string, candidates: readonly string[]): string[] {
-  const named =
-    text
-      .replace(commentLine, '')
-      .replace(downFunction, '')
-      .match(/\.sql$/i.test(path) ? psqlInclude : quotedPath) ?? [];
-  return named.flatMap((name) => {
+  const code = text.replace(commentLine, '').replace(downFunction, '');
+  const named = code.match(/\.sql$/i.test(path) ? psqlInclude : quotedPath) ?? [];
+  const files = named.flatMap((name) => {
     const beside = posix.join(posix.dirname(path), name);
     if (candidates.includes(beside)) return beside;
     const end = `/${name.replace(/^(?:\.{0,2}\/)+/, '')}`;
     const matches = candidates.filter((one) => `/${one}`.endsWith(end));
     return matches.length === 1 ? matches : [];
+  });
+  return [...new Set([...files, ...fixturesLoadedBy(code, candidates)])];
+}
+
+/** Django loads the fixture of that name from every app, and needs no extension. The name may be in a variable. */
+function fixturesLoadedBy(code: string, candidates: readonly string[]): string[] {
+  if (!/["']loaddata["']/.test(code)) return [];
+  const labels = new Set(code.replace(/\bdependencies *= *\[[^\]]*/, '').match(/(?<=["'])[\w./-]+(?=["'])/g));
+  return candidates.filter((path) => {
+    const [, ...names] = /(?:^|\/)fixtures\/((.+)\.(?:jsonl?|ya?ml|xml))$/.exec(path) ?? [];
+    return names.some((name) => labels.has(name));
   });
 }

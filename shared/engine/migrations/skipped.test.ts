@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { sourceTree } from '../../iac/checkout/tree.ts';
 import { listMigrations } from './list.ts';
+import { filesReadBy } from './read-files.ts';
 import { fakedWarning, nestedWarning, unlistedWarning } from './skipped.ts';
 
 const treeOf = (paths: string[]) =>
@@ -42,4 +43,11 @@ test('a data file that a migration names outside its folder gets a warning', () 
 test('one warning does not hide another', () => {
   const files = ['m/1_a.js', 'm/2_b.cjs', 'a.csv'].map((path) => ({ path, body: Buffer.from('load("a.csv")') }));
   expect(unlistedWarning('migrate', sourceTree({ files, gaps: [] }), ['m/1_a.js'])).toHaveLength(2);
+});
+
+test('a Django migration reads the fixtures that it names without an extension', () => {
+  const fixtures = ['shop/fixtures/plans.json', 'blog/fixtures/plans.yaml', 'shop/fixtures/shop.json'];
+  const read = (call: string) => filesReadBy('m/2_a.py', `dependencies = [("shop", "1")]\n${call}`, fixtures);
+  expect(read('call_command("loaddata", "plans")')).toEqual(fixtures.slice(0, 2));
+  expect(read('CreateModel("plans")')).toEqual([]);
 });
