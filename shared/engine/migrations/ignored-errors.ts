@@ -1,12 +1,19 @@
 import type { Problem } from '../../errors/error.ts';
+import type { SourceTree } from '../../iac/checkout/tree.ts';
 import type { CommandLine } from '../../model/op/kinds.ts';
+import { calledCommands } from './loaded-files.ts';
 
 const psqlScript = /\bpsql\b[^\n;&|]*(?: -[A-Za-z1]*f\b| --file\b|<)|\|\s*psql\b/;
 
 /** A seed or migration that exits with 0 counts as run, and psql does so after an error in a script. */
-export function ignoredErrorsWarning(line: string, { run, once, migrations }: CommandLine): Problem | undefined {
-  const text = [run].flat().join(' ');
-  if (!(once || migrations) || !psqlScript.test(text) || text.includes('ON_ERROR_STOP')) return undefined;
+export function ignoredErrorsWarning(
+  line: string,
+  tree: SourceTree,
+  { path, run, once, migrations }: CommandLine,
+): Problem | undefined {
+  if (!(once || migrations)) return undefined;
+  const text = calledCommands(tree, path, run);
+  if (!psqlScript.test(text) || text.includes('ON_ERROR_STOP')) return undefined;
   return {
     code: 'TOOL_WARNING',
     message: `Line ${line} counts as run even if its SQL fails, because psql continues after an error.`,

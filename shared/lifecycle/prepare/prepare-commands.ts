@@ -73,7 +73,7 @@ export function withCommandFiles(tree: SourceTree, whole: string, line: LineSpec
   const scripts = destroy === undefined ? [] : [...scriptsIn(tree, { path, text: destroy })];
   const named = scripts.length > 0 && { destroyFiles: sha256(JSON.stringify(scripts)).slice(0, 16) };
   const seed = command.once && { scripts: digestScripts(tree, command) };
-  const warning = ignoredErrorsWarning(line.id, command);
+  const warning = ignoredErrorsWarning(line.id, tree, command);
   const warned = warning && { warnings: [...(line.warnings ?? []), warning] };
   const spec = { ...line, ...warned, command: { ...(line.command as CommandsPolicy), tree: whole, ...named, ...seed } };
   if (!command.watches) return spec;
