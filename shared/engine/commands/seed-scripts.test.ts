@@ -14,6 +14,8 @@ test.each([
   ['bin/rails db:seed', 'db/seeds.rb', 'test/fixtures/a.yml'],
   ['python manage.py loaddata plants', 'shop/fixtures/plants.json', 'shop/fixtures/other.json'],
   ['goose -dir db/seeds -no-versioning up', 'db/seeds/1_a.sql', 'db/1_a.sql'],
+  ['cat demo/*.sql | psql', 'demo/1.sql', 'db/1.sql'],
+  ['./manage.py load', 'shop/management/commands/load.py', 'shop/management/commands/mail.py'],
   ['make rows', 'seeds/a.sql', 'seeds/b.sql'],
 ])('the seed `%s` changes with %s, but not with %s', (run, own, other) => {
   const files = { Makefile: 'rows:\n\tpsql -f seeds/a.sql', [own]: '1', [other]: '1' };

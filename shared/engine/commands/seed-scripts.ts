@@ -1,8 +1,9 @@
 import { posix } from 'node:path';
 import { digestFiles } from '../../iac/checkout/file-sets.ts';
-import { resolvePath, type SourceTree } from '../../iac/checkout/tree.ts';
+import { matchPaths, resolvePath, type SourceTree } from '../../iac/checkout/tree.ts';
 import { sha256 } from '../../json/sha256.ts';
 import type { CommandLine } from '../../model/op/kinds.ts';
+import { captured } from '../migrations/imports.ts';
 import { calledCommands } from '../migrations/loaded-files.ts';
 import { scriptsIn } from './destroy-scripts.ts';
 
@@ -14,8 +15,17 @@ export function digestScripts(tree: SourceTree, { path, run }: Pick<CommandLine,
   const files = [...scripts.keys()]
     .flatMap((word) => resolvePath(tree, path, word) ?? [])
     .filter((one) => tree.files.has(one));
-  const digest = digestFiles(tree, [...files, ...seedFiles(tree, path, text)]);
+  const digest = digestFiles(tree, [...files, ...seedFiles(tree, path, text), ...matchedFiles(tree, path, text)]);
   return sha256(JSON.stringify([text, [...scripts.values()], digest])).slice(0, 16);
+}
+
+/** What a wildcard for SQL or CSV files matches, and the code of a Django management command. */
+function matchedFiles(tree: SourceTree, root: string, text: string): string[] {
+  const wildcards = (text.match(/[\w./*-]+/g) ?? []).filter(
+    (word) => word.includes('*') && /\.(?:sql|csv)$/.test(word),
+  );
+  const ofDjango = captured(text, /manage\.py (\w+)/g).map((name) => `**/management/commands/${name}.py`);
+  return [...wildcards, ...ofDjango].flatMap((one) => matchPaths(tree, root, one)).filter((one) => tree.files.has(one));
 }
 
 const seedPath = /(?:^|\/)(?:seed(?:s|ers)?|fixtures)[/.]/;
