@@ -17,6 +17,7 @@ import { editedWarning, unseededWarning } from './edited-seed.ts';
 import type { CommandEvaluation } from './evaluate.ts';
 import { withFinding } from './history-finding.ts';
 import type { CommandContext } from './inputs.ts';
+import { repeatedRun } from './repeated-run.ts';
 
 const maxShownFiles = 20;
 const unreadText = 'no watched file or input changed. To migrate anyway, recreate this line';
@@ -27,21 +28,24 @@ export function runEffect(job: CommandContext, evaluation: CommandEvaluation): E
 }
 
 /** Shows why the command runs, and what differs from its last run. An approver also sees what stays the same. */
-export function dueCommand({ run }: CommandContext, evaluation: CommandEvaluation): Omit<LineResult, 'status'> {
+export function dueCommand(job: CommandContext, evaluation: CommandEvaluation): Omit<LineResult, 'status'> {
   const { inputs, last, reasons, warning } = evaluation;
-  const fields = fieldsOf(evaluation, needsEffects(run));
+  const fields = fieldsOf(evaluation, needsEffects(job.run));
   const [change] = shownChanges([{ change: { ...evaluation.change, fields } }]) as [ShownChange];
   const more = changedFiles(inputs, last).length - maxShownFiles;
+  const repeated = repeatedRun(job, evaluation);
+  const warnings = [warning ?? [], repeated.warnings ?? []].flat();
   const due: Omit<LineResult, 'status'> = {
     ...emptyResult,
     changes: [{ ...change, as: 'run' }],
     notes: {
       because: reasons.join('; '),
+      ...repeated.notes,
       ...(more > 0 && { files: `${more} more changed` }),
       ...(inputs.watched !== undefined && !inputs.files && { files: 'too many are watched to list the changed ones' }),
     },
     command: formerKeyOf(evaluation),
-    ...(warning && { warnings: [warning] }),
+    ...(warnings.length > 0 && { warnings }),
   };
   return withFinding(due, evaluation.finding);
 }
@@ -61,6 +65,8 @@ export function unchangedCommand(job: CommandContext, evaluation: CommandEvaluat
     status: 'unchanged',
     changes,
     command: formerKeyOf(evaluation),
+    ...(command.once &&
+      ranEarlier && { notes: { once: 'it has run on this database, so later edits are not applied' } }),
     ...(command.migrations && ranEarlier && { notes: { [unreadNote]: unreadText } }),
     ...(warning && { warnings: [warning] }),
   };

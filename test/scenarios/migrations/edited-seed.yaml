@@ -42,4 +42,5 @@ steps:
       expect: { status: complete, ran: ["~seed"], warnings: [{ says: a second time }] },
     }
   - { push: true, expect: { ran: [], warnings: [] } }
+  - { command: plan --pr 1, expect: { says: later edits } }
   - { comment: /lockkeeper recreate logs, expect: { ran: ["~seed"], warnings: [{ says: also uses db }] } }

@@ -5,18 +5,22 @@ policy:
   environments:
     preview: { commands: {} }
 plan:
-  - { id: db, adapter: neon, op: branch, name: shop }
-  - id: migrate
+  - &db { id: db, adapter: neon, op: branch, name: shop }
+  - &migrate
+    id: migrate
     adapter: command
     op: run
     run: ./migrate --config=db/own.js
-    env: { DATABASE_URL: { from: db.direct_connection_string }, TOOL_CONFIG: db/tool.ini }
+    env: &env { DATABASE_URL: { from: db.direct_connection_string }, TOOL_CONFIG: db/tool.ini }
     migrations: sql
 steps:
   - { open: feat, files: { sql/1_a.sql: a } }
   - { push: true, files: { README.md: one, app.js: one }, expect: { ran: [] } }
   - { push: true, files: { knexfile.js: one }, expect: { ran: ["~migrate"], writes: 0, warnings: [] } }
   - { push: true, files: { db/own.js: one }, expect: { ran: ["~migrate"] } }
+  - push: true
+    plan: [*db, { <<: *migrate, env: { <<: *env, KIND: bigint } }]
+    expect: { ran: ["~migrate"], writes: 0, warnings: [{ says: changes env.KIND }], check: { says: [the tool skips] } }
   - { push: true, files: { requirements.txt: two }, expect: { ran: ["~migrate"], writes: 0, warnings: [] } }
   - { push: true, files: { sql/2_b.js: 'require("../lib/b")(pgm)', lib/b.js: one }, expect: { warnings: [] } }
   - push: true

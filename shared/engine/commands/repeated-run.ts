@@ -1,0 +1,34 @@
+/** A migration tool skips the files that it has run, so whatever made the line due does not reach those. */
+
+import { migrationsChanged } from '../../model/ledger/migration-record.ts';
+import type { LineResult } from '../../model/run/run-line.ts';
+import { listed } from '../../text/quoted.ts';
+import { hasRun, pairMigrations } from '../migrations/conflicts.ts';
+import { isDefinite, unpackMigrations } from '../migrations/record.ts';
+import { editedVariables } from './edited-seed.ts';
+import type { CommandEvaluation } from './evaluate.ts';
+import type { CommandContext } from './inputs.ts';
+import { isNewDatabase } from './new-database.ts';
+
+/** What to say about a due line whose database has run migrations before. */
+export function repeatedRun(
+  job: CommandContext,
+  evaluation: CommandEvaluation,
+): Pick<LineResult, 'notes' | 'warnings'> {
+  const { inputs, last } = evaluation;
+  if (!inputs.migrations || !last?.migrations || last.outcome !== 'succeeded' || isNewDatabase(evaluation, last))
+    return {};
+  const current = unpackMigrations(inputs.migrations).filter(isDefinite);
+  const known = pairMigrations(current, unpackMigrations(last.migrations));
+  const ran = current.filter((one) => hasRun(known.get(one)));
+  if (ran.length === 0) return {};
+  const variables = editedVariables(job, evaluation, last);
+  const message = `Line ${job.line.spec.id} changes ${listed(variables, 'and')}, which does not affect the migrations that have already run.`;
+  const { problem } = migrationsChanged('warn', message, 'If one of them uses it, put the change in a new migration.');
+  return {
+    ...(ran.length === current.length && {
+      notes: { history: 'no file in `migrations` is new, and the tool skips those that it has run' },
+    }),
+    ...(variables.length > 0 && { warnings: [problem] }),
+  };
+}
