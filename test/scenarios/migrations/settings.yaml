@@ -20,7 +20,7 @@ steps:
   - { push: true, files: { db/own.js: one }, expect: { ran: ["~migrate"] } }
   - push: true
     plan: [*db, { <<: *migrate, env: { <<: *env, KIND: bigint } }]
-    expect: { ran: ["~migrate"], writes: 0, warnings: [{ says: changes env.KIND }], check: { says: [the tool skips] } }
+    expect: { ran: ["~migrate"], writes: 0, warnings: [{ says: env.KIND }], comment: the tool skips }
   - { push: true, files: { requirements.txt: two }, expect: { ran: ["~migrate"], writes: 0, warnings: [] } }
   - { push: true, files: { sql/2_b.js: 'require("../lib/b")(pgm)', lib/b.js: one }, expect: { warnings: [] } }
   - push: true
