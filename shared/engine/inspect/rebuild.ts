@@ -11,6 +11,7 @@ import { hasOwnMark, isReclaimed } from './owner-mark.ts';
 import { askParent } from './parent-table.ts';
 
 export const keptNote = 'not rebuilt';
+const unmanaged = 'is not recorded as created by this preview';
 
 /** Answers the line's rebuild request, if it has one. */
 export async function withRebuild(
@@ -21,7 +22,8 @@ export async function withRebuild(
   const { rebuilds, params } = job.line.spec;
   const { live, verdict, ownership } = resource;
   const { entry } = ownership;
-  if (!rebuilds || !entry) return resource;
+  if (!rebuilds) return resource;
+  if (!entry) return live ? { ...resource, rebuild: { is: 'kept', why: `${live.label} ${unmanaged}` } } : resource;
   const because = rebuilds.map((one) => one.because).join(', ');
   const due = { ...resource, rebuild: { is: 'due', why: because } } as const;
   if (entry.replaces?.run === job.run.id) return due;

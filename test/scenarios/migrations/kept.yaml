@@ -4,6 +4,7 @@ policy:
   events: { push: [] }
   environments:
     preview: { commands: {} }
+    production: { approvers: [{ github: kim, aws: "arn:aws:iam::111122223333:user/kim" }] }
 plan:
   - &db { id: db, adapter: neon, op: branch, name: shop }
   - &migrate
@@ -34,3 +35,7 @@ steps:
     plan: [{ <<: *db, name: own }, *migrate]
     files: { sql/1_a.sql: again }
     expect: { ran: [], writes: 0, lines: { migrate: { code: MIGRATIONS_CHANGED, says: [has child branches] } } }
+  - { command: forget db --pr 2, expect: { exit: 0, says: forgotten } }
+  - push: true
+    plan: [{ <<: *db, name: own }, *migrate]
+    expect: { ran: [], writes: 0, lines: { migrate: { code: MIGRATIONS_CHANGED, says: [not recorded as created] } } }
