@@ -88,7 +88,7 @@ function judgeConflicts(situation: Situation): Judgement {
   const { current, ran, parent, obstacle } = situation;
   const conflicts = findConflicts(current, ran);
   const own = parent ? withoutInherited(situation, parent, conflicts) : conflicts;
-  const ofParent = parent ? judgeAgainstParent(situation, parent, conflicts) : {};
+  const ofParent = parent ? judgeAgainstParent(situation, parent, conflicts) : judgeUnknownParent(situation, own);
   if (own.length === 0) return ofParent;
   // A new copy of the parent would be just as wrong.
   if (ofParent.onNewDatabase?.do === 'refuse') return { ...ofParent, onSameDatabase: ofParent.onNewDatabase };
@@ -97,6 +97,15 @@ function judgeConflicts(situation: Situation): Judgement {
   if (obstacle !== undefined || isRequested(situation)) return judged;
   if (situation.stranded.length > 0) return { ...judged, onSameDatabase: needsAllLines(situation, own) };
   return { ...judged, rebuild: own };
+}
+
+/** A long-lived database is often a copy of production, which may have run the same files. */
+function judgeUnknownParent({ line }: Situation, conflicts: readonly Conflict[]): Judgement {
+  if (conflicts.length === 0) return {};
+  const message = `Line ${line} changes migrations that its new database may have inherited: ${describeConflicts(conflicts)}.`;
+  const hint =
+    'If it is a copy of a database that ran the earlier files, the migration tool may skip the change. Check the schema, and put any missing change in a new migration.';
+  return { onNewDatabase: migrationsChanged('warn', message, hint) };
 }
 
 function needsAllLines({ line, stranded }: Situation, conflicts: readonly Conflict[]): HistoryFinding {
@@ -204,7 +213,7 @@ function findingOf(
   const accept = recreateCommand([situation.line], situation.run);
   const { recreatable, run } = situation;
   const afresh = recreatable
-    ? ` To delete the database with its data and start afresh, run \`${recreateCommand([recreatable], run)}\`.`
+    ? ` To delete the database with its data and start afresh, run \`${recreateCommand([recreatable], run)}\`. That helps only if its parent has not run these migrations.`
     : '';
   const hint = `${remedy}${afresh} Or, once you have made the database fit these files, run \`${accept}\`.${alternative}`;
   return migrationsChanged('refuse', message, hint);

@@ -23,5 +23,14 @@ steps:
   - main: true
     files: { sql/1_a.sql: edited }
     expect:
-      { ran: [], writes: 0, lines: { migrate: { code: MIGRATIONS_CHANGED, says: [the default branch, recreate db] } } }
-  - { command: recreate db --branch main, expect: { status: complete, ran: ["~migrate", ./seed] } }
+      {
+        ran: [],
+        writes: 0,
+        lines: { migrate: { code: MIGRATIONS_CHANGED, says: [the default branch, recreate db, only if its parent] } },
+      }
+  - command: recreate db --branch main
+    expect:
+      status: complete
+      ran: ["~migrate", ./seed]
+      warnings: [{ says: may have inherited, hint: Check the schema }]
+  - { main: true, files: { sql/2_b.sql: b }, expect: { status: complete, warnings: [] } }
