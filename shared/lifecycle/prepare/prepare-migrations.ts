@@ -223,7 +223,7 @@ function withCopied(record: MigrationRecord, { current }: MigratingLine, ids: re
   return copied.length > 0 ? { ...record, copied } : record;
 }
 
-/** Whether the line can do without its parent's files, which cost a download. */
+/** Whether the parent's files say nothing new about the line's present database. */
 function isSettled(current: readonly Migration[], ran: readonly RecordedMigration[]): boolean {
   const known = pairMigrations(current, ran);
   // Any run may get a new database, as after an expiry, where a newer migration of the parent would hide this one.
@@ -242,17 +242,21 @@ async function judgeLine(
   const database = soleDatabase(ports, plan, spec);
   const lasting = whyNoPreview(context);
   const startsAfresh = run.request.options.recreate !== undefined || database?.params['reset_on'] !== undefined;
-  const needsParent = lasting === undefined && (!isSettled(current, ran) || startsAfresh);
-  const parent = needsParent ? await readParentHistory(line, database?.params['parent']) : undefined;
+  // Any run may get a new copy, as after an expiry or a reset at the provider.
+  const copySource = lasting === undefined ? await readParentHistory(line, database?.params['parent']) : undefined;
+  const parent = isSettled(current, ran) && !startsAfresh ? undefined : copySource;
   const unread = parent ? undefined : 'the files of the parent branch cannot be read';
   const obstacle = lasting ?? (database ? unread : '`env` does not lead to exactly one database branch of this plan');
   const stranded = database ? strandedBy(context, database.id) : [];
   const entries = context.ledger.find((one) => one.line === database?.id)?.entries ?? [];
   const ownDatabase = entries.some(({ createdBy }) => createdBy === 'lockkeeper') ? database?.id : undefined;
   const recreatable = lasting && ownDatabase;
-  const situation = { run, ownDatabase, recreatable, line: spec.id, current, ran, copied, parent, obstacle, stranded };
-  const judgement = judgeHistory({ ...situation, isProtected: isProtected(loaded.policy, run.environment) });
-  return { ...judgement, parent, database: database?.id };
+  const situation = { run, ownDatabase, recreatable, line: spec.id, current, ran, copied, obstacle, stranded };
+  const judge = (against: ParentHistory | undefined): Judgement =>
+    judgeHistory({ ...situation, parent: against, isProtected: isProtected(loaded.policy, run.environment) });
+  const judgement = judge(parent);
+  const { onNewDatabase } = parent === copySource ? judgement : judge(copySource);
+  return { ...judgement, ...definedFields({ onNewDatabase }), parent, database: database?.id };
 }
 
 function whyNoPreview({ run: { environment, scope, pullRequest }, loaded }: Context): string | undefined {

@@ -21,3 +21,7 @@ steps:
   - { comment: /lockkeeper apply --recreate db --only db, expect: { writes: 0, ran: [] } }
   - comment: /lockkeeper apply --recreate db --recreate migrate
     expect: { status: complete, lines: { db: applied, migrate: applied } }
+  - { push: true, expect: { ran: [], warnings: [] } }
+  # A later copy lacks whatever made the accepted files fit.
+  - edit: [{ neon.delete: { branch: lockkeeper/preview/pr-1 } }]
+  - { push: true, expect: { status: complete, warnings: [{ says: sql/1_a.sql was edited }] } }
