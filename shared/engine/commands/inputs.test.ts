@@ -10,3 +10,12 @@ test.each([
   const last = { commit: 'a', definition: 'a', env: {}, resources: {}, watched: 'a', tree: 'old', migrations };
   expect(changedInputs({ inputs: { ...last, tree }, marks: [], unknown: [] }, last)).toEqual(reasons);
 });
+
+test.each([
+  ['old', 'env.URL changed'],
+  ['new', 'env.URL was recorded with a lost or retired key'],
+])('another fingerprint under the %s key says: %s', (key, reason) => {
+  const last = { commit: 'a', definition: 'a', env: { 'env.URL': { key: 'old', mac: 'a' } }, resources: {} };
+  const inputs = { ...last, env: { 'env.URL': { key, mac: 'b' } } };
+  expect(changedInputs({ inputs, marks: [], unknown: [] }, last)).toEqual([reason]);
+});

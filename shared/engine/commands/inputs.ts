@@ -137,9 +137,10 @@ export function changedInputs(
     const [before, now] = [last.env[path], inputs.env[path]];
     const kind = unknown.find((one) => one.path === path)?.value.kind;
     if (kind === 'pending') return [`${path} is not known yet`];
+    const comparison = before && now && compareFingerprints(before, now);
     // A one-time output that is no longer available has not changed.
-    const isSame = before && (kind === 'keep' || (now && compareFingerprints(before, now) === 'same'));
-    return isSame ? [] : [`${path} changed`];
+    if (comparison === 'same' || (before && kind === 'keep')) return [];
+    return [comparison === 'not-comparable' ? `${path} was recorded with a lost or retired key` : `${path} changed`];
   });
   // mutation-point: command.recreated-dependency
   const renewed = marks.filter(({ name, digest }) => (last.resources[name] ?? digest) !== digest);
