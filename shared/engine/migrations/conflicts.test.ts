@@ -329,7 +329,16 @@ test('an edit keeps the database if the parent has the migration under another n
   const judge = (files: Files) => {
     const parent = { branch: 'main', atTip: list(files), atFork: [] };
     const edit = { ran: list({ '2_b.sql': 'a' }), current: list({ '2_b.sql': 'b' }) };
-    return judgeHistory({ ...edit, run, line: 'm', parent, stranded: [], isProtected: false, obstacle: undefined });
+    return judgeHistory({
+      ...edit,
+      run,
+      line: 'm',
+      parent,
+      stranded: [],
+      accepted: [],
+      isProtected: false,
+      obstacle: undefined,
+    });
   };
   expect(judge({ '5_b.sql': 'a' })).not.toHaveProperty('rebuild');
   expect(judge({ '5_b.sql': 'a' }).onSameDatabase?.do).toBe('refuse');

@@ -7,6 +7,7 @@ import {
   migrationsChanged,
 } from '../../model/ledger/migration-record.ts';
 import type { Run } from '../../model/run/run.ts';
+import { suggestCommands } from '../../model/run/suggested-commands.ts';
 import { listed } from '../../text/quoted.ts';
 import { recreateCommand } from '../inspect/recreate-advice.ts';
 import {
@@ -32,6 +33,8 @@ export interface Situation extends Histories {
   readonly obstacle: string | undefined;
   /** Lines that `--only` leaves out, and that would keep the address of a deleted database. */
   readonly stranded: readonly string[];
+  /** Lines that would keep that address because their drift is accepted. */
+  readonly accepted: readonly string[];
   /** The line of a long-lived database that a person could recreate. */
   readonly recreatable?: string | undefined;
   /** The line of a database that this scope created. */
@@ -96,7 +99,8 @@ function judgeConflicts(situation: Situation): Judgement {
   // mutation-point: migrations.only-previews
   if (obstacle !== undefined || isRequested(situation)) return judged;
   if (situation.stranded.length > 0) return { ...judged, onSameDatabase: needsAllLines(situation, own) };
-  return { ...judged, rebuild: own };
+  const refusal = needsReconciling(situation, own);
+  return refusal ? { ...judged, onSameDatabase: refusal } : { ...judged, rebuild: own };
 }
 
 /** A long-lived database is often a copy of production, which may have run the same files. */
@@ -111,6 +115,19 @@ function judgeUnknownParent({ line }: Situation, conflicts: readonly Conflict[])
 function needsAllLines({ line, stranded }: Situation, conflicts: readonly Conflict[]): HistoryFinding {
   const message = `Line ${line} needs a rebuilt database: ${describeConflicts(conflicts)}. That affects ${listed(stranded, 'and')}, which --only leaves out.`;
   const hint = 'Apply without --only. The rebuild deletes the database’s data.';
+  return migrationsChanged('refuse', message, hint);
+}
+
+function needsReconciling(
+  { line, run, accepted, ownDatabase }: Situation,
+  conflicts: readonly Conflict[],
+): HistoryFinding | undefined {
+  if (accepted.length === 0) return undefined;
+  const message = `Line ${line} needs a rebuilt database: ${describeConflicts(conflicts)}. Accepted drift would leave ${listed(accepted, 'and')} pointing to the deleted one.`;
+  // A comment reconciles one line at a time, and the others would stop that run here again.
+  const first = accepted.length > 1 && ownDatabase ? [recreateCommand([ownDatabase], run)] : [];
+  const commands = [...first, ...accepted.map((id) => suggestCommands(id, run).reconcile)];
+  const hint = `Run \`${commands.join('`, then `')}\`. That overwrites the drift and deletes the database’s data. To keep both, restore the files and put the change in a new migration.`;
   return migrationsChanged('refuse', message, hint);
 }
 

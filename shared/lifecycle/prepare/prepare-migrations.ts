@@ -3,6 +3,7 @@
  * this one compares files, the database's job decides on a rebuild, and the command's job refuses a database that stayed.
  */
 
+import { reconciles } from '../../engine/inspect/inspect.ts';
 import { describeConflicts, findConflicts, pairMigrations, sharedWith } from '../../engine/migrations/conflicts.ts';
 import { type Judgement, judgeHistory } from '../../engine/migrations/judge.ts';
 import { declaredFiles, findUnreadable, listMigrations, type Migration } from '../../engine/migrations/list.ts';
@@ -35,11 +36,13 @@ import { traitsOf } from '../../model/run/purpose-traits.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { LineSpec } from '../../model/run/run-line.ts';
 import { runAddress, runScope } from '../../model/run/run-scope.ts';
+import { outputsIn } from '../../plan/references.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { isProtected } from '../../policy/policy.ts';
 import { opOf } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
+import { isOverrideActive, listAcceptances } from '../../store/overrides/override.ts';
 import { receiptKey } from '../../store/receipts/chain.ts';
 import type { PhaseLine } from '../../store/runs/phase.ts';
 import { scopePath } from '../../table/keys.ts';
@@ -64,6 +67,7 @@ interface Context {
   readonly tree: SourceTree;
   readonly commits: MigratingLine['commits'];
   readonly ledger: readonly LedgerLine[];
+  readonly predecessor: Source['predecessor'];
 }
 
 interface Checked {
@@ -101,7 +105,16 @@ export async function withMigrations(
   const ledger = [...(await readLedger(ports.table, runScope(run))), ...inherited];
   const migrating = commands.filter(({ spec, command }) => command.migrations ?? ownAttempt(ledger, spec)?.migrations);
   if (migrating.length === 0) return lines;
-  const context = { ports, run, loaded, plan, ledger, commits: new Map(), tree: sourceTree(openCheckout(archive)) };
+  const context = {
+    ports,
+    run,
+    loaded,
+    plan,
+    ledger,
+    predecessor,
+    commits: new Map(),
+    tree: sourceTree(openCheckout(archive)),
+  };
   const checks = new Map<string, Checked>();
   for (const { spec, command } of migrating)
     checks.set(spec.id, command.migrations ? await checkLine(context, spec, command) : checkUndeclared(context, spec));
@@ -248,10 +261,22 @@ async function judgeLine(
   const unread = parent ? undefined : 'the files of the parent branch cannot be read';
   const obstacle = lasting ?? (database ? unread : '`env` does not lead to exactly one database branch of this plan');
   const stranded = database ? strandedBy(context, database.id) : [];
+  const accepted = database && obstacle === undefined ? await acceptedUsersOf(context, database.id) : [];
   const entries = context.ledger.find((one) => one.line === database?.id)?.entries ?? [];
   const ownDatabase = entries.some(({ createdBy }) => createdBy === 'lockkeeper') ? database?.id : undefined;
   const recreatable = lasting && ownDatabase;
-  const situation = { run, ownDatabase, recreatable, line: spec.id, current, ran, copied, obstacle, stranded };
+  const situation = {
+    run,
+    ownDatabase,
+    recreatable,
+    line: spec.id,
+    current,
+    ran,
+    copied,
+    obstacle,
+    stranded,
+    accepted,
+  };
   const judge = (against: ParentHistory | undefined): Judgement =>
     judgeHistory({ ...situation, parent: against, isProtected: isProtected(loaded.policy, run.environment) });
   const judgement = judge(parent);
@@ -267,6 +292,17 @@ function whyNoPreview({ run: { environment, scope, pullRequest }, loaded }: Cont
 
 const strandedBy = ({ plan, loaded: { leftOut = [] } }: Context, database: string): string[] =>
   leftOut.filter((line) => upstreamOf(plan, line).has(database)).map(({ id }) => id);
+
+/** The lines with accepted drift that read an output which a rebuild may change. */
+async function acceptedUsersOf({ ports, run, plan, predecessor }: Context, database: string): Promise<string[]> {
+  const scopes = [runScope(run), predecessor ?? []].flat();
+  const acceptances = (await Promise.all(scopes.map((scope) => listAcceptances(ports.table, scope)))).flat();
+  const accepted = new Set(acceptances.filter((one) => isOverrideActive(one, ports)).map(({ line }) => line));
+  return [...plan.values()]
+    .filter(({ id }) => accepted.has(id) && !reconciles(run, id))
+    .filter((one) => upstreamOf(plan, { ...one, needs: outputsIn(one.params).map(({ line }) => line) }).has(database))
+    .map(({ id }) => id);
+}
 
 function withChecks(spec: LineSpec, checks: ReadonlyMap<string, Checked>): LineSpec {
   const users = [...checks.values()].filter(({ database }) => database === spec.id);
