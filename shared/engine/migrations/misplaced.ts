@@ -53,3 +53,27 @@ export function findNested(current: readonly Migration[]): Migration | undefined
       }),
     );
 }
+
+const upMarker = /^-- ?(?:(?:migrate:|\+goose |\+migrate )up\b|up migration$)/im;
+const downMarker = /^-- ?(?:(?:migrate:|\+goose |\+migrate )down\b.*|down migration$)/im;
+
+/** A file that is numbered like the migrations beside it, but whose extension is missing or mistyped. */
+export function findMisnamed(tree: SourceTree, current: readonly Migration[]): Migration | undefined {
+  const definite = current.filter(isDefinite);
+  const isMistyped = (one: Migration): boolean =>
+    !one.name.includes('.') || (/^[^.]+\.\w+$/.test(one.name) && upMarker.test(contentOf(tree, fileOf(one))));
+  return current
+    .filter((one) => !isDefinite(one) && versionOf(one) !== '' && !one.name.endsWith('.sql') && isMistyped(one))
+    .findLast((one) => {
+      const beside = definite.filter(({ folder }) => folder === one.folder);
+      return beside.length > 0 && !beside.map(versionOf).includes(versionOf(one));
+    });
+}
+
+/** All of its statements are below the down marker, where a generated template ends. */
+export function hasOnlyDownSection(tree: SourceTree, one: Migration): boolean {
+  if (!isDefinite(one) || !one.name.endsWith('.sql')) return false;
+  const [up = '', down = '', ...more] = contentOf(tree, fileOf(one)).split(downMarker);
+  const hasStatement = (sql: string): boolean => sql.replace(/--.*/g, '').trim() !== '';
+  return more.length === 0 && upMarker.test(up) && !upMarker.test(down) && !hasStatement(up) && hasStatement(down);
+}

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { sourceTree } from '../../iac/checkout/tree.ts';
 import { listMigrations } from './list.ts';
 import { filesReadBy } from './read-files.ts';
-import { fakedWarning, nestedWarning, unlistedWarning } from './skipped.ts';
+import { fakedWarning, misnamedWarning, nestedWarning, unlistedWarning, warnOfEmptyUp } from './skipped.ts';
 
 const treeOf = (paths: string[]) =>
   sourceTree({ files: paths.map((path) => ({ path, body: Buffer.from('') })), gaps: [] });
@@ -50,4 +50,20 @@ test('a Django migration reads the fixtures that it names without an extension',
   const read = (call: string) => filesReadBy('m/2_a.py', `dependencies = [("shop", "1")]\n${call}`, fixtures);
   expect(read('call_command("loaddata", "plans")')).toEqual(fixtures.slice(0, 2));
   expect(read('CreateModel("plans")')).toEqual([]);
+});
+
+test.each([
+  ['2_b', 'SELECT 1;', 'extension'],
+  ['2_b.slq', '-- +goose Up\nSELECT 1;', 'extension'],
+  ['2_b.sql.bak', '-- +goose Up\nSELECT 1;', undefined],
+  ['2_b.csv', 'a,b', undefined],
+  ['2_b.sql', '-- migrate:up\n-- migrate:down\nSELECT 1;', 'down section'],
+  ['2_b.sql', '-- migrate:up\n-- migrate:down transaction:false', undefined],
+  ['2_b.sql', '-- migrate:up\nSELECT 1;\n-- migrate:down\nSELECT 2;', undefined],
+])('the warning for %s with %j is about: %s', (name, text, subject) => {
+  const files = Object.entries({ 'm/1_a.sql': '', [`m/${name}`]: text });
+  const tree = sourceTree({ files: files.map(([path, body]) => ({ path, body: Buffer.from(body) })), gaps: [] });
+  const all = listMigrations(tree, tree.files.keys());
+  const warning = misnamedWarning('migrate', tree, all) ?? warnOfEmptyUp('migrate', all, tree)?.problem;
+  expect(warning?.message).toEqual(subject && expect.stringContaining(subject));
 });

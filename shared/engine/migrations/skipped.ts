@@ -9,7 +9,7 @@ import { foreignText } from '../../text/foreign-text.ts';
 import { pathOf } from './conflicts.ts';
 import { findUnwatchedApp } from './django-apps.ts';
 import { findReadOutside, findUnlisted, isDjangoMigration, type Migration } from './list.ts';
-import { findNested, findUnwatchedSibling } from './misplaced.ts';
+import { findMisnamed, findNested, findUnwatchedSibling, hasOnlyDownSection } from './misplaced.ts';
 import { newestPaths } from './path-list.ts';
 import { isDefinite } from './record.ts';
 
@@ -72,6 +72,22 @@ export function nestedWarning(line: string, current: readonly Migration[]): Prob
   const message = `Line ${line} may skip ${pathOf(nested)}, because most migration tools ignore subfolders.`;
   const hint = 'Move it beside the other migrations. If your tool reads that folder, add the folder to `migrations`.';
   return migrationsChanged('warn', message, hint).problem;
+}
+
+export function misnamedWarning(line: string, tree: SourceTree, current: readonly Migration[]): Problem | undefined {
+  const misnamed = findMisnamed(tree, current);
+  if (!misnamed) return undefined;
+  const message = `Line ${line} may skip ${pathOf(misnamed)}, because its extension is missing or mistyped.`;
+  const hint = 'Give it the extension of the other migrations, or move it out of the folder.';
+  return migrationsChanged('warn', message, hint).problem;
+}
+
+export function warnOfEmptyUp(line: string, added: readonly Migration[], tree: SourceTree): HistoryFinding | undefined {
+  const empty = added.find((one) => hasOnlyDownSection(tree, one));
+  if (!empty) return undefined;
+  const message = `Line ${line} applies nothing from ${pathOf(empty)}, because all of its SQL is in the down section.`;
+  const hint = 'Move the SQL to the up section. If the file has already run, put the SQL in a new migration instead.';
+  return migrationsChanged('warn', message, hint);
 }
 
 /** A baseline that names its version, such as `stamp 3f6f`, hides no later migration. */

@@ -13,8 +13,10 @@ import { isDefinite, packMigrations, type RecordedMigration } from '../../engine
 import {
   fakedWarning,
   latestTimesOf,
+  misnamedWarning,
   nestedWarning,
   unlistedWarning,
+  warnOfEmptyUp,
   warnOfMissingPackage,
   warnOfStaleTime,
 } from '../../engine/migrations/skipped.ts';
@@ -159,6 +161,7 @@ async function checkLine(context: Context, spec: LineSpec, command: CommandLine)
     warnings: [
       unlistedWarning(spec.id, tree, files),
       nestedWarning(spec.id, line.current),
+      misnamedWarning(spec.id, tree, line.current),
       fakedWarning(spec.id, command.run),
     ].flatMap((one) => one ?? []),
     ...(request && { rebuild: { ...request, ownRuns: await ownRunsOf(context, database) } }),
@@ -176,7 +179,7 @@ function withSkipped(
 ): Judgement {
   const known = pairMigrations(current, ran);
   const added = current.filter((one) => !known.has(one));
-  const anywhere = warnOfMissingPackage(id, added, tree);
+  const anywhere = warnOfMissingPackage(id, added, tree) ?? warnOfEmptyUp(id, added, tree);
   return definedFields({
     onSameDatabase: joinFindings(judged.onSameDatabase, joinFindings(warnOfStaleTime(id, added, times), anywhere)),
     onNewDatabase: joinFindings(judged.onNewDatabase, anywhere),
