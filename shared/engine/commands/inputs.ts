@@ -21,7 +21,7 @@ import { skippedIn } from '../migrations/unrecorded.ts';
 import { readProducer } from '../values/carried-outputs.ts';
 import type { LineDependency } from '../values/inputs.ts';
 import type { RunSecrets } from '../values/run-secrets.ts';
-import { addressesIn, type CommandDatabase } from './new-database.ts';
+import { addressesIn, type CommandDatabase, unreachedMarks } from './new-database.ts';
 import { withRelays } from './relayed-database.ts';
 
 export interface CommandContext extends InspectContext {
@@ -51,6 +51,11 @@ export async function readInputs(job: CommandContext, command: CommandLine): Pro
   const marks = dependencies.flatMap((one) => one.marks);
   const { tree, watched, links, files, scripts, history } = line.spec.command ?? {};
   const values = env.flatMap(({ value }) => (value.kind === 'known' ? String(value.value) : []));
+  const upstream = dependencies.flatMap((one) => one.database ?? []);
+  const databases = withRelays(job, command, upstream, before);
+  const addresses = addressesIn(values);
+  const unseeded = once && !migrations ? unreachedMarks(databases, addresses) : [];
+  const recorded = marks.filter(({ name }) => !unseeded.includes(name));
   const inputs = {
     commit: run.commit,
     definition: definitionOf(op, line.spec.params, command),
@@ -60,11 +65,9 @@ export async function readInputs(job: CommandContext, command: CommandLine): Pro
       ),
     ),
     ...definedFields({ tree, watched, links, files, scripts, migrations: history?.record }),
-    ...((migrations || once) && { addresses: addressesIn(values) }),
-    resources: Object.fromEntries(marks.map(({ name, digest }) => [name, digest])),
+    ...((migrations || once) && { addresses }),
+    resources: Object.fromEntries(recorded.map(({ name, digest }) => [name, digest])),
   };
-  const upstream = dependencies.flatMap((one) => one.database ?? []);
-  const databases = withRelays(job, command, upstream, before);
   return { inputs, marks, databases, unknown: env.filter(({ value }) => value.kind !== 'known') };
 }
 

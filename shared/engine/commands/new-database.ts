@@ -63,6 +63,16 @@ export function hasGainedDatabase({ databases, inputs }: Current, earlier: Datab
   return [byAddress, byLine].some((known) => known.includes(true) && known.includes(false));
 }
 
+/** Names the marks of databases that a seed only waits for. Recording them would make those count as seeded. */
+export function unreachedMarks(databases: readonly CommandDatabase[], addresses: readonly string[]): string[] {
+  const used = databases.filter(({ isUsed }) => isUsed);
+  // A secret or a literal URL may lead to any of them.
+  if (used.length === 0 || new Set(addresses).size > used.length) return [];
+  const namesOf = ({ marks }: CommandDatabase): string[] => marks.map(({ name }) => name);
+  const reached = databases.filter(({ isUsed, relay }) => isUsed || relay).flatMap(namesOf);
+  return databases.flatMap(namesOf).filter((name) => !reached.includes(name));
+}
+
 export const isKnownTo = ({ resources }: DatabaseMarks, { marks }: CommandDatabase): boolean =>
   marks.some(({ name }) => name in resources);
 
