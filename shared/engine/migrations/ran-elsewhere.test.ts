@@ -40,7 +40,7 @@ test('an edit is no reason to rebuild if the new copy already had the migration'
 });
 
 test('a file that was skipped for its repeated version is no reason to rebuild, even a run later', () => {
-  const names = ['2_ran.sql', '02_skipped.sql', '3_by_hand.sql'];
+  const names = ['2_ran.sql', '02_skipped.sql', '2.1_skipped.sql', '2b-skipped.sql', '3_by_hand.sql'];
   const paths = names.map((name) => `m/${name}`);
   const entry = { begun: attempt(...names) as never };
   const first = withRepeatedVersions(entry, paths, attempt('2_ran.sql'));

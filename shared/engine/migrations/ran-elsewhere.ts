@@ -41,7 +41,7 @@ export function ranElsewhereWarnings(
 export const withCopiedFromParent = (entry: CommandEntry, recordedEarlier: readonly string[]): CommandEntry =>
   withMarked(entry, recordedEarlier, { isInherited: true });
 
-const versionOf = (path: string): string => /^0*(\d+)_.*\.(?:sql|go|rb)$/.exec(posix.basename(path))?.[1] ?? path;
+const versionOf = (path: string): string => /^0*(\d+).*\.(?:sql|go|rb)$/.exec(posix.basename(path))?.[1] ?? path;
 
 /** A table of versions also lists a file that only repeats another's number. Renumbering it must not delete the database. */
 export function withRepeatedVersions(
