@@ -1,7 +1,10 @@
 import { expect, test } from 'vitest';
 import { sourceTree } from '../../iac/checkout/tree.ts';
-import { skippedRevisions } from './alembic.ts';
+import { historyKey } from '../../model/ledger/migration-record.ts';
+import { repeatedRevisions, skippedRevisions } from './alembic.ts';
+import { findConflicts } from './conflicts.ts';
 import { listMigrations } from './list.ts';
+import { packTableKeys, parentQuery } from './parent-keys.ts';
 
 const revision = (id: string, down: string): string => `revision: str = '${id}'\r\ndown_revision: str | None = ${down}`;
 
@@ -20,4 +23,27 @@ test.each<[string, Record<string, string>, string[], string[] | undefined]>([
   const tree = sourceTree({ files, gaps: [] });
   const found = skippedRevisions(tree, listMigrations(tree, tree.files.keys()), heads);
   expect(found?.map(({ name }) => name)).toEqual(skipped);
+});
+
+function commit(texts: Record<string, string>) {
+  const files = Object.entries(texts).map(([name, text]) => ({ path: `${name}.py`, body: Buffer.from(text) }));
+  const tree = sourceTree({ files, gaps: [] });
+  return { tree, current: listMigrations(tree, tree.files.keys()) };
+}
+
+test('a revision repeats an id only within its folder', () => {
+  const first = revision('1', 'None');
+  const { tree, current } = commit({ 'm/a': first, 'm/b': first, 'm/c': revision('2', '"1"'), 'other/d': first });
+  expect(repeatedRevisions(tree, current, new Set(current.slice(0, 1)))).toMatchObject([{ name: 'b.py' }]);
+});
+
+test.each([
+  ['2', false],
+  ['1', true],
+])('after a merged revision took the id 1, an own one with id %s counts as run by the parent: %s', (id, counts) => {
+  const [ran, merged] = [commit({ 'm/own': revision('1', 'None') }), { 'm/merged': revision('1', 'None # theirs') }];
+  const now = commit({ ...merged, 'm/own': revision(id, '"1"') });
+  const sources = { ...now, ofParent: commit(merged).current, recorded: packTableKeys(ran.tree, ran.current) };
+  const { files } = parentQuery(sources, findConflicts(now.current, ran.current));
+  expect(files.map(({ keys }) => keys.includes(historyKey('alembic', '1')))).toEqual([counts]);
 });

@@ -33,6 +33,17 @@ export function appliedRevisions(tree: SourceTree, all: readonly Migration[], he
 export const revisionsOf = (tree: SourceTree, files: readonly Migration[]): string[] =>
   files.flatMap((file) => revisionIn(tree, fileOf(file))).map(({ id }) => id);
 
+/** The files that repeat the id of one of `ran` in their folder. Alembic takes them as applied, or fails. */
+export function repeatedRevisions(
+  tree: SourceTree,
+  all: readonly Migration[],
+  ran: ReadonlySet<Migration>,
+): Migration[] {
+  const idsOf = (one: Migration): string[] => revisionsOf(tree, [one]).map((id) => `${id} ${one.folder}`);
+  const taken = new Set([...ran].flatMap(idsOf));
+  return all.filter((one) => !ran.has(one) && idsOf(one).some((id) => taken.has(id)));
+}
+
 /** The revisions of `files`, and those among `all` that descend from them. */
 export function revisionsFrom(tree: SourceTree, all: readonly Migration[], files: readonly Migration[]): string[] {
   const found = new Set(revisionsOf(tree, files));

@@ -228,6 +228,7 @@ function listImported(
       reached.set(next, (reached.get(next) ?? []).concat(reader ?? []));
     }
   }
+  for (const path of routersOf(tree, root, migrations)) reached.set(path, []);
   return [...reached]
     .filter(([path]) => !own.has(path))
     .map(([path, readers]) => {
@@ -241,6 +242,14 @@ function listImported(
         readers,
       };
     });
+}
+
+/** Django records a migration even if a database router leaves out its operations. */
+function routersOf(tree: SourceTree, root: string, migrations: readonly Migration[]): string[] {
+  if (!migrations.some((one) => isDjangoMigration(tree, one))) return [];
+  return [...tree.files.keys()]
+    .filter((path) => path.endsWith('.py') && (root === '.' || path.startsWith(`${root}/`)))
+    .filter((path) => !/(?:^|\/)tests?[/_.]/.test(path) && contentOf(tree, path).includes('def allow_migrate('));
 }
 
 function listFolder(tree: SourceTree, folder: string, paths: readonly string[]): Migration[] {

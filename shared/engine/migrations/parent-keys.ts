@@ -37,20 +37,29 @@ export function parentQuery(sources: Sources, causes: readonly Conflict[]): Pare
   const inherited = pairMigrations(current, ofParent);
   const texts = new Set(current.map((one) => historyKey('drizzle', drizzleHash(tree, one))));
   const others = new Set(ofParent.flatMap((one) => keysOf(tree, one)));
+  const merged = new Set(revisionsOf(tree, [...inherited.keys()]).map(revisionKey));
   const files = causes
     .filter(({ now }) => !(now && inherited.has(now)))
     .slice(0, maxFiles)
     .map(({ is, ran }) => {
       // A file that made way for one of the parent's had its version. One that stays would be skipped.
       const counts = (key: string): boolean => !texts.has(key) && !(is === 'removed' && others.has(key));
-      return { path: pathOf(ran), keys: [...new Set(keysBehind(sources, ran))].filter(counts) };
+      return { path: pathOf(ran), keys: [...new Set(keysBehind(sources, ran, merged))].filter(counts) };
     });
   return { files, revisions: revisionsOf(tree, current).map(revisionKey) };
 }
 
-function keysBehind({ tree, current, recorded }: Sources, ran: RecordedMigration): string[] {
+/** @param merged the Alembic ids of the parent's own files. They count only while this file still has or precedes one. */
+function keysBehind(
+  { tree, current, recorded }: Sources,
+  ran: RecordedMigration,
+  merged: ReadonlySet<string>,
+): string[] {
   const now = current.find((one) => one.id === ran.id && one.folder === ran.folder);
   const files = now?.readers ?? (now ? [now] : []);
   const asRun = recorded?.[slotOf(ran)] ?? files.flatMap((one) => keysOf(tree, one));
-  return [...asRun, ...revisionsFrom(tree, current, files).slice(0, maxFiles).map(revisionKey)];
+  return [
+    ...asRun.filter((key) => !merged.has(key)),
+    ...revisionsFrom(tree, current, files).slice(0, maxFiles).map(revisionKey),
+  ];
 }

@@ -1,8 +1,16 @@
 import { expect, test } from 'vitest';
 import { sourceTree } from '../../iac/checkout/tree.ts';
+import { describeConflicts, findConflicts, findDoubts } from './conflicts.ts';
 import { listMigrations } from './list.ts';
 import { filesReadBy } from './read-files.ts';
-import { fakedWarning, misnamedWarning, nestedWarning, unlistedWarning, warnOfEmptyUp } from './skipped.ts';
+import {
+  fakedWarning,
+  misnamedWarning,
+  nestedWarning,
+  resetWarning,
+  unlistedWarning,
+  warnOfEmptyUp,
+} from './skipped.ts';
 
 const treeOf = (paths: string[]) =>
   sourceTree({ files: paths.map((path) => ({ path, body: Buffer.from('') })), gaps: [] });
@@ -66,4 +74,20 @@ test.each([
   const all = listMigrations(tree, tree.files.keys());
   const warning = misnamedWarning('migrate', tree, all) ?? warnOfEmptyUp('migrate', all, tree)?.problem;
   expect(warning?.message).toEqual(subject && expect.stringContaining(subject));
+});
+
+test('a command that empties the database gets a warning', () => {
+  const resets = ['knex migrate:rollback --all && knex migrate:latest', 'prisma migrate reset', 'goose -dir m reset'];
+  const others = ['goose up && git reset', '# rails db:reset', 'npm run db:reset-cache'];
+  expect([...resets, ...others].filter((run) => resetWarning('migrate', run))).toEqual(resets);
+});
+
+test('an edited Django router warns, and is no reason to rebuild', () => {
+  const list = (answer: string) => {
+    const texts = { 'm/0001_a.py': 'from django.db import migrations', 'router.py': `def allow_migrate(): ${answer}` };
+    const files = Object.entries(texts).map(([path, text]) => ({ path, body: Buffer.from(text) }));
+    return listMigrations(sourceTree({ files, gaps: [] }), ['m/0001_a.py'], { path: '.', migrations: ['m'] });
+  };
+  expect(describeConflicts(findDoubts(list('True'), list('False')))).toBe('router.py was edited');
+  expect(findConflicts(list('True'), list('False'))).toEqual([]);
 });

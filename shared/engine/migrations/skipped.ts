@@ -103,6 +103,17 @@ export function fakedWarning(line: string, run: CommandLine['run']): Problem | u
   return migrationsChanged('warn', message, hint).problem;
 }
 
+const emptiesDatabase =
+  /\b(?:migrate:rollback --all|migrate:undo:all|migrate[: ](?:reset|fresh)|db[: ](?:reset|drop)|downgrade base|down-to 0|(?:dbmate|goose)\b[^\n;&|]* (?:drop|reset))(?![\w-])/;
+
+/** The database stays the same one, so nothing else shows that its rows are gone. */
+export function resetWarning(line: string, commands: string): Problem | undefined {
+  if (!emptiesDatabase.test(commands.replace(/^\s*#.*/gm, ''))) return undefined;
+  const message = `Line ${line} may delete the database’s data on every run, because its command resets the database or undoes all migrations.`;
+  const hint = 'Remove that step. A seed with `once` does not restore its rows until you recreate its line.';
+  return { code: 'TOOL_WARNING', message, hint };
+}
+
 function outsideWarning(line: string, tree: SourceTree, files: readonly string[]): Problem | undefined {
   const paths = findReadOutside(tree, files);
   if (paths.length === 0) return undefined;

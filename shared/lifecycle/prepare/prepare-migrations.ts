@@ -4,9 +4,11 @@
  */
 
 import { reconciles } from '../../engine/inspect/inspect.ts';
+import { repeatedRevisions } from '../../engine/migrations/alembic.ts';
 import { describeConflicts, findConflicts, pairMigrations, sharedWith } from '../../engine/migrations/conflicts.ts';
 import { type Judgement, judgeHistory } from '../../engine/migrations/judge.ts';
 import { declaredFiles, findUnreadable, listMigrations, type Migration } from '../../engine/migrations/list.ts';
+import { calledCommands } from '../../engine/migrations/loaded-files.ts';
 import type { Histories, ParentHistory } from '../../engine/migrations/parent-changes.ts';
 import { packTableKeys, parentQuery } from '../../engine/migrations/parent-keys.ts';
 import { isDefinite, packMigrations, type RecordedMigration } from '../../engine/migrations/record.ts';
@@ -15,6 +17,7 @@ import {
   latestTimesOf,
   misnamedWarning,
   nestedWarning,
+  resetWarning,
   unlistedWarning,
   warnOfEmptyUp,
   warnOfMissingPackage,
@@ -163,6 +166,7 @@ async function checkLine(context: Context, spec: LineSpec, command: CommandLine)
       nestedWarning(spec.id, line.current),
       misnamedWarning(spec.id, tree, line.current),
       fakedWarning(spec.id, command.run),
+      resetWarning(spec.id, calledCommands(tree, command.path, command.run)),
     ].flatMap((one) => one ?? []),
     ...(request && { rebuild: { ...request, ownRuns: await ownRunsOf(context, database) } }),
     ...(hasNone && files.length > 0 && { gap: 'no file in `migrations` is named like a migration' }),
@@ -215,8 +219,11 @@ function recordOf(
 ): MigrationRecord | undefined {
   const inherited = sharedWith(current, [parent?.atTip ?? [], parent?.atFork ?? []]);
   const known = pairMigrations(current, ran);
+  const applied = [...known].flatMap(([now, before]) => (isDefinite(before) ? now : []));
+  const repeated = repeatedRevisions(context.tree, current, new Set([...applied, ...inherited]));
   const present = current.map((one) => ({
     ...one,
+    ...(repeated.includes(one) && { doubt: 'unclear' as const }),
     isUncertain: known.get(one)?.isUncertain ?? true,
     isInherited: inherited.has(one) || known.get(one)?.isInherited === true,
   }));
