@@ -3,13 +3,12 @@
  * this one compares files, the database's job decides on a rebuild, and the command's job refuses a database that stayed.
  */
 
-import { reconciles } from '../../engine/inspect/inspect.ts';
 import { repeatedRevisions } from '../../engine/migrations/alembic.ts';
-import { describeConflicts, findConflicts, pairMigrations, sharedWith } from '../../engine/migrations/conflicts.ts';
-import { type Judgement, judgeHistory } from '../../engine/migrations/judge.ts';
+import { describeConflicts, pairMigrations, sharedWith } from '../../engine/migrations/conflicts.ts';
+import type { Judgement } from '../../engine/migrations/judge.ts';
 import { declaredFiles, findUnreadable, listMigrations, type Migration } from '../../engine/migrations/list.ts';
 import { calledCommands } from '../../engine/migrations/loaded-files.ts';
-import type { Histories, ParentHistory } from '../../engine/migrations/parent-changes.ts';
+import type { ParentHistory } from '../../engine/migrations/parent-changes.ts';
 import { packTableKeys, parentQuery } from '../../engine/migrations/parent-keys.ts';
 import { isDefinite, packMigrations, type RecordedMigration } from '../../engine/migrations/record.ts';
 import {
@@ -26,7 +25,7 @@ import {
 import { warnOfUndeclared } from '../../engine/migrations/undeclared.ts';
 import type { Problem } from '../../errors/error.ts';
 import { openCheckout } from '../../iac/checkout/checkout.ts';
-import { type SourceTree, sourceTree } from '../../iac/checkout/tree.ts';
+import { sourceTree } from '../../iac/checkout/tree.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import type { CommandEntry } from '../../model/ledger/command-entry.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
@@ -41,18 +40,16 @@ import { traitsOf } from '../../model/run/purpose-traits.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { LineSpec } from '../../model/run/run-line.ts';
 import { runAddress, runScope } from '../../model/run/run-scope.ts';
-import { outputsIn } from '../../plan/references.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { isProtected } from '../../policy/policy.ts';
 import { opOf } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
-import { isOverrideActive, listAcceptances } from '../../store/overrides/override.ts';
 import { receiptKey } from '../../store/receipts/chain.ts';
 import type { PhaseLine } from '../../store/runs/phase.ts';
 import { scopePath } from '../../table/keys.ts';
 import { foreignText } from '../../text/foreign-text.ts';
-import { type LinesById, soleDatabase, upstreamOf, withDatabases } from './command-databases.ts';
+import { withDatabases } from './command-databases.ts';
 import { branchScopeOf } from './default-names.ts';
 import {
   attemptBeforeRename,
@@ -60,20 +57,9 @@ import {
   latestOnDatabase,
   type MigratingLine,
   migrationsOf,
-  readParentHistory,
 } from './earlier-migrations.ts';
+import { type Context, judgeLine, whyNoPreview } from './judge-line.ts';
 import type { LoadedPlan } from './load-plan.ts';
-
-interface Context {
-  readonly ports: Ports;
-  readonly run: Run;
-  readonly loaded: LoadedPlan;
-  readonly plan: LinesById;
-  readonly tree: SourceTree;
-  readonly commits: MigratingLine['commits'];
-  readonly ledger: readonly LedgerLine[];
-  readonly predecessor: Source['predecessor'];
-}
 
 interface Checked {
   readonly history?: HistoryCheck;
@@ -156,6 +142,7 @@ async function checkLine(context: Context, spec: LineSpec, command: CommandLine)
   const sources = { ...line, ofParent: parent?.atTip ?? [], recorded: attempt?.migrations?.tableKeys };
   const request = causes &&
     ranOn && { because: describeConflicts(causes), parent: parentQuery(sources, causes), ranOn };
+  const commands = calledCommands(tree, command.path, command.run);
   const hasNone = ran !== undefined && ![...line.current, ...ran].some(isDefinite);
   return {
     // A mistyped folder must not erase the record.
@@ -165,8 +152,8 @@ async function checkLine(context: Context, spec: LineSpec, command: CommandLine)
       unlistedWarning(spec.id, tree, files),
       nestedWarning(spec.id, line.current),
       misnamedWarning(spec.id, tree, line.current),
-      fakedWarning(spec.id, command.run),
-      resetWarning(spec.id, calledCommands(tree, command.path, command.run)),
+      fakedWarning(spec.id, commands),
+      resetWarning(spec.id, commands),
     ].flatMap((one) => one ?? []),
     ...(request && { rebuild: { ...request, ownRuns: await ownRunsOf(context, database) } }),
     ...(hasNone && files.length > 0 && { gap: 'no file in `migrations` is named like a migration' }),
@@ -244,74 +231,6 @@ function withCopied(record: MigrationRecord, { current }: MigratingLine, ids: re
   const present = new Set(current.map(({ id }) => id));
   const copied = ids.filter((id) => !present.has(id)).slice(-maxCopied);
   return copied.length > 0 ? { ...record, copied } : record;
-}
-
-/** Whether the parent's files say nothing new about the line's present database. */
-function isSettled(current: readonly Migration[], ran: readonly RecordedMigration[]): boolean {
-  const known = pairMigrations(current, ran);
-  // Any run may get a new database, as after an expiry, where a newer migration of the parent would hide this one.
-  const mayBeSkipped = current.some((one) => one.ifLate === 'skipped' && !known.get(one)?.isInherited);
-  return ran.length > 0 && known.size === current.length && !mayBeSkipped && findConflicts(current, ran).length === 0;
-}
-
-async function judgeLine(
-  context: Context,
-  spec: LineSpec,
-  line: MigratingLine,
-  { ran, copied }: Pick<Histories, 'ran' | 'copied'>,
-): Promise<Judgement & Pick<Checked, 'database'> & { readonly parent: ParentHistory | undefined }> {
-  const { ports, run, loaded, plan } = context;
-  const { current } = line;
-  const database = soleDatabase(ports, plan, spec);
-  const lasting = whyNoPreview(context);
-  const startsAfresh = run.request.options.recreate !== undefined || database?.params['reset_on'] !== undefined;
-  // Any run may get a new copy, as after an expiry or a reset at the provider.
-  const copySource = lasting === undefined ? await readParentHistory(line, database?.params['parent']) : undefined;
-  const parent = isSettled(current, ran) && !startsAfresh ? undefined : copySource;
-  const unread = parent ? undefined : 'the files of the parent branch cannot be read';
-  const obstacle = lasting ?? (database ? unread : '`env` does not lead to exactly one database branch of this plan');
-  const stranded = database ? strandedBy(context, database.id) : [];
-  const accepted = database && obstacle === undefined ? await acceptedUsersOf(context, database.id) : [];
-  const entries = context.ledger.find((one) => one.line === database?.id)?.entries ?? [];
-  const ownDatabase = entries.some(({ createdBy }) => createdBy === 'lockkeeper') ? database?.id : undefined;
-  const recreatable = lasting && ownDatabase;
-  const situation = {
-    run,
-    ownDatabase,
-    recreatable,
-    line: spec.id,
-    current,
-    ran,
-    copied,
-    obstacle,
-    stranded,
-    accepted,
-  };
-  const judge = (against: ParentHistory | undefined): Judgement =>
-    judgeHistory({ ...situation, parent: against, isProtected: isProtected(loaded.policy, run.environment) });
-  const judgement = judge(parent);
-  const { onNewDatabase } = parent === copySource ? judgement : judge(copySource);
-  return { ...judgement, ...definedFields({ onNewDatabase }), parent, database: database?.id };
-}
-
-function whyNoPreview({ run: { environment, scope, pullRequest }, loaded }: Context): string | undefined {
-  if (isProtected(loaded.policy, environment)) return `${environment} is protected`;
-  if (scope === mainScope) return 'it belongs to the default branch';
-  return pullRequest === undefined && environment !== 'preview' ? `${environment} is not a preview` : undefined;
-}
-
-const strandedBy = ({ plan, loaded: { leftOut = [] } }: Context, database: string): string[] =>
-  leftOut.filter((line) => upstreamOf(plan, line).has(database)).map(({ id }) => id);
-
-/** The lines with accepted drift that read an output which a rebuild may change. */
-async function acceptedUsersOf({ ports, run, plan, predecessor }: Context, database: string): Promise<string[]> {
-  const scopes = [runScope(run), predecessor ?? []].flat();
-  const acceptances = (await Promise.all(scopes.map((scope) => listAcceptances(ports.table, scope)))).flat();
-  const accepted = new Set(acceptances.filter((one) => isOverrideActive(one, ports)).map(({ line }) => line));
-  return [...plan.values()]
-    .filter(({ id }) => accepted.has(id) && !reconciles(run, id))
-    .filter((one) => upstreamOf(plan, { ...one, needs: outputsIn(one.params).map(({ line }) => line) }).has(database))
-    .map(({ id }) => id);
 }
 
 function withChecks(spec: LineSpec, checks: ReadonlyMap<string, Checked>): LineSpec {

@@ -1,0 +1,101 @@
+/** Gathers what decides a rebuild: the parent's files, the kind of scope, and the database's other users. */
+
+import { reconciles } from '../../engine/inspect/inspect.ts';
+import { findConflicts, pairMigrations } from '../../engine/migrations/conflicts.ts';
+import { type Judgement, judgeHistory } from '../../engine/migrations/judge.ts';
+import type { Migration } from '../../engine/migrations/list.ts';
+import type { Histories, ParentHistory } from '../../engine/migrations/parent-changes.ts';
+import type { RecordedMigration } from '../../engine/migrations/record.ts';
+import type { SourceTree } from '../../iac/checkout/tree.ts';
+import { definedFields } from '../../json/defined-fields.ts';
+import type { LedgerLine } from '../../model/ledger/entry.ts';
+import type { Run } from '../../model/run/run.ts';
+import type { LineSpec } from '../../model/run/run-line.ts';
+import { runScope } from '../../model/run/run-scope.ts';
+import { outputsIn } from '../../plan/references.ts';
+import { mainScope } from '../../plan/scope.ts';
+import { isProtected } from '../../policy/policy.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { isOverrideActive, listAcceptances } from '../../store/overrides/override.ts';
+import { type LinesById, soleDatabase, upstreamOf } from './command-databases.ts';
+import { type MigratingLine, readParentHistory } from './earlier-migrations.ts';
+import type { LoadedPlan } from './load-plan.ts';
+
+export interface Context {
+  readonly ports: Ports;
+  readonly run: Run;
+  readonly loaded: LoadedPlan;
+  readonly plan: LinesById;
+  readonly tree: SourceTree;
+  readonly commits: MigratingLine['commits'];
+  readonly ledger: readonly LedgerLine[];
+  readonly predecessor: string | undefined;
+}
+
+/** Whether the parent's files say nothing new about the line's present database. */
+function isSettled(current: readonly Migration[], ran: readonly RecordedMigration[]): boolean {
+  const known = pairMigrations(current, ran);
+  // Any run may get a new database, as after an expiry, where a newer migration of the parent would hide this one.
+  const mayBeSkipped = current.some((one) => one.ifLate === 'skipped' && !known.get(one)?.isInherited);
+  return ran.length > 0 && known.size === current.length && !mayBeSkipped && findConflicts(current, ran).length === 0;
+}
+
+export async function judgeLine(
+  context: Context,
+  spec: LineSpec,
+  line: MigratingLine,
+  { ran, copied }: Pick<Histories, 'ran' | 'copied'>,
+): Promise<Judgement & { readonly database: string | undefined; readonly parent: ParentHistory | undefined }> {
+  const { ports, run, loaded, plan } = context;
+  const { current } = line;
+  const database = soleDatabase(ports, plan, spec);
+  const lasting = whyNoPreview(context);
+  const startsAfresh = run.request.options.recreate !== undefined || database?.params['reset_on'] !== undefined;
+  // Any run may get a new copy, as after an expiry or a reset at the provider.
+  const copySource = lasting === undefined ? await readParentHistory(line, database?.params['parent']) : undefined;
+  const parent = isSettled(current, ran) && !startsAfresh ? undefined : copySource;
+  const unread = parent ? undefined : 'the files of the parent branch cannot be read';
+  const obstacle = lasting ?? (database ? unread : '`env` does not lead to exactly one database branch of this plan');
+  const stranded = database ? strandedBy(context, database.id) : [];
+  const accepted = database && obstacle === undefined ? await acceptedUsersOf(context, database.id) : [];
+  const entries = context.ledger.find((one) => one.line === database?.id)?.entries ?? [];
+  const ownDatabase = entries.some(({ createdBy }) => createdBy === 'lockkeeper') ? database?.id : undefined;
+  const recreatable = lasting && ownDatabase;
+  const situation = {
+    run,
+    ownDatabase,
+    recreatable,
+    line: spec.id,
+    current,
+    ran,
+    copied,
+    obstacle,
+    stranded,
+    accepted,
+  };
+  const judge = (against: ParentHistory | undefined): Judgement =>
+    judgeHistory({ ...situation, parent: against, isProtected: isProtected(loaded.policy, run.environment) });
+  const judgement = judge(parent);
+  const { onNewDatabase } = parent === copySource ? judgement : judge(copySource);
+  return { ...judgement, ...definedFields({ onNewDatabase }), parent, database: database?.id };
+}
+
+export function whyNoPreview({ run: { environment, scope, pullRequest }, loaded }: Context): string | undefined {
+  if (isProtected(loaded.policy, environment)) return `${environment} is protected`;
+  if (scope === mainScope) return 'it belongs to the default branch';
+  return pullRequest === undefined && environment !== 'preview' ? `${environment} is not a preview` : undefined;
+}
+
+const strandedBy = ({ plan, loaded: { leftOut = [] } }: Context, database: string): string[] =>
+  leftOut.filter((line) => upstreamOf(plan, line).has(database)).map(({ id }) => id);
+
+/** The lines with accepted drift that read an output which a rebuild may change. */
+async function acceptedUsersOf({ ports, run, plan, predecessor }: Context, database: string): Promise<string[]> {
+  const scopes = [runScope(run), predecessor ?? []].flat();
+  const acceptances = (await Promise.all(scopes.map((scope) => listAcceptances(ports.table, scope)))).flat();
+  const accepted = new Set(acceptances.filter((one) => isOverrideActive(one, ports)).map(({ line }) => line));
+  return [...plan.values()]
+    .filter(({ id }) => accepted.has(id) && !reconciles(run, id))
+    .filter((one) => upstreamOf(plan, { ...one, needs: outputsIn(one.params).map(({ line }) => line) }).has(database))
+    .map(({ id }) => id);
+}
