@@ -127,7 +127,7 @@ function needsReconciling(
   // A comment reconciles one line at a time, and the others would stop that run here again.
   const first = accepted.length > 1 && ownDatabase ? [recreateCommand([ownDatabase], run)] : [];
   const commands = [...first, ...accepted.map((id) => suggestCommands(id, run).reconcile)];
-  const hint = `Run \`${commands.join('`, then `')}\`. That overwrites the drift and deletes the database’s data. To keep both, restore the files and put the change in a new migration.`;
+  const hint = `Run \`${commands.join('`, then `')}\`, which overwrites the drift and deletes the database’s data. To keep both, restore the files and put the change in a new migration.`;
   return migrationsChanged('refuse', message, hint);
 }
 

@@ -179,6 +179,8 @@ function isAnnounced(entry: Recorded, about: Run | undefined, suggestion: Sugges
   if (!suggestion.announcesLoss) return false;
   if (verb === 'undo') return entry.run.startsWith(argument);
   if (verb === 'prune') return entry.orphan === true;
+  if (verb === 'reconcile' && about?.progress.problem?.code === 'MIGRATIONS_CHANGED')
+    return suggestion.sentence.includes('deletes the database’s data') && entry.label.startsWith('Neon branch');
   return verb === 'destroy' ? about?.kind === 'destroy' : entry.line === argument;
 }
 
