@@ -12,6 +12,7 @@ import { runtimeWarnings } from '../toolchain/runtime-warnings.ts';
 import { openToolchain, type Toolchain } from '../toolchain/toolchain.ts';
 import { checkConnections } from './connections/check.ts';
 import { migratedUrl } from './history/migrated-url.ts';
+import { watchCommits } from './history/not-run.ts';
 import { compareWithTable, readStart } from './history/unrecorded.ts';
 import { declaredOutputs, outputFailure, readOutputsFile, withEarlierValues } from './outputs.ts';
 
@@ -38,6 +39,7 @@ export const commandJob: JobDriver<CommandWork> = {
       ...work.command.environment,
       ...connections.variables,
     };
+    const findNotRun = await watchCommits(job, tree);
     const start = await readStart(job, tree);
     const end = await runStep(log, run, { ...work.command, environment }, { [outputVariable]: file });
     // A command that failed may still have printed a sensitive output.
@@ -54,7 +56,11 @@ export const commandJob: JobDriver<CommandWork> = {
     // `destroy` needs the id of whatever the command made before it failed.
     const isUnknown = written.fault !== undefined && Object.keys(outputs).length === 0;
     if (failure)
-      throw new ToolFailed({ ...failure, ...(!isUnknown && { outputs: withEarlierValues(outputs, written, log) }) });
+      throw new ToolFailed({
+        ...failure,
+        ...(!isUnknown && { outputs: withEarlierValues(outputs, written, log) }),
+        ...(failure.cause === 'apply-failed' && (await findNotRun?.(start))),
+      });
     const url = migratedUrl(work, tree, connections.hasConnected());
     const compared = url === undefined ? {} : await compareWithTable(job, tree, url, start);
     return {

@@ -21,6 +21,7 @@ import { buildOneTimeEntry } from '../apply/one-time-entry.ts';
 import type { ApplyContext } from '../inspect/context.ts';
 import { isUnselectedLine, unselectedResult } from '../inspect/dashboard-selection.ts';
 import { givenOutputs } from '../inspect/effects.ts';
+import { emptyRecord, withoutNotRun } from '../migrations/not-run.ts';
 import { ranElsewhereWarnings, withCopiedFromParent, withRepeatedVersions } from '../migrations/ran-elsewhere.ts';
 import { unrecordedWarning, withUnrecorded } from '../migrations/unrecorded.ts';
 import { blockedBy, emptyResult } from '../values/job-outcomes.ts';
@@ -199,13 +200,28 @@ async function finish(
   job: CommandApplyContext,
   evaluation: CommandEvaluation,
   entry: Entry | undefined,
-  { outcome, record, outputs, problem, stored, warnings = [], unrecorded, recordedEarlier = [] }: EndedCommand,
+  {
+    outcome,
+    record,
+    outputs,
+    problem,
+    stored,
+    warnings = [],
+    unrecorded,
+    recordedEarlier = [],
+    notRun = [],
+  }: EndedCommand,
 ): Promise<JobOutcome> {
   const before = withUnrecorded(entry?.command ?? {}, unrecorded);
   const earlier = before.last && !isNewDatabase(evaluation, before.last) ? before.last : undefined;
-  const copied = !earlier && hasCreatedDatabase(job, evaluation) ? recordedEarlier : [];
-  const marked = withRepeatedVersions(withCopiedFromParent(before, copied), recordedEarlier, earlier);
-  const command = withinLimits(endRun(job.ports, marked, outcome, outputs));
+  const isNewCopy = !earlier && hasCreatedDatabase(job, evaluation);
+  const marked = withRepeatedVersions(
+    withCopiedFromParent(before, isNewCopy ? recordedEarlier : []),
+    recordedEarlier,
+    earlier,
+  );
+  const ran = withoutNotRun(marked, notRun, isNewCopy ? emptyRecord : earlier?.migrations);
+  const command = withinLimits(endRun(job.ports, ran, outcome, outputs));
   const teardown = droppedTeardowns(job.ports, before, command);
   await saveCommand(job, entry && { ...entry, command }, record);
   const { last } = command;

@@ -47,6 +47,7 @@ export interface EndedCommand {
   readonly warnings?: readonly Problem[] | undefined;
   readonly unrecorded?: readonly string[] | undefined;
   readonly recordedEarlier?: readonly string[] | undefined;
+  readonly notRun?: readonly string[] | undefined;
   readonly stored: NonNullable<LineResult['command']>;
 }
 
@@ -161,6 +162,8 @@ async function describe(job: StackContext & LeasedLine, ran: Ended): Promise<End
     outcome: reached === 'not-run' && record?.after?.crashed ? 'unknown' : reached,
     record,
     outputs: failure?.outputs,
+    // The job that crashed before this one may have applied any of them.
+    ...(!record?.after?.crashed && { notRun: failure?.notRun, recordedEarlier: failure?.recordedEarlier }),
     problem,
     warnings,
     stored: { ...stored, ...definedFields({ shownOutput: offer?.shownOutput }) },

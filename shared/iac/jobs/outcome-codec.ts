@@ -135,6 +135,8 @@ const failure = z.object({
   unsavedState: z.string().optional(),
   killed: z.literal(true).optional(),
   outputs: outputs.optional(),
+  notRun: z.array(text).optional(),
+  recordedEarlier: z.array(text).optional(),
   planned: plan.optional(),
   drift: z.array(drift).optional(),
   state: state.optional(),

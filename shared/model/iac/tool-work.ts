@@ -267,6 +267,10 @@ export interface ToolFailure {
   readonly killed?: true;
   /** For a command: the declared outputs that it wrote before it ended. Unmasked. */
   readonly outputs?: Readonly<Record<string, StackOutput>>;
+  /** For a command: the paths of the migrations of which it left nothing in the database. */
+  readonly notRun?: readonly string[];
+  /** With `notRun`: the migrations that the tool's table had before the command started. */
+  readonly recordedEarlier?: readonly string[];
   /** The plan, if planning finished before the failure. */
   readonly planned?: StackPlan;
   /** For a failed plan: the resources in the state, as drift records with `fellBackFrom`. */

@@ -1,4 +1,5 @@
 /** The tables in which migration tools record what they have run. */
+import type { Client } from 'pg';
 import type { MigrationTool } from '../../ports/migration-history.ts';
 
 interface TableShape {
@@ -15,17 +16,26 @@ interface TableShape {
   readonly nameLike?: string;
   /** The condition for a row whose migration is applied. */
   readonly applied?: (table: string) => string;
+  /** A transaction never holds one file's row and a part of the next file. */
+  readonly commitsEachFile?: true;
 }
 
 export const tableShapes: readonly TableShape[] = [
   { tool: 'alembic', columns: ['version_num'], keys: 'version_num', usualName: 'alembic_version' },
-  { tool: 'django', columns: ['id', 'app', 'name', 'applied'], keys: "app || '/' || name", time: 'applied' },
+  {
+    tool: 'django',
+    columns: ['id', 'app', 'name', 'applied'],
+    keys: "app || '/' || name",
+    time: 'applied',
+    commitsEachFile: true,
+  },
   { tool: 'drizzle', columns: ['id', 'hash', 'created_at'], keys: 'unnest(ARRAY[hash::text, created_at::text])' },
   {
     tool: 'goose',
     columns: ['id', 'version_id', 'is_applied', 'tstamp'],
     keys: 'version_id',
     time: 'tstamp',
+    commitsEachFile: true,
     // Older releases record a rollback in a new row.
     applied: (table) => `is_applied AND id IN (SELECT max(id) FROM ${table} GROUP BY version_id)`,
   },
@@ -44,6 +54,22 @@ export const tableShapes: readonly TableShape[] = [
     time: 'finished_at',
     applied: () => 'finished_at IS NOT NULL AND rolled_back_at IS NULL',
   },
-  { tool: 'rails', columns: ['version'], keys: 'version', nameLike: '%migrations%' },
+  { tool: 'rails', columns: ['version'], keys: 'version', nameLike: '%migrations%', commitsEachFile: true },
   { tool: 'supabase', columns: ['version', 'statements'], keys: 'version', usualName: 'schema_migrations' },
 ];
+
+const tablesWithColumns = `
+  SELECT attrelid::regclass::text AS name FROM pg_attribute JOIN pg_class ON pg_class.oid = attrelid
+  WHERE relkind = 'r' AND relname LIKE $3 AND attnum > 0 AND NOT attisdropped
+    AND has_schema_privilege(relnamespace, 'USAGE') AND has_table_privilege(attrelid, 'SELECT')
+  GROUP BY attrelid, relname HAVING array_agg(attname::text ORDER BY attnum) = $1
+    OR (relname = $2 AND array_agg(attname::text) @> $1)`;
+
+/** The readable tables of that shape, with their names quoted for SQL. */
+export async function findTables(
+  client: Client,
+  { columns, usualName, nameLike = '%' }: TableShape,
+): Promise<string[]> {
+  const { rows } = await client.query<{ name: string }>(tablesWithColumns, [columns, usualName, nameLike]);
+  return rows.map(({ name }) => name);
+}

@@ -91,10 +91,13 @@ export const external = {
     return {};
   }),
   /** Says how the next command jobs end. */
-  jobs: move(z.array(z.enum(commandEnds)), async ({ house: { commands } }, ends) => {
-    commands.next = [...ends];
-    return {};
-  }),
+  jobs: move(
+    z.array(z.enum(commandEnds).or(z.strictObject({ notRun: z.array(z.string()) }))),
+    async ({ house: { commands } }, ends) => {
+      commands.next = [...ends];
+      return {};
+    },
+  ),
   /** Makes later commands return the value of this variable as each of their outputs. */
   relay: move(z.string(), async ({ house: { commands } }, variable) => {
     commands.relayed = variable;

@@ -63,6 +63,11 @@ test('generated histories that edit a skipped migration break no rule', async ()
   expect(Object.keys(seen)).toContain('migration skipped');
 });
 
+test('generated histories that edit a rolled-back migration break no rule', async () => {
+  const seen = await searchHistories('rolledBack', [57, ...seedsFrom(1, searchSize({ short: 0, long: 25 }))]);
+  expect(Object.keys(seen)).toContain('apply failed');
+});
+
 test('generated histories that replace a pull request after a lost close break no rule', async () => {
   const seen = await searchHistories('replacements', seedsFrom(3, searchSize({ short: 2, long: 60 })));
   expect(Object.keys(seen)).toContain('made way');

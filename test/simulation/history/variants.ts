@@ -18,6 +18,7 @@ export type VariantName =
   | 'services'
   | 'migrations'
   | 'skipped'
+  | 'rolledBack'
   | 'aws'
   | 'http'
   | 'cli'
@@ -49,7 +50,7 @@ const openOnCluster: OpenHost = async (repositories, watcher) => {
   return (await import('./hosts/cli.ts')).openCli(repositories, watcher, { target });
 };
 
-const migrationProfile = (more: { readonly skipped?: true }): Variant['profile'] => ({
+const migrationProfile = (more: { readonly skipped?: 'silently' | 'failing' }): Variant['profile'] => ({
   kinds: [['database', 'migration']],
   firstLines: [
     { kind: 'database', id: 'orders', name: 'orders' },
@@ -150,7 +151,12 @@ export const variants: Readonly<Record<VariantName, Variant>> = {
   },
   /** The edited migration is one that the tool skips, so no database may be rebuilt. */
   skipped: {
-    profile: migrationProfile({ skipped: true }),
+    profile: migrationProfile({ skipped: 'silently' }),
+    open: (...given) => variants.installation.open(...given),
+  },
+  /** Once edited, that migration fails and leaves nothing behind. */
+  rolledBack: {
+    profile: migrationProfile({ skipped: 'failing' }),
     open: (...given) => variants.installation.open(...given),
   },
   /** An installation that signs requests for parameters and CORS rules. */

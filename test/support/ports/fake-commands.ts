@@ -8,7 +8,7 @@ export const commandEnds = ['succeeds', 'dies', 'apply-failed', 'init-failed', '
 
 export interface FakeCommands {
   /** How the next jobs end, in order. Later ones succeed. */
-  next: (typeof commandEnds)[number][];
+  next: ((typeof commandEnds)[number] | { notRun: string[] })[];
   /** The variable whose value a command returns as each of its outputs. */
   relayed?: string;
   /** What the next jobs write to their output file, in order. Later ones write all outputs if they succeed, or else none. A list is written under one name. */
@@ -37,6 +37,15 @@ export function fakeCommands(runner: MemoryToolRunner): FakeCommands {
     const end = self.next.shift() ?? 'succeeds';
     const printed = { format: 1, toolOutput: `$ ${shown(work)}\nthe last line` } as const;
     if (end === 'dies') return end;
+    if (typeof end === 'object')
+      return {
+        ...printed,
+        ...end,
+        did: 'failed',
+        cause: 'apply-failed',
+        message: 'The job rolled back.',
+        diagnostics: [],
+      };
     const relayed = work.command.environment[self.relayed ?? ''];
     const given =
       self.writes.shift() ??

@@ -46,7 +46,8 @@ export function openServers(): Servers {
     folder,
     start(name) {
       execFileSync('cp', ['-Rp', 'empty', name], options);
-      const settings = `-k '${join(folder, name)}' -c listen_addresses= -c fsync=off -c shared_buffers=8MB`;
+      // Autovacuum commits at random times, which a failed migration's job would count as the migration's.
+      const settings = `-k '${join(folder, name)}' -c listen_addresses= -c autovacuum=off -c fsync=off -c shared_buffers=8MB`;
       run('pg_ctl', ['start', '-D', name, '-l', `${name}.log`, '-o', settings]);
       running.add(name);
     },

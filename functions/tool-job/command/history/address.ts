@@ -1,14 +1,14 @@
 import { existsSync, readFileSync } from 'node:fs';
-import { resolve } from 'node:path';
+import { join, resolve } from 'node:path';
 import { rootCertificates } from 'node:tls';
+import type { CommandWork } from '../../../../shared/model/iac/command-work.ts';
 import { inlinePem, type PostgresAddress, parseAddress } from '../../../../shared/platform/postgres/address.ts';
+import type { JobContext } from '../../driver/driver.ts';
 
 /** The address with the certificates that the command had. Their paths start in its folder. */
-export function addressFor(
-  url: string,
-  folder: string,
-  environment: Readonly<Record<string, string>>,
-): PostgresAddress {
+export function addressFor({ work, source, inherited }: JobContext<CommandWork>, url: string): PostgresAddress {
+  const folder = join(source, work.root.path);
+  const environment = { ...inherited, ...work.command.environment };
   const address = parseAddress(url);
   const inUrl = Object.entries(address.files).map(([name, path]) => [name, resolve(folder, path)]);
   const read = (name: string): string[] => {

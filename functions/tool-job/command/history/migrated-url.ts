@@ -2,22 +2,37 @@ import { calledCommands } from '../../../../shared/engine/migrations/loaded-file
 import type { SourceTree } from '../../../../shared/iac/checkout/tree.ts';
 import type { CommandWork } from '../../../../shared/model/iac/command-work.ts';
 
-/** These connect outside Node.js and Python, where `connects_to` sees nothing. */
-const unseenTool = /\b(?:goose|dbmate|prisma\S* migrate|(?:rails|rake) db:|supabase\S* (?:db|migration))\b/;
+interface ToolCall {
+  readonly pattern: RegExp;
+  /** It connects through Node.js or Python, where `connects_to` can see it. */
+  readonly isSeen: boolean;
+  /** Only a read before the command shows which rows of its table are new. */
+  readonly needsFirstRead: boolean;
+}
 
-/** Their tables do not say when a migration ran. */
-const untimedTool = /\b(?:alembic|flask\b.* db|dbmate|(?:rails|rake) db:|supabase\S* (?:db|migration))\b/;
+const toolCalls: readonly ToolCall[] = [
+  { pattern: /\b(?:knex|drizzle-kit|node-pg-migrate|manage\.py)\b/, isSeen: true, needsFirstRead: false },
+  { pattern: /\b(?:alembic|flask\b.* db)\b/, isSeen: true, needsFirstRead: true },
+  { pattern: /\b(?:goose|prisma\S* migrate)\b/, isSeen: false, needsFirstRead: false },
+  { pattern: /\b(?:dbmate|(?:rails|rake) db:|supabase\S* (?:db|migration))\b/, isSeen: false, needsFirstRead: true },
+];
 
-const runs = ({ migrations, root, command }: CommandWork, tree: SourceTree, tool: RegExp): boolean =>
-  migrations !== undefined && tool.test(calledCommands(tree, root.path, command.text));
+function toolsOf({ migrations, root, command }: CommandWork, tree: SourceTree): ToolCall[] {
+  const text = migrations ? calledCommands(tree, root.path, command.text) : '';
+  return toolCalls.filter(({ pattern }) => pattern.test(text));
+}
+
+/** The one PostgreSQL URL that a migration command is about to use, or undefined if that is unknown. */
+export const expectedUrl = (work: CommandWork, tree: SourceTree): string | undefined =>
+  work.migrations && (work.connectsTo || toolsOf(work, tree).length > 0) ? soleUrl(work) : undefined;
 
 /** The one PostgreSQL URL that a successful command has used, or undefined if that is unknown. */
 export const migratedUrl = (work: CommandWork, tree: SourceTree, hasConnected: boolean): string | undefined =>
-  hasConnected || runs(work, tree, unseenTool) ? soleUrl(work) : undefined;
+  hasConnected || toolsOf(work, tree).some(({ isSeen }) => !isSeen) ? soleUrl(work) : undefined;
 
-/** Defined if only a read before the command can show what had already run. */
+/** The database whose table must be read before the command, because its rows do not say when they were written. */
 export const urlToReadFirst = (work: CommandWork, tree: SourceTree): string | undefined =>
-  runs(work, tree, untimedTool) ? soleUrl(work) : undefined;
+  toolsOf(work, tree).some(({ needsFirstRead }) => needsFirstRead) ? soleUrl(work) : undefined;
 
 function soleUrl({ connectsTo, command }: CommandWork): string | undefined {
   const isUrl = (value: string): boolean => /^postgres(ql)?:/.test(value);

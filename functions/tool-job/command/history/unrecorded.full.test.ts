@@ -1,5 +1,6 @@
 import { createRequire } from 'node:module';
 import { rootCertificates } from 'node:tls';
+import { Client } from 'pg';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { stackResult } from '../../../../shared/iac/jobs/outcome-codec.ts';
 import { sha256 } from '../../../../shared/json/sha256.ts';
@@ -9,6 +10,7 @@ import { openJobFixture } from '../../job.fixture.ts';
 
 const pg = createRequire(import.meta.url).resolve('pg');
 const connect = `const client = new (require('${pg}').Client)(process.env.URL); client.connect().catch(() => {}).then(() => client.end())`;
+const failAfterSql = `const client = new (require('${pg}').Client)(process.env.URL); client.connect().then(() => client.query(process.env.SQL)).catch(() => {}).then(() => process.exit(1))`;
 const python = 'from django.db import migrations';
 const drizzle = {
   'a/migrations/meta/_journal.json': JSON.stringify({
@@ -30,7 +32,7 @@ describe.skipIf(lacksPostgres('the check of history tables'))('after a migration
   });
   afterAll(() => sim.stop());
 
-  async function run(files: Record<string, string>, url: string, more = {}, tool = '') {
+  async function run(files: Record<string, string>, url: string, more = {}, tool = '', script = connect) {
     const jobs = openJobFixture();
     const work = {
       format: 1,
@@ -41,7 +43,7 @@ describe.skipIf(lacksPostgres('the check of history tables'))('after a migration
       variables: {},
       secretVariables: [],
       environment: {},
-      command: { text: ['node', '-e', connect, tool], environment: { URL: url, ...more } },
+      command: { text: ['node', '-e', script, tool], environment: { URL: url, ...more } },
       connectsTo: ['URL'],
       migrations: ['*/migrations'],
       outputs: {},
@@ -141,6 +143,30 @@ describe.skipIf(lacksPostgres('the check of history tables'))('after a migration
     const outcome = await run({ 'a/migrations/7_a.sql': text }, url);
     await query(url, 'DROP TABLE own_migrations');
     expect(outcome).toMatchObject({ unrecorded: ['a/migrations/7_a.sql'] });
+  });
+
+  const first = "BEGIN; ALTER TABLE plants ADD a int; INSERT INTO own_migrations VALUES ('001'); COMMIT;";
+  test.each([
+    ['rolled back', 'ALTER TABLE plants ADD a int;', Object.keys(plain)],
+    ['completed the first file', `${first} ALTER TABLE plants ADD b int;`, ['a/migrations/002_b.sql']],
+    ['committed a part of the second file', `${first} ALTER TABLE plants ADD b int; COMMIT;`, undefined],
+    ['changed only rows', 'DELETE FROM plants; COMMIT;', undefined],
+  ])('the job names what a failed command did not run, if it %s [SEC-965]', async (_, sql, notRun) => {
+    const url = sim.urlOf('main');
+    await query(url, "CREATE TABLE own_migrations (version text); CREATE TABLE plants AS VALUES ('CANARY')");
+    const outcome = await run(plain, url, { SQL: `${sql} SELECT 1 / 0` }, '', failAfterSql);
+    await query(url, 'DROP TABLE own_migrations, plants');
+    expect(outcome.did === 'failed' && outcome.notRun).toEqual(notRun);
+  });
+
+  test('a write that is still open may be the failed command’s', async () => {
+    const other = new Client(sim.urlOf('main'));
+    await other.connect();
+    await other.query('BEGIN; CREATE TABLE late ()');
+    const outcome = await run(plain, sim.urlOf('main'), { SQL: 'SELECT 1' }, '', failAfterSql).finally(() =>
+      other.end(),
+    );
+    expect(outcome.did === 'failed' && outcome.notRun).toBeUndefined();
   });
 
   test('Alembic’s table may have more columns', async () => {

@@ -1,4 +1,3 @@
-import { join } from 'node:path';
 import { appliedRevisions, skippedRevisions } from '../../../../shared/engine/migrations/alembic.ts';
 import { declaredFiles, fileOf, listMigrations, type Migration } from '../../../../shared/engine/migrations/list.ts';
 import { isDefinite } from '../../../../shared/engine/migrations/record.ts';
@@ -17,7 +16,7 @@ interface Comparison {
 }
 
 /** When the command started, and what the tables had then, if they were read. */
-interface Start {
+export interface Start {
   readonly at: number;
   readonly history: History | undefined;
 }
@@ -36,12 +35,10 @@ export async function compareWithTable(
   url: string,
   start: Start,
 ): Promise<Comparison> {
-  const { migrations, root } = job.work;
-  if (!migrations) return {};
+  if (!job.work.migrations) return {};
   const history = await readOrWarn(job, url, start.at);
   if (!history) return {};
-  const line = { path: root.path, migrations };
-  const all = listMigrations(tree, declaredFiles(tree, line), line);
+  const all = migrationsOf(job.work, tree);
   const definite = all.filter((one) => isDefinite(one) && !one.readers);
   const byFolder = [...Map.groupBy(definite, ({ folder }) => folder).values()].map((own) =>
     missingFrom(history, tree, own),
@@ -57,6 +54,11 @@ export async function compareWithTable(
     ...((isKnown || missing.length > 0) && { unrecorded: missing }),
     ...(recordedEarlier.length > 0 && { recordedEarlier }),
   };
+}
+
+export function migrationsOf({ root, migrations = [] }: CommandWork, tree: SourceTree): Migration[] {
+  const line = { path: root.path, migrations };
+  return listMigrations(tree, declaredFiles(tree, line), line);
 }
 
 function listedIn(history: History, tree: SourceTree, all: readonly Migration[]): Migration[] {
@@ -77,26 +79,21 @@ function wasRecordedEarlier(history: History, tree: SourceTree, one: Migration):
   return rows.length > 0 && rows.every((isEarly) => isEarly);
 }
 
-async function readOrWarn(
-  { work, source, inherited, ending, warn }: JobContext<CommandWork>,
-  url: string,
-  startedAt: number,
-): Promise<History | undefined> {
+async function readOrWarn(job: JobContext<CommandWork>, url: string, startedAt: number): Promise<History | undefined> {
   // Most jobs need neither the driver nor TLS.
   const [{ readHistory }, { addressFor }] = await Promise.all([
     import('../../../../shared/platform/postgres/read-history.ts'),
     import('./address.ts'),
   ]);
   try {
-    const address = addressFor(url, join(source, work.root.path), { ...inherited, ...work.command.environment });
-    return await readHistory(address, ending, startedAt);
+    return await readHistory(addressFor(job, url), job.ending, startedAt);
   } catch (error) {
     const { code = 'no answer' } = error as NodeJS.ErrnoException;
     const advice = /CERT|SIGNATURE/.test(code)
       ? ' Commit the server’s CA certificate, and set PGSSLROOTCERT to its path under `env`.'
       : '';
     const message = `Skipped migrations are not detected, because the job could not read the migration tool’s table (${code}).${advice}`;
-    warn({ code: 'TOOL_WARNING', message });
+    job.warn({ code: 'TOOL_WARNING', message });
     return undefined;
   }
 }

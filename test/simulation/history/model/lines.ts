@@ -26,8 +26,8 @@ export interface Line {
   readonly tool?: keyof typeof clusterOps;
   /** Roots that exist already: a Terragrunt unit that its `exclude` block switches off. Never generated. */
   readonly excluded?: boolean;
-  /** Migrations: the value is in a second file, which the tool skips. Never generated. */
-  readonly skipped?: boolean;
+  /** Migrations: the value is in a second file, which the tool skips or rolls back. Never generated. */
+  readonly skipped?: 'silently' | 'failing';
 }
 
 export const skippedMigration = 'sql/2_skipped.sql';
@@ -343,10 +343,10 @@ export const lineKinds: Readonly<Record<LineKindName, LineKind>> = {
       value: random.one(values),
       from: neighbours.flatMap(({ id, kind }) => (kind === 'database' ? id : [])).slice(-1),
     }),
-    render: ({ from: [database] = [] }) => ({
+    render: ({ from: [database] = [], skipped, value }) => ({
       adapter: 'command',
       op: 'run',
-      run: ['migrate', 'schema'],
+      run: ['migrate', 'schema', ...(skipped === 'failing' && value !== 'one' ? ['--fail'] : [])],
       migrations: 'sql',
       outputs: ['schema'],
       env: {
