@@ -32,6 +32,7 @@ function ask([before, after, onMain = {}]: Change, readHistory: () => unknown, h
 }
 
 const edit = (path: string): Change => [{ [path]: 'old' }, { [path]: 'new' }];
+const many = (length: number): Files => Object.fromEntries(Array.from({ length }, (_, at) => [`${at}_a.js`, '']));
 const drizzle = (tag: string, when: number, text: string): Files => ({
   'meta/_journal.json': JSON.stringify({ entries: [{ tag, when }] }),
   [`${tag}.sql`]: text,
@@ -44,6 +45,9 @@ const chain = (text: string): Files => ({
 
 test.each<[string, Change, string, string, string]>([
   ['ran the edited file', edit('2_b.ts'), 'knex', '2_b', 'kept'],
+  ['ran the last of 100 removed files', [many(100), {}], 'knex', '99_a', 'kept'],
+  ['ran none of 100 removed files', [many(100), {}], 'knex', 'other', 'clear'],
+  ['may have run one of 101 removed files', [many(101), {}], 'knex', 'other', 'kept'],
   ['ran only another file', edit('2_b.ts'), 'knex', '1_a', 'clear'],
   ['has that number in another tool’s table', edit('2_b.ts'), 'goose', '2', 'clear'],
   ['ran the edited folder', edit('2_b/migration.sql'), 'prisma', '2_b', 'kept'],

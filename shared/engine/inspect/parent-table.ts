@@ -13,7 +13,7 @@ export type ParentAnswer = { readonly is: 'clear' } | { readonly is: 'unread' | 
 /** Network errors, and PostgreSQL's classes for a broken connection, a lack of resources and a restart. */
 const temporary = /^(?:no answer$|E(?:CONN|TIMEDOUT|PIPE|AI_AGAIN|NOTFOUND|HOST|NET)|08|53|55|57)/;
 
-/** Neither the parent's address nor a row leaves this function. */
+/** Whether a new copy of the parent would be right. The answer holds neither the parent's address nor a row. */
 export async function askParent(job: InspectContext, outputs: Outputs): Promise<ParentAnswer> {
   const { ports, op, call, params, line, run } = job;
   const queries = (line.spec.rebuilds ?? []).flatMap(({ parent }) => parent ?? []);
@@ -23,6 +23,8 @@ export async function askParent(job: InspectContext, outputs: Outputs): Promise<
   if (url === undefined || !isOtherServer(job, url, outputs)) return { is: 'unread', why: 'its address is unknown' };
   const recreate = recreateCommand([line.spec.id], run);
   const anyway = `To rebuild anyway and delete the data, run \`${recreate}\``;
+  if (queries.some(({ isTooLarge }) => isTooLarge))
+    return { is: 'kept', why: `too many files changed to look them up in its parent’s migration table. ${anyway}` };
   try {
     const history = await ports.readHistory(url, ports.timing.httpTimeout / 2);
     const [why] = queries.flatMap((query) => whyUseless(history, query, recreate) ?? []);

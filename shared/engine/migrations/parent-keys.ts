@@ -8,7 +8,9 @@ import type { Migration } from './list.ts';
 import { isDefinite, type RecordedMigration, shortDigest } from './record.ts';
 import { drizzleHash, historyTables } from './tables.ts';
 
-const maxFiles = 30;
+const maxFiles = 100;
+/** Alembic's parent may be at any revision after a changed one. */
+const maxRevisions = 30;
 
 const slotOf = ({ id, folder }: RecordedMigration): string => shortDigest(id + folder);
 const revisionKey = (id: string): string => historyKey('alembic', id);
@@ -38,14 +40,13 @@ export function parentQuery(sources: Sources, causes: readonly Conflict[]): Pare
   const texts = new Set(current.map((one) => historyKey('drizzle', drizzleHash(tree, one))));
   const others = new Set(ofParent.flatMap((one) => keysOf(tree, one)));
   const merged = new Set(revisionsOf(tree, [...inherited.keys()]).map(revisionKey));
-  const files = causes
-    .filter(({ now }) => !(now && inherited.has(now)))
-    .slice(0, maxFiles)
-    .map(({ is, ran }) => {
-      // A file that made way for one of the parent's had its version. One that stays would be skipped.
-      const counts = (key: string): boolean => !texts.has(key) && !(is === 'removed' && others.has(key));
-      return { path: pathOf(ran), keys: [...new Set(keysBehind(sources, ran, merged))].filter(counts) };
-    });
+  const own = causes.filter(({ now }) => !(now && inherited.has(now)));
+  if (own.length > maxFiles) return { files: [], revisions: [], isTooLarge: true };
+  const files = own.map(({ is, ran }) => {
+    // A file that made way for one of the parent's had its version. One that stays would be skipped.
+    const counts = (key: string): boolean => !texts.has(key) && !(is === 'removed' && others.has(key));
+    return { path: pathOf(ran), keys: [...new Set(keysBehind(sources, ran, merged))].filter(counts) };
+  });
   return { files, revisions: revisionsOf(tree, current).map(revisionKey) };
 }
 
@@ -60,6 +61,6 @@ function keysBehind(
   const asRun = recorded?.[slotOf(ran)] ?? files.flatMap((one) => keysOf(tree, one));
   return [
     ...asRun.filter((key) => !merged.has(key)),
-    ...revisionsFrom(tree, current, files).slice(0, maxFiles).map(revisionKey),
+    ...revisionsFrom(tree, current, files).slice(0, maxRevisions).map(revisionKey),
   ];
 }
