@@ -11,9 +11,7 @@ import { emptyRegistryVariables } from '../toolchain/registry-variables.ts';
 import { runtimeWarnings } from '../toolchain/runtime-warnings.ts';
 import { openToolchain, type Toolchain } from '../toolchain/toolchain.ts';
 import { checkConnections } from './connections/check.ts';
-import { migratedUrl } from './history/migrated-url.ts';
-import { watchCommits } from './history/not-run.ts';
-import { compareWithTable, readStart } from './history/unrecorded.ts';
+import { watchDatabase } from './history/watch.ts';
 import { declaredOutputs, outputFailure, readOutputsFile, withEarlierValues } from './outputs.ts';
 
 /**
@@ -39,8 +37,7 @@ export const commandJob: JobDriver<CommandWork> = {
       ...work.command.environment,
       ...connections.variables,
     };
-    const findNotRun = await watchCommits(job, tree);
-    const start = await readStart(job, tree);
+    const database = await watchDatabase(job, tree);
     const end = await runStep(log, run, { ...work.command, environment }, { [outputVariable]: file });
     // A command that failed may still have printed a sensitive output.
     const written = readOutputsFile(file);
@@ -59,17 +56,15 @@ export const commandJob: JobDriver<CommandWork> = {
       throw new ToolFailed({
         ...failure,
         ...(!isUnknown && { outputs: withEarlierValues(outputs, written, log) }),
-        ...(failure.cause === 'apply-failed' && (await findNotRun?.(start))),
+        ...(failure.cause === 'apply-failed' && (await database?.afterFailure())),
       });
-    const url = migratedUrl(work, tree, connections.hasConnected());
-    const compared = url === undefined ? {} : await compareWithTable(job, tree, url, start);
     return {
       did: 'applied',
       changes: [],
       differs: [],
       resources: [],
       outputs,
-      ...compared,
+      ...(await database?.afterSuccess()),
     };
   },
 };

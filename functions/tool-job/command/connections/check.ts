@@ -15,14 +15,12 @@ export interface ConnectionCheck {
   readonly variables: Readonly<Record<string, string>>;
   /** Defined once a connection has been refused, even if the command then exits with 0. */
   failure(): Failure | undefined;
-  hasConnected(): boolean;
   /** For a command that exited with 0. Fails if it evidently left the server alone, and warns if that is unknown. */
   confirm(warn: (warning: ToolWarning) => void): Failure | undefined;
 }
 
 export function checkConnections(jobFolder: string, { connectsTo, command }: CommandWork): ConnectionCheck {
-  if (!connectsTo)
-    return { variables: {}, failure: () => undefined, hasConnected: () => false, confirm: () => undefined };
+  if (!connectsTo) return { variables: {}, failure: () => undefined, confirm: () => undefined };
   const { environment } = command;
   const folder = join(jobFolder, 'connections');
   const preload = join(folder, 'preload.cjs');
@@ -44,7 +42,6 @@ export function checkConnections(jobFolder: string, { connectsTo, command }: Com
       PYTHONPATH: [folder, environment['PYTHONPATH']].filter(Boolean).join(':'),
     },
     failure: () => (has(refusedFile) ? { cause: 'apply-failed', message } : undefined),
-    hasConnected: () => has(reachedFile),
     confirm(warn) {
       if (has(reachedFile)) return undefined;
       const isDelegated = has(delegatedFile) || uncheckedClient.test([command.text].flat().join(' '));

@@ -8,6 +8,7 @@ const url = 'postgresql://app@localhost/shop';
 
 test.each([
   ['go run github.com/pressly/goose/v3/cmd/goose up', { DRIVER: 'postgres' }, url],
+  ['npx knex migrate:latest', {}, url],
   ['make up', {}, url],
   ['bin/rails db:migrate', {}, url],
   ['npx prisma@6 migrate deploy', { DIRECT_URL: url }, url],
@@ -20,5 +21,5 @@ test.each([
     root: { path: '.' },
     command: { text, environment: { URL: url, ...more } },
   } as unknown as CommandWork;
-  expect(migratedUrl(work, tree, false)).toBe(expected);
+  expect(migratedUrl(work, tree)).toBe(expected);
 });

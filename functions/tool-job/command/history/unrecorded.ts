@@ -6,9 +6,9 @@ import type { SourceTree } from '../../../../shared/iac/checkout/tree.ts';
 import type { CommandWork } from '../../../../shared/model/iac/command-work.ts';
 import type { History } from '../../../../shared/ports/migration-history.ts';
 import type { JobContext } from '../../driver/driver.ts';
-import { urlToReadFirst } from './migrated-url.ts';
+import { needsFirstRead } from './migrated-url.ts';
 
-interface Comparison {
+export interface Comparison {
   /** The paths of the migrations that the table lacks. */
   readonly unrecorded?: string[];
   /** The paths of those that it had before the command started. */
@@ -16,15 +16,16 @@ interface Comparison {
 }
 
 /** When the command started, and what the tables had then, if they were read. */
-export interface Start {
+interface Start {
   readonly at: number;
   readonly history: History | undefined;
 }
 
-export async function readStart(job: JobContext<CommandWork>, tree: SourceTree): Promise<Start> {
-  const url = urlToReadFirst(job.work, tree);
+export async function readStart(job: JobContext<CommandWork>, tree: SourceTree, url: string): Promise<Start> {
   // The command may create the database. The read after it reports any other failure.
-  const history = url === undefined ? undefined : await readOrWarn({ ...job, warn: () => undefined }, url, Date.now());
+  const history = needsFirstRead(job.work, tree)
+    ? await readOrWarn({ ...job, warn: () => undefined }, url, Date.now())
+    : undefined;
   return { at: Date.now(), history };
 }
 
@@ -35,7 +36,6 @@ export async function compareWithTable(
   url: string,
   start: Start,
 ): Promise<Comparison> {
-  if (!job.work.migrations) return {};
   const history = await readOrWarn(job, url, start.at);
   if (!history) return {};
   const all = migrationsOf(job.work, tree);
