@@ -14,4 +14,5 @@ test.each([
   };
   expect(warning(script)?.message).toContain('even if its SQL fails');
   expect(warning(script.replace('-f', '-v ON_ERROR_STOP=1 -f'))).toBeUndefined();
+  expect(warning(script.replace('-f', '-v ON_ERROR_STOP=1 -f b.sql && psql -f'))).toBeDefined();
 });

@@ -12,8 +12,13 @@ export function ignoredErrorsWarning(
   { path, run, once, migrations }: CommandLine,
 ): Problem | undefined {
   if (!(once || migrations)) return undefined;
-  const text = calledCommands(tree, path, run);
-  if (!psqlScript.test(text) || text.includes('ON_ERROR_STOP')) return undefined;
+  const commands = calledCommands(tree, path, run)
+    .replaceAll('\\\n', ' ')
+    .split(/\n|;|&&|\|\|/);
+  const stops = (command: string): boolean => command.includes('ON_ERROR_STOP');
+  // A variable, a function or a here-document may set it for any call.
+  const isSetElsewhere = commands.some((one) => stops(one) && !psqlScript.test(one));
+  if (isSetElsewhere || commands.every((one) => stops(one) || !psqlScript.test(one))) return undefined;
   return {
     code: 'TOOL_WARNING',
     message: `Line ${line} counts as run even if its SQL fails, because psql continues after an error.`,
