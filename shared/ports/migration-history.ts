@@ -10,7 +10,7 @@ export type MigrationTool =
   | 'rails'
   | 'supabase';
 
-/** The keys in each kind of history table that a database has, and whether each is older than the command. */
+/** By tool, the keys of its table's rows. A key maps to true if its row was written before the command started. */
 export type History = ReadonlyMap<MigrationTool, ReadonlyMap<string, boolean>>;
 
 /** Only reads. @throws the driver's error, whose `code` is absent after a timeout. */

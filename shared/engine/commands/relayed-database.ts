@@ -20,9 +20,10 @@ export function withRelays(
   databases: readonly CommandDatabase[],
   lines: readonly LineDependency[],
 ): readonly CommandDatabase[] {
+  if (!(once || migrations)) return databases;
   const env = variablesOf({ env: job.params['env'] ?? {} });
   const passed = env.filter(({ path }) => isRelayed(job, path));
-  if (!(once || migrations) || passed.length === 0) return databases;
+  if (passed.length === 0) return databases;
   const [all = [], relayed = []] = [env, passed].map((some) => serversIn(some.map(({ value }) => value.value)));
   const serversOf = ({ line }: CommandDatabase): string[] =>
     lines.filter(({ spec }) => spec.id === line).flatMap((one) => serversOfLine(job, one));

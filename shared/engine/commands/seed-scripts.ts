@@ -1,10 +1,10 @@
 import { posix } from 'node:path';
 import { digestFiles } from '../../iac/checkout/file-sets.ts';
-import { matchPaths, resolvePath, type SourceTree } from '../../iac/checkout/tree.ts';
+import { resolvePath, type SourceTree } from '../../iac/checkout/tree.ts';
 import { sha256 } from '../../json/sha256.ts';
 import type { CommandLine } from '../../model/op/kinds.ts';
-import { captured } from '../migrations/imports.ts';
 import { calledCommands } from '../migrations/loaded-files.ts';
+import { managementCommands, matching } from '../migrations/settings-files.ts';
 import { scriptsIn } from './destroy-scripts.ts';
 
 /** Covers the scripts and files that `run` names, those that they name in turn, and a tool's usual seed files. */
@@ -24,8 +24,7 @@ function matchedFiles(tree: SourceTree, root: string, text: string): string[] {
   const wildcards = (text.match(/[\w./*-]+/g) ?? []).filter(
     (word) => word.includes('*') && /\.(?:sql|csv)$/.test(word),
   );
-  const ofDjango = captured(text, /manage\.py (\w+)/g).map((name) => `**/management/commands/${name}.py`);
-  return [...wildcards, ...ofDjango].flatMap((one) => matchPaths(tree, root, one)).filter((one) => tree.files.has(one));
+  return matching(tree, root, [...wildcards, ...managementCommands(text)]);
 }
 
 const seedPath = /(?:^|\/)(?:seed(?:s|ers)?|fixtures)[/.]/;

@@ -24,7 +24,7 @@ export function skippedRevisions(
   return expected.filter(({ id }) => !ran.has(id)).map(({ file }) => file);
 }
 
-/** Empty if that is unknown. */
+/** The files of `heads` and their ancestors. Empty if the commit does not show all of them. */
 export function appliedRevisions(tree: SourceTree, all: readonly Migration[], heads: Iterable<string>): Migration[] {
   const ran = withAncestors(tree, heads);
   return all.filter((file) => revisionsOf(tree, [file]).some((id) => ran?.has(id)));

@@ -10,6 +10,7 @@ import type { CommandLine } from '../../model/op/kinds.ts';
 import { importsOf } from './imports.ts';
 import { filesReadBy } from './read-files.ts';
 import { isDefinite, type RecordedMigration, shortDigest } from './record.ts';
+import { nodePgMigrateName, upSectionOf } from './sections.ts';
 
 export interface Migration extends RecordedMigration {
   readonly name: string;
@@ -150,7 +151,7 @@ function withoutCompanions(tree: SourceTree, own: Migration[]): Migration[] {
   const has = (one: Migration, form: RegExp): boolean => form.test(contentOf(tree, fileOf(one)));
   if (others.some((one) => has(one, migrationClass))) return others;
   // node-pg-migrate runs both kinds.
-  if (others.some((one) => nodePgMigrate.name.test(one.name) || has(one, /\bpgm\b/))) return own;
+  if (others.some((one) => nodePgMigrateName.test(one.name) || has(one, /\bpgm\b/))) return own;
   if (others.some((one) => exportsUp(tree, fileOf(one)))) return others;
   const isLoose = (one: Migration): boolean => /\.(?:[cm]?[jt]s|sh|py|rb)$/.test(one.name) && !has(one, /\byoyo\b/);
   return own.filter((one) => !isLoose(one));
@@ -263,18 +264,6 @@ function listFolder(tree: SourceTree, folder: string, paths: readonly string[]):
     const up = place.ifLate === 'unknown' ? upSectionOf(place.name, contentOf(tree, path)) : undefined;
     return up === undefined ? whole : { ...whole, digest: shortDigest(`\n${up}`), wholeDigest: digest };
   });
-}
-
-/** The markers of dbmate, goose and sql-migrate. */
-const sectionMarker = /^-- ?(?:migrate:|\+goose |\+migrate )(?:up|down)\b/gim;
-/** Its markers could be comments in another tool's file, so the name must have its time in milliseconds too. */
-const nodePgMigrate = { name: /^(?:\d{13}|\d{17})_/, marker: /^-- (?:up|down) migration$/gim };
-
-/** Undefined unless the SQL has one up section and then one down section. */
-function upSectionOf(name: string, text: string): string | undefined {
-  const [up, down, ...more] = text.matchAll(nodePgMigrate.name.test(name) ? nodePgMigrate.marker : sectionMarker);
-  const isPair = up && down && more.length === 0 && /up/i.test(up[0]) && /down/i.test(down[0]);
-  return isPair ? text.slice(0, down.index).trimEnd() : undefined;
 }
 
 /** The bytes as Latin-1, without what an editor or `core.autocrlf` adds. */

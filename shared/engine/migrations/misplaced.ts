@@ -4,6 +4,7 @@ import { posix } from 'node:path';
 import { matchPaths, type SourceTree } from '../../iac/checkout/tree.ts';
 import { contentOf, fileOf, listMigrations, type Migration } from './list.ts';
 import { isDefinite } from './record.ts';
+import { downMarker, upMarker } from './sections.ts';
 
 /** A migration in the same folder as declared ones, which a pattern such as `db/*.js` leaves out. */
 export function findUnwatchedSibling(tree: SourceTree, files: readonly string[]): string | undefined {
@@ -53,9 +54,6 @@ export function findNested(current: readonly Migration[]): Migration | undefined
       }),
     );
 }
-
-const upMarker = /^-- ?(?:(?:migrate:|\+goose |\+migrate )up\b|up migration$)/im;
-const downMarker = /^-- ?(?:(?:migrate:|\+goose |\+migrate )down\b.*|down migration$)/im;
 
 /** A file that is numbered like the migrations beside it, but whose extension is missing or mistyped. */
 export function findMisnamed(tree: SourceTree, current: readonly Migration[]): Migration | undefined {

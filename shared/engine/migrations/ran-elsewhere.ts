@@ -8,6 +8,7 @@ import { mainScope } from '../../plan/scope.ts';
 import { pairMigrations } from './conflicts.ts';
 import { newestPaths } from './path-list.ts';
 import { isDefinite, slotsOf, unpackMigrations } from './record.ts';
+import { versionsIn } from './tables.ts';
 import { withMarked } from './unrecorded.ts';
 
 interface Attempts {
@@ -41,7 +42,7 @@ export function ranElsewhereWarnings(
 export const withCopiedFromParent = (entry: CommandEntry, recordedEarlier: readonly string[]): CommandEntry =>
   withMarked(entry, recordedEarlier, { isInherited: true });
 
-const versionOf = (path: string): string => /^0*(\d+).*\.(?:sql|go|rb)$/.exec(posix.basename(path))?.[1] ?? path;
+const versionOf = (path: string): string => versionsIn(posix.basename(path)).at(-1) ?? path;
 
 /** A table of versions also lists a file that only repeats another's number. Renumbering it must not delete the database. */
 export function withRepeatedVersions(

@@ -23,7 +23,7 @@ const byTool: readonly (readonly [RegExp, readonly string[]])[] = [
 const otherLock = /^(?:(?:Gemfile|Pipfile)(?:\.lock)?|(?:pdm|deno|composer)\.lock|bun\.lockb|npm-shrinkwrap\.json)$/;
 const dotenv = /^\.env(?!.*\.(?:example|sample|template|dist)$)(?:\.|$)/;
 
-const matching = (tree: SourceTree, folder: string, patterns: readonly string[]): string[] =>
+export const matching = (tree: SourceTree, folder: string, patterns: readonly string[]): string[] =>
   patterns.flatMap((pattern) => matchPaths(tree, folder, pattern)).filter((path) => tree.files.has(path));
 
 /** For any command in `folder`. Lock files count, because packages have migrations too. */
@@ -32,11 +32,14 @@ export function usualSettings(tree: SourceTree, folder: string): string[] {
   return [...matching(tree, folder, usual), ...filesAt(tree, ['.'], [...packageFiles(tree, folder), ...above])];
 }
 
+/** Patterns for the code of the Django commands that `command` calls. */
+export const managementCommands = (command: string): string[] =>
+  captured(command, /manage\.py (\w+)/g).map((name) => `**/management/commands/${name}.py`);
+
 export function toolSettings(tree: SourceTree, folder: string, command: string): string[] {
-  const ofDjango = captured(command, /manage\.py (\w+)/g).map((name) => `**/management/commands/${name}.py`);
   const ofGo = captured(command, /\bgo run (?:-\S+ )*(\.[\w./-]*)/g).map((name) => `${name}/*.go`);
   const patterns = byTool.flatMap(([tool, names]) => (tool.test(command) ? names : []));
-  return matching(tree, folder, [...patterns, ...ofDjango, ...ofGo]);
+  return matching(tree, folder, [...patterns, ...managementCommands(command), ...ofGo]);
 }
 
 /** Alembic's env.py, or a SQL tool's config.toml, is beside the folder of migrations, or further up. */

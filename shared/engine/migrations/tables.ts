@@ -26,14 +26,12 @@ const byName: Pick<HistoryTable, 'keysOf' | 'expected'> = {
   expected: (_, folder, isRecorded) => (folder.some(isRecorded) ? folder : []),
 };
 
-/** goose and Rails store a number, and dbmate and Supabase keep its leading zeros. */
-const byVersion: typeof byName = {
-  ...byName,
-  keysOf(_, { name }) {
-    const [, written, number] = /^(0*(\d+))[^/]*\.(?:sql|go|rb)$/.exec(name) ?? [];
-    return written && number ? [...new Set([written, number])] : [];
-  },
-};
+/** A file's version as dbmate and Supabase store it, then as goose and Rails do, without leading zeros. */
+export const versionsIn = (name: string): string[] => [
+  ...new Set(/^(0*(\d+))[^/]*\.(?:sql|go|rb)$/.exec(name)?.slice(1)),
+];
+
+const byVersion: typeof byName = { ...byName, keysOf: (_, { name }) => versionsIn(name) };
 
 /** Files with a tool's marker belong in its table, even if it has skipped them all. */
 const markedBy =
@@ -50,7 +48,7 @@ const drizzle: HistoryTable = {
   tool: 'drizzle',
   keysOf: (tree, one) =>
     one.name.endsWith('.sql') ? [...(one.ifLate === 'skipped' ? [drizzleTime(one)] : []), drizzleHash(tree, one)] : [],
-  // A baseline records only the last of the migrations that it stands for.
+  // A team that adopts Drizzle inserts one row for its existing schema, so files before the first row need none.
   expected: (_, folder, isRecorded) =>
     folder.slice(folder.findIndex(isRecorded) + 1).filter(({ ifLate }) => ifLate === 'skipped'),
 };

@@ -1,5 +1,6 @@
 /** Gathers what decides a rebuild: the parent's files, the kind of scope, and the database's other users. */
 
+import { together } from '../../async/together.ts';
 import { reconciles } from '../../engine/inspect/inspect.ts';
 import { findConflicts, pairMigrations } from '../../engine/migrations/conflicts.ts';
 import { type Judgement, judgeHistory } from '../../engine/migrations/judge.ts';
@@ -92,7 +93,7 @@ const strandedBy = ({ plan, loaded: { leftOut = [] } }: Context, database: strin
 /** The lines with accepted drift that read an output which a rebuild may change. */
 async function acceptedUsersOf({ ports, run, plan, predecessor }: Context, database: string): Promise<string[]> {
   const scopes = [runScope(run), predecessor ?? []].flat();
-  const acceptances = (await Promise.all(scopes.map((scope) => listAcceptances(ports.table, scope)))).flat();
+  const acceptances = (await together(scopes.map((scope) => listAcceptances(ports.table, scope)))).flat();
   const accepted = new Set(acceptances.filter((one) => isOverrideActive(one, ports)).map(({ line }) => line));
   return [...plan.values()]
     .filter(({ id }) => accepted.has(id) && !reconciles(run, id))
