@@ -13,6 +13,7 @@ import { unreadNote } from '../../model/ledger/migration-record.ts';
 import { declaredOutputs } from '../../model/op/declared-outputs.ts';
 import { hasPurpose } from '../../model/run/purpose.ts';
 import type { JobOutcome, LineResult, RunLine } from '../../model/run/run-line.ts';
+import { mainScope } from '../../plan/scope.ts';
 import { fingerprint } from '../../secrets/fingerprint.ts';
 import { consumeOverride } from '../../store/overrides/override.ts';
 import { isoNow } from '../../time/timestamps.ts';
@@ -21,7 +22,7 @@ import { buildOneTimeEntry } from '../apply/one-time-entry.ts';
 import type { ApplyContext } from '../inspect/context.ts';
 import { isUnselectedLine, unselectedResult } from '../inspect/dashboard-selection.ts';
 import { givenOutputs } from '../inspect/effects.ts';
-import { emptyRecord, withoutNotRun } from '../migrations/not-run.ts';
+import { emptyRecord, failureNote, withRolledBack } from '../migrations/failed-run.ts';
 import { ranElsewhereWarnings, withCopiedFromParent, withRepeatedVersions } from '../migrations/ran-elsewhere.ts';
 import { unrecordedWarning, withUnrecorded } from '../migrations/unrecorded.ts';
 import { blockedBy, emptyResult } from '../values/job-outcomes.ts';
@@ -200,17 +201,7 @@ async function finish(
   job: CommandApplyContext,
   evaluation: CommandEvaluation,
   entry: Entry | undefined,
-  {
-    outcome,
-    record,
-    outputs,
-    problem,
-    stored,
-    warnings = [],
-    unrecorded,
-    recordedEarlier = [],
-    notRun = [],
-  }: EndedCommand,
+  { outcome, record, outputs, problem, stored, warnings = [], unrecorded, recordedEarlier = [], failed }: EndedCommand,
 ): Promise<JobOutcome> {
   const before = withUnrecorded(entry?.command ?? {}, unrecorded);
   const earlier = before.last && !isNewDatabase(evaluation, before.last) ? before.last : undefined;
@@ -220,7 +211,10 @@ async function finish(
     recordedEarlier,
     earlier,
   );
-  const ran = withoutNotRun(marked, notRun, isNewCopy ? emptyRecord : earlier?.migrations);
+  const ran = withRolledBack(marked, failed, {
+    earlier: isNewCopy ? emptyRecord : earlier?.migrations,
+    acceptsEdits: evaluation.finding !== undefined,
+  });
   const command = withinLimits(endRun(job.ports, ran, outcome, outputs));
   const teardown = droppedTeardowns(job.ports, before, command);
   await saveCommand(job, entry && { ...entry, command }, record);
@@ -229,6 +223,7 @@ async function finish(
   const simulated = job.ports.simulated && { simulated: 'the command was not run' };
   const isUnread = outcome === 'succeeded' && evaluation.command.migrations && !unrecorded && !simulated;
   const unread = isUnread && { [unreadNote]: 'the command succeeded, but its tool may have skipped files' };
+  const counted = outcome === 'failed' && job.run.scope !== mainScope && failureNote(ran);
   const added = [
     ...warnings,
     ...ranElsewhereWarnings(job.run, job.line.spec.id, recordedEarlier, { begun: before.begun, earlier }),
@@ -236,7 +231,7 @@ async function finish(
   ];
   const shown = {
     ...due,
-    notes: { ...(before.begun && notes), ...simulated, ...unread, ...definedFields({ teardown }) },
+    notes: { ...(before.begun && notes), ...simulated, ...unread, ...counted, ...definedFields({ teardown }) },
     command: stored,
     ...(added.length > 0 && { warnings: [...(due.warnings ?? []), ...added] }),
   };

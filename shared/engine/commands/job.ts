@@ -7,6 +7,7 @@ import { definedFields } from '../../json/defined-fields.ts';
 import type { CommandText, CommandWork } from '../../model/iac/command-work.ts';
 import { limitUnderRole, roleTimeLimitMs } from '../../model/iac/role-time-limit.ts';
 import { isJobOpen, type ToolRecord } from '../../model/iac/tool-record.ts';
+import type { FailedMigrations } from '../../model/iac/tool-work.ts';
 import { type CommandOutcome, outcomeOf } from '../../model/ledger/command-entry.ts';
 import { isCancelled } from '../../model/run/run.ts';
 import type { CommandSpec, EncryptedArtifact, LineResult } from '../../model/run/run-line.ts';
@@ -47,7 +48,7 @@ export interface EndedCommand {
   readonly warnings?: readonly Problem[] | undefined;
   readonly unrecorded?: readonly string[] | undefined;
   readonly recordedEarlier?: readonly string[] | undefined;
-  readonly notRun?: readonly string[] | undefined;
+  readonly failed?: FailedMigrations | undefined;
   readonly stored: NonNullable<LineResult['command']>;
 }
 
@@ -162,8 +163,11 @@ async function describe(job: StackContext & LeasedLine, ran: Ended): Promise<End
     outcome: reached === 'not-run' && record?.after?.crashed ? 'unknown' : reached,
     record,
     outputs: failure?.outputs,
-    // The job that crashed before this one may have applied any of them.
-    ...(!record?.after?.crashed && { notRun: failure?.notRun, recordedEarlier: failure?.recordedEarlier }),
+    // The job that crashed before this one may have applied any migration.
+    ...(!record?.after?.crashed && {
+      failed: failure?.migrations,
+      recordedEarlier: failure?.migrations?.recordedEarlier,
+    }),
     problem,
     warnings,
     stored: { ...stored, ...definedFields({ shownOutput: offer?.shownOutput }) },

@@ -49,9 +49,9 @@ export function sharedWith(
   return new Set(pairs.flatMap(([one, other]) => (one.digest === other.digest ? one : [])));
 }
 
-/** A skipped migration has not run, so a new one may be added before it. */
+/** A skipped or unfinished migration has not run, so a new one may be added before it. */
 export const hasRun = (ran: RecordedMigration | undefined): ran is RecordedMigration =>
-  ran !== undefined && ran.doubt !== 'skipped';
+  ran !== undefined && ran.doubt !== 'skipped' && ran.doubt !== 'unfinished';
 
 const isProven = ({ ran, now }: Conflict): boolean => isDefinite(ran) && isDefinite(now ?? ran);
 
@@ -85,7 +85,8 @@ function findChanges(current: readonly Migration[], earlier: readonly RecordedMi
   const added = current.filter((now) => !pairs.has(now));
   // A new migration that reads an edited file applies the edit.
   const isInStep = (now: Migration, ran: RecordedMigration): boolean =>
-    [now.digest, now.wholeDigest].includes(ran.digest) || (now.readers ?? []).some((reader) => !pairs.has(reader));
+    [now.digest, now.wholeDigest].includes(ran.digest) ||
+    (now.readers ?? []).some((reader) => !hasRun(pairs.get(reader)));
   const changes: Conflict[] = [
     ...[...pairs].flatMap(([now, ran]) => (isInStep(now, ran) ? [] : { is: 'edited' as const, ran, now })),
     ...earlier.filter((ran) => !kept.has(ran)).map((ran) => ({ is: 'removed' as const, ran })),

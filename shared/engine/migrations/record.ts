@@ -18,11 +18,14 @@ export interface RecordedMigration {
   readonly isUncertain?: boolean;
   /** The preview's parent is taken to have run this file, because its git branch or a new copy's table had it. */
   readonly isInherited?: boolean;
-  /** Why a change to it only warns: the tool may not run this file, its table lacked it, or it was removed after it had run. */
+  /**
+   * Why a change to it only warns. `unclear`: the tool may not run this file. `skipped`: its table lacked it.
+   * `unfinished`: a failed run probably rolled it back. `gone`: it was removed after it had run.
+   */
   readonly doubt?: keyof typeof doubtMarks | undefined;
 }
 
-const doubtMarks = { unclear: '~', skipped: '#', gone: '!' } as const;
+const doubtMarks = { unclear: '~', skipped: '#', unfinished: '%', gone: '!' } as const;
 const doubts = Object.keys(doubtMarks) as (keyof typeof doubtMarks)[];
 
 export const isDefinite = ({ doubt }: RecordedMigration): boolean => doubt === undefined;
@@ -52,7 +55,7 @@ export function packMigrations(migrations: readonly RecordedMigration[]): Migrat
 export function unpackMigrations({ folders, names }: MigrationRecord): RecordedMigration[] {
   const byId = new Map(names.map((name) => [shortDigest(name), name]));
   return Object.entries(folders).flatMap(([folder, packed]) =>
-    [...packed.matchAll(/(.{6})([=?~#!^])(.{6})/g)].map(([, id = '', state, digest = '']) => ({
+    [...packed.matchAll(/(.{6})([=?~#%!^])(.{6})/g)].map(([, id = '', state, digest = '']) => ({
       folder,
       id,
       digest,

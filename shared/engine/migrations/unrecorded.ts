@@ -13,7 +13,7 @@ const maxShown = 3;
 const toolHints: Readonly<Record<string, string>> = {
   '.py':
     ' Django needs an installed app with `migrations/__init__.py`. Alembic needs a target that leads through it, and an `env.py` that commits.',
-  '.sql': ' Drizzle needs a `when` after every `created_at` in its table.',
+  '.sql': ' If the tool is Drizzle, it needs a `when` after every `created_at` in its table.',
 };
 
 export function unrecordedWarning(run: Run, line: string, paths: readonly string[]): Problem {

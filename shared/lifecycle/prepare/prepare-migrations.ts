@@ -4,13 +4,14 @@
  */
 
 import { repeatedRevisions } from '../../engine/migrations/alembic.ts';
-import { describeConflicts, pairMigrations, sharedWith } from '../../engine/migrations/conflicts.ts';
+import { describeConflicts, hasRun, pairMigrations, sharedWith } from '../../engine/migrations/conflicts.ts';
 import type { Judgement } from '../../engine/migrations/judge.ts';
 import { declaredFiles, findUnreadable, listMigrations, type Migration } from '../../engine/migrations/list.ts';
 import { calledCommands } from '../../engine/migrations/loaded-files.ts';
 import type { ParentHistory } from '../../engine/migrations/parent-changes.ts';
 import { packTableKeys, parentQuery } from '../../engine/migrations/parent-keys.ts';
 import { isDefinite, packMigrations, type RecordedMigration } from '../../engine/migrations/record.ts';
+import { warnOfHalfApplied } from '../../engine/migrations/rollback.ts';
 import {
   fakedWarning,
   latestTimesOf,
@@ -170,9 +171,10 @@ function withSkipped(
 ): Judgement {
   const known = pairMigrations(current, ran);
   const added = current.filter((one) => !known.has(one));
+  const here = warnOfStaleTime(id, added, times) ?? warnOfHalfApplied(id, known, tree);
   const anywhere = warnOfMissingPackage(id, added, tree) ?? warnOfEmptyUp(id, added, tree);
   return definedFields({
-    onSameDatabase: joinFindings(judged.onSameDatabase, joinFindings(warnOfStaleTime(id, added, times), anywhere)),
+    onSameDatabase: joinFindings(judged.onSameDatabase, joinFindings(here, anywhere)),
     onNewDatabase: joinFindings(judged.onNewDatabase, anywhere),
   });
 }
@@ -211,14 +213,14 @@ function recordOf(
   const present = current.map((one) => ({
     ...one,
     ...(repeated.includes(one) && { doubt: 'unclear' as const }),
-    isUncertain: known.get(one)?.isUncertain ?? true,
+    isUncertain: !hasRun(known.get(one)) || known.get(one)?.isUncertain === true,
     isInherited: inherited.has(one) || known.get(one)?.isInherited === true,
   }));
   const kept = new Set(known.values());
   const isPreview = whyNoPreview(context) === undefined;
   // A database that is never rebuilt remembers a reverted migration, so its tool would skip it if it came back.
   const gone = (isPreview ? [] : ran)
-    .filter((one) => !kept.has(one) && (isDefinite(one) || one.doubt === 'gone') && !one.isUncertain)
+    .filter((one) => !kept.has(one) && (isDefinite(one) || one.doubt === 'gone' || one.doubt === 'unfinished'))
     .map((one): RecordedMigration => ({ ...one, doubt: 'gone' }));
   const packed = packMigrations([...gone, ...present]) ?? packMigrations(present.filter(isDefinite));
   const own = isPreview ? present.filter((one) => !one.isInherited) : [];

@@ -267,10 +267,8 @@ export interface ToolFailure {
   readonly killed?: true;
   /** For a command: the declared outputs that it wrote before it ended. Unmasked. */
   readonly outputs?: Readonly<Record<string, StackOutput>>;
-  /** For a command: the paths of the migrations of which it left nothing in the database. */
-  readonly notRun?: readonly string[];
-  /** With `notRun`: the migrations that the tool's table had before the command started. */
-  readonly recordedEarlier?: readonly string[];
+  /** For a command whose job could read the database. */
+  readonly migrations?: FailedMigrations;
   /** The plan, if planning finished before the failure. */
   readonly planned?: StackPlan;
   /** For a failed plan: the resources in the state, as drift records with `fellBackFrom`. */
@@ -354,3 +352,13 @@ export type StackResult =
     };
 
 export type ToolOutcome = JobOutcome<StackResult>;
+
+/** Paths of a failed command's migrations. */
+export interface FailedMigrations {
+  /** It left nothing of these in the database. */
+  readonly notRun: readonly string[];
+  /** The tool's table lacks these, and they were probably rolled back. */
+  readonly unfinished: readonly string[];
+  /** The table had these before the command started. */
+  readonly recordedEarlier: readonly string[];
+}

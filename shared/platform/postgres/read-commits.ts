@@ -7,14 +7,14 @@ import type { PostgresAddress } from './address.ts';
 import { findTables, tableShapes } from './history-tables.ts';
 import { readOnly } from './read-only.ts';
 
-/** `recorded`: each commit wrote the row of a complete migration. `other` includes those of other clients. */
+/** `recorded`: the last commit wrote the row of a complete migration. `other` includes those of other clients. */
 export type Commits = 'none' | 'recorded' | 'other';
 
 const maxTransactions = 10_000n;
 
 /** A row's `xmin` has only the low 32 bits of the id. */
-const notAborted = `
-  SELECT (id % 4294967296)::text AS id FROM generate_series($1::bigint, $2::bigint - 1) id
+const lastCommitted = `
+  SELECT (max(id) % 4294967296)::text AS id FROM generate_series($1::bigint, $2::bigint - 1) id
   WHERE pg_xact_status(id::text::xid8) IS DISTINCT FROM 'aborted'`;
 
 /** No transaction that starts later has a lower id. */
@@ -28,9 +28,9 @@ export function readCommits(address: PostgresAddress, ending: AbortSignal, first
     const open = await client.query("SELECT FROM pg_locks WHERE locktype = 'transactionid' OR NOT granted");
     const next = await nextTransaction(client);
     if (open.rows.length > 0 || next < first || next - first > maxTransactions) return 'other';
-    const ids = (await client.query<{ id: string }>(notAborted, [first, next])).rows.map(({ id }) => id);
-    if (ids.length === 0) return 'none';
-    return (await recordingTransactions(client, ids)).size === ids.length ? 'recorded' : 'other';
+    const [last] = (await client.query<{ id: string | null }>(lastCommitted, [first, next])).rows;
+    if (!last?.id) return 'none';
+    return (await hasRecordedMigration(client, last.id)) ? 'recorded' : 'other';
   });
 }
 
@@ -39,12 +39,9 @@ async function nextTransaction(client: Client): Promise<bigint> {
   return BigInt(rows[0].id);
 }
 
-async function recordingTransactions(client: Client, ids: readonly string[]): Promise<Set<string>> {
-  const found = new Set<string>();
+async function hasRecordedMigration(client: Client, transaction: string): Promise<boolean> {
   for (const shape of tableShapes.filter(({ commitsEachFile }) => commitsEachFile))
-    for (const name of await findTables(client, shape)) {
-      const select = `SELECT xmin::text AS id FROM ${name} WHERE xmin::text = ANY($1)`;
-      for (const { id } of (await client.query<{ id: string }>(select, [ids])).rows) found.add(id);
-    }
-  return found;
+    for (const name of await findTables(client, shape))
+      if ((await client.query(`SELECT FROM ${name} WHERE xmin::text = $1`, [transaction])).rowCount) return true;
+  return false;
 }

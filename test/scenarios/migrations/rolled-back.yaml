@@ -25,3 +25,13 @@ steps:
   - jobs: [dies, { notRun: [sql/4_d.sql] }]
   - { push: true, files: { sql/4_d.sql: half }, expect: { status: failed, ran: ["~migrate", "~migrate"] } }
   - { push: true, files: { sql/4_d.sql: d }, expect: *rebuilt }
+  - jobs: [{ unfinished: [sql/6_f.sql] }]
+  - { push: true, files: { sql/6_f.sql: broken }, expect: { status: failed } }
+  - push: true
+    files: { sql/5_e.sql: e, sql/6_f.sql: f }
+    expect: { status: complete, writes: 0, warnings: [MIGRATIONS_CHANGED] }
+  - jobs: [apply-failed]
+  - push: true
+    files: { sql/7_g.sql: CREATE INDEX CONCURRENTLY }
+    expect: { lines: { migrate: { notes: { counts as run: "~7_g.sql" } } } }
+  - { push: true, expect: { status: complete, check: { says: [may have half applied] } } }

@@ -92,7 +92,11 @@ export const external = {
   }),
   /** Says how the next command jobs end. */
   jobs: move(
-    z.array(z.enum(commandEnds).or(z.strictObject({ notRun: z.array(z.string()) }))),
+    z.array(
+      z
+        .enum(commandEnds)
+        .or(z.strictObject({ notRun: z.array(z.string()).default([]), unfinished: z.array(z.string()).default([]) })),
+    ),
     async ({ house: { commands } }, ends) => {
       commands.next = [...ends];
       return {};

@@ -8,7 +8,7 @@ export const commandEnds = ['succeeds', 'dies', 'apply-failed', 'init-failed', '
 
 export interface FakeCommands {
   /** How the next jobs end, in order. Later ones succeed. */
-  next: ((typeof commandEnds)[number] | { notRun: string[] })[];
+  next: ((typeof commandEnds)[number] | { notRun: string[]; unfinished: string[] })[];
   /** The variable whose value a command returns as each of its outputs. */
   relayed?: string;
   /** What the next jobs write to their output file, in order. Later ones write all outputs if they succeed, or else none. A list is written under one name. */
@@ -40,7 +40,7 @@ export function fakeCommands(runner: MemoryToolRunner): FakeCommands {
     if (typeof end === 'object')
       return {
         ...printed,
-        ...end,
+        migrations: { ...end, recordedEarlier: [] },
         did: 'failed',
         cause: 'apply-failed',
         message: 'The job rolled back.',

@@ -146,17 +146,25 @@ describe.skipIf(lacksPostgres('the check of history tables'))('after a migration
   });
 
   const first = "BEGIN; ALTER TABLE plants ADD a int; INSERT INTO own_migrations VALUES ('001'); COMMIT;";
-  test.each([
-    ['rolled back', 'ALTER TABLE plants ADD a int;', Object.keys(plain)],
-    ['completed the first file', `${first} ALTER TABLE plants ADD b int;`, ['a/migrations/002_b.sql']],
-    ['committed a part of the second file', `${first} ALTER TABLE plants ADD b int; COMMIT;`, undefined],
-    ['changed only rows', 'DELETE FROM plants; COMMIT;', undefined],
-  ])('the job names what a failed command did not run, if it %s [SEC-965]', async (_, sql, notRun) => {
+  const second = ['a/migrations/002_b.sql'];
+  test.each<[string, string, string[], string[], string?]>([
+    ['rolled back', 'ALTER TABLE plants ADD a int;', Object.keys(plain), []],
+    ['completed the first file in two commits', `DELETE FROM plants; COMMIT; ${first}`, second, []],
+    ['changed rows after the first file', `${first} DELETE FROM plants; COMMIT;`, [], second],
+    ['was in a file without a transaction', `${first} DELETE FROM plants; COMMIT;`, [], [], '-- +goose NO TRANSACTION'],
+    ['may have set a sequence', first, [], second, "SELECT setval('ids', 1)"],
+  ])('the job names what a failed command did not run, if it %s', async (_, sql, notRun, unfinished, text = '') => {
     const url = sim.urlOf('main');
     await query(url, "CREATE TABLE own_migrations (version text); CREATE TABLE plants AS VALUES ('CANARY')");
-    const outcome = await run(plain, url, { SQL: `${sql} SELECT 1 / 0` }, '', failAfterSql);
+    const outcome = await run(
+      { ...plain, 'a/migrations/002_b.sql': text },
+      url,
+      { SQL: `${sql} SELECT 1 / 0` },
+      '',
+      failAfterSql,
+    );
     await query(url, 'DROP TABLE own_migrations, plants');
-    expect(outcome.did === 'failed' && outcome.notRun).toEqual(notRun);
+    expect(outcome).toMatchObject({ migrations: { notRun, unfinished } });
   });
 
   test('a write that is still open may be the failed command’s', async () => {
@@ -166,7 +174,7 @@ describe.skipIf(lacksPostgres('the check of history tables'))('after a migration
     const outcome = await run(plain, sim.urlOf('main'), { SQL: 'SELECT 1' }, '', failAfterSql).finally(() =>
       other.end(),
     );
-    expect(outcome.did === 'failed' && outcome.notRun).toBeUndefined();
+    expect(outcome).toMatchObject({ migrations: { notRun: [] } });
   });
 
   test('Alembic’s table may have more columns', async () => {

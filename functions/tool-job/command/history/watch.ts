@@ -1,8 +1,9 @@
 /** Reads the database before and after a migration command, because its exit status does not say what has run. */
 import { fileOf, type Migration } from '../../../../shared/engine/migrations/list.ts';
+import { leavesTransaction, setsSequence } from '../../../../shared/engine/migrations/rollback.ts';
 import type { SourceTree } from '../../../../shared/iac/checkout/tree.ts';
 import type { CommandWork } from '../../../../shared/model/iac/command-work.ts';
-import type { ToolFailure } from '../../../../shared/model/iac/tool-work.ts';
+import type { FailedMigrations, ToolFailure } from '../../../../shared/model/iac/tool-work.ts';
 import type { Commits } from '../../../../shared/platform/postgres/read-commits.ts';
 import type { JobContext } from '../../driver/driver.ts';
 import { migratedUrl } from './migrated-url.ts';
@@ -10,7 +11,7 @@ import { type Comparison, compareWithTable, migrationsOf, readStart } from './un
 
 interface DatabaseWatch {
   afterSuccess(): Promise<Comparison>;
-  afterFailure(): Promise<Pick<ToolFailure, 'notRun' | 'recordedEarlier'>>;
+  afterFailure(): Promise<Pick<ToolFailure, 'migrations'>>;
 }
 
 /** Undefined if the line has no migrations, or its database is unknown. */
@@ -27,15 +28,32 @@ export async function watchDatabase(
     afterSuccess: () => compareWithTable(job, tree, url, start),
     async afterFailure() {
       const commits = await readCommits?.().catch(() => undefined);
-      if (commits === undefined || commits === 'other') return {};
-      const { unrecorded, ...compared } = await compareWithTable(job, tree, url, start);
-      const missing = new Set(unrecorded);
-      const isMissing = (one: Migration): boolean =>
-        one.readers?.length ? one.readers.every(isMissing) : missing.has(fileOf(one));
-      const all = migrationsOf(job.work, tree);
-      return { ...compared, notRun: (commits === 'none' ? all : all.filter(isMissing)).map(fileOf) };
+      if (commits === undefined) return {};
+      const compared = await compareWithTable(job, tree, url, start);
+      return { migrations: sortFailed(tree, migrationsOf(job.work, tree), commits, compared) };
     },
   };
+}
+
+function sortFailed(
+  tree: SourceTree,
+  all: readonly Migration[],
+  commits: Commits,
+  { unrecorded, recordedEarlier = [] }: Comparison,
+): FailedMigrations {
+  const missing = new Set(unrecorded);
+  function fateOf(one: Migration): 'notRun' | 'unfinished' | 'counted' {
+    const pending = [one, ...(one.readers ?? [])].filter((own) => missing.has(fileOf(own)));
+    const rolledBack = setsSequence(tree, one) ? 'unfinished' : 'notRun';
+    if (commits === 'none') return rolledBack;
+    // Prisma records the failure, and then refuses to run on that database.
+    if (pending.length === 0 || one.name.endsWith('/migration.sql')) return 'counted';
+    const mayCommit = pending.some((own) => leavesTransaction(tree, own));
+    if (commits === 'recorded') return mayCommit ? 'unfinished' : rolledBack;
+    return mayCommit ? 'counted' : 'unfinished';
+  }
+  const { notRun = [], unfinished = [] } = Object.groupBy(all, fateOf);
+  return { notRun: notRun.map(fileOf), unfinished: unfinished.map(fileOf), recordedEarlier };
 }
 
 async function watchCommits(job: JobContext<CommandWork>, url: string): Promise<() => Promise<Commits>> {

@@ -62,7 +62,12 @@ export function installFakeTool({ bucket, runner }: Pick<Harness, 'bucket' | 'ru
     const done = { format: 1, toolOutput: '', did: 'applied', changes: [], differs: [], resources: [] } as const;
     if (verb === checkLine) return { ...done, outputs: {} };
     if (text.includes('--fail'))
-      return { format: 1, toolOutput: '', ...toolFailed('apply-failed'), notRun: [skippedMigration] };
+      return {
+        format: 1,
+        toolOutput: '',
+        ...toolFailed('apply-failed'),
+        migrations: { notRun: [skippedMigration], unfinished: [], recordedEarlier: [] },
+      };
     if (verb === 'migrate') {
       const schema = migrate(`${key} ${environment['BRANCH']} ${environment['RESET']}`, files);
       const skipped = files.some(({ path }) => path === skippedMigration) && { unrecorded: [skippedMigration] };
