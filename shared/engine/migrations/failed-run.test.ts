@@ -15,11 +15,12 @@ test.each([
   ['keeps a skipped file skipped', 'a#one', 'a^edited', 'a#one', true],
   ['keeps the parent’s file', '', 'a^one b?two', 'a^one', false],
   ['keeps an accepted edit', 'a=one', 'a=edited b?two', 'a=edited', true],
-  ['takes back an edit that the new file would have applied', 'a=one', 'a=edited b?two', 'a=one', false],
+  ['takes back an edit that the new file would have applied', 'a?one', 'a=edited b?two', 'a=one', false],
+  ['is sure of a file that the table has', '', 'e?one', 'e=one', false],
   ['doubts an unfinished file', '', 'c?one d?two', 'c%one d?two', false],
 ])('a command that rolled back %s', (_, earlier, begun, expected, acceptsEdits) => {
   const entry = { begun: { migrations: record(begun, 2) } as never };
-  const failed = { notRun: ['m/a', 'm/b'], unfinished: ['m/c'], recordedEarlier: [] };
+  const failed = { notRun: ['m/a', 'm/b'], unfinished: ['m/c'], recorded: ['m/e'], recordedEarlier: [] };
   const ended = withRolledBack(entry, failed, { earlier: record(earlier, 1), acceptsEdits });
   expect(ended.begun?.migrations).toEqual(record(expected, 1));
 });

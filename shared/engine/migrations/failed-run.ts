@@ -2,9 +2,10 @@
 import type { FailedMigrations } from '../../model/iac/tool-work.ts';
 import type { CommandEntry } from '../../model/ledger/command-entry.ts';
 import type { MigrationRecord } from '../../model/ledger/migration-record.ts';
-import { pairMigrations, pathOf } from './conflicts.ts';
+import { hasRun, pairMigrations, pathOf } from './conflicts.ts';
 import { newestPaths } from './path-list.ts';
-import { packMigrations, type RecordedMigration, slotsOf, unpackMigrations } from './record.ts';
+import { isDefinite, packMigrations, type RecordedMigration, slotsOf, unpackMigrations } from './record.ts';
+import { withMarked } from './unrecorded.ts';
 
 /** The record of a database that the line has never run on. */
 export const emptyRecord: MigrationRecord = { folders: {}, names: [] };
@@ -22,8 +23,9 @@ export function withRolledBack(
   failed: FailedMigrations | undefined,
   { earlier, acceptsEdits }: Start,
 ): CommandEntry {
-  const { begun } = entry;
-  if (!begun?.migrations || !earlier || !failed) return entry;
+  const marked = withMarked(entry, failed?.recorded ?? [], { isUncertain: false });
+  const { begun } = marked;
+  if (!begun?.migrations || !earlier || !failed) return marked;
   const current = unpackMigrations(begun.migrations);
   const known = pairMigrations(current, unpackMigrations(earlier));
   const [notRun, unfinished] = [new Set(failed.notRun.flatMap(slotsOf)), new Set(failed.unfinished.flatMap(slotsOf))];
@@ -31,7 +33,7 @@ export function withRolledBack(
     const before = known.get(one);
     const stands = before ? !before.doubt && (acceptsEdits || before.digest === one.digest) : one.isInherited;
     if (stands) return one;
-    if (notRun.has(one.id + one.folder)) return before ?? [];
+    if (notRun.has(one.id + one.folder)) return before ? { ...one, digest: before.digest, doubt: before.doubt } : [];
     return unfinished.has(one.id + one.folder) ? { ...one, doubt: one.doubt ?? 'unfinished' } : one;
   });
   // Drizzle runs all new files in one transaction.
@@ -40,12 +42,11 @@ export function withRolledBack(
   return { ...entry, begun: { ...begun, migrations: { ...begun.migrations, ...packMigrations(kept), ...times } } };
 }
 
-/** Tells whoever corrects the failure which files are now part of the history. */
-export function failureNote({ begun }: CommandEntry): Record<string, string> {
-  if (!begun?.migrations) return {};
-  const paths = unpackMigrations(begun.migrations)
-    .filter(({ isUncertain }) => isUncertain)
-    .map(pathOf);
+/** Tells whoever corrects the failure which files have joined the history, or may be half applied. */
+export function failureNote({ begun }: CommandEntry, earlier: MigrationRecord | undefined): Record<string, string> {
+  const own = unpackMigrations(begun?.migrations ?? emptyRecord).filter((one) => isDefinite(one) && !one.isInherited);
+  const known = pairMigrations(own, unpackMigrations(earlier ?? emptyRecord));
+  const paths = own.filter((one) => one.isUncertain || !hasRun(known.get(one))).map(pathOf);
   return paths.length > 0
     ? { 'counts as run': `${newestPaths(paths)}, so a change there can rebuild a preview’s database` }
     : {};

@@ -1,6 +1,6 @@
 /**
  * The stored form of a list of migrations. Each takes 13 characters, so that thousands fit in a ledger item: the digest
- * of its name, `=` if an earlier attempt succeeded with it or else `?`, and the digest of its content.
+ * of its name, `=` if it is known to be complete or else `?`, and the digest of its content.
  * A file with a `doubt` has that doubt's mark in the middle instead, and an inherited one has `^`.
  */
 

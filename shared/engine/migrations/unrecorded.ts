@@ -42,7 +42,7 @@ export const withUnrecorded = (entry: CommandEntry, paths: readonly string[] = [
 export function withMarked(
   entry: CommandEntry,
   paths: readonly string[],
-  mark: Pick<RecordedMigration, 'doubt' | 'isInherited'>,
+  mark: Pick<RecordedMigration, 'doubt' | 'isInherited' | 'isUncertain'>,
 ): CommandEntry {
   const { begun } = entry;
   if (!begun?.migrations || paths.length === 0) return entry;

@@ -135,7 +135,14 @@ const failure = z.object({
   unsavedState: z.string().optional(),
   killed: z.literal(true).optional(),
   outputs: outputs.optional(),
-  migrations: z.object({ notRun: z.array(text), unfinished: z.array(text), recordedEarlier: z.array(text) }).optional(),
+  migrations: z
+    .object({
+      notRun: z.array(text),
+      unfinished: z.array(text),
+      recorded: z.array(text),
+      recordedEarlier: z.array(text),
+    })
+    .optional(),
   planned: plan.optional(),
   drift: z.array(drift).optional(),
   state: state.optional(),

@@ -359,6 +359,8 @@ export interface FailedMigrations {
   readonly notRun: readonly string[];
   /** The tool's table lacks these, and they were probably rolled back. */
   readonly unfinished: readonly string[];
+  /** The table has these, so they are complete. */
+  readonly recorded: readonly string[];
   /** The table had these before the command started. */
   readonly recordedEarlier: readonly string[];
 }

@@ -40,7 +40,7 @@ export function fakeCommands(runner: MemoryToolRunner): FakeCommands {
     if (typeof end === 'object')
       return {
         ...printed,
-        migrations: { ...end, recordedEarlier: [] },
+        migrations: { ...end, recorded: [], recordedEarlier: [] },
         did: 'failed',
         cause: 'apply-failed',
         message: 'The job rolled back.',

@@ -164,7 +164,8 @@ describe.skipIf(lacksPostgres('the check of history tables'))('after a migration
       failAfterSql,
     );
     await query(url, 'DROP TABLE own_migrations, plants');
-    expect(outcome).toMatchObject({ migrations: { notRun, unfinished } });
+    const recorded = sql.includes(first) ? ['a/migrations/001_a.sql'] : [];
+    expect(outcome).toMatchObject({ migrations: { notRun, unfinished, recorded } });
   });
 
   test('a write that is still open may be the failed command’s', async () => {

@@ -11,6 +11,8 @@ import { needsFirstRead } from './migrated-url.ts';
 export interface Comparison {
   /** The paths of the migrations that the table lacks. */
   readonly unrecorded?: string[];
+  /** The paths of those that it has. */
+  readonly recorded?: string[];
   /** The paths of those that it had before the command started. */
   readonly recordedEarlier?: string[];
 }
@@ -51,6 +53,7 @@ export async function compareWithTable(
     .filter((one) => atStart.has(one) || wasRecordedEarlier(history, tree, one))
     .map(fileOf);
   return {
+    recorded: listedIn(history, tree, definite).map(fileOf),
     ...((isKnown || missing.length > 0) && { unrecorded: missing }),
     ...(recordedEarlier.length > 0 && { recordedEarlier }),
   };

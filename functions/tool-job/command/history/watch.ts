@@ -10,7 +10,7 @@ import { migratedUrl } from './migrated-url.ts';
 import { type Comparison, compareWithTable, migrationsOf, readStart } from './unrecorded.ts';
 
 interface DatabaseWatch {
-  afterSuccess(): Promise<Comparison>;
+  afterSuccess(): Promise<Omit<Comparison, 'recorded'>>;
   afterFailure(): Promise<Pick<ToolFailure, 'migrations'>>;
 }
 
@@ -25,7 +25,10 @@ export async function watchDatabase(
   const readCommits = await watchCommits(job, url).catch(() => undefined);
   const start = await readStart(job, tree, url);
   return {
-    afterSuccess: () => compareWithTable(job, tree, url, start),
+    async afterSuccess() {
+      const { recorded: _recorded, ...compared } = await compareWithTable(job, tree, url, start);
+      return compared;
+    },
     async afterFailure() {
       const commits = await readCommits?.().catch(() => undefined);
       if (commits === undefined) return {};
@@ -39,7 +42,7 @@ function sortFailed(
   tree: SourceTree,
   all: readonly Migration[],
   commits: Commits,
-  { unrecorded, recordedEarlier = [] }: Comparison,
+  { unrecorded, recorded = [], recordedEarlier = [] }: Comparison,
 ): FailedMigrations {
   const missing = new Set(unrecorded);
   function fateOf(one: Migration): 'notRun' | 'unfinished' | 'counted' {
@@ -53,7 +56,7 @@ function sortFailed(
     return mayCommit ? 'counted' : 'unfinished';
   }
   const { notRun = [], unfinished = [] } = Object.groupBy(all, fateOf);
-  return { notRun: notRun.map(fileOf), unfinished: unfinished.map(fileOf), recordedEarlier };
+  return { notRun: notRun.map(fileOf), unfinished: unfinished.map(fileOf), recorded, recordedEarlier };
 }
 
 async function watchCommits(job: JobContext<CommandWork>, url: string): Promise<() => Promise<Commits>> {

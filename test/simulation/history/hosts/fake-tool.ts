@@ -66,7 +66,7 @@ export function installFakeTool({ bucket, runner }: Pick<Harness, 'bucket' | 'ru
         format: 1,
         toolOutput: '',
         ...toolFailed('apply-failed'),
-        migrations: { notRun: [skippedMigration], unfinished: [], recordedEarlier: [] },
+        migrations: { notRun: [skippedMigration], unfinished: [], recorded: [], recordedEarlier: [] },
       };
     if (verb === 'migrate') {
       const schema = migrate(`${key} ${environment['BRANCH']} ${environment['RESET']}`, files);
