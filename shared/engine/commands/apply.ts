@@ -223,7 +223,8 @@ async function finish(
   const simulated = job.ports.simulated && { simulated: 'the command was not run' };
   const isUnread = outcome === 'succeeded' && evaluation.command.migrations && !unrecorded && !simulated;
   const unread = isUnread && { [unreadNote]: 'the command succeeded, but its tool may have skipped files' };
-  const counted = outcome === 'failed' && job.run.scope !== mainScope && failureNote(ran, earlier?.migrations);
+  const counted =
+    outcome === 'failed' && before.last && job.run.scope !== mainScope && failureNote(ran, earlier?.migrations);
   const added = [
     ...warnings,
     ...ranElsewhereWarnings(job.run, job.line.spec.id, recordedEarlier, { begun: before.begun, earlier }),

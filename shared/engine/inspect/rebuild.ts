@@ -29,6 +29,10 @@ export async function withRebuild(
   if (entry.replaces?.run === job.run.id) return due;
   if (!live || verdict.do === 'refuse') return resource;
   const marks = resourceMarks(entry, declaredOutputs(job.op, params), outputs);
+  // A database that another scope has handed over has marks that the command has not seen.
+  const isUnseen = rebuilds.every(({ ranOn }) => marks.some(({ name }) => !(name in ranOn.resources)));
+  if (isUnseen && (await isHandedOver(job, entry)))
+    return { ...resource, rebuild: { is: 'kept', why: `${live.label} ${unmanaged}` } };
   // mutation-point: migrations.rebuild-once
   if (!rebuilds.some(({ ranOn }) => marks.every(({ name, digest }) => ranOn.resources[name] === digest)))
     return resource;

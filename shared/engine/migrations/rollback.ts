@@ -32,8 +32,7 @@ export function warnOfHalfApplied(
       : [],
   );
   if (!repeated) return undefined;
-  const message = `Line ${line} may have half applied ${pathOf(repeated)} in an unsuccessful run, because that file runs outside a transaction.`;
-  const hint =
-    'Check what that run left. `IF NOT EXISTS` keeps it, even an invalid index, which `REINDEX INDEX CONCURRENTLY` repairs.';
+  const message = `Line ${line} may have half applied ${pathOf(repeated)} in an unsuccessful run, because that file runs outside a transaction. \`IF NOT EXISTS\` keeps what it left, even an invalid index.`;
+  const hint = 'Check the schema. `REINDEX INDEX CONCURRENTLY` repairs an invalid index.';
   return migrationsChanged('warn', message, hint);
 }

@@ -38,7 +38,9 @@ function isSettled(current: readonly Migration[], ran: readonly RecordedMigratio
   const known = pairMigrations(current, ran);
   // Any run may get a new database, as after an expiry, where a newer migration of the parent would hide this one.
   const mayBeSkipped = current.some((one) => one.ifLate === 'skipped' && !known.get(one)?.isInherited);
-  return ran.length > 0 && known.size === current.length && !mayBeSkipped && findConflicts(current, ran).length === 0;
+  const mayRepeatVersion = [...known].some(([now, before]) => !now.doubt && before.doubt === 'unclear');
+  if (mayBeSkipped || mayRepeatVersion) return false;
+  return ran.length > 0 && known.size === current.length && findConflicts(current, ran).length === 0;
 }
 
 export async function judgeLine(

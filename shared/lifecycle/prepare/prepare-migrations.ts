@@ -4,11 +4,17 @@
  */
 
 import { repeatedRevisions } from '../../engine/migrations/alembic.ts';
-import { describeConflicts, hasRun, pairMigrations, sharedWith } from '../../engine/migrations/conflicts.ts';
+import {
+  describeConflicts,
+  findSameVersion,
+  hasRun,
+  pairMigrations,
+  sharedWith,
+} from '../../engine/migrations/conflicts.ts';
 import type { Judgement } from '../../engine/migrations/judge.ts';
-import { declaredFiles, findUnreadable, listMigrations, type Migration } from '../../engine/migrations/list.ts';
+import { declaredFiles, findUnreadable, listMigrations } from '../../engine/migrations/list.ts';
 import { calledCommands } from '../../engine/migrations/loaded-files.ts';
-import type { ParentHistory } from '../../engine/migrations/parent-changes.ts';
+import type { Histories } from '../../engine/migrations/parent-changes.ts';
 import { packTableKeys, parentQuery } from '../../engine/migrations/parent-keys.ts';
 import { isDefinite, packMigrations, type RecordedMigration } from '../../engine/migrations/record.ts';
 import { warnOfHalfApplied } from '../../engine/migrations/rollback.ts';
@@ -132,7 +138,7 @@ async function checkLine(context: Context, spec: LineSpec, command: CommandLine)
   const { rebuild: causes, database, parent, ...judged } = await judgeLine(context, spec, line, earlier);
   const times = attempt?.migrations?.latestTimes;
   const findings = withSkipped(judged, spec, line, earlier.ran, times);
-  const packed = recordOf(context, line.current, earlier.ran, parent);
+  const packed = recordOf(context, { ...earlier, current: line.current, parent });
   if (!packed) return { gap: `${line.current.length} are too many to record. Squash the oldest` };
   const isNewCopy = !attempt || causes !== undefined || run.request.options.recreate?.some((id) => id === database);
   const record = {
@@ -200,16 +206,16 @@ function findAttempt({ ledger, plan }: Context, spec: LineSpec, line: MigratingL
   return own ? latestOnDatabase(own, removed) : attemptBeforeRename(line, removed);
 }
 
-function recordOf(
-  context: Context,
-  current: readonly Migration[],
-  ran: readonly RecordedMigration[],
-  parent: ParentHistory | undefined,
-): MigrationRecord | undefined {
+function recordOf(context: Context, { current, ran, parent, copied = [] }: Histories): MigrationRecord | undefined {
   const inherited = sharedWith(current, [parent?.atTip ?? [], parent?.atFork ?? []]);
   const known = pairMigrations(current, ran);
   const applied = [...known].flatMap(([now, before]) => (isDefinite(before) ? now : []));
-  const repeated = repeatedRevisions(context.tree, current, new Set([...applied, ...inherited]));
+  const settled = new Set([...applied, ...inherited]);
+  const inCopy = (parent?.atTip ?? []).filter(({ id }) => copied.includes(id));
+  const repeated = [
+    ...repeatedRevisions(context.tree, current, settled),
+    ...current.filter((one) => !settled.has(one) && findSameVersion([one], inCopy)),
+  ];
   const present = current.map((one) => ({
     ...one,
     ...(repeated.includes(one) && { doubt: 'unclear' as const }),

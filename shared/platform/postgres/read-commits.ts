@@ -7,15 +7,19 @@ import type { PostgresAddress } from './address.ts';
 import { findTables, tableShapes } from './history-tables.ts';
 import { readOnly } from './read-only.ts';
 
-/** `recorded`: the last commit wrote the row of a complete migration. `other` includes those of other clients. */
-export type Commits = 'none' | 'recorded' | 'other';
+/**
+ * `recorded`: the last commit wrote the row of a complete migration. `schema`: a commit after the last row changed the schema.
+ * `other` may be only a tool's lock, or another client's work.
+ */
+export type Commits = 'none' | 'recorded' | 'schema' | 'other';
 
+const catalogs = ['class', 'attribute', 'constraint', 'type', 'enum', 'proc', 'trigger', 'policy', 'namespace'];
 const maxTransactions = 10_000n;
 
 /** A row's `xmin` has only the low 32 bits of the id. */
-const lastCommitted = `
-  SELECT (max(id) % 4294967296)::text AS id FROM generate_series($1::bigint, $2::bigint - 1) id
-  WHERE pg_xact_status(id::text::xid8) IS DISTINCT FROM 'aborted'`;
+const notAborted = `
+  SELECT (id % 4294967296)::text AS xid FROM generate_series($1::bigint, $2::bigint - 1) id
+  WHERE pg_xact_status(id::text::xid8) IS DISTINCT FROM 'aborted' ORDER BY id`;
 
 /** No transaction that starts later has a lower id. */
 export const readNextTransaction = (address: PostgresAddress, ending: AbortSignal): Promise<bigint> =>
@@ -27,10 +31,10 @@ export function readCommits(address: PostgresAddress, ending: AbortSignal, first
     // A statement can outlive the client that sent it, and commit later.
     const open = await client.query("SELECT FROM pg_locks WHERE locktype = 'transactionid' OR NOT granted");
     const next = await nextTransaction(client);
-    if (open.rows.length > 0 || next < first || next - first > maxTransactions) return 'other';
-    const [last] = (await client.query<{ id: string | null }>(lastCommitted, [first, next])).rows;
-    if (!last?.id) return 'none';
-    return (await hasRecordedMigration(client, last.id)) ? 'recorded' : 'other';
+    if (next < first || next - first > maxTransactions) return 'other';
+    const ids = (await client.query<{ xid: string }>(notAborted, [first, next])).rows.map(({ xid }) => xid);
+    const commits = ids.length === 0 ? 'none' : await classify(client, ids);
+    return open.rows.length > 0 && commits !== 'schema' ? 'other' : commits;
   });
 }
 
@@ -39,9 +43,22 @@ async function nextTransaction(client: Client): Promise<bigint> {
   return BigInt(rows[0].id);
 }
 
-async function hasRecordedMigration(client: Client, transaction: string): Promise<boolean> {
-  for (const shape of tableShapes.filter(({ commitsEachFile }) => commitsEachFile))
-    for (const name of await findTables(client, shape))
-      if ((await client.query(`SELECT FROM ${name} WHERE xmin::text = $1`, [transaction])).rowCount) return true;
-  return false;
+/** @param ids oldest first. */
+async function classify(client: Client, ids: readonly string[]): Promise<Commits> {
+  let lastRow = -1;
+  for (const shape of tableShapes)
+    for (const name of await findTables(client, shape)) {
+      const at = await lastWriter(client, name, ids);
+      if (at === ids.length - 1 && shape.commitsEachFile) return 'recorded';
+      lastRow = Math.max(lastRow, at);
+    }
+  for (const name of catalogs) if ((await lastWriter(client, `pg_catalog.pg_${name}`, ids)) > lastRow) return 'schema';
+  return 'other';
+}
+
+/** The index of the last of `ids` that wrote one of the table's rows, or -1. */
+async function lastWriter(client: Client, table: string, ids: readonly string[]): Promise<number> {
+  const select = `SELECT DISTINCT xmin::text AS xid FROM ${table} WHERE xmin::text = ANY($1)`;
+  const writers = new Set((await client.query<{ xid: string }>(select, [ids])).rows.map(({ xid }) => xid));
+  return ids.findLastIndex((id) => writers.has(id));
 }

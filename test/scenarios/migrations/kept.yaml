@@ -24,7 +24,11 @@ steps:
     files: { sql/1_a.sql: edited }
     expect: { ran: [], writes: 0, lines: { migrate: { code: MIGRATIONS_CHANGED, says: [is also used by] } } }
   - close: true
-  - { push: true, on: other }
+  - push: true
+    on: other
+    files: { sql/1_a.sql: edited }
+    expect: { writes: 0, lines: { migrate: { says: [created by this preview] } } }
+  - { push: true, files: { sql/1_a.sql: a } }
   - push: true
     files: { sql/1_a.sql: edited }
     expect:

@@ -151,7 +151,8 @@ describe.skipIf(lacksPostgres('the check of history tables'))('after a migration
     ['rolled back', 'ALTER TABLE plants ADD a int;', Object.keys(plain), []],
     ['completed the first file in two commits', `DELETE FROM plants; COMMIT; ${first}`, second, []],
     ['changed rows after the first file', `${first} DELETE FROM plants; COMMIT;`, [], second],
-    ['was in a file without a transaction', `${first} DELETE FROM plants; COMMIT;`, [], [], '-- +goose NO TRANSACTION'],
+    ['half applied a file', `${first} ALTER TABLE plants ADD b int; COMMIT;`, [], [], '-- +goose NO TRANSACTION'],
+    ['may not have begun that file', `${first} DELETE FROM plants; COMMIT;`, [], second, '-- +goose NO TRANSACTION'],
     ['may have set a sequence', first, [], second, "SELECT setval('ids', 1)"],
   ])('the job names what a failed command did not run, if it %s', async (_, sql, notRun, unfinished, text = '') => {
     const url = sim.urlOf('main');
@@ -166,6 +167,21 @@ describe.skipIf(lacksPostgres('the check of history tables'))('after a migration
     await query(url, 'DROP TABLE own_migrations, plants');
     const recorded = sql.includes(first) ? ['a/migrations/001_a.sql'] : [];
     expect(outcome).toMatchObject({ migrations: { notRun, unfinished, recorded } });
+  });
+
+  test('a file that ran by hand counts, although the failed command committed nothing', async () => {
+    const url = sim.urlOf('main');
+    await query(url, "CREATE TABLE own_migrations (version) AS VALUES ('001')");
+    const outcome = await run(plain, url, { SQL: 'SELECT 1' }, '', failAfterSql);
+    await query(url, 'DROP TABLE own_migrations');
+    expect(outcome).toMatchObject({ migrations: { notRun: second } });
+  });
+
+  test('a command that fails on a refused password has probably run nothing', async () => {
+    const { href } = Object.assign(new URL(sim.urlOf('main')), { password: 'CANARY' });
+    expect(await run(plain, href, {}, '', failAfterSql)).toMatchObject({
+      migrations: { unfinished: Object.keys(plain) },
+    });
   });
 
   test('a write that is still open may be the failed command’s', async () => {

@@ -9,6 +9,9 @@ import type { JobContext } from '../../driver/driver.ts';
 import { migratedUrl } from './migrated-url.ts';
 import { type Comparison, compareWithTable, migrationsOf, readStart } from './unrecorded.ts';
 
+/** The server is down or full, or refuses the password, so the command probably could not connect either. */
+const closedToAll = /^(?:ECONNREFUSED|ENOTFOUND|28P01|53300|57P03)$/;
+
 interface DatabaseWatch {
   afterSuccess(): Promise<Omit<Comparison, 'recorded'>>;
   afterFailure(): Promise<Pick<ToolFailure, 'migrations'>>;
@@ -21,8 +24,7 @@ export async function watchDatabase(
 ): Promise<DatabaseWatch | undefined> {
   const url = migratedUrl(job.work, tree);
   if (url === undefined) return undefined;
-  // Without an answer, every file of a failed command counts as run.
-  const readCommits = await watchCommits(job, url).catch(() => undefined);
+  const watch = await watchCommits(job, url).catch(({ code = '' }: NodeJS.ErrnoException) => ({ code }));
   const start = await readStart(job, tree, url);
   return {
     async afterSuccess() {
@@ -30,7 +32,8 @@ export async function watchDatabase(
       return compared;
     },
     async afterFailure() {
-      const commits = await readCommits?.().catch(() => undefined);
+      if ('code' in watch) return closedToAll.test(watch.code) ? { migrations: allUnfinished(job.work, tree) } : {};
+      const commits = await watch.read().catch(() => undefined);
       if (commits === undefined) return {};
       const compared = await compareWithTable(job, tree, url, start);
       return { migrations: sortFailed(tree, migrationsOf(job.work, tree), commits, compared) };
@@ -38,14 +41,22 @@ export async function watchDatabase(
   };
 }
 
+const allUnfinished = (work: CommandWork, tree: SourceTree): FailedMigrations => ({
+  notRun: [],
+  unfinished: migrationsOf(work, tree).map(fileOf),
+  recorded: [],
+  recordedEarlier: [],
+});
+
 function sortFailed(
   tree: SourceTree,
   all: readonly Migration[],
   commits: Commits,
   { unrecorded, recorded = [], recordedEarlier = [] }: Comparison,
 ): FailedMigrations {
-  const missing = new Set(unrecorded);
+  const [missing, complete] = [new Set(unrecorded), new Set(recorded)];
   function fateOf(one: Migration): 'notRun' | 'unfinished' | 'counted' {
+    if (complete.has(fileOf(one))) return 'counted';
     const pending = [one, ...(one.readers ?? [])].filter((own) => missing.has(fileOf(own)));
     const rolledBack = setsSequence(tree, one) ? 'unfinished' : 'notRun';
     if (commits === 'none') return rolledBack;
@@ -53,13 +64,13 @@ function sortFailed(
     if (pending.length === 0 || one.name.endsWith('/migration.sql')) return 'counted';
     const mayCommit = pending.some((own) => leavesTransaction(tree, own));
     if (commits === 'recorded') return mayCommit ? 'unfinished' : rolledBack;
-    return mayCommit ? 'counted' : 'unfinished';
+    return mayCommit && commits === 'schema' ? 'counted' : 'unfinished';
   }
   const { notRun = [], unfinished = [] } = Object.groupBy(all, fateOf);
   return { notRun: notRun.map(fileOf), unfinished: unfinished.map(fileOf), recorded, recordedEarlier };
 }
 
-async function watchCommits(job: JobContext<CommandWork>, url: string): Promise<() => Promise<Commits>> {
+async function watchCommits(job: JobContext<CommandWork>, url: string): Promise<{ read(): Promise<Commits> }> {
   // Most jobs need neither the driver nor TLS.
   const [{ readCommits, readNextTransaction }, { addressFor }] = await Promise.all([
     import('../../../../shared/platform/postgres/read-commits.ts'),
@@ -67,5 +78,5 @@ async function watchCommits(job: JobContext<CommandWork>, url: string): Promise<
   ]);
   const address = addressFor(job, url);
   const first = await readNextTransaction(address, job.ending);
-  return () => readCommits(address, job.ending, first);
+  return { read: () => readCommits(address, job.ending, first) };
 }
