@@ -4,7 +4,7 @@ import type { ResolvedParams } from '../../model/op/value.ts';
 import { keyText } from '../params/param.ts';
 import { connectionOf, selectionOf } from './connection.ts';
 import { reservedAs } from './parent.ts';
-import { checkPassword } from './password.ts';
+import { checkPassword, reservedBranchHint } from './password.ts';
 import { fetchLineage, findBranchByName } from './search.ts';
 
 /** A connection string opens its own branch and, with another host, every ancestor whose password it still has. */
@@ -15,7 +15,7 @@ export async function branchAccess(params: ResolvedParams, call: OpCall): Promis
   if (reserved)
     return {
       production: `Neon branch ${branch.name} is ${reserved}.`,
-      hint: `Write \`parent: ${branch.name}\` instead of \`name\` to give each preview its own branch.`,
+      hint: reservedBranchHint(branch),
     };
   const selection = selectionOf(params);
   if (!selection) return {};

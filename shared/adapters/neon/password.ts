@@ -4,6 +4,7 @@ import { hasCode, type Problem } from '../../errors/error.ts';
 import type { Outputs } from '../../model/op/resource.ts';
 import { connectionOf, type Login, type Selection } from './connection.ts';
 import { unfinishedOperation, type Waiting, waitIfUnconfirmed, waiting } from './operations.ts';
+import { reservedAs } from './parent.ts';
 import type { NeonCall } from './provider.ts';
 import { isMarkedForReset, resetPassword } from './requests.ts';
 import type { BranchDetails, BranchRecord } from './responses.ts';
@@ -63,9 +64,17 @@ export async function checkPassword(
   };
 }
 
+export function reservedBranchHint(branch: BranchRecord): string {
+  const mayBePreview = reservedAs({ ...branch, protected: false }) === undefined;
+  const unprotect = mayBePreview
+    ? ' If this is the preview’s own branch, remove its protection in Neon’s console instead.'
+    : '';
+  return `Write \`parent: ${branch.name}\` instead of \`name\` to give each preview its own branch.${unprotect}`;
+}
+
 /** The warning for a preview whose line names the root, default or a protected branch. */
-export const reservedBranchWarning = ({ name }: BranchRecord, reserved: string): Problem => ({
+export const reservedBranchWarning = (branch: BranchRecord, reserved: string): Problem => ({
   code: 'PASSWORD_SHARED',
-  message: `Neon branch ${name} is ${reserved}, and this run gets its password.`,
-  hint: `Write \`parent: ${name}\` instead of \`name\` to give each preview its own branch.`,
+  message: `Neon branch ${branch.name} is ${reserved}, and this run gets its password.`,
+  hint: reservedBranchHint(branch),
 });
