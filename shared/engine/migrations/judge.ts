@@ -68,8 +68,10 @@ function doubtFinding(
   // A line without any migration has a warning of its own.
   if (doubts.length === 0 || ![...current, ...earlier].some(isDefinite)) return undefined;
   const message = `Line ${line} changes files that may have run already: ${describeConflicts(doubts)}.`;
-  const hint = `If the database needs this change, put it in a new migration.${rebuild}`;
-  return migrationsChanged('warn', message, hint);
+  const hint = doubts.every(({ ran }) => ran.doubt === 'unfinished')
+    ? 'Check what the failed run left. Anything that it committed stays, and runs twice if the file still has it.'
+    : 'If the database needs this change, put it in a new migration.';
+  return migrationsChanged('warn', message, hint + rebuild);
 }
 
 /** Only a warning, because some tools know a migration by its whole name. */

@@ -11,9 +11,13 @@ const withoutTransaction: readonly RegExp[] = [
   /\bindex concurrently\b|(?:^|[;"'`])[ \t]*commit *[;"'`]|\.commit\(/im,
 ];
 
+/** dbmate commits each up block, and records the file with the first: https://github.com/amacneil/dbmate/issues/820 */
+export const hasSeveralBlocks = (tree: SourceTree, one: Migration): boolean =>
+  contentOf(tree, fileOf(one)).split(/^--\s*migrate:up\b/m).length > 2;
+
 export function leavesTransaction(tree: SourceTree, one: Migration): boolean {
   const text = contentOf(tree, fileOf(one));
-  return withoutTransaction.some((form) => form.test(text));
+  return hasSeveralBlocks(tree, one) || withoutTransaction.some((form) => form.test(text));
 }
 
 /** PostgreSQL does not undo `setval` when its transaction rolls back. */
@@ -32,7 +36,8 @@ export function warnOfHalfApplied(
       : [],
   );
   if (!repeated) return undefined;
-  const message = `Line ${line} may have half applied ${pathOf(repeated)} in an unsuccessful run, because that file runs outside a transaction. \`IF NOT EXISTS\` keeps what it left, even an invalid index.`;
-  const hint = 'Check the schema. `REINDEX INDEX CONCURRENTLY` repairs an invalid index.';
+  const message = `Line ${line} may have half applied ${pathOf(repeated)} in an unsuccessful run, because that file does not run in one transaction. A repeat can skip the rest, run a part twice or keep an invalid index.`;
+  const hint =
+    'Check the database, and put anything missing in a new migration. `REINDEX INDEX CONCURRENTLY` repairs an invalid index.';
   return migrationsChanged('warn', message, hint);
 }

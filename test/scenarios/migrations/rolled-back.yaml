@@ -29,7 +29,7 @@ steps:
   - { push: true, files: { sql/6_f.sql: broken }, expect: { status: failed } }
   - push: true
     files: { sql/5_e.sql: e, sql/6_f.sql: f }
-    expect: { status: complete, writes: 0, warnings: [MIGRATIONS_CHANGED] }
+    expect: { status: complete, writes: 0, warnings: [MIGRATIONS_CHANGED], check: { says: [runs twice] } }
   - jobs: [apply-failed]
   - push: true
     files: { sql/7_g.sql: CREATE INDEX CONCURRENTLY }

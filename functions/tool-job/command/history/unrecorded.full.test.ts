@@ -177,6 +177,20 @@ describe.skipIf(lacksPostgres('the check of history tables'))('after a migration
     expect(outcome).toMatchObject({ migrations: { notRun: second } });
   });
 
+  test('a row does not show that a file with two up blocks is complete', async () => {
+    const url = sim.urlOf('main');
+    const files = { 'a/migrations/001_a.sql': '-- migrate:up\n-- migrate:down\n'.repeat(2) };
+    const outcome = await run(
+      files,
+      url,
+      { SQL: "CREATE TABLE own_migrations (version) AS VALUES ('001')" },
+      '',
+      failAfterSql,
+    );
+    await query(url, 'DROP TABLE own_migrations');
+    expect(outcome).toMatchObject({ migrations: { notRun: [], unfinished: [], recorded: [] } });
+  });
+
   test('a command that fails on a refused password has probably run nothing', async () => {
     const { href } = Object.assign(new URL(sim.urlOf('main')), { password: 'CANARY' });
     expect(await run(plain, href, {}, '', failAfterSql)).toMatchObject({

@@ -1,6 +1,6 @@
 /** Reads the database before and after a migration command, because its exit status does not say what has run. */
 import { fileOf, type Migration } from '../../../../shared/engine/migrations/list.ts';
-import { leavesTransaction, setsSequence } from '../../../../shared/engine/migrations/rollback.ts';
+import { hasSeveralBlocks, leavesTransaction, setsSequence } from '../../../../shared/engine/migrations/rollback.ts';
 import type { SourceTree } from '../../../../shared/iac/checkout/tree.ts';
 import type { CommandWork } from '../../../../shared/model/iac/command-work.ts';
 import type { FailedMigrations, ToolFailure } from '../../../../shared/model/iac/tool-work.ts';
@@ -54,9 +54,9 @@ function sortFailed(
   commits: Commits,
   { unrecorded, recorded = [], recordedEarlier = [] }: Comparison,
 ): FailedMigrations {
-  const [missing, complete] = [new Set(unrecorded), new Set(recorded)];
+  const [missing, listed] = [new Set(unrecorded), new Set(recorded)];
   function fateOf(one: Migration): 'notRun' | 'unfinished' | 'counted' {
-    if (complete.has(fileOf(one))) return 'counted';
+    if (listed.has(fileOf(one))) return 'counted';
     const pending = [one, ...(one.readers ?? [])].filter((own) => missing.has(fileOf(own)));
     const rolledBack = setsSequence(tree, one) ? 'unfinished' : 'notRun';
     if (commits === 'none') return rolledBack;
@@ -66,8 +66,14 @@ function sortFailed(
     if (commits === 'recorded') return mayCommit ? 'unfinished' : rolledBack;
     return mayCommit && commits === 'schema' ? 'counted' : 'unfinished';
   }
+  const complete = all.filter((one) => listed.has(fileOf(one)) && !hasSeveralBlocks(tree, one));
   const { notRun = [], unfinished = [] } = Object.groupBy(all, fateOf);
-  return { notRun: notRun.map(fileOf), unfinished: unfinished.map(fileOf), recorded, recordedEarlier };
+  return {
+    notRun: notRun.map(fileOf),
+    unfinished: unfinished.map(fileOf),
+    recorded: complete.map(fileOf),
+    recordedEarlier,
+  };
 }
 
 async function watchCommits(job: JobContext<CommandWork>, url: string): Promise<{ read(): Promise<Commits> }> {
