@@ -22,5 +22,5 @@ test.each([
   const entry = { begun: { migrations: record(begun, 2) } as never };
   const failed = { notRun: ['m/a', 'm/b'], unfinished: ['m/c'], recorded: ['m/e'], recordedEarlier: [] };
   const ended = withRolledBack(entry, failed, { earlier: record(earlier, 1), acceptsEdits });
-  expect(ended.begun?.migrations).toEqual(record(expected, 1));
+  expect(ended.begun?.migrations).toEqual(record(expected, expected === 'e=one' ? 2 : 1));
 });

@@ -38,7 +38,7 @@ export function withRolledBack(
   });
   // Drizzle runs all new files in one transaction.
   const times = begun.migrations.latestTimes &&
-    notRun.size + unfinished.size > 0 && { latestTimes: earlier.latestTimes ?? {} };
+    kept.filter(hasRun).length < current.length && { latestTimes: earlier.latestTimes ?? {} };
   return { ...entry, begun: { ...begun, migrations: { ...begun.migrations, ...packMigrations(kept), ...times } } };
 }
 

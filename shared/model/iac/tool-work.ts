@@ -357,7 +357,7 @@ export type ToolOutcome = JobOutcome<StackResult>;
 export interface FailedMigrations {
   /** It left nothing of these in the database. */
   readonly notRun: readonly string[];
-  /** The tool's table lacks these, and they were probably rolled back. */
+  /** It did not complete these, but the database may have some of their changes. */
   readonly unfinished: readonly string[];
   /** The table has these, so they are complete. */
   readonly recorded: readonly string[];

@@ -9,11 +9,16 @@ const maxRows = 50_000;
 const startOnBothClocks = (startedAt: number): string =>
   `least(to_timestamp(${startedAt / 1000}), now() - interval '${Date.now() - startedAt} ms') - interval '1 s'`;
 
-export function readHistory(address: PostgresAddress, ending: AbortSignal, startedAt: number): Promise<History> {
+export function readHistory(
+  address: PostgresAddress,
+  ending: AbortSignal,
+  startedAt: number,
+  choose: (tool: MigrationTool, tables: readonly string[]) => readonly string[] = (_, all) => all,
+): Promise<History> {
   return readOnly(address, ending, async (client) => {
     const found = new Map<MigrationTool, Map<string, boolean>>();
     for (const table of tableShapes) {
-      const names = await findTables(client, table);
+      const names = choose(table.tool, await findTables(client, table));
       if (names.length === 0) continue;
       const isEarly = table.time ? `${table.time}::timestamptz < ${startOnBothClocks(startedAt)}` : 'false';
       const selects = names.map(

@@ -169,12 +169,12 @@ describe.skipIf(lacksPostgres('the check of history tables'))('after a migration
     expect(outcome).toMatchObject({ migrations: { notRun, unfinished, recorded } });
   });
 
-  test('a file that ran by hand counts, although the failed command committed nothing', async () => {
+  test('a file that ran by hand is remembered, although the failed command committed nothing', async () => {
     const url = sim.urlOf('main');
     await query(url, "CREATE TABLE own_migrations (version) AS VALUES ('001')");
     const outcome = await run(plain, url, { SQL: 'SELECT 1' }, '', failAfterSql);
     await query(url, 'DROP TABLE own_migrations');
-    expect(outcome).toMatchObject({ migrations: { notRun: second } });
+    expect(outcome).toMatchObject({ migrations: { notRun: second, unfinished: ['a/migrations/001_a.sql'] } });
   });
 
   test('a row does not show that a file with two up blocks is complete', async () => {

@@ -7,6 +7,7 @@ import type { CommandWork } from '../../../../shared/model/iac/command-work.ts';
 import type { History } from '../../../../shared/ports/migration-history.ts';
 import type { JobContext } from '../../driver/driver.ts';
 import { needsFirstRead } from './migrated-url.ts';
+import { ownTables } from './own-tables.ts';
 
 export interface Comparison {
   /** The paths of the migrations that the table lacks. */
@@ -26,7 +27,7 @@ interface Start {
 export async function readStart(job: JobContext<CommandWork>, tree: SourceTree, url: string): Promise<Start> {
   // The command may create the database. The read after it reports any other failure.
   const history = needsFirstRead(job.work, tree)
-    ? await readOrWarn({ ...job, warn: () => undefined }, url, Date.now())
+    ? await readOrWarn({ ...job, warn: () => undefined }, tree, url, Date.now())
     : undefined;
   return { at: Date.now(), history };
 }
@@ -38,7 +39,7 @@ export async function compareWithTable(
   url: string,
   start: Start,
 ): Promise<Comparison> {
-  const history = await readOrWarn(job, url, start.at);
+  const history = await readOrWarn(job, tree, url, start.at);
   if (!history) return {};
   const all = migrationsOf(job.work, tree);
   const definite = all.filter((one) => isDefinite(one) && !one.readers);
@@ -82,14 +83,21 @@ function wasRecordedEarlier(history: History, tree: SourceTree, one: Migration):
   return rows.length > 0 && rows.every((isEarly) => isEarly);
 }
 
-async function readOrWarn(job: JobContext<CommandWork>, url: string, startedAt: number): Promise<History | undefined> {
+async function readOrWarn(
+  job: JobContext<CommandWork>,
+  tree: SourceTree,
+  url: string,
+  startedAt: number,
+): Promise<History | undefined> {
   // Most jobs need neither the driver nor TLS.
   const [{ readHistory }, { addressFor }] = await Promise.all([
     import('../../../../shared/platform/postgres/read-history.ts'),
     import('./address.ts'),
   ]);
   try {
-    return await readHistory(addressFor(job, url), job.ending, startedAt);
+    return await readHistory(addressFor(job, url), job.ending, startedAt, (tool, tables) =>
+      ownTables(job.work, tree, tool, tables),
+    );
   } catch (error) {
     const { code = 'no answer' } = error as NodeJS.ErrnoException;
     const advice = /CERT|SIGNATURE/.test(code)

@@ -54,9 +54,10 @@ function sortFailed(
   commits: Commits,
   { unrecorded, recorded = [], recordedEarlier = [] }: Comparison,
 ): FailedMigrations {
-  const [missing, listed] = [new Set(unrecorded), new Set(recorded)];
+  const [missing, listed, earlier] = [new Set(unrecorded), new Set(recorded), new Set(recordedEarlier)];
   function fateOf(one: Migration): 'notRun' | 'unfinished' | 'counted' {
-    if (listed.has(fileOf(one))) return 'counted';
+    // A row that this command did not write may be another file's, or come from a run by hand.
+    if (listed.has(fileOf(one))) return commits === 'none' || earlier.has(fileOf(one)) ? 'unfinished' : 'counted';
     const pending = [one, ...(one.readers ?? [])].filter((own) => missing.has(fileOf(own)));
     const rolledBack = setsSequence(tree, one) ? 'unfinished' : 'notRun';
     if (commits === 'none') return rolledBack;

@@ -1,0 +1,44 @@
+/** Two apps on one database have a table each. A row of goose or dbmate is only a number, which both may use. */
+import { posix } from 'node:path';
+import { sourceOf } from '../../../../shared/engine/migrations/imports.ts';
+import { calledCommands } from '../../../../shared/engine/migrations/loaded-files.ts';
+import type { SourceTree } from '../../../../shared/iac/checkout/tree.ts';
+import type { CommandWork } from '../../../../shared/model/iac/command-work.ts';
+import type { MigrationTool } from '../../../../shared/ports/migration-history.ts';
+
+interface TableSetting {
+  readonly program: RegExp;
+  readonly variable: string;
+  readonly usual: string;
+}
+
+const settings: Partial<Record<MigrationTool, TableSetting>> = {
+  goose: { program: /\bgoose\b/, variable: 'GOOSE_TABLE', usual: 'goose_db_version' },
+  rails: { program: /\bdbmate\b/, variable: 'DBMATE_MIGRATIONS_TABLE', usual: 'schema_migrations' },
+};
+
+/** Those of a tool's tables that the command uses, or all if that is unclear. */
+export function ownTables(
+  { root, command }: CommandWork,
+  tree: SourceTree,
+  tool: MigrationTool,
+  tables: readonly string[],
+): readonly string[] {
+  const setting = settings[tool];
+  if (!setting || tables.length === 0) return tables;
+  const { program, variable, usual } = setting;
+  const text = calledCommands(tree, root.path, command.text).replaceAll('\\\n', ' ');
+  const assignedIn = (source: string): string | undefined => new RegExp(`\\b${variable}=(\\S+)`).exec(source)?.[1];
+  // A script may set the variable for only some calls, or load it from a file that this does not read.
+  if (assignedIn(text) || /\bcd |\.env\b|-env\b/.test(text)) return tables;
+  const otherwise = command.environment[variable] ?? assignedIn(sourceOf(tree, posix.join(root.path, '.env'))) ?? usual;
+  const calls = text.split(/[\n;&|]/).filter((call) => program.test(call));
+  const names = calls.map((call) => plainName(/ --?(?:migrations-)?table[ =]+(\S+)/.exec(call)?.[1] ?? otherwise));
+  if (names.length === 0 || names.some((name) => /[^\w.]/.test(name))) return tables;
+  return tables.filter((table) => names.some((name) => isSameTable(plainName(table), name)));
+}
+
+const plainName = (name: string): string => name.replace(/["']/g, '').toLowerCase();
+
+/** Either may leave out its schema. */
+const isSameTable = (a: string, b: string): boolean => a === b || a.endsWith(`.${b}`) || b.endsWith(`.${a}`);
