@@ -4,7 +4,7 @@ import type { CommandWork } from '../../../../shared/model/iac/command-work.ts';
 import { ownTables } from './own-tables.ts';
 
 const tree = sourceTree({ files: [{ path: '.env', body: Buffer.from('DBMATE_MIGRATIONS_TABLE="seeds"') }], gaps: [] });
-const all = ['goose_db_version', 'seeds', 'auth.versions'];
+const all = ['goose_db_version', 'seeds', 'auth.versions', 'auth.seeds'];
 
 test.each([
   ['goose up', 'goose', {}, ['goose_db_version']],
@@ -13,6 +13,8 @@ test.each([
   ['goose up && goose -table=seeds up', 'goose', {}, ['goose_db_version', 'seeds']],
   ['goose -table "$TABLE" up', 'goose', {}, all],
   ['export GOOSE_TABLE=seeds; goose up', 'goose', {}, all],
+  ['goose -table auth.seeds up', 'goose', {}, ['auth.seeds']],
+  ['dbmate up', 'rails', { URL: '?search_path=auth' }, ['seeds', 'auth.seeds']],
   ['dbmate up', 'rails', {}, ['seeds']],
   ['dbmate --migrations-table new up', 'rails', {}, []],
   ['bin/rails db:migrate', 'rails', {}, all],

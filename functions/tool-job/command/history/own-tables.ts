@@ -35,7 +35,13 @@ export function ownTables(
   const calls = text.split(/[\n;&|]/).filter((call) => program.test(call));
   const names = calls.map((call) => plainName(/ --?(?:migrations-)?table[ =]+(\S+)/.exec(call)?.[1] ?? otherwise));
   if (names.length === 0 || names.some((name) => /[^\w.]/.test(name))) return tables;
-  return tables.filter((table) => names.some((name) => isSameTable(plainName(table), name)));
+  // With its own search path, the command may find a name in another schema than the job does.
+  const hasOwnPath = [text, ...Object.values(command.environment)].some((one) => one.includes('search_path'));
+  const found = names.flatMap((name) => {
+    const exact = hasOwnPath ? undefined : tables.find((table) => plainName(table) === name);
+    return exact ?? tables.filter((table) => isSameTable(plainName(table), name));
+  });
+  return [...new Set(found)];
 }
 
 const plainName = (name: string): string => name.replace(/["']/g, '').toLowerCase();
