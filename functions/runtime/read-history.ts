@@ -4,5 +4,5 @@ import type { ReadHistory } from '../../shared/ports/migration-history.ts';
 /** Loads the driver on first use, because only a rebuild needs it. */
 export const readHistory: ReadHistory = async (url, timeoutMs) => {
   const postgres = await import('../../shared/platform/postgres/read-history.ts');
-  return postgres.readHistory(parseAddress(url), AbortSignal.timeout(Math.ceil(timeoutMs)), Date.now());
+  return postgres.readHistory(parseAddress(url), AbortSignal.timeout(Math.ceil(timeoutMs)));
 };

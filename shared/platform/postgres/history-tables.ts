@@ -16,6 +16,8 @@ interface TableShape {
   readonly nameLike?: string;
   /** The condition for a row whose migration is applied. */
   readonly applied?: (table: string) => string;
+  /** The tool does not run a file again while it has any row for it. */
+  readonly skipsRolledBack?: true;
   /** A transaction never holds one file's row and a part of the next file. */
   readonly commitsEachFile?: true;
 }
@@ -38,6 +40,7 @@ export const tableShapes: readonly TableShape[] = [
     commitsEachFile: true,
     // Older releases record a rollback in a new row.
     applied: (table) => `is_applied AND id IN (SELECT max(id) FROM ${table} GROUP BY version_id)`,
+    skipsRolledBack: true,
   },
   {
     tool: 'knex',

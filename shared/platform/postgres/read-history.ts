@@ -9,21 +9,29 @@ const maxRows = 50_000;
 const startOnBothClocks = (startedAt: number): string =>
   `least(to_timestamp(${startedAt / 1000}), now() - interval '${Date.now() - startedAt} ms') - interval '1 s'`;
 
+interface MigratingCommand {
+  readonly startedAt: number;
+  ownTables(tool: MigrationTool, tables: readonly string[]): readonly string[];
+}
+
+/** With `command`, reads what is applied. Without, reads what a tool would skip on a copy of the database. */
 export function readHistory(
   address: PostgresAddress,
   ending: AbortSignal,
-  startedAt: number,
-  choose: (tool: MigrationTool, tables: readonly string[]) => readonly string[] = (_, all) => all,
+  command?: MigratingCommand,
 ): Promise<History> {
   return readOnly(address, ending, async (client) => {
     const found = new Map<MigrationTool, Map<string, boolean>>();
     for (const table of tableShapes) {
-      const names = choose(table.tool, await findTables(client, table));
+      const all = await findTables(client, table);
+      const names = command?.ownTables(table.tool, all) ?? all;
       if (names.length === 0) continue;
-      const isEarly = table.time ? `${table.time}::timestamptz < ${startOnBothClocks(startedAt)}` : 'false';
+      const isEarly =
+        command && table.time ? `${table.time}::timestamptz < ${startOnBothClocks(command.startedAt)}` : 'false';
+      const counts = command || !table.skipsRolledBack ? table.applied : undefined;
       const selects = names.map(
         (name) =>
-          `SELECT (${table.keys})::text AS key, (${isEarly}) IS TRUE AS early FROM ${name} WHERE ${table.applied?.(name) ?? 'true'}`,
+          `SELECT (${table.keys})::text AS key, (${isEarly}) IS TRUE AS early FROM ${name} WHERE ${counts?.(name) ?? 'true'}`,
       );
       const { rows } = await client.query<{ key: string; early: boolean }>(
         `${selects.join(' UNION ')} LIMIT ${maxRows}`,

@@ -4,6 +4,8 @@ import { Client } from 'pg';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { stackResult } from '../../../../shared/iac/jobs/outcome-codec.ts';
 import { sha256 } from '../../../../shared/json/sha256.ts';
+import { parseAddress } from '../../../../shared/platform/postgres/address.ts';
+import { readHistory } from '../../../../shared/platform/postgres/read-history.ts';
 import { lacksPostgres, type PostgresSim, query, startPostgresSim } from '../../../../test/support/postgres/neon.ts';
 import { openTlsFront } from '../../../../test/support/postgres/tls-front.ts';
 import { openJobFixture } from '../../job.fixture.ts';
@@ -196,6 +198,14 @@ describe.skipIf(lacksPostgres('the check of history tables'))('after a migration
     expect(await run(plain, href, {}, '', failAfterSql)).toMatchObject({
       migrations: { unfinished: Object.keys(plain) },
     });
+  });
+
+  test('a parent’s history has the rolled-back version that goose would skip', async () => {
+    const url = sim.urlOf('main');
+    await query(url, 'CREATE TABLE versions (id, version_id, is_applied, tstamp) AS VALUES (1, 3, false, now())');
+    const history = await readHistory(parseAddress(url), new AbortController().signal);
+    await query(url, 'DROP TABLE versions');
+    expect(history.get('goose')?.has('3')).toBe(true);
   });
 
   test('a write that is still open may be the failed command’s', async () => {

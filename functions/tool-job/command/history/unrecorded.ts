@@ -95,9 +95,10 @@ async function readOrWarn(
     import('./address.ts'),
   ]);
   try {
-    return await readHistory(addressFor(job, url), job.ending, startedAt, (tool, tables) =>
-      ownTables(job.work, tree, tool, tables),
-    );
+    return await readHistory(addressFor(job, url), job.ending, {
+      startedAt,
+      ownTables: (tool, tables) => ownTables(job.work, tree, tool, tables),
+    });
   } catch (error) {
     const { code = 'no answer' } = error as NodeJS.ErrnoException;
     const advice = /CERT|SIGNATURE/.test(code)
