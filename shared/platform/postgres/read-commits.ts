@@ -13,7 +13,20 @@ import { readOnly } from './read-only.ts';
  */
 export type Commits = 'none' | 'recorded' | 'schema' | 'other';
 
-const catalogs = ['class', 'attribute', 'constraint', 'type', 'enum', 'proc', 'trigger', 'policy', 'namespace'];
+/** Leaves out temporary and TOAST tables, and the rows that refreshing a materialized view rewrites. */
+const schemaRows = `(
+  WITH own AS (SELECT oid, xmin FROM pg_namespace WHERE nspname !~ '^pg_'),
+    relations AS (SELECT oid, xmin, relkind FROM pg_class WHERE relnamespace IN (SELECT oid FROM own))
+  SELECT xmin FROM own
+  UNION ALL SELECT xmin FROM relations WHERE relkind NOT IN ('m', 'i')
+  UNION ALL SELECT xmin FROM pg_attribute WHERE attrelid IN (SELECT oid FROM relations)
+  UNION ALL SELECT xmin FROM pg_constraint WHERE connamespace IN (SELECT oid FROM own)
+  UNION ALL SELECT xmin FROM pg_type WHERE typnamespace IN (SELECT oid FROM own)
+  UNION ALL SELECT xmin FROM pg_proc WHERE pronamespace IN (SELECT oid FROM own)
+  UNION ALL SELECT xmin FROM pg_enum
+  UNION ALL SELECT xmin FROM pg_trigger
+  UNION ALL SELECT xmin FROM pg_policy) schema_rows`;
+
 const maxTransactions = 10_000n;
 
 /** A row's `xmin` has only the low 32 bits of the id. */
@@ -52,8 +65,7 @@ async function classify(client: Client, ids: readonly string[]): Promise<Commits
       if (at === ids.length - 1 && shape.commitsEachFile) return 'recorded';
       lastRow = Math.max(lastRow, at);
     }
-  for (const name of catalogs) if ((await lastWriter(client, `pg_catalog.pg_${name}`, ids)) > lastRow) return 'schema';
-  return 'other';
+  return (await lastWriter(client, schemaRows, ids)) > lastRow ? 'schema' : 'other';
 }
 
 /** The index of the last of `ids` that wrote one of the table's rows, or -1. */

@@ -155,6 +155,13 @@ describe.skipIf(lacksPostgres('the check of history tables'))('after a migration
     ['changed rows after the first file', `${first} DELETE FROM plants; COMMIT;`, [], second],
     ['half applied a file', `${first} ALTER TABLE plants ADD b int; COMMIT;`, [], [], '-- +goose NO TRANSACTION'],
     ['may not have begun that file', `${first} DELETE FROM plants; COMMIT;`, [], second, '-- +goose NO TRANSACTION'],
+    [
+      'made only a temporary table',
+      `${first} CREATE TEMP TABLE t (a text); COMMIT;`,
+      [],
+      second,
+      '-- +goose NO TRANSACTION',
+    ],
     ['may have set a sequence', first, [], second, "SELECT setval('ids', 1)"],
   ])('the job names what a failed command did not run, if it %s', async (_, sql, notRun, unfinished, text = '') => {
     const url = sim.urlOf('main');
