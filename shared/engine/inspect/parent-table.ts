@@ -48,7 +48,7 @@ function isOtherServer({ op, call }: InspectContext, url: string, outputs: Outpu
 /** Their rows have only a number, which another file or another app's table can have too. */
 const numberedTools: readonly MigrationTool[] = ['goose', 'rails', 'supabase'];
 
-function whyUseless(history: History, { files, revisions }: ParentQuery, recreate: string): string | undefined {
+function whyUseless(history: History, { files, revisions, ahead }: ParentQuery, recreate: string): string | undefined {
   const rows = new Map(
     [...history].flatMap(([tool, keys]) => [...keys.keys()].map((key) => [historyKey(tool, key), tool] as const)),
   );
@@ -59,6 +59,8 @@ function whyUseless(history: History, { files, revisions }: ParentQuery, recreat
       ` If the table is another app’s, run \`${recreate}\`, which deletes the data. Otherwise the parent has run this file`
     );
   if (ran) return `its parent’s migration table already has an entry for ${ran.path}`;
+  if (ahead?.some((key) => rows.has(key)))
+    return 'its parent has run a migration that this commit lacks, so the tool could fail on a new copy. Merge or rebase, and number your migrations last';
   const isAhead = revisions.length > 0 && history.get('alembic')?.size && !revisions.some((key) => rows.has(key));
   return isAhead
     ? 'its parent is at an Alembic revision that this commit lacks. Merge or rebase to get it, then apply again'

@@ -3,7 +3,7 @@
 import type { SourceTree } from '../../iac/checkout/tree.ts';
 import { historyKey, type MigrationRecord, type ParentQuery } from '../../model/ledger/migration-record.ts';
 import { revisionsFrom, revisionsOf } from './alembic.ts';
-import { type Conflict, pairMigrations, pathOf } from './conflicts.ts';
+import { type Conflict, findOlder, pairMigrations, pathOf } from './conflicts.ts';
 import type { Migration } from './list.ts';
 import { isDefinite, type RecordedMigration, shortDigest } from './record.ts';
 import { drizzleHash, historyTables } from './tables.ts';
@@ -15,8 +15,11 @@ const maxRevisions = 30;
 const slotOf = ({ id, folder }: RecordedMigration): string => shortDigest(id + folder);
 const revisionKey = (id: string): string => historyKey('alembic', id);
 
+const keysIn = (tables: typeof historyTables, tree: SourceTree, one: Migration): string[] =>
+  tables.flatMap((table) => table.keysOf(tree, one).map((key) => historyKey(table.tool, key)));
+
 const keysOf = (tree: SourceTree, one: Migration): string[] => [
-  ...historyTables.flatMap((table) => table.keysOf(tree, one).map((key) => historyKey(table.tool, key))),
+  ...keysIn(historyTables, tree, one),
   ...revisionsOf(tree, [one]).map(revisionKey),
 ];
 
@@ -47,7 +50,22 @@ export function parentQuery(sources: Sources, causes: readonly Conflict[]): Pare
     const counts = (key: string): boolean => !texts.has(key) && !(is === 'removed' && others.has(key));
     return { path: pathOf(ran), keys: [...new Set(keysBehind(sources, ran, merged))].filter(counts) };
   });
-  return { files, revisions: revisionsOf(tree, current).map(revisionKey) };
+  return { files, revisions: revisionsOf(tree, current).map(revisionKey), ahead: keysAhead(sources, inherited) };
+}
+
+/** Knex fails on any row whose file the commit lacks. goose and node-pg-migrate fail if an older file has yet to run. */
+function keysAhead({ tree, current, ofParent }: Sources, inherited: ReadonlyMap<Migration, Migration>): string[] {
+  const merged = new Set(inherited.values());
+  const own = current.filter((one) => isDefinite(one) && !inherited.has(one));
+  const lacking = ofParent.filter((one) => isDefinite(one) && !merged.has(one));
+  return lacking.slice(0, maxFiles).flatMap((one) => {
+    const tools = findOlder(own, [one]).length > 0 ? ['knex', 'goose', 'node-pg-migrate'] : ['knex'];
+    return keysIn(
+      historyTables.filter(({ tool }) => tools.includes(tool)),
+      tree,
+      one,
+    );
+  });
 }
 
 /** @param merged the Alembic ids of the parent's own files. They count only while this file still has or precedes one. */
