@@ -26,8 +26,9 @@ export function skippedRevisions(
 
 /** The files of `heads` and their ancestors. Empty if the commit does not show all of them. */
 export function appliedRevisions(tree: SourceTree, all: readonly Migration[], heads: Iterable<string>): Migration[] {
-  const ran = withAncestors(tree, heads);
-  return all.filter((file) => revisionsOf(tree, [file]).some((id) => ran?.has(id)));
+  const own = all.filter((file) => revisionsOf(tree, [file]).length > 0);
+  const ran = own.length > 0 ? withAncestors(tree, heads) : undefined;
+  return own.filter((file) => revisionsOf(tree, [file]).some((id) => ran?.has(id)));
 }
 
 export const revisionsOf = (tree: SourceTree, files: readonly Migration[]): string[] =>
