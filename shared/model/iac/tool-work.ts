@@ -267,7 +267,7 @@ export interface ToolFailure {
   readonly killed?: true;
   /** For a command: the declared outputs that it wrote before it ended. Unmasked. */
   readonly outputs?: Readonly<Record<string, StackOutput>>;
-  /** For a command whose job could read the database. */
+  /** For a command with `migrations`: how far each got. Absent if that is unknown. */
   readonly migrations?: FailedMigrations;
   /** The plan, if planning finished before the failure. */
   readonly planned?: StackPlan;

@@ -25,7 +25,7 @@ export interface ParentQuery {
   readonly files: readonly { readonly path: string; readonly keys: readonly string[] }[];
   /** The commit's Alembic revisions. */
   readonly revisions: readonly string[];
-  /** The rows of files that the commit lacks, on which its tool would fail. */
+  /** Migrations that only the parent's git branch has. If the parent has run one, the tool may fail on a new copy. */
   readonly ahead?: readonly string[];
   /** So many files changed that their keys would not fit in the line's item. */
   readonly isTooLarge?: true;

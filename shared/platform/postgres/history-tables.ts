@@ -16,7 +16,7 @@ interface TableShape {
   readonly nameLike?: string;
   /** The condition for a row whose migration is applied. */
   readonly applied?: (table: string) => string;
-  /** The tool does not run a file again while it has any row for it. */
+  /** The tool skips a migration even if its row says that it was rolled back. */
   readonly skipsRolledBack?: true;
   /** A transaction never holds one file's row and a part of the next file. */
   readonly commitsEachFile?: true;

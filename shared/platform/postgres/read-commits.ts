@@ -34,7 +34,7 @@ const notAborted = `
   SELECT (id % 4294967296)::text AS xid FROM generate_series($1::bigint, $2::bigint - 1) id
   WHERE pg_xact_status(id::text::xid8) IS DISTINCT FROM 'aborted' ORDER BY id`;
 
-/** No transaction that starts later has a lower id. */
+/** The lowest transaction id that a later write can get. Pass it to `readCommits` after the command. */
 export const readNextTransaction = (address: PostgresAddress, ending: AbortSignal): Promise<bigint> =>
   readOnly(address, ending, nextTransaction);
 
@@ -56,7 +56,7 @@ async function nextTransaction(client: Client): Promise<bigint> {
   return BigInt(rows[0].id);
 }
 
-/** @param ids oldest first. */
+/** @param ids the transactions that were not rolled back, oldest first. */
 async function classify(client: Client, ids: readonly string[]): Promise<Commits> {
   let lastRow = -1;
   for (const shape of tableShapes)

@@ -4,11 +4,11 @@ import type { CommandWork } from '../../../../shared/model/iac/command-work.ts';
 
 const timedTool = /\b(?:knex|drizzle-kit|node-pg-migrate|manage\.py|goose|prisma\S* migrate)\b/;
 
-/** Only a read before the command shows which rows of their tables are new. */
+/** These tools do not record when a migration ran, so the job also reads their table before the command. */
 const untimedTool = /\b(?:alembic|flask\b.* db|dbmate|(?:rails|rake) db:|supabase\S* (?:db|migration))\b/;
 
-function runs({ migrations, root, command }: CommandWork, tree: SourceTree, tools: readonly RegExp[]): boolean {
-  const text = migrations ? calledCommands(tree, root.path, command.text) : '';
+function runs({ root, command }: CommandWork, tree: SourceTree, tools: readonly RegExp[]): boolean {
+  const text = calledCommands(tree, root.path, command.text);
   return tools.some((tool) => tool.test(text));
 }
 

@@ -35,7 +35,7 @@ export function ownTables(
   const calls = text.split(/[\n;&|]/).filter((call) => program.test(call));
   const names = calls.map((call) => plainName(/ --?(?:migrations-)?table[ =]+(\S+)/.exec(call)?.[1] ?? otherwise));
   if (names.length === 0 || names.some((name) => /[^\w.]/.test(name))) return tables;
-  // With its own search path, the command may find a name in another schema than the job does.
+  // If the command sets PostgreSQL's `search_path`, a table name without a schema can be in any schema.
   const hasOwnPath = [text, ...Object.values(command.environment)].some((one) => one.includes('search_path'));
   const found = names.flatMap((name) => {
     const exact = hasOwnPath ? undefined : tables.find((table) => plainName(table) === name);
