@@ -57,9 +57,14 @@ it.skipIf(!hasCluster() || lacksPostgres('the Helm example'))(
     const fixed = await host.push(migration(2, 'ALTER TABLE products ADD price integer DEFAULT 3'));
     expect(fixed, fixed.text).toMatchObject({ status: 'complete', lines: { migrate: 'applied', app: 'applied' } });
     expect(await image()).not.toBe(first);
-    // Correcting the migration rebuilt the database, and the app follows.
+    // The failed migration left nothing behind, so its correction runs on the same database.
+    expect([await appUrl(), await query(url, 'SELECT price FROM products')]).toEqual([url, [3]]);
+
+    // Editing it after it has run rebuilds the database, and the app follows.
+    const edited = await host.push(migration(2, 'ALTER TABLE products ADD price integer DEFAULT 4'));
+    expect(edited, edited.text).toMatchObject({ status: 'complete', lines: { db: 'applied', app: 'applied' } });
     const rebuilt = await appUrl();
-    expect(await query(rebuilt, 'SELECT price FROM products')).toEqual([3]);
+    expect(await query(rebuilt, 'SELECT price FROM products')).toEqual([4]);
     await expect(query(url, 'SELECT 1')).rejects.toThrow('ENOENT');
 
     sim.control.edit('github.close', { number: pull()?.number ?? 0 });
