@@ -1,4 +1,5 @@
 /** What a migration's text says about whether a failure undoes it. A tool's settings can turn transactions off too. */
+import { posix } from 'node:path';
 import type { SourceTree } from '../../iac/checkout/tree.ts';
 import { type HistoryFinding, migrationsChanged } from '../../model/ledger/migration-record.ts';
 import { pathOf } from './conflicts.ts';
@@ -18,6 +19,17 @@ export const hasSeveralBlocks = (tree: SourceTree, one: Migration): boolean =>
 export function leavesTransaction(tree: SourceTree, one: Migration): boolean {
   const text = contentOf(tree, fileOf(one));
   return hasSeveralBlocks(tree, one) || withoutTransaction.some((form) => form.test(text));
+}
+
+/** Prisma records a failure, and then refuses to run on that database. Drizzle 1.0 has the same name beside a snapshot. */
+export const recordsFailure = (tree: SourceTree, { folder, name = '' }: RecordedMigration): boolean =>
+  name.endsWith('/migration.sql') && !tree.files.has(posix.join(folder, name, '../snapshot.json'));
+
+/** Whether the file names one of these database objects. Django's files leave out the app that starts a table's name. */
+export function namesAny(tree: SourceTree, one: Migration, objects: readonly string[]): boolean {
+  const words = new Set(contentOf(tree, fileOf(one)).toLowerCase().split(/\W+/));
+  const app = `${posix.basename(posix.dirname(one.folder))}_`;
+  return objects.some((name) => [name, name.replace(app, '')].some((form) => words.has(form.toLowerCase())));
 }
 
 /** PostgreSQL does not undo `setval` when its transaction rolls back. */

@@ -11,21 +11,26 @@ import { readOnly } from './read-only.ts';
  * `recorded`: the last commit wrote the row of a complete migration. `schema`: a commit after the last row changed the schema.
  * `other` may be only a tool's lock, or another client's work.
  */
-export type Commits = 'none' | 'recorded' | 'schema' | 'other';
+export type Commits =
+  | { readonly are: 'none' | 'recorded' | 'other' }
+  | { readonly are: 'schema'; readonly objects: readonly string[] };
 
 /** Leaves out temporary and TOAST tables, and the rows that refreshing a materialized view rewrites. */
-const schemaRows = `(
-  WITH own AS (SELECT oid, xmin FROM pg_namespace WHERE nspname !~ '^pg_'),
-    relations AS (SELECT oid, xmin, relkind FROM pg_class WHERE relnamespace IN (SELECT oid FROM own))
-  SELECT xmin FROM own
-  UNION ALL SELECT xmin FROM relations WHERE relkind NOT IN ('m', 'i')
-  UNION ALL SELECT xmin FROM pg_attribute WHERE attrelid IN (SELECT oid FROM relations)
-  UNION ALL SELECT xmin FROM pg_constraint WHERE connamespace IN (SELECT oid FROM own)
-  UNION ALL SELECT xmin FROM pg_type WHERE typnamespace IN (SELECT oid FROM own)
-  UNION ALL SELECT xmin FROM pg_proc WHERE pronamespace IN (SELECT oid FROM own)
-  UNION ALL SELECT xmin FROM pg_enum
-  UNION ALL SELECT xmin FROM pg_trigger
-  UNION ALL SELECT xmin FROM pg_policy) schema_rows`;
+const changedObjects = `
+  WITH own AS (SELECT oid, xmin, nspname FROM pg_namespace WHERE nspname !~ '^pg_'),
+    relations AS (SELECT oid, xmin, relname, relkind FROM pg_class WHERE relnamespace IN (SELECT oid FROM own))
+  SELECT DISTINCT name::text FROM (
+    SELECT xmin, nspname AS name FROM own
+    UNION ALL SELECT xmin, relname FROM relations WHERE relkind NOT IN ('m', 'i')
+    UNION ALL SELECT pg_attribute.xmin, relname FROM pg_attribute JOIN relations ON relations.oid = attrelid
+    UNION ALL SELECT pg_index.xmin, relname FROM pg_index JOIN relations ON relations.oid = indrelid AND relkind <> 'm'
+    UNION ALL SELECT xmin, conname FROM pg_constraint WHERE connamespace IN (SELECT oid FROM own)
+    UNION ALL SELECT xmin, typname FROM pg_type WHERE typnamespace IN (SELECT oid FROM own)
+    UNION ALL SELECT xmin, proname FROM pg_proc WHERE pronamespace IN (SELECT oid FROM own)
+    UNION ALL SELECT xmin, enumlabel FROM pg_enum
+    UNION ALL SELECT xmin, tgname FROM pg_trigger
+    UNION ALL SELECT xmin, polname FROM pg_policy) schema_rows
+  WHERE xmin::text = ANY($1)`;
 
 const maxTransactions = 10_000n;
 
@@ -40,14 +45,14 @@ export const readNextTransaction = (address: PostgresAddress, ending: AbortSigna
 
 /** What the whole server has committed from the transaction `first` on. */
 export function readCommits(address: PostgresAddress, ending: AbortSignal, first: bigint): Promise<Commits> {
-  return readOnly(address, ending, async (client) => {
+  return readOnly(address, ending, async (client): Promise<Commits> => {
     // A statement can outlive the client that sent it, and commit later.
     const open = await client.query("SELECT FROM pg_locks WHERE locktype = 'transactionid' OR NOT granted");
     const next = await nextTransaction(client);
-    if (next < first || next - first > maxTransactions) return 'other';
+    if (next < first || next - first > maxTransactions) return { are: 'other' };
     const ids = (await client.query<{ xid: string }>(notAborted, [first, next])).rows.map(({ xid }) => xid);
-    const commits = ids.length === 0 ? 'none' : await classify(client, ids);
-    return open.rows.length > 0 && commits !== 'schema' ? 'other' : commits;
+    const commits: Commits = ids.length === 0 ? { are: 'none' } : await classify(client, ids);
+    return open.rows.length > 0 && commits.are !== 'schema' ? { are: 'other' } : commits;
   });
 }
 
@@ -62,10 +67,11 @@ async function classify(client: Client, ids: readonly string[]): Promise<Commits
   for (const shape of tableShapes)
     for (const name of await findTables(client, shape)) {
       const at = await lastWriter(client, name, ids);
-      if (at === ids.length - 1 && shape.commitsEachFile) return 'recorded';
+      if (at === ids.length - 1 && shape.commitsEachFile) return { are: 'recorded' };
       lastRow = Math.max(lastRow, at);
     }
-  return (await lastWriter(client, schemaRows, ids)) > lastRow ? 'schema' : 'other';
+  const { rows } = await client.query<{ name: string }>(changedObjects, [ids.slice(lastRow + 1)]);
+  return rows.length > 0 ? { are: 'schema', objects: rows.map(({ name }) => name) } : { are: 'other' };
 }
 
 /** The index of the last of `ids` that wrote one of the table's rows, or -1. */

@@ -148,12 +148,15 @@ describe.skipIf(lacksPostgres('the check of history tables'))('after a migration
   });
 
   const first = "BEGIN; ALTER TABLE plants ADD a int; INSERT INTO own_migrations VALUES ('001'); COMMIT;";
+  const alterPlants = '-- +goose NO TRANSACTION\nALTER TABLE "plants" ADD b int;';
   const second = ['a/migrations/002_b.sql'];
   test.each<[string, string, string[], string[], string?]>([
     ['rolled back', 'ALTER TABLE plants ADD a int;', Object.keys(plain), []],
     ['completed the first file in two commits', `DELETE FROM plants; COMMIT; ${first}`, second, []],
     ['changed rows after the first file', `${first} DELETE FROM plants; COMMIT;`, [], second],
-    ['half applied a file', `${first} ALTER TABLE plants ADD b int; COMMIT;`, [], [], '-- +goose NO TRANSACTION'],
+    ['half applied a file', `${first} ALTER TABLE plants ADD b int; COMMIT;`, [], [], alterPlants],
+    ['made an index without a name', `${first} CREATE INDEX ON plants (a); COMMIT;`, [], [], alterPlants],
+    ['made a table in another step', `${first} CREATE TABLE cache (b int); COMMIT;`, [], second, alterPlants],
     ['may not have begun that file', `${first} DELETE FROM plants; COMMIT;`, [], second, '-- +goose NO TRANSACTION'],
     [
       'made only a temporary table',

@@ -1,6 +1,12 @@
 /** Reads the database before and after a migration command, because its exit status does not say what has run. */
 import { fileOf, type Migration } from '../../../../shared/engine/migrations/list.ts';
-import { hasSeveralBlocks, leavesTransaction, setsSequence } from '../../../../shared/engine/migrations/rollback.ts';
+import {
+  hasSeveralBlocks,
+  leavesTransaction,
+  namesAny,
+  recordsFailure,
+  setsSequence,
+} from '../../../../shared/engine/migrations/rollback.ts';
 import type { SourceTree } from '../../../../shared/iac/checkout/tree.ts';
 import type { CommandWork } from '../../../../shared/model/iac/command-work.ts';
 import type { FailedMigrations, ToolFailure } from '../../../../shared/model/iac/tool-work.ts';
@@ -57,15 +63,15 @@ function sortFailed(
   const [missing, listed, earlier] = [new Set(unrecorded), new Set(recorded), new Set(recordedEarlier)];
   function fateOf(one: Migration): 'notRun' | 'unfinished' | 'counted' {
     // A row that this command did not write may be another file's, or come from a run by hand.
-    if (listed.has(fileOf(one))) return commits === 'none' || earlier.has(fileOf(one)) ? 'unfinished' : 'counted';
+    if (listed.has(fileOf(one))) return commits.are === 'none' || earlier.has(fileOf(one)) ? 'unfinished' : 'counted';
     const pending = [one, ...(one.readers ?? [])].filter((own) => missing.has(fileOf(own)));
     const rolledBack = setsSequence(tree, one) ? 'unfinished' : 'notRun';
-    if (commits === 'none') return rolledBack;
-    // Prisma records the failure, and then refuses to run on that database.
-    if (pending.length === 0 || one.name.endsWith('/migration.sql')) return 'counted';
+    if (commits.are === 'none') return rolledBack;
+    if (pending.length === 0 || recordsFailure(tree, one)) return 'counted';
     const mayCommit = pending.some((own) => leavesTransaction(tree, own));
-    if (commits === 'recorded') return mayCommit ? 'unfinished' : rolledBack;
-    return mayCommit && commits === 'schema' ? 'counted' : 'unfinished';
+    if (commits.are === 'recorded') return mayCommit ? 'unfinished' : rolledBack;
+    // Another step of the command, or the app, can change the schema too.
+    return mayCommit && commits.are === 'schema' && namesAny(tree, one, commits.objects) ? 'counted' : 'unfinished';
   }
   const complete = all.filter((one) => listed.has(fileOf(one)) && !hasSeveralBlocks(tree, one));
   const { notRun = [], unfinished = [] } = Object.groupBy(all, fateOf);
