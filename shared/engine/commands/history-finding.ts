@@ -6,7 +6,7 @@ import {
 } from '../../model/ledger/migration-record.ts';
 import type { LineResult } from '../../model/run/run-line.ts';
 import { isReclaimed } from '../inspect/owner-mark.ts';
-import { keptNote } from '../inspect/rebuild.ts';
+import { keptNote, needlessNote } from '../inspect/rebuild.ts';
 import { recreateCommand } from '../inspect/recreate-advice.ts';
 import { findAdoptedPreview } from './adopted-preview.ts';
 import type { CommandContext, CurrentInputs } from './inputs.ts';
@@ -38,8 +38,10 @@ function adoptedFinding({ line: { spec }, run }: CommandContext, current: Curren
 }
 
 function preparedFinding(job: CommandContext, current: CurrentInputs): HistoryFinding | undefined {
-  const { ranOn, onSameDatabase, onNewDatabase } = job.line.spec.command?.history ?? {};
+  const { ranOn, onSameDatabase, onNewDatabase, ifUnapplied } = job.line.spec.command?.history ?? {};
   if (!ranOn || isNewDatabase(current, ranOn)) return withLostHistory(job, current, onNewDatabase);
+  if (ifUnapplied && current.databases.some(({ isUsed, result }) => isUsed && result?.notes?.[needlessNote]))
+    return ifUnapplied;
   const why = onSameDatabase && whyKept(current, onSameDatabase);
   if (!onSameDatabase || why === undefined) return onSameDatabase;
   const message = `${onSameDatabase.problem.message} ${why}`;

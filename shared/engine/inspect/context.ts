@@ -27,6 +27,7 @@ export interface EvaluatedResource {
   /** The answer to the line's rebuild requests. */
   readonly rebuild?:
     | { readonly is: 'kept'; readonly why: string }
+    | { readonly is: 'needless' }
     | { readonly is: 'due'; readonly why: string; readonly parentUnread?: string };
   /** The other scopes that use a resource which the line is about to change. */
   readonly users?: readonly Peer[];

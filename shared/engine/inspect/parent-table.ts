@@ -1,14 +1,16 @@
 /** Reads the parent's migration table before a rebuild, because its git branch is only a guess at what it has run. */
 
-import { historyKey, type ParentQuery } from '../../model/ledger/migration-record.ts';
+import { historyRows, type ParentQuery } from '../../model/ledger/migration-record.ts';
 import { databaseAddress, databasesIn } from '../../model/op/database.ts';
 import type { Outputs } from '../../model/op/resource.ts';
 import type { History, MigrationTool } from '../../ports/migration-history.ts';
 import type { InspectContext } from './context.ts';
 import { recreateCommand } from './recreate-advice.ts';
 
-/** With `unread`, the git branch decides. */
-export type ParentAnswer = { readonly is: 'clear' } | { readonly is: 'unread' | 'kept'; readonly why: string };
+/** With `unread`, the git branch decides. `unasked` is for a simulation, or a rebuild that a person requested. */
+export type ParentAnswer =
+  | { readonly is: 'clear' | 'unasked' }
+  | { readonly is: 'unread' | 'kept'; readonly why: string };
 
 /** Network errors, and PostgreSQL's classes for a broken connection, a lack of resources and a restart. */
 const temporary = /^(?:no answer$|E(?:CONN|TIMEDOUT|PIPE|AI_AGAIN|NOTFOUND|HOST|NET)|08|53|55|57)/;
@@ -18,7 +20,7 @@ export async function askParent(job: InspectContext, outputs: Outputs): Promise<
   const { ports, op, call, params, line, run } = job;
   const queries = (line.spec.rebuilds ?? []).flatMap(({ parent }) => parent ?? []);
   const isRequested = run.request.options.recreate?.includes(line.spec.id);
-  if (!ports.readHistory || ports.simulated || isRequested || queries.length === 0) return { is: 'clear' };
+  if (!ports.readHistory || ports.simulated || isRequested || queries.length === 0) return { is: 'unasked' };
   const url = await op.databases?.parentUrl?.(params, outputs, call);
   if (url === undefined || !isOtherServer(job, url, outputs)) return { is: 'unread', why: 'its address is unknown' };
   const recreate = recreateCommand([line.spec.id], run);
@@ -49,9 +51,7 @@ function isOtherServer({ op, call }: InspectContext, url: string, outputs: Outpu
 const numberedTools: readonly MigrationTool[] = ['goose', 'rails', 'supabase'];
 
 function whyUseless(history: History, { files, revisions, ahead }: ParentQuery, recreate: string): string | undefined {
-  const rows = new Map(
-    [...history].flatMap(([tool, keys]) => [...keys.keys()].map((key) => [historyKey(tool, key), tool] as const)),
-  );
+  const rows = historyRows(history);
   const ran = files.find(({ keys }) => keys.some((key) => rows.has(key)));
   if (ran?.keys.flatMap((key) => rows.get(key) ?? []).every((tool) => numberedTools.includes(tool)))
     return (

@@ -9,8 +9,10 @@ import { readRun } from '../../store/runs/run-store.ts';
 import type { EvaluatedResource, InspectContext } from './context.ts';
 import { hasOwnMark, isReclaimed } from './owner-mark.ts';
 import { askParent } from './parent-table.ts';
+import { lacksChangedFiles } from './preview-table.ts';
 
 export const keptNote = 'not rebuilt';
+export const needlessNote = 'data kept';
 const unmanaged = 'is not recorded as created by this preview';
 
 /** Answers the line's rebuild request, if it has one. */
@@ -41,6 +43,9 @@ export async function withRebuild(
   if (why !== undefined) return { ...resource, rebuild: { is: 'kept', why: `${live.label} ${why}` } };
   const parent = await askParent(job, outputs);
   if (parent.is === 'kept') return { ...resource, rebuild: { is: 'kept', why: parent.why } };
+  // A parent that answered shows that the provider's addresses are real.
+  if (parent.is === 'clear' && (await lacksChangedFiles(job, outputs)))
+    return { ...resource, rebuild: { is: 'needless' } };
   return parent.is === 'unread' ? { ...due, rebuild: { ...due.rebuild, parentUnread: parent.why } } : due;
 }
 
@@ -78,6 +83,7 @@ export function rebuildNote(resources: readonly EvaluatedResource[]): Record<str
   const [rebuild] = resources.flatMap((one) => one.rebuild ?? []);
   if (!rebuild) return {};
   if (rebuild.is === 'kept') return { [keptNote]: rebuild.why };
+  if (rebuild.is === 'needless') return { [needlessNote]: 'its migration table lists none of the changed files' };
   return {
     rebuild: `${rebuild.why}, so the database starts afresh and loses its data`,
     ...(rebuild.parentUnread && { 'parent not read': `${rebuild.parentUnread}, so only its git branch was checked` }),

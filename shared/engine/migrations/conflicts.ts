@@ -4,6 +4,7 @@ import { posix } from 'node:path';
 import { foreignText } from '../../text/foreign-text.ts';
 import { fileOf, type Migration } from './list.ts';
 import { isDefinite, type RecordedMigration, shortDigest } from './record.ts';
+import { isRenamed } from './renamed.ts';
 
 /** For `older`, `ran` is the newest migration that has run in the folder. */
 export type Conflict =
@@ -36,6 +37,11 @@ export function pairMigrations<A extends RecordedMigration, B extends RecordedMi
       pairs.set(one, match);
       unpaired.delete(match);
     }
+  }
+  const byText = Map.groupBy(unpaired, ({ digest, folder }) => `${digest}${folder}`);
+  for (const one of current) {
+    const renamed = pairs.has(one) ? undefined : byText.get(`${one.digest}${one.folder}`)?.shift();
+    if (renamed && isRenamed(one, renamed)) pairs.set(one, renamed);
   }
   return pairs;
 }

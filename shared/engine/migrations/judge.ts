@@ -1,5 +1,6 @@
 /** Decides what follows when a commit rewrites the history of its migrations. Pure. */
 
+import { definedFields } from '../../json/defined-fields.ts';
 import {
   type HistoryCheck,
   type HistoryFinding,
@@ -41,7 +42,7 @@ export interface Situation extends Histories {
   readonly ownDatabase?: string | undefined;
 }
 
-export interface Judgement extends Pick<HistoryCheck, 'onSameDatabase' | 'onNewDatabase'> {
+export interface Judgement extends Pick<HistoryCheck, 'onSameDatabase' | 'onNewDatabase' | 'ifUnapplied'> {
   /** Why the database should be rebuilt. */
   readonly rebuild?: readonly Conflict[];
 }
@@ -49,14 +50,31 @@ export interface Judgement extends Pick<HistoryCheck, 'onSameDatabase' | 'onNewD
 export function judgeHistory(given: Situation): Judgement {
   const situation = { ...given, ...doubtParentChanges(given) };
   const { run, ran, parent, ownDatabase, isProtected } = situation;
-  const judged = { ...judgeVersions(situation), ...judgeConflicts(situation) };
+  const versions = judgeVersions(situation);
+  const judged = { ...versions, ...judgeConflicts(situation) };
   const rebuild =
     ownDatabase && !isProtected
       ? ` Or, if a new copy of the parent database would be right, rebuild with \`${recreateCommand([ownDatabase], run)}\`, which deletes the database’s data.`
       : '';
-  const onSameDatabase = joinFindings(judged.onSameDatabase, doubtFinding(situation, ran, rebuild));
+  const doubts = doubtFinding(situation, ran, rebuild);
+  const onSameDatabase = joinFindings(judged.onSameDatabase, doubts);
   const onNewDatabase = joinFindings(judged.onNewDatabase, doubtFinding(situation, parent?.atFork ?? [], ''));
-  return { ...judged, ...(onSameDatabase && { onSameDatabase }), ...(onNewDatabase && { onNewDatabase }) };
+  const ifUnapplied =
+    judged.rebuild &&
+    [unappliedFinding(situation, judged.rebuild), versions.onSameDatabase, doubts].reduce(joinFindings);
+  return { ...judged, ...definedFields({ onSameDatabase, onNewDatabase, ifUnapplied }) };
+}
+
+function unappliedFinding({ line, run, ownDatabase }: Situation, conflicts: readonly Conflict[]): HistoryFinding {
+  const message = `Line ${line} changes migrations that an earlier run had: ${describeConflicts(conflicts)}. The database stays, because its migration table does not list them.`;
+  const rebuild = ownDatabase
+    ? ` If it did, run \`${recreateCommand([ownDatabase], run)}\`, which deletes the database’s data.`
+    : '';
+  return migrationsChanged(
+    'warn',
+    message,
+    `Check whether a rollback or an interrupted run left a part of them.${rebuild}`,
+  );
 }
 
 function doubtFinding(

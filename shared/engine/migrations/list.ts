@@ -10,6 +10,7 @@ import type { CommandLine } from '../../model/op/kinds.ts';
 import { importsOf } from './imports.ts';
 import { filesReadBy } from './read-files.ts';
 import { isDefinite, type RecordedMigration, shortDigest } from './record.ts';
+import { knownBy } from './renamed.ts';
 import { nodePgMigrateName, upSectionOf } from './sections.ts';
 
 export interface Migration extends RecordedMigration {
@@ -260,7 +261,7 @@ function listFolder(tree: SourceTree, folder: string, paths: readonly string[]):
     if (!place) return [];
     // Drizzle knows a migration by its time, so a new time makes it another one.
     const digest = digestOf(tree, path, times?.size ? place.position : '');
-    const whole = { ...place, id: shortDigest(place.name), digest };
+    const whole = { ...place, id: shortDigest(place.name), digest, knownBy: knownBy(path, contentOf(tree, path)) };
     const up = place.ifLate === 'unknown' ? upSectionOf(place.name, contentOf(tree, path)) : undefined;
     return up === undefined ? whole : { ...whole, digest: shortDigest(`\n${up}`), wholeDigest: digest };
   });
@@ -292,7 +293,13 @@ function placeByName(tree: SourceTree, path: string): Place | undefined {
   const [folder, name] = [posix.dirname(path), posix.basename(path)];
   if (name.endsWith('.py'))
     return isPythonMigration(tree, path)
-      ? { folder, name, position: '', ifLate: 'runs', precedes: runBefore(tree, path) }
+      ? {
+          folder,
+          name,
+          position: '',
+          ifLate: 'runs',
+          precedes: runBefore(tree, path),
+        }
       : undefined;
   if (/^(?:migration|up)\.\w+$/.test(name))
     return numbered({ folder: posix.dirname(folder), name: `${posix.basename(folder)}/${name}`, ifLate: 'runs' });

@@ -8,9 +8,7 @@ import type { Migration } from './list.ts';
 import { isDefinite, type RecordedMigration, shortDigest } from './record.ts';
 import { drizzleHash, historyTables } from './tables.ts';
 
-const maxFiles = 100;
-/** Alembic's parent may be at any revision after a changed one. */
-const maxRevisions = 30;
+export const maxFiles = 100;
 
 const slotOf = ({ id, folder }: RecordedMigration): string => shortDigest(id + folder);
 const revisionKey = (id: string): string => historyKey('alembic', id);
@@ -18,8 +16,8 @@ const revisionKey = (id: string): string => historyKey('alembic', id);
 const keysIn = (tables: typeof historyTables, tree: SourceTree, one: Migration): string[] =>
   tables.flatMap((table) => table.keysOf(tree, one).map((key) => historyKey(table.tool, key)));
 
-const keysOf = (tree: SourceTree, one: Migration): string[] => [
-  ...keysIn(historyTables, tree, one),
+export const keysOf = (tree: SourceTree, one: Migration): string[] => [
+  ...(one.knownBy === 'revision' ? [] : keysIn(historyTables, tree, one)),
   ...revisionsOf(tree, [one]).map(revisionKey),
 ];
 
@@ -29,7 +27,7 @@ export function packTableKeys(tree: SourceTree, own: readonly Migration[]): Migr
   return newest.length > 0 ? Object.fromEntries(newest.map((one) => [slotOf(one), keysOf(tree, one)])) : undefined;
 }
 
-interface Sources {
+export interface Sources {
   readonly tree: SourceTree;
   readonly current: readonly Migration[];
   /** The migrations of the parent's git branch. */
@@ -45,10 +43,14 @@ export function parentQuery(sources: Sources, causes: readonly Conflict[]): Pare
   const merged = new Set(revisionsOf(tree, [...inherited.keys()]).map(revisionKey));
   const own = causes.filter(({ now }) => !(now && inherited.has(now)));
   if (own.length > maxFiles) return { files: [], revisions: [], isTooLarge: true };
+  // Alembic's files share their later revisions, and one match is enough.
+  const taken = new Set<string>();
   const files = own.map(({ is, ran }) => {
     // A file that made way for one of the parent's had its version. One that stays would be skipped.
     const counts = (key: string): boolean => !texts.has(key) && !(is === 'removed' && others.has(key));
-    return { path: pathOf(ran), keys: [...new Set(keysBehind(sources, ran, merged))].filter(counts) };
+    const keys = [...new Set(keysBehind(sources, ran, merged))].filter((key) => counts(key) && !taken.has(key));
+    for (const key of keys) taken.add(key);
+    return { path: pathOf(ran), keys };
   });
   return { files, revisions: revisionsOf(tree, current).map(revisionKey), ahead: keysAhead(sources, inherited) };
 }
@@ -69,16 +71,13 @@ function keysAhead({ tree, current, ofParent }: Sources, inherited: ReadonlyMap<
 }
 
 /** @param merged the Alembic ids of the parent's own files. They count only while this file still has or precedes one. */
-function keysBehind(
+export function keysBehind(
   { tree, current, recorded }: Sources,
   ran: RecordedMigration,
-  merged: ReadonlySet<string>,
+  merged: ReadonlySet<string> = new Set(),
 ): string[] {
   const now = current.find((one) => one.id === ran.id && one.folder === ran.folder);
   const files = now?.readers ?? (now ? [now] : []);
   const asRun = recorded?.[slotOf(ran)] ?? files.flatMap((one) => keysOf(tree, one));
-  return [
-    ...asRun.filter((key) => !merged.has(key)),
-    ...revisionsFrom(tree, current, files).slice(0, maxRevisions).map(revisionKey),
-  ];
+  return [...asRun.filter((key) => !merged.has(key)), ...revisionsFrom(tree, current, files).map(revisionKey)];
 }

@@ -14,6 +14,8 @@ export interface RecordedMigration {
   readonly id: string;
   readonly digest: string;
   readonly name?: string | undefined;
+  /** What its tool's table lists instead of the name, which can therefore change. Not stored. */
+  readonly knownBy?: 'revision' | 'version' | undefined;
   /** Only an attempt that did not succeed had it, so it may not have run. */
   readonly isUncertain?: boolean;
   /** The preview's parent is taken to have run this file, because its git branch or a new copy's table had it. */

@@ -11,11 +11,13 @@ import {
   pairMigrations,
   sharedWith,
 } from '../../engine/migrations/conflicts.ts';
+import { recordedSquashes } from '../../engine/migrations/django-squash.ts';
 import type { Judgement } from '../../engine/migrations/judge.ts';
 import { declaredFiles, findUnreadable, listMigrations } from '../../engine/migrations/list.ts';
 import { calledCommands } from '../../engine/migrations/loaded-files.ts';
 import type { Histories } from '../../engine/migrations/parent-changes.ts';
 import { packTableKeys, parentQuery } from '../../engine/migrations/parent-keys.ts';
+import { previewQuery } from '../../engine/migrations/preview-keys.ts';
 import { isDefinite, packMigrations, type RecordedMigration } from '../../engine/migrations/record.ts';
 import { warnOfHalfApplied } from '../../engine/migrations/rollback.ts';
 import {
@@ -148,7 +150,12 @@ async function checkLine(context: Context, spec: LineSpec, command: CommandLine)
   const ranOn = attempt && { resources: attempt.resources, ...definedFields({ addresses: attempt.addresses }) };
   const sources = { ...line, ofParent: parent?.atTip ?? [], recorded: attempt?.migrations?.tableKeys };
   const request = causes &&
-    ranOn && { because: describeConflicts(causes), parent: parentQuery(sources, causes), ranOn };
+    ranOn && {
+      because: describeConflicts(causes),
+      parent: parentQuery(sources, causes),
+      ...definedFields({ preview: previewQuery(sources, causes, attempt.outcome === 'unknown') }),
+      ranOn,
+    };
   const commands = calledCommands(tree, command.path, command.run);
   const hasNone = ran !== undefined && ![...line.current, ...ran].some(isDefinite);
   return {
@@ -182,6 +189,7 @@ function withSkipped(
   return definedFields({
     onSameDatabase: joinFindings(judged.onSameDatabase, joinFindings(here, anywhere)),
     onNewDatabase: joinFindings(judged.onNewDatabase, anywhere),
+    ifUnapplied: judged.ifUnapplied && joinFindings(judged.ifUnapplied, joinFindings(here, anywhere)),
   });
 }
 
@@ -214,6 +222,7 @@ function recordOf(context: Context, { current, ran, parent, copied = [] }: Histo
   const inCopy = (parent?.atTip ?? []).filter(({ id }) => copied.includes(id));
   const repeated = [
     ...repeatedRevisions(context.tree, current, settled),
+    ...recordedSquashes(context.tree, current, settled),
     ...current.filter((one) => !settled.has(one) && findSameVersion([one], inCopy)),
   ];
   const present = current.map((one) => ({

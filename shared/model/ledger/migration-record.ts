@@ -1,6 +1,6 @@
 import type { Problem } from '../../errors/error.ts';
 import { sha256 } from '../../json/sha256.ts';
-import type { MigrationTool } from '../../ports/migration-history.ts';
+import type { History, MigrationTool } from '../../ports/migration-history.ts';
 
 /** The migrations that a command was given. `engine/migrations/record.ts` owns the format. */
 export interface MigrationRecord {
@@ -18,6 +18,20 @@ export interface MigrationRecord {
 
 /** Stands for a row of a migration tool's table. */
 export const historyKey = (tool: MigrationTool, key: string): string => sha256(`${tool} ${key}`).slice(0, 10);
+
+/** The tool of each row, by its {@link historyKey}. */
+export const historyRows = (history: History): Map<string, MigrationTool> =>
+  new Map(
+    [...history].flatMap(([tool, keys]) => [...keys.keys()].map((key) => [historyKey(tool, key), tool] as const)),
+  );
+
+/** What to look for in the preview's own table, as {@link historyKey}s. */
+export interface PreviewQuery {
+  /** A file that causes the rebuild is applied if the table has one of these. */
+  readonly changed: readonly string[];
+  /** Files of the same tool. A table without any of them is another tool's. */
+  readonly neighbours: readonly string[];
+}
 
 /** What to look for in the parent's table, as {@link historyKey}s. */
 export interface ParentQuery {
@@ -65,12 +79,15 @@ export interface HistoryCheck {
   readonly ranOn?: DatabaseMarks;
   readonly onSameDatabase?: HistoryFinding;
   readonly onNewDatabase?: HistoryFinding;
+  /** Replaces `onSameDatabase` if the database stays because its table lacks the changed files. */
+  readonly ifUnapplied?: HistoryFinding;
 }
 
 /** Asks a database line to recreate its database, if that is still the one in `ranOn`. */
 export interface RebuildRequest {
   readonly because: string;
   readonly parent?: ParentQuery;
+  readonly preview?: PreviewQuery;
   /** The runs that created the line's databases and have a receipt in this scope. A job cannot read receipts. */
   readonly ownRuns?: readonly string[];
   readonly ranOn: DatabaseMarks;

@@ -4,6 +4,8 @@ import { findTables, tableShapes } from './history-tables.ts';
 import { readOnly } from './read-only.ts';
 
 const maxRows = 50_000;
+/** A pull request's code can write anything to its preview's table. */
+const maxKeyLength = 512;
 
 /** Some tools use the server's clock, and others the job's. */
 const startOnBothClocks = (startedAt: number): string =>
@@ -31,7 +33,7 @@ export function readHistory(
       const counts = command || !table.skipsRolledBack ? table.applied : undefined;
       const selects = names.map(
         (name) =>
-          `SELECT (${table.keys})::text AS key, (${isEarly}) IS TRUE AS early FROM ${name} WHERE ${counts?.(name) ?? 'true'}`,
+          `SELECT left((${table.keys})::text, ${maxKeyLength}) AS key, (${isEarly}) IS TRUE AS early FROM ${name} WHERE ${counts?.(name) ?? 'true'}`,
       );
       const { rows } = await client.query<{ key: string; early: boolean }>(
         `${selects.join(' UNION ')} LIMIT ${maxRows}`,

@@ -92,6 +92,12 @@ describe.skipIf(lacksPostgres('the PostgreSQL story'))('the PostgreSQL story', (
     expect([await columns(preview), await names(preview, 'products')]).toEqual([complete, ['sample']]);
     expect(new URL(preview).password).not.toBe(new URL(production).password);
 
+    // A migration that was rolled back by hand can be edited without losing the data.
+    await query(preview, "DROP TABLE orders; DELETE FROM pgmigrations WHERE name LIKE '%orders'");
+    const redone = await host.push(migration('1700000000003_orders', 'CREATE TABLE orders AS SELECT 7 AS total'));
+    expect(redone, redone.text).toMatchObject({ status: 'complete', lines: { db: 'unchanged', migrate: 'applied' } });
+    expect(await query(preview, 'SELECT total FROM orders')).toEqual([7]);
+
     // The merge changes nothing until someone approves.
     const merged = await host.merge();
     expect(merged.status, merged.text).toBe('awaiting');

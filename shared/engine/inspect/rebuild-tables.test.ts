@@ -5,8 +5,10 @@ import { sha256 } from '../../json/sha256.ts';
 import { findConflicts } from '../migrations/conflicts.ts';
 import { listMigrations } from '../migrations/list.ts';
 import { packTableKeys, parentQuery } from '../migrations/parent-keys.ts';
+import { previewQuery } from '../migrations/preview-keys.ts';
 import type { InspectContext } from './context.ts';
 import { askParent } from './parent-table.ts';
+import { lacksChangedFiles } from './preview-table.ts';
 
 type Files = Record<string, string>;
 type Change = [before: Files, after: Files, onMain?: Files];
@@ -42,6 +44,9 @@ const chain = (text: string): Files => ({
   'b.py': `revision = "b"\ndown_revision = "a"\n${text}`,
   'c.py': 'revision = "c"\ndown_revision = "b"',
 });
+const later: Files = Object.fromEntries(
+  Array.from({ length: 40 }, (_, at) => [`${at}.py`, `revision = "${at}"\ndown_revision = "${at ? at - 1 : 'c'}"`]),
+);
 
 test.each<[string, Change, string, string, string]>([
   ['ran the edited file', edit('2_b.ts'), 'knex', '2_b', 'kept'],
@@ -65,6 +70,16 @@ test.each<[string, Change, string, string, string]>([
   ['ran the text that stays', [drizzle('b', 2, 'old'), drizzle('c', 9, 'old')], 'drizzle', sha256('old'), 'clear'],
   ['is before the edited revision', [chain('old'), chain('new')], 'alembic', 'a', 'clear'],
   ['is after the edited revision', [chain('old'), chain('new')], 'alembic', 'c', 'kept'],
+  [
+    'is 40 revisions later',
+    [
+      { ...chain('old'), ...later },
+      { ...chain('new'), ...later },
+    ],
+    'alembic',
+    '39',
+    'kept',
+  ],
   ['is at an unknown revision', [chain('old'), chain('new')], 'alembic', 'CANARY', 'kept'],
 ])('a rebuild when the parent %s', async (_, change, tool, key, expected) => {
   const answer = await ask(change, () => new Map([[tool, new Map([[key, false]])]]));
@@ -94,5 +109,41 @@ test.each([
 test('the parent is left alone if a stand-in made up its address, or a person asks for the rebuild', async () => {
   for (const host of ['ep-made-up.aws.neon.tech', 'preview'])
     expect(await ask(edit('1_a.sql'), failing(), host)).toMatchObject({ is: 'unread' });
-  expect(await ask(edit('1_a.sql'), failing(), 'parent', { recreate: ['db'] })).toEqual({ is: 'clear' });
+  expect(await ask(edit('1_a.sql'), failing(), 'parent', { recreate: ['db'] })).toEqual({ is: 'unasked' });
+});
+
+function isNeedless([before, after]: Change, readHistory: () => unknown, outcome = 'succeeded') {
+  const [ran, now] = [commit({ '1_a.js': '', ...before }), commit({ '1_a.js': '', ...after })];
+  const sources = { ...now, ofParent: [], recorded: packTableKeys(ran.tree, ran.current) };
+  const earlier = ran.current.map((one) => ({ ...one, isUncertain: outcome !== 'succeeded' }));
+  const preview = previewQuery(sources, findConflicts(now.current, earlier), outcome === 'unknown');
+  const job = { ports: { readHistory, timing: { httpTimeout: 1 } }, line: { spec: { rebuilds: [{ preview }] } } };
+  return lacksChangedFiles(job as unknown as InspectContext, { direct_connection_string: 'postgresql://preview' });
+}
+
+const own = { '3_c.js': '', '4_d.js': '' };
+const prisma = (text: string): Files => ({ '1_a/migration.sql': '', '2_b/migration.sql': text });
+
+test.each<[string, Change, string, boolean, string?]>([
+  ['lacks the edited file', edit('2_b.js'), 'knex 1_a', true],
+  ['lists it', edit('2_b.js'), 'knex 1_a 2_b', false],
+  ['is another tool’s', edit('2_b.js'), 'knex other', false],
+  ['lacks the removed files', [own, {}], 'knex 1_a', true],
+  ['lists one of them', [own, {}], 'knex 1_a 3_c', false],
+  ['lacks all files after an older one', [own, { ...own, '2_b.js': '' }], 'knex 1_a', true],
+  ['lacks only the last', [own, { ...own, '2_b.js': '' }], 'knex 1_a 3_c', false],
+  ['is before the edited revision', [chain('old'), chain('new')], 'alembic a', true],
+  ['is after it', [chain('old'), chain('new')], 'alembic c', false],
+  ['lacks a half-applied file', edit('2_b.js'), 'knex 1_a', false, 'failed'],
+  ['lacks an interrupted file', edit('2_b.js'), 'knex 1_a', true, 'unknown'],
+  ['lacks one without a transaction', [own, { ...own, '4_d.js': 'transaction: false' }], 'knex 1_a', false, 'unknown'],
+  ['lacks one of Prisma’s', [prisma('old'), prisma('new')], 'prisma 1_a', false, 'unknown'],
+])('whether the data stays if the preview’s own table %s', async (_, change, table, stays, outcome) => {
+  const [tool, ...keys] = table.split(' ');
+  const history = new Map([[tool, new Map(keys.map((key) => [key, false]))]]);
+  expect(await isNeedless(change, async () => history, outcome)).toBe(stays);
+});
+
+test('the ledger decides if the preview’s own table cannot be read', async () => {
+  expect(await isNeedless(edit('2_b.js'), failing('53300'))).toBe(false);
 });

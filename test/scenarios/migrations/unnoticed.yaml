@@ -1,0 +1,37 @@
+name: A change that the migration tool does not notice keeps the database
+policy:
+  version: 1
+  events: { push: [] }
+  environments:
+    preview: { commands: {} }
+plan:
+  - { id: db, adapter: neon, op: branch }
+  - id: migrate
+    adapter: command
+    op: run
+    run: ./migrate
+    env: { DATABASE_URL: { from: db.direct_connection_string } }
+    migrations: [sql, versions, shop/migrations]
+steps:
+  - { open: feat, unheard: true }
+  - push: true
+    files:
+      sql/1_a.sql: &goose "-- +goose Up\nSELECT 1;"
+      versions/a.py: &alembic "revision = 'a'\ndown_revision = None"
+      shop/migrations/0001_a.py: a
+    expect: { status: complete }
+  - push: true
+    files:
+      sql/1_a.sql: null
+      sql/1_renamed.sql: *goose
+      versions/a.py: null
+      versions/renamed.py: *alembic
+      shop/migrations/0001_squashed.py: "class Migration(Base):\n    replaces = [('shop', '0001_a')]"
+    expect: { status: complete, writes: 0, warnings: [] }
+  - push: true
+    files: { shop/migrations/0001_squashed.py: null }
+    expect: { status: complete, writes: 0, warnings: [MIGRATIONS_CHANGED] }
+  # With another number, it is another migration.
+  - push: true
+    files: { sql/1_renamed.sql: null, sql/2_renamed.sql: *goose }
+    expect: { status: complete, lines: { db: applied } }
