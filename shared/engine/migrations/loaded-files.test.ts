@@ -87,6 +87,18 @@ test.each<Files>([
   });
 });
 
+test.each([
+  ['drizzle-kit migrate --config own.ts', 'drizzle.config.ts', []],
+  ['knex --knexfile=own.ts migrate:latest', 'knexfile.js', []],
+  ['alembic -c own.ini upgrade head', 'alembic.ini', []],
+  ['alembic -c alembic.ini upgrade head', 'alembic.ini', ['db/more']],
+  ['drizzle-kit migrate && drizzle-kit migrate --config own.ts', 'drizzle.config.ts', ['db/more']],
+])('`%s` reports the folder in %s only if it loads that file', (run, settings, undeclared) => {
+  expect(load(run, { 'db/m/1_a.sql': '', 'db/more/2_b.sql': '', [settings]: '"db/more"' })).toMatchObject({
+    undeclared,
+  });
+});
+
 test('the search gives up on too many files', () => {
   const chain = Array.from({ length: 5001 }, (_, at) => [`${at}.js`, `import "./${at + 1}.js"`]);
   expect(load('node 0.js', Object.fromEntries(chain))).toBeUndefined();

@@ -27,7 +27,7 @@ import {
 } from './imports.ts';
 import { declaredFiles, fileOf, isImported, listMigrations, targetOf } from './list.ts';
 import { migrationFilesIn } from './misplaced.ts';
-import { pythonCompanions, settingsBeside, toolSettings, usualSettings } from './settings-files.ts';
+import { pythonCompanions, replacedSettings, settingsBeside, toolSettings, usualSettings } from './settings-files.ts';
 
 export interface Loaded {
   readonly files: readonly string[];
@@ -48,12 +48,16 @@ export function findLoaded(tree: SourceTree, line: CommandLine, variables: reado
   const folder = targetOf(tree, line.path);
   const declared = declaredFiles(tree, line);
   const texts = [line.run, line.setup ?? []].map((one) => [[one].flat().join(' '), ...variables].join('\n'));
-  const references = followAll(tree, [
+  const start = [
     ...texts.map((text): Reference => ({ is: 'command', folder, text })),
     ...asFiles(folder, settingsBeside(tree, declared)),
-  ]);
+  ];
+  const references = followAll(tree, start);
   if (!references) return undefined;
-  const named = references.flatMap((one) => (one.is === 'named folder' ? one.folder : []));
+  const named = foldersIn(references);
+  // Replaced settings are still watched, in case a script loads them, but their folder is probably another line's.
+  const replaced = replacedSettings(commandsIn(references));
+  const used = replaced.length > 0 ? foldersIn(followAll(tree, start, replaced) ?? references) : named;
   const own = new Set(declared.map((path) => targetOf(tree, path)));
   const folders = new Set([...named, ...declared.map((path) => posix.dirname(path))]);
   const app = findUnwatchedApp(tree, declared);
@@ -65,30 +69,40 @@ export function findLoaded(tree: SourceTree, line: CommandLine, variables: reado
       ...listMigrations(tree, declared, line).filter(isImported).map(fileOf),
       ...[...inside.values()].flat(),
     ],
-    undeclared: named.filter((one) => one !== app && isLeftOut(inside.get(one))),
+    undeclared: used.filter((one) => one !== app && isLeftOut(inside.get(one))),
   };
 }
 
 /** The text of `run`, and of the package scripts, Make rules and shell scripts that it starts. */
 export function calledCommands(tree: SourceTree, path: string, run: CommandLine['run']): string {
   const start: Reference = { is: 'command', folder: targetOf(tree, path), text: [run].flat().join(' ') };
-  const texts = (followAll(tree, [start]) ?? [start]).flatMap((one) => (one.is === 'command' && one.text) || []);
-  return [...new Set(texts)].join('\n');
+  return commandsIn(followAll(tree, [start]) ?? [start]);
 }
 
-function followAll(tree: SourceTree, start: readonly Reference[]): Reference[] | undefined {
+const commandsIn = (references: readonly Reference[]): string =>
+  [...new Set(references.flatMap((one) => (one.is === 'command' && one.text) || []))].join('\n');
+
+const foldersIn = (references: readonly Reference[]): string[] =>
+  references.flatMap((one) => (one.is === 'named folder' ? one.folder : []));
+
+/** @param replaced usual settings to leave out unless something names them. */
+function followAll(
+  tree: SourceTree,
+  start: readonly Reference[],
+  replaced: readonly string[] = [],
+): Reference[] | undefined {
   const packages = readPackages(tree);
   const found = new Map(start.map((one) => [JSON.stringify(one), one]));
   let characters = 0;
   for (const [key, one] of found) {
     characters += key.length + (one.is === 'file' ? relevantText(tree, one.path).length : 0);
     if (found.size > maxReferences || characters > maxCharacters) return undefined;
-    for (const next of follow(tree, packages, one)) found.set(JSON.stringify(next), next);
+    for (const next of follow(tree, packages, one, replaced)) found.set(JSON.stringify(next), next);
   }
   return [...found.values()];
 }
 
-function follow(tree: SourceTree, packages: Packages, one: Reference): Reference[] {
+function follow(tree: SourceTree, packages: Packages, one: Reference, replaced: readonly string[]): Reference[] {
   switch (one.is) {
     case 'command': {
       const start = [one.folder, one.scriptFolder ?? one.folder];
@@ -98,7 +112,12 @@ function follow(tree: SourceTree, packages: Packages, one: Reference): Reference
     case 'file':
       return followFile(tree, one.folder, one.path);
     case 'working folder':
-      return asFiles(one.folder, usualSettings(tree, one.folder));
+      return asFiles(
+        one.folder,
+        usualSettings(tree, one.folder).filter(
+          (path) => !replaced.some((name) => posix.basename(path).startsWith(name)),
+        ),
+      );
     case 'named folder':
       return [];
   }

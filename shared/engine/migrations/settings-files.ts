@@ -32,6 +32,19 @@ export function usualSettings(tree: SourceTree, folder: string): string[] {
   return [...matching(tree, folder, usual), ...filesAt(tree, ['.'], [...packageFiles(tree, folder), ...above])];
 }
 
+/** A tool, its option for another settings file, and the default that this replaces. */
+const settingsOptions: readonly (readonly [call: RegExp, option: RegExp, replaced: string])[] = [
+  [/\bdrizzle-kit [^\n;&|]*/g, / --config\b/, 'drizzle.config.'],
+  [/\bknex [^\n;&|]*/g, / --knexfile\b/, 'knexfile.'],
+  [/\balembic [^\n;&|]*/g, / (?:-c|--config)\b/, 'alembic.ini'],
+];
+
+/** How the names of the usual settings start, for each tool whose every call names its own. */
+export const replacedSettings = (commands: string): string[] =>
+  settingsOptions.flatMap(([call, option, replaced]) =>
+    commands.match(call)?.every((one) => option.test(one)) ? replaced : [],
+  );
+
 /** Patterns for the code of the Django commands that `command` calls. */
 export const managementCommands = (command: string): string[] =>
   captured(command, /manage\.py (\w+)/g).map((name) => `**/management/commands/${name}.py`);
