@@ -13,5 +13,9 @@ export async function lacksChangedFiles({ ports, line }: InspectContext, outputs
   if (!history) return false;
   const rows = historyRows(history);
   const isListed = (key: string): boolean => rows.has(key);
-  return queries.every(({ changed, neighbours }) => neighbours.some(isListed) && !changed.some(isListed));
+  // goose keeps a row for version 0 when everything is rolled back.
+  const isEmptied = [...history.values()].some((keys) => [...keys.keys()].every((key) => key === '0'));
+  return queries.every(
+    ({ changed, neighbours }) => (isEmptied || neighbours.some(isListed)) && !changed.some(isListed),
+  );
 }

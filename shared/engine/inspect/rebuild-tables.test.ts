@@ -115,13 +115,18 @@ test('the parent is left alone if a stand-in made up its address, or a person as
 function isNeedless([before, after]: Change, readHistory: () => unknown, outcome = 'succeeded') {
   const [ran, now] = [commit({ '1_a.js': '', ...before }), commit({ '1_a.js': '', ...after })];
   const sources = { ...now, ofParent: [], recorded: packTableKeys(ran.tree, ran.current) };
-  const earlier = ran.current.map((one) => ({ ...one, isUncertain: outcome !== 'succeeded' }));
-  const preview = previewQuery(sources, findConflicts(now.current, earlier), outcome === 'unknown');
+  const earlier = ran.current.map((one) => ({
+    ...one,
+    isUncertain: outcome !== 'succeeded',
+    isPartial: outcome === 'failed',
+  }));
+  const preview = previewQuery(sources, findConflicts(now.current, earlier));
   const job = { ports: { readHistory, timing: { httpTimeout: 1 } }, line: { spec: { rebuilds: [{ preview }] } } };
   return lacksChangedFiles(job as unknown as InspectContext, { direct_connection_string: 'postgresql://preview' });
 }
 
 const own = { '3_c.js': '', '4_d.js': '' };
+const reader = (text: string): Files => ({ '2_b.js': 'read("sql/view.sql")', 'sql/view.sql': text });
 const prisma = (text: string): Files => ({ '1_a/migration.sql': '', '2_b/migration.sql': text });
 
 test.each<[string, Change, string, boolean, string?]>([
@@ -136,7 +141,11 @@ test.each<[string, Change, string, boolean, string?]>([
   ['is after it', [chain('old'), chain('new')], 'alembic c', false],
   ['lacks a half-applied file', edit('2_b.js'), 'knex 1_a', false, 'failed'],
   ['lacks an interrupted file', edit('2_b.js'), 'knex 1_a', true, 'unknown'],
-  ['lacks one without a transaction', [own, { ...own, '4_d.js': 'transaction: false' }], 'knex 1_a', false, 'unknown'],
+  ['lacks one that now leaves its transaction', [own, { ...own, '4_d.js': 'COMMIT;' }], 'knex 1_a', true, 'unknown'],
+  ['is empty', edit('2_b.js'), 'knex', true],
+  ['has only goose’s first row', edit('2_b.sql'), 'goose 0', true],
+  ['lacks the reader of the edited SQL', [reader('old'), reader('new')], 'knex 1_a', true],
+  ['lists that reader', [reader('old'), reader('new')], 'knex 1_a 2_b', false],
   ['lacks one of Prisma’s', [prisma('old'), prisma('new')], 'prisma 1_a', false, 'unknown'],
 ])('whether the data stays if the preview’s own table %s', async (_, change, table, stays, outcome) => {
   const [tool, ...keys] = table.split(' ');

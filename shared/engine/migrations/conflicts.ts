@@ -40,8 +40,9 @@ export function pairMigrations<A extends RecordedMigration, B extends RecordedMi
   }
   const byText = Map.groupBy(unpaired, ({ digest, folder }) => `${digest}${folder}`);
   for (const one of current) {
-    const renamed = pairs.has(one) ? undefined : byText.get(`${one.digest}${one.folder}`)?.shift();
-    if (renamed && isRenamed(one, renamed)) pairs.set(one, renamed);
+    const sameText = pairs.has(one) ? [] : (byText.get(`${one.digest}${one.folder}`) ?? []);
+    const match = sameText.find((other) => unpaired.has(other) && isRenamed(one, other));
+    if (match && unpaired.delete(match)) pairs.set(one, match);
   }
   return pairs;
 }

@@ -17,7 +17,7 @@ test.each([
   ['keeps an accepted edit', 'a=one', 'a=edited b?two', 'a=edited', true],
   ['takes back an edit that the new file would have applied', 'a?one', 'a=edited b?two', 'a=one', false],
   ['is sure of a file that the table has', '', 'e?one', 'e=one', false],
-  ['doubts an unfinished file', '', 'c?one d?two', 'c%one d?two', false],
+  ['doubts an unfinished file, and marks a partial one', '', 'c?one d?two', 'c%one d&two', false],
 ])('a command that rolled back %s', (_, earlier, begun, expected, acceptsEdits) => {
   const entry = { begun: { migrations: record(begun, 2) } as never };
   const failed = { notRun: ['m/a', 'm/b'], unfinished: ['m/c'], recorded: ['m/e'], recordedEarlier: [] };

@@ -32,9 +32,10 @@ export function withRolledBack(
   const kept = current.flatMap((one): RecordedMigration | [] => {
     const before = known.get(one);
     const stands = before ? !before.doubt && (acceptsEdits || before.digest === one.digest) : one.isInherited;
+    if (!notRun.has(one.id + one.folder) && !unfinished.has(one.id + one.folder)) return { ...one, isPartial: true };
     if (stands) return one;
     if (notRun.has(one.id + one.folder)) return before ? { ...one, digest: before.digest, doubt: before.doubt } : [];
-    return unfinished.has(one.id + one.folder) ? { ...one, doubt: one.doubt ?? 'unfinished' } : one;
+    return { ...one, doubt: one.doubt ?? 'unfinished' };
   });
   // Drizzle runs all new files in one transaction.
   const times = begun.migrations.latestTimes &&

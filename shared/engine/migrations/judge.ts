@@ -68,12 +68,12 @@ export function judgeHistory(given: Situation): Judgement {
 function unappliedFinding({ line, run, ownDatabase }: Situation, conflicts: readonly Conflict[]): HistoryFinding {
   const message = `Line ${line} changes migrations that an earlier run had: ${describeConflicts(conflicts)}. The database stays, because its migration table does not list them.`;
   const rebuild = ownDatabase
-    ? ` If it did, run \`${recreateCommand([ownDatabase], run)}\`, which deletes the database’s data.`
+    ? ` To start afresh, run \`${recreateCommand([ownDatabase], run)}\`, which deletes the database’s data.`
     : '';
   return migrationsChanged(
     'warn',
     message,
-    `Check whether a rollback or an interrupted run left a part of them.${rebuild}`,
+    `Check the database: a rollback or an interrupted run can leave a part of them, and seeds do not run again.${rebuild}`,
   );
 }
 
@@ -183,8 +183,16 @@ function judgeAgainstParent(situation: Situation, parent: ParentHistory, sinceLa
   if (conflicts.length === 0) return {};
   const [known, own] = [pairMigrations(current, ran), new Set(current.map(({ id }) => id))];
   const changed = new Set(sinceLastRun.map((one) => (one.now ?? one.ran).id));
+  // The last run may have had the parent's file under another name.
+  const renamed = pairMigrations(
+    conflicts.flatMap((one) => (one.is === 'removed' ? one.ran : [])),
+    sinceLastRun.flatMap((one) => (one.is === 'older' ? [] : one.ran)),
+  );
   const isNew = (one: Conflict): boolean =>
-    ran.length === 0 || changed.has((one.now ?? one.ran).id) || (one.is === 'edited' && !known.has(one.now));
+    ran.length === 0 ||
+    renamed.has(one.ran) ||
+    changed.has((one.now ?? one.ran).id) ||
+    (one.is === 'edited' && !known.has(one.now));
   const isSkipped = (one: Conflict): boolean =>
     one.now?.ifLate === 'skipped' || (one.now?.ifLate === 'unknown' && own.has(one.ran.id));
   const onNew = conflicts.filter((one) => (one.is === 'older' ? isSkipped(one) : isNew(one)));

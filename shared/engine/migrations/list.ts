@@ -261,7 +261,12 @@ function listFolder(tree: SourceTree, folder: string, paths: readonly string[]):
     if (!place) return [];
     // Drizzle knows a migration by its time, so a new time makes it another one.
     const digest = digestOf(tree, path, times?.size ? place.position : '');
-    const whole = { ...place, id: shortDigest(place.name), digest, knownBy: knownBy(path, contentOf(tree, path)) };
+    const whole: Migration = {
+      ...place,
+      id: shortDigest(place.name),
+      digest,
+      knownBy: times?.size ? 'time' : knownBy(path, contentOf(tree, path)),
+    };
     const up = place.ifLate === 'unknown' ? upSectionOf(place.name, contentOf(tree, path)) : undefined;
     return up === undefined ? whole : { ...whole, digest: shortDigest(`\n${up}`), wholeDigest: digest };
   });

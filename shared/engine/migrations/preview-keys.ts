@@ -1,37 +1,35 @@
 /** Works out which rows in the preview's own migration table show that the changed files are applied. Pure. */
 
+import { posix } from 'node:path';
 import type { PreviewQuery } from '../../model/ledger/migration-record.ts';
 import type { Conflict } from './conflicts.ts';
 import type { Migration } from './list.ts';
 import { keysBehind, keysOf, maxFiles, type Sources } from './parent-keys.ts';
 import { isDefinite, type RecordedMigration } from './record.ts';
-import { leavesTransaction, recordsFailure } from './rollback.ts';
+import { recordsFailure } from './rollback.ts';
 
-/** Undefined if a missing row would prove nothing. @param wasInterrupted nobody saw how the last command ended. */
-export function previewQuery(
-  sources: Sources,
-  causes: readonly Conflict[],
-  wasInterrupted: boolean,
-): PreviewQuery | undefined {
+/** Undefined if a missing row would prove nothing. */
+export function previewQuery(sources: Sources, causes: readonly Conflict[]): PreviewQuery | undefined {
   const { tree, current } = sources;
-  const mayBeHalfApplied = ({ is, ran, now }: Conflict): boolean =>
-    ran.isUncertain === true &&
-    (!wasInterrupted || recordsFailure(tree, ran) || (is === 'edited' && leavesTransaction(tree, now)));
-  if (causes.length > maxFiles || causes.some(mayBeHalfApplied)) return undefined;
+  const hasLeftPart = ({ ran }: Conflict): boolean =>
+    ran.isUncertain === true && (ran.isPartial === true || recordsFailure(tree, ran));
+  if (causes.length > maxFiles || causes.some(hasLeftPart)) return undefined;
   const definite = current.filter((one) => isDefinite(one) && !one.readers);
   const files = [...new Set(causes.flatMap((one) => filesBehind(one, definite)))];
   if (files.length > maxFiles) return undefined;
   const keys = files.map((one) => keysBehind(sources, one));
   if (keys.some((some) => some.length === 0)) return undefined;
   const folders = new Set(files.map(({ folder }) => folder));
-  const neighbours = definite.filter((one) => folders.has(one.folder) || one.name.endsWith('.py'));
+  // Many tools run SQL, but code in two folders of one line is one tool's.
+  const languages = new Set(files.map(({ name = '' }) => posix.extname(name)).filter((one) => one !== '.sql'));
+  const neighbours = definite.filter((one) => folders.has(one.folder) || languages.has(posix.extname(one.name)));
   // Alembic lists only its head, which can be any file.
   const sample = neighbours.filter((one, at) => one.knownBy === 'revision' || at >= neighbours.length - maxFiles);
   return { changed: [...new Set(keys.flat())], neighbours: sample.flatMap((one) => keysOf(tree, one)) };
 }
 
 /** An older file is in order only if nothing after it is applied. */
-function filesBehind({ is, ran, now }: Conflict, all: readonly Migration[]): RecordedMigration[] {
-  if (is !== 'older') return [ran];
+function filesBehind({ is, ran, now }: Conflict, all: readonly Migration[]): readonly RecordedMigration[] {
+  if (is !== 'older') return now?.readers ?? [ran];
   return [ran, ...all.filter((one) => one.folder === now.folder && one.position > now.position)];
 }

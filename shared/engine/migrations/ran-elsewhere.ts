@@ -28,17 +28,8 @@ export function ranElsewhereWarnings(
   const isPreview = run.scope !== mainScope && (run.pullRequest !== undefined || run.environment === 'preview');
   if (!begun?.migrations || !(earlier ? earlier.migrations : isPreview)) return [];
   const current = unpackMigrations(begun.migrations);
-  const before = earlier?.migrations ? unpackMigrations(earlier.migrations) : [];
-  const known = pairMigrations(current, before);
-  const kept = new Set(known.values());
-  const renamed = new Set(
-    before.filter((one) => isDefinite(one) && !kept.has(one)).map((one) => one.digest + one.folder),
-  );
-  const added = new Set(
-    current
-      .filter((one) => !one.isInherited && !known.has(one) && !renamed.has(one.digest + one.folder))
-      .map((one) => one.id + one.folder),
-  );
+  const known = pairMigrations(current, earlier?.migrations ? unpackMigrations(earlier.migrations) : []);
+  const added = new Set(current.filter((one) => !one.isInherited && !known.has(one)).map((one) => one.id + one.folder));
   const paths = recordedEarlier.filter((path) => slotsOf(path).some((slot) => added.has(slot)));
   if (paths.length === 0) return [];
   const message = `Line ${line} did not apply ${newestPaths(paths)}, which the migration tool’s table already listed.`;

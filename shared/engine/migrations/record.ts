@@ -1,12 +1,12 @@
 /**
  * The stored form of a list of migrations. Each takes 13 characters, so that thousands fit in a ledger item: the digest
  * of its name, `=` if it is known to be complete or else `?`, and the digest of its content.
- * A file with a `doubt` has that doubt's mark in the middle instead, and an inherited one has `^`.
+ * A file with a `doubt` has that doubt's mark in the middle instead. An inherited one has `^`, and a partial one `&`.
  */
 
 import { posix } from 'node:path';
 import { sha256 } from '../../json/sha256.ts';
-import type { MigrationRecord } from '../../model/ledger/migration-record.ts';
+import type { KnownBy, MigrationRecord } from '../../model/ledger/migration-record.ts';
 
 export interface RecordedMigration {
   readonly folder: string;
@@ -14,10 +14,11 @@ export interface RecordedMigration {
   readonly id: string;
   readonly digest: string;
   readonly name?: string | undefined;
-  /** What its tool's table lists instead of the name, which can therefore change. Not stored. */
-  readonly knownBy?: 'revision' | 'version' | undefined;
+  readonly knownBy?: KnownBy | undefined;
   /** Only an attempt that did not succeed had it, so it may not have run. */
   readonly isUncertain?: boolean;
+  /** With `isUncertain`: the failed job saw commits that it took for this file's. */
+  readonly isPartial?: boolean;
   /** The preview's parent is taken to have run this file, because its git branch or a new copy's table had it. */
   readonly isInherited?: boolean;
   /**
@@ -32,10 +33,11 @@ const doubts = Object.keys(doubtMarks) as (keyof typeof doubtMarks)[];
 
 export const isDefinite = ({ doubt }: RecordedMigration): boolean => doubt === undefined;
 
-function markOf({ doubt, isUncertain, isInherited }: RecordedMigration): string {
+function markOf({ doubt, isUncertain, isPartial, isInherited }: RecordedMigration): string {
   if (doubt) return doubtMarks[doubt];
   if (isInherited) return '^';
-  return isUncertain ? '?' : '=';
+  if (!isUncertain) return '=';
+  return isPartial ? '&' : '?';
 }
 
 export const shortDigest = (text: string): string => Buffer.from(sha256(text), 'hex').toString('base64url').slice(0, 6);
@@ -50,19 +52,26 @@ export function packMigrations(migrations: readonly RecordedMigration[]): Migrat
     own.map((one) => `${one.id}${markOf(one)}${one.digest}`).join(''),
   ]);
   const names = migrations.slice(-maxNames).flatMap(({ name }) => name ?? []);
-  const record = { folders: Object.fromEntries(folders), names };
+  const known = migrations.flatMap(({ folder, knownBy }) => (knownBy ? [[folder, knownBy] as const] : []));
+  const record = {
+    folders: Object.fromEntries(folders),
+    names,
+    ...(known.length > 0 && { knownBy: Object.fromEntries(known) }),
+  };
   return Buffer.byteLength(JSON.stringify(record)) <= maxBytes ? record : undefined;
 }
 
-export function unpackMigrations({ folders, names }: MigrationRecord): RecordedMigration[] {
+export function unpackMigrations({ folders, names, knownBy = {} }: MigrationRecord): RecordedMigration[] {
   const byId = new Map(names.map((name) => [shortDigest(name), name]));
   return Object.entries(folders).flatMap(([folder, packed]) =>
-    [...packed.matchAll(/(.{6})([=?~#%!^])(.{6})/g)].map(([, id = '', state, digest = '']) => ({
+    [...packed.matchAll(/(.{6})([=?&~#%!^])(.{6})/g)].map(([, id = '', state, digest = '']) => ({
       folder,
       id,
       digest,
       name: byId.get(id),
-      isUncertain: state === '?',
+      knownBy: Object.hasOwn(knownBy, folder) ? knownBy[folder] : undefined,
+      isUncertain: state === '?' || state === '&',
+      isPartial: state === '&',
       isInherited: state === '^',
       doubt: doubts.find((one) => doubtMarks[one] === state),
     })),

@@ -1,17 +1,28 @@
 /** Some tools do not record a file's name, so renaming it changes nothing for them. */
+import type { KnownBy } from '../../model/ledger/migration-record.ts';
 import type { RecordedMigration } from './record.ts';
 
-/** Alembic records the id in the text. goose and dbmate record the number that starts the name. */
-export function knownBy(path: string, text: string): RecordedMigration['knownBy'] {
-  if (path.endsWith('.sql')) return /^-- *(?:\+goose up|migrate:up)\b/im.test(text) ? 'version' : undefined;
-  const isRevision = path.endsWith('.py') && /^down_revision\b/m.test(text) && /^revision\b[^=\n]*= *["']/m.test(text);
-  return isRevision ? 'revision' : undefined;
+/** For a file that is in no journal. */
+export function knownBy(path: string, text: string): KnownBy | undefined {
+  if (path.endsWith('.py'))
+    return /^down_revision\b/m.test(text) && /^revision\b[^=\n]*= *["']/m.test(text) ? 'revision' : undefined;
+  if (!path.endsWith('.sql')) return undefined;
+  if (/^-- *\+goose up\b/im.test(text)) return 'number';
+  return /^-- *migrate:up\b/m.test(text) ? 'digits' : undefined;
 }
 
-const versionOf = ({ name = '' }: RecordedMigration): string | undefined => /^\d+(?=_)/.exec(name)?.[0];
+/** The part of the name that must stay. A revision and a time are part of the digest instead. */
+const keptPart: Readonly<Record<KnownBy, RegExp>> = {
+  revision: /^()/,
+  time: /^()/,
+  number: /^0*(\d+)_/,
+  digits: /^(\d+)/,
+};
 
-/** Whether two files with the same folder and text are one migration to their tool. */
+/** Whether two files with the same folder and digest are one migration to their tool. */
 export function isRenamed(one: RecordedMigration, other: RecordedMigration): boolean {
   const by = one.knownBy ?? other.knownBy;
-  return by === 'revision' || (by === 'version' && versionOf(one) !== undefined && versionOf(one) === versionOf(other));
+  if (!by) return false;
+  const [now, before] = [one, other].map(({ name = '' }) => keptPart[by].exec(name)?.[1]);
+  return now !== undefined && now === before;
 }

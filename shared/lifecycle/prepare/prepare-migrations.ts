@@ -153,7 +153,7 @@ async function checkLine(context: Context, spec: LineSpec, command: CommandLine)
     ranOn && {
       because: describeConflicts(causes),
       parent: parentQuery(sources, causes),
-      ...definedFields({ preview: previewQuery(sources, causes, attempt.outcome === 'unknown') }),
+      ...definedFields({ preview: previewQuery(sources, causes) }),
       ranOn,
     };
   const commands = calledCommands(tree, command.path, command.run);
@@ -229,6 +229,7 @@ function recordOf(context: Context, { current, ran, parent, copied = [] }: Histo
     ...one,
     ...(repeated.includes(one) && { doubt: 'unclear' as const }),
     isUncertain: !hasRun(known.get(one)) || known.get(one)?.isUncertain === true,
+    isPartial: known.get(one)?.isPartial === true,
     isInherited: inherited.has(one) || known.get(one)?.isInherited === true,
   }));
   const kept = new Set(known.values());

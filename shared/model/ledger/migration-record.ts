@@ -2,12 +2,17 @@ import type { Problem } from '../../errors/error.ts';
 import { sha256 } from '../../json/sha256.ts';
 import type { History, MigrationTool } from '../../ports/migration-history.ts';
 
+/** What a table lists instead of a file's name: Alembic's revision, Drizzle's time, goose's number or dbmate's digits. */
+export type KnownBy = 'revision' | 'time' | 'number' | 'digits';
+
 /** The migrations that a command was given. `engine/migrations/record.ts` owns the format. */
 export interface MigrationRecord {
   /** By folder: the digests of each migration's name and content. */
   readonly folders: Readonly<Record<string, string>>;
-  /** The names of the newest ones, only for display. */
+  /** The names of the newest ones, to show them and to follow a rename. */
   readonly names: readonly string[];
+  /** By folder. */
+  readonly knownBy?: Readonly<Record<string, KnownBy>>;
   /** The name digests of the default branch's migrations that came with the database, and that the commit lacks. */
   readonly copied?: readonly string[];
   /** By folder: the highest `when` that Drizzle's journal has had in a run on this database. */
@@ -29,7 +34,7 @@ export const historyRows = (history: History): Map<string, MigrationTool> =>
 export interface PreviewQuery {
   /** A file that causes the rebuild is applied if the table has one of these. */
   readonly changed: readonly string[];
-  /** Files of the same tool. A table without any of them is another tool's. */
+  /** Files of the same tool. A table that has only other rows is another tool's. */
   readonly neighbours: readonly string[];
 }
 

@@ -23,7 +23,7 @@ steps:
   - push: true
     files:
       sql/1_a.sql: null
-      sql/1_renamed.sql: *goose
+      sql/001_renamed.sql: *goose
       versions/a.py: null
       versions/renamed.py: *alembic
       shop/migrations/0001_squashed.py: "class Migration(Base):\n    replaces = [('shop', '0001_a')]"
@@ -33,5 +33,20 @@ steps:
     expect: { status: complete, writes: 0, warnings: [MIGRATIONS_CHANGED] }
   # With another number, it is another migration.
   - push: true
-    files: { sql/1_renamed.sql: null, sql/2_renamed.sql: *goose }
+    files: { sql/001_renamed.sql: null, sql/2_renamed.sql: *goose }
     expect: { status: complete, lines: { db: applied } }
+  # A failed run does not forget that the file has run under its old name.
+  - jobs: [{ notRun: [sql/2_again.sql] }]
+  - push: true
+    files: { sql/2_renamed.sql: null, sql/2_again.sql: *goose }
+    expect: { status: failed, writes: 0 }
+  - push: true
+    files: { sql/2_again.sql: "-- +goose Up\nSELECT 2;" }
+    expect: { status: complete, lines: { db: applied } }
+  # The parent has run this one, whatever it is called now.
+  - { main: true, files: { versions/z.py: &merged "revision = 'z'\ndown_revision = None" } }
+  - { open: other, expect: { status: complete } }
+  - { push: true, files: { versions/z.py: null, versions/y.py: *merged }, expect: { status: complete, writes: 0 } }
+  - push: true
+    files: { versions/y.py: "revision = 'z'\ndown_revision = None\nedited" }
+    expect: { writes: 0, lines: { migrate: { code: MIGRATIONS_CHANGED } } }

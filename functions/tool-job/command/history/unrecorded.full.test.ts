@@ -165,6 +165,7 @@ describe.skipIf(lacksPostgres('the check of history tables'))('after a migration
       second,
       '-- +goose NO TRANSACTION',
     ],
+    ['recorded nothing', 'ALTER TABLE plants ADD b int; COMMIT;', [], ['a/migrations/001_a.sql'], 'ALTER TABLE plants'],
     ['may have set a sequence', first, [], second, "SELECT setval('ids', 1)"],
   ])('the job names what a failed command did not run, if it %s', async (_, sql, notRun, unfinished, text = '') => {
     const url = sim.urlOf('main');

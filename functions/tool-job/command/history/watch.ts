@@ -58,20 +58,25 @@ function sortFailed(
   tree: SourceTree,
   all: readonly Migration[],
   commits: Commits,
-  { unrecorded, recorded = [], recordedEarlier = [] }: Comparison,
+  { unrecorded, recorded, recordedEarlier = [] }: Comparison,
 ): FailedMigrations {
   const [missing, listed, earlier] = [new Set(unrecorded), new Set(recorded), new Set(recordedEarlier)];
+  // As with an app's first migration, or a tool whose table is unknown.
+  const hasNoRows = unrecorded === undefined && recorded?.length === 0;
+  // Another step of the command, or the app, can change the schema too.
+  const bySchema = (one: Migration): 'unfinished' | 'counted' =>
+    commits.are === 'schema' && namesAny(tree, one, commits.objects) ? 'counted' : 'unfinished';
   function fateOf(one: Migration): 'notRun' | 'unfinished' | 'counted' {
     // A row that this command did not write may be another file's, or come from a run by hand.
     if (listed.has(fileOf(one))) return commits.are === 'none' || earlier.has(fileOf(one)) ? 'unfinished' : 'counted';
     const pending = [one, ...(one.readers ?? [])].filter((own) => missing.has(fileOf(own)));
     const rolledBack = setsSequence(tree, one) ? 'unfinished' : 'notRun';
     if (commits.are === 'none') return rolledBack;
-    if (pending.length === 0 || recordsFailure(tree, one)) return 'counted';
+    if (recordsFailure(tree, one)) return 'counted';
+    if (pending.length === 0) return hasNoRows ? bySchema(one) : 'counted';
     const mayCommit = pending.some((own) => leavesTransaction(tree, own));
     if (commits.are === 'recorded') return mayCommit ? 'unfinished' : rolledBack;
-    // Another step of the command, or the app, can change the schema too.
-    return mayCommit && commits.are === 'schema' && namesAny(tree, one, commits.objects) ? 'counted' : 'unfinished';
+    return mayCommit ? bySchema(one) : 'unfinished';
   }
   const complete = all.filter((one) => listed.has(fileOf(one)) && !hasSeveralBlocks(tree, one));
   const { notRun = [], unfinished = [] } = Object.groupBy(all, fateOf);
