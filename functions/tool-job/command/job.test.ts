@@ -106,6 +106,31 @@ test('a cancelled command is stopped with its children', async () => {
   expect(await run('touch "$STARTED"; tail -f /dev/null', {}, true)).toMatchObject({ cause: 'stopped' });
 });
 
+const tool = `
+  for (const name of ['SIGINT', 'SIGTERM']) process.on(name, () => process.exit(console.log('tool ended')));
+  require('node:fs').writeFileSync(process.env.STARTED, '');
+  setInterval(() => {}, 1000);`;
+
+test.each<CommandText>([
+  'node tool.cjs && false',
+  'sh background.sh & wait',
+  'npm run --silent migrate',
+  ...(process.platform === 'linux' ? ['timeout 600 node tool.cjs && false'] : []),
+])('a cancel reaches the tool of `%s` without waiting for the grace period', async (text) => {
+  const jobs = openJobFixture({ times: { graceMs: 3_600_000 } });
+  const source = await jobs.source({
+    'app/tool.cjs': tool,
+    'app/background.sh': 'trap "echo tool ended; exit" TERM; touch "$STARTED"; while :; do sleep 0.1; done',
+    'app/package.json': '{ "scripts": { "migrate": "node tool.cjs && false" } }',
+    'app/.npmrc': 'update-notifier=false',
+  });
+  const outcome = await jobs.run({ ...(await workIn(jobs, text)), source }, stackResult, async ({ cancel }) => {
+    await expect.poll(() => existsSync(join(jobs.folder, 'started'))).toBe(true);
+    await cancel();
+  });
+  expect(outcome).toMatchObject({ cause: 'stopped', toolOutput: expect.stringContaining('tool ended') });
+});
+
 test('the downloads of setup are cached for the next job, but nothing that the command wrote', async () => {
   const jobs = openJobFixture();
   const folder = '"$HOME/.npm/_cacache"';

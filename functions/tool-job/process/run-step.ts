@@ -19,6 +19,7 @@ export function runStep(
     environment: { CI: 'true', ...environment, ...more },
     lines: (line) => log.append(withoutRedrawing(line, log)),
     mergesErrors: true,
+    interrupts: 'all',
   });
 }
 

@@ -1,6 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { maxInputBytes } from '../../../shared/json/input-bytes.ts';
 import { createLineSplitter } from './line-splitter.ts';
+import { signalSession } from './session.ts';
 import { holdOutput, type Watchdog } from './watchdog.ts';
 
 /** One command to run in the job's folder, without a shell. */
@@ -15,6 +16,8 @@ export interface ToolCall {
   readonly lines?: (line: string) => void;
   /** For a log: sends stderr to `lines` too, and marks where a line was dropped. */
   readonly mergesErrors?: true;
+  /** Who gets the first interrupt. By default a `tool` stops its own children. A shell or `npx` only waits for them. */
+  readonly interrupts?: 'tool' | 'all';
   /** Lets the command run after a timeout or cancellation, with its own short time limit, to find out what was applied. */
   readonly readsBack?: true;
   /** The output depends on the executable alone, so jobs may share it. */
@@ -80,7 +83,7 @@ export function createProcessRunner({
     () => setTimeout(() => overdue.abort('timed-out'), graceMs + readBackBudgetMs).unref(),
     { once: true },
   );
-  return ({ program, args, environment: own = {}, input, lines, mergesErrors, readsBack }) =>
+  return ({ program, args, environment: own = {}, input, lines, mergesErrors, interrupts = 'tool', readsBack }) =>
     new Promise((resolve) => {
       const [signal, grace] = readsBack ? [overdue.signal, Math.min(graceMs, readBackGraceMs)] : [ending, graceMs];
       if (signal.aborted) return resolve({ end: signal.reason });
@@ -106,7 +109,8 @@ export function createProcessRunner({
       function endEarly(how: 'too-large' | 'timed-out' | 'stopped'): void {
         if (early !== undefined) return;
         early = how;
-        child.kill('SIGINT');
+        if (interrupts === 'all') signalSession(child.pid, 'SIGINT');
+        else child.kill('SIGINT');
         guard.watch(child.pid, true);
         secondInterrupt = setTimeout(() => signalGroup(child, 'SIGINT'), grace * secondInterruptAt);
         killTimer = setTimeout(() => killGroup(child), grace);
@@ -126,10 +130,13 @@ export function createProcessRunner({
         if (errorSplitter) errorSplitter.take(chunk);
         else if (stderr.length < maxStderr) stderr += chunk.toString('utf8');
       });
-      // A wrapper can die of the interrupt without passing it on to the tool.
-      child.on('exit', (_exit, by) =>
-        early !== undefined && by === 'SIGINT' ? signalGroup(child, 'SIGINT') : killGroup(child),
-      );
+      child.on('exit', (_exit, by) => {
+        if (early === undefined || by !== 'SIGINT') killGroup(child);
+        // A shell's background jobs ignore an interrupt.
+        else if (interrupts === 'all') signalSession(child.pid, 'SIGTERM');
+        // A wrapper can die of the interrupt without passing it on to the tool.
+        else signalGroup(child, 'SIGINT');
+      });
       child.on('error', () => finish({ end: 'missing' }));
       child.on('close', (exit) => {
         if (early !== undefined) signalGroup(child, 'SIGKILL');
