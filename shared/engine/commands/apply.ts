@@ -31,6 +31,7 @@ import { removalAhead } from './crossing.ts';
 import { unseededWarning } from './edited-seed.ts';
 import { commandOf, finishRename, saveCommand, withCommand } from './entry.ts';
 import { type CommandEvaluation, evaluateCommand } from './evaluate.ts';
+import { withFinding } from './history-finding.ts';
 import type { CommandContext } from './inputs.ts';
 import { interruptionProblem, interruptionStep } from './interrupted.ts';
 import { type EndedCommand, runCommand, stopEarlierJob } from './job.ts';
@@ -71,7 +72,8 @@ async function start(base: CommandApplyContext, evaluation: CommandEvaluation): 
   // The confirmation still counts for this run, so a crash before the next write loses nothing.
   if (confirmation) await consumeOverride(base.ports, base.scope, base.run.id, confirmation);
   const job = await recordKnownState(base, evaluation);
-  if (last && isInterrupted) return waitForPerson(job, last, { ...emptyResult });
+  if (last && isInterrupted)
+    return waitForPerson(job, last, withFinding<Omit<LineResult, 'status'>>(emptyResult, evaluation.finding));
   if (last && !isDue) {
     const notes = confirmation && { notes: { done: `confirmed by ${confirmation.by.name}` } };
     return resultWithOutputs(job, last, { ...unchangedCommand(job, evaluation), command: {}, ...notes });

@@ -24,18 +24,31 @@ export async function askParent(job: InspectContext, outputs: Outputs): Promise<
   const url = await op.databases?.parentUrl?.(params, outputs, call);
   if (url === undefined || !isOtherServer(job, url, outputs)) return { is: 'unread', why: 'its address is unknown' };
   const recreate = recreateCommand([line.spec.id], run);
-  const anyway = `To rebuild anyway and delete the data, run \`${recreate}\``;
   if (queries.some(({ isTooLarge }) => isTooLarge))
-    return { is: 'kept', why: `too many files changed to look them up in its parent’s migration table. ${anyway}` };
+    return {
+      is: 'kept',
+      why: `too many files changed to look them up in its parent’s migration table. ${rebuildAnyway(job)}`,
+    };
   try {
     const history = await ports.readHistory(url, ports.timing.httpTimeout / 2);
     const [why] = queries.flatMap((query) => whyUseless(history, query, recreate) ?? []);
     return why === undefined ? { is: 'clear' } : { is: 'kept', why };
   } catch (error) {
-    const { code = 'no answer' } = error as NodeJS.ErrnoException;
-    if (!temporary.test(code)) return { is: 'unread', why: `the attempt failed (${code})` };
-    return { is: 'kept', why: `its parent’s migration table could not be read (${code}). Apply again. ${anyway}` };
+    return afterFailedRead(job, 'its parent’s', error);
   }
+}
+
+const rebuildAnyway = ({ line, run }: InspectContext): string =>
+  `To rebuild anyway and delete the data, run \`${recreateCommand([line.spec.id], run)}\``;
+
+/** Keeps the database if a later attempt may succeed. */
+export function afterFailedRead(job: InspectContext, whose: string, error: unknown): ParentAnswer {
+  const { code = 'no answer' } = error as NodeJS.ErrnoException;
+  if (!temporary.test(code)) return { is: 'unread', why: `the attempt failed (${code})` };
+  return {
+    is: 'kept',
+    why: `${whose} migration table could not be read (${code}). Apply again. ${rebuildAnyway(job)}`,
+  };
 }
 
 /** A stand-in for the provider's API makes up the provider's host names, or gives all branches one address. */

@@ -8,7 +8,7 @@ import { packTableKeys, parentQuery } from '../migrations/parent-keys.ts';
 import { previewQuery } from '../migrations/preview-keys.ts';
 import type { InspectContext } from './context.ts';
 import { askParent } from './parent-table.ts';
-import { lacksChangedFiles } from './preview-table.ts';
+import { askPreview } from './preview-table.ts';
 
 type Files = Record<string, string>;
 type Change = [before: Files, after: Files, onMain?: Files];
@@ -19,6 +19,13 @@ function commit(texts: Files) {
   return { tree, current: listMigrations(tree, tree.files.keys()) };
 }
 
+const runWith = (options: object) => ({
+  request: { options },
+  plan: { path: 'release.plan.yaml' },
+  environment: 'preview',
+  pullRequest: 1,
+});
+
 function ask([before, after, onMain = {}]: Change, readHistory: () => unknown, host = 'parent', options = {}) {
   const [ran, now] = [commit(before), commit(after)];
   const sources = { ...now, ofParent: commit(onMain).current, recorded: packTableKeys(ran.tree, ran.current) };
@@ -28,7 +35,7 @@ function ask([before, after, onMain = {}]: Change, readHistory: () => unknown, h
     op: { databases: { ...neonDatabases, parentUrl: () => `postgresql://app:CANARY@${host}/shop` } },
     call: { redirected: true },
     line: { spec: { id: 'db', rebuilds: [{ parent }] } },
-    run: { request: { options }, plan: { path: 'release.plan.yaml' }, environment: 'preview', pullRequest: 1 },
+    run: runWith(options),
   };
   return askParent(job as unknown as InspectContext, { url: 'postgresql://app@preview/shop' });
 }
@@ -112,7 +119,7 @@ test('the parent is left alone if a stand-in made up its address, or a person as
   expect(await ask(edit('1_a.sql'), failing(), 'parent', { recreate: ['db'] })).toEqual({ is: 'unasked' });
 });
 
-function isNeedless([before, after]: Change, readHistory: () => unknown, outcome = 'succeeded') {
+function askOwn([before, after]: Change, readHistory: () => unknown, outcome = 'succeeded') {
   const [ran, now] = [commit({ '1_a.js': '', ...before }), commit({ '1_a.js': '', ...after })];
   const sources = { ...now, ofParent: [], recorded: packTableKeys(ran.tree, ran.current) };
   const earlier = ran.current.map((one) => ({
@@ -121,8 +128,12 @@ function isNeedless([before, after]: Change, readHistory: () => unknown, outcome
     isPartial: outcome === 'failed',
   }));
   const preview = previewQuery(sources, findConflicts(now.current, earlier));
-  const job = { ports: { readHistory, timing: { httpTimeout: 1 } }, line: { spec: { rebuilds: [{ preview }] } } };
-  return lacksChangedFiles(job as unknown as InspectContext, { direct_connection_string: 'postgresql://preview' });
+  const job = {
+    ports: { readHistory, timing: { httpTimeout: 1 } },
+    line: { spec: { id: 'db', rebuilds: [{ preview }] } },
+    run: runWith({}),
+  };
+  return askPreview(job as unknown as InspectContext, { direct_connection_string: 'postgresql://preview' });
 }
 
 const own = { '3_c.js': '', '4_d.js': '' };
@@ -150,9 +161,13 @@ test.each<[string, Change, string, boolean, string?]>([
 ])('whether the data stays if the preview’s own table %s', async (_, change, table, stays, outcome) => {
   const [tool, ...keys] = table.split(' ');
   const history = new Map([[tool, new Map(keys.map((key) => [key, false]))]]);
-  expect(await isNeedless(change, async () => history, outcome)).toBe(stays);
+  expect(await askOwn(change, async () => history, outcome)).toEqual(stays ? { is: 'needless' } : undefined);
 });
 
-test('the ledger decides if the preview’s own table cannot be read', async () => {
-  expect(await isNeedless(edit('2_b.js'), failing('53300'))).toBe(false);
+test('a preview that does not answer stays, and the ledger decides for one that refuses the login', async () => {
+  expect(await askOwn(edit('2_b.js'), failing('53300'))).toEqual({
+    is: 'kept',
+    why: expect.not.stringContaining('CANARY'),
+  });
+  expect(await askOwn(edit('2_b.js'), failing('28P01'))).toBeUndefined();
 });

@@ -9,7 +9,7 @@ import { readRun } from '../../store/runs/run-store.ts';
 import type { EvaluatedResource, InspectContext } from './context.ts';
 import { hasOwnMark, isReclaimed } from './owner-mark.ts';
 import { askParent } from './parent-table.ts';
-import { lacksChangedFiles } from './preview-table.ts';
+import { askPreview } from './preview-table.ts';
 
 export const keptNote = 'not rebuilt';
 export const needlessNote = 'data kept';
@@ -44,8 +44,8 @@ export async function withRebuild(
   const parent = await askParent(job, outputs);
   if (parent.is === 'kept') return { ...resource, rebuild: { is: 'kept', why: parent.why } };
   // A parent that answered shows that the provider's addresses are real.
-  if (parent.is === 'clear' && (await lacksChangedFiles(job, outputs)))
-    return { ...resource, rebuild: { is: 'needless' } };
+  const rebuild = parent.is === 'clear' && (await askPreview(job, outputs));
+  if (rebuild) return { ...resource, rebuild };
   return parent.is === 'unread' ? { ...due, rebuild: { ...due.rebuild, parentUnread: parent.why } } : due;
 }
 

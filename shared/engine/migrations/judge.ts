@@ -165,7 +165,10 @@ function ownFinding(situation: Situation, conflicts: readonly Conflict[]): Histo
   const { line, isProtected, obstacle } = situation;
   // Correcting the migration that failed is the usual way on.
   const isUncertain = conflicts.every(({ ran }) => ran.isUncertain);
-  const what = isUncertain ? 'that an unsuccessful run may have applied' : 'that have already run';
+  const applied = conflicts.some(({ ran }) => ran.isUncertain)
+    ? 'of which some have already run'
+    : 'that have already run';
+  const what = isUncertain ? 'that an unsuccessful run may have applied' : applied;
   const kept = obstacle === undefined ? '' : ` The database is not rebuilt, because ${obstacle}.`;
   const message = `Line ${line} changes migrations ${what}: ${describeConflicts(conflicts)}.${kept}`;
   if (isUncertain) {

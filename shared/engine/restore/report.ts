@@ -57,7 +57,7 @@ export async function supersededUpdates(
   });
 }
 
-/** For an undo: the commands, actions and manual steps of the undone run, and the stacks that it updated. No undo reverts these. */
+/** For an undo: the commands, actions and manual steps of the undone run, the stacks that it updated and what it recreated. No undo reverts these. */
 export function leftByUndo({ request }: Run, ledger: readonly LedgerLine[]): string[] {
   const { run: undo, restore } = purposeIf({ request }, 'undo') ?? {};
   if (undo === undefined) return [];
@@ -66,6 +66,8 @@ export function leftByUndo({ request }: Run, ledger: readonly LedgerLine[]): str
       // `--restore` lists every update that stays.
       if (entry.stack && !restore && entry.updatedBy === undo && !pruneFilter({ request })(entry))
         return `${entry.label} (it was updated; revert the commit and apply)`;
+      if (!restore && entry.replaces?.run === undo)
+        return `${entry.label} (it was recreated, and the earlier one cannot be brought back)`;
       const done = doneBy(undo, entry);
       if (done === undefined) return [];
       if (!hasDestroyCommand(entry) && (entry.action ?? entry.manual)?.undo === undefined)

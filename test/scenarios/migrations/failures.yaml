@@ -27,3 +27,12 @@ steps:
   - jobs: [dies]
   - { push: true, files: { sql/5_e.sql: e }, expect: { lines: { migrate: waiting } } }
   - { comment: /lockkeeper recreate db, expect: { status: complete, ran: ["~migrate", ./seed] } }
+  - { comment: /lockkeeper undo $run, expect: { writes: 0, notUndone: ["~it was recreated", "~migrate", "~seed"] } }
+  # A waiting line names the conflict that running it again would accept.
+  - jobs: [dies]
+  - { push: true, files: { sql/6_f.sql: f }, expect: { lines: { migrate: waiting } } }
+  - { main: true, files: { sql/1_a.sql: a } }
+  - push: true
+    on: feat
+    files: { sql/1_a.sql: edited }
+    expect: { lines: { migrate: waiting }, warnings: [MIGRATIONS_CHANGED] }
