@@ -26,9 +26,10 @@ export function repeatedRun(
   const message = `Line ${job.line.spec.id} changes ${listed(variables, 'and')}, which does not affect the migrations that have already run.`;
   const { problem } = migrationsChanged('warn', message, 'If one of them uses it, put the change in a new migration.');
   return {
-    ...(ran.length === current.length && {
-      notes: { history: 'no file in `migrations` is new, and the tool skips those that it has run' },
-    }),
+    ...(ran.length === current.length &&
+      !evaluation.finding && {
+        notes: { history: 'no file in `migrations` is new, and the tool skips those that it has run' },
+      }),
     ...(variables.length > 0 && { warnings: [problem] }),
   };
 }

@@ -47,7 +47,7 @@ export function afterFailedRead(job: InspectContext, whose: string, error: unkno
   if (!temporary.test(code)) return { is: 'unread', why: `the attempt failed (${code})` };
   return {
     is: 'kept',
-    why: `${whose} migration table could not be read (${code}). Apply again. ${rebuildAnyway(job)}`,
+    why: `${whose} migration table could not be read (${code}). Retry the run. ${rebuildAnyway(job)}`,
   };
 }
 

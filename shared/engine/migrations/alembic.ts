@@ -53,6 +53,16 @@ export function revisionsFrom(tree: SourceTree, all: readonly Migration[], files
   return [...found];
 }
 
+/** A file whose `down_revision` is nowhere in the commit. `depends_on` does not count, because it can be a label. */
+export function findLostRevision(tree: SourceTree, all: readonly Migration[]): Migration | undefined {
+  const own = all.filter(({ knownBy }) => knownBy === 'revision');
+  if (own.length === 0) return undefined;
+  const ids = new Set([...tree.files.keys()].flatMap((path) => revisionIn(tree, path)).map(({ id }) => id));
+  const predecessors = (one: Migration): string[] =>
+    assignedIds(contentOf(tree, fileOf(one)).replace(/#.*/g, ''), 'down_revision') ?? [];
+  return own.find((one) => predecessors(one).some((id) => !ids.has(id)));
+}
+
 /** Searches the whole commit, because another line's revisions may share the database. */
 function withAncestors(tree: SourceTree, heads: Iterable<string>): Set<string> | undefined {
   const revisions = [...tree.files.keys()].flatMap((path) => revisionIn(tree, path));

@@ -333,6 +333,7 @@ test('an edit keeps the database if the parent has the migration under another n
       ...edit,
       run,
       line: 'm',
+      tree: treeOf({}),
       parent,
       stranded: [],
       accepted: [],

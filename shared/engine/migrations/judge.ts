@@ -1,5 +1,6 @@
 /** Decides what follows when a commit rewrites the history of its migrations. Pure. */
 
+import type { SourceTree } from '../../iac/checkout/tree.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import {
   type HistoryCheck,
@@ -25,10 +26,12 @@ import {
 } from './conflicts.ts';
 import { doubtParentChanges, type Histories, type ParentHistory } from './parent-changes.ts';
 import { isDefinite, type RecordedMigration } from './record.ts';
+import { whyUnrunnable } from './unrunnable.ts';
 
 export interface Situation extends Histories {
   readonly run: Run;
   readonly line: string;
+  readonly tree: SourceTree;
   readonly isProtected: boolean;
   /** Why this run cannot rebuild the database. */
   readonly obstacle: string | undefined;
@@ -118,6 +121,8 @@ function judgeConflicts(situation: Situation): Judgement {
   const judged = { ...ofParent, onSameDatabase: ownFinding(situation, own) };
   // mutation-point: migrations.only-previews
   if (obstacle !== undefined || isRequested(situation)) return judged;
+  const mistake = whyUnrunnable(situation.tree, current, own, parent?.atTip);
+  if (mistake) return { ...judged, onSameDatabase: needsCorrecting(situation, own, mistake) };
   if (situation.stranded.length > 0) return { ...judged, onSameDatabase: needsAllLines(situation, own) };
   const refusal = needsReconciling(situation, own);
   return refusal ? { ...judged, onSameDatabase: refusal } : { ...judged, rebuild: own };
@@ -130,6 +135,22 @@ function judgeUnknownParent({ line }: Situation, conflicts: readonly Conflict[])
   const hint =
     'If it is a copy of a database that ran the earlier files, the migration tool may skip the change. Check the schema, and put any missing change in a new migration.';
   return { onNewDatabase: migrationsChanged('warn', message, hint) };
+}
+
+function needsCorrecting(
+  { line, run, ownDatabase }: Situation,
+  conflicts: readonly Conflict[],
+  mistake: string,
+): HistoryFinding {
+  const message = `Line ${line} changes its history: ${describeConflicts(conflicts)}. The database is not rebuilt, because ${mistake}.`;
+  const anyway = ownDatabase
+    ? ` If your tool accepts them, run \`${recreateCommand([ownDatabase], run)}\`, which deletes the database’s data.`
+    : '';
+  return migrationsChanged(
+    'refuse',
+    message,
+    `Correct the files first, or the tool will fail on a new database too.${anyway}`,
+  );
 }
 
 function needsAllLines({ line, stranded }: Situation, conflicts: readonly Conflict[]): HistoryFinding {

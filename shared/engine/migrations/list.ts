@@ -280,6 +280,9 @@ export const contentOf = (tree: SourceTree, path: string): string =>
     .replaceAll('\r\n', '\n')
     .trimEnd();
 
+export const isOnlyInJournal = (tree: SourceTree, { folder, name = '' }: RecordedMigration): boolean =>
+  !tree.files.has(posix.join(folder, name)) && readJournal(tree, posix.join(folder, journalPath))?.has(name) === true;
+
 /** Drizzle's times by file name. */
 function readJournal(tree: SourceTree, path: string): ReadonlyMap<string, number> | undefined {
   const body = tree.files.get(path)?.body;

@@ -69,6 +69,7 @@ export async function judgeLine(
     ownDatabase,
     recreatable,
     line: spec.id,
+    tree: line.tree,
     current,
     ran,
     copied,

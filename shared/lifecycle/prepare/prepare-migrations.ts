@@ -11,7 +11,7 @@ import {
   pairMigrations,
   sharedWith,
 } from '../../engine/migrations/conflicts.ts';
-import { recordedSquashes } from '../../engine/migrations/django-squash.ts';
+import { recordedSquashes } from '../../engine/migrations/django.ts';
 import type { Judgement } from '../../engine/migrations/judge.ts';
 import { declaredFiles, findUnreadable, listMigrations } from '../../engine/migrations/list.ts';
 import { calledCommands } from '../../engine/migrations/loaded-files.ts';

@@ -74,5 +74,12 @@ export async function findTables(
   { columns, usualName, nameLike = '%' }: TableShape,
 ): Promise<string[]> {
   const { rows } = await client.query<{ name: string }>(tablesWithColumns, [columns, usualName, nameLike]);
-  return rows.map(({ name }) => name);
+  const names = rows.map(({ name }) => name);
+  return names.filter((name) => !isBackup(name, names));
+}
+
+/** A copy that someone made before a repair, such as `schema_migrations_backup`. */
+function isBackup(name: string, all: readonly string[]): boolean {
+  const original = name.replace(/^backups?[._]|_(?:(?:backup|bak|copy|old)[_\d]*|20\d\d[_\d]{4,})$/, '');
+  return original !== name && all.includes(original);
 }

@@ -31,6 +31,11 @@ steps:
   - push: true
     files: { shop/migrations/0001_squashed.py: null }
     expect: { status: complete, writes: 0, warnings: [MIGRATIONS_CHANGED] }
+  # goose would refuse two files with one number on a new database too.
+  - push: true
+    files: { sql/001_other.sql: "-- +goose Up" }
+    expect: { writes: 0, lines: { migrate: { code: MIGRATIONS_CHANGED } } }
+  - { push: true, files: { sql/001_other.sql: null }, expect: { status: complete, writes: 0 } }
   # With another number, it is another migration.
   - push: true
     files: { sql/001_renamed.sql: null, sql/2_renamed.sql: *goose }

@@ -219,6 +219,17 @@ describe.skipIf(lacksPostgres('the check of history tables'))('after a migration
     expect(history.get('goose')?.has('3')).toBe(true);
   });
 
+  test('a backup of the table is not read', async () => {
+    const url = sim.urlOf('main');
+    await query(
+      url,
+      "CREATE TABLE migrations (version) AS VALUES ('1'); CREATE TABLE migrations_bak (version) AS VALUES ('2')",
+    );
+    const history = await readHistory(parseAddress(url), new AbortController().signal);
+    await query(url, 'DROP TABLE migrations, migrations_bak');
+    expect(history.get('rails')).toEqual(new Map([['1', false]]));
+  });
+
   test('a write that is still open may be the failed command’s', async () => {
     const other = new Client(sim.urlOf('main'));
     await other.connect();

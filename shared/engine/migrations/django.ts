@@ -1,0 +1,38 @@
+/** How Django's migrations name each other. */
+import { posix } from 'node:path';
+import type { SourceTree } from '../../iac/checkout/tree.ts';
+import { contentOf, fileOf, type Migration } from './list.ts';
+import type { RecordedMigration } from './record.ts';
+
+/** Django records a squash without running it if the database has one of the migrations that it `replaces`. */
+export function recordedSquashes(
+  tree: SourceTree,
+  all: readonly Migration[],
+  ran: ReadonlySet<Migration>,
+): Migration[] {
+  const paths = new Set([...ran].map(fileOf));
+  return all.filter((one) => !ran.has(one) && replacedBy(tree, one).some((path) => paths.has(path)));
+}
+
+/** A migration that depends on one of `removed`, for which no squash stands in. */
+export function findDependant(
+  tree: SourceTree,
+  all: readonly Migration[],
+  removed: readonly RecordedMigration[],
+): Migration | undefined {
+  const replaced = new Set(all.flatMap((one) => replacedBy(tree, one)));
+  const gone = removed.map(({ folder, name = '' }) => posix.join(folder, name)).filter((path) => !replaced.has(path));
+  const isGone = ([app, name]: string[]): boolean =>
+    gone.some((path) => `/${path}`.endsWith(`/${app}/migrations/${name}.py`));
+  return all.find((one) => pairsIn(tree, one, 'dependencies').some(isGone));
+}
+
+const replacedBy = (tree: SourceTree, one: Migration): string[] =>
+  pairsIn(tree, one, 'replaces').map(([, name]) => posix.join(one.folder, `${name}.py`));
+
+/** The app and the name of each migration in the list. */
+function pairsIn(tree: SourceTree, one: Migration, attribute: string): string[][] {
+  const code = one.name.endsWith('.py') ? contentOf(tree, fileOf(one)).replace(/#.*/g, '') : '';
+  const [list = ''] = new RegExp(String.raw`^[ \t]+${attribute} *= *\[[^\]]*`, 'm').exec(code) ?? [];
+  return [...list.matchAll(/["'](\w+)["'],\s*["'](\w+)["']/g)].map((match) => match.slice(1));
+}

@@ -1,0 +1,44 @@
+import { expect, test } from 'vitest';
+import { sourceTree } from '../../iac/checkout/tree.ts';
+import { findConflicts } from './conflicts.ts';
+import { listMigrations } from './list.ts';
+import { whyUnrunnable } from './unrunnable.ts';
+
+type Files = Record<string, string | null>;
+
+function commit(texts: Files) {
+  const files = Object.entries(texts).flatMap(([name, text]) =>
+    text === null ? [] : { path: `shop/migrations/${name}`, body: Buffer.from(text) },
+  );
+  const tree = sourceTree({ files, gaps: [] });
+  return { tree, all: listMigrations(tree, tree.files.keys()) };
+}
+
+const revision = (id: string, parent: string) => `revision = '${id}'\ndown_revision = ${parent}`;
+const alembic = { 'a.py': revision('a', 'None'), 'b.py': revision('b', "'a'") };
+const django = { '1_a.py': '', '2_b.py': "  dependencies = [('shop', '1_a')]" };
+const journal = (...tags: string[]) => JSON.stringify({ entries: tags.map((tag) => ({ tag })) });
+const drizzle = { 'meta/_journal.json': journal('0_a', '1_b'), '0_a.sql': 'a', '1_b.sql': 'b' };
+
+test.each<[string, Files, Files, string?]>([
+  ['repeats goose’s number', { '2_b.sql': '-- +goose Up\nb' }, { '02_a.sql': '-- +goose Up\na' }, 'one version'],
+  ['repeats Knex’s', { '2_b.js': 'b' }, { '2_a.js': 'a' }],
+  ['has a stray copy', { '2_b.js': 'b' }, { '2_b copy.js': 'b' }, 'one version'],
+  ['is half merged', { '1_a.sql': 'a' }, { '1_a.sql': '<<<<<<< HEAD\na' }, 'merge conflict'],
+  ['removes a listed file', drizzle, { '1_b.sql': null }, 'still lists'],
+  ['removes its entry too', drizzle, { '1_b.sql': null, 'meta/_journal.json': journal('0_a') }],
+  ['removes a needed revision', alembic, { 'a.py': null }, 'b.py depends'],
+  ['removes the last revision', alembic, { 'b.py': null }],
+  ['removes a dependency', django, { '1_a.py': null }, '2_b.py depends'],
+  ['squashes it', django, { '1_a.py': null, '1_all.py': "  replaces = [('shop', '1_a')]" }],
+])('whether a commit can run on a new database if it %s', (_, before, change, why) => {
+  const { tree, all } = commit({ ...before, ...change });
+  const causes = findConflicts(all, commit(before).all);
+  expect(causes).not.toEqual([]);
+  expect(whyUnrunnable(tree, all, causes)).toEqual(why && expect.stringContaining(why));
+});
+
+test('the parent’s revision may follow one of an installed package', () => {
+  const { tree, all } = commit({ 'a.py': revision('a', "'packaged'") });
+  expect(whyUnrunnable(tree, all, [], all)).toBeUndefined();
+});
