@@ -15,3 +15,6 @@ export type History = ReadonlyMap<MigrationTool, ReadonlyMap<string, boolean>>;
 
 /** Only reads. @throws the driver's error, whose `code` is absent after a timeout. */
 export type ReadHistory = (url: string, timeoutMs: number) => Promise<History>;
+
+/** Starts one more key for each of Drizzle's tables, which ends in that table's highest `created_at`. */
+export const latestTimeKey = 'latest ';

@@ -3,7 +3,7 @@
 import { historyRows, type ParentQuery } from '../../model/ledger/migration-record.ts';
 import { databaseAddress, databasesIn } from '../../model/op/database.ts';
 import type { Outputs } from '../../model/op/resource.ts';
-import type { History, MigrationTool } from '../../ports/migration-history.ts';
+import { type History, latestTimeKey, type MigrationTool } from '../../ports/migration-history.ts';
 import type { InspectContext } from './context.ts';
 import { recreateCommand } from './recreate-advice.ts';
 
@@ -63,7 +63,11 @@ function isOtherServer({ op, call }: InspectContext, url: string, outputs: Outpu
 /** Their rows have only a number, which another file or another app's table can have too. */
 const numberedTools: readonly MigrationTool[] = ['goose', 'rails', 'supabase'];
 
-function whyUseless(history: History, { files, revisions, ahead }: ParentQuery, recreate: string): string | undefined {
+function whyUseless(
+  history: History,
+  { files, revisions, ahead, times = [] }: ParentQuery,
+  recreate: string,
+): string | undefined {
   const rows = historyRows(history);
   const ran = files.find(({ keys }) => keys.some((key) => rows.has(key)));
   if (ran?.keys.flatMap((key) => rows.get(key) ?? []).every((tool) => numberedTools.includes(tool)))
@@ -73,9 +77,20 @@ function whyUseless(history: History, { files, revisions, ahead }: ParentQuery, 
     );
   if (ran) return `its parent’s migration table already has an entry for ${ran.path}`;
   if (ahead?.some((key) => rows.has(key)))
-    return 'its parent has run a migration that this commit lacks, so the tool could fail on a new copy. Merge or rebase, and number your migrations last';
+    return 'its parent has run a migration that this commit lacks or that is newer than yours, so the tool could fail on a new copy. Merge or rebase, and number your migrations last';
+  if (wouldDrizzleSkip(history, times))
+    return 'its parent’s migration table has a later time than one of your migrations, so Drizzle would skip that on a new copy. Generate it again';
   const isAhead = revisions.length > 0 && history.get('alembic')?.size && !revisions.some((key) => rows.has(key));
   return isAhead
     ? 'its parent is at an Alembic revision that this commit lacks. Merge or rebase to get it, then apply again'
     : undefined;
+}
+
+/** Which table is the line's is unknown, so each must be ahead. */
+function wouldDrizzleSkip(history: History, times: readonly string[]): boolean {
+  const keys = [...(history.get('drizzle')?.keys() ?? [])];
+  const latest = keys
+    .filter((key) => key.startsWith(latestTimeKey))
+    .map((key) => Number(key.slice(latestTimeKey.length)));
+  return latest.length > 0 && times.some((time) => !keys.includes(time) && latest.every((one) => one > Number(time)));
 }

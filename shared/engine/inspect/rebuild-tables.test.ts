@@ -16,7 +16,7 @@ type Change = [before: Files, after: Files, onMain?: Files];
 function commit(texts: Files) {
   const files = Object.entries(texts).map(([path, text]) => ({ path: `m/${path}`, body: Buffer.from(text) }));
   const tree = sourceTree({ files, gaps: [] });
-  return { tree, current: listMigrations(tree, tree.files.keys()) };
+  return { tree, commands: '', current: listMigrations(tree, tree.files.keys()) };
 }
 
 const runWith = (options: object) => ({
@@ -63,6 +63,22 @@ test.each<[string, Change, string, string, string]>([
   ['is ahead, with Knex', [{ '4_b.js': '' }, { '4_b.js': 'b' }, { '3_c.js': '' }], 'knex', '3_c', 'kept'],
   ['ran a newer file', [{ '2_b.sql': '' }, { '2_b.sql': 'b' }, { '3_c.sql': '' }], 'goose', '3', 'kept'],
   ['ran a newer file, with dbmate', [{ '2_b.sql': '' }, { '2_b.sql': 'b' }, { '3_c.sql': '' }], 'rails', '3', 'clear'],
+  [
+    'ran a merged, newer file',
+    [{ '2_b.js': '' }, { '2_b.js': 'b', '3_c.js': '' }, { '3_c.js': '' }],
+    'node-pg-migrate',
+    '3_c',
+    'kept',
+  ],
+  ['did so with Knex', [{ '2_b.js': '' }, { '2_b.js': 'b', '3_c.js': '' }, { '3_c.js': '' }], 'knex', '3_c', 'clear'],
+  [
+    'has a later time',
+    [drizzle('b', 2, ''), drizzle('b', 2, 'b'), drizzle('a', 1, 'a')],
+    'drizzle',
+    'latest 3',
+    'kept',
+  ],
+  ['has none', [drizzle('b', 2, ''), drizzle('b', 2, 'b'), drizzle('a', 1, 'a')], 'drizzle', 'latest 1', 'clear'],
   ['ran only another file', edit('2_b.ts'), 'knex', '1_a', 'clear'],
   ['has that number in another tool’s table', edit('2_b.ts'), 'goose', '2', 'clear'],
   ['ran the edited folder', edit('2_b/migration.sql'), 'prisma', '2_b', 'kept'],

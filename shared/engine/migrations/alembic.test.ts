@@ -43,7 +43,12 @@ test.each([
 ])('after a merged revision took the id 1, an own one with id %s counts as run by the parent: %s', (id, counts) => {
   const [ran, merged] = [commit({ 'm/own': revision('1', 'None') }), { 'm/merged': revision('1', 'None # theirs') }];
   const now = commit({ ...merged, 'm/own': revision(id, '"1"') });
-  const sources = { ...now, ofParent: commit(merged).current, recorded: packTableKeys(ran.tree, ran.current) };
+  const sources = {
+    ...now,
+    ofParent: commit(merged).current,
+    commands: '',
+    recorded: packTableKeys(ran.tree, ran.current),
+  };
   const { files } = parentQuery(sources, findConflicts(now.current, ran.current));
   expect(files.map(({ keys }) => keys.includes(historyKey('alembic', '1')))).toEqual([counts]);
 });

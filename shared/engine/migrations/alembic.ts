@@ -1,6 +1,7 @@
 /** Alembic records only its latest revisions. The others have run if one of those descends from them. */
 
 import type { SourceTree } from '../../iac/checkout/tree.ts';
+import type { Linked } from './heads.ts';
 import { contentOf, fileOf, type Migration } from './list.ts';
 import { isDefinite } from './record.ts';
 
@@ -62,6 +63,9 @@ export function findLostRevision(tree: SourceTree, all: readonly Migration[]): M
     assignedIds(contentOf(tree, fileOf(one)).replace(/#.*/g, ''), 'down_revision') ?? [];
   return own.find((one) => predecessors(one).some((id) => !ids.has(id)));
 }
+
+export const alembicLinks = (tree: SourceTree, all: readonly Migration[]): Linked[] =>
+  all.flatMap((file) => revisionIn(tree, fileOf(file)).map(({ id, parents = [] }) => ({ file, ids: [id], parents })));
 
 /** Searches the whole commit, because another line's revisions may share the database. */
 function withAncestors(tree: SourceTree, heads: Iterable<string>): Set<string> | undefined {

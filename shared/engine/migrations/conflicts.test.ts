@@ -334,6 +334,7 @@ test('an edit keeps the database if the parent has the migration under another n
       run,
       line: 'm',
       tree: treeOf({}),
+      commands: '',
       parent,
       stranded: [],
       accepted: [],

@@ -1,6 +1,7 @@
 /** How Django's migrations name each other. */
 import { posix } from 'node:path';
 import type { SourceTree } from '../../iac/checkout/tree.ts';
+import type { Linked } from './heads.ts';
 import { contentOf, fileOf, type Migration } from './list.ts';
 import type { RecordedMigration } from './record.ts';
 
@@ -25,6 +26,20 @@ export function findDependant(
   const isGone = ([app, name]: string[]): boolean =>
     gone.some((path) => `/${path}`.endsWith(`/${app}/migrations/${name}.py`));
   return all.find((one) => pairsIn(tree, one, 'dependencies').some(isGone));
+}
+
+/** Only dependencies within an app decide which of its migrations is the last. */
+export function djangoLinks(tree: SourceTree, all: readonly Migration[]): Linked[] {
+  const replaced = new Set(all.flatMap((one) => replacedBy(tree, one)));
+  return all
+    .filter((file) => !replaced.has(fileOf(file)))
+    .map((file) => ({
+      file,
+      ids: [fileOf(file), ...replacedBy(tree, file)],
+      parents: pairsIn(tree, file, 'dependencies')
+        .filter(([app]) => `/${file.folder}`.endsWith(`/${app}/migrations`))
+        .map(([, name]) => posix.join(file.folder, `${name}.py`)),
+    }));
 }
 
 const replacedBy = (tree: SourceTree, one: Migration): string[] =>

@@ -32,6 +32,8 @@ export interface Situation extends Histories {
   readonly run: Run;
   readonly line: string;
   readonly tree: SourceTree;
+  /** The text of `run` and its scripts. */
+  readonly commands: string;
   readonly isProtected: boolean;
   /** Why this run cannot rebuild the database. */
   readonly obstacle: string | undefined;
@@ -121,7 +123,7 @@ function judgeConflicts(situation: Situation): Judgement {
   const judged = { ...ofParent, onSameDatabase: ownFinding(situation, own) };
   // mutation-point: migrations.only-previews
   if (obstacle !== undefined || isRequested(situation)) return judged;
-  const mistake = whyUnrunnable(situation.tree, current, own, parent?.atTip);
+  const mistake = whyUnrunnable({ ...situation, ofParent: parent?.atTip ?? [] }, own);
   if (mistake) return { ...judged, onSameDatabase: needsCorrecting(situation, own, mistake) };
   if (situation.stranded.length > 0) return { ...judged, onSameDatabase: needsAllLines(situation, own) };
   const refusal = needsReconciling(situation, own);

@@ -6,7 +6,7 @@ import { revisionsFrom, revisionsOf } from './alembic.ts';
 import { type Conflict, findOlder, pairMigrations, pathOf } from './conflicts.ts';
 import type { Migration } from './list.ts';
 import { isDefinite, type RecordedMigration, shortDigest } from './record.ts';
-import { drizzleHash, historyTables } from './tables.ts';
+import { drizzleHash, drizzleTime, historyTables } from './tables.ts';
 
 export const maxFiles = 100;
 
@@ -32,6 +32,8 @@ export interface Sources {
   readonly current: readonly Migration[];
   /** The migrations of the parent's git branch. */
   readonly ofParent: readonly Migration[];
+  /** The text of `run` and its scripts. */
+  readonly commands: string;
   readonly recorded: MigrationRecord['tableKeys'];
 }
 
@@ -52,22 +54,36 @@ export function parentQuery(sources: Sources, causes: readonly Conflict[]): Pare
     for (const key of keys) taken.add(key);
     return { path: pathOf(ran), keys };
   });
-  return { files, revisions: revisionsOf(tree, current).map(revisionKey), ahead: keysAhead(sources, inherited) };
+  // A parent without the line's files has only other apps' tables.
+  const timed = ofParent.length > 0 ? current.filter((one) => one.knownBy === 'time' && !inherited.has(one)) : [];
+  return {
+    files,
+    revisions: revisionsOf(tree, current).map(revisionKey),
+    ahead: keysAhead(sources, inherited),
+    times: timed.slice(0, maxFiles).map(drizzleTime),
+  };
 }
 
 /** Knex fails on any row whose file the commit lacks. goose and node-pg-migrate fail if an older file has yet to run. */
-function keysAhead({ tree, current, ofParent }: Sources, inherited: ReadonlyMap<Migration, Migration>): string[] {
+function keysAhead(
+  { tree, current, ofParent, commands }: Sources,
+  inherited: ReadonlyMap<Migration, Migration>,
+): string[] {
   const merged = new Set(inherited.values());
   const own = current.filter((one) => isDefinite(one) && !inherited.has(one));
-  const lacking = ofParent.filter((one) => isDefinite(one) && !merged.has(one));
-  return lacking.slice(0, maxFiles).flatMap((one) => {
-    const tools = findOlder(own, [one]).length > 0 ? ['knex', 'goose', 'node-pg-migrate'] : ['knex'];
-    return keysIn(
-      historyTables.filter(({ tool }) => tools.includes(tool)),
-      tree,
-      one,
-    );
-  });
+  const checksOrder = !/-allow-missing|--no-check-order|--check-order[ =]false/.test(commands);
+  return ofParent
+    .filter(isDefinite)
+    .slice(-maxFiles)
+    .flatMap((one) => {
+      const isNewer = checksOrder && findOlder(own, [one]).length > 0;
+      const tools = [...(merged.has(one) ? [] : ['knex']), ...(isNewer ? ['goose', 'node-pg-migrate'] : [])];
+      return keysIn(
+        historyTables.filter(({ tool }) => tools.includes(tool)),
+        tree,
+        one,
+      );
+    });
 }
 
 /** @param merged the Alembic ids of the parent's own files. They count only while this file still has or precedes one. */

@@ -17,10 +17,12 @@ function commit(texts: Files) {
 const revision = (id: string, parent: string) => `revision = '${id}'\ndown_revision = ${parent}`;
 const alembic = { 'a.py': revision('a', 'None'), 'b.py': revision('b', "'a'") };
 const django = { '1_a.py': '', '2_b.py': "  dependencies = [('shop', '1_a')]" };
+const twoHeads = { 'b.py': `${alembic['b.py']}\nedited`, 'c.py': revision('c', "'a'") };
+const twoLeaves = { '2_b.py': `${django['2_b.py']}\nedited`, '2_c.py': django['2_b.py'] };
 const journal = (...tags: string[]) => JSON.stringify({ entries: tags.map((tag) => ({ tag })) });
 const drizzle = { 'meta/_journal.json': journal('0_a', '1_b'), '0_a.sql': 'a', '1_b.sql': 'b' };
 
-test.each<[string, Files, Files, string?]>([
+test.each<[string, Files, Files, (string | undefined)?, string?]>([
   ['repeats goose’s number', { '2_b.sql': '-- +goose Up\nb' }, { '02_a.sql': '-- +goose Up\na' }, 'one version'],
   ['repeats Knex’s', { '2_b.js': 'b' }, { '2_a.js': 'a' }],
   ['has a stray copy', { '2_b.js': 'b' }, { '2_b copy.js': 'b' }, 'one version'],
@@ -29,16 +31,30 @@ test.each<[string, Files, Files, string?]>([
   ['removes its entry too', drizzle, { '1_b.sql': null, 'meta/_journal.json': journal('0_a') }],
   ['removes a needed revision', alembic, { 'a.py': null }, 'b.py depends'],
   ['removes the last revision', alembic, { 'b.py': null }],
+  ['has two heads', alembic, twoHeads, 'follows the other'],
+  ['upgrades both', alembic, twoHeads, undefined, 'alembic upgrade heads'],
+  ['merges them', alembic, { ...twoHeads, 'd.py': revision('d', "('b', 'c')") }],
+  ['has two leaves', django, twoLeaves, 'follows the other'],
+  [
+    'has a leaf and its squash',
+    django,
+    { ...twoLeaves, '2_c.py': `${django['2_b.py']}\n  replaces = [('shop', '2_b')]` },
+  ],
   ['removes a dependency', django, { '1_a.py': null }, '2_b.py depends'],
   ['squashes it', django, { '1_a.py': null, '1_all.py': "  replaces = [('shop', '1_a')]" }],
-])('whether a commit can run on a new database if it %s', (_, before, change, why) => {
-  const { tree, all } = commit({ ...before, ...change });
-  const causes = findConflicts(all, commit(before).all);
-  expect(causes).not.toEqual([]);
-  expect(whyUnrunnable(tree, all, causes)).toEqual(why && expect.stringContaining(why));
-});
+])(
+  'whether a commit can run on a new database if it %s',
+  (_, before, change, why, commands = 'alembic upgrade head') => {
+    const { tree, all } = commit({ ...before, ...change });
+    const causes = findConflicts(all, commit(before).all);
+    expect(causes).not.toEqual([]);
+    expect(whyUnrunnable({ tree, current: all, ofParent: [], commands }, causes)).toEqual(
+      why && expect.stringContaining(why),
+    );
+  },
+);
 
 test('the parent’s revision may follow one of an installed package', () => {
   const { tree, all } = commit({ 'a.py': revision('a', "'packaged'") });
-  expect(whyUnrunnable(tree, all, [], all)).toBeUndefined();
+  expect(whyUnrunnable({ tree, current: all, ofParent: all, commands: '' }, [])).toBeUndefined();
 });

@@ -1,22 +1,25 @@
 /** Finds mistakes that make a tool fail on a new database too, so that a rebuild would delete the data for nothing. */
-import type { SourceTree } from '../../iac/checkout/tree.ts';
-import { findLostRevision } from './alembic.ts';
+import { alembicLinks, findLostRevision } from './alembic.ts';
 import { type Conflict, pathOf, sharedWith } from './conflicts.ts';
-import { findDependant } from './django.ts';
+import { djangoLinks, findDependant } from './django.ts';
+import { findRivalHeads } from './heads.ts';
 import { contentOf, fileOf, isOnlyInJournal, type Migration } from './list.ts';
+import type { Sources } from './parent-keys.ts';
 import { isDefinite } from './record.ts';
 
-/** @param ofParent these have run, so what looks like a mistake in them is none. */
+/** Alembic accepts several heads with `heads` or a label. */
+const wantsOneHead = /\bupgrade head(?![\w@])|\bdb upgrade *(?:$|[;&|])/m;
+
+/** The parent's files have run, so what looks like a mistake in them alone is none. */
 export function whyUnrunnable(
-  tree: SourceTree,
-  current: readonly Migration[],
+  { tree, current, ofParent, commands }: Omit<Sources, 'recorded'>,
   causes: readonly Conflict[],
-  ofParent: readonly Migration[] = [],
 ): string | undefined {
   const all = current.filter(isDefinite);
   const shared = sharedWith(all, [ofParent]);
   const own = all.filter((one) => !shared.has(one));
-  const twins = findTwins(all).find((some) => some.some((one) => !shared.has(one)));
+  const hasOwn = (some: readonly Migration[]): boolean => some.some((one) => !shared.has(one));
+  const twins = findTwins(all).find(hasOwn);
   if (twins) return `${twins.slice(0, 2).map(pathOf).join(' and ')} have one version`;
   const unmerged = own.find((one) => /^<{7} /m.test(contentOf(tree, fileOf(one))));
   if (unmerged) return `${pathOf(unmerged)} has a merge conflict`;
@@ -24,7 +27,12 @@ export function whyUnrunnable(
   const listed = removed.find((one) => isOnlyInJournal(tree, one));
   if (listed) return `Drizzle’s journal still lists ${pathOf(listed)}`;
   const orphan = findDependant(tree, all, removed) ?? findLostRevision(tree, own);
-  return orphan && `${pathOf(orphan)} depends on a migration that the commit lacks`;
+  if (orphan) return `${pathOf(orphan)} depends on a migration that the commit lacks`;
+  const links = [...djangoLinks(tree, all), ...(wantsOneHead.test(commands) ? alembicLinks(tree, current) : [])];
+  const heads = findRivalHeads(links).find(hasOwn);
+  return (
+    heads && `neither of ${heads.slice(0, 2).map(pathOf).join(' and ')} follows the other, and no migration merges them`
+  );
 }
 
 /** Tools that record only the version refuse a second file with it. Other tools would run a stray copy twice. */
@@ -34,7 +42,7 @@ function findTwins(all: readonly Migration[]): Migration[][] {
   );
   const groups = Map.groupBy(numbered, (one) => {
     const [digits = ''] = /^\d+/.exec(one.name) ?? [];
-    const hasOnlyVersion = one.knownBy || /\.rb$|(?:^|\/)supabase\/migrations\//.test(fileOf(one));
+    const hasOnlyVersion = one.knownBy || one.name.endsWith('.rb');
     return `${one.folder} ${one.knownBy === 'number' ? BigInt(digits) : digits} ${hasOnlyVersion ? '' : one.digest}`;
   });
   return [...groups.values()].filter((some) => some.length > 1);

@@ -3,7 +3,7 @@
 import { together } from '../../async/together.ts';
 import { reconciles } from '../../engine/inspect/inspect.ts';
 import { findConflicts, pairMigrations } from '../../engine/migrations/conflicts.ts';
-import { type Judgement, judgeHistory } from '../../engine/migrations/judge.ts';
+import { type Judgement, judgeHistory, type Situation } from '../../engine/migrations/judge.ts';
 import type { Migration } from '../../engine/migrations/list.ts';
 import type { Histories, ParentHistory } from '../../engine/migrations/parent-changes.ts';
 import type { RecordedMigration } from '../../engine/migrations/record.ts';
@@ -46,7 +46,7 @@ function isSettled(current: readonly Migration[], ran: readonly RecordedMigratio
 export async function judgeLine(
   context: Context,
   spec: LineSpec,
-  line: MigratingLine,
+  line: MigratingLine & Pick<Situation, 'commands'>,
   { ran, copied }: Pick<Histories, 'ran' | 'copied'>,
 ): Promise<Judgement & { readonly database: string | undefined; readonly parent: ParentHistory | undefined }> {
   const { ports, run, loaded, plan } = context;
@@ -70,6 +70,7 @@ export async function judgeLine(
     recreatable,
     line: spec.id,
     tree: line.tree,
+    commands: line.commands,
     current,
     ran,
     copied,

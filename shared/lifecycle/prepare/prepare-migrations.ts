@@ -133,7 +133,8 @@ async function checkLine(context: Context, spec: LineSpec, command: CommandLine)
   const files = declaredFiles(tree, command);
   const unreadable = findUnreadable(tree, files);
   if (unreadable !== undefined) return { gap: `${foreignText(unreadable)} cannot be read` };
-  const line = { ports, run, tree, commits, command, current: listMigrations(tree, files, command) };
+  const commands = calledCommands(tree, command.path, command.run);
+  const line = { ports, run, tree, commits, command, commands, current: listMigrations(tree, files, command) };
   const attempt = findAttempt(context, spec, line);
   const ran = attempt ? await migrationsOf(line, attempt) : [];
   const earlier = { ran: ran ?? [], copied: attempt?.migrations?.copied };
@@ -156,7 +157,6 @@ async function checkLine(context: Context, spec: LineSpec, command: CommandLine)
       ...definedFields({ preview: previewQuery(sources, causes) }),
       ranOn,
     };
-  const commands = calledCommands(tree, command.path, command.run);
   const hasNone = ran !== undefined && ![...line.current, ...ran].some(isDefinite);
   return {
     // A mistyped folder must not erase the record.

@@ -44,8 +44,10 @@ export interface ParentQuery {
   readonly files: readonly { readonly path: string; readonly keys: readonly string[] }[];
   /** The commit's Alembic revisions. */
   readonly revisions: readonly string[];
-  /** Migrations that only the parent's git branch has. If the parent has run one, the tool may fail on a new copy. */
+  /** The parent's migrations that the commit lacks, or that follow its own. If one has run, the tool may fail on a new copy. */
   readonly ahead?: readonly string[];
+  /** The plain `when` of the preview's own Drizzle migrations. */
+  readonly times?: readonly string[];
   /** So many files changed that their keys would not fit in the line's item. */
   readonly isTooLarge?: true;
 }

@@ -1,6 +1,6 @@
 /** The tables in which migration tools record what they have run. */
 import type { Client } from 'pg';
-import type { MigrationTool } from '../../ports/migration-history.ts';
+import { latestTimeKey, type MigrationTool } from '../../ports/migration-history.ts';
 
 interface TableShape {
   readonly tool: MigrationTool;
@@ -31,7 +31,11 @@ export const tableShapes: readonly TableShape[] = [
     time: 'applied',
     commitsEachFile: true,
   },
-  { tool: 'drizzle', columns: ['id', 'hash', 'created_at'], keys: 'unnest(ARRAY[hash::text, created_at::text])' },
+  {
+    tool: 'drizzle',
+    columns: ['id', 'hash', 'created_at'],
+    keys: `unnest(ARRAY[hash::text, created_at::text, '${latestTimeKey}' || max(created_at) OVER ()])`,
+  },
   {
     tool: 'goose',
     columns: ['id', 'version_id', 'is_applied', 'tstamp'],

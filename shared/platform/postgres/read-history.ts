@@ -33,7 +33,7 @@ export function readHistory(
       const counts = command || !table.skipsRolledBack ? table.applied : undefined;
       const selects = names.map(
         (name) =>
-          `SELECT left((${table.keys})::text, ${maxKeyLength}) AS key, (${isEarly}) IS TRUE AS early FROM ${name} WHERE ${counts?.(name) ?? 'true'}`,
+          `SELECT left(concat(${table.keys}), ${maxKeyLength}) AS key, (${isEarly}) IS TRUE AS early FROM ${name} WHERE ${counts?.(name) ?? 'true'}`,
       );
       const { rows } = await client.query<{ key: string; early: boolean }>(
         `${selects.join(' UNION ')} LIMIT ${maxRows}`,
