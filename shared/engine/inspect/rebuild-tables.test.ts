@@ -79,6 +79,7 @@ test.each<[string, Change, string, string, string]>([
     'kept',
   ],
   ['has none', [drizzle('b', 2, ''), drizzle('b', 2, 'b'), drizzle('a', 1, 'a')], 'drizzle', 'latest 1', 'clear'],
+  ['ran the older file that appears', [{ '2_b.js': '' }, { '1_a.js': '', '2_b.js': '' }], 'knex', '1_a', 'kept'],
   ['ran only another file', edit('2_b.ts'), 'knex', '1_a', 'clear'],
   ['has that number in another tool’s table', edit('2_b.ts'), 'goose', '2', 'clear'],
   ['ran the edited folder', edit('2_b/migration.sql'), 'prisma', '2_b', 'kept'],

@@ -382,3 +382,10 @@ test('a Django migration is older if its `run_before` names one that has run', (
   expect(added("('shop', '1_a')")).toBe('blog/migrations/1_b.py is older than shop/migrations/1_a.py');
   expect(["('shop', '2_new')", "('hop', '1_a')", "# ('shop', '1_a')"].map(added)).toEqual(['', '', '']);
 });
+
+test.each([
+  ['2_b.sql', '2_b.sql.disabled', '-- +goose Up'],
+  ['b.py', 'b.py.bak', 'revision = "b"\ndown_revision = None'],
+])('renaming %s to %s removes the migration', (name, hidden, text) => {
+  expect(conflictsAfter({ [name]: text }, { [name]: null, [hidden]: text })).toBe(`${name} was removed`);
+});

@@ -18,3 +18,13 @@ export function findRivalHeads(all: readonly Linked[]): Migration[][] {
   );
   return [...byFolder.values()].filter((some) => some.length > 1);
 }
+
+/** A file that can never run, because it or one of its predecessors follows itself. */
+export function findCircular(all: readonly Linked[]): Migration | undefined {
+  const waiting = new Map(all.flatMap((one) => one.ids.map((id) => [id, one] as const)));
+  for (let before = -1; before !== waiting.size; ) {
+    before = waiting.size;
+    for (const [id, { parents }] of waiting) if (!parents.some((parent) => waiting.has(parent))) waiting.delete(id);
+  }
+  return [...waiting.values()][0]?.file;
+}

@@ -54,6 +54,9 @@ export function parentQuery(sources: Sources, causes: readonly Conflict[]): Pare
     for (const key of keys) taken.add(key);
     return { path: pathOf(ran), keys };
   });
+  // An older file can be a placeholder for one that the parent ran long ago.
+  for (const { is, now } of own)
+    if (is === 'older') files.push({ path: pathOf(now), keys: keysOf(tree, now).filter((key) => !texts.has(key)) });
   // A parent without the line's files has only other apps' tables.
   const timed = ofParent.length > 0 ? current.filter((one) => one.knownBy === 'time' && !inherited.has(one)) : [];
   return {

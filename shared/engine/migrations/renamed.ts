@@ -21,8 +21,9 @@ const keptPart: Readonly<Record<KnownBy, RegExp>> = {
 
 /** Whether two files with the same folder and digest are one migration to their tool. */
 export function isRenamed(one: RecordedMigration, other: RecordedMigration): boolean {
-  const by = one.knownBy ?? other.knownBy;
-  if (!by) return false;
+  const by = one.knownBy;
+  // A name such as `2_b.sql.disabled` hides the file from its tool.
+  if (!by || by !== other.knownBy || one.doubt === 'unclear' || other.doubt === 'unclear') return false;
   const [now, before] = [one, other].map(({ name = '' }) => keptPart[by].exec(name)?.[1]);
   return now !== undefined && now === before;
 }

@@ -31,6 +31,7 @@ test.each<[string, Files, Files, (string | undefined)?, string?]>([
   ['removes its entry too', drizzle, { '1_b.sql': null, 'meta/_journal.json': journal('0_a') }],
   ['removes a needed revision', alembic, { 'a.py': null }, 'b.py depends'],
   ['removes the last revision', alembic, { 'b.py': null }],
+  ['has a cycle', alembic, { 'a.py': revision('a', "'b'") }, 'cycle'],
   ['has two heads', alembic, twoHeads, 'follows the other'],
   ['upgrades both', alembic, twoHeads, undefined, 'alembic upgrade heads'],
   ['merges them', alembic, { ...twoHeads, 'd.py': revision('d', "('b', 'c')") }],

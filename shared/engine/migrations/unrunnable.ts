@@ -2,7 +2,7 @@
 import { alembicLinks, findLostRevision } from './alembic.ts';
 import { type Conflict, pathOf, sharedWith } from './conflicts.ts';
 import { djangoLinks, findDependant } from './django.ts';
-import { findRivalHeads } from './heads.ts';
+import { findCircular, findRivalHeads } from './heads.ts';
 import { contentOf, fileOf, isOnlyInJournal, type Migration } from './list.ts';
 import type { Sources } from './parent-keys.ts';
 import { isDefinite } from './record.ts';
@@ -28,7 +28,10 @@ export function whyUnrunnable(
   if (listed) return `Drizzle’s journal still lists ${pathOf(listed)}`;
   const orphan = findDependant(tree, all, removed) ?? findLostRevision(tree, own);
   if (orphan) return `${pathOf(orphan)} depends on a migration that the commit lacks`;
-  const links = [...djangoLinks(tree, all), ...(wantsOneHead.test(commands) ? alembicLinks(tree, current) : [])];
+  const [django, alembic] = [djangoLinks(tree, all), alembicLinks(tree, current)];
+  const circular = findCircular([...django, ...alembic.filter(({ file }) => isDefinite(file))]);
+  if (circular) return `the predecessors of ${pathOf(circular)} form a cycle`;
+  const links = wantsOneHead.test(commands) ? [...django, ...alembic] : django;
   const heads = findRivalHeads(links).find(hasOwn);
   return (
     heads && `neither of ${heads.slice(0, 2).map(pathOf).join(' and ')} follows the other, and no migration merges them`
