@@ -2,7 +2,7 @@
 import { posix } from 'node:path';
 import type { SourceTree } from '../../iac/checkout/tree.ts';
 import type { Linked } from './heads.ts';
-import { contentOf, fileOf, type Migration } from './list.ts';
+import { djangoReferences, fileOf, type Migration } from './list.ts';
 import type { RecordedMigration } from './record.ts';
 
 /** Django records a squash without running it if the database has one of the migrations that it `replaces`. */
@@ -25,7 +25,7 @@ export function findDependant(
   const gone = removed.map(({ folder, name = '' }) => posix.join(folder, name)).filter((path) => !replaced.has(path));
   const isGone = ([app, name]: string[]): boolean =>
     gone.some((path) => `/${path}`.endsWith(`/${app}/migrations/${name}.py`));
-  return all.find((one) => pairsIn(tree, one, 'dependencies').some(isGone));
+  return all.find((one) => djangoReferences(tree, fileOf(one), 'dependencies').some(isGone));
 }
 
 /** Only dependencies within an app decide which of its migrations is the last. */
@@ -36,18 +36,11 @@ export function djangoLinks(tree: SourceTree, all: readonly Migration[]): Linked
     .map((file) => ({
       file,
       ids: [fileOf(file), ...replacedBy(tree, file)],
-      parents: pairsIn(tree, file, 'dependencies')
+      parents: djangoReferences(tree, fileOf(file), 'dependencies')
         .filter(([app]) => `/${file.folder}`.endsWith(`/${app}/migrations`))
         .map(([, name]) => posix.join(file.folder, `${name}.py`)),
     }));
 }
 
 const replacedBy = (tree: SourceTree, one: Migration): string[] =>
-  pairsIn(tree, one, 'replaces').map(([, name]) => posix.join(one.folder, `${name}.py`));
-
-/** The app and the name of each migration in the list. */
-function pairsIn(tree: SourceTree, one: Migration, attribute: string): string[][] {
-  const code = one.name.endsWith('.py') ? contentOf(tree, fileOf(one)).replace(/#.*/g, '') : '';
-  const [list = ''] = new RegExp(String.raw`^[ \t]+${attribute} *= *\[[^\]]*`, 'm').exec(code) ?? [];
-  return [...list.matchAll(/["'](\w+)["'],\s*["'](\w+)["']/g)].map((match) => match.slice(1));
-}
+  djangoReferences(tree, fileOf(one), 'replaces').map(([, name]) => posix.join(one.folder, `${name}.py`));

@@ -301,13 +301,7 @@ function placeByName(tree: SourceTree, path: string): Place | undefined {
   const [folder, name] = [posix.dirname(path), posix.basename(path)];
   if (name.endsWith('.py'))
     return isPythonMigration(tree, path)
-      ? {
-          folder,
-          name,
-          position: '',
-          ifLate: 'runs',
-          precedes: runBefore(tree, path),
-        }
+      ? { folder, name, position: '', ifLate: 'runs', precedes: runBefore(tree, path) }
       : undefined;
   if (/^(?:migration|up)\.\w+$/.test(name))
     return numbered({ folder: posix.dirname(folder), name: `${posix.basename(folder)}/${name}`, ifLate: 'runs' });
@@ -343,10 +337,15 @@ function isPythonMigration(tree: SourceTree, path: string): boolean {
   return /^(?:\d|[0-9a-f]{6,}_)/.test(name) || /^(?:class Migration\(|down_revision\b)/m.test(contentOf(tree, path));
 }
 
-function runBefore(tree: SourceTree, path: string): string[] {
-  const [list = ''] = /^[ \t]+run_before *= *\[[^\]]*/m.exec(contentOf(tree, path).replace(/#.*/g, '')) ?? [];
-  return [...list.matchAll(/["'](\w+)["'],\s*["'](\w+)["']/g)].map(([, app, name]) => `/${app}/migrations/${name}.py`);
+/** The app and name of each migration in a list of a Django migration, such as `dependencies`. */
+export function djangoReferences(tree: SourceTree, path: string, attribute: string): string[][] {
+  const text = path.endsWith('.py') ? contentOf(tree, path).replace(/#.*/g, '') : '';
+  const [list = ''] = new RegExp(String.raw`^[ \t]+${attribute} *= *\[[^\]]*`, 'm').exec(text) ?? [];
+  return [...list.matchAll(/["'](\w+)["'],\s*["'](\w+)["']/g)].map((match) => match.slice(1));
 }
+
+const runBefore = (tree: SourceTree, path: string): string[] =>
+  djangoReferences(tree, path, 'run_before').map(([app, name]) => `/${app}/migrations/${name}.py`);
 
 const sortable = (version: string): string =>
   version
