@@ -8,7 +8,7 @@ export interface Linked {
   readonly parents: readonly string[];
 }
 
-/** By folder, the files that continue its history and have no successor, if there are several. */
+/** The heads of each folder that has more than one. A head has a predecessor, and no migration follows it. */
 export function findRivalHeads(all: readonly Linked[]): Migration[][] {
   const [ids, followed] = [new Set(all.flatMap((one) => one.ids)), new Set(all.flatMap((one) => one.parents))];
   const heads = all.filter((one) => one.parents.some((id) => ids.has(id)) && !one.ids.some((id) => followed.has(id)));

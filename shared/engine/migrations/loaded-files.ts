@@ -85,7 +85,7 @@ const commandsIn = (references: readonly Reference[]): string =>
 const foldersIn = (references: readonly Reference[]): string[] =>
   references.flatMap((one) => (one.is === 'named folder' ? one.folder : []));
 
-/** @param replaced usual settings to leave out unless something names them. */
+/** @param replaced name prefixes of default config files, such as `knexfile.`, to follow only if a command or file names them. */
 function followAll(
   tree: SourceTree,
   start: readonly Reference[],

@@ -45,7 +45,7 @@ export function parentQuery(sources: Sources, causes: readonly Conflict[]): Pare
   const merged = new Set(revisionsOf(tree, [...inherited.keys()]).map(revisionKey));
   const own = causes.filter(({ now }) => !(now && inherited.has(now)));
   if (own.length > maxFiles) return { files: [], revisions: [], isTooLarge: true };
-  // Alembic's files share their later revisions, and one match is enough.
+  // An Alembic file's keys include all later revisions. List each key once, to keep the query small.
   const taken = new Set<string>();
   const files = own.map(({ is, ran }) => {
     // A file that made way for one of the parent's had its version. One that stays would be skipped.

@@ -2,7 +2,7 @@
 import type { KnownBy } from '../../model/ledger/migration-record.ts';
 import type { RecordedMigration } from './record.ts';
 
-/** For a file that is in no journal. */
+/** Tells from a file's text how its tool identifies it. The caller recognizes Drizzle's files by their journal. */
 export function knownBy(path: string, text: string): KnownBy | undefined {
   if (path.endsWith('.py'))
     return /^down_revision\b/m.test(text) && /^revision\b[^=\n]*= *["']/m.test(text) ? 'revision' : undefined;
@@ -19,7 +19,7 @@ const keptPart: Readonly<Record<KnownBy, RegExp>> = {
   digits: /^(\d+)/,
 };
 
-/** Whether two files with the same folder and digest are one migration to their tool. */
+/** Whether the tool treats two files as the same migration. They must have the same folder and digest. */
 export function isRenamed(one: RecordedMigration, other: RecordedMigration): boolean {
   const by = one.knownBy;
   // A name such as `2_b.sql.disabled` hides the file from its tool.

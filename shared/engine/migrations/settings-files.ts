@@ -39,7 +39,7 @@ const settingsOptions: readonly (readonly [call: RegExp, option: RegExp, replace
   [/\balembic [^\n;&|]*/g, / (?:-c|--config)\b/, 'alembic.ini'],
 ];
 
-/** How the names of the usual settings start, for each tool whose every call names its own. */
+/** Name prefixes of the default config files that go unused, because every call of their tool passes another one. */
 export const replacedSettings = (commands: string): string[] =>
   settingsOptions.flatMap(([call, option, replaced]) =>
     commands.match(call)?.every((one) => option.test(one)) ? replaced : [],

@@ -10,7 +10,7 @@ import { isDefinite } from './record.ts';
 /** Alembic accepts several heads with `heads` or a label. */
 const wantsOneHead = /\bupgrade head(?![\w@])|\bdb upgrade *(?:$|[;&|])/m;
 
-/** The parent's files have run, so what looks like a mistake in them alone is none. */
+/** Mostly ignores mistakes that involve only the parent's files, because the parent has run those. */
 export function whyUnrunnable(
   { tree, current, ofParent, commands }: Omit<Sources, 'recorded'>,
   causes: readonly Conflict[],

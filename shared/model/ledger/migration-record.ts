@@ -11,7 +11,7 @@ export interface MigrationRecord {
   readonly folders: Readonly<Record<string, string>>;
   /** The names of the newest ones, to show them and to follow a rename. */
   readonly names: readonly string[];
-  /** By folder. */
+  /** By folder: how its tool identifies a migration, if not by the file name. */
   readonly knownBy?: Readonly<Record<string, KnownBy>>;
   /** The name digests of the default branch's migrations that came with the database, and that the commit lacks. */
   readonly copied?: readonly string[];
@@ -34,7 +34,7 @@ export const historyRows = (history: History): Map<string, MigrationTool> =>
 export interface PreviewQuery {
   /** A file that causes the rebuild is applied if the table has one of these. */
   readonly changed: readonly string[];
-  /** Files of the same tool. A table that has only other rows is another tool's. */
+  /** Other migrations of the same tool. Finding one of them shows that the table belongs to that tool. */
   readonly neighbours: readonly string[];
 }
 
