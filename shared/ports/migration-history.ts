@@ -10,11 +10,16 @@ export type MigrationTool =
   | 'rails'
   | 'supabase';
 
-/** By tool, the keys of its table's rows. A key maps to true if its row was written before the command started. */
-export type History = ReadonlyMap<MigrationTool, ReadonlyMap<string, boolean>>;
+export interface TableRows {
+  readonly tool: MigrationTool;
+  /** Quoted for SQL. */
+  readonly name: string;
+  /** A key maps to true if all its rows, in any of the tool's tables, were written before the command started. */
+  readonly keys: ReadonlyMap<string, boolean>;
+}
+
+/** By tool, the keys of all its tables. */
+export type History = ReadonlyMap<MigrationTool, TableRows['keys']>;
 
 /** Only reads. @throws the driver's error, whose `code` is absent after a timeout. */
-export type ReadHistory = (url: string, timeoutMs: number) => Promise<History>;
-
-/** Starts one more key for each of Drizzle's tables, which ends in that table's highest `created_at`. */
-export const latestTimeKey = 'latest ';
+export type ReadHistory = (url: string, timeoutMs: number) => Promise<readonly TableRows[]>;

@@ -16,6 +16,8 @@ import {
 export const neonDatabases: DatabaseOp = {
   serverOf: ({ host }) => /^(ep-[a-z0-9-]+?)(?:-pooler)?\.(?:.+\.)?neon\.tech$/.exec(host)?.[1],
 
+  urlOutput: 'direct_connection_string',
+
   copiedKey: ({ parent, schema_only }) => (typeof parent === 'string' && !schema_only ? branchKey(parent) : undefined),
 
   async whyKept(id, call) {

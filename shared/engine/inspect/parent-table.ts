@@ -1,9 +1,9 @@
 /** Reads the parent's migration table before a rebuild, because its git branch is only a guess at what it has run. */
 
-import { historyRows, type ParentQuery } from '../../model/ledger/migration-record.ts';
 import { databaseAddress, databasesIn } from '../../model/op/database.ts';
 import type { Outputs } from '../../model/op/resource.ts';
-import { type History, latestTimeKey, type MigrationTool } from '../../ports/migration-history.ts';
+import type { TableRows } from '../../ports/migration-history.ts';
+import { whyUseless } from '../migrations/useless-copy.ts';
 import type { InspectContext } from './context.ts';
 import { recreateCommand } from './recreate-advice.ts';
 
@@ -12,11 +12,18 @@ export type ParentAnswer =
   | { readonly is: 'clear' | 'unasked' }
   | { readonly is: 'unread' | 'kept'; readonly why: string };
 
+/** Reads the preview's own tables, at most once. */
+export type ReadPreview = () => Promise<readonly TableRows[]>;
+
 /** Network errors, and PostgreSQL's classes for a broken connection, a lack of resources and a restart. */
 const temporary = /^(?:no answer$|E(?:CONN|TIMEDOUT|PIPE|AI_AGAIN|NOTFOUND|HOST|NET)|08|53|55|57)/;
 
 /** Whether a new copy of the parent would be right. The answer holds neither the parent's address nor a row. */
-export async function askParent(job: InspectContext, outputs: Outputs): Promise<ParentAnswer> {
+export async function askParent(
+  job: InspectContext,
+  outputs: Outputs,
+  readPreview: ReadPreview,
+): Promise<ParentAnswer> {
   const { ports, op, call, params, line, run } = job;
   const queries = (line.spec.rebuilds ?? []).flatMap(({ parent }) => parent ?? []);
   const isRequested = run.request.options.recreate?.includes(line.spec.id);
@@ -30,8 +37,10 @@ export async function askParent(job: InspectContext, outputs: Outputs): Promise<
       why: `too many files changed to look them up in its parent’s migration table. ${rebuildAnyway(job)}`,
     };
   try {
-    const history = await ports.readHistory(url, ports.timing.httpTimeout / 2);
-    const [why] = queries.flatMap((query) => whyUseless(history, query, recreate) ?? []);
+    const parent = await ports.readHistory(url, ports.timing.httpTimeout / 2);
+    // `askPreview` reports a failure.
+    const preview = await readPreview().catch(() => []);
+    const [why] = queries.flatMap((query) => whyUseless({ parent, preview }, query, recreate) ?? []);
     return why === undefined ? { is: 'clear' } : { is: 'kept', why };
   } catch (error) {
     return afterFailedRead(job, 'its parent’s', error);
@@ -58,39 +67,4 @@ function isOtherServer({ op, call }: InspectContext, url: string, outputs: Outpu
   return !databasesIn(Object.values(outputs).join(' ')).some(
     ({ host, port }) => host === parent.host && port === parent.port,
   );
-}
-
-/** Their rows have only a number, which another file or another app's table can have too. */
-const numberedTools: readonly MigrationTool[] = ['goose', 'rails', 'supabase'];
-
-function whyUseless(
-  history: History,
-  { files, revisions, ahead, times = [] }: ParentQuery,
-  recreate: string,
-): string | undefined {
-  const rows = historyRows(history);
-  const ran = files.find(({ keys }) => keys.some((key) => rows.has(key)));
-  if (ran?.keys.flatMap((key) => rows.get(key) ?? []).every((tool) => numberedTools.includes(tool)))
-    return (
-      `a migration table of its parent already has the number of ${ran.path}. If a merged migration took that number, renumber yours.` +
-      ` If the table is another app’s, run \`${recreate}\`, which deletes the data. Otherwise the parent has run this file`
-    );
-  if (ran) return `its parent’s migration table already has an entry for ${ran.path}`;
-  if (ahead?.some((key) => rows.has(key)))
-    return 'its parent has run a migration that this commit lacks or that is newer than yours, so the tool could fail on a new copy. Merge or rebase, and number your migrations last';
-  if (wouldDrizzleSkip(history, times))
-    return 'its parent’s migration table has a later time than one of your migrations, so Drizzle would skip that on a new copy. Generate it again';
-  const isAhead = revisions.length > 0 && history.get('alembic')?.size && !revisions.some((key) => rows.has(key));
-  return isAhead
-    ? 'its parent is at an Alembic revision that this commit lacks. Merge or rebase to get it, then apply again'
-    : undefined;
-}
-
-/** Which table is the line's is unknown, so each must be ahead. */
-function wouldDrizzleSkip(history: History, times: readonly string[]): boolean {
-  const keys = [...(history.get('drizzle')?.keys() ?? [])];
-  const latest = keys
-    .filter((key) => key.startsWith(latestTimeKey))
-    .map((key) => Number(key.slice(latestTimeKey.length)));
-  return latest.length > 0 && times.some((time) => !keys.includes(time) && latest.every((one) => one > Number(time)));
 }

@@ -2,31 +2,37 @@
 
 import { historyRows, type PreviewQuery } from '../../model/ledger/migration-record.ts';
 import type { Outputs } from '../../model/op/resource.ts';
-import type { History } from '../../ports/migration-history.ts';
+import type { TableRows } from '../../ports/migration-history.ts';
 import type { EvaluatedResource, InspectContext } from './context.ts';
-import { afterFailedRead } from './parent-table.ts';
+import { afterFailedRead, type ReadPreview } from './parent-table.ts';
+
+export function previewReader({ ports, op }: InspectContext, outputs: Outputs): ReadPreview {
+  const url = outputs[op.databases?.urlOutput ?? ''];
+  let read: ReturnType<ReadPreview> | undefined;
+  return async () => {
+    if (!ports.readHistory || typeof url !== 'string') return [];
+    read ??= ports.readHistory(url, ports.timing.httpTimeout / 2);
+    return read;
+  };
+}
 
 /** Undefined if the table gives no reason to keep the database. */
-export async function askPreview(job: InspectContext, outputs: Outputs): Promise<EvaluatedResource['rebuild']> {
-  const { ports, line } = job;
-  const queries = (line.spec.rebuilds ?? []).map(({ preview }) => preview);
-  const url = outputs['direct_connection_string'];
-  if (!ports.readHistory || typeof url !== 'string' || !queries.every((one) => one !== undefined)) return undefined;
+export async function askPreview(job: InspectContext, read: ReadPreview): Promise<EvaluatedResource['rebuild']> {
+  const queries = (job.line.spec.rebuilds ?? []).map(({ preview }) => preview);
   try {
-    const history = await ports.readHistory(url, ports.timing.httpTimeout / 2);
-    return lacksChangedFiles(history, queries) ? { is: 'needless' } : undefined;
+    const tables = await read();
+    return queries.every((one) => one && lacksChangedFiles(tables, one)) ? { is: 'needless' } : undefined;
   } catch (error) {
     const answer = afterFailedRead(job, 'its', error);
     return answer.is === 'kept' ? { is: 'kept', why: answer.why } : undefined;
   }
 }
 
-function lacksChangedFiles(history: History, queries: readonly PreviewQuery[]): boolean {
-  const rows = historyRows(history);
+function lacksChangedFiles(tables: readonly TableRows[], { changed, neighbours, tools }: PreviewQuery): boolean {
+  const rows = historyRows(tables);
   const isListed = (key: string): boolean => rows.has(key);
+  const own = tables.filter(({ tool }) => tools?.includes(tool) ?? true);
   // goose keeps a row for version 0 when everything is rolled back.
-  const isEmptied = [...history.values()].some((keys) => [...keys.keys()].every((key) => key === '0'));
-  return queries.every(
-    ({ changed, neighbours }) => (isEmptied || neighbours.some(isListed)) && !changed.some(isListed),
-  );
+  const isEmptied = own.some(({ keys }) => [...keys.keys()].every((key) => key === '0'));
+  return (isEmptied || neighbours.some(isListed)) && !changed.some(isListed);
 }

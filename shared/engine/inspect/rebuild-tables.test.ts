@@ -8,7 +8,7 @@ import { packTableKeys, parentQuery } from '../migrations/parent-keys.ts';
 import { previewQuery } from '../migrations/preview-keys.ts';
 import type { InspectContext } from './context.ts';
 import { askParent } from './parent-table.ts';
-import { askPreview } from './preview-table.ts';
+import { askPreview, previewReader } from './preview-table.ts';
 
 type Files = Record<string, string>;
 type Change = [before: Files, after: Files, onMain?: Files];
@@ -26,7 +26,12 @@ const runWith = (options: object) => ({
   pullRequest: 1,
 });
 
-function ask([before, after, onMain = {}]: Change, readHistory: () => unknown, host = 'parent', options = {}) {
+function ask(
+  [before, after, onMain = {}]: Change,
+  readHistory: (url: string) => unknown,
+  host = 'parent',
+  options = {},
+) {
   const [ran, now] = [commit(before), commit(after)];
   const sources = { ...now, ofParent: commit(onMain).current, recorded: packTableKeys(ran.tree, ran.current) };
   const parent = parentQuery(sources, findConflicts(now.current, ran.current));
@@ -37,8 +42,18 @@ function ask([before, after, onMain = {}]: Change, readHistory: () => unknown, h
     line: { spec: { id: 'db', rebuilds: [{ parent }] } },
     run: runWith(options),
   };
-  return askParent(job as unknown as InspectContext, { url: 'postgresql://app@preview/shop' });
+  const context = job as unknown as InspectContext;
+  return askParent(context, outputs, previewReader(context, outputs));
 }
+
+const outputs = { direct_connection_string: 'postgresql://app@preview/shop' };
+
+/** From text such as `knex 1_a 2_b, knex.other 1_x`. */
+const tables = (text: string) =>
+  text.split(', ').map((table) => {
+    const [name = '', ...keys] = table.split(' ');
+    return { tool: name.split('.')[0], name, keys: new Map(keys.map((key) => [key, false])) };
+  });
 
 const edit = (path: string): Change => [{ [path]: 'old' }, { [path]: 'new' }];
 const many = (length: number): Files => Object.fromEntries(Array.from({ length }, (_, at) => [`${at}_a.js`, '']));
@@ -61,6 +76,13 @@ test.each<[string, Change, string, string, string]>([
   ['ran none of 100 removed files', [many(100), {}], 'knex', 'other', 'clear'],
   ['may have run one of 101 removed files', [many(101), {}], 'knex', 'other', 'kept'],
   ['is ahead, with Knex', [{ '4_b.js': '' }, { '4_b.js': 'b' }, { '3_c.js': '' }], 'knex', '3_c', 'kept'],
+  [
+    'is ahead, with node-pg-migrate',
+    [{ '4_b.js': '' }, { '4_b.js': 'b' }, { '3_c.js': '' }],
+    'node-pg-migrate',
+    '3_c',
+    'kept',
+  ],
   ['ran a newer file', [{ '2_b.sql': '' }, { '2_b.sql': 'b' }, { '3_c.sql': '' }], 'goose', '3', 'kept'],
   ['ran a newer file, with dbmate', [{ '2_b.sql': '' }, { '2_b.sql': 'b' }, { '3_c.sql': '' }], 'rails', '3', 'clear'],
   [
@@ -71,14 +93,8 @@ test.each<[string, Change, string, string, string]>([
     'kept',
   ],
   ['did so with Knex', [{ '2_b.js': '' }, { '2_b.js': 'b', '3_c.js': '' }, { '3_c.js': '' }], 'knex', '3_c', 'clear'],
-  [
-    'has a later time',
-    [drizzle('b', 2, ''), drizzle('b', 2, 'b'), drizzle('a', 1, 'a')],
-    'drizzle',
-    'latest 3',
-    'kept',
-  ],
-  ['has none', [drizzle('b', 2, ''), drizzle('b', 2, 'b'), drizzle('a', 1, 'a')], 'drizzle', 'latest 1', 'clear'],
+  ['has a later time', [drizzle('b', 2, ''), drizzle('b', 2, 'b'), drizzle('a', 1, 'a')], 'drizzle', '3', 'kept'],
+  ['has none', [drizzle('b', 2, ''), drizzle('b', 2, 'b'), drizzle('a', 1, 'a')], 'drizzle', '1', 'clear'],
   ['ran the older file that appears', [{ '2_b.js': '' }, { '1_a.js': '', '2_b.js': '' }], 'knex', '1_a', 'kept'],
   ['ran only another file', edit('2_b.ts'), 'knex', '1_a', 'clear'],
   ['has that number in another tool’s table', edit('2_b.ts'), 'goose', '2', 'clear'],
@@ -106,7 +122,7 @@ test.each<[string, Change, string, string, string]>([
   ],
   ['is at an unknown revision', [chain('old'), chain('new')], 'alembic', 'CANARY', 'kept'],
 ])('a rebuild when the parent %s', async (_, change, tool, key, expected) => {
-  const answer = await ask(change, () => new Map([[tool, new Map([[key, false]])]]));
+  const answer = await ask(change, () => tables(`${tool} ${key}`));
   expect(answer.is).toBe(expected);
   expect(JSON.stringify(answer)).not.toContain('CANARY');
 });
@@ -115,8 +131,28 @@ test.each([
   ['goose', '2', /the number of m\/2_b.sql.*renumber.*recreate db/],
   ['node-pg-migrate', '2_b', /an entry for m\/2_b.sql$/],
 ])('the reason claims only what the table of %s shows', async (tool, key, why) => {
-  const answer = await ask(edit('2_b.sql'), () => new Map([[tool, new Map([[key, false]])]]));
+  const answer = await ask(edit('2_b.sql'), () => tables(`${tool} ${key}`));
   expect(answer).toEqual({ is: 'kept', why: expect.stringMatching(why) });
+});
+
+const timed: Change = [drizzle('b', 2, ''), drizzle('b', 2, 'b'), drizzle('a', 1, 'a')];
+const revised: Change = [chain('old'), chain('new')];
+
+test.each<[string, Change, string, string, string]>([
+  ['a row that no branch has', edit('2_b.js'), 'knex 1_fix', 'knex 2_b', 'kept'],
+  ['that with node-pg-migrate', edit('2_b.js'), 'node-pg-migrate 1_fix', 'node-pg-migrate 2_b', 'kept'],
+  ['no row that the tool has not seen', edit('2_b.js'), 'knex 1_lost', 'knex 1_lost 2_b', 'clear'],
+  ['a row of the commit', [{ '2_b.js': '' }, { '2_b.js': 'b', '3_c.js': '' }], 'knex 3_c', 'knex 2_b', 'clear'],
+  ['another app’s row', edit('2_b.js'), 'knex.other 1_x', 'knex 2_b, knex.other', 'clear'],
+  ['a higher number', edit('2_b.go'), 'goose 3', 'goose 2', 'kept'],
+  ['a lower number', edit('2_b.go'), 'goose 1', 'goose 2', 'clear'],
+  ['another app’s higher number', edit('2_b.go'), 'goose.other 3', 'goose 2', 'clear'],
+  ['a later time in one of two tables', timed, 'drizzle 3, drizzle.other 1', 'drizzle 2', 'kept'],
+  ['another app’s later time', timed, 'drizzle.other 3', 'drizzle 2', 'clear'],
+  ['a second head', revised, 'alembic a x', 'alembic c', 'kept'],
+  ['another app’s revision', revised, 'alembic.other x', 'alembic c', 'clear'],
+])('a rebuild when the parent has gained %s', async (_, change, parent, preview, is) => {
+  expect(await ask(change, (url) => tables(url.includes('preview') ? preview : parent))).toMatchObject({ is });
 });
 
 const failing = (code?: string) => () => Promise.reject(Object.assign(new Error('CANARY'), { code }));
@@ -147,10 +183,12 @@ function askOwn([before, after]: Change, readHistory: () => unknown, outcome = '
   const preview = previewQuery(sources, findConflicts(now.current, earlier));
   const job = {
     ports: { readHistory, timing: { httpTimeout: 1 } },
+    op: { databases: neonDatabases },
     line: { spec: { id: 'db', rebuilds: [{ preview }] } },
     run: runWith({}),
   };
-  return askPreview(job as unknown as InspectContext, { direct_connection_string: 'postgresql://preview' });
+  const context = job as unknown as InspectContext;
+  return askPreview(context, previewReader(context, outputs));
 }
 
 const own = { '3_c.js': '', '4_d.js': '' };
@@ -171,14 +209,13 @@ test.each<[string, Change, string, boolean, string?]>([
   ['lacks an interrupted file', edit('2_b.js'), 'knex 1_a', true, 'unknown'],
   ['lacks one that now leaves its transaction', [own, { ...own, '4_d.js': 'COMMIT;' }], 'knex 1_a', true, 'unknown'],
   ['is empty', edit('2_b.js'), 'knex', true],
-  ['has only goose’s first row', edit('2_b.sql'), 'goose 0', true],
+  ['has only goose’s first row', edit('2_b.go'), 'goose 0', true],
+  ['is another tool’s empty one', edit('2_b.js'), 'alembic', false],
   ['lacks the reader of the edited SQL', [reader('old'), reader('new')], 'knex 1_a', true],
   ['lists that reader', [reader('old'), reader('new')], 'knex 1_a 2_b', false],
   ['lacks one of Prisma’s', [prisma('old'), prisma('new')], 'prisma 1_a', false, 'unknown'],
 ])('whether the data stays if the preview’s own table %s', async (_, change, table, stays, outcome) => {
-  const [tool, ...keys] = table.split(' ');
-  const history = new Map([[tool, new Map(keys.map((key) => [key, false]))]]);
-  expect(await askOwn(change, async () => history, outcome)).toEqual(stays ? { is: 'needless' } : undefined);
+  expect(await askOwn(change, async () => tables(table), outcome)).toEqual(stays ? { is: 'needless' } : undefined);
 });
 
 test('a preview that does not answer stays, and the ledger decides for one that refuses the login', async () => {

@@ -9,7 +9,7 @@ import { readRun } from '../../store/runs/run-store.ts';
 import type { EvaluatedResource, InspectContext } from './context.ts';
 import { hasOwnMark, isReclaimed } from './owner-mark.ts';
 import { askParent } from './parent-table.ts';
-import { askPreview } from './preview-table.ts';
+import { askPreview, previewReader } from './preview-table.ts';
 
 export const keptNote = 'not rebuilt';
 export const needlessNote = 'data kept';
@@ -41,10 +41,11 @@ export async function withRebuild(
   const why = await whyKept(job, resource, entry, live);
   // mutation-point: migrations.only-own-database
   if (why !== undefined) return { ...resource, rebuild: { is: 'kept', why: `${live.label} ${why}` } };
-  const parent = await askParent(job, outputs);
+  const readPreview = previewReader(job, outputs);
+  const parent = await askParent(job, outputs, readPreview);
   if (parent.is === 'kept') return { ...resource, rebuild: { is: 'kept', why: parent.why } };
   // A parent that answered shows that the provider's addresses are real.
-  const rebuild = parent.is === 'clear' && (await askPreview(job, outputs));
+  const rebuild = parent.is === 'clear' && (await askPreview(job, readPreview));
   if (rebuild) return { ...resource, rebuild };
   return parent.is === 'unread' ? { ...due, rebuild: { ...due.rebuild, parentUnread: parent.why } } : due;
 }

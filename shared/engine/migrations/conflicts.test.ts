@@ -195,6 +195,17 @@ test('a skipped migration orders no other, and its warning outlasts the run', ()
   expect(judgeHistory(removal as Situation).onSameDatabase?.problem.message).toContain('may have skipped');
 });
 
+test.each([
+  ['goose up', 'refuse'],
+  ['# -allow-missing\ngoose up', 'refuse'],
+  ['goose -allow-missing up', 'warn'],
+])('a file that is older than the parent’s, with %j', (commands, action) => {
+  const run = { environment: 'preview', scope: 'pr-1', plan: 'main', settings: {}, request: { options: {} } };
+  const [ran, current] = [list({ '2_b.sql': 'b' }), list({ '1_a.sql': 'a', '2_b.sql': 'b' })];
+  const situation = { run, line: 'migrate', commands, current, ran: [], parent: { atTip: ran, atFork: ran } };
+  expect(judgeHistory(situation as unknown as Situation).onNewDatabase?.do).toBe(action);
+});
+
 test('an edit of a merged migration has a way on if the parent is behind', () => {
   const run = { environment: 'preview', scope: 'pr-1', plan: 'main', settings: {}, request: { options: {} } };
   const [ran, current] = [list({ '1_a.sql': 'a' }), list({ '1_a.sql': 'b' })];

@@ -26,6 +26,7 @@ import {
 } from './conflicts.ts';
 import { doubtParentChanges, type Histories, type ParentHistory } from './parent-changes.ts';
 import { isDefinite, type RecordedMigration } from './record.ts';
+import { allowsAnyOrder } from './tables.ts';
 import { whyUnrunnable } from './unrunnable.ts';
 
 export interface Situation extends Histories {
@@ -220,7 +221,8 @@ function judgeAgainstParent(situation: Situation, parent: ParentHistory, sinceLa
     changed.has((one.now ?? one.ran).id) ||
     (one.is === 'edited' && !known.has(one.now));
   const isSkipped = (one: Conflict): boolean =>
-    one.now?.ifLate === 'skipped' || (one.now?.ifLate === 'unknown' && own.has(one.ran.id));
+    one.now?.ifLate === 'skipped' ||
+    (one.now?.ifLate === 'unknown' && own.has(one.ran.id) && !allowsAnyOrder(situation.commands));
   const onNew = conflicts.filter((one) => (one.is === 'older' ? isSkipped(one) : isNew(one)));
   const finding = (refused: readonly Conflict[]): HistoryFinding => {
     const shown = refused.length > 0 ? refused : conflicts;

@@ -2,11 +2,12 @@
 
 import type { SourceTree } from '../../iac/checkout/tree.ts';
 import { historyKey, type MigrationRecord, type ParentQuery } from '../../model/ledger/migration-record.ts';
+import type { MigrationTool } from '../../ports/migration-history.ts';
 import { revisionsFrom, revisionsOf } from './alembic.ts';
 import { type Conflict, findOlder, pairMigrations, pathOf } from './conflicts.ts';
 import type { Migration } from './list.ts';
 import { isDefinite, type RecordedMigration, shortDigest } from './record.ts';
-import { drizzleHash, drizzleTime, historyTables } from './tables.ts';
+import { allowsAnyOrder, drizzleHash, drizzleTime, historyTables, toolsFor, versionsIn } from './tables.ts';
 
 export const maxFiles = 100;
 
@@ -62,31 +63,43 @@ export function parentQuery(sources: Sources, causes: readonly Conflict[]): Pare
   return {
     files,
     revisions: revisionsOf(tree, current).map(revisionKey),
-    ahead: keysAhead(sources, inherited),
     times: timed.slice(0, maxFiles).map(drizzleTime),
+    ...orderQuery(sources, inherited),
   };
 }
 
-/** Knex fails on any row whose file the commit lacks. goose and node-pg-migrate fail if an older file has yet to run. */
-function keysAhead(
+/**
+ * Knex fails on any row whose file the commit lacks. So does node-pg-migrate while it has files to run, because it compares
+ * the two lists by index. It and goose also fail if an older file has yet to run.
+ */
+function orderQuery(
   { tree, current, ofParent, commands }: Sources,
   inherited: ReadonlyMap<Migration, Migration>,
-): string[] {
+): Pick<ParentQuery, 'ahead' | 'strict' | 'versions'> {
   const merged = new Set(inherited.values());
-  const own = current.filter((one) => isDefinite(one) && !inherited.has(one));
-  const checksOrder = !/-allow-missing|--no-check-order|--check-order[ =]false/.test(commands);
-  return ofParent
+  const definite = current.filter((one) => isDefinite(one) && !one.readers);
+  const own = definite.filter((one) => !inherited.has(one));
+  const checksOrder = own.length > 0 && !allowsAnyOrder(commands);
+  const ordered: MigrationTool[] = checksOrder ? ['goose', 'node-pg-migrate'] : [];
+  const strict: MigrationTool[] = checksOrder ? ['knex', 'node-pg-migrate'] : ['knex'];
+  const keysFor = (tools: readonly MigrationTool[], one: Migration): string[] =>
+    keysIn(
+      historyTables.filter(({ tool }) => tools.includes(tool)),
+      tree,
+      one,
+    );
+  const ahead = ofParent
     .filter(isDefinite)
-    .slice(-maxFiles)
-    .flatMap((one) => {
-      const isNewer = checksOrder && findOlder(own, [one]).length > 0;
-      const tools = [...(merged.has(one) ? [] : ['knex']), ...(isNewer ? ['goose', 'node-pg-migrate'] : [])];
-      return keysIn(
-        historyTables.filter(({ tool }) => tools.includes(tool)),
-        tree,
-        one,
-      );
-    });
+    .map((one) =>
+      keysFor([...(merged.has(one) ? [] : strict), ...(findOlder(own, [one]).length > 0 ? ordered : [])], one),
+    )
+    .filter((keys) => keys.length > 0);
+  const numbered = checksOrder ? own.filter((one) => toolsFor(one).includes('goose')) : [];
+  return {
+    ahead: ahead.slice(-maxFiles).flat(),
+    strict: { tools: strict, known: definite.slice(-maxFiles).flatMap((one) => keysFor(strict, one)) },
+    versions: numbered.slice(0, maxFiles).flatMap(({ name }) => versionsIn(name).slice(-1)),
+  };
 }
 
 /** @param merged the Alembic ids of the parent's own files. They count only while this file still has or precedes one. */

@@ -7,6 +7,7 @@ import type { Migration } from './list.ts';
 import { keysBehind, keysOf, maxFiles, type Sources } from './parent-keys.ts';
 import { isDefinite, type RecordedMigration } from './record.ts';
 import { recordsFailure } from './rollback.ts';
+import { toolsFor } from './tables.ts';
 
 /** Undefined if a missing row would prove nothing. */
 export function previewQuery(sources: Sources, causes: readonly Conflict[]): PreviewQuery | undefined {
@@ -25,7 +26,11 @@ export function previewQuery(sources: Sources, causes: readonly Conflict[]): Pre
   const neighbours = definite.filter((one) => folders.has(one.folder) || languages.has(posix.extname(one.name)));
   // Alembic lists only its head, which can be any file.
   const sample = neighbours.filter((one, at) => one.knownBy === 'revision' || at >= neighbours.length - maxFiles);
-  return { changed: [...new Set(keys.flat())], neighbours: sample.flatMap((one) => keysOf(tree, one)) };
+  return {
+    changed: [...new Set(keys.flat())],
+    neighbours: sample.flatMap((one) => keysOf(tree, one)),
+    tools: [...new Set(files.flatMap(toolsFor))],
+  };
 }
 
 /** An older file is in order only if nothing after it is applied. */

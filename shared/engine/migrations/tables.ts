@@ -2,8 +2,10 @@
 import { posix } from 'node:path';
 import type { SourceTree } from '../../iac/checkout/tree.ts';
 import { sha256 } from '../../json/sha256.ts';
+import type { KnownBy } from '../../model/ledger/migration-record.ts';
 import type { MigrationTool } from '../../ports/migration-history.ts';
 import { contentOf, fileOf, isDjangoMigration, type Migration } from './list.ts';
+import type { RecordedMigration } from './record.ts';
 
 /** Has a row for each migration. */
 interface HistoryTable {
@@ -71,6 +73,39 @@ export const historyTables: readonly HistoryTable[] = [
   { ...byVersion, tool: 'rails', expected: markedBy(/^-- *migrate:up\b|\bActiveRecord::Migration\b/m) },
   { ...byVersion, tool: 'supabase' },
 ];
+
+const markedTools: Readonly<Record<KnownBy, MigrationTool>> = {
+  revision: 'alembic',
+  time: 'drizzle',
+  number: 'goose',
+  digits: 'rails',
+};
+
+/** The first match counts. */
+const toolsByPath: readonly (readonly [RegExp, readonly MigrationTool[]])[] = [
+  [/\.[cm]?[jt]s$/, ['knex', 'node-pg-migrate']],
+  [/\.py$/, ['django', 'alembic']],
+  [/\.rb$/, ['rails']],
+  [/\.go$/, ['goose']],
+  [/\/migration\.sql$/, ['prisma', 'drizzle']],
+  [/(?:^|\/)supabase\/migrations\/[^/]+$/, ['supabase']],
+  [/\.sql$/, ['knex', 'node-pg-migrate', 'supabase']],
+];
+
+/** The known tools that can run the file. */
+export function toolsFor({ folder, name = '', knownBy }: RecordedMigration): readonly MigrationTool[] {
+  if (knownBy) return [markedTools[knownBy]];
+  return toolsByPath.find(([form]) => form.test(posix.join(folder, name)))?.[1] ?? [];
+}
+
+/** Their rows have only a number, which another file or another app's table can have too. */
+export const numberedTools: readonly MigrationTool[] = ['goose', 'rails', 'supabase'];
+
+/** Whether the commands tell their tool to run an older migration after a newer one. */
+export const allowsAnyOrder = (commands: string): boolean =>
+  /-allow-missing(?!=false)|--no-check-order|--check-order[ =]false|--include-all(?!=false)/.test(
+    commands.replace(/^\s*#.*/gm, ''),
+  );
 
 /** Django names an app after its folder, unless its AppConfig has a `label`. */
 function appLabels(tree: SourceTree, folder: string): string[] {

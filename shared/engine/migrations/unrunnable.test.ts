@@ -24,6 +24,8 @@ const drizzle = { 'meta/_journal.json': journal('0_a', '1_b'), '0_a.sql': 'a', '
 
 test.each<[string, Files, Files, (string | undefined)?, string?]>([
   ['repeats goose’s number', { '2_b.sql': '-- +goose Up\nb' }, { '02_a.sql': '-- +goose Up\na' }, 'one version'],
+  ['repeats it in Go', { '2_b.sql': '-- +goose Up\nb' }, { '02_a.go': 'a' }, 'one version'],
+  ['repeats Supabase’s', { 'supabase/migrations/2_b.sql': 'b' }, { 'supabase/migrations/2_a.sql': 'a' }, 'one version'],
   ['repeats Knex’s', { '2_b.js': 'b' }, { '2_a.js': 'a' }],
   ['has a stray copy', { '2_b.js': 'b' }, { '2_b copy.js': 'b' }, 'one version'],
   ['is half merged', { '1_a.sql': 'a' }, { '1_a.sql': '<<<<<<< HEAD\na' }, 'merge conflict'],

@@ -6,6 +6,7 @@ import { findCircular, findRivalHeads } from './heads.ts';
 import { contentOf, fileOf, isOnlyInJournal, type Migration } from './list.ts';
 import type { Sources } from './parent-keys.ts';
 import { isDefinite } from './record.ts';
+import { numberedTools, toolsFor } from './tables.ts';
 
 /** Alembic accepts several heads with `heads` or a label. */
 const wantsOneHead = /\bupgrade head(?![\w@])|\bdb upgrade *(?:$|[;&|])/m;
@@ -45,8 +46,9 @@ function findTwins(all: readonly Migration[]): Migration[][] {
   );
   const groups = Map.groupBy(numbered, (one) => {
     const [digits = ''] = /^\d+/.exec(one.name) ?? [];
-    const hasOnlyVersion = one.knownBy || one.name.endsWith('.rb');
-    return `${one.folder} ${one.knownBy === 'number' ? BigInt(digits) : digits} ${hasOnlyVersion ? '' : one.digest}`;
+    const tools = toolsFor(one);
+    const hasOnlyVersion = tools.length > 0 && tools.every((tool) => numberedTools.includes(tool));
+    return `${one.folder} ${tools.includes('goose') ? BigInt(digits) : digits} ${hasOnlyVersion ? '' : one.digest}`;
   });
   return [...groups.values()].filter((some) => some.length > 1);
 }

@@ -1,6 +1,6 @@
 import type { Problem } from '../../errors/error.ts';
 import { sha256 } from '../../json/sha256.ts';
-import type { History, MigrationTool } from '../../ports/migration-history.ts';
+import type { History, MigrationTool, TableRows } from '../../ports/migration-history.ts';
 
 /** What a table lists instead of a file's name: Alembic's revision, Drizzle's time, goose's number or dbmate's digits. */
 export type KnownBy = 'revision' | 'time' | 'number' | 'digits';
@@ -24,10 +24,27 @@ export interface MigrationRecord {
 /** Stands for a row of a migration tool's table. */
 export const historyKey = (tool: MigrationTool, key: string): string => sha256(`${tool} ${key}`).slice(0, 10);
 
-/** The tool of each row, by its {@link historyKey}. */
-export const historyRows = (history: History): Map<string, MigrationTool> =>
+export function byTool(tables: readonly TableRows[]): History {
+  const history = new Map<MigrationTool, Map<string, boolean>>();
+  for (const { tool, keys } of tables) {
+    const all = history.get(tool) ?? new Map<string, boolean>();
+    for (const [key, isEarly] of keys) all.set(key, isEarly);
+    history.set(tool, all);
+  }
+  return history;
+}
+
+interface HistoryRow {
+  readonly tool: MigrationTool;
+  readonly key: string;
+}
+
+/** The rows of all tables, by {@link historyKey}. */
+export const historyRows = (tables: readonly TableRows[]): Map<string, HistoryRow> =>
   new Map(
-    [...history].flatMap(([tool, keys]) => [...keys.keys()].map((key) => [historyKey(tool, key), tool] as const)),
+    [...byTool(tables)].flatMap(([tool, keys]) =>
+      [...keys.keys()].map((key) => [historyKey(tool, key), { tool, key }] as const),
+    ),
   );
 
 /** What to look for in the preview's own table, as {@link historyKey}s. */
@@ -36,6 +53,8 @@ export interface PreviewQuery {
   readonly changed: readonly string[];
   /** Other migrations of the same tool. Finding one of them shows that the table belongs to that tool. */
   readonly neighbours: readonly string[];
+  /** The tools that can run the changed files. Another tool's empty table proves nothing. */
+  readonly tools?: readonly MigrationTool[];
 }
 
 /** What to look for in the parent's table, as {@link historyKey}s. */
@@ -48,6 +67,10 @@ export interface ParentQuery {
   readonly ahead?: readonly string[];
   /** The plain `when` of the preview's own Drizzle migrations. */
   readonly times?: readonly string[];
+  /** The tools that fail on a row whose file the commit lacks, and their keys for the commit's newest files. */
+  readonly strict?: { readonly tools: readonly MigrationTool[]; readonly known: readonly string[] };
+  /** The plain numbers of the preview's own files, if goose would refuse them after a higher one. */
+  readonly versions?: readonly string[];
   /** So many files changed that their keys would not fit in the line's item. */
   readonly isTooLarge?: true;
 }

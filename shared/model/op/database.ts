@@ -25,6 +25,8 @@ export interface DatabaseOp {
   whyKept?(id: string, call: OpCall): Promise<string | undefined>;
   /** A connection string to the database that a new resource would copy, if it has one. Writes nothing. */
   parentUrl?(params: ResolvedParams, outputs: Outputs, call: OpCall): Promise<string | undefined>;
+  /** The output that connects to the resource itself, without a pooler. */
+  readonly urlOutput?: string;
   /** The key of the resource whose rows a new one starts with, if the line names it. Pure. */
   copiedKey?(params: Params): string | undefined;
 }

@@ -1,6 +1,6 @@
 /** The tables in which migration tools record what they have run. */
 import type { Client } from 'pg';
-import { latestTimeKey, type MigrationTool } from '../../ports/migration-history.ts';
+import type { MigrationTool } from '../../ports/migration-history.ts';
 
 interface TableShape {
   readonly tool: MigrationTool;
@@ -34,7 +34,7 @@ export const tableShapes: readonly TableShape[] = [
   {
     tool: 'drizzle',
     columns: ['id', 'hash', 'created_at'],
-    keys: `unnest(ARRAY[hash::text, created_at::text, '${latestTimeKey}' || max(created_at) OVER ()])`,
+    keys: 'unnest(ARRAY[hash::text, created_at::text])',
   },
   {
     tool: 'goose',

@@ -1,15 +1,23 @@
-import type { History, MigrationTool } from '../../ports/migration-history.ts';
+import type { MigrationTool, TableRows } from '../../ports/migration-history.ts';
 import type { PostgresAddress } from './address.ts';
 import { findTables, tableShapes } from './history-tables.ts';
 import { readOnly } from './read-only.ts';
 
-const maxRows = 50_000;
+/** For each tool: its distinct keys, and the rows of all its tables. */
+const [maxKeys, maxRows] = [50_000, 1_000_000];
 /** A pull request's code can write anything to its preview's table. */
 const maxKeyLength = 512;
 
 /** Some tools use the server's clock, and others the job's. */
 const startOnBothClocks = (startedAt: number): string =>
   `least(to_timestamp(${startedAt / 1000}), now() - interval '${Date.now() - startedAt} ms') - interval '1 s'`;
+
+interface Row {
+  readonly key: string;
+  readonly early: boolean;
+  /** The indexes of the tables that have it. */
+  readonly sources: readonly number[];
+}
 
 interface MigratingCommand {
   readonly startedAt: number;
@@ -21,9 +29,9 @@ export function readHistory(
   address: PostgresAddress,
   ending: AbortSignal,
   command?: MigratingCommand,
-): Promise<History> {
+): Promise<TableRows[]> {
   return readOnly(address, ending, async (client) => {
-    const found = new Map<MigrationTool, Map<string, boolean>>();
+    const found: TableRows[] = [];
     for (const table of tableShapes) {
       const all = await findTables(client, table);
       const names = command?.ownTables(table.tool, all) ?? all;
@@ -32,15 +40,18 @@ export function readHistory(
         command && table.time ? `${table.time}::timestamptz < ${startOnBothClocks(command.startedAt)}` : 'false';
       const counts = command || !table.skipsRolledBack ? table.applied : undefined;
       const selects = names.map(
-        (name) =>
-          `SELECT left(concat(${table.keys}), ${maxKeyLength}) AS key, (${isEarly}) IS TRUE AS early FROM ${name} WHERE ${counts?.(name) ?? 'true'}`,
+        (name, at) =>
+          `SELECT ${at} AS source, left(concat(${table.keys}), ${maxKeyLength}) AS key, (${isEarly}) IS TRUE AS early FROM ${name} WHERE ${counts?.(name) ?? 'true'}`,
       );
-      const { rows } = await client.query<{ key: string; early: boolean }>(
-        `${selects.join(' UNION ')} LIMIT ${maxRows}`,
+      // With a schema for each tenant, many tables have the same rows.
+      const { rows } = await client.query<Row>(
+        `SELECT key, bool_and(early) AS early, array_agg(source) AS sources FROM (${selects.join(' UNION ALL ')} LIMIT ${maxRows}) found GROUP BY key LIMIT ${maxKeys}`,
       );
-      if (rows.length === maxRows) throw Object.assign(new Error('The table is too long.'), { code: 'too many rows' });
-      const recent = new Set(rows.filter(({ early }) => !early).map(({ key }) => key));
-      found.set(table.tool, new Map(rows.map(({ key }) => [key, !recent.has(key)])));
+      if (rows.length === maxKeys || rows.reduce((sum, { sources }) => sum + sources.length, 0) === maxRows)
+        throw Object.assign(new Error('The table is too long.'), { code: 'too many rows' });
+      const tables = names.map((name) => ({ tool: table.tool, name, keys: new Map<string, boolean>() }));
+      for (const { key, early, sources } of rows) for (const at of sources) tables[at]?.keys.set(key, early);
+      found.push(...tables);
     }
     return found;
   });

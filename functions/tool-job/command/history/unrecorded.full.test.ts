@@ -216,18 +216,21 @@ describe.skipIf(lacksPostgres('the check of history tables'))('after a migration
     await query(url, 'CREATE TABLE versions (id, version_id, is_applied, tstamp) AS VALUES (1, 3, false, now())');
     const history = await readHistory(parseAddress(url), new AbortController().signal);
     await query(url, 'DROP TABLE versions');
-    expect(history.get('goose')?.has('3')).toBe(true);
+    expect(history.find(({ name }) => name === 'versions')?.keys.has('3')).toBe(true);
   });
 
-  test('a backup of the table is not read', async () => {
+  test('each table has its own rows, and a backup is not read', async () => {
     const url = sim.urlOf('main');
     await query(
       url,
-      "CREATE TABLE migrations (version) AS VALUES ('1'); CREATE TABLE migrations_bak (version) AS VALUES ('2')",
+      "CREATE TABLE migrations (version) AS VALUES ('1'); CREATE TABLE migrations_bak (version) AS VALUES ('2'); CREATE TABLE other_migrations (version) AS VALUES ('1'), ('3')",
     );
     const history = await readHistory(parseAddress(url), new AbortController().signal);
-    await query(url, 'DROP TABLE migrations, migrations_bak');
-    expect(history.get('rails')).toEqual(new Map([['1', false]]));
+    await query(url, 'DROP TABLE migrations, migrations_bak, other_migrations');
+    const found = history
+      .filter(({ tool }) => tool === 'rails')
+      .map(({ name, keys }) => [name, [...keys.keys()].sort()]);
+    expect(Object.fromEntries(found)).toEqual({ migrations: ['1'], other_migrations: ['1', '3'] });
   });
 
   test('a write that is still open may be the failed command’s', async () => {

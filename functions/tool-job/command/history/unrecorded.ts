@@ -4,6 +4,7 @@ import { isDefinite } from '../../../../shared/engine/migrations/record.ts';
 import { drizzleHash, drizzleTime, historyTables } from '../../../../shared/engine/migrations/tables.ts';
 import type { SourceTree } from '../../../../shared/iac/checkout/tree.ts';
 import type { CommandWork } from '../../../../shared/model/iac/command-work.ts';
+import { byTool } from '../../../../shared/model/ledger/migration-record.ts';
 import type { History } from '../../../../shared/ports/migration-history.ts';
 import type { JobContext } from '../../driver/driver.ts';
 import { needsFirstRead } from './migrated-url.ts';
@@ -95,10 +96,11 @@ async function readOrWarn(
     import('./address.ts'),
   ]);
   try {
-    return await readHistory(addressFor(job, url), job.ending, {
+    const found = await readHistory(addressFor(job, url), job.ending, {
       startedAt,
       ownTables: (tool, tables) => ownTables(job.work, tree, tool, tables),
     });
+    return byTool(found);
   } catch (error) {
     const { code = 'no answer' } = error as NodeJS.ErrnoException;
     const advice = /CERT|SIGNATURE/.test(code)
