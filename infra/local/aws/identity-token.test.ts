@@ -1,5 +1,5 @@
 import { EnableOutboundWebIdentityFederationCommand, IAMClient } from '@aws-sdk/client-iam';
-import { AssumeRoleCommand, type STSClient } from '@aws-sdk/client-sts';
+import { AssumeRoleCommand, GetCallerIdentityCommand, type STSClient } from '@aws-sdk/client-sts';
 import { expect, onTestFinished, test } from 'vitest';
 import { roleTimeLimitMs } from '../../../shared/model/iac/role-time-limit.ts';
 import { assumedRoles } from '../../../shared/platform/aws/assumed-roles.ts';
@@ -38,6 +38,11 @@ test('a role gets one token for each audience, which outlasts its tool but not i
     expect([header, claims]).toMatchObject([{ alg: 'RS256' }, { sub: role, aud }]);
     expect((Number(claims?.['exp']) - Number(claims?.['iat'])) * 1000).toBeGreaterThan(roleTimeLimitMs + 120_000);
   }
+});
+
+test('a caller without a session is the account’s root user', async () => {
+  const { client } = await serve();
+  expect(await client.send(new GetCallerIdentityCommand())).toMatchObject({ Arn: 'arn:aws:iam::000000000000:root' });
 });
 
 test('an account without outbound federation is told how to enable it', async () => {

@@ -3,7 +3,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { buffer } from 'node:stream/consumers';
 import { isoTime } from '../../../shared/time/timestamps.ts';
 import { account } from '../template/endpoints.ts';
-import { sessionTokenOf } from '../wire/session-token.ts';
+import { sessionTokenOf, signerOf } from '../wire/session-token.ts';
 import { tag } from '../wire/xml.ts';
 import { issueIdentityToken, issuer, type RoleSession } from './identity-token.ts';
 import type { OtherProtocol } from './json-service.ts';
@@ -32,6 +32,7 @@ async function answer(state: AccountState, request: IncomingMessage, response: S
   const form = new URLSearchParams((await buffer(request)).toString());
   const action = form.get('Action');
   if (action === 'AssumeRole') return assumeRole(state, form, response);
+  if (action === 'GetCallerIdentity') return identify(request, response);
   if (action === 'EnableOutboundWebIdentityFederation') {
     state.federates = true;
     return send(response, 200, result(action, tag('IssuerIdentifier', issuer)));
@@ -42,6 +43,12 @@ async function answer(state: AccountState, request: IncomingMessage, response: S
   const issued = issueIdentityToken(form, state.sessions.get(key), state.federates);
   if ('code' in issued) return send(response, issued.status, error(issued.code, issued.message));
   send(response, 200, result(action, tag('WebIdentityToken', issued.token) + tag('Expiration', issued.expiration)));
+}
+
+function identify({ headers }: IncomingMessage, response: ServerResponse): void {
+  const arn = signerOf(headers, 'sts');
+  if (arn) send(response, 200, result('GetCallerIdentity', tag('Arn', arn) + tag('Account', account)));
+  else send(response, 403, error('InvalidClientTokenId', 'The local emulator did not issue these credentials'));
 }
 
 function assumeRole({ sessions }: AccountState, form: URLSearchParams, response: ServerResponse): void {
