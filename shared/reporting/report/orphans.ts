@@ -207,8 +207,12 @@ export function orphanDrift(
   const successor = isRecorded ? declared.possible(entry) : undefined;
   // The prune of a release leaves the objects that another line has taken.
   const other = isRecorded && entry.stack?.root.name === undefined ? declared.unknown(entry, line) : undefined;
-  const when = isRecorded ? whenToPrune(ledger, line) : 'After the apply, run';
   const isOnlyRecord = recordsDatabase(entry) && !hasDestroyCommand(entry);
+  // A prune keeps the record while a line that failed may be its new name.
+  const mustWait =
+    isOnlyRecord && lines.some(({ spec, applied, result }) => spec.command && (applied ?? result)?.problem);
+  const when =
+    isRecorded && !mustWait ? whenToPrune(ledger, line) : `After ${mustWait ? 'a successful' : 'the'} apply, run`;
   const goal = isOnlyRecord ? 'forget what it has run, unless the line will come back' : 'remove it';
   const advice = successor
     ? `Line ${successor.line} may manage the same object, so a prune keeps it. To stop managing it twice, ${forget}.`
