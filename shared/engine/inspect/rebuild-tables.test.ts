@@ -83,6 +83,13 @@ test.each<[string, Change, string, string, string]>([
     '3_c',
     'kept',
   ],
+  [
+    'ran a file under another extension',
+    [{ '1_a.cjs': '', '2_b.js': '' }, { '1_a.cjs': '', '2_b.js': 'b' }, { '1_a.js': '' }],
+    'node-pg-migrate',
+    '1_a',
+    'clear',
+  ],
   ['ran a newer file', [{ '2_b.sql': '' }, { '2_b.sql': 'b' }, { '3_c.sql': '' }], 'goose', '3', 'kept'],
   ['ran a newer file, with dbmate', [{ '2_b.sql': '' }, { '2_b.sql': 'b' }, { '3_c.sql': '' }], 'rails', '3', 'clear'],
   [

@@ -400,3 +400,13 @@ test.each([
 ])('renaming %s to %s removes the migration', (name, hidden, text) => {
   expect(conflictsAfter({ [name]: text }, { [name]: null, [hidden]: text })).toBe(`${name} was removed`);
 });
+
+test.each([
+  ['a/2_b.sql', 'b/2_c.sql', '-- migrate:up'],
+  ['b.py', '_b.py', 'revision = "b"\ndown_revision = None'],
+])('renaming %s to %s is no conflict, even over two commits', (name, other, text) => {
+  expect(conflictsAfter({ [name]: text }, { [name]: null, [other]: text })).toBe('');
+  const current = list({ [other]: text });
+  const copy = current.map((one) => ({ ...one, doubt: 'unclear' as const }));
+  expect(findConflicts(current, [...list({ [name]: text }), ...copy])).toEqual([]);
+});

@@ -38,10 +38,13 @@ export function pairMigrations<A extends RecordedMigration, B extends RecordedMi
       unpaired.delete(match);
     }
   }
-  const byText = Map.groupBy(unpaired, ({ digest, folder }) => `${digest}${folder}`);
+  const byText = Map.groupBy(unpaired, ({ digest }) => digest);
   for (const one of current) {
-    const sameText = pairs.has(one) ? [] : (byText.get(`${one.digest}${one.folder}`) ?? []);
-    const match = sameText.find((other) => unpaired.has(other) && isRenamed(one, other));
+    // In a rename over two commits, the copy has a doubt and the original has run.
+    const isOpen = !pairs.has(one) || pairs.get(one)?.doubt !== undefined;
+    const matches =
+      (isOpen && byText.get(one.digest)?.filter((other) => unpaired.has(other) && isRenamed(one, other))) || [];
+    const match = matches.find(({ folder }) => folder === one.folder) ?? matches[0];
     if (match && unpaired.delete(match)) pairs.set(one, match);
   }
   return pairs;

@@ -24,6 +24,7 @@ import {
   pairMigrations,
   pathOf,
 } from './conflicts.ts';
+import { doubtSquashed } from './django.ts';
 import { doubtParentChanges, type Histories, type ParentHistory } from './parent-changes.ts';
 import { isDefinite, type RecordedMigration } from './record.ts';
 import { allowsAnyOrder } from './tables.ts';
@@ -54,7 +55,7 @@ export interface Judgement extends Pick<HistoryCheck, 'onSameDatabase' | 'onNewD
 }
 
 export function judgeHistory(given: Situation): Judgement {
-  const situation = { ...given, ...doubtParentChanges(given) };
+  const situation = { ...given, ...doubtParentChanges({ ...given, ran: doubtSquashed(given) }) };
   const { run, ran, parent, ownDatabase, isProtected } = situation;
   const versions = judgeVersions(situation);
   const judged = { ...versions, ...judgeConflicts(situation) };
@@ -152,7 +153,7 @@ function needsCorrecting(
   return migrationsChanged(
     'refuse',
     message,
-    `Correct the files first, or the tool will fail on a new database too.${anyway}`,
+    `Correct the files first, or a new database would be wrong too.${anyway}`,
   );
 }
 
@@ -265,7 +266,11 @@ function parentConflicts({ current, ran }: Situation, { atTip, atFork }: ParentH
   const shared = current.filter((one) => inherited.has(one));
   const older = findOlder(added, shared);
   const others = added.filter((one) => !older.some(({ now }) => now === one));
-  const renumbered = findRenumbered(current, ran, atTip);
+  const renumbered = findRenumbered(
+    current,
+    ran,
+    atTip.filter((one) => !had.has(one)),
+  );
   return [...rewritten, ...squashed, ...renumbered, ...older, ...findOlder(others, atTip)];
 }
 

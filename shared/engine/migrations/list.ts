@@ -333,7 +333,9 @@ function numbered(place: Omit<Place, 'position'>): Place | undefined {
 
 function isPythonMigration(tree: SourceTree, path: string): boolean {
   const name = posix.basename(path);
-  if (/^[_.~]/.test(name)) return false;
+  // Django ignores these names, but Alembic does not.
+  if (/^[_.~]/.test(name))
+    return !/^(?:\.#|__init__)/.test(name) && knownBy(path, contentOf(tree, path)) === 'revision';
   return /^(?:\d|[0-9a-f]{6,}_)/.test(name) || /^(?:class Migration\(|down_revision\b)/m.test(contentOf(tree, path));
 }
 

@@ -5,7 +5,7 @@ import { historyKey, type MigrationRecord, type ParentQuery } from '../../model/
 import type { MigrationTool } from '../../ports/migration-history.ts';
 import { revisionsFrom, revisionsOf } from './alembic.ts';
 import { type Conflict, findOlder, pairMigrations, pathOf } from './conflicts.ts';
-import type { Migration } from './list.ts';
+import { fileOf, type Migration } from './list.ts';
 import { isDefinite, type RecordedMigration, shortDigest } from './record.ts';
 import { allowsAnyOrder, drizzleHash, drizzleTime, historyTables, toolsFor, versionsIn } from './tables.ts';
 
@@ -76,9 +76,12 @@ function orderQuery(
   { tree, current, ofParent, commands }: Sources,
   inherited: ReadonlyMap<Migration, Migration>,
 ): Pick<ParentQuery, 'ahead' | 'strict' | 'versions'> {
-  const merged = new Set(inherited.values());
+  // These tools' keys have no extension.
+  const placeOf = (one: Migration): string => fileOf(one).replace(/\.\w+$/, '');
+  const [here, there] = [new Set(current.map(placeOf)), new Set(ofParent.map(placeOf))];
+  const merged = new Set([...inherited.values(), ...ofParent.filter((one) => here.has(placeOf(one)))]);
   const definite = current.filter((one) => isDefinite(one) && !one.readers);
-  const own = definite.filter((one) => !inherited.has(one));
+  const own = definite.filter((one) => !inherited.has(one) && !there.has(placeOf(one)));
   const checksOrder = own.length > 0 && !allowsAnyOrder(commands);
   const ordered: MigrationTool[] = checksOrder ? ['goose', 'node-pg-migrate'] : [];
   const strict: MigrationTool[] = checksOrder ? ['knex', 'node-pg-migrate'] : ['knex'];

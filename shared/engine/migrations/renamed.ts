@@ -19,7 +19,7 @@ const keptPart: Readonly<Record<KnownBy, RegExp>> = {
   digits: /^(\d+)/,
 };
 
-/** Whether the tool treats two files as the same migration. They must have the same folder and digest. */
+/** Whether the tool treats two files as the same migration. They must have the same digest. */
 export function isRenamed(one: RecordedMigration, other: RecordedMigration): boolean {
   const by = one.knownBy;
   // A name such as `2_b.sql.disabled` hides the file from its tool.

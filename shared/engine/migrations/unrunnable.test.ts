@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { sourceTree } from '../../iac/checkout/tree.ts';
 import { findConflicts } from './conflicts.ts';
+import { doubtSquashed } from './django.ts';
 import { listMigrations } from './list.ts';
 import { whyUnrunnable } from './unrunnable.ts';
 
@@ -21,11 +22,30 @@ const twoHeads = { 'b.py': `${alembic['b.py']}\nedited`, 'c.py': revision('c', "
 const twoLeaves = { '2_b.py': `${django['2_b.py']}\nedited`, '2_c.py': django['2_b.py'] };
 const journal = (...tags: string[]) => JSON.stringify({ entries: tags.map((tag) => ({ tag })) });
 const drizzle = { 'meta/_journal.json': journal('0_a', '1_b'), '0_a.sql': 'a', '1_b.sql': 'b' };
+const up = '-- +goose Up\nb';
+const goose = { '2_b.sql': up };
+const squash = "  replaces = [('shop', '1_a'), ('shop', '2_b')]";
+const squashed = { ...django, '1_squashed_2.py': squash };
 
 test.each<[string, Files, Files, (string | undefined)?, string?]>([
   ['repeats goose’s number', { '2_b.sql': '-- +goose Up\nb' }, { '02_a.sql': '-- +goose Up\na' }, 'one version'],
   ['repeats it in Go', { '2_b.sql': '-- +goose Up\nb' }, { '02_a.go': 'a' }, 'one version'],
   ['repeats Supabase’s', { 'supabase/migrations/2_b.sql': 'b' }, { 'supabase/migrations/2_a.sql': 'a' }, 'one version'],
+  ['has a dash for goose', goose, { '2_b.sql': null, '2-b.sql': up }, 'positive number', 'goose up'],
+  ['hides a file from goose', goose, { '2_b.sql': null, '_2_b.sql': up }, 'positive number', 'goose up'],
+  ['hides it from a library', goose, { '2_b.sql': null, '_2_b.sql': up }, undefined, 'go run .'],
+  ['loses goose’s marker', goose, { '2_b.sql': 'b' }, 'goose Up', 'goose up'],
+  ['leaves a statement open', goose, { '2_b.sql': `${up}\n-- +goose StatementBegin` }, 'StatementEnd', 'goose up'],
+  ['keeps goose’s form', goose, { '2_b.sql': `${up};` }, undefined, 'goose up'],
+  [
+    'loses dbmate’s marker',
+    { '2.sql': '-- migrate:up\n-- migrate:down' },
+    { '2.sql': '-- migrate:up\nb' },
+    'migrate:down',
+    'dbmate up',
+  ],
+  ['edits a squashed file', squashed, { '1_a.py': 'edited' }, 'lacks the edit'],
+  ['edits its squash too', squashed, { '1_a.py': 'edited', '1_squashed_2.py': `${squash}\nedited` }],
   ['repeats Knex’s', { '2_b.js': 'b' }, { '2_a.js': 'a' }],
   ['has a stray copy', { '2_b.js': 'b' }, { '2_b copy.js': 'b' }, 'one version'],
   ['is half merged', { '1_a.sql': 'a' }, { '1_a.sql': '<<<<<<< HEAD\na' }, 'merge conflict'],
@@ -49,9 +69,10 @@ test.each<[string, Files, Files, (string | undefined)?, string?]>([
   'whether a commit can run on a new database if it %s',
   (_, before, change, why, commands = 'alembic upgrade head') => {
     const { tree, all } = commit({ ...before, ...change });
-    const causes = findConflicts(all, commit(before).all);
+    const ran = commit(before).all;
+    const causes = findConflicts(all, ran);
     expect(causes).not.toEqual([]);
-    expect(whyUnrunnable({ tree, current: all, ofParent: [], commands }, causes)).toEqual(
+    expect(whyUnrunnable({ tree, current: all, ran, ofParent: [], commands }, causes)).toEqual(
       why && expect.stringContaining(why),
     );
   },
@@ -59,5 +80,15 @@ test.each<[string, Files, Files, (string | undefined)?, string?]>([
 
 test('the parent’s revision may follow one of an installed package', () => {
   const { tree, all } = commit({ 'a.py': revision('a', "'packaged'") });
-  expect(whyUnrunnable({ tree, current: all, ofParent: all, commands: '' }, [])).toBeUndefined();
+  expect(whyUnrunnable({ tree, current: all, ran: [], ofParent: all, commands: '' }, [])).toBeUndefined();
+});
+
+test.each([
+  ['stays', squash, 0],
+  ['drops `replaces`', '', 0],
+  ['goes too', null, 2],
+])('removing the files of a recorded squash that %s', (_, text, conflicts) => {
+  const { tree, all } = commit({ '1_squashed_2.py': text });
+  const ran = commit(squashed).all.map((one) => (one.name in django ? one : { ...one, doubt: 'unclear' as const }));
+  expect(findConflicts(all, doubtSquashed({ tree, current: all, ran }))).toHaveLength(conflicts);
 });

@@ -1,11 +1,12 @@
-/** Finds mistakes that make a tool fail on a new database too, so that a rebuild would delete the data for nothing. */
+/** Finds mistakes that would leave a new database wrong too, so that a rebuild would delete the data for nothing. */
 import { alembicLinks, findLostRevision } from './alembic.ts';
 import { type Conflict, pathOf, sharedWith } from './conflicts.ts';
-import { djangoLinks, findDependant } from './django.ts';
+import { djangoLinks, findDependant, findStaleSquash } from './django.ts';
 import { findCircular, findRivalHeads } from './heads.ts';
 import { contentOf, fileOf, isOnlyInJournal, type Migration } from './list.ts';
+import { whyMalformed } from './malformed.ts';
 import type { Sources } from './parent-keys.ts';
-import { isDefinite } from './record.ts';
+import { isDefinite, type RecordedMigration } from './record.ts';
 import { numberedTools, toolsFor } from './tables.ts';
 
 /** Alembic accepts several heads with `heads` or a label. */
@@ -13,7 +14,13 @@ const wantsOneHead = /\bupgrade head(?![\w@])|\bdb upgrade *(?:$|[;&|])/m;
 
 /** Mostly ignores mistakes that involve only the parent's files, because the parent has run those. */
 export function whyUnrunnable(
-  { tree, current, ofParent, commands }: Omit<Sources, 'recorded'>,
+  {
+    tree,
+    current,
+    ran,
+    ofParent,
+    commands,
+  }: Omit<Sources, 'recorded'> & { readonly ran: readonly RecordedMigration[] },
   causes: readonly Conflict[],
 ): string | undefined {
   const all = current.filter(isDefinite);
@@ -24,7 +31,11 @@ export function whyUnrunnable(
   if (twins) return `${twins.slice(0, 2).map(pathOf).join(' and ')} have one version`;
   const unmerged = own.find((one) => /^<{7} /m.test(contentOf(tree, fileOf(one))));
   if (unmerged) return `${pathOf(unmerged)} has a merge conflict`;
-  const removed = causes.flatMap(({ is, ran }) => (is === 'removed' ? ran : []));
+  const malformed = whyMalformed({ tree, current, ofParent, commands }, ran);
+  if (malformed) return malformed;
+  const squash = findStaleSquash({ tree, current, ran }, causes, ofParent);
+  if (squash) return `Django would run ${pathOf(squash)} instead, which lacks the edit`;
+  const removed = causes.flatMap((one) => (one.is === 'removed' ? one.ran : []));
   const listed = removed.find((one) => isOnlyInJournal(tree, one));
   if (listed) return `Drizzle’s journal still lists ${pathOf(listed)}`;
   const orphan = findDependant(tree, all, removed) ?? findLostRevision(tree, own);
