@@ -408,5 +408,6 @@ test.each([
   expect(conflictsAfter({ [name]: text }, { [name]: null, [other]: text })).toBe('');
   const current = list({ [other]: text });
   const copy = current.map((one) => ({ ...one, doubt: 'unclear' as const }));
-  expect(findConflicts(current, [...list({ [name]: text }), ...copy])).toEqual([]);
+  const ran = [...list({ [name]: text }), ...copy];
+  expect([findConflicts(current, ran), findDoubts(current, ran)]).toEqual([[], []]);
 });

@@ -16,9 +16,11 @@ type Doubt =
   | Conflict
   | { readonly is: 'moved' | 'added again'; readonly ran: RecordedMigration; readonly now: Migration };
 
+const placeOf = ({ id, folder }: RecordedMigration): string => `${id}${folder}`;
+
 /** Tools know a migration by its name, so one that has moved to another folder is still the same. */
 const matchKeys: readonly ((one: RecordedMigration) => string)[] = [
-  ({ id, folder }) => `${id}${folder}`,
+  placeOf,
   ({ id, digest }) => `${id}${digest}`,
   ({ id }) => id,
 ];
@@ -87,7 +89,7 @@ function changesApp(now: Migration, ran: RecordedMigration): boolean {
 
 function findChanges(current: readonly Migration[], earlier: readonly RecordedMigration[]): Conflict[] {
   const pairs = pairMigrations(current, earlier);
-  const kept = new Set(pairs.values());
+  const kept = new Set([...current, ...pairs.values()].map(placeOf));
   const placed = current.flatMap((now) => {
     const ran = pairs.get(now);
     return hasRun(ran) ? { ...now, isUncertain: ran.isUncertain === true } : [];
@@ -99,7 +101,7 @@ function findChanges(current: readonly Migration[], earlier: readonly RecordedMi
     (now.readers ?? []).some((reader) => !hasRun(pairs.get(reader)));
   const changes: Conflict[] = [
     ...[...pairs].flatMap(([now, ran]) => (isInStep(now, ran) ? [] : { is: 'edited' as const, ran, now })),
-    ...earlier.filter((ran) => !kept.has(ran)).map((ran) => ({ is: 'removed' as const, ran })),
+    ...earlier.filter((ran) => !kept.has(placeOf(ran))).map((ran) => ({ is: 'removed' as const, ran })),
     ...findOlder(added, placed),
   ];
   if (changes.length === 0) return changes;
