@@ -64,6 +64,12 @@ export function findLostRevision(tree: SourceTree, all: readonly Migration[]): M
   return own.find((one) => predecessors(one).some((id) => !ids.has(id)));
 }
 
+/** Whether an Alembic file's id or predecessors are not literals. */
+export const hasComputedRevision = (tree: SourceTree, one: Migration): boolean =>
+  one.name.endsWith('.py') &&
+  /^down_revision\b/m.test(contentOf(tree, fileOf(one))) &&
+  !revisionIn(tree, fileOf(one))[0]?.parents;
+
 export const alembicLinks = (tree: SourceTree, all: readonly Migration[]): Linked[] =>
   all.flatMap((file) => revisionIn(tree, fileOf(file)).map(({ id, parents = [] }) => ({ file, ids: [id], parents })));
 

@@ -121,6 +121,8 @@ test.each([
 test.each([
   ['-- migrate:up', '-- migrate:down', '1_a.sql'],
   ['-- +goose Up', '-- +goose Down', '1_a.sql'],
+  ['-- +goose Up', '-- +goose Down', '1700000000000_a.sql'],
+  ['--- up migration: a', '-- Down Migration (cleans up)', '1700000000000_a.sql'],
   ['-- Up Migration', '-- Down Migration', '1700000000000_a.sql'],
 ])('an edit counts after %j, but not after %j', (up, down, name) => {
   const file = (...lines: string[]): Files => ({ [name]: lines.join('\n') });

@@ -24,9 +24,9 @@ import {
   pairMigrations,
   pathOf,
 } from './conflicts.ts';
-import { doubtSquashed } from './django.ts';
 import { doubtParentChanges, type Histories, type ParentHistory } from './parent-changes.ts';
 import { isDefinite, type RecordedMigration } from './record.ts';
+import { doubtSquashed } from './squashes.ts';
 import { allowsAnyOrder } from './tables.ts';
 import { whyUnrunnable } from './unrunnable.ts';
 
@@ -148,13 +148,9 @@ function needsCorrecting(
 ): HistoryFinding {
   const message = `Line ${line} changes its history: ${describeConflicts(conflicts)}. The database is not rebuilt, because ${mistake}.`;
   const anyway = ownDatabase
-    ? ` If your tool accepts them, run \`${recreateCommand([ownDatabase], run)}\`, which deletes the database’s data.`
+    ? ` If they are right, run \`${recreateCommand([ownDatabase], run)}\`, which deletes the database’s data.`
     : '';
-  return migrationsChanged(
-    'refuse',
-    message,
-    `Correct the files first, or a new database would be wrong too.${anyway}`,
-  );
+  return migrationsChanged('refuse', message, `Correct the files first, or a new database may be wrong too.${anyway}`);
 }
 
 function needsAllLines({ line, stranded }: Situation, conflicts: readonly Conflict[]): HistoryFinding {

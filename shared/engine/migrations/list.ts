@@ -272,10 +272,13 @@ function listFolder(tree: SourceTree, folder: string, paths: readonly string[]):
   });
 }
 
-/** The bytes as Latin-1, without what an editor or `core.autocrlf` adds. */
+/** As Latin-1. */
+export const bytesOf = (tree: SourceTree, path: string): string =>
+  Buffer.from(tree.files.get(targetOf(tree, path))?.body ?? []).toString('latin1');
+
+/** The bytes without what an editor or `core.autocrlf` adds. */
 export const contentOf = (tree: SourceTree, path: string): string =>
-  Buffer.from(tree.files.get(targetOf(tree, path))?.body ?? [])
-    .toString('latin1')
+  bytesOf(tree, path)
     .replace(/^\xEF\xBB\xBF/, '')
     .replaceAll('\r\n', '\n')
     .trimEnd();

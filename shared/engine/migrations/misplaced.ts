@@ -2,9 +2,9 @@
 
 import { posix } from 'node:path';
 import { matchPaths, type SourceTree } from '../../iac/checkout/tree.ts';
-import { contentOf, fileOf, listMigrations, type Migration } from './list.ts';
+import { contentOf, fileOf, isDjangoMigration, listMigrations, type Migration } from './list.ts';
 import { isDefinite } from './record.ts';
-import { downMarker, upMarker } from './sections.ts';
+import { downMarker, hasStatement, upMarker } from './sections.ts';
 
 /** A migration in the same folder as declared ones, which a pattern such as `db/*.js` leaves out. */
 export function findUnwatchedSibling(tree: SourceTree, files: readonly string[]): string | undefined {
@@ -72,6 +72,9 @@ export function findMisnamed(tree: SourceTree, current: readonly Migration[]): M
 export function hasOnlyDownSection(tree: SourceTree, one: Migration): boolean {
   if (!isDefinite(one) || !one.name.endsWith('.sql')) return false;
   const [up = '', down = '', ...more] = contentOf(tree, fileOf(one)).split(downMarker);
-  const hasStatement = (sql: string): boolean => sql.replace(/--.*/g, '').trim() !== '';
   return more.length === 0 && upMarker.test(up) && !upMarker.test(down) && !hasStatement(up) && hasStatement(down);
 }
+
+/** Django treats an app whose `migrations` is no regular package as one without migrations. */
+export const lacksPackage = (tree: SourceTree, one: Migration): boolean =>
+  isDefinite(one) && !tree.files.has(posix.join(one.folder, '__init__.py')) && isDjangoMigration(tree, one);

@@ -8,6 +8,7 @@ import {
   misnamedWarning,
   nestedWarning,
   resetWarning,
+  straySqlWarning,
   unlistedWarning,
   warnOfEmptyUp,
 } from './skipped.ts';
@@ -90,4 +91,14 @@ test('an edited Django router warns, and is no reason to rebuild', () => {
   };
   expect(describeConflicts(findDoubts(list('True'), list('False')))).toBe('router.py was edited');
   expect(findConflicts(list('True'), list('False'))).toEqual([]);
+});
+
+test.each([
+  ['SET a = 1;\n-- Up Migration\na;', true],
+  ['-- Up Migration\na;\n-- Down migration is not possible\nb;', true],
+  ['-- Up Migration\na;\n-- Down migration is not possible', false],
+  ['/* note */\n-- Up Migration\na;\n-- Down Migration (reverts a)\nb;', false],
+])('node-pg-migrate leaves out SQL of %j by mistake: %s', (text, warns) => {
+  const tree = sourceTree({ files: [{ path: '1700000000000_a.sql', body: Buffer.from(text) }], gaps: [] });
+  expect(straySqlWarning('migrate', tree, listMigrations(tree, tree.files.keys())) !== undefined).toBe(warns);
 });

@@ -1,6 +1,5 @@
 /** Warns about new migrations that their tool skips without an error, although the history is in order. */
 
-import { posix } from 'node:path';
 import type { Problem } from '../../errors/error.ts';
 import type { SourceTree } from '../../iac/checkout/tree.ts';
 import { type HistoryFinding, type MigrationRecord, migrationsChanged } from '../../model/ledger/migration-record.ts';
@@ -8,10 +7,10 @@ import type { CommandLine } from '../../model/op/kinds.ts';
 import { foreignText } from '../../text/foreign-text.ts';
 import { pathOf } from './conflicts.ts';
 import { findUnwatchedApp } from './django-apps.ts';
-import { findReadOutside, findUnlisted, isDjangoMigration, type Migration } from './list.ts';
-import { findMisnamed, findNested, findUnwatchedSibling, hasOnlyDownSection } from './misplaced.ts';
+import { contentOf, fileOf, findReadOutside, findUnlisted, type Migration } from './list.ts';
+import { findMisnamed, findNested, findUnwatchedSibling, hasOnlyDownSection, lacksPackage } from './misplaced.ts';
 import { newestPaths } from './path-list.ts';
-import { isDefinite } from './record.ts';
+import { hasStraySql } from './sections.ts';
 
 type Times = MigrationRecord['latestTimes'];
 
@@ -34,15 +33,12 @@ export function warnOfStaleTime(line: string, added: readonly Migration[], times
   return migrationsChanged('warn', message, hint);
 }
 
-/** Django treats an app whose `migrations` is no regular package as one without migrations. */
 export function warnOfMissingPackage(
   line: string,
   added: readonly Migration[],
   tree: SourceTree,
 ): HistoryFinding | undefined {
-  const hidden = added.find(
-    (one) => isDefinite(one) && !tree.files.has(posix.join(one.folder, '__init__.py')) && isDjangoMigration(tree, one),
-  );
+  const hidden = added.find((one) => lacksPackage(tree, one));
   if (!hidden) return undefined;
   const message = `Line ${line} may skip ${pathOf(hidden)}, because Django ignores a folder without \`__init__.py\`.`;
   return migrationsChanged('warn', message, 'Commit an empty `__init__.py` in that folder.');
@@ -88,6 +84,17 @@ export function warnOfEmptyUp(line: string, added: readonly Migration[], tree: S
   const message = `Line ${line} applies nothing from ${pathOf(empty)}, because all of its SQL is in the down section.`;
   const hint = 'Move the SQL to the up section. If the file has already run, put the SQL in a new migration instead.';
   return migrationsChanged('warn', message, hint);
+}
+
+export function straySqlWarning(line: string, tree: SourceTree, own: readonly Migration[]): Problem | undefined {
+  const file = own.find((one) => one.ifLate === 'unknown' && hasStraySql(one.name, contentOf(tree, fileOf(one))));
+  if (!file) return undefined;
+  const message = `Line ${line} may skip SQL in ${pathOf(file)}, because node-pg-migrate runs only from \`-- Up Migration\` to the first comment that starts with “down migration”.`;
+  return migrationsChanged(
+    'warn',
+    message,
+    'Move the SQL between those two, or reword the comment. If the file is released, use a new migration.',
+  ).problem;
 }
 
 /** A baseline that names its version, such as `stamp 3f6f`, hides no later migration. */

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { sourceTree } from '../../iac/checkout/tree.ts';
 import { findConflicts } from './conflicts.ts';
-import { doubtSquashed } from './django.ts';
 import { listMigrations } from './list.ts';
+import { doubtSquashed } from './squashes.ts';
 import { whyUnrunnable } from './unrunnable.ts';
 
 type Files = Record<string, string | null>;
@@ -44,7 +44,15 @@ test.each<[string, Files, Files, (string | undefined)?, string?]>([
     'migrate:down',
     'dbmate up',
   ],
-  ['edits a squashed file', squashed, { '1_a.py': 'edited' }, 'lacks the edit'],
+  ['edits a squashed file', squashed, { '1_a.py': 'edited' }, 'may lack the edit'],
+  ['adds the squash with the edit', django, { ...squashed, '1_a.py': 'edited' }, 'may lack the edit'],
+  ['has no package', django, { '1_a.py': 'from django.db import migrations' }, '__init__.py'],
+  ['computes a revision', alembic, { 'a.py': 'revision = ID\ndown_revision = None' }],
+  ['has a byte order mark', goose, { '2_b.sql': `\uFEFF${up};` }, 'byte order mark', 'goose up'],
+  ['has SQL above the marker', goose, { '2_b.sql': `SET a = 1;\n${up}` }, 'before any SQL', 'goose up'],
+  ['starts with the way down', goose, { '2_b.sql': `-- +goose Down\n${up}` }, 'Down', 'goose up'],
+  ['misspells an annotation', goose, { '2_b.sql': `-- +goose NO_TRANSACTION\n${up}` }, 'annotation', 'goose up'],
+  ['spells it right', goose, { '2_b.sql': `-- +goose NO TRANSACTION\r\n${up}` }, undefined, 'goose up'],
   ['edits its squash too', squashed, { '1_a.py': 'edited', '1_squashed_2.py': `${squash}\nedited` }],
   ['repeats Knex’s', { '2_b.js': 'b' }, { '2_a.js': 'a' }],
   ['has a stray copy', { '2_b.js': 'b' }, { '2_b copy.js': 'b' }, 'one version'],
@@ -61,7 +69,7 @@ test.each<[string, Files, Files, (string | undefined)?, string?]>([
   [
     'has a leaf and its squash',
     django,
-    { ...twoLeaves, '2_c.py': `${django['2_b.py']}\n  replaces = [('shop', '2_b')]` },
+    { '1_a.py': 'edited', '2_c.py': `${django['2_b.py']}\n  replaces = [('shop', '2_b')]` },
   ],
   ['removes a dependency', django, { '1_a.py': null }, '2_b.py depends'],
   ['squashes it', django, { '1_a.py': null, '1_all.py': "  replaces = [('shop', '1_a')]" }],
@@ -91,4 +99,11 @@ test.each([
   const { tree, all } = commit({ '1_squashed_2.py': text });
   const ran = commit(squashed).all.map((one) => (one.name in django ? one : { ...one, doubt: 'unclear' as const }));
   expect(findConflicts(all, doubtSquashed({ tree, current: all, ran }))).toHaveLength(conflicts);
+});
+
+test('a squash cannot stand in for a removed file if the parent has a part of it', () => {
+  const [{ tree, all }, ran] = [commit({ ...squashed, '2_b.py': null }), commit(django).all];
+  const why = (files: Files) =>
+    whyUnrunnable({ tree, current: all, ran, ofParent: commit(files).all, commands: '' }, findConflicts(all, ran));
+  expect([why({}), why({ '1_a.py': '' })]).toEqual([undefined, expect.stringContaining('has a part of')]);
 });

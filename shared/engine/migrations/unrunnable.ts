@@ -1,50 +1,58 @@
 /** Finds mistakes that would leave a new database wrong too, so that a rebuild would delete the data for nothing. */
-import { alembicLinks, findLostRevision } from './alembic.ts';
+import { alembicLinks, findLostRevision, hasComputedRevision } from './alembic.ts';
 import { type Conflict, pathOf, sharedWith } from './conflicts.ts';
-import { djangoLinks, findDependant, findStaleSquash } from './django.ts';
+import { djangoLinks, findDependant } from './django.ts';
 import { findCircular, findRivalHeads } from './heads.ts';
 import { contentOf, fileOf, isOnlyInJournal, type Migration } from './list.ts';
 import { whyMalformed } from './malformed.ts';
+import { lacksPackage } from './misplaced.ts';
 import type { Sources } from './parent-keys.ts';
 import { isDefinite, type RecordedMigration } from './record.ts';
+import { whySquashHides } from './squashes.ts';
 import { numberedTools, toolsFor } from './tables.ts';
 
 /** Alembic accepts several heads with `heads` or a label. */
 const wantsOneHead = /\bupgrade head(?![\w@])|\bdb upgrade *(?:$|[;&|])/m;
 
+interface Change extends Omit<Sources, 'recorded'> {
+  readonly ran: readonly RecordedMigration[];
+}
+
 /** Mostly ignores mistakes that involve only the parent's files, because the parent has run those. */
-export function whyUnrunnable(
-  {
-    tree,
-    current,
-    ran,
-    ofParent,
-    commands,
-  }: Omit<Sources, 'recorded'> & { readonly ran: readonly RecordedMigration[] },
-  causes: readonly Conflict[],
-): string | undefined {
+export function whyUnrunnable(change: Change, causes: readonly Conflict[]): string | undefined {
+  const { tree, current, ofParent } = change;
   const all = current.filter(isDefinite);
   const shared = sharedWith(all, [ofParent]);
   const own = all.filter((one) => !shared.has(one));
-  const hasOwn = (some: readonly Migration[]): boolean => some.some((one) => !shared.has(one));
-  const twins = findTwins(all).find(hasOwn);
+  const twins = findTwins(all).find((some) => some.some((one) => own.includes(one)));
   if (twins) return `${twins.slice(0, 2).map(pathOf).join(' and ')} have one version`;
   const unmerged = own.find((one) => /^<{7} /m.test(contentOf(tree, fileOf(one))));
   if (unmerged) return `${pathOf(unmerged)} has a merge conflict`;
-  const malformed = whyMalformed({ tree, current, ofParent, commands }, ran);
-  if (malformed) return malformed;
-  const squash = findStaleSquash({ tree, current, ran }, causes, ofParent);
-  if (squash) return `Django would run ${pathOf(squash)} instead, which lacks the edit`;
+  const unseen = own.find((one) => lacksPackage(tree, one));
+  if (unseen) return `Django ignores ${pathOf(unseen)} without an \`__init__.py\` in its folder`;
+  return (
+    whyMalformed(change, change.ran) ?? whySquashHides(change, causes, ofParent) ?? whyUnlinked(change, causes, own)
+  );
+}
+
+/** Mistakes in how the migrations name each other. */
+function whyUnlinked(
+  { tree, current, commands }: Change,
+  causes: readonly Conflict[],
+  own: readonly Migration[],
+): string | undefined {
+  const all = current.filter(isDefinite);
+  const hasAllIds = !all.some((one) => hasComputedRevision(tree, one));
   const removed = causes.flatMap((one) => (one.is === 'removed' ? one.ran : []));
   const listed = removed.find((one) => isOnlyInJournal(tree, one));
   if (listed) return `Drizzle’s journal still lists ${pathOf(listed)}`;
-  const orphan = findDependant(tree, all, removed) ?? findLostRevision(tree, own);
+  const orphan = findDependant(tree, all, removed) ?? findLostRevision(tree, hasAllIds ? own : []);
   if (orphan) return `${pathOf(orphan)} depends on a migration that the commit lacks`;
   const [django, alembic] = [djangoLinks(tree, all), alembicLinks(tree, current)];
   const circular = findCircular([...django, ...alembic.filter(({ file }) => isDefinite(file))]);
   if (circular) return `the predecessors of ${pathOf(circular)} form a cycle`;
-  const links = wantsOneHead.test(commands) ? [...django, ...alembic] : django;
-  const heads = findRivalHeads(links).find(hasOwn);
+  const links = hasAllIds && wantsOneHead.test(commands) ? [...django, ...alembic] : django;
+  const heads = findRivalHeads(links).find((some) => some.some((one) => own.includes(one)));
   return (
     heads && `neither of ${heads.slice(0, 2).map(pathOf).join(' and ')} follows the other, and no migration merges them`
   );

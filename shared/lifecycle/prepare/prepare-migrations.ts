@@ -11,9 +11,8 @@ import {
   pairMigrations,
   sharedWith,
 } from '../../engine/migrations/conflicts.ts';
-import { recordedSquashes } from '../../engine/migrations/django.ts';
 import type { Judgement } from '../../engine/migrations/judge.ts';
-import { declaredFiles, findUnreadable, listMigrations } from '../../engine/migrations/list.ts';
+import { declaredFiles, findUnreadable, listMigrations, type Migration } from '../../engine/migrations/list.ts';
 import { calledCommands } from '../../engine/migrations/loaded-files.ts';
 import type { Histories } from '../../engine/migrations/parent-changes.ts';
 import { packTableKeys, parentQuery } from '../../engine/migrations/parent-keys.ts';
@@ -26,11 +25,13 @@ import {
   misnamedWarning,
   nestedWarning,
   resetWarning,
+  straySqlWarning,
   unlistedWarning,
   warnOfEmptyUp,
   warnOfMissingPackage,
   warnOfStaleTime,
 } from '../../engine/migrations/skipped.ts';
+import { recordedSquashes, squashWarning } from '../../engine/migrations/squashes.ts';
 import { warnOfUndeclared } from '../../engine/migrations/undeclared.ts';
 import type { Problem } from '../../errors/error.ts';
 import { openCheckout } from '../../iac/checkout/checkout.ts';
@@ -166,6 +167,8 @@ async function checkLine(context: Context, spec: LineSpec, command: CommandLine)
       unlistedWarning(spec.id, tree, files),
       nestedWarning(spec.id, line.current),
       misnamedWarning(spec.id, tree, line.current),
+      straySqlWarning(spec.id, tree, unreleased(context, { ...earlier, current: line.current, parent })),
+      isNewCopy ? undefined : squashWarning(spec.id, { ...line, ...earlier }),
       fakedWarning(spec.id, commands),
       resetWarning(spec.id, commands),
     ].flatMap((one) => one ?? []),
@@ -173,6 +176,13 @@ async function checkLine(context: Context, spec: LineSpec, command: CommandLine)
     ...(hasNone && files.length > 0 && { gap: 'no file in `migrations` is named like a migration' }),
     ...(!ran && { gap: 'the files of its last run are unknown. Its history starts with this commit' }),
   };
+}
+
+/** A preview's own files, or the new ones of any other scope. */
+function unreleased(context: Context, { current, ran, parent }: Histories): Migration[] {
+  const released = whyNoPreview(context) ? ran : ran.filter(({ isInherited }) => isInherited);
+  const shared = sharedWith(current, [released, parent?.atTip ?? []]);
+  return current.filter((one) => !shared.has(one));
 }
 
 function withSkipped(

@@ -26,8 +26,11 @@ steps:
       sql/001_renamed.sql: *goose
       versions/a.py: null
       versions/renamed.py: *alembic
-      shop/migrations/0001_squashed.py: "class Migration(Base):\n    replaces = [('shop', '0001_a')]"
     expect: { status: complete, writes: 0, warnings: [] }
+  - push: true
+    files:
+      shop/migrations/0001_squashed.py: "class Migration(Base):\n    replaces = [('shop', '0001_a')]"
+    expect: { status: complete, writes: 0, warnings: [MIGRATIONS_CHANGED] }
   - push: true
     files: { shop/migrations/0001_squashed.py: null }
     expect: { status: complete, writes: 0, warnings: [MIGRATIONS_CHANGED] }
