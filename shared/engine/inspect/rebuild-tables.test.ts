@@ -211,6 +211,7 @@ test.each<[string, Change, string, boolean, string?]>([
   ['lacks all files after an older one', [own, { ...own, '2_b.js': '' }], 'knex 1_a', true],
   ['lacks only the last', [own, { ...own, '2_b.js': '' }], 'knex 1_a 3_c', false],
   ['is before the edited revision', [chain('old'), chain('new')], 'alembic a', true],
+  ['may be after it', [chain('revision = OLD'), chain('revision = NEW')], 'alembic c', false],
   ['is after it', [chain('old'), chain('new')], 'alembic c', false],
   ['lacks a half-applied file', edit('2_b.js'), 'knex 1_a', false, 'failed'],
   ['lacks an interrupted file', edit('2_b.js'), 'knex 1_a', true, 'unknown'],

@@ -2,6 +2,7 @@
 
 import { posix } from 'node:path';
 import type { PreviewQuery } from '../../model/ledger/migration-record.ts';
+import { hasComputedRevision } from './alembic.ts';
 import type { Conflict } from './conflicts.ts';
 import type { Migration } from './list.ts';
 import { keysBehind, keysOf, maxFiles, type Sources } from './parent-keys.ts';
@@ -16,6 +17,8 @@ export function previewQuery(sources: Sources, causes: readonly Conflict[]): Pre
     ran.isUncertain === true && (ran.isPartial === true || recordsFailure(tree, ran));
   if (causes.length > maxFiles || causes.some(hasLeftPart)) return undefined;
   const definite = current.filter((one) => isDefinite(one) && !one.readers);
+  // Alembic's table lists only the head, and a computed id hides what precedes that.
+  if (definite.some((one) => hasComputedRevision(tree, one))) return undefined;
   const files = [...new Set(causes.flatMap((one) => filesBehind(one, definite)))];
   if (files.length > maxFiles) return undefined;
   const keys = files.map((one) => keysBehind(sources, one));
