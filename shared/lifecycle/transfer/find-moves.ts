@@ -14,9 +14,10 @@ import { count } from '../../render/text/labels.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { listHeads, readHead } from '../../store/ledger/head.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
+import { readLatestReceipt } from '../../store/receipts/chain.ts';
 import { isOnBranch } from '../../store/repositories/branch-order.ts';
 import { inBatches } from '../../table/in-batches.ts';
-import { type ScopeAddress, scopeKey } from '../../table/keys.ts';
+import { type ScopeAddress, scopeKey, scopePath } from '../../table/keys.ts';
 import { shellQuote } from '../../text/shell-quote.ts';
 import type { ScopePlans } from '../prepare/scope-plans.ts';
 import { type OriginOf, originsInOwnLedger, originsInSharedLedger } from './last-plan-file.ts';
@@ -192,9 +193,17 @@ export async function leftBehindWarnings(search: MoveSearch): Promise<Problem[]>
   }));
   // A local ledger `main` is also that of a plan file that policy does not list.
   const left = counted.filter(({ plan, managed }) => managed > 0 && !mayBeShared(search, plan));
-  return left.map(({ plan, managed }) => ({
-    code: 'PLAN_LEFT_BEHIND',
-    message: `Plan ${plan} is no longer in lockkeeper.yaml, but still manages ${count(managed, 'resource')}.`,
-    hint: `Run \`lockkeeper move --all --to ${shellQuote(run.plan.name)}${flagsForPlan(run, plan)}\`. Resources that this plan does not declare then become orphans.`,
-  }));
+  return inBatches(left, async ({ plan, managed }): Promise<Problem> => {
+    const path = (await readLatestReceipt(ports.objects, scopePath(plans.address(plan))))?.plan.path;
+    const heir = path === undefined ? undefined : planAt(plans, path);
+    const move = `lockkeeper move --all --to ${shellQuote((heir ?? run.plan).name)}${flagsForPlan(run, plan)}`;
+    return {
+      code: 'PLAN_LEFT_BEHIND',
+      message: `Plan ${plan} is no longer in lockkeeper.yaml, but still manages ${count(managed, 'resource')}.`,
+      hint:
+        heir && heir.name !== run.plan.name
+          ? `Plan ${heir.name} has its file now, and its next apply takes them over. To move them sooner, run \`${move}\`.`
+          : `Run \`${move}\`. Resources that this plan does not declare then become orphans.`,
+    };
+  });
 }

@@ -3,7 +3,7 @@ rules: [I13]
 policy:
   version: 1
   plans: [{ name: main, path: release.plan.yaml }, { name: data, path: data.plan.yaml }]
-  environments:
+  environments: &environments
     production:
       approvers:
         - { github: kim, aws: "arn:aws:iam::111122223333:user/kim" }
@@ -17,6 +17,12 @@ steps:
         version: 1
         providers: { neon: { project: calm-river-12345678 }, vercel: { project: storefront, team: team_7GhJk2LmNp4QrSt6UvWx8YzA } }
         changes: [{ id: db, adapter: neon, op: branch }]
+  - policy:
+      version: 1
+      plans: [{ name: main, path: release.plan.yaml }, { name: renamed, path: data.plan.yaml }]
+      environments: *environments
+  - command: apply --pr 1 --plan release.plan.yaml
+    expect: { warnings: [{ code: PLAN_LEFT_BEHIND, hint: Plan renamed has its file }] }
   - policy:
       version: 1
       plans: [{ name: main, path: release.plan.yaml }]
