@@ -2,6 +2,7 @@
 
 import { posix } from 'node:path';
 import { foreignText } from '../../text/foreign-text.ts';
+import { journalPath } from './journal.ts';
 import { fileOf, type Migration } from './list.ts';
 import { isDefinite, type RecordedMigration, shortDigest } from './record.ts';
 import { isRenamed } from './renamed.ts';
@@ -128,7 +129,9 @@ export function findOlder(added: readonly Migration[], earlier: readonly Migrati
     const [named] = (now.precedes ?? []).flatMap((end) => earlier.filter((one) => `/${fileOf(one)}`.endsWith(end)));
     if (named) return { is: 'older' as const, ran: named, now };
     const ran = newest.map((byFolder) => byFolder.get(now.folder)).find((one) => one && now.position <= one.position);
-    return ran && now.position !== '' ? { is: 'older' as const, ran, now } : [];
+    // A time from a journal does not compare with the number in a name.
+    const isComparable = now.position !== '' && (now.knownBy === 'time') === (ran?.knownBy === 'time');
+    return ran && isComparable ? { is: 'older' as const, ran, now } : [];
   });
 }
 
@@ -159,10 +162,15 @@ export function findSameVersion(added: readonly Migration[], earlier: readonly M
   return undefined;
 }
 
+export const hasLostJournal = ({ is, ran, now }: Doubt): boolean =>
+  is === 'edited' && ran.knownBy === 'time' && isDefinite(ran) && now.knownBy === undefined;
+
 const maxShown = 3;
 
 export function describeConflicts(conflicts: readonly Doubt[]): string {
-  const texts = conflicts.slice(0, maxShown).map(({ is, ran, now }) => {
+  const texts = conflicts.slice(0, maxShown).map((one) => {
+    const { is, ran, now } = one;
+    if (hasLostJournal(one)) return `${pathOf(ran)} is no longer in ${journalPath}`;
     if (is === 'edited' && changesApp(now, ran)) return `${pathOf(ran)} was replaced by ${pathOf(now)}`;
     return is === 'older' ? `${pathOf(now)} is older than ${pathOf(ran)}` : `${pathOf(now ?? ran)} was ${is}`;
   });

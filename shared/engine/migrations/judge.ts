@@ -277,8 +277,9 @@ function findingOf(
   conflicts: readonly Conflict[],
   alternative = '',
 ): HistoryFinding {
+  const isTimed = conflicts.some(({ now }) => now?.knownBy === 'time');
   const remedy = conflicts.every(({ is }) => is === 'older')
-    ? 'Rename or generate the migration again, so that it comes last.'
+    ? `${isTimed ? 'Raise its `when` in the journal' : 'Rename'} or generate the migration again, so that it comes last.`
     : 'Restore the files, and put the change in a new migration.';
   if (action === 'warn' || isRequested(situation)) {
     const hint = `The migration tool may skip the change and leave the schema as it is. ${adviceIfRun(situation, remedy)}`;

@@ -1,13 +1,12 @@
 /** Tells migrations from the other files in their folders, and puts them in their tool's order. */
 
 import { posix } from 'node:path';
-import { z } from 'zod';
-import { orUndefined } from '../../errors/or-undefined.ts';
 import { expand } from '../../iac/checkout/file-sets.ts';
 import { matchAcrossFolders } from '../../iac/checkout/possible-paths.ts';
 import { foldersUp, resolvePath, type SourceTree } from '../../iac/checkout/tree.ts';
 import type { CommandLine } from '../../model/op/kinds.ts';
 import { importsOf } from './imports.ts';
+import { journalPath, readJournal } from './journal.ts';
 import { filesReadBy } from './read-files.ts';
 import { isDefinite, type RecordedMigration, shortDigest } from './record.ts';
 import { knownBy } from './renamed.ts';
@@ -42,8 +41,6 @@ const harmless: readonly RegExp[] = [
   /^(?:R|U[\d._]+)__/,
 ];
 const versionPrefix = /^(?:v|m|migration|version)?[-_]?(\d+(?:[._-]\d+)*)/i;
-const journalPath = 'meta/_journal.json';
-const journal = z.object({ entries: z.array(z.object({ tag: z.string(), when: z.number().optional() })).default([]) });
 
 /** The files in the line's `migrations`. A link to a file keeps its own name, which is the one that the tool sees. */
 export function declaredFiles(tree: SourceTree, { path, migrations = [] }: Declaration): string[] {
@@ -282,16 +279,6 @@ export const contentOf = (tree: SourceTree, path: string): string =>
     .replace(/^\xEF\xBB\xBF/, '')
     .replaceAll('\r\n', '\n')
     .trimEnd();
-
-export const isOnlyInJournal = (tree: SourceTree, { folder, name = '' }: RecordedMigration): boolean =>
-  !tree.files.has(posix.join(folder, name)) && readJournal(tree, posix.join(folder, journalPath))?.has(name) === true;
-
-/** Drizzle's times by file name. */
-function readJournal(tree: SourceTree, path: string): ReadonlyMap<string, number> | undefined {
-  const body = tree.files.get(path)?.body;
-  const read = body && orUndefined(() => journal.parse(JSON.parse(new TextDecoder().decode(body))));
-  return read && new Map(read.entries.map(({ tag, when }, index) => [`${tag}.sql`, when ?? index]));
-}
 
 /** Drizzle runs only what is newer than the newest that has run: https://github.com/drizzle-team/drizzle-orm/issues/5769 */
 function placeInJournal(times: ReadonlyMap<string, number>, path: string): Place | undefined {

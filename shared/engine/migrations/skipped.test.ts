@@ -5,6 +5,7 @@ import { listMigrations } from './list.ts';
 import { filesReadBy } from './read-files.ts';
 import {
   fakedWarning,
+  journalOrderWarning,
   misnamedWarning,
   nestedWarning,
   resetWarning,
@@ -101,4 +102,20 @@ test.each([
 ])('node-pg-migrate leaves out SQL of %j by mistake: %s', (text, warns) => {
   const tree = sourceTree({ files: [{ path: '1700000000000_a.sql', body: Buffer.from(text) }], gaps: [] });
   expect(straySqlWarning('migrate', tree, listMigrations(tree, tree.files.keys())) !== undefined).toBe(warns);
+});
+
+test.each([
+  ['a1 b2', undefined],
+  ['b2 a1', 'a.sql after an entry'],
+  ['a1 b2 a3', 'a.sql twice'],
+])('the journal %s is no edit, and its warning is about: %s', (order, subject) => {
+  const commit = (text: string) => {
+    const entries = text.split(' ').map(([tag, when]) => ({ tag, when }));
+    const files = Object.entries({ 'a.sql': 'a', 'b.sql': 'b', 'meta/_journal.json': JSON.stringify({ entries }) });
+    const tree = sourceTree({ files: files.map(([path, body]) => ({ path, body: Buffer.from(body) })), gaps: [] });
+    return { tree, all: listMigrations(tree, tree.files.keys()) };
+  };
+  const { tree, all } = commit(order);
+  expect(findConflicts(all, commit('a1 b2').all)).toEqual([]);
+  expect(journalOrderWarning('migrate', tree, all)?.message).toEqual(subject && expect.stringContaining(subject));
 });

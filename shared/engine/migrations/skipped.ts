@@ -7,6 +7,7 @@ import type { CommandLine } from '../../model/op/kinds.ts';
 import { foreignText } from '../../text/foreign-text.ts';
 import { pathOf } from './conflicts.ts';
 import { findUnwatchedApp } from './django-apps.ts';
+import { journalFaults } from './journal.ts';
 import { contentOf, fileOf, findReadOutside, findUnlisted, type Migration } from './list.ts';
 import { findMisnamed, findNested, findUnwatchedSibling, hasOnlyDownSection, lacksPackage } from './misplaced.ts';
 import { newestPaths } from './path-list.ts';
@@ -84,6 +85,15 @@ export function warnOfEmptyUp(line: string, added: readonly Migration[], tree: S
   const message = `Line ${line} applies nothing from ${pathOf(empty)}, because all of its SQL is in the down section.`;
   const hint = 'Move the SQL to the up section. If the file has already run, put the SQL in a new migration instead.';
   return migrationsChanged('warn', message, hint);
+}
+
+export function journalOrderWarning(line: string, tree: SourceTree, own: readonly Migration[]): Problem | undefined {
+  const fault = journalFaults(tree, own).find(({ is }) => is !== 'missing');
+  if (!fault) return undefined;
+  const message = `Line ${line} may give each database another result, because ${fault.text}.`;
+  const hint =
+    'List each file once, with a rising `when`. Only sorting the list, or dropping a second entry, leaves the database as it is. Changing a `when` rebuilds a preview, which deletes its data.';
+  return migrationsChanged('warn', message, hint).problem;
 }
 
 export function straySqlWarning(line: string, tree: SourceTree, own: readonly Migration[]): Problem | undefined {

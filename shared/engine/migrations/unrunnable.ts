@@ -1,9 +1,10 @@
 /** Finds mistakes that would leave a new database wrong too, so that a rebuild would delete the data for nothing. */
 import { alembicLinks, findLostRevision, hasComputedRevision } from './alembic.ts';
-import { type Conflict, pathOf, sharedWith } from './conflicts.ts';
+import { type Conflict, hasLostJournal, pathOf, sharedWith } from './conflicts.ts';
 import { djangoLinks, findDependant } from './django.ts';
 import { findCircular, findRivalHeads } from './heads.ts';
-import { contentOf, fileOf, isOnlyInJournal, type Migration } from './list.ts';
+import { journalFaults } from './journal.ts';
+import { contentOf, fileOf, type Migration } from './list.ts';
 import { whyMalformed } from './malformed.ts';
 import { lacksPackage } from './misplaced.ts';
 import type { Sources } from './parent-keys.ts';
@@ -44,8 +45,9 @@ function whyUnlinked(
   const all = current.filter(isDefinite);
   const hasAllIds = !all.some((one) => hasComputedRevision(tree, one));
   const removed = causes.flatMap((one) => (one.is === 'removed' ? one.ran : []));
-  const listed = removed.find((one) => isOnlyInJournal(tree, one));
-  if (listed) return `Drizzle’s journal still lists ${pathOf(listed)}`;
+  const fault = journalFaults(tree, [...own, ...removed]).find(({ is }) => is !== 'misplaced');
+  if (fault) return fault.text;
+  if (causes.some(hasLostJournal)) return 'Drizzle’s journal is missing or empty';
   const orphan = findDependant(tree, all, removed) ?? findLostRevision(tree, hasAllIds ? own : []);
   if (orphan) return `${pathOf(orphan)} depends on a migration that the commit lacks`;
   const [django, alembic] = [djangoLinks(tree, all), alembicLinks(tree, current)];

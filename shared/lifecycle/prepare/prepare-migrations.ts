@@ -21,6 +21,7 @@ import { isDefinite, packMigrations, type RecordedMigration } from '../../engine
 import { warnOfHalfApplied } from '../../engine/migrations/rollback.ts';
 import {
   fakedWarning,
+  journalOrderWarning,
   latestTimesOf,
   misnamedWarning,
   nestedWarning,
@@ -158,6 +159,7 @@ async function checkLine(context: Context, spec: LineSpec, command: CommandLine)
       ...definedFields({ preview: previewQuery(sources, causes) }),
       ranOn,
     };
+  const own = unreleased(context, { ...earlier, current: line.current, parent });
   const hasNone = ran !== undefined && ![...line.current, ...ran].some(isDefinite);
   return {
     // A mistyped folder must not erase the record.
@@ -167,7 +169,8 @@ async function checkLine(context: Context, spec: LineSpec, command: CommandLine)
       unlistedWarning(spec.id, tree, files),
       nestedWarning(spec.id, line.current),
       misnamedWarning(spec.id, tree, line.current),
-      straySqlWarning(spec.id, tree, unreleased(context, { ...earlier, current: line.current, parent })),
+      straySqlWarning(spec.id, tree, own),
+      journalOrderWarning(spec.id, tree, own),
       isNewCopy ? undefined : squashWarning(spec.id, { ...line, ...earlier }),
       fakedWarning(spec.id, commands),
       resetWarning(spec.id, commands),
