@@ -1,7 +1,7 @@
 import { type CommandContext, completeCommand } from '../../model/run/complete-commands.ts';
 import { type DriftedResource, type Row, rowState } from '../../store/dashboard/row.ts';
 import { shellQuote } from '../../text/shell-quote.ts';
-import { code } from '../text/escape.ts';
+import { code, message } from '../text/escape.ts';
 import { countOf } from '../text/group-changes.ts';
 import { count, formatUtc } from '../text/labels.ts';
 import type { CommandTarget } from './dashboard-data.ts';
@@ -63,9 +63,11 @@ export function contextOfRow(
 
 /** Notes shown under a row's name, such as a failed run or orphans. */
 export function notesOf(row: Row, at: CommandTarget): string[] {
-  const { lastFailed, check, drift, pending, orphans, repaired, applied } = row;
+  const { lastFailed, check, drift, pending, orphans, repaired, applied, migrations } = row;
   const state = rowState(row);
   const notes: string[] = [];
+  if (migrations && [pending?.digest, drift?.digest].includes(migrations.digest))
+    notes.push(`⚠️ ${code('MIGRATIONS_CHANGED')}: ${message(migrations.text)} The migration tool may skip the change.`);
   if (row.unsure && (state === 'pending' || state === 'drift'))
     notes.push(
       '❔ Not fully scanned since the last run, so this list may be incomplete. Select **Rescan all** to update it.',

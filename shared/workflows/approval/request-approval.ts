@@ -12,6 +12,7 @@ import { dashboardRequestOf } from '../../model/run/purpose.ts';
 import { isDashboardRun, isRechecking, type Run } from '../../model/run/run.ts';
 import { changedRun } from '../../model/run/run-change.ts';
 import type { RunLine } from '../../model/run/run-line.ts';
+import { showUnseenWarning } from '../../reporting/dashboard/migration-warning.ts';
 import { recordPlanOnDashboard } from '../../reporting/dashboard/record-plan.ts';
 import { publish } from '../../reporting/publish/publish.ts';
 import { buildAndStorePlan } from '../../reporting/report/build-plan-document.ts';
@@ -62,6 +63,8 @@ export async function finishPlanning(ports: Ports, run: Run, planned: readonly R
   const dashboardCheck = dashboardRequest && (await compareWithRequested(ports, dashboardRequest, plan.document));
   if (dashboardCheck && 'stale' in dashboardCheck)
     return closeEarly(ports, run, 'stale', dashboardCheck.stale.message, dashboardCheck.stale);
+  const unseen = await showUnseenWarning(ports, run, lines);
+  if (unseen) return closeEarly(ports, run, 'stale', unseen.message, unseen);
   if (!isRechecking(run)) return requestApproval(ports, run, lines, plan, dashboardCheck?.left);
   const rechecked = await evaluateRecheck(ports, run, plan.document, plan.digest);
   if (rechecked === undefined) return;
