@@ -10,6 +10,9 @@ export type MigrationTool =
   | 'rails'
   | 'supabase';
 
+/** Their rows have only a number, which another file or another app's table can have too. */
+export const numberedTools: readonly MigrationTool[] = ['goose', 'rails', 'supabase'];
+
 export interface TableRows {
   readonly tool: MigrationTool;
   /** Quoted for SQL. */

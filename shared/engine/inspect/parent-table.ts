@@ -3,9 +3,9 @@
 import { databaseAddress, databasesIn } from '../../model/op/database.ts';
 import type { Outputs } from '../../model/op/resource.ts';
 import type { TableRows } from '../../ports/migration-history.ts';
-import { whyUseless } from '../migrations/useless-copy.ts';
 import type { InspectContext } from './context.ts';
 import { recreateCommand } from './recreate-advice.ts';
+import { whyUseless } from './useless-copy.ts';
 
 /** With `unread`, the git branch decides. `unasked` is for a simulation, or a rebuild that a person requested. */
 export type ParentAnswer =

@@ -98,9 +98,6 @@ export function toolsFor({ folder, name = '', knownBy }: RecordedMigration): rea
   return toolsByPath.find(([form]) => form.test(posix.join(folder, name)))?.[1] ?? [];
 }
 
-/** Their rows have only a number, which another file or another app's table can have too. */
-export const numberedTools: readonly MigrationTool[] = ['goose', 'rails', 'supabase'];
-
 /** Whether the commands tell their tool to run an older migration after a newer one. */
 export const allowsAnyOrder = (commands: string): boolean =>
   /-allow-missing(?!=false)|--no-check-order|--check-order[ =]false|--include-all(?!=false)/.test(

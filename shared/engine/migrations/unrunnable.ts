@@ -1,4 +1,6 @@
 /** Finds mistakes that would leave a new database wrong too, so that a rebuild would delete the data for nothing. */
+
+import { numberedTools } from '../../ports/migration-history.ts';
 import { alembicLinks, findLostRevision, hasComputedRevision } from './alembic.ts';
 import { type Conflict, hasLostJournal, pathOf, sharedWith } from './conflicts.ts';
 import { djangoLinks, findDependant } from './django.ts';
@@ -10,7 +12,7 @@ import { lacksPackage } from './misplaced.ts';
 import type { Sources } from './parent-keys.ts';
 import { isDefinite, type RecordedMigration } from './record.ts';
 import { whySquashHides } from './squashes.ts';
-import { numberedTools, toolsFor } from './tables.ts';
+import { toolsFor } from './tables.ts';
 
 /** Alembic accepts several heads with `heads` or a label. */
 const wantsOneHead = /\bupgrade head(?![\w@])|\bdb upgrade *(?:$|[;&|])/m;

@@ -1,8 +1,7 @@
 /** Tells from the migration tables whether a new copy of the parent would be just as wrong, or make the tool fail. Pure. */
 
 import { historyKey, historyRows, type ParentQuery } from '../../model/ledger/migration-record.ts';
-import type { TableRows } from '../../ports/migration-history.ts';
-import { numberedTools } from './tables.ts';
+import { numberedTools, type TableRows } from '../../ports/migration-history.ts';
 
 interface Tables {
   readonly parent: readonly TableRows[];
