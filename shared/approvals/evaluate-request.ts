@@ -30,7 +30,7 @@ import { evaluateUnprotected } from './window-gate.ts';
 const keepHint = 'To remove it, first edit the rule on the default branch.';
 
 const restartAdvice = (run: Run): string =>
-  `Ask another approver. If there is none, have the commit’s author start the ${traitsOf(run).word} again.`;
+  `Ask another approver. If the only other one wrote the commit, have them start the ${traitsOf(run).word} again. If there is none, release a revert instead.`;
 
 /**
  * Evaluates the run's plan against the rules, and its decisions against the currently eligible approvers. Logs each ignored decision once.

@@ -1,6 +1,8 @@
 /** A migration tool skips the files that it has run, so whatever made the line due does not reach those. */
 
+import type { Problem } from '../../errors/error.ts';
 import { migrationsChanged } from '../../model/ledger/migration-record.ts';
+import { hasPurpose } from '../../model/run/purpose.ts';
 import type { LineResult } from '../../model/run/run-line.ts';
 import { listed } from '../../text/quoted.ts';
 import { hasRun, pairMigrations } from '../migrations/conflicts.ts';
@@ -10,19 +12,31 @@ import type { CommandEvaluation } from './evaluate.ts';
 import type { CommandContext } from './inputs.ts';
 import { isNewDatabase } from './new-database.ts';
 
+/** A migration can read the value of `-x`. */
+const alembicArgument = / -x *["']?\w+=/;
+
+const rollbackWarning = (line: string): Problem =>
+  migrationsChanged(
+    'warn',
+    `Line ${line} only runs the earlier commit’s command. Newer migrations stay applied, unless that command undoes them.`,
+    'To undo one, release a new migration that reverses it.',
+  ).problem;
+
 /** What to say about a due line whose database has run migrations before. */
 export function repeatedRun(
   job: CommandContext,
   evaluation: CommandEvaluation,
 ): Pick<LineResult, 'notes' | 'warnings'> {
-  const { inputs, last } = evaluation;
+  const { command, inputs, last } = evaluation;
+  if (command.migrations && hasPurpose(job.run, 'rollback')) return { warnings: [rollbackWarning(job.line.spec.id)] };
   if (!inputs.migrations || !last?.migrations || last.outcome !== 'succeeded' || isNewDatabase(evaluation, last))
     return {};
   const current = unpackMigrations(inputs.migrations).filter(isDefinite);
   const known = pairMigrations(current, unpackMigrations(last.migrations));
   const ran = current.filter((one) => hasRun(known.get(one)));
   if (ran.length === 0) return {};
-  const variables = editedVariables(job, evaluation, last);
+  const hasNewArgument = inputs.definition !== last.definition && alembicArgument.test([command.run].flat().join(' '));
+  const variables = [...editedVariables(job, evaluation, last), ...(hasNewArgument ? ['its command'] : [])];
   const message = `Line ${job.line.spec.id} changes ${listed(variables, 'and')}, which does not affect the migrations that have already run.`;
   const { problem } = migrationsChanged('warn', message, 'If one of them uses it, put the change in a new migration.');
   return {
