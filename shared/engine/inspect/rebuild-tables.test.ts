@@ -162,6 +162,11 @@ test.each<[string, Change, string, string, string]>([
   expect(await ask(change, (url) => tables(url.includes('preview') ? preview : parent))).toMatchObject({ is });
 });
 
+test('a name that two tables list may be another app’s', async () => {
+  const read = (url: string) => tables(url.includes('preview') ? 'knex 1_a, knex.own 1_a' : 'knex 1_a');
+  expect(await ask(edit('1_a.js'), read)).toEqual({ is: 'kept', why: expect.stringContaining('another app’s') });
+});
+
 const failing = (code?: string) => () => Promise.reject(Object.assign(new Error('CANARY'), { code }));
 
 test.each([

@@ -25,8 +25,10 @@ export function whyUseless(tables: Tables, query: ParentQuery, recreate: string)
       `a migration table of its parent already has the number of ${ran.path}. If a merged migration took that number, renumber yours.` +
       ` If the table is another app’s, run \`${recreate}\`, which deletes the data. Otherwise the parent has run this file`
     );
-  if (ran) return `its parent’s migration table already has an entry for ${ran.path}`;
   const own = ownTables(tables, query);
+  if (ran && own.length > 1)
+    return `one of its parent’s migration tables has the name of ${ran.path}. If that table is another app’s, run \`${recreate}\`, which deletes the data`;
+  if (ran) return `its parent’s migration table already has an entry for ${ran.path}`;
   const lacksFile = own.some((one) => strict?.tools.includes(one.tool) && hasUnknown(one, strict.known));
   if (lacksFile || ahead.some((key) => rows.has(key)) || allAhead(own, 'goose', versions))
     return (

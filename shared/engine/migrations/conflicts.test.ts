@@ -9,6 +9,7 @@ import { declaredFiles, findUnreadable, listMigrations } from './list.ts';
 import { doubtParentChanges } from './parent-changes.ts';
 import { isDefinite, packMigrations, shortDigest, unpackMigrations } from './record.ts';
 import { unlistedWarning } from './skipped.ts';
+import { orderWarning } from './unclear-order.ts';
 import { standingWarning, withUnrecorded } from './unrecorded.ts';
 
 type Files = Record<string, string | null>;
@@ -412,4 +413,36 @@ test.each([
   const copy = current.map((one) => ({ ...one, doubt: 'unclear' as const }));
   const ran = [...list({ [name]: text }), ...copy];
   expect([findConflicts(current, ran), findDoubts(current, ran)]).toEqual([[], []]);
+});
+
+test.each([
+  ['20260201120000_a.js', '20260301_b.js', 'exports.up = run'],
+  ['20260301120000_a.sql', '20260301_b.sql', '-- migrate:up'],
+  ['20260201120000_a/migration.sql', '20260301_b/migration.sql', ''],
+  ['supabase/migrations/20260201120000_a.sql', 'supabase/migrations/20260301_b.sql', ''],
+  ['20260301_a.sql', '20260201120000_b.sql', '-- +goose Up'],
+])('the tool runs %s before %s', (first, second, text) => {
+  expect(conflictsAfter({ [first]: text }, { [second]: text })).toBe('');
+  expect(conflictsAfter({ [second]: text }, { [first]: text })).toBe(`${first} is older than ${second}`);
+});
+
+test.each([
+  ['9_a.js', '10_b.js', 'as text'],
+  ['10_a.js', '9_b.js', 'as text'],
+  ['b.js', 'a.js', 'which has run'],
+  ['09_a.js', '10_b.js', undefined],
+  ['a/2_a.js', 'b/1_b.js', 'which has run'],
+  ['a/1_a.js', 'b/2_b.js', undefined],
+])('after %s, a new %s keeps the data, and the warning says: %s', (first, second, says) => {
+  const [ran, current] = [list({ [first]: 'exports.up = a' }), list(filled([first, second], 'exports.up = a'))];
+  expect(findConflicts(current, ran)).toEqual([]);
+  expect(orderWarning('migrate', current, ran)?.message).toEqual(says && expect.stringContaining(says));
+});
+
+test('a change to Knex’s order of folders is a doubt', () => {
+  const listWith = (order: string) =>
+    listMigrations(treeOf({ 'a/1_a.js': '', 'knexfile.js': `sortDirsSeparately ${order}` }), ['a/1_a.js'], {
+      path: '.',
+    });
+  expect(describeConflicts(findDoubts(listWith('b a'), listWith('a b')))).toBe('knexfile.js was edited');
 });

@@ -131,7 +131,7 @@ export function findOlder(added: readonly Migration[], earlier: readonly Migrati
     const ran = newest.map((byFolder) => byFolder.get(now.folder)).find((one) => one && now.position <= one.position);
     // A time from a journal does not compare with the number in a name.
     const isComparable = now.position !== '' && (now.knownBy === 'time') === (ran?.knownBy === 'time');
-    return ran && isComparable ? { is: 'older' as const, ran, now } : [];
+    return ran && isComparable && !(now.sortsAsText && now.name > ran.name) ? { is: 'older' as const, ran, now } : [];
   });
 }
 

@@ -7,6 +7,7 @@ import { foldersUp, resolvePath, type SourceTree } from '../../iac/checkout/tree
 import type { CommandLine } from '../../model/op/kinds.ts';
 import { importsOf } from './imports.ts';
 import { journalPath, readJournal } from './journal.ts';
+import { inToolOrder, sortable } from './order.ts';
 import { filesReadBy } from './read-files.ts';
 import { isDefinite, type RecordedMigration, shortDigest } from './record.ts';
 import { knownBy } from './renamed.ts';
@@ -18,6 +19,8 @@ export interface Migration extends RecordedMigration {
   readonly position: string;
   /** What its tool does with it on a database that has run a newer one. Plain SQL does not tell the tool. */
   readonly ifLate: 'runs' | 'skipped' | 'unknown';
+  /** Its tool sorts names as text. `position` follows that only for dates, so that a `10` after a `9` deletes no data. */
+  readonly sortsAsText?: true;
   /** Django's `run_before`, as the ends of paths. */
   readonly precedes?: readonly string[];
   /** With its down section, as older records have it. */
@@ -105,7 +108,7 @@ export function listMigrations(tree: SourceTree, paths: Iterable<string>, line?:
   const all = [...paths].filter((path) => mayBeApplied(tree, path));
   const candidates = all.filter((path) => code.test(path) && !oftenIgnored.test(posix.basename(path)));
   const named = [...Map.groupBy(candidates, (path) => posix.dirname(path))].flatMap(([folder, files]) =>
-    withEpochTimes(withoutCompanions(tree, listFolder(tree, folder, files))),
+    inToolOrder(withoutCompanions(tree, listFolder(tree, folder, files)), (one) => isKnexScript(tree, one)),
   );
   const placed = doubtOutlying(named, new Set(line && namedFolders(tree, line)));
   const read = listReadFiles(tree, placed.filter(isDefinite), candidates);
@@ -153,20 +156,6 @@ function withoutCompanions(tree: SourceTree, own: Migration[]): Migration[] {
   if (others.some((one) => exportsUp(tree, fileOf(one)))) return others;
   const isLoose = (one: Migration): boolean => /\.(?:[cm]?[jt]s|sh|py|rb)$/.test(one.name) && !has(one, /\byoyo\b/);
   return own.filter((one) => !isLoose(one));
-}
-
-const utcPrefix = /^(\d{4})(\d\d)(\d\d)(\d\d)(\d\d)(\d\d)(\d{3})_.*/;
-
-/** node-pg-migrate sorts its UTC names among its epoch names by time. Another form of time shows another tool. */
-function withEpochTimes(own: Migration[]): Migration[] {
-  if (own.some(({ name, ifLate }) => ifLate === 'skipped' || /^2\d{12,15}\D/.test(name))) return own;
-  const timeOf = ({ name }: Migration): number => Date.parse(name.replace(utcPrefix, '$1-$2-$3T$4:$5:$6.$7Z'));
-  if (own.some((one) => utcPrefix.test(one.name) && !(timeOf(one) > 0))) return own;
-  return own.map((one) =>
-    one.position !== '' && utcPrefix.test(one.name)
-      ? { ...one, position: `${sortable(String(timeOf(one)))} ${one.name}` }
-      : one,
-  );
 }
 
 export const isDjangoMigration = (tree: SourceTree, one: Migration): boolean =>
@@ -227,7 +216,7 @@ function listImported(
       reached.set(next, (reached.get(next) ?? []).concat(reader ?? []));
     }
   }
-  for (const path of routersOf(tree, root, migrations)) reached.set(path, []);
+  for (const path of [...routersOf(tree, root, migrations), ...folderOrdersOf(tree, root)]) reached.set(path, []);
   return [...reached]
     .filter(([path]) => !own.has(path))
     .map(([path, readers]) => {
@@ -250,6 +239,12 @@ function routersOf(tree: SourceTree, root: string, migrations: readonly Migratio
     .filter((path) => path.endsWith('.py') && (root === '.' || path.startsWith(`${root}/`)))
     .filter((path) => !/(?:^|\/)tests?[/_.]/.test(path) && contentOf(tree, path).includes('def allow_migrate('));
 }
+
+/** With `sortDirsSeparately`, Knex runs the folders in the order of its settings. */
+const folderOrdersOf = (tree: SourceTree, root: string): string[] =>
+  [...tree.files.keys()]
+    .filter((path) => posix.basename(path).startsWith('knexfile.') && (root === '.' || path.startsWith(`${root}/`)))
+    .filter((path) => contentOf(tree, path).includes('sortDirsSeparately'));
 
 function listFolder(tree: SourceTree, folder: string, paths: readonly string[]): Migration[] {
   const times = readJournal(tree, posix.join(folder, journalPath));
@@ -314,6 +309,10 @@ const upExports: readonly RegExp[] = [
 const exportsUp = (tree: SourceTree, path: string): boolean =>
   script.test(path) && upExports.some((form) => form.test(contentOf(tree, path)));
 
+/** Or Sequelize's. node-pg-migrate's scripts export `up` too. */
+const isKnexScript = (tree: SourceTree, one: Migration): boolean =>
+  !nodePgMigrateName.test(one.name) && exportsUp(tree, fileOf(one)) && !/\bpgm\b/.test(contentOf(tree, fileOf(one)));
+
 function numbered(place: Omit<Place, 'position'>): Place | undefined {
   const version = versionPrefix.exec(place.name)?.[1];
   if (version !== undefined) return { ...place, position: `${sortable(version)} ${place.name}` };
@@ -338,9 +337,3 @@ export function djangoReferences(tree: SourceTree, path: string, attribute: stri
 
 const runBefore = (tree: SourceTree, path: string): string[] =>
   djangoReferences(tree, path, 'run_before').map(([app, name]) => `/${app}/migrations/${name}.py`);
-
-const sortable = (version: string): string =>
-  version
-    .split(/\D/)
-    .map((part) => part.padStart(24, '0'))
-    .join('.');

@@ -13,6 +13,7 @@ import type { Sources } from './parent-keys.ts';
 import { isDefinite, type RecordedMigration } from './record.ts';
 import { whySquashHides } from './squashes.ts';
 import { toolsFor } from './tables.ts';
+import { whyUnpadded } from './unclear-order.ts';
 
 /** Alembic accepts several heads with `heads` or a label. */
 const wantsOneHead = /\bupgrade head(?![\w@])|\bdb upgrade *(?:$|[;&|])/m;
@@ -34,7 +35,10 @@ export function whyUnrunnable(change: Change, causes: readonly Conflict[]): stri
   const unseen = own.find((one) => lacksPackage(tree, one));
   if (unseen) return `Django ignores ${pathOf(unseen)} without an \`__init__.py\` in its folder`;
   return (
-    whyMalformed(change, change.ran) ?? whySquashHides(change, causes, ofParent) ?? whyUnlinked(change, causes, own)
+    whyUnpadded(own) ??
+    whyMalformed(change, change.ran) ??
+    whySquashHides(change, causes, ofParent) ??
+    whyUnlinked(change, causes, own)
   );
 }
 

@@ -33,6 +33,7 @@ import {
   warnOfStaleTime,
 } from '../../engine/migrations/skipped.ts';
 import { recordedSquashes, squashWarning } from '../../engine/migrations/squashes.ts';
+import { orderWarning } from '../../engine/migrations/unclear-order.ts';
 import { warnOfUndeclared } from '../../engine/migrations/undeclared.ts';
 import type { Problem } from '../../errors/error.ts';
 import { openCheckout } from '../../iac/checkout/checkout.ts';
@@ -169,6 +170,7 @@ async function checkLine(context: Context, spec: LineSpec, command: CommandLine)
       unlistedWarning(spec.id, tree, files),
       nestedWarning(spec.id, line.current),
       misnamedWarning(spec.id, tree, line.current),
+      orderWarning(spec.id, own, isNewCopy ? [] : earlier.ran),
       straySqlWarning(spec.id, tree, own),
       journalOrderWarning(spec.id, tree, own),
       isNewCopy ? undefined : squashWarning(spec.id, { ...line, ...earlier }),
