@@ -36,14 +36,15 @@ export function repeatedRun(
   const ran = current.filter((one) => hasRun(known.get(one)));
   if (ran.length === 0) return {};
   const hasNewArgument = inputs.definition !== last.definition && alembicArgument.test([command.run].flat().join(' '));
-  const variables = [...editedVariables(job, evaluation, last), ...(hasNewArgument ? ['its command'] : [])];
-  const message = `Line ${job.line.spec.id} changes ${listed(variables, 'and')}, which does not affect the migrations that have already run.`;
+  const variables = editedVariables(job, evaluation, last);
+  const what = variables.length > 0 ? listed(variables, 'and') : 'its command';
+  const message = `Line ${job.line.spec.id} changes ${what}, which does not affect the migrations that have already run.`;
   const { problem } = migrationsChanged('warn', message, 'If one of them uses it, put the change in a new migration.');
   return {
     ...(ran.length === current.length &&
       !evaluation.finding && {
         notes: { history: 'no file in `migrations` is new, and the tool skips those that it has run' },
       }),
-    ...(variables.length > 0 && { warnings: [problem] }),
+    ...((variables.length > 0 || hasNewArgument) && { warnings: [problem] }),
   };
 }

@@ -5,8 +5,9 @@ policy:
   environments:
     preview: { commands: {} }
 plan:
-  - { id: db, adapter: neon, op: branch }
-  - id: migrate
+  - &db { id: db, adapter: neon, op: branch }
+  - &migrate
+    id: migrate
     adapter: command
     op: run
     run: ./migrate
@@ -51,6 +52,9 @@ steps:
   - push: true
     files: { sql/2_again.sql: "-- +goose Up\nSELECT 2;" }
     expect: { status: complete, lines: { db: applied } }
+  - push: true
+    plan: [*db, { <<: *migrate, run: ./migrate -x data=true }]
+    expect: { writes: 0, warnings: [{ code: MIGRATIONS_CHANGED, says: changes its command }] }
   # The parent has run this one, whatever it is called now.
   - { main: true, files: { versions/z.py: &merged "revision = 'z'\ndown_revision = None" } }
   - { open: other, expect: { status: complete } }
