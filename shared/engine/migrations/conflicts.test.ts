@@ -426,17 +426,22 @@ test.each([
   expect(conflictsAfter({ [second]: text }, { [first]: text })).toBe(`${first} is older than ${second}`);
 });
 
-test.each([
+test.each<[string, string, string | undefined, string?]>([
   ['9_a.js', '10_b.js', 'as text'],
+  ['9_a.js', '10_b.js', undefined, 'node-pg-migrate up'],
+  ['20260301_9_a.js', '20260301_10_b.js', 'as text'],
+  ['a/2_a.sql', 'b/1_b.sql', 'which has run'],
   ['10_a.js', '9_b.js', 'as text'],
   ['b.js', 'a.js', 'which has run'],
   ['09_a.js', '10_b.js', undefined],
   ['a/2_a.js', 'b/1_b.js', 'which has run'],
   ['a/1_a.js', 'b/2_b.js', undefined],
-])('after %s, a new %s keeps the data, and the warning says: %s', (first, second, says) => {
+])('after %s, a new %s keeps the data, and the warning says: %s', (first, second, says, commands = '') => {
   const [ran, current] = [list({ [first]: 'exports.up = a' }), list(filled([first, second], 'exports.up = a'))];
   expect(findConflicts(current, ran)).toEqual([]);
-  expect(orderWarning('migrate', current, ran)?.message).toEqual(says && expect.stringContaining(says));
+  expect(orderWarning('migrate', { current, own: current, ran, commands })?.message).toEqual(
+    says && expect.stringContaining(says),
+  );
 });
 
 test('a change to Knex’s order of folders is a doubt', () => {

@@ -13,7 +13,7 @@ export const sortable = (version: string): string =>
     .map((part) => part.padStart(24, '0'))
     .join('.');
 
-const datePrefix = /^((?:19|20)\d{6})((?:\d|[._-]\d)*\D)/;
+const datePrefix = /^((?:19|20)\d{6})(\d*\D)(.*)/;
 
 /** dbmate, Prisma, Supabase and Knex sort as text, so `20260301_b` follows `20260201120000_a`. */
 export function inToolOrder<M extends Placed>(own: M[], isKnexScript: (one: M) => boolean): M[] {
@@ -24,8 +24,12 @@ export function inToolOrder<M extends Placed>(own: M[], isKnexScript: (one: M) =
   if (!own.some(sortsAsText)) return withEpochTimes(own);
   const hasOnlyDates = own.every(({ name }) => datePrefix.test(name) || !/^\d{9}/.test(name));
   return own.map((one) => {
-    const [, day, rest] = (hasOnlyDates && datePrefix.exec(one.name)) || [];
-    return { ...one, sortsAsText: true, ...(day && { position: `${sortable(day)}${rest} ${one.name}` }) };
+    const [, day, time, rest = ''] = (hasOnlyDates && datePrefix.exec(one.name)) || [];
+    return {
+      ...one,
+      sortsAsText: true,
+      ...(day && { position: `${sortable(day)}${time} ${rest.replace(/\d+/g, sortable)}` }),
+    };
   });
 }
 

@@ -5,12 +5,12 @@ import { hasRun, pairMigrations, pathOf } from './conflicts.ts';
 import type { Migration } from './list.ts';
 import { isDefinite, type RecordedMigration } from './record.ts';
 
-const byName = (all: readonly Migration[]): Migration[] => all.filter((one) => isDefinite(one) && one.sortsAsText);
-
 /** Says that a tool which sorts as text runs `10` before `9`. @param own oldest first. */
-export function whyUnpadded(own: readonly Migration[]): string | undefined {
+export function whyUnpadded(own: readonly Migration[], commands: string): string | undefined {
+  // Its scripts can look like Knex's.
+  if (commands.includes('node-pg-migrate')) return undefined;
   const last = new Map<string, Migration>();
-  for (const one of byName(own).filter(({ position }) => position !== '')) {
+  for (const one of own.filter((one) => one.sortsAsText && one.position !== '')) {
     const before = last.get(one.folder);
     if (before && one.name < before.name)
       return `the tool sorts names as text, and runs ${pathOf(one)} before ${pathOf(before)}`;
@@ -20,24 +20,33 @@ export function whyUnpadded(own: readonly Migration[]): string | undefined {
 }
 
 /** A new file's place is unclear without a number, or across folders, because a line may run its tool once for each. */
-function whyInterleaved(own: readonly Migration[], ran: readonly RecordedMigration[]): string | undefined {
-  const known = pairMigrations(own, ran);
-  const applied = byName(own).filter((one) => hasRun(known.get(one)));
-  for (const one of byName(own).filter((one) => !known.has(one))) {
-    const later = applied.find(
-      (other) => (other.folder !== one.folder || !other.position || !one.position) && other.name > one.name,
-    );
+function mayPrecede(one: Migration, other: Migration): boolean {
+  const isApart = one.folder !== other.folder;
+  if (one.sortsAsText && other.sortsAsText)
+    return (isApart || !one.position || !other.position) && one.name < other.name;
+  return isApart && one.knownBy !== 'time' && one.position !== '' && one.position < other.position;
+}
+
+interface Change {
+  readonly current: readonly Migration[];
+  /** Those of `current` that are not released. */
+  readonly own: readonly Migration[];
+  readonly ran: readonly RecordedMigration[];
+  readonly commands: string;
+}
+
+function whyInterleaved({ current, own, ran }: Change): string | undefined {
+  const known = pairMigrations(current, ran);
+  const applied = own.filter((one) => isDefinite(one) && hasRun(known.get(one)));
+  for (const one of current.filter((one) => isDefinite(one) && !known.has(one))) {
+    const later = applied.find((other) => mayPrecede(one, other));
     if (later) return `${pathOf(one)} sorts before ${pathOf(later)}, which has run`;
   }
   return undefined;
 }
 
-export function orderWarning(
-  line: string,
-  own: readonly Migration[],
-  ran: readonly RecordedMigration[],
-): Problem | undefined {
-  const why = whyUnpadded(own) ?? whyInterleaved(own, ran);
+export function orderWarning(line: string, change: Change): Problem | undefined {
+  const why = whyUnpadded(change.own, change.commands) ?? whyInterleaved(change);
   if (!why) return undefined;
   const message = `Line ${line} may run its migrations in another order on a new database, because ${why}.`;
   const hint =

@@ -35,7 +35,7 @@ export function whyUnrunnable(change: Change, causes: readonly Conflict[]): stri
   const unseen = own.find((one) => lacksPackage(tree, one));
   if (unseen) return `Django ignores ${pathOf(unseen)} without an \`__init__.py\` in its folder`;
   return (
-    whyUnpadded(own) ??
+    whyUnpadded(own, change.commands) ??
     whyMalformed(change, change.ran) ??
     whySquashHides(change, causes, ofParent) ??
     whyUnlinked(change, causes, own)

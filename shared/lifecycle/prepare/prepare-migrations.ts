@@ -170,7 +170,7 @@ async function checkLine(context: Context, spec: LineSpec, command: CommandLine)
       unlistedWarning(spec.id, tree, files),
       nestedWarning(spec.id, line.current),
       misnamedWarning(spec.id, tree, line.current),
-      orderWarning(spec.id, own, isNewCopy ? [] : earlier.ran),
+      orderWarning(spec.id, { ...line, own, ran: isNewCopy ? [] : earlier.ran }),
       straySqlWarning(spec.id, tree, own),
       journalOrderWarning(spec.id, tree, own),
       isNewCopy ? undefined : squashWarning(spec.id, { ...line, ...earlier }),
