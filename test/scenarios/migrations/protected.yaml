@@ -36,6 +36,9 @@ steps:
   - { main: true, files: { sql/3_c.sql: c }, expect: { status: complete, warnings: [] } }
   - { main: true, files: { sql/2_b.sql: corrected }, expect: { status: awaiting, card: was added again } }
   - { command: approve $digest, as: robin }
-  - { command: rollback --env production --to $commit1 --include migrate, expect: { status: awaiting, card: stay applied } }
+  - {
+      command: rollback --env production --to $commit1 --include migrate,
+      expect: { status: awaiting, card: stay applied },
+    }
   - { command: approve $digest, as: robin, expect: { status: complete, writes: 0, ran: ["~migrate"] } }
   - { main: true, files: { sql/2_b.sql: again }, expect: { status: awaiting, card: was edited } }
