@@ -3,6 +3,7 @@ import { sourceTree } from '../../iac/checkout/tree.ts';
 import type { CommandEntry } from '../../model/ledger/command-entry.ts';
 import type { CommandLine } from '../../model/op/kinds.ts';
 import type { Run } from '../../model/run/run.ts';
+import { doubtAlternatives } from './alternatives.ts';
 import { describeConflicts, findConflicts, findDoubts, findRenumbered } from './conflicts.ts';
 import { judgeHistory, type Situation } from './judge.ts';
 import { declaredFiles, findUnreadable, listMigrations } from './list.ts';
@@ -436,10 +437,14 @@ test.each<[string, string, string | undefined, string?]>([
   ['09_a.js', '10_b.js', undefined],
   ['a/2_a.js', 'b/1_b.js', 'which has run'],
   ['a/1_a.js', 'b/2_b.js', undefined],
+  ['v2/1_a.js', 'v1/2_b.js', 'which has run', 'v1 v2 sortDirsSeparately'],
+  ['v2/1_a.sql', 'v1/2_b.sql', 'which has run', 'up v1 && up v2'],
+  ['v1/1_a.sql', 'v2/2_b.sql', undefined, 'up v1 && up v2'],
+  ['1700000000000_part9.js', '1700000000000_part10.js', undefined],
 ])('after %s, a new %s keeps the data, and the warning says: %s', (first, second, says, commands = '') => {
   const [ran, current] = [list({ [first]: 'exports.up = a' }), list(filled([first, second], 'exports.up = a'))];
   expect(findConflicts(current, ran)).toEqual([]);
-  expect(orderWarning('migrate', { current, own: current, ran, commands })?.message).toEqual(
+  expect(orderWarning('migrate', { tree: treeOf({}), current, own: current, ran, commands })?.message).toEqual(
     says && expect.stringContaining(says),
   );
 });
@@ -450,4 +455,15 @@ test('a change to Knex’s order of folders is a doubt', () => {
       path: '.',
     });
   expect(describeConflicts(findDoubts(listWith('b a'), listWith('a b')))).toBe('knexfile.js was edited');
+});
+
+test.each([
+  ['db/mysql', 'goose -dir db/postgres up', 0],
+  ['db/sqlite', 'go run .', 0],
+  ['db/tenant', 'up db/postgres && up db/tenant', 1],
+  ['db/tenant', 'go run .', 1],
+])('an edit in %s beside db/postgres, with %j, gives %i conflicts', (folder, commands, count) => {
+  const having = (text: string) => list({ 'db/postgres/1_a.sql': 'a', [`${folder}/1_a.sql`]: text });
+  const { current, ran } = doubtAlternatives({ tree: treeOf({}), commands, ran: having('b'), current: having('c') });
+  expect([findConflicts(current, ran).length, findDoubts(current, ran).length]).toEqual([count, 1 - count]);
 });

@@ -6,6 +6,7 @@ import { journalPath } from './journal.ts';
 import { fileOf, type Migration } from './list.ts';
 import { isDefinite, type RecordedMigration, shortDigest } from './record.ts';
 import { isRenamed } from './renamed.ts';
+import { nodePgMigrateName } from './sections.ts';
 
 /** For `older`, `ran` is the newest migration that has run in the folder. */
 export type Conflict =
@@ -131,8 +132,16 @@ export function findOlder(added: readonly Migration[], earlier: readonly Migrati
     const ran = newest.map((byFolder) => byFolder.get(now.folder)).find((one) => one && now.position <= one.position);
     // A time from a journal does not compare with the number in a name.
     const isComparable = now.position !== '' && (now.knownBy === 'time') === (ran?.knownBy === 'time');
-    return ran && isComparable && !(now.sortsAsText && now.name > ran.name) ? { is: 'older' as const, ran, now } : [];
+    return ran && isComparable && !followsByName(now, ran) ? { is: 'older' as const, ran, now } : [];
   });
+}
+
+/** Whether the tool runs `now` later, although its position says otherwise. */
+function followsByName(now: Migration, ran: Migration): boolean {
+  if (now.sortsAsText) return now.name > ran.name;
+  const [time] = (!now.knownBy && nodePgMigrateName.exec(now.name)) || [];
+  const isTie = time !== undefined && ran.name.startsWith(time);
+  return isTie && now.name.localeCompare(ran.name, 'en', { numeric: true, ignorePunctuation: true }) > 0;
 }
 
 /** Edits of a migration that the parent has under another number, as after a cherry-pick. */

@@ -12,6 +12,7 @@ import type { Run } from '../../model/run/run.ts';
 import { suggestCommands } from '../../model/run/suggested-commands.ts';
 import { listed } from '../../text/quoted.ts';
 import { recreateCommand } from '../inspect/recreate-advice.ts';
+import { doubtAlternatives } from './alternatives.ts';
 import {
   type Conflict,
   describeConflicts,
@@ -55,7 +56,8 @@ export interface Judgement extends Pick<HistoryCheck, 'onSameDatabase' | 'onNewD
 }
 
 export function judgeHistory(given: Situation): Judgement {
-  const situation = { ...given, ...doubtParentChanges({ ...given, ran: doubtSquashed(given) }) };
+  const doubted = doubtAlternatives({ ...given, ran: doubtSquashed(given) });
+  const situation = { ...given, ...doubtParentChanges({ ...given, ...doubted }) };
   const { run, ran, parent, ownDatabase, isProtected } = situation;
   const versions = judgeVersions(situation);
   const judged = { ...versions, ...judgeConflicts(situation) };

@@ -1,6 +1,8 @@
 /** Finds files that a new database would run in another order than their numbers say, or than this one did. */
 import type { Problem } from '../../errors/error.ts';
+import type { SourceTree } from '../../iac/checkout/tree.ts';
 import { migrationsChanged } from '../../model/ledger/migration-record.ts';
+import { folderSettings } from './alternatives.ts';
 import { hasRun, pairMigrations, pathOf } from './conflicts.ts';
 import type { Migration } from './list.ts';
 import { isDefinite, type RecordedMigration } from './record.ts';
@@ -20,14 +22,19 @@ export function whyUnpadded(own: readonly Migration[], commands: string): string
 }
 
 /** A new file's place is unclear without a number, or across folders, because a line may run its tool once for each. */
-function mayPrecede(one: Migration, other: Migration): boolean {
+function mayPrecede(one: Migration, other: Migration, settings: string): boolean {
   const isApart = one.folder !== other.folder;
+  const [first, second] = [settings.indexOf(one.folder), settings.indexOf(other.folder)];
+  if (isApart && one.sortsAsText && settings.includes('sortDirsSeparately')) return second < 0 || first <= second;
+  if (isApart && one.position !== '' && first >= 0 && /&&|;/.test(settings.slice(first, Math.max(second, 0))))
+    return true;
   if (one.sortsAsText && other.sortsAsText)
     return (isApart || !one.position || !other.position) && one.name < other.name;
   return isApart && one.knownBy !== 'time' && one.position !== '' && one.position < other.position;
 }
 
 interface Change {
+  readonly tree: SourceTree;
   readonly current: readonly Migration[];
   /** Those of `current` that are not released. */
   readonly own: readonly Migration[];
@@ -35,12 +42,14 @@ interface Change {
   readonly commands: string;
 }
 
-function whyInterleaved({ current, own, ran }: Change): string | undefined {
+function whyInterleaved(change: Change): string | undefined {
+  const { current, own, ran } = change;
+  const settings = folderSettings(change);
   const known = pairMigrations(current, ran);
   const applied = own.filter((one) => isDefinite(one) && hasRun(known.get(one)));
   for (const one of current.filter((one) => isDefinite(one) && !known.has(one))) {
-    const later = applied.find((other) => mayPrecede(one, other));
-    if (later) return `${pathOf(one)} sorts before ${pathOf(later)}, which has run`;
+    const later = applied.find((other) => mayPrecede(one, other, settings));
+    if (later) return `${pathOf(one)} may come before ${pathOf(later)}, which has run`;
   }
   return undefined;
 }
@@ -50,6 +59,6 @@ export function orderWarning(line: string, change: Change): Problem | undefined 
   if (!why) return undefined;
   const message = `Line ${line} may run its migrations in another order on a new database, because ${why}.`;
   const hint =
-    'If the order matters, rename your files so that they sort as they should run. That rebuilds a preview, which deletes its data.';
+    'If the order matters, rename your files, or give them new names in another folder, so that they sort as they should run. That rebuilds a preview, which deletes its data.';
   return migrationsChanged('warn', message, hint).problem;
 }
