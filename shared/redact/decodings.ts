@@ -63,24 +63,15 @@ const entities: EscapeScheme = {
       : own(named, name),
 };
 
-const short: Readonly<Record<string, string>> = {
-  b: '\b',
-  f: '\f',
-  n: '\n',
-  r: '\r',
-  t: '\t',
-  '"': '"',
-  "'": "'",
-  '/': '/',
-  '\\': '\\',
-};
+const short: Readonly<Record<string, string>> = { b: '\b', f: '\f', n: '\n', r: '\r', t: '\t' };
 
+/** A shell, a pattern or Markdown can escape any punctuation. */
 const backslashes: EscapeScheme = {
   trigger: '\\',
-  pattern: /\\(?:u([0-9a-fA-F]{4})|u\{([0-9a-fA-F]{1,6})\}|x([0-9a-fA-F]{2})|(["'\\/bfnrt]))/g,
+  pattern: /\\(?:u([0-9a-fA-F]{4})|u\{([0-9a-fA-F]{1,6})\}|x([0-9a-fA-F]{2})|([ -/:-@[-`{-~bfnrt]))/g,
   unfinished: /\\(?:u[0-9a-fA-F]{0,3}|u\{[0-9a-fA-F]{0,6}|x[0-9a-fA-F]?)?$/,
   read: ([, unit, point, byte, letter]) =>
-    letter === undefined ? character(Number.parseInt(unit ?? point ?? byte ?? '', 16)) : own(short, letter),
+    letter === undefined ? character(Number.parseInt(unit ?? point ?? byte ?? '', 16)) : (own(short, letter) ?? letter),
 };
 
 const percents: EscapeScheme = {

@@ -77,3 +77,12 @@ export function flattenedForms(value: string): string[] {
   const trimmed = value.trim();
   return [trimmed, trimmed.replace(/\s+/g, ' '), trimmed.replace(/\s+/g, '')];
 }
+
+/** Inside the quotes of a shell, SQL or CSV, and with the octal bytes that Bash and git print in the C locale. */
+export function quotedForms(value: string): string[] {
+  const apostrophes = [`'\\''`, `'"'"'`, "''"].map((escaped) => value.replaceAll("'", escaped));
+  const octal = value.replace(/[\u0080-\uffff]+/g, (text) =>
+    Array.from(Buffer.from(text), (byte) => `\\${byte.toString(8)}`).join(''),
+  );
+  return [...apostrophes, value.replaceAll('"', '""'), octal];
+}

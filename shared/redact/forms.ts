@@ -7,6 +7,7 @@ import {
   htmlForms,
   jsonForms,
   percentForms,
+  quotedForms,
 } from './encodings.ts';
 
 /** Shorter values would match too much ordinary text. They are counted for a warning but not masked. */
@@ -54,7 +55,9 @@ function computeForms(value: string): SecretForms {
 
 function encodedForms(value: string): Form[] {
   // Most tokens have no character that needs escaping.
-  const escaped = /^[\w.-]*$/.test(value) ? [] : jsonForms(value).concat(percentForms(value), htmlForms(value));
+  const escaped = /^[\w.-]*$/.test(value)
+    ? []
+    : jsonForms(value).concat(percentForms(value), htmlForms(value), quotedForms(value));
   return [...new Set([value].concat(escaped, base64Forms(value)))].map((text) => formOf(value, text));
 }
 

@@ -198,3 +198,17 @@ test('contains agrees with mask on encodings and fragments', () => {
   expect(redactor.contains('sk_live_01234567')).toBe(true);
   expect(redactor.contains('sk_live_')).toBe(false);
 });
+
+test.each([
+  ['Zq81$Wm47', 'Zq81\\$Wm47'],
+  ['Zq81@! (Wm47', 'Zq81@\\!\\ \\(Wm47'],
+  ["Zq81'Wm47", "Zq81'\\''Wm47"],
+  ["Zq81'Wm47", `Zq81'"'"'Wm47`],
+  ["Zq81'Wm47", "Zq81''Wm47"],
+  ['Zq81"Wm47', 'Zq81""Wm47'],
+  ['Zq81éWm47', 'Zq81\\303\\251Wm47'],
+])('%s is masked when a shell, SQL or CSV quotes it as %s', (secret, quoted) => {
+  const redactor = createRedactor();
+  redactor.register(secret);
+  expect(redactor.mask(`KEY=${quoted};`)).toBe('KEY=[REDACTED];');
+});
