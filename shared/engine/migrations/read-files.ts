@@ -6,12 +6,16 @@ const commentLine = /^[ \t]*(?:--|#|\/\/|\/?\*).*/gm;
 /** A top-level function that undoes the migration, with its indented body. */
 const downFunction =
   /^(?:(?:module\.)?exports\.down|export (?:const|(?:async )?function) down|def downgrade)\b.*(?:\n(?:[ \t].*)?$)*/gm;
+/** Python's docstrings, which start a module or follow a `def` or `class`. */
+const docstring = /(?:^\s*|:[ \t]*\n\s*)("""|''')[\s\S]*?\1/g;
+/** Django's argument for the way back, with up to two levels of brackets. */
+const reverseSql = /\breverse_sql *=(?:[^,()\n]|\((?:[^()]|\([^()]*\))*\))*/g;
 const quotedPath = /(?<=["'`}])[\w./-]+\.(?:sql|[ct]sv|jsonl?|ya?ml|xml)(?=["'`])/gi;
 const psqlInclude = /(?<=^\\(?:ir?|include(?:_relative)?) '?)[\w./-]+\.sql\b/gim;
 
 /** Those of `candidates` that the migration at `path` names in `text`. A name that fits several names none. */
 export function filesReadBy(path: string, text: string, candidates: readonly string[]): string[] {
-  const code = text.replace(commentLine, '').replace(downFunction, '');
+  const code = text.replace(commentLine, '').replace(downFunction, '').replace(docstring, '').replace(reverseSql, '');
   const named = code.match(/\.sql$/i.test(path) ? psqlInclude : quotedPath) ?? [];
   const files = named.flatMap((name) => {
     const beside = posix.join(posix.dirname(path), name);

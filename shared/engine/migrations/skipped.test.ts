@@ -119,3 +119,11 @@ test.each([
   expect(findConflicts(all, commit('a1 b2').all)).toEqual([]);
   expect(journalOrderWarning('migrate', tree, all)?.message).toEqual(subject && expect.stringContaining(subject));
 });
+
+test.each([
+  "RunSQL((D / 'a.sql').read_text(), reverse_sql=(D / 'b.sql').read_text())",
+  "RunSQL(reverse_sql=read(join(D, 'b.sql')), sql=read('a.sql'))",
+  '"""Check with "b.sql"."""\ndef upgrade():\n    """See `b.sql`."""\n    read("a.sql")',
+])('%j reads only a.sql on the way up', (text) => {
+  expect(filesReadBy('1_a.py', text, ['a.sql', 'b.sql'])).toEqual(['a.sql']);
+});
