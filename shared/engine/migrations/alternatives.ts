@@ -1,7 +1,6 @@
 /** A repository can have a folder for each dialect or customer, with the same versions. A table's row then fits them all. */
-import { posix } from 'node:path';
 import type { SourceTree } from '../../iac/checkout/tree.ts';
-import { contentOf, type Migration } from './list.ts';
+import { contentOf, knexfilesIn, type Migration } from './list.ts';
 import { isDefinite, type RecordedMigration } from './record.ts';
 
 interface Change {
@@ -13,8 +12,7 @@ interface Change {
 
 /** The text in which a line chooses its folders. */
 export function folderSettings({ tree, commands }: Pick<Change, 'tree' | 'commands'>): string {
-  const knexfiles = [...tree.files.keys()].filter((path) => posix.basename(path).startsWith('knexfile.'));
-  return [commands, ...knexfiles.map((path) => contentOf(tree, path))].join('\n');
+  return [commands, ...knexfilesIn(tree).map((path) => contentOf(tree, path))].join('\n');
 }
 
 /** Gives a doubt to the files of a folder if the line seems to run its counterpart instead. */

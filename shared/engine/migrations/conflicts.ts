@@ -109,8 +109,8 @@ function findChanges(current: readonly Migration[], earlier: readonly RecordedMi
   if (changes.length === 0) return changes;
   const twins = new Set([...pairs].flatMap(([now, ran]) => (isInStep(now, ran) ? twinsOf(now) : [])));
   return changes.map((one) => {
-    const { id, folder } = one.now ?? one.ran;
-    return twins.has(`${id}${folder}`) ? { ...one, ran: { ...one.ran, doubt: one.ran.doubt ?? 'unclear' } } : one;
+    const hasTwin = twins.has(placeOf(one.now ?? one.ran));
+    return hasTwin ? { ...one, ran: { ...one.ran, doubt: one.ran.doubt ?? 'unclear' } } : one;
   });
 }
 

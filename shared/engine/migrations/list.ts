@@ -240,10 +240,13 @@ function routersOf(tree: SourceTree, root: string, migrations: readonly Migratio
     .filter((path) => !/(?:^|\/)tests?[/_.]/.test(path) && contentOf(tree, path).includes('def allow_migrate('));
 }
 
+export const knexfilesIn = (tree: SourceTree): string[] =>
+  [...tree.files.keys()].filter((path) => posix.basename(path).startsWith('knexfile.'));
+
 /** With `sortDirsSeparately`, Knex runs the folders in the order of its settings. */
 const folderOrdersOf = (tree: SourceTree, root: string): string[] =>
-  [...tree.files.keys()]
-    .filter((path) => posix.basename(path).startsWith('knexfile.') && (root === '.' || path.startsWith(`${root}/`)))
+  knexfilesIn(tree)
+    .filter((path) => root === '.' || path.startsWith(`${root}/`))
     .filter((path) => contentOf(tree, path).includes('sortDirsSeparately'));
 
 function listFolder(tree: SourceTree, folder: string, paths: readonly string[]): Migration[] {

@@ -2,7 +2,7 @@
 
 import { findConflicts, findOlder, hasRun, pairMigrations, sharedWith } from './conflicts.ts';
 import type { Migration } from './list.ts';
-import type { RecordedMigration } from './record.ts';
+import { type RecordedMigration, withDoubt } from './record.ts';
 
 /** The git branch whose migrations a preview's database starts with. */
 export interface ParentHistory {
@@ -42,6 +42,3 @@ export function doubtParentChanges({ current, ran, parent, copied }: Histories):
     .filter((one) => maySquash(one) || copied?.includes(one.id) || findOlder([one], own).length === 0);
   return { current: withDoubt(current, new Set(older)), ran: withDoubt(ran, new Set([...edited, ...removed])) };
 }
-
-const withDoubt = <M extends RecordedMigration>(all: readonly M[], doubted: ReadonlySet<M>): M[] =>
-  all.map((one) => (doubted.has(one) ? { ...one, doubt: 'unclear' } : one));

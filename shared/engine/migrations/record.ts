@@ -33,6 +33,9 @@ const doubts = Object.keys(doubtMarks) as (keyof typeof doubtMarks)[];
 
 export const isDefinite = ({ doubt }: RecordedMigration): boolean => doubt === undefined;
 
+export const withDoubt = <M extends RecordedMigration>(all: readonly M[], doubted: ReadonlySet<M>): M[] =>
+  all.map((one) => (doubted.has(one) ? { ...one, doubt: 'unclear' } : one));
+
 function markOf({ doubt, isUncertain, isPartial, isInherited }: RecordedMigration): string {
   if (doubt) return doubtMarks[doubt];
   if (isInherited) return '^';

@@ -6,7 +6,7 @@ import { migrationsChanged } from '../../model/ledger/migration-record.ts';
 import { type Conflict, hasRun, pairMigrations, pathOf } from './conflicts.ts';
 import { replacedBy } from './django.ts';
 import { fileOf, type Migration } from './list.ts';
-import type { RecordedMigration } from './record.ts';
+import { type RecordedMigration, withDoubt } from './record.ts';
 
 /** The squashes that a database with `ran` only records. */
 export function recordedSquashes(
@@ -43,7 +43,7 @@ export function doubtSquashed({ tree, current, ran }: Change): readonly Recorded
       );
     }),
   );
-  return ran.map((one) => (squashed.has(one) ? { ...one, doubt: 'unclear' } : one));
+  return withDoubt(ran, squashed);
 }
 
 /** Why a squash would leave a new copy of the parent without some of the preview's migrations or edits. */

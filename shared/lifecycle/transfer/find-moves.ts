@@ -14,13 +14,12 @@ import { count } from '../../render/text/labels.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { listHeads, readHead } from '../../store/ledger/head.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
-import { readLatestReceipt } from '../../store/receipts/chain.ts';
 import { isOnBranch } from '../../store/repositories/branch-order.ts';
 import { inBatches } from '../../table/in-batches.ts';
-import { type ScopeAddress, scopeKey, scopePath } from '../../table/keys.ts';
+import { type ScopeAddress, scopeKey } from '../../table/keys.ts';
 import { shellQuote } from '../../text/shell-quote.ts';
 import type { ScopePlans } from '../prepare/scope-plans.ts';
-import { type OriginOf, originsInOwnLedger, originsInSharedLedger } from './last-plan-file.ts';
+import { lastPlanFile, type OriginOf, originsInOwnLedger, originsInSharedLedger } from './last-plan-file.ts';
 
 /** `entry` is as the target should record it. */
 export interface Move {
@@ -194,7 +193,7 @@ export async function leftBehindWarnings(search: MoveSearch): Promise<Problem[]>
   // A local ledger `main` is also that of a plan file that policy does not list.
   const left = counted.filter(({ plan, managed }) => managed > 0 && !mayBeShared(search, plan));
   return inBatches(left, async ({ plan, managed }): Promise<Problem> => {
-    const path = (await readLatestReceipt(ports.objects, scopePath(plans.address(plan))))?.plan.path;
+    const path = await lastPlanFile(ports.objects, plans.address(plan));
     const heir = path === undefined ? undefined : planAt(plans, path);
     const move = `lockkeeper move --all --to ${shellQuote((heir ?? run.plan).name)}${flagsForPlan(run, plan)}`;
     return {

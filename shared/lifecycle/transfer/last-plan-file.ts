@@ -16,9 +16,12 @@ interface Origin {
 
 export type OriginOf = (line: string, entry: Entry) => Origin | undefined;
 
+export const lastPlanFile = async (objects: Objects, address: ScopeAddress): Promise<string | undefined> =>
+  (await readLatestReceipt(objects, scopePath(address)))?.plan.path;
+
 /** All entries come from the plan's last file. */
 export async function originsInOwnLedger(objects: Objects, address: ScopeAddress): Promise<OriginOf> {
-  const path = (await readLatestReceipt(objects, scopePath(address)))?.plan.path;
+  const path = await lastPlanFile(objects, address);
   return (_line, entry) => (path === undefined ? undefined : { path, isOrphan: isOrphan(entry) });
 }
 

@@ -229,8 +229,8 @@ describe.skipIf(lacksPostgres('the check of history tables'))('after a migration
     await query(url, 'DROP TABLE migrations, migrations_bak, other_migrations');
     const found = history
       .filter(({ tool }) => tool === 'rails')
-      .map(({ name, keys }) => [name, [...keys.keys()].sort()]);
-    expect(Object.fromEntries(found)).toEqual({ migrations: ['1'], other_migrations: ['1', '3'] });
+      .map(({ name, keys }) => [name, Object.fromEntries(keys)]);
+    expect(Object.fromEntries(found)).toEqual({ migrations: { 1: false }, other_migrations: { 1: false, 3: false } });
   });
 
   test('a write that is still open may be the failed command’s', async () => {
