@@ -17,7 +17,7 @@ export interface TableRows {
   readonly tool: MigrationTool;
   /** Quoted for SQL. */
   readonly name: string;
-  /** A key maps to true if all its rows, in any of the tool's tables, were written before the command started. */
+  /** True for a migration that was recorded before the command started. False if any table of this tool recorded it later. */
   readonly keys: ReadonlyMap<string, boolean>;
 }
 

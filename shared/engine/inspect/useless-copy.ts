@@ -5,7 +5,7 @@ import { numberedTools, type TableRows } from '../../ports/migration-history.ts'
 
 interface Tables {
   readonly parent: readonly TableRows[];
-  /** Empty if it could not be read. */
+  /** Empty if the preview's database could not be read. */
   readonly preview: readonly TableRows[];
 }
 
@@ -65,7 +65,7 @@ const hasUnknown = ({ tool, gained }: OwnTable, known: readonly string[]): boole
 function allAhead(all: readonly TableRows[], tool: TableRows['tool'], numbers: readonly string[]): boolean {
   const tables = all.filter((one) => one.tool === tool);
   const isAhead = ({ keys }: TableRows): boolean => {
-    // Drizzle's other keys are hashes.
+    // A Drizzle row gives two keys, its time and its file's hash. Compare only the times.
     const listed = [...keys.keys()].filter((key) => /^\d{1,19}$/.test(key));
     const highest = listed.reduce((max, key) => Math.max(max, Number(key)), 0);
     return numbers.some((one) => !keys.has(one) && Number(one) < highest);

@@ -267,7 +267,7 @@ function listFolder(tree: SourceTree, folder: string, paths: readonly string[]):
   });
 }
 
-/** As Latin-1. */
+/** The file's bytes, read as Latin-1. */
 export const bytesOf = (tree: SourceTree, path: string): string =>
   Buffer.from(tree.files.get(targetOf(tree, path))?.body ?? []).toString('latin1');
 
@@ -312,7 +312,7 @@ const upExports: readonly RegExp[] = [
 const exportsUp = (tree: SourceTree, path: string): boolean =>
   script.test(path) && upExports.some((form) => form.test(contentOf(tree, path)));
 
-/** Or Sequelize's. node-pg-migrate's scripts export `up` too. */
+/** Also true for Sequelize's scripts. Leaves out node-pg-migrate's, which export `up` too. */
 const isKnexScript = (tree: SourceTree, one: Migration): boolean =>
   !nodePgMigrateName.test(one.name) && exportsUp(tree, fileOf(one)) && !/\bpgm\b/.test(contentOf(tree, fileOf(one)));
 
@@ -331,7 +331,7 @@ function isPythonMigration(tree: SourceTree, path: string): boolean {
   return /^(?:\d|[0-9a-f]{6,}_)/.test(name) || /^(?:class Migration\(|down_revision\b)/m.test(contentOf(tree, path));
 }
 
-/** The app and name of each migration in a list of a Django migration, such as `dependencies`. */
+/** Reads the `(app, name)` pairs from an attribute of a Django migration, such as `dependencies`. */
 export function djangoReferences(tree: SourceTree, path: string, attribute: string): string[][] {
   const text = path.endsWith('.py') ? contentOf(tree, path).replace(/#.*/g, '') : '';
   const [list = ''] = new RegExp(String.raw`^[ \t]+${attribute} *= *\[[^\]]*`, 'm').exec(text) ?? [];

@@ -8,7 +8,7 @@ import { replacedBy } from './django.ts';
 import { fileOf, type Migration } from './list.ts';
 import { type RecordedMigration, withDoubt } from './record.ts';
 
-/** The squashes that a database with `ran` only records. */
+/** The squashes that Django marks as applied without running them, because `ran` has a file that they replace. */
 export function recordedSquashes(
   tree: SourceTree,
   all: readonly Migration[],

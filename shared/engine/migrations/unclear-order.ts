@@ -9,7 +9,7 @@ import { isDefinite, type RecordedMigration } from './record.ts';
 
 /** Says that a tool which sorts as text runs `10` before `9`. @param own oldest first. */
 export function whyUnpadded(own: readonly Migration[], commands: string): string | undefined {
-  // Its scripts can look like Knex's.
+  // node-pg-migrate sorts by number, but its scripts can be mistaken for Knex's.
   if (commands.includes('node-pg-migrate')) return undefined;
   const last = new Map<string, Migration>();
   for (const one of own.filter((one) => one.sortsAsText && one.position !== '')) {

@@ -15,7 +15,7 @@ const startOnBothClocks = (startedAt: number): string =>
 interface Row {
   readonly key: string;
   readonly early: boolean;
-  /** The indexes of the tables that have it. */
+  /** Which tables have this key, as positions in the list of table names. */
   readonly sources: readonly number[];
 }
 
