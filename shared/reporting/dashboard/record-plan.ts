@@ -42,8 +42,10 @@ async function putPlanned(
   await updateRow(ports, at, (before) => {
     if (isNewerOpen(before.open, open)) return undefined;
     if (isOlder(source.asOf, before.lastRead?.asOf)) return withoutUndefined({ ...before, open, migrations });
+    // A checkbox in an open browser tab must not approve a warning that it did not show.
+    const shown = migrations && migrations.digest !== before.migrations?.digest ? undefined : before.pending;
     const pending =
-      digest === undefined ? undefined : { ...stableSource(before.pending, digest, source), digest, ...listOf(lines) };
+      digest === undefined ? undefined : { ...stableSource(shown, digest, source), digest, ...listOf(lines) };
     const drift = at.line === undefined || !pending ? {} : { drift: withoutCheckbox(before.drift) };
     return withoutUndefined({
       ...before,

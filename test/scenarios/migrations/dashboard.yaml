@@ -25,5 +25,13 @@ steps:
   - { checkbox: apply, as: robin, expect: { status: complete, ran: ["~migrate"] } }
   - { main: true, unheard: true, files: { sql/1_a.sql: null, sql/2_b.sql: b } }
   - { checkbox: rescan, as: robin, expect: { rows: { production: pending } } }
+  - dashboardTab: open
   - { checkbox: apply, as: robin, expect: { ran: [], dashboard: was removed, dashboardReplies: did not show } }
+  - { dashboardTab: apply, as: kim, expect: { ran: [], dashboardReplies: outdated page } }
+  - { checkbox: apply, as: robin, expect: { status: complete, ran: ["~migrate"] } }
+  - { main: true, unheard: true, files: { sql/2_b.sql: c } }
+  - { checkbox: rescan, as: robin }
+  - dashboardTab: open
+  - { command: apply --env production, as: kim, expect: { status: awaiting, dashboard: was edited } }
+  - { dashboardTab: apply, as: robin, expect: { ran: [], dashboardReplies: has changed since } }
   - { checkbox: apply, as: robin, expect: { status: complete, ran: ["~migrate"] } }

@@ -6,6 +6,8 @@ import { move } from '../move.ts';
 
 const box = z.enum(['apply', 'repair', 'rescan']);
 
+const tabs = new WeakMap<object, string>();
+
 export const dashboard = {
   /** Selects the first matching unchecked checkbox and sends the edit event. */
   checkbox: move(
@@ -32,6 +34,19 @@ export const dashboard = {
       return sendWebhook(fixture, step, control.webhook('issues.edited', { number, from, sender: author }));
     },
   ),
+  /** `open` loads the dashboard, and `apply` selects that checkbox without reloading the page. */
+  dashboardTab: move(z.enum(['open', 'apply']), async (fixture, action, step) => {
+    const { control } = fixture.house.sim;
+    const { number, body: latest } = dashboardIssueOf(fixture);
+    if (action === 'open') {
+      tabs.set(fixture, latest);
+      return {};
+    }
+    const [author, body] = [step.as ?? 'kim', tabs.get(fixture)?.replace(/- \[ \](?=.*lockkeeper:apply )/, '- [x]')];
+    if (body === undefined) throw new Error('no earlier step has opened the dashboard');
+    const { from } = control.edit('github.editIssue', { number, author, body });
+    return sendWebhook(fixture, step, control.webhook('issues.edited', { number, from, sender: author }));
+  }),
   /** Replaces all matches of a regular expression in the issue body. */
   editDashboard: move(z.strictObject({ from: z.string(), to: z.string() }), async (fixture, change, step) => {
     const { control } = fixture.house.sim;
