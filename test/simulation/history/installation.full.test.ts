@@ -58,6 +58,11 @@ test('generated histories that edit a migration break no rule', async () => {
   expect(Object.keys(seen)).toEqual(expect.arrayContaining(['rebuilt', 'migration refused']));
 });
 
+test('generated histories that release migrations through gates break no rule', async () => {
+  const seen = await searchHistories('gatedMigrations', seedsFrom(1, searchSize({ short: 2, long: 25 })));
+  expect(Object.keys(seen)).toContain('apply awaiting');
+});
+
 test('generated histories that edit a skipped migration break no rule', async () => {
   const seen = await searchHistories('skipped', [57, ...seedsFrom(1, searchSize({ short: 0, long: 25 }))]);
   expect(Object.keys(seen)).toContain('migration skipped');

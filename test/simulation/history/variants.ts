@@ -17,6 +17,7 @@ export type VariantName =
   | 'releases'
   | 'services'
   | 'migrations'
+  | 'gatedMigrations'
   | 'skipped'
   | 'rolledBack'
   | 'aws'
@@ -112,7 +113,7 @@ export const variants: Readonly<Record<VariantName, Variant>> = {
       kinds: [['variables'], ['database', 'variables']],
       length: 20,
       gated: true,
-      checks: true,
+      gates: { checks: true },
       rollbacks: 0.4,
       chores: ['scan'],
     },
@@ -147,6 +148,11 @@ export const variants: Readonly<Record<VariantName, Variant>> = {
   /** An installation whose commits edit a migration. A line that leaves the ledger loses its history, so none does. */
   migrations: {
     profile: migrationProfile({}),
+    open: (...given) => variants.installation.open(...given),
+  },
+  /** The same, with gates and a dashboard. */
+  gatedMigrations: {
+    profile: { ...migrationProfile({}), length: 24, gated: true, gates: { dashboard: true }, chores: ['scan'] },
     open: (...given) => variants.installation.open(...given),
   },
   /** The edited migration is one that the tool skips, so no database may be rebuilt. */

@@ -11,7 +11,7 @@ const longChain = ['staging', 'canary', 'production'];
 
 export function chooseGates(
   random: Random,
-  given: Pick<Gates, 'checks' | 'solo'>,
+  given: Pick<Gates, 'checks' | 'solo'> & Partial<Gates>,
 ): { released: string[]; gates: Gates } {
   const released = random.one([['production'], ['production'], ['production'], chain, chain, chain, longChain]);
   const gates = {

@@ -37,8 +37,8 @@ export interface Profile {
   readonly previews?: true;
   /** Production has gates, in a single repository. */
   readonly gated?: true;
-  /** With `gated`: releases wait for CI. */
-  readonly checks?: true;
+  /** With `gated`: the gates that are not left to chance. */
+  readonly gates?: Partial<Gates>;
   /** The share of histories that have rollbacks. */
   readonly rollbacks?: number;
   /** The weight of the move `replace`, in a single repository. */
@@ -58,7 +58,7 @@ export function generateHistory(seed: number, profile: Profile): History {
   const rollsBack = incidents.chance(profile.rollbacks ?? 0) && !without.includes('rollback');
   const chain = ['staging', 'production'];
   const { released, gates } = gated
-    ? chooseGates(random, { checks: profile.checks === true, solo: rollsBack && incidents.chance(0.5) })
+    ? chooseGates(random, { checks: false, solo: rollsBack && incidents.chance(0.5), ...profile.gates })
     : { released: random.one([['production'], ['production'], ['production'], ['staging'], chain]), gates: undefined };
   const repositories = repositoryNames
     .slice(0, random.chance(0.25) && !previews && !gated && !profile.replacements ? 2 : 1)
