@@ -199,6 +199,10 @@ const hasCreatedDatabase = ({ run }: CommandApplyContext, { databases }: Command
     ({ isUsed, entries }) => isUsed && entries.some((one) => one.createdBy === 'lockkeeper' && one.run === run.id),
   );
 
+/** Whether a person has approved the line's files, or has asked to recreate it. */
+const isAccepted = ({ run, line }: CommandApplyContext): boolean =>
+  Boolean(run.settings.protects?.length || run.request.options.recreate?.includes(line.spec.id));
+
 async function finish(
   job: CommandApplyContext,
   evaluation: CommandEvaluation,
@@ -215,7 +219,7 @@ async function finish(
   );
   const ran = withRolledBack(marked, failed, {
     earlier: isNewCopy ? emptyRecord : earlier?.migrations,
-    acceptsEdits: evaluation.finding !== undefined,
+    acceptsEdits: evaluation.finding !== undefined && isAccepted(job),
   });
   const command = withinLimits(endRun(job.ports, ran, outcome, outputs));
   const teardown = droppedTeardowns(job.ports, before, command);
