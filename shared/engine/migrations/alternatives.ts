@@ -1,7 +1,9 @@
 /** A repository can have a folder for each dialect or customer, with the same versions. A table's row then fits them all. */
-import type { SourceTree } from '../../iac/checkout/tree.ts';
+
+import { foldersUp, type SourceTree } from '../../iac/checkout/tree.ts';
 import { contentOf, knexfilesIn, type Migration } from './list.ts';
 import { isDefinite, type RecordedMigration } from './record.ts';
+import { toolsFor } from './tables.ts';
 
 interface Change {
   readonly tree: SourceTree;
@@ -11,8 +13,16 @@ interface Change {
 }
 
 /** The text in which a line chooses its folders. */
-export function folderSettings({ tree, commands }: Pick<Change, 'tree' | 'commands'>): string {
-  return [commands, ...knexfilesIn(tree).map((path) => contentOf(tree, path))].join('\n');
+export function folderSettings({ tree, commands, current }: Omit<Change, 'ran'>): string {
+  const folders = new Set(current.filter((one) => toolsFor(one).includes('knex')).map(({ folder }) => folder));
+  // Those further away are other apps'.
+  const nearest = [...folders].flatMap(
+    (folder) =>
+      foldersUp(folder)
+        .map((above) => knexfilesIn(tree, above))
+        .find((some) => some.length > 0) ?? [],
+  );
+  return [commands, ...[...new Set(nearest)].map((path) => contentOf(tree, path))].join('\n');
 }
 
 /** Gives a doubt to the files of a folder if the line seems to run its counterpart instead. */

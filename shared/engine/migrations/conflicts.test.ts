@@ -467,3 +467,24 @@ test.each([
   const { current, ran } = doubtAlternatives({ tree: treeOf({}), commands, ran: having('b'), current: having('c') });
   expect([findConflicts(current, ran).length, findDoubts(current, ran).length]).toEqual([count, 1 - count]);
 });
+
+test('another app’s knexfile does not choose a line’s folders', () => {
+  const tree = treeOf({ 'shop/knexfile.js': 'pg', 'blog/knexfile.js': 'mysql' });
+  const having = (text: string) => list({ 'shop/pg/1_a.js': 'a', 'shop/mysql/1_a.js': text });
+  const { current, ran } = doubtAlternatives({ tree, commands: '', ran: having('b'), current: having('c') });
+  expect([findConflicts(current, ran).length, findDoubts(current, ran).length]).toEqual([0, 1]);
+});
+
+test.each([
+  ['views/a.sql', "readdirSync(__dirname + '/../views/')"],
+  ['views/a.sql', "read(join(root, 'views', name + '.sql'))"],
+  ['db/views/a.sql', "glob('db/views/*.sql')"],
+  ['m/sql/a_reverse.sql', "const back = read('sql/a_reverse.sql')"],
+])('an edit of %s only warns after %s', (path, code) => {
+  const having = (text: string) => {
+    const tree = treeOf({ 'm/1_a.js': code, [path]: text, 'queries/b.sql': text });
+    return listMigrations(tree, declaredFiles(tree, { path: '.', migrations: ['m'] }), { path: '.' });
+  };
+  expect(findConflicts(having('b'), having('a'))).toEqual([]);
+  expect(describeConflicts(findDoubts(having('b'), having('a')))).toBe(`${path} was edited`);
+});

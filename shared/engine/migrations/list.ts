@@ -8,7 +8,7 @@ import type { CommandLine } from '../../model/op/kinds.ts';
 import { importsOf } from './imports.ts';
 import { journalPath, readJournal } from './journal.ts';
 import { inToolOrder, sortable } from './order.ts';
-import { filesReadBy } from './read-files.ts';
+import { filesMaybeReadBy, filesReadBy, isNamedForUndo } from './read-files.ts';
 import { isDefinite, type RecordedMigration, shortDigest } from './record.ts';
 import { knownBy } from './renamed.ts';
 import { nodePgMigrateName, upSectionOf } from './sections.ts';
@@ -179,7 +179,7 @@ const digestOf = (tree: SourceTree, path: string, time = ''): string =>
 
 function listReadFiles(tree: SourceTree, migrations: readonly Migration[], paths: readonly string[]): Migration[] {
   const byPath = new Map(migrations.map((one) => [fileOf(one), one]));
-  const others = paths.filter((path) => /\.sql$/i.test(path) && !byPath.has(path));
+  const others = paths.filter((path) => /\.sql$/i.test(path) && !byPath.has(path) && !isNamedForUndo(path));
   if (others.length === 0) return [];
   const reads = [...byPath].flatMap(([path, reader]) =>
     filesReadBy(path, contentOf(tree, path), others).map((file) => ({ file, reader })),
@@ -210,7 +210,9 @@ function listImported(
   const reached = new Map([...byPath.keys()].map((path): [string, Migration[]] => [path, []]));
   for (const path of reached.keys()) {
     if (reached.size > own.size + maxImported) break;
-    const read = code.test(path) ? filesReadBy(path, contentOf(tree, path), data) : [];
+    const text = code.test(path) ? contentOf(tree, path) : '';
+    const read = filesReadBy(path, text, data);
+    for (const next of filesMaybeReadBy(text, data)) reached.set(next, reached.get(next) ?? []);
     for (const next of [...importsOf(tree, root, path), ...read]) {
       const reader = /\.sql$/i.test(next) ? byPath.get(path) : undefined;
       reached.set(next, (reached.get(next) ?? []).concat(reader ?? []));
@@ -240,14 +242,14 @@ function routersOf(tree: SourceTree, root: string, migrations: readonly Migratio
     .filter((path) => !/(?:^|\/)tests?[/_.]/.test(path) && contentOf(tree, path).includes('def allow_migrate('));
 }
 
-export const knexfilesIn = (tree: SourceTree): string[] =>
-  [...tree.files.keys()].filter((path) => posix.basename(path).startsWith('knexfile.'));
+export const knexfilesIn = (tree: SourceTree, root: string): string[] =>
+  [...tree.files.keys()]
+    .filter((path) => root === '.' || path.startsWith(`${root}/`))
+    .filter((path) => posix.basename(path).startsWith('knexfile.'));
 
 /** With `sortDirsSeparately`, Knex runs the folders in the order of its settings. */
 const folderOrdersOf = (tree: SourceTree, root: string): string[] =>
-  knexfilesIn(tree)
-    .filter((path) => root === '.' || path.startsWith(`${root}/`))
-    .filter((path) => contentOf(tree, path).includes('sortDirsSeparately'));
+  knexfilesIn(tree, root).filter((path) => contentOf(tree, path).includes('sortDirsSeparately'));
 
 function listFolder(tree: SourceTree, folder: string, paths: readonly string[]): Migration[] {
   const times = readJournal(tree, posix.join(folder, journalPath));
