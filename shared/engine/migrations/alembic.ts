@@ -2,7 +2,7 @@
 
 import type { SourceTree } from '../../iac/checkout/tree.ts';
 import type { Linked } from './heads.ts';
-import { contentOf, fileOf, type Migration } from './list.ts';
+import { contentOf, fileOf, type Migration } from './migration.ts';
 import { isDefinite } from './record.ts';
 
 interface Revision {

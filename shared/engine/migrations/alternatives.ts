@@ -1,7 +1,8 @@
 /** A repository can have a folder for each dialect or customer, with the same versions. A table's row then fits them all. */
 
 import { foldersUp, type SourceTree } from '../../iac/checkout/tree.ts';
-import { contentOf, knexfilesIn, type Migration } from './list.ts';
+import { knexfilesIn } from './helper-files.ts';
+import { contentOf, type Migration } from './migration.ts';
 import { isDefinite, type RecordedMigration } from './record.ts';
 import { toolsFor } from './tables.ts';
 

@@ -3,7 +3,7 @@
 import { posix } from 'node:path';
 import { foreignText } from '../../text/foreign-text.ts';
 import { journalPath } from './journal.ts';
-import { fileOf, type Migration } from './list.ts';
+import { fileOf, type Migration } from './migration.ts';
 import { isDefinite, type RecordedMigration, shortDigest } from './record.ts';
 import { isRenamed } from './renamed.ts';
 import { nodePgMigrateName } from './sections.ts';

@@ -2,7 +2,7 @@
 
 import { posix } from 'node:path';
 import { foldersUp, type SourceTree } from '../../iac/checkout/tree.ts';
-import { contentOf } from './list.ts';
+import { contentOf } from './migration.ts';
 
 const migration = /\/migrations\/\d[^/]*\.py$/;
 const notDeployed = /(?:^|[/_])(?:tests?|testing|site-packages)[/_.]/;

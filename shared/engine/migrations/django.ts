@@ -2,7 +2,8 @@
 import { posix } from 'node:path';
 import type { SourceTree } from '../../iac/checkout/tree.ts';
 import type { Linked } from './heads.ts';
-import { djangoReferences, fileOf, type Migration } from './list.ts';
+import { djangoReferences } from './list.ts';
+import { fileOf, type Migration } from './migration.ts';
 import type { RecordedMigration } from './record.ts';
 
 /** A migration that depends on one of `removed`, for which no squash stands in. */

@@ -3,38 +3,21 @@
 import { posix } from 'node:path';
 import { expand } from '../../iac/checkout/file-sets.ts';
 import { matchAcrossFolders } from '../../iac/checkout/possible-paths.ts';
-import { foldersUp, resolvePath, type SourceTree } from '../../iac/checkout/tree.ts';
+import { foldersUp, type SourceTree } from '../../iac/checkout/tree.ts';
 import type { CommandLine } from '../../model/op/kinds.ts';
-import { importsOf } from './imports.ts';
+import { listImported, listReadFiles } from './helper-files.ts';
 import { journalPath, readJournal } from './journal.ts';
+import { code, contentOf, digestOf, fileOf, type Migration, mayBeApplied, targetOf, unplaced } from './migration.ts';
 import { inToolOrder, sortable } from './order.ts';
-import { filesMaybeReadBy, filesReadBy, isNamedForUndo } from './read-files.ts';
-import { isDefinite, type RecordedMigration, shortDigest } from './record.ts';
+import { filesReadBy } from './read-files.ts';
+import { isDefinite, shortDigest } from './record.ts';
 import { knownBy } from './renamed.ts';
 import { nodePgMigrateName, upSectionOf } from './sections.ts';
-
-export interface Migration extends RecordedMigration {
-  readonly name: string;
-  /** Sorts as text within a folder. Empty if migrations name their predecessors, as in Django and Alembic. */
-  readonly position: string;
-  /** What its tool does with it on a database that has run a newer one. Plain SQL does not tell the tool. */
-  readonly ifLate: 'runs' | 'skipped' | 'unknown';
-  /** Its tool sorts names as text. `position` follows that only for dates, so that a `10` after a `9` deletes no data. */
-  readonly sortsAsText?: true;
-  /** Django's `run_before`, as the ends of paths. */
-  readonly precedes?: readonly string[];
-  /** With its down section, as older records have it. */
-  readonly wholeDigest?: string;
-  /** For an SQL file that runs only as part of other migrations: those migrations. */
-  readonly readers?: readonly Migration[];
-}
 
 type Declaration = Pick<CommandLine, 'path' | 'migrations'>;
 type Place = Pick<Migration, 'folder' | 'name' | 'position' | 'ifLate' | 'precedes'>;
 
-const code = /\.(?:sql|[cm]?[jt]s|py|rb|go|php|exs|java|kt|cs|rs|sh|xml|ya?ml)$/i;
 const script = /\.[cm]?[jt]s$/;
-const neverApplied = /(?:^|\.)(?:down|undo|rollback)\.\w+$|\.d\.[cm]?ts$|_test\.go$/;
 /** Some tools skip these, and others run them. */
 const oftenIgnored = /(?:^|\.)(?:test|spec|draft|wip|skip|ignored?|disabled|bak)\.\w+$/;
 /** Notes, tools' own records, and Flyway's repeatable and undo files. */
@@ -68,8 +51,6 @@ function namedFolders(tree: SourceTree, { path, migrations = [] }: Declaration):
     .map((folder) => targetOf(tree, folder));
 }
 
-export const targetOf = (tree: SourceTree, path: string): string => resolvePath(tree, '.', path) ?? path;
-
 /** A file without which the list would be wrong, such as a journal with conflict markers. */
 export const findUnreadable = (tree: SourceTree, paths: readonly string[]): string | undefined =>
   paths.find((path) =>
@@ -100,9 +81,6 @@ export function findReadOutside(tree: SourceTree, paths: readonly string[]): str
   return [...read].filter((path) => !declared.has(path));
 }
 
-const mayBeApplied = (tree: SourceTree, path: string): boolean =>
-  !neverApplied.test(posix.basename(path)) && !isDownOfPair(tree, path);
-
 /** The migrations among `paths`, oldest first. Files that may be part of one come first, and have a `doubt`. */
 export function listMigrations(tree: SourceTree, paths: Iterable<string>, line?: Declaration): Migration[] {
   const all = [...paths].filter((path) => mayBeApplied(tree, path));
@@ -121,8 +99,6 @@ export function listMigrations(tree: SourceTree, paths: Iterable<string>, line?:
     `${a.position} ${a.name}` < `${b.position} ${b.name}` ? -1 : 1,
   );
 }
-
-export const fileOf = ({ folder, name }: Place): string => posix.join(folder, name);
 
 /**
  * Most tools ignore a folder below their migrations, such as `archive`, or beside them, such as `seeds`.
@@ -158,98 +134,9 @@ function withoutCompanions(tree: SourceTree, own: Migration[]): Migration[] {
   return own.filter((one) => !isLoose(one));
 }
 
-export const isDjangoMigration = (tree: SourceTree, one: Migration): boolean =>
-  one.name.endsWith('.py') && /^from django\.db\b/m.test(contentOf(tree, fileOf(one)));
-
 const mayHaveRun = (tree: SourceTree, path: string): boolean =>
   !harmless.some((form) => form.test(posix.basename(path))) &&
   !tree.files.has(posix.join(posix.dirname(path), journalPath));
-
-const unplaced = (tree: SourceTree, path: string): Migration => ({
-  folder: posix.dirname(path),
-  name: posix.basename(path),
-  position: '',
-  ifLate: 'runs',
-  id: shortDigest(posix.basename(path)),
-  digest: digestOf(tree, path),
-});
-
-const digestOf = (tree: SourceTree, path: string, time = ''): string =>
-  shortDigest(`${time}\n${contentOf(tree, path)}`);
-
-function listReadFiles(tree: SourceTree, migrations: readonly Migration[], paths: readonly string[]): Migration[] {
-  const byPath = new Map(migrations.map((one) => [fileOf(one), one]));
-  const others = paths.filter((path) => /\.sql$/i.test(path) && !byPath.has(path) && !isNamedForUndo(path));
-  if (others.length === 0) return [];
-  const reads = [...byPath].flatMap(([path, reader]) =>
-    filesReadBy(path, contentOf(tree, path), others).map((file) => ({ file, reader })),
-  );
-  return [...Map.groupBy(reads, ({ file }) => file)].map(([file, own]) => ({
-    ...unplaced(tree, file),
-    readers: own.map(({ reader }) => reader),
-  }));
-}
-
-/** No real folder or file has this prefix, so an imported file is never taken for a migration of the same name. */
-const importedPrefix = './';
-const maxImported = 500;
-const dataFile = /(?<!\bpackage)\.(?:sql|[ct]sv|jsonl?|ya?ml|xml)$/i;
-
-export const isImported = ({ folder }: Pick<RecordedMigration, 'folder'>): boolean => folder === importedPrefix;
-
-/** The code and data outside `declared` that `migrations` load, nearest first. */
-function listImported(
-  tree: SourceTree,
-  root: string,
-  migrations: readonly Migration[],
-  declared: readonly string[],
-): Migration[] {
-  const data = [...tree.files.keys()].filter((path) => dataFile.test(path) && mayBeApplied(tree, path));
-  const own = new Set(declared.map((path) => targetOf(tree, path)));
-  const byPath = new Map(migrations.map((one) => [targetOf(tree, fileOf(one)), one]));
-  const reached = new Map([...byPath.keys()].map((path): [string, Migration[]] => [path, []]));
-  for (const path of reached.keys()) {
-    if (reached.size > own.size + maxImported) break;
-    const text = code.test(path) ? contentOf(tree, path) : '';
-    const read = filesReadBy(path, text, data);
-    for (const next of filesMaybeReadBy(text, data)) reached.set(next, reached.get(next) ?? []);
-    for (const next of [...importsOf(tree, root, path), ...read]) {
-      const reader = /\.sql$/i.test(next) ? byPath.get(path) : undefined;
-      reached.set(next, (reached.get(next) ?? []).concat(reader ?? []));
-    }
-  }
-  for (const path of [...routersOf(tree, root, migrations), ...folderOrdersOf(tree, root)]) reached.set(path, []);
-  return [...reached]
-    .filter(([path]) => !own.has(path))
-    .map(([path, readers]) => {
-      const name = `${importedPrefix}${path}`;
-      return {
-        ...unplaced(tree, path),
-        folder: importedPrefix,
-        name,
-        id: shortDigest(name),
-        doubt: 'unclear',
-        readers,
-      };
-    });
-}
-
-/** Django records a migration even if a database router leaves out its operations. */
-function routersOf(tree: SourceTree, root: string, migrations: readonly Migration[]): string[] {
-  if (!migrations.some((one) => isDjangoMigration(tree, one))) return [];
-  return [...tree.files.keys()]
-    .filter((path) => path.endsWith('.py') && (root === '.' || path.startsWith(`${root}/`)))
-    .filter((path) => !/(?:^|\/)tests?[/_.]/.test(path) && contentOf(tree, path).includes('def allow_migrate('));
-}
-
-export const knexfilesIn = (tree: SourceTree, root: string): string[] =>
-  [...tree.files.keys()]
-    .filter((path) => root === '.' || path.startsWith(`${root}/`))
-    .filter((path) => posix.basename(path).startsWith('knexfile.'));
-
-/** With `sortDirsSeparately`, Knex runs the folders in the order of its settings. */
-const folderOrdersOf = (tree: SourceTree, root: string): string[] =>
-  knexfilesIn(tree, root).filter((path) => contentOf(tree, path).includes('sortDirsSeparately'));
 
 function listFolder(tree: SourceTree, folder: string, paths: readonly string[]): Migration[] {
   const times = readJournal(tree, posix.join(folder, journalPath));
@@ -269,17 +156,6 @@ function listFolder(tree: SourceTree, folder: string, paths: readonly string[]):
   });
 }
 
-/** The file's bytes, read as Latin-1. */
-export const bytesOf = (tree: SourceTree, path: string): string =>
-  Buffer.from(tree.files.get(targetOf(tree, path))?.body ?? []).toString('latin1');
-
-/** The bytes without what an editor or `core.autocrlf` adds. */
-export const contentOf = (tree: SourceTree, path: string): string =>
-  bytesOf(tree, path)
-    .replace(/^\xEF\xBB\xBF/, '')
-    .replaceAll('\r\n', '\n')
-    .trimEnd();
-
 /** Drizzle runs only what is newer than the newest that has run: https://github.com/drizzle-team/drizzle-orm/issues/5769 */
 function placeInJournal(times: ReadonlyMap<string, number>, path: string): Place | undefined {
   const [folder, name] = [posix.dirname(path), posix.basename(path)];
@@ -297,12 +173,6 @@ function placeByName(tree: SourceTree, path: string): Place | undefined {
     return numbered({ folder: posix.dirname(folder), name: `${posix.basename(folder)}/${name}`, ifLate: 'runs' });
   if (!versionPrefix.test(name) && exportsUp(tree, path)) return { folder, name, position: '', ifLate: 'runs' };
   return numbered({ folder, name, ifLate: /\.(?:sql|go)$/i.test(name) ? 'unknown' : 'runs' });
-}
-
-/** Without its `up` file, a name such as `3_scale_down.sql` is a migration. */
-function isDownOfPair(tree: SourceTree, path: string): boolean {
-  const up = path.replace(/(?<=[-_])down(?=\.\w+$)/, 'up');
-  return up !== path && tree.files.has(up);
 }
 
 const upExports: readonly RegExp[] = [

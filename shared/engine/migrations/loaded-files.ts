@@ -15,6 +15,7 @@ import {
   workingFolders,
 } from './called-scripts.ts';
 import { findUnwatchedApp } from './django-apps.ts';
+import { isImported } from './helper-files.ts';
 import {
   captured,
   filesAt,
@@ -25,7 +26,8 @@ import {
   scriptFiles,
   sourceOf,
 } from './imports.ts';
-import { declaredFiles, fileOf, isImported, listMigrations, targetOf } from './list.ts';
+import { declaredFiles, listMigrations } from './list.ts';
+import { fileOf, targetOf } from './migration.ts';
 import { migrationFilesIn } from './misplaced.ts';
 import { pythonCompanions, replacedSettings, settingsBeside, toolSettings, usualSettings } from './settings-files.ts';
 

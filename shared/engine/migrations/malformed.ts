@@ -1,7 +1,7 @@
 /** Finds SQL files that goose or dbmate refuses for their name or markers. */
 import type { KnownBy } from '../../model/ledger/migration-record.ts';
 import { pathOf, sharedWith } from './conflicts.ts';
-import { bytesOf, fileOf } from './list.ts';
+import { bytesOf, fileOf } from './migration.ts';
 import type { Sources } from './parent-keys.ts';
 import type { RecordedMigration } from './record.ts';
 

@@ -2,7 +2,8 @@
 
 import { posix } from 'node:path';
 import { matchPaths, type SourceTree } from '../../iac/checkout/tree.ts';
-import { contentOf, fileOf, isDjangoMigration, listMigrations, type Migration } from './list.ts';
+import { listMigrations } from './list.ts';
+import { contentOf, fileOf, isDjangoMigration, type Migration } from './migration.ts';
 import { isDefinite } from './record.ts';
 import { downMarker, hasStatement, upMarker } from './sections.ts';
 

@@ -1,7 +1,7 @@
 /** Finds the changes that a preview only took over from its parent's branch. They warn instead of deleting its data. */
 
 import { findConflicts, findOlder, hasRun, pairMigrations, sharedWith } from './conflicts.ts';
-import type { Migration } from './list.ts';
+import type { Migration } from './migration.ts';
 import { type RecordedMigration, withDoubt } from './record.ts';
 
 /** The git branch whose migrations a preview's database starts with. */

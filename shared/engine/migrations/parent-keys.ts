@@ -5,7 +5,7 @@ import { historyKey, type MigrationRecord, type ParentQuery } from '../../model/
 import type { MigrationTool } from '../../ports/migration-history.ts';
 import { revisionsFrom, revisionsOf } from './alembic.ts';
 import { type Conflict, findOlder, pairMigrations, pathOf } from './conflicts.ts';
-import { fileOf, type Migration } from './list.ts';
+import { fileOf, type Migration } from './migration.ts';
 import { isDefinite, type RecordedMigration, shortDigest } from './record.ts';
 import { allowsAnyOrder, drizzleHash, drizzleTime, historyTables, toolsFor, versionsIn } from './tables.ts';
 

@@ -4,7 +4,7 @@ import { posix } from 'node:path';
 import type { PreviewQuery } from '../../model/ledger/migration-record.ts';
 import { hasComputedRevision } from './alembic.ts';
 import type { Conflict } from './conflicts.ts';
-import type { Migration } from './list.ts';
+import type { Migration } from './migration.ts';
 import { keysBehind, keysOf, maxFiles, type Sources } from './parent-keys.ts';
 import { isDefinite, type RecordedMigration } from './record.ts';
 import { recordsFailure } from './rollback.ts';

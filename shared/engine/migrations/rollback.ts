@@ -3,7 +3,7 @@ import { posix } from 'node:path';
 import type { SourceTree } from '../../iac/checkout/tree.ts';
 import { type HistoryFinding, migrationsChanged } from '../../model/ledger/migration-record.ts';
 import { pathOf } from './conflicts.ts';
-import { contentOf, fileOf, type Migration } from './list.ts';
+import { contentOf, fileOf, type Migration } from './migration.ts';
 import type { RecordedMigration } from './record.ts';
 
 const withoutTransaction: readonly RegExp[] = [

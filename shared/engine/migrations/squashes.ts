@@ -5,7 +5,7 @@ import type { SourceTree } from '../../iac/checkout/tree.ts';
 import { migrationsChanged } from '../../model/ledger/migration-record.ts';
 import { type Conflict, hasRun, pairMigrations, pathOf } from './conflicts.ts';
 import { replacedBy } from './django.ts';
-import { fileOf, type Migration } from './list.ts';
+import { fileOf, type Migration } from './migration.ts';
 import { type RecordedMigration, withDoubt } from './record.ts';
 
 /** The squashes that Django marks as applied without running them, because `ran` has a file that they replace. */

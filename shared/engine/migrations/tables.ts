@@ -4,7 +4,7 @@ import type { SourceTree } from '../../iac/checkout/tree.ts';
 import { sha256 } from '../../json/sha256.ts';
 import type { KnownBy } from '../../model/ledger/migration-record.ts';
 import type { MigrationTool } from '../../ports/migration-history.ts';
-import { contentOf, fileOf, isDjangoMigration, type Migration } from './list.ts';
+import { contentOf, fileOf, isDjangoMigration, type Migration } from './migration.ts';
 import type { RecordedMigration } from './record.ts';
 
 /** Has a row for each migration. */

@@ -4,7 +4,7 @@ import type { SourceTree } from '../../iac/checkout/tree.ts';
 import { migrationsChanged } from '../../model/ledger/migration-record.ts';
 import { folderSettings } from './alternatives.ts';
 import { hasRun, pairMigrations, pathOf } from './conflicts.ts';
-import type { Migration } from './list.ts';
+import type { Migration } from './migration.ts';
 import { isDefinite, type RecordedMigration } from './record.ts';
 
 /** Says that a tool which sorts as text runs `10` before `9`. @param own oldest first. */

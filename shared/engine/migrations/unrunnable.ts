@@ -6,8 +6,8 @@ import { type Conflict, hasLostJournal, pathOf, sharedWith } from './conflicts.t
 import { djangoLinks, findDependant } from './django.ts';
 import { findCircular, findRivalHeads } from './heads.ts';
 import { journalFaults } from './journal.ts';
-import { contentOf, fileOf, type Migration } from './list.ts';
 import { whyMalformed } from './malformed.ts';
+import { contentOf, fileOf, type Migration } from './migration.ts';
 import { lacksPackage } from './misplaced.ts';
 import type { Sources } from './parent-keys.ts';
 import { isDefinite, type RecordedMigration } from './record.ts';

@@ -3,7 +3,9 @@
 import { commandOf } from '../../engine/commands/entry.ts';
 import { databaseNameIn } from '../../engine/commands/new-database.ts';
 import { findConflicts, findDoubts, pairMigrations } from '../../engine/migrations/conflicts.ts';
-import { declaredFiles, isImported, listMigrations, type Migration, targetOf } from '../../engine/migrations/list.ts';
+import { isImported } from '../../engine/migrations/helper-files.ts';
+import { declaredFiles, listMigrations } from '../../engine/migrations/list.ts';
+import { type Migration, targetOf } from '../../engine/migrations/migration.ts';
 import type { ParentHistory } from '../../engine/migrations/parent-changes.ts';
 import { isDefinite, type RecordedMigration, unpackMigrations } from '../../engine/migrations/record.ts';
 import { LockkeeperError } from '../../errors/error.ts';

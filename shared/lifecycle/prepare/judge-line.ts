@@ -4,7 +4,7 @@ import { together } from '../../async/together.ts';
 import { reconciles } from '../../engine/inspect/inspect.ts';
 import { findConflicts, pairMigrations } from '../../engine/migrations/conflicts.ts';
 import { type Judgement, judgeHistory, type Situation } from '../../engine/migrations/judge.ts';
-import type { Migration } from '../../engine/migrations/list.ts';
+import type { Migration } from '../../engine/migrations/migration.ts';
 import type { Histories, ParentHistory } from '../../engine/migrations/parent-changes.ts';
 import type { RecordedMigration } from '../../engine/migrations/record.ts';
 import type { SourceTree } from '../../iac/checkout/tree.ts';

@@ -12,8 +12,9 @@ import {
   sharedWith,
 } from '../../engine/migrations/conflicts.ts';
 import type { Judgement } from '../../engine/migrations/judge.ts';
-import { declaredFiles, findUnreadable, listMigrations, type Migration } from '../../engine/migrations/list.ts';
+import { declaredFiles, findUnreadable, listMigrations } from '../../engine/migrations/list.ts';
 import { calledCommands } from '../../engine/migrations/loaded-files.ts';
+import type { Migration } from '../../engine/migrations/migration.ts';
 import type { Histories } from '../../engine/migrations/parent-changes.ts';
 import { packTableKeys, parentQuery } from '../../engine/migrations/parent-keys.ts';
 import { previewQuery } from '../../engine/migrations/preview-keys.ts';

@@ -1,5 +1,6 @@
 import { appliedRevisions, skippedRevisions } from '../../../../shared/engine/migrations/alembic.ts';
-import { declaredFiles, fileOf, listMigrations, type Migration } from '../../../../shared/engine/migrations/list.ts';
+import { declaredFiles, listMigrations } from '../../../../shared/engine/migrations/list.ts';
+import { fileOf, type Migration } from '../../../../shared/engine/migrations/migration.ts';
 import { isDefinite } from '../../../../shared/engine/migrations/record.ts';
 import { drizzleHash, drizzleTime, historyTables } from '../../../../shared/engine/migrations/tables.ts';
 import type { SourceTree } from '../../../../shared/iac/checkout/tree.ts';

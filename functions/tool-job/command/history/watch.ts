@@ -1,5 +1,5 @@
 /** Reads the database before and after a migration command, because its exit status does not say what has run. */
-import { fileOf, type Migration } from '../../../../shared/engine/migrations/list.ts';
+import { fileOf, type Migration } from '../../../../shared/engine/migrations/migration.ts';
 import {
   hasSeveralBlocks,
   leavesTransaction,

@@ -1,0 +1,63 @@
+/** A migration, and the file behind it. */
+
+import { posix } from 'node:path';
+import { resolvePath, type SourceTree } from '../../iac/checkout/tree.ts';
+import { type RecordedMigration, shortDigest } from './record.ts';
+
+export interface Migration extends RecordedMigration {
+  readonly name: string;
+  /** Sorts as text within a folder. Empty if migrations name their predecessors, as in Django and Alembic. */
+  readonly position: string;
+  /** What its tool does with it on a database that has run a newer one. Plain SQL does not tell the tool. */
+  readonly ifLate: 'runs' | 'skipped' | 'unknown';
+  /** Its tool sorts names as text. `position` follows that only for dates, so that a `10` after a `9` deletes no data. */
+  readonly sortsAsText?: true;
+  /** Django's `run_before`, as the ends of paths. */
+  readonly precedes?: readonly string[];
+  /** With its down section, as older records have it. */
+  readonly wholeDigest?: string;
+  /** For an SQL file that runs only as part of other migrations: those migrations. */
+  readonly readers?: readonly Migration[];
+}
+
+export const code = /\.(?:sql|[cm]?[jt]s|py|rb|go|php|exs|java|kt|cs|rs|sh|xml|ya?ml)$/i;
+const neverApplied = /(?:^|\.)(?:down|undo|rollback)\.\w+$|\.d\.[cm]?ts$|_test\.go$/;
+
+export const fileOf = ({ folder, name }: Pick<Migration, 'folder' | 'name'>): string => posix.join(folder, name);
+
+export const targetOf = (tree: SourceTree, path: string): string => resolvePath(tree, '.', path) ?? path;
+
+/** The file's bytes, read as Latin-1. */
+export const bytesOf = (tree: SourceTree, path: string): string =>
+  Buffer.from(tree.files.get(targetOf(tree, path))?.body ?? []).toString('latin1');
+
+/** The bytes without what an editor or `core.autocrlf` adds. */
+export const contentOf = (tree: SourceTree, path: string): string =>
+  bytesOf(tree, path)
+    .replace(/^\xEF\xBB\xBF/, '')
+    .replaceAll('\r\n', '\n')
+    .trimEnd();
+
+export const mayBeApplied = (tree: SourceTree, path: string): boolean =>
+  !neverApplied.test(posix.basename(path)) && !isDownOfPair(tree, path);
+
+/** Without its `up` file, a name such as `3_scale_down.sql` is a migration. */
+function isDownOfPair(tree: SourceTree, path: string): boolean {
+  const up = path.replace(/(?<=[-_])down(?=\.\w+$)/, 'up');
+  return up !== path && tree.files.has(up);
+}
+
+export const isDjangoMigration = (tree: SourceTree, one: Migration): boolean =>
+  one.name.endsWith('.py') && /^from django\.db\b/m.test(contentOf(tree, fileOf(one)));
+
+export const unplaced = (tree: SourceTree, path: string): Migration => ({
+  folder: posix.dirname(path),
+  name: posix.basename(path),
+  position: '',
+  ifLate: 'runs',
+  id: shortDigest(posix.basename(path)),
+  digest: digestOf(tree, path),
+});
+
+export const digestOf = (tree: SourceTree, path: string, time = ''): string =>
+  shortDigest(`${time}\n${contentOf(tree, path)}`);
