@@ -204,7 +204,7 @@ function askOwn([before, after]: Change, readHistory: () => unknown, outcome = '
 }
 
 const own = { '3_c.js': '', '4_d.js': '' };
-const reader = (text: string): Files => ({ '2_b.js': 'read("sql/view.sql")', 'sql/view.sql': text });
+const reader = (text: string): Files => ({ '2_b.js': 'exports.up = () => read("sql/view.sql")', 'sql/view.sql': text });
 const prisma = (text: string): Files => ({ '1_a/migration.sql': '', '2_b/migration.sql': text });
 
 test.each<[string, Change, string, boolean, string?]>([

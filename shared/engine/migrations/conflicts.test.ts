@@ -78,8 +78,8 @@ test.each([
 });
 
 test.each([
-  ['js', "read(__dirname + '/sql/view.sql')\n// 'schema.sql'"],
-  ['py', 'read(here / "sql" / "view.sql")\n# "schema.sql"'],
+  ['js', "exports.up = () => read(__dirname + '/sql/view.sql')\n// 'schema.sql'"],
+  ['py', 'def upgrade(): read(here / "sql" / "view.sql")\n# "schema.sql"'],
   ['sql', "\\ir sql/view.sql\nSELECT 'schema.sql'"],
 ])('SQL that a .%s migration reads counts, unless a new migration reads it again', (type, text) => {
   const before = { [`m/1_a.${type}`]: text, 'm/sql/view.sql': 'a', 'm/schema.sql': 'a' };
@@ -374,7 +374,7 @@ test.each([
   ["exports.down = () => {\n\n  read('sql/v.sql');\n};", 'm/sql/v.sql was edited'],
   ["exports.down = () => {};\nexports.up = () => read('sql/v.sql');", ''],
 ])('only the way up applies edited SQL again: %j', (text, conflict) => {
-  const before = { 'm/1_a.js': "read('sql/v.sql')", 'm/sql/v.sql': 'a' };
+  const before = { 'm/1_a.js': "exports.up = () => read('sql/v.sql')", 'm/sql/v.sql': 'a' };
   expect(conflictsAfter(before, { 'm/sql/v.sql': 'b', 'm/2_b.js': text })).toBe(conflict);
 });
 
@@ -487,4 +487,24 @@ test.each([
   };
   expect(findConflicts(having('b'), having('a'))).toEqual([]);
   expect(describeConflicts(findDoubts(having('b'), having('a')))).toBe(`${path} was edited`);
+});
+
+const runsView = "exports.up = () => read('view.sql')";
+
+test.each<[string, 'rebuilds' | 'warns' | 'is applied', string?, string?]>([
+  [runsView, 'rebuilds'],
+  ["RunSQL(reverse_sql=x, sql=read('view.sql'))", 'rebuilds'],
+  ["def one():\n  read('view.sql')\nRunPython(one, two)", 'rebuilds'],
+  ["def two():\n  read('view.sql')\nRunPython(one, two)", 'warns'],
+  ["exports.up = () => {\n  if (isTest) read('view.sql')\n}", 'warns'],
+  ["exports.up = a; exports.down = () => read('view.sql')", 'warns'],
+  ["exports.up = a // Run 'view.sql' by hand.", 'warns'],
+  [runsView, 'is applied', runsView],
+  [runsView, 'warns', runsView, 'CREATE TABLE IF NOT EXISTS b'],
+  [runsView, 'warns', "const previous = read('view.sql')"],
+  [runsView, 'rebuilds', "RunSQL(read('next.sql'), read('view.sql'))"],
+])('an edit of the SQL in %j %s, with the new migration %j', (first, result, second = '', sql = 'b') => {
+  const after = (find: typeof findDoubts) =>
+    conflictsAfter({ '1_a.js': first, 'sql/view.sql': 'a' }, { '2_b.js': second, 'sql/view.sql': sql }, find) !== '';
+  expect([after(findConflicts), after(findDoubts)]).toEqual([result === 'rebuilds', result === 'warns']);
 });

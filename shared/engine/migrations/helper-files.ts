@@ -13,24 +13,40 @@ import {
   targetOf,
   unplaced,
 } from './migration.ts';
-import { filesMaybeReadBy, filesReadBy, isNamedForUndo } from './read-files.ts';
+import { filesMaybeReadBy, filesReadBy, filesRunBy } from './read-files.ts';
 import { type RecordedMigration, shortDigest } from './record.ts';
+
+/** Running such SQL again may leave an edit out. */
+const skipsExisting = /\b(?:if\s+not\s+exists|do\s+nothing)\b/i;
+
+/** The migrations that run each SQL file. Leaves out a file if one of them may not apply it. */
+function readersOf(
+  tree: SourceTree,
+  migrations: readonly Migration[],
+  paths: readonly string[],
+): Map<string, Migration[]> {
+  const sql = paths.filter((path) => /\.sql$/i.test(path));
+  const reads = (sql.length > 0 ? migrations : []).flatMap((reader) => {
+    const [path, text] = [fileOf(reader), contentOf(tree, fileOf(reader))];
+    const named = filesReadBy(path, text, sql);
+    const run = named.length > 0 ? filesRunBy(path, text, sql) : [];
+    return named.map((file) => ({ file, reader, isRun: run.includes(file) }));
+  });
+  const certain = [...Map.groupBy(reads, ({ file }) => file)].filter(
+    ([file, own]) =>
+      own.every(({ isRun }) => isRun) && (own.length === 1 || !skipsExisting.test(contentOf(tree, file))),
+  );
+  return new Map(certain.map(([file, own]) => [file, own.map(({ reader }) => reader)]));
+}
 
 export function listReadFiles(
   tree: SourceTree,
   migrations: readonly Migration[],
   paths: readonly string[],
 ): Migration[] {
-  const byPath = new Map(migrations.map((one) => [fileOf(one), one]));
-  const others = paths.filter((path) => /\.sql$/i.test(path) && !byPath.has(path) && !isNamedForUndo(path));
-  if (others.length === 0) return [];
-  const reads = [...byPath].flatMap(([path, reader]) =>
-    filesReadBy(path, contentOf(tree, path), others).map((file) => ({ file, reader })),
-  );
-  return [...Map.groupBy(reads, ({ file }) => file)].map(([file, own]) => ({
-    ...unplaced(tree, file),
-    readers: own.map(({ reader }) => reader),
-  }));
+  const own = new Set(migrations.map(fileOf));
+  const others = paths.filter((path) => !own.has(path));
+  return [...readersOf(tree, migrations, others)].map(([file, readers]) => ({ ...unplaced(tree, file), readers }));
 }
 
 /** No real folder or file has this prefix, so an imported file is never taken for a migration of the same name. */
@@ -49,32 +65,31 @@ export function listImported(
 ): Migration[] {
   const data = [...tree.files.keys()].filter((path) => dataFile.test(path) && mayBeApplied(tree, path));
   const own = new Set(declared.map((path) => targetOf(tree, path)));
-  const byPath = new Map(migrations.map((one) => [targetOf(tree, fileOf(one)), one]));
-  const reached = new Map([...byPath.keys()].map((path): [string, Migration[]] => [path, []]));
-  for (const path of reached.keys()) {
+  const reached = new Set(migrations.map((one) => targetOf(tree, fileOf(one))));
+  for (const path of reached) {
     if (reached.size > own.size + maxImported) break;
     const text = code.test(path) ? contentOf(tree, path) : '';
-    const read = filesReadBy(path, text, data);
-    for (const next of filesMaybeReadBy(text, data)) reached.set(next, reached.get(next) ?? []);
-    for (const next of [...importsOf(tree, root, path), ...read]) {
-      const reader = /\.sql$/i.test(next) ? byPath.get(path) : undefined;
-      reached.set(next, (reached.get(next) ?? []).concat(reader ?? []));
-    }
+    for (const next of [
+      ...importsOf(tree, root, path),
+      ...filesReadBy(path, text, data),
+      ...filesMaybeReadBy(text, data),
+    ])
+      reached.add(next);
   }
-  for (const path of [...routersOf(tree, root, migrations), ...folderOrdersOf(tree, root)]) reached.set(path, []);
-  return [...reached]
-    .filter(([path]) => !own.has(path))
-    .map(([path, readers]) => {
-      const name = `${importedPrefix}${path}`;
-      return {
-        ...unplaced(tree, path),
-        folder: importedPrefix,
-        name,
-        id: shortDigest(name),
-        doubt: 'unclear',
-        readers,
-      };
-    });
+  for (const path of [...routersOf(tree, root, migrations), ...folderOrdersOf(tree, root)]) reached.add(path);
+  const outside = [...reached].filter((path) => !own.has(path));
+  const readers = readersOf(tree, outside.length > 0 ? migrations : [], data);
+  return outside.map((path) => {
+    const name = `${importedPrefix}${path}`;
+    return {
+      ...unplaced(tree, path),
+      folder: importedPrefix,
+      name,
+      id: shortDigest(name),
+      doubt: 'unclear',
+      readers: readers.get(path) ?? [],
+    };
+  });
 }
 
 /** Django records a migration even if a database router leaves out its operations. */

@@ -123,7 +123,6 @@ test.each([
 test.each([
   "RunSQL((D / 'a.sql').read_text(), reverse_sql=(D / 'b.sql').read_text())",
   "RunSQL(\n  [x, read('a.sql')],\n  read('b.sql'),\n)",
-  "def backwards(apps):\n  read('b.sql')\n\ndef forwards(apps):\n  read('a.sql')",
   "module.exports = {\n  async down(db) {\n    read('b.sql')\n  },\n  up: () => read('a.sql'),\n}",
   "RunSQL(reverse_sql=read(join(D, 'b.sql')), sql=read('a.sql'))",
   '"""Check with "b.sql"."""\ndef upgrade():\n    """See `b.sql`."""\n    read("a.sql")',
