@@ -10,6 +10,7 @@ import { declaredFiles, findUnreadable, listMigrations } from './list.ts';
 import { doubtParentChanges } from './parent-changes.ts';
 import { isDefinite, packMigrations, shortDigest, unpackMigrations } from './record.ts';
 import { unlistedWarning } from './skipped.ts';
+import { staleReaderWarning } from './stale-readers.ts';
 import { orderWarning } from './unclear-order.ts';
 import { standingWarning, withUnrecorded } from './unrecorded.ts';
 
@@ -507,4 +508,18 @@ test.each<[string, 'rebuilds' | 'warns' | 'is applied', string?, string?]>([
   const after = (find: typeof findDoubts) =>
     conflictsAfter({ '1_a.js': first, 'sql/view.sql': 'a' }, { '2_b.js': second, 'sql/view.sql': sql }, find) !== '';
   expect([after(findConflicts), after(findDoubts)]).toEqual([result === 'rebuilds', result === 'warns']);
+});
+
+const listsFolder = "exports.up = () => readdirSync('sql')";
+
+test.each<[string, Files, 'own' | 'released', string | undefined]>([
+  [runsView, { 'sql/view.sql': 'b', '2_b.js': runsView }, 'own', 'view.sql'],
+  [runsView, { 'sql/view.sql': 'b', '2_b.js': runsView }, 'released', undefined],
+  [listsFolder, { 'sql/new.sql': 'b' }, 'released', 'new.sql'],
+  [listsFolder, { 'sql/new.sql': 'b', '2_b.js': listsFolder }, 'own', undefined],
+])('after %j, the push %j to %s files warns about %s', (first, edits, kind, named) => {
+  const before = { '1_a.js': first, 'sql/view.sql': 'a' };
+  const [tree, current] = [treeOf({ ...before, ...edits }), listAll({ ...before, ...edits })];
+  const change = { tree, current, own: kind === 'own' ? current : [], ran: listAll(before), commands: '' };
+  expect(staleReaderWarning('migrate', change)?.message).toEqual(named && expect.stringContaining(named));
 });

@@ -34,6 +34,7 @@ import {
   warnOfStaleTime,
 } from '../../engine/migrations/skipped.ts';
 import { recordedSquashes, squashWarning } from '../../engine/migrations/squashes.ts';
+import { staleReaderWarning } from '../../engine/migrations/stale-readers.ts';
 import { orderWarning } from '../../engine/migrations/unclear-order.ts';
 import { warnOfUndeclared } from '../../engine/migrations/undeclared.ts';
 import type { Problem } from '../../errors/error.ts';
@@ -172,6 +173,7 @@ async function checkLine(context: Context, spec: LineSpec, command: CommandLine)
       nestedWarning(spec.id, line.current),
       misnamedWarning(spec.id, tree, line.current),
       orderWarning(spec.id, { ...line, own, ran: isNewCopy ? [] : earlier.ran }),
+      isNewCopy ? undefined : staleReaderWarning(spec.id, { ...line, ...earlier, own }),
       straySqlWarning(spec.id, tree, own),
       journalOrderWarning(spec.id, tree, own),
       isNewCopy ? undefined : squashWarning(spec.id, { ...line, ...earlier }),
