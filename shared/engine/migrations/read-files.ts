@@ -14,8 +14,8 @@ const functionsNamed = (inScript: string, afterDef: string): RegExp =>
 const downFunction = functionsNamed('down', 'down|downgrade');
 /** Python's docstrings, which start a module or follow a `def` or `class`. */
 const docstring = /(?:^\s*|:[ \t]*\n\s*)("""|''')[\s\S]*?\1/g;
-/** With up to two levels of brackets. */
-const argument = String.raw`(?:[^,()[\]]|\[[^[\]]*\]|\((?:[^()]|\([^()]*\))*\))*`;
+/** With up to two levels of brackets. The bounds keep megabytes of inline SQL from overflowing the stack. */
+const argument = String.raw`(?:[^,()[\]]|\[[^[\]]*\]|\((?:[^()]|\([^()]*\)){0,1000}\)){0,1000}`;
 /** Django's SQL for the way back, by name or as the second argument. */
 const reverseSql = new RegExp(
   String.raw`(?<=[(,]\s{0,80})reverse_sql *=${argument}|(\bRunSQL\((?!\s*reverse_sql)${argument}),(?!\s*\w+ *=)${argument}`,

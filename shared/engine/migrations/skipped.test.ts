@@ -129,3 +129,7 @@ test.each([
 ])('%j reads only a.sql on the way up', (text) => {
   expect(filesReadBy('1_a.py', text, ['a.sql', 'b.sql'])).toEqual(['a.sql']);
 });
+
+test('a migration may hold megabytes of SQL', () => {
+  expect(filesReadBy('1_a.py', `RunSQL('${'x '.repeat(8e6)}')\nread('a.sql')`, ['a.sql'])).toEqual(['a.sql']);
+});
