@@ -204,7 +204,6 @@ function askOwn([before, after]: Change, readHistory: () => unknown, outcome = '
 }
 
 const own = { '3_c.js': '', '4_d.js': '' };
-const reader = (text: string): Files => ({ '2_b.js': 'exports.up = () => read("sql/view.sql")', 'sql/view.sql': text });
 const prisma = (text: string): Files => ({ '1_a/migration.sql': '', '2_b/migration.sql': text });
 
 test.each<[string, Change, string, boolean, string?]>([
@@ -224,8 +223,6 @@ test.each<[string, Change, string, boolean, string?]>([
   ['is empty', edit('2_b.js'), 'knex', true],
   ['has only goose’s first row', edit('2_b.go'), 'goose 0', true],
   ['is another tool’s empty one', edit('2_b.js'), 'alembic', false],
-  ['lacks the reader of the edited SQL', [reader('old'), reader('new')], 'knex 1_a', true],
-  ['lists that reader', [reader('old'), reader('new')], 'knex 1_a 2_b', false],
   ['lacks one of Prisma’s', [prisma('old'), prisma('new')], 'prisma 1_a', false, 'unknown'],
 ])('whether the data stays if the preview’s own table %s', async (_, change, table, stays, outcome) => {
   expect(await askOwn(change, async () => tables(table), outcome)).toEqual(stays ? { is: 'needless' } : undefined);

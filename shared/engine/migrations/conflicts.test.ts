@@ -5,8 +5,10 @@ import type { CommandLine } from '../../model/op/kinds.ts';
 import type { Run } from '../../model/run/run.ts';
 import { doubtAlternatives } from './alternatives.ts';
 import { describeConflicts, findConflicts, findDoubts, findRenumbered } from './conflicts.ts';
+import { isImported } from './helper-files.ts';
 import { judgeHistory, type Situation } from './judge.ts';
 import { declaredFiles, findUnreadable, listMigrations } from './list.ts';
+import { fileOf } from './migration.ts';
 import { doubtParentChanges } from './parent-changes.ts';
 import { isDefinite, packMigrations, shortDigest, unpackMigrations } from './record.ts';
 import { unlistedWarning } from './skipped.ts';
@@ -78,17 +80,6 @@ test.each([
   expect(list({ 'k/a.js': text, 'k/lib/2fa.js': 'exports.a = 1' }).map(({ name }) => name)).toEqual(['a.js']);
 });
 
-test.each([
-  ['js', "exports.up = () => read(__dirname + '/sql/view.sql')\n// 'schema.sql'"],
-  ['py', 'def upgrade(): read(here / "sql" / "view.sql")\n# "schema.sql"'],
-  ['sql', "\\ir sql/view.sql\nSELECT 'schema.sql'"],
-])('SQL that a .%s migration reads counts, unless a new migration reads it again', (type, text) => {
-  const before = { [`m/1_a.${type}`]: text, 'm/sql/view.sql': 'a', 'm/schema.sql': 'a' };
-  const edits = filled(['m/sql/view.sql', 'm/schema.sql'], 'b');
-  expect(conflictsAfter(before, edits)).toBe('m/sql/view.sql was edited');
-  expect(conflictsAfter(before, { ...edits, [`m/2_b.${type}`]: text })).toBe('');
-});
-
 test.each<[Files, string]>([
   [{ 'm/lib.js': 'b' }, 'm/lib.js was edited'],
   [{ 'm/rows.csv': null }, 'm/rows.csv was removed'],
@@ -153,7 +144,7 @@ test.each([
   ['1_a.sql', '', '2.test.sql', false],
   ['1_a.sql', '', '2_b.draft.sql', false],
   ['1_a.js', 'exports.up = (pgm) => {}', '2_b.sql', true],
-  ['1_a.js', "exports.up = read('1_a.sql')", '1_a.sql', true],
+  ['1_a.js', "exports.up = read('1_a.sql')", '1_a.sql', false],
   ['1_a.py', 'from yoyo import step', '2_b.sql', true],
 ])('beside %s with %j, an edit of %s is a conflict: %s', (name, text, other, counts) => {
   const before = { [name]: text, [other]: 'a' };
@@ -309,10 +300,9 @@ test.each([
   ['m/1_a.js', 'read(__dirname + "/../sql/a.sql"); read("a.down.sql")'],
   ['m/0001_a.py', 'RunSQL((SQL / "a.sql").read_text())'],
   ['m/1_a.sql', '\\ir ../sql/a.sql'],
-])('SQL that %s reads from outside `migrations` gets a warning', (path, text) => {
+])('SQL that %s reads from outside `migrations` is recorded', (path, text) => {
   const tree = treeOf({ [path]: text, ...filled(['sql/a.sql', 'sql/a.down.sql', 'seed.sql'], '') });
-  expect(unlistedWarning('migrate', tree, [path])[0]?.message).toContain('in sql/a.sql, which');
-  expect(unlistedWarning('migrate', tree, [path, 'sql/a.sql'])).toEqual([]);
+  expect(listMigrations(tree, [path], { path: '.' }).filter(isImported).map(fileOf)).toEqual(['sql/a.sql']);
 });
 
 test('reverting a failed migration gets no advice to restore it', () => {
@@ -369,14 +359,6 @@ test('a renumbered Django migration is recognized although its dependencies diff
   const [ran, current] = [list({ '0002_h.py': 'a' }), list({ '0002_h.py': 'b' })];
   expect(findRenumbered(current, ran, list({ '0003_h.py': 'c' }))).toHaveLength(1);
   expect(findRenumbered(current, ran, list({ '0003_i.py': 'a' }))).toEqual([]);
-});
-
-test.each([
-  ["exports.down = () => {\n\n  read('sql/v.sql');\n};", 'm/sql/v.sql was edited'],
-  ["exports.down = () => {};\nexports.up = () => read('sql/v.sql');", ''],
-])('only the way up applies edited SQL again: %j', (text, conflict) => {
-  const before = { 'm/1_a.js': "exports.up = () => read('sql/v.sql')", 'm/sql/v.sql': 'a' };
-  expect(conflictsAfter(before, { 'm/sql/v.sql': 'b', 'm/2_b.js': text })).toBe(conflict);
 });
 
 test('a backfill may come before the migration that failed', () => {
@@ -480,46 +462,29 @@ test.each([
   ['views/a.sql', "readdirSync(__dirname + '/../views/')"],
   ['views/a.sql', "read(join(root, 'views', name + '.sql'))"],
   ['db/views/a.sql', "glob('db/views/*.sql')"],
-  ['m/sql/a_reverse.sql', "const back = read('sql/a_reverse.sql')"],
+  ['shop/fixtures/plans.json', "load('../shop/fixtures/plans.json')"],
+  ['countries.csv', "load('countries.csv')"],
+  ['sql/1_drop.sql', "read('../sql/1_drop.sql')"],
+  ['views/old/a.sql', "glob('views/**/*.sql')"],
+  ['views/a.sql', "read('views', 'a.sql')"],
+  ['m/sql/a.sql', "exports.up = () => read('sql/a.sql')"],
+  ['m/sql/R__a.sql', "read('sql/R__a.sql')"],
 ])('an edit of %s only warns after %s', (path, code) => {
   const having = (text: string) => {
-    const tree = treeOf({ 'm/1_a.js': code, [path]: text, 'queries/b.sql': text });
-    return listMigrations(tree, declaredFiles(tree, { path: '.', migrations: ['m'] }), { path: '.' });
+    const tree = treeOf({ 'm/1_a.js': code, [path]: text, 'm/a.sql': '', 'db/queries/b.sql': text });
+    return listMigrations(tree, declaredFiles(tree, { path: '.', migrations: ['m', 'sql'] }), { path: '.' });
   };
   expect(findConflicts(having('b'), having('a'))).toEqual([]);
   expect(describeConflicts(findDoubts(having('b'), having('a')))).toBe(`${path} was edited`);
 });
 
-const runsView = "exports.up = () => read('view.sql')";
-
-test.each<[string, 'rebuilds' | 'warns' | 'is applied', string?, string?]>([
-  [runsView, 'rebuilds'],
-  ["RunSQL(reverse_sql=x, sql=read('view.sql'))", 'rebuilds'],
-  ["def one():\n  read('view.sql')\nRunPython(one, two)", 'rebuilds'],
-  ["def two():\n  read('view.sql')\nRunPython(one, two)", 'warns'],
-  ["exports.up = () => {\n  if (isTest) read('view.sql')\n}", 'warns'],
-  ["exports.up = a; exports.down = () => read('view.sql')", 'warns'],
-  ["exports.up = a // Run 'view.sql' by hand.", 'warns'],
-  [runsView, 'is applied', runsView],
-  [runsView, 'warns', runsView, 'CREATE TABLE IF NOT EXISTS b'],
-  [runsView, 'warns', "const previous = read('view.sql')"],
-  [runsView, 'rebuilds', "RunSQL(read('next.sql'), read('view.sql'))"],
-])('an edit of the SQL in %j %s, with the new migration %j', (first, result, second = '', sql = 'b') => {
-  const after = (find: typeof findDoubts) =>
-    conflictsAfter({ '1_a.js': first, 'sql/view.sql': 'a' }, { '2_b.js': second, 'sql/view.sql': sql }, find) !== '';
-  expect([after(findConflicts), after(findDoubts)]).toEqual([result === 'rebuilds', result === 'warns']);
-});
-
 const listsFolder = "exports.up = () => readdirSync('sql')";
 
-test.each<[string, Files, 'own' | 'released', string | undefined]>([
-  [runsView, { 'sql/view.sql': 'b', '2_b.js': runsView }, 'own', 'view.sql'],
-  [runsView, { 'sql/view.sql': 'b', '2_b.js': runsView }, 'released', undefined],
-  [listsFolder, { 'sql/new.sql': 'b' }, 'released', 'new.sql'],
-  [listsFolder, { 'sql/new.sql': 'b', '2_b.js': listsFolder }, 'own', undefined],
-])('after %j, the push %j to %s files warns about %s', (first, edits, kind, named) => {
-  const before = { '1_a.js': first, 'sql/view.sql': 'a' };
-  const [tree, current] = [treeOf({ ...before, ...edits }), listAll({ ...before, ...edits })];
-  const change = { tree, current, own: kind === 'own' ? current : [], ran: listAll(before), commands: '' };
-  expect(staleReaderWarning('migrate', change)?.message).toEqual(named && expect.stringContaining(named));
+test.each([
+  ['', expect.stringContaining('sql/new.sql is newer')],
+  [listsFolder, undefined],
+])('SQL that joins a listed folder warns, unless a new migration reads it: %j', (second, message) => {
+  const files = { '1_a.js': listsFolder, 'sql/new.sql': 'b', '2_b.js': second };
+  const change = { tree: treeOf(files), current: listAll(files), ran: listAll({ '1_a.js': listsFolder }) };
+  expect(staleReaderWarning('migrate', change)?.message).toEqual(message);
 });

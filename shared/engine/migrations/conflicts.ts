@@ -97,10 +97,8 @@ function findChanges(current: readonly Migration[], earlier: readonly RecordedMi
     return hasRun(ran) ? { ...now, isUncertain: ran.isUncertain === true } : [];
   });
   const added = current.filter((now) => !pairs.has(now));
-  // A new migration that reads an edited file applies the edit.
   const isInStep = (now: Migration, ran: RecordedMigration): boolean =>
-    [now.digest, now.wholeDigest].includes(ran.digest) ||
-    (now.readers ?? []).some((reader) => !hasRun(pairs.get(reader)));
+    [now.digest, now.wholeDigest].includes(ran.digest);
   const changes: Conflict[] = [
     ...[...pairs].flatMap(([now, ran]) => (isInStep(now, ran) ? [] : { is: 'edited' as const, ran, now })),
     ...earlier.filter((ran) => !kept.has(placeOf(ran))).map((ran) => ({ is: 'removed' as const, ran })),

@@ -13,46 +13,24 @@ import {
   targetOf,
   unplaced,
 } from './migration.ts';
-import { filesMaybeReadBy, filesReadBy, filesRunBy } from './read-files.ts';
-import { type RecordedMigration, shortDigest } from './record.ts';
+import { dataFile, filesReadBy } from './read-files.ts';
+import { isDefinite, type RecordedMigration, shortDigest, withDoubt } from './record.ts';
 
-/** Running such SQL again may leave an edit out. */
-const skipsExisting = /\b(?:if\s+not\s+exists|do\s+nothing)\b/i;
-
-/** The migrations that run each SQL file. Leaves out a file if one of them may not apply it. */
-function readersOf(
-  tree: SourceTree,
-  migrations: readonly Migration[],
-  paths: readonly string[],
-): Map<string, Migration[]> {
-  const sql = paths.filter((path) => /\.sql$/i.test(path));
-  const reads = (sql.length > 0 ? migrations : []).flatMap((reader) => {
-    const [path, text] = [fileOf(reader), contentOf(tree, fileOf(reader))];
-    const named = filesReadBy(path, text, sql);
-    const run = named.length > 0 ? filesRunBy(path, text, sql) : [];
-    return named.map((file) => ({ file, reader, isRun: run.includes(file) }));
-  });
-  const certain = [...Map.groupBy(reads, ({ file }) => file)].filter(
-    ([file, own]) =>
-      own.every(({ isRun }) => isRun) && (own.length === 1 || !skipsExisting.test(contentOf(tree, file))),
+/** Numbered SQL is no migration of its own if it has no tool's marker, and a script in another folder reads it. */
+export function doubtReadFiles(tree: SourceTree, all: readonly Migration[]): Migration[] {
+  const { sql = [], scripts = [] } = Object.groupBy(all.filter(isDefinite), ({ name }) =>
+    /\.sql$/i.test(name) ? 'sql' : 'scripts',
   );
-  return new Map(certain.map(([file, own]) => [file, own.map(({ reader }) => reader)]));
-}
-
-export function listReadFiles(
-  tree: SourceTree,
-  migrations: readonly Migration[],
-  paths: readonly string[],
-): Migration[] {
-  const own = new Set(migrations.map(fileOf));
-  const others = paths.filter((path) => !own.has(path));
-  return [...readersOf(tree, migrations, others)].map(([file, readers]) => ({ ...unplaced(tree, file), readers }));
+  const folders = new Set(scripts.map(({ folder }) => folder));
+  const plain = sql.filter((one) => !one.knownBy && !folders.has(one.folder)).map(fileOf);
+  const readers = plain.length > 0 ? scripts.map(fileOf) : [];
+  const read = new Set(readers.flatMap((path) => filesReadBy(path, contentOf(tree, path), plain)));
+  return withDoubt(all, new Set(sql.filter((one) => read.has(fileOf(one)))));
 }
 
 /** No real folder or file has this prefix, so an imported file is never taken for a migration of the same name. */
 const importedPrefix = './';
 const maxImported = 500;
-const dataFile = /(?<!\bpackage)\.(?:sql|[ct]sv|jsonl?|ya?ml|xml)$/i;
 
 export const isImported = ({ folder }: Pick<RecordedMigration, 'folder'>): boolean => folder === importedPrefix;
 
@@ -69,16 +47,10 @@ export function listImported(
   for (const path of reached) {
     if (reached.size > own.size + maxImported) break;
     const text = code.test(path) ? contentOf(tree, path) : '';
-    for (const next of [
-      ...importsOf(tree, root, path),
-      ...filesReadBy(path, text, data),
-      ...filesMaybeReadBy(text, data),
-    ])
-      reached.add(next);
+    for (const next of [...importsOf(tree, root, path), ...filesReadBy(path, text, data)]) reached.add(next);
   }
   for (const path of [...routersOf(tree, root, migrations), ...folderOrdersOf(tree, root)]) reached.add(path);
   const outside = [...reached].filter((path) => !own.has(path));
-  const readers = readersOf(tree, outside.length > 0 ? migrations : [], data);
   return outside.map((path) => {
     const name = `${importedPrefix}${path}`;
     return {
@@ -87,9 +59,21 @@ export function listImported(
       name,
       id: shortDigest(name),
       doubt: 'unclear',
-      readers: readers.get(path) ?? [],
     };
   });
+}
+
+/** The imported files among `ran` that the commit no longer has, in their place or in another. */
+export function deletedImports(
+  tree: SourceTree,
+  current: readonly Migration[],
+  ran: readonly RecordedMigration[],
+): RecordedMigration[] {
+  const [ids, digests] = [new Set(current.map(({ id }) => id)), new Set(current.map(({ digest }) => digest))];
+  const former = ran.filter((one) => isImported(one) && !ids.has(one.id) && !digests.has(one.digest));
+  if (former.length === 0) return [];
+  const present = new Set([...tree.files.keys()].map((path) => shortDigest(`${importedPrefix}${path}`)));
+  return former.filter(({ id }) => !present.has(id));
 }
 
 /** Django records a migration even if a database router leaves out its operations. */

@@ -5,11 +5,10 @@ import { expand } from '../../iac/checkout/file-sets.ts';
 import { matchAcrossFolders } from '../../iac/checkout/possible-paths.ts';
 import { foldersUp, type SourceTree } from '../../iac/checkout/tree.ts';
 import type { CommandLine } from '../../model/op/kinds.ts';
-import { listImported, listReadFiles } from './helper-files.ts';
+import { doubtReadFiles, listImported } from './helper-files.ts';
 import { journalPath, readJournal } from './journal.ts';
 import { code, contentOf, digestOf, fileOf, type Migration, mayBeApplied, targetOf, unplaced } from './migration.ts';
 import { inToolOrder, sortable } from './order.ts';
-import { filesReadBy } from './read-files.ts';
 import { isDefinite, shortDigest } from './record.ts';
 import { knownBy } from './renamed.ts';
 import { nodePgMigrateName, upSectionOf } from './sections.ts';
@@ -68,19 +67,6 @@ export function findUnlisted(tree: SourceTree, paths: readonly string[]): string
   });
 }
 
-/** JSON, YAML and XML in other folders are usually settings. */
-const sqlOrData = /\.(?:sql|[ct]sv)$|(?:^|\/)(?:fixtures|data|seeds?)\/.*\.(?:jsonl?|ya?ml|xml)$/i;
-
-/** The SQL and data files outside `paths` that a migration among them names. */
-export function findReadOutside(tree: SourceTree, paths: readonly string[]): string[] {
-  const declared = new Set(paths.flatMap((path) => [path, targetOf(tree, path)]));
-  const candidates = [...tree.files.keys()].filter((path) => sqlOrData.test(path) && mayBeApplied(tree, path));
-  if (candidates.every((path) => declared.has(path))) return [];
-  const readers = listMigrations(tree, paths).filter(isDefinite).map(fileOf);
-  const read = new Set(readers.flatMap((path) => filesReadBy(path, contentOf(tree, path), candidates)));
-  return [...read].filter((path) => !declared.has(path));
-}
-
 /** The migrations among `paths`, oldest first. Files that may be part of one come first, and have a `doubt`. */
 export function listMigrations(tree: SourceTree, paths: Iterable<string>, line?: Declaration): Migration[] {
   const all = [...paths].filter((path) => mayBeApplied(tree, path));
@@ -88,16 +74,16 @@ export function listMigrations(tree: SourceTree, paths: Iterable<string>, line?:
   const named = [...Map.groupBy(candidates, (path) => posix.dirname(path))].flatMap(([folder, files]) =>
     inToolOrder(withoutCompanions(tree, listFolder(tree, folder, files)), (one) => isKnexScript(tree, one)),
   );
-  const placed = doubtOutlying(named, new Set(line && namedFolders(tree, line)));
-  const read = listReadFiles(tree, placed.filter(isDefinite), candidates);
-  const known = new Map([...placed, ...read].map((one) => [fileOf(one), one]));
+  const placed = doubtReadFiles(tree, doubtOutlying(named, new Set(line && namedFolders(tree, line))));
+  const known = new Map(placed.map((one) => [fileOf(one), one]));
   const unclear = all
     .filter((path) => !known.has(path) && mayHaveRun(tree, path))
     .map((path): Migration => ({ ...unplaced(tree, path), doubt: 'unclear' }));
-  const imported = line ? listImported(tree, targetOf(tree, line.path), placed.filter(isDefinite), all) : [];
-  return [...known.values(), ...unclear, ...imported].sort((a, b) =>
-    `${a.position} ${a.name}` < `${b.position} ${b.name}` ? -1 : 1,
-  );
+  const listed = [...known.values(), ...unclear];
+  const imported = line
+    ? listImported(tree, targetOf(tree, line.path), placed.filter(isDefinite), listed.map(fileOf))
+    : [];
+  return [...listed, ...imported].sort((a, b) => (`${a.position} ${a.name}` < `${b.position} ${b.name}` ? -1 : 1));
 }
 
 /**

@@ -16,8 +16,6 @@ export interface Migration extends RecordedMigration {
   readonly precedes?: readonly string[];
   /** With its down section, as older records have it. */
   readonly wholeDigest?: string;
-  /** For an SQL file that runs only as part of other migrations: those migrations. */
-  readonly readers?: readonly Migration[];
 }
 
 export const code = /\.(?:sql|[cm]?[jt]s|py|rb|go|php|exs|java|kt|cs|rs|sh|xml|ya?ml)$/i;

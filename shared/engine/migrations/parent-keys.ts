@@ -24,7 +24,7 @@ export const keysOf = (tree: SourceTree, one: Migration): string[] => [
 
 /** For the record, because a later commit no longer has these files as they ran. @param own oldest first. */
 export function packTableKeys(tree: SourceTree, own: readonly Migration[]): MigrationRecord['tableKeys'] {
-  const newest = own.filter((one) => isDefinite(one) && !one.readers).slice(-maxFiles);
+  const newest = own.filter(isDefinite).slice(-maxFiles);
   return newest.length > 0 ? Object.fromEntries(newest.map((one) => [slotOf(one), keysOf(tree, one)])) : undefined;
 }
 
@@ -80,7 +80,7 @@ function orderQuery(
   const placeOf = (one: Migration): string => fileOf(one).replace(/\.\w+$/, '');
   const [here, there] = [new Set(current.map(placeOf)), new Set(ofParent.map(placeOf))];
   const merged = new Set([...inherited.values(), ...ofParent.filter((one) => here.has(placeOf(one)))]);
-  const definite = current.filter((one) => isDefinite(one) && !one.readers);
+  const definite = current.filter(isDefinite);
   const own = definite.filter((one) => !inherited.has(one) && !there.has(placeOf(one)));
   const checksOrder = own.length > 0 && !allowsAnyOrder(commands);
   const ordered: MigrationTool[] = checksOrder ? ['goose', 'node-pg-migrate'] : [];
@@ -112,7 +112,7 @@ export function keysBehind(
   merged: ReadonlySet<string> = new Set(),
 ): string[] {
   const now = current.find((one) => one.id === ran.id && one.folder === ran.folder);
-  const files = now?.readers ?? (now ? [now] : []);
+  const files = now ? [now] : [];
   const asRun = recorded?.[slotOf(ran)] ?? files.flatMap((one) => keysOf(tree, one));
   return [...asRun.filter((key) => !merged.has(key)), ...revisionsFrom(tree, current, files).map(revisionKey)];
 }

@@ -16,7 +16,7 @@ export function previewQuery(sources: Sources, causes: readonly Conflict[]): Pre
   const hasLeftPart = ({ ran }: Conflict): boolean =>
     ran.isUncertain === true && (ran.isPartial === true || recordsFailure(tree, ran));
   if (causes.length > maxFiles || causes.some(hasLeftPart)) return undefined;
-  const definite = current.filter((one) => isDefinite(one) && !one.readers);
+  const definite = current.filter(isDefinite);
   // Alembic's table lists only the head, and a computed id hides what precedes that.
   if (definite.some((one) => hasComputedRevision(tree, one))) return undefined;
   const files = [...new Set(causes.flatMap((one) => filesBehind(one, definite)))];
@@ -38,6 +38,6 @@ export function previewQuery(sources: Sources, causes: readonly Conflict[]): Pre
 
 /** An older file is in order only if nothing after it is applied. */
 function filesBehind({ is, ran, now }: Conflict, all: readonly Migration[]): readonly RecordedMigration[] {
-  if (is !== 'older') return now?.readers ?? [ran];
+  if (is !== 'older') return [ran];
   return [ran, ...all.filter((one) => one.folder === now.folder && one.position > now.position)];
 }

@@ -1,44 +1,26 @@
-/** Finds the SQL and data files that migrations name. */
+/** Finds the SQL and data files that a migration may read. No table records them, so a change there only warns. */
 
 import { posix } from 'node:path';
+import { foldersUp } from '../../iac/checkout/tree.ts';
 
 const commentLine = /^[ \t]*(?:--|#|\/\/|\/?\*).*/gm;
-
-/** Functions with their indented bodies. Both arguments are patterns of names. */
-const functionsNamed = (inScript: string, afterDef: string): RegExp =>
-  new RegExp(
-    String.raw`^([ \t]*)(?:(?:(?:module\.)?exports\.|(?:export|public|const|async|function) )*${inScript}(?= *[(:=])|def (?:self\.)?(?:${afterDef})\b).*(?:\n(?:\1[ \t].*|[ \t]*)$)*`,
-    'gm',
-  );
-
-const downFunction = functionsNamed('down', 'down|downgrade');
-/** Python's docstrings, which start a module or follow a `def` or `class`. */
-const docstring = /(?:^\s*|:[ \t]*\n\s*)("""|''')[\s\S]*?\1/g;
-/** With up to two levels of brackets. The bounds keep megabytes of inline SQL from overflowing the stack. */
-const argument = String.raw`(?:[^,()[\]]|\[[^[\]]*\]|\((?:[^()]|\([^()]*\)){0,1000}\)){0,1000}`;
-/** Django's SQL for the way back, by name or as the second argument. */
-const reverseSql = new RegExp(
-  String.raw`(?<=[(,]\s{0,80})reverse_sql *=${argument}|(\bRunSQL\((?!\s*reverse_sql)${argument}),(?!\s*\w+ *=)${argument}`,
-  'g',
-);
-const quotedPath = /(?<=["'`}])[\w./-]+\.(?:sql|[ct]sv|jsonl?|ya?ml|xml)(?=["'`])/gi;
+const quotedPath = /(?<=["'`}])[\w./ @+-]+\.(?:(?:p|pg)?sql|ddl|[ct]sv|jsonl?|ya?ml|xml)(?=["'`])/gi;
 const psqlInclude = /(?<=^\\(?:ir?|include(?:_relative)?) '?)[\w./-]+\.sql\b/gim;
 
-const withoutDown = (text: string): string =>
-  text.replace(commentLine, '').replace(downFunction, '').replace(docstring, '').replace(reverseSql, '$1');
+export const dataFile = /(?<!\bpackage)\.(?:(?:p|pg)?sql|ddl|[ct]sv|jsonl?|ya?ml|xml)$/i;
 
-/** Those of `candidates` that the migration at `path` names in `text`. A name that fits several names none. */
+/** Those of `candidates` that fit a name in `text`, the content of `path`. */
 export function filesReadBy(path: string, text: string, candidates: readonly string[]): string[] {
-  const code = withoutDown(text);
-  const named = code.match(/\.sql$/i.test(path) ? psqlInclude : quotedPath) ?? [];
-  const files = named.flatMap((name) => {
+  const [code, isSql] = [text.replace(commentLine, ''), /\.sql$/i.test(path)];
+  const files = [...new Set(code.match(isSql ? psqlInclude : quotedPath))].flatMap((name) => {
     const beside = posix.join(posix.dirname(path), name);
-    if (candidates.includes(beside)) return beside;
+    if (name.startsWith('.') && candidates.includes(beside)) return beside;
     const end = `/${name.replace(/^(?:\.{0,2}\/)+/, '')}`;
-    const matches = candidates.filter((one) => `/${one}`.endsWith(end));
-    return matches.length === 1 ? matches : [];
+    return candidates.filter((one) => `/${one}`.endsWith(end));
   });
-  return [...new Set([...files, ...fixturesLoadedBy(code, candidates)])];
+  return [
+    ...new Set([...files, ...fixturesLoadedBy(code, candidates), ...(isSql ? [] : sqlListedBy(code, candidates))]),
+  ];
 }
 
 /** Django loads the fixture of that name from every app, and needs no extension. The name may be in a variable. */
@@ -53,24 +35,18 @@ function fixturesLoadedBy(code: string, candidates: readonly string[]): string[]
 
 const computesName = /[}*"'`]\.sql\b|%s\.sql\b|\b(?:readdir(?:Sync)?|listdir|iterdir|scandir)\(/;
 
-/** For code that lists a folder or computes a name: the SQL files in the folders that it quotes. */
-export function filesMaybeReadBy(text: string, candidates: readonly string[]): string[] {
-  const code = withoutDown(text);
+/** For code that lists a folder or computes a name: the SQL in the folders that it quotes, except for schema dumps. */
+function sqlListedBy(code: string, candidates: readonly string[]): string[] {
   if (!computesName.test(code)) return [];
-  const quoted = code.match(/(?<=["'`}])[\w./-]+(?=["'`$#{*%])/g) ?? [];
-  const folders = new Set(quoted.map((path) => posix.basename(path)));
-  return candidates.filter((path) => /\.sql$/i.test(path) && folders.has(/([^/]+)\/[^/]+$/.exec(path)?.[1] ?? '/'));
-}
-
-const forwardSql = new RegExp(String.raw`\bRunSQL\((?:\s*,)?${argument}`, 'g');
-const branches = /\b(?:if|unless|switch|case|catch|except|rescue)\b(?! (?:not )?exists)| \? |&&|\|\|/;
-
-/** Those that it reads whenever it runs. A name in a constant or a helper may serve only the way down. */
-export function filesRunBy(path: string, text: string, candidates: readonly string[]): string[] {
-  if (/\.sql$/i.test(path)) return /^\\if\b/m.test(text) ? [] : filesReadBy(path, text, candidates);
-  const code = withoutDown(text).replace(/\s(?:#|\/\/|\/\*) .*|\bdown *[(:=].*/g, '');
-  const forwards = [...code.matchAll(/\bRunPython\(\s*(?:code *= *)?(\w+)/g)].map(([, name]) => name);
-  const bodies = code.match(functionsNamed('up', ['up', 'upgrade', ...forwards].join('|'))) ?? [];
-  const calls = (!branches.test(code) && code.match(forwardSql)) || [];
-  return filesReadBy(path, [...bodies.filter((body) => !branches.test(body)), ...calls].join('\n'), candidates);
+  const quoted = new Set(code.match(/(?<=["'`}])[\w./-]+(?=["'`$#{*%])/g)?.flatMap((path) => path.split('/')));
+  const byFolder = Map.groupBy(
+    candidates.filter((path) => /(?<!\bschema|\bstructure)\.sql$/i.test(path)),
+    (path) => foldersUp(posix.dirname(path)).find((one) => one !== '.' && quoted.has(posix.basename(one))),
+  );
+  // In `db/views`, `db` does not stand for its other subfolders.
+  const leadsOn = (folder: string): boolean => [...byFolder.keys()].some((one) => one?.startsWith(`${folder}/`));
+  return [...byFolder].flatMap(([folder, paths]) => {
+    if (folder === undefined) return [];
+    return leadsOn(folder) ? paths.filter((path) => posix.dirname(path) === folder) : paths;
+  });
 }

@@ -40,19 +40,10 @@ test('a command that only records migrations gets a warning', () => {
   expect(fakedWarning('migrate', './manage.py migrate --fake-initial')).toBeUndefined();
 });
 
-test('a data file that a migration names outside its folder gets a warning', () => {
-  const warning = (other: string) => {
-    const files = ['m/1_a.js', other].map((path) => ({ path, body: Buffer.from(`load('../${other}')`) }));
-    return unlistedWarning('migrate', sourceTree({ files, gaps: [] }), ['m/1_a.js'])[0]?.message;
-  };
-  expect(warning('shop/fixtures/plans.json')).toContain('plans.json, which its migrations read');
-  expect(warning('countries.csv')).toContain('countries.csv');
-  expect(warning('config/config.json')).toBeUndefined();
-});
-
 test('one warning does not hide another', () => {
-  const files = ['m/1_a.js', 'm/2_b.cjs', 'a.csv'].map((path) => ({ path, body: Buffer.from('load("a.csv")') }));
-  expect(unlistedWarning('migrate', sourceTree({ files, gaps: [] }), ['m/1_a.js'])).toHaveLength(2);
+  const declared = ['m/1_a.js', 'd/a.sql', 'd/meta/_journal.json'];
+  const files = [...declared, 'm/2_b.cjs'].map((path) => ({ path, body: Buffer.from('{"entries":[]}') }));
+  expect(unlistedWarning('migrate', sourceTree({ files, gaps: [] }), declared)).toHaveLength(2);
 });
 
 test('a Django migration reads the fixtures that it names without an extension', () => {
@@ -118,18 +109,4 @@ test.each([
   const { tree, all } = commit(order);
   expect(findConflicts(all, commit('a1 b2').all)).toEqual([]);
   expect(journalOrderWarning('migrate', tree, all)?.message).toEqual(subject && expect.stringContaining(subject));
-});
-
-test.each([
-  "RunSQL((D / 'a.sql').read_text(), reverse_sql=(D / 'b.sql').read_text())",
-  "RunSQL(\n  [x, read('a.sql')],\n  read('b.sql'),\n)",
-  "module.exports = {\n  async down(db) {\n    read('b.sql')\n  },\n  up: () => read('a.sql'),\n}",
-  "RunSQL(reverse_sql=read(join(D, 'b.sql')), sql=read('a.sql'))",
-  '"""Check with "b.sql"."""\ndef upgrade():\n    """See `b.sql`."""\n    read("a.sql")',
-])('%j reads only a.sql on the way up', (text) => {
-  expect(filesReadBy('1_a.py', text, ['a.sql', 'b.sql'])).toEqual(['a.sql']);
-});
-
-test('a migration may hold megabytes of SQL', () => {
-  expect(filesReadBy('1_a.py', `RunSQL('${'x '.repeat(8e6)}')\nread('a.sql')`, ['a.sql'])).toEqual(['a.sql']);
 });

@@ -8,7 +8,7 @@ import { foreignText } from '../../text/foreign-text.ts';
 import { pathOf } from './conflicts.ts';
 import { findUnwatchedApp } from './django-apps.ts';
 import { journalFaults } from './journal.ts';
-import { findReadOutside, findUnlisted } from './list.ts';
+import { findUnlisted } from './list.ts';
 import { contentOf, fileOf, type Migration } from './migration.ts';
 import { findMisnamed, findNested, findUnwatchedSibling, hasOnlyDownSection, lacksPackage } from './misplaced.ts';
 import { newestPaths } from './path-list.ts';
@@ -48,7 +48,7 @@ export function warnOfMissingPackage(
 
 /** Not a finding, because a file that is left out on purpose must not keep `allow` rules from approving. */
 export function unlistedWarning(line: string, tree: SourceTree, files: readonly string[]): Problem[] {
-  return [journalWarning, appWarning, outsideWarning, siblingWarning].flatMap((find) => find(line, tree, files) ?? []);
+  return [journalWarning, appWarning, siblingWarning].flatMap((find) => find(line, tree, files) ?? []);
 }
 
 export function undeclaredFolderWarnings(line: string, folders: readonly string[]): Problem[] {
@@ -130,15 +130,6 @@ export function resetWarning(line: string, commands: string): Problem | undefine
   const message = `Line ${line} may delete the database’s data on every run, because its command resets the database or undoes all migrations.`;
   const hint = 'Remove that step. A seed with `once` does not restore its rows until you recreate its line.';
   return { code: 'TOOL_WARNING', message, hint };
-}
-
-function outsideWarning(line: string, tree: SourceTree, files: readonly string[]): Problem | undefined {
-  const paths = findReadOutside(tree, files);
-  if (paths.length === 0) return undefined;
-  const message = `Line ${line} may miss changes in ${newestPaths(paths)}, which its migrations read.`;
-  const hint =
-    'Add that folder to `migrations`. If you have already edited a file that had run, put the change in a new migration.';
-  return migrationsChanged('warn', message, hint).problem;
 }
 
 function appWarning(line: string, tree: SourceTree, files: readonly string[]): Problem | undefined {

@@ -33,7 +33,7 @@ function mayPrecede(one: Migration, other: Migration, settings: string): boolean
   return isApart && one.knownBy !== 'time' && one.position !== '' && one.position < other.position;
 }
 
-export interface Change {
+interface Change {
   readonly tree: SourceTree;
   readonly current: readonly Migration[];
   /** Those of `current` that are not released. */

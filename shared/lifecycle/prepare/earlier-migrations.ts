@@ -3,7 +3,7 @@
 import { commandOf } from '../../engine/commands/entry.ts';
 import { databaseNameIn } from '../../engine/commands/new-database.ts';
 import { findConflicts, findDoubts, pairMigrations } from '../../engine/migrations/conflicts.ts';
-import { isImported } from '../../engine/migrations/helper-files.ts';
+import { deletedImports, isImported } from '../../engine/migrations/helper-files.ts';
 import { declaredFiles, listMigrations } from '../../engine/migrations/list.ts';
 import { type Migration, targetOf } from '../../engine/migrations/migration.ts';
 import type { ParentHistory } from '../../engine/migrations/parent-changes.ts';
@@ -75,7 +75,12 @@ export async function migrationsOf(line: MigratingLine, attempt: Attempt): Promi
     ...one,
     isUncertain: attempt.outcome !== 'succeeded' && one.isUncertain !== false,
   }));
-  return ran && withoutUndeclared(line, withoutFormerImports(line.current, ran));
+  return (
+    ran && [
+      ...deletedImports(line.tree, line.current, ran),
+      ...withoutUndeclared(line, withoutFormerImports(line.current, ran)),
+    ]
+  );
 }
 
 /** A file that is no longer imported, or that has joined `migrations`, was not removed. */

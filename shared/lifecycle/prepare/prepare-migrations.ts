@@ -173,7 +173,7 @@ async function checkLine(context: Context, spec: LineSpec, command: CommandLine)
       nestedWarning(spec.id, line.current),
       misnamedWarning(spec.id, tree, line.current),
       orderWarning(spec.id, { ...line, own, ran: isNewCopy ? [] : earlier.ran }),
-      isNewCopy ? undefined : staleReaderWarning(spec.id, { ...line, ...earlier, own }),
+      isNewCopy ? undefined : staleReaderWarning(spec.id, { ...line, ...earlier }),
       straySqlWarning(spec.id, tree, own),
       journalOrderWarning(spec.id, tree, own),
       isNewCopy ? undefined : squashWarning(spec.id, { ...line, ...earlier }),

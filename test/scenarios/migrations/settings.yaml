@@ -26,6 +26,7 @@ steps:
   - push: true
     files: { lib/b.js: two }
     expect: { ran: ["~migrate"], writes: 0, warnings: [MIGRATIONS_CHANGED], check: { says: [lib/b.js was edited] } }
+  - { push: true, files: { lib/b.js: null }, expect: { writes: 0, check: { says: [lib/b.js was removed] } } }
   - { push: true, files: { db/tool.ini: folder = more }, expect: { ran: ["~migrate"], warnings: [] } }
   - push: true
     files: { more/3_c.sql: c }

@@ -108,6 +108,7 @@ export const quickGroups = {
     'manual/plan-shows-it.yaml',
     'manual/reverted-instructions.yaml',
     'manual/waits.yaml',
+    'migrations/dashboard.yaml',
     'migrations/long-lived.yaml',
     'migrations/relayed.yaml',
     'on-failure/released.yaml',

@@ -44,7 +44,7 @@ export async function compareWithTable(
   const history = await readOrWarn(job, tree, url, start.at);
   if (!history) return {};
   const all = migrationsOf(job.work, tree);
-  const definite = all.filter((one) => isDefinite(one) && !one.readers);
+  const definite = all.filter(isDefinite);
   const byFolder = [...Map.groupBy(definite, ({ folder }) => folder).values()].map((own) =>
     missingFrom(history, tree, own),
   );

@@ -69,12 +69,11 @@ function sortFailed(
   function fateOf(one: Migration): 'notRun' | 'unfinished' | 'counted' {
     // A row that this command did not write may be another file's, or come from a run by hand.
     if (listed.has(fileOf(one))) return commits.are === 'none' || earlier.has(fileOf(one)) ? 'unfinished' : 'counted';
-    const pending = [one, ...(one.readers ?? [])].filter((own) => missing.has(fileOf(own)));
     const rolledBack = setsSequence(tree, one) ? 'unfinished' : 'notRun';
     if (commits.are === 'none') return rolledBack;
     if (recordsFailure(tree, one)) return 'counted';
-    if (pending.length === 0) return hasNoRows ? bySchema(one) : 'counted';
-    const mayCommit = pending.some((own) => leavesTransaction(tree, own));
+    if (!missing.has(fileOf(one))) return hasNoRows ? bySchema(one) : 'counted';
+    const mayCommit = leavesTransaction(tree, one);
     if (commits.are === 'recorded') return mayCommit ? 'unfinished' : rolledBack;
     return mayCommit ? bySchema(one) : 'unfinished';
   }
